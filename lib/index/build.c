@@ -33,7 +33,7 @@ static void add_entry(void *user, bzd_ref ref) {
         bzd_index_catch_up(index->all);
 }
 
-/** The next shard is locked. */
+/** Adds some buckets of the next shard to the index. The caller has locked that shard. */
 static blitzdb_status add_buckets(struct bzd_index *index, blitzdb_error *error) {
     const struct bzd_core *core = index->all->core;
     struct piece piece = {index, &core->store.shards[index->built_shards], bzd_now_ms(core), error,
@@ -76,7 +76,7 @@ blitzdb_status bzd_build_piece(struct bzd_index *index, bool has_shards, blitzdb
     return status;
 }
 
-/** Sorts by code, a byte at a time from the lowest; returns which of the two arrays has the result. */
+/** Sorts pairs by code with an LSD radix sort. Returns whichever of the two arrays holds the result. */
 static const struct bzd_pair *sort_pairs(struct bzd_pair *pairs, struct bzd_pair *spare, size_t count) {
     for (unsigned bit = 0; bit < 64; bit += 8) {
         size_t ends[256] = {0};

@@ -1,16 +1,18 @@
 /**
  * @file
- * @brief Fills an index with the entries that were there before it. The lock of the indexes is held.
+ * @brief Builds an index by adding the entries that existed before it. The caller holds the index lock.
  */
 #ifndef BZD_BUILD_H
 #define BZD_BUILD_H
 
 #include "index/index.h"
 
-/** Does a piece of one that is not built. Unless the caller `has_shards`, all of them, it has none, and the
- * lock is let go meanwhile. NO_MEMORY. DUPLICATE, of a hidden one only. */
+/** Does one step of the build. If `has_shards` is set, the caller holds every shard lock. Otherwise it holds
+ * none, and the call releases the index lock for a while. Returns NO_MEMORY, or DUPLICATE for an index that
+ * is still hidden. */
 blitzdb_status bzd_build_piece(struct bzd_index *index, bool has_shards, blitzdb_error *error);
-/** Does all of an empty one, if there is memory. No other thread uses the database. */
+/** Builds an empty index completely by sorting, if there is enough memory. No other thread may use the
+ * database. */
 void bzd_build_by_sorting(struct bzd_index *index);
 
 #endif

@@ -37,7 +37,7 @@ static bool has_its_size(const blitzdb_field *field) {
     return field->kind != BLITZDB_FIELD_VECTOR || size % sizeof(float) == 0;
 }
 
-/** NULL: it has none. */
+/** Returns what is wrong with a field, or NULL. */
 static const char *fault_of_field(const blitzdb_index *index, const blitzdb_field *field) {
     bool is_vector = field->kind == BLITZDB_FIELD_VECTOR, is_placed = index->type == BLITZDB_TYPE_STRING;
     if (!is_name(field->name) || (field->source != NULL && !is_name(field->source)))
@@ -182,7 +182,7 @@ static void take_field(struct bzd_cursor *cursor, blitzdb_field *field) {
     field->separator = take_number(cursor);
 }
 
-/** Copies a record behind the arrays of a declaration, and reads its value on from an offset. */
+/** Copies a record to the space after the arrays of a declaration, and decodes its value from `offset` on. */
 static bool take_rest(struct bzd_declaration *made, const struct bzd_record *record, size_t offset) {
     blitzdb_index *index = &made->index;
     blitzdb_bytes *prefixes = (void *)(made->fields + index->field_count);

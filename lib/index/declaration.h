@@ -1,9 +1,10 @@
 /**
  * @file
- * @brief The declaration of an index: what is valid, and the attachment that it is stored as.
+ * @brief Validates the declaration of an index, and encodes it as an attachment.
  *
- * The attachment is named `blitzdb.index.`, a letter from `a` for the stored keyspace, and the index's name.
- * Its value (v = varint; s = a varint and so many bytes; t = the same, the last of them a zero):
+ * The name of the attachment is `blitzdb.index.`, the stored keyspace as a varint counted from `a`, and the
+ * name of the index. In the layout of its value, v is a varint, s is a varint length and that many bytes, and
+ * t is like s but ends in a zero byte:
  *
  *     v version, 1   v type   v prefixes   v fields   s note
  *     each prefix:   s bytes
@@ -17,23 +18,24 @@
 
 #include "types/record.h"
 
-/** One block of memory with all that it points to. */
+/** A declaration. It is one block of memory, including everything it points to. */
 struct bzd_declaration {
     blitzdb_index index;
-    unsigned keyspace;        /**< as stored */
-    struct bzd_record record; /**< that attaches it */
+    unsigned keyspace;        /**< the stored number of the keyspace */
+    struct bzd_record record; /**< the ATTACH record that stores the declaration */
     blitzdb_field fields[];
 };
 
-/** Whether an attachment of this name is meant to be one. */
+/** Returns true if an attachment of this name is meant to be an index declaration. */
 bool bzd_declaration_has_name(struct bzd_slice name);
 
-/** INVALID, with the reason. */
+/** Validates a declaration. Returns INVALID, and sets the reason, if it is wrong. */
 blitzdb_status bzd_declaration_check(const blitzdb_index *index, blitzdb_error *error);
-/** Copies a valid one, for bzd_free(). NO_MEMORY. */
+/** Copies a valid declaration; release the copy with bzd_free(). Can return NO_MEMORY. */
 blitzdb_status bzd_declaration_copy(const blitzdb_env *env, const blitzdb_index *index, unsigned keyspace,
                                     struct bzd_declaration **declaration_out);
-/** The same from an ATTACH record. INVALID: it is none that this version knows. */
+/** Creates a declaration from an ATTACH record. Returns INVALID if this version cannot read the record as a
+ * declaration. */
 blitzdb_status bzd_declaration_decode(const blitzdb_env *env, const struct bzd_record *record,
                                       struct bzd_declaration **declaration_out);
 

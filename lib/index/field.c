@@ -39,8 +39,8 @@ struct bzd_slice bzd_field_bytes(const struct bzd_field *field, const uint8_t *e
                                                                                   : bzd_slice_of(NULL, 0);
 }
 
-/** NaN if it is no number. Up to 15 digits and their power of ten are exact, so the quotient is the nearest
- * double (W. Clinger, "How to read floating point numbers accurately", 1990). */
+/** Parses a number, or returns NaN. Up to 15 digits and their power of ten are exact in a double, so their
+ * quotient is the nearest double (W. Clinger, "How to read floating point numbers accurately", 1990). */
 static double real_of_text(struct bzd_slice text) {
     const uint8_t *bytes = text.data;
     size_t first = text.size > 0 && bytes[0] == '-', at = first;
@@ -58,7 +58,7 @@ static double real_of_text(struct bzd_slice text) {
     return (at == text.size && at > first) || bzd_parse_double(text, &number) ? number : (double)NAN;
 }
 
-/** Of 1, 2, 4 or 8 bytes. */
+/** Loads an unsigned integer of 1, 2, 4 or 8 bytes. */
 static uint64_t bits_of(struct bzd_slice bytes) {
     union {
         uint16_t two;
@@ -99,7 +99,8 @@ bool bzd_field_number(const struct bzd_field *field, struct bzd_slice bytes, uin
     return true;
 }
 
-/** Reads 1 to 8 digits at once; below 0 if the text is something else. The 7 bytes before it can be read. */
+/** Parses 1 to 8 digits at once, and returns a negative number for any other text. The 7 bytes before the
+ * text must be readable. */
 static inline int64_t read_digits(struct bzd_slice text) {
     const uint64_t ones = UINT64_MAX / 255;
     if (text.size - 1 >= 8)
@@ -115,7 +116,8 @@ static inline int64_t read_digits(struct bzd_slice text) {
 
 uint64_t bzd_field_numbers(const struct bzd_field *field, const struct bzd_slice bytes[], uint64_t some,
                            uint64_t codes_out[]) {
-    const bool is_text = field->source.data != NULL; /* behind the head of its page, or a long name */
+    /* A page header or a long name precedes such a text, as read_digits() needs. */
+    const bool is_text = field->source.data != NULL;
     for (uint64_t left = some; left != 0; left &= left - 1) {
         const int i = __builtin_ctzll(left);
         const int64_t whole = is_text ? read_digits(bytes[i]) : -1;
@@ -161,7 +163,7 @@ bool bzd_field_next(const struct bzd_field *field, struct bzd_codes *codes) {
 }
 
 struct bzd_slice bzd_field_word(const struct bzd_field *field, const uint8_t *entry, uint64_t code) {
-    enum { SEARCHED_MAX = 256 }; /* bytes: it is done for each word */
+    enum { SEARCHED_MAX = 256 }; /* The size in bytes is limited, because the search runs for each word. */
     struct bzd_codes codes = {.bytes = bzd_field_stored(field, entry)};
     struct bzd_slice word = {NULL, 0};
     if (field->is.separator == 0)

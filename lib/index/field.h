@@ -1,13 +1,13 @@
 /**
  * @file
- * @brief Reads a field from an entry, and makes the codes by which it is sorted.
+ * @brief Reads an indexed field from an entry, and computes the 64-bit *codes* by which the index sorts it.
  *
- *     signed     the number with its top bit turned       unsigned   the number
- *     floating   bzd_code_of_real(); any in a hash        point      that of its latitude
- *     word       | first 4 bytes | next 3 bytes | size * 2 |   up to 7 bytes: folded, filled with zeros
- *                | first 4 bytes | 31 bits of hash     | 1 |   longer: others may have the same code
+ *     signed     the number with its top bit flipped      unsigned   the number
+ *     floating   bzd_code_of_real(), also in a hash       point      the code of its latitude
+ *     word       | first 4 bytes | next 3 bytes | size * 2 |   up to 7 bytes: folded, padded with zeros
+ *                | first 4 bytes | 31 bits of hash     | 1 |   longer: other words may have the same code
  *
- * So numbers are in order, and words by their first four bytes.
+ * So the codes order numbers completely, and words by their first four bytes.
  */
 #ifndef BZD_FIELD_H
 #define BZD_FIELD_H
@@ -19,21 +19,21 @@
 
 #define BZD_CODE_SIGN ((uint64_t)1 << 63)
 
-/** The trees of an index: one for each field, and two behind these. */
+/** An index has one tree for each field, one for the remaining keys and one for the expiry times. */
 enum { BZD_INDEX_TREES_MAX = BLITZDB_INDEX_FIELDS_MAX + 2 };
 
 struct bzd_field {
-    blitzdb_field is;        /**< as declared, but a number in a hash is ::BLITZDB_NUMBER_FLOATING */
-    struct bzd_slice source; /**< the field of the hash; `data` is NULL in a struct */
+    blitzdb_field is; /**< the declaration, except that a number in a hash is ::BLITZDB_NUMBER_FLOATING */
+    struct bzd_slice source; /**< the name of the hash field; `data` is NULL for a struct */
     struct bzd_heap *heap;
-    uint32_t hash;  /**< of `source` */
-    bool is_sorted; /**< it has pairs */
+    uint32_t hash;  /**< the hash of `source` */
+    bool is_sorted; /**< the field has pairs in its tree */
 };
 
-/** Makes it a field of hashes; the name is borrowed. */
+/** Makes the field read the hash field `name`, which is borrowed. */
 void bzd_field_set_source(struct bzd_field *field, const char *name);
 
-/** Not of a NaN. Both zeros have one code. */
+/** Returns the code of a double, which must not be NaN. 0 and -0 have the same code. */
 static inline uint64_t bzd_code_of_real(double number) {
     uint64_t bits = bzd_bits_of_double(number + 0.0);
     return bits >= BZD_CODE_SIGN ? ~bits : bits | BZD_CODE_SIGN;
@@ -45,29 +45,30 @@ static inline double bzd_real_of_code(uint64_t code) {
 
 uint64_t bzd_code_of_word(const struct bzd_field *field, struct bzd_slice word);
 
-/** Whether no other word has it. */
+/** Returns true if the code contains the whole word, so that no other word has it. */
 static inline bool bzd_code_is_whole_word(uint64_t code) {
     return (code & 1) == 0;
 }
 
-/** Its place in a set of the codes of longer words, which many share. */
+/** Returns the bit that represents the code of a long word in a 64-bit set. Many codes share a bit. */
 static inline uint64_t bzd_code_bit(uint64_t code) {
     return (uint64_t)1 << (code >> 1) % 64;
 }
 
-/** The bytes of a field at a moment (0: nothing has expired); `data` is NULL if there are none. Words in a
- * struct end before a zero; a vector has its size. Nothing is aligned. */
+/** Returns the bytes of a field at the time `now_ms`; with 0, nothing counts as expired. `data` is NULL if
+ * the field is missing. Words in a struct end before the first zero byte, and a vector always has its
+ * declared size. The bytes are not aligned. */
 struct bzd_slice bzd_field_bytes(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms);
-/** The code of the number that such bytes are; false: they are absent, or none. */
+/** Computes the code of a number from its bytes. Returns false if they are missing or are not a number. */
 bool bzd_field_number(const struct bzd_field *field, struct bzd_slice bytes, uint64_t *code_out);
-/** The same for some of many, a bit each; returns those that are numbers. Reads up to 7 bytes before the
- * text of a hash, which its page has. */
+/** Computes the codes for the items of `bytes` that the mask `some` selects, and returns the mask of those
+ * that are numbers. It reads up to 7 bytes before the text of a hash field, which are in the same page. */
 uint64_t bzd_field_numbers(const struct bzd_field *field, const struct bzd_slice bytes[], uint64_t some,
                            uint64_t codes_out[]);
-/** The same for longitude and latitude. */
+/** Decodes the longitude and latitude of a point. Returns false if they are missing or invalid. */
 bool bzd_field_point(const struct bzd_field *field, struct bzd_slice bytes, double point_out[2]);
 
-/** The bytes, expired or not, in an entry that may be NULL. */
+/** Returns the bytes of a field even if it has expired. `entry` may be NULL. */
 static inline struct bzd_slice bzd_field_stored(const struct bzd_field *field, const uint8_t *entry) {
     return entry != NULL ? bzd_field_bytes(field, entry, 0) : bzd_slice_of(NULL, 0);
 }
@@ -76,7 +77,7 @@ static inline bool bzd_field_is_same(struct bzd_slice a, struct bzd_slice b) {
     return a.data != NULL && b.data != NULL ? bzd_slice_equal(a, b) : a.data == b.data;
 }
 
-/** bzd_field_bytes() of a struct. */
+/** The case of bzd_field_bytes() for a struct. */
 static inline struct bzd_slice bzd_field_member(const struct bzd_field *field, const uint8_t *entry) {
     struct bzd_slice value = bzd_entry_value(entry);
     if (value.size < (size_t)field->is.offset + field->is.size)
@@ -87,7 +88,7 @@ static inline struct bzd_slice bzd_field_member(const struct bzd_field *field, c
     return bzd_slice_of(begin, end != NULL ? (size_t)(end - begin) : field->is.size);
 }
 
-/** Goes through the codes of a sorted field; zeroed but for `bytes` at first. */
+/** An iterator over the codes of a sorted field. The caller sets `bytes` and zeroes the other members. */
 struct bzd_codes {
     struct bzd_slice bytes;
     size_t at;
@@ -95,13 +96,13 @@ struct bzd_codes {
     uint64_t code;
 };
 
-/** False: there is no more. */
+/** Advances to the next code. Returns false at the end. */
 bool bzd_field_next(const struct bzd_field *field, struct bzd_codes *codes);
 
-/** The word by which an entry has a code in a field of words; `data` is NULL if there are several, or too
- * many to tell. */
+/** Returns the word that gives an entry this code in a field of words. `data` is NULL if several different
+ * words have the code, or if the field is too long to search. */
 struct bzd_slice bzd_field_word(const struct bzd_field *field, const uint8_t *entry, uint64_t code);
-/** Whether bzd_field_word() of a pair is this word; false if either has no `data`. */
+/** Returns true if bzd_field_word() of the pair equals `word`. Returns false if either has no `data`. */
 bool bzd_field_has_word(const struct bzd_field *field, struct bzd_pair pair, struct bzd_slice word);
 
 #endif

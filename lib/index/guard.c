@@ -14,7 +14,7 @@ static bool covers(const struct bzd_guard *guard, unsigned keyspace, struct bzd_
     return index != NULL;
 }
 
-/** An entry that keeps its address keeps the pairs of the fields that stay as they are. */
+/** Decides whether the new entry takes the old address. If it does, unchanged fields keep their pairs. */
 static enum bzd_disposal fate_of(const uint8_t *before, const uint8_t *after) {
     if (before == NULL || after == NULL)
         return BZD_DISPOSAL_FREE;
@@ -55,7 +55,7 @@ static enum bzd_disposal change(struct bzd_guard *guard, struct bzd_shard *shard
     }
     if (!is_locked)
         return disposal;
-    bzd_index_catch_up(all); /* first: it reads the new words from `after` */
+    bzd_index_catch_up(all); /* This comes first, because it reads the new words from `after`. */
     if (disposal == BZD_DISPOSAL_EXCHANGED)
         exchange(before, after);
     bzd_index_unlock(all);
@@ -82,7 +82,7 @@ static bool changes_unique_field(const struct bzd_indexes *all, const uint8_t *e
     return false;
 }
 
-/** Removes or `adds` the pairs of an entry, in the indexes that have a field among these bytes. */
+/** Removes or adds the pairs of an entry, in the indexes that have a field within these bytes. */
 static void follow_range(struct bzd_indexes *all, const uint8_t *entry, size_t begin, size_t end, bool adds) {
     for (struct bzd_index *index = all->first; index != NULL; index = index->next)
         if (index->state != BZD_INDEX_DROPPED && bzd_index_covered(index, entry) != NULL &&
@@ -91,7 +91,8 @@ static void follow_range(struct bzd_indexes *all, const uint8_t *entry, size_t b
     bzd_index_catch_up(all);
 }
 
-/** No view opens before the writer has released the shard, so none sees a patch that is then reverted. */
+/** Patches a struct in place if that is safe, or if it `must`. No view opens before the writer has released
+ * the shard, so no view sees a patch that is reverted later. */
 static bool rewrite(struct bzd_guard *guard, struct bzd_shard *shard, const uint8_t *entry,
                     const struct bzd_patch *patch, size_t size, bool must) {
     struct bzd_indexes *all = (struct bzd_indexes *)guard;
@@ -141,7 +142,8 @@ static bool changes_unique(const struct bzd_guard *guard, const struct bzd_txn *
     return false;
 }
 
-/** A section keeps the mutex to its end: a value that it has given up is not free before that is logged. */
+/** Checks the unique constraints of a transaction. A section keeps the mutex until it ends, because a value
+ * that it has removed may be reused only after the removal is logged. */
 static blitzdb_status admit(struct bzd_guard *guard, struct bzd_txn *txn) {
     struct bzd_indexes *all = (struct bzd_indexes *)guard;
     struct bzd_section *section = txn->db->section;
@@ -151,7 +153,7 @@ static blitzdb_status admit(struct bzd_guard *guard, struct bzd_txn *txn) {
     if (section != NULL && section->whole) {
         bzd_guard_build_unique(all, true);
     } else if (section != NULL && section->optimistic != NULL) {
-        return BLITZDB_INVALID; /* it would be whole if it had reached for the key */
+        return BLITZDB_INVALID; /* The section would be whole if it had added the key. */
     } else if (*held == NULL) {
         bzd_mutex_acquire(&all->unique_mutex);
         *held = guard;

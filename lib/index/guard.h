@@ -1,18 +1,20 @@
 /**
  * @file
- * @brief What the indexes of a database do when its store and its transactions call: see store/hooks.h.
+ * @brief The hooks through which the store and the transactions keep the indexes up to date (see
+ * store/hooks.h).
  */
 #ifndef BZD_GUARD_H
 #define BZD_GUARD_H
 
 #include "index/index.h"
 
-/** Fills in the functions of their guard. */
+/** Installs the hook functions in the guard of the indexes. */
 void bzd_guard_init(struct bzd_indexes *all);
-/** Frees the dropped indexes that nobody uses, and leads writes past the others. Every shard is locked for
- * writing. */
+/** Frees the dropped indexes that have no users, and routes the writes that concern the other indexes through
+ * the hooks. The caller has locked every shard for writing. */
 void bzd_guard_update(struct bzd_indexes *all);
-/** Finishes those with unique fields, as far as there is memory. The caller has all shards or none. */
+/** Finishes building the indexes that have unique fields, as far as memory allows. The caller holds all shard
+ * locks or none. */
 void bzd_guard_build_unique(struct bzd_indexes *all, bool has_shards);
 
 #endif

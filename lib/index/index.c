@@ -47,7 +47,7 @@ const uint8_t *bzd_index_covered(const struct bzd_index *index, const uint8_t *e
     return bzd_index_covers_key(index, parts.keyspace, parts.key, bzd_entry_type(&parts)) ? entry : NULL;
 }
 
-/** Borrows the value of an entry; returns when its key expires. */
+/** Borrows the value of an entry, and returns the time at which its key expires. */
 static int64_t take_apart(const struct bzd_index *index, const uint8_t *entry, struct bzd_value *value_out) {
     struct bzd_entry parts;
     bzd_entry_decode_general(entry, &parts);
@@ -78,7 +78,8 @@ static bool adds_long_word(const struct bzd_pair_change *change) {
            !bzd_code_is_whole_word(change->way.pair.code);
 }
 
-/** The entry with which the word of a change is to be compared; its own if no other has the code. */
+/** Returns the entry whose word is compared with the word of a change. That is the change's own entry if no
+ * other has the code. */
 static const uint8_t *find_kin(const struct bzd_pair_change *change) {
     const struct bzd_field *field = &change->index->fields[change->tree];
     const uint8_t *kin = bzd_pairs_kin(change->index->trees[change->tree], &change->way);
@@ -109,7 +110,7 @@ static void make_change(const struct bzd_pair_change *change) {
     bzd_index_clear(index, false);
 }
 
-/** Takes all ways one level down; false: they have ended. */
+/** Descends one level for all pending changes. Returns false when all have reached a leaf. */
 static bool load_level(struct bzd_indexes *all) {
     bool goes_on = false;
     for (struct bzd_pair_change *change = all->waiting; change < all->waiting + all->waiting_count;
@@ -214,8 +215,8 @@ static uint64_t free_pairs(struct bzd_store *store, uint64_t root) {
     return (uintptr_t)bzd_pairs_free_piece((struct bzd_pairs *)(uintptr_t)root, store->env);
 }
 
-/** Has a large tree freed later, so that no writer waits for that. Returns false if it must be released now.
- */
+/** Queues a large tree to be freed later, so that no writer waits for it. Returns false if the tree must be
+ * released now. */
 static bool detach_pairs(const struct bzd_index *index, struct bzd_pairs *tree) {
     enum { PAIRS_MIN = 4096 };
     const uint64_t count = bzd_pairs_count(tree);

@@ -1,18 +1,20 @@
 /**
  * @file
- * @brief An index: trees of pairs that follow the entries which it covers. It copies no key and no value.
+ * @brief A secondary index: trees of (code, entry) pairs for the entries that it covers. It copies no key and
+ * no value.
  *
- * Each sorted field has a tree. If it is the only one and has at most one code a key, it also lists the
- * keys, as the *lister*; all other keys are in the tree of the *rest*. That of the *deadlines* has what can
- * expire.
+ * Each sorted field has a tree. If there is only one such field, and it has at most one code for each key,
+ * its tree also serves as the list of keys; it is then the *key list field*. All other keys are in the *rest*
+ * tree. The *deadline* tree holds the entries that can expire.
  *
- * A long word that is added is compared with one that has its code. So a code stands for one word unless it
- * is noted as *mixed*, and queries need not look at each entry.
+ * When a long word is added, it is compared with another word that has the same code. A code therefore stands
+ * for a single word unless it is marked as *mixed*, and queries need not read each entry.
  *
- * Adding what is there and removing what is not do nothing, so writers need not know how far an index is
- * built. Following cannot fail: an index that is refused memory empties itself, and is built again.
+ * Adding an existing pair and removing a missing pair do nothing, so writers need not know how far the build
+ * has come. An update cannot fail: an index that cannot allocate memory empties itself, and is rebuilt.
  *
- * All indexes of a database have one lock. While it is held, no entry in a tree changes or goes.
+ * All indexes of a database share one lock, the *index lock*. While it is held, no entry in a tree is changed
+ * or freed.
  */
 #ifndef BZD_INDEX_H
 #define BZD_INDEX_H
@@ -24,106 +26,112 @@
 #include "write/core.h"
 
 enum bzd_index_state {
-    BZD_INDEX_HIDDEN, /**< its creator builds it, and declares it if that succeeds */
+    BZD_INDEX_HIDDEN, /**< its creator is building it, and declares it if the build succeeds */
     BZD_INDEX_DECLARED,
-    BZD_INDEX_DROPPED, /**< empty; it guards its entries for the views that are left */
+    BZD_INDEX_DROPPED, /**< it is empty, but still protects its entries for the remaining views */
 };
 
 struct bzd_index {
-    /* constant */
+    /* These members are constant. */
     struct bzd_indexes *all;
     struct bzd_declaration *declaration;
-    unsigned field_count; /**< and the number of the tree of the rest; that of the deadlines is next */
-    unsigned lister;      /**< `field_count`: there is none */
-    uint64_t unique;      /**< a bit for each such field */
-    /* changes under the lock and those of all shards */
+    unsigned field_count; /**< also the number of the rest tree; the deadline tree is the next one */
+    unsigned lister;      /**< the key list field, or `field_count` if there is none */
+    uint64_t unique;      /**< one bit for each unique field */
+    /* Changing these members needs the index lock and all shard locks. */
     struct bzd_index *next;
     enum bzd_index_state state;
-    /* guarded by the lock */
-    uint32_t users; /**< who come back to it without holding a lock meanwhile */
-    uint32_t views; /**< of these */
+    /* The index lock guards these members. */
+    uint32_t users; /**< the callers that keep a pointer to the index while they hold no lock */
+    uint32_t views; /**< how many of the users are views */
     uint32_t built_shards;
-    uint64_t cursor;                     /**< in the next shard */
-    uint64_t changes;                    /**< of pairs: a measure of work */
-    bool has_failed;                     /**< was refused memory since a builder last looked */
-    uint64_t mixed[BZD_INDEX_TREES_MAX]; /**< by bzd_code_bit(); only emptying the trees clears them */
+    uint64_t cursor;                     /**< the position of the build in the next shard */
+    uint64_t changes;                    /**< the number of changed pairs, as a measure of work */
+    bool has_failed;                     /**< an allocation has failed since a builder last checked */
+    uint64_t mixed[BZD_INDEX_TREES_MAX]; /**< sets of bzd_code_bit(); only emptying the trees clears them */
     struct bzd_pair_memory memory;
-    struct bzd_buffer *unsorted; /**< during open: for each tree, the pairs that it is to get */
+    struct bzd_buffer *unsorted; /**< while the database opens, the pairs that each tree will get */
     struct bzd_pairs **trees;
     struct bzd_field fields[];
 };
 
-/** Changes of pairs wait for each other, so that their cache misses overlap. */
+/** A pending change of a pair. Changes are collected and applied together, so that their cache misses
+ * overlap. */
 struct bzd_pair_change {
     struct bzd_index *index;
     struct bzd_pair_way way;
-    const uint8_t *source; /**< where the bytes of the pair's entry are now; NULL: the pair is to go */
+    const uint8_t *source; /**< where the bytes of the pair's entry are now; NULL removes the pair */
     unsigned tree;
 };
 
-/** An entry that has left its table, and that views may read. */
+/** An entry that was removed from its table, but that views may still read. */
 struct bzd_retired {
     struct bzd_retired *next;
     struct bzd_shard *shard;
     bzd_ref ref;
     uint64_t bytes;
-    _Atomic bool is_lent; /**< it is a spare one, and in use */
+    _Atomic bool is_lent; /**< this is one of the spare records, and it is in use */
 };
 
 enum { BZD_PAIR_CHANGES_MAX = 8, BZD_RETIRED_SPARES = 256 };
 
-/** All indexes of a database; made with the first one, and kept until it is closed. */
+/** All indexes of a database. The structure is created with the first index, and lives until the database is
+ * closed. */
 struct bzd_indexes {
     struct bzd_guard guard;
     struct bzd_core *core;
-    struct bzd_index *first; /**< as `next` */
-    _Atomic bool has_work;   /**< one may have to be built or freed; changes under the lock */
-    /** Held from the check of unique fields until the change is logged and published. Before `lock`. */
+    struct bzd_index *first; /**< protected like bzd_index::next */
+    _Atomic bool has_work;   /**< an index may have to be built or freed; changed under the index lock */
+    /** Held from the check of the unique fields until the change is logged and published. It is taken before
+     * `lock`. */
     struct bzd_mutex unique_mutex;
     struct bzd_observer_lock lock;
     struct bzd_view *newest_view;
     unsigned waiting_count;
     struct bzd_pair_change waiting[BZD_PAIR_CHANGES_MAX];
-    struct bzd_retired spares[BZD_RETIRED_SPARES]; /**< for when the system refuses memory */
+    struct bzd_retired spares[BZD_RETIRED_SPARES]; /**< used when an allocation fails */
 };
 
-/** NULL: there never was one. */
+/** Returns the indexes of a database, or NULL if it never had any. */
 static inline struct bzd_indexes *bzd_indexes_of(const struct bzd_core *core) {
     return (struct bzd_indexes *)atomic_load(&core->indexes);
 }
 
-/* The lock, for what is no change of the data. */
+/* Takes the index lock, for work that does not change the data. */
 void bzd_index_lock(struct bzd_indexes *all);
 void bzd_index_unlock(struct bzd_indexes *all);
-/** Takes it for a handle; outside of sections, at a moment when no change is half done. */
+/** Takes the index lock for a handle. Outside a section, it waits until no change is half done. */
 void bzd_index_lock_for(struct bzd_indexes *all, const blitzdb *db);
 
-/** The first declared one from `index` on in the keyspace of a handle, with this name unless that is NULL. */
+/** Returns the first declared index, from `index` on, in the handle's keyspace. If `name` is not NULL, the
+ * index must have that name. */
 struct bzd_index *bzd_index_find(struct bzd_index *index, const blitzdb *db, const char *name);
 
-/** As the `covers` of a guard. No lock. */
+/** Implements the guard's `covers` hook for one index. It needs no lock. */
 bool bzd_index_covers_key(const struct bzd_index *index, unsigned keyspace, struct bzd_slice key,
                           unsigned type);
-/** Returns an entry if it is covered, else NULL, which is allowed. No lock. */
+/** Returns `entry` if the index covers it, and otherwise NULL. `entry` may be NULL. It needs no lock. */
 const uint8_t *bzd_index_covered(const struct bzd_index *index, const uint8_t *entry);
-/** A time before which neither a covered entry nor a field of it expires, or ::BZD_NEVER. No lock. */
+/** Returns a time before which neither a covered entry nor any of its fields expires, or ::BZD_NEVER. It
+ * needs no lock. */
 int64_t bzd_index_due_ms(const struct bzd_index *index, const uint8_t *entry);
-/** Whether its key is there at a moment. No lock. */
+/** Returns true if the key of an entry has not expired at `now_ms`. It needs no lock. */
 bool bzd_index_is_live(const struct bzd_index *index, const uint8_t *entry, int64_t now_ms);
 
 static inline bool bzd_index_is_built(const struct bzd_index *index) {
     return index->built_shards == index->all->core->store.shard_count;
 }
 
-/** Follows a key from one covered entry to another, whose bytes will stand at `address`; either may be NULL.
- * The next function follows before trees are read or the lock is let go. */
+/** Updates the index for a key whose entry changes from `before` to `after`. Both are covered entries or
+ * NULL, and the bytes of `after` will be at `address`. The caller must call bzd_index_catch_up() before a
+ * tree is read or the lock is released. */
 void bzd_index_follow(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
                       const uint8_t *address);
-/** Makes the changes that wait. */
+/** Applies the pending changes. */
 void bzd_index_catch_up(struct bzd_indexes *all);
-/** Adds a pair to one of its trees at once. */
+/** Adds a pair to one of the trees immediately. */
 void bzd_index_add(struct bzd_index *index, unsigned tree, struct bzd_pair pair);
-/** Empties the trees. If that leaves it built, bzd_core_free_detached() may have work afterwards. */
+/** Empties the trees. If `is_built` is set, bzd_core_free_detached() may have work to do afterwards. */
 void bzd_index_clear(struct bzd_index *index, bool is_built);
 
 #endif

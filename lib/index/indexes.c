@@ -3,7 +3,7 @@
 #include "index/build.h"
 #include "index/guard.h"
 
-/** NULL: no memory. */
+/** Creates the structure that holds all indexes. Returns NULL without memory. */
 static struct bzd_indexes *create_all(struct bzd_core *core) {
     struct bzd_indexes *all = bzd_alloc_zeroed(&core->env, sizeof *all);
     if (all == NULL || bzd_mutex_init(&all->unique_mutex) != BLITZDB_OK)
@@ -32,8 +32,8 @@ static void init_field(struct bzd_index *index, unsigned number) {
     index->unique |= (uint64_t)((given->flags & BLITZDB_FIELD_UNIQUE) != 0) << number;
 }
 
-/** Entries are read fastest in the order of their addresses, which the tree of the rest has. Only an index
- * that such a tree would double does without. */
+/** Chooses the key list field. Entries are read fastest in the order of their addresses, which is the order
+ * of the rest tree. So an index has a key list field only if the rest tree would double its size. */
 static unsigned choose_lister(const struct bzd_index *index) {
     unsigned lister = index->field_count, sorted = 0;
     for (unsigned i = 0; i < index->field_count; i++) {
@@ -103,7 +103,7 @@ void bzd_indexes_declare(struct bzd_index *index) {
     set_state(index, BZD_INDEX_DECLARED);
 }
 
-/** INVALID: the record declares none. */
+/** Declares the index of an ATTACH record. Returns INVALID if the record is not a declaration. */
 static blitzdb_status declare_attached(struct bzd_core *core, const struct bzd_record *record, bool sorts) {
     struct bzd_declaration *declaration;
     blitzdb_status status = bzd_declaration_decode(&core->env, record, &declaration);
@@ -115,7 +115,7 @@ static blitzdb_status declare_attached(struct bzd_core *core, const struct bzd_r
     set_state(index, BZD_INDEX_DECLARED);
     if (sorts)
         bzd_build_by_sorting(index);
-    bzd_guard_build_unique(index->all, true); /* a copy may take over at any time */
+    bzd_guard_build_unique(index->all, true); /* A replica can be promoted at any time. */
     return BLITZDB_OK;
 }
 

@@ -1,29 +1,30 @@
 /**
  * @file
- * @brief The indexes of a database: how they come and go.
+ * @brief Creates, declares and drops the indexes of a database.
  *
- * Every shard is locked for writing, or no other thread uses the database.
+ * The caller has locked every shard for writing, or no other thread uses the database.
  */
 #ifndef BZD_INDEXES_H
 #define BZD_INDEXES_H
 
 #include "index/index.h"
 
-/** Makes and builds those that the attachments declare. NO_MEMORY. */
+/** Creates and builds the indexes that the attachments declare. Can return NO_MEMORY. */
 blitzdb_status bzd_indexes_open(struct bzd_core *core);
 void bzd_indexes_close(struct bzd_core *core);
 
-/** Adds a hidden one, which owns the declaration. NULL: no memory, and that is freed. */
+/** Adds a hidden index, which takes ownership of the declaration. Without memory, it frees the declaration
+ * and returns NULL. */
 struct bzd_index *bzd_indexes_add(struct bzd_core *core, struct bzd_declaration *declaration);
-/** Declares a hidden one in the place of the one with its name. */
+/** Declares a hidden index, which replaces any index of the same name. */
 void bzd_indexes_declare(struct bzd_index *index);
-/** Drops one; it is freed with its last user. */
+/** Drops an index. It is freed after its last user has finished. */
 void bzd_indexes_drop(struct bzd_index *index);
-/** Drops the one that an attachment has declared; with NULL, all declared ones. */
+/** Drops the index that the attachment `name` has declared, or all declared indexes if `name` is NULL. */
 void bzd_indexes_forget(struct bzd_core *core, const struct bzd_slice *name);
-/** Follows an ATTACH record that comes from elsewhere. NO_MEMORY. */
+/** Applies a replicated ATTACH record to the indexes. Can return NO_MEMORY. */
 blitzdb_status bzd_indexes_attach(struct bzd_core *core, const struct bzd_record *record);
-/** Lets queries wait until the shards are given back: the keyspace map is about to change. */
+/** Makes new queries wait until the shards are unlocked, because the keyspace map is about to change. */
 void bzd_indexes_hold_up(struct bzd_core *core);
 
 #endif

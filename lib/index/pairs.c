@@ -1,4 +1,5 @@
-/** A change makes room, or fills up, on its way down. Each such step leaves a valid tree, so any may fail. */
+/** A change splits or refills nodes on its way down. Each such step leaves a valid tree, so any step may
+ * fail. */
 #include "index/pairs.h"
 
 #include "base/alloc.h"
@@ -7,7 +8,8 @@
 enum {
     WIDTH = 63,
     WIDTH_MIN = 26,
-    ROOM_MIN = 6, /* a neighbour with so much room spares a split: nodes are more than four fifths full */
+    /* A sibling with this much room avoids a split, which keeps nodes more than four fifths full. */
+    ROOM_MIN = 6,
 };
 
 struct branches {
@@ -19,9 +21,10 @@ struct bzd_pairs {
     uint32_t owners;
     uint16_t count;
     bool is_leaf;
-    /** Above the leaves: no pair of a child is smaller. The first of the leftmost node means nothing. */
+    /** In an inner node, these are the lower bounds of the children. The first pair of the leftmost node is
+     * meaningless. */
     struct bzd_pair pairs[WIDTH];
-    struct branches below[]; /**< one, but in a leaf */
+    struct branches below[]; /**< one item in an inner node, none in a leaf */
 };
 
 static size_t size_of_node(bool is_leaf) {
@@ -37,7 +40,8 @@ static inline bool is_behind(struct bzd_pair a, struct bzd_pair b) {
 #endif
 }
 
-/** The last slot that is not behind a pair, or else the first. No branch depends on the pairs. */
+/** Returns the last slot that does not sort after `pair`, or else the first slot. The binary search is
+ * branchless. */
 static unsigned slot_of(const struct bzd_pairs *node, struct bzd_pair pair) {
     const struct bzd_pair *at = node->pairs;
     for (size_t count = node->count; count > 1; count -= count / 2)
@@ -83,7 +87,7 @@ const uint8_t *bzd_pairs_kin(const struct bzd_pairs *root, const struct bzd_pair
     const struct bzd_pair *near = &node->pairs[slot];
     if (near->code < pair.code && slot + 1 < node->count) {
         near++;
-    } else if (near->code != pair.code) { /* they may be in a leaf beside */
+    } else if (near->code != pair.code) { /* Pairs with this code may be in a neighbouring leaf. */
         const struct bzd_pair_run run = bzd_pairs_seek(root, pair.code);
         near = run.count > 0 ? run.pairs : near;
     }
@@ -97,7 +101,7 @@ unsigned bzd_pair_run_below(const struct bzd_pair_run *run, uint64_t code) {
     return slot + (run->count > 0 && run->pairs[slot].code < code);
 }
 
-/** The run may be the empty end of a leaf. */
+/** Finds the first pair whose code is at least `code`. The run may be the empty end of a leaf. */
 static struct bzd_pair_run find_code(const struct bzd_pairs *root, uint64_t code) {
     uint64_t rank = 0;
     for (const struct bzd_pairs *node = root; node != NULL;) {
@@ -191,7 +195,7 @@ static bool copy_shared(struct bzd_pairs **link, const blitzdb_env *env) {
     return true;
 }
 
-/** Makes a link the only owner of its node. */
+/** Makes `link` the only owner of its node, by copying the node if it is shared. */
 static inline bool own(struct bzd_pairs **link, const struct bzd_pair_memory *memory) {
     return (*link)->owners == 1 || copy_shared(link, memory->env);
 }
@@ -205,13 +209,14 @@ static void move_slots(struct bzd_pairs *to, unsigned at, const struct bzd_pairs
     memmove(to->below->counts + at, from->below->counts + begin, count * sizeof(uint64_t));
 }
 
-/** Moves the slots from `begin` on to `at`, which opens a gap or closes one. */
+/** Moves the slots from `begin` on to `at`, which opens or closes a gap. */
 static void shift(struct bzd_pairs *node, unsigned begin, unsigned at) {
     move_slots(node, at, node, begin, node->count - begin);
     node->count = (uint16_t)(node->count + at - begin);
 }
 
-/** Shares out the slots of a child and the next; if it `may_merge` and they fit, the first gets all. */
+/** Distributes the slots evenly between a child and its right sibling. With `may_merge`, the two are merged
+ * if they fit in one node. */
 static bool even_out(struct bzd_pairs *node, unsigned slot, struct bzd_pair_memory *memory, bool may_merge) {
     struct bzd_pairs **links = node->below->children + slot;
     if (!own(links, memory) || !own(links + 1, memory))
@@ -252,7 +257,7 @@ static bool make_room(struct bzd_pairs *node, unsigned slot, struct bzd_pair_mem
     return even_out(node, slot, memory, false);
 }
 
-/** Adds the pair to a leaf or removes it; returns by how much the count has changed. */
+/** Adds the pair to a leaf or removes it, and returns the change of the count. */
 static int change_leaf(struct bzd_pairs *leaf, unsigned slot, struct bzd_pair pair, bool adds) {
     if (adds == (leaf->pairs[slot].code == pair.code && leaf->pairs[slot].entry == pair.entry))
         return 0;

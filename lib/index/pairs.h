@@ -1,9 +1,11 @@
 /**
  * @file
- * @brief A set of pairs, each a code and the address of an entry, in this order: a counted B+tree.
+ * @brief A counted, copy-on-write B+tree of pairs. A pair is a code and the address of an entry, and sorts in
+ * that order.
  *
- * A node with several owners never changes, so whoever has retained a root reads without a lock. Everything
- * else, retaining and releasing too, is for one thread at a time. The empty tree is NULL.
+ * A node with several owners never changes, so a thread that has retained a root can read the tree without a
+ * lock. All other operations, including retaining and releasing, are for one thread at a time. The empty tree
+ * is NULL.
  */
 #ifndef BZD_PAIRS_H
 #define BZD_PAIRS_H
@@ -20,59 +22,64 @@ struct bzd_pair {
 
 struct bzd_pairs;
 
-/** Pairs that stand side by side. */
+/** Consecutive pairs in one leaf. */
 struct bzd_pair_run {
     const struct bzd_pair *pairs;
-    uint64_t rank; /**< of the first */
+    uint64_t rank; /**< the rank of the first pair */
     unsigned count;
 };
 
 uint64_t bzd_pairs_count(const struct bzd_pairs *root);
-/** How many have a smaller code. */
+/** Returns the number of pairs that have a smaller code. */
 uint64_t bzd_pairs_rank(const struct bzd_pairs *root, uint64_t code);
-/** The same in a run. */
+/** Returns the number of pairs in a run that have a smaller code. */
 unsigned bzd_pair_run_below(const struct bzd_pair_run *run, uint64_t code);
-/** A run from the first pair on that has no smaller code; empty if there is none. */
+/** Returns the run that begins with the first pair whose code is at least `code`. The run is empty if there
+ * is no such pair. */
 struct bzd_pair_run bzd_pairs_seek(const struct bzd_pairs *root, uint64_t code);
-/** The whole run that a rank below the count is in. Starts loading the next. */
+/** Returns the whole leaf that contains `rank`, which must be below the count. It prefetches the next
+ * leaf. */
 struct bzd_pair_run bzd_pairs_run(const struct bzd_pairs *root, uint64_t rank);
 
 enum { BZD_PAIRS_DEPTH_MAX = 12 };
 
-/** A pair, and where it was sought before: that is tried first, and may be wrong or zeroed. */
+/** A pair, with the slots that an earlier search for it has visited. The slots are only a hint, and may be
+ * wrong or zero. */
 struct bzd_pair_way {
     struct bzd_pair pair;
-    const struct bzd_pairs *node; /**< that is being loaded */
+    const struct bzd_pairs *node; /**< the node that is being prefetched */
     uint8_t depth;
     uint8_t slots[BZD_PAIRS_DEPTH_MAX];
 };
 
-/** Goes on from its node, the root at first, and starts loading the next. Returns the pair beside which it
- * ends in a leaf, and until then NULL. */
+/** Descends one level from the path's node, which starts at the root, and prefetches the next node. Returns
+ * NULL until it reaches a leaf, and then the pair next to which the search ends. */
 const struct bzd_pair *bzd_pairs_load_ahead(struct bzd_pair_way *way);
 
-/** The entry of a pair if it is there, or else of any with its code; NULL: there is none. */
+/** Returns the entry of the pair if the tree has it, otherwise that of any pair with the same code, or
+ * NULL. */
 const uint8_t *bzd_pairs_kin(const struct bzd_pairs *root, const struct bzd_pair_way *way);
 
 static inline bool bzd_pairs_has(const struct bzd_pairs *root, struct bzd_pair pair) {
     return bzd_pairs_kin(root, &(struct bzd_pair_way){.pair = pair}) == pair.entry;
 }
 
-/** Where the nodes of some trees come from. */
+/** The allocator and the memory account of a set of trees. */
 struct bzd_pair_memory {
     const blitzdb_env *env;
-    uint64_t bytes; /**< by which changes have made them grow; copies of shared nodes do not count */
+    uint64_t bytes; /**< the growth through changes; copies of shared nodes are not counted */
 };
 
-/** Adds a pair or removes it, unless that is so already. False: no memory, and the set is as it was. */
+/** Adds or removes a pair, unless the tree is already in that state. Without memory it returns false, and the
+ * set of pairs is unchanged. */
 bool bzd_pairs_change(struct bzd_pairs **root, struct bzd_pair_memory *memory, const struct bzd_pair_way *way,
                       bool adds);
 
-/** Returns the root. */
+/** Adds an owner to a tree, and returns its root. */
 struct bzd_pairs *bzd_pairs_retain(struct bzd_pairs *root);
 void bzd_pairs_release(struct bzd_pairs *root, const blitzdb_env *env);
 /** Frees the last few leaves of a tree whose nodes have no other owner. Returns the root, or NULL if nothing
- * is left. What is left can only be freed. */
+ * is left. The remainder is good only for being freed. */
 struct bzd_pairs *bzd_pairs_free_piece(struct bzd_pairs *root, const blitzdb_env *env);
 
 #endif

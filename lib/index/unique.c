@@ -1,6 +1,6 @@
 #include "index/unique.h"
 
-/** One unique field, with its tree as it is or as it would be. */
+/** The check of one unique field. Its tree is the real one, or a copy with the changes of a transaction. */
 struct trial {
     const struct bzd_index *index;
     const struct bzd_field *field;
@@ -22,7 +22,7 @@ static bool has_value(const struct trial *trial, const uint8_t *entry, const str
     return false;
 }
 
-/** Whether an entry of the tree, but for `own`, has a value of this one. */
+/** Returns true if an entry of the tree other than `own` shares a value with `entry`. */
 static bool clashes(const struct trial *trial, const uint8_t *entry, const uint8_t *own) {
     const uint64_t count = bzd_pairs_count(trial->tree);
     for (struct bzd_codes codes = live_codes(trial, entry); bzd_field_next(trial->field, &codes);)
@@ -37,7 +37,7 @@ static bool clashes(const struct trial *trial, const uint8_t *entry, const uint8
     return false;
 }
 
-/** Of the lowest of some fields. */
+/** Begins the check of the lowest field in the mask `fields`. */
 static struct trial trial_of(const struct bzd_index *index, uint64_t fields, int64_t now_ms) {
     int field = __builtin_ctzll(fields);
     return (struct trial){index, &index->fields[field], index->trees[field], now_ms};
@@ -66,13 +66,15 @@ static const uint8_t *covered_at(const struct trial *trial, const struct bzd_txn
     return ref != 0 ? bzd_index_covered(trial->index, bzd_arena_at(txn_key->shard->arena, ref)) : NULL;
 }
 
-/** Takes the old entry of a draft out of the trial's tree, or checks the new one and `adds` it. */
+/** Removes the old entry of a staged key from the tree. With `adds`, it checks the new entry and adds it
+ * instead. */
 static blitzdb_status try_draft(struct trial *trial, const struct bzd_txn_key *txn_key, bool adds,
                                 bool is_alone) {
     const struct bzd_index *index = trial->index;
     const uint8_t *before = covered_at(trial, txn_key, txn_key->old_ref),
                   *after = covered_at(trial, txn_key, txn_key->staged);
-    const bool is_in_place = txn_key->present && txn_key->staged == 0; /* that never changes a unique field */
+    /* An edit in place never changes a unique field. */
+    const bool is_in_place = txn_key->present && txn_key->staged == 0;
     if (txn_key->change == BZD_CHANGE_NONE || is_in_place ||
         (bzd_index_due_ms(index, before) == BZD_NEVER &&
          bzd_field_is_same(bzd_field_stored(trial->field, before), bzd_field_stored(trial->field, after))))

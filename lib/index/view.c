@@ -1,5 +1,5 @@
-/** An entry that leaves its table goes to the newest view. One that closes hands what it has to the one
- * before it, and the oldest frees it. */
+/** An entry that leaves its table is given to the newest view. A view that closes passes its retired entries
+ * to the next older view, and the oldest view frees them. */
 #include "index/view.h"
 
 #include "index/build.h"
@@ -106,7 +106,8 @@ bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry) {
     return !view->has_expired || bzd_index_is_live(view->index, entry, view->now_ms);
 }
 
-/** An entry that is still in its table is known to the newest view of an index if it is to any. */
+/** Returns true if a view of the index contains an entry that is still in its table. If any view contains it,
+ * the newest one does. */
 static bool is_known(const struct bzd_index *index, const uint8_t *entry) {
     const struct bzd_view *view = index->all->newest_view;
     while (view->index != index)
@@ -135,7 +136,8 @@ static __attribute__((cold)) bzd_ref root_of(const struct bzd_shard *shard, bzd_
     return value.trees->root;
 }
 
-/** What an entry has from the one that it replaces. Its writer may still be an owner of a new root. */
+/** Returns the bytes that a new entry shares with the entry that it replaces. The writer may still be an
+ * owner of a new root. */
 static __attribute__((cold)) uint64_t inherited_bytes(const struct bzd_shard *shard, bzd_ref old_root,
                                                       bzd_ref new_ref) {
     bzd_ref root = root_of(shard, new_ref);
@@ -161,7 +163,8 @@ __attribute__((cold)) bool bzd_view_keeps(struct bzd_indexes *all, const struct 
     if (shared <= inherited)
         return false;
     if (bzd_head_is_shared(bzd_heap_head(heap, root)))
-        return true; /* the other owner may be no retired entry, and free what would be credited */
+        /* The other owner may not be a retired entry, and could free the bytes that would be credited. */
+        return true;
     all->newest_view->left_bytes += shared - inherited;
     all->lock.store->retired_bytes += shared - inherited;
     return false;
@@ -181,7 +184,7 @@ __attribute__((cold)) void bzd_view_retire(struct bzd_guard *guard, struct bzd_s
     struct bzd_store *store = all->lock.store;
     struct bzd_retired *retired = create_retired(all);
     if (retired == NULL)
-        return; /* the entry stays in its arena, and goes with that */
+        return; /* The entry stays in its arena, and is freed with the arena. */
     retired->next = NULL;
     retired->shard = shard;
     retired->ref = ref;

@@ -4,7 +4,7 @@
 
 #include "query/datum.h"
 
-/** A field of the hashes that the index does not have; NULL: the query has failed. */
+/** Describes a hash field that the index does not declare. Returns NULL if the query has failed. */
 static const struct bzd_field *undeclared(struct bzd_execution *execution, const char *name, bool is_number) {
     if (execution->view.declared->type != BLITZDB_TYPE_HASH) {
         bzd_execution_fail(execution, BLITZDB_INVALID, name,

@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief The columns of an answer, checked; what they hold for a key; and the order that they give.
+ * @brief The result columns of a query: their validation, their value for a key, and the sort order that they
+ * define.
  */
 #ifndef BZD_COLUMN_H
 #define BZD_COLUMN_H
@@ -9,28 +10,31 @@
 
 struct bzd_column {
     uint32_t kind;                            /**< ::blitzdb_column_kind */
-    const struct bzd_field *field;            /**< NULL for VALUE and a COUNT of keys */
-    const struct bzd_field_distance *measure; /**< of a DISTANCE */
+    const struct bzd_field *field;            /**< NULL for VALUE, and for a COUNT of all keys */
+    const struct bzd_field_distance *measure; /**< set only for a DISTANCE column */
 };
 
-/** What rows are compared by. */
+/** One term of the sort order. */
 struct bzd_sort_key {
     size_t column;
     int32_t order;
-    const blitzdb_field *words; /**< says how bytes compare; NULL: as they are */
+    /** the field whose rules compare byte strings; NULL compares them as they are */
+    const blitzdb_field *words;
 };
 
 struct bzd_columns {
     struct bzd_column *all;
     size_t count;
-    struct bzd_sort_key *sort_keys; /**< the weightiest first; no two groups are equal in all */
+    /** The most significant key comes first. The GROUP columns are appended, so that no two groups compare
+     * equal. */
+    struct bzd_sort_key *sort_keys;
     size_t sort_key_count;
     bool are_grouped;
 };
 
-/** Those of the query, into zeroed memory; false: it has failed. */
+/** Initializes zeroed `columns` from the query. Returns false if the query has failed. */
 bool bzd_columns_init(struct bzd_columns *columns, struct bzd_execution *execution);
-/** The same for one. */
+/** Initializes one zeroed column. Returns false if the query has failed. */
 bool bzd_column_init(struct bzd_column *column, struct bzd_execution *execution, uint32_t kind,
                      const char *name);
 

@@ -25,7 +25,7 @@ bool bzd_datum_to_number(const blitzdb_datum *given, blitzdb_datum *number_out) 
     return number_out->kind != BLITZDB_DATUM_NONE;
 }
 
-/** The bits of the whole part of a number from -2^63 to 2^64, which itself has 0. */
+/** Returns the integer part of a number between -2^63 and 2^64, modulo 2^64. */
 static uint64_t whole_bits(const blitzdb_datum *number) {
     if (number->kind != BLITZDB_DATUM_REAL)
         return (uint64_t)number->integer;
@@ -38,12 +38,12 @@ int bzd_datum_compare(const blitzdb_datum *a, const blitzdb_datum *b) {
     int order = (a->real > b->real) - (a->real < b->real);
     if (order != 0 || (a->kind == BLITZDB_DATUM_REAL && b->kind == BLITZDB_DATUM_REAL))
         return order;
-    /* Both are whole and round to one double, so they are close. */
+    /* Both numbers are integers that round to the same double, so their difference is small. */
     int64_t difference = (int64_t)(whole_bits(a) - whole_bits(b));
     return (difference > 0) - (difference < 0);
 }
 
-/** A code with no other between it and the number. */
+/** Returns a code such that no other code lies between it and the number. */
 static uint64_t code_beside(const blitzdb_datum *number, uint32_t format) {
     if (format == BLITZDB_NUMBER_FLOATING)
         return bzd_code_of_real(number->real);

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Data as callers see them, and the codes of numbers: compared and converted without rounding.
+ * @brief Converts between blitzdb_datum and the sort codes of numbers, and compares numbers without rounding.
  */
 #ifndef BZD_DATUM_H
 #define BZD_DATUM_H
@@ -13,16 +13,17 @@ static inline struct bzd_slice bzd_datum_bytes(const blitzdb_datum *datum) {
     return bzd_slice_of(datum->bytes.data, datum->bytes.size);
 }
 
-/** The number that a code of a ::blitzdb_number_format stands for. */
+/** Decodes the sort code of a number in a ::blitzdb_number_format. */
 void bzd_datum_of_code(uint32_t format, uint64_t code, blitzdb_datum *datum_out);
-/** NaN is absent. */
+/** Makes a datum of a double. NaN becomes the absent value. */
 void bzd_datum_of_real(double real, blitzdb_datum *datum_out);
-/** Brings a caller's number into the form in which numbers are given out; false: it is none. */
+/** Normalizes a caller's number to the form that results have. Returns false if the datum is not a number. */
 bool bzd_datum_to_number(const blitzdb_datum *given, blitzdb_datum *number_out);
-/** Of two numbers in that form: -1, 0 or 1. */
+/** Compares two normalized numbers, and returns -1, 0 or 1. */
 int bzd_datum_compare(const blitzdb_datum *a, const blitzdb_datum *b);
 
-/** The nearest code at a number or on one `side` of it, 1 above and -1 below. False: there is none. */
+/** Finds the nearest code on one side of a number: above it if `side` is 1, and below it if `side` is -1. The
+ * number's own code qualifies unless `is_excluded` is set. Returns false if there is no such code. */
 bool bzd_datum_bound(const blitzdb_datum *number, uint32_t format, int side, bool is_excluded,
                      uint64_t *code_out);
 

@@ -4,15 +4,15 @@
 #include "query/result.h"
 #include "write/core.h"
 
-/** The way from the keys that pass to the answer. */
+/** The state of the pipeline that turns matching keys into result rows. */
 struct cursor {
     struct bzd_index_scan scan;
     struct bzd_result result;
-    struct bzd_column near; /* has a gauge if only the nearest keys count */
+    struct bzd_column near; /* has a `measure` if the query wants only the nearest keys */
     uint64_t total;
-    uint64_t step;   /* of a walk in order: what the codes of the latest keys have in common */
-    bool counts;     /* the total is wanted, and ranks do not tell it */
-    bool holds_back; /* no row may be shown before the walk is over */
+    uint64_t step;   /* in an ordered scan, the ordered part of the latest key's code */
+    bool counts;     /* the total is wanted, and cannot be computed from ranks */
+    bool holds_back; /* no row may be emitted before the scan has ended */
     bool has_enough;
 };
 
@@ -37,7 +37,7 @@ static bool take_nearest(void *user, struct bzd_key_batch *batch, uint64_t keys)
     return true;
 }
 
-/** As bzd_index_scan(), but only the nearest keys are handed on. */
+/** Works like bzd_index_scan(), but passes on only the nearest keys. */
 static void scan_nearest(const struct bzd_index_scan *outer, const struct bzd_field_distance *measure) {
     static const struct bzd_sort_key ascending = {.order = 1};
     struct bzd_execution *execution = outer->execution;
@@ -65,7 +65,8 @@ static void report_total(const struct bzd_execution *execution, uint64_t total) 
         *execution->query.total_out = total;
 }
 
-/** In a walk in order: whether this key, and so every later one, comes behind all earlier ones. */
+/** Returns true if this key of an ordered scan, and so every later key, sorts after all earlier keys. The
+ * code of a word orders only its first four bytes. */
 static bool is_next_step(struct cursor *cursor, uint64_t code) {
     const uint64_t before = cursor->step;
     const bool is_word = cursor->scan.order->is.kind == BLITZDB_FIELD_WORD;
@@ -148,7 +149,7 @@ static void return_groups(struct cursor *cursor) {
     else if (useful == NULL && scan->root->count != BZD_UNKNOWN)
         bzd_grouping_take_count(grouping, scan->root->count);
     else if (scan->execution->view.keys[0] == NULL && bzd_grouping_reads_entries(grouping, useful))
-        bzd_index_scan(scan, NULL); /* in the order of memory */
+        bzd_index_scan(scan, NULL); /* This visits the entries in the order of their addresses. */
     else
         bzd_index_scan(scan, useful);
     report_total(scan->execution, grouping->table.count);
@@ -172,7 +173,7 @@ static void run(struct bzd_execution *execution, blitzdb_row_fn fn, void *user) 
 }
 
 static blitzdb_status check(const blitzdb_query *query, blitzdb_error *error) {
-    if (query->struct_size != sizeof *query) /* no header has had another */
+    if (query->struct_size != sizeof *query) /* Every release has had this size. */
         return bzd_error_struct_size(error, "options of the query", query->struct_size, sizeof *query);
     if (query->index == NULL || !bzd_size_is_valid(query->columns, query->column_count) ||
         query->flags > BLITZDB_QUERY_WHOLE_HASH)

@@ -1,31 +1,31 @@
 #include "query/distance.h"
 
-#include <math.h> /* its macros only: the library is not linked with libm */
+#include <math.h> /* only for macros, because the library is not linked with libm */
 #include <string.h>
 
 #include "base/bytes.h"
 #include "base/sphere.h"
 
-/* A test compiles this file once more with BZD_DISTANCE_PORTABLE. */
+/* A test compiles this file a second time with BZD_DISTANCE_PORTABLE. */
 #if !defined(BZD_DISTANCE_PORTABLE) && defined(__x86_64__)
 #include <immintrin.h>
 #define ON_X86
 #endif
 
 enum {
-    STEP_SIZE = 64, /**< one line of the cache is summed while another is asked for */
-    OWN_SQUARE = 0, /**< as a metric: of the vector's length */
+    STEP_SIZE = 64, /**< one cache line is summed while another is prefetched */
+    OWN_SQUARE = 0, /**< an internal metric: the square of the vector's own length */
 };
 
-/** In a sum of squares below this, what floats lose by underflow could matter. */
+/** Below this sum of squares, the underflow of floats could affect the result. */
 static const double square_min = 1e-24;
 
 struct sums {
-    double square;  /**< of v - o for L2, else of v */
-    double product; /**< of v and o; L2 has no use for it */
+    double square;  /**< the sum of squares of (vector - origin) for L2, otherwise of the vector */
+    double product; /**< the inner product of the vector and the origin; L2 does not use it */
 };
 
-/** Four floats, which the compiler keeps in a register of SSE or NEON. */
+/** Four floats, which the compiler keeps in an SSE or NEON register. */
 typedef float __attribute__((vector_size(16))) quad;
 
 static float weight_of(const struct bzd_origin *origin) {
@@ -69,7 +69,7 @@ WITH_AVX2 static struct sums sum_avx2(const struct bzd_origin *origin, const uin
 }
 #endif
 
-/** As far as the bytes of the vector are whole steps. */
+/** Sums the part of the vector that consists of whole steps. */
 static struct sums sum_floats(const struct bzd_origin *origin, const uint8_t *vector, const uint8_t *ahead) {
 #ifdef ON_X86
     if (__builtin_cpu_supports("avx2") && __builtin_cpu_supports("fma"))
@@ -91,8 +91,8 @@ static struct sums sum_floats(const struct bzd_origin *origin, const uint8_t *ve
     return (struct sums){total_of(squares[0] + squares[1]), total_of(products[0] + products[1])};
 }
 
-/** Adds the rest in doubles, which nothing finite overflows; starts anew in these if floats were too narrow.
- */
+/** Adds the rest of the vector in doubles, which no finite input can overflow. If the float sums overflowed
+ * or underflowed, it sums the whole vector again. */
 static struct sums complete(const struct bzd_origin *origin, const uint8_t *vector, struct sums sums) {
     size_t at = origin->size - origin->size % STEP_SIZE;
     if (sums.square < square_min || !isfinite(sums.square + sums.product) ||
@@ -118,7 +118,7 @@ static double distance_of(const struct bzd_origin *origin, struct sums sums) {
         return sums.square;
     if (origin->metric == BLITZDB_METRIC_INNER || sums.product == 0)
         return 1 - sums.product;
-    /* The root comes last, so that a vector is exactly 0 from itself. */
+    /* The square root comes last, so that the distance of a vector from itself is exactly 0. */
     const double share = sums.product * sums.product / (sums.square * origin->square);
     const double cosine = share >= 1 ? 1 : bzd_sqrt(share);
     return 1 - __builtin_copysign(cosine, sums.product);

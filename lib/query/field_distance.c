@@ -3,12 +3,12 @@
 #include <math.h>
 
 enum {
-    LEAD_BYTES = 8192, /* by which loading is ahead of summing */
-    LEAD_MAX = 16,     /* the same in vectors */
-    ANCHOR_END = 32,   /* in the entry of a hash with a usual key */
+    LEAD_BYTES = 8192, /* how far the prefetching runs ahead of the summing */
+    LEAD_MAX = 16,     /* the limit of that lead, in vectors */
+    ANCHOR_END = 32,   /* the offset at which the anchor ends in the entry of a hash with a typical key */
 };
 
-/** Returns what is wrong, or NULL. */
+/** Sets the vector or point from which to measure. Returns an error text, or NULL on success. */
 static const char *aim(struct bzd_field_distance *measure, blitzdb_bytes from) {
     const blitzdb_field *field = &measure->field->is;
     if (field->kind == BLITZDB_FIELD_VECTOR)
@@ -46,14 +46,15 @@ double bzd_field_distance_of(const struct bzd_field_distance *measure, struct bz
                                                          : (double)NAN;
 }
 
-/** Where the vector of a key probably is: the entry of a struct, the item of a hash. It is not touched. */
+/** Returns where the vector of a key probably is, without reading that memory. It is in the entry of a
+ * struct, or in an item of a hash. */
 static struct bzd_slice block_of(const struct bzd_field *field, const uint8_t *entry) {
     if (field->source.data == NULL)
         return bzd_slice_of(entry, 0);
     return bzd_type_hash_guess(field->heap, bzd_type_hash_load(field->heap, entry), field->hash);
 }
 
-/** NULL: it has none. */
+/** Returns the vector of a key, or NULL if the key has none. */
 static const uint8_t *vector_of(const struct bzd_field *field, const uint8_t *entry, struct bzd_slice block,
                                 int64_t now_ms) {
     if (field->source.data == NULL)
@@ -63,7 +64,8 @@ static const uint8_t *vector_of(const struct bzd_field *field, const uint8_t *en
     return bzd_field_bytes(field, entry, now_ms).data;
 }
 
-/** Lists some keys, and behind a whole bunch the next one, which will probably be asked for too. */
+/** Lists the entries of `keys`. After a full batch it also lists the next batch, which will probably be
+ * measured too. */
 static unsigned list_entries(const struct bzd_key_batch *batch, uint64_t keys, const uint8_t *entries_out[]) {
     const unsigned end = keys == UINT64_MAX ? batch->filled : 0;
     unsigned count = 0;
@@ -74,7 +76,8 @@ static unsigned list_entries(const struct bzd_key_batch *batch, uint64_t keys, c
     return count;
 }
 
-/** A hash is reached in two steps, so these begin a bunch and half a bunch ahead of the key `at`. */
+/** Prefetches hashes. Reaching a hash takes two dependent loads, so they start one batch and half a batch
+ * ahead of the key `at`. */
 static inline __attribute__((always_inline)) void
 load_hashes(const struct bzd_heap *heap, const uint8_t *const entries[], unsigned at, unsigned count) {
     if (at + BZD_KEY_BATCH_MAX < count) {
@@ -85,10 +88,11 @@ load_hashes(const struct bzd_heap *heap, const uint8_t *const entries[], unsigne
         (void)bzd_type_hash_load(heap, entries[at + BZD_KEY_BATCH_MAX / 2]);
 }
 
-/** While one vector is summed a later one is loaded, so far ahead that memory is never idle. */
+/** Measures the vectors of `keys`. While one vector is summed, a later one is prefetched, far enough ahead to
+ * keep the memory busy. */
 static void measure_vectors(const struct bzd_field_distance *measure, struct bzd_key_batch *batch,
                             uint64_t keys, double distances_out[]) {
-    const struct bzd_field field = *measure->field; /* which no store can change */
+    const struct bzd_field field = *measure->field; /* The compiler knows that no store changes this copy. */
     const unsigned lead = field.is.size > LEAD_BYTES / LEAD_MAX ? 1 + LEAD_BYTES / field.is.size : LEAD_MAX;
     const uint8_t *entries[2 * BZD_KEY_BATCH_MAX];
     struct bzd_slice blocks[BZD_KEY_BATCH_MAX + LEAD_MAX];

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The distances of keys from a vector or a point.
+ * @brief Measures how far the vector or point field of keys is from a given vector or point.
  */
 #ifndef BZD_FIELD_DISTANCE_H
 #define BZD_FIELD_DISTANCE_H
@@ -8,20 +8,20 @@
 #include "query/distance.h"
 #include "query/key_batch.h"
 
-/** What distances in a field are taken from. */
+/** A field, and the vector or point from which its distances are measured. */
 struct bzd_field_distance {
     const struct bzd_field *field;
     struct bzd_origin origin;
     double point[2];
 };
 
-/** NULL: the query has failed. */
+/** Validates `from` for the field, and creates the state. Returns NULL if the query has failed. */
 const struct bzd_field_distance *bzd_field_distance_create(struct bzd_execution *execution,
                                                            const struct bzd_field *field, blitzdb_bytes from);
-/** NaN: the bytes of the field have none. */
+/** Returns the distance of one field value, or NaN if the value has none. */
 double bzd_field_distance_of(const struct bzd_field_distance *measure, struct bzd_slice bytes);
 
-/** Of some keys; returns those that have one. */
+/** Computes the distances of `keys`, and returns the keys that have a distance. */
 uint64_t bzd_field_distance_of_keys(const struct bzd_field_distance *measure, struct bzd_key_batch *batch,
                                     uint64_t keys, double distances_out[]);
 

@@ -3,11 +3,11 @@
 #include "query/datum.h"
 #include "query/planner.h"
 
-/** What the keys of a bunch have in a column GROUP. */
+/** The values of one GROUP column for the keys of a batch. */
 struct bzd_group_key {
     size_t column;
     uint64_t having;
-    uint64_t unsure; /* those whose code does not tell all: they have `bytes` */
+    uint64_t unsure; /* the keys whose code does not identify the value; `bytes` is set for them */
     uint64_t codes[BZD_KEY_BATCH_MAX];
     struct bzd_slice bytes[BZD_KEY_BATCH_MAX];
 };
@@ -16,7 +16,7 @@ static bool is_number(const struct bzd_field *field) {
     return field->is.kind == BLITZDB_FIELD_NUMBER;
 }
 
-/** Whether keys with this code have the same bytes. */
+/** Returns true if all keys with this code have the same bytes in the field. */
 static inline bool code_holds_word(const struct bzd_view *view, const struct bzd_field *field,
                                    uint64_t code) {
     if (bzd_words_are_folded(&field->is))
@@ -42,7 +42,8 @@ static void read_words(struct bzd_group_key *group_key, const struct bzd_field *
     }
     if (is_coded)
         bzd_key_batch_bytes(batch, group_key->unsure, field, group_key->bytes);
-    /* All spellings of a word have one code, and would crowd the table. */
+    /* All spellings of a case-insensitive word have the same code and would collide, so the bytes are hashed
+     * instead. */
     for (uint64_t left = group_key->having; is_folded && left != 0;) {
         unsigned i = bzd_key_batch_next(&left);
         group_key->codes[i] = bzd_heap_hash(batch->execution->view.heap, group_key->bytes[i]);
@@ -92,7 +93,7 @@ static struct bzd_row_group *add_group(struct bzd_grouping *grouping, const uint
 }
 
 static struct bzd_row_group *find_group(struct bzd_grouping *grouping, const uint8_t *entry, unsigned key) {
-    /* Begins with a secret, so that nobody can choose numbers that crowd the table. */
+    /* The hash starts from a secret, so that nobody can choose numbers that collide. */
     uint64_t hash = grouping->secret;
     for (size_t i = 0; i < grouping->group_key_count; i++)
         hash = bzd_lookup_table_mix(hash ^ grouping->group_keys[i].codes[key]);
@@ -115,7 +116,7 @@ static bool find_groups(struct bzd_grouping *grouping, struct bzd_key_batch *bat
     if (grouping->execution->status != BLITZDB_OK ||
         !bzd_lookup_table_reserve(&grouping->table, grouping->execution, keys))
         return false;
-    /* In the tree of their field the keys of a group stand together. */
+    /* When the scan follows the tree of the GROUP field, the keys of a group are adjacent. */
     const bool are_sorted = grouping->columns->all[grouping->group_keys->column].field == batch->coded;
     for (struct bzd_row_group *group = NULL; keys != 0;) {
         unsigned i = bzd_key_batch_next(&keys);
@@ -159,7 +160,8 @@ static void add_numbers(const struct bzd_grouping *grouping, size_t index, struc
     if (grouping->group_key_count == 0 && format == BLITZDB_NUMBER_FLOATING &&
         (kind == BLITZDB_COLUMN_SUM || kind == BLITZDB_COLUMN_AVG)) {
         struct bzd_accumulator *accumulator = &grouping->groups->accumulators[index];
-        double sum = accumulator->sum; /* in a register: each addition waits for the one before */
+        /* Each addition depends on the previous one, so a register is faster. */
+        double sum = accumulator->sum;
         for (; keys != 0; accumulator->count++)
             sum += bzd_real_of_code(codes[bzd_key_batch_next(&keys)]);
         accumulator->sum = sum;

@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Puts keys into groups and adds them up, a column of a bunch at a time.
+ * @brief Hash aggregation (GROUP BY). It assigns keys to groups and updates the aggregates, one column of a
+ * key batch at a time.
  */
 #ifndef BZD_GROUPING_H
 #define BZD_GROUPING_H
@@ -8,10 +9,12 @@
 #include "query/column.h"
 #include "query/lookup_table.h"
 
-/** What a group knows of a column. */
+/** The state of one column in one group. */
 struct bzd_accumulator {
-    uint64_t count; /**< of the keys that have the field */
-    uint64_t code;  /**< of the group's value, the least or the greatest; the low half of a sum of integers */
+    uint64_t count; /**< the number of keys that have the field */
+    /** The code of the group's value, its minimum or its maximum. For a sum of integers it is the low
+     * half. */
+    uint64_t code;
     union {
         int64_t high;
         double sum;
@@ -21,32 +24,33 @@ struct bzd_accumulator {
 
 struct bzd_row_group {
     struct bzd_row_group *next;
-    const uint8_t *entry;                  /**< of one of its keys */
-    struct bzd_accumulator accumulators[]; /**< by column */
+    const uint8_t *entry;                  /**< the entry of one key of the group */
+    struct bzd_accumulator accumulators[]; /**< one for each column */
 };
 
 struct bzd_grouping {
     struct bzd_execution *execution;
     const struct bzd_columns *columns;
-    struct bzd_group_key *group_keys; /**< one for each column GROUP */
+    struct bzd_group_key *group_keys; /**< one for each GROUP column */
     size_t group_key_count;
     struct bzd_row_group *groups;
-    struct bzd_row_group *of_keys[BZD_KEY_BATCH_MAX]; /**< of the bunch at hand */
+    struct bzd_row_group *of_keys[BZD_KEY_BATCH_MAX]; /**< the group of each key in the current batch */
     uint64_t secret;
-    struct bzd_lookup_table table; /**< counts the groups */
+    struct bzd_lookup_table table; /**< finds the groups, and counts them */
 };
 
-/** NULL: the query has failed. */
+/** Creates the state of an aggregation. Returns NULL if the query has failed. */
 struct bzd_grouping *bzd_grouping_create(struct bzd_execution *execution, const struct bzd_columns *columns);
 
-/** The field whose codes would save the most, or NULL. */
+/** Returns the field whose tree is the most useful to scan, or NULL if no column has a field. */
 const struct bzd_field *bzd_grouping_field(const struct bzd_grouping *grouping);
-/** Whether the codes of that field are unlikely to tell all. */
+/** Returns true if the aggregation will probably have to read the entries even with the codes of that
+ * field. */
 bool bzd_grouping_reads_entries(const struct bzd_grouping *grouping, const struct bzd_field *field);
 
-/** A ::bzd_key_batch_fn. */
+/** Adds keys to their groups. It is a ::bzd_key_batch_fn. */
 bool bzd_grouping_take(void *user, struct bzd_key_batch *batch, uint64_t keys);
-/** Takes the number of all keys in their place, if no column has a field. */
+/** Sets all counts directly. This replaces the scan if no column has a field. */
 void bzd_grouping_take_count(struct bzd_grouping *grouping, uint64_t count);
 
 void bzd_grouping_read(const struct bzd_grouping *grouping, const struct bzd_row_group *group, size_t index,

@@ -1,10 +1,10 @@
 #include "query/index_scan.h"
 
-/** Pairs that are yet to be looked at. */
+/** A range of a tree that has not been scanned yet. */
 struct span {
     const struct bzd_pairs *tree;
-    const struct bzd_field *field; /* of the tree, or NULL */
-    const struct bzd_plan *test;   /* whose candidates they are, or NULL */
+    const struct bzd_field *field; /* the field of the tree; NULL for a tree of keys */
+    const struct bzd_plan *test;   /* the predicate whose candidates these are, or NULL */
     uint64_t rank;
     uint64_t count;
     struct bzd_pair_run run;
@@ -50,7 +50,7 @@ static uint64_t select_keys(struct bzd_index_scan *scan, const struct span *span
     return scan->seen != NULL ? bzd_lookup_table_add_keys(scan->seen, batch, keys) : keys;
 }
 
-/** 0: the effort is spent. */
+/** Returns the size of the next batch, or 0 if the query's `effort` is used up. */
 static unsigned next_count(const struct bzd_index_scan *scan, uint64_t left) {
     const uint64_t effort = scan->execution->query.effort;
     uint64_t most = scan->is_short ? BZD_KEY_BATCH_MAX / 4 : BZD_KEY_BATCH_MAX;
@@ -59,7 +59,7 @@ static unsigned next_count(const struct bzd_index_scan *scan, uint64_t left) {
     return (unsigned)(left < most ? left : most);
 }
 
-/** False, here and below: the walk is over. */
+/** Scans one range. This function and those below return false when the whole scan must end. */
 static bool scan_range(struct bzd_index_scan *scan, struct span *span) {
     struct bzd_execution *execution = scan->execution;
     struct bzd_key_batch batch;
@@ -135,7 +135,8 @@ void bzd_index_scan(struct bzd_index_scan *scan, const struct bzd_field *useful)
     }
 }
 
-/** A test of a field that every key has to pass, or NULL. Recursions here are not worth unfolding. */
+/** Returns a predicate on `field` that every key must pass, or NULL. Inlining the recursion would only add
+ * code. */
 static __attribute__((noinline)) const struct bzd_plan *test_of(const struct bzd_plan *whole,
                                                                 const struct bzd_field *field) {
     const struct bzd_plan *test = whole->field == field ? whole : NULL;
@@ -146,7 +147,8 @@ static __attribute__((noinline)) const struct bzd_plan *test_of(const struct bzd
 
 bool bzd_index_scan_has_order(const struct bzd_index_scan *scan, const struct bzd_field *field,
                               uint64_t wanted) {
-    /* Candidates are taken to be spread evenly over the order. They may all be at its end, hence a margin. */
+    /* The estimate assumes that the candidates are spread evenly over the order. The margin allows for the
+     * case that they are all at its end. */
     enum { MARGIN = 4 };
     if (!bzd_has_one_pair(field) || field->is.kind == BLITZDB_FIELD_POINT)
         return false;

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Goes through the trees, and hands on each key that passes a filter once.
+ * @brief The index scan. It walks the trees as the query plan says, and passes on each matching key once.
  */
 #ifndef BZD_INDEX_SCAN_H
 #define BZD_INDEX_SCAN_H
@@ -8,7 +8,7 @@
 #include "query/lookup_table.h"
 #include "query/planner.h"
 
-/** Zeroed but for the first four. */
+/** The state of a scan. The caller sets the first four members and zeroes the others. */
 struct bzd_index_scan {
     struct bzd_execution *execution;
     const struct bzd_plan *root;
@@ -18,17 +18,19 @@ struct bzd_index_scan {
     const struct bzd_field *order;
     struct bzd_lookup_table *seen;
     bool is_descending;
-    bool is_short;     /**< it will probably end after a few keys */
-    bool is_at_absent; /**< the keys that have the field of the order are through */
+    bool is_short;     /**< the scan will probably end after a few keys */
+    bool is_at_absent; /**< an ordered scan has reached the keys that lack its field */
 };
 
-/** In the cheapest way. If that is through all keys, then with the codes of `useful`, which may be NULL. */
+/** Scans in the cheapest order. If that means a full scan, it prefers the tree of `useful`, which may be
+ * NULL. */
 void bzd_index_scan(struct bzd_index_scan *scan, const struct bzd_field *useful);
 
-/** Whether bzd_index_scan_in_order() can go by a field, and will probably have so many keys sooner. */
+/** Returns true if bzd_index_scan_in_order() can use the field, and will probably find the first `wanted`
+ * keys faster than a scan followed by a sort. */
 bool bzd_index_scan_has_order(const struct bzd_index_scan *scan, const struct bzd_field *field,
                               uint64_t wanted);
-/** By the codes of a field, and then the keys without it. */
+/** Scans in the order of a field's codes, and then scans the keys that lack the field. */
 void bzd_index_scan_in_order(struct bzd_index_scan *scan, const struct bzd_field *field, bool is_descending);
 
 #endif

@@ -1,8 +1,9 @@
 /**
  * @file
- * @brief Up to 64 keys that go through a query together, so that their waits for memory overlap.
+ * @brief A batch of up to 64 keys that go through a query together, so that their cache misses overlap.
  *
- * A set of them is a mask. No entry is touched until something is needed that the codes do not tell.
+ * A subset of a batch is a bit mask. An entry is read only when the codes in the index do not have the needed
+ * information.
  */
 #ifndef BZD_KEY_BATCH_H
 #define BZD_KEY_BATCH_H
@@ -13,31 +14,32 @@ enum { BZD_KEY_BATCH_MAX = 64 };
 
 struct bzd_key_batch {
     struct bzd_execution *execution;
-    const struct bzd_field *coded; /**< each key has this field, with the code of its pair; or NULL */
+    /** a field that every key has, with its code in the key's pair; or NULL */
+    const struct bzd_field *coded;
     uint64_t loaded;
-    uint64_t started; /**< keys that were loaded ahead with the bunch before */
-    unsigned filled;  /**< pairs; behind those of the bunch come those of the next */
-    const struct bzd_page *roots[BZD_KEY_BATCH_MAX]; /**< of the hashes that are `loaded` */
+    uint64_t started; /**< the keys that were already prefetched with the previous batch */
+    unsigned filled;  /**< the number of pairs, including those of the next batch, which follow */
+    const struct bzd_page *roots[BZD_KEY_BATCH_MAX]; /**< the root pages of the hashes in `loaded` */
     struct bzd_pair pairs[2 * BZD_KEY_BATCH_MAX];
 };
 
-/** Takes some keys of a bunch, at least one; false: it wants no more. */
+/** Receives a non-empty subset of a batch. It returns false to end the scan. */
 typedef bool (*bzd_key_batch_fn)(void *user, struct bzd_key_batch *batch, uint64_t keys);
 
-/** Takes the first key out of a set that has one. */
+/** Removes the first key from a non-empty subset, and returns its index. */
 static inline unsigned bzd_key_batch_next(uint64_t *keys) {
     unsigned index = (unsigned)__builtin_ctzll(*keys);
     *keys &= *keys - 1;
     return index;
 }
 
-/** The set of the first keys, 1 to 64. */
+/** Returns the subset of the first `count` keys, where `count` is 1 to 64. */
 static inline uint64_t bzd_key_batch_first(unsigned count) {
     return UINT64_MAX >> (BZD_KEY_BATCH_MAX - count);
 }
 
-/** Starts loading the entry of a pair, if there are so many: a usual key, and some bytes of its value.
- * Inline, or the compiler finds that it has no effect. */
+/** Prefetches a typical key and `bytes` of its value, if the pair `index` exists. The function must be
+ * inlined, or the compiler removes it as having no effect. */
 static inline __attribute__((always_inline)) void bzd_key_batch_prefetch(const struct bzd_key_batch *batch,
                                                                          unsigned index, size_t bytes) {
     enum { NAME_BYTES = 22 };
@@ -47,16 +49,17 @@ static inline __attribute__((always_inline)) void bzd_key_batch_prefetch(const s
     }
 }
 
-/** Starts loading entries, and `with_fields` what the fields are in. */
+/** Prefetches the entries of `keys`. With `with_fields`, it also prefetches the memory that holds their
+ * fields. */
 void bzd_key_batch_load(struct bzd_key_batch *batch, uint64_t keys, bool with_fields);
 
-/* These two read a field of some keys, and return those that have it. */
+/* These two functions read a field of `keys`, and return the keys that have the field. */
 uint64_t bzd_key_batch_bytes(struct bzd_key_batch *batch, uint64_t keys, const struct bzd_field *field,
                              struct bzd_slice bytes_out[]);
 uint64_t bzd_key_batch_numbers(struct bzd_key_batch *batch, uint64_t keys, const struct bzd_field *field,
                                uint64_t codes_out[]);
 
-/** Those that have a field of any kind. */
+/** Returns those of `keys` that have the field, which may be of any kind. */
 uint64_t bzd_key_batch_having(struct bzd_key_batch *batch, uint64_t keys, const struct bzd_field *field);
 
 #endif

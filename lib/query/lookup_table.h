@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief A hash table in a query's memory, with linear probing: for groups, and keys that were seen.
+ * @brief A hash table with linear probing in a query's arena. It finds groups, and removes duplicate keys.
  */
 #ifndef BZD_LOOKUP_TABLE_H
 #define BZD_LOOKUP_TABLE_H
@@ -8,18 +8,18 @@
 #include "query/key_batch.h"
 
 struct bzd_lookup_slot {
-    uint64_t hash; /**< never 0 in one that is used */
+    uint64_t hash; /**< 0 only in a free slot */
     void *item;
 };
 
-/** Zeroed at first. */
+/** A zeroed table is empty. */
 struct bzd_lookup_table {
     struct bzd_lookup_slot *slots;
-    size_t size;  /**< a power of two */
-    size_t count; /**< whoever fills a slot counts it */
+    size_t size;  /**< the number of slots, a power of two */
+    size_t count; /**< the number of used slots; the code that fills a slot increments it */
 };
 
-/** Spreads the bits of a number; no two give the same, and only 0 gives 0. */
+/** Mixes the bits of a number. The function is a bijection, and only 0 maps to 0. */
 static inline uint64_t bzd_lookup_table_mix(uint64_t number) {
     const uint64_t odd = 0x9E3779B97F4A7C15u;
     number *= odd;
@@ -27,7 +27,7 @@ static inline uint64_t bzd_lookup_table_mix(uint64_t number) {
     return number ^ number >> 32;
 }
 
-/** The next slot from `*at` on, which is the hash at first, that has this hash or is free. */
+/** Returns the next slot from `*at` on that has this hash or is free. The caller starts `*at` at the hash. */
 static inline struct bzd_lookup_slot *bzd_lookup_table_next(const struct bzd_lookup_table *table,
                                                             uint64_t hash, uint64_t *at) {
     for (;;) {
@@ -37,10 +37,10 @@ static inline struct bzd_lookup_slot *bzd_lookup_table_next(const struct bzd_loo
     }
 }
 
-/** Makes room for as many more as there are keys in a set; false: the query has failed. */
+/** Makes room for one more item for each of `keys`. Returns false if the query has failed. */
 bool bzd_lookup_table_reserve(struct bzd_lookup_table *table, struct bzd_execution *execution, uint64_t keys);
 
-/** Adds some keys, and returns those that are new. */
+/** Adds `keys` to the table, and returns those that were not in it yet. */
 uint64_t bzd_lookup_table_add_keys(struct bzd_lookup_table *table, const struct bzd_key_batch *batch,
                                    uint64_t keys);
 

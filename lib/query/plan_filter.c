@@ -27,7 +27,7 @@ static bool word_passes(const blitzdb_field *field, const blitzdb_filter *filter
             bzd_words_compare(field, bzd_datum_bytes(&filter->upper), word) >= below);
 }
 
-/** Whether the words of a test are `word` and those of a text from `at` on. */
+/** Returns true if the phrase of `test` matches `word`, followed by the words of `text` from `at` on. */
 static bool phrase_passes(struct bzd_execution *execution, const struct bzd_plan *test, struct bzd_slice word,
                           struct bzd_slice text, size_t at) {
     const blitzdb_field *field = &test->field->is;
@@ -53,7 +53,8 @@ static bool words_pass(struct bzd_execution *execution, const struct bzd_plan *t
     return false;
 }
 
-/** Not inline: its array would be on the stack once for each level of the filter. */
+/** Evaluates one predicate. If it were inlined, its array would be on the stack once for each level of the
+ * filter. */
 static __attribute__((noinline)) uint64_t select_by_test(const struct bzd_plan *test,
                                                          struct bzd_key_batch *batch, uint64_t keys) {
     union {

@@ -4,9 +4,9 @@
 
 enum {
     DEPTH_MAX = 64,
-    COMPARED_MAX = 64, /* so many parts are compared with each other */
-    LOADED_EARLY = 8,  /* entries, while the end of the candidates is sought */
-    ORDERED_BYTES = 4, /* of the code of a word */
+    COMPARED_MAX = 64, /* at most this many parts of an AND or OR are compared with each other */
+    LOADED_EARLY = 8,  /* the entries that are prefetched while the candidates are counted */
+    ORDERED_BYTES = 4, /* the leading bytes of a word that its code keeps in order */
 };
 
 static bool refuse(struct bzd_execution *execution, const struct bzd_plan *test, const char *text) {
@@ -18,7 +18,8 @@ static void pass_none(struct bzd_plan *test) {
     test->high = 0;
 }
 
-/** Whether the candidates for a long word are known to have it, because the first does. */
+/** Returns true if all candidates for a long word contain it. That is known if they all have the same word
+ * and the first one matches. */
 static bool all_have_word(const struct bzd_execution *execution, const struct bzd_plan *test) {
     if (test->cost == 0 || test->field->is.kind != BLITZDB_FIELD_WORD ||
         test->filter->test != BLITZDB_TEST_EQUAL ||
@@ -36,11 +37,11 @@ static uint64_t count_candidates(const struct bzd_pairs *tree, const struct bzd_
         return bzd_pairs_count(tree) - first->rank;
     if (first->count == 0 || first->pairs[first->count - 1].code > test->high)
         return count < LOADED_EARLY ? count : bzd_pair_run_below(first, test->high + 1);
-    (void)bzd_pairs_run(tree, first->rank); /* starts loading the second run */
+    (void)bzd_pairs_run(tree, first->rank); /* This prefetches the second run. */
     return bzd_pairs_rank(tree, test->high + 1) - first->rank;
 }
 
-/** From codes to ranks. */
+/** Finds the predicate's range of codes in the tree, which gives its first candidate and its cost. */
 static void locate(const struct bzd_execution *execution, struct bzd_plan *test) {
     if (test->low > test->high) {
         test->cost = test->count = 0;
@@ -54,7 +55,8 @@ static void locate(const struct bzd_execution *execution, struct bzd_plan *test)
     }
 }
 
-/** One that has a value is not: somebody forgot its kind. */
+/** Returns true if a bound is open. A datum with a value but without a kind is a caller's mistake, and does
+ * not count. */
 static bool is_open(const blitzdb_datum *end) {
     return end->kind == BLITZDB_DATUM_NONE && end->integer == 0 && end->real == 0 && end->bytes.size == 0;
 }
@@ -81,7 +83,7 @@ static bool bound_number(struct bzd_execution *execution, struct bzd_plan *test)
     return true;
 }
 
-/** The candidates for words in a row are those of the rarest. */
+/** Plans a phrase. Its candidates are those of its rarest word. */
 static void bound_phrase(struct bzd_execution *execution, struct bzd_plan *test) {
     struct bzd_plan one = *test;
     struct bzd_slice word;
@@ -117,7 +119,7 @@ static bool bound_words(struct bzd_execution *execution, struct bzd_plan *test) 
             test->high = bzd_code_of_word(test->field, bzd_datum_bytes(&filter->upper)) | UINT32_MAX;
     } else if (filter->test == BLITZDB_TEST_PREFIX) {
         test->high = code | UINT64_MAX >> 8 * (word.size < ORDERED_BYTES ? word.size : ORDERED_BYTES);
-        /* A zero at its end looks like what fills the code of a shorter word. */
+        /* A zero byte at the end of the prefix looks like the padding in the code of a shorter word. */
         test->is_exact = word.size - 1 < ORDERED_BYTES && ((const uint8_t *)word.data)[word.size - 1] != 0;
     } else if (test->field->is.kind == BLITZDB_FIELD_TEXT) {
         bound_phrase(execution, test);
@@ -162,7 +164,8 @@ static void plan_test(struct bzd_execution *execution, struct bzd_plan *test) {
         locate(execution, test);
 }
 
-/** Two tests of one number are one. False: the AND has no other test of the part's. */
+/** Merges a predicate on a number into an earlier predicate of the AND on the same field. Returns false if
+ * there is none. */
 static bool narrow(const struct bzd_execution *execution, struct bzd_plan *all, const struct bzd_plan *part) {
     if (part->field == NULL || part->field->is.kind != BLITZDB_FIELD_NUMBER)
         return false;
@@ -233,7 +236,7 @@ static bool is_complete(const blitzdb_filter *filter) {
                                            : filter->parts != NULL || filter->part_count == 0;
 }
 
-/** Fills a zeroed plan. */
+/** Validates a filter, and builds its plan in the zeroed node `whole`. */
 static bool plan_filter(struct bzd_execution *execution, struct bzd_plan *whole, const blitzdb_filter *filter,
                         unsigned depth) {
     if (depth > DEPTH_MAX)

@@ -38,7 +38,8 @@ static bool reserve(struct bzd_result *result, size_t count) {
     return result->data != NULL;
 }
 
-/** Puts names and values behind the columns, and returns how many data that makes in all. */
+/** Appends the names and values of a hash to the columns, and returns the total number of values in the
+ * row. */
 static size_t read_hash(struct bzd_result *result, const uint8_t *block) {
     const struct bzd_view *view = &result->execution->view;
     size_t count = result->columns.count;
@@ -82,7 +83,7 @@ bool bzd_result_emit(struct bzd_result *result, const void *subject) {
 }
 
 bool bzd_result_emit_keys(struct bzd_result *result, struct bzd_key_batch *batch, uint64_t keys) {
-    enum { AHEAD = 40 }; /* each key loads one behind it, which may be of the next bunch */
+    enum { AHEAD = 40 }; /* Each key prefetches the key this far ahead, which may be in the next batch. */
     blitzdb_row row = {0};
     bzd_key_batch_load(batch, keys & ~(keys << AHEAD), false);
     batch->started = keys >> (BZD_KEY_BATCH_MAX - AHEAD);

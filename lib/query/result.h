@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief The rows of an answer on their way to the callback: kept until their order is known, then shown.
+ * @brief The result of a query. It buffers rows until their order is known, and then passes them to the
+ * callback.
  */
 #ifndef BZD_RESULT_H
 #define BZD_RESULT_H
@@ -13,23 +14,24 @@ struct bzd_result {
     blitzdb_row_fn fn;
     void *user;
     struct bzd_columns columns;
-    const struct bzd_grouping *grouping; /**< NULL: the subject of a row is an entry, not a group */
+    const struct bzd_grouping *grouping; /**< if NULL, the subject of a row is an entry, otherwise a group */
     struct bzd_top_n kept;
-    uint64_t emitted; /**< rows, those of the offset included */
-    uint64_t end;     /**< of the rows that are wanted */
+    uint64_t emitted; /**< the number of rows so far, including those skipped by the offset */
+    uint64_t end;     /**< offset plus limit: the number of rows after which the query ends */
     blitzdb_datum *data;
-    size_t capacity; /**< of `data` */
+    size_t capacity; /**< the capacity of `data` */
 };
 
-/** Of zeroed memory. False: the query has failed. */
+/** Initializes a zeroed result. Returns false if the query has failed. */
 bool bzd_result_init(struct bzd_result *result, struct bzd_execution *execution, blitzdb_row_fn fn,
                      void *user);
 
-/* False from these three: no more rows are wanted, or the query has failed. */
+/* These three functions pass a row to the callback, buffer a row, and emit the buffered rows in order. They
+ * return false if no more rows are wanted, or if the query has failed. */
 bool bzd_result_emit(struct bzd_result *result, const void *subject);
 bool bzd_result_keep(struct bzd_result *result, const void *subject);
 bool bzd_result_emit_kept(struct bzd_result *result);
-/** As bzd_result_emit() for some keys of a bunch, if rows have nothing else. */
+/** A faster bzd_result_emit() for `keys` of a batch, if the rows contain only the key. */
 bool bzd_result_emit_keys(struct bzd_result *result, struct bzd_key_batch *batch, uint64_t keys);
 
 #endif

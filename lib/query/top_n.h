@@ -1,9 +1,10 @@
 /**
  * @file
- * @brief Keeps the first n of the rows that it is offered, in memory for 2 n.
+ * @brief A top-N sort (ORDER BY with LIMIT). It keeps the first n rows in a buffer for 2n.
  *
- * Whenever that is full it is sorted and cut to n, and from then on most rows fall at one comparison with the
- * last of these. That takes as few comparisons as a heap, and merging is kinder to the caches where n is all.
+ * Whenever the buffer is full, it is sorted and cut to n rows. From then on, one comparison with the last of
+ * these rejects most new rows. This needs as few comparisons as a heap, and a merge sort uses the caches
+ * better when all rows are wanted.
  */
 #ifndef BZD_TOP_N_H
 #define BZD_TOP_N_H
@@ -11,27 +12,30 @@
 #include "query/column.h"
 
 struct bzd_top_n_row {
-    const void *subject;  /**< an entry, whose key decides ties, or a group */
-    blitzdb_datum data[]; /**< by criterion */
+    const void *subject;  /**< a group, or an entry whose key breaks ties */
+    blitzdb_datum data[]; /**< one value for each sort key */
 };
 
-/** Zeroed but for the first four. Without criteria, rows stay in the order in which they come. */
+/** The caller sets the first four members and zeroes the others. Without sort keys, rows keep the order in
+ * which they arrive. */
 struct bzd_top_n {
     struct bzd_execution *execution;
     const struct bzd_sort_key *sort_keys;
     size_t sort_key_count;
-    uint64_t wanted;             /**< n; not 0 */
-    struct bzd_top_n_row **rows; /**< behind `count` are spare ones, behind `capacity` is room for merging */
+    uint64_t wanted; /**< n, which is not 0 */
+    /** Reusable rows follow `count`, and the scratch space of the merge follows `capacity`. */
+    struct bzd_top_n_row **rows;
     size_t count;
     size_t capacity;
-    const struct bzd_top_n_row *last; /**< of the first n, when they were last cut */
+    const struct bzd_top_n_row *last; /**< the last of the first n rows, as of the latest cut */
 };
 
-/** The row to be offered next, for its data to be filled in; NULL: the query has failed. */
+/** Returns the row whose data the caller fills in before bzd_top_n_offer(), or NULL if the query has
+ * failed. */
 struct bzd_top_n_row *bzd_top_n_prepare(struct bzd_top_n *top, const void *subject);
 void bzd_top_n_offer(struct bzd_top_n *top);
 
-/** Sorts `rows` and returns their number, 0 if the query has failed. The next offer begins anew. */
+/** Sorts `rows`, and returns their number, or 0 if the query has failed. The next offer starts a new sort. */
 size_t bzd_top_n_finish(struct bzd_top_n *top);
 
 #endif
