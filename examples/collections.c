@@ -2,8 +2,8 @@
  * @file
  * @brief Keys that hold many elements: a player, a queue of jobs and a leaderboard.
  *
- * A collection comes to be with its first element and is gone with its last one. The same calls go through
- * the handle of a database, of a batch and of a frozen view.
+ * A collection is created with its first element and deleted with its last one. The same calls work through
+ * the handle of a database, of a batch and of a read view.
  */
 #include <inttypes.h>
 
@@ -77,7 +77,7 @@ static void win_a_game(blitzdb *db) {
     //! [batch]
 }
 
-/** A frozen view costs the same whatever the size, and stays as it is while the key changes. */
+/** Creating a read view takes constant time, and the view keeps its contents while the key changes. */
 static void compare_with_before(blitzdb *db) {
     //! [frozen]
     blitzdb_value *before;

@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief One step over keys that are not known beforehand: the first key says which is the second.
+ * @brief An optimistic transaction whose keys are not known in advance: the first key holds the name of the
+ * second.
  */
 #include <inttypes.h>
 

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Structs as values, an index over them, and queries: for some keys, for sums, and as text.
+ * @brief A secondary index over structs, and three queries: a sorted filter, sums by group, and a query text.
  */
 #include <inttypes.h>
 

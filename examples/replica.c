@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief A warm copy in a second process, which takes over when the first one ends.
+ * @brief A replica in a second process, which is promoted when the primary ends.
  *
  *     replica primary first.db | replica standby second.db
  */
@@ -16,11 +16,11 @@ static int send_bytes(void *file, const void *bytes, size_t size) {
 static void take_order(blitzdb *db) {
     int64_t number;
     check(blitzdb_increment(db, "orders", 6, 1, &number), "count");
-    check(blitzdb_sync(db), "sync"); /* only what is durable is given out */
+    check(blitzdb_sync(db), "sync"); /* Only durable changes are replicated. */
     fprintf(stderr, "order %lld\n", (long long)number);
 }
 
-/* A larger program gives the feed a thread of its own. */
+/* A larger program would send the changes from a separate thread. */
 static void lead(blitzdb *db) {
     uint64_t position;
     take_order(db);

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief A stream as a queue that loses no job: one worker fails, and another takes over what it had.
+ * @brief A stream as a reliable job queue: one worker fails, and another claims its job.
  */
 #include "check.h"
 

@@ -1,4 +1,4 @@
-# Declared indexes, in the order in which the files build on each other.
+# Secondary indexes. Each file depends only on those before it.
 target_sources(
     blitzdb_internal
     PRIVATE pairs.c

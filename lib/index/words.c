@@ -32,7 +32,8 @@ bool bzd_words_next(const blitzdb_field *field, struct bzd_slice bytes, size_t *
     return true;
 }
 
-/** Unicode's simple case folding. Where the distance is 1, capitals and small letters take turns. */
+/** Applies Unicode's simple case folding. In a range whose distance is 1, capitals and small letters
+ * alternate. */
 static unsigned fold_letter(unsigned letter) {
     static const struct {
         uint16_t first, last;
@@ -58,10 +59,10 @@ uint8_t bzd_words_fold(struct bzd_slice word, size_t index) {
         return (uint8_t)(byte - 'A' <= 'Z' - 'A' ? byte | 0x20 : byte);
     if (index >= 2 && text[index - 2] == 0xE1 && byte < 0xC0 &&
         (text[index - 1] == 0xBB || (text[index - 1] == 0xBA && byte >= 0xA0)))
-        return (uint8_t)(byte | 1); /* Vietnamese: U+1EA0 to U+1EFF take turns */
+        return (uint8_t)(byte | 1); /* In Vietnamese (U+1EA0 to U+1EFF), the cases alternate. */
     size_t first = index - (byte < 0xC0 && index > 0);
     if (first + 1 >= word.size || text[first] >> 5 != 6 || text[first + 1] >> 6 != 2)
-        return (uint8_t)byte; /* no part of a character of two bytes */
+        return (uint8_t)byte; /* The byte is not part of a two-byte character. */
     unsigned letter = fold_letter((text[first] & 0x1Fu) << 6 | (text[first + 1] & 0x3Fu));
     return (uint8_t)(first == index ? 0xC0 | letter >> 6 : 0x80 | (letter & 0x3F));
 }

@@ -8,7 +8,7 @@
 static const struct bzd_field *undeclared(struct bzd_execution *execution, const char *name, bool is_number) {
     if (execution->view.declared->type != BLITZDB_TYPE_HASH) {
         bzd_execution_fail(execution, BLITZDB_INVALID, name,
-                           "is no field of the index; declare it, or ask for the column VALUE");
+                           "is not a field of the index; declare it, or ask for the column VALUE");
         return NULL;
     }
     struct bzd_field *field = bzd_execution_alloc(execution, 1, sizeof *field);

@@ -36,12 +36,13 @@ static void open_view(struct bzd_execution *execution, const blitzdb *db) {
     blitzdb_status status;
     while ((status = bzd_view_open(&execution->view, db, name)) == BLITZDB_BUSY) {
         if (execution->query.effort != 0)
-            bzd_execution_fail(execution, BLITZDB_TOO_LARGE, name, "is being built; ask with an effort of 0");
+            bzd_execution_fail(execution, BLITZDB_TOO_LARGE, name,
+                               "is being built; set effort to 0 to wait for it");
         if (!bzd_execution_step(execution, BZD_STEPS_PER_CLOCK))
             return;
     }
     if (status == BLITZDB_NOT_FOUND)
-        bzd_execution_fail(execution, status, name, "is no index of this keyspace; create it first");
+        bzd_execution_fail(execution, status, name, "is not an index of this keyspace; create it first");
     execution->status = status;
 }
 
@@ -79,7 +80,7 @@ static bool add_chunk(struct bzd_execution *execution, size_t words) {
     if (words >= execution->allowed_words) /* One more word is needed for the link. */
         return bzd_execution_fail(
             execution, BLITZDB_TOO_LARGE, NULL,
-            "the answer needs more than max_memory_bytes; ask for fewer rows or groups");
+            "the result needs more than max_memory_bytes; ask for fewer rows or groups");
     if (words < CHUNK_WORDS)
         words = CHUNK_WORDS < execution->allowed_words ? CHUNK_WORDS : (size_t)execution->allowed_words - 1;
     execution->allowed_words -= words + 1;
@@ -87,7 +88,7 @@ static bool add_chunk(struct bzd_execution *execution, size_t words) {
         words < SIZE_MAX / 16 ? bzd_alloc(execution->env, sizeof *chunk + 8 * words) : NULL;
     if (chunk == NULL)
         return bzd_execution_fail(execution, BLITZDB_NO_MEMORY, NULL,
-                                  "memory for the answer was refused; ask for fewer rows or groups");
+                                  "the result could not be allocated; ask for fewer rows or groups");
     chunk->next = execution->chunks;
     execution->chunks = chunk;
     execution->spare = chunk->words;

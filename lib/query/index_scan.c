@@ -73,7 +73,7 @@ static bool scan_range(struct bzd_index_scan *scan, struct span *span) {
         const unsigned count = next_count(scan, left);
         if (count == 0)
             return bzd_execution_fail(execution, BLITZDB_TOO_LARGE, NULL,
-                                      "the query has more keys to look at; raise its effort");
+                                      "the query must examine more keys; raise its effort");
         scan->examined += count;
         left -= count;
         const unsigned filled = count + (scan->is_short ? 0 : next_count(scan, left));

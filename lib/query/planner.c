@@ -159,7 +159,7 @@ static void plan_test(struct bzd_execution *execution, struct bzd_plan *test) {
     test->high = UINT64_MAX;
     test->is_exact = test->filter->test == BLITZDB_TEST_PRESENT;
     if (test->field == NULL)
-        refuse(execution, test, "is no field of the index; declare it to filter by it");
+        refuse(execution, test, "is not a field of the index; declare it to filter by it");
     else if (test->is_exact ? bzd_has_one_pair(test->field) : bound(execution, test))
         locate(execution, test);
 }

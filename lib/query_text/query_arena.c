@@ -8,7 +8,7 @@ struct query_piece {
 };
 
 struct owned_query {
-    blitzdb_search search; /**< is first, so that the two have the same address */
+    blitzdb_search search; /**< comes first, so that both structures have the same address */
     blitzdb_env env;       /**< a copy, because the query may outlive the database */
     struct query_piece *pieces;
 };

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The memory of a parsed query: it is taken piece by piece, and blitzdb_search_destroy() frees it all.
+ * @brief The arena of a parsed query text. blitzdb_search_destroy() frees all of its allocations together.
  */
 #ifndef BZD_QUERY_ARENA_H
 #define BZD_QUERY_ARENA_H

@@ -63,7 +63,8 @@ static bool parse_unsigned(struct bzd_token text, int64_t *bits_out) {
     return true;
 }
 
-/** The numbers of a hash were rounded to doubles, so what they are compared with has to be. */
+/** Parses an operand for a number field. The numbers of a hash are rounded to doubles, so their operands must
+ * be rounded too. */
 static blitzdb_datum number_of(struct bzd_reader *reader, struct bzd_token text) {
     blitzdb_datum number = {.kind = BLITZDB_DATUM_REAL, .real = real(reader, text)};
     if (reader->index->type == BLITZDB_TYPE_HASH)
@@ -158,7 +159,8 @@ void bzd_operand_condition(struct bzd_reader *reader, const blitzdb_search_condi
 
 /* ---- Vectors ---- */
 
-/** What tunes an approximate search means nothing to an exact one. */
+/** Reads one attribute. Attributes that tune an approximate search are ignored, because this search is
+ * exact. */
 static void attribute(struct bzd_reader *reader, struct bzd_token name, struct bzd_token written,
                       struct bzd_token *distance_name) {
     struct bzd_token value = bzd_reader_value(reader, written);

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief What a query compares a field with, other than words: tags, numbers, circles and vectors.
+ * @brief Parses the operands of fields other than text: tags, numbers, circles and vectors.
  */
 #ifndef BZD_QUERY_OPERAND_H
 #define BZD_QUERY_OPERAND_H
@@ -10,19 +10,20 @@
 /** Reads `a | b*}`. */
 void bzd_operand_tags(struct bzd_reader *reader, const blitzdb_field *field);
 
-/** Reads what follows `[`, as the kind of the field has it. */
+/** Reads what follows `[`, in the form that the kind of the field requires. */
 void bzd_operand_bracket(struct bzd_reader *reader, const blitzdb_field *field);
 
-/** Reads `>= 5` and the like. */
+/** Reads a comparison such as `>= 5`. */
 void bzd_operand_comparison(struct bzd_reader *reader, const blitzdb_field *field);
 
-/** Pushes a condition that stands outside of the text. */
+/** Pushes the filter of a condition that was given in the options. */
 void bzd_operand_condition(struct bzd_reader *reader, const blitzdb_search_condition *condition);
 
-/** Reads `KNN 10 @field $vector]` and what belongs to it, into the query. */
+/** Reads `KNN 10 @field $vector]` and its attributes, and stores them in the result. */
 void bzd_operand_nearest(struct bzd_reader *reader);
 
-/** Reads `=>{$name: value; ...}` if it comes; returns the name given to a distance, or nothing. */
+/** Reads `=>{$name: value; ...}` if it follows. Returns the name that it gives to a distance, or an empty
+ * token. */
 struct bzd_token bzd_operand_attributes(struct bzd_reader *reader);
 
 #endif

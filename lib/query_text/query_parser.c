@@ -19,7 +19,7 @@ static bool is_first_dialect(const struct bzd_reader *reader) {
     return reader->options->dialect < 2;
 }
 
-/** Passes over punctuation that means nothing; true if a factor follows. */
+/** Skips punctuation that has no meaning, and returns true if a factor follows. */
 static bool finds_factor(struct bzd_reader *reader) {
     while (!bzd_reader_sees(reader, "=>") && reader->at < reader->end) {
         if (strchr("!#&'+,./<=>?^`", *reader->at) == NULL)
@@ -101,7 +101,7 @@ static bool accept_other_word(struct bzd_reader *reader) {
     return bzd_reader_accept(&ahead, "|") && finds_word(&ahead) && bzd_reader_accept(reader, "|");
 }
 
-/** Reads what is looked for in these fields. */
+/** Reads the text to search for in these fields. */
 static void text_in(struct bzd_reader *reader, uint64_t fields) {
     uint64_t outer = reader->fields;
     size_t first = reader->count;
@@ -220,7 +220,7 @@ static void expression(struct bzd_reader *reader) {
     series(reader, is_first_dialect(reader) ? BLITZDB_TEST_AND : BLITZDB_TEST_OR, term);
 }
 
-/* ---- The whole ---- */
+/* ---- The whole query ---- */
 
 /** Returns the fields in which a word without a field is searched. */
 static uint64_t default_fields(struct bzd_reader *reader) {
@@ -243,7 +243,7 @@ static uint64_t default_fields(struct bzd_reader *reader) {
     return sorted_texts & named;
 }
 
-/** Makes the query the owner of all that its filter can point to. Returns false after a failure. */
+/** Copies everything that the filter can point to into the arena. Returns false after a failure. */
 static bool copy_input(struct bzd_reader *reader, blitzdb_bytes given, blitzdb_index *index) {
     blitzdb_field *fields = bzd_reader_take(reader, index->field_count * sizeof *fields);
     if (fields == NULL || !bzd_reader_step(reader))
@@ -286,7 +286,7 @@ static void whole_query(struct bzd_reader *reader) {
         bzd_reader_push(reader, (blitzdb_filter){.test = BLITZDB_TEST_OR});
     if (bzd_reader_accept(reader, "=>") && bzd_reader_expect(reader, "["))
         bzd_operand_nearest(reader);
-    bzd_reader_sees(reader, ""); /* skips blanks */
+    bzd_reader_sees(reader, ""); /* This skips blanks. */
     bzd_reader_require(reader, reader->at == reader->end, "the end of the query");
     for (size_t i = 0; i < reader->options->condition_count; i++)
         bzd_operand_condition(reader, &reader->options->conditions[i]);

@@ -15,10 +15,10 @@ struct bzd_query_source {
     const blitzdb_env *env;
     blitzdb_bytes text;
     const blitzdb_search_options *options;
-    blitzdb_error *error; /**< is empty; may be NULL */
+    blitzdb_error *error; /**< empty on entry; may be NULL */
 };
 
-/** Parses a text for a valid declaration. The result points into neither of them. */
+/** Parses a text against a valid declaration. The result points into neither of them. */
 blitzdb_status bzd_query_parse(const struct bzd_query_source *source, const blitzdb_index *index,
                                blitzdb_search **search_out);
 

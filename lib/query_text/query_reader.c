@@ -17,7 +17,7 @@ static size_t offset_of(const struct bzd_reader *reader) {
     return (size_t)(reader->at - reader->begin);
 }
 
-/** Notes the first failure. The hint is left out of a short error. */
+/** Records the first failure. A short error omits the hint. */
 static void note_failure(struct bzd_reader *reader, blitzdb_status status, const char *message,
                          const char *hint) {
     const blitzdb_search_options *options = reader->options;
@@ -106,7 +106,7 @@ static void skip_blanks(struct bzd_reader *reader) {
         reader->at++;
 }
 
-/** Takes a byte, with the backslash before it. */
+/** Consumes one byte, together with a backslash that escapes it. */
 static void advance(struct bzd_reader *reader) {
     reader->at += *reader->at == '\\' && reader->end - reader->at > 1 ? 2 : 1;
 }

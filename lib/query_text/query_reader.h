@@ -1,9 +1,11 @@
 /**
  * @file
- * @brief A query while it is read: the text that is left, and a stack of the filters made so far.
+ * @brief The lexer and the state of the parser: the remaining text, and a stack of the filters that were
+ * built so far.
  *
- * Each piece of the grammar pushes one filter, or none if it was only stop words. After the first error the
- * text is at its end and nothing is pushed, so only code that uses a pointer has to check for failure.
+ * Each rule of the grammar pushes one filter, or none if it has read only stop words. After the first error
+ * the reader is at the end of the text and pushes nothing, so only code that uses a pointer has to check for
+ * failure.
  */
 #ifndef BZD_QUERY_READER_H
 #define BZD_QUERY_READER_H
@@ -13,9 +15,11 @@
 #include "query_text/token.h"
 
 enum {
-    BZD_QUERY_SIZE_MAX = 1 << 20, /**< bytes of the text, and of parameters each time they are used */
-    BZD_QUERY_STEPS_MAX = 16384,  /**< tests, and the fields, parameters and stop words that are named */
-    BZD_QUERY_DEPTH_MAX = 60,     /**< of the filter, and of parentheses */
+    /** the bytes of the text, plus those of a parameter each time it is used */
+    BZD_QUERY_SIZE_MAX = 1 << 20,
+    /** the predicates, plus the fields, parameters and stop words that are named */
+    BZD_QUERY_STEPS_MAX = 16384,
+    BZD_QUERY_DEPTH_MAX = 60, /**< the nesting of the filter, and of parentheses */
 };
 
 /** The state of bzd_query_parse(). */
@@ -23,21 +27,21 @@ struct bzd_reader {
     const blitzdb_env *env;
     const blitzdb_search_options *options;
     blitzdb_error *error;
-    const blitzdb_index *index; /**< the names of its fields belong to the query */
+    const blitzdb_index *index; /**< its field names are copies in the arena */
     blitzdb_search *search;
-    const char *begin, *at, *end; /**< in the query's copy of the text */
+    const char *begin, *at, *end; /**< pointers into the arena's copy of the text */
     blitzdb_filter *stack;
     size_t count, capacity;
-    size_t steps, size_bytes, depth; /**< are checked against the limits */
+    size_t steps, size_bytes, depth; /**< these are checked against the limits */
     uint64_t fields;                 /**< the fields in which words are searched, a bit for each */
-    blitzdb_status status;           /**< of the first failure */
+    blitzdb_status status;           /**< the status of the first failure */
 };
 
-/** Notes a status, a message and the present offset, unless there was a failure before. */
+/** Records a status, a message and the current offset, unless an earlier failure was recorded. */
 void bzd_reader_fail(struct bzd_reader *reader, blitzdb_status status, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
-/** Fails with what is wrong, the offset, these bytes, and what was expected instead of them. */
+/** Fails with a message that names the problem, the offset, the offending bytes and what was expected. */
 void bzd_reader_fail_near(struct bzd_reader *reader, const char *what, struct bzd_token near,
                           const char *expected);
 
@@ -47,10 +51,10 @@ bool bzd_reader_require(struct bzd_reader *reader, bool holds, const char *expec
 /** Fails because of a feature that BlitzDB does not have. */
 void bzd_reader_lack(struct bzd_reader *reader, struct bzd_token what);
 
-/** Whether the dialect is 2 or more; fails if not. */
+/** Returns true if the dialect is 2 or later, and otherwise fails. */
 bool bzd_reader_require_dialect(struct bzd_reader *reader);
 
-/** Counts a term against the limit; false after any failure. */
+/** Counts a term against the limit. Returns false after any failure. */
 bool bzd_reader_step(struct bzd_reader *reader);
 
 /** Returns zeroed memory that belongs to the query, or NULL after any failure. */
@@ -59,40 +63,42 @@ void *bzd_reader_take(struct bzd_reader *reader, size_t size);
 /** Returns a zero-terminated copy that belongs to the query, or an empty token after any failure. */
 struct bzd_token bzd_reader_copy(struct bzd_reader *reader, struct bzd_token token);
 
-/** Whether the text goes on like this, at once. */
+/** Returns true if the text continues with `sign`, without blanks before it. */
 bool bzd_reader_touches(const struct bzd_reader *reader, const char *sign);
 
-/** Passes over blanks, and says the same. */
+/** Skips blanks, and returns true if the text continues with `sign`. */
 bool bzd_reader_sees(struct bzd_reader *reader, const char *sign);
 
-/** The same, and takes the sign. */
+/** Works like bzd_reader_sees(), and consumes the sign if it is there. */
 bool bzd_reader_accept(struct bzd_reader *reader, const char *sign);
 
-/** The same, or fails. */
+/** Works like bzd_reader_accept(), and fails if the sign is missing. */
 bool bzd_reader_expect(struct bzd_reader *reader, const char *sign);
 
-/** Whether a word goes on here. */
+/** Returns true if the next byte belongs to a word. */
 bool bzd_reader_is_in_word(const struct bzd_reader *reader);
 
-/** Takes a word as it is written, or fails. */
+/** Consumes a word and returns it with its escapes, or fails. */
 struct bzd_token bzd_reader_word(struct bzd_reader *reader);
 
-/** Takes what stands before one of these bytes or the end, without the blanks around it. */
+/** Consumes the text up to one of the bytes in `stops` or the end, and returns it without surrounding
+ * blanks. */
 struct bzd_token bzd_reader_until(struct bzd_reader *reader, const char *stops);
 
-/** Takes the backslashes out. */
+/** Removes the escaping backslashes from a token. */
 struct bzd_token bzd_reader_unescape(struct bzd_reader *reader, struct bzd_token written);
 
-/** What something stands for: a parameter if it begins with `$`, or else itself. */
+/** Returns the value of a parameter if the token begins with `$`, and otherwise the token's own text. */
 struct bzd_token bzd_reader_value(struct bzd_reader *reader, struct bzd_token written);
 
 /** Returns the field of this name, or NULL. */
 const blitzdb_field *bzd_reader_find_field(const struct bzd_reader *reader, struct bzd_token name);
 
-/** The same for a name as it is written. It fails if there is none, and returns NULL after any failure. */
+/** Returns the field for a name as it is written in the text, and fails if there is none. Returns NULL after
+ * any failure. */
 const blitzdb_field *bzd_reader_field(struct bzd_reader *reader, struct bzd_token name);
 
-/** Whether a field, which may be NULL after a failure, is of a kind; fails if not. */
+/** Returns true if a field has this kind, and otherwise fails. The field may be NULL after a failure. */
 bool bzd_reader_require_kind(struct bzd_reader *reader, const blitzdb_field *field, uint32_t kind);
 
 void bzd_reader_push(struct bzd_reader *reader, blitzdb_filter filter);
@@ -101,7 +107,7 @@ void bzd_reader_push(struct bzd_reader *reader, blitzdb_filter filter);
 void bzd_reader_push_bytes(struct bzd_reader *reader, uint32_t test, const blitzdb_field *field,
                            struct bzd_token bytes);
 
-/** Makes one AND, OR or NOT of the filters from `first` on, if there are any. */
+/** Replaces the filters from `first` on, if there are any, by their AND, OR or NOT. */
 void bzd_reader_join(struct bzd_reader *reader, size_t first, uint32_t test);
 
 #endif

@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Borrowed pieces of a query text. Case is that of ASCII, and nothing depends on the locale.
+ * @brief Tokens, which are borrowed pieces of a query text. Case follows ASCII, and nothing depends on the
+ * locale.
  */
 #ifndef BZD_TOKEN_H
 #define BZD_TOKEN_H
@@ -9,7 +10,7 @@
 
 #include "base/bytes.h"
 
-/** Unlike that of a slice, its `data` is never NULL. */
+/** Unlike the `data` of a slice, that of a token is never NULL. */
 struct bzd_token {
     const char *data;
     size_t size;
@@ -38,7 +39,7 @@ static inline char bzd_ascii_lower(char byte) {
 /** Returns true if the token is one of the blank-separated words of a list, ignoring case. */
 bool bzd_token_is_in(struct bzd_token token, struct bzd_token list);
 
-/** The same for a list that is a C string. */
+/** Works like bzd_token_is_in(), for a list that is a C string. */
 static inline bool bzd_token_is(struct bzd_token token, const char *words) {
     return bzd_token_is_in(token, bzd_token_of(words));
 }

@@ -2,8 +2,8 @@
  * @file
  * @brief A semantic cache: a prompt gets the answer of the nearest earlier one, if that is near enough.
  *
- * No model is involved: embed() counts triples of letters, which tells spelling and not meaning, and the
- * answers are written below. Put your model's embedding in its place.
+ * No model is involved. embed() counts letter trigrams, which capture spelling but not meaning, and the
+ * answers are constants. Replace it with the embedding of your own model.
  */
 #include <ctype.h>
 #include <string.h>
@@ -14,7 +14,7 @@
 #include "study.h"
 
 enum { DIMENSIONS = 384, TEXT_SIZE = 64, TTL_MS = 60 * 60 * 1000 };
-static const double NEAR_ENOUGH = 0.3; /* 1 less the cosine; chosen for embed() and the prompts below */
+static const double NEAR_ENOUGH = 0.3; /* a cosine distance that suits embed() and the prompts below */
 
 struct cached {
     float vector[DIMENSIONS];
@@ -81,7 +81,7 @@ int main(void) {
     expect_answer(db, 2, "When does your shop open?", "At noon.");
     expect_answer(db, 2, "How do I reset my password?", "(a miss)");
 
-    /* Where embed() is wrong: the same meaning in other words, and another in the same. */
+    /* embed() gets these wrong: one means the same in other words, and one differs in similar words. */
     expect_answer(db, 1, "I forgot my login", "(a miss)");
     expect_answer(db, 1, "When does the shop close?", "At nine.");
 

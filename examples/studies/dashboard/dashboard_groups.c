@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief The dashboard without counters: the orders themselves are kept, and its numbers are queries.
+ * @brief A dashboard without counters. It stores the orders themselves, and computes its numbers with
+ * queries.
  */
 #include <inttypes.h>
 
@@ -9,7 +10,7 @@
 
 enum { ORDERS = 3000 };
 
-/** What the program has counted itself for each group, to check the answers. */
+/** The program's own totals for each group, against which the query results are checked. */
 struct tally {
     struct numbers groups[PRODUCTS];
     uint64_t rows;

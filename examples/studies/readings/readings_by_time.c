@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Readings as structs: those of one device by the order of their keys, those of all by an index.
+ * @brief Sensor readings as structs. A key range finds those of one device, and an index finds those of all
+ * devices.
  */
 #include <inttypes.h>
 #include <string.h>
@@ -11,7 +12,8 @@
 #include "study.h"
 
 enum { DEVICES = 20, STEPS = 120, STEP_MS = 10 * 1000, KEY_SIZE = 20 };
-enum { DEVICE = 7, FROM_MS = 30 * STEP_MS, TO_MS = 59 * STEP_MS, HOT = 30 }; /* what is asked */
+/* the parameters of the queries */
+enum { DEVICE = 7, FROM_MS = 30 * STEP_MS, TO_MS = 59 * STEP_MS, HOT = 30 };
 
 struct reading {
     int64_t time_ms;
@@ -19,7 +21,7 @@ struct reading {
     float degrees;
 };
 
-/** Numbers of a fixed width sort as their bytes do. */
+/** Builds a key. Its numbers have a fixed width, so the order of the bytes is the numeric order. */
 static char *key_of(uint32_t device, int64_t time_ms, char key_out[static 40]) {
     snprintf(key_out, 40, "%06" PRIu32 ":%013" PRId64, device, time_ms);
     return key_out;
@@ -39,7 +41,7 @@ static void declare(blitzdb *db) {
 static void expect_next(void *user, const blitzdb_scan_entry *entry) {
     int64_t *next_ms = user;
     struct reading it;
-    memcpy(&it, entry->value, sizeof it); /* a value is not aligned */
+    memcpy(&it, entry->value, sizeof it); /* The value is not aligned. */
     study_expect(it.device == DEVICE && it.time_ms == *next_ms, "a window is in the order of time");
     *next_ms += STEP_MS;
 }
@@ -75,7 +77,7 @@ int main(void) {
     struct study_random random = {1};
     uint64_t hot = 0;
     for (uint32_t i = 0; i < DEVICES * STEPS; i++) {
-        const int64_t step = i / DEVICES * 7 % STEPS; /* each once, most of them late */
+        const int64_t step = i / DEVICES * 7 % STEPS; /* every step once, most out of order */
         const struct reading it = {step * STEP_MS, i % DEVICES, (float)study_random_below(&random, 80) / 2};
         char key[40];
         check(blitzdb_set(db, key_of(it.device, it.time_ms, key), KEY_SIZE, &it, sizeof it), "keeping one");

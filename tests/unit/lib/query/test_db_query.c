@@ -358,7 +358,7 @@ Test(structs, wrong_filters_are_explained) {
     expect_hint((blitzdb_filter){0}, "known test");
     expect_hint(has(NULL), "its field");
     expect_hint(blitzdb_filter_of(BLITZDB_TEST_OR, NULL, 1), "its parts");
-    expect_hint(has("age"), "'age' is no field");
+    expect_hint(has("age"), "'age' is not a field");
     expect_hint(is("id", "7"), "'id' is a number");
     expect_hint(blitzdb_filter_equal("id", blitzdb_datum_real(NAN)), "'id' is a number");
     expect_hint(inside("id", (blitzdb_datum){.integer = 5}, blitzdb_datum_none()), "kind");
@@ -368,7 +368,7 @@ Test(structs, wrong_filters_are_explained) {
 
 Test(structs, wrong_queries_are_explained) {
     COLUMNS(COLUMN(FIELD, "age", 0));
-    expect_hint(all, "'age' is no field");
+    expect_hint(all, "'age' is not a field");
     COLUMNS(COLUMN(SUM, "name", 0));
     expect_hint(all, "as a number");
     COLUMNS(COLUMN(FIELD, "name", 0), COLUMN(COUNT, NULL, 0));
