@@ -4,7 +4,7 @@
  *
  * The primary is a database with a write-ahead log. It produces a snapshot and then its durable changes. You
  * transport these bytes, in order, to a database that was opened with ::BLITZDB_OPEN_REPLICA. See
- * docs/changes.md.
+ * docs/library.md.
  *
  * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */

@@ -4,7 +4,7 @@
  *
  * A database that is opened with ::BLITZDB_OPEN_CONSENSUS has no files. It starts as an empty follower at log
  * position 0. On the leader a write is visible at once, and becomes durable when you report that it is
- * committed. See docs/changes.md.
+ * committed. See docs/library.md.
  *
  * The *exclusive calls* must not overlap each other. They are blitzdb_consensus_lead(),
  * blitzdb_consensus_follow(), blitzdb_consensus_clear(), blitzdb_consensus_propose() and

@@ -3,7 +3,7 @@
  * @brief Ordered iteration over the keys of a keyspace, by range or prefix, forward or backward.
  *
  * Keys are compared with memcmp(), and a key sorts before the longer keys that begin with it. See
- * docs/order.md.
+ * docs/library.md.
  *
  * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */

@@ -169,7 +169,7 @@ typedef int (*blitzdb_row_fn)(void *user, const blitzdb_row *row);
  * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * logarithmic for each predicate, plus linear in the keys that are examined (see docs/queries.md).
+ * logarithmic for each predicate, plus linear in the keys that are examined (see docs/search.md).
  * @since 0.1.2; in 0.1.1 it is called blitzdb_ask().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_query_execute(blitzdb *db, const blitzdb_query *query,

@@ -36,7 +36,7 @@ static blitzdb_status build(const blitzdb *db, struct bzd_index *index, blitzdb_
     for (bool is_built = false; !is_built && status == BLITZDB_OK;) {
         bzd_index_lock(index->all);
         is_built = bzd_index_is_built(index);
-        status = is_built ? BLITZDB_OK : bzd_build_piece(index, db->section != NULL, error);
+        status = is_built ? BLITZDB_OK : bzd_build_step(index, db->section != NULL, error);
         bzd_index_unlock(index->all);
         if (status == BLITZDB_OK)
             status = bzd_admit(db, 1); /* keeps to the memory limit */
@@ -110,7 +110,7 @@ static blitzdb_index_info info_of(const struct bzd_index *index) {
     for (unsigned i = 0; i < index->field_count; i++) {
         uint64_t count = bzd_pairs_count(index->trees[i]);
         info.entries += count;
-        info.keys += i == index->lister ? count : 0;
+        info.keys += i == index->key_list_field ? count : 0;
     }
     return info;
 }

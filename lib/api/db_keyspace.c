@@ -140,7 +140,7 @@ blitzdb_status blitzdb_swap_keyspaces(blitzdb *db, unsigned first, unsigned seco
     const struct bzd_record record = bzd_keyspaces_map_record(&core->store.keyspaces, first, second, room);
     status = bzd_txn_log_append(db, &record, &position);
     if (status == BLITZDB_OK) {
-        bzd_indexes_hold_up(core);
+        bzd_indexes_block_queries(core);
         bzd_keyspaces_apply_map(&core->store.keyspaces, &record);
         bzd_core_choose_fast_paths(core);
         bzd_store_note_exchange(&core->store, first, second);

@@ -20,7 +20,7 @@ static __attribute__((cold)) void change_map(struct bzd_core *core, const struct
     const unsigned count = core->keyspace_count;
     for (unsigned i = 0; i < count; i++)
         before[i] = (uint16_t)bzd_store_keyspace(&core->store, i);
-    bzd_indexes_hold_up(core);
+    bzd_indexes_block_queries(core);
     bzd_keyspaces_apply_map(&core->store.keyspaces, record);
     bzd_core_choose_fast_paths(core);
     for (unsigned i = 0; i < count; i++)
@@ -36,7 +36,7 @@ static __attribute__((cold)) void start_over(struct bzd_core *core) {
     core->replica.sweep_ms = 0;
     bzd_flush_detach(store, BZD_ALL_KEYSPACES);
     bzd_store_clear_away(store);
-    bzd_indexes_forget(core, NULL);
+    bzd_indexes_drop_declared(core, NULL);
     while (store->attachments != NULL)
         bzd_attachment_drop(store->env, &store->attachments);
     if (!core->uses_consensus)

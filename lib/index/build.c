@@ -3,9 +3,9 @@
 #include "base/error.h"
 #include "index/unique.h"
 
-enum { BUCKETS_PER_PIECE = 16, PAIRS_PER_PIECE = 256 };
+enum { BUCKETS_PER_STEP = 16, PAIRS_PER_STEP = 256 };
 
-struct piece {
+struct step {
     struct bzd_index *index;
     const struct bzd_shard *shard;
     int64_t now_ms;
@@ -13,42 +13,41 @@ struct piece {
     blitzdb_status status;
 };
 
-static void load_entry(void *user, bzd_ref ref) {
-    __builtin_prefetch(bzd_arena_at(((const struct piece *)user)->shard->arena, ref));
+static void prefetch_entry(void *user, bzd_ref ref) {
+    __builtin_prefetch(bzd_arena_at(((const struct step *)user)->shard->arena, ref));
 }
 
 static void add_entry(void *user, bzd_ref ref) {
-    struct piece *piece = user;
-    struct bzd_index *index = piece->index;
-    const uint8_t *entry = bzd_index_covered(index, bzd_arena_at(piece->shard->arena, ref));
-    if (entry == NULL || piece->status != BLITZDB_OK)
+    struct step *step = user;
+    struct bzd_index *index = step->index;
+    const uint8_t *entry = bzd_index_covered(index, bzd_arena_at(step->shard->arena, ref));
+    if (entry == NULL || step->status != BLITZDB_OK)
         return;
-    const struct bzd_field *clash =
-        index->state == BZD_INDEX_HIDDEN ? bzd_unique_find_clash(index, entry, piece->now_ms) : NULL;
-    if (clash != NULL)
-        piece->status = bzd_error_set(piece->error, BLITZDB_DUPLICATE, 0,
-                                      "field '%.64s': two keys have the same value", clash->is.name);
-    bzd_index_follow(index, NULL, entry, entry);
+    const struct bzd_field *duplicate =
+        index->state == BZD_INDEX_HIDDEN ? bzd_unique_find_duplicate(index, entry, step->now_ms) : NULL;
+    if (duplicate != NULL)
+        step->status = bzd_error_set(step->error, BLITZDB_DUPLICATE, 0,
+                                     "field '%.64s': two keys have the same value", duplicate->is.name);
+    bzd_index_update(index, NULL, entry, entry);
     if (index->unique != 0)
-        bzd_index_catch_up(index->all);
+        bzd_index_apply_pending(index->all);
 }
 
 /** Adds some buckets of the next shard to the index. The caller has locked that shard. */
 static blitzdb_status add_buckets(struct bzd_index *index, blitzdb_error *error) {
     const struct bzd_core *core = index->all->core;
-    struct piece piece = {index, &core->store.shards[index->built_shards], bzd_now_ms(core), error,
-                          BLITZDB_OK};
-    const struct bzd_table *table = bzd_shard_table(piece.shard, index->declaration->keyspace);
-    const uint64_t enough = index->changes + PAIRS_PER_PIECE;
+    struct step step = {index, &core->store.shards[index->built_shards], bzd_now_ms(core), error, BLITZDB_OK};
+    const struct bzd_table *table = bzd_shard_table(step.shard, index->declaration->keyspace);
+    const uint64_t enough = index->changes + PAIRS_PER_STEP;
     uint64_t cursor = index->cursor;
     index->has_failed = false;
-    for (unsigned i = 0; i < BUCKETS_PER_PIECE; i++)
-        cursor = bzd_table_scan(table, cursor, load_entry, &piece);
-    for (unsigned i = 0; i < BUCKETS_PER_PIECE && index->changes < enough; i++) {
-        cursor = bzd_table_scan(table, index->cursor, add_entry, &piece);
-        bzd_index_catch_up(index->all);
-        if (piece.status != BLITZDB_OK || index->has_failed)
-            return piece.status != BLITZDB_OK ? piece.status : BLITZDB_NO_MEMORY;
+    for (unsigned i = 0; i < BUCKETS_PER_STEP; i++)
+        cursor = bzd_table_scan(table, cursor, prefetch_entry, &step);
+    for (unsigned i = 0; i < BUCKETS_PER_STEP && index->changes < enough; i++) {
+        cursor = bzd_table_scan(table, index->cursor, add_entry, &step);
+        bzd_index_apply_pending(index->all);
+        if (step.status != BLITZDB_OK || index->has_failed)
+            return step.status != BLITZDB_OK ? step.status : BLITZDB_NO_MEMORY;
         index->cursor = cursor;
         if (cursor == 0) {
             index->built_shards++;
@@ -58,7 +57,7 @@ static blitzdb_status add_buckets(struct bzd_index *index, blitzdb_error *error)
     return BLITZDB_OK;
 }
 
-blitzdb_status bzd_build_piece(struct bzd_index *index, bool has_shards, blitzdb_error *error) {
+blitzdb_status bzd_build_step(struct bzd_index *index, bool has_shards, blitzdb_error *error) {
     if (has_shards)
         return add_buckets(index, error);
     struct bzd_indexes *all = index->all;

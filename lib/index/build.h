@@ -10,7 +10,7 @@
 /** Does one step of the build. If `has_shards` is set, the caller holds every shard lock. Otherwise it holds
  * none, and the call releases the index lock for a while. Returns NO_MEMORY, or DUPLICATE for an index that
  * is still hidden. */
-blitzdb_status bzd_build_piece(struct bzd_index *index, bool has_shards, blitzdb_error *error);
+blitzdb_status bzd_build_step(struct bzd_index *index, bool has_shards, blitzdb_error *error);
 /** Builds an empty index completely by sorting, if there is enough memory. No other thread may use the
  * database. */
 void bzd_build_by_sorting(struct bzd_index *index);

@@ -38,7 +38,7 @@ static bool has_its_size(const blitzdb_field *field) {
 }
 
 /** Returns what is wrong with a field, or NULL. */
-static const char *fault_of_field(const blitzdb_index *index, const blitzdb_field *field) {
+static const char *check_field(const blitzdb_index *index, const blitzdb_field *field) {
     bool is_vector = field->kind == BLITZDB_FIELD_VECTOR, is_placed = index->type == BLITZDB_TYPE_STRING;
     if (!is_name(field->name) || (field->source != NULL && !is_name(field->source)))
         return "name or source is empty or too long";
@@ -62,7 +62,7 @@ static const char *fault_of_field(const blitzdb_index *index, const blitzdb_fiel
     return NULL;
 }
 
-static const char *fault_of_index(const blitzdb_index *index) {
+static const char *check_index(const blitzdb_index *index) {
     if (!is_name(index->name))
         return "a name of 1 to 65535 bytes";
     if (index->type != BLITZDB_TYPE_STRING && index->type != BLITZDB_TYPE_HASH)
@@ -79,15 +79,15 @@ static const char *fault_of_index(const blitzdb_index *index) {
 }
 
 __attribute__((cold)) blitzdb_status bzd_declaration_check(const blitzdb_index *index, blitzdb_error *error) {
-    const char *fault = fault_of_index(index);
-    if (fault != NULL)
-        return bzd_error_set(error, BLITZDB_INVALID, 0, "an index needs %s", fault);
+    const char *problem = check_index(index);
+    if (problem != NULL)
+        return bzd_error_set(error, BLITZDB_INVALID, 0, "an index needs %s", problem);
     for (size_t i = 0; i < index->field_count; i++) {
         const blitzdb_field *field = &index->fields[i];
-        fault = fault_of_field(index, field);
-        if (fault != NULL)
+        problem = check_field(index, field);
+        if (problem != NULL)
             return bzd_error_set(error, BLITZDB_INVALID, 0, "field %zu '%.64s': %s", i,
-                                 field->name != NULL ? field->name : "", fault);
+                                 field->name != NULL ? field->name : "", problem);
     }
     return BLITZDB_OK;
 }

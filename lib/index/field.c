@@ -12,10 +12,10 @@ void bzd_field_set_source(struct bzd_field *field, const char *name) {
 static uint64_t hash_of_folded(const struct bzd_hash_key *key, struct bzd_slice word) {
     uint64_t hash = 0;
     for (size_t at = 0; at < word.size;) {
-        uint8_t piece[64], *end = bzd_put_u64(piece, hash);
-        while (at < word.size && end < piece + sizeof piece)
+        uint8_t block[64], *end = bzd_put_u64(block, hash);
+        while (at < word.size && end < block + sizeof block)
             *end++ = bzd_words_fold(word, at++);
-        hash = bzd_hash(key, 0, bzd_slice_of(piece, (size_t)(end - piece)));
+        hash = bzd_hash(key, 0, bzd_slice_of(block, (size_t)(end - block)));
     }
     return hash;
 }

@@ -5,7 +5,7 @@
 #include "index/view.h"
 #include "write/section.h"
 
-enum { EXCHANGE_MAX = 4096, PIECES_PER_ROUND = 16 };
+enum { EXCHANGE_MAX = 4096, STEPS_PER_ROUND = 16 };
 
 static bool covers(const struct bzd_guard *guard, unsigned keyspace, struct bzd_slice key, unsigned type) {
     const struct bzd_index *index = ((const struct bzd_indexes *)guard)->first;
@@ -51,11 +51,11 @@ static enum bzd_disposal change(struct bzd_guard *guard, struct bzd_shard *shard
             is_locked = true;
         }
         if (index->state != BZD_INDEX_DROPPED)
-            bzd_index_follow(index, was, is, disposal == BZD_DISPOSAL_EXCHANGED ? before : after);
+            bzd_index_update(index, was, is, disposal == BZD_DISPOSAL_EXCHANGED ? before : after);
     }
     if (!is_locked)
         return disposal;
-    bzd_index_catch_up(all); /* This comes first, because it reads the new words from `after`. */
+    bzd_index_apply_pending(all); /* This comes first, because it reads the new words from `after`. */
     if (disposal == BZD_DISPOSAL_EXCHANGED)
         exchange(before, after);
     bzd_index_unlock(all);
@@ -83,12 +83,12 @@ static bool changes_unique_field(const struct bzd_indexes *all, const uint8_t *e
 }
 
 /** Removes or adds the pairs of an entry, in the indexes that have a field within these bytes. */
-static void follow_range(struct bzd_indexes *all, const uint8_t *entry, size_t begin, size_t end, bool adds) {
+static void update_range(struct bzd_indexes *all, const uint8_t *entry, size_t begin, size_t end, bool adds) {
     for (struct bzd_index *index = all->first; index != NULL; index = index->next)
         if (index->state != BZD_INDEX_DROPPED && bzd_index_covered(index, entry) != NULL &&
             fields_within(index, begin, end) != 0)
-            bzd_index_follow(index, adds ? NULL : entry, adds ? entry : NULL, entry);
-    bzd_index_catch_up(all);
+            bzd_index_update(index, adds ? NULL : entry, adds ? entry : NULL, entry);
+    bzd_index_apply_pending(all);
 }
 
 /** Patches a struct in place if that is safe, or if it `must`. No view opens before the writer has released
@@ -103,9 +103,9 @@ static bool rewrite(struct bzd_guard *guard, struct bzd_shard *shard, const uint
     const bool writes =
         must || (!bzd_view_may_read(all, entry) && !changes_unique_field(all, entry, begin, end));
     if (writes) {
-        follow_range(all, entry, begin, end, false);
+        update_range(all, entry, begin, end, false);
         bzd_string_blob_rewrite(blob, *patch, size);
-        follow_range(all, entry, begin, end, true);
+        update_range(all, entry, begin, end, true);
     }
     bzd_index_unlock(all);
     return writes;
@@ -130,7 +130,7 @@ void bzd_guard_build_unique(struct bzd_indexes *all, bool has_shards) {
     bzd_index_lock(all);
     for (struct bzd_index *index = all->first; index != NULL; index = index->next)
         while (index->unique != 0 && wants_building(index) &&
-               bzd_build_piece(index, has_shards, NULL) == BLITZDB_OK)
+               bzd_build_step(index, has_shards, NULL) == BLITZDB_OK)
             continue;
     bzd_index_unlock(all);
 }
@@ -202,15 +202,15 @@ __attribute__((cold)) void bzd_guard_update(struct bzd_indexes *all) {
 
 static __attribute__((cold)) bool work(struct bzd_guard *guard) {
     struct bzd_indexes *all = (struct bzd_indexes *)guard;
-    unsigned pieces = 0;
+    unsigned steps = 0;
     bool has_garbage = false;
     if (!all->has_work)
         return false;
     bzd_index_lock(all);
     for (struct bzd_index *index = all->first; index != NULL; index = index->next)
-        while (pieces < PIECES_PER_ROUND && wants_building(index) &&
-               bzd_build_piece(index, false, NULL) == BLITZDB_OK)
-            pieces++;
+        while (steps < STEPS_PER_ROUND && wants_building(index) &&
+               bzd_build_step(index, false, NULL) == BLITZDB_OK)
+            steps++;
     bool has_work = false;
     for (const struct bzd_index *index = all->first; index != NULL; index = index->next) {
         has_work |= index->state == BZD_INDEX_DROPPED || !bzd_index_is_built(index);
@@ -223,7 +223,7 @@ static __attribute__((cold)) bool work(struct bzd_guard *guard) {
         bzd_guard_update(all);
         bzd_store_write_release_all(all->lock.store);
     }
-    return pieces == PIECES_PER_ROUND;
+    return steps == STEPS_PER_ROUND;
 }
 
 void bzd_guard_init(struct bzd_indexes *all) {

@@ -48,7 +48,8 @@ const uint8_t *bzd_index_covered(const struct bzd_index *index, const uint8_t *e
 }
 
 /** Borrows the value of an entry, and returns the time at which its key expires. */
-static int64_t take_apart(const struct bzd_index *index, const uint8_t *entry, struct bzd_value *value_out) {
+static int64_t borrow_value(const struct bzd_index *index, const uint8_t *entry,
+                            struct bzd_value *value_out) {
     struct bzd_entry parts;
     bzd_entry_decode_general(entry, &parts);
     bzd_value_of_entry(value_out, (struct bzd_home){index->fields->heap, 0}, &parts);
@@ -59,7 +60,7 @@ int64_t bzd_index_due_ms(const struct bzd_index *index, const uint8_t *entry) {
     struct bzd_value value;
     if (entry == NULL || (bzd_entry_is_string(entry) && (entry[0] & BZD_ENTRY_HAS_EXPIRY) == 0))
         return BZD_NEVER;
-    int64_t key_ms = take_apart(index, entry, &value);
+    int64_t key_ms = borrow_value(index, entry, &value);
     int64_t fields_ms = bzd_tree_due_ms(index->fields->heap, value.trees->root);
     return key_ms < fields_ms ? key_ms : fields_ms;
 }
@@ -68,32 +69,33 @@ bool bzd_index_is_live(const struct bzd_index *index, const uint8_t *entry, int6
     struct bzd_value value;
     if (bzd_entry_is_string(entry))
         return bzd_entry_is_live(bzd_entry_expire_at(entry), now_ms);
-    return take_apart(index, entry, &value) > now_ms && !bzd_value_is_spent(&value, now_ms);
+    return borrow_value(index, entry, &value) > now_ms && !bzd_value_is_spent(&value, now_ms);
 }
 
 static bool adds_long_word(const struct bzd_pair_change *change) {
     const struct bzd_index *index = change->index;
     return change->source != NULL && change->tree < index->field_count &&
            index->fields[change->tree].is.kind == BLITZDB_FIELD_WORD &&
-           !bzd_code_is_whole_word(change->way.pair.code);
+           !bzd_code_is_whole_word(change->path.pair.code);
 }
 
 /** Returns the entry whose word is compared with the word of a change. That is the change's own entry if no
  * other has the code. */
-static const uint8_t *find_kin(const struct bzd_pair_change *change) {
+static const uint8_t *find_same_code(const struct bzd_pair_change *change) {
     const struct bzd_field *field = &change->index->fields[change->tree];
-    const uint8_t *kin = bzd_pairs_kin(change->index->trees[change->tree], &change->way);
-    if (kin == NULL || kin == change->way.pair.entry)
+    const uint8_t *same_code = bzd_pairs_find_code(change->index->trees[change->tree], &change->path);
+    if (same_code == NULL || same_code == change->path.pair.entry)
         return change->source;
     if (field->source.data != NULL)
-        (void)bzd_type_hash_load(field->heap, kin);
-    return kin;
+        (void)bzd_type_hash_load(field->heap, same_code);
+    return same_code;
 }
 
-static void compare_words(const struct bzd_pair_change *change, const uint8_t *kin) {
+static void compare_words(const struct bzd_pair_change *change, const uint8_t *same_code) {
     const struct bzd_field *field = &change->index->fields[change->tree];
-    const uint64_t code = change->way.pair.code;
-    if (!bzd_field_has_word(field, (struct bzd_pair){code, kin}, bzd_field_word(field, change->source, code)))
+    const uint64_t code = change->path.pair.code;
+    if (!bzd_field_has_word(field, (struct bzd_pair){code, same_code},
+                            bzd_field_word(field, change->source, code)))
         change->index->mixed[change->tree] |= bzd_code_bit(code);
 }
 
@@ -101,7 +103,7 @@ static void make_change(const struct bzd_pair_change *change) {
     struct bzd_index *index = change->index;
     const uint64_t bytes = index->memory.bytes;
     bool is_done =
-        bzd_pairs_change(&index->trees[change->tree], &index->memory, &change->way, change->source != NULL);
+        bzd_pairs_change(&index->trees[change->tree], &index->memory, &change->path, change->source != NULL);
     if (index->memory.bytes != bytes)
         bzd_observers_count(index->all->lock.store, index->memory.bytes - bytes);
     if (is_done)
@@ -111,39 +113,39 @@ static void make_change(const struct bzd_pair_change *change) {
 }
 
 /** Descends one level for all pending changes. Returns false when all have reached a leaf. */
-static bool load_level(struct bzd_indexes *all) {
+static bool prefetch_level(struct bzd_indexes *all) {
     bool goes_on = false;
-    for (struct bzd_pair_change *change = all->waiting; change < all->waiting + all->waiting_count;
+    for (struct bzd_pair_change *change = all->pending; change < all->pending + all->pending_count;
          change++) {
-        const struct bzd_pair *beside = change->way.node != NULL ? bzd_pairs_load_ahead(&change->way) : NULL;
-        if (beside != NULL && beside->code == change->way.pair.code && adds_long_word(change)) {
+        const struct bzd_pair *beside = change->path.node != NULL ? bzd_pairs_prefetch(&change->path) : NULL;
+        if (beside != NULL && beside->code == change->path.pair.code && adds_long_word(change)) {
             __builtin_prefetch(beside->entry);
             __builtin_prefetch(beside->entry + 63);
         }
-        goes_on |= change->way.node != NULL;
+        goes_on |= change->path.node != NULL;
     }
     return goes_on;
 }
 
-void bzd_index_catch_up(struct bzd_indexes *all) {
-    const uint8_t *kin[BZD_PAIR_CHANGES_MAX];
-    while (load_level(all))
+void bzd_index_apply_pending(struct bzd_indexes *all) {
+    const uint8_t *same_code[BZD_PAIR_CHANGES_MAX];
+    while (prefetch_level(all))
         continue;
-    const unsigned count = all->waiting_count;
+    const unsigned count = all->pending_count;
     for (unsigned i = 0; i < count; i++) {
-        kin[i] = adds_long_word(&all->waiting[i]) ? find_kin(&all->waiting[i]) : NULL;
-        make_change(&all->waiting[i]);
+        same_code[i] = adds_long_word(&all->pending[i]) ? find_same_code(&all->pending[i]) : NULL;
+        make_change(&all->pending[i]);
     }
     for (unsigned i = 0; i < count; i++)
-        if (kin[i] != NULL)
-            compare_words(&all->waiting[i], kin[i]);
-    all->waiting_count = 0;
+        if (same_code[i] != NULL)
+            compare_words(&all->pending[i], same_code[i]);
+    all->pending_count = 0;
 }
 
 void bzd_index_add(struct bzd_index *index, unsigned tree, struct bzd_pair pair) {
     const struct bzd_pair_change change = {index, {.pair = pair}, pair.entry, tree};
     if (adds_long_word(&change))
-        compare_words(&change, find_kin(&change));
+        compare_words(&change, find_same_code(&change));
     make_change(&change);
 }
 
@@ -155,23 +157,23 @@ static void change_pair(struct bzd_index *index, unsigned tree, struct bzd_pair 
     if (index->unsorted != NULL)
         index->has_failed |= bzd_buffer_append(&index->unsorted[tree], &pair, sizeof pair) != BLITZDB_OK;
     else
-        all->waiting[all->waiting_count++] =
+        all->pending[all->pending_count++] =
             (struct bzd_pair_change){index, {.pair = pair, .node = index->trees[tree]}, source, tree};
-    if (all->waiting_count == BZD_PAIR_CHANGES_MAX)
-        bzd_index_catch_up(all);
+    if (all->pending_count == BZD_PAIR_CHANGES_MAX)
+        bzd_index_apply_pending(all);
 }
 
 static void change_field(struct bzd_index *index, unsigned field, struct bzd_slice bytes,
                          const uint8_t *address, const uint8_t *source) {
     struct bzd_codes codes = {.bytes = bytes};
-    bool is_listed = field != index->lister;
+    bool is_listed = field != index->key_list_field;
     for (; bzd_field_next(&index->fields[field], &codes); is_listed = true)
         change_pair(index, field, (struct bzd_pair){codes.code, address}, source);
     if (!is_listed)
         change_pair(index, index->field_count, (struct bzd_pair){0, address}, source);
 }
 
-static void follow_fields(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
+static void update_fields(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
                           const uint8_t *address) {
     for (unsigned i = 0; i < index->field_count; i++) {
         const struct bzd_field *field = &index->fields[i];
@@ -200,13 +202,13 @@ static void replace_pair(struct bzd_index *index, unsigned tree, struct bzd_pair
     change_pair(index, tree, is, is.entry);
 }
 
-void bzd_index_follow(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
+void bzd_index_update(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
                       const uint8_t *address) {
     const unsigned rest = index->field_count;
     if (after == NULL)
         address = NULL;
-    follow_fields(index, before, after, address);
-    if (index->lister == rest)
+    update_fields(index, before, after, address);
+    if (index->key_list_field == rest)
         replace_pair(index, rest, (struct bzd_pair){0, before}, (struct bzd_pair){0, address});
     replace_pair(index, rest + 1, deadline_of(index, before, before), deadline_of(index, after, address));
 }

@@ -35,9 +35,9 @@ struct bzd_index {
     /* These members are constant. */
     struct bzd_indexes *all;
     struct bzd_declaration *declaration;
-    unsigned field_count; /**< also the number of the rest tree; the deadline tree is the next one */
-    unsigned lister;      /**< the key list field, or `field_count` if there is none */
-    uint64_t unique;      /**< one bit for each unique field */
+    unsigned field_count;    /**< also the number of the rest tree; the deadline tree is the next one */
+    unsigned key_list_field; /**< the key list field, or `field_count` if there is none */
+    uint64_t unique;         /**< one bit for each unique field */
     /* Changing these members needs the index lock and all shard locks. */
     struct bzd_index *next;
     enum bzd_index_state state;
@@ -59,7 +59,7 @@ struct bzd_index {
  * overlap. */
 struct bzd_pair_change {
     struct bzd_index *index;
-    struct bzd_pair_way way;
+    struct bzd_pair_path path;
     const uint8_t *source; /**< where the bytes of the pair's entry are now; NULL removes the pair */
     unsigned tree;
 };
@@ -87,8 +87,8 @@ struct bzd_indexes {
     struct bzd_mutex unique_mutex;
     struct bzd_observer_lock lock;
     struct bzd_view *newest_view;
-    unsigned waiting_count;
-    struct bzd_pair_change waiting[BZD_PAIR_CHANGES_MAX];
+    unsigned pending_count;
+    struct bzd_pair_change pending[BZD_PAIR_CHANGES_MAX];
     struct bzd_retired spares[BZD_RETIRED_SPARES]; /**< used when an allocation fails */
 };
 
@@ -123,12 +123,12 @@ static inline bool bzd_index_is_built(const struct bzd_index *index) {
 }
 
 /** Updates the index for a key whose entry changes from `before` to `after`. Both are covered entries or
- * NULL, and the bytes of `after` will be at `address`. The caller must call bzd_index_catch_up() before a
- * tree is read or the lock is released. */
-void bzd_index_follow(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
+ * NULL, and the bytes of `after` will be at `address`. The caller must call bzd_index_apply_pending() before
+ * a tree is read or the lock is released. */
+void bzd_index_update(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
                       const uint8_t *address);
 /** Applies the pending changes. */
-void bzd_index_catch_up(struct bzd_indexes *all);
+void bzd_index_apply_pending(struct bzd_indexes *all);
 /** Adds a pair to one of the trees immediately. */
 void bzd_index_add(struct bzd_index *index, unsigned tree, struct bzd_pair pair);
 /** Empties the trees. If `is_built` is set, bzd_core_free_detached() may have work to do afterwards. */

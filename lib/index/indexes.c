@@ -34,15 +34,15 @@ static void init_field(struct bzd_index *index, unsigned number) {
 
 /** Chooses the key list field. Entries are read fastest in the order of their addresses, which is the order
  * of the rest tree. So an index has a key list field only if the rest tree would double its size. */
-static unsigned choose_lister(const struct bzd_index *index) {
-    unsigned lister = index->field_count, sorted = 0;
+static unsigned choose_key_list_field(const struct bzd_index *index) {
+    unsigned key_list_field = index->field_count, sorted = 0;
     for (unsigned i = 0; i < index->field_count; i++) {
         const struct bzd_field *field = &index->fields[i];
         sorted += field->is_sorted || field->is.kind == BLITZDB_FIELD_VECTOR;
         if (field->is_sorted && field->is.kind != BLITZDB_FIELD_TEXT && field->is.separator == 0)
-            lister = i;
+            key_list_field = i;
     }
-    return sorted == 1 ? lister : index->field_count;
+    return sorted == 1 ? key_list_field : index->field_count;
 }
 
 struct bzd_index *bzd_indexes_add(struct bzd_core *core, struct bzd_declaration *declaration) {
@@ -61,7 +61,7 @@ struct bzd_index *bzd_indexes_add(struct bzd_core *core, struct bzd_declaration 
     index->trees = (struct bzd_pairs **)(void *)(index->fields + count);
     for (unsigned i = 0; i < count; i++)
         init_field(index, i);
-    index->lister = choose_lister(index);
+    index->key_list_field = choose_key_list_field(index);
     core->unique_indexes_made += index->unique != 0;
     struct bzd_index **link = &all->first;
     while (*link != NULL)
@@ -87,7 +87,7 @@ void bzd_indexes_drop(struct bzd_index *index) {
     bzd_guard_update(index->all);
 }
 
-void bzd_indexes_forget(struct bzd_core *core, const struct bzd_slice *name) {
+void bzd_indexes_drop_declared(struct bzd_core *core, const struct bzd_slice *name) {
     struct bzd_indexes *all = bzd_indexes_of(core);
     if (all == NULL)
         return;
@@ -99,7 +99,7 @@ void bzd_indexes_forget(struct bzd_core *core, const struct bzd_slice *name) {
 }
 
 void bzd_indexes_declare(struct bzd_index *index) {
-    bzd_indexes_forget(index->all->core, &index->declaration->record.key);
+    bzd_indexes_drop_declared(index->all->core, &index->declaration->record.key);
     set_state(index, BZD_INDEX_DECLARED);
 }
 
@@ -120,11 +120,11 @@ static blitzdb_status declare_attached(struct bzd_core *core, const struct bzd_r
 }
 
 blitzdb_status bzd_indexes_attach(struct bzd_core *core, const struct bzd_record *record) {
-    bzd_indexes_forget(core, &record->key);
+    bzd_indexes_drop_declared(core, &record->key);
     return declare_attached(core, record, false) == BLITZDB_NO_MEMORY ? BLITZDB_NO_MEMORY : BLITZDB_OK;
 }
 
-void bzd_indexes_hold_up(struct bzd_core *core) {
+void bzd_indexes_block_queries(struct bzd_core *core) {
     struct bzd_indexes *all = bzd_indexes_of(core);
     if (all == NULL)
         return;
@@ -149,7 +149,7 @@ void bzd_indexes_close(struct bzd_core *core) {
     struct bzd_indexes *all = bzd_indexes_of(core);
     if (all == NULL)
         return;
-    bzd_indexes_forget(core, NULL);
+    bzd_indexes_drop_declared(core, NULL);
     bzd_rwlock_deinit(&all->lock.lock);
     bzd_mutex_deinit(&all->unique_mutex);
     bzd_free(&core->env, all);

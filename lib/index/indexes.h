@@ -21,10 +21,10 @@ void bzd_indexes_declare(struct bzd_index *index);
 /** Drops an index. It is freed after its last user has finished. */
 void bzd_indexes_drop(struct bzd_index *index);
 /** Drops the index that the attachment `name` has declared, or all declared indexes if `name` is NULL. */
-void bzd_indexes_forget(struct bzd_core *core, const struct bzd_slice *name);
+void bzd_indexes_drop_declared(struct bzd_core *core, const struct bzd_slice *name);
 /** Applies a replicated ATTACH record to the indexes. Can return NO_MEMORY. */
 blitzdb_status bzd_indexes_attach(struct bzd_core *core, const struct bzd_record *record);
 /** Makes new queries wait until the shards are unlocked, because the keyspace map is about to change. */
-void bzd_indexes_hold_up(struct bzd_core *core);
+void bzd_indexes_block_queries(struct bzd_core *core);
 
 #endif

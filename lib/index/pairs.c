@@ -31,7 +31,7 @@ static size_t size_of_node(bool is_leaf) {
     return sizeof(struct bzd_pairs) + (is_leaf ? 0 : sizeof(struct branches));
 }
 
-static inline bool is_behind(struct bzd_pair a, struct bzd_pair b) {
+static inline bool is_after(struct bzd_pair a, struct bzd_pair b) {
 #ifdef __SIZEOF_INT128__
     return ((__uint128_t)a.code << 64 | (uintptr_t)a.entry) >
            ((__uint128_t)b.code << 64 | (uintptr_t)b.entry);
@@ -45,18 +45,18 @@ static inline bool is_behind(struct bzd_pair a, struct bzd_pair b) {
 static unsigned slot_of(const struct bzd_pairs *node, struct bzd_pair pair) {
     const struct bzd_pair *at = node->pairs;
     for (size_t count = node->count; count > 1; count -= count / 2)
-        at = is_behind(at[count / 2], pair) ? at : at + count / 2;
+        at = is_after(at[count / 2], pair) ? at : at + count / 2;
     return (unsigned)(at - node->pairs);
 }
 
-static unsigned slot_on_way(const struct bzd_pairs *node, const struct bzd_pair_way *way, unsigned depth) {
-    const unsigned slot = way->slots[depth];
-    bool holds = slot < node->count && (slot == 0 || !is_behind(node->pairs[slot], way->pair)) &&
-                 (slot + 1 == node->count || is_behind(node->pairs[slot + 1], way->pair));
-    return holds ? slot : slot_of(node, way->pair);
+static unsigned slot_on_path(const struct bzd_pairs *node, const struct bzd_pair_path *path, unsigned depth) {
+    const unsigned slot = path->slots[depth];
+    bool holds = slot < node->count && (slot == 0 || !is_after(node->pairs[slot], path->pair)) &&
+                 (slot + 1 == node->count || is_after(node->pairs[slot + 1], path->pair));
+    return holds ? slot : slot_of(node, path->pair);
 }
 
-static inline __attribute__((always_inline)) void load_pairs(const struct bzd_pairs *node) {
+static inline __attribute__((always_inline)) void prefetch_pairs(const struct bzd_pairs *node) {
 #pragma GCC unroll 16
     for (unsigned i = 2; i < WIDTH; i += 4)
         bzd_prefetch_outer(&node->pairs[i]);
@@ -75,15 +75,15 @@ uint64_t bzd_pairs_count(const struct bzd_pairs *root) {
     return root->is_leaf ? root->count : count_before(root, root->count);
 }
 
-const uint8_t *bzd_pairs_kin(const struct bzd_pairs *root, const struct bzd_pair_way *way) {
-    const struct bzd_pair pair = way->pair;
+const uint8_t *bzd_pairs_find_code(const struct bzd_pairs *root, const struct bzd_pair_path *path) {
+    const struct bzd_pair pair = path->pair;
     const struct bzd_pairs *node = root;
     unsigned depth = 0;
     if (root == NULL)
         return NULL;
     while (!node->is_leaf)
-        node = node->below->children[slot_on_way(node, way, depth++)];
-    const unsigned slot = slot_on_way(node, way, depth);
+        node = node->below->children[slot_on_path(node, path, depth++)];
+    const unsigned slot = slot_on_path(node, path, depth);
     const struct bzd_pair *near = &node->pairs[slot];
     if (near->code < pair.code && slot + 1 < node->count) {
         near++;
@@ -113,7 +113,7 @@ static struct bzd_pair_run find_code(const struct bzd_pairs *root, uint64_t code
         if (node->is_leaf)
             return (struct bzd_pair_run){node->pairs + slot, rank + slot, node->count - slot};
         __builtin_prefetch(node->below->children[slot]);
-        load_pairs(node->below->children[slot]);
+        prefetch_pairs(node->below->children[slot]);
         rank += count_before(node, slot);
         node = node->below->children[slot];
     }
@@ -139,7 +139,7 @@ struct bzd_pair_run bzd_pairs_run(const struct bzd_pairs *root, uint64_t rank) {
         next = root->below->children[slot + (slot + 1 < root->count)];
         root = root->below->children[slot];
     }
-    load_pairs(next);
+    prefetch_pairs(next);
     return (struct bzd_pair_run){root->pairs, rank - left, root->count};
 }
 
@@ -217,7 +217,7 @@ static void shift(struct bzd_pairs *node, unsigned begin, unsigned at) {
 
 /** Distributes the slots evenly between a child and its right sibling. With `may_merge`, the two are merged
  * if they fit in one node. */
-static bool even_out(struct bzd_pairs *node, unsigned slot, struct bzd_pair_memory *memory, bool may_merge) {
+static bool rebalance(struct bzd_pairs *node, unsigned slot, struct bzd_pair_memory *memory, bool may_merge) {
     struct bzd_pairs **links = node->below->children + slot;
     if (!own(links, memory) || !own(links + 1, memory))
         return false;
@@ -246,7 +246,7 @@ static bool even_out(struct bzd_pairs *node, unsigned slot, struct bzd_pair_memo
 static bool make_room(struct bzd_pairs *node, unsigned slot, struct bzd_pair_memory *memory) {
     struct bzd_pairs **children = node->below->children;
     if (slot > 0 && children[slot - 1]->count <= WIDTH - ROOM_MIN)
-        return even_out(node, slot - 1, memory, false);
+        return rebalance(node, slot - 1, memory, false);
     if (slot + 1 == node->count || children[slot + 1]->count > WIDTH - ROOM_MIN) {
         struct bzd_pairs *next = create_node(memory, children[slot]->is_leaf);
         if (next == NULL)
@@ -254,7 +254,7 @@ static bool make_room(struct bzd_pairs *node, unsigned slot, struct bzd_pair_mem
         shift(node, slot + 1, slot + 2);
         children[slot + 1] = next;
     }
-    return even_out(node, slot, memory, false);
+    return rebalance(node, slot, memory, false);
 }
 
 /** Adds the pair to a leaf or removes it, and returns the change of the count. */
@@ -265,49 +265,49 @@ static int change_leaf(struct bzd_pairs *leaf, unsigned slot, struct bzd_pair pa
         shift(leaf, slot + 1, slot);
         return -1;
     }
-    slot += leaf->count > 0 && is_behind(pair, leaf->pairs[slot]);
+    slot += leaf->count > 0 && is_after(pair, leaf->pairs[slot]);
     shift(leaf, slot, slot + 1);
     leaf->pairs[slot] = pair;
     return 1;
 }
 
-static bool descend(struct bzd_pairs *node, struct bzd_pair_memory *memory, const struct bzd_pair_way *way,
+static bool descend(struct bzd_pairs *node, struct bzd_pair_memory *memory, const struct bzd_pair_path *path,
                     bool adds) {
     uint64_t *counts[BZD_PAIRS_DEPTH_MAX];
     unsigned depth = 0;
     while (!node->is_leaf) {
-        unsigned slot = slot_on_way(node, way, depth);
+        unsigned slot = slot_on_path(node, path, depth);
         struct bzd_pairs **children = node->below->children;
         if (!own(children + slot, memory))
             return false;
         if (adds ? children[slot]->count == WIDTH : children[slot]->count <= WIDTH_MIN) {
-            if (!(adds ? make_room(node, slot, memory) : even_out(node, slot - (slot > 0), memory, true)))
+            if (!(adds ? make_room(node, slot, memory) : rebalance(node, slot - (slot > 0), memory, true)))
                 return false;
-            slot = slot_of(node, way->pair);
+            slot = slot_of(node, path->pair);
         }
         counts[depth++] = node->below->counts + slot;
         node = children[slot];
     }
-    for (int difference = change_leaf(node, slot_on_way(node, way, depth), way->pair, adds); depth > 0;)
+    for (int difference = change_leaf(node, slot_on_path(node, path, depth), path->pair, adds); depth > 0;)
         *counts[--depth] += (uint64_t)difference;
     return true;
 }
 
-const struct bzd_pair *bzd_pairs_load_ahead(struct bzd_pair_way *way) {
-    const struct bzd_pairs *node = way->node;
-    const unsigned slot = slot_of(node, way->pair);
-    way->slots[way->depth++] = (uint8_t)slot;
-    way->node = node->is_leaf ? NULL : node->below->children[slot];
+const struct bzd_pair *bzd_pairs_prefetch(struct bzd_pair_path *path) {
+    const struct bzd_pairs *node = path->node;
+    const unsigned slot = slot_of(node, path->pair);
+    path->slots[path->depth++] = (uint8_t)slot;
+    path->node = node->is_leaf ? NULL : node->below->children[slot];
     if (node->is_leaf)
         return &node->pairs[slot];
     __builtin_prefetch(node->below->counts + slot);
-    __builtin_prefetch(way->node);
-    load_pairs(way->node);
+    __builtin_prefetch(path->node);
+    prefetch_pairs(path->node);
     return NULL;
 }
 
-bool bzd_pairs_change(struct bzd_pairs **root, struct bzd_pair_memory *memory, const struct bzd_pair_way *way,
-                      bool adds) {
+bool bzd_pairs_change(struct bzd_pairs **root, struct bzd_pair_memory *memory,
+                      const struct bzd_pair_path *path, bool adds) {
     if (adds && (*root == NULL || (*root)->count == WIDTH)) {
         struct bzd_pairs *above = create_node(memory, *root == NULL);
         if (above == NULL)
@@ -318,7 +318,7 @@ bool bzd_pairs_change(struct bzd_pairs **root, struct bzd_pair_memory *memory, c
     }
     if (*root == NULL)
         return true;
-    bool is_done = own(root, memory) && descend(*root, memory, way, adds);
+    bool is_done = own(root, memory) && descend(*root, memory, path, adds);
     struct bzd_pairs *top = *root;
     if (top->count == (top->is_leaf ? 0 : 1)) {
         *root = top->is_leaf ? NULL : top->below->children[0];

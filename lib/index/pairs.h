@@ -45,7 +45,7 @@ enum { BZD_PAIRS_DEPTH_MAX = 12 };
 
 /** A pair, with the slots that an earlier search for it has visited. The slots are only a hint, and may be
  * wrong or zero. */
-struct bzd_pair_way {
+struct bzd_pair_path {
     struct bzd_pair pair;
     const struct bzd_pairs *node; /**< the node that is being prefetched */
     uint8_t depth;
@@ -54,14 +54,14 @@ struct bzd_pair_way {
 
 /** Descends one level from the path's node, which starts at the root, and prefetches the next node. Returns
  * NULL until it reaches a leaf, and then the pair next to which the search ends. */
-const struct bzd_pair *bzd_pairs_load_ahead(struct bzd_pair_way *way);
+const struct bzd_pair *bzd_pairs_prefetch(struct bzd_pair_path *path);
 
 /** Returns the entry of the pair if the tree has it, otherwise that of any pair with the same code, or
  * NULL. */
-const uint8_t *bzd_pairs_kin(const struct bzd_pairs *root, const struct bzd_pair_way *way);
+const uint8_t *bzd_pairs_find_code(const struct bzd_pairs *root, const struct bzd_pair_path *path);
 
 static inline bool bzd_pairs_has(const struct bzd_pairs *root, struct bzd_pair pair) {
-    return bzd_pairs_kin(root, &(struct bzd_pair_way){.pair = pair}) == pair.entry;
+    return bzd_pairs_find_code(root, &(struct bzd_pair_path){.pair = pair}) == pair.entry;
 }
 
 /** The allocator and the memory account of a set of trees. */
@@ -72,8 +72,8 @@ struct bzd_pair_memory {
 
 /** Adds or removes a pair, unless the tree is already in that state. Without memory it returns false, and the
  * set of pairs is unchanged. */
-bool bzd_pairs_change(struct bzd_pairs **root, struct bzd_pair_memory *memory, const struct bzd_pair_way *way,
-                      bool adds);
+bool bzd_pairs_change(struct bzd_pairs **root, struct bzd_pair_memory *memory,
+                      const struct bzd_pair_path *path, bool adds);
 
 /** Adds an owner to a tree, and returns its root. */
 struct bzd_pairs *bzd_pairs_retain(struct bzd_pairs *root);

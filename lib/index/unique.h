@@ -11,8 +11,8 @@
 #include "write/txn.h"
 
 /** Returns the unique field in which a covered entry duplicates another entry of the index, or NULL. */
-const struct bzd_field *bzd_unique_find_clash(const struct bzd_index *index, const uint8_t *entry,
-                                              int64_t now_ms);
+const struct bzd_field *bzd_unique_find_duplicate(const struct bzd_index *index, const uint8_t *entry,
+                                                  int64_t now_ms);
 /** Checks the state that a transaction would produce. Returns DUPLICATE for a violation. Returns NO_MEMORY if
  * an allocation fails, or if the index has lost its trees. */
 blitzdb_status bzd_unique_check(const struct bzd_index *index, struct bzd_txn *txn);

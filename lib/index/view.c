@@ -6,7 +6,7 @@
 #include "store/flush.h"
 #include "write/section.h"
 
-static void freeze(struct bzd_view *view, struct bzd_index *index, const blitzdb *db) {
+static void capture(struct bzd_view *view, struct bzd_index *index, const blitzdb *db) {
     struct bzd_indexes *all = index->all;
     const unsigned rest = index->field_count;
     view->declared = &index->declaration->index;
@@ -18,7 +18,7 @@ static void freeze(struct bzd_view *view, struct bzd_index *index, const blitzdb
         view->trees[i] = bzd_pairs_retain(index->trees[i]);
         view->mixed[i] = index->mixed[i];
     }
-    view->keys[0] = index->lister < rest ? index->trees[index->lister] : NULL;
+    view->keys[0] = index->key_list_field < rest ? index->trees[index->key_list_field] : NULL;
     view->keys[1] = index->trees[rest];
     view->index = index;
     view->retired = view->last_retired = NULL;
@@ -46,10 +46,10 @@ blitzdb_status bzd_view_open(struct bzd_view *view, const blitzdb *db, const cha
     if (index == NULL)
         status = BLITZDB_NOT_FOUND;
     else if (bzd_index_is_built(index))
-        freeze(view, index, db);
+        capture(view, index, db);
     else
-        status = bzd_build_piece(index, db->section != NULL, NULL) == BLITZDB_OK ? BLITZDB_BUSY
-                                                                                 : BLITZDB_NO_MEMORY;
+        status =
+            bzd_build_step(index, db->section != NULL, NULL) == BLITZDB_OK ? BLITZDB_BUSY : BLITZDB_NO_MEMORY;
     bzd_index_unlock(all);
     return status;
 }
@@ -113,9 +113,9 @@ static bool is_known(const struct bzd_index *index, const uint8_t *entry) {
     while (view->index != index)
         view = view->older;
     if (view->keys[0] != NULL) {
-        const struct bzd_field *lister = &index->fields[index->lister];
-        struct bzd_codes codes = {.bytes = bzd_field_stored(lister, entry)};
-        if (bzd_field_next(lister, &codes))
+        const struct bzd_field *key_list_field = &index->fields[index->key_list_field];
+        struct bzd_codes codes = {.bytes = bzd_field_stored(key_list_field, entry)};
+        if (bzd_field_next(key_list_field, &codes))
             return bzd_pairs_has(view->keys[0], (struct bzd_pair){codes.code, entry});
     }
     return bzd_pairs_has(view->keys[1], (struct bzd_pair){0, entry});

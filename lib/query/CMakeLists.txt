@@ -1,4 +1,4 @@
-# Queries to an index, answered from a frozen view; execution.h shows the way.
+# Query planning and execution on a read view of an index. execution.h gives an overview.
 target_sources(
     blitzdb_internal
     PRIVATE execution.c

@@ -5,14 +5,14 @@
 #include "write/core.h"
 
 /** The state of the pipeline that turns matching keys into result rows. */
-struct cursor {
+struct pipeline {
     struct bzd_index_scan scan;
     struct bzd_result result;
     struct bzd_column near; /* has a `measure` if the query wants only the nearest keys */
     uint64_t total;
-    uint64_t step;   /* in an ordered scan, the ordered part of the latest key's code */
-    bool counts;     /* the total is wanted, and cannot be computed from ranks */
-    bool holds_back; /* no row may be emitted before the scan has ended */
+    uint64_t prefix;  /* in an ordered scan, the ordered part of the latest key's code */
+    bool counts;      /* the total is wanted, and cannot be computed from ranks */
+    bool must_buffer; /* no row may be emitted before the scan has ended */
     bool has_enough;
 };
 
@@ -67,85 +67,86 @@ static void report_total(const struct bzd_execution *execution, uint64_t total) 
 
 /** Returns true if this key of an ordered scan, and so every later key, sorts after all earlier keys. The
  * code of a word orders only its first four bytes. */
-static bool is_next_step(struct cursor *cursor, uint64_t code) {
-    const uint64_t before = cursor->step;
-    const bool is_word = cursor->scan.order->is.kind == BLITZDB_FIELD_WORD;
-    if (cursor->scan.is_at_absent)
-        cursor->step = UINT64_MAX;
+static bool starts_new_prefix(struct pipeline *pipeline, uint64_t code) {
+    const uint64_t before = pipeline->prefix;
+    const bool is_word = pipeline->scan.order->is.kind == BLITZDB_FIELD_WORD;
+    if (pipeline->scan.is_at_absent)
+        pipeline->prefix = UINT64_MAX;
     else
-        cursor->step = is_word ? code >> 32 : code;
-    return cursor->step != before;
+        pipeline->prefix = is_word ? code >> 32 : code;
+    return pipeline->prefix != before;
 }
 
-static bool take_key(struct cursor *cursor, struct bzd_pair pair) {
-    struct bzd_result *result = &cursor->result;
-    if (!cursor->holds_back && result->columns.sort_key_count == 0)
+static bool take_key(struct pipeline *pipeline, struct bzd_pair pair) {
+    struct bzd_result *result = &pipeline->result;
+    if (!pipeline->must_buffer && result->columns.sort_key_count == 0)
         return bzd_result_emit(result, pair.entry);
-    if (cursor->scan.order != NULL && is_next_step(cursor, pair.code) &&
-        (cursor->holds_back ? result->kept.count >= result->end : !bzd_result_emit_kept(result)))
+    if (pipeline->scan.order != NULL && starts_new_prefix(pipeline, pair.code) &&
+        (pipeline->must_buffer ? result->kept.count >= result->end : !bzd_result_emit_kept(result)))
         return false;
     return bzd_result_keep(result, pair.entry);
 }
 
 static bool take_keys(void *user, struct bzd_key_batch *batch, uint64_t keys) {
-    struct cursor *cursor = user;
-    if (!cursor->holds_back && cursor->result.columns.count == 0 && batch->execution->query.flags == 0)
-        return bzd_result_emit_keys(&cursor->result, batch, keys);
-    if (cursor->counts)
-        cursor->total += (uint64_t)__builtin_popcountll(keys);
-    if (!cursor->has_enough)
+    struct pipeline *pipeline = user;
+    if (!pipeline->must_buffer && pipeline->result.columns.count == 0 && batch->execution->query.flags == 0)
+        return bzd_result_emit_keys(&pipeline->result, batch, keys);
+    if (pipeline->counts)
+        pipeline->total += (uint64_t)__builtin_popcountll(keys);
+    if (!pipeline->has_enough)
         bzd_key_batch_load(batch, keys,
-                           cursor->result.columns.count > 0 || batch->execution->query.flags != 0);
-    while (keys != 0 && !cursor->has_enough)
-        cursor->has_enough = !take_key(cursor, batch->pairs[bzd_key_batch_next(&keys)]);
-    return cursor->counts || !cursor->has_enough;
+                           pipeline->result.columns.count > 0 || batch->execution->query.flags != 0);
+    while (keys != 0 && !pipeline->has_enough)
+        pipeline->has_enough = !take_key(pipeline, batch->pairs[bzd_key_batch_next(&keys)]);
+    return pipeline->counts || !pipeline->has_enough;
 }
 
-static void scan_keys(struct cursor *cursor) {
-    const struct bzd_columns *columns = &cursor->result.columns;
+static void scan_keys(struct pipeline *pipeline) {
+    const struct bzd_columns *columns = &pipeline->result.columns;
     const struct bzd_column *first =
         columns->sort_key_count > 0 ? &columns->all[columns->sort_keys->column] : NULL;
-    struct bzd_index_scan *scan = &cursor->scan;
+    struct bzd_index_scan *scan = &pipeline->scan;
     scan->take = take_keys;
-    scan->user = cursor;
-    scan->is_short = cursor->result.end < BZD_KEY_BATCH_MAX / 4;
-    if (cursor->near.measure != NULL)
-        scan_nearest(scan, cursor->near.measure);
+    scan->user = pipeline;
+    scan->is_short = pipeline->result.end < BZD_KEY_BATCH_MAX / 4;
+    if (pipeline->near.measure != NULL)
+        scan_nearest(scan, pipeline->near.measure);
     else if (first != NULL && first->kind == BLITZDB_COLUMN_FIELD &&
-             bzd_index_scan_has_order(scan, first->field, cursor->counts ? UINT64_MAX : cursor->result.end))
+             bzd_index_scan_has_order(scan, first->field,
+                                      pipeline->counts ? UINT64_MAX : pipeline->result.end))
         bzd_index_scan_in_order(scan, first->field, columns->sort_keys->order < 0);
     else
         bzd_index_scan(scan, NULL);
 }
 
-static void return_keys(struct cursor *cursor) {
-    const struct bzd_execution *execution = cursor->scan.execution;
-    const uint64_t known = cursor->near.measure == NULL ? cursor->scan.root->count : BZD_UNKNOWN;
-    cursor->counts = execution->query.total_out != NULL && known == BZD_UNKNOWN;
-    cursor->total = cursor->counts ? 0 : known;
-    cursor->holds_back = cursor->counts || execution->query.effort != 0;
-    cursor->has_enough = cursor->result.end == 0 || execution->query.offset >= known;
-    if (!cursor->holds_back)
-        report_total(execution, cursor->total);
-    if (cursor->counts || !cursor->has_enough)
-        scan_keys(cursor);
-    if (cursor->holds_back)
-        report_total(execution, cursor->total);
-    if (cursor->result.kept.count > 0)
-        bzd_result_emit_kept(&cursor->result);
+static void return_keys(struct pipeline *pipeline) {
+    const struct bzd_execution *execution = pipeline->scan.execution;
+    const uint64_t known = pipeline->near.measure == NULL ? pipeline->scan.root->count : BZD_UNKNOWN;
+    pipeline->counts = execution->query.total_out != NULL && known == BZD_UNKNOWN;
+    pipeline->total = pipeline->counts ? 0 : known;
+    pipeline->must_buffer = pipeline->counts || execution->query.effort != 0;
+    pipeline->has_enough = pipeline->result.end == 0 || execution->query.offset >= known;
+    if (!pipeline->must_buffer)
+        report_total(execution, pipeline->total);
+    if (pipeline->counts || !pipeline->has_enough)
+        scan_keys(pipeline);
+    if (pipeline->must_buffer)
+        report_total(execution, pipeline->total);
+    if (pipeline->result.kept.count > 0)
+        bzd_result_emit_kept(&pipeline->result);
 }
 
-static void return_groups(struct cursor *cursor) {
-    struct bzd_index_scan *scan = &cursor->scan;
-    struct bzd_grouping *grouping = bzd_grouping_create(scan->execution, &cursor->result.columns);
+static void return_groups(struct pipeline *pipeline) {
+    struct bzd_index_scan *scan = &pipeline->scan;
+    struct bzd_grouping *grouping = bzd_grouping_create(scan->execution, &pipeline->result.columns);
     if (grouping == NULL)
         return;
     const struct bzd_field *useful = bzd_grouping_field(grouping);
-    cursor->result.grouping = grouping;
+    pipeline->result.grouping = grouping;
     scan->take = bzd_grouping_take;
     scan->user = grouping;
-    if (cursor->near.measure != NULL)
-        scan_nearest(scan, cursor->near.measure);
+    if (pipeline->near.measure != NULL)
+        scan_nearest(scan, pipeline->near.measure);
     else if (useful == NULL && scan->root->count != BZD_UNKNOWN)
         bzd_grouping_take_count(grouping, scan->root->count);
     else if (scan->execution->view.keys[0] == NULL && bzd_grouping_reads_entries(grouping, useful))
@@ -154,22 +155,22 @@ static void return_groups(struct cursor *cursor) {
         bzd_index_scan(scan, useful);
     report_total(scan->execution, grouping->table.count);
     const struct bzd_row_group *group = grouping->groups;
-    while (group != NULL && bzd_result_keep(&cursor->result, group))
+    while (group != NULL && bzd_result_keep(&pipeline->result, group))
         group = group->next;
-    bzd_result_emit_kept(&cursor->result);
+    bzd_result_emit_kept(&pipeline->result);
 }
 
 static void run(struct bzd_execution *execution, blitzdb_row_fn fn, void *user) {
-    struct cursor cursor = {.scan = {.execution = execution, .root = bzd_plan_create(execution)}};
-    if (cursor.scan.root == NULL || !bzd_result_init(&cursor.result, execution, fn, user))
+    struct pipeline pipeline = {.scan = {.execution = execution, .root = bzd_plan_create(execution)}};
+    if (pipeline.scan.root == NULL || !bzd_result_init(&pipeline.result, execution, fn, user))
         return;
     if (execution->query.nearest != 0 &&
-        !bzd_column_init(&cursor.near, execution, BLITZDB_COLUMN_DISTANCE, execution->query.near_field))
+        !bzd_column_init(&pipeline.near, execution, BLITZDB_COLUMN_DISTANCE, execution->query.near_field))
         return;
-    if (cursor.result.columns.are_grouped)
-        return_groups(&cursor);
+    if (pipeline.result.columns.are_grouped)
+        return_groups(&pipeline);
     else
-        return_keys(&cursor);
+        return_keys(&pipeline);
 }
 
 static blitzdb_status check(const blitzdb_query *query, blitzdb_error *error) {

@@ -9,7 +9,7 @@ enum {
 };
 
 /** Sets the vector or point from which to measure. Returns an error text, or NULL on success. */
-static const char *aim(struct bzd_field_distance *measure, blitzdb_bytes from) {
+static const char *set_origin(struct bzd_field_distance *measure, blitzdb_bytes from) {
     const blitzdb_field *field = &measure->field->is;
     if (field->kind == BLITZDB_FIELD_VECTOR)
         return from.data != NULL && from.size == field->size &&
@@ -33,7 +33,7 @@ const struct bzd_field_distance *bzd_field_distance_create(struct bzd_execution 
     if (measure == NULL)
         return NULL;
     measure->field = field;
-    const char *wrong = aim(measure, from);
+    const char *wrong = set_origin(measure, from);
     return wrong == NULL || bzd_execution_fail(execution, BLITZDB_INVALID, field->is.name, wrong) ? measure
                                                                                                   : NULL;
 }
@@ -79,7 +79,7 @@ static unsigned list_entries(const struct bzd_key_batch *batch, uint64_t keys, c
 /** Prefetches hashes. Reaching a hash takes two dependent loads, so they start one batch and half a batch
  * ahead of the key `at`. */
 static inline __attribute__((always_inline)) void
-load_hashes(const struct bzd_heap *heap, const uint8_t *const entries[], unsigned at, unsigned count) {
+prefetch_hashes(const struct bzd_heap *heap, const uint8_t *const entries[], unsigned at, unsigned count) {
     if (at + BZD_KEY_BATCH_MAX < count) {
         __builtin_prefetch(entries[at + BZD_KEY_BATCH_MAX]);
         __builtin_prefetch(entries[at + BZD_KEY_BATCH_MAX] + ANCHOR_END);
@@ -104,7 +104,7 @@ static void measure_vectors(const struct bzd_field_distance *measure, struct bzd
         for (; found <= i + lead && found < count; found++)
             blocks[found] = block_of(&field, entries[found]);
         if (field.source.data != NULL)
-            load_hashes(field.heap, entries, i, count);
+            prefetch_hashes(field.heap, entries, i, count);
         const uint8_t *vector =
             vector_of(measure->field, entries[i], blocks[i], batch->execution->view.now_ms);
         const uint8_t *later = blocks[found - 1].data != NULL

@@ -33,11 +33,11 @@ static const blitzdb_env env = {.alloc = allocate, .free = give_back};
 static struct bzd_pair_memory memory = {.env = &env};
 
 static void change(unsigned i, bool adds) {
-    static struct bzd_pair_way way; /* every other change has the slots of the one before */
+    static struct bzd_pair_path way; /* every other change has the slots of the one before */
     way.pair = (struct bzd_pair){i / PER_CODE, entries + i};
     way.depth = 0;
     for (way.node = i % 2 ? set.root : NULL; way.node != NULL;)
-        (void)bzd_pairs_load_ahead(&way);
+        (void)bzd_pairs_prefetch(&way);
     if (bzd_pairs_change(&set.root, &memory, &way, adds))
         set.has[i] = adds;
 }
@@ -97,7 +97,7 @@ Test(pairs, finds_kin) {
 
     for (unsigned i = 0; i < PAIRS / PER_CODE * PER_CODE; i++) {
         const size_t code = i / PER_CODE, kept = code % (PER_CODE + 1);
-        if (bzd_pairs_kin(set.root, &(struct bzd_pair_way){.pair = {code, entries + i}}) !=
+        if (bzd_pairs_find_code(set.root, &(struct bzd_pair_path){.pair = {code, entries + i}}) !=
             (kept < PER_CODE ? entries + code * PER_CODE + kept : NULL))
             cr_assert_fail("pair %u", i);
     }
