@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-struct kept {
+struct entry {
     struct bzs_cursor cursor;
     struct bzs_link link;
     bool is_acquired;
@@ -11,8 +11,8 @@ struct kept {
     char rows[];
 };
 
-static struct kept *kept_of(struct bzs_link *link) {
-    return BZS_LINK_OWNER(link, struct kept, link);
+static struct entry *entry_of(struct bzs_link *link) {
+    return BZS_LINK_OWNER(link, struct entry, link);
 }
 
 void bzs_cursors_init(struct bzs_cursors *cursors) {
@@ -32,9 +32,9 @@ static struct bzs_cursor_counts count(struct bzs_cursors *cursors, uint64_t owne
     struct bzs_cursor_counts counts = {0};
     for (struct bzs_link *link = cursors->all.next; link != &cursors->all; link = link->next) {
         counts.all++;
-        counts.idle += !kept_of(link)->is_acquired;
-        counts.of_owner += kept_of(link)->cursor.owner == owner;
-        counts.size_bytes += kept_of(link)->size;
+        counts.idle += !entry_of(link)->is_acquired;
+        counts.of_owner += entry_of(link)->cursor.owner == owner;
+        counts.size_bytes += entry_of(link)->size;
     }
     return counts;
 }
@@ -56,19 +56,19 @@ struct bzs_cursor *bzs_cursors_add(struct bzs_cursors *cursors, const struct bzs
                                    bool *is_full_out) {
     pthread_mutex_lock(&cursors->mutex);
     *is_full_out = !has_room(cursors, cursor);
-    struct kept *kept = *is_full_out ? NULL : malloc(sizeof *kept + cursor->rest.size);
-    if (kept != NULL) {
-        *kept = (struct kept){.cursor = *cursor, .is_acquired = true, .size = cursor->rest.size};
+    struct entry *entry = *is_full_out ? NULL : malloc(sizeof *entry + cursor->rest.size);
+    if (entry != NULL) {
+        *entry = (struct entry){.cursor = *cursor, .is_acquired = true, .size = cursor->rest.size};
         cursors->added++;
-        kept->cursor.id = 1 + (bzs_hash(&cursors->key, &cursors->added, sizeof cursors->added) >> 12);
-        bzs_link_init(&kept->link);
-        bzs_link_append(&cursors->all, &kept->link);
+        entry->cursor.id = 1 + (bzs_hash(&cursors->key, &cursors->added, sizeof cursors->added) >> 12);
+        bzs_link_init(&entry->link);
+        bzs_link_append(&cursors->all, &entry->link);
     }
     pthread_mutex_unlock(&cursors->mutex);
-    if (kept == NULL)
+    if (entry == NULL)
         return NULL;
-    kept->cursor.rest.data = memcpy(kept->rows, cursor->rest.data, kept->size);
-    return &kept->cursor;
+    entry->cursor.rest.data = memcpy(entry->rows, cursor->rest.data, entry->size);
+    return &entry->cursor;
 }
 
 struct bzs_cursor *bzs_cursors_acquire(struct bzs_cursors *cursors, uint64_t id, uint64_t owner) {
@@ -76,10 +76,10 @@ struct bzs_cursor *bzs_cursors_acquire(struct bzs_cursors *cursors, uint64_t id,
     pthread_mutex_lock(&cursors->mutex);
     for (struct bzs_link *link = cursors->all.next; found == NULL && link != &cursors->all;
          link = link->next) {
-        struct kept *kept = kept_of(link);
-        if (kept->cursor.id == id && kept->cursor.owner == owner && !kept->is_acquired) {
-            kept->is_acquired = true;
-            found = &kept->cursor;
+        struct entry *entry = entry_of(link);
+        if (entry->cursor.id == id && entry->cursor.owner == owner && !entry->is_acquired) {
+            entry->is_acquired = true;
+            found = &entry->cursor;
         }
     }
     pthread_mutex_unlock(&cursors->mutex);
@@ -87,25 +87,25 @@ struct bzs_cursor *bzs_cursors_acquire(struct bzs_cursors *cursors, uint64_t id,
 }
 
 void bzs_cursors_release(struct bzs_cursors *cursors, struct bzs_cursor *cursor, int64_t tick_ms) {
-    struct kept *kept = (struct kept *)cursor;
+    struct entry *entry = (struct entry *)cursor;
     bool is_over = cursor->rows_left == 0;
     pthread_mutex_lock(&cursors->mutex);
-    kept->is_acquired = false;
-    kept->until_ms = tick_ms + (int64_t)cursor->idle_ms;
+    entry->is_acquired = false;
+    entry->until_ms = tick_ms + (int64_t)cursor->idle_ms;
     if (is_over)
-        bzs_link_remove(&kept->link);
+        bzs_link_remove(&entry->link);
     pthread_mutex_unlock(&cursors->mutex);
     if (is_over)
-        free(kept);
+        free(entry);
 }
 
 void bzs_cursors_expire(struct bzs_cursors *cursors, int64_t tick_ms) {
     pthread_mutex_lock(&cursors->mutex);
     for (struct bzs_link *link = cursors->all.next, *next; link != &cursors->all; link = next) {
         next = link->next;
-        if (!kept_of(link)->is_acquired && kept_of(link)->until_ms < tick_ms) {
+        if (!entry_of(link)->is_acquired && entry_of(link)->until_ms < tick_ms) {
             bzs_link_remove(link);
-            free(kept_of(link));
+            free(entry_of(link));
         }
     }
     pthread_mutex_unlock(&cursors->mutex);

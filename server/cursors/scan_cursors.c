@@ -6,11 +6,11 @@
 enum { SLOTS_TRIED = 16 };
 
 /** Added to the worth of a bookmark that nobody has come back to yet. */
-#define AWAITED (UINT64_C(1) << 63)
+#define UNREAD (UINT64_C(1) << 63)
 
 struct bzs_scan_cursor {
     uint64_t cursor;
-    uint64_t worth; /**< its serial, and ::AWAITED */
+    uint64_t rank; /**< its serial, and ::AWAITED */
     size_t prefix_size, size;
     char key[];
 };
@@ -26,15 +26,15 @@ void bzs_scan_cursors_deinit(struct bzs_scan_cursors *scan_cursors) {
     pthread_mutex_destroy(&scan_cursors->mutex);
 }
 
-static uint64_t worth_of(const struct bzs_scan_cursor *bookmark) {
-    return bookmark != NULL ? bookmark->worth : 0;
+static uint64_t rank_of(const struct bzs_scan_cursor *entry) {
+    return entry != NULL ? entry->rank : 0;
 }
 
 /** Never 0, which is that of a lost one. */
 static size_t choose_slot(const struct bzs_scan_cursors *scan_cursors) {
     size_t first = scan_cursors->serial * SLOTS_TRIED % BZS_SCAN_CURSORS_MAX, chosen = first > 0 ? first : 1;
     for (size_t i = chosen + 1; i < first + SLOTS_TRIED; i++)
-        if (worth_of(scan_cursors->slots[i]) < worth_of(scan_cursors->slots[chosen]))
+        if (rank_of(scan_cursors->slots[i]) < rank_of(scan_cursors->slots[chosen]))
             chosen = i;
     return chosen;
 }
@@ -49,7 +49,7 @@ uint64_t bzs_scan_cursors_put(struct bzs_scan_cursors *scan_cursors, struct bzs_
     uint64_t serial = ++scan_cursors->serial;
     size_t slot = choose_slot(scan_cursors);
     uint64_t cursor = BZS_SCAN_CURSOR_LOST + serial * BZS_SCAN_CURSORS_MAX % BZS_SCAN_CURSOR_LOST + slot;
-    *made = (struct bzs_scan_cursor){cursor, serial | AWAITED, prefix_size, key.size};
+    *made = (struct bzs_scan_cursor){cursor, serial | UNREAD, prefix_size, key.size};
     memcpy(made->key, key.data, key.size);
     free(scan_cursors->slots[slot]);
     scan_cursors->slots[slot] = made;
@@ -64,7 +64,7 @@ size_t bzs_scan_cursors_get(struct bzs_scan_cursors *scan_cursors, uint64_t curs
     struct bzs_scan_cursor *found = scan_cursors->slots[cursor % BZS_SCAN_CURSORS_MAX];
     if (found != NULL && found->cursor == cursor && found->prefix_size == prefix.size &&
         memcmp(found->key, prefix.data, prefix.size) == 0) {
-        found->worth &= ~AWAITED;
+        found->rank &= ~UNREAD;
         size = found->size;
         memcpy(key_out, found->key, size);
     }

@@ -104,7 +104,7 @@ static void wait_for_snapshot(struct bzs_keeper *keeper) {
 
 blitzdb_status bzs_keeper_snapshot_next(struct bzs_keeper *keeper) {
     blitzdb_status status;
-    pthread_mutex_lock(&keeper->turn);
+    pthread_mutex_lock(&keeper->force_mutex);
     pthread_mutex_lock(&keeper->mutex);
     /* This snapshot takes over the others, so a client that polls sees them in progress until it is done. */
     keeper->forced = kinds_in_progress(keeper) | BZS_SAVE_SNAPSHOT;
@@ -118,7 +118,7 @@ blitzdb_status bzs_keeper_snapshot_next(struct bzs_keeper *keeper) {
     } while (status == BLITZDB_BUSY || status == BLITZDB_CANCELED);
     keeper->forced = 0;
     pthread_mutex_unlock(&keeper->mutex);
-    pthread_mutex_unlock(&keeper->turn);
+    pthread_mutex_unlock(&keeper->force_mutex);
     return status;
 }
 
@@ -206,7 +206,7 @@ void bzs_keeper_init(struct bzs_keeper *keeper, const struct bzs_keeper_context 
     *keeper = (struct bzs_keeper){.context = *context, .job.run = run, .saved_ms = now_ms()};
     bzs_timed_wait_init(&keeper->saved);
     pthread_mutex_init(&keeper->mutex, NULL);
-    pthread_mutex_init(&keeper->turn, NULL);
+    pthread_mutex_init(&keeper->force_mutex, NULL);
 }
 
 bool bzs_keeper_start(struct bzs_keeper *keeper) {
@@ -228,7 +228,7 @@ void bzs_keeper_stop(struct bzs_keeper *keeper) {
 void bzs_keeper_deinit(struct bzs_keeper *keeper) {
     pthread_cond_destroy(&keeper->saved);
     pthread_mutex_destroy(&keeper->mutex);
-    pthread_mutex_destroy(&keeper->turn);
+    pthread_mutex_destroy(&keeper->force_mutex);
 }
 
 enum bzs_save_verdict bzs_keeper_request_snapshot(struct bzs_keeper *keeper, enum bzs_save_kind kind,

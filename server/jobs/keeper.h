@@ -57,7 +57,7 @@ struct bzs_keeper {
     struct bzs_keeper_context context; /**< constant after initialisation */
     struct bzs_job job;
 
-    pthread_mutex_t turn; /**< of who cannot do without a snapshot; taken before `mutex` */
+    pthread_mutex_t force_mutex; /**< of who cannot do without a snapshot; taken before `mutex` */
     pthread_mutex_t mutex;
     pthread_cond_t saved; /**< a snapshot has ended */
 

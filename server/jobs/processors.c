@@ -59,7 +59,7 @@ static bool has_cpu(const char *controllers) {
 
 /** Looks at the groups of the process: lines of "NUMBER:CONTROLLERS:PATH", without controllers in version 2.
  */
-static unsigned granted_by_groups(const char *root) {
+static unsigned granted_by_cgroups(const char *root) {
     char line[PATH_SIZE], folder[PATH_SIZE];
     unsigned least = UINT_MAX;
     snprintf(line, sizeof(line), "%s/proc/self/cgroup", root);
@@ -68,12 +68,12 @@ static unsigned granted_by_groups(const char *root) {
         char *rest = line;
         strsep(&rest, ":");
         const char *controllers = strsep(&rest, ":");
-        const char *group = strsep(&rest, "\n");
-        if (group == NULL || group[0] != '/' || (controllers[0] != '\0' && !has_cpu(controllers)))
+        const char *cgroup = strsep(&rest, "\n");
+        if (cgroup == NULL || cgroup[0] != '/' || (controllers[0] != '\0' && !has_cpu(controllers)))
             continue;
         int mount_size = snprintf(folder, sizeof(folder), "%s/sys/fs/cgroup%s", root,
                                   controllers[0] != '\0' ? "/cpu" : "");
-        int size = snprintf(folder + mount_size, sizeof(folder) - (size_t)mount_size, "%s", group);
+        int size = snprintf(folder + mount_size, sizeof(folder) - (size_t)mount_size, "%s", cgroup);
         if ((size_t)(mount_size + size) < sizeof(folder)) {
             unsigned granted = granted_up_from(folder, (size_t)mount_size);
             least = granted < least ? granted : least;
@@ -88,6 +88,6 @@ unsigned bzs_processors(const char *root) {
     cpu_set_t allowed;
     bool is_known = sched_getaffinity(0, sizeof(allowed), &allowed) == 0; /* else there are more than 1024 */
     long count = is_known ? CPU_COUNT(&allowed) : sysconf(_SC_NPROCESSORS_ONLN);
-    unsigned granted = granted_by_groups(root);
+    unsigned granted = granted_by_cgroups(root);
     return count < 1 ? 1 : (unsigned long)count < granted ? (unsigned)count : granted;
 }

@@ -33,11 +33,11 @@ void bzs_execution_run_script(struct bzs_execution *execution, struct bzs_call *
         bzs_session_select(session, keyspace);
     if (call->reply->errors != errors && script->error_end == execution->run.actions.size_bytes)
         bzs_deferred_truncate(&execution->run.actions, script->error_begin); /* The script counts it. */
-    if (script->is_cut) {
+    if (script->is_aborted) {
         bzs_reply_truncate(call->reply, output);
         bzs_reply_error(call->reply, "ERR Script stopped: it kept everybody waiting beyond lua-time-limit");
     }
-    script->runs = script->is_cut = false;
+    script->runs = script->is_aborted = false;
 }
 
 /** For a script that has declared that it writes; false: the error has been answered. */
@@ -52,12 +52,12 @@ static bool may_write(const struct bzs_call *call) {
 }
 
 /** Shows others which script of a long execution runs. */
-static void show(const struct bzs_execution *execution, struct bzs_offloaded_script *shown) {
+static void register_script(const struct bzs_execution *execution, struct bzs_offloaded_script *entry) {
     pthread_mutex_t *mutex = &execution->call->server->offloaded_scripts.mutex;
     pthread_mutex_lock(mutex);
-    shown->is_function = (execution->script.flags & BZS_EXECUTION_FUNCTION) != 0;
-    shown->argv = execution->script.argv;
-    shown->argc = execution->script.argc;
+    entry->is_function = (execution->script.flags & BZS_EXECUTION_FUNCTION) != 0;
+    entry->argv = execution->script.argv;
+    entry->argc = execution->script.argc;
     pthread_mutex_unlock(mutex);
 }
 
@@ -70,7 +70,7 @@ struct bzs_execution *bzs_execution_begin(struct bzs_call *call, unsigned flags)
         flags | ((call->command->flags & BZS_READONLY) != 0 ? BZS_EXECUTION_NO_WRITES : 0);
     execution->buffers->answer.protocol = 2;
     if (execution->offloaded != NULL)
-        show(execution, execution->offloaded);
+        register_script(execution, execution->offloaded);
     if (execution->queue == NULL) {
         struct bzs_scope scope;
         bzs_scope_of_call(&scope, call);
@@ -178,7 +178,7 @@ void bzs_execution_run_command(struct bzs_execution *execution, struct bzs_call 
 /* ---- What a script may call ---- */
 
 /** Why no script may make a call, or NULL. */
-static const char *objection(const struct bzs_call *call) {
+static const char *find_call_error(const struct bzs_call *call) {
     const struct bzs_command *command = call->command;
     if (command == NULL)
         return "ERR Unknown Redis command called from script";
@@ -207,8 +207,8 @@ static const char *charge(struct bzs_execution *execution, const struct bzs_call
 }
 
 /** False if the error has been answered. */
-static bool admits(struct bzs_execution *execution, struct bzs_call *call) {
-    const char *error = objection(call);
+static bool admit(struct bzs_execution *execution, struct bzs_call *call) {
+    const char *error = find_call_error(call);
     if (error == NULL && bzs_rights_refuse(execution->call->session, call, BZS_FROM_SCRIPT))
         return false;
     if (error == NULL && call->server->cluster != NULL && !bzs_routing_admit_nested(call, true))
@@ -239,7 +239,7 @@ static void note_first_write(struct bzs_execution *execution) {
 }
 
 /** Copies the values that an answer only points to. */
-static void make_whole(struct bzs_reply *answer) {
+static void flatten(struct bzs_reply *answer) {
     struct bzs_reply whole = {.protocol = answer->protocol, .failed = answer->failed};
     struct iovec part;
     while (!whole.failed && bzs_reply_parts(answer, bzs_reply_stream_end(answer), &part, 1) > 0) {
@@ -250,10 +250,10 @@ static void make_whole(struct bzs_reply *answer) {
     *answer = whole;
 }
 
-static struct bzs_slice take_answer(struct bzs_reply *answer) {
+static struct bzs_slice take_reply(struct bzs_reply *answer) {
     static const char no_room[] = "-OOM the system has no memory left for the reply of this command\r\n";
     if (answer->values != NULL)
-        make_whole(answer);
+        flatten(answer);
     struct bzs_slice taken = {answer->data, answer->size};
     if (answer->failed)
         taken = (struct bzs_slice){no_room, sizeof(no_room) - 1};
@@ -263,7 +263,7 @@ static struct bzs_slice take_answer(struct bzs_reply *answer) {
 }
 
 enum bzs_script_action bzs_execution_call(struct bzs_execution *execution, const struct bzs_slice *argv,
-                                          size_t argc, struct bzs_slice *answer_out) {
+                                          size_t argc, struct bzs_slice *reply_out) {
     struct bzs_call call = {.server = execution->call->server,
                             .session = &execution->session,
                             .command = bzs_command_of_call(argv, argc),
@@ -275,14 +275,14 @@ enum bzs_script_action bzs_execution_call(struct bzs_execution *execution, const
         return verdict;
     execution->script.error_begin = execution->script.error_end;
     execution->session.in_script = true;
-    if (admits(execution, &call))
+    if (admit(execution, &call))
         bzs_execution_run_command(execution, &call);
     else if (note_error(execution, &call, 0))
         bzs_account_tally(&execution->buffers->tally, &call, &(struct bzs_command_sum){.rejected = 1});
     execution->session.in_script = false;
-    *answer_out = take_answer(call.reply);
+    *reply_out = take_reply(call.reply);
     verdict = bzs_execution_action(execution);
-    if (verdict == BZS_SCRIPT_CONTINUE && !execution->script.wrote && answer_out->data[0] != '-' &&
+    if (verdict == BZS_SCRIPT_CONTINUE && !execution->script.wrote && reply_out->data[0] != '-' &&
         (call.command->flags & BZS_WRITE) != 0)
         note_first_write(execution);
     return verdict;

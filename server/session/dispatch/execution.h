@@ -28,7 +28,7 @@ struct bzs_execution *bzs_execution_begin(struct bzs_call *call, unsigned flags)
  * next call
  */
 enum bzs_script_action bzs_execution_call(struct bzs_execution *execution, const struct bzs_slice *argv,
-                                          size_t argc, struct bzs_slice *answer_out);
+                                          size_t argc, struct bzs_slice *reply_out);
 
 /** Chooses protocol 2 or 3 for those answers; a script begins with 2. */
 void bzs_execution_set_protocol(struct bzs_execution *execution, int protocol);

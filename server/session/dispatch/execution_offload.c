@@ -10,7 +10,7 @@
 #include "sharding/router.h"
 
 /** What an execution needs beside its background command, as its session may end at any time. */
-struct journey {
+struct script_job {
     struct bzs_job job;
     struct bzs_offloaded_script script;
     struct bzs_background *background;
@@ -20,15 +20,15 @@ struct journey {
     char address[BZS_ADDRESS_SIZE + 1]; /**< and an empty one for this side */
 };
 
-static void handle(struct bzs_call *call) {
+static void execute(struct bzs_call *call) {
     struct bzs_background *background = call->session->background;
-    struct journey *journey = background->user;
+    struct script_job *script_job = background->user;
     struct bzs_script_buffers *buffers = &call->session->worker->script_buffers;
     struct bzs_execution execution = {
-        .call = call, .queue = journey->queue, .offloaded = &journey->script, .buffers = buffers};
-    call->session->address = journey->address;
-    call->session->peer = journey->peer;
-    call->session->modes = journey->modes;
+        .call = call, .queue = script_job->queue, .offloaded = &script_job->script, .buffers = buffers};
+    call->session->address = script_job->address;
+    call->session->peer = script_job->peer;
+    call->session->modes = script_job->modes;
     bzs_execution_run_with_retries(&execution);
     background->wrote = call->session->wrote;
     background->keyspace = call->session->keyspace;
@@ -36,61 +36,61 @@ static void handle(struct bzs_call *call) {
     bzs_reply_deinit(&buffers->answer);
 }
 
-static void destroy(struct journey *journey) {
-    bzs_offloaded_scripts_remove(journey->background->worker->server, &journey->script);
-    bzs_router_return_ticket(journey->background->worker->server->cluster, journey->background->ticket);
-    bzs_multi_destroy(journey->queue);
-    bzs_peer_release(journey->peer);
-    free(journey);
+static void destroy(struct script_job *script_job) {
+    bzs_offloaded_scripts_remove(script_job->background->worker->server, &script_job->script);
+    bzs_router_return_ticket(script_job->background->worker->server->cluster, script_job->background->ticket);
+    bzs_multi_destroy(script_job->queue);
+    bzs_peer_release(script_job->peer);
+    free(script_job);
 }
 
 static void run(struct bzs_job *job) {
-    struct journey *journey = BZS_LINK_OWNER(job, struct journey, job);
-    struct bzs_background *background = journey->background;
-    bzs_proxy_session_run_with(background, handle);
-    destroy(journey);
+    struct script_job *script_job = BZS_LINK_OWNER(job, struct script_job, job);
+    struct bzs_background *background = script_job->background;
+    bzs_proxy_session_run_with(background, execute);
+    destroy(script_job);
     bzs_background_complete(background);
 }
 
-static struct journey *create(const struct bzs_execution *execution, struct bzs_background *background) {
+static struct script_job *create(const struct bzs_execution *execution, struct bzs_background *background) {
     const struct bzs_session *session = execution->call->session;
-    struct journey *journey = malloc(sizeof(*journey));
-    if (journey == NULL)
+    struct script_job *script_job = malloc(sizeof(*script_job));
+    if (script_job == NULL)
         return NULL;
-    *journey =
-        (struct journey){.job.run = run,
-                         .script = {.since_ms = session->worker->tick_ms,
-                                    .is_function = (execution->script.flags & BZS_EXECUTION_FUNCTION) != 0,
-                                    .wrote = execution->script.wrote},
-                         .background = background,
-                         .queue = execution->queue != NULL ? session->multi : NULL,
-                         .peer = session->peer != NULL ? bzs_peer_hold(session->peer) : NULL,
-                         .modes = session->modes};
-    snprintf(journey->address, BZS_ADDRESS_SIZE, "%s", session->address);
-    background->user = journey;
+    *script_job =
+        (struct script_job){.job.run = run,
+                            .script = {.since_ms = session->worker->tick_ms,
+                                       .is_function = (execution->script.flags & BZS_EXECUTION_FUNCTION) != 0,
+                                       .wrote = execution->script.wrote},
+                            .background = background,
+                            .queue = execution->queue != NULL ? session->multi : NULL,
+                            .peer = session->peer != NULL ? bzs_peer_hold(session->peer) : NULL,
+                            .modes = session->modes};
+    snprintf(script_job->address, BZS_ADDRESS_SIZE, "%s", session->address);
+    background->user = script_job;
     background->ticket = bzs_router_take_ticket(execution->call->server->cluster, execution->call->command);
-    bzs_offloaded_scripts_add(execution->call->server, &journey->script);
-    return journey;
+    bzs_offloaded_scripts_add(execution->call->server, &script_job->script);
+    return script_job;
 }
 
-static bool send_off(const struct bzs_execution *execution, struct bzs_background *background) {
-    struct journey *journey = create(execution, background);
-    if (journey == NULL)
+static bool submit(const struct bzs_execution *execution, struct bzs_background *background) {
+    struct script_job *script_job = create(execution, background);
+    if (script_job == NULL)
         return false;
-    if (bzs_job_pool_submit(&execution->call->server->jobs, BZS_JOB_SCRIPT, &journey->job))
+    if (bzs_job_pool_submit(&execution->call->server->jobs, BZS_JOB_SCRIPT, &script_job->job))
         return true;
-    journey->queue = NULL;
-    destroy(journey);
+    script_job->queue = NULL;
+    destroy(script_job);
     return false;
 }
 
 /** Hands the call, and the queue, to a side thread, and lets the session wait; false: there is none. */
-static bool go_aside(const struct bzs_execution *execution) {
+static bool offload(const struct bzs_execution *execution) {
     struct bzs_session *session = execution->call->session;
     struct bzs_background *background = bzs_background_create(execution->call);
     if (background == NULL)
         return false;
-    if (!send_off(execution, background)) {
+    if (!submit(execution, background)) {
         bzs_background_destroy(background);
         return false;
     }
@@ -109,7 +109,7 @@ void bzs_execution_dispatch(struct bzs_call *call) {
         .buffers = &session->worker->script_buffers,
         .may_offload = bzs_call_may_suspend(call) && !session->worker->has_fixed_time};
     while (!bzs_execution_run_with_retries(&execution)) {
-        if (go_aside(&execution))
+        if (offload(&execution))
             return;
         execution.may_offload = false;
     }

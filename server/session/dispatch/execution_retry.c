@@ -85,7 +85,7 @@ static blitzdb_status commit(struct bzs_execution *execution) {
     return status;
 }
 
-static void answer_refusal(const struct bzs_execution *execution, struct bzs_call *call) {
+static void reply_refusal(const struct bzs_execution *execution, struct bzs_call *call) {
     if (execution->run.error != NULL)
         bzs_transaction_refuse(call, "%s", execution->run.error);
     else if (execution->queue != NULL)
@@ -116,7 +116,7 @@ static void run(struct bzs_execution *execution) {
     if (status != BLITZDB_OK) /* the log has failed on the way */
         bzs_reply_status(&call, status);
     else if (outcome == BZS_RUN_REFUSED)
-        answer_refusal(execution, &call);
+        reply_refusal(execution, &call);
 }
 
 bool bzs_execution_run_with_retries(struct bzs_execution *execution) {

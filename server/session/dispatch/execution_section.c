@@ -7,7 +7,7 @@ enum {
     SLICE_NS = 100000,   /* between two pauses from then on */
     DOUBLINGS_MAX = 16,  /* of that, one with each loss that a claim has not prevented */
     PAUSE_SHARE = 4,     /* a slice is at least so many times as long as pausing was */
-    NAP_NS = 5000000,    /* between two looks at kills and pauses by who waits */
+    POLL_NS = 5000000,   /* between two looks at kills and pauses by who waits */
     STOP_GRACE_MS = 500, /* a script that is younger may come to its end when the server stops */
 };
 
@@ -15,10 +15,10 @@ static const char killed[] = "ERR Script killed by user with SCRIPT KILL...";
 
 bool bzs_execution_roll_back(struct bzs_execution *execution, enum bzs_run_outcome outcome) {
     bzs_deferred_capture(NULL); /* what the library evicts at either end of a section is gone for good */
-    bool is_gone =
+    bool is_rolled_back =
         execution->run.section == NULL || blitzdb_section_rollback(execution->run.section) == BLITZDB_OK;
     bzs_deferred_capture(&execution->run.actions);
-    if (!is_gone)
+    if (!is_rolled_back)
         return false;
     execution->run.section = NULL;
     execution->run.outcome = outcome;
@@ -33,7 +33,7 @@ static bool refuse(struct bzs_execution *execution, blitzdb_status status, const
 
 /* ---- Beginning ---- */
 
-static void meet(struct bzs_execution *execution, const struct bzs_scope *scope) {
+static void note_keys(struct bzs_execution *execution, const struct bzs_scope *scope) {
     if (execution->offloaded != NULL)
         bzs_offloaded_scripts_note_keys(execution->call->server, execution->offloaded,
                                         scope->whole ? NULL : scope->keys, scope->count);
@@ -50,14 +50,14 @@ static uint32_t kind_of(unsigned flags) {
 static blitzdb_status begin_section(struct bzs_execution *execution, struct bzs_scope *scope,
                                     unsigned flags) {
     scope->whole |= execution->offloaded == NULL && execution->conflicts >= BZS_EXECUTION_FREE_RETRIES;
-    meet(execution, scope);
+    note_keys(execution, scope);
     blitzdb_section_options options = bzs_scope_options(scope, execution->queue);
     if (execution->queue == NULL)
         options.kind = kind_of(flags);
     blitzdb_status status =
         blitzdb_section_begin_optimistic(execution->session.db, &options, &execution->run.section);
-    bool is_of_log = status == BLITZDB_LOG_FAILED || status == BLITZDB_IO || status == BLITZDB_NO_SPACE;
-    if (!is_of_log || execution->queue != NULL || (flags & BZS_EXECUTION_DECLARED) != 0)
+    bool is_log_failure = status == BLITZDB_LOG_FAILED || status == BLITZDB_IO || status == BLITZDB_NO_SPACE;
+    if (!is_log_failure || execution->queue != NULL || (flags & BZS_EXECUTION_DECLARED) != 0)
         return status;
     execution->run.log_status = status;
     options.kind = BLITZDB_SECTION_READS;
@@ -89,7 +89,7 @@ static bool pause_section(struct bzs_execution *execution) {
 }
 
 /** Ends a run in a side thread if it was killed, or the server stops. */
-static void heed_others(struct bzs_execution *execution) {
+static void check_interruptions(struct bzs_execution *execution) {
     const struct bzs_server *server = execution->call->server;
     bool is_old = execution->run.now_ns / 1000000 - execution->offloaded->since_ms > STOP_GRACE_MS;
     if (execution->offloaded->is_killed && execution->queue == NULL)
@@ -101,9 +101,9 @@ static void heed_others(struct bzs_execution *execution) {
 }
 
 /** SCRIPT KILL may not get through to a script that keeps its worker or its locks, so time does its work. */
-static void cut_if_overdue(struct bzs_execution *execution) {
+static void abort_if_overdue(struct bzs_execution *execution) {
     const struct bzs_server *server = execution->call->server;
-    execution->script.is_cut =
+    execution->script.is_aborted =
         execution->script.runs && (!execution->script.wrote || server->stopping) &&
         execution->run.now_ns / 1000000 >= bzs_script_deadline_ms(server, execution->run.begin_ns / 1000000);
 }
@@ -132,9 +132,9 @@ enum bzs_script_action bzs_execution_yield(struct bzs_execution *execution) {
         return bzs_execution_action(execution);
     execution->run.is_long = true;
     if (execution->offloaded != NULL && pause_timed(execution))
-        heed_others(execution);
+        check_interruptions(execution);
     else if (!execution->may_offload || !bzs_execution_roll_back(execution, BZS_RUN_OFFLOAD))
-        cut_if_overdue(execution);
+        abort_if_overdue(execution);
     begin_slice(execution);
     return bzs_execution_action(execution);
 }
@@ -145,32 +145,32 @@ enum bzs_script_action bzs_execution_tick(struct bzs_execution *execution) {
 }
 
 /** Waits a moment in a side thread, without locks; false: it cannot, or the run is over. */
-static bool nap(struct bzs_execution *execution) {
+static bool wait_briefly(struct bzs_execution *execution) {
     if (execution->offloaded == NULL || !pause_section(execution))
         return false;
     bzs_offloaded_scripts_await_removal(&execution->call->server->offloaded_scripts,
-                                        execution->run.now_ns + NAP_NS);
+                                        execution->run.now_ns + POLL_NS);
     begin_slice(execution);
-    heed_others(execution);
+    check_interruptions(execution);
     return execution->run.outcome == BZS_RUN_VALID;
 }
 
 static void yield_to_claims(struct bzs_execution *execution, const struct bzs_scope *scope) {
     struct bzs_intended_access intent = {execution->offloaded, true, scope->keys, scope->count};
-    struct bzs_blocking_claim obstacle;
+    struct bzs_blocking_claim claim;
     do {
-        obstacle = bzs_offloaded_scripts_find_claim(execution->call->server, &intent);
-        if (obstacle.busy != NULL && execution->run.now_ns / 1000000 >= obstacle.until_ms)
-            refuse(execution, BLITZDB_OK, obstacle.busy);
-        else if (obstacle.busy != NULL && execution->may_offload)
+        claim = bzs_offloaded_scripts_find_claim(execution->call->server, &intent);
+        if (claim.busy != NULL && execution->run.now_ns / 1000000 >= claim.until_ms)
+            refuse(execution, BLITZDB_OK, claim.busy);
+        else if (claim.busy != NULL && execution->may_offload)
             bzs_execution_roll_back(execution, BZS_RUN_OFFLOAD);
-    } while (obstacle.busy != NULL && execution->run.outcome == BZS_RUN_VALID && nap(execution));
+    } while (claim.busy != NULL && execution->run.outcome == BZS_RUN_VALID && wait_briefly(execution));
 }
 
 /* ---- Reaching and ending ---- */
 
 /** Behind a write to whole keyspaces there are no more pauses, so workers have to stay off the locks. */
-static void keep_workers_off(struct bzs_execution *execution) {
+static void claim_server(struct bzs_execution *execution) {
     if (execution->offloaded != NULL)
         bzs_offloaded_scripts_claim(execution->call->server, execution->offloaded, BZS_CLAIM_SERVER);
     else if (execution->may_offload)
@@ -183,10 +183,10 @@ blitzdb_status bzs_execution_add_keys(struct bzs_execution *execution, const str
     if (writes && (execution->call->server->hub.watching & BZS_WATCHING_CLAIMS) != 0)
         yield_to_claims(execution, scope);
     if (writes && scope->count == 0 && run->outcome == BZS_RUN_VALID)
-        keep_workers_off(execution);
+        claim_server(execution);
     if (run->outcome != BZS_RUN_VALID)
         return BLITZDB_CONDITION_FAILED;
-    meet(execution, scope);
+    note_keys(execution, scope);
     blitzdb_status status = scope->whole ? blitzdb_section_add_keys(run->section, NULL, 0)
                                          : blitzdb_section_add_keys(run->section, scope->keys, scope->count);
     if (status == BLITZDB_CONDITION_FAILED)
@@ -198,18 +198,18 @@ blitzdb_status bzs_execution_add_keys(struct bzs_execution *execution, const str
 }
 
 /** Nothing changes during CLIENT PAUSE, not even by a script that began before. */
-static void sit_out_pause(struct bzs_execution *execution) {
+static void wait_for_unpause(struct bzs_execution *execution) {
     bool waits = execution->offloaded != NULL && execution->run.wrote;
     while (waits)
-        waits =
-            execution->call->server->hub.pause_until_ms > execution->run.now_ns / 1000000 && nap(execution);
+        waits = execution->call->server->hub.pause_until_ms > execution->run.now_ns / 1000000 &&
+                wait_briefly(execution);
     if (execution->run.outcome == BZS_RUN_KILLED) /* too late for the handler to say so */
         refuse(execution, BLITZDB_OK, killed);
 }
 
 void bzs_execution_validate(struct bzs_execution *execution) {
     if (execution->run.section != NULL)
-        sit_out_pause(execution);
+        wait_for_unpause(execution);
     if (execution->run.section == execution->borrowed ||
         (execution->run.actions.failed && refuse(execution, BLITZDB_NO_MEMORY, NULL)))
         return;

@@ -73,13 +73,13 @@ struct bzs_execution {
         size_t argc;
         unsigned flags; /**< ::bzs_execution_flags */
         bool runs, wrote;
-        bool is_cut;                   /**< ends here, but cannot be taken back */
+        bool is_aborted;               /**< ends here, but cannot be taken back */
         size_t error_begin, error_end; /**< among the actions: the count of the error of its last call */
     } script;
 };
 
 static inline enum bzs_script_action bzs_execution_action(const struct bzs_execution *execution) {
-    if (execution->run.outcome == BZS_RUN_VALID && !execution->script.is_cut)
+    if (execution->run.outcome == BZS_RUN_VALID && !execution->script.is_aborted)
         return BZS_SCRIPT_CONTINUE;
     return execution->run.outcome == BZS_RUN_KILLED ? BZS_SCRIPT_KILLED : BZS_SCRIPT_RESTART;
 }

@@ -5,16 +5,16 @@
 #include "base/timed_wait.h"
 #include "session/shared/worker.h"
 
-enum { MET_MAX = 1024 * 1024 }; /* who meets more keys has met all */
+enum { USED_KEYS_MAX = 1024 * 1024 }; /* who meets more keys has met all */
 
 void bzs_offloaded_scripts_init(struct bzs_offloaded_scripts *scripts) {
-    bzs_timed_wait_init(&scripts->has_left);
+    bzs_timed_wait_init(&scripts->removed);
     pthread_mutex_init(&scripts->mutex, NULL);
     bzs_link_init(&scripts->all);
 }
 
 void bzs_offloaded_scripts_deinit(struct bzs_offloaded_scripts *scripts) {
-    pthread_cond_destroy(&scripts->has_left);
+    pthread_cond_destroy(&scripts->removed);
     pthread_mutex_destroy(&scripts->mutex);
 }
 
@@ -25,19 +25,19 @@ void bzs_offloaded_scripts_add(struct bzs_server *server, struct bzs_offloaded_s
     pthread_mutex_unlock(&server->offloaded_scripts.mutex);
 }
 
-static void forget(struct bzs_map *met) {
-    for (size_t i = 0; i < met->slot_count; i++)
-        for (struct bzs_node *node = met->slots[i], *next; node != NULL; node = next) {
+static void free_keys(struct bzs_map *used_keys) {
+    for (size_t i = 0; i < used_keys->slot_count; i++)
+        for (struct bzs_node *node = used_keys->slots[i], *next; node != NULL; node = next) {
             next = node->next;
             free(node);
         }
-    bzs_map_deinit(met);
+    bzs_map_deinit(used_keys);
 }
 
 void bzs_offloaded_scripts_remove(struct bzs_server *server, struct bzs_offloaded_script *script) {
     pthread_mutex_lock(&server->offloaded_scripts.mutex);
     bzs_link_remove(&script->link);
-    pthread_cond_broadcast(&server->offloaded_scripts.has_left);
+    pthread_cond_broadcast(&server->offloaded_scripts.removed);
     pthread_mutex_unlock(&server->offloaded_scripts.mutex);
     if (script->claim != BZS_CLAIM_NOTHING) {
         bzs_hub_count_claims(&server->hub, -1);
@@ -45,12 +45,12 @@ void bzs_offloaded_scripts_remove(struct bzs_server *server, struct bzs_offloade
         for (unsigned i = 0; i < server->worker_count; i++)
             bzs_worker_notify(server->workers[i], BZS_WORKER_WAITS);
     }
-    forget(&script->met);
+    free_keys(&script->used_keys);
 }
 
 void bzs_offloaded_scripts_await_removal(struct bzs_offloaded_scripts *scripts, int64_t until_ns) {
     pthread_mutex_lock(&scripts->mutex);
-    bzs_timed_wait(&scripts->has_left, &scripts->mutex, until_ns / 1000000);
+    bzs_timed_wait(&scripts->removed, &scripts->mutex, until_ns / 1000000);
     pthread_mutex_unlock(&scripts->mutex);
 }
 
@@ -62,8 +62,8 @@ static uint64_t hash_of(const struct bzs_server *server, const blitzdb_key *key)
 static void add(struct bzs_server *server, struct bzs_offloaded_script *script, struct bzs_node *node,
                 uint64_t hash) {
     pthread_mutex_lock(&server->offloaded_scripts.mutex);
-    if (node == NULL || !bzs_map_add(&script->met, node, hash)) {
-        script->has_met_all = true;
+    if (node == NULL || !bzs_map_add(&script->used_keys, node, hash)) {
+        script->uses_all_keys = true;
         free(node);
     }
     pthread_mutex_unlock(&server->offloaded_scripts.mutex);
@@ -71,13 +71,13 @@ static void add(struct bzs_server *server, struct bzs_offloaded_script *script, 
 
 void bzs_offloaded_scripts_note_keys(struct bzs_server *server, struct bzs_offloaded_script *script,
                                      const blitzdb_key *keys, size_t count) {
-    if (keys == NULL || script->met.count > MET_MAX) {
+    if (keys == NULL || script->used_keys.count > USED_KEYS_MAX) {
         add(server, script, NULL, 0);
         return;
     }
-    for (size_t i = 0; i < count && !script->has_met_all; i++) {
+    for (size_t i = 0; i < count && !script->uses_all_keys; i++) {
         uint64_t hash = hash_of(server, &keys[i]);
-        if (bzs_map_first(&script->met, hash) == NULL)
+        if (bzs_map_first(&script->used_keys, hash) == NULL)
             add(server, script, malloc(sizeof(struct bzs_node)), hash);
     }
 }
@@ -91,17 +91,17 @@ void bzs_offloaded_scripts_claim(struct bzs_server *server, struct bzs_offloaded
     pthread_mutex_unlock(&server->offloaded_scripts.mutex);
 }
 
-static bool is_in_the_way(const struct bzs_server *server, const struct bzs_offloaded_script *script,
-                          const struct bzs_intended_access *intent) {
+static bool blocks(const struct bzs_server *server, const struct bzs_offloaded_script *script,
+                   const struct bzs_intended_access *intent) {
     if (script->claim != BZS_CLAIM_KEYS || !intent->writes)
         return script->claim == BZS_CLAIM_SERVER;
     for (size_t i = 0; i < intent->count; i++)
-        if (bzs_map_first(&script->met, hash_of(server, &intent->keys[i])) != NULL)
+        if (bzs_map_first(&script->used_keys, hash_of(server, &intent->keys[i])) != NULL)
             return true;
-    return script->has_met_all || intent->count == 0;
+    return script->uses_all_keys || intent->count == 0;
 }
 
-static const char *busy_with(const struct bzs_offloaded_script *script) {
+static const char *busy_error(const struct bzs_offloaded_script *script) {
     return script->is_function
                ? "BUSY Redis is busy running a script. You can only call FUNCTION KILL or SHUTDOWN NOSAVE."
                : "BUSY Redis is busy running a script. You can only call SCRIPT KILL or SHUTDOWN NOSAVE.";
@@ -116,16 +116,16 @@ struct bzs_blocking_claim bzs_offloaded_scripts_find_claim(struct bzs_server *se
                                                            const struct bzs_intended_access *intent) {
     struct bzs_offloaded_scripts *scripts = &server->offloaded_scripts;
     const struct bzs_link *end = intent->of != NULL ? &intent->of->link : &scripts->all;
-    struct bzs_blocking_claim obstacle = {0, NULL};
+    struct bzs_blocking_claim claim = {0, NULL};
     pthread_mutex_lock(&scripts->mutex);
-    for (struct bzs_link *link = scripts->all.next; link != end && obstacle.busy == NULL; link = link->next) {
+    for (struct bzs_link *link = scripts->all.next; link != end && claim.busy == NULL; link = link->next) {
         const struct bzs_offloaded_script *script = BZS_LINK_OWNER(link, struct bzs_offloaded_script, link);
-        if (!script->is_killed && is_in_the_way(server, script, intent))
-            obstacle = (struct bzs_blocking_claim){bzs_script_deadline_ms(server, script->since_ms),
-                                                   busy_with(script)};
+        if (!script->is_killed && blocks(server, script, intent))
+            claim = (struct bzs_blocking_claim){bzs_script_deadline_ms(server, script->since_ms),
+                                                busy_error(script)};
     }
     pthread_mutex_unlock(&scripts->mutex);
-    return obstacle;
+    return claim;
 }
 
 /** A write that comes just behind this look does no harm: all of a killed script is taken back. */
@@ -135,7 +135,7 @@ static const char *kill_one(struct bzs_offloaded_script *script, bool is_functio
                "either wait the script termination or kill the server in a hard way using the SHUTDOWN "
                "NOSAVE command.";
     if (script->is_function != is_function)
-        return busy_with(script);
+        return busy_error(script);
     script->is_killed = true;
     return NULL;
 }

@@ -27,8 +27,8 @@ struct bzs_offloaded_script {
     struct bzs_link link;
     int64_t since_ms; /**< on the clock of `tick_ms` */
     enum bzs_claim claim;
-    struct bzs_map met; /**< hashes of keys */
-    bool has_met_all;
+    struct bzs_map used_keys; /**< hashes of keys */
+    bool uses_all_keys;
     bool is_function;
     const struct bzs_slice *argv;
     size_t argc;

@@ -45,18 +45,18 @@ static void on_slots_changed(void *user, bool has_lost_slots) {
     bzs_replication_wake_workers(user);
 }
 
-static bool call_roll(void *user, bool begins) {
+static bool poll_worker_barrier(void *user, bool begins) {
     struct bzs_server *server = user;
-    unsigned calls = 0;
+    unsigned events = 0;
     for (unsigned i = 0; i < server->worker_count; i++) {
         if (begins)
             bzs_worker_notify(server->workers[i], BZS_WORKER_BARRIER);
-        calls |= server->workers[i]->events;
+        events |= server->workers[i]->events;
     }
-    return (calls & BZS_WORKER_BARRIER) == 0;
+    return (events & BZS_WORKER_BARRIER) == 0;
 }
 
-static void renew_functions(void *user) {
+static void invalidate_functions(void *user) {
     struct bzs_server *server = user;
     server->functions_version++;
     server->functions_counted = 0;
@@ -64,14 +64,15 @@ static void renew_functions(void *user) {
 
 static bool start_threads(struct bzs_server *server, const struct bzs_group_context *context,
                           blitzdb_error *error) {
-    server->cluster = bzs_cluster_create(&(struct bzs_cluster_host){.config = server->config,
-                                                                    .messages = server->messages,
-                                                                    .raft_status = server->raft_status,
-                                                                    .db = server->loader.db,
-                                                                    .on_routing_changed = on_slots_changed,
-                                                                    .worker_barrier = call_roll,
-                                                                    .on_functions_changed = renew_functions,
-                                                                    .user = server});
+    server->cluster =
+        bzs_cluster_create(&(struct bzs_cluster_host){.config = server->config,
+                                                      .messages = server->messages,
+                                                      .raft_status = server->raft_status,
+                                                      .db = server->loader.db,
+                                                      .on_routing_changed = on_slots_changed,
+                                                      .worker_barrier = poll_worker_barrier,
+                                                      .on_functions_changed = invalidate_functions,
+                                                      .user = server});
     if (server->cluster != NULL) {
         server->group = bzs_group_start(context, server->loader.db, error);
         if (server->group == NULL)

@@ -70,7 +70,7 @@ void bzs_server_limit_clients(struct bzs_server *server, unsigned worker_count) 
     server->config->clients_max = allowed;
 }
 
-static void begin_telemetry(struct bzs_server *server) {
+static void init_telemetry(struct bzs_server *server) {
     const struct bzs_telemetry_settings settings = {.slow_us = server->config->slowlog_us,
                                                     .slow_max = server->config->slowlog_max,
                                                     .latency_ms = server->config->latency_threshold_ms,
@@ -81,7 +81,7 @@ static void begin_telemetry(struct bzs_server *server) {
 }
 
 /** The switch waits for all shards, so CONFIG SET, which may run inside EXEC, leaves it to the keeper. */
-static void follow_ordered_databases(struct bzs_server *server) {
+static void apply_ordered_databases(struct bzs_server *server) {
     int64_t wanted = server->config->ordered_databases;
     for (unsigned i = 0; i < BLITZDB_KEYSPACES; i++) {
         int64_t bit = INT64_C(1) << i;
@@ -96,7 +96,7 @@ static void follow_ordered_databases(struct bzs_server *server) {
 static void tick(void *user, const blitzdb_stats_info *stats) {
     struct bzs_server *server = user;
     bzs_rates_sample(server, stats);
-    follow_ordered_databases(server);
+    apply_ordered_databases(server);
     bzs_cursors_expire(&server->cursors, bzs_clock_ms(CLOCK_MONOTONIC));
     if (!server->is_guest && server->config->tls.reload_interval_s == 0)
         return;
@@ -107,12 +107,12 @@ static void tick(void *user, const blitzdb_stats_info *stats) {
     pthread_mutex_unlock(&server->change_mutex);
 }
 
-static void call_for_keys(void *user) {
+static void on_keys_written(void *user) {
     struct bzs_server *server = user;
     bzs_worker_notify(server->workers[0], BZS_WORKER_KEYS);
 }
 
-static void begin_parts(struct bzs_server *server) {
+static void init_parts(struct bzs_server *server) {
     const struct bzs_keeper_context context = {.jobs = &server->jobs,
                                                .config = server->config,
                                                .messages = server->messages,
@@ -127,8 +127,8 @@ static void begin_parts(struct bzs_server *server) {
     bzs_job_pool_init(&server->jobs);
     bzs_offloaded_scripts_init(&server->offloaded_scripts);
     bzs_blocked_clients_init(&server->blocked_clients);
-    bzs_key_watcher_init(&server->blocked_clients.watcher, server->config->host_db, call_for_keys, server);
-    begin_telemetry(server);
+    bzs_key_watcher_init(&server->blocked_clients.watcher, server->config->host_db, on_keys_written, server);
+    init_telemetry(server);
     bzs_rates_init(&server->rates);
     bzs_syncer_init(&server->syncer, &server->jobs, server->messages, server->telemetry);
     bzs_keeper_init(&server->keeper, &context);
@@ -139,7 +139,7 @@ static void begin_parts(struct bzs_server *server) {
     bzs_hub_watch_events(&server->hub, server->config->notify_events != 0);
 }
 
-static void fill_in(struct bzs_server *server) {
+static void init_constants(struct bzs_server *server) {
     server->started_ms = bzs_clock_ms(CLOCK_REALTIME);
     server->started_tick_ms = bzs_clock_ms(CLOCK_MONOTONIC);
     server->logs_writes = server->config->dir != NULL && server->config->appendonly;
@@ -190,8 +190,8 @@ struct bzs_server *bzs_server_create(struct bzs_config *config, struct bzs_messa
     server->telemetry = telemetry;
     server->config = config;
     server->messages = messages;
-    fill_in(server);
-    begin_parts(server);
+    init_constants(server);
+    init_parts(server);
     struct bzs_config_error error = {.text = "the system refused memory or descriptors"};
     if (prepare(server) && bzs_user_file_load(&server->access, config, &error))
         return server;
@@ -249,7 +249,7 @@ blitzdb_status bzs_server_attach(struct bzs_server *server) {
         bzs_server_stop(server);
         return status;
     }
-    follow_ordered_databases(server);
+    apply_ordered_databases(server);
     bool syncs = server->logs_writes && server->group == NULL;
     bool started = bzs_keeper_start(&server->keeper) &&
                    (!syncs || bzs_syncer_start(&server->syncer, db, bzs_workers_wake_for_sync, server));

@@ -55,7 +55,7 @@ struct bzs_telemetry;
 /** The scripts that have left their workers; see offloaded_scripts.h. */
 struct bzs_offloaded_scripts {
     pthread_mutex_t mutex; /**< a leaf */
-    pthread_cond_t has_left;
+    pthread_cond_t removed;
     struct bzs_link all;       /**< the oldest first */
     _Atomic uint64_t releases; /**< of claims, so far */
 };

@@ -64,8 +64,8 @@ void bzs_worker_enter(struct bzs_worker *worker) {
     bzs_locale_use_plain();
 }
 
-void bzs_worker_notify(struct bzs_worker *worker, unsigned calls) {
-    atomic_fetch_or(&worker->events, calls);
+void bzs_worker_notify(struct bzs_worker *worker, unsigned events) {
+    atomic_fetch_or(&worker->events, events);
     if (current == NULL || current->server != worker->server) {
         worker->owner->wake(worker);
     } else if (current != worker) {

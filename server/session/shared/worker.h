@@ -149,7 +149,7 @@ void bzs_worker_enter(struct bzs_worker *worker);
 
 /** Asks something of a worker (::bzs_worker_events). From any thread; from a worker's own another one is
  * woken at the end of the turn, once, however often it was called. */
-void bzs_worker_notify(struct bzs_worker *worker, unsigned calls);
+void bzs_worker_notify(struct bzs_worker *worker, unsigned events);
 
 /** Wakes those that this worker has called since. */
 void bzs_worker_wake_others(struct bzs_worker *worker);
