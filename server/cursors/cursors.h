@@ -1,9 +1,9 @@
 /**
  * @file
- * @brief Cursors: answers that wait to be fetched piece by piece, over any connection.
+ * @brief The cursors of FT.AGGREGATE: results that a client fetches in batches, over any connection.
  *
- * A cursor has its rows as bytes, so it holds nothing of the database. Any thread may come; who has acquired
- * a cursor has it alone, without a lock.
+ * A cursor stores its rows as encoded bytes, so it holds nothing of the database. Any thread may call these
+ * functions. A thread that has acquired a cursor has exclusive use of it and needs no lock.
  */
 #ifndef BLITZDB_SERVER_CURSORS_H
 #define BLITZDB_SERVER_CURSORS_H
@@ -21,22 +21,22 @@ enum {
     BZS_CURSOR_IDLE_MAX_MS = 300000,
 };
 
-/** What is left of an answer. */
+/** The part of a result that has not been fetched yet. */
 struct bzs_cursor {
-    uint64_t id;         /**< not 0, and exact as a double */
-    uint64_t owner;      /**< nobody else finds it */
-    uint64_t total;      /**< what each piece begins with */
-    uint64_t rows_left;  /**< in `rest` */
-    uint64_t batch_rows; /**< rows a piece */
-    uint64_t idle_ms;    /**< then it is forgotten */
+    uint64_t id;         /**< never 0, and exactly representable as a double */
+    uint64_t owner;      /**< Only this owner can acquire the cursor. */
+    uint64_t total;      /**< the total that is sent at the start of each batch */
+    uint64_t rows_left;  /**< the number of rows in `rest` */
+    uint64_t batch_rows; /**< the number of rows in a batch */
+    uint64_t idle_ms;    /**< The cursor expires after this much idle time. */
     struct bzs_slice rest;
 };
 
-/** Those of a server. */
+/** The cursors of a server. */
 struct bzs_cursors {
-    pthread_mutex_t mutex; /**< a leaf */
+    pthread_mutex_t mutex; /**< No other lock is taken while it is held. */
     struct bzs_link all;
-    struct bzs_hash_key key; /**< makes ids that no other run of a server has */
+    struct bzs_hash_key key; /**< makes the ids differ from those of an earlier process */
     uint64_t added;
 };
 
@@ -49,20 +49,23 @@ struct bzs_cursor_counts {
 void bzs_cursors_init(struct bzs_cursors *cursors);
 void bzs_cursors_deinit(struct bzs_cursors *cursors);
 
-/** Keeps a copy, which gets an id and is acquired. NULL: a limit is reached, or else memory was refused. */
+/**
+ * Stores a copy of `cursor` with a new id, and returns it acquired. Returns NULL if memory ran out or a limit
+ * was reached; `is_full_out` is true in the second case.
+ */
 struct bzs_cursor *bzs_cursors_add(struct bzs_cursors *cursors, const struct bzs_cursor *cursor,
                                    bool *is_full_out);
 
-/** NULL: the owner has no such cursor, or it is acquired. */
+/** Acquires a cursor. Returns NULL if the owner has no such cursor or it is already acquired. */
 struct bzs_cursor *bzs_cursors_acquire(struct bzs_cursors *cursors, uint64_t id, uint64_t owner);
 
-/** One without rows is forgotten. */
+/** Releases a cursor, and frees it if it has no rows left. */
 void bzs_cursors_release(struct bzs_cursors *cursors, struct bzs_cursor *cursor, int64_t tick_ms);
 
 /** Counts the cursors of the server, and those of one owner among them. */
 struct bzs_cursor_counts bzs_cursors_count(struct bzs_cursors *cursors, uint64_t owner);
 
-/** Forgets those that have been idle for too long. */
+/** Frees the cursors that have been idle for too long. */
 void bzs_cursors_expire(struct bzs_cursors *cursors, int64_t tick_ms);
 
 #endif

@@ -5,12 +5,12 @@
 
 enum { SLOTS_TRIED = 16 };
 
-/** Added to the worth of a bookmark that nobody has come back to yet. */
+/** This bit raises the rank of an entry that has not been read yet. */
 #define UNREAD (UINT64_C(1) << 63)
 
 struct bzs_scan_cursor {
     uint64_t cursor;
-    uint64_t rank; /**< its serial, and ::AWAITED */
+    uint64_t rank; /**< the serial number and ::UNREAD; the lowest rank is evicted */
     size_t prefix_size, size;
     char key[];
 };
@@ -30,7 +30,7 @@ static uint64_t rank_of(const struct bzs_scan_cursor *entry) {
     return entry != NULL ? entry->rank : 0;
 }
 
-/** Never 0, which is that of a lost one. */
+/** Never returns slot 0, which belongs to ::BZS_SCAN_CURSOR_LOST. */
 static size_t choose_slot(const struct bzs_scan_cursors *scan_cursors) {
     size_t first = scan_cursors->serial * SLOTS_TRIED % BZS_SCAN_CURSORS_MAX, chosen = first > 0 ? first : 1;
     for (size_t i = chosen + 1; i < first + SLOTS_TRIED; i++)

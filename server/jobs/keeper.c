@@ -5,12 +5,12 @@
 #include "base/timed_wait.h"
 #include "telemetry/telemetry.h"
 
-/* After a failed snapshot the save points wait this long, so that a full disk is not hammered. */
+/* After a failed snapshot the save points wait this long, so that a full disk is not retried constantly. */
 enum { RETRY_MS = 5000, TICK_MS = 1000 };
-/* The library announces no end of a snapshot it began by itself, so its end is looked for this often. */
+/* The library does not report the end of its automatic snapshots, so the keeper polls this often. */
 enum { BUSY_MS = 100 };
 
-/** For intervals: the wall clock may be set back, and nothing would be due until it has caught up. */
+/** Intervals use the monotonic clock. If the wall clock were set back, nothing would be due for a while. */
 static int64_t now_ms(void) {
     return bzs_clock_ms(CLOCK_MONOTONIC);
 }
@@ -20,28 +20,28 @@ static void schedule(struct bzs_keeper *keeper, int64_t delay_ms) {
     (void)bzs_job_pool_schedule(keeper->context.jobs, BZS_JOB_MAINTENANCE, &keeper->job, delay_ms);
 }
 
-/* Of a processor while others are busy, for those who wait for a snapshot. */
+/* The share of a busy processor that a snapshot gets, in percent. It is whole if a client waits. */
 enum { WHOLE_SHARE = 100, DEFAULT_SHARE = 0 };
 
-/** A host has chosen its own. */
+/** Sets the snapshot's processor share, unless the database belongs to a host program. */
 static blitzdb_status set_share(const struct bzs_keeper *keeper, unsigned percent) {
     bool is_guest = keeper->context.config->host_db != NULL;
     return is_guest ? BLITZDB_OK : blitzdb_set_snapshot_share(*keeper->context.db, percent);
 }
 
-/** Writes a snapshot, as the only one of this process that the server began. */
+/** Writes a snapshot. The server is writing no other one. */
 static blitzdb_status write_snapshot(struct bzs_keeper *keeper, unsigned share_percent) {
     blitzdb *db = *keeper->context.db;
     blitzdb_status set = set_share(keeper, share_percent);
     if (set != BLITZDB_OK)
         return set;
     int64_t begin_ns = bzs_clock_ns(CLOCK_MONOTONIC);
-    blitzdb_status status = blitzdb_snapshot(db, NULL); /* the library says how it ended */
+    blitzdb_status status = blitzdb_snapshot(db, NULL); /* The library logs the result. */
     bzs_telemetry_note_event(keeper->context.telemetry, BZS_LATENCY_SNAPSHOT,
                              bzs_clock_ns(CLOCK_MONOTONIC) - begin_ns);
     if (status != BLITZDB_BUSY && status != BLITZDB_CANCELED)
         atomic_store(&keeper->has_failed, status != BLITZDB_OK);
-    set = set_share(keeper, DEFAULT_SHARE); /* its own snapshots give way */
+    set = set_share(keeper, DEFAULT_SHARE); /* Automatic snapshots yield to other work. */
     return status == BLITZDB_OK ? set : status;
 }
 
@@ -88,7 +88,7 @@ blitzdb_status bzs_keeper_snapshot(struct bzs_keeper *keeper) {
     return status;
 }
 
-/** Asks for the end of the snapshot that is being written. One that has not begun yet hears nothing of it. */
+/** Cancels the snapshot that is being written. This has no effect on one that has not begun. */
 static void cancel_running(struct bzs_keeper *keeper) {
     blitzdb_status status = blitzdb_snapshot_cancel(*keeper->context.db);
     if (status != BLITZDB_OK)
@@ -96,8 +96,7 @@ static void cancel_running(struct bzs_keeper *keeper) {
                 blitzdb_status_text(status));
 }
 
-/** Waits for the end of the snapshot that is being written, by the server or by the library. The mutex is
- * held. */
+/** Waits until the server's snapshot ends, or until it is time to poll the library's. The mutex is held. */
 static void wait_for_snapshot(struct bzs_keeper *keeper) {
     bzs_timed_wait(&keeper->saved, &keeper->mutex, now_ms() + BUSY_MS);
 }
@@ -122,7 +121,7 @@ blitzdb_status bzs_keeper_snapshot_next(struct bzs_keeper *keeper) {
     return status;
 }
 
-/** Tells whether the library writes a snapshot. */
+/** Returns true if the library is writing a snapshot. */
 static bool is_running(struct bzs_keeper *keeper) {
     blitzdb_stats_info stats = {.struct_size = sizeof(stats)};
     return blitzdb_stats(*keeper->context.db, &stats) == BLITZDB_OK && stats.snapshot_running;
@@ -141,7 +140,7 @@ bool bzs_keeper_cancel_snapshot(struct bzs_keeper *keeper) {
     keeper->requested = 0;
     pthread_mutex_unlock(&keeper->mutex);
     bool runs = is_running(keeper);
-    while (!runs && is_saving(keeper)) { /* it is about to begin, or just over */
+    while (!runs && is_saving(keeper)) { /* The snapshot is about to begin or has just ended. */
         sched_yield();
         runs = is_running(keeper);
     }

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief The job for what takes long or comes round every second: snapshots that a client asked for
- *        (BGSAVE), the `save` points of the configuration, and what somebody wants done every second.
+ * @brief The keeper is the server's maintenance job. It writes background snapshots, for BGSAVE and for the
+ * `save` points, and calls the server's periodic work every second.
  */
 #ifndef BLITZDB_SERVER_KEEPER_H
 #define BLITZDB_SERVER_KEEPER_H
@@ -19,13 +19,13 @@
 
 struct bzs_telemetry;
 
-/** What a keeper works with; borrowed. */
+/** What the keeper needs; all of it is borrowed. */
 struct bzs_keeper_context {
     struct bzs_job_pool *jobs;
     struct bzs_config *config;
     const struct bzs_messages *messages;
-    struct bzs_telemetry *telemetry; /**< told how long a snapshot took */
-    _Atomic(blitzdb *) *db;          /**< where the database stands: it changes once it is loaded */
+    struct bzs_telemetry *telemetry; /**< records how long each snapshot took */
+    _Atomic(blitzdb *) *db;          /**< the server's database, which changes after the loading */
     void (*tick)(void *user, const blitzdb_stats_info *stats); /**< called every second */
     void *user;
 };
@@ -54,12 +54,12 @@ struct bzs_save_status {
 
 /** The keeper. */
 struct bzs_keeper {
-    struct bzs_keeper_context context; /**< constant after initialisation */
+    struct bzs_keeper_context context; /**< constant after initialization */
     struct bzs_job job;
 
-    pthread_mutex_t force_mutex; /**< of who cannot do without a snapshot; taken before `mutex` */
+    pthread_mutex_t force_mutex; /**< serializes bzs_keeper_snapshot_next(); taken before `mutex` */
     pthread_mutex_t mutex;
-    pthread_cond_t saved; /**< a snapshot has ended */
+    pthread_cond_t saved; /**< signaled when a snapshot has ended */
 
     /* Guarded by mutex. The first three are sets of ::bzs_save_kind. */
     unsigned requested; /**< waits for the keeper's job */
@@ -73,10 +73,10 @@ struct bzs_keeper {
     uint64_t snapshots_seen;
     int64_t failed_ms, saved_ms; /**< on the monotonic clock */
 
-    _Atomic bool has_failed; /**< the last snapshot that ended by itself could not be written */
+    _Atomic bool has_failed; /**< The last snapshot that was not canceled has failed. */
 };
 
-/** Prepares the keeper; no thread runs yet. */
+/** Initializes the keeper without starting its job. */
 void bzs_keeper_init(struct bzs_keeper *keeper, const struct bzs_keeper_context *context);
 
 /** Reserves the thread of ::BZS_JOB_MAINTENANCE. Returns false if it could not be created. */
@@ -96,24 +96,22 @@ enum bzs_save_verdict bzs_keeper_request_snapshot(struct bzs_keeper *keeper, enu
  * change at the same moment at which a snapshot stops being in progress. */
 blitzdb_status bzs_keeper_status(struct bzs_keeper *keeper, blitzdb *db, struct bzs_save_status *status_out);
 
-/** Writes a snapshot in the caller's thread and says in the log how it went; ::BLITZDB_BUSY if one is under
- * way.
- */
+/** Writes a snapshot on the caller's thread. Returns ::BLITZDB_BUSY if one is in progress. */
 blitzdb_status bzs_keeper_snapshot(struct bzs_keeper *keeper);
 
-/** Makes the snapshot that was asked for, or is being written, end; false if there is none. */
+/** Cancels the snapshot that is requested or running. Returns false if there is none. */
 bool bzs_keeper_cancel_snapshot(struct bzs_keeper *keeper);
 
 /** Writes a snapshot in context of the one under way, which is canceled: everything written before the call
  * is in it. One that is canceled itself begins anew. */
 blitzdb_status bzs_keeper_snapshot_next(struct bzs_keeper *keeper);
 
-/** When the last snapshot was written; before the first one, Redis says when the server was started. */
+/** Returns the time of the last snapshot. Before the first one it returns the start time, as Redis does. */
 static inline int64_t bzs_last_save_ms(const blitzdb_stats_info *stats, int64_t started_ms) {
     return stats->last_snapshot_ms > 0 ? stats->last_snapshot_ms : started_ms;
 }
 
-/** Whether the last snapshot failed; one that was canceled did not. */
+/** Returns true if the last snapshot failed. A canceled snapshot has not failed. */
 static inline bool bzs_last_save_failed(const blitzdb_stats_info *stats) {
     return stats->last_snapshot_status != BLITZDB_OK && stats->last_snapshot_status != BLITZDB_CANCELED;
 }

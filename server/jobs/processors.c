@@ -9,7 +9,7 @@
 
 enum { PATH_SIZE = PATH_MAX };
 
-/** Reads the numbers that a file begins with; returns how many of the two there were. */
+/** Reads up to two numbers from the start of a file, and returns how many it found. */
 static int read_numbers(const char *folder, const char *name, long long numbers_out[2]) {
     char path[PATH_SIZE + 32];
     snprintf(path, sizeof(path), "%s/%s", folder, name);
@@ -21,12 +21,11 @@ static int read_numbers(const char *folder, const char *name, long long numbers_
     return count;
 }
 
-/** Processors that one control group grants, rounded up; UINT_MAX: as many as there are. */
+/** Returns the quota of one cgroup in processors, rounded up, or UINT_MAX if it has none. */
 static unsigned granted_by(const char *folder) {
-    long long numbers[2] = {-1, 0}; /* microseconds of work in each period, and the period */
+    long long numbers[2] = {-1, 0}; /* the quota and the period, in microseconds */
     long long period[2] = {0, 0};
-    if (read_numbers(folder, "cpu.max", numbers) <
-            2 && /* version 2; it begins with "max" if there is no limit */
+    if (read_numbers(folder, "cpu.max", numbers) < 2 &&
         read_numbers(folder, "cpu.cfs_quota_us", numbers) == 1 &&
         read_numbers(folder, "cpu.cfs_period_us", period) == 1)
         numbers[1] = period[0];
@@ -35,8 +34,10 @@ static unsigned granted_by(const char *folder) {
     return (unsigned)((numbers[0] + numbers[1] - 1) / numbers[1]);
 }
 
-/** The least that a group and those around it grant. Within a container the mount may begin at its own group:
- * then the longer paths lead nowhere. */
+/**
+ * Returns the smallest quota of a cgroup and its ancestors. In a container the mount may begin at the
+ * container's own cgroup, in which case the longer paths do not exist.
+ */
 static unsigned granted_up_from(char *folder, size_t mount_size) {
     unsigned least = granted_by(folder);
     while (strlen(folder) > mount_size) {
@@ -47,7 +48,7 @@ static unsigned granted_up_from(char *folder, size_t mount_size) {
     return least;
 }
 
-/** True if "cpu" is in a list such as "cpu,cpuacct". */
+/** Returns true if "cpu" is in a list such as "cpu,cpuacct". */
 static bool has_cpu(const char *controllers) {
     for (const char *name = controllers; name != NULL; name = strchr(name, ',')) {
         name += *name == ',';
@@ -57,7 +58,9 @@ static bool has_cpu(const char *controllers) {
     return false;
 }
 
-/** Looks at the groups of the process: lines of "NUMBER:CONTROLLERS:PATH", without controllers in version 2.
+/**
+ * Returns the smallest quota of the process's cgroups. Each line is "NUMBER:CONTROLLERS:PATH", and
+ * CONTROLLERS is empty in cgroup version 2.
  */
 static unsigned granted_by_cgroups(const char *root) {
     char line[PATH_SIZE], folder[PATH_SIZE];
@@ -86,7 +89,8 @@ static unsigned granted_by_cgroups(const char *root) {
 
 unsigned bzs_processors(const char *root) {
     cpu_set_t allowed;
-    bool is_known = sched_getaffinity(0, sizeof(allowed), &allowed) == 0; /* else there are more than 1024 */
+    bool is_known =
+        sched_getaffinity(0, sizeof(allowed), &allowed) == 0; /* It fails above 1024 processors. */
     long count = is_known ? CPU_COUNT(&allowed) : sysconf(_SC_NPROCESSORS_ONLN);
     unsigned granted = granted_by_cgroups(root);
     return count < 1 ? 1 : (unsigned long)count < granted ? (unsigned)count : granted;

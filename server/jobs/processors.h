@@ -1,16 +1,17 @@
 /**
  * @file
- * @brief How many processors this process may use: what `threads 0` stands for.
+ * @brief Counts the processors that this process may use, which is the meaning of `threads 0`.
  *
- * The least of three: the processors that are switched on, those the process is bound to (taskset, cpusets),
- * and the time that its control groups grant it, which is how containers are limited to "1.5 processors".
+ * The count is the minimum of the online processors, the processors in the affinity mask (taskset, cpusets),
+ * and the CPU quota of the cgroups, which is how a container is limited to "1.5 processors".
  */
 #ifndef BLITZDB_SERVER_PROCESSORS_H
 #define BLITZDB_SERVER_PROCESSORS_H
 
-/** Counts them, at least one; a part of a processor counts as one. `root` is where /proc and /sys are looked
- * for:
- * "" but in tests. */
+/**
+ * Returns the count, which is at least 1. A fractional quota is rounded up. `root` is the directory that
+ * contains /proc and /sys, and is "" except in tests.
+ */
 unsigned bzs_processors(const char *root);
 
 #endif

@@ -1,13 +1,14 @@
 /**
  * @file
- * @brief The job that syncs the log for held replies and for clients that wait (WAITAOF).
+ * @brief The job that syncs the WAL for held replies and for WAITAOF.
  *
- * Loops ask for a sync and go on with other clients. A sync begins after every request, so it covers
- * everything written before the request was made; requests that come while one is running share the next. A
- * loop that finds the syncer at work need not ask: it is called back, and can ask then for what has come
- * meanwhile. After every sync `synced` is called, which wakes the loops; they compare
- * blitzdb_durable_position() with what they hold. That position also moves by other syncs (a snapshot makes
- * one), so the job must not be clever about it: whoever asked is called back.
+ * An event loop requests a sync and continues with its other clients. A sync begins after every request, so
+ * it covers everything written before that request. Requests that arrive during a sync share the next one. A
+ * loop that finds the syncer busy need not make a request yet, because it will be woken and can make it then.
+ *
+ * After each sync the job calls `synced`, which wakes the loops. They compare blitzdb_durable_position() with
+ * the positions of their held replies. Other syncs, such as a snapshot's, also advance that position, so the
+ * job must call `synced` even if there was nothing left to sync.
  */
 #ifndef BLITZDB_SERVER_SYNCER_H
 #define BLITZDB_SERVER_SYNCER_H

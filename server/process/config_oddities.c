@@ -4,14 +4,16 @@
 
 #include "settings/config_inert.h"
 
-/** True if the directory has an entry of this name. */
+/** Returns true if the directory has an entry of this name. */
 static bool has_entry(const char *dir, const char *name) {
     char path[BZS_CONFIG_VALUE_SIZE];
     int size = snprintf(path, sizeof(path), "%s/%s", dir, name);
     return size > 0 && (size_t)size < sizeof(path) && access(path, F_OK) == 0;
 }
 
-/** Who starts this server in the directory of his Redis sees an empty database: he shall know why. */
+/**
+ * A server that is started in a Redis directory has an empty database, so this warns about the Redis files.
+ */
 static void say_foreign_data(const struct bzs_config *config, const struct bzs_messages *messages) {
     static const char *const settings[] = {"dbfilename", "appenddirname", "appendfilename"};
     if (config->dir == NULL || has_entry(config->dir, "MANIFEST"))
@@ -66,7 +68,7 @@ static void lower(const char *name, _Atomic int64_t *value, int64_t most,
     *value = most;
 }
 
-/** Connections that Linux lets wait at most; INT64_MAX: it does not tell. */
+/** Returns the kernel's limit on the listen backlog, or INT64_MAX if it is unknown. */
 static int64_t longest_backlog(void) {
     long long most = 0;
     FILE *file = fopen("/proc/sys/net/core/somaxconn", "re");

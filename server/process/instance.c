@@ -9,8 +9,10 @@
 #include "process/config_oddities.h"
 #include "session/shared/replication.h"
 
-/* A database that is loaded within this time lets the first connections wait; they see no -LOADING. So does
- * that of a member, which is open before the member can say that it leads. */
+/*
+ * The first connections wait this long for the database, so that they see no -LOADING after a short load. The
+ * database of a Raft member is always open before the first connection.
+ */
 enum { SHORT_LOADING_MS = 50 };
 
 static enum bzs_instance_result open_parts(struct bzs_instance *instance) {
@@ -64,11 +66,11 @@ bool bzs_instance_wait(struct bzs_instance *instance) {
     return bzs_server_save_remaining(instance->server);
 }
 
-/** The loops end first: while they do, they need the syncer for their last replies. */
+/** The event loops end first, because they need the syncer for their last replies. */
 blitzdb_status bzs_instance_close(struct bzs_instance *instance) {
     if (instance->server == NULL)
         return BLITZDB_OK;
-    bzs_admin_http_stop(instance->http); /* it looks at everything */
+    bzs_admin_http_stop(instance->http); /* Its handlers read all the other parts. */
     bzs_server_stop(instance->server);
     bzs_network_join(&instance->network);
     bzs_server_end_threads(instance->server);

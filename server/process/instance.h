@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief A server that runs: what sessions share, the network and the port for who watches it, from start to
- *        end in their right order.
+ * @brief A running server: the shared state, the network and the HTTP port, started and stopped in the right
+ * order.
  */
 #ifndef BLITZDB_SERVER_INSTANCE_H
 #define BLITZDB_SERVER_INSTANCE_H
@@ -15,37 +15,39 @@ struct bzs_admin_http;
 struct bzs_instance {
     struct bzs_server *server;
     struct bzs_network network;
-    struct bzs_admin_http *http; /**< NULL: no HTTP port */
+    struct bzs_admin_http *http; /**< NULL if there is no HTTP port */
 };
 
-/** How the creation ended. */
+/** The result of bzs_instance_open(). */
 enum bzs_instance_result {
     BZS_INSTANCE_OK = 0,
     BZS_INSTANCE_FAILED,      /**< memory, threads or descriptors ran out */
     BZS_INSTANCE_BIND_FAILED, /**< an address could not be bound */
 };
 
-/** Binds the addresses of the configuration and prepares the threads; says in the log why it failed. */
+/** Binds the configured addresses and prepares the workers. On failure it logs the reason. */
 enum bzs_instance_result bzs_instance_open(struct bzs_instance *instance, struct bzs_config *config,
                                            struct bzs_messages *messages);
 
 /**
- * Starts to load the database and to accept connections; false if the system refused a thread (those that run
- * are stopped again). Once `loader.done_fd` of the server is readable, bzs_server_attach() has to be called;
- * a database that is there at once is taken over before the first command.
+ * Starts loading the database and accepting connections. On failure it stops the threads that have started
+ * and returns false. The caller must call bzs_server_attach() once the server's `loader.done_fd` is readable.
+ * A database that loads quickly is attached before the first command runs.
  */
 bool bzs_instance_start(struct bzs_instance *instance);
 
-/** As bzs_server_attach(), and waits until every worker has the database. */
+/** Calls bzs_server_attach(), and waits until every worker has switched to the database. */
 blitzdb_status bzs_instance_attach(struct bzs_instance *instance);
 
 /**
- * Waits until a stopped server has ended its loops. What clients changed after bzs_server_prepare_stop()
- * saved is saved then; false if that failed.
+ * Waits until the event loops of a stopped server have ended, and then saves the changes made since
+ * bzs_server_prepare_stop(). Returns false if that snapshot failed.
  */
 bool bzs_instance_wait(struct bzs_instance *instance);
 
-/** Stops the server if needed, closes the database and releases everything; what the close answered. */
+/**
+ * Stops the server if necessary, closes the database, frees everything and returns the status of the close.
+ */
 blitzdb_status bzs_instance_close(struct bzs_instance *instance);
 
 #endif

@@ -18,7 +18,7 @@
 #include "session/shared/server.h"
 #include "session/shared/worker.h"
 
-/* The first millisecond: 0 would be no time. */
+/* The fixed time of a replay. It is not 0, because 0 means that there is no time. */
 enum { STILL_MS = 1 };
 
 struct bzs_replay {
@@ -59,7 +59,7 @@ static bool create_database(struct bzs_replay *replay) {
     options.keyspaces = BLITZDB_KEYSPACES_MAX;
     if (blitzdb_open(NULL, &options, &db) != BLITZDB_OK)
         return false;
-    replay->server->loader.db = db; /* closed by the server */
+    replay->server->loader.db = db; /* The server closes it. */
     replay->server->db = db;
     return true;
 }
@@ -97,8 +97,10 @@ bool bzs_replay_knows(const char *name, size_t name_size) {
     const struct bzs_command *command = bzs_command_find(word);
     if (command == NULL)
         return false;
-    /* PFCOUNT counts as reading, but notes its result in the value. XGROUP and FUNCTION have subcommands that
-     * write. */
+    /*
+     * PFCOUNT is declared read-only but caches its result in the value. XGROUP and FUNCTION have subcommands
+     * that write.
+     */
     return (command->flags & BZS_WRITE) != 0 || (command->traits & BZS_SELECTS) != 0 ||
            bzs_slice_is(word, "pfcount") || bzs_slice_is(word, "xgroup") || bzs_slice_is(word, "function");
 }
@@ -121,7 +123,7 @@ bool bzs_replay_find_keys(const struct bzs_slice *argv, size_t argc,
     return true;
 }
 
-/** Copies what follows the minus of an error, without the end of the line. */
+/** Copies the text of an error reply, without the leading minus and the line ending. */
 static void copy_error(const char *answer, size_t size, char error_out[BZS_REPLAY_ERROR_SIZE]) {
     size_t length = size < 100 ? size : 100;
     (void)snprintf(error_out, BZS_REPLAY_ERROR_SIZE, "%.*s", (int)length - 1, answer + 1);
@@ -129,8 +131,9 @@ static void copy_error(const char *answer, size_t size, char error_out[BZS_REPLA
 }
 
 /**
- * Redis logs a delivery as `XCLAIM key group consumer 0 id TIME ms RETRYCOUNT n FORCE ...`. The command takes
- * no time that is yet to come, as all are here; so that is set afterwards. False: no memory.
+ * Redis logs a delivery as `XCLAIM key group consumer 0 id TIME ms RETRYCOUNT n FORCE ...`. XCLAIM does not
+ * accept a future time, and in a replay every time is in the future, so this sets the delivery time
+ * afterwards. Returns false if memory ran out.
  */
 static bool date_delivery(blitzdb *db, const struct bzs_slice *argv, size_t argc) {
     blitzdb_stream_span span = {.struct_size = sizeof span, .flags = BLITZDB_STREAM_UP_TO};
@@ -158,7 +161,7 @@ enum bzs_replay_result bzs_replay_run(struct bzs_replay *replay, const struct bz
     struct bzs_reply *reply = &replay->reply;
     enum bzs_replay_result result = BZS_REPLAY_DONE;
     bzs_session_run(&replay->session, argv, argc);
-    bzs_account_close(&replay->session); /* the arguments are only borrowed */
+    bzs_account_close(&replay->session); /* The arguments are only borrowed. */
     size_t answered = bzs_reply_pending(reply);
     if (answered == 0 || reply->failed || !date_delivery(replay->session.db, argv, argc)) {
         result = BZS_REPLAY_NO_MEMORY;

@@ -1,12 +1,11 @@
 /**
  * @file
- * @brief A session without a connection: runs write commands of the Redis protocol on a database in memory.
- * There is no network, no socket and no thread.
+ * @brief Replays Redis write commands on an in-memory database, without a network or threads. Every command
+ * has the same meaning as in the server.
  *
- * So every command means just what it means to the server. Time stands still at the beginning of 1970,
- * because nothing may expire while a log is replayed: a key whose time has passed since may have been given
- * more time by a later command. Only what counts from now (EXPIRE, SET with EX) counts from the moment when
- * the replay began. An expiry beyond the limit is clamped, not refused. One thread.
+ * The clock stands at the beginning of 1970, because no key may expire during a replay: a later command may
+ * have extended its lifetime. Only relative times (EXPIRE, SET with EX) use the real time at which the replay
+ * began. An expiry time beyond the limit is clamped, not refused. Only one thread may use a replay.
  */
 #ifndef BLITZDB_SERVER_REPLAY_H
 #define BLITZDB_SERVER_REPLAY_H
@@ -19,19 +18,19 @@
 
 struct bzs_replay;
 
-/** What became of a command. */
+/** The result of a command. */
 enum bzs_replay_result {
     BZS_REPLAY_DONE,
-    BZS_REPLAY_REFUSED, /**< it answered with an error; see `error_out` */
+    BZS_REPLAY_REFUSED, /**< The command replied with the error in `error_out`. */
     BZS_REPLAY_NO_MEMORY,
 };
 
 enum { BZS_REPLAY_ERROR_SIZE = 160 };
 
-/** Starts with an empty database; NULL if memory or descriptors are refused. */
+/** Creates a replay with an empty database. Returns NULL if memory or descriptors ran out. */
 struct bzs_replay *bzs_replay_create(void);
 
-/** Whether it is a command that writes, or SELECT; only those may be run. */
+/** Returns true if the command may be replayed, which is true of SELECT and of commands that write. */
 bool bzs_replay_knows(const char *name, size_t name_size);
 
 /** How a command uses a key. */
@@ -61,10 +60,10 @@ enum bzs_replay_result bzs_replay_run(struct bzs_replay *replay, const struct bz
 /** Returns the number of commands so far whose expiry was clamped. */
 uint64_t bzs_replay_clamped_expiries(const struct bzs_replay *replay);
 
-/** The database, which belongs to the replay. */
+/** Returns the database, which belongs to the replay. */
 blitzdb *bzs_replay_database(struct bzs_replay *replay);
 
-/** Frees everything, the database too. NULL is allowed. */
+/** Frees the replay and its database. NULL is allowed. */
 void bzs_replay_destroy(struct bzs_replay *replay);
 
 #endif

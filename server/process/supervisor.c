@@ -24,7 +24,7 @@ struct supervisor {
     struct bzs_daemon *background;
     int signal_fd;
     bool loads;                      /**< the loader has not ended */
-    bool is_ready;                   /**< the service manager knows that it accepts connections */
+    bool is_ready;                   /**< The service manager has been sent READY=1. */
     blitzdb_status loaded;           /**< how it ended */
     uint64_t turns[BZS_THREADS_MAX]; /**< of each loop, when the watchdog was fed last */
 };
@@ -85,8 +85,10 @@ static void reload_tls(struct bzs_server *server) {
             is_loaded ? "the certificates were read again" : "the certificates from before stay in use");
 }
 
-/** SIGHUP: the log file was moved, or a certificate renewed. While it loads, the service manager hears
- * nothing of that: the end of a reload would tell it that the server is ready. */
+/**
+ * Handles SIGHUP, which is sent after the log file was moved or a certificate was renewed. During the loading
+ * the service manager is not notified, because the end of a reload would tell it that the server is ready.
+ */
 static void reload(struct supervisor *supervisor) {
     if (supervisor->is_ready)
         bzs_service_tell(&supervisor->service, "RELOADING=1\nMONOTONIC_USEC=%lld",

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief What is counted: by each worker for itself, and over all of them; see totals.h.
+ * @brief The counters of each worker, and their totals and rates; see session/shared/totals.h.
  */
 #ifndef BLITZDB_SERVER_COUNTERS_H
 #define BLITZDB_SERVER_COUNTERS_H
@@ -8,9 +8,9 @@
 #include <stdatomic.h>
 #include <stdint.h>
 
-/** What one worker counts. Only its own thread writes, so adding needs no locked instruction. */
+/** The counters of one worker. Only its own thread writes them, so adding needs no locked instruction. */
 struct bzs_counters {
-    _Atomic uint64_t iterations;   /**< of the loop; a loop that hangs takes none */
+    _Atomic uint64_t iterations;   /**< event loop iterations; the watchdog checks that they advance */
     _Atomic uint64_t iteration_ns; /**< the time that these iterations took, without the wait for events */
     _Atomic uint64_t command_ns;   /**< the part of that time that commands took */
     _Atomic uint64_t commands;     /**< commands run */
@@ -18,12 +18,12 @@ struct bzs_counters {
     _Atomic uint64_t misses;       /**< keys not found */
     _Atomic uint64_t errors;       /**< error replies */
     _Atomic uint64_t input_bytes;  /**< read from sockets */
-    _Atomic uint64_t output_bytes; /**< sent */
-    _Atomic uint64_t reads;        /**< reads from sockets that brought something */
-    _Atomic uint64_t writes;       /**< sends that took something */
+    _Atomic uint64_t output_bytes; /**< written to sockets */
+    _Atomic uint64_t reads;        /**< socket reads that returned data */
+    _Atomic uint64_t writes;       /**< socket writes that sent data */
 };
 
-/** Adds to a counter of the own thread. */
+/** Adds to a counter that only the calling thread writes. */
 static inline void bzs_counter_add(_Atomic uint64_t *counter, uint64_t amount) {
     uint64_t value = atomic_load_explicit(counter, memory_order_relaxed);
     atomic_store_explicit(counter, value + amount, memory_order_relaxed);
@@ -35,7 +35,7 @@ struct bzs_totals {
     uint64_t iterations, iteration_ns, command_ns;
 };
 
-/** Where the counters stood when they were reset; atomic. */
+/** The values that the counters had at the last reset. */
 struct bzs_baseline {
     _Atomic uint64_t commands, hits, misses, errors, input_bytes, output_bytes, reads, writes;
     _Atomic uint64_t iterations, iteration_ns, command_ns;
@@ -43,16 +43,16 @@ struct bzs_baseline {
     _Atomic uint64_t saves, rewrites;
 };
 
-/** What is sampled once a second. */
+/** The values that are sampled once a second. */
 struct bzs_rates {
-    /* Only for the thread that samples */
+    /* Only the keeper's job uses these fields. */
     struct bzs_totals sampled;
     int64_t sampled_ms;
 
     _Atomic uint64_t commands_per_second, input_bytes_per_second, output_bytes_per_second;
     _Atomic uint64_t iterations_per_second, mean_iteration_ns;
     _Atomic uint64_t memory_peak;
-    _Atomic uint64_t resident_bytes; /**< memory of the process in RAM, as of the last sample */
+    _Atomic uint64_t resident_bytes; /**< the resident memory of the process at the last sample */
 };
 
 #endif

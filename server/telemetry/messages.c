@@ -18,7 +18,7 @@ enum {
     LOST_SAID_S = 60,                /* how often standard error hears that the log cannot be written */
 };
 
-/** The standard stream that a path such as /dev/stdout leads to; -1: none. */
+/** Returns the standard stream that a path such as /dev/stdout refers to, or -1. */
 static int find_stream(const char *path) {
     struct stat named, stream;
     for (int fd = STDOUT_FILENO; stat(path, &named) == 0 && fd <= STDERR_FILENO; fd++)
@@ -27,8 +27,10 @@ static int find_stream(const char *path) {
     return -1;
 }
 
-/** A service manager may have connected a standard stream to a socket, which cannot be opened, or to a pipe
- * of another user. */
+/**
+ * Opens the log file. A standard stream may be a socket or another user's pipe, which cannot be opened by its
+ * path.
+ */
 static int open_file(const char *path) {
     int fd = open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NOCTTY, 0600);
     int open_errno = errno;

@@ -26,10 +26,10 @@ enum bzs_message_level {
 /** Where the messages go. */
 struct bzs_messages {
     /* Constant */
-    int fd;           /**< keeps its number when the file is opened again; -1: a guest without a file */
+    int fd; /**< It keeps its number when reopened. It is -1 in a host program without a log file. */
     const char *path; /**< borrowed from the configuration; NULL: standard output */
     bool is_json, to_syslog;
-    /** Hears every message, and then standard error hears none; NULL: nobody does. */
+    /** If it is not NULL, this receives every message, and nothing is written to standard error. */
     void (*hear)(void *user, enum bzs_message_level level, const char *text);
     void *user;
 

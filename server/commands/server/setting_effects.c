@@ -37,7 +37,7 @@ static bool change_clients_max(struct bzs_server *server, struct bzs_config_chan
     return true;
 }
 
-/** A start takes less and says so; a client shall know the bound. */
+/** At startup a value above the limit is lowered with a warning, but CONFIG SET refuses it. */
 static bool change_keepalive(struct bzs_server *server, struct bzs_config_change *change) {
     (void)server;
     const struct bzs_config_place place = {.error = &change->error};
@@ -50,7 +50,7 @@ static bool change_log_level(struct bzs_server *server, struct bzs_config_change
     return true;
 }
 
-/** The only one that may fail after the limits have changed: it puts them back. */
+/** This is the only change that can fail after the limits have been applied, so it restores them. */
 static bool change_password(struct bzs_server *server, struct bzs_config_change *change) {
     const struct bzs_config *config = server->config;
     if (bzs_access_set_requirepass(&server->access,
@@ -115,7 +115,7 @@ static bool change_set_limits(struct bzs_server *server, struct bzs_config_chang
     return status == BLITZDB_OK || refuse(change, blitzdb_status_text(status));
 }
 
-/* Those that can fail come first, so that little has to be undone. */
+/* The changes that can fail come first, so that little has to be undone. */
 static const struct {
     const char *name;
     bool (*follow)(struct bzs_server *server, struct bzs_config_change *change);
@@ -150,7 +150,7 @@ static bool follow_each(struct bzs_server *server, struct bzs_config_change *cha
     return true;
 }
 
-/** The settings for TLS take effect together, and last: until then the others may still fail. */
+/** The TLS settings take effect together and last, because the other changes may still fail. */
 bool bzs_setting_effects(struct bzs_server *server, struct bzs_config_change *change, const char **name_out) {
     struct bzs_tls_settings settings;
     *name_out = bzs_config_change_tls(change, &settings);

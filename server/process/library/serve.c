@@ -1,9 +1,9 @@
 /**
  * @file
- * @brief libblitzdb-serve: a server as a guest in a program.
+ * @brief libblitzdb-serve: runs a server inside a host program.
  *
- * One thread of its own starts the server, sleeps, and ends it. So nothing runs in a thread of the host,
- * where a write could raise a signal and the locale is any.
+ * A thread of this library starts the server, sleeps, and stops it. No server code runs on a thread of the
+ * host, where a write could raise a signal and the locale is unknown.
  */
 #include <blitzdb/serve.h>
 
@@ -25,14 +25,14 @@ struct blitzdb_server {
     pid_t process;
     pthread_t thread;
     sem_t has_started, shall_stop;
-    blitzdb_status status; /**< of the start */
+    blitzdb_status status; /**< the result of the start */
     struct bzs_config_error error;
     struct bzs_config config;
     struct bzs_messages messages;
     struct bzs_instance instance;
 };
 
-/* Where the thread that starts a server keeps its last warning: that is the reason if the start fails. */
+/* The starting thread records its last warning here, because that explains a failed start. */
 static _Thread_local struct bzs_config_error *last_warning;
 
 static void hear(void *user, enum bzs_message_level level, const char *text) {
@@ -46,7 +46,10 @@ static void hear(void *user, enum bzs_message_level level, const char *text) {
         options->log(options->log_user, told, "server", text);
 }
 
-/** Settings and users are refused by a text alone, whether they are wrong or the system lacks something. */
+/**
+ * Errors in settings and users have only a text, so the text decides between invalid input and a lack of
+ * resources.
+ */
 static blitzdb_status status_of(const struct bzs_config_error *error) {
     bool lacks = error->text[0] == '\0' || strcasestr(error->text, "out of memory") != NULL ||
                  strstr(error->text, "the system refused") != NULL;
@@ -81,20 +84,20 @@ static void wait_for(sem_t *event) {
 
 static void *run(void *argument) {
     blitzdb_server *server = argument;
-    (void)pthread_setname_np(pthread_self(), "blitzdb-serve"); /* the other threads inherit it */
+    (void)pthread_setname_np(pthread_self(), "blitzdb-serve"); /* The other threads inherit it. */
     bzs_locale_use_plain();
     last_warning = &server->error;
     server->status = start(server);
     last_warning = NULL;
     sem_post(&server->has_started);
     wait_for(&server->shall_stop);
-    (void)bzs_instance_close(&server->instance); /* it closes no database */
+    (void)bzs_instance_close(&server->instance); /* The host's database stays open. */
     bzs_messages_close(&server->messages);
     bzs_config_deinit(&server->config);
     return NULL;
 }
 
-/** The thread takes no signals, nor do those that it starts. */
+/** The thread blocks all signals, and the threads that it starts inherit that mask. */
 static bool start_thread(blitzdb_server *server) {
     sigset_t all, before;
     sigfillset(&all);
@@ -110,7 +113,7 @@ static void destroy(blitzdb_server *server) {
     free(server);
 }
 
-/** A server whose thread runs; NULL if the system refused something. */
+/** Creates a server and starts its thread. Returns NULL on failure. */
 static blitzdb_server *create(blitzdb *db, const char *settings, const blitzdb_serve_options *options) {
     blitzdb_server *server = calloc(1, sizeof(*server));
     if (server == NULL)
@@ -135,7 +138,7 @@ static blitzdb_status fail(blitzdb_error *error, blitzdb_status status, const ch
     return status;
 }
 
-/** The handle of keyspace 0. That of a section has no durability to choose, and is refused by that. */
+/** Gets the handle of keyspace 0. A section's handle is refused, because its durability cannot be chosen. */
 static blitzdb_status find_first_keyspace(blitzdb *db, blitzdb **first_out) {
     blitzdb_status status = blitzdb_with_durability(db, BLITZDB_DURABILITY_DEFAULT, first_out);
     return status == BLITZDB_OK ? blitzdb_keyspace(db, 0, first_out) : status;

@@ -13,7 +13,7 @@
 #include "session/shared/deferred.h"
 #include "session/status.h"
 
-enum { WRITE_BYTES = 64 }; /* what a write is charged beside its arguments */
+enum { WRITE_BYTES = 64 }; /* the memory charged for a write, in addition to its arguments */
 
 /* ---- A script ---- */
 
@@ -26,7 +26,7 @@ void bzs_execution_run_script(struct bzs_execution *execution, struct bzs_call *
     *script = (struct bzs_execution_script){.argv = call->argv, .argc = call->argc, .runs = true};
     if (bzs_modes_matter(call))
         bzs_monitor_show_always(call);
-    session->address = "lua\0"; /* and an empty one for this side */
+    session->address = "lua\0"; /* The second, empty string is the local address. */
     call->command->handler(call);
     session->address = execution->call->session->address;
     if (session->keyspace != keyspace)
@@ -40,7 +40,7 @@ void bzs_execution_run_script(struct bzs_execution *execution, struct bzs_call *
     script->runs = script->is_aborted = false;
 }
 
-/** For a script that has declared that it writes; false: the error has been answered. */
+/** Checks a script that has declared that it writes. Returns false after replying with an error. */
 static bool may_write(const struct bzs_call *call) {
     static const struct bzs_command any_write = {.flags = BZS_WRITE};
     struct bzs_call write = *call;
@@ -51,7 +51,7 @@ static bool may_write(const struct bzs_call *call) {
     return false;
 }
 
-/** Shows others which script of a long execution runs. */
+/** Records which script an offloaded execution runs, for FUNCTION STATS and the kill commands. */
 static void register_script(const struct bzs_execution *execution, struct bzs_offloaded_script *entry) {
     pthread_mutex_t *mutex = &execution->call->server->offloaded_scripts.mutex;
     pthread_mutex_lock(mutex);
@@ -108,7 +108,11 @@ static void serve(struct bzs_server *server, const struct bzs_action *action) {
     bzs_wake_after_command(server, &one_write, argv, 2);
 }
 
-/** Keys are noted only while somebody is blocked, and by runs that cannot write without end. */
+/**
+ * Notes the written keys for blocked clients. This happens only if a client is blocked, and only in a run on
+ * a worker, whose time limit bounds the number of keys. Otherwise all blocked clients are checked after the
+ * commit.
+ */
 static void note_write(struct bzs_execution *execution, const struct bzs_scope *scope) {
     struct bzs_server *server = execution->call->server;
     struct bzs_execution_run *run = &execution->run;
@@ -122,7 +126,7 @@ static void note_write(struct bzs_execution *execution, const struct bzs_scope *
     }
 }
 
-/** False if the handler must not run: the run is over, or the error has been answered. */
+/** Adds the command's keys to the transaction. Returns false, with an error reply, if that fails. */
 static bool prepare(struct bzs_execution *execution, struct bzs_call *call) {
     bool writes = (call->command->flags & BZS_WRITE) != 0;
     struct bzs_scope scope;
@@ -161,7 +165,7 @@ static bool note_error(struct bzs_execution *execution, const struct bzs_call *c
     return is_error;
 }
 
-/** One reading of the clock a command: its time includes what the script did since the last tick. */
+/** The clock is read once per command, so a command's time includes the script's work since the last tick. */
 void bzs_execution_run_command(struct bzs_execution *execution, struct bzs_call *call) {
     uint64_t output = bzs_reply_stream_end(call->reply);
     uint64_t errors = call->reply->errors;
@@ -177,7 +181,7 @@ void bzs_execution_run_command(struct bzs_execution *execution, struct bzs_call 
 
 /* ---- What a script may call ---- */
 
-/** Why no script may make a call, or NULL. */
+/** Returns the error for a call that no script may make, or NULL. */
 static const char *find_call_error(const struct bzs_call *call) {
     const struct bzs_command *command = call->command;
     if (command == NULL)
@@ -189,7 +193,10 @@ static const char *find_call_error(const struct bzs_call *call) {
     return NULL;
 }
 
-/** Bounds what is kept until a run ends. Beyond that it is taken back, or else gets this error; or NULL. */
+/**
+ * Enforces `script-memory-limit` on the memory that is kept until the run ends. Returns NULL within the
+ * limit. Beyond it, this rolls the run back if possible and returns the error.
+ */
 static const char *charge(struct bzs_execution *execution, const struct bzs_call *call) {
     struct bzs_execution_run *run = &execution->run;
     size_t limit = (size_t)call->server->config->script_memory_max;
@@ -206,7 +213,7 @@ static const char *charge(struct bzs_execution *execution, const struct bzs_call
     return run->error;
 }
 
-/** False if the error has been answered. */
+/** Checks whether this script may make the call. Returns false after replying with an error. */
 static bool admit(struct bzs_execution *execution, struct bzs_call *call) {
     const char *error = find_call_error(call);
     if (error == NULL && bzs_rights_refuse(execution->call->session, call, BZS_FROM_SCRIPT))
@@ -230,7 +237,7 @@ static bool admit(struct bzs_execution *execution, struct bzs_call *call) {
     return false;
 }
 
-/** As in Redis, neither SCRIPT KILL nor the memory limit stops a script half-way. */
+/** As in Redis, neither SCRIPT KILL nor `maxmemory` stops a script once it has written. */
 static void note_first_write(struct bzs_execution *execution) {
     execution->script.wrote = true;
     if (execution->offloaded != NULL)
@@ -238,7 +245,7 @@ static void note_first_write(struct bzs_execution *execution) {
     blitzdb_section_lift_limit(execution->run.section);
 }
 
-/** Copies the values that an answer only points to. */
+/** Copies the values that a reply only refers to, so that the reply is contiguous. */
 static void flatten(struct bzs_reply *answer) {
     struct bzs_reply whole = {.protocol = answer->protocol, .failed = answer->failed};
     struct iovec part;
@@ -288,7 +295,7 @@ enum bzs_script_action bzs_execution_call(struct bzs_execution *execution, const
     return verdict;
 }
 
-/* ---- What commands ask about long scripts ---- */
+/* ---- Commands about offloaded scripts ---- */
 
 void bzs_execution_kill(struct bzs_call *call, bool is_function) {
     const char *error = bzs_offloaded_scripts_kill(call->server, is_function);

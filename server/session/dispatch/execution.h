@@ -1,15 +1,17 @@
 /**
  * @file
- * @brief Attempts: how a script runs, in whatever language.
+ * @brief Script execution: runs a script atomically without blocking other clients, whatever its language.
  *
- *     on its worker -- lost: again          in a tentative section (blitzdb/optimistic.h) that reaches for
- *          | too long                       the keys of each command; what others would see is kept back
- *     in a side thread -- lost: again       pauses all the time, and so holds neither locks nor a worker
+ * A script first runs on its worker, in an optimistic transaction (blitzdb/optimistic.h) that adds the keys
+ * of each command that the script calls. Whatever other clients could observe, such as a published message,
+ * is deferred until the commit. After a conflict, the run is rolled back and repeated. A script that takes
+ * too long is rolled back and offloaded to the job pool. There it pauses its transaction frequently, so it
+ * blocks neither a worker nor the users of its locks.
  *
- * The handler of a command with the trait ::BZS_RUNS_SCRIPT is run as often as it takes, in any thread, and
- * only the answer of the last run counts. So it does nothing that could not be done twice, and asks nothing
- * of its session. It finds its script, calls bzs_execution_begin(), runs the script and answers.
- * While the script computes it calls bzs_execution_tick().
+ * The handler of a command with the trait ::BZS_RUNS_SCRIPT may therefore run several times and on any
+ * thread, and only the reply of the last run is sent. The handler must do nothing that cannot be repeated,
+ * and must not use its session. It looks up its script, calls bzs_execution_begin(), runs the script and
+ * replies. While the script computes, the handler calls bzs_execution_tick().
  */
 #ifndef BLITZDB_SERVER_EXECUTION_H
 #define BLITZDB_SERVER_EXECUTION_H
@@ -17,36 +19,36 @@
 #include "session/dispatch/execution_section.h"
 
 /**
- * Begins a script, which ends with the handler. Its keys, and whether the command may write, the declaration
- * tells. NULL: the handler returns; what has to be answered has been.
+ * Begins a script, which ends when the handler returns. The command's declaration gives the keys and says
+ * whether the script may write. If this returns NULL, the handler must return at once, and need not reply.
  */
 struct bzs_execution *bzs_execution_begin(struct bzs_call *call, unsigned flags);
 
 /**
- * Runs a command for the script; `argc` is at least 1.
- * @param[out] answer_out with ::BZS_SCRIPT_CONTINUE one whole reply in RESP, maybe an error; valid until the
- * next call
+ * Runs a command for the script. `argc` is at least 1.
+ * @param[out] reply_out With ::BZS_SCRIPT_CONTINUE, one complete RESP reply, which may be an error. It is
+ * valid until the next call.
  */
 enum bzs_script_action bzs_execution_call(struct bzs_execution *execution, const struct bzs_slice *argv,
                                           size_t argc, struct bzs_slice *reply_out);
 
-/** Chooses protocol 2 or 3 for those answers; a script begins with 2. */
+/** Selects RESP2 or RESP3 for the replies of bzs_execution_call(). A script begins with RESP2. */
 void bzs_execution_set_protocol(struct bzs_execution *execution, int protocol);
 
-/** Writes a line to the server's messages, at a level of telemetry/messages.h, if this run counts. */
+/** Writes a line to the server log if this run commits. `level` is a level of telemetry/messages.h. */
 void bzs_execution_log(struct bzs_execution *execution, int level, struct bzs_slice text);
 
-/** Does and answers SCRIPT KILL, or FUNCTION KILL. */
+/** Performs SCRIPT KILL or FUNCTION KILL, and replies. */
 void bzs_execution_kill(struct bzs_call *call, bool is_function);
 
-/** Answers `running_script` of FUNCTION STATS: the function that has run for the longest time, or null. */
+/** Replies with `running_script` of FUNCTION STATS: the function that has run longest, or null. */
 void bzs_execution_reply_running(struct bzs_call *call);
 
-/* For execution_retry.c */
+/* The following functions are for execution_retry.c. */
 
-/** Runs the handler of a script, for a call in the stand-in session. */
+/** Runs the handler of a script. The call belongs to the execution's proxy session. */
 void bzs_execution_run_script(struct bzs_execution *execution, struct bzs_call *call);
-/** Runs such a call of any command, and accounts for it. */
+/** Runs any command in the execution's proxy session, and records its statistics. */
 void bzs_execution_run_command(struct bzs_execution *execution, struct bzs_call *call);
 
 #endif

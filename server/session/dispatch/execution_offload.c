@@ -9,7 +9,7 @@
 #include "session/proxy_session.h"
 #include "sharding/router.h"
 
-/** What an execution needs beside its background command, as its session may end at any time. */
+/** An offloaded execution. It keeps what it needs of the session, which may end at any time. */
 struct script_job {
     struct bzs_job job;
     struct bzs_offloaded_script script;
@@ -17,7 +17,7 @@ struct script_job {
     struct bzs_multi *queue;
     struct bzs_peer *peer;
     uint8_t modes;
-    char address[BZS_ADDRESS_SIZE + 1]; /**< and an empty one for this side */
+    char address[BZS_ADDRESS_SIZE + 1]; /**< The last byte is an empty local address. */
 };
 
 static void execute(struct bzs_call *call) {
@@ -84,7 +84,7 @@ static bool submit(const struct bzs_execution *execution, struct bzs_background 
     return false;
 }
 
-/** Hands the call, and the queue, to a side thread, and lets the session wait; false: there is none. */
+/** Submits the call and its queue to the job pool and suspends the session. Returns false on failure. */
 static bool offload(const struct bzs_execution *execution) {
     struct bzs_session *session = execution->call->session;
     struct bzs_background *background = bzs_background_create(execution->call);

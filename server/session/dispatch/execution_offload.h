@@ -1,13 +1,13 @@
 /**
  * @file
- * @brief Where an execution (execution.h) is made: on the worker, and if it takes long in a side thread.
+ * @brief Starts a script execution (execution.h) on the worker, and offloads it if it takes too long.
  */
 #ifndef BLITZDB_SERVER_EXECUTION_OFFLOAD_H
 #define BLITZDB_SERVER_EXECUTION_OFFLOAD_H
 
 #include "session/call.h"
 
-/** Runs and answers a script, or an EXEC all of whose commands can be repeated; the session may wait then. */
+/** Runs a script, or an EXEC whose commands can all be repeated. It replies or suspends the session. */
 void bzs_execution_dispatch(struct bzs_call *call);
 
 #endif

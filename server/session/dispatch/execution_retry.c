@@ -62,13 +62,13 @@ void bzs_execution_serve_all_blocked(struct bzs_server *server) {
         bzs_wake_after_command(server, &any_write, NULL, 0);
 }
 
-/** Messages leave under the locks, so those about one key keep the order of its changes. */
+/** Messages are published under the locks, so messages about a key keep the order of its changes. */
 static blitzdb_status commit(struct bzs_execution *execution) {
     struct bzs_server *server = execution->call->server;
     struct bzs_counters *counters = &execution->call->session->worker->counters;
     blitzdb_status status = BLITZDB_OK;
     bzs_deferred_release(server, &execution->run.actions, false);
-    if (execution->run.wrote_untracked) /* somebody may have begun to track, and have read, in a pause */
+    if (execution->run.wrote_untracked) /* A client may have begun to track a key during a pause. */
         bzs_events_flushed(server);
     if (execution->run.section != execution->borrowed)
         status = blitzdb_section_end(execution->run.section, BLITZDB_DURABILITY_DEFAULT);
@@ -113,7 +113,7 @@ static void run(struct bzs_execution *execution) {
     bzs_reply_truncate(call.reply, output);
     call.reply->errors = errors;
     call.command = execution->call->command;
-    if (status != BLITZDB_OK) /* the log has failed on the way */
+    if (status != BLITZDB_OK) /* The WAL failed during the commit. */
         bzs_reply_status(&call, status);
     else if (outcome == BZS_RUN_REFUSED)
         reply_refusal(execution, &call);

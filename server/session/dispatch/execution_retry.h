@@ -1,16 +1,16 @@
 /**
  * @file
- * @brief The runs of an execution (execution.h), in one thread, until one counts.
+ * @brief Repeats a script execution (execution.h) on one thread until a run ends without a conflict.
  */
 #ifndef BLITZDB_SERVER_EXECUTION_RETRY_H
 #define BLITZDB_SERVER_EXECUTION_RETRY_H
 
 #include "session/dispatch/execution_section.h"
 
-/** Runs until the call is answered; false: it has to go on in a side thread. */
+/** Returns true once the call has its reply, or false if the execution must be offloaded. */
 bool bzs_execution_run_with_retries(struct bzs_execution *execution);
 
-/** Serves blocked clients behind scripts whose keys are not known. Without locks. */
+/** Serves all blocked clients, after a script whose written keys are unknown. No lock may be held. */
 void bzs_execution_serve_all_blocked(struct bzs_server *server);
 
 #endif

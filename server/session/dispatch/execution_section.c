@@ -3,18 +3,19 @@
 #include "session/shared/deferred.h"
 
 enum {
-    SHORT_NS = 2000000,  /* what a run may take in one go */
-    SLICE_NS = 100000,   /* between two pauses from then on */
-    DOUBLINGS_MAX = 16,  /* of that, one with each loss that a claim has not prevented */
-    PAUSE_SHARE = 4,     /* a slice is at least so many times as long as pausing was */
-    POLL_NS = 5000000,   /* between two looks at kills and pauses by who waits */
-    STOP_GRACE_MS = 500, /* a script that is younger may come to its end when the server stops */
+    SHORT_NS = 2000000,  /* how long a run may take before it first yields */
+    SLICE_NS = 100000,   /* the time between later yields */
+    DOUBLINGS_MAX = 16,  /* The slice doubles with each conflict that a claim did not prevent. */
+    PAUSE_SHARE = 4,     /* A slice lasts at least this many times as long as the last pause took. */
+    POLL_NS = 5000000,   /* how often a waiting script checks for kills and CLIENT PAUSE */
+    STOP_GRACE_MS = 500, /* At shutdown, a script may continue until it is this old. */
 };
 
 static const char killed[] = "ERR Script killed by user with SCRIPT KILL...";
 
 bool bzs_execution_roll_back(struct bzs_execution *execution, enum bzs_run_outcome outcome) {
-    bzs_deferred_capture(NULL); /* what the library evicts at either end of a section is gone for good */
+    /* Evictions at either end of a section are not rolled back, so their events must not be deferred. */
+    bzs_deferred_capture(NULL);
     bool is_rolled_back =
         execution->run.section == NULL || blitzdb_section_rollback(execution->run.section) == BLITZDB_OK;
     bzs_deferred_capture(&execution->run.actions);
@@ -46,7 +47,7 @@ static uint32_t kind_of(unsigned flags) {
     return needs_room ? BLITZDB_SECTION_GROWS : BLITZDB_SECTION_WRITES;
 }
 
-/** A script that has not said whether it writes may still read when the log has failed. */
+/** A script that has not declared whether it writes may still read after the WAL has failed. */
 static blitzdb_status begin_section(struct bzs_execution *execution, struct bzs_scope *scope,
                                     unsigned flags) {
     scope->whole |= execution->offloaded == NULL && execution->conflicts >= BZS_EXECUTION_FREE_RETRIES;
@@ -80,7 +81,7 @@ bool bzs_execution_begin_section(struct bzs_execution *execution, struct bzs_sco
     return status == BLITZDB_OK;
 }
 
-/* ---- Letting others go first ---- */
+/* ---- Yielding ---- */
 
 static bool pause_section(struct bzs_execution *execution) {
     execution->run.is_paused =
@@ -88,7 +89,7 @@ static bool pause_section(struct bzs_execution *execution) {
     return execution->run.is_paused;
 }
 
-/** Ends a run in a side thread if it was killed, or the server stops. */
+/** Ends an offloaded run if it was killed or the server is stopping. */
 static void check_interruptions(struct bzs_execution *execution) {
     const struct bzs_server *server = execution->call->server;
     bool is_old = execution->run.now_ns / 1000000 - execution->offloaded->since_ms > STOP_GRACE_MS;
@@ -100,7 +101,10 @@ static void check_interruptions(struct bzs_execution *execution) {
         refuse(execution, BLITZDB_OK, "ERR The server is shutting down; the script has changed nothing");
 }
 
-/** SCRIPT KILL may not get through to a script that keeps its worker or its locks, so time does its work. */
+/**
+ * SCRIPT KILL may be unable to reach a script that keeps its worker or its locks, so such a script is aborted
+ * at `lua-time-limit`.
+ */
 static void abort_if_overdue(struct bzs_execution *execution) {
     const struct bzs_server *server = execution->call->server;
     execution->script.is_aborted =
@@ -117,7 +121,7 @@ static void begin_slice(struct bzs_execution *execution) {
     execution->run.due_ns = execution->run.now_ns + slice_ns + PAUSE_SHARE * execution->run.pausing_ns;
 }
 
-/** By the processor's time: that of the wall would count other threads in. */
+/** Pauses the section and measures the cost in CPU time, because elapsed time would include other threads. */
 static bool pause_timed(struct bzs_execution *execution) {
     if (execution->run.is_paused || !execution->run.wrote)
         return pause_section(execution);
@@ -144,7 +148,7 @@ enum bzs_script_action bzs_execution_tick(struct bzs_execution *execution) {
     return bzs_execution_yield_if_due(execution);
 }
 
-/** Waits a moment in a side thread, without locks; false: it cannot, or the run is over. */
+/** Waits briefly in the job pool, without locks. Returns false if the run cannot wait or is over. */
 static bool wait_briefly(struct bzs_execution *execution) {
     if (execution->offloaded == NULL || !pause_section(execution))
         return false;
@@ -167,9 +171,12 @@ static void yield_to_claims(struct bzs_execution *execution, const struct bzs_sc
     } while (claim.busy != NULL && execution->run.outcome == BZS_RUN_VALID && wait_briefly(execution));
 }
 
-/* ---- Reaching and ending ---- */
+/* ---- Adding keys and validating ---- */
 
-/** Behind a write to whole keyspaces there are no more pauses, so workers have to stay off the locks. */
+/**
+ * After a write to whole keyspaces the section cannot pause, so workers must be kept from blocking on its
+ * locks.
+ */
 static void claim_server(struct bzs_execution *execution) {
     if (execution->offloaded != NULL)
         bzs_offloaded_scripts_claim(execution->call->server, execution->offloaded, BZS_CLAIM_SERVER);
@@ -197,13 +204,13 @@ blitzdb_status bzs_execution_add_keys(struct bzs_execution *execution, const str
     return status;
 }
 
-/** Nothing changes during CLIENT PAUSE, not even by a script that began before. */
+/** No data may change during CLIENT PAUSE, not even through a script that began earlier. */
 static void wait_for_unpause(struct bzs_execution *execution) {
     bool waits = execution->offloaded != NULL && execution->run.wrote;
     while (waits)
         waits = execution->call->server->hub.pause_until_ms > execution->run.now_ns / 1000000 &&
                 wait_briefly(execution);
-    if (execution->run.outcome == BZS_RUN_KILLED) /* too late for the handler to say so */
+    if (execution->run.outcome == BZS_RUN_KILLED) /* The handler has returned, so it cannot report this. */
         refuse(execution, BLITZDB_OK, killed);
 }
 

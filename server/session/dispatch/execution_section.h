@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The state of an execution (execution.h) and the section of its run: reaching, pausing, giving up.
+ * @brief The state of a script execution (execution.h), and the optimistic transaction of its current run.
  */
 #ifndef BLITZDB_SERVER_EXECUTION_SECTION_H
 #define BLITZDB_SERVER_EXECUTION_SECTION_H
@@ -11,43 +11,46 @@
 #include "session/shared/deferred.h"
 #include "session/shared/offloaded_scripts.h"
 
-/** What is known of a script before it runs. */
+/** What is known about a script before it runs. */
 enum bzs_execution_flags {
-    BZS_EXECUTION_DECLARED = 1,  /**< it has declared flags, be it none: `#!lua`, and every function */
-    BZS_EXECUTION_NO_WRITES = 2, /**< its flag no-writes */
-    BZS_EXECUTION_ALLOW_OOM = 4, /**< its flag allow-oom */
-    BZS_EXECUTION_FUNCTION = 8,  /**< FUNCTION KILL ends it, not SCRIPT KILL */
+    BZS_EXECUTION_DECLARED = 1,  /**< It declares flags, as every function and `#!lua` script does. */
+    BZS_EXECUTION_NO_WRITES = 2, /**< It has the flag no-writes. */
+    BZS_EXECUTION_ALLOW_OOM = 4, /**< It has the flag allow-oom. */
+    BZS_EXECUTION_FUNCTION = 8,  /**< FUNCTION KILL ends it instead of SCRIPT KILL. */
 };
 
-/** Whether a script goes on. Any answer but the first is final: the script must not be able to catch it. */
+/** Says whether a script continues. The script must not be able to catch a restart or a kill. */
 enum bzs_script_action {
     BZS_SCRIPT_CONTINUE = 0,
-    BZS_SCRIPT_RESTART, /**< this run does not count, whatever the handler answers */
-    BZS_SCRIPT_KILLED,  /**< the handler answers that */
+    BZS_SCRIPT_RESTART, /**< The run is over, and the handler's reply is discarded. */
+    BZS_SCRIPT_KILLED,  /**< The handler replies that the script was killed. */
 };
 
-/** Losses that are put down to chance. Then a short script locks everything, and a long one claims. */
+/**
+ * After this many conflicts, a script on a worker locks all keys, and an offloaded script claims its keys.
+ */
 enum { BZS_EXECUTION_FREE_RETRIES = 3 };
 
-/** What has become of a run. All but the first have been taken back. */
+/** The outcome of a run. With every outcome but the first, the run has been rolled back. */
 enum bzs_run_outcome {
     BZS_RUN_VALID,
     BZS_RUN_CONFLICT,
-    BZS_RUN_OFFLOAD, /**< for a side thread */
+    BZS_RUN_OFFLOAD, /**< The script must start again in the job pool. */
     BZS_RUN_KILLED,
-    BZS_RUN_REFUSED, /**< with `error`, or else `status` */
+    BZS_RUN_REFUSED, /**< The reason is `error` or, if that is NULL, `status`. */
 };
 
-/** One execution; on the stack of the thread that makes it. */
+/** One execution. It is on the stack of the thread that runs it. */
 struct bzs_execution {
-    /* Stand-ins, which are all that handlers see */
+    /* Handlers see only this proxy worker and proxy session. */
     struct bzs_worker worker;
     struct bzs_session session;
 
-    const struct bzs_call *call;            /**< of the script, or EXEC; its session is the caller */
-    const struct bzs_multi *queue;          /**< of that EXEC, else NULL */
-    blitzdb_section *borrowed;              /**< of an EXEC around it that is no execution, else NULL */
-    struct bzs_offloaded_script *offloaded; /**< NULL: it runs on the worker */
+    const struct bzs_call *call;   /**< the caller's script command or EXEC */
+    const struct bzs_multi *queue; /**< the queue of that EXEC, or NULL */
+    /** The section of an enclosing EXEC that cannot be repeated, or NULL. */
+    blitzdb_section *borrowed;
+    struct bzs_offloaded_script *offloaded; /**< NULL while it runs on the worker */
     struct bzs_script_buffers *buffers;
     bool may_offload;
     unsigned conflicts;
@@ -58,14 +61,14 @@ struct bzs_execution {
         enum bzs_run_outcome outcome;
         const char *error;
         blitzdb_status status;
-        blitzdb_status log_status; /**< why nothing can be written */
-        int64_t begin_ns, now_ns;  /**< the first and the last reading of the clock */
-        int64_t due_ns;            /**< when others have waited long enough */
-        int64_t pausing_ns;        /**< what the last pause took to put its changes aside */
-        size_t written_bytes;      /**< about what the library keeps for the writes of its scripts */
+        blitzdb_status log_status; /**< the WAL failure that forbids writes */
+        int64_t begin_ns, now_ns;  /**< the first and the latest reading of the clock */
+        int64_t due_ns;            /**< when the run must next yield */
+        int64_t pausing_ns;        /**< the processor time that the last pause took */
+        size_t written_bytes;      /**< an estimate of the memory that the writes take */
         bool is_paused, is_long, wrote;
-        bool wrote_unnoted;   /**< keys that were not noted for blocked clients */
-        bool wrote_untracked; /**< while nobody wanted invalidations */
+        bool wrote_unnoted;   /**< Some written keys were not noted for blocked clients. */
+        bool wrote_untracked; /**< It wrote while no client used tracking. */
     } run;
 
     struct bzs_execution_script {
@@ -73,8 +76,9 @@ struct bzs_execution {
         size_t argc;
         unsigned flags; /**< ::bzs_execution_flags */
         bool runs, wrote;
-        bool is_aborted;               /**< ends here, but cannot be taken back */
-        size_t error_begin, error_end; /**< among the actions: the count of the error of its last call */
+        bool is_aborted; /**< It must end, but cannot be rolled back. */
+        /** The range of the deferred actions that counts the error of the script's last command. */
+        size_t error_begin, error_end;
     } script;
 };
 
@@ -84,26 +88,29 @@ static inline enum bzs_script_action bzs_execution_action(const struct bzs_execu
     return execution->run.outcome == BZS_RUN_KILLED ? BZS_SCRIPT_KILLED : BZS_SCRIPT_RESTART;
 }
 
-/** To be called after every few microseconds of computing; reads the clock. */
+/** Reads the clock and yields if that is due. A script calls this every few microseconds. */
 enum bzs_script_action bzs_execution_tick(struct bzs_execution *execution);
 
-/** To be called before work that may take a millisecond without a tick: leaves the worker and the locks. */
+/**
+ * Yields now, before work that may take a millisecond without a tick. On a worker this offloads the script.
+ * In the job pool it releases the locks.
+ */
 enum bzs_script_action bzs_execution_yield(struct bzs_execution *execution);
 
-/** A tick by the last reading of the clock. */
+/** Works like bzs_execution_tick(), but uses the last reading of the clock. */
 static inline enum bzs_script_action bzs_execution_yield_if_due(struct bzs_execution *execution) {
     return execution->run.now_ns < execution->run.due_ns ? bzs_execution_action(execution)
                                                          : bzs_execution_yield(execution);
 }
 
-/** Begins the section of a run, about the keys of a scope; false: the run is refused. */
+/** Begins the transaction of a run on the keys of a scope. Returns false if the run is refused. */
 bool bzs_execution_begin_section(struct bzs_execution *execution, struct bzs_scope *scope, unsigned flags);
-/** Makes keys available. CONDITION_FAILED: the run does not go on. */
+/** Adds keys to the transaction. Returns ::BLITZDB_CONDITION_FAILED if the run is over. */
 blitzdb_status bzs_execution_add_keys(struct bzs_execution *execution, const struct bzs_scope *scope,
                                       bool writes);
-/** Takes the run back; false: that cannot be done, and it goes on. */
+/** Rolls the run back. Returns false if that is impossible, in which case the run continues. */
 bool bzs_execution_roll_back(struct bzs_execution *execution, enum bzs_run_outcome outcome);
-/** Decides the outcome of a run that has come to its end; one that counts holds all its locks then. */
+/** Decides the outcome of a finished run. A valid run holds all its locks afterwards. */
 void bzs_execution_validate(struct bzs_execution *execution);
 
 #endif

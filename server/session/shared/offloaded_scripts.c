@@ -5,7 +5,7 @@
 #include "base/timed_wait.h"
 #include "session/shared/worker.h"
 
-enum { USED_KEYS_MAX = 1024 * 1024 }; /* who meets more keys has met all */
+enum { USED_KEYS_MAX = 1024 * 1024 }; /* A script that uses more keys is treated as using all keys. */
 
 void bzs_offloaded_scripts_init(struct bzs_offloaded_scripts *scripts) {
     bzs_timed_wait_init(&scripts->removed);
@@ -58,7 +58,7 @@ static uint64_t hash_of(const struct bzs_server *server, const blitzdb_key *key)
     return bzs_hash(&server->hash_key, key->data, key->size) + key->keyspace;
 }
 
-/** Takes the node; without one, all keys count as met. */
+/** Takes ownership of the node. If it is NULL, the script is treated as using all keys. */
 static void add(struct bzs_server *server, struct bzs_offloaded_script *script, struct bzs_node *node,
                 uint64_t hash) {
     pthread_mutex_lock(&server->offloaded_scripts.mutex);
@@ -128,7 +128,7 @@ struct bzs_blocking_claim bzs_offloaded_scripts_find_claim(struct bzs_server *se
     return claim;
 }
 
-/** A write that comes just behind this look does no harm: all of a killed script is taken back. */
+/** A write just after this check does no harm, because a killed script is rolled back completely. */
 static const char *kill_one(struct bzs_offloaded_script *script, bool is_function) {
     if (script->wrote)
         return "UNKILLABLE Sorry the script already executed write commands against the dataset. You can "

@@ -1,10 +1,10 @@
 /**
  * @file
- * @brief The scripts that have left their workers, and the keys that they claim.
+ * @brief The list of the scripts that run in the job pool, and of the keys that they claim.
  *
- * A long script begins again when somebody changes one of its keys. So that it ends some day, it then claims
- * the keys that it has met: their writers wait, and are refused once it is older than `lua-time-limit`. A
- * claim is advice. Who overlooks one makes the script begin again, nothing worse.
+ * An offloaded script restarts when another client changes one of its keys. To make sure that it ends, it
+ * then claims the keys that it has used. Writers of those keys wait, and are refused once the script is older
+ * than `lua-time-limit`. Claims are advisory: a writer that misses one only causes another restart.
  */
 #ifndef BLITZDB_SERVER_OFFLOADED_SCRIPTS_H
 #define BLITZDB_SERVER_OFFLOADED_SCRIPTS_H
@@ -15,65 +15,69 @@
 #include "base/slice.h"
 #include "session/shared/shared.h"
 
-/** Whom a script keeps waiting. */
+/** Says which clients a script keeps waiting. */
 enum bzs_claim {
     BZS_CLAIM_NOTHING,
-    BZS_CLAIM_KEYS,   /**< who would write what it has met */
-    BZS_CLAIM_SERVER, /**< everybody: it holds all locks, and a worker would sleep on them */
+    BZS_CLAIM_KEYS,   /**< clients that would write a key that it has used */
+    BZS_CLAIM_SERVER, /**< all clients, because it holds all locks and a worker would block on them */
 };
 
-/** One script, or a transaction with some. Only its thread changes it, under the mutex. */
+/** A script, or a transaction that contains scripts. Only its own thread changes it, under the mutex. */
 struct bzs_offloaded_script {
     struct bzs_link link;
-    int64_t since_ms; /**< on the clock of `tick_ms` */
+    int64_t since_ms; /**< when it was offloaded, on the monotonic clock */
     enum bzs_claim claim;
-    struct bzs_map used_keys; /**< hashes of keys */
+    struct bzs_map used_keys; /**< the hashes of the keys */
     bool uses_all_keys;
     bool is_function;
     const struct bzs_slice *argv;
     size_t argc;
-    _Atomic bool wrote, is_killed; /**< need no mutex */
+    _Atomic bool wrote, is_killed; /**< Any thread may use these without the mutex. */
 };
 
-/** What somebody is about to do. */
+/** An access that a client or a script is about to make. */
 struct bzs_intended_access {
-    const struct bzs_offloaded_script *of; /**< it yields to older ones only; NULL: to all */
+    const struct bzs_offloaded_script *of; /**< A script yields only to older ones. NULL yields to all. */
     bool writes;
     const blitzdb_key *keys;
-    size_t count; /**< 0: any key */
+    size_t count; /**< 0 means all keys */
 };
 
-/** The claim in the way of an intent. */
+/** A claim that blocks an intended access. */
 struct bzs_blocking_claim {
-    int64_t until_ms; /**< when waiting for it ends; 0: there is none */
-    const char *busy; /**< the error from then on */
+    int64_t until_ms; /**< when the wait ends with an error */
+    const char *busy; /**< that error, or NULL if there is no such claim */
 };
 
 void bzs_offloaded_scripts_init(struct bzs_offloaded_scripts *scripts);
 void bzs_offloaded_scripts_deinit(struct bzs_offloaded_scripts *scripts);
 
+/** Adds a script as the newest one. */
 void bzs_offloaded_scripts_add(struct bzs_server *server, struct bzs_offloaded_script *script);
-/** Ends its claim, too, and wakes who waits. */
+/** Removes a script, releases its claim and wakes the clients that wait for it. */
 void bzs_offloaded_scripts_remove(struct bzs_server *server, struct bzs_offloaded_script *script);
 
-/** Waits until a script leaves, or a time of CLOCK_MONOTONIC has come. */
+/** Waits until a script is removed or CLOCK_MONOTONIC reaches `until_ns`. */
 void bzs_offloaded_scripts_await_removal(struct bzs_offloaded_scripts *scripts, int64_t until_ns);
 
-/** Notes keys that a script uses; NULL: all. */
+/** Notes keys that a script uses. NULL means all keys. */
 void bzs_offloaded_scripts_note_keys(struct bzs_server *server, struct bzs_offloaded_script *script,
                                      const blitzdb_key *keys, size_t count);
 
-/** Changes its claim to one that is not ::BZS_CLAIM_NOTHING. */
+/** Sets the claim of a script, which must not be ::BZS_CLAIM_NOTHING. */
 void bzs_offloaded_scripts_claim(struct bzs_server *server, struct bzs_offloaded_script *script,
                                  enum bzs_claim claim);
 
+/** Returns the oldest claim that blocks an access. */
 struct bzs_blocking_claim bzs_offloaded_scripts_find_claim(struct bzs_server *server,
                                                            const struct bzs_intended_access *intent);
 
-/** When a script that began at this time passes `lua-time-limit`. */
+/** Returns the time at which a script that began at `since_ms` exceeds `lua-time-limit`. */
 int64_t bzs_script_deadline_ms(const struct bzs_server *server, int64_t since_ms);
 
-/** Kills the oldest, and all that have passed the limit. NULL, or the error if none could be killed. */
+/**
+ * Kills the oldest script and all that have exceeded the limit. Returns an error if none was killed, or NULL.
+ */
 const char *bzs_offloaded_scripts_kill(struct bzs_server *server, bool is_function);
 
 #endif

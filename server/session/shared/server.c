@@ -20,14 +20,13 @@
 #include "sharding/cluster.h"
 #include "telemetry/telemetry.h"
 
-/* Descriptors the server itself needs beside those of its clients: log, listeners, epoll sets, standard
- * streams. */
+/* The descriptors that the server itself needs: for the WAL, listeners, epoll sets and standard streams. */
 enum { OWN_DESCRIPTORS = 32 };
 
 static void make_run_id(char run_id[41]) {
     unsigned char bytes[20] = {0};
     ssize_t size = getrandom(bytes, sizeof(bytes), 0);
-    (void)size; /* a run id of zeros is worth more than no server */
+    (void)size; /* A run id of zeros is no reason to refuse the start. */
     for (size_t i = 0; i < sizeof(bytes); i++)
         snprintf(run_id + 2 * i, 3, "%02x", bytes[i]);
 }
@@ -80,7 +79,10 @@ static void init_telemetry(struct bzs_server *server) {
     bzs_telemetry_configure(server->telemetry, &settings);
 }
 
-/** The switch waits for all shards, so CONFIG SET, which may run inside EXEC, leaves it to the keeper. */
+/**
+ * Switching the key order waits for all shards. CONFIG SET may run inside EXEC, so it leaves this to the
+ * keeper.
+ */
 static void apply_ordered_databases(struct bzs_server *server) {
     int64_t wanted = server->config->ordered_databases;
     for (unsigned i = 0; i < BLITZDB_KEYSPACES; i++) {
@@ -163,7 +165,7 @@ static bool prepare_raft_status(struct bzs_server *server) {
     return server->raft_status != NULL;
 }
 
-/** Gets what needs memory and descriptors. */
+/** Initializes the parts that need memory or descriptors. */
 static bool prepare(struct bzs_server *server) {
     blitzdb *placeholder = NULL;
     bool ready = bzs_loader_init(&server->loader, &server->jobs, server->config, server->messages);
@@ -235,7 +237,7 @@ blitzdb_status bzs_server_attach(struct bzs_server *server) {
     blitzdb *db = server->loader.db;
     if (status == BLITZDB_OK && server->db == db)
         return BLITZDB_OK;
-    pthread_mutex_lock(&server->change_mutex); /* the limit may have been changed meanwhile */
+    pthread_mutex_lock(&server->change_mutex); /* CONFIG SET may run during the loading. */
     if (status == BLITZDB_OK && limits_memory(config))
         status = blitzdb_set_memory_limit(db, (uint64_t)config->memory_limit, (unsigned)config->eviction);
     if (status == BLITZDB_OK)
@@ -278,7 +280,7 @@ bool bzs_server_relies_on_snapshots(const struct bzs_server *server) {
 }
 
 bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot how) {
-    if (server->group != NULL) { /* its Raft log has everything */
+    if (server->group != NULL) { /* The Raft log already has every write. */
         bzs_replication_transfer_leadership(server);
         return true;
     }
@@ -288,7 +290,7 @@ bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot 
                  (how == BZS_FINAL_SNAPSHOT_ALWAYS || (how == BZS_FINAL_SNAPSHOT_DEFAULT && has_save_points));
     if (saves && bzs_keeper_snapshot_next(&server->keeper) != BLITZDB_OK)
         return false;
-    /* With a log nothing can be missing; without one the commands until the end of the workers are. */
+    /* Without a WAL, the writes between this snapshot and the end of the workers would be lost. */
     atomic_store(&server->saves_at_end, saves && !config->appendonly);
     return true;
 }
@@ -302,7 +304,7 @@ bool bzs_server_save_remaining(struct bzs_server *server) {
 }
 
 void bzs_server_end_threads(struct bzs_server *server) {
-    bzs_cluster_stop(server->cluster); /* first: side threads may wait for it */
+    bzs_cluster_stop(server->cluster); /* This comes first, because offloaded commands may wait for it. */
     bzs_job_pool_stop(&server->jobs, BZS_JOB_PASSWORD);
     bzs_job_pool_stop(&server->jobs, BZS_JOB_SCRIPT);
     bzs_job_pool_stop(&server->jobs, BZS_JOB_COMMAND);

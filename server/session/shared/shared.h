@@ -1,21 +1,15 @@
 /**
  * @file
- * @brief What all sessions share: settings, the database and the threads that look after it, who listens to
- *        what, and the numbers.
+ * @brief The state that all sessions share: the settings, the database, the workers, the job pool, the
+ * subscriptions and the statistics.
  *
- *     worker 0 .. worker N-1   each: one thread that runs the commands of its sessions on the shared database
- *     side threads             up to N + 1, started when needed: long commands; up to 64 more: long scripts
- *     hasher                   one thread, started when needed: slow hashes for logins
- *     syncer                   one thread: log syncs for held replies and WAITAOF; a member has its group
- * instead keeper                   one thread: snapshots in the background, rates, memory peak loader one
- * thread at the start: opens the database
+ * Each worker (worker.h) is a thread that runs the commands of its sessions on the shared database.
+ * Background work runs in the job pool (jobs/job_pool.h). The server knows nothing about sockets, and can run
+ * without a network (net/network.h).
  *
- * A server knows no sockets: what brings it bytes is a network (net/network.h), or nobody.
- *
- * Until the database is there `db` is an empty one in memory, and the workers answer -LOADING. A worker goes
- * over to the other one by itself, at the beginning of a turn; see bzs_server_attach().
- * Handlers reach what they need through `call->server`; everything here is constant after creation, atomic,
- * or guards itself.
+ * While the database loads, `db` is an empty in-memory placeholder and the workers reply -LOADING. Each
+ * worker switches to the loaded database at the start of an event loop iteration; see bzs_server_attach().
+ * Handlers reach this state through `call->server`. Every field is constant, is atomic, or has its own lock.
  */
 #ifndef BLITZDB_SERVER_SHARED_H
 #define BLITZDB_SERVER_SHARED_H
@@ -52,38 +46,38 @@ struct bzs_scripts;
 struct bzs_worker;
 struct bzs_telemetry;
 
-/** The scripts that have left their workers; see offloaded_scripts.h. */
+/** The scripts that run in the job pool; see offloaded_scripts.h. */
 struct bzs_offloaded_scripts {
-    pthread_mutex_t mutex; /**< a leaf */
+    pthread_mutex_t mutex; /**< No other lock is taken while it is held. */
     pthread_cond_t removed;
     struct bzs_link all;       /**< the oldest first */
-    _Atomic uint64_t releases; /**< of claims, so far */
+    _Atomic uint64_t releases; /**< the number of claims released so far */
 };
 
 /** The server. */
 struct bzs_server {
-    /* Constant after creation */
-    struct bzs_config *config;     /**< borrowed from the caller; guards itself */
-    struct bzs_messages *messages; /**< borrowed from the caller */
-    bool logs_writes;              /**< the database has a log to write out before answering */
-    bool is_read_only;       /**< writes are refused: to a directory that may not be changed, or for a host */
-    bool is_guest;           /**< process and database belong to a program around it, its host */
-    int64_t started_ms;      /**< Unix time */
-    int64_t started_tick_ms; /**< the same on a clock that never jumps */
-    char run_id[41];         /**< 40 hexadecimal digits, new with every start */
-    struct bzs_hash_key hash_key;        /**< for what clients choose */
+    /* These fields are constant after creation. */
+    struct bzs_config *config;           /**< borrowed from the caller; it has its own lock */
+    struct bzs_messages *messages;       /**< borrowed from the caller */
+    bool logs_writes;                    /**< The database has a WAL. */
+    bool is_read_only;                   /**< The directory must not change, or the host forbids writes. */
+    bool is_guest;                       /**< The process and the database belong to a host program. */
+    int64_t started_ms;                  /**< Unix time */
+    int64_t started_tick_ms;             /**< the same on the monotonic clock */
+    char run_id[41];                     /**< 40 hexadecimal digits, new with every start */
+    struct bzs_hash_key hash_key;        /**< for hashing names that clients choose */
     int stopped_fd;                      /**< eventfd: readable once every worker has ended */
     int ready_fd;                        /**< eventfd: readable once every worker has the loaded database */
-    struct bzs_raft_status *raft_status; /**< in its group; NULL: the server is alone */
+    struct bzs_raft_status *raft_status; /**< NULL on a standalone server */
 
-    /* Constant once the threads run */
-    struct bzs_group_thread *group; /**< NULL: alone */
-    struct bzs_cluster *cluster;    /**< which group has which slots; NULL: alone */
+    /* These fields are constant once the threads run. */
+    struct bzs_group_thread *group; /**< NULL on a standalone server */
+    struct bzs_cluster *cluster;    /**< the slot map; NULL on a standalone server */
     struct bzs_worker *workers[BZS_THREADS_MAX];
     unsigned worker_count;
-    int port; /**< where TCP connections come in; 0: nowhere */
+    int port; /**< the TCP port, or 0 */
 
-    /* Guard themselves */
+    /* These fields have their own synchronization. */
     struct bzs_job_pool jobs;
     struct bzs_syncer syncer;
     struct bzs_keeper keeper;
@@ -92,66 +86,65 @@ struct bzs_server {
     struct bzs_scan_cursors scan_cursors;
     struct bzs_access access;
     struct bzs_offloaded_scripts offloaded_scripts;
-    struct bzs_blocked_clients blocked_clients; /**< who is blocked on which key */
-    struct bzs_hub hub;                         /**< what clients want to hear of */
-    pthread_mutex_t change_mutex;               /**< one CONFIG SET or CONFIG REWRITE at a time */
+    struct bzs_blocked_clients blocked_clients; /**< the clients that are blocked on keys */
+    struct bzs_hub hub;                         /**< subscriptions, tracking and monitors */
+    pthread_mutex_t change_mutex;               /**< serializes CONFIG SET and CONFIG REWRITE */
     pthread_mutex_t commit_queue_mutex;     /**< Taken after the locks of keys and before those of topics. */
     struct bzs_deferred_queue commit_queue; /**< The actions that wait for a Raft commit. */
     struct bzs_cursors cursors;
     struct bzs_baseline baseline;
     struct bzs_rates rates;
     struct bzs_tls tls;
-    struct bzs_telemetry *telemetry; /**< slow commands, error codes and the like */
+    struct bzs_telemetry *telemetry; /**< the slow log, latency events and error counts */
 
-    /* Atomic */
+    /* These fields are atomic. */
     _Atomic(blitzdb *) db;            /**< keyspace 0; changes once, when the database has been loaded */
-    _Atomic(blitzdb *) placeholder;   /**< what it was before; closed by the last worker that leaves it */
-    _Atomic unsigned workers_loading; /**< workers that have not left it yet */
-    _Atomic bool loading;             /**< shown by INFO; workers look at their own flag */
-    _Atomic unsigned settings_epoch;  /**< changes when every session has to take over something */
-    _Atomic int64_t ordered;          /**< the setting `ordered-databases`, as the database knows it */
+    _Atomic(blitzdb *) placeholder;   /**< closed by the last worker that switches from it */
+    _Atomic unsigned workers_loading; /**< the workers that still use the placeholder */
+    _Atomic bool loading;             /**< for INFO; each worker checks its own flag */
+    _Atomic unsigned settings_epoch;  /**< incremented by bzs_server_refresh_sessions() */
+    _Atomic int64_t ordered;          /**< the bits of `ordered-databases` that have been applied */
     _Atomic uint64_t next_client_id;
-    _Atomic unsigned clients_max; /**< as the limit of open files allows */
+    _Atomic unsigned clients_max; /**< `maxclients`, lowered to fit the limit on open files */
     _Atomic unsigned client_count;
-    _Atomic unsigned unauthenticated; /**< of these: who has to log in first */
+    _Atomic unsigned unauthenticated; /**< the clients that still have to authenticate */
     _Atomic unsigned workers_running;
     _Atomic uint64_t connections_total;
     _Atomic uint64_t connections_rejected;
     _Atomic uint64_t input_limit_disconnections;  /**< clients closed for client-query-buffer-limit */
     _Atomic uint64_t output_limit_disconnections; /**< clients closed for client-output-buffer-limit */
-    _Atomic int64_t wrong_protocol_logged_ms; /**< when the log was last told of one; see wrong_protocol.h */
-    _Atomic(struct bzs_scripts *) scripts;    /**< cache and interpreters; NULL until the first script */
-    void (*destroy_scripts)(struct bzs_scripts *scripts); /**< set by who sets `scripts` */
+    _Atomic int64_t wrong_protocol_logged_ms;     /**< see wrong_protocol.h */
+    _Atomic(struct bzs_scripts *) scripts;        /**< cache and interpreters; NULL until the first script */
+    void (*destroy_scripts)(struct bzs_scripts *scripts); /**< set together with `scripts` */
     _Atomic uint64_t functions_version, functions_counted,
         functions_position; /**< see scripting/function_store.h */
-    _Atomic uint64_t raft_notifications,
-        raft_status_changes;  /**< how often its group has told of anything; of more than progress */
-    _Atomic int group_status; /**< the ::blitzdb_status with which its member has failed */
+    _Atomic uint64_t raft_notifications, raft_status_changes;
+    _Atomic int group_status; /**< the ::blitzdb_status with which the Raft member failed */
     _Atomic bool stopping;
-    _Atomic bool saves_at_end; /**< what changed since the last snapshot has to be saved after the workers */
+    _Atomic bool saves_at_end; /**< The last changes must be saved after the workers have ended. */
 };
 
-/** True if writes are answered after their sync, unless their session asked for something else. */
+/** Returns true if replies to writes are held until the WAL is synced. A session may override this. */
 static inline bool bzs_server_holds_replies(const struct bzs_server *server) {
     return server->logs_writes && server->config->appendfsync == BZS_APPENDFSYNC_ALWAYS;
 }
 
-/** True for the leader of a group. */
+/** Returns true if this server is the leader of a Raft group. */
 static inline bool bzs_server_leads(const struct bzs_server *server) {
     return server->raft_status != NULL && server->raft_status->role >= BZS_ROLE_LEADER;
 }
 
-/** True for every other member. */
+/** Returns true if this server is in a Raft group and is not its leader. */
 static inline bool bzs_server_follows(const struct bzs_server *server) {
     return server->raft_status != NULL && !bzs_server_leads(server);
 }
 
-/** Where the log ends now; 0 if there is none. */
+/** Returns the position of the end of the WAL, or 0 if there is no WAL. */
 static inline uint64_t bzs_server_log_position(const struct bzs_server *server) {
     return server->logs_writes ? blitzdb_log_position(server->db) : 0;
 }
 
-/** Whole seconds since the start. */
+/** Returns the whole seconds since the start. */
 static inline int64_t bzs_server_uptime_s(const struct bzs_server *server) {
     return (bzs_clock_ms(CLOCK_MONOTONIC) - server->started_tick_ms) / 1000;
 }

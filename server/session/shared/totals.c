@@ -27,7 +27,7 @@ struct bzs_totals bzs_totals_since_start(const struct bzs_server *server) {
     return totals;
 }
 
-/** What was counted since a baseline, which another thread may just have made newer than the count. */
+/** Subtracts a baseline. A concurrent reset may have made the baseline newer than the count. */
 static uint64_t since(uint64_t count, uint64_t baseline) {
     return count > baseline ? count - baseline : 0;
 }
@@ -90,7 +90,7 @@ void bzs_totals_reset(struct bzs_server *server) {
     server->tls.reload_failures = 0;
 }
 
-/** Memory of the process that is in RAM, 0 if the system does not tell. */
+/** Returns the resident memory of the process, or 0 if it is unknown. */
 static uint64_t resident_memory(void) {
     unsigned long pages = 0;
     FILE *file = fopen("/proc/self/statm", "re");

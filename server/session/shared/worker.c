@@ -4,7 +4,7 @@
 #include "base/plain_locale.h"
 #include "session/shared/shared.h"
 
-/* The worker of this thread; NULL: it has none. */
+/* The worker of this thread, or NULL. */
 static _Thread_local struct bzs_worker *current;
 
 static void ignore_worker(struct bzs_worker *worker) {
@@ -18,7 +18,7 @@ static void ignore_session(struct bzs_session *session) {
 const struct bzs_worker_owner bzs_worker_owner_none = {
     .wake = ignore_worker, .take_mail = ignore_worker, .measure = ignore_session};
 
-/** Whoever puts an envelope into the box says so. */
+/** The mailbox calls this when a message is posted to it. */
 static void note_mail(struct bzs_mailbox *box) {
     bzs_worker_notify(BZS_LINK_OWNER(box, struct bzs_worker, mailbox), BZS_WORKER_MAIL);
 }
@@ -47,8 +47,10 @@ void bzs_worker_deinit(struct bzs_worker *worker) {
     pthread_mutex_destroy(&worker->sessions_mutex);
 }
 
-/** Unix time is read first: the worker's own may lag behind by what that takes, but is never ahead of the
- * library's, where a key that expires now would live on. */
+/**
+ * Unix time is read first, so the worker's time may lag slightly but is never ahead of the library's. If it
+ * were ahead, a key that a command expires now would stay alive.
+ */
 void bzs_worker_read_clocks(struct bzs_worker *worker) {
     int64_t unix_ns = bzs_clock_ns(CLOCK_REALTIME);
     int64_t now_ns = bzs_clock_ns(CLOCK_MONOTONIC);

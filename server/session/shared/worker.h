@@ -1,13 +1,13 @@
 /**
  * @file
- * @brief A thread that runs commands: its clock, its numbers, its sessions, and how others reach it.
+ * @brief A worker is a thread that runs commands. It has its own clock, counters and sessions.
  *
- * Whoever runs the thread owns the worker: the loop of a network (net/loop.h), or a program that plays
- * commands back without one. What the owner has to do for it stands in a small table of functions, so that
- * nothing here knows of sockets.
+ * The code that runs the thread owns the worker: an event loop (net/loop.h), or a program that replays
+ * commands without a network. The worker reaches its owner through a small table of functions, so nothing
+ * here depends on sockets.
  *
- * Sessions never change their worker. Other threads call it, put mail into its box, and read the list of its
- * sessions under `sessions_mutex`.
+ * A session never changes its worker. Other threads may notify a worker, post to its mailbox, and read the
+ * list of its sessions under `sessions_mutex`.
  */
 #ifndef BLITZDB_SERVER_WORKER_H
 #define BLITZDB_SERVER_WORKER_H
@@ -30,37 +30,38 @@ struct bzs_server;
 struct bzs_session;
 struct bzs_worker;
 
-/** What others ask of a worker; flags of `calls`. */
+/** The events of which a worker can be notified, as flags. */
 enum bzs_worker_events {
-    BZS_WORKER_MAIL = 1,       /**< there are envelopes */
-    BZS_WORKER_KILL = 2,       /**< sessions have to be ended */
-    BZS_WORKER_WAITS = 4,      /**< a wait may be over */
-    BZS_WORKER_BACKGROUND = 8, /**< background commands have come back */
-    BZS_WORKER_KEYS = 16,      /**< keys that somebody waits for were written, perhaps by no command */
-    BZS_WORKER_BARRIER =
-        32, /**< nothing: that the flag goes shows that the worker was between two commands */
+    BZS_WORKER_MAIL = 1,       /**< The mailbox is not empty. */
+    BZS_WORKER_KILL = 2,       /**< Some sessions have to be closed. */
+    BZS_WORKER_WAITS = 4,      /**< The wait of a session may be over. */
+    BZS_WORKER_BACKGROUND = 8, /**< Background commands have completed. */
+    BZS_WORKER_KEYS = 16,      /**< Keys with blocked clients were written, possibly by the host. */
+    BZS_WORKER_BARRIER = 32,   /**< The worker only clears this, between two commands. */
 };
 
-/** What the owner of a worker does for it. */
+/** The services that the owner of a worker provides. */
 struct bzs_worker_owner {
-    size_t session_bytes; /**< what a session takes, with the connection around it */
-    /** Makes the worker look at `calls` and at the state of the server soon. From any thread. */
+    size_t session_bytes; /**< the size of a session together with its connection */
+    /** Makes the worker check `events` and the server's state soon. Any thread may call it. */
     void (*wake)(struct bzs_worker *worker);
-    /** Delivers what is in the mailbox at once, between two replies. */
+    /** Delivers the contents of the mailbox now. It is called between two replies. */
     void (*take_mail)(struct bzs_worker *worker);
-    /** Brings up to date what a session shows of its buffers. */
+    /** Updates the buffer sizes that a session reports. */
     void (*measure)(struct bzs_session *session);
-    /** Whether the client of a session has closed its side. From any thread. NULL: this owner does not look
-     * after background commands (session/background.h), so no command blocks or runs aside. */
+    /**
+     * Returns true if the client of a session has closed its connection. Any thread may call it. If it is
+     * NULL, the owner cannot resume sessions, so no command blocks or is offloaded.
+     */
     bool (*has_gone)(const struct bzs_session *session);
 };
 
-/** For a worker whose thread is the caller's: nobody sleeps, and mail stays in its box. */
+/** The owner of a worker that runs on the caller's thread. It wakes nothing and delivers no mail. */
 extern const struct bzs_worker_owner bzs_worker_owner_none;
 
-/** Memory that one script after the other uses; see session/dispatch/execution.h. */
+/** Buffers that successive scripts reuse; see session/dispatch/execution.h. */
 struct bzs_script_buffers {
-    struct bzs_reply answer; /**< of the command that it calls */
+    struct bzs_reply answer; /**< the reply of the command that the script has called */
     struct bzs_reply tally;  /**< see session/dispatch/accounting.h */
 };
 
@@ -70,68 +71,68 @@ struct bzs_script_buffers {
  */
 struct bzs_role_epoch {
     uint64_t number;
-    uint64_t committed;           /**< at least */
-    uint64_t losses;              /**< of slots, that its sessions have been reviewed for */
-    uint64_t status_changes_seen; /**< of the server */
-    int64_t down_since_ms;        /**< since when commands find no leader; 0: they do */
+    uint64_t committed;           /**< The log is committed at least up to this position. */
+    uint64_t losses;              /**< the count of slot losses when the sessions were last checked */
+    uint64_t status_changes_seen; /**< the last value seen of the server's `raft_status_changes` */
+    int64_t down_since_ms;        /**< since when commands have found no leader, or 0 */
     bool leads;
-    bool saw_data; /**< a command of the connection that runs did */
-    bool in_doubt; /**< replies were made after the end of the lease: none leaves until that is renewed */
+    bool saw_data; /**< A command of the current connection has accessed data. */
+    bool in_doubt; /**< Replies were made after the lease expired, and wait for its renewal. */
 };
 
 /** One worker. */
 struct bzs_worker {
-    /* Constant after initialisation */
+    /* These fields are constant after initialization. */
     struct bzs_server *server;
     const struct bzs_worker_owner *owner;
-    struct bzs_account *account; /**< the numbers of each command, see accounting.h for who may read them */
-    unsigned index;              /**< among the workers of the server */
+    struct bzs_account *account; /**< the statistics of each command; see accounting.h */
+    unsigned index;              /**< its index in the server's `workers` */
 
-    /* Only for the own thread */
-    bool loading;               /**< has the placeholder still: most commands are refused */
-    bool has_fixed_time;        /**< somebody else says what time it is, as in a playback */
-    int64_t now_ms;             /**< Unix time when the last group of commands began */
-    int64_t tick_ms;            /**< the same on a clock that never jumps; for everything that waits */
+    /* Only the worker's thread uses these fields. */
+    bool loading;               /**< It still uses the placeholder, so most commands are refused. */
+    bool has_fixed_time;        /**< The owner sets the time, as in a replay or a script. */
+    int64_t now_ms;             /**< the Unix time at which the last batch of commands began */
+    int64_t tick_ms;            /**< the same on the monotonic clock, for timeouts */
     int64_t iteration_begin_ns; /**< when bzs_worker_read_clocks() last read the monotonic clock */
-    int64_t unix_offset_ns;     /**< of Unix time to the other clock */
+    int64_t unix_offset_ns;     /**< Unix time minus monotonic time */
     int64_t lease_offset_ms;    /**< In a group, ::BZS_LEASE_CLOCK is this far ahead of `tick_ms`. */
-    int64_t replay_ms;          /**< when a playback began, whose database knows no time; else 0 */
-    uint64_t replay_clamps;     /**< expiries that the playback has lowered to the limit */
-    struct bzs_link waiting;    /**< sessions whose last command waits */
-    int64_t wait_until_ms;      /**< when the first of these is to be looked at; INT64_MAX: never */
-    size_t input_size; /**< of the input being run, if a background command may keep its memory; else 0 */
-    bool has_wakeups;  /**< some have to be woken at the end of the turn: */
+    int64_t replay_ms;          /**< the Unix time at which a replay began, or 0 */
+    uint64_t replay_clamps;     /**< the expiry times that the replay has lowered to the limit */
+    struct bzs_link waiting;    /**< the suspended sessions */
+    int64_t wait_until_ms;      /**< when the first of them is due, or INT64_MAX */
+    /** The size of the current input buffer if a background command may take it over, or 0. */
+    size_t input_size;
+    bool has_wakeups;                       /**< Other workers must be woken at the end of this iteration. */
     uint64_t to_wake[BZS_THREADS_MAX / 64]; /**< a bit for each of them */
     struct bzs_script_buffers script_buffers;
     struct bzs_role_epoch role_epoch;
 
-    /* Written by the own thread, read by all; on cache lines of their own */
+    /* The worker's thread writes the counters and any thread reads them. They have their own cache lines. */
     _Alignas(64) struct bzs_counters counters;
 
-    /* Shared */
+    /* Other threads use these fields too. */
     _Alignas(64) _Atomic unsigned session_count;
-    struct bzs_mailbox mailbox;                 /**< guards itself */
+    struct bzs_mailbox mailbox;                 /**< has its own lock */
     _Atomic unsigned events;                    /**< ::bzs_worker_events */
-    _Atomic(struct bzs_background *) completed; /**< that have come back, the last one first */
-    _Atomic unsigned blocked_count;             /**< sessions in `waiting` that others may unblock */
-    _Atomic bool awaits_sync;                   /**< wants to be woken after the next sync of the log */
+    _Atomic(struct bzs_background *) completed; /**< finished background commands, newest first */
+    _Atomic unsigned blocked_count;             /**< the sessions that other clients may unblock */
+    _Atomic bool awaits_sync;                   /**< It must be woken after the next WAL sync. */
     pthread_mutex_t sessions_mutex;
-    struct bzs_link sessions; /**< guarded by sessions_mutex: every session */
-    bool closed;              /**< guarded by sessions_mutex: takes no session any more */
+    struct bzs_link sessions; /**< all sessions; guarded by `sessions_mutex` */
+    bool closed;              /**< No session may be added; guarded by `sessions_mutex`. */
 };
 
-/** Prepares a worker and makes it one of the server's; before any thread runs. The account becomes its own.
- */
+/** Initializes a worker and adds it to the server, before any thread runs. It borrows the account. */
 void bzs_worker_init(struct bzs_worker *worker, struct bzs_server *server, struct bzs_account *account,
                      const struct bzs_worker_owner *owner);
 
-/** Releases a worker without sessions; its account is the caller's again. */
+/** Releases a worker that has no sessions. The caller frees the account. */
 void bzs_worker_deinit(struct bzs_worker *worker);
 
-/** Reads the clocks: for the beginning of a turn. */
+/** Reads the clocks. It is called at the start of an event loop iteration. */
 void bzs_worker_read_clocks(struct bzs_worker *worker);
 
-/** Moves the time of a worker on to a reading of CLOCK_MONOTONIC in nanoseconds. */
+/** Advances the worker's time to a reading of CLOCK_MONOTONIC in nanoseconds. */
 static inline void bzs_worker_move_time(struct bzs_worker *worker, int64_t now_ns) {
     if (worker->has_fixed_time)
         return;
@@ -139,25 +140,27 @@ static inline void bzs_worker_move_time(struct bzs_worker *worker, int64_t now_n
     worker->now_ms = (now_ns + worker->unix_offset_ns) / 1000000;
 }
 
-/** Delivers the mail of the own worker at once. Between two replies of the session that is running. */
+/** Delivers the worker's mail now. Its own thread calls this between two replies of the current session. */
 static inline void bzs_worker_take_mail(struct bzs_worker *worker) {
     worker->owner->take_mail(worker);
 }
 
-/** From now on this thread is the worker's; NULL: nobody's. */
+/** Makes `worker`, which may be NULL, the worker of the calling thread. */
 void bzs_worker_enter(struct bzs_worker *worker);
 
-/** Asks something of a worker (::bzs_worker_events). From any thread; from a worker's own another one is
- * woken at the end of the turn, once, however often it was called. */
+/**
+ * Notifies a worker of ::bzs_worker_events. Any thread may call this. If the caller is another worker, the
+ * wakeup is delayed until the end of the caller's iteration, so that several notifications cost one wakeup.
+ */
 void bzs_worker_notify(struct bzs_worker *worker, unsigned events);
 
-/** Wakes those that this worker has called since. */
+/** Wakes the workers that this worker has notified since the last call. */
 void bzs_worker_wake_others(struct bzs_worker *worker);
 
-/** Wakes all workers at once. */
+/** Wakes all workers now. */
 void bzs_workers_wake(struct bzs_server *server);
 
-/** Wakes those that hold replies: the log of a ::bzs_server is safe further on. */
+/** Wakes the workers of a ::bzs_server that wait for a WAL sync or a Raft commit. */
 void bzs_workers_wake_for_sync(void *server);
 
 #endif

@@ -1,4 +1,4 @@
-/* The cursors of a server: their limits, their time, and refused memory. */
+/* Tests the limits and the expiry of cursors, and failed allocations. */
 #include <criterion/criterion.h>
 
 #include "cursors/cursors.h"
@@ -17,7 +17,7 @@ static void end(void) {
 
 TestSuite(cursors, .init = begin, .fini = end);
 
-/** The id of a new one that is idle from 1000 to 1050 ms; 0: it was refused. */
+/** Adds a cursor that is idle from 1000 to 1050 ms. Returns its id, or 0 if it was refused. */
 static uint64_t add(uint64_t owner, size_t size) {
     const struct bzs_cursor condition = {
         .owner = owner, .rows_left = 1, .idle_ms = 50, .rest = {"rows", size}};
@@ -29,7 +29,7 @@ static uint64_t add(uint64_t owner, size_t size) {
     return id;
 }
 
-/* Only time in which nobody has a cursor counts. */
+/* A cursor is idle only while it is not acquired. */
 Test(cursors, idle_time) {
     uint64_t id = add(7, 4);
 
@@ -46,7 +46,7 @@ Test(cursors, idle_time) {
     cr_assert_null(bzs_cursors_acquire(&cursors, id, 7));
 }
 
-/* All owners together have only so many. */
+/* The number of cursors is limited across all owners. */
 Test(cursors, number) {
     for (uint64_t owner = 0; owner < BZS_CURSORS_MAX; owner++)
         cr_assert_neq(add(owner, 4), 0);
@@ -54,7 +54,7 @@ Test(cursors, number) {
     cr_assert(add(0, 4) == 0 && is_full);
 }
 
-/* The bytes of all count together; refused memory is told from that limit. */
+/* The memory limit covers all cursors, and is reported differently from a failed allocation. */
 Test(cursors, memory) {
     cr_assert_neq(add(1, 4), 0);
 

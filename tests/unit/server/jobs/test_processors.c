@@ -1,5 +1,7 @@
-/* How many threads a server starts by itself: what the machine has, unless affinity or a control group allow
- * less. The groups are files in a folder of the test. */
+/*
+ * Tests the default number of threads, which affinity and cgroups can lower. The cgroup files are in a
+ * temporary directory.
+ */
 #include <criterion/criterion.h>
 #include <limits.h>
 #include <sched.h>
@@ -28,7 +30,7 @@ static void write_file(const char *name, const char *text) {
     tmpdir_join(&dir, name, path, sizeof(path));
     for (char *slash = path + strlen(dir.path) + 1; (slash = strchr(slash, '/')) != NULL; slash++) {
         *slash = '\0';
-        (void)mkdir(path, 0700); /* it may be there */
+        (void)mkdir(path, 0700); /* It may exist already. */
         *slash = '/';
     }
     FILE *file = fopen(path, "w");
@@ -37,7 +39,7 @@ static void write_file(const char *name, const char *text) {
     fclose(file);
 }
 
-/** The processors of this machine, at most so many: what a limit of `most` leaves. */
+/** Returns the number of processors of this machine, but at most `most`. */
 static unsigned at_most(unsigned most) {
     unsigned here = bzs_processors("/nowhere");
     return here < most ? here : most;
@@ -57,7 +59,7 @@ Test(processors, affinity) {
     cr_assert_eq(bzs_processors("/nowhere"), 1);
 }
 
-/* In a container of version 2 the own group is the root of the mount. A part counts as a whole one. */
+/* With cgroup version 2, a container's cgroup is the root of the mount. A fraction is rounded up. */
 Test(processors, container) {
     write_file("proc/self/cgroup", "0::/\n");
     write_file("sys/fs/cgroup/cpu.max", "50000 100000\n");
@@ -68,7 +70,7 @@ Test(processors, container) {
     cr_assert_eq(bzs_processors(dir.path), at_most(UINT_MAX));
 }
 
-/* The limit may be that of a group around the own one, such as a slice of systemd. */
+/* The limit may come from an ancestor cgroup, such as a systemd slice. */
 Test(processors, groups_around) {
     write_file("proc/self/cgroup", "0::/small.slice/blitzdb.service\n");
     write_file("sys/fs/cgroup/small.slice/cpu.max", "100000 100000\n");
@@ -76,7 +78,7 @@ Test(processors, groups_around) {
     cr_assert_eq(bzs_processors(dir.path), 1);
 }
 
-/* Version 1 has two files, and a container sees its own group at the mount, though the path tells another. */
+/* Version 1 has two files. A container's cgroup is at the mount point, although its path says otherwise. */
 Test(processors, version_1) {
     write_file("proc/self/cgroup", "5:cpuset:/\n4:cpuacct,cpu:/docker/0123\n1:name=systemd:/x\n");
     write_file("sys/fs/cgroup/cpu/cpu.cfs_period_us", "100000\n");

@@ -1,4 +1,4 @@
-/* The start of a server, up to its first answer. */
+/* Tests the start of a server, up to its first reply. */
 #include <criterion/criterion.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -10,7 +10,7 @@
 #include "telemetry/messages.h"
 #include "tmpdir.h"
 
-/** A member that listens at a socket in its directory, and at ports that the system chooses. */
+/** Configures a member with a Unix socket in its directory and with ports that the system chooses. */
 static void configure(struct bzs_config *config, const struct tmpdir *dir) {
     struct bzs_config_error error = {.text = ""};
     const struct bzs_config_place place = {.source = "command line", .error = &error};
@@ -36,8 +36,7 @@ static bool answers_with(const char *path, const char *commands, const char *par
     return strstr(answer, part) != NULL;
 }
 
-/* A member may say that it leads as soon as it answers, so it must not say LOADING until somebody attaches
- * it. */
+/* A member may report that it leads in its first reply, so it must not be loading by then. */
 Test(instance, a_member_answers_with_its_database) {
     struct tmpdir dir;
     struct bzs_config config;

@@ -1,4 +1,6 @@
-/** Attempts without memory; the script is written in C. All else is in integration/scripting/attempts.py. */
+/**
+ * Tests script execution without memory, with a script written in C. The integration tests cover the rest.
+ */
 #include <semaphore.h>
 
 #include "catalog/lookup.h"
@@ -19,7 +21,7 @@ static bool has_gone(const struct bzs_session *session) {
     return false;
 }
 
-/** Names many keys, publishes, takes long, and answers as its INCR does. */
+/** This script uses many keys, publishes a message, takes long, and returns the reply of its INCR. */
 static void run_script(struct bzs_call *call) {
     static const struct bzs_slice publish[] = {{"publish", 7}, {"a", 1}, {"b", 1}};
     static const struct bzs_slice incr[] = {{"incr", 4}, {"n", 1}};
@@ -34,7 +36,7 @@ static void run_script(struct bzs_call *call) {
         bzs_reply_raw(call->reply, answer.data, answer.size);
 }
 
-/** Runs a command to its end with so many allocations; true if some were left. */
+/** Runs a command to its end with a limited number of allocations. Returns true if some were left. */
 static bool run_with(struct talk *talk, const char *name, int allocations) {
     struct bzs_slice argv = {name, strlen(name)};
     allocations_left = allocations;
@@ -72,7 +74,7 @@ static bool check_with(int allocations, bool is_queued) {
     return suffices;
 }
 
-/* Wherever memory runs out, a script happens once, or not at all and says so, or its client is dropped. */
+/* Whichever allocation fails, a script runs exactly once, or is refused, or its client is disconnected. */
 Test(execution, happens_once_or_is_refused_without_memory) {
     static const struct bzs_command family[] = {
         {.name = "slow", .handler = run_script, .arity = 1, .traits = BZS_RUNS_SCRIPT}, {.name = NULL}};

@@ -1,11 +1,11 @@
-/* How one worker reaches another: it is woken once, at the end of the turn, by whoever has called it. */
+/* Tests how workers are notified and when they are woken. */
 #include <criterion/criterion.h>
 #include <stdlib.h>
 
 #include "session/shared/server.h"
 #include "session/shared/worker.h"
 
-enum { WORKERS = 70 }; /* more than one word of the calls to come has bits */
+enum { WORKERS = 70 }; /* This needs more than one word of the `to_wake` bitmap. */
 
 static struct bzs_server *server;
 static struct bzs_worker workers[WORKERS];
@@ -34,14 +34,14 @@ static void close_workers(void) {
 
 TestSuite(worker, .init = open_workers, .fini = close_workers);
 
-/* A thread that is no worker's wakes at once. */
+/* A notification from a thread that is not a worker wakes the worker at once. */
 Test(worker, is_woken_by_strangers) {
     bzs_worker_notify(&workers[3], BZS_WORKER_KILL);
     cr_assert_eq(woken[3], 1);
     cr_assert_eq(workers[3].events, BZS_WORKER_KILL);
 }
 
-/* A worker wakes the others when its turn ends, and never itself. */
+/* A worker wakes the others at the end of its iteration, and never wakes itself. */
 Test(worker, is_woken_at_the_end_of_a_turn) {
     bzs_worker_enter(&workers[1]);
     bzs_worker_notify(&workers[1], BZS_WORKER_WAITS);
