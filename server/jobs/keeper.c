@@ -92,7 +92,7 @@ blitzdb_status bzs_keeper_snapshot(struct bzs_keeper *keeper) {
 static void cancel_running(struct bzs_keeper *keeper) {
     blitzdb_status status = blitzdb_snapshot_cancel(*keeper->context.db);
     if (status != BLITZDB_OK)
-        bzs_say(keeper->context.messages, BZS_WARNING, "no snapshot can be canceled: %s",
+        bzs_say(keeper->context.messages, BZS_WARNING, "cannot cancel the snapshot: %s",
                 blitzdb_status_text(status));
 }
 

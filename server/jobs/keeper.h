@@ -102,8 +102,10 @@ blitzdb_status bzs_keeper_snapshot(struct bzs_keeper *keeper);
 /** Cancels the snapshot that is requested or running. Returns false if there is none. */
 bool bzs_keeper_cancel_snapshot(struct bzs_keeper *keeper);
 
-/** Writes a snapshot in context of the one under way, which is canceled: everything written before the call
- * is in it. One that is canceled itself begins anew. */
+/**
+ * Cancels any snapshot in progress and writes a new one, which contains every write made before the call. If
+ * the new snapshot is canceled, it starts again.
+ */
 blitzdb_status bzs_keeper_snapshot_next(struct bzs_keeper *keeper);
 
 /** Returns the time of the last snapshot. Before the first one it returns the start time, as Redis does. */

@@ -80,7 +80,7 @@ static void say_refused(const struct bzs_loader *loader) {
             loader->error.text[0] != '\0' ? loader->error.text : blitzdb_status_text(status));
     if (status == BLITZDB_CORRUPT || status == BLITZDB_NOT_A_DATABASE)
         bzs_say(loader->messages, BZS_WARNING,
-                "restore a backup, or save what is sound: blitzdb-check %s --salvage OUT",
+                "restore a backup, or recover the intact data with blitzdb-check %s --salvage OUT",
                 loader->config->dir);
 }
 
@@ -123,7 +123,7 @@ static void open_database(struct bzs_loader *loader) {
     if (loader->status == BLITZDB_OK)
         say_loaded(&report, db);
     else if (loader->status == BLITZDB_CANCELED)
-        bzs_say(loader->messages, BZS_NOTICE, "the loading was ended early; nothing has changed");
+        bzs_say(loader->messages, BZS_NOTICE, "loading was canceled; no file was changed");
     else
         say_refused(loader);
 }

@@ -24,7 +24,7 @@ static void say_foreign_data(const struct bzs_config *config, const struct bzs_m
             name = bzs_inert_find(settings[i])->value;
         if (has_entry(config->dir, name))
             bzs_say(messages, BZS_WARNING,
-                    "%s/%s is of Redis and is not read: the database is new and empty. "
+                    "%s/%s is a Redis file and is not loaded, so the database is new and empty. "
                     "docs/moving-data.md, \"Migrating from Redis\", explains how to import the data",
                     config->dir, name);
     }
@@ -39,7 +39,7 @@ void bzs_config_say_oddities(const struct bzs_config *config, const struct bzs_m
                                      bzs_inert_settings[i].name);
     }
     if (used > 0)
-        bzs_say(messages, BZS_NOTICE, "settings of Redis without effect in this server: %s", names);
+        bzs_say(messages, BZS_NOTICE, "Redis settings that have no effect in this server: %s", names);
     for (struct bzs_slice rest = bzs_slice_of(config->warnings); rest.size > 0;) {
         struct bzs_slice line = bzs_slice_next_line(&rest);
         bzs_say(messages, BZS_WARNING, "%.*s", (int)line.size, line.data);
@@ -51,7 +51,7 @@ void bzs_config_say_oddities(const struct bzs_config *config, const struct bzs_m
                 "'client-query-buffer-limit' instead");
     if (config->tls.user_field != BZS_USER_FIELD_OFF && config->tls.auth_clients == BZS_AUTH_CLIENTS_NO)
         bzs_say(messages, BZS_WARNING,
-                "'tls-auth-clients-user' logs nobody in, because no client is asked for a certificate: set "
+                "'tls-auth-clients-user' has no effect, because no client is asked for a certificate: set "
                 "'tls-auth-clients' to yes or optional");
     if (config->password_is_exposed)
         bzs_say(messages, BZS_WARNING,
@@ -63,7 +63,7 @@ static void lower(const char *name, _Atomic int64_t *value, int64_t most,
                   const struct bzs_messages *messages) {
     if (*value <= most)
         return;
-    bzs_say(messages, BZS_WARNING, "%s lowered from %lld to %lld: the system takes no more", name,
+    bzs_say(messages, BZS_WARNING, "%s lowered from %lld to %lld, which is the system's limit", name,
             (long long)*value, (long long)most);
     *value = most;
 }

@@ -69,7 +69,7 @@ static blitzdb_status prepare(struct bzs_embedded *embedded, const struct bzs_em
     struct bzs_config_error error = {.text = "out of memory"};
     if (!make_folder(embedded)) {
         snprintf(error_out, BZS_EMBEDDED_ERROR_SIZE,
-                 "no temporary folder for the socket: %s; TMPDIR has to name one that can be written to",
+                 "no temporary folder for the socket: %s; TMPDIR must name a writable directory",
                  strerror(errno));
         return BLITZDB_NO_MEMORY;
     }

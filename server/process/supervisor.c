@@ -62,7 +62,7 @@ static void stop_by_signal(struct supervisor *supervisor, unsigned number) {
     struct bzs_server *server = supervisor->server;
     set_interruptible(true);
     bzs_say(server->messages, BZS_NOTICE, "signal %u: stopping", number);
-    bzs_service_tell(&supervisor->service, "STATUS=saving what is to be saved before the end");
+    bzs_service_tell(&supervisor->service, "STATUS=saving the data before stopping");
     int64_t flags = number == SIGINT ? server->config->on_sigint : server->config->on_sigterm;
     enum bzs_final_snapshot how = (flags & BZS_SHUTDOWN_NOSAVE) != 0 ? BZS_FINAL_SNAPSHOT_NEVER
                                   : (flags & BZS_SHUTDOWN_SAVE) != 0 ? BZS_FINAL_SNAPSHOT_ALWAYS
@@ -71,9 +71,10 @@ static void stop_by_signal(struct supervisor *supervisor, unsigned number) {
         bzs_server_stop(server);
         return;
     }
-    bzs_say(server->messages, BZS_WARNING,
-            "the data could not be saved, so the server goes on; SHUTDOWN NOSAVE ends it without saving");
-    bzs_service_tell(&supervisor->service, "STATUS=the data could not be saved, so the server goes on");
+    bzs_say(
+        server->messages, BZS_WARNING,
+        "the data could not be saved, so the server keeps running; SHUTDOWN NOSAVE ends it without saving");
+    bzs_service_tell(&supervisor->service, "STATUS=the data could not be saved, so the server keeps running");
     set_interruptible(false);
 }
 
@@ -82,7 +83,7 @@ static void reload_tls(struct bzs_server *server) {
     bool is_loaded = bzs_tls_load(&server->tls, &server->config->tls);
     pthread_mutex_unlock(&server->change_mutex);
     bzs_say(server->messages, is_loaded ? BZS_NOTICE : BZS_WARNING, "signal %d: %s", SIGHUP,
-            is_loaded ? "the certificates were read again" : "the certificates from before stay in use");
+            is_loaded ? "the certificates were read again" : "the previous certificates stay in use");
 }
 
 /**

@@ -36,7 +36,7 @@ static void begin_role_epoch(struct bzs_member *member, enum bzs_role role) {
 
 void bzs_fsm_cancel_snapshot(struct bzs_member *member) {
     member->pending.is_canceled = true;
-    (void)check(member, "canceling an image", blitzdb_snapshot_cancel(member->setup.db));
+    (void)check(member, "canceling a Raft snapshot", blitzdb_snapshot_cancel(member->setup.db));
 }
 
 void bzs_fsm_reload(struct bzs_member *member) {
@@ -45,12 +45,12 @@ void bzs_fsm_reload(struct bzs_member *member) {
     member->view.reloads++;
     member->fsm =
         (struct bzs_fsm){.is_loading = member->snapshot.size > 0, .applied = member->snapshot.metadata.index};
-    (void)check(member, "dropping the data", blitzdb_consensus_clear(member->setup.db));
+    (void)check(member, "clearing the database", blitzdb_consensus_clear(member->setup.db));
 }
 
 static void drop_own_changes(struct bzs_member *member) {
     bzs_member_say(member, false,
-                   "its last changes were not agreed on, nor acknowledged: loading the data anew");
+                   "reloading the data to discard uncommitted changes, which were never acknowledged");
     bzs_fsm_reload(member);
 }
 
@@ -60,8 +60,8 @@ void bzs_fsm_step_down(struct bzs_member *member) {
     if (!bzs_member_leads(member))
         return;
     begin_role_epoch(member, BZS_ROLE_NONE);
-    bzs_member_say(member, false, "this member leads no more");
-    if (check(member, "ending the writes", blitzdb_consensus_follow(db)) &&
+    bzs_member_say(member, false, "this member is no longer the leader");
+    if (check(member, "stepping down", blitzdb_consensus_follow(db)) &&
         blitzdb_log_position(db) != member->fsm.proposed)
         drop_own_changes(member);
 }
@@ -70,12 +70,12 @@ void bzs_fsm_lead(struct bzs_member *member) {
     assert(bzs_member_is_elected(member));
     assert(!bzs_member_leads(member));
     assert(!member->fsm.is_loading);
-    if (!check(member, "beginning to lead", blitzdb_consensus_lead(member->setup.db)))
+    if (!check(member, "becoming the leader", blitzdb_consensus_lead(member->setup.db)))
         return;
     member->fsm.own_term = raft_current_term(&member->raft);
     member->fsm.proposed = bzs_member_entry(member, member->fsm.applied).position;
     begin_role_epoch(member, BZS_ROLE_LEADER);
-    bzs_member_say(member, false, "this member leads, in term %llu", raft_current_term(&member->raft));
+    bzs_member_say(member, false, "this member is the leader in term %llu", raft_current_term(&member->raft));
 }
 
 /**
@@ -96,12 +96,13 @@ static void load_chunk(struct bzs_member *member) {
     assert(fsm->loaded < member->snapshot.size);
     uint64_t left = member->snapshot.size - fsm->loaded;
     size_t size = left < member->setup.chunk_bytes ? left : member->setup.chunk_bytes;
-    if (!bzs_member_check(member, "reading the image",
+    if (!bzs_member_check(member, "reading the Raft snapshot",
                           bzs_raft_snapshot_read(&member->snapshot, fsm->loaded, member->body, size)))
         return;
     fsm->loaded += size;
     fsm->is_loading = size < left;
-    (void)check_data(member, "loading the image", blitzdb_changes_apply(member->setup.db, member->body, size),
+    (void)check_data(member, "loading the Raft snapshot",
+                     blitzdb_changes_apply(member->setup.db, member->body, size),
                      fsm->is_loading ? 0 : member->snapshot.metadata.position);
 }
 
@@ -159,7 +160,7 @@ bool bzs_fsm_advance(struct bzs_member *member) {
         fsm->current_ms = fsm->next_current_ms;
     if (bzs_member_leads(member) && fsm->applied > before)
         (void)check(
-            member, "noting an agreement",
+            member, "committing changes",
             blitzdb_consensus_commit(member->setup.db, bzs_member_entry(member, fsm->applied).position));
     if (raft_status->role == BZS_ROLE_NONE && !member->has_failed && fsm->current_ms != 0 &&
         fsm->applied >= fsm->own_last)

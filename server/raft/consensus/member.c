@@ -28,7 +28,7 @@ static bool fit_log_to_snapshot(struct bzs_member *member) {
     const struct bzs_raft_snapshot_metadata *metadata = &member->snapshot.metadata;
     if (bzs_raft_log_first_index(member->log) > metadata->index + 1 ||
         metadata->term > bzs_raft_log_hard_state(member->log).term)
-        return bzs_member_check(member, "image and journal do not belong together", EBADMSG);
+        return bzs_member_check(member, "matching the Raft log to the Raft snapshot", EBADMSG);
     if (bzs_raft_log_last_index(member->log) < metadata->index ||
         bzs_member_entry(member, metadata->index).term != metadata->term)
         bzs_raft_log_reset(member->log, metadata->index + 1);
@@ -45,8 +45,9 @@ static bool assign_id_if_empty(struct bzs_member *member) {
     if (bzs_raft_log_last_index(member->log) > 0)
         return true;
     if (member->setup.recovers)
-        return bzs_member_fail(member, "recovering",
-                               "this member is empty; blitzdb-check DIR shows which has most");
+        return bzs_member_fail(
+            member, "recovering",
+            "this member is empty; use blitzdb-check DIR to find the one with the most data");
     bzs_raft_log_set_hard_state(member->log,
                                 (struct bzs_hard_state){.id = id != 0 ? id : bzs_member_random(member)});
     return !member->has_failed;
@@ -56,7 +57,7 @@ static bool has_its_address(struct bzs_member *member) {
     const struct raft_server *listed = bzs_configuration_find(&member->raft.configuration, member->raft.id);
     return listed == NULL || strcmp(listed->address, member->setup.address) == 0 ||
            bzs_member_fail(member,
-                           "the files are those of another group-address; correct 'dir', or start it as",
+                           "the files belong to another member; correct 'dir', or set 'group-address' to",
                            listed->address);
 }
 
@@ -80,7 +81,7 @@ static bool start(struct bzs_member *member) {
     member->opened_ms = member->now_ms;
     member->origin_ms = bzs_member_random(member);
     member->leader.heard_ms = member->now_ms;
-    if (!bzs_member_check(member, "opening the image",
+    if (!bzs_member_check(member, "opening the Raft snapshot",
                           bzs_raft_snapshot_open(&member->snapshot, setup->env, setup->dir)) ||
         !fit_log_to_snapshot(member) || !assign_id_if_empty(member))
         return false;

@@ -14,7 +14,8 @@ void bzs_member_read_clock(struct bzs_member *member) {
 uint64_t bzs_member_random(struct bzs_member *member) {
     const blitzdb_env *env = member->setup.env;
     uint64_t number = 0;
-    (void)bzs_member_check(member, "drawing a number", env->random(env->user, &number, sizeof(number)));
+    (void)bzs_member_check(member, "generating a random number",
+                           env->random(env->user, &number, sizeof(number)));
     return number | 1;
 }
 
@@ -46,7 +47,7 @@ bool bzs_member_check(struct bzs_member *member, const char *doing, int error) {
         return true;
     char why[TEXT_SIZE / 2];
     snprintf(why, sizeof(why),
-             "a file is damaged. If the others have a leader, remove %s: they fill it again",
+             "a file is damaged. If the group has a leader, remove %s and restart to copy the data",
              member->setup.dir);
     return bzs_member_fail(member, doing, error == EBADMSG ? why : strerror(error));
 }
@@ -62,7 +63,7 @@ struct bzs_raft_entry bzs_member_entry(const struct bzs_member *member, uint64_t
 
 bool bzs_member_read_entry(struct bzs_member *member, uint64_t index, void *bytes_out) {
     return !member->has_failed &&
-           bzs_member_check(member, "reading the journal", bzs_raft_log_read(member->log, index, bytes_out));
+           bzs_member_check(member, "reading the Raft log", bzs_raft_log_read(member->log, index, bytes_out));
 }
 
 bool bzs_member_flush(struct bzs_member *member) {
@@ -70,12 +71,12 @@ bool bzs_member_flush(struct bzs_member *member) {
         return false;
     int error = bzs_raft_log_flush(member->log);
     bool lacks_space = error == ENOSPC;
-    if (!lacks_space && !bzs_member_check(member, "writing the journal", error))
+    if (!lacks_space && !bzs_member_check(member, "writing the Raft log", error))
         return false;
     if (lacks_space != member->view.lacks_space)
         bzs_member_say(member, true,
-                       lacks_space ? "the disk of %s is full: this member rests until there is room"
-                                   : "%s has room again",
+                       lacks_space ? "the disk of %s is full: this member is paused until space is freed"
+                                   : "the disk of %s has free space again",
                        member->setup.dir);
     member->view.lacks_space = lacks_space;
     return !lacks_space;

@@ -24,8 +24,10 @@ static unsigned contact_at(const struct bzs_member_setup *setup, const char *add
 
 static void report_missing(struct bzs_member *member, const char *address) {
     if (!bzs_member_is_within(member, member->opened_ms, LISTEN_HEARTBEATS) && bzs_member_may_warn(member))
-        bzs_member_say(member, false,
-                       "waiting for %s: a new group needs all its members, an old one a leader", address);
+        bzs_member_say(
+            member, false,
+            "waiting for %s: a new group needs all its members, and an existing group needs a leader",
+            address);
 }
 
 /* ---- On an empty member ---- */
@@ -133,7 +135,7 @@ static void change_configuration(struct bzs_member *member, struct raft_server c
             servers[members.n++] = old->servers[i].id == changed.id ? changed : old->servers[i];
     if (bzs_configuration_find(old, changed.id) == NULL)
         servers[members.n++] = changed;
-    if (!bzs_member_check(member, "changing the members",
+    if (!bzs_member_check(member, "changing the membership",
                           raft_configuration_encode(&members, &bytes) == 0 ? 0 : ENOMEM))
         return;
     bzs_raft_submit(member,
@@ -220,7 +222,7 @@ void bzs_membership_promote(struct bzs_member *member) {
         if (server.role == RAFT_VOTER || !has_caught_up(member, server.id) ||
             !may_promote(member, server.address))
             continue;
-        bzs_member_say(member, false, "%s has caught up, and votes", server.address);
+        bzs_member_say(member, false, "%s has caught up and is now a voter", server.address);
         change_configuration(member, (struct raft_server){server.id, server.address, RAFT_VOTER});
     }
 }

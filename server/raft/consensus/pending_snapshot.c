@@ -64,7 +64,7 @@ static bool check_or_discard(struct bzs_member *member, int error) {
     if (error == 0)
         return true;
     if (error != ECANCELED) {
-        bzs_member_say(member, true, "no image could be written in %s: %s", member->setup.dir,
+        bzs_member_say(member, true, "cannot write a Raft snapshot in %s: %s", member->setup.dir,
                        strerror(error));
         member->view.has_failed_to_save = true;
         member->wants_snapshot = false;
@@ -88,7 +88,7 @@ static void note_saved(struct bzs_member *member) {
 static bool publish(struct bzs_member *member) {
     struct bzs_raft_snapshot old = member->snapshot, *pending = &member->pending.snapshot;
     if (!check_or_discard(member, bzs_raft_snapshot_seal(pending)) ||
-        !bzs_member_check(member, "replacing the image", bzs_raft_snapshot_publish(pending)))
+        !bzs_member_check(member, "replacing the Raft snapshot", bzs_raft_snapshot_publish(pending)))
         return false;
     member->snapshot = *pending;
     *pending = old;
@@ -256,8 +256,8 @@ static void begin_fetch(struct bzs_member *member, const struct bzs_raft_message
     if (!check_or_discard(member,
                           bzs_raft_snapshot_begin(&pending->snapshot, member->setup.env, member->setup.dir)))
         return;
-    bzs_member_say(member, false, "fetching an image of %.1f MiB from %s", (double)install->size / (1 << 20),
-                   install->address);
+    bzs_member_say(member, false, "fetching a Raft snapshot of %.1f MiB from %s",
+                   (double)install->size / (1 << 20), install->address);
     pending->stage = BZS_PENDING_FETCHING;
     pending->install = *install;
     pending->snapshot.metadata = (struct bzs_raft_snapshot_metadata){install->index,
@@ -335,7 +335,7 @@ void bzs_pending_snapshot_send_chunk(struct bzs_member *member, const struct bzs
                                          left < member->setup.chunk_bytes ? left : member->setup.chunk_bytes};
     postpone(member, CATCH_UP_HEARTBEATS); /* A new snapshot would force the follower to start again. */
     if (bzs_member_check(
-            member, "reading the image",
+            member, "reading the Raft snapshot",
             bzs_raft_snapshot_read(&member->snapshot, chunk.offset, member->body, chunk.body.size)))
         bzs_member_send(member, fetch->address, chunk);
 }

@@ -27,7 +27,7 @@ static void *heap_malloc(void *data, size_t size) {
         return memory;
     size_t units = 2 + size / sizeof(union unit), first = atomic_fetch_add(&used_units, units);
     if (first + units > RESERVE_UNITS) {
-        (void)fputs("blitzdb-server: out of memory; this member ends, and can be started again\n", stderr);
+        (void)fputs("blitzdb-server: out of memory; this member is exiting and can be restarted\n", stderr);
         _Exit(EXIT_FAILURE);
     }
     reserve[first].size = size;

@@ -36,7 +36,7 @@ static void note_heard(struct bzs_member *member, struct bzs_peer_state *peer_st
 static void note_leader(struct bzs_member *member, const struct bzs_raft_message *message) {
     if (member->leader.id != message->from) {
         snprintf(member->leader_address, sizeof(member->leader_address), "%s", message->address);
-        bzs_member_say(member, false, "%s leads, in term %llu", message->address,
+        bzs_member_say(member, false, "%s is the leader in term %llu", message->address,
                        (unsigned long long)message->term);
     }
     member->leader.id = message->from;
@@ -89,9 +89,8 @@ static void receive_removal(struct bzs_member *member, const struct bzs_raft_mes
     note_leader(member, message);
     member->leader.has_removed = true;
     if (bzs_member_may_warn(member))
-        bzs_member_say(
-            member, true,
-            "this member was removed from its group: stop it; it can join again with an empty dir");
+        bzs_member_say(member, true,
+                       "this member was removed from its group; stop it, and empty its dir to join again");
 }
 
 static void receive_from_leader(struct bzs_member *member, const struct bzs_raft_message *message) {

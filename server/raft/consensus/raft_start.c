@@ -15,7 +15,7 @@ static bool load_entry(struct bzs_member *member, uint64_t index, struct raft_en
         return true;
     entry_out->batch = bytes;
     return bzs_member_read_entry(member, index, bytes) &&
-           bzs_member_check(member, "reading the journal",
+           bzs_member_check(member, "reading the Raft log",
                             bzs_configuration_is_valid((struct bzs_slice){bytes, entry.size}) ? 0 : EBADMSG);
 }
 
@@ -94,7 +94,8 @@ bool bzs_raft_bootstrap(struct bzs_member *member) {
         (struct bzs_hard_state){hard_state.id, bzs_member_random(member), hard_state.term + 1, hard_state.id};
     bzs_raft_log_set_hard_state(member->log, hard_state);
     return !member->has_failed &&
-           bzs_member_check(member, "making a group", append_lone_configuration(member, hard_state)) &&
-           bzs_member_check(member, "making a group", bzs_raft_log_flush(member->log)) &&
+           bzs_member_check(member, "bootstrapping the group",
+                            append_lone_configuration(member, hard_state)) &&
+           bzs_member_check(member, "bootstrapping the group", bzs_raft_log_flush(member->log)) &&
            bzs_raft_start(member);
 }

@@ -6,7 +6,7 @@
 #include "raft/consensus/raft_send.h"
 
 static bool check(struct bzs_member *member, int result) {
-    return result == 0 || bzs_member_fail(member, "agreeing with the others", raft_strerror(result));
+    return result == 0 || bzs_member_fail(member, "running the Raft protocol", raft_strerror(result));
 }
 
 struct raft_entry bzs_raft_convert_entry(struct bzs_raft_entry entry, const void *bytes) {
@@ -33,7 +33,7 @@ static void store_entry(struct bzs_member *member, const struct raft_update *upd
                                      BZS_ENTRY_BARRIER};
     if (check(member, index > member->commit_index ? 0 : RAFT_CORRUPT))
         (void)bzs_member_check(
-            member, "adding to the journal",
+            member, "appending to the Raft log",
             bzs_raft_log_append(member->log, index, entry != NULL ? *entry : barrier, accepted->buf.base));
     if (entry == NULL) {
         member->barrier = index;

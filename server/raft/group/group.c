@@ -262,7 +262,7 @@ static bool succeeds(int failure, const char *needed, blitzdb_error *error) {
         return true;
     error->status = failure == EADDRINUSE ? BLITZDB_BUSY : failure == ENOMEM ? BLITZDB_NO_MEMORY : BLITZDB_IO;
     error->system_errno = failure;
-    snprintf(error->text, sizeof(error->text), "the member cannot have its %s: %s", needed,
+    snprintf(error->text, sizeof(error->text), "the member cannot set up its %s: %s", needed,
              failure == EADDRINUSE ? "see above" : strerror(failure));
     return false;
 }

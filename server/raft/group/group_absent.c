@@ -11,7 +11,7 @@ bool bzs_group_recover(struct bzs_config *config, struct bzs_messages *messages,
     (void)config, (void)messages;
     error->status = BLITZDB_INVALID;
     snprintf(error->text, sizeof(error->text),
-             "only a blitzdb-server that is built with libraft can be in a group");
+             "only a blitzdb-server that is built with libraft can join a Raft group");
     return false;
 }
 

@@ -162,7 +162,7 @@ static void dial(struct bzs_links *links, struct link *link, int failure) {
         }
         failure = errno;
     }
-    fail(links, link, failure != 0 ? strerror(failure) : "its name cannot be resolved");
+    fail(links, link, failure != 0 ? strerror(failure) : "its host name cannot be resolved");
 }
 
 static void connect_link(struct bzs_links *links, struct link *link) {
@@ -225,7 +225,7 @@ void bzs_links_send(struct bzs_links *links, struct bzs_send_item *item) {
     }
     if (!bzs_send_queue_push(&link->queue, item) && link->purpose == BUS_OUT)
         bzs_say(links->context.messages, choose_level(links),
-                "group: the link to %s is crowded; published messages are lost", link->connection.address);
+                "group: the link to %s is congested; dropping published messages", link->connection.address);
     if (link->stage == UNUSED)
         connect_link(links, link);
     else if (link->purpose == RAFT_OUT)
@@ -242,7 +242,7 @@ static void limit_unauthenticated(struct bzs_links *links) {
     for (struct link *link = links->newest; link != NULL; link = link->next)
         if (link->purpose == INBOUND && link->stage == CONNECTED && !link->connection.is_open &&
             ++count > UNAUTHENTICATED_MAX)
-            fail(links, link, "too many callers have not said who they are");
+            fail(links, link, "too many connections are in the handshake");
 }
 
 /**
@@ -280,7 +280,7 @@ static bool expire_stage(struct bzs_links *links, struct link *link) {
     if (link->stage == CONNECTING)
         dial(links, link, ETIMEDOUT);
     else if (link->stage != BACKING_OFF)
-        fail(links, link, "it does not answer in time");
+        fail(links, link, "it timed out");
     else if (link->queue.first != NULL)
         connect_link(links, link);
     else

@@ -7,7 +7,7 @@
 enum { ROOM_SIZE = 2 * BZS_STREAM_ROOM_MIN, ROUNDS_MAX = 20 };
 
 static const char no_memory[] = "out of memory";
-static const char other_secret[] = "its 'group-secret' is another";
+static const char other_secret[] = "its 'group-secret' is different";
 
 static const char *put(struct bzs_input *buffer, const void *bytes, size_t size) {
     return bzs_input_append(buffer, bytes, size) ? NULL : no_memory;
@@ -19,7 +19,7 @@ const char *bzs_peer_connection_begin(struct bzs_peer_connection *connection,
     bzs_wire_init(&connection->wire, &context->config->group, is_caller);
     if (context->config->group.speaks_tls &&
         !bzs_stream_start_member_tls(&connection->stream, context->tls, is_caller))
-        return "TLS cannot begin";
+        return "the TLS handshake cannot start";
     return is_caller ? put(&connection->output, &connection->wire.hello, sizeof(connection->wire.hello))
                      : NULL;
 }
@@ -41,7 +41,7 @@ static const char *receive_hello(struct bzs_peer_connection *connection, const c
     struct bzs_wire *wire = &connection->wire;
     struct bzs_hello hello;
     if (!bzs_wire_may_be_hello((struct bzs_slice){bytes, size}))
-        return "it is no member of a group, or its 'group-tls' is another";
+        return "it is not a group member, or its 'group-tls' is different";
     if (size < sizeof(hello))
         return NULL;
     memcpy(&hello, bytes, sizeof(hello));
@@ -52,7 +52,7 @@ static const char *receive_hello(struct bzs_peer_connection *connection, const c
     if (why != NULL)
         return why;
     if (wire->is_caller && strcmp(hello.address, connection->address) != 0)
-        return "its 'group-address' is another; a member has the same name everywhere";
+        return "its 'group-address' is different; use the same address for a member everywhere";
     memcpy(connection->address, hello.address, sizeof(hello.address));
     connection->has_hello = true;
     return wire->is_caller ? put(&connection->output, wire->proof, BZS_PROOF_SIZE) : NULL;
@@ -122,7 +122,7 @@ const char *bzs_peer_connection_receive(struct bzs_peer_connection *connection) 
         connection->stream.has_ended |= size == 0;
         if (connection->stream.has_ended)
             return connection->stream.is_handshaking
-                       ? "no TLS came about; see 'group-tls' and the certificates of both"
+                       ? "the TLS handshake failed; check 'group-tls' and both certificates"
                        : "it has closed the connection";
     }
     return NULL;

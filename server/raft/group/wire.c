@@ -37,12 +37,12 @@ static void derive(const struct bzs_hello hellos[2], const char *secret, enum pu
 const char *bzs_wire_receive_hello(struct bzs_wire *wire, const struct bzs_hello *other, const char *secret) {
     struct bzs_member_address parts;
     if (other->oldest > VERSION || other->newest < VERSION)
-        return "its version of BlitzDB is too far from this one";
+        return "its version of BlitzDB is incompatible with this one";
     if (other->address[sizeof(other->address) - 1] != '\0' ||
         !bzs_member_address_parse(other->address, &parts))
-        return "it names no address";
+        return "its handshake has no address";
     if (other->has_secret != wire->hello.has_secret)
-        return "only one of the two has a 'group-secret'";
+        return "only one of the two members has a 'group-secret'";
     bool calls = wire->is_caller;
     const struct bzs_hello hellos[2] = {calls ? wire->hello : *other, calls ? *other : wire->hello};
     derive(hellos, secret, CALLERS_PROOF, calls ? wire->proof : wire->expected_proof);

@@ -98,7 +98,7 @@ void bzs_file_explain(int failure, const char *dir, const char *damage, blitzdb_
         snprintf(
             error->text, sizeof error->text,
             "%.200s: %s is damaged or missing. If the rest of the group works, remove this directory and "
-            "start again: the member is refilled",
+            "restart; the member then copies the data from the leader",
             dir, damage);
     } else if (failure == EPROTONOSUPPORT) {
         error->status = BLITZDB_VERSION;

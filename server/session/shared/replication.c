@@ -102,7 +102,7 @@ bool bzs_replication_start(struct bzs_server *server) {
         return false;
     if (start_threads(server, &context, error))
         return true;
-    bzs_say(server->messages, BZS_WARNING, "it cannot be a member of its group: %s", error->text);
+    bzs_say(server->messages, BZS_WARNING, "cannot start as a member of the Raft group: %s", error->text);
     server->group_status = error->status;
     return false;
 }
@@ -112,7 +112,7 @@ void bzs_replication_transfer_leadership(struct bzs_server *server) {
         return;
     const char *failure = bzs_group_admin_request(server->group, BZS_ADMIN_TRANSFER, "");
     if (failure != NULL)
-        bzs_say(server->messages, BZS_NOTICE, "stopping without a successor: %s", failure);
+        bzs_say(server->messages, BZS_NOTICE, "stopping without transferring leadership: %s", failure);
 }
 
 void bzs_replication_stop(struct bzs_server *server) {

@@ -61,7 +61,7 @@ void bzs_server_limit_clients(struct bzs_server *server, unsigned worker_count) 
     if (allowed == wanted)
         return;
     if (server->is_guest)
-        bzs_say(server->messages, BZS_NOTICE, "maxclients lowered to %u, for half the limit of open files",
+        bzs_say(server->messages, BZS_NOTICE, "maxclients lowered to %u to fit half the limit on open files",
                 allowed);
     else
         bzs_say(server->messages, BZS_WARNING, "maxclients lowered to %u: the limit of open files is %u",
@@ -203,7 +203,7 @@ struct bzs_server *bzs_server_create(struct bzs_config *config, struct bzs_messa
 }
 
 bool bzs_server_fail_for_thread(struct bzs_server *server) {
-    bzs_say(server->messages, BZS_WARNING, "the system refused a thread");
+    bzs_say(server->messages, BZS_WARNING, "the system refused to create a thread");
     bzs_server_stop(server);
     return false;
 }

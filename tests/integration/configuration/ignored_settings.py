@@ -166,7 +166,7 @@ def case_running_server(options):
         Path(folder, "shop.rdb").touch()
         arguments = ("--dir", folder, "--dbfilename", "shop.rdb", "--masterauth", "sesame", "--maxmemory-clients", "5%")
         with stopped_at_end(ServerProcess(options.server, *arguments)) as server:
-            expect("shop.rdb is of Redis" in server.output and "client-output-buffer-limit" in server.output, server.output)
+            expect("shop.rdb is a Redis file" in server.output and "client-output-buffer-limit" in server.output, server.output)
             expect(b"sesame" not in Path("/proc/%d/cmdline" % server.process.pid).read_bytes(), "ps shows no password")
             client = client_of(server)
             for line in (*REFUSED, *REFUSED_ON_MEMBER):
@@ -195,7 +195,7 @@ def case_shutdown_on_signal(options):
             client.ask("SET", "k", "cannot be saved")
             shutil.rmtree(server.data)
             server.signal(number)
-            expect("goes on" not in server.said(), "force ends it although the snapshot fails")
+            expect("keeps running" not in server.said(), "force ends it although the snapshot fails")
     with stopped_at_end(ServerProcess(options.server)) as server:
         expect("memory only" in client_of(server).ask("CONFIG", "SET", "shutdown-on-sigint", "save"), "nowhere to save")
         status, said = server.refuse("--shutdown-on-sigterm", "save", "--check-config")

@@ -284,7 +284,7 @@ def case_stop_that_cannot_save(program):
         expect(Client(server).ask("SET", "k", b"x" * 10000) == b"OK", "something to save")
         set_limit(server, 100)
         server.process.send_signal(signal.SIGTERM)
-        told = manager.until("the server goes on")
+        told = manager.until("the server keeps running")
         set_limit(server, resource.RLIM_INFINITY)
         expect(not any("STOPPING" in text for text in told), "it does not stop: %r" % told)
         expect(Client(server).ask("STRLEN", "k") == 10000, "it answers")
@@ -303,7 +303,7 @@ def case_loading_canceled(program):
         server.start_loading()
         server.connect_early().close()
         expect(server.signal(signal.SIGTERM) == 0, "and again: " + server.said())
-        expect("the loading was ended early" in server.said(), "before it was done: " + server.said())
+        expect("loading was canceled" in server.said(), "before it was done: " + server.said())
         server.start()
         ask(connect(server), "DBSIZE", answer=b":1500000\r\n")
     finally:

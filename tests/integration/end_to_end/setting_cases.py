@@ -212,7 +212,7 @@ def case_stock_redis_conf(program):
         expect(done.returncode == 0, "the start: %r %s" % (done, log))
         try:
             expect("Ready to accept connections" in log, "it waits until all is ready: " + log)
-            idle = [line for line in log.split("\n") if "settings of Redis without effect" in line]
+            idle = [line for line in log.split("\n") if "Redis settings that have no effect" in line]
             expect(len(idle) == 1 and "activerehashing" in idle[0], "one line: %r" % idle)
             expect(os.stat(files.path("log")).st_mode & 0o777 == 0o600, "nobody else reads the log")
         finally:
@@ -236,7 +236,7 @@ def case_data_of_redis(program):
             server = ServerProcess(program, "--dir", files.folder.name)
             try:
                 expect(server.signal(signal.SIGTERM) == 0, "the server ends")
-                expect(("dump.rdb is of Redis and is not read" in server.said()) == warns, server.said())
+                expect(("dump.rdb is a Redis file and is not loaded" in server.said()) == warns, server.said())
             finally:
                 server.stop()
 

@@ -321,7 +321,7 @@ def data_outlive_their_leaders(group, leader, follower):
     for end in (Member.end, shut_down):
         before = len(leader.said())
         end(leader)
-        expect("leads no more" in leader.said()[before:], "it has handed over")
+        expect("no longer the leader" in leader.said()[before:], "it has handed over")
         leader.start()
         leader = group.settle()
     leader.kill()

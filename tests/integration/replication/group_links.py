@@ -49,7 +49,7 @@ def secret(program):
         leader = group.leader()
         shown = pathlib.Path("/proc/%d/cmdline" % leader.process.pid).read_text(encoding="utf-8")
         expect(SECRET not in shown + repr(leader.ask("CONFIG", "GET", "*")) + leader.said(), "the secret is hidden")
-        expect_refusal(group, "'group-secret' is another", "--group-secret", SECRET.upper())
+        expect_refusal(group, "'group-secret' is different", "--group-secret", SECRET.upper())
         with call(leader) as connection:
             connection.sendall(bytes(range(256)))
             expect(connection.recv(1) == b"", "garbage gets no answer")
@@ -66,7 +66,7 @@ def tls(program):
             expect_refusal(group, "unknown authority", "--tls-ca-cert-file", theirs.ca)
             expect_refusal(group, "no link to", *showing(theirs.server))
             until(lambda: "unknown authority" in leader.said(), "the called side names the cause")
-            expect_refusal(group, "'group-tls' is another", "--group-tls", "no")
+            expect_refusal(group, "'group-tls' is different", "--group-tls", "no")
             with ours.context().wrap_socket(call(leader), server_hostname="localhost"):
                 until(lambda: "Certificate is required" in leader.said(), "a caller needs a certificate")
             expect_joining(group)

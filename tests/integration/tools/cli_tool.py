@@ -373,7 +373,7 @@ def check_direct(program, cli_program):
     expect(os.listdir(folder) == [], "the folder of the socket is gone: %r" % os.listdir(folder))
     cli.environment["TMPDIR"] = "/nonexistent"
     cli.run("--dir", folder, "ping", status=FAILED)
-    expect("TMPDIR has to name one" in cli.error, cli.error)
+    expect("TMPDIR must name a writable" in cli.error, cli.error)
     os.rmdir(folder)
 
 

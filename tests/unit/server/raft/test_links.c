@@ -177,14 +177,14 @@ Test(links, end_when_idle) {
     post(BZS_SEND_RAFT, 1);
     await_line("no link to");
 
-    cr_assert(count == 1 && strstr(strstr(said, "no link to"), "'group-secret' is another") != NULL);
+    cr_assert(count == 1 && strstr(strstr(said, "no link to"), "'group-secret' is different") != NULL);
 }
 
 /* A connection that reaches the wrong member is refused. */
 Test(links, check_who_answers) {
     post(BZS_SEND_RAFT, 1);
     called.config.group.address = caller.address;
-    await_line("'group-address' is another");
+    await_line("'group-address' is different");
 }
 
 /* A caller without a secret is refused by a member that has one. */
@@ -263,7 +263,7 @@ static void say(int fd, const void *words, size_t size) {
 Test(links, refuse_bad_hellos) {
     struct bzs_wire wire;
     bzs_wire_init(&wire, &caller.config.group, true);
-    expect_end(connect_and_say("PING\r\n", 6), "no member");
+    expect_end(connect_and_say("PING\r\n", 6), "not a group member");
     memset(wire.hello.address, 'a', sizeof(wire.hello.address));
     expect_end(connect_and_say(&wire.hello, sizeof(wire.hello)), "no address");
     wire.hello.oldest = wire.hello.newest = 2;
@@ -278,11 +278,11 @@ Test(links, refuse_borrowed_proofs) {
     say(fd, wire.expected_proof, BZS_PROOF_SIZE);
     cr_assert_eq(listen_to(fd, answer, sizeof(answer)), BZS_PROOF_SIZE);
     cr_assert_not(bzs_wire_verify_proof(&wire, answer));
-    expect_end(fd, "'group-secret' is another");
+    expect_end(fd, "'group-secret' is different");
 
     fd = connect_and_say(&wire.hello, sizeof(wire.hello));
     say(fd, wire.proof, BZS_PROOF_SIZE);
-    expect_end(fd, "'group-secret' is another");
+    expect_end(fd, "'group-secret' is different");
 }
 
 /* A frame that is repeated, or changed after its size field, is not delivered. */
@@ -326,11 +326,11 @@ Test(links, limit_unauthenticated_callers) {
     int fds[40];
     for (size_t i = 0; i < 40; i++)
         fds[i] = connect_and_say("B", 1);
-    expect_end(fds[0], "too many callers");
+    expect_end(fds[0], "too many connections");
     post(BZS_SEND_RAFT, 1);
     await_messages(1);
 
     now_ms += 2000;
 
-    expect_end(fds[39], "in time");
+    expect_end(fds[39], "timed out");
 }
