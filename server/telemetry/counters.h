@@ -8,19 +8,26 @@
 #include <stdatomic.h>
 #include <stdint.h>
 
+/** The counters that every worker keeps. */
+#define BZS_COUNTERS(X)                                                                                      \
+    X(iterations)   /* event loop iterations; the watchdog checks that they advance */                       \
+    X(iteration_ns) /* the time that they took, without the wait for events */                               \
+    X(command_ns)   /* the part of that time that commands took */                                           \
+    X(commands)     /* commands run */                                                                       \
+    X(hits)         /* keys found by reading commands */                                                     \
+    X(misses)       /* keys not found */                                                                     \
+    X(errors)       /* error replies */                                                                      \
+    X(input_bytes)  /* bytes read from sockets */                                                            \
+    X(output_bytes) /* bytes written to sockets */                                                           \
+    X(reads)        /* socket reads that returned data */                                                    \
+    X(writes)       /* socket writes that sent data */
+
+#define BZS_ATOMIC_COUNTER(name) _Atomic uint64_t name;
+#define BZS_PLAIN_COUNTER(name) uint64_t name;
+
 /** The counters of one worker. Only its own thread writes them, so adding needs no locked instruction. */
 struct bzs_counters {
-    _Atomic uint64_t iterations;   /**< event loop iterations; the watchdog checks that they advance */
-    _Atomic uint64_t iteration_ns; /**< the time that these iterations took, without the wait for events */
-    _Atomic uint64_t command_ns;   /**< the part of that time that commands took */
-    _Atomic uint64_t commands;     /**< commands run */
-    _Atomic uint64_t hits;         /**< keys found by reading commands */
-    _Atomic uint64_t misses;       /**< keys not found */
-    _Atomic uint64_t errors;       /**< error replies */
-    _Atomic uint64_t input_bytes;  /**< read from sockets */
-    _Atomic uint64_t output_bytes; /**< written to sockets */
-    _Atomic uint64_t reads;        /**< socket reads that returned data */
-    _Atomic uint64_t writes;       /**< socket writes that sent data */
+    BZS_COUNTERS(BZS_ATOMIC_COUNTER)
 };
 
 /** Adds to a counter that only the calling thread writes. */
@@ -31,14 +38,12 @@ static inline void bzs_counter_add(_Atomic uint64_t *counter, uint64_t amount) {
 
 /** Sums over all workers; see struct bzs_counters. */
 struct bzs_totals {
-    uint64_t commands, hits, misses, errors, input_bytes, output_bytes, reads, writes;
-    uint64_t iterations, iteration_ns, command_ns;
+    BZS_COUNTERS(BZS_PLAIN_COUNTER)
 };
 
 /** The values that the counters had at the last reset. */
 struct bzs_baseline {
-    _Atomic uint64_t commands, hits, misses, errors, input_bytes, output_bytes, reads, writes;
-    _Atomic uint64_t iterations, iteration_ns, command_ns;
+    struct bzs_counters counters;
     _Atomic uint64_t expired, evicted, expired_fields, lazy_freed; /**< counted by the library */
     _Atomic uint64_t saves, rewrites;
 };

@@ -35,6 +35,7 @@
 #include "pubsub/hub.h"
 #include "raft/consensus/raft_status.h"
 #include "session/shared/deferred.h"
+#include "session/shared/offloaded_scripts.h"
 #include "settings/config.h"
 #include "telemetry/counters.h"
 #include "telemetry/messages.h"
@@ -45,14 +46,6 @@ struct bzs_group_thread;
 struct bzs_scripts;
 struct bzs_worker;
 struct bzs_telemetry;
-
-/** The scripts that run in the job pool; see offloaded_scripts.h. */
-struct bzs_offloaded_scripts {
-    pthread_mutex_t mutex; /**< No other lock is taken while it is held. */
-    pthread_cond_t removed;
-    struct bzs_link all;       /**< the oldest first */
-    _Atomic uint64_t releases; /**< the number of claims released so far */
-};
 
 /** The server. */
 struct bzs_server {
@@ -117,9 +110,10 @@ struct bzs_server {
     _Atomic(struct bzs_scripts *) scripts;        /**< cache and interpreters; NULL until the first script */
     void (*destroy_scripts)(struct bzs_scripts *scripts); /**< set together with `scripts` */
     _Atomic uint64_t functions_version, functions_counted,
-        functions_position; /**< see scripting/function_store.h */
-    _Atomic uint64_t raft_notifications, raft_status_changes;
-    _Atomic int group_status; /**< the ::blitzdb_status with which the Raft member failed */
+        functions_position;               /**< see scripting/function_store.h */
+    _Atomic uint64_t raft_notifications;  /**< counts all notifications from the Raft thread */
+    _Atomic uint64_t raft_status_changes; /**< counts changes of the status or of the routing */
+    _Atomic int group_status;             /**< the ::blitzdb_status with which the Raft member failed */
     _Atomic bool stopping;
     _Atomic bool saves_at_end; /**< The last changes must be saved after the workers have ended. */
 };

@@ -12,17 +12,9 @@ struct bzs_totals bzs_totals_since_start(const struct bzs_server *server) {
     struct bzs_totals totals = {0};
     for (unsigned i = 0; i < server->worker_count; i++) {
         const struct bzs_counters *counters = &server->workers[i]->counters;
-        totals.commands += atomic_load_explicit(&counters->commands, memory_order_relaxed);
-        totals.hits += atomic_load_explicit(&counters->hits, memory_order_relaxed);
-        totals.misses += atomic_load_explicit(&counters->misses, memory_order_relaxed);
-        totals.errors += atomic_load_explicit(&counters->errors, memory_order_relaxed);
-        totals.input_bytes += atomic_load_explicit(&counters->input_bytes, memory_order_relaxed);
-        totals.output_bytes += atomic_load_explicit(&counters->output_bytes, memory_order_relaxed);
-        totals.reads += atomic_load_explicit(&counters->reads, memory_order_relaxed);
-        totals.writes += atomic_load_explicit(&counters->writes, memory_order_relaxed);
-        totals.iterations += atomic_load_explicit(&counters->iterations, memory_order_relaxed);
-        totals.iteration_ns += atomic_load_explicit(&counters->iteration_ns, memory_order_relaxed);
-        totals.command_ns += atomic_load_explicit(&counters->command_ns, memory_order_relaxed);
+#define ADD(name) totals.name += atomic_load_explicit(&counters->name, memory_order_relaxed);
+        BZS_COUNTERS(ADD)
+#undef ADD
     }
     return totals;
 }
@@ -34,18 +26,9 @@ static uint64_t since(uint64_t count, uint64_t baseline) {
 
 struct bzs_totals bzs_totals_since_reset(const struct bzs_server *server) {
     struct bzs_totals totals = bzs_totals_since_start(server);
-    const struct bzs_baseline *baseline = &server->baseline;
-    totals.commands = since(totals.commands, baseline->commands);
-    totals.hits = since(totals.hits, baseline->hits);
-    totals.misses = since(totals.misses, baseline->misses);
-    totals.errors = since(totals.errors, baseline->errors);
-    totals.input_bytes = since(totals.input_bytes, baseline->input_bytes);
-    totals.output_bytes = since(totals.output_bytes, baseline->output_bytes);
-    totals.reads = since(totals.reads, baseline->reads);
-    totals.writes = since(totals.writes, baseline->writes);
-    totals.iterations = since(totals.iterations, baseline->iterations);
-    totals.iteration_ns = since(totals.iteration_ns, baseline->iteration_ns);
-    totals.command_ns = since(totals.command_ns, baseline->command_ns);
+#define SUBTRACT(name) totals.name = since(totals.name, server->baseline.counters.name);
+    BZS_COUNTERS(SUBTRACT)
+#undef SUBTRACT
     return totals;
 }
 
@@ -64,20 +47,11 @@ static void reset_database_counters(struct bzs_server *server) {
 
 void bzs_totals_reset(struct bzs_server *server) {
     struct bzs_totals totals = bzs_totals_since_start(server);
-    struct bzs_baseline *baseline = &server->baseline;
     for (size_t i = 0; i < BZS_DENIED_KINDS; i++)
         server->access.denials.totals[i] = 0;
-    baseline->commands = totals.commands;
-    baseline->hits = totals.hits;
-    baseline->misses = totals.misses;
-    baseline->errors = totals.errors;
-    baseline->input_bytes = totals.input_bytes;
-    baseline->output_bytes = totals.output_bytes;
-    baseline->reads = totals.reads;
-    baseline->writes = totals.writes;
-    baseline->iterations = totals.iterations;
-    baseline->iteration_ns = totals.iteration_ns;
-    baseline->command_ns = totals.command_ns;
+#define REMEMBER(name) server->baseline.counters.name = totals.name;
+    BZS_COUNTERS(REMEMBER)
+#undef REMEMBER
     reset_database_counters(server);
     bzs_telemetry_reset(server->telemetry);
     server->connections_total = 0;
@@ -117,8 +91,7 @@ static uint64_t rate(uint64_t before, uint64_t now, int64_t elapsed_ms) {
     return (now - before) * 1000 / (uint64_t)elapsed_ms;
 }
 
-void bzs_rates_sample(void *user, const blitzdb_stats_info *stats) {
-    struct bzs_server *server = user;
+void bzs_rates_sample(struct bzs_server *server, const blitzdb_stats_info *stats) {
     struct bzs_rates *rates = &server->rates;
     int64_t now = bzs_clock_ms(CLOCK_MONOTONIC);
     int64_t elapsed = now - rates->sampled_ms;

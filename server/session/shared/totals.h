@@ -23,8 +23,8 @@ void bzs_totals_reset(struct bzs_server *server);
 /** Starts the first sampling interval. */
 void bzs_rates_init(struct bzs_rates *rates);
 
-/** Updates the rates; `user` is the server. The keeper calls this every second. */
-void bzs_rates_sample(void *user, const blitzdb_stats_info *stats);
+/** Updates the rates. The keeper calls this every second. */
+void bzs_rates_sample(struct bzs_server *server, const blitzdb_stats_info *stats);
 
 /** Records the memory use if it is a new peak. */
 void bzs_rates_note_memory(struct bzs_rates *rates, uint64_t memory_bytes);
