@@ -5,8 +5,7 @@
 
 #include "settings/config.h"
 #include "sharding/gossip.h"
-#include "sharding/migration_source.h"
-#include "sharding/migration_target.h"
+#include "sharding/migration.h"
 
 enum { INBOX_BYTES_MAX = 16 << 20 }; /* beyond this, notes are dropped */
 
@@ -185,10 +184,6 @@ void bzs_cluster_receive(struct bzs_cluster *cluster, struct bzs_slice message) 
     cluster->inbox_bytes += message.size;
     pthread_mutex_unlock(&cluster->mutex);
     bzs_cluster_wake(cluster);
-}
-
-void bzs_cluster_broadcast(struct bzs_cluster *cluster, enum bzs_bus_kind kind, struct bzs_slice message) {
-    bzs_gossip_broadcast(cluster, kind, message);
 }
 
 static const char *migration_state(const struct bzs_cluster *cluster) {

@@ -4,7 +4,8 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
-#include "sharding/migration_target.h"
+#include "sharding/cluster.h"
+#include "sharding/migration.h"
 #include "telemetry/messages.h"
 
 enum {
@@ -23,11 +24,11 @@ static bool copy_shard(struct bzs_cluster *cluster, unsigned index, struct bzs_s
     return exists;
 }
 
-void bzs_gossip_broadcast(struct bzs_cluster *cluster, enum bzs_bus_kind kind, struct bzs_slice bytes) {
+void bzs_cluster_broadcast(struct bzs_cluster *cluster, enum bzs_bus_kind kind, struct bzs_slice message) {
     struct bzs_shard shard;
     for (unsigned index = 1; cluster->is_sharded && copy_shard(cluster, index, &shard); index++)
         for (unsigned i = 0; i < shard.count; i++)
-            bzs_group_send_bus(cluster->group, shard.members[i].address, kind, bytes);
+            bzs_group_send_bus(cluster->group, shard.members[i].address, kind, message);
 }
 
 /** To everybody if the address is NULL. Without memory the note is lost, as it may be anyway. */
@@ -38,7 +39,7 @@ static void send_message(struct bzs_leader *leader, const char *address,
     if (bytes.data != NULL && address != NULL)
         bzs_group_send_bus(leader->cluster->group, address, BZS_BUS_SLOTS, bytes);
     else if (bytes.data != NULL)
-        bzs_gossip_broadcast(leader->cluster, BZS_BUS_SLOTS, bytes);
+        bzs_cluster_broadcast(leader->cluster, BZS_BUS_SLOTS, bytes);
     free(encoded.data);
 }
 

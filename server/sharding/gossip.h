@@ -21,9 +21,6 @@ void bzs_gossip_tick(struct bzs_leader *leader);
 bool bzs_gossip_request(struct bzs_leader *leader, const char *address, enum bzs_cluster_message_kind kind,
                         struct bzs_slice body);
 
-/** Sends bytes to all members of the other groups. From any thread. */
-void bzs_gossip_broadcast(struct bzs_cluster *cluster, enum bzs_bus_kind kind, struct bzs_slice bytes);
-
 /** For a member that does not lead: passes invitations on to its leader, and drops all else. */
 void bzs_gossip_forward_to_leader(struct bzs_cluster *cluster);
 

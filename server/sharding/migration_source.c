@@ -1,4 +1,4 @@
-#include "sharding/migration_source.h"
+#include "sharding/migration.h"
 
 #include <stdlib.h>
 

@@ -1,4 +1,4 @@
-#include "sharding/migration_target.h"
+#include "sharding/migration.h"
 
 #include "protocol/rdb/libraries.h"
 

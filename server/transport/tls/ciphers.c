@@ -1,7 +1,6 @@
 #include "transport/tls/ciphers.h"
 
 #include <string.h>
-#include <strings.h>
 
 #include "base/slice.h"
 
@@ -24,10 +23,6 @@ struct choice {
     unsigned chosen, banned;
 };
 
-static struct bzs_slice whole(const char *text) {
-    return (struct bzs_slice){text, strlen(text)};
-}
-
 /** Takes the first word off a text; false if there is none. */
 static bool take(struct bzs_slice *rest, const char *separators, struct bzs_slice *word_out) {
     const char *end = rest->data + rest->size;
@@ -42,21 +37,14 @@ static bool take(struct bzs_slice *rest, const char *separators, struct bzs_slic
     return word_out->size > 0;
 }
 
-static bool is_among(struct bzs_slice word, const char *words) {
-    for (struct bzs_slice other, rest = whole(words); take(&rest, " ", &other);)
-        if (other.size == word.size && strncasecmp(other.data, word.data, word.size) == 0)
-            return true;
-    return false;
-}
-
 static unsigned named_by(struct bzs_slice word, bool has_rsa_key) {
-    if (is_among(word, "ALL DEFAULT HIGH TLSv1.2 ECDH ECDHE EECDH kECDHE kEECDH") ||
-        is_among(word, has_rsa_key ? "aRSA" : "aECDSA ECDSA"))
+    if (bzs_slice_is_among(word, "ALL DEFAULT HIGH TLSv1.2 ECDH ECDHE EECDH kECDHE kEECDH") ||
+        bzs_slice_is_among(word, has_rsa_key ? "aRSA" : "aECDSA ECDSA"))
         return ALL;
     unsigned set = 0;
     for (unsigned i = 0; i < CIPHERS; i++)
-        if (is_among(word, ciphers[i].aliases) ||
-            is_among(word, has_rsa_key ? ciphers[i].with_rsa : ciphers[i].with_ecdsa))
+        if (bzs_slice_is_among(word, ciphers[i].aliases) ||
+            bzs_slice_is_among(word, has_rsa_key ? ciphers[i].with_rsa : ciphers[i].with_ecdsa))
             set |= 1U << i;
     return set;
 }
@@ -85,7 +73,7 @@ static void apply_rule(struct choice *choice, struct bzs_slice rule, bool has_rs
         rule.size = (size_t)(level - rule.data);
     for (struct bzs_slice word, rest = {rule.data + skipped, rule.size - skipped}; take(&rest, "+", &word);)
         set &= named_by(word, has_rsa_key);
-    if (is_among(rule, "@STRENGTH")) {
+    if (bzs_slice_is_among(rule, "@STRENGTH")) {
         move_to_end(choice, choice->chosen & 1U << AES_128);
     } else if (sign == '+') {
         move_to_end(choice, choice->chosen & set);
@@ -100,19 +88,19 @@ static void apply_rule(struct choice *choice, struct bzs_slice rule, bool has_rs
 
 static struct choice choose(const char *list, enum bzs_tls_version version, bool has_rsa_key) {
     struct choice choice = {{AES_256, CHACHA, AES_128}, list == NULL ? ALL : 0, 0};
-    for (struct bzs_slice rule, rest = whole(list != NULL ? list : ""); take(&rest, ":,; ", &rule);) {
+    for (struct bzs_slice rule, rest = bzs_slice_of(list != NULL ? list : ""); take(&rest, ":,; ", &rule);) {
         if (version == BZS_TLS_1_2)
             apply_rule(&choice, rule, has_rsa_key);
         for (unsigned i = 0; version == BZS_TLS_1_3 && i < CIPHERS; i++)
-            if (is_among(rule, ciphers[i].of_1_3))
+            if (bzs_slice_is_among(rule, ciphers[i].of_1_3))
                 add(&choice, 1U << i);
     }
     return choice;
 }
 
 static bool are_protocols(const char *words) {
-    for (struct bzs_slice word, rest = whole(words); take(&rest, " ", &word);)
-        if (!is_among(word, "TLSv1 TLSv1.1 TLSv1.2 TLSv1.3"))
+    for (struct bzs_slice word, rest = bzs_slice_of(words); take(&rest, " ", &word);)
+        if (!bzs_slice_is_among(word, "TLSv1 TLSv1.1 TLSv1.2 TLSv1.3"))
             return false;
     return true;
 }
@@ -137,7 +125,8 @@ static const char *profile_of(const char *list) {
 const char *bzs_tls_priority(const struct bzs_tls_settings *settings, bool has_rsa_key,
                              enum bzs_tls_version version, char text_out[BZS_TLS_PRIORITY_SIZE]) {
     const char *protocols = settings->protocols != NULL ? settings->protocols : "TLSv1.2 TLSv1.3";
-    const bool speaks[] = {is_among(whole("TLSv1.2"), protocols), is_among(whole("TLSv1.3"), protocols)};
+    const bool speaks[] = {bzs_slice_is_among(bzs_slice_of("TLSv1.2"), protocols),
+                           bzs_slice_is_among(bzs_slice_of("TLSv1.3"), protocols)};
     if (!are_protocols(protocols) || (!speaks[BZS_TLS_1_2] && !speaks[BZS_TLS_1_3]))
         return "'tls-protocols' must name TLSv1.2, TLSv1.3 or both";
     const char *list = version == BZS_TLS_1_2 ? settings->ciphers : settings->ciphersuites;

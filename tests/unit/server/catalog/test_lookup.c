@@ -34,25 +34,21 @@ static void make_up(void) {
     }
 }
 
-static struct bzs_slice slice_of(const char *text) {
-    return (struct bzs_slice){text, strlen(text)};
-}
-
 TestSuite(lookup, .init = make_up);
 
 /* All are found among each other, and each has a number of its own. */
 Test(lookup, has_room) {
     size_t before = bzs_command_count();
-    const struct bzs_command *get = bzs_command_find(slice_of("get"));
+    const struct bzs_command *get = bzs_command_find(bzs_slice_of("get"));
 
     cr_assert(bzs_command_add_table(table));
 
     cr_assert_eq(bzs_command_count(), before + MADE_UP);
-    cr_assert_eq(bzs_command_find(slice_of("GET")), get);
+    cr_assert_eq(bzs_command_find(bzs_slice_of("GET")), get);
     size_t last_id = 0;
     for (int i = 0; i < MADE_UP; i++) {
-        const struct bzs_command *command = bzs_command_find(slice_of(table[i].name));
-        const struct bzs_command *child = bzs_command_find_full(slice_of(child_names[i]));
+        const struct bzs_command *command = bzs_command_find(bzs_slice_of(table[i].name));
+        const struct bzs_command *child = bzs_command_find_full(bzs_slice_of(child_names[i]));
         cr_assert_not_null(command, "%s", table[i].name);
         cr_assert_str_eq(command->name, table[i].name);
         cr_assert_not_null(child, "%s", child_names[i]);
@@ -70,7 +66,7 @@ Test(lookup, accounts_for_all) {
     cr_assert(bzs_command_add_table(table));
     create_server_with(text);
     struct bzs_connection *client = connect_client();
-    const struct bzs_command *last = bzs_command_find_full(slice_of(child_names[MADE_UP - 1]));
+    const struct bzs_command *last = bzs_command_find_full(bzs_slice_of(child_names[MADE_UP - 1]));
     char line[64];
     snprintf(line, sizeof(line), "%s OF\r\n", table[MADE_UP - 1].name);
 
@@ -88,6 +84,6 @@ Test(lookup, says_that_it_is_full) {
     while (bzs_command_add_table(table))
         cr_assert_lt(count++, 100);
 
-    cr_assert_not_null(bzs_command_find(slice_of("get")));
+    cr_assert_not_null(bzs_command_find(bzs_slice_of("get")));
     cr_assert_leq(bzs_command_row_count(), BZS_COMMAND_ROWS_MAX);
 }

@@ -9,7 +9,7 @@
 #include "settings/config.h"
 #include "sharding/cluster.h"
 #include "sharding/gossip.h"
-#include "sharding/migration_source.h"
+#include "sharding/migration.h"
 #include "sharding/router.h"
 #include "telemetry/messages.h"
 
