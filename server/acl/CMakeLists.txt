@@ -1,4 +1,4 @@
-# Users, and what they may do.
+# Access control lists: users and their permissions.
 target_sources(
     blitzdb_server_core
     PRIVATE selector.c

@@ -44,7 +44,7 @@ static void mark_outdated(struct bzs_user *user) {
     user->is_unrestricted = false;
 }
 
-/** A user comes in force, after another of its name or NULL. The mutex is held. */
+/** Activates a user. `before` is its previous version, or NULL. The caller holds the mutex. */
 static void activate(struct bzs_access *access, struct bzs_user *user, const struct bzs_user *before) {
     const struct bzs_selector *root = user->selectors;
     user->id = before != NULL ? before->id : ++access->last_id;
@@ -58,7 +58,7 @@ static void activate(struct bzs_access *access, struct bzs_user *user, const str
 
 enum outcome { DONE, FAILED, CONFLICT };
 
-/** Puts a user in force if it is ready and nobody has changed what it was made from. Releases both. */
+/** Activates `user` if it is ready and `before` is still the current version. It releases both references. */
 static enum outcome install(struct bzs_access *access, struct bzs_user *before, struct bzs_user *user,
                             bool is_ready) {
     enum outcome outcome = FAILED;
@@ -84,7 +84,7 @@ bool bzs_access_change(struct bzs_access *access, struct bzs_slice name, struct 
         struct bzs_user *user =
             before != NULL ? bzs_user_copy(before) : bzs_user_create(name, change->opens_channels);
         bool is_ready = user != NULL && bzs_user_apply(user, change);
-        if (user == NULL || is_ready) /* no rule is to blame if it fails */
+        if (user == NULL || is_ready) /* From here on, a failure can only be a lack of memory. */
             change->why = BZS_RULE_NO_MEMORY;
         outcome = install(access, before, user, is_ready);
     }

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Whether a user may make a call, by nothing but the declaration of its command.
+ * @brief Checks whether a user may make a call, using only the declaration of the command.
  */
 #ifndef BLITZDB_SERVER_CHECK_H
 #define BLITZDB_SERVER_CHECK_H
@@ -9,7 +9,7 @@
 
 #include "acl/user.h"
 
-/** What stands in the way. */
+/** The reason for a denial. */
 enum bzs_denied {
     BZS_DENIED_NOTHING,
     BZS_DENIED_COMMAND,
@@ -20,25 +20,31 @@ enum bzs_denied {
     BZS_DENIED_KINDS
 };
 
-/** How a check went; of several selectors, with the one that came furthest. */
+/** The result of a check. If several selectors deny the call, it is the denial at the latest argument. */
 struct bzs_decision {
     enum bzs_denied denied;
-    size_t argument; /**< the key or channel */
+    size_t argument; /**< The index of the denied key or channel. */
 };
 
-/** Checks a call that has as many arguments as its command needs, or its name alone. */
+/** Checks a call that has a valid number of arguments, or only the command's name. */
 struct bzs_decision bzs_check_call(const struct bzs_user *user, const struct bzs_command *command,
                                    const struct bzs_slice *argv, size_t argc);
 
-/** True if a selector allows the call and to read every key: for keys whose names the data will tell. */
+/**
+ * Returns true if one selector allows both the call and reading every key. It is for commands that take key
+ * names from the data.
+ */
 bool bzs_check_unknown_keys(const struct bzs_user *user, const struct bzs_command *command,
                             const struct bzs_slice *argv, size_t argc);
 
-/** The same for every key that may be in an index, and to write them too if the command writes. */
+/**
+ * Returns true if one selector allows the call and reading every key that an index may cover. A write command
+ * also needs write access to those keys.
+ */
 bool bzs_check_index(const struct bzs_user *user, const struct bzs_command *command,
                      const struct bzs_slice *argv, size_t argc, const blitzdb_index *index);
 
-/** True if a subscription may go on. */
+/** Returns true if the user may keep a subscription. */
 bool bzs_check_subscription(const struct bzs_user *user, struct bzs_slice name, bool is_pattern);
 
 #endif

@@ -4,12 +4,12 @@
 #include <string.h>
 
 enum {
-    TEXT_SIZE_MAX = 1024, /* clients choose the texts */
-    MERGE_ENTRIES = 10,   /* a denial joins its like among so many newest entries ... */
-    MERGE_MS = 60000,     /* ... if that is no older than this */
+    TEXT_SIZE_MAX = 1024, /* Texts are truncated, because clients choose them. */
+    MERGE_ENTRIES = 10,   /* A denial is merged with an equal one among this many newest entries. */
+    MERGE_MS = 60000,     /* The equal entry must not be older than this. */
 };
 
-/** The bytes of its texts follow it. */
+/** A log entry. The bytes of its texts follow it in the same allocation. */
 struct entry {
     struct bzs_link link;
     enum bzs_denied denied;

@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief What was denied: the entries of ACL LOG and the counters of INFO. Any thread; the mutex is a leaf.
+ * @brief The ACL LOG, and the counters of denials in INFO. Any thread may call it. No lock is taken under the
+ * mutex.
  */
 #ifndef BLITZDB_SERVER_DENIALS_H
 #define BLITZDB_SERVER_DENIALS_H
@@ -10,21 +11,21 @@
 #include "acl/check.h"
 #include "base/link.h"
 
-/** The texts of a denial. Those that differ in the client alone count as one. */
+/** The texts of a denial. Denials that differ only in the client are merged into one entry. */
 enum { BZS_DENIAL_CONTEXT, BZS_DENIAL_OBJECT, BZS_DENIAL_USER, BZS_DENIAL_CLIENT, BZS_DENIAL_TEXTS };
 
 /** One denial. */
 struct bzs_denial {
     enum bzs_denied denied;
     int64_t now_ms;
-    const struct bzs_slice *texts; /**< ::BZS_DENIAL_TEXTS of them */
+    const struct bzs_slice *texts; /**< An array of ::BZS_DENIAL_TEXTS texts. */
 };
 
-/** All of them. */
+/** The log and the counters. */
 struct bzs_denials {
     _Atomic uint64_t totals[BZS_DENIED_KINDS];
-    pthread_mutex_t mutex;   /**< guards the rest */
-    struct bzs_link entries; /**< the oldest first */
+    pthread_mutex_t mutex;   /**< It guards the fields below. */
+    struct bzs_link entries; /**< The oldest entry is first. */
     size_t count;
     int64_t next_id;
 };
@@ -32,16 +33,16 @@ struct bzs_denials {
 void bzs_denials_init(struct bzs_denials *denials);
 void bzs_denials_deinit(struct bzs_denials *denials);
 
-/** Counts one, and keeps it if there is memory. */
+/** Counts a denial, and adds it to the log if there is memory. */
 void bzs_denials_add(struct bzs_denials *denials, const struct bzs_denial *denial, size_t entries_max);
 
-/** Forgets the oldest entries beyond so many. */
+/** Removes the oldest entries until at most `entries_max` remain. */
 void bzs_denials_trim(struct bzs_denials *denials, size_t entries_max);
 
-/** Answers with the newest entries. */
+/** Replies with the newest `count` entries. */
 void bzs_denials_reply(struct bzs_denials *denials, size_t count, int64_t now_ms, struct bzs_reply *reply);
 
-/** The word for what was denied. */
+/** Returns the reason as ACL LOG shows it. */
 const char *bzs_denied_name(enum bzs_denied denied);
 
 #endif

@@ -42,10 +42,13 @@
 /** Addresses that are remembered; of more, those that have been quiet the longest are forgotten. */
 enum { BZS_LOGIN_ADDRESSES = 256, BZS_LOGIN_KEY_SIZE = 16 };
 
-/** Places for slow hashes, in all and for one address, and when a login that found none asks again. */
+/**
+ * The number of permits for slow hashes, in total and per address, and the delay before a login without a
+ * permit tries again.
+ */
 enum { BZS_LOGIN_PERMITS = 128, BZS_LOGIN_PERMITS_EACH = 4, BZS_LOGIN_RETRY_MS = 100 };
 
-/** A place in the queue for slow hashes. Its holder clears `is_taken`, from any thread. */
+/** A permit to queue a slow hash. Its holder returns it by clearing `is_taken`, from any thread. */
 struct bzs_login_permit {
     unsigned char key[BZS_LOGIN_KEY_SIZE];
     _Atomic bool is_taken;
@@ -72,7 +75,7 @@ struct bzs_login_limit {
     struct bzs_hash_key hash_key; /**< constant; for the hashes of guesses */
     pthread_mutex_t mutex;
     struct bzs_login_address addresses[BZS_LOGIN_ADDRESSES]; /**< guarded by mutex */
-    struct bzs_login_permit permits[BZS_LOGIN_PERMITS];      /**< taken under it */
+    struct bzs_login_permit permits[BZS_LOGIN_PERMITS];      /**< They are taken under the mutex. */
 };
 
 void bzs_login_limit_init(struct bzs_login_limit *limit);
@@ -94,7 +97,7 @@ void bzs_login_limit_note_guess(struct bzs_login_limit *limit, const unsigned ch
 bool bzs_login_limit_failed(struct bzs_login_limit *limit, const unsigned char key[BZS_LOGIN_KEY_SIZE],
                             int64_t tick_ms);
 
-/** NULL: the address has its share, or none is free. */
+/** Takes a permit. Returns NULL if the address already has its share, or if none is free. */
 struct bzs_login_permit *bzs_login_limit_take_permit(struct bzs_login_limit *limit,
                                                      const unsigned char key[BZS_LOGIN_KEY_SIZE]);
 

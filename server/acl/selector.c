@@ -19,7 +19,7 @@ static void reset(struct bzs_rules *rules, bool has_all) {
     *rules = (struct bzs_rules){.has_all = has_all};
 }
 
-/** Appends a rule with a copy of its text, which is returned; NULL: no memory. */
+/** Appends a rule with a copy of its text. Returns the copy, or NULL if memory ran out. */
 static char *append(struct bzs_rules *rules, struct bzs_rule rule) {
     struct bzs_rule *items = bzs_grow(rules->items, rules->count, &rules->capacity, sizeof(*items));
     if (items == NULL)
@@ -59,7 +59,7 @@ bool bzs_selector_copy(struct bzs_selector *to, const struct bzs_selector *from)
 
 bool bzs_rule_is_word(struct bzs_slice text) {
     for (size_t i = 0; i < text.size; i++)
-        if (strchr(" \t\n\v\f\r", text.data[i]) != NULL) /* it finds the zero, too */
+        if (strchr(" \t\n\v\f\r", text.data[i]) != NULL) /* strchr() also finds the zero byte. */
             return false;
     return true;
 }
@@ -107,7 +107,7 @@ bool bzs_rules_match(const struct bzs_rules *rules, struct bzs_slice name, unsig
 bool bzs_rules_cover(const struct bzs_rules *rules, struct bzs_slice prefix, unsigned rights) {
     for (size_t i = 0; i < rules->count; i++) {
         struct bzs_slice text = rules->items[i].text;
-        /* Behind a backslash or in a class a star would be a letter. */
+        /* After a backslash or in a character class, the star would be a literal character. */
         bool is_open = text.size > 0 && text.data[text.size - 1] == '*' && strpbrk(text.data, "[\\") == NULL;
         if ((rights & ~rules->items[i].rights) == 0 && is_open && matches(text, prefix))
             return true;
@@ -117,7 +117,7 @@ bool bzs_rules_cover(const struct bzs_rules *rules, struct bzs_slice prefix, uns
 
 /* ---- Commands ---- */
 
-/** Rules use the declared names, whatever rename-command says. */
+/** Rules use the declared names, regardless of rename-command. */
 static const struct bzs_command *find_declared(struct bzs_slice name) {
     for (size_t i = 0; i < bzs_command_row_count(); i++)
         if (bzs_command_rows[i].name != NULL && bzs_slice_is(name, bzs_command_rows[i].name))
@@ -125,12 +125,15 @@ static const struct bzs_command *find_declared(struct bzs_slice name) {
     return NULL;
 }
 
-/** The commands of Redis 7 that are left out here. Files of users name them, mostly to forbid them. */
+/**
+ * Returns true for the commands of Redis 7 that this server lacks. ACL files name them, usually to forbid
+ * them.
+ */
 static bool is_unsupported(struct bzs_slice name) {
     return bzs_slice_is(name, "migrate") || bzs_slice_is(name, "restore-asking");
 }
 
-/** Finds out what the text of a rule names. */
+/** Looks up the category or command that a rule names. Returns NULL or the error. */
 static const char *resolve(struct bzs_rule *rule) {
     struct bzs_slice text = rule->text;
     if (text.size > 0 && text.data[0] == '@')
@@ -153,7 +156,7 @@ static const char *resolve(struct bzs_rule *rule) {
     return rule->command->subcommands != NULL ? UNKNOWN_NAME : NULL;
 }
 
-/** True for the same name, and for one that goes on behind a bar. */
+/** Returns true if `other` is `name`, or is `name` followed by '|' and more. */
 static bool includes(struct bzs_slice name, const char *other) {
     return strncmp(other, name.data, name.size) == 0 && (other[name.size] == '\0' || other[name.size] == '|');
 }
@@ -162,7 +165,7 @@ static bool covers(const struct bzs_rule *rule, const struct bzs_command *comman
     return (rule->category & command->categories) != 0 || includes(rule->text, command->name);
 }
 
-/** Drops the rules that the last one leaves without effect by its name. */
+/** Removes the earlier rules that the last rule overrides by naming the same command or its parent. */
 static void drop_overridden(struct bzs_rules *rules) {
     struct bzs_slice last = rules->items[rules->count - 1].text;
     size_t kept = 0;
@@ -205,7 +208,7 @@ bool bzs_selector_has_command(const struct bzs_selector *selector, const struct 
         return true;
     for (size_t i = selector->commands.count; i > 0 && argc > 1; i--) {
         const struct bzs_rule *rule = &selector->commands.items[i - 1];
-        if (covers(rule, command)) /* it has taken back the first arguments before it */
+        if (covers(rule, command)) /* This rule overrides all earlier rules for first arguments. */
             break;
         if (rule->command == command && bzs_slice_is(argv[1], rule->text.data + rule->argument_at))
             return true;
@@ -213,7 +216,7 @@ bool bzs_selector_has_command(const struct bzs_selector *selector, const struct 
     return false;
 }
 
-/** False if it is no rule about everything or nothing. */
+/** Applies a rule that allows or forbids everything of one kind. Returns false for any other rule. */
 static bool apply_all_or_none(struct bzs_selector *selector, struct bzs_slice rule) {
     if (bzs_slice_is(rule, "allkeys") || bzs_slice_is(rule, "~*"))
         reset(&selector->keys, true);
@@ -228,7 +231,8 @@ static bool apply_all_or_none(struct bzs_selector *selector, struct bzs_slice ru
     else if (bzs_slice_is(rule, "nocommands") || bzs_slice_is(rule, "-@all"))
         reset_commands(selector, false);
     else
-        return bzs_slice_is(rule, "alldbs"); /* of Valkey, and always so */
+        /* This rule of Valkey has no effect, because every user may use all databases. */
+        return bzs_slice_is(rule, "alldbs");
     return true;
 }
 

@@ -1,33 +1,35 @@
 /**
  * @file
- * @brief A selector: commands, and the keys and channels that they may be called with.
+ * @brief An ACL selector: a set of commands, and the keys and channels that they may be called with.
  *
- * All zeros allows nothing. Functions that answer a text answer NULL, or why they could not do it.
+ * A zeroed selector allows nothing. Functions that return a text return NULL on success, and otherwise the
+ * error.
  */
 #ifndef BLITZDB_SERVER_SELECTOR_H
 #define BLITZDB_SERVER_SELECTOR_H
 
 #include "catalog/lookup.h"
 
-/** Reasons that several kinds of rules have. */
+/** Errors that several kinds of rules share. */
 #define BZS_RULE_SYNTAX "Syntax error"
 #define BZS_RULE_NO_MEMORY "Out of memory"
 
-/** What a pattern of keys allows. */
+/** The access that a key pattern grants. */
 enum bzs_key_rights { BZS_MAY_READ = 1, BZS_MAY_WRITE = 2, BZS_MAY_BOTH = 3 };
 
 /** One rule. */
 struct bzs_rule {
-    struct bzs_slice text; /**< owned and zero-terminated: a pattern, or what stands behind + or - */
-    unsigned rights;       /**< of keys: ::bzs_key_rights; of commands: 1 for +, 0 for - */
-    unsigned category;     /**< that it names, or else ... */
+    struct bzs_slice text; /**< A pattern, or the text after + or -. It is owned and zero-terminated. */
+    unsigned rights;       /**< For keys, the ::bzs_key_rights. For commands, 1 means + and 0 means -. */
+    unsigned category;     /**< The category that the rule names. If it is 0, the rule names `command`. */
     const struct bzs_command *command;
-    size_t argument_at; /**< where the text has the only first argument that it allows; 0: any */
+    /** The offset in `text` of the only allowed first argument, or 0 if any is allowed. */
+    size_t argument_at;
 };
 
 /** The rules about commands, keys or channels, in their order. */
 struct bzs_rules {
-    bool has_all; /**< they begin with everything instead of nothing */
+    bool has_all; /**< The rules start from allowing everything instead of nothing. */
     struct bzs_rule *items;
     size_t count, capacity;
 };
@@ -35,29 +37,33 @@ struct bzs_rules {
 /** One selector. */
 struct bzs_selector {
     struct bzs_rules commands, keys, channels;
-    uint64_t allowed[BZS_COMMAND_ROWS_MAX / 64]; /**< what `commands` come to, by bzs_command_id() */
+    /** The result of `commands`, as one bit per bzs_command_id(). */
+    uint64_t allowed[BZS_COMMAND_ROWS_MAX / 64];
 };
 
-/** Releases everything, and leaves zeros. */
+/** Frees the rules and leaves the selector zeroed. */
 void bzs_selector_deinit(struct bzs_selector *selector);
 
-/** Copies into one of zeros; false: no memory, and it has to be released. */
+/** Copies into a zeroed selector. Returns false if memory ran out; `to` must be released even then. */
 bool bzs_selector_copy(struct bzs_selector *to, const struct bzs_selector *from);
 
 /** Applies a rule that is not empty. */
 const char *bzs_selector_apply(struct bzs_selector *selector, struct bzs_slice rule);
 
-/** True if it allows a command, whatever its keys and channels. */
+/** Returns true if the selector allows a command, regardless of its keys and channels. */
 bool bzs_selector_has_command(const struct bzs_selector *selector, const struct bzs_command *command,
                               const struct bzs_slice *argv, size_t argc);
 
-/** True if one of the patterns that give all these rights matches a name, or, literally, is that name. */
+/**
+ * Returns true if a pattern that grants all these rights matches the name. With `literally`, the pattern must
+ * equal the name.
+ */
 bool bzs_rules_match(const struct bzs_rules *rules, struct bzs_slice name, unsigned rights, bool literally);
 
-/** True if one such pattern is sure to match every name that begins like this. */
+/** Returns true if one pattern that grants these rights is certain to match every name with this prefix. */
 bool bzs_rules_cover(const struct bzs_rules *rules, struct bzs_slice prefix, unsigned rights);
 
-/** True if a text has neither blanks nor zeros, and so stays one word in a file. */
+/** Returns true if a text has no white space and no zero byte, and so remains one word in a file. */
 bool bzs_rule_is_word(struct bzs_slice text);
 
 #endif

@@ -138,7 +138,7 @@ static void keep_digest(struct bzs_password *password, const struct bzs_guess *g
     memcpy(password->digest, guess->digest, BZS_HASH_SIZE);
 }
 
-/** A password may be there several times, under different salts. */
+/** Adds or removes a password, which may be stored several times with different salts. */
 static const char *change_password(struct bzs_user *user, const struct bzs_guess *guess, char sign) {
     struct bzs_password password;
     size_t count = user->password_count;
@@ -232,7 +232,8 @@ static const char *apply_word(struct bzs_user *user, struct bzs_selector *select
     const char *why = BZS_RULE_SYNTAX;
     if (selector == NULL)
         why = apply_rule(user, rule.text, opens_channels);
-    else if (!closes(rule.text)) /* its own parenthesis would end the selector when a file is read back */
+    /* The rule's own parenthesis would end the selector when a file is read back. */
+    else if (!closes(rule.text))
         why = bzs_selector_apply(selector, rule.text);
     bzs_acl_word_deinit(&rule);
     return why;
@@ -254,7 +255,7 @@ static bool opens(struct bzs_slice rule) {
     return rule.size > 0 && rule.data[0] == '(';
 }
 
-/** Finds where the rule at `first` ends; false: its parenthesis is not closed. */
+/** Finds the end of the rule at `first`. Returns false if its parenthesis is not closed. */
 static bool find_last(struct bzs_user_change *change) {
     change->last = change->first;
     while (opens(change->rules[change->first]) && !closes(change->rules[change->last]))
@@ -266,7 +267,7 @@ static bool find_last(struct bzs_user_change *change) {
 bool bzs_user_apply(struct bzs_user *user, struct bzs_user_change *change) {
     change->why = NULL;
     for (change->first = 0; change->first < change->count; change->first = change->last + 1)
-        if (!find_last(change)) /* told before any other mistake */
+        if (!find_last(change)) /* This error is reported before any other. */
             return false;
     for (change->first = 0; change->first < change->count; change->first = change->last + 1) {
         struct bzs_slice rule = change->rules[change->first];

@@ -1,9 +1,10 @@
 /**
  * @file
- * @brief A user: a name, passwords, and selectors, of which one has to allow all of a call.
+ * @brief An ACL user: a name, passwords and selectors. A call is allowed if a single selector allows all of
+ * it.
  *
- * One thread makes it. Once it is in force (access.h) its rules never change: a change makes a copy, which
- * takes its place. So whoever holds a user reads it without a lock, from any thread.
+ * One thread builds a user. After the user has been activated (access.h) its rules never change, and a change
+ * replaces it with a modified copy. Any thread that holds a reference can therefore read it without a lock.
  */
 #ifndef BLITZDB_SERVER_USER_H
 #define BLITZDB_SERVER_USER_H
@@ -11,58 +12,63 @@
 #include "acl/selector.h"
 #include "settings/password.h"
 
-/** Whom a session begins as. */
+/** The name of the user that a new session starts as. */
 #define BZS_DEFAULT_USER ((struct bzs_slice){"default", 7})
 
-/** One state of a user. */
+/** One version of a user. */
 struct bzs_user {
-    _Atomic bool is_unrestricted; /**< it is in force and may do everything: nothing has to be checked */
-    _Atomic bool is_outdated;     /**< it was replaced or deleted */
+    _Atomic bool is_unrestricted; /**< It is active and may do everything, so no check is needed. */
+    _Atomic bool is_outdated;     /**< It was replaced or deleted. */
     bool is_on, needs_no_password;
-    const char *payload_flag; /**< shown, nothing more: RESTORE always checks; NULL: none */
-    uint64_t id;              /**< the same in all states, until the user is deleted */
-    struct bzs_slice name;    /**< zero-terminated */
+    const char *payload_flag; /**< It is only displayed, because RESTORE always validates. It may be NULL. */
+    uint64_t id;              /**< It is the same in all versions, until the user is deleted. */
+    struct bzs_slice name;    /**< It is zero-terminated. */
     struct bzs_password *passwords;
-    struct bzs_selector *selectors; /**< the first is that of the rules outside of parentheses */
+    struct bzs_selector *selectors; /**< The first selector holds the rules outside parentheses. */
     size_t password_count, selector_count;
-    _Atomic size_t ref_count; /**< a cache line away from what every command reads */
+    _Atomic size_t ref_count; /**< It is last, a cache line away from the fields that every command reads. */
 };
 
-/** Rules to be applied, and what was wrong with them. */
+/** The rules to apply, and the error if applying them fails. */
 struct bzs_user_change {
     const struct bzs_slice *rules;
     size_t count;
-    bool opens_channels; /**< acl-pubsub-default */
-    size_t first, last;  /**< the rule that was refused; a selector may take several */
-    const char *why;     /**< NULL: its parenthesis is not closed */
+    bool opens_channels; /**< The setting acl-pubsub-default is `allchannels`. */
+    size_t first, last;  /**< The indexes of the refused rule. A selector may span several. */
+    const char *why;     /**< The error. After a failure, NULL means an unclosed parenthesis. */
 };
 
-/** NULL, or why this cannot be the name of a user. */
+/** Returns NULL if this is a valid user name, and otherwise the error. */
 const char *bzs_user_check_name(struct bzs_slice name);
 
-/** Makes a user that is off and may do nothing, held once; NULL: no memory. */
+/** Creates a disabled user without permissions and with one reference. Returns NULL if memory ran out. */
 struct bzs_user *bzs_user_create(struct bzs_slice name, bool opens_channels);
-/** Makes a copy that may be changed, held once; NULL: no memory. */
+/** Creates a copy that may be changed, with one reference. Returns NULL if memory ran out. */
 struct bzs_user *bzs_user_copy(const struct bzs_user *user);
-/** Both allow NULL. */
+/** These functions add and drop a reference. Both accept NULL. */
 struct bzs_user *bzs_user_retain(struct bzs_user *user);
 void bzs_user_release(struct bzs_user *user);
 
-/** Applies rules; slow if they name passwords and the user has sealed ones. False: it is half changed. */
+/**
+ * Applies rules. It is slow if they name passwords and the user has sealed ones. If it returns false, the
+ * user may be partly changed.
+ */
 bool bzs_user_apply(struct bzs_user *user, struct bzs_user_change *change);
 
-/** Leaves it this password alone; NULL: it needs none. False: no memory. */
+/** Makes this the user's only password. NULL means that none is needed. Returns false if memory ran out. */
 bool bzs_user_set_password(struct bzs_user *user, const struct bzs_password *password);
 
-/** Whether a password logs in as this user. Unknown: it is none of those that are not sealed, and, if the
- * call may be slow, has unsealed no other. */
+/**
+ * Checks a login password. The result is ::BZS_MATCH_UNKNOWN if no unsealed password matches and the user has
+ * sealed ones. With `may_be_slow`, the sealed passwords have then been tried as well, without a match.
+ */
 enum bzs_match bzs_user_check_password(const struct bzs_user *user, struct bzs_slice password,
                                        bool may_be_slow);
 
 /** Returns true if showing the user has to compute a slow hash first. */
 bool bzs_user_is_slow_to_show(const struct bzs_user *user);
 
-/** True if one of its passwords is sealed. */
+/** Returns true if one of its passwords is sealed, which means that only its slow hash is known. */
 bool bzs_user_is_sealed(const struct bzs_user *user);
 
 #endif

@@ -12,12 +12,12 @@
 #include "settings/config_rewrite.h"
 #include "settings/whole_file.h"
 
-/** A reading under way. */
+/** The state while users are being read. */
 struct parser {
     struct bzs_config *config;
     struct bzs_config_place place;
     struct bzs_users users;
-    struct bzs_slice *words; /**< of one line: the name and the rules */
+    struct bzs_slice *words; /**< The words of the current line: the name and the rules. */
     size_t count, capacity;
 };
 
@@ -35,7 +35,7 @@ static bool add_word(struct parser *parser, struct bzs_slice word) {
     return true;
 }
 
-/** A rule is named by its number: it may be a password that has lost its sign. */
+/** The error names a rule by its number, because the rule may be a password whose '>' is missing. */
 static bool apply_words(struct parser *parser, struct bzs_user *user) {
     struct bzs_user_change change = {parser->words + 1, parser->count - 1,
                                      .opens_channels = parser->config->opens_channels != 0};
@@ -49,7 +49,7 @@ static struct bzs_slice first_word(const struct parser *parser) {
     return parser->count > 0 ? parser->words[0] : bzs_slice_of("");
 }
 
-/** Makes a user of the words that were gathered. */
+/** Creates a user from the words of the current line. */
 static bool add_user(struct parser *parser, struct bzs_slice name) {
     const char *why = bzs_user_check_name(name);
     if (why != NULL)
@@ -145,7 +145,10 @@ static bool read_config_line(struct parser *parser, const struct bzs_user_line *
     return is_read;
 }
 
-/** Makes the default user unless a line has, and gives it `requirepass` unless the `aclfile` guards it. */
+/**
+ * Creates the default user unless a line has defined it. The user gets the password of `requirepass`, unless
+ * there is an `aclfile` in which it is not `nopass`.
+ */
 static bool complete_default(struct parser *parser) {
     const struct bzs_config *config = parser->config;
     bool is_missing = bzs_users_find(&parser->users, BZS_DEFAULT_USER) == NULL;
@@ -177,7 +180,7 @@ bool bzs_user_file_check(struct bzs_config *config, struct bzs_config_error *err
 
 /* ---- Writing ---- */
 
-/** The lines of all users, zero-terminated, to be freed; NULL: no memory. */
+/** Returns the lines of all users as one string, which the caller frees, or NULL if memory ran out. */
 static char *write_lines(struct bzs_access *access, bool quotes) {
     struct bzs_users users = {0};
     struct bzs_reply text = {.failed = !bzs_access_list(access, &users)};
@@ -206,12 +209,13 @@ bool bzs_user_file_save(struct bzs_access *access, struct bzs_config *config,
     return error == 0 || bzs_config_refuse(&place, "%s", strerror(error));
 }
 
-/** `requirepass` wins over a `user` line at the next start, so it has to go once it tells something else. */
+/** `requirepass` overrides a `user` line at the next start, so it is removed once the two disagree. */
 static void align_requirepass(struct bzs_access *access, struct bzs_config *config, bool writes_users) {
     struct bzs_user *user = bzs_access_find(access, BZS_DEFAULT_USER);
     pthread_mutex_lock(&config->mutex);
     if (user->password_count == 1 && bzs_password_is_copy(user->passwords, &config->password)) {
-        bzs_password_copy(&config->password, user->passwords); /* that one is hardened */
+        /* The user's copy already has its slow hash. */
+        bzs_password_copy(&config->password, user->passwords);
     } else if (config->has_password && writes_users) {
         config->has_password = false;
         config->password_was_changed = true;

@@ -1,9 +1,9 @@
 /**
  * @file
- * @brief Users in files: the `aclfile`, or the `user` lines of the configuration.
+ * @brief Loads and saves users in the `aclfile`, or in the `user` lines of the configuration.
  *
- * The configuration must not change during a call. What answers false has written the reason, in which there
- * is never a password.
+ * The configuration must not change during a call. A function that returns false has written the reason,
+ * which never contains a password.
  */
 #ifndef BLITZDB_SERVER_USER_FILE_H
 #define BLITZDB_SERVER_USER_FILE_H
@@ -11,21 +11,24 @@
 #include "acl/access.h"
 #include "settings/config.h"
 
-/** Puts the configured users in force, all or none. `user` lines are wiped, and so can be read once. */
+/**
+ * Activates all configured users, or none on failure. It wipes the `user` lines, so they can be read only
+ * once.
+ */
 bool bzs_user_file_load(struct bzs_access *access, struct bzs_config *config,
                         struct bzs_config_error *error_out);
 
-/** Reads them, and puts nothing in force. */
+/** Validates the configured users without activating them. */
 bool bzs_user_file_check(struct bzs_config *config, struct bzs_config_error *error_out);
 
-/** Does the slow part of the two below ahead of them, while the caller holds no lock. */
+/** Computes the slow hashes that the next two functions need. Call it first, while holding no lock. */
 void bzs_user_file_prepare(struct bzs_access *access);
 
-/** Replaces the `aclfile` in one step. */
+/** Replaces the `aclfile` atomically. */
 bool bzs_user_file_save(struct bzs_access *access, struct bzs_config *config,
                         struct bzs_config_error *error_out);
 
-/** Does bzs_config_rewrite(), with the users if they belong there and have changed. */
+/** Calls bzs_config_rewrite(), and includes the users if they have changed and there is no `aclfile`. */
 bool bzs_user_file_rewrite(struct bzs_access *access, struct bzs_config *config,
                            struct bzs_config_error *error_out);
 

@@ -6,7 +6,7 @@
 
 enum { FLAGS_MAX = 3 };
 
-/** Words being written. */
+/** A list of words that is being written. */
 struct words {
     struct bzs_reply text;
     bool is_line; /**< the words will be read back as rules */
@@ -45,7 +45,7 @@ static void put_keys(struct words *words, const struct bzs_rules *rules) {
         put(words, "~", "*");
     for (size_t i = 0; i < rules->count; i++) {
         const struct bzs_rule *rule = &rules->items[i];
-        /* No pattern could be read behind ~*. */
+        /* When the line is read back, any pattern after ~* would be refused. */
         bool is_star = words->is_line && rule->rights == BZS_MAY_BOTH && bzs_slice_is(rule->text, "*");
         put(words, is_star ? "%RW~" : signs[rule->rights], rule->text.data);
     }

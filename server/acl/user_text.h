@@ -10,13 +10,13 @@
 
 #include "acl/user.h"
 
-/** Appends the line of a file that makes this user. Without `quotes`, the caller has to quote the words. */
+/** Appends the line that defines this user in a file. Without `quotes`, the caller has to quote the words. */
 void bzs_user_write_line(const struct bzs_user *user, bool quotes, struct bzs_reply *text);
 
-/** Answers with its line of ACL LIST. */
+/** Replies with the user's line of ACL LIST. */
 void bzs_user_reply_line(const struct bzs_user *user, struct bzs_reply *reply);
 
-/** Answers ACL GETUSER. */
+/** Writes the reply of ACL GETUSER. */
 void bzs_user_reply_fields(const struct bzs_user *user, struct bzs_reply *reply);
 
 #endif

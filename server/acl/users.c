@@ -16,7 +16,9 @@ static bool is_before(struct bzs_slice one, struct bzs_slice other) {
     return order != 0 ? order < 0 : one.size < other.size;
 }
 
-/** True if a name is there; tells where it is, or would be. */
+/**
+ * Returns true if the name is in the list. `index_out` gets its index, or the index at which to insert it.
+ */
 static bool locate(const struct bzs_users *users, struct bzs_slice name, size_t *index_out) {
     size_t low = 0, high = users->count;
     while (low < high) {

@@ -1,4 +1,4 @@
-# What a command is: declared once, found by its name.
+# The declarations of commands, and their lookup by name.
 target_sources(
     blitzdb_server_core
     PRIVATE declaration.c

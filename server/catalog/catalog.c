@@ -1,6 +1,6 @@
 #include "catalog/catalog.h"
 
-/* Words for bits: the first one for bit 0, and so on. */
+/* In these tables, the name at index n belongs to bit n. */
 
 static const char *const categories[] = {
     "@keyspace", "@read",        "@write",      "@set",         "@sortedset", "@list",   "@hash", "@string",

@@ -4,7 +4,7 @@
 
 static const struct {
     const char *name;
-    unsigned category; /**< of its commands, unless they declare others */
+    unsigned category; /**< The category of the family's commands, unless they declare others. */
 } families[BZS_FAMILY_COUNT] = {
     [BZS_FAMILY_GENERIC] = {"generic", BZS_AT_KEYSPACE},
     [BZS_FAMILY_STRING] = {"string", BZS_AT_STRING},
@@ -19,7 +19,7 @@ static const struct {
     [BZS_FAMILY_TRANSACTIONS] = {"transactions", BZS_AT_TRANSACTION},
     [BZS_FAMILY_CONNECTION] = {"connection", BZS_AT_CONNECTION},
     [BZS_FAMILY_SERVER] = {"server", 0},
-    [BZS_FAMILY_PUBSUB] = {"pubsub", 0}, /* the flag tells, which its HELP has not */
+    [BZS_FAMILY_PUBSUB] = {"pubsub", 0}, /* The category follows from the flag, which PUBSUB HELP lacks. */
     [BZS_FAMILY_SCRIPTING] = {"scripting", BZS_AT_SCRIPTING},
     [BZS_FAMILY_CLUSTER] = {"cluster", 0},
     [BZS_FAMILY_SEARCH] = {"search", BZS_AT_SEARCH},
@@ -32,8 +32,9 @@ const char *bzs_declaration_family_name(enum bzs_command_family family) {
 static unsigned categories_of(const struct bzs_command *command) {
     unsigned flags = command->flags;
     unsigned speed = (flags & BZS_FAST) != 0 ? BZS_AT_FAST : BZS_AT_SLOW;
-    bool is_script = command->family == BZS_FAMILY_SCRIPTING; /* it reads what its keys say, not by itself */
-    if (command->handler == NULL)                             /* has no work of its own */
+    /* A read-only script is not in @read, because it reads only through the commands that it calls. */
+    bool is_script = command->family == BZS_FAMILY_SCRIPTING;
+    if (command->handler == NULL) /* It is only a container for subcommands. */
         return speed;
     return speed | (command->categories != 0 ? command->categories : families[command->family].category) |
            ((flags & BZS_WRITE) != 0 ? BZS_AT_WRITE : 0) |
@@ -57,7 +58,8 @@ void bzs_declaration_complete(struct bzs_command *command, const struct bzs_comm
     }
     if ((command->flags & (BZS_FAST | BZS_PUBSUB)) == BZS_FAST && !has_many_keys)
         command->traits |= BZS_QUICK;
-    if ((command->traits & BZS_PRIVATE) != 0) /* what is timed with others may be shown with them */
+    /* The arguments of a command that is timed in a batch may be shown with those of the batch. */
+    if ((command->traits & BZS_PRIVATE) != 0)
         command->traits &= ~(unsigned)BZS_QUICK;
     if (command->family == BZS_FAMILY_SEARCH)
         command->traits |= BZS_ON_INDEX;

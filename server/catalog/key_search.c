@@ -2,7 +2,7 @@
 
 #include "base/decimal.h"
 
-/** Finds keys behind their number. */
+/** Finds the keys that follow a count. */
 static void count_keys(const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range) {
     int64_t count;
     size_t number = range->first;
@@ -21,7 +21,7 @@ static bool is_keyword(const struct bzs_command *command, struct bzs_slice word)
     return false;
 }
 
-/** What stands behind any keyword is a key, even if it is spelled like one of them. */
+/** The argument after a keyword is a key, even if it is spelled like a keyword. */
 static void find_after_keyword(const struct bzs_command *command, const char *keyword,
                                const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range) {
     size_t from = range->first;
@@ -31,7 +31,7 @@ static void find_after_keyword(const struct bzs_command *command, const char *ke
             range->first = range->last = i + 1;
 }
 
-/** Finds the keys of one specification; false if there are none. */
+/** Finds the keys of one specification. Returns false if there are none. */
 static bool find_range(const struct bzs_command *command, const struct bzs_key_spec *keys,
                        const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range) {
     *range = (struct bzs_key_range){.step = keys->step > 0 ? (size_t)keys->step : 1, .flags = keys->flags};
@@ -71,7 +71,7 @@ bool bzs_keys_are_declared(const struct bzs_command *command) {
     return command->keys[0].flags != 0 && (command->keys[0].flags & BZS_NOT_KEY) == 0;
 }
 
-/** Ranges that touch each other look like one; of others only the first can be told. */
+/** Adjacent ranges are joined. Of separate ranges, only the first can be reported. */
 struct bzs_key_summary bzs_keys_summary(const struct bzs_command *command) {
     struct bzs_key_summary all = {0, 0, 0};
     for (size_t i = 0; i < BZS_KEY_SPECS_MAX; i++) {

@@ -8,30 +8,32 @@
 
 /* Half full at most, so that probes stay short; with 400 commands it is a fifth. */
 enum { SLOT_BITS = 11, SLOT_COUNT = 1 << SLOT_BITS, COMMANDS_MAX = SLOT_COUNT / 2 };
-/* A name that rename-command gave is no longer; names of up to a word are compared at once. */
+/* The longest name that rename-command may give, and the longest that is compared as one integer. */
 enum { RENAMED_SIZE_MAX = 128, WORD_SIZE = 8 };
 
 /** A command and what its name is compared by. */
 struct slot {
     const struct bzs_command *command; /**< NULL: the slot is empty */
-    const char *name;                  /**< its own, or the one that rename-command gave it */
+    const char *name;                  /**< Its own name, or the one from rename-command. */
     uint64_t word;                     /**< see word_of() */
     uint32_t size;                     /**< of the name */
-    bool is_exact;                     /**< word and size tell it from any other text */
+    /** `word` and `size` identify the name without a string comparison. */
+    bool is_exact;
 };
 
 /** Filled once, read-only from then on. */
 static struct {
     struct slot slots[SLOT_COUNT];
     const struct bzs_command *list[COMMANDS_MAX];
-    const char *names[COMMANDS_MAX]; /**< what each one listens to */
+    const char *names[COMMANDS_MAX]; /**< The name under which each command is called. */
     size_t count;
     size_t row_count;
 } catalog;
 
 /**
- * Eight bytes of a name, all of it if it is no longer: first and last four, or up to three one by one.
- * Setting bit 5 turns capital letters into small ones, and no other byte into a letter.
+ * Packs a name into eight bytes: its first and last four bytes, or up to three single bytes. A name of at
+ * most eight bytes is included completely. Setting bit 5 turns upper-case letters into lower-case ones, and
+ * turns no other byte into a letter.
  */
 static uint64_t word_of(const char *name, size_t size) {
     const uint64_t small_letters = 0x2020202020202020;
@@ -58,7 +60,7 @@ static bool is_of_letters(const char *name) {
 
 struct bzs_command bzs_command_rows[BZS_COMMAND_ROWS_MAX];
 
-/** Copies a declaration, or the empty row that ends a table, and completes it. */
+/** Copies a declaration, or the nameless row that ends a table, and completes it. */
 static struct bzs_command *add_row(const struct bzs_command *declared, const struct bzs_command *parent) {
     struct bzs_command *row = &bzs_command_rows[catalog.row_count++];
     *row = *declared;
@@ -84,7 +86,7 @@ static void add_slot(const struct bzs_command *command, const char *name) {
     catalog.slots[slot] = (struct slot){command, name, word, (uint32_t)size, is_exact};
 }
 
-/** Adds a command and its subcommands; every row has a place, and so a number, of its own. */
+/** Adds a command and its subcommands. Each gets its own row, and therefore its own id. */
 static bool add_command(const struct bzs_command *declared) {
     size_t children = count_rows(declared->subcommands);
     if (catalog.count == COMMANDS_MAX || catalog.row_count + children + 2 > BZS_COMMAND_ROWS_MAX)
@@ -126,7 +128,7 @@ const struct bzs_command *bzs_command_find(struct bzs_slice name) {
     return NULL;
 }
 
-/** Fills the slots again: one that was emptied in between would end searches too early. */
+/** Rebuilds the hash table, because an emptied slot would end a probe sequence too early. */
 static void fill_slots(void) {
     memset(catalog.slots, 0, sizeof(catalog.slots));
     for (size_t i = 0; i < catalog.count; i++)

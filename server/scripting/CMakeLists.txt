@@ -1,4 +1,4 @@
-# Scripts and functions. These files know no Lua, and are in every server.
+# Scripts and functions. These files do not use Lua, and are part of every build.
 target_sources(blitzdb_server_core PRIVATE script_cache.c function_store.c scripts.c)
 if(NOT BLITZDB_HAS_LUA)
     target_sources(blitzdb_server_core PRIVATE absent.c)
@@ -21,7 +21,7 @@ set(sources
     invoke.c
     eval.c)
 
-# The libraries that scripts have beside Lua's own.
+# The libraries that Redis adds to the standard ones of Lua.
 foreach(name bit.c cjson.c cmsgpack.c coding.c json_decode.c json_encode.c struct.c)
     list(APPEND sources libraries/${name})
 endforeach()
@@ -31,5 +31,5 @@ list(APPEND sources function_library.c functions.c)
 
 target_sources(blitzdb_server_core PRIVATE ${sources})
 target_link_libraries(blitzdb_server_core PUBLIC PkgConfig::lua)
-# An error of Lua unwinds through these files as an exception does.
+# A Lua error unwinds through these files like a C++ exception.
 set_property(SOURCE ${sources} TARGET_DIRECTORY blitzdb_server_core PROPERTY COMPILE_OPTIONS -fexceptions)

@@ -1,4 +1,4 @@
-/** Scripts in a program without Lua: bzs_scripts_ensure_enabled() refuses them. */
+/** The scripting functions of a build without Lua, in which bzs_scripts_ensure_enabled() always fails. */
 #include "scripting/functions.h"
 #include "scripting/scripts.h"
 

@@ -1,11 +1,13 @@
 /**
- * Compiles Lua 5.1. LuaJIT would read three things otherwise, so it gets a copy with the same lines in which:
+ * @file
+ * @brief Compiles Lua 5.1. LuaJIT differs from it in three ways, so it is given a rewritten copy of the
+ * source with the same line numbers:
  *
- * - an escape that 5.1 does not know, as in "\." and "\x", is the character alone;
- * - there is no number such as 1LL or 1i, which would load the foreign function interface;
- * - `return unpack(...)` is `return (""):_pass(unpack(...))`, and so for every global: LuaJIT drops
- *   the caller of a tail call to C too, and with it the line that an error names. For redis.call()
- * parentheses do.
+ * 1. An escape that Lua 5.1 does not know, such as "\." or "\x", becomes the character alone.
+ * 2. Numbers such as 1LL and 1i are refused, because they would load the foreign function interface.
+ * 3. `return unpack(...)` becomes `return (""):_pass(unpack(...))`, and likewise for every global. LuaJIT
+ *    drops the caller's frame even for a tail call to C, so an error would lose its line number. For
+ *    redis.call(), which has one result, parentheses are enough.
  */
 #include <ctype.h>
 #include <stdlib.h>
@@ -14,18 +16,18 @@
 #include "scripting/interpreter.h"
 #include "scripting/sandbox.h"
 
-enum { NESTING_MAX = 256 }; /* the parser gives up before */
+enum { NESTING_MAX = 256 }; /* Lua's parser fails before this depth. */
 
 struct scanner {
     lua_State *lua;
-    const char *at, *end;         /* a zero byte stands at the end */
-    const char *copied;           /* what is before it is in `copy` */
-    size_t depth;                 /* of parentheses */
-    bool is_wrapped[NESTING_MAX]; /* the call that ends at this depth needs one more */
+    const char *at, *end;         /* There is a zero byte at `end`. */
+    const char *copied;           /* The text before this position is already in `copy`. */
+    size_t depth;                 /* The nesting depth of parentheses. */
+    bool is_wrapped[NESTING_MAX]; /* The call that ends at this depth needs an extra ')'. */
     luaL_Buffer copy;
 };
 
-/** Puts a text in the place of the next so many bytes. */
+/** Replaces the next `size` bytes by a text. */
 static void replace(struct scanner *scanner, size_t size, const char *text) {
     luaL_addlstring(&scanner->copy, scanner->copied, (size_t)(scanner->at - scanner->copied));
     luaL_addstring(&scanner->copy, text);
@@ -55,7 +57,7 @@ static void scan_string(struct scanner *scanner) {
     scanner->at += scanner->at < scanner->end;
 }
 
-/** The size of `[==[` or `]==]`, with any number of signs; 0 if there is none. */
+/** Returns the size of a long bracket such as `[==[` or `]==]`, or 0 if there is none. */
 static size_t bracket_size(const char *at, char bracket) {
     if (*at != bracket)
         return 0;
@@ -83,7 +85,7 @@ static void scan_comment(struct scanner *scanner) {
         scanner->at++;
 }
 
-/** False, and the scanner stays, if it is none of Lua 5.1; then it is pushed. */
+/** Skips a number. If it is invalid in Lua 5.1, it pushes its text and returns false without advancing. */
 static bool scan_number(struct scanner *scanner) {
     char *read = NULL;
     (void)strtod(scanner->at, &read);
@@ -97,7 +99,7 @@ static bool scan_number(struct scanner *scanner) {
     return end == read;
 }
 
-/** True before `name(` and `name.field(`, if that is the name of a global. */
+/** Returns true if the text starts with `name(` or `name.field(`, where `name` is a global. */
 static bool calls_global(lua_State *lua, const char *name) {
     const char *end = skip_name(name), *call = *end == '.' ? skip_name(end + 1) : end;
     if (call[strspn(call, " \t")] != '(')
@@ -132,10 +134,11 @@ static void scan_punctuation(struct scanner *scanner) {
     }
 }
 
-/** Pushes the copy; false: a malformed number instead. */
+/** Pushes the rewritten source. If it finds a malformed number, it pushes that instead and returns false. */
 static bool scan(struct scanner *scanner) {
     luaL_buffinit(scanner->lua, &scanner->copy);
-    replace(scanner, 0, " "); /* so it begins neither as bytecode nor with a line that LuaJIT skips */
+    /* The space prevents LuaJIT from reading the text as bytecode or skipping its first line. */
+    replace(scanner, 0, " ");
     while (scanner->at < scanner->end) {
         const char *at = scanner->at;
         bzs_lua_count_work(scanner->lua, 1);
@@ -157,7 +160,7 @@ static bool scan(struct scanner *scanner) {
     return true;
 }
 
-/** Gives the parser a little at a time: some texts take it quadratic time. */
+/** Feeds the parser in small pieces so that it can be stopped, because some texts take quadratic time. */
 static const char *read_piece(lua_State *lua, void *context, size_t *size_out) {
     enum { PIECE_BYTES = 1024 };
     struct bzs_slice *rest = context;

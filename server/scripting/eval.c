@@ -1,4 +1,6 @@
-/** Finds the scripts of EVAL and EVALSHA: compiled in the interpreter, or as text in the cache. */
+/**
+ * Finds the script for EVAL or EVALSHA, either compiled in the interpreter or as text in the script cache.
+ */
 #include <sha1.h>
 #include <string.h>
 
@@ -8,7 +10,7 @@
 #include "scripting/sandbox.h"
 #include "session/shared/shared.h"
 
-/** A compiled script is a table of these. */
+/** A compiled script is a Lua table with these slots. */
 enum { FUNCTION = 1, DIGEST, FLAGS };
 
 enum { COMPILE_MS_MAX = 2000 };
@@ -42,7 +44,7 @@ static bool read_option(struct bzs_call *call, struct bzs_slice option, unsigned
     return true;
 }
 
-/** Takes `#!lua flags=...` off the text, but for its line end. */
+/** Parses the line `#!lua flags=...` and removes it from the text, except for its newline. */
 static bool read_shebang(lua_State *lua, struct bzs_call *call, struct bzs_slice *text, unsigned *flags_out) {
     const char *line_end = memchr(text->data, '\n', text->size);
     if (line_end == NULL)
@@ -64,7 +66,7 @@ static bool read_shebang(lua_State *lua, struct bzs_call *call, struct bzs_slice
     return found == BZS_WORDS_END || refuse(call, "ERR Invalid engine in script shebang");
 }
 
-/** Pushes the compiled script. */
+/** Compiles a script and pushes its table. */
 static bool compile(lua_State *lua, struct bzs_call *call, struct bzs_slice text,
                     char digest_out[BZS_DIGEST_SIZE + 1]) {
     unsigned flags = BZS_SCRIPT_UNDECLARED;
@@ -85,7 +87,7 @@ static bool compile(lua_State *lua, struct bzs_call *call, struct bzs_slice text
     return true;
 }
 
-/** The same for a text that a client has sent, which goes into the cache. */
+/** Compiles and pushes a script that a client has sent, and adds it to the cache. */
 static bool compile_sent(lua_State *lua, struct bzs_call *call, struct bzs_slice text, bool is_loaded) {
     size_t bytes_max = (size_t)call->server->config->script_cache_max;
     char digest[BZS_DIGEST_SIZE + 1];
@@ -97,7 +99,7 @@ static bool compile_sent(lua_State *lua, struct bzs_call *call, struct bzs_slice
            refuse(call, BZS_SCRIPT_NO_MEMORY);
 }
 
-/** The same for a text of the cache. */
+/** Compiles and pushes a script from the cache. */
 static bool compile_cached(lua_State *lua, struct bzs_call *call, struct bzs_slice name) {
     struct bzs_script_cache *cache = &call->server->scripts->cache;
     char digest[BZS_DIGEST_SIZE + 1];
@@ -119,7 +121,7 @@ static void drop_stale_scripts(lua_State *lua, uint64_t epoch) {
     interpreter->cache_epoch = epoch;
 }
 
-/** A text that comes again is found as it is, which costs far less than its digest. */
+/** EVAL looks up a compiled script by its text, which is much faster than computing its digest. */
 static bool find(lua_State *lua, struct bzs_call *call, enum bzs_lua_registry_key table_key,
                  struct bzs_lua_target *target) {
     struct bzs_slice name = call->argv[1];

@@ -9,10 +9,10 @@
 #define REGISTER "redis.register_function"
 #define WHILE_RUNNING "Error registering functions: ERR "
 
-/** The upvalue of redis.register_function(): what it has registered, and nil once the library is loaded. */
+/** The upvalue of redis.register_function(): the functions registered so far, or nil after loading. */
 #define REGISTERED lua_upvalueindex(1)
 
-/** Raises an error that names no line, unless something holds. */
+/** Raises an error without a line number unless the condition holds. */
 static void require(lua_State *lua, bool holds, const char *error) {
     if (holds)
         return;
@@ -28,7 +28,7 @@ void bzs_library_push_key(lua_State *lua, struct bzs_slice name) {
     luaL_pushresult(&key);
 }
 
-/** Replaces the list of flags at the top by their bits. */
+/** Replaces the list of flag names on top of the stack by their bits. */
 static void take_flags(lua_State *lua) {
     unsigned flags = 0;
     require(lua, lua_istable(lua, -1),
@@ -45,7 +45,7 @@ static void take_flags(lua_State *lua) {
     lua_pushinteger(lua, (lua_Integer)flags);
 }
 
-/** Checks the value of a named argument, which is at the top, and tells where it belongs. */
+/** Checks the value of a named argument, which is on top of the stack, and returns its slot. */
 static enum bzs_function_slot slot_of(lua_State *lua, struct bzs_slice name) {
     if (bzs_slice_is(name, "function_name")) {
         require(lua, lua_tostring(lua, -1) != NULL,
@@ -66,7 +66,7 @@ static enum bzs_function_slot slot_of(lua_State *lua, struct bzs_slice name) {
     return BZS_FUNCTION_FLAGS;
 }
 
-/* These two fill the function at index 1 from the arguments behind it. */
+/* These two functions fill the function table at index 1 from the arguments after it. */
 
 static void take_named(lua_State *lua) {
     require(lua, lua_istable(lua, 2),
@@ -109,7 +109,7 @@ static int register_function(lua_State *lua) {
     return 0;
 }
 
-/** Pushes the globals of a library that is being loaded, from the redis.register_function() at the top. */
+/** Pushes the globals for loading a library. redis.register_function() must be on top of the stack. */
 static void push_globals(lua_State *lua) {
     static const char *const shared[] = {"log",         "LOG_DEBUG",     "LOG_VERBOSE",      "LOG_NOTICE",
                                          "LOG_WARNING", "REDIS_VERSION", "REDIS_VERSION_NUM"};
@@ -126,11 +126,14 @@ static void push_globals(lua_State *lua) {
     bzs_lua_make_globals_readonly(lua);
     lua_pushvalue(lua, -1);
     lua_setfield(lua, -3, "redis");
-    lua_setfield(lua, -2, "server"); /* as Valkey calls it */
+    lua_setfield(lua, -2, "server"); /* This is Valkey's name for it. */
     bzs_lua_make_globals_readonly(lua);
 }
 
-/** Puts words in front of the error at the top. Want of memory or time is raised instead. */
+/**
+ * Adds a prefix to the error on top of the stack and returns false. If the script was stopped for lack of
+ * memory or time, it raises that error instead.
+ */
 static bool prefix_error(lua_State *lua, const char *prefix) {
     bzs_lua_count_work(lua, 0);
     if (lua_istable(lua, -1))
@@ -140,7 +143,7 @@ static bool prefix_error(lua_State *lua, const char *prefix) {
     return false;
 }
 
-/** Runs the chunk at the top, and pushes what it has registered. */
+/** Runs the chunk on top of the stack, and pushes the functions that it has registered. */
 static bool run_chunk(lua_State *lua, int64_t limit_ms) {
     int chunk = lua_gettop(lua), registrar = chunk + 1, globals = chunk + 2;
     lua_newtable(lua);
@@ -154,7 +157,7 @@ static bool run_chunk(lua_State *lua, int64_t limit_ms) {
     bzs_lua_limit_time(lua, 0, NULL);
     if (status != 0)
         return prefix_error(lua, WHILE_RUNNING);
-    /* The functions keep the view, which shows the globals of any script from now on. */
+    /* The functions keep this proxy as their environment, which from now on shows the normal globals. */
     lua_getmetatable(lua, LUA_GLOBALSINDEX);
     lua_setmetatable(lua, globals);
     lua_getupvalue(lua, registrar, 1);
@@ -167,7 +170,7 @@ bool bzs_library_run(lua_State *lua, int64_t limit_ms) {
     int library = lua_gettop(lua);
     struct bzs_slice engine = bzs_library_text(lua, library, BZS_LIBRARY_ENGINE);
     struct bzs_slice code = bzs_library_text(lua, library, BZS_LIBRARY_CODE);
-    size_t skipped = bzs_library_head_size(code) - 1; /* lines keep their numbers */
+    size_t skipped = bzs_library_head_size(code) - 1; /* The newline stays, so line numbers do not change. */
     luaL_checkstack(lua, LUA_MINSTACK, "library");
     if (!bzs_slice_is(engine, "lua")) {
         lua_pushfstring(lua, "Engine '%s' not found", engine.data);

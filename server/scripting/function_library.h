@@ -1,8 +1,8 @@
 /**
  * @file
- * @brief From the code of a library to its functions, in one interpreter: redis.register_function().
+ * @brief Loads a function library in one interpreter, and implements redis.register_function().
  *
- * A library and a function are tables that no script sees, with the slots below.
+ * A library and a function are Lua tables with the slots below. Scripts never see these tables.
  */
 #ifndef BLITZDB_SERVER_FUNCTION_LIBRARY_H
 #define BLITZDB_SERVER_FUNCTION_LIBRARY_H
@@ -13,26 +13,32 @@ enum bzs_library_slot {
     BZS_LIBRARY_NAME = 1,
     BZS_LIBRARY_CODE,
     BZS_LIBRARY_ENGINE,
-    BZS_LIBRARY_FUNCTIONS, /**< by their names in lower case */
+    BZS_LIBRARY_FUNCTIONS, /**< The functions, keyed by their lower-case names. */
 };
 
 enum bzs_function_slot {
     BZS_FUNCTION_NAME = 1,
     BZS_FUNCTION_CALLBACK,
-    BZS_FUNCTION_DESCRIPTION, /**< or nil */
+    BZS_FUNCTION_DESCRIPTION, /**< It may be nil. */
     BZS_FUNCTION_FLAGS,       /**< ::bzs_script_flags, or nil */
 };
 
-/** Replaces the code at the top by a library without functions. False: the reason is at the top. */
+/**
+ * Replaces the code on top of the stack by an empty library. On failure it pushes the error and returns
+ * false.
+ */
 bool bzs_library_create(lua_State *lua);
 
-/** Runs the code of the library at the top, which gets its functions. False: the reason is at the top. */
+/**
+ * Runs the library on top of the stack to register its functions. On failure it pushes the error and returns
+ * false.
+ */
 bool bzs_library_run(lua_State *lua, int64_t limit_ms);
 
 /** Pushes the key under which a function of this name is found. */
 void bzs_library_push_key(lua_State *lua, struct bzs_slice name);
 
-/** The text in a slot of the table at `index`, with a zero behind it; NULL for nil. Never raises. */
+/** Returns the zero-terminated string in a slot of the table at `index`, or NULL for nil. It never raises. */
 static inline struct bzs_slice bzs_library_text(lua_State *lua, int index, int slot) {
     struct bzs_slice text;
     lua_rawgeti(lua, index, slot);

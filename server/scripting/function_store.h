@@ -1,10 +1,10 @@
 /**
  * @file
- * @brief Where the libraries of functions are: in an attachment of the database. Knows no Lua.
+ * @brief Stores the function libraries in an attachment of the database. This module does not use Lua.
  *
- * The server's `functions_version` goes up with each change, under all locks of the database. Who reads
- * the version first and the attachment then has nothing older than that version. `functions_counted` spares
- * INFO and FUNCTION STATS both locks and Lua.
+ * The server's `functions_version` increases with each change, while all locks of the database are held. A
+ * thread that reads the version and then the attachment therefore sees nothing older than that version.
+ * `functions_counted` caches the counts, so INFO and FUNCTION STATS need neither locks nor Lua.
  */
 #ifndef BLITZDB_SERVER_FUNCTION_STORE_H
 #define BLITZDB_SERVER_FUNCTION_STORE_H
@@ -16,30 +16,30 @@ struct bzs_function_counts {
     uint32_t libraries, functions;
 };
 
-/** What takes the place of all libraries. Zeroed is none of them, whatever is there. */
+/** A replacement for all stored libraries. A zeroed update deletes them unconditionally. */
 struct bzs_function_update {
     struct bzs_slice payload;
     struct bzs_function_counts counts;
-    const uint64_t *version; /**< that it was made from; NULL: none */
-    bool grows;              /**< it is refused at the memory limit */
+    const uint64_t *version; /**< The version that the update is based on, or NULL for no check. */
+    bool grows;              /**< The update is refused at the memory limit. */
 };
 
-/** The libraries may have changed, and not by this server. */
+/** Reports that the libraries may have been changed by something other than this module. */
 void bzs_function_store_invalidate(struct bzs_server *server);
 
-/** The version; on a follower it goes up with whatever was applied. */
+/** Returns the current version. On a follower, it increases after any replicated change. */
 uint64_t bzs_function_store_version(struct bzs_server *server);
 
-/** CONDITION_FAILED: another change came between. */
+/** Stores an update. Returns ::BLITZDB_CONDITION_FAILED if another change came first. */
 blitzdb_status bzs_function_store_put(const struct bzs_call *call, const struct bzs_function_update *update);
 
-/** Writes all libraries as a payload or a file, whose `data` the caller frees in any case. */
+/** Writes all libraries as a payload or an RDB file. The caller frees `data` even after a failure. */
 blitzdb_status bzs_function_store_dump(blitzdb *db, bool is_file, struct bzs_rdb_payload *payload_out);
 
-/** False: there are libraries, and none has been compiled since the start. */
+/** Gets the counts. Returns false if there are libraries that have not been compiled and counted yet. */
 bool bzs_function_store_count(const struct bzs_call *call, struct bzs_function_counts *counts_out);
 
-/** Tells what was found in the database; it counts unless something is known already. */
+/** Caches the counts of the stored libraries, unless counts are already cached. */
 void bzs_function_store_cache_counts(struct bzs_server *server, struct bzs_function_counts counts);
 
 #endif

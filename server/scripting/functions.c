@@ -7,10 +7,12 @@
 #include "scripting/invoke.h"
 #include "session/shared/shared.h"
 
-/** A library that was taken once must not fail later because it came close to the limit. */
+/** Reloading has a longer limit, so that a library that was barely accepted does not fail later. */
 enum { LOAD_LIMIT_MS = 500, RELOAD_LIMIT_MS = 5000 };
 
-/** A set of libraries is a table with these slots; that of an interpreter is in its registry. */
+/**
+ * A set of libraries is a Lua table with these slots. An interpreter keeps its current set in the registry.
+ */
 enum { LIBRARIES = 1, FUNCTIONS, VERSION };
 #define CURRENT "functions"
 
@@ -25,7 +27,7 @@ static int push_new_set(lua_State *lua) {
     return lua_gettop(lua);
 }
 
-/** Begins a walk with lua_next(lua, -2) over the table in a slot, which stays on the stack. */
+/** Pushes the table in a slot and a nil key, ready for lua_next(lua, -2). The table stays on the stack. */
 static void begin_iteration(lua_State *lua, int index, int slot) {
     lua_rawgeti(lua, index, slot);
     lua_pushnil(lua);
@@ -43,7 +45,7 @@ static struct bzs_function_counts counts_of(lua_State *lua, int set) {
     return (struct bzs_function_counts){count(lua, set, LIBRARIES), count(lua, set, FUNCTIONS)};
 }
 
-/** Pushes the library of a set that is called like the one at the top, or nil. */
+/** Pushes the set's library that has the same name as the library on top of the stack, or nil. */
 static void push_same_name(lua_State *lua, int set) {
     lua_rawgeti(lua, set, LIBRARIES);
     lua_rawgeti(lua, -2, BZS_LIBRARY_NAME);
@@ -58,7 +60,7 @@ static bool has_same_name(lua_State *lua, int set) {
     return is_there;
 }
 
-/** Moves the library at the top into a set. Answers a function of it whose name was taken, or NULL. */
+/** Pops a library and adds it to a set. Returns a function name that was already in use, or NULL. */
 static const char *add(lua_State *lua, int set) {
     int library = lua_gettop(lua);
     const char *taken = NULL;
@@ -79,7 +81,7 @@ static const char *add(lua_State *lua, int set) {
     return taken;
 }
 
-/* ---- Following the store ---- */
+/* ---- Reloading from the store ---- */
 
 static bool refuse(struct bzs_call *call, const char *reason) {
     bzs_reply_error(call->reply, "ERR %s", reason);
@@ -96,7 +98,7 @@ static int collect_codes(lua_State *lua) {
     return 1;
 }
 
-/** Pushes a list of the codes in a payload, or for NULL in the store. */
+/** Pushes a list with the code of each library in a payload, or in the store if `payload` is NULL. */
 static bool push_codes(lua_State *lua, struct bzs_call *call, const struct bzs_slice *payload) {
     static const char *const reasons[] = {
         [BZS_RDB_BAD_CHECKSUM] = "DUMP payload version or checksum are wrong",
@@ -116,22 +118,27 @@ static bool push_codes(lua_State *lua, struct bzs_call *call, const struct bzs_s
     blitzdb_status status = bzs_rdb_libraries_close(&libraries);
     if (status != BLITZDB_NO_MEMORY)
         return status == BLITZDB_OK || refuse(call, reasons[libraries.cursor.result]);
-    bzs_lua_count_work(lua, 0); /* raises if it was the interpreter's limit */
+    bzs_lua_count_work(lua, 0); /* This raises if the interpreter's own limit was reached. */
     bzs_reply_error(call->reply, BZS_SCRIPT_NO_MEMORY);
     return false;
 }
 
-/** Replaces the library at the top by the one of a set that has the same code, if there is one. */
+/**
+ * Replaces the library on top of the stack by an already compiled one from a set, if its code is the same.
+ */
 static bool reuse(lua_State *lua, int set) {
     push_same_name(lua, set);
+    /* Lua interns strings. */
     bool is_same = !lua_isnil(lua, -1) && bzs_library_text(lua, -1, BZS_LIBRARY_CODE).data ==
-                                              bzs_library_text(lua, -2, BZS_LIBRARY_CODE).data; /* interned */
+                                              bzs_library_text(lua, -2, BZS_LIBRARY_CODE).data;
     lua_remove(lua, is_same ? -2 : -1);
     return is_same;
 }
 
-/** Moves the code at the top into a set. An import into a directory may have stored what does not load: that
- * stays a library without functions, which can be listed, replaced and deleted. */
+/**
+ * Pops the code of a stored library and adds it to a set. An offline import may have stored code that does
+ * not load. It becomes a library without functions, which can be listed, replaced and deleted.
+ */
 static void add_stored(lua_State *lua, struct bzs_call *call, int set, int old) {
     int library = lua_gettop(lua);
     if (bzs_library_create(lua)) {
@@ -144,7 +151,7 @@ static void add_stored(lua_State *lua, struct bzs_call *call, int set, int old) 
     lua_settop(lua, library - 1);
 }
 
-/** Replaces the set at the top, and in the registry, by what is stored. */
+/** Replaces the set on top of the stack, and the one in the registry, by the stored libraries. */
 static bool reload(lua_State *lua, struct bzs_call *call, uint64_t version) {
     int old = lua_gettop(lua), set = push_new_set(lua);
     if (!push_codes(lua, call, NULL))
@@ -161,7 +168,7 @@ static bool reload(lua_State *lua, struct bzs_call *call, uint64_t version) {
     return true;
 }
 
-/** Pushes the set of all libraries; a ::bzs_lua_work that needs no context. */
+/** Pushes the current set of all libraries. It is a ::bzs_lua_work that needs no context. */
 static bool push_current(lua_State *lua, struct bzs_call *call, void *unused) {
     (void)unused;
     uint64_t version = bzs_function_store_version(call->server);
@@ -178,7 +185,7 @@ void bzs_functions_compile(struct bzs_call *call) {
     (void)bzs_lua_with_interpreter(call, push_current, NULL);
 }
 
-/* ---- Changing it ---- */
+/* ---- Changing libraries ---- */
 
 /** The sets at the bottom of the stack during a change. */
 enum { OLD = 1, INCOMING, NEW };
@@ -188,7 +195,7 @@ static bool add_or_refuse(lua_State *lua, struct bzs_call *call, int set) {
     return taken == NULL || refuse(call, lua_pushfstring(lua, "Function %s already exists", taken));
 }
 
-/** Moves the code at the top into INCOMING. */
+/** Pops a library's code, loads it, and adds it to INCOMING. */
 static bool load(lua_State *lua, struct bzs_call *call, const struct bzs_functions_change *change) {
     if (!bzs_library_create(lua))
         return refuse(call, lua_tostring(lua, -1));
@@ -202,7 +209,7 @@ static bool load(lua_State *lua, struct bzs_call *call, const struct bzs_functio
     return add_or_refuse(lua, call, INCOMING);
 }
 
-/** Fills INCOMING, where false stands for a library that is deleted. */
+/** Fills INCOMING from the command's argument. The value false marks a library that is to be deleted. */
 static bool take_argument(lua_State *lua, struct bzs_call *call, const struct bzs_functions_change *change) {
     if (change->kind == BZS_FUNCTIONS_RESTORE) {
         bool is_ok = push_codes(lua, call, &change->argument);
@@ -234,7 +241,7 @@ static bool merge(lua_State *lua, struct bzs_call *call) {
     return true;
 }
 
-/** Nothing in here raises. */
+/** This function must not raise, because it holds memory from malloc(). */
 static blitzdb_status store(lua_State *lua, struct bzs_call *call, struct bzs_function_update update) {
     struct bzs_rdb_payload payload;
     update.counts = counts_of(lua, NEW);
@@ -266,7 +273,10 @@ static bool try_change(lua_State *lua, struct bzs_call *call, void *context) {
         push_new_set(lua);
     if (!take_argument(lua, call, change) || !merge(lua, call))
         return false;
-    /* It has no version, and so only spares this interpreter the compiling when it catches up. */
+    /*
+     * The new set has no version, so it is still reloaded. Keeping it only saves compiling its libraries
+     * again.
+     */
     lua_settop(lua, NEW);
     lua_pushvalue(lua, NEW);
     lua_setfield(lua, LUA_REGISTRYINDEX, CURRENT);

@@ -1,36 +1,38 @@
 /**
  * @file
- * @brief What the commands about functions need Lua for; refused unless bzs_scripts_ensure_enabled().
+ * @brief The parts of FUNCTION and FCALL that need Lua. They fail if bzs_scripts_ensure_enabled() fails.
  *
- * Each interpreter has all libraries compiled, as of some version of the store (function_store.h), and
- * catches up before it is used. A change is made up without a lock, and again if another one came between.
+ * Each interpreter holds all libraries in compiled form, as of some version of the store (function_store.h),
+ * and reloads them before use if they are outdated. A change is prepared without a lock, and is retried if
+ * another change came first.
  */
 #ifndef BLITZDB_SERVER_FUNCTIONS_H
 #define BLITZDB_SERVER_FUNCTIONS_H
 
 #include "scripting/function_store.h"
 
-/** What FUNCTION LOAD, RESTORE or DELETE wants. */
+/** The request of FUNCTION LOAD, RESTORE or DELETE. */
 struct bzs_functions_change {
     enum { BZS_FUNCTIONS_LOAD, BZS_FUNCTIONS_RESTORE, BZS_FUNCTIONS_DELETE } kind;
-    struct bzs_slice argument; /**< code, payload or name */
-    bool replaces;             /**< libraries of the same names */
-    bool flushes;              /**< all libraries */
-    blitzdb_status status;     /**< if the database refuses it; only then no reply is written */
+    struct bzs_slice argument; /**< The code, the payload or the library's name. */
+    bool replaces;             /**< Libraries with the same names are replaced. */
+    bool flushes;              /**< All existing libraries are deleted. */
+    /** The database's error. Only if it is set, the caller has to write the reply. */
+    blitzdb_status status;
 };
 
 void bzs_functions_change(struct bzs_call *call, struct bzs_functions_change *change);
 
-/** Answers FUNCTION LIST. */
+/** Writes the reply of FUNCTION LIST. */
 void bzs_functions_list(struct bzs_call *call, struct bzs_slice pattern, bool with_code);
 
-/** Answers FCALL and FCALL_RO. */
+/** Runs FCALL or FCALL_RO and writes the reply. */
 void bzs_functions_call(struct bzs_call *call);
 
 /** Returns true if the function of this FCALL exists and has the flag `no-writes`. */
 bool bzs_functions_declares_no_writes(const struct bzs_call *call);
 
-/** Has the stored libraries compiled, and so counted. Writes no reply but an error. */
+/** Compiles the stored libraries, which also counts them. It writes a reply only on error. */
 void bzs_functions_compile(struct bzs_call *call);
 
 #endif

@@ -1,4 +1,6 @@
-/** All that a script can reach. Of LuaJIT it gets what is named here, whatever else a version of it has. */
+/**
+ * Builds the globals of scripts. Only the LuaJIT functions that are listed here are exposed, in any version.
+ */
 #include <lualib.h>
 #include <string.h>
 
@@ -8,7 +10,7 @@
 #include "scripting/standard/standard.h"
 #include "scripting/values.h"
 
-/** A table of Lua's own library. */
+/** One table of Lua's standard library, with the functions that are replaced and those that are kept. */
 struct part {
     const char *name;
     const luaL_Reg *replaced;
@@ -68,7 +70,7 @@ static void push_globals(lua_State *lua) {
     lua_setfield(lua, -2, "server");
 }
 
-/** Strings find their methods in the real table; getmetatable() shows a view with the view of it. */
+/** Strings look up their methods in the real `string` table, but getmetatable("") exposes only proxies. */
 static void protect_string_metatable(lua_State *lua, int globals) {
     lua_getfield(lua, globals, "string");
     lua_pushliteral(lua, "");
@@ -83,7 +85,7 @@ static void protect_string_metatable(lua_State *lua, int globals) {
 }
 
 void bzs_sandbox_open(lua_State *lua) {
-    /* Not luaopen_jit(), which is what starts the compiler. */
+    /* luaopen_jit() is left out, because it would start the JIT compiler. */
     static const lua_CFunction own[] = {luaopen_base, luaopen_table, luaopen_string, luaopen_math};
     for (size_t i = 0; i < sizeof(own) / sizeof(own[0]); i++) {
         lua_pushcfunction(lua, own[i]);

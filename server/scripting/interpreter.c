@@ -5,12 +5,12 @@
 #include "session/shared/shared.h"
 
 enum {
-    TICK_WORK = 1000,    /* instructions from one tick to the next */
-    TICK_WORK_SLOW = 50, /* the same while there are large blocks */
+    TICK_WORK = 1000,    /* The number of instructions between two ticks. */
+    TICK_WORK_SLOW = 50, /* The same number while large blocks exist. */
     LARGE_BYTES = 256 * 1024,
-    HUGE_BYTES = 4 * 1024 * 1024, /* to fill such a block takes a millisecond */
+    HUGE_BYTES = 4 * 1024 * 1024, /* Filling a block of this size takes a millisecond. */
     KEPT_BYTES_MAX = 32 * 1024 * 1024,
-    STACK_BYTES_MAX = 400 * 1024, /* of 1 MiB at least; commands and Lua's parser come on top */
+    STACK_BYTES_MAX = 400 * 1024, /* A thread has at least 1 MiB. Commands and Lua's parser use the rest. */
 };
 
 static void on_count(lua_State *lua, lua_Debug *where);
@@ -19,7 +19,7 @@ static bool exceeds(const struct bzs_interpreter *interpreter, size_t added_max)
     return interpreter->used > interpreter->run.used_before + added_max;
 }
 
-/** Makes the hook come as often as things stand. Allowed at any point, in the allocator too. */
+/** Sets how often the hook runs, according to the current state. It is safe even inside the allocator. */
 static void update_hook_interval(struct bzs_interpreter *interpreter) {
     int count = interpreter->large_count > 0 ? TICK_WORK_SLOW : TICK_WORK;
     if (interpreter->run.stop != NULL || exceeds(interpreter, interpreter->run.memory_max))
@@ -34,15 +34,15 @@ static void stop(struct bzs_interpreter *interpreter, const char *error) {
     update_hook_interval(interpreter);
 }
 
-/** The reply of a run that does not count is seen by nobody. */
-static void note_verdict(struct bzs_interpreter *interpreter, enum bzs_script_action verdict) {
-    if (verdict != BZS_SCRIPT_CONTINUE)
+/** Stops the script unless it may continue. If the run is restarted, this error reply is discarded. */
+static void apply_action(struct bzs_interpreter *interpreter, enum bzs_script_action action) {
+    if (action != BZS_SCRIPT_CONTINUE)
         stop(interpreter, "ERR Script killed by user with SCRIPT KILL...");
 }
 
 static void offload(struct bzs_interpreter *interpreter) {
     if (interpreter->run.execution != NULL)
-        note_verdict(interpreter, bzs_execution_yield(interpreter->run.execution));
+        apply_action(interpreter, bzs_execution_yield(interpreter->run.execution));
 }
 
 static void poison(struct bzs_interpreter *interpreter, const char *error) {
@@ -50,9 +50,9 @@ static void poison(struct bzs_interpreter *interpreter, const char *error) {
     stop(interpreter, error);
 }
 
-void bzs_lua_check_stop(lua_State *lua, enum bzs_script_action verdict) {
+void bzs_lua_check_stop(lua_State *lua, enum bzs_script_action action) {
     struct bzs_interpreter *interpreter = bzs_interpreter_of(lua);
-    note_verdict(interpreter, verdict);
+    apply_action(interpreter, action);
     if (interpreter->run.stop != NULL) {
         lua_pushnil(lua);
         lua_error(lua);
@@ -66,7 +66,7 @@ static void tick(lua_State *lua, struct bzs_interpreter *interpreter) {
         offload(interpreter);
         bzs_lua_check_stop(lua, BZS_SCRIPT_CONTINUE);
         lua_gc(lua, LUA_GCCOLLECT, 0);
-        /* With less room than this it would do nothing but collect. */
+        /* With less free memory than this, the script would spend all its time collecting. */
         if (exceeds(interpreter, run->memory_max - run->memory_max / 16))
             poison(interpreter, BZS_SCRIPT_TOO_LARGE);
     }
@@ -101,7 +101,7 @@ void bzs_lua_limit_time(lua_State *lua, int64_t limit_ms, const char *error) {
     run->timeout_error = error;
 }
 
-/** Looks at an allocation that is large or beyond the limit, and has been counted already. */
+/** Decides on an allocation that is large or exceeds the limit. `used` already includes it. */
 static __attribute__((cold)) bool check_allocation(struct bzs_interpreter *interpreter, size_t old_size,
                                                    size_t size) {
     if (size > old_size && exceeds(interpreter, 2 * interpreter->run.memory_max)) {
@@ -135,8 +135,10 @@ static void *allocate(void *context, void *block, size_t old_size, size_t size) 
 #endif
 #if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__) || __has_feature(address_sanitizer) ||     \
     __has_feature(thread_sanitizer)
-/** Sanitizers know the blocks of malloc() only. Tests make realloc() fail, which lua_newstate() does not
- * survive. */
+/**
+ * Sanitizers track only blocks from malloc(). Tests make realloc() fail, which lua_newstate() does not
+ * survive, so reallocarray() is used until the state exists.
+ */
 static void *allocate_with_malloc(void *lua, void *block, size_t old_size, size_t size) {
     (void)old_size;
     if (size > 0)
@@ -201,7 +203,7 @@ struct bzs_interpreter *bzs_interpreter_acquire(struct bzs_call *call) {
     return interpreter;
 }
 
-/** Only a great change is told: the sum is shared by all threads. */
+/** Updates the total only after a large change, because all threads share it. */
 static void report(struct bzs_interpreter *interpreter, struct bzs_scripts *scripts) {
     size_t used = interpreter->used, reported = interpreter->reported;
     if (used > reported + reported / 4 || used < reported / 2) {

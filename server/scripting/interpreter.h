@@ -1,12 +1,13 @@
 /**
  * @file
- * @brief An interpreter from inside: its memory, and how what runs in it is stopped.
+ * @brief The internals of a Lua interpreter: its memory limit, and how a running script is stopped.
  *
- * LuaJIT's compiler is never started, so a hook counts every instruction. To *stop* is to raise an error at
- * each further instruction and each call of a command: whatever catches one meets the next.
+ * LuaJIT's compiler is never started, so a hook can count every instruction. A stopped script gets an error
+ * at each further instruction and command call, so it cannot continue by catching the error.
  *
- * Beyond its limit a script gets memory still, and is stopped at its next instruction unless collecting the
- * garbage helps. Only beyond twice the limit is an allocation refused; that interpreter is not used again.
+ * A script that exceeds its memory limit still gets its allocation. It is stopped at the next instruction,
+ * unless garbage collection frees enough. An allocation is refused only beyond twice the limit, and that
+ * interpreter is not used again.
  */
 #ifndef BLITZDB_SERVER_INTERPRETER_H
 #define BLITZDB_SERVER_INTERPRETER_H
@@ -15,53 +16,55 @@
 #include "scripting/state.h"
 #include "session/dispatch/execution.h"
 
-/** Places in the registry; luaL_ref() uses none below 0. */
+/** Keys in the Lua registry. luaL_ref() uses no negative keys. */
 enum bzs_lua_registry_key {
-    BZS_LUA_GLOBALS = -1,   /**< the table behind their view */
-    BZS_LUA_BY_DIGEST = -2, /**< compiled scripts */
-    BZS_LUA_BY_TEXT = -3,   /**< the same ones */
+    BZS_LUA_GLOBALS = -1,   /**< The real table of globals, which scripts see through a proxy. */
+    BZS_LUA_BY_DIGEST = -2, /**< The compiled scripts, keyed by digest. */
+    BZS_LUA_BY_TEXT = -3,   /**< The compiled scripts, keyed by text. */
 
 };
 
-/** What ends with one use of an interpreter. */
+/** The state that lasts for one use of an interpreter. */
 struct bzs_lua_run {
     struct bzs_server *server;
-    void *task;                      /**< of invoke.c */
-    struct bzs_execution *execution; /**< NULL: no command can be called */
-    const char *stop;                /**< the error reply with which it is stopped; NULL: it goes on */
-    uintptr_t stack_end;             /**< the C stack may grow down to here */
-    size_t used_before, memory_max;  /**< bytes at the beginning, and how many may be added */
-    int64_t deadline_ms;             /**< in the thread's processor time; 0: none */
+    void *task;                      /**< The current task of invoke.c. */
+    struct bzs_execution *execution; /**< NULL if no command may be called. */
+    /** The error reply of a stopped script, or NULL while it may continue. */
+    const char *stop;
+    uintptr_t stack_end;            /**< The lowest address that the C stack may reach. */
+    size_t used_before, memory_max; /**< The bytes in use at the start, and how many more are allowed. */
+    int64_t deadline_ms;            /**< A deadline in the thread's CPU time, or 0 for none. */
     const char *timeout_error;
-    uint64_t random; /**< 48 bits, and one above them once they are set */
+    uint64_t random; /**< The 48-bit state of math.random(). Bit 48 is set once it is seeded. */
     bool speaks_resp3;
 };
 
-/** An interpreter. */
 struct bzs_interpreter {
     lua_State *lua;
-    lua_Alloc allocate; /**< LuaJIT's own allocator, which gives all back when the state is closed */
+    lua_Alloc allocate; /**< LuaJIT's own allocator, which frees everything when the state is closed. */
     void *heap;
-    size_t used, reported; /**< bytes, and what bzs_scripts knows of them */
-    size_t large_count;    /**< blocks with which one instruction may take long */
-    size_t work;           /**< of C since the last tick */
-    bool is_poisoned;      /**< ran out of memory */
+    size_t used, reported; /**< The bytes in use, and the value last added to bzs_scripts. */
+    size_t large_count;    /**< The number of blocks so large that one instruction may be slow. */
+    size_t work;           /**< The work done in C since the last tick. */
+    bool is_poisoned;      /**< It ran out of memory, and must not be used again. */
     uint64_t run_number, cache_epoch;
     struct bzs_lua_run run;
 };
 
-/** Takes an idle interpreter or makes one, with nothing in it yet; NULL: the error reply is written. */
+/**
+ * Takes an idle interpreter, or creates an empty one. On failure it writes the error reply and returns NULL.
+ */
 struct bzs_interpreter *bzs_interpreter_acquire(struct bzs_call *call);
 void bzs_interpreter_release(struct bzs_interpreter *interpreter, struct bzs_call *call);
 
-/** The interpreter of a state or coroutine. */
+/** Returns the interpreter that a Lua state or coroutine belongs to. */
 static inline struct bzs_interpreter *bzs_interpreter_of(lua_State *lua) {
     void *interpreter = NULL;
     lua_getallocf(lua, &interpreter);
     return interpreter;
 }
 
-/** Raises if the verdict, or anything before it, stops the script. */
-void bzs_lua_check_stop(lua_State *lua, enum bzs_script_action verdict);
+/** Raises an error if `action` or an earlier event has stopped the script. */
+void bzs_lua_check_stop(lua_State *lua, enum bzs_script_action action);
 
 #endif

@@ -14,10 +14,10 @@ struct task {
     void *context;
     bool is_done;
     struct bzs_lua_target target;
-    char location[96]; /* ", on @user_script:1.", once an error was raised there */
+    char location[96]; /* The position of an error, such as ", on @user_script:1.". */
 };
 
-/** The error handler: notes the line while the stack is still there. */
+/** The error handler, which records the line before the Lua stack is unwound. */
 static int locate(lua_State *lua) {
     enum { LEVELS_MAX = 8 };
     struct task *task = bzs_interpreter_of(lua)->run.task;
@@ -38,7 +38,7 @@ static int run_task(lua_State *lua) {
     return 0;
 }
 
-/** Turns what was raised into the text of its error reply. */
+/** Converts an error value to the text of its reply. */
 static int describe(lua_State *lua) {
     if (!lua_istable(lua, 1))
         lua_pushfstring(lua, "ERR %s", bzs_lua_push_text_of(lua, 1));
@@ -47,7 +47,10 @@ static int describe(lua_State *lua) {
     return 1;
 }
 
-/** These three lie at the bottom of the stack: outside of a protected call nothing may be allocated. */
+/**
+ * These three functions stay at the bottom of the stack. Pushing them later would allocate, which is not
+ * allowed outside a protected call.
+ */
 enum { LOCATE = 1, RUN_TASK, DESCRIBE };
 
 static int init_state(lua_State *lua) {
@@ -148,7 +151,7 @@ static bool invoke(lua_State *lua, struct bzs_call *call, void *context) {
     const struct invocation *invocation = context;
     struct bzs_lua_run *run = &bzs_interpreter_of(lua)->run;
     struct task *task = run->task;
-    if (invocation->is_function) { /* it must not see those of the last script */
+    if (invocation->is_function) { /* A function must not see KEYS and ARGV of the previous script. */
         lua_settop(lua, 2);
         set_arguments(lua);
     }
@@ -180,7 +183,7 @@ bool bzs_lua_declares_no_writes(const struct bzs_call *call, bzs_lua_work find) 
     struct bzs_call probe = *call;
     probe.reply = &ignored;
     (void)bzs_lua_with_interpreter(&probe, find,
-                                   &target); /* the command reports an error itself when it runs */
+                                   &target); /* The command reports any error itself when it runs. */
     bzs_reply_deinit(&ignored);
     return (target.flags & BZS_SCRIPT_NO_WRITES) != 0;
 }

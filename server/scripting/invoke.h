@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Runs Lua for a command: scripts and functions alike.
+ * @brief Runs Lua code for a command, for both scripts and functions.
  */
 #ifndef BLITZDB_SERVER_INVOKE_H
 #define BLITZDB_SERVER_INVOKE_H
@@ -8,27 +8,30 @@
 #include "scripting/scripts.h"
 #include "scripting/state.h"
 
-/** Work with an interpreter whose stack is empty; it may raise. False: it has written an error reply. */
+/**
+ * A callback that uses an interpreter with an empty stack, and may raise. If it returns false, it has written
+ * an error reply.
+ */
 typedef bool (*bzs_lua_work)(lua_State *lua, struct bzs_call *call, void *context);
 
 /**
- * Does work with any of the server's interpreters, in which no command can be called. What it puts into the
- * registry is there the next time that this interpreter is met, which may be never.
- * @return false: the error reply is written
+ * Calls `work` with any of the server's interpreters. No command can be called from it. Values that it puts
+ * into the registry stay in that interpreter, which may never be used again. Returns false if an error reply
+ * was written.
  */
 bool bzs_lua_with_interpreter(struct bzs_call *call, bzs_lua_work work, void *context);
 
-/** What is about to run. */
+/** The script or function that is about to run. */
 struct bzs_lua_target {
     unsigned flags;   /**< ::bzs_script_flags */
-    const char *name; /**< for errors; has to last as long as the run */
+    const char *name; /**< The name for error replies. It must stay valid during the run. */
 };
 
 /**
- * Runs a command of the form `NAME WHAT numkeys key... arg...`, whose `numkeys` is checked by the end of
- * `find`, and writes its reply. `find` pushes the function to run and fills its context, a bzs_lua_target; it
- * is called for each run of the execution. A function gets keys and arguments as parameters, a script as KEYS
- * and ARGV.
+ * Runs a command of the form `NAME WHAT numkeys key... arg...` and writes its reply. `find` is called for
+ * each run of the script execution. It pushes the Lua function, and fills the ::bzs_lua_target that it gets
+ * as its context. `numkeys` must have been validated when it returns. A function gets the keys and arguments
+ * as parameters, and a script gets them as KEYS and ARGV.
  */
 void bzs_lua_invoke(struct bzs_call *call, bzs_lua_work find, bool is_function);
 

@@ -1,9 +1,9 @@
-/** Views of tables; see sandbox.h. */
+/** Read-only proxies for tables; see sandbox.h. */
 #include "scripting/sandbox.h"
 
 #define READONLY "Attempt to modify a readonly table"
 
-/** No script can reach this function, so it is also what a view is known by. */
+/** Scripts cannot access this function, so it also identifies a table as a proxy. */
 static int refuse_write(lua_State *lua) {
     return luaL_error(lua, READONLY);
 }
@@ -22,7 +22,7 @@ void bzs_lua_make_readonly(lua_State *lua) {
     lua_setfield(lua, -2, "__index");
     lua_pushcfunction(lua, refuse_write);
     lua_setfield(lua, -2, "__newindex");
-    lua_pushvalue(lua, -2); /* getmetatable() answers the view itself */
+    lua_pushvalue(lua, -2); /* getmetatable() returns the proxy itself. */
     lua_setfield(lua, -2, "__metatable");
     lua_setmetatable(lua, -2);
     lua_replace(lua, -2);

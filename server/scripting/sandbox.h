@@ -1,31 +1,36 @@
 /**
  * @file
- * @brief What a script can reach, and that it can change none of it.
+ * @brief The sandbox, which limits what a script can access and prevents it from changing shared state.
  *
- * Scripts never hold a table that outlives them, only a *view* of it: an empty table whose locked metatable
- * reads from the real one and refuses to write. LUA_GLOBALSINDEX is such a view.
+ * A script never gets a table that outlives it, but only a read-only proxy. The proxy is an empty table whose
+ * protected metatable reads from the real table and refuses writes. LUA_GLOBALSINDEX is such a proxy.
  */
 #ifndef BLITZDB_SERVER_SANDBOX_H
 #define BLITZDB_SERVER_SANDBOX_H
 
 #include "scripting/state.h"
 
-/** Gives a new state its globals. */
+/** Creates the globals of a new Lua state. */
 void bzs_sandbox_open(lua_State *lua);
 
-/** Replaces the table at the top of the stack by a view of it. */
+/** Replaces the table on top of the stack by a read-only proxy for it. */
 void bzs_lua_make_readonly(lua_State *lua);
 
-/** The same for a table of globals: to read a name that it lacks is an error. */
+/** Does the same for a table of globals. Reading a name that the table lacks raises an error. */
 void bzs_lua_make_globals_readonly(lua_State *lua);
 
-/** Pushes the table behind the view at `index`; false, and nothing pushed, if that is no view. */
+/**
+ * Pushes the real table of the proxy at `index`. If that is not a proxy, it pushes nothing and returns false.
+ */
 bool bzs_lua_push_proxied(lua_State *lua, int index);
 
-/** Raises unless argument `index` is a table, and no view. */
+/** Raises an error unless argument `index` is a table and not a proxy. */
 void bzs_lua_check_writable(lua_State *lua, int index);
 
-/** Pushes the function that a text is, never bytecode, or else the compiler's message and answers false. */
+/**
+ * Compiles source text, never bytecode, and pushes the function. On failure it pushes the compiler's message
+ * and returns false.
+ */
 bool bzs_lua_compile(lua_State *lua, struct bzs_slice text, const char *name);
 
 #endif

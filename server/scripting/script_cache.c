@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/** What a script counts for beside its text: its entry, and the least that it takes when compiled. */
+/** The bytes that are charged for a script besides its text: its entry and its minimum compiled size. */
 enum { OVERHEAD_BYTES = 512 };
 
 struct script {
@@ -62,7 +62,7 @@ static void remove_oldest(struct bzs_script_cache *cache, struct bzs_link *list,
     }
 }
 
-/** Begins an epoch with so many bytes at most; returns how many scripts had to go. */
+/** Begins a new epoch and evicts scripts down to `bytes_max`. Returns the number of evicted scripts. */
 static size_t begin_epoch(struct bzs_script_cache *cache, size_t bytes_max) {
     size_t count = cache->count;
     cache->epoch++;
@@ -94,7 +94,7 @@ bool bzs_script_cache_add(struct bzs_script_cache *cache, const char *digest, st
     pthread_mutex_lock(&cache->mutex);
     struct script *script = find(cache, digest);
     if (script == NULL) {
-        script = insert(cache, digest, text); /* in no list yet, so it stays */
+        script = insert(cache, digest, text); /* It is in no LRU list yet, so it cannot be evicted below. */
         if (cache->added_bytes > epoch_bytes || cache->bytes > bytes_max)
             cache->evicted += begin_epoch(cache, bytes_max - epoch_bytes);
     }

@@ -1,10 +1,11 @@
 /**
  * @file
- * @brief The texts of scripts by their digests, up to a size. From any thread.
+ * @brief The script cache, which maps SHA-1 digests to script texts up to a size limit. Any thread may call
+ * it.
  *
- * Interpreters keep what they have compiled until `epoch` changes, so a script that is in use comes here once
- * an epoch: that is also how the cache learns what is in use. What EVAL brought is evicted before what SCRIPT
- * LOAD did.
+ * Interpreters keep their compiled scripts until `epoch` changes. A script that is in use is therefore read
+ * from this cache once per epoch, which is how the cache tracks recent use. Scripts from EVAL are evicted
+ * before scripts from SCRIPT LOAD.
  */
 #ifndef BLITZDB_SERVER_SCRIPT_CACHE_H
 #define BLITZDB_SERVER_SCRIPT_CACHE_H
@@ -17,28 +18,29 @@
 #include "base/map.h"
 #include "base/slice.h"
 
-/** Hexadecimal digits of a SHA-1; their case does not matter. */
+/** The number of hexadecimal digits in a SHA-1 digest. Their case does not matter. */
 enum { BZS_DIGEST_SIZE = 40 };
 
-/** The cache. */
 struct bzs_script_cache {
     struct bzs_hash_key key;
-    pthread_mutex_t mutex; /**< guards all below; what is atomic may be read without it */
+    pthread_mutex_t mutex; /**< It guards the fields below. Atomic fields may be read without it. */
     struct bzs_map texts;
-    struct bzs_link evaluated, loaded; /**< the one used last is the last */
-    size_t added_bytes;                /**< in this epoch */
-    _Atomic uint64_t epoch;            /**< never 0 */
+    struct bzs_link evaluated, loaded; /**< LRU lists, with the most recently used script last. */
+    size_t added_bytes;                /**< The bytes added in this epoch. */
+    _Atomic uint64_t epoch;            /**< It is never 0. */
     _Atomic size_t count, bytes, evicted;
 };
 
 void bzs_script_cache_init(struct bzs_script_cache *cache);
 void bzs_script_cache_deinit(struct bzs_script_cache *cache);
 
-/** Adds a script, and evicts others as `bytes_max` demands; false: no memory. */
+/** Adds a script, and evicts others to stay within `bytes_max`. Returns false if memory ran out. */
 bool bzs_script_cache_add(struct bzs_script_cache *cache, const char *digest, struct bzs_slice text,
                           bool is_loaded, size_t bytes_max);
 
-/** The size of a script, SIZE_MAX if it is not there. Its text is copied if `capacity` suffices. */
+/**
+ * Returns the size of a script, or SIZE_MAX if it is not cached. The text is copied if `capacity` is enough.
+ */
 size_t bzs_script_cache_read(struct bzs_script_cache *cache, struct bzs_slice digest, char *text_out,
                              size_t capacity);
 

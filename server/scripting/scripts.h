@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Scripts as commands see them, with or without Lua in the program.
+ * @brief The interface between the script commands and the interpreters. It exists even in a build without
+ * Lua.
  */
 #ifndef BLITZDB_SERVER_SCRIPTS_H
 #define BLITZDB_SERVER_SCRIPTS_H
@@ -15,54 +16,58 @@
 
 struct bzs_interpreter;
 
-/** Interpreters that wait for one worker; side threads share those of the first. */
+/** The most idle interpreters per worker. Pool threads share those of the first worker. */
 enum { BZS_IDLE_MAX = 3 };
 
-/** What a server has from its first script on. */
+/** The scripting state of a server, which is created for its first script. */
 struct bzs_scripts {
     struct bzs_script_cache cache;
-    _Atomic size_t interpreter_bytes; /**< roughly, and as they were after their last scripts */
-    /** Set by who makes an interpreter. */
+    /** The approximate memory of all interpreters, as of their last scripts. */
+    _Atomic size_t interpreter_bytes;
+    /** It is set when an interpreter is created, so that this module needs no Lua. */
     void (*_Atomic destroy_interpreter)(struct bzs_interpreter *interpreter);
     struct bzs_idle {
         _Alignas(64) _Atomic(struct bzs_interpreter *) interpreters[BZS_IDLE_MAX];
     } idle[BZS_THREADS_MAX];
 };
 
-/** What a script says of itself in its first line, or a function when it is registered. */
+/** The flags that a script declares in its shebang line, or a function when it is registered. */
 enum bzs_script_flags {
     BZS_SCRIPT_NO_WRITES = 1 << 0,
     BZS_SCRIPT_ALLOW_OOM = 1 << 1,
     BZS_SCRIPT_ALLOW_STALE = 1 << 2,
     BZS_SCRIPT_NO_CLUSTER = 1 << 3,
     BZS_SCRIPT_ALLOW_CROSS_SLOT_KEYS = 1 << 4,
-    BZS_SCRIPT_UNDECLARED = 1 << 5, /**< has no such line, and is judged by what it does */
+    /** The script has no shebang line, so each command that it calls is checked instead. */
+    BZS_SCRIPT_UNDECLARED = 1 << 5,
 };
 
-/** The names of the flags, by the numbers of their bits; ends with NULL. */
+/** The names of the flags, indexed by bit number and ending with NULL. */
 extern const char *const bzs_script_flag_names[];
 
-/** The flag of this name; 0: there is none. */
+/** Returns the flag with this name, or 0 if there is none. */
 unsigned bzs_script_flag(struct bzs_slice name);
 
-/** Sees to it that the server has its `scripts`. False, with the error reply, if the program was built
- * without Lua, scripts are turned off, or there is no memory. */
+/**
+ * Creates `server->scripts` if necessary. It writes an error reply and returns false if the server was built
+ * without Lua, if scripts are disabled, or if memory ran out.
+ */
 bool bzs_scripts_ensure_enabled(struct bzs_call *call);
 
-/** What INFO and MEMORY tell. */
+/** The statistics for INFO and MEMORY. */
 struct bzs_script_stats {
     size_t interpreter_bytes, cache_bytes, cached, evicted;
 };
 
 struct bzs_script_stats bzs_scripts_stats(const struct bzs_server *server);
 
-/** Runs and answers EVAL or EVALSHA, whose `numkeys` was checked. */
+/** Runs EVAL or EVALSHA and writes the reply. The caller has validated `numkeys`. */
 void bzs_script_run(struct bzs_call *call, bool is_digest);
 
 /** Returns true if the script of this EVAL or EVALSHA exists and has the flag `no-writes`. */
 bool bzs_script_declares_no_writes(const struct bzs_call *call, bool is_digest);
 
-/** Does and answers SCRIPT LOAD. */
+/** Runs SCRIPT LOAD and writes the reply. */
 void bzs_script_load(struct bzs_call *call);
 
 #endif

@@ -1,10 +1,10 @@
 /**
  * @file
- * @brief An interpreter of Lua, as the C functions see it that scripts call.
+ * @brief The helpers for C functions that Lua scripts call.
  *
- * Every call of Lua that allocates or runs Lua may raise an error, which unwinds the C stack: across such a
- * call hold no lock, and no memory but Lua's own (lua_newuserdata()). Nothing has a finalizer. An interpreter
- * serves one script after the other, on any thread, one at a time.
+ * Any Lua call that allocates or runs Lua code may raise an error, which unwinds the C stack. Across such a
+ * call, hold no lock and no memory other than Lua's own (lua_newuserdata()). No object has a finalizer. An
+ * interpreter runs one script at a time, and may move between threads from one script to the next.
  */
 #ifndef BLITZDB_SERVER_STATE_H
 #define BLITZDB_SERVER_STATE_H
@@ -16,30 +16,29 @@
 
 #include "base/slice.h"
 
-/** Most values that a C function may have on its stack. */
+/** The maximum number of values on the stack of a C function. */
 enum { BZS_LUA_VALUES_MAX = 8000 };
 
 /**
- * Says that C has done as much work as so many instructions of Lua. Raises if the script has to stop, or has
- * used up its share of the C stack: for every loop and recursion whose length a script chooses.
+ * Counts work done in C as this many Lua instructions. It raises an error if the script has to stop or has
+ * used up its share of the C stack. Call it in every loop and recursion whose length a script controls.
  */
 void bzs_lua_count_work(lua_State *lua, size_t work);
 
-/** A number that is new for each script: what a library lets a script set ends when it changes. */
+/** Returns a number that changes with each script. A library resets its settings when the number changes. */
 uint64_t bzs_lua_run_number(lua_State *lua);
 
-/** Stops what runs with this error reply, a constant text, if it still runs after so much processor time; 0:
- * never. */
+/** Stops the running code after `limit_ms` of CPU time, with a constant error text. 0 means no limit. */
 void bzs_lua_limit_time(lua_State *lua, int64_t limit_ms, const char *error);
 
-/** Argument `index`, which has to be a string or a number. */
+/** Returns argument `index`, and raises an error unless it is a string or a number. */
 static inline struct bzs_slice bzs_lua_check_text(lua_State *lua, int index) {
     struct bzs_slice text;
     text.data = luaL_checklstring(lua, index, &text.size);
     return text;
 }
 
-/** A number without its fraction; INT64_MIN if there is no such integer, as processors of Intel have it. */
+/** Truncates a number to an integer. A result out of range becomes INT64_MIN, as on x86-64. */
 static inline int64_t bzs_lua_truncate(lua_Number number) {
     return number >= -0x1p63 && number < 0x1p63 ? (int64_t)number : INT64_MIN;
 }

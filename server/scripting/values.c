@@ -26,7 +26,7 @@ bool bzs_lua_push_field(lua_State *lua, int table, const char *name, int type) {
     return false;
 }
 
-/** LuaJIT rounds a last half up, the C library to the even digit. */
+/** Uses the C library, which rounds a tie to the even digit as Redis does. LuaJIT rounds it up. */
 static void push_number_text(lua_State *lua, lua_Number number) {
     char text[BZS_DOUBLE_SIZE];
     int64_t whole = bzs_lua_truncate(number);
@@ -53,7 +53,7 @@ const char *bzs_lua_push_text_of(lua_State *lua, int index) {
     return lua_tostring(lua, -1);
 }
 
-/* From a reply to Lua. Each function returns where the next reply begins. */
+/* Conversion from a reply to Lua. Each function returns the start of the next reply. */
 
 static const char *push_reply(lua_State *lua, const char *at);
 
@@ -78,7 +78,7 @@ static const char *push_aggregate(lua_State *lua, char kind, int count, const ch
     return at;
 }
 
-/** A reply whose first line is a number. */
+/** Pushes a reply whose first line is a number. */
 static const char *push_counted(lua_State *lua, char kind, int64_t count, const char *at) {
     if (kind == ':') {
         lua_pushnumber(lua, (lua_Number)count);
@@ -127,19 +127,20 @@ void bzs_lua_push_reply(lua_State *lua, struct bzs_slice reply_bytes) {
     push_reply(lua, reply_bytes.data);
 }
 
-/* From Lua to a reply. Each function is about the value at the top, and may leave others above it. */
+/* Conversion from Lua to a reply. Each function writes the value on top of the stack, and may push others. */
 
 struct writer {
     lua_State *lua;
     struct bzs_reply *reply;
-    uint64_t end_max; /* a small table that has another one many times over is a large reply */
+    /* A size limit, because a small table that refers to another many times gives a large reply. */
+    uint64_t end_max;
     int depth;
     bool has_booleans;
 };
 
 static void write_and_pop(struct writer *writer);
 
-/** Writes a text with blanks for its line ends, and then one. */
+/** Writes a text with its line breaks replaced by spaces, followed by CRLF. */
 static void write_line(struct bzs_reply *reply, struct bzs_slice text) {
     bzs_reply_raw(reply, text.data, text.size);
     for (size_t i = reply->size - text.size; !reply->failed && i < reply->size; i++)
@@ -163,7 +164,7 @@ static void write_big_number(struct writer *writer) {
     write_line(writer->reply, text);
 }
 
-/** Pushes format and text, if the table is a verbatim string. */
+/** Pushes the format and the text if the table represents a verbatim string. */
 static bool push_verbatim(lua_State *lua, int table) {
     int inner = lua_gettop(lua) + 1;
     return bzs_lua_push_field(lua, table, "verbatim_string", LUA_TTABLE) &&
@@ -188,7 +189,8 @@ static void write_verbatim(struct writer *writer) {
 static void write_entries(struct writer *writer, bool has_values) {
     lua_State *lua = writer->lua;
     int table = lua_gettop(lua), count = 0;
-    lua_newtable(lua); /* a copy: a weak table may lose members once their number is written */
+    /* The entries are copied, because a weak table may lose some after their count is written. */
+    lua_newtable(lua);
     for (lua_pushnil(lua); lua_next(lua, table) != 0; count += 2) {
         bzs_lua_count_work(lua, VALUE_WORK);
         lua_rawseti(lua, table + 1, count + 2);
@@ -220,7 +222,9 @@ static void write_array(struct writer *writer, int table) {
     }
 }
 
-/** False if a look at a short table shows that it has numbers for keys: cheaper than to ask for each name. */
+/**
+ * Returns false if the table is short and has only numeric keys. That is faster than looking up each name.
+ */
 static bool may_have_names(lua_State *lua, int table) {
     enum { PROBES_MAX = 8 };
     lua_pushnil(lua);
@@ -232,7 +236,7 @@ static bool may_have_names(lua_State *lua, int table) {
     return false;
 }
 
-/** False: the table is none of those that stand for another kind of reply than an array. */
+/** Writes a table that represents a reply other than an array. Returns false for any other table. */
 static bool write_named(struct writer *writer, int table) {
     lua_State *lua = writer->lua;
     if (bzs_lua_push_field(lua, table, "err", LUA_TSTRING))

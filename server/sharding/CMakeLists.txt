@@ -1,4 +1,4 @@
-# Several groups that share the slots: who has which, and how they move.
+# Sharding: the slot map, gossip between shards, command routing and slot migration.
 target_sources(
     blitzdb_server_core
     PRIVATE slot.c

@@ -7,9 +7,9 @@
 #include "sharding/gossip.h"
 #include "sharding/migration.h"
 
-enum { INBOX_BYTES_MAX = 16 << 20 }; /* beyond this, notes are dropped */
+enum { INBOX_BYTES_MAX = 16 << 20 }; /* Further messages are dropped. */
 
-/* ---- Orders ---- */
+/* ---- Operator requests ---- */
 
 static bool meet(struct bzs_leader *leader, const char *address) {
     struct bzs_slot_map *map = &leader->map;
@@ -72,7 +72,7 @@ bool bzs_cluster_submit(struct bzs_cluster *cluster, struct bzs_cluster_request 
 
 /* ---- The thread ---- */
 
-/** False if there is nothing to do, or it cannot be done now. */
+/** Does one round of the leader's work. Returns false if the thread should sleep before the next one. */
 static bool work(struct bzs_leader *leader) {
     const struct bzs_slot_map *map = &leader->map;
     bzs_gossip_tick(leader);
@@ -204,7 +204,7 @@ void bzs_cluster_topology(struct bzs_cluster *cluster, struct bzs_topology *topo
     topology_out->migrated_keys = cluster->migrated_keys;
     pthread_mutex_unlock(&cluster->mutex);
     bzs_raft_status_view(cluster->host.raft_status, view);
-    if (view->count == 0) { /* it waits for its group */
+    if (view->count == 0) { /* This member has not joined its Raft group yet. */
         view->peers[view->count++] = (struct bzs_raft_peer){.id = view->id};
         snprintf(view->peers[0].address, BZS_MEMBER_ADDRESS_SIZE, "%s", cluster->host.config->group.address);
     }

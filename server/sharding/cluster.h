@@ -1,8 +1,9 @@
 /**
  * @file
- * @brief The group as one of several that share the slots: a thread that talks to the others and moves keys.
+ * @brief Makes a Raft group one shard of a cluster. The cluster thread gossips with the other shards
+ * (gossip.h) and migrates slots (migration.h).
  *
- * What commands have to ask stands in router.h. Any thread may call.
+ * Commands ask router.h whether their keys belong to this shard. Any thread may call these functions.
  */
 #ifndef BLITZDB_SERVER_CLUSTER_H
 #define BLITZDB_SERVER_CLUSTER_H
@@ -11,34 +12,38 @@
 
 struct bzs_cluster;
 
-/** Before the group starts. NULL: no memory. */
+/** Creates the cluster before the Raft group starts. Returns NULL if memory ran out. */
 struct bzs_cluster *bzs_cluster_create(const struct bzs_cluster_host *host);
-/** After the group has stopped; NULL does nothing. */
+/** Destroys the cluster after the Raft group has stopped. It accepts NULL. */
 void bzs_cluster_destroy(struct bzs_cluster *cluster);
 
-/** Starts the thread, once the group runs. */
+/** Starts the cluster thread. The Raft group must be running. */
 bool bzs_cluster_start(struct bzs_cluster *cluster, struct bzs_group_thread *group);
-/** Ends it, while group and workers still exist. It may be repeated; NULL does nothing. */
+/** Stops the thread, while the Raft group and the workers still exist. It accepts NULL and repeated calls. */
 void bzs_cluster_stop(struct bzs_cluster *cluster);
 
-/** The standing has changed, as ::bzs_member_host tells it. */
+/** Reports that the Raft status has changed. See ::bzs_member_host for `is_progress_only`. */
 void bzs_cluster_notify(struct bzs_cluster *cluster, bool is_progress_only);
-/** Takes a note of the kind ::BZS_BUS_SLOTS. */
+/** Queues a received message of the kind ::BZS_BUS_SLOTS for the cluster thread. */
 void bzs_cluster_receive(struct bzs_cluster *cluster, struct bzs_slice message);
 
-/** Sends a note to all members of the other groups. */
+/** Sends a message to all members of all other shards. */
 void bzs_cluster_broadcast(struct bzs_cluster *cluster, enum bzs_bus_kind kind, struct bzs_slice message);
 
-/** Waits until it is carried out, or a move has begun. False: see its error. In no worker. */
+/**
+ * Passes an operator's request to the cluster thread, and waits until it is done or the migration has begun.
+ * On failure it returns false and fills the request's `error`. A worker thread must not call it.
+ */
 bool bzs_cluster_submit(struct bzs_cluster *cluster, struct bzs_cluster_request *request);
 
-/** All that clients are told. Too large for a stack. */
+/** A copy of the state that the CLUSTER subcommands report. It is too large for the stack. */
 struct bzs_topology {
     struct bzs_group_view view;
     const char *migration_state;
     uint64_t migrated_keys;
     char migration_error[BZS_CLUSTER_ERROR_SIZE];
-    struct bzs_slot_map map; /**< with the members of the view; without a leader this one stands first */
+    /** This shard's members are taken from `view`. If there is no leader, this member is first. */
+    struct bzs_slot_map map;
 };
 
 void bzs_cluster_topology(struct bzs_cluster *cluster, struct bzs_topology *topology_out);

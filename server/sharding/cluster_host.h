@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief What the server gives its cluster: a place to work in, and orders.
+ * @brief The interface between the cluster thread and its server: resources, callbacks and operator requests.
  */
 #ifndef BLITZDB_SERVER_CLUSTER_HOST_H
 #define BLITZDB_SERVER_CLUSTER_HOST_H
@@ -8,28 +8,33 @@
 #include "raft/group/group.h"
 #include "sharding/slot_map.h"
 
-/** What a cluster works with; borrowed. */
+/** The resources and callbacks that the server provides. All pointers are borrowed. */
 struct bzs_cluster_host {
     struct bzs_config *config;
     struct bzs_messages *messages;
     struct bzs_raft_status *raft_status;
     blitzdb *db;
-    /** Has commands that were put off, and blocked ones, routed again. If slots were lost, what clients have
-     * cached is void. */
+    /**
+     * Makes the server route postponed and blocked commands again. If slots were lost, it also invalidates
+     * the caches of clients.
+     */
     void (*on_routing_changed)(void *user, bool has_lost_slots);
-    /** With `begins`, calls all workers. Tells whether each has been between two commands since then. */
+    /**
+     * A barrier across the worker threads, which a call with `begins` starts. Returns true once every worker
+     * has been between two commands since then.
+     */
     bool (*worker_barrier)(void *user, bool begins);
-    /** The attachment with the libraries of functions was replaced. */
+    /** Reports that the stored function libraries were replaced. */
     void (*on_functions_changed)(void *user);
     void *user;
 };
 
 enum { BZS_CLUSTER_ERROR_SIZE = 160 };
 
-/** What an operator asks of a leader. */
+/** An operator's CLUSTER MEET, MOVE or FORGET, which the leader executes. */
 struct bzs_cluster_request {
     enum { BZS_CLUSTER_MEET, BZS_CLUSTER_MOVE, BZS_CLUSTER_FORGET } kind;
-    char address[BZS_MEMBER_ADDRESS_SIZE]; /**< of any member of the other group, in full */
+    char address[BZS_MEMBER_ADDRESS_SIZE]; /**< The full address of any member of the other shard. */
     struct bzs_slot_range slots;
     bool is_over;
     char error[BZS_CLUSTER_ERROR_SIZE];

@@ -19,7 +19,7 @@ static struct bzs_slice take_slice(struct bzs_rdb_cursor *from) {
     return bzs_rdb_take_bytes(from, bzs_rdb_take_length(from));
 }
 
-/** The least after a failure, so that it is fit for an index in any case. */
+/** Reads a number within a range. After a failure it returns `min`, so the result is always a safe index. */
 static uint64_t take_within(struct bzs_rdb_cursor *from, uint64_t min, uint64_t max) {
     uint64_t number = bzs_rdb_take_length(from);
     return bzs_rdb_require(from, number >= min && number <= max) ? number : min;

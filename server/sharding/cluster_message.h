@@ -1,16 +1,18 @@
 /**
  * @file
- * @brief What the leaders of groups tell each other, as bytes. A group stores its atlas as such a note, too.
+ * @brief The wire format of the messages between shard leaders. A shard stores its slot map in this format
+ * too.
  *
- * Numbers are lengths of RDB, and bytes stand behind their number. In this order:
+ * Numbers use the length encoding of RDB, and a byte string is preceded by its size. The fields are, in
+ * order:
  *
- *     head    format (1), serial, kind, attempt, step
- *     atlas   cluster id, losses, has strays, number of groups
- *             each group: name, id, edition, is forgotten, is silent, number of members
- *                 each member: id, health, address
- *             the move: stage, partner, first slot, last slot, attempt
- *             runs of slots, from 0 until all are told: last slot, owner, version
- *     body    the rest
+ *     header    format (1), serial, kind, attempt, step
+ *     slot map  cluster id, loss count, has orphans, number of shards
+ *               each shard: name, id, members version, is forgotten, is failed, number of members
+ *                   each member: id, health, address
+ *               the migration: stage, peer, first slot, last slot, attempt
+ *               ranges that cover all slots, starting at 0: last slot, owner, version
+ *     body      the remaining bytes
  */
 #ifndef BLITZDB_SERVER_CLUSTER_MESSAGE_H
 #define BLITZDB_SERVER_CLUSTER_MESSAGE_H
@@ -20,43 +22,45 @@
 
 enum bzs_cluster_message_kind {
     BZS_MESSAGE_GOSSIP,
-    /* Requests. They may come twice. */
+    /* Requests, which may arrive more than once. migration.h explains their order. */
     BZS_REQUEST_MEET,
-    BZS_REQUEST_BEGIN, /**< the body has the libraries of functions */
-    BZS_REQUEST_STORE, /**< the body has parcels */
+    BZS_REQUEST_BEGIN, /**< The body has the function libraries. */
+    BZS_REQUEST_STORE, /**< The body is a sequence of ::bzs_migrated_key. */
     BZS_REQUEST_PREPARE,
     BZS_REQUEST_FINISH,
-    /* Answers, with attempt and step of their request */
+    /* Responses, which repeat the attempt and step of their request. */
     BZS_RESPONSE_OK,
     BZS_RESPONSE_BUSY,
-    BZS_RESPONSE_RESTART, /**< this attempt has failed; the body says why */
-    BZS_RESPONSE_REFUSED, /**< and so would another */
+    BZS_RESPONSE_RESTART, /**< This attempt has failed, and the body says why. */
+    BZS_RESPONSE_REFUSED, /**< This attempt has failed, and another one would fail too. */
 };
 
-/** A note but for the atlas of its sender. */
+/** A cluster message without its sender's slot map. */
 struct bzs_cluster_message {
     enum bzs_cluster_message_kind kind;
     uint64_t attempt, step;
     struct bzs_slice body;
 };
 
-/** Bytes to append to, as payload.h does: their `data` is to be freed, and NULL if memory was refused. */
+/** Returns an empty buffer for payload.h. The caller frees its `data`, which is NULL if memory ran out. */
 struct bzs_rdb_payload bzs_cluster_message_buffer(void);
 
 struct bzs_rdb_payload bzs_cluster_message_encode(const struct bzs_cluster_message *message,
                                                   const struct bzs_slot_map *map);
-/** False: it is none, and the outputs mean nothing. The body lies in the bytes. */
+/**
+ * Returns false if the message is malformed; the outputs are then undefined. The body points into `bytes`.
+ */
 bool bzs_cluster_message_decode(struct bzs_slice bytes, struct bzs_cluster_message *message_out,
                                 struct bzs_slot_map *map_out);
-/** These look at the head alone, and check nothing. */
+/** These two functions read only the header, and validate nothing. */
 uint64_t bzs_cluster_message_peek_kind(struct bzs_slice bytes);
 uint64_t bzs_cluster_message_peek_serial(struct bzs_slice bytes);
 
-/** A key on its way. */
+/** One key in a STORE request. */
 struct bzs_migrated_key {
     struct bzs_slice key;
     int64_t expire_at_ms;
-    struct bzs_slice payload; /**< as of DUMP; empty: the key has gone */
+    struct bzs_slice payload; /**< The value in the format of DUMP, or empty if the key was deleted. */
 };
 
 void bzs_cluster_message_put_key(struct bzs_rdb_payload *body, const struct bzs_migrated_key *record);

@@ -26,7 +26,10 @@ static enum bzs_slot_state slot_state_of(const struct bzs_slot_map *map, int slo
     return map->shards[map->migration.peer].is_failed ? BZS_SLOT_IN_DOUBT : BZS_SLOT_PREPARED;
 }
 
-/** Under the mutex. Who finds the new serial or reign finds the rest. Returns the old atlas. */
+/**
+ * Replaces the map and returns the old one. The caller holds the mutex. The serial and the role epoch are
+ * written last, so a thread that sees their new values also sees the rest.
+ */
 static struct bzs_slot_map *swap_map(struct bzs_cluster *cluster, uint64_t role_epoch,
                                      struct bzs_slot_map *map) {
     struct bzs_slot_map *old = cluster->map;
@@ -47,7 +50,10 @@ static struct bzs_slot_map *swap_map(struct bzs_cluster *cluster, uint64_t role_
     return old;
 }
 
-/** With `may_renew` it takes the place of an earlier one of the same reign. NULL: none could be read. */
+/**
+ * Takes ownership of a map, which is NULL if it could not be read. It replaces an older map of the same role
+ * epoch only if `may_replace` is true.
+ */
 static void install(struct bzs_cluster *cluster, uint64_t role_epoch, struct bzs_slot_map *map,
                     bool may_replace) {
     pthread_mutex_lock(&cluster->mutex);

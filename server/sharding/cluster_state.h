@@ -1,10 +1,10 @@
 /**
  * @file
- * @brief What the thread of a cluster shares with all others: above all the atlas that is agreed on.
+ * @brief The state that the cluster thread shares with other threads, above all the committed slot map.
  *
- * The atlas is an attachment of the database, so it is replicated in one order with the keys. A follower's
- * data are agreed on, and so are a leader's when its reign begins; after that, the thread shows what it has
- * written once that is agreed on.
+ * The map is stored as an attachment of the database, so Raft replicates it in order with the keys. A
+ * follower's data is always committed, and so is a leader's data at the start of its role epoch. After that,
+ * the cluster thread installs each map that it has written as soon as that map is committed.
  */
 #ifndef BLITZDB_SERVER_CLUSTER_STATE_H
 #define BLITZDB_SERVER_CLUSTER_STATE_H
@@ -17,24 +17,25 @@
 #define BZS_SLOT_MAP_ATTACHMENT "blitzdb.slots"
 #define BZS_CLUSTER_BUSY "a move or another order is under way"
 
-/** What the atlas says of a slot. */
+/** The state of a slot according to the slot map. */
 enum bzs_slot_state {
     BZS_SLOT_OWN,
     BZS_SLOT_FOREIGN,
-    BZS_SLOT_PREPARED, /**< its keys have arrived, and its owner decides */
-    BZS_SLOT_IN_DOUBT, /**< and has fallen silent */
+    BZS_SLOT_PREPARED, /**< All keys have been imported, and the source has yet to announce its decision. */
+    BZS_SLOT_IN_DOUBT, /**< The slot is prepared, and the source has failed. */
 };
 
-/** What the gate does for a move; each includes those before it. */
+/** The restrictions that the router applies during a migration. Each level includes those before it. */
 enum bzs_fence {
     BZS_FENCE_NONE,
-    BZS_FENCE_TRACK_WRITES,  /**< keys of the guarded slots are noted before they are written */
-    BZS_FENCE_PAUSE_KEYLESS, /**< writes without keys wait */
-    BZS_FENCE_PAUSE_SLOTS,   /**< commands on these slots wait, and scripts, which may use any key */
-    BZS_FENCE_PAUSE_BLOCKED, /**< no blocked command on them is served */
+    BZS_FENCE_TRACK_WRITES,  /**< Keys in the fenced slots are recorded as dirty before they are written. */
+    BZS_FENCE_PAUSE_KEYLESS, /**< Writes that name no keys, such as FLUSHALL, wait. */
+    /** Commands on the fenced slots wait. So do all scripts, which may use any key. */
+    BZS_FENCE_PAUSE_SLOTS,
+    BZS_FENCE_PAUSE_BLOCKED, /**< Blocked commands on the fenced slots are not served either. */
 };
 
-/** A note that has come. */
+/** A received cluster message. */
 struct bzs_inbox_entry {
     struct bzs_link link;
     size_t size;
@@ -50,61 +51,69 @@ struct bzs_cluster {
     pthread_t thread;
     bool has_thread;
 
-    /* Atomic: of the atlas, and written with it */
-    _Atomic uint64_t role_epoch; /**< in which it was read; 0: that failed */
+    /* Atomic values that are derived from the slot map and are written together with it. */
+    _Atomic uint64_t role_epoch; /**< The role epoch in which the map was read, or 0 if reading it failed. */
     _Atomic uint64_t serial, loss_count;
     _Atomic bool is_sharded;
-    _Atomic int import_state; /**< the tenure of slots that have arrived; without any, ::BZS_SLOT_OWN */
+    /** The ::bzs_slot_state of the prepared slots, or ::BZS_SLOT_OWN if there are none. */
+    _Atomic int import_state;
     _Atomic uint8_t slot_states[BZS_SLOTS];
 
     /* Atomic */
     _Atomic int fence, fenced_first, fenced_last;
-    _Atomic bool saw_keyless_write;    /**< a write without keys was admitted */
-    _Atomic bool evicted_imported_key; /**< a key that had arrived was evicted */
+    _Atomic bool saw_keyless_write;    /**< A write that names no keys was admitted. */
+    _Atomic bool evicted_imported_key; /**< An imported key was evicted. */
     _Atomic bool awaits_commit, is_stopping;
     _Atomic uint64_t migrated_keys;
 
-    /* Guarded by the mutex, a leaf, which is also taken under locks of the library */
+    /* Guarded by the mutex. It may be taken under locks of the library, and no lock is taken under it. */
     pthread_mutex_t mutex;
     pthread_cond_t wakeup, request_done;
     bool is_woken;
     struct bzs_slot_map *map;
     struct bzs_key_set dirty_keys;
-    uint64_t ticket;                 /**< that is given out now */
-    size_t new_tickets, old_tickets; /**< of that number and of earlier ones, not yet returned */
+    uint64_t ticket; /**< The ticket number that is being issued. */
+    /** The outstanding tickets with that number, and with earlier numbers. */
+    size_t new_tickets, old_tickets;
     struct bzs_link inbox;
     _Atomic size_t inbox_bytes;
-    struct bzs_cluster_request *request; /**< that the thread has not taken yet */
+    struct bzs_cluster_request *request; /**< The request that the cluster thread has not taken yet. */
     char migration_error[BZS_CLUSTER_ERROR_SIZE];
 };
 
-/** Shows the atlas in these bytes, or with none that of a group alone. False: it could not be read. */
+/**
+ * Decodes a committed slot map and makes it the current one. Empty bytes mean that this Raft group is in no
+ * cluster. Returns false if the map could not be decoded.
+ */
 bool bzs_cluster_install_map(struct bzs_cluster *cluster, uint64_t role_epoch, struct bzs_slice stored);
 
-/** Shows the atlas that the data have, if it is known to be agreed on. In no section. */
+/**
+ * Installs the slot map that is stored in the database, if it is known to be committed. The caller must not
+ * be in a section.
+ */
 void bzs_cluster_refresh(struct bzs_cluster *cluster);
 
-/** Wakes the thread. */
+/** Wakes the cluster thread. */
 void bzs_cluster_wake(struct bzs_cluster *cluster);
 
-/* The rest is for the thread. */
+/* Only the cluster thread calls the remaining functions. */
 
-/** Sleeps until it is called, or at most so long. */
+/** Sleeps until bzs_cluster_wake() is called or the time has passed. */
 void bzs_cluster_sleep(struct bzs_cluster *cluster, int64_t time_ms);
 
-/** The next note, to be freed; or NULL. */
+/** Returns the next received message, which the caller frees, or NULL. */
 struct bzs_inbox_entry *bzs_cluster_next_message(struct bzs_cluster *cluster);
 
-/** The order that waits, or NULL. */
+/** Takes the waiting operator request. Returns NULL if there is none. */
 struct bzs_cluster_request *bzs_cluster_next_request(struct bzs_cluster *cluster);
-/** Ends an order, unless that is NULL; an empty error is none. */
+/** Completes a request, which may be NULL. An empty `error` means success. */
 void bzs_cluster_complete_request(struct bzs_cluster *cluster, struct bzs_cluster_request *request,
                                   const char *error);
 
-/** Says why the last move was given up. */
+/** Records why the last migration was abandoned, for CLUSTER INFO. */
 void bzs_cluster_set_migration_error(struct bzs_cluster *cluster, const char *error);
 
-/** Takes the keys that were noted so far. */
+/** Returns the dirty keys, which the caller then owns, and starts an empty set. */
 struct bzs_key_set bzs_cluster_take_dirty_keys(struct bzs_cluster *cluster);
 
 #endif

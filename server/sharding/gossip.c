@@ -11,7 +11,7 @@
 enum {
     RETRY_MS = 20,
     WARNING_MS = 60000,
-    BYTES_PER_MS = 4096, /* what a large request is granted to arrive and be agreed on */
+    BYTES_PER_MS = 4096, /* The rate at which a large request is assumed to be transferred and committed. */
 };
 
 static bool copy_shard(struct bzs_cluster *cluster, unsigned index, struct bzs_shard *shard_out) {
@@ -31,7 +31,10 @@ void bzs_cluster_broadcast(struct bzs_cluster *cluster, enum bzs_bus_kind kind, 
             bzs_group_send_bus(cluster->group, shard.members[i].address, kind, message);
 }
 
-/** To everybody if the address is NULL. Without memory the note is lost, as it may be anyway. */
+/**
+ * Sends to one address, or to all other shards if it is NULL. If memory runs out the message is lost, which
+ * the protocol tolerates.
+ */
 static void send_message(struct bzs_leader *leader, const char *address,
                          const struct bzs_cluster_message *message) {
     struct bzs_rdb_payload encoded = bzs_cluster_message_encode(message, &leader->map);
@@ -52,15 +55,18 @@ static void respond(struct bzs_leader *leader, const struct bzs_cluster_message 
         bzs_slice_of(kind >= BZS_RESPONSE_RESTART ? leader->error : "")};
     bool is_alone = leader->map.cluster_id == 0;
     if (is_alone)
-        bzs_leader_bootstrap(leader); /* a refusal needs a sender, too */
+        bzs_leader_bootstrap(leader); /* Even a refusal must carry a valid slot map. */
     send_message(leader, leader->received_map.shards[BZS_OWN_SHARD].members[0].address, &message);
     if (is_alone)
         bzs_leader_revert_map(leader);
 }
 
-/* ---- Listening ---- */
+/* ---- Receiving ---- */
 
-/** Who is met again outbids any other that has borne its name. */
+/**
+ * Raises the version of this shard's member list above the one that the sender knows. After a MEET, this
+ * shard therefore replaces any other that has used its name.
+ */
 static bool reannounce(struct bzs_leader *leader) {
     struct bzs_slot_map *map = &leader->map;
     int remote = bzs_slot_map_find(&leader->received_map, map->shards[BZS_OWN_SHARD].name);
@@ -70,7 +76,7 @@ static bool reannounce(struct bzs_leader *leader) {
     return bzs_leader_commit_map(leader);
 }
 
-/** At the addresses of a group that is lost, it takes that one's name, and so its slots. */
+/** If this group has an address of a failed shard, it takes over that shard's name, and with it the slots. */
 static bool replace_failed_shard(struct bzs_leader *leader) {
     struct bzs_shard *own = &leader->map.shards[BZS_OWN_SHARD];
     for (unsigned i = 0; i < own->count; i++) {
@@ -119,7 +125,7 @@ static bool handle_meet(struct bzs_leader *leader, int sender) {
     return has_joined;
 }
 
-/** Why the atlas that was heard must not be merged; or NULL. */
+/** Returns why the received map must not be merged, or NULL if it may be. */
 static const char *rejection_reason(const struct bzs_leader *leader,
                                     const struct bzs_cluster_message *message) {
     bool is_invited = leader->request.kind == BZS_REQUEST_MEET && message->attempt == leader->request.attempt;
@@ -142,7 +148,7 @@ static bool accepts(struct bzs_leader *leader, const struct bzs_cluster_message 
     return reason == NULL;
 }
 
-/** Merges the atlas that was heard. Returns its group; or -1, and then the note has to be ignored. */
+/** Merges the received map. Returns the index of the sender, or -1 if the message must be ignored. */
 static int merge_received_map(struct bzs_leader *leader) {
     struct bzs_slot_map *map = &leader->map;
     bool has_changed = bzs_slot_map_merge(map, &leader->received_map);
@@ -183,7 +189,10 @@ static void handle_message(struct bzs_leader *leader, const struct bzs_cluster_m
         handle_response(leader, (unsigned)sender, message);
 }
 
-/** True if the atlas has changed. Keys that are still arriving may be dropped: nothing was promised. */
+/**
+ * Marks silent shards as failed, and returns true if the map has changed. It also abandons an import whose
+ * source is silent. That is safe before the import is prepared, because nothing has been promised yet.
+ */
 static bool detect_failures(struct bzs_leader *leader, int64_t now_ms) {
     struct bzs_slot_map *map = &leader->map;
     bool has_changed = false;
@@ -217,7 +226,7 @@ static void send_gossip(struct bzs_leader *leader) {
 void bzs_gossip_tick(struct bzs_leader *leader) {
     struct bzs_inbox_entry *received;
     if (leader->map.migration.stage == BZS_MIGRATION_IMPORTING &&
-        leader->import_step == 0) { /* under an earlier leader */
+        leader->import_step == 0) { /* The import began under an earlier leader. */
         bzs_migration_end_import(leader);
         (void)bzs_leader_commit_map(leader);
     }
@@ -245,9 +254,9 @@ void bzs_gossip_forward_to_leader(struct bzs_cluster *cluster) {
     }
 }
 
-/* ---- Asking ---- */
+/* ---- Requests ---- */
 
-/** Sends the request, from a moment on, until there is an answer or the patience ends. */
+/** After a delay, sends the request repeatedly until it is answered or times out. */
 static void send_until_answered(struct bzs_leader *leader, const char *address, int64_t delay_ms) {
     struct bzs_cluster *cluster = leader->cluster;
     int64_t transfer_ms = (int64_t)(leader->request.body.size / BYTES_PER_MS);

@@ -1,27 +1,31 @@
 /**
  * @file
- * @brief How the leader of a group talks to the other groups.
+ * @brief The messages between the leader of a shard and the other shards: gossip, failure detection, CLUSTER
+ * MEET and the requests of a migration.
  *
- * Every note carries the atlas of its sender. News go to all members of all groups, after a change and once
- * in an election timeout; only leaders listen.
+ * Every message carries the slot map of its sender. Gossip goes to all members of all shards, after each
+ * change of the map and once per election timeout. Only leaders act on it.
  */
 #ifndef BLITZDB_SERVER_GOSSIP_H
 #define BLITZDB_SERVER_GOSSIP_H
 
 #include "sharding/leader.h"
 
-/** Looks at the members so often in an election timeout. */
+/** The cluster thread runs at least this many times per election timeout. */
 enum { BZS_GOSSIP_TICKS = 5 };
 
-/** Takes the notes that have come, notices who is silent, and sends news if they are due. */
+/** Handles the received messages, detects failed shards, and sends gossip if it is due. */
 void bzs_gossip_tick(struct bzs_leader *leader);
 
-/** Makes the next request of `request.attempt` until it is answered, and attends meanwhile. The address is
- * read again and again: in the atlas it follows the leader. */
+/**
+ * Sends the next request of the attempt `leader->request.attempt` and repeats it until it is answered or
+ * times out. Other messages are handled meanwhile. The address is read again for each send, so an address
+ * that points into the slot map follows a change of leader.
+ */
 bool bzs_gossip_request(struct bzs_leader *leader, const char *address, enum bzs_cluster_message_kind kind,
                         struct bzs_slice body);
 
-/** For a member that does not lead: passes invitations on to its leader, and drops all else. */
+/** On a member that is not the leader, forwards MEET requests to the leader and drops all other messages. */
 void bzs_gossip_forward_to_leader(struct bzs_cluster *cluster);
 
 #endif

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Names of keys, each once. No locks.
+ * @brief A set of key names, and a scan that collects the keys of some slots into it. It has no lock.
  */
 #ifndef BLITZDB_SERVER_KEY_SET_H
 #define BLITZDB_SERVER_KEY_SET_H
@@ -18,26 +18,26 @@ struct bzs_key_name {
     char data[];
 };
 
-/** Zeroed, but for the secret, it is empty. */
+/** A set that is zeroed except for `secret` is empty. */
 struct bzs_key_set {
     const struct bzs_hash_key *secret;
-    struct bzs_map map; /**< has the count */
+    struct bzs_map map; /**< Its `count` is the number of keys. */
     struct bzs_key_name *first;
-    bool is_incomplete; /**< memory was refused */
+    bool is_incomplete; /**< A key could not be added because memory ran out. */
 };
 
 void bzs_key_set_add(struct bzs_key_set *set, struct bzs_slice key);
 void bzs_key_set_clear(struct bzs_key_set *set);
 
-/** A walk over the keys of some slots. No index knows them, so it passes all others too. */
+/** A scan for the keys of some slots. Keys are not indexed by slot, so it visits all other keys too. */
 struct bzs_slot_scan {
     blitzdb *db;
     bool (*wants)(const void *user, int slot);
     const void *user;
-    uint64_t cursor; /**< 0 before the first step and after the last */
+    uint64_t cursor; /**< 0 before the first step and after the last one. */
 };
 
-/** Adds what the next step finds. */
+/** Runs one step of the scan and adds the keys that it finds. */
 blitzdb_status bzs_key_set_scan(struct bzs_key_set *set, struct bzs_slot_scan *scan);
 
 #endif

@@ -5,7 +5,7 @@
 
 #include "base/clock.h"
 
-enum { POLL_MS = 1 }; /* between two looks at what calls nobody */
+enum { POLL_MS = 1 }; /* The interval for polling conditions that do not wake the cluster thread. */
 
 struct bzs_leader *bzs_leader_create(struct bzs_cluster *cluster) {
     uint64_t role_epoch = cluster->host.raft_status->role_epoch;
@@ -53,7 +53,10 @@ int64_t bzs_leader_timeout_ms(const struct bzs_leader *leader) {
 
 /* ---- Writing ---- */
 
-/** What is visible and not in the log can be neither told nor taken back: only a new reign helps. */
+/**
+ * Waits for the role epoch to end, and returns false. A change that is visible but could not be logged can be
+ * neither announced nor undone, and only a new role epoch removes it.
+ */
 static bool wait_for_step_down(struct bzs_leader *leader) {
     while (bzs_leader_is_current(leader))
         bzs_cluster_sleep(leader->cluster, leader->cluster->election_ms);
@@ -98,11 +101,11 @@ bool bzs_leader_await_commit(struct bzs_leader *leader) {
            bzs_raft_status_progress(cluster->host.raft_status, leader->role_epoch, 0).committed < position)
         bzs_cluster_sleep(cluster, cluster->election_ms);
     cluster->awaits_commit = false;
-    bzs_cluster_wake(cluster); /* for whatever else it was called meanwhile */
+    bzs_cluster_wake(cluster); /* The sleeps above may have consumed a wakeup that had another reason. */
     return bzs_leader_is_current(leader);
 }
 
-/* ---- The atlas ---- */
+/* ---- The slot map ---- */
 
 uint64_t bzs_leader_next_serial(struct bzs_leader *leader) {
     uint64_t now_ms = (uint64_t)bzs_clock_ms(CLOCK_REALTIME);
@@ -139,7 +142,7 @@ static blitzdb_status store_map(blitzdb *db, void *user) {
                                : BLITZDB_NO_MEMORY;
 }
 
-/** It is agreed on, so there is no way back: memory is waited for. */
+/** The map is committed and cannot be undone, so this function retries until it gets the memory. */
 static bool install_committed_map(struct bzs_leader *leader, struct bzs_slice stored) {
     struct bzs_cluster *cluster = leader->cluster;
     bool has_lost = leader->map.loss_count != cluster->loss_count;
@@ -164,7 +167,7 @@ bool bzs_leader_commit_map(struct bzs_leader *leader) {
     return is_saved;
 }
 
-/* ---- The gate ---- */
+/* ---- The fence ---- */
 
 static bool have_workers_passed(struct bzs_cluster *cluster, bool begins) {
     return cluster->host.worker_barrier(cluster->host.user, begins);
@@ -208,7 +211,8 @@ bool bzs_leader_check_keyless_writes(struct bzs_leader *leader) {
 
 void bzs_leader_clear_fence(struct bzs_leader *leader) {
     struct bzs_cluster *cluster = leader->cluster;
-    if (cluster->is_stopping) /* the reign goes on, and an atlas may be on its way to agreement */
+    /* The fence stays, because this member still leads and a new map may be about to commit. */
+    if (cluster->is_stopping)
         return;
     cluster->fence = BZS_FENCE_NONE;
     cluster->host.on_routing_changed(cluster->host.user, false);

@@ -1,79 +1,94 @@
 /**
  * @file
- * @brief What the thread of a cluster has, and can do to its own group, during one reign as leader.
+ * @brief The cluster thread's context during one role epoch as leader, and its operations on its own shard.
+ * Gossip and both sides of a migration use it.
  *
- * Nothing is written outside that reign, and nothing is told to others before it is agreed on. Functions
- * that answer false have left the reason in `error`.
+ * Nothing is written after that role epoch has ended, and nothing is sent to another shard before it is
+ * committed. A function that fails returns false and leaves the reason in `error`.
  */
 #ifndef BLITZDB_SERVER_LEADER_H
 #define BLITZDB_SERVER_LEADER_H
 
 #include "sharding/cluster_state.h"
 
-/** Election timeouts for which an answer or a long command is waited for: while clients wait, and else. */
+/**
+ * How many election timeouts the leader waits for a response or a long command: while clients are paused, and
+ * otherwise.
+ */
 enum { BZS_PAUSED_WAIT_TIMEOUTS = 2, BZS_NORMAL_WAIT_TIMEOUTS = 20 };
 
 struct bzs_leader {
     struct bzs_cluster *cluster;
     uint64_t role_epoch;
     char error[BZS_CLUSTER_ERROR_SIZE];
-    bool is_permanent; /**< another attempt would meet the same error */
+    bool is_permanent; /**< Another attempt would fail with the same error. */
     int64_t gossip_due_ms, warning_due_ms;
     int64_t last_contact_ms[BZS_SHARDS_MAX];
-    struct bzs_cluster_message request;      /**< the last own one; its kind becomes that of the answer */
-    unsigned respondent;                     /**< the group that has answered it */
-    char peer_error[BZS_CLUSTER_ERROR_SIZE]; /**< and what that has said */
-    uint64_t import_step;                    /**< of the move that arrives */
+    /** The last request sent. Its `kind` is replaced by that of the response. */
+    struct bzs_cluster_message request;
+    unsigned respondent;                     /**< The shard that has answered the request. */
+    char peer_error[BZS_CLUSTER_ERROR_SIZE]; /**< The error text of the response. */
+    /** On the target: the last request of the migration that was executed. */
+    uint64_t import_step;
     uint64_t orphan_cursor;
-    struct bzs_slot_map map;          /**< the agreed one, but between a change and bzs_leader_commit_map() */
-    struct bzs_slot_map received_map; /**< of the note at hand */
+    /** The committed map, except between a change and bzs_leader_commit_map(). */
+    struct bzs_slot_map map;
+    struct bzs_slot_map received_map; /**< The map in the message that is being handled. */
 };
 
-/** NULL if the member does not lead, or there is no memory. To be freed. */
+/**
+ * Returns a context to be released with free(), or NULL if this member is not the leader or memory ran out.
+ */
 struct bzs_leader *bzs_leader_create(struct bzs_cluster *cluster);
 
-/** Whether the reign goes on. */
+/** Returns true if the role epoch is still the same and the server is not stopping. */
 bool bzs_leader_is_current(struct bzs_leader *leader);
 
-/** These answer false; the second means that it is hopeless. */
+/** Both functions record an error and return false. The second marks the error as permanent. */
 bool bzs_leader_fail(struct bzs_leader *leader, const char *error);
 bool bzs_leader_refuse(struct bzs_leader *leader, const char *error);
-/** Refuses unless the status is good. */
+/** Returns true for ::BLITZDB_OK, and otherwise records the status as a permanent error. */
 bool bzs_leader_check(struct bzs_leader *leader, blitzdb_status status);
 
-/** How long to wait for somebody. */
+/** Returns how long to wait for another shard or for running commands. */
 int64_t bzs_leader_timeout_ms(const struct bzs_leader *leader);
 
-/** Makes a change, in a section over a key or, with NULL, over all. */
+/** Calls `change` in a write section that locks one key, or all keys if `key` is NULL. */
 bool bzs_leader_write(struct bzs_leader *leader, const struct bzs_slice *key,
                       blitzdb_status (*change)(blitzdb *db, void *user), void *user);
-/** Deletes a key, if it is there. */
+/** Deletes a key if it exists. */
 bool bzs_leader_delete(struct bzs_leader *leader, struct bzs_slice key);
-/** Waits until all that was written is agreed on. */
+/** Waits until everything written so far is committed. */
 bool bzs_leader_await_commit(struct bzs_leader *leader);
 
-/** Raises the serial and returns it. It follows the clock, so that a recovery does not bring one back. */
+/**
+ * Raises the map's serial and returns it. Serials follow the wall clock, so that a shard that is recovered
+ * from older data does not use a serial twice.
+ */
 uint64_t bzs_leader_next_serial(struct bzs_leader *leader);
-/** Brings the own members in the atlas up to date; true if that is a change. */
+/** Updates this shard's members in the map. Returns true if they have changed. */
 bool bzs_leader_update_members(struct bzs_leader *leader);
-/** Makes a group alone the whole of a cluster, in an atlas that is not saved yet. */
+/** Turns a Raft group that is in no cluster into a cluster of one shard. The map is not committed yet. */
 void bzs_leader_bootstrap(struct bzs_leader *leader);
-/** Takes back the changes of the atlas. */
+/** Discards the uncommitted changes of the map. */
 void bzs_leader_revert_map(struct bzs_leader *leader);
-/** Has them agreed on and shows them. False: they are taken back, or the reign is over. */
+/**
+ * Commits the changed map through Raft and installs it for the router. If it returns false, the changes were
+ * discarded or the role epoch has ended.
+ */
 bool bzs_leader_commit_map(struct bzs_leader *leader);
 
-/** Sets the guard of the gate, and waits until all has run that was admitted before. */
+/** Sets the router's fence, and waits until all commands that were admitted earlier have finished. */
 bool bzs_leader_set_fence(struct bzs_leader *leader, enum bzs_fence fence, struct bzs_slot_range slots);
-/** Whether no write without keys was admitted since the attempt began. */
+/** Returns true if no write without keys has been admitted since the attempt began. */
 bool bzs_leader_check_keyless_writes(struct bzs_leader *leader);
-/** Lifts the guard. */
+/** Removes the fence and discards the dirty keys. */
 void bzs_leader_clear_fence(struct bzs_leader *leader);
 
-/** Whether no keyspace from this one on has a key. */
+/** Returns true if all keyspaces from `first_keyspace` on are empty. */
 bool bzs_leader_is_empty(struct bzs_leader *leader, unsigned first_keyspace);
 
-/** Deletes the next strays. */
+/** Deletes the next batch of orphaned keys. */
 bool bzs_leader_delete_orphans(struct bzs_leader *leader);
 
 #endif

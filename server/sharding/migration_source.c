@@ -1,3 +1,7 @@
+/**
+ * @file
+ * @brief The source of a slot migration, which drives it. migration.h describes the protocol.
+ */
 #include "sharding/migration.h"
 
 #include <stdlib.h>
@@ -8,13 +12,13 @@
 
 enum {
     ATTEMPTS_MAX = 5,
-    ROUNDS_MAX = 16, /* of sending again what was written meanwhile */
+    ROUNDS_MAX = 16, /* The most rounds of sending dirty keys. */
     FINAL_KEYS_MAX = 128,
     BATCH_BYTES = 256 << 10,
-    BATCH_BYTES_MAX = 1023 << 20, /* leaves room for the atlas in a note */
+    BATCH_BYTES_MAX = 1023 << 20, /* This leaves room for the slot map in the message. */
 };
 
-/** An attempt. */
+/** The state of one attempt. */
 struct source {
     struct bzs_leader *leader;
     struct bzs_migration migration;
@@ -82,7 +86,10 @@ static bool send_all(struct source *source) {
     return is_ok && send_batch(source);
 }
 
-/** A key is noted before it is written, so the writes are waited for before it is read. */
+/**
+ * Sends the dirty keys in rounds until few remain. A key is marked dirty before it is written, so each round
+ * waits for the admitted writes before it reads the keys.
+ */
 static bool catch_up(struct source *source) {
     bool is_ok = true;
     for (size_t round = 0, count = SIZE_MAX; is_ok && round < ROUNDS_MAX && count > FINAL_KEYS_MAX; round++) {
@@ -123,13 +130,16 @@ static bool begin(struct source *source) {
     leader->cluster->migrated_keys = 0;
     if (!bzs_leader_commit_map(leader) || !set_fence(source, BZS_FENCE_NONE))
         return false;
-    bzs_leader_clear_fence(leader); /* drops what latecomers have noted for an earlier move */
+    /* This drops keys that late commands marked dirty for an earlier migration. */
+    bzs_leader_clear_fence(leader);
     return send_functions(source) && set_fence(source, BZS_FENCE_TRACK_WRITES);
 }
 
+/** The commit point of the migration: once this map is committed, the target owns the slots. */
 static bool commit_ownership(struct source *source) {
     struct bzs_slot_map *map = &source->leader->map;
-    if (!bzs_slot_map_owns(map, BZS_OWN_SHARD, source->migration.slots)) /* learnt after a recovery */
+    /* This shard has learned of a newer owner, as it can after a disaster recovery. */
+    if (!bzs_slot_map_owns(map, BZS_OWN_SHARD, source->migration.slots))
         return bzs_leader_refuse(source->leader, "the slots are another group's already");
     bzs_slot_map_assign(map, source->migration.slots, source->migration.peer);
     map->migration = (struct bzs_migration){.stage = BZS_MIGRATION_NONE};
@@ -143,7 +153,8 @@ static bool attempt(struct bzs_leader *leader) {
     free(source.batch.data);
     bzs_leader_clear_fence(leader);
     if (has_migrated)
-        (void)send_request(&source, BZS_REQUEST_FINISH, NULL, 0); /* if it is not heard, the news will be */
+        /* If this request is lost, the target learns the outcome from gossip. */
+        (void)send_request(&source, BZS_REQUEST_FINISH, NULL, 0);
     return has_migrated;
 }
 

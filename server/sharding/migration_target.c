@@ -1,3 +1,7 @@
+/**
+ * @file
+ * @brief The target of a slot migration, which imports the keys. migration.h describes the protocol.
+ */
 #include "sharding/migration.h"
 
 #include "protocol/rdb/libraries.h"
@@ -28,7 +32,10 @@ struct library_import {
     bool has_conflict;
 };
 
-/** Keeps the larger set. A mixture is not made: only Lua could tell whether the names in it collide. */
+/**
+ * Keeps whichever set of libraries contains the other. The sets are never mixed, because only Lua could tell
+ * whether their function names collide.
+ */
 static blitzdb_status merge_libraries(blitzdb *db, void *user) {
     struct library_import *library_import = user;
     void *bytes = NULL;

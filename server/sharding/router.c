@@ -44,7 +44,7 @@ struct keys {
     size_t count;
 };
 
-/** Shard channels go where keys of their names would. */
+/** A shard channel is routed like a key of the same name. */
 static void find_keys(const struct bzs_router_call *call, struct keys *keys) {
     const struct bzs_key_spec *first = &call->command->keys[0];
     keys->count = bzs_keys_find(call->command, call->argv, call->argc, keys->ranges);
@@ -73,7 +73,10 @@ static void mark_dirty(struct bzs_cluster *cluster, const struct bzs_router_call
     pthread_mutex_unlock(&cluster->mutex);
 }
 
-/** A flush, or a change of the functions: no list of keys tells what it does, so a move begins anew. */
+/**
+ * Routes a flush or a change of the functions. No list of keys describes its effect, so it makes a running
+ * migration start again.
+ */
 static enum bzs_router_verdict route_keyless_write(struct bzs_cluster *cluster,
                                                    struct bzs_router_call *call) {
     if (cluster->fence >= BZS_FENCE_PAUSE_KEYLESS || cluster->import_state != BZS_SLOT_OWN)
@@ -82,7 +85,7 @@ static enum bzs_router_verdict route_keyless_write(struct bzs_cluster *cluster,
     return BZS_ROUTER_ADMITTED;
 }
 
-/** The guard is read before the tenure: it is lifted after the new atlas is shown. */
+/** Reads the fence before the slot's state, because the fence is cleared after the new map is installed. */
 static enum bzs_router_verdict route(struct bzs_cluster *cluster, struct bzs_router_call *call,
                                      int pausing_fence) {
     struct keys keys;

@@ -1,9 +1,11 @@
 /**
  * @file
- * @brief Whether the keys of a command are this group's. For any thread.
+ * @brief Decides whether a command runs on this shard, waits, or is redirected with MOVED. Any thread may
+ * call it.
  *
- * While slots move, the gate notes which of their keys are about to be written. The move reads them when all
- * that was admitted has run: so a worker runs a command at once, or takes a ticket for the thread that will.
+ * During a migration the router records which keys of the migrating slots are about to be written. The
+ * migration reads those keys only after every admitted command has finished. A worker must therefore either
+ * run an admitted command at once, or take a ticket for the thread that will run it.
  */
 #ifndef BLITZDB_SERVER_ROUTER_H
 #define BLITZDB_SERVER_ROUTER_H
@@ -14,48 +16,58 @@
 
 struct bzs_cluster;
 
-/** What becomes of a command. */
+/** The result of routing a command. */
 enum bzs_router_verdict {
-    BZS_ROUTER_ADMITTED, /**< it is this group's */
-    BZS_ROUTER_WAIT,     /**< put it off until the next stir */
-    BZS_ROUTER_REFUSED,  /**< answer the error: MOVED, CROSSSLOT and the like */
+    BZS_ROUTER_ADMITTED, /**< The command runs on this shard. */
+    BZS_ROUTER_WAIT,     /**< The command is postponed until `on_routing_changed` is called. */
+    BZS_ROUTER_REFUSED,  /**< The client gets an error such as MOVED or CROSSSLOT. */
 };
 
-/** A command at the gate, or one after the other of a transaction. */
+/** A command to be routed. The commands of a transaction use the same structure one after another. */
 struct bzs_router_call {
     const struct bzs_command *command;
     const struct bzs_slice *argv;
     size_t argc;
     unsigned keyspace;
-    int slot;    /**< ::BZS_NO_SLOT at first; with several groups it becomes that of the keys so far */
-    char *error; /**< room for ::BZS_ROUTER_ERROR_SIZE bytes */
+    /** Initially ::BZS_NO_SLOT. In a sharded cluster it becomes the slot of the keys seen so far. */
+    int slot;
+    char *error; /**< A buffer of ::BZS_ROUTER_ERROR_SIZE bytes. */
 };
 
 enum { BZS_ROUTER_ERROR_SIZE = BZS_MEMBER_ADDRESS_SIZE + 16 };
 
-/** Judges a command of a client, for a member that is on duty. In no section. */
+/** Routes a client's command, on a member that may serve clients. The caller must not be in a section. */
 enum bzs_router_verdict bzs_router_admit(struct bzs_cluster *cluster, struct bzs_router_call *call);
 
-/** Judges what runs as a part of an admitted command: a call of its script, a blocked command that it serves.
- * False: see the error. Only with several groups; also in a section. */
+/**
+ * Routes a command that runs as part of an admitted one: a call from its script, or a blocked command that it
+ * serves. On refusal it returns false and fills `error`. Call it only in a sharded cluster. The caller may be
+ * in a section.
+ */
 bool bzs_router_admit_nested(struct bzs_cluster *cluster, struct bzs_router_call *call);
 
-/** How often the group has lost slots, by the data as they are now. No move waits for the reads of a
- * follower, which count only if this is the same before and after them. In no section. */
+/**
+ * Returns a count that increases whenever this shard loses slots, according to the current data. A migration
+ * does not wait for reads on followers, so such a read is valid only if this count is the same before and
+ * after it. The caller must not be in a section.
+ */
 uint64_t bzs_router_loss_count(struct bzs_cluster *cluster);
 
-/** For an admitted command that another thread will run. 0 if none is needed, as with a NULL cluster. */
+/**
+ * Returns a ticket for an admitted command that another thread will run. Returns 0 if no ticket is needed,
+ * for example if `cluster` is NULL.
+ */
 uint64_t bzs_router_take_ticket(struct bzs_cluster *cluster, const struct bzs_command *command);
-/** It has run, and has served who was blocked. 0 does nothing. */
+/** Returns the ticket after its command has run and has served the blocked clients. It accepts 0. */
 void bzs_router_return_ticket(struct bzs_cluster *cluster, uint64_t ticket);
 
-/* These take a NULL cluster, and may be called under locks of the library. */
+/* These functions accept a NULL cluster, and may be called under locks of the library. */
 
-/** Whether there are several groups. */
+/** Returns true if the cluster has more than one shard. */
 bool bzs_router_is_sharded(const struct bzs_cluster *cluster);
-/** Whether a key is another group's: it is here only because it is arriving, or has just left. */
+/** Returns true if another shard owns the key's slot. Such a key is being imported, or is orphaned. */
 bool bzs_router_is_foreign_key(const struct bzs_cluster *cluster, struct bzs_slice key);
-/** A key was evicted. */
+/** Reports an eviction, which a running migration has to take into account. */
 void bzs_router_key_evicted(struct bzs_cluster *cluster, struct bzs_slice key);
 
 #endif

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-/** Empty if there is none. */
+/** Returns the hash tag of a key, or an empty slice if it has none. */
 static struct bzs_slice tag_of(struct bzs_slice key) {
     const char *open = key.size > 0 ? memchr(key.data, '{', key.size) : NULL;
     const char *close = open != NULL ? memchr(open, '}', key.size - (size_t)(open - key.data)) : NULL;

@@ -11,10 +11,16 @@
 
 enum { BZS_SLOTS = BLITZDB_SLOTS, BZS_NO_SLOT = -1 };
 
-/** CRC-16/XMODEM of the key, or of its tag: what stands between the first '{' and the next '}', if any. */
+/**
+ * Returns the slot of a key, from the CRC-16/XMODEM of the key or of its hash tag. The hash tag is the text
+ * between the first '{' and the next '}', unless that is empty.
+ */
 int bzs_slot_of(struct bzs_slice key);
 
-/** The slot of all keys that come of a pattern of SORT, whatever replaces its '*'; or ::BZS_NO_SLOT. */
+/**
+ * Returns the slot of every key that a SORT pattern can produce, or ::BZS_NO_SLOT if the slot depends on what
+ * replaces the '*'.
+ */
 int bzs_slot_of_pattern(struct bzs_slice pattern);
 
 #endif

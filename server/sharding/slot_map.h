@@ -1,9 +1,11 @@
 /**
  * @file
- * @brief The atlas: which groups there are and whose each slot is, as one group knows it. Plain data.
+ * @brief The slot map: one shard's knowledge of which shards exist and which of them owns each slot. A shard
+ * is one Raft group. This module is plain data, without locks or I/O.
  *
- * Every fact has one author. Only the owner of a slot raises its version, by giving it away, and only a group
- * itself issues a new edition of its members. So two atlases merge by taking what is newer, in any order.
+ * Every fact has one author. Only the owner of a slot raises the slot's version, when it hands the slot to
+ * another shard, and only a shard itself raises the version of its member list. Two maps are therefore merged
+ * by taking the higher version of each fact, and the order of merges does not matter.
  */
 #ifndef BLITZDB_SERVER_SLOT_MAP_H
 #define BLITZDB_SERVER_SLOT_MAP_H
@@ -11,12 +13,12 @@
 #include "raft/consensus/raft_status.h"
 #include "sharding/slot.h"
 
-/** Forgotten groups count. The group whose atlas it is stands first. */
+/** The limit includes forgotten shards. The shard that a map belongs to always has index 0 in it. */
 enum { BZS_SHARDS_MAX = 64, BZS_OWN_SHARD = 0 };
 
 enum bzs_health { BZS_HEALTH_ONLINE, BZS_HEALTH_LOADING, BZS_HEALTH_FAILED };
 
-/** A member is failed, and so is another group, after so many election timeouts without a word. */
+/** A member or another shard is marked as failed after this many election timeouts without a message. */
 enum { BZS_FAILURE_TIMEOUTS = 3 };
 
 struct bzs_shard_node {
@@ -26,16 +28,19 @@ struct bzs_shard_node {
 };
 
 struct bzs_shard {
-    uint64_t name; /**< the id that it had when it came; a recovery gives it another id, but no other name */
+    /** The Raft group's id when the shard joined. A disaster recovery changes `id`, but not this name. */
+    uint64_t name;
     uint64_t members_version;
     uint64_t id;
-    bool is_forgotten; /**< for good; it means nothing while the group has slots */
-    bool is_failed;    /**< to the own group, which tells nobody */
+    /** Set by CLUSTER FORGET and never cleared. It has no effect while the shard owns slots. */
+    bool is_forgotten;
+    /** No recent message has come from this shard. Other shards do not adopt this opinion. */
+    bool is_failed;
     unsigned count;
-    struct bzs_shard_node members[BZS_MEMBERS_MAX]; /**< the leader first */
+    struct bzs_shard_node members[BZS_MEMBERS_MAX]; /**< The leader is first. */
 };
 
-/** Slots from one to another, both included. */
+/** A range of slots that includes both ends. */
 struct bzs_slot_range {
     int first, last;
 };
@@ -48,23 +53,25 @@ enum bzs_migration_stage {
     BZS_MIGRATION_NONE,
     BZS_MIGRATION_MIGRATING,
     BZS_MIGRATION_IMPORTING,
-    BZS_MIGRATION_PREPARED, /**< all keys are here, and stay until the partner has decided */
+    /** The target has all keys, and keeps them until it learns the source's decision. */
+    BZS_MIGRATION_PREPARED,
 };
 
-/** The one move that a group takes part in. */
+/** The slot migration that a shard takes part in. There is at most one at a time; see migration.h. */
 struct bzs_migration {
     enum bzs_migration_stage stage;
     unsigned peer;
     struct bzs_slot_range slots;
-    uint64_t attempt; /**< a serial of the group that they leave */
+    uint64_t attempt; /**< Identifies the attempt. It is a serial of the source's slot map. */
 };
 
-/** Zeroed, but for a count of 1, it is that of a group alone. */
+/** A map that is zeroed except for a `count` of 1 describes a Raft group that is in no cluster. */
 struct bzs_slot_map {
-    uint64_t serial; /**< grows with every change */
+    uint64_t serial; /**< Increases with every change. */
     uint64_t cluster_id;
-    uint64_t loss_count; /**< grows when slots go */
-    bool has_orphans;    /**< keys in the slots of others, which have to be deleted */
+    uint64_t loss_count; /**< Increases whenever this shard loses a slot. */
+    /** There may be orphaned keys: keys in slots of other shards, which must be deleted. */
+    bool has_orphans;
     struct bzs_migration migration;
     unsigned count;
     uint8_t owners[BZS_SLOTS];
@@ -74,29 +81,35 @@ struct bzs_slot_map {
 
 void bzs_slot_map_copy(struct bzs_slot_map *map, const struct bzs_slot_map *from);
 
-/** The index of a group; -1 if there is none of this name. */
+/** Returns the index of the shard with this name, or -1. */
 int bzs_slot_map_find(const struct bzs_slot_map *map, uint64_t name);
-/** The listed group with a member that clients reach as this address says; or -1. */
+/** Returns the index of the active shard that has a member with this client address, or -1. */
 int bzs_slot_map_find_address(const struct bzs_slot_map *map, const char *address);
 
-/** Whether a group is part of the cluster. */
+/** Returns true if a shard is part of the cluster: it is not forgotten, or it still owns slots. */
 bool bzs_slot_map_is_active(const struct bzs_slot_map *map, unsigned shard);
 bool bzs_slot_map_has_slots(const struct bzs_slot_map *map, unsigned shard);
 bool bzs_slot_map_owns(const struct bzs_slot_map *map, unsigned shard, struct bzs_slot_range slots);
-/** The last of the slots that have the same owner from this one on. */
+/** Returns the last slot of the range that starts at `first` and has a single owner. */
 int bzs_slot_map_range_end(const struct bzs_slot_map *map, int first);
 
-/** Whether a group bears the name of a known one, and was recovered at another place: it may be a copy. */
+/**
+ * Returns true if a shard has the name of a known one, but was recovered at an unknown address. It may be a
+ * copy of a shard that is still running.
+ */
 bool bzs_slot_map_is_suspect(const struct bzs_slot_map *map, const struct bzs_shard *shard);
 
-/** Takes the members of the own group from a view; true if they differ. */
+/** Copies the members of this shard from its Raft group. Returns true if they have changed. */
 bool bzs_slot_map_update_members(struct bzs_slot_map *map, const struct bzs_group_view *view,
                                  int64_t election_ms);
 
-/** Gives own slots away. */
+/** Assigns slots of this shard to a shard, and raises their versions. */
 void bzs_slot_map_assign(struct bzs_slot_map *map, struct bzs_slot_range slots, unsigned shard);
 
-/** Takes what is newer in another one, but for groups that find no room; true if there was something. */
+/**
+ * Merges the newer facts of another map, ignoring shards beyond ::BZS_SHARDS_MAX. Returns true if the map has
+ * changed.
+ */
 bool bzs_slot_map_merge(struct bzs_slot_map *map, const struct bzs_slot_map *other);
 
 #endif

@@ -17,7 +17,7 @@
 #include "telemetry/messages.h"
 #include "transport/transport.h"
 
-/** Most sockets: 15 addresses with two ports each, and one in the file system. */
+/** The maximum number of sockets: 15 addresses with two ports each, and one Unix socket. */
 #define BZS_LISTENER_SOCKETS_MAX 31
 
 /** One listening socket. */
@@ -32,13 +32,13 @@ struct bzs_listener {
     struct bzs_socket sockets[BZS_LISTENER_SOCKETS_MAX];
     size_t count;
     int port;              /**< the plain TCP port in use, 0: none */
-    const char *option;    /**< that chooses it */
+    const char *option;    /**< The command-line option that sets the port, for error messages. */
     const char *unix_path; /**< borrowed from the configuration; removed when closed */
     dev_t unix_device;     /**< with the inode: which file `unix_path` was when it was made */
     ino_t unix_inode;
 };
 
-/** True if this is one of its sockets. */
+/** Returns true if the pointer is one of the listener's sockets. */
 static inline bool bzs_listener_has(const struct bzs_listener *listener, const void *socket) {
     return (uintptr_t)socket - (uintptr_t)listener->sockets < sizeof(listener->sockets);
 }
@@ -53,14 +53,16 @@ enum bzs_accept_result {
 /** Binds and listens; on failure nothing is left open and the log says what went wrong. */
 bool bzs_listener_open(struct bzs_listener *listener, const struct bzs_config *config,
                        const struct bzs_messages *messages);
-/** The same for `group-port`. Where members prove nothing, only at the own address, which is loopback. */
+/**
+ * Opens the sockets for `group-port`. If members do not authenticate each other, it listens only on this
+ * member's own address, which is then a loopback address.
+ */
 bool bzs_listener_open_for_members(struct bzs_listener *listener, const struct bzs_config *config,
                                    const struct bzs_messages *messages);
 /** Closes the sockets and removes the one in the file system. */
 void bzs_listener_close(struct bzs_listener *listener);
 
-/** Accepts one connection: plain so far, not blocking, without Nagle's delay, with keep-alive as configured.
- */
+/** Accepts one connection as a plain, non-blocking stream, with TCP_NODELAY and the configured keep-alive. */
 enum bzs_accept_result bzs_listener_accept(const struct bzs_socket *socket, const struct bzs_config *config,
                                            struct bzs_stream *stream_out);
 

@@ -28,7 +28,7 @@ void bzs_stream_describe(int fd, bool peer, char *text_out, size_t size) {
         inet_ntop(AF_INET6, &ipv6->sin6_addr, host, sizeof(host));
         snprintf(text_out, size, "[%s]:%d", host, ntohs(ipv6->sin6_port));
     } else if (address.ss_family == AF_UNIX && get_address(fd, false, &address)) {
-        /* Peers have no name of their own; both sides are known by the path of the server. */
+        /* The client of a Unix socket has no name, so both sides are shown as the server's path. */
         snprintf(text_out, size, "%s:0", ((const struct sockaddr_un *)any)->sun_path);
     }
 }

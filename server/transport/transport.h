@@ -1,9 +1,10 @@
 /**
  * @file
- * @brief How the bytes of a connection travel: a small table of functions for each way.
+ * @brief The transport of a connection: a table of functions that sends and receives its bytes, plain or over
+ * TLS.
  *
- * A new way is a file like transport_plain.c, and a line where a connection is admitted.
- * Every call returns at once, as those of a socket that does not block do, and answers in their words.
+ * A new transport needs a file like transport_plain.c, and one line where connections are accepted. No call
+ * blocks, and results follow the conventions of a non-blocking socket.
  */
 #ifndef BLITZDB_SERVER_TRANSPORT_H
 #define BLITZDB_SERVER_TRANSPORT_H
@@ -19,60 +20,69 @@
 struct bzs_tls;
 struct bzs_transport;
 
-/** The least room to receive into while a stream has a fragment. */
+/** The smallest buffer that may be passed to `receive` while a stream has a fragment. */
 #define BZS_STREAM_ROOM_MIN ((size_t)32 * 1024)
 
-/** One stream of bytes in each direction. */
+/** A bidirectional stream of bytes. */
 struct bzs_stream {
     const struct bzs_transport *transport;
-    int fd;                  /**< -1 in tests without a socket */
-    uint16_t interest;       /**< the events that the loop waits for, as epoll(7) names them */
-    bool has_ended : 1;      /**< the peer sends no more */
-    bool sends_much : 1;     /**< what was received last did not fit the room for short input */
-    bool is_handshaking : 1; /**< the handshake is not over */
-    bool has_fragment : 1;   /**< the way keeps input that it cannot decode yet */
-    bool has_unsent : 1;     /**< the way has bytes of its own: send, be it nothing */
-    bool needs_login : 1;    /**< the handshake has just ended, and `tls-auth-clients-user` is on */
+    int fd;                  /**< It is -1 in tests without a socket. */
+    uint16_t interest;       /**< The epoll(7) events that the event loop waits for. */
+    bool has_ended : 1;      /**< The peer will send no more. */
+    bool sends_much : 1;     /**< The last input did not fit into the buffer for short input. */
+    bool is_handshaking : 1; /**< The TLS handshake is not complete. */
+    bool has_fragment : 1;   /**< The transport holds input that it cannot decode yet. */
+    bool has_unsent : 1;     /**< The transport has buffered output, so call `send` even without data. */
+    bool needs_login : 1;    /**< The handshake has just ended, and `tls-auth-clients-user` is on. */
 };
 
-/** One way. */
+/** The functions of one transport. */
 struct bzs_transport {
-    /** As recv(2): 0 at the end of the stream; -1 with EAGAIN if nothing is there. */
+    /** Works like recv(2). Returns 0 at the end of the stream, and -1 with EAGAIN if there is no input. */
     ssize_t (*receive)(struct bzs_stream *stream, void *buffer, size_t size);
-    /** As writev(2): how much was taken; -1 with EAGAIN if there is no room. The rest has to be offered
-     * again. */
+    /**
+     * Works like writev(2). Returns the number of bytes accepted, or -1 with EAGAIN if the socket is full.
+     * The caller must pass the remaining bytes again.
+     */
     ssize_t (*send)(struct bzs_stream *stream, const struct iovec *parts, size_t count);
-    /** Tells the peer that nothing more will be sent; receiving goes on. */
+    /** Tells the peer that nothing more will be sent. Receiving continues. */
     void (*finish)(struct bzs_stream *stream);
-    /** Closes the stream and releases what the way needed. */
+    /** Closes the stream and frees the transport's state. */
     void (*close)(struct bzs_stream *stream);
 
-    /* For who calls the socket itself; NULL where the bytes travel as they are. An errno is returned below 0.
+    /*
+     * These functions are for callers that do the socket I/O themselves. They are NULL for the plain
+     * transport. An error is returned as a negative errno.
      */
-    /** Decodes in place what a stream without a fragment has received; how much that gave. */
+    /** Decodes received bytes in place and returns the decoded size. The stream must have no fragment. */
     ssize_t (*decode)(struct bzs_stream *stream, char *bytes, size_t size);
-    /** What the socket is to get for these parts. */
+    /** Encodes these parts, and returns the bytes to write to the socket. */
     struct iovec (*encode)(struct bzs_stream *stream, const struct iovec *parts, size_t count);
-    /** The socket took so much of that; how much of the parts is taken by it. */
+    /**
+     * Reports that `size` encoded bytes were written. Returns how many bytes of the parts now count as sent.
+     */
     ssize_t (*note_sent)(struct bzs_stream *stream, size_t size);
 };
 
-/** Writes the address of the peer, or of the own side, of a socket; see session/address.h. */
+/** Formats the peer's address or the local address of a socket; see session/address.h. */
 void bzs_stream_describe(int fd, bool peer, char *text_out, size_t size);
 
-/** The bytes as they are, over TCP or a socket in the file system. */
+/** The unencrypted transport, over TCP or a Unix socket. */
 extern const struct bzs_transport bzs_transport_plain;
 
-/** Makes a new plain stream the server's side of TLS; false if memory ran out. */
+/** Turns a new plain stream into the server side of a TLS connection. Returns false if memory ran out. */
 bool bzs_stream_accept_tls(struct bzs_stream *stream, struct bzs_tls *tls);
 
-/** The same between members, of which both show certificates. The caller's side has something to send. */
+/**
+ * Starts TLS between two members, which both present certificates. The client side has output to send at
+ * once.
+ */
 bool bzs_stream_start_member_tls(struct bzs_stream *stream, struct bzs_tls *tls, bool is_client);
 
 /** Calls bzs_peer_names_visit() for a stream that has `needs_login` set. */
 bool bzs_stream_visit_names(const struct bzs_stream *stream, bzs_name_visitor *visit, void *user);
 
-/** bzs_tls_note_failure() for the peer of a stream. */
+/** Calls bzs_tls_note_failure() with the address of the stream's peer. */
 void bzs_stream_note_failure(const struct bzs_stream *stream, struct bzs_tls *tls, const char *why);
 
 #endif

@@ -10,7 +10,8 @@ static ssize_t receive_plain(struct bzs_stream *stream, void *buffer, size_t siz
 static ssize_t send_plain(struct bzs_stream *stream, const struct iovec *parts, size_t count) {
     if (count == 1)
         return send(stream->fd, parts->iov_base, parts->iov_len, MSG_NOSIGNAL);
-    struct msghdr message = {.msg_iov = (struct iovec *)parts, .msg_iovlen = count}; /* which it only reads */
+    /* sendmsg() only reads the parts. */
+    struct msghdr message = {.msg_iov = (struct iovec *)parts, .msg_iovlen = count};
     return sendmsg(stream->fd, &message, MSG_NOSIGNAL);
 }
 

@@ -1,12 +1,12 @@
 /**
  * @file
- * @brief TLS over a plain stream. GnuTLS never sees the socket, so a ring can serve that like any other.
+ * @brief TLS on top of a plain stream. GnuTLS never sees the socket, so io_uring can serve it like any other.
  *
- *     socket --> the caller's room --> whole records, opened in place; the rest waits in `fragment`
- *     socket <-- `unsent`          <-- sealed replies, handshake, alerts
+ *     socket --> caller's buffer --> complete records, decrypted in place; the rest waits in `fragment`
+ *     socket <-- `unsent`        <-- encrypted replies, handshake, alerts
  *
- * So no command hides in the library while the loop waits for the socket, and an idle connection has no
- * buffer.
+ * As a result, no command is left inside GnuTLS while the event loop waits for the socket, and an idle
+ * connection has no buffer.
  */
 #include "transport/transport.h"
 
@@ -34,29 +34,32 @@ void bzs_stream_note_failure(const struct bzs_stream *stream, struct bzs_tls *tl
 
 /* RFC 5246, 6.2: a record begins with its type, two bytes of version and two of length. */
 enum { HEAD_SIZE = 5, RECORD_SIZE_MAX = HEAD_SIZE + 16384 + 2048, ALERT_TYPE = 21, HANDSHAKE_TYPE = 22 };
-enum { ENCRYPTED_MAX = 64 * 1024 }; /* of the caller's bytes, at a time */
+enum { ENCRYPTED_MAX = 64 * 1024 }; /* The most bytes of the caller that are encrypted at a time. */
 
 _Static_assert(BZS_STREAM_ROOM_MIN > RECORD_SIZE_MAX, "a fragment can be completed");
 
 struct channel {
-    struct bzs_transport transport; /**< what the stream points to: plain ones need no room for a channel */
+    /** The stream points to this field, so plain streams need no pointer to a channel. */
+    struct bzs_transport transport;
     struct bzs_tls *tls;
     struct bzs_tls_peer peer;
-    struct iovec record; /**< what GnuTLS has not yet taken of the one being opened */
+    struct iovec record; /**< The part of the current record that GnuTLS has not read yet. */
     struct bzs_input fragment, unsent;
-    size_t encrypted;  /**< the caller's bytes in `unsent`; they count as taken once all of it has left */
-    int fd;            /**< its own, also if the stream has given it away */
-    bool lacks_memory; /**< for `unsent`; amid several records GnuTLS takes that for a full socket */
-    bool is_closed;    /**< it has failed or said farewell: nothing more is sealed or opened */
-    bool is_canceled;  /**< the peer has sent user_canceled and reads no more, so output is discarded */
-    char address[ADDRESS_SIZE]; /**< a socket that was reset no longer tells it */
+    /** The plaintext size of `unsent`. These bytes count as sent once `unsent` is empty. */
+    size_t encrypted;
+    int fd; /**< The original socket, even if the stream has handed it over. */
+    /** `unsent` could not grow. Between records, GnuTLS mistakes that for a full socket. */
+    bool lacks_memory;
+    bool is_closed;   /**< The channel has failed or has sent close_notify, and processes no more records. */
+    bool is_canceled; /**< The peer has sent user_canceled and reads no more, so output is discarded. */
+    char address[ADDRESS_SIZE]; /**< It is saved because a socket that was reset no longer reports it. */
 };
 
 static struct channel *channel_of(const struct bzs_stream *stream) {
     return (struct channel *)stream->transport;
 }
 
-/** From a size or an errno below 0 to the words of the system. */
+/** Converts a size or a negative errno to the convention of system calls. */
 static ssize_t with_errno(ssize_t result) {
     if (result >= 0)
         return result;
@@ -80,7 +83,7 @@ static ssize_t push(void *user, const void *data, size_t size) {
     return with_errno(channel->lacks_memory ? -ENOMEM : (ssize_t)size);
 }
 
-/** Ends the stream as the peer could, so that the last words reach it. */
+/** Marks the stream as ended instead of broken, so that the pending alert still reaches the peer. */
 static void fail(struct bzs_stream *stream, const char *why) {
     bzs_tls_note_failure(channel_of(stream)->tls, channel_of(stream)->address, why);
     channel_of(stream)->is_closed = true;
@@ -97,7 +100,7 @@ static void fail_by_alert(struct bzs_stream *stream, gnutls_alert_description_t 
 
 /**
  * Java closes a TLS 1.3 connection with the alert user_canceled and then close_notify. RFC 8446, 6.1 makes
- * both closure alerts, but GnuTLS 3.7 reports the first as fatal and seals no more data after it.
+ * both closure alerts, but GnuTLS 3.7 reports the first as fatal and encrypts no more data after it.
  */
 static bool is_user_canceled(const struct channel *channel, ssize_t result) {
     return (result == GNUTLS_E_FATAL_ALERT_RECEIVED || result == GNUTLS_E_WARNING_ALERT_RECEIVED) &&
@@ -138,7 +141,7 @@ static int continue_handshake(struct bzs_stream *stream) {
     return GNUTLS_E_AGAIN;
 }
 
-/** Returns the size of the content, which is less than that of the record and may take its place. */
+/** Returns the size of the plaintext. It is smaller than the record, and may overwrite the record. */
 static size_t decrypt_record(struct bzs_stream *stream, struct iovec record, char *content_out) {
     struct channel *channel = channel_of(stream);
     channel->record = record;
@@ -158,7 +161,7 @@ static size_t decrypt_record(struct bzs_stream *stream, struct iovec record, cha
     return result > 0 && !channel->is_closed ? (size_t)result : 0;
 }
 
-/** The size of the record that these bytes begin with; 0: it is not whole, or it is none. */
+/** Returns the size of the first record in these bytes, or 0 if that record is incomplete or invalid. */
 static size_t find_record(struct bzs_stream *stream, const unsigned char *bytes, size_t size) {
     static const char advice[] = "-ERR this port speaks TLS\r\n";
     size_t needed = HEAD_SIZE + (size < HEAD_SIZE ? 0 : (size_t)bytes[3] << 8 | bytes[4]);
@@ -169,7 +172,10 @@ static size_t find_record(struct bzs_stream *stream, const unsigned char *bytes,
         fail_by_code(stream, GNUTLS_E_RECORD_OVERFLOW);
     } else if (stream->is_handshaking && bytes[0] == ALERT_TYPE && needed == HEAD_SIZE + 2 &&
                needed <= size) {
-        /* OpenSSL 3.0 refuses a certificate in the clear, which GnuTLS would call a damaged record. */
+        /*
+         * OpenSSL 3.0 rejects a certificate with an unencrypted alert, which GnuTLS would call a damaged
+         * record.
+         */
         fail_by_alert(stream, bytes[HEAD_SIZE + 1]);
     }
     return needed <= size && !stream->has_ended ? needed : 0;
@@ -199,7 +205,7 @@ static ssize_t receive_tls(struct bzs_stream *stream, void *buffer, size_t size)
     size_t kept = bzs_input_size(&channel->fragment);
     assert(kept < size);
     ssize_t received = bzs_transport_plain.receive(stream, (char *)buffer + kept, size - kept);
-    if (received <= 0 || channel->is_closed) /* then it is read only to be thrown away */
+    if (received <= 0 || channel->is_closed) /* A closed channel discards its input. */
         return received;
     if (kept > 0)
         memcpy(buffer, channel->fragment.data, kept);
@@ -252,9 +258,11 @@ static ssize_t send_tls(struct bzs_stream *stream, const struct iovec *parts, si
     return sent < 0 ? sent : with_errno(note_sent(stream, (size_t)sent));
 }
 
-/* ---- Beginning and end ---- */
+/* ---- Opening and closing ---- */
 
-/** Nobody waits for room for it: replies tell their own length. */
+/**
+ * The alert is dropped if the socket is full. That is safe, because a client can detect a truncated reply.
+ */
 static void send_close_notify(struct bzs_stream *stream) {
     struct channel *channel = channel_of(stream);
     if (!channel->is_closed && !stream->is_handshaking && stream->fd == channel->fd &&

@@ -1,13 +1,16 @@
 /**
  * @file
- * @brief CLUSTER MEMBER, HANDOVER, MEET, MOVE and FORGET: orders to a leader, which wait in a side thread.
+ * @brief CLUSTER MEMBER, HANDOVER, MEET, MOVE and FORGET. They are requests to the leader, and wait for their
+ * result as background commands. CLUSTER MOVE starts a slot migration (sharding/migration.h).
  */
 #include <stdio.h>
 
 #include "commands/cluster/handlers.h"
 #include "session/shared/replication.h"
 
-/** False: the error reply has been written. */
+/**
+ * Returns true if this member is the leader and the command may wait. Otherwise it writes the error reply.
+ */
 static bool check_is_leader(struct bzs_call *call) {
     struct bzs_group_view view;
     struct bzs_member_address leader;

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief CLUSTER: what its subcommands are, and those about keys.
+ * @brief The declarations of the CLUSTER subcommands, and the handlers of those about keys.
  */
 #include "commands/cluster/handlers.h"
 #include "commands/long.h"

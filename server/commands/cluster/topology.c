@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Groups and members as Redis Cluster shows its shards and nodes: a leader is a master.
+ * @brief Reports the cluster in the format of Redis Cluster. A Raft group appears as a shard, its leader as
+ * the master and its followers as replicas.
  */
 #include <inttypes.h>
 #include <stdarg.h>
@@ -11,7 +12,7 @@
 
 enum { ID_SIZE = 41 };
 
-/** A member in the survey. */
+/** One member of one shard in the topology. */
 struct node {
     const struct bzs_topology *topology;
     unsigned shard, index;
@@ -21,7 +22,7 @@ struct id {
     char text[ID_SIZE];
 };
 
-/** The digits that differ come first, where people look. */
+/** Formats a node id of 40 digits. The significant digits come first, where people look for them. */
 static struct id id_of(uint64_t number) {
     struct id id;
     snprintf(id.text, sizeof(id.text), "%016" PRIx64 "%024d", number, 0);
@@ -42,12 +43,12 @@ static enum bzs_health health_of(struct node node) {
     return node.topology->map.shards[node.shard].is_failed ? BZS_HEALTH_FAILED : member_of(node)->health;
 }
 
-/** How many members a group shows. */
+/** Returns the number of members to list, which is 0 for a forgotten shard. */
 static unsigned size_of(const struct bzs_topology *topology, unsigned shard) {
     return bzs_slot_map_is_active(&topology->map, shard) ? topology->map.shards[shard].count : 0;
 }
 
-/** Steps to the next run of slots of a group; `last` is -1 at first. */
+/** Advances to the next slot range of a shard. Before the first call, `last` must be -1. */
 static bool next_range(const struct bzs_slot_map *map, unsigned shard, struct bzs_slot_range *range) {
     const uint8_t *first =
         memchr(map->owners + (range->last + 1), (int)shard, (size_t)(BZS_SLOTS - 1 - range->last));
@@ -58,7 +59,7 @@ static bool next_range(const struct bzs_slot_map *map, unsigned shard, struct bz
     return true;
 }
 
-/** False: the error reply has been written. */
+/** Finds a node by its id. If there is none, it writes the error reply and returns false. */
 static bool find(struct bzs_call *call, struct bzs_slice id, struct node *node) {
     for (node->shard = 0; node->shard < node->topology->map.count; node->shard++)
         for (node->index = 0; node->index < size_of(node->topology, node->shard); node->index++)
@@ -68,7 +69,7 @@ static bool find(struct bzs_call *call, struct bzs_slice id, struct node *node) 
     return false;
 }
 
-/** To be freed. NULL: the error reply has been written. */
+/** Returns the topology, which the caller frees. On failure it writes the error reply and returns NULL. */
 static struct bzs_topology *load_topology(struct bzs_call *call) {
     if (!bzs_call_has_cluster(call))
         return NULL;
@@ -142,7 +143,7 @@ void bzs_run_cluster_slots(struct bzs_call *call) {
 
 /* ---- SHARDS ---- */
 
-/** Known of the own group only. */
+/** Returns a member's replication offset, which is known only for this shard and is 0 otherwise. */
 static uint64_t position_of(struct node node) {
     const struct bzs_group_view *view = &node.topology->view;
     for (unsigned i = 0; i < view->count; i++)
@@ -203,7 +204,7 @@ void bzs_run_cluster_shards(struct bzs_call *call) {
 
 /* ---- NODES and REPLICAS ---- */
 
-/** The highest version among the slots of a group. */
+/** Returns the highest version among a shard's slots, which is reported as its configuration epoch. */
 static uint32_t epoch_of(const struct bzs_slot_map *map, unsigned shard) {
     uint32_t epoch = 0;
     for (struct bzs_slot_range range = {.last = -1}; next_range(map, shard, &range);)
@@ -269,7 +270,9 @@ void bzs_run_cluster_replicas(struct bzs_call *call) {
 
 /* ---- INFO and the ids ---- */
 
-/** The state is that of the own group: it serves its slots, whatever has become of the others. */
+/**
+ * `cluster_state` describes only this shard, because it serves its slots even if other shards have failed.
+ */
 static void reply_info(struct bzs_call *call, const struct bzs_topology *topology) {
     const struct bzs_slot_map *map = &topology->map;
     struct bzs_reply text = {0};

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief FUNCTION and FCALL. What needs no Lua works also where scripts are turned off.
+ * @brief FUNCTION and FCALL. The subcommands that need no Lua also work if scripts are disabled.
  */
 #include "commands/scripts/function.h"
 
@@ -29,7 +29,7 @@ static bool has_none(const struct bzs_call *call) {
     return bzs_function_store_count(call, &counts) && counts.libraries == 0;
 }
 
-/** A library may compute for half a second. */
+/** Loading a library may take up to half a second. */
 static bool is_always_long(const struct bzs_call *call) {
     (void)call;
     return true;

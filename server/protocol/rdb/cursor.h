@@ -30,7 +30,7 @@ struct bzs_rdb_cursor {
     enum bzs_rdb_result result;
 };
 
-/** Holds a string that had to be decoded, until the next one. A zeroed room is empty. */
+/** Holds a string that had to be decoded, until the next one is read. It starts zeroed. */
 struct bzs_rdb_scratch {
     char *unpacked; /**< to be released with free() */
     size_t size;
@@ -62,11 +62,11 @@ struct bzs_slice bzs_rdb_take_bytes(struct bzs_rdb_cursor *cursor, uint64_t size
 uint64_t bzs_rdb_take_number(struct bzs_rdb_cursor *cursor, unsigned size);
 uint64_t bzs_rdb_take_length(struct bzs_rdb_cursor *cursor);
 
-/** Passes the elements of a value to `see`, which may be NULL. It stops only if it runs out of memory. */
+/** Passes the elements of a value to `visit`, which may be NULL and may stop only for lack of memory. */
 void bzs_rdb_take_value(struct bzs_rdb_cursor *cursor, unsigned encoding, unsigned version,
                         blitzdb_element_fn visit, void *user);
 
-/** Returns a string that is either in the cursor's bytes or in the room. */
+/** Returns a string that points either into the cursor's bytes or into `scratch`. */
 struct bzs_slice bzs_rdb_take_string(struct bzs_rdb_cursor *cursor, struct bzs_rdb_scratch *scratch);
 
 #endif

@@ -7,7 +7,7 @@
 
 #include "base/words.h"
 
-/* What is written has the version of Redis 7.0, the first with functions. */
+/* Payloads are written with the RDB version of Redis 7.0, which introduced functions. */
 enum { VERSION = 10, END_OF_FILE = 255 };
 static const char file_header[] = "REDIS0010";
 
@@ -90,7 +90,7 @@ const char *bzs_library_name_error(struct bzs_slice name) {
                       "least one character long";
 }
 
-/** Takes a prefix off a word that has it. */
+/** Removes a prefix from a word. Returns false if the word does not have it. */
 static bool strip(struct bzs_slice *word, const char *prefix) {
     size_t size = strlen(prefix);
     bool has_it = word->size >= size && bzs_slice_is((struct bzs_slice){word->data, size}, prefix);
@@ -99,7 +99,7 @@ static bool strip(struct bzs_slice *word, const char *prefix) {
     return has_it;
 }
 
-/** Answers the error. */
+/** Parses the words of the first line. Returns NULL or the error. */
 static const char *read_words(struct bzs_library_head *head, char *at, const char *end) {
     struct bzs_slice word;
     enum bzs_words_result result =

@@ -1,10 +1,10 @@
 /**
  * @file
- * @brief Libraries of functions as bytes: the payload of FUNCTION DUMP, and the first line of a library.
+ * @brief The serialized form of function libraries: the payload of FUNCTION DUMP, and a library's first line.
  *
- *     for each library: the byte 245, its code as a string | the footer of any payload
+ *     for each library: the byte 245, then its code as a string | the footer of a DUMP payload
  *
- * A database keeps its libraries as one such payload, in an attachment.
+ * A database stores all its libraries as one such payload, in an attachment.
  */
 #ifndef BLITZDB_SERVER_RDB_LIBRARIES_H
 #define BLITZDB_SERVER_RDB_LIBRARIES_H
@@ -15,40 +15,47 @@
 
 enum { BZS_RDB_LIBRARY = 245 };
 
-/** A walk over the libraries of a payload. Zeroed, it has none. */
+/** An iterator over the libraries of a payload. A zeroed iterator is empty. */
 struct bzs_rdb_libraries {
-    struct bzs_rdb_cursor cursor; /**< has the failure; ::BZS_RDB_UNKNOWN: something is no library */
+    /** It records any failure. ::BZS_RDB_UNKNOWN means that a record is not a library. */
+    struct bzs_rdb_cursor cursor;
     struct bzs_rdb_scratch scratch;
     blitzdb *db;
     void *attachment;
 };
 
-/** The payload is borrowed. */
+/** Starts iterating over a payload, which is borrowed. */
 void bzs_rdb_libraries_open(struct bzs_rdb_libraries *libraries, struct bzs_slice payload);
-/** The same for those of a database. */
+/** Starts iterating over the libraries that are stored in a database. */
 void bzs_rdb_libraries_open_stored(struct bzs_rdb_libraries *libraries, blitzdb *db);
-/** The code of the next one, valid until the next call. False at the end, and after a failure. */
+/**
+ * Returns the next library's code, which is valid until the next call. Returns false at the end or on
+ * failure.
+ */
 bool bzs_rdb_libraries_next(struct bzs_rdb_libraries *libraries, struct bzs_slice *code_out);
-/** Tells the failure as NO_MEMORY or CORRUPT. */
+/** Frees the iterator, and returns its failure as ::BLITZDB_NO_MEMORY or ::BLITZDB_CORRUPT. */
 blitzdb_status bzs_rdb_libraries_close(struct bzs_rdb_libraries *libraries);
 
-/* Writes a payload, or a whole RDB file. False: no memory; else `data` is to be released with free(). */
+/*
+ * These functions write a payload or a whole RDB file. The last one returns false if memory ran out.
+ * Otherwise the caller frees `data`.
+ */
 void bzs_rdb_libraries_begin(struct bzs_rdb_payload *payload, bool is_file);
 void bzs_rdb_libraries_add(struct bzs_rdb_payload *payload, struct bzs_slice code);
 bool bzs_rdb_libraries_end(struct bzs_rdb_payload *payload, bool is_file);
 
-/** What `#!lua name=mine` says. */
+/** The parsed first line of a library, such as `#!lua name=mine`. */
 struct bzs_library_head {
     struct bzs_slice engine, name;
-    const char *error; /**< in the words of Redis, which `odd` follows; NULL: none */
+    const char *error; /**< Redis's error text, to which `bad_word` is appended, or NULL. */
     struct bzs_slice bad_word;
 };
 
-/** Bytes of the first line with its end; all, if it has none. */
+/** Returns the size of the first line including its newline, or of all the code if it has no newline. */
 size_t bzs_library_head_size(struct bzs_slice code);
-/** Reads the first line, which it copies to `room`, of that size. */
+/** Parses the first line, which it copies to `scratch`. That buffer needs bzs_library_head_size() bytes. */
 struct bzs_library_head bzs_library_head_read(struct bzs_slice code, char *scratch);
-/** What is wrong with the name of a library or of a function; NULL: nothing. */
+/** Returns NULL if this is a valid name for a library or function, and otherwise the error. */
 const char *bzs_library_name_error(struct bzs_slice name);
 
 #endif

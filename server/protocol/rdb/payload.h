@@ -9,7 +9,7 @@
 
 /** Bytes that are being written. */
 struct bzs_rdb_payload {
-    char *data; /**< from malloc(); NULL after memory was refused */
+    char *data; /**< It comes from malloc(), and becomes NULL if memory runs out. */
     size_t size, capacity;
 };
 

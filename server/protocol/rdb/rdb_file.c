@@ -23,13 +23,13 @@ enum mark {
 enum { HEADER_SIZE = 9, FIRST_VERSION_WITH_CRC = 5 };
 
 /*
- * Records that are passed over, by their shapes. L: a length; S: a string; a digit: so many bytes; M: what a
- * module wrote; A: an array.
+ * The records that are skipped, and their layouts. L is a length, S a string, a digit that many bytes, M the
+ * data of a module, and A an array.
  */
 static const struct skipped {
     unsigned kind;
     const char *shape;
-    const char *name; /* NULL: nobody misses it */
+    const char *name; /* NULL if skipping the record loses no data. */
 } skipped[] = {
     {ENCODING_MODULE, "LM", "key of a module"},
     {ENCODING_ARRAY, "A", "key of type array"},
@@ -41,7 +41,7 @@ static const struct skipped {
     {MARK_KEY_COUNTS, "LL", NULL},
 };
 
-/** Passes over an L, an S or a digit. */
+/** Skips one L, S or digit. */
 static void skip_simple(struct bzs_rdb_file *file, char shape) {
     if (shape == 'L')
         (void)bzs_rdb_take_length(&file->cursor);
@@ -51,7 +51,7 @@ static void skip_simple(struct bzs_rdb_file *file, char shape) {
         (void)bzs_rdb_take_bytes(&file->cursor, (uint64_t)(shape - '0'));
 }
 
-/** Passes over a length, which it answers, and the one of these shapes that it chooses. */
+/** Reads a length as a tag, skips the field that the tag selects from `shapes`, and returns the tag. */
 static uint64_t skip_tagged(struct bzs_rdb_file *file, const char *shapes) {
     uint64_t tag = bzs_rdb_take_length(&file->cursor);
     if (bzs_rdb_require(&file->cursor, tag < strlen(shapes)))
@@ -60,13 +60,13 @@ static uint64_t skip_tagged(struct bzs_rdb_file *file, const char *shapes) {
 }
 
 static void skip_module(struct bzs_rdb_file *file) {
-    while (skip_tagged(file, "0LL48S") != 0) /* the end, integers, a float, a double, a string */
+    while (skip_tagged(file, "0LL48S") != 0) /* The tags are: end, two integers, float, double, string. */
         continue;
 }
 
 static void skip_array(struct bzs_rdb_file *file) {
     uint64_t count = bzs_rdb_take_length(&file->cursor);
-    (void)skip_tagged(file, "0L"); /* where the next element goes */
+    (void)skip_tagged(file, "0L"); /* This is the array's insert position. */
     for (; count > 0 && bzs_rdb_is_good(&file->cursor); count--) {
         skip_simple(file, 'L');
         (void)skip_tagged(file, "S88S");

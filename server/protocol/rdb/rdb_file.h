@@ -1,42 +1,45 @@
 /**
  * @file
- * @brief Walks over the bytes of a dump.rdb, or of the RDB at the beginning of an append-only file.
+ * @brief Iterates over the records of a dump.rdb, or of the RDB preamble of an append-only file.
  *
- *     `REDIS0014` or `VALKEY080` | record | record | ... | 0xFF | CRC-64 of all before, 0: not computed
+ *     `REDIS0014` or `VALKEY080` | record | record | ... | 0xFF | CRC-64 of all earlier bytes, or 0
  *
- * A record begins with a byte: an encoding, which key and value follow, or a mark, which says something about
- * the file or the keys behind it. Records do not tell their sizes, so an unknown one ends the walk.
+ * The first byte of a record is either a value encoding, followed by a key and a value, or an opcode that
+ * describes the file or the following keys. Records do not state their size, so an unknown record ends the
+ * iteration.
  */
 #ifndef BLITZDB_SERVER_RDB_FILE_H
 #define BLITZDB_SERVER_RDB_FILE_H
 
 #include "protocol/rdb/cursor.h"
 
-/** A file that is being read, and the record at which it stands. */
+/** A file that is being read, and its current record. */
 struct bzs_rdb_file {
-    struct bzs_rdb_cursor cursor; /**< has the failure */
+    struct bzs_rdb_cursor cursor; /**< It records any failure. */
     const char *begin;
     unsigned version;
-    uint64_t crc; /**< of all bytes, once the end was reached */
+    uint64_t crc; /**< The checksum of the file, valid after the end was reached. */
 
-    const char
-        *foreign; /**< what was passed over, as "key of type array"; NULL: the cursor is at the value */
-    struct bzs_slice library; /**< the code, if the record is a library of functions; else NULL */
+    /**
+     * Describes an unsupported record that was skipped, such as "key of type array". Otherwise it is NULL.
+     */
+    const char *foreign;
+    struct bzs_slice library; /**< The code if the record is a function library, and otherwise NULL. */
     bool has_key;
     unsigned keyspace;
     struct bzs_slice key;
-    int64_t expire_at_ms; /**< 0: never */
-    unsigned encoding;    /**< of the value */
-    const char *value_at; /**< the value is unread as long as the cursor is here */
+    int64_t expire_at_ms; /**< 0 if the key does not expire. */
+    unsigned encoding;    /**< The encoding of the value. */
+    const char *value_at; /**< The value is unread as long as the cursor is here. */
     struct bzs_rdb_scratch key_scratch, spare_scratch;
 };
 
-/** Reads the header; the bytes are borrowed. */
+/** Reads the header. The bytes are borrowed. */
 void bzs_rdb_file_begin(struct bzs_rdb_file *file, struct bzs_slice bytes);
 
 /**
- * Goes to the next key, library or foreign thing; a value that was not read is checked on the way.
- * False at the end, behind which the cursor stands then, and after a failure.
+ * Advances to the next key, library or unsupported record, and validates any unread value on the way. Returns
+ * false after a failure, or at the end, where it leaves the cursor after the checksum.
  */
 bool bzs_rdb_file_next(struct bzs_rdb_file *file);
 

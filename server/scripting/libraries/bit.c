@@ -1,9 +1,12 @@
-/* `bit` is LuaJIT's, but for tohex: that one writes more than the eight digits that Redis has. */
+/*
+ * The `bit` library is LuaJIT's, except for tohex(), which in LuaJIT can write more than Redis's eight
+ * digits.
+ */
 #include <lualib.h>
 
 #include "scripting/libraries/libraries.h"
 
-/** An argument as bit.tobit, the upvalue, reads it. */
+/** Converts an argument with bit.tobit(), which is the upvalue. */
 static lua_Integer check_bits(lua_State *lua, int index) {
     double number = luaL_checknumber(lua, index);
     lua_pushvalue(lua, lua_upvalueindex(1));

@@ -1,4 +1,4 @@
-/* The table `cjson` and its settings, which last to the end of the script that made them. */
+/* The `cjson` table and its settings, which last until the end of the script that changes them. */
 #include <limits.h>
 
 #include "scripting/libraries/json.h"
@@ -8,8 +8,8 @@ static const char *const on_off[] = {"off", "on", NULL};
 static const char *const on_off_null[] = {"off", "on", "null", NULL};
 
 static const struct setting {
-    const char *function;     /**< NULL: it is a further argument of the one before */
-    const char *const *words; /**< NULL: it is a number */
+    const char *function;     /**< NULL if the setting is a further argument of the previous function. */
+    const char *const *words; /**< NULL if the setting is a number. */
     int fallback, min, max;
 } settings[BZS_JSON_SETTINGS] = {
     [BZS_JSON_SPARSE_CONVERT] = {"encode_sparse_array", on_off, BZS_JSON_OFF, 0, 0},
@@ -24,9 +24,9 @@ static const struct setting {
     [BZS_JSON_MARK_ARRAYS] = {"decode_array_with_array_mt", on_off, BZS_JSON_OFF, 0, 0},
 };
 
-/** The first upvalue of every function. */
+/** The current settings, which are the first upvalue of every function. */
 struct config {
-    bool is_shared; /**< not so what cjson.new() made, which a library of functions may keep */
+    bool is_shared; /**< It is false for a table from cjson.new(), which a function library may keep. */
     uint64_t run;
     int values[BZS_JSON_SETTINGS];
 };
@@ -49,7 +49,7 @@ static int check_value(lua_State *lua, int index, const struct setting *setting)
         return lua_isboolean(lua, index) ? lua_toboolean(lua, index)
                                          : luaL_checkoption(lua, index, NULL, setting->words);
     int value = bzs_lua_check_int(lua, index);
-    if (value < setting->min || value > setting->max) /* Redis blames the first argument for all */
+    if (value < setting->min || value > setting->max) /* Redis always reports the error for argument 1. */
         luaL_argerror(lua, 1,
                       lua_pushfstring(lua, "expected integer between %d and %d", setting->min, setting->max));
     return value;
@@ -64,7 +64,9 @@ static void push_value(lua_State *lua, int value, const struct setting *setting)
         lua_pushboolean(lua, value);
 }
 
-/** Sets what is not nil and returns what holds then. The second upvalue is the setting. */
+/**
+ * Sets the values that are not nil, and returns the resulting values. The second upvalue selects the setting.
+ */
 static int configure(lua_State *lua) {
     lua_Integer first = lua_tointeger(lua, lua_upvalueindex(2));
     int count = first == BZS_JSON_SPARSE_CONVERT ? 3 : 1;

@@ -1,11 +1,13 @@
 /*
- * `cmsgpack`: MessagePack without the types bin and ext. Debian has no package of it, and the other bindings
- * for Lua choose other encodings and name other errors, which is nearly all there is to this file.
+ * The `cmsgpack` library: MessagePack without the types bin and ext. Debian does not package it, and other
+ * Lua bindings choose different encodings and report different errors, which is most of what this file does.
  */
 #include "scripting/libraries/coding.h"
 #include "scripting/libraries/libraries.h"
 
-/** First bytes. A FIX has a small number added to it; the others are followed by their wider forms. */
+/**
+ * The type bytes. A FIX type has a small number added to it. Each other type is followed by its wider forms.
+ */
 enum {
     FIX_MAP = 0x80,
     FIX_ARRAY = 0x90,
@@ -23,12 +25,12 @@ enum {
     FIX_NEGATIVE = 0xe0,
 };
 
-/** A table within so many others is packed as nil, which also ends one that contains itself. */
+/** A table at this depth is packed as nil, which also ends the recursion for a table that contains itself. */
 enum { PACK_DEPTH_MAX = 16 };
 
 static void pop_value(struct bzs_lua_buffer *out, int depth);
 
-/** Adds `bits` in the first form that is wide enough for `magnitude`, from `tag` with `size` bytes on. */
+/** Appends `bits` in the narrowest form that holds `magnitude`. The narrowest is `tag`, with `size` bytes. */
 static void add_fitting(struct bzs_lua_buffer *out, int tag, size_t size, uint64_t bits, uint64_t magnitude) {
     for (; size < 8 && magnitude >> (8 * size) != 0; size *= 2)
         tag++;
@@ -154,7 +156,7 @@ static void push_table(struct reader *reader, uint64_t count, bool is_map) {
     lua_State *lua = reader->lua;
     if (!bzs_coding_has_room(lua, ++reader->depth))
         luaL_error(lua, "stack overflow (too many nested tables)");
-    int room = count < 16 ? (int)count : 16; /* the count is only a claim */
+    int room = count < 16 ? (int)count : 16; /* The count in the input is not trusted. */
     lua_createtable(lua, is_map ? 0 : room, is_map ? room : 0);
     for (uint64_t i = 1; i <= count; i++) {
         push_value(reader);
@@ -173,7 +175,8 @@ static double take_number(struct reader *reader, unsigned tag) {
     uint64_t bits = take_bits(reader, size);
     if (tag < UNSIGNED_8)
         return bzs_bits_floating(bits, size);
-    return (double)bzs_bits_signed(bits, tag < SIGNED_8 ? 8 : size); /* from 2^63 on negative, as in Redis */
+    /* As in Redis, unsigned values from 2^63 up become negative. */
+    return (double)bzs_bits_signed(bits, tag < SIGNED_8 ? 8 : size);
 }
 
 static void push_value(struct reader *reader) {
@@ -198,11 +201,14 @@ static void push_value(struct reader *reader) {
         luaL_error(reader->lua, "Bad data format in input.");
 }
 
-/** Returns where the rest begins, or -1, and up to `limit` values; if both are 0, all values and no more. */
+/**
+ * Returns the offset of the remaining input (-1 at its end) and up to `limit` values. If `offset` and `limit`
+ * are both 0, it returns all values and no offset.
+ */
 static int unpack_from(lua_State *lua, int64_t offset, int64_t limit) {
     size_t size = 0;
     const char *data = luaL_checklstring(lua, 1, &size);
-    if (offset < 0 || limit < 0) /* Redis names the size as the limit */
+    if (offset < 0 || limit < 0) /* Redis reports the size in place of the limit. */
         return luaL_error(lua, "Invalid request to unpack with offset of %d and limit of %d.", (int)offset,
                           (int)size);
     if ((size_t)offset > size)

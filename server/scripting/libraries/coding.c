@@ -79,10 +79,10 @@ bool bzs_table_is_array(lua_State *lua, int *last_out, int *count_out) {
     return true;
 }
 
-/** What a key is sorted by. */
+/** The sort key for one table key. */
 struct bzs_sort_key {
     enum { NUMBER, STRING, OTHER } rank;
-    int index; /**< in the list of keys, which keeps `text` alive */
+    int index; /**< The index in the Lua list of keys, which keeps `text` alive. */
     double number;
     const char *text;
     size_t size;
@@ -115,7 +115,7 @@ void bzs_table_iterator_begin(struct bzs_table_iterator *iterator, lua_State *lu
     int count = 0;
     lua_createtable(lua, 8, 0);
     for (lua_pushnil(lua); lua_next(lua, table); lua_pop(lua, 1)) {
-        bzs_lua_count_work(lua, 32); /* with its share of the sorting */
+        bzs_lua_count_work(lua, 32); /* This includes the key's share of the sorting. */
         lua_pushvalue(lua, -2);
         lua_rawseti(lua, table + 1, ++count);
     }

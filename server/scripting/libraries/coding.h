@@ -1,9 +1,9 @@
 /**
  * @file
- * @brief What the libraries that turn values into bytes and back have in common.
+ * @brief Helpers that the serialization libraries cjson, cmsgpack and struct share.
  *
- * Any call into Lua may raise an error and not return. So all memory here is Lua's: it counts for the limit
- * of the script, and nothing has to be given back.
+ * Any call into Lua may raise an error and not return. All memory here therefore belongs to Lua, so it counts
+ * towards the script's limit and never has to be freed.
  */
 #ifndef BLITZDB_SERVER_CODING_H
 #define BLITZDB_SERVER_CODING_H
@@ -14,31 +14,31 @@
 
 #include "scripting/state.h"
 
-/** Tables within tables, whatever a script asks for: each takes a piece of the thread's stack. */
+/** The deepest nesting of tables, regardless of a script's settings. Each level uses some of the C stack. */
 #define BZS_CODING_DEPTH_MAX 1000
 
-/** Makes room on Lua's stack for the work on a table at this depth; false if there is none. */
+/** Reserves Lua stack for a table at this depth. Returns false if the nesting is too deep. */
 static inline bool bzs_coding_has_room(lua_State *lua, int depth) {
     return depth <= BZS_CODING_DEPTH_MAX && lua_checkstack(lua, 8);
 }
 
-/** Bytes being written. Unlike luaL_Buffer it leaves the top of Lua's stack to its user. */
+/** An output buffer. Unlike luaL_Buffer, it lets its user push and pop values meanwhile. */
 struct bzs_lua_buffer {
     lua_State *lua;
     char *data;
     size_t size;
     size_t capacity;
-    int slot; /**< where on the stack the bytes are kept once they have outgrown `first` */
+    int slot; /**< The stack index that holds the bytes once they no longer fit into `first`. */
     char first[1024];
 };
 
-/** Pushes a nil, whose place is `slot`. */
+/** Initializes a buffer, and pushes a nil to reserve its `slot`. */
 void bzs_lua_buffer_init(struct bzs_lua_buffer *out, lua_State *lua);
 
-/** For bzs_lua_buffer_extend(). */
+/** Grows the buffer. Only bzs_lua_buffer_extend() calls it. */
 void bzs_lua_buffer_grow(struct bzs_lua_buffer *out, size_t more);
 
-/** Adds so many bytes, for the caller to fill. */
+/** Appends `size` bytes, and returns them for the caller to fill. */
 static inline char *bzs_lua_buffer_extend(struct bzs_lua_buffer *out, size_t size) {
     if (size > out->capacity - out->size)
         bzs_lua_buffer_grow(out, size);
@@ -54,32 +54,35 @@ static inline void bzs_lua_buffer_byte(struct bzs_lua_buffer *out, int byte) {
     *bzs_lua_buffer_extend(out, 1) = (char)byte;
 }
 
-/** Adds the lowest `size` bytes of a number; those beyond the eighth are zero. */
+/** Appends the lowest `size` bytes of a number. Bytes beyond the eighth are zero. */
 void bzs_lua_buffer_bits(struct bzs_lua_buffer *out, uint64_t bits, size_t size, bool is_big_endian);
 
-/** Pushes the bytes as a string; returns 1, as a function with this result does. */
+/** Pushes the bytes as a string, and returns 1 as the number of Lua results. */
 int bzs_lua_buffer_push(const struct bzs_lua_buffer *out);
 
-/** The lowest 64 bits of a number of `size` bytes. */
+/** Returns the lowest 64 bits of a number of `size` bytes. */
 uint64_t bzs_bits_of_bytes(const char *data, size_t size, bool is_big_endian);
 
-/** What `size` bytes mean in two's complement. */
+/** Interprets `size` bytes as a two's complement integer. */
 int64_t bzs_bits_signed(uint64_t bits, size_t size);
 
-/** What 4 or 8 bytes mean in IEEE 754. */
+/** Interprets 4 or 8 bytes as an IEEE 754 number. */
 double bzs_bits_floating(uint64_t bits, size_t size);
 
-/** A number as 4 or 8 bytes of IEEE 754. */
+/** Returns the 4 or 8 bytes of a number in IEEE 754. */
 uint64_t bzs_bits_of_floating(double number, size_t size);
 
-/** True if all keys of the table on top are positive integers; then the highest, and how many there are. */
+/**
+ * Returns true if all keys of the table on top of the stack are positive integers. The outputs are then the
+ * highest key and the number of keys.
+ */
 bool bzs_table_is_array(lua_State *lua, int *last_out, int *count_out);
 
 /**
- * The members of a table in the order of their keys: numbers, then strings, then the rest.
+ * Iterates over a table in the order of its keys: first numbers, then strings, then all others.
  *
- * LuaJIT's own order differs from state to state. But scripts keep what they have encoded in sets, and rely
- * on finding it there by encoding it again.
+ * LuaJIT's own order differs between Lua states. The encoding must be the same every time, because scripts
+ * store encoded values in sets and look them up by encoding them again.
  */
 struct bzs_table_iterator {
     lua_State *lua;
@@ -89,10 +92,10 @@ struct bzs_table_iterator {
     int done;
 };
 
-/** Begins with the table on top. */
+/** Begins iterating over the table on top of the stack. */
 void bzs_table_iterator_begin(struct bzs_table_iterator *iterator, lua_State *lua);
 
-/** Pushes the next value, and its key above it. At the end it is false, and the table is on top again. */
+/** Pushes the next value and then its key. At the end it returns false, with the table on top again. */
 bool bzs_table_iterator_next(struct bzs_table_iterator *iterator);
 
 #endif

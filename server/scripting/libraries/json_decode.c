@@ -1,11 +1,13 @@
-/* cjson.decode. The text ends at its first zero byte, and every string of Lua has one behind it. */
+/*
+ * Implements cjson.decode(). The text ends at its first zero byte, and every Lua string is followed by one.
+ */
 #include <stdlib.h>
 
 #include "base/slice.h"
 #include "base/utf8.h"
 #include "scripting/libraries/json.h"
 
-/** Those before SCALARS are values, and are pushed as they are read. */
+/** The tokens before SCALARS are values, which are pushed as they are read. */
 enum token {
     STRING,
     NUMBER,
@@ -51,14 +53,14 @@ struct decoder {
     struct bzs_slice text;
     const char *at;
     const char *token_at;
-    enum token token; /**< the last one read */
+    enum token token; /**< The last token that was read. */
     int depth;
     struct bzs_lua_buffer unescaped;
 };
 
 static void push_value(struct decoder *decoder);
 
-/** Reads from a backslash on; STRING if all is well. */
+/** Reads an escape sequence, starting at its backslash. Returns STRING if it is valid. */
 static enum token read_escape(struct decoder *decoder) {
     const char *escape = decoder->at + 1;
     size_t left = decoder->text.size - (size_t)(escape - decoder->text.data);
@@ -95,7 +97,7 @@ static bool is_digit(char c) {
     return c >= '0' && c <= '9';
 }
 
-/** Reads what strtod() does; a short integer without it, which is much faster. */
+/** Reads a number as strtod() does. Short integers take a much faster path without it. */
 static bool take_number(struct decoder *decoder) {
     const char *begin = decoder->at;
     const char *at = begin;
@@ -114,7 +116,10 @@ static bool take_number(struct decoder *decoder) {
     return at > begin;
 }
 
-/** What decode_invalid_numbers is about, beside a plus: words, leading zeros and hexadecimal digits. */
+/**
+ * Returns true for the forms that need decode_invalid_numbers: inf and nan, leading zeros and hexadecimal
+ * digits. The caller handles a leading plus sign.
+ */
 static bool is_unusual_number(const char *at) {
     at += *at == '-';
     if (*at == '0')
@@ -147,7 +152,7 @@ static enum token read_scalar(struct decoder *decoder) {
     return is_lenient && may_be_number && take_number(decoder) ? NUMBER : BAD_TOKEN;
 }
 
-/** Nobody reads on behind END. */
+/** Reads the next token. It must not be called again after END. */
 static enum token next(struct decoder *decoder) {
     static const uint8_t signs[256] = {
         ['{'] = OBJECT_BEGIN, ['}'] = OBJECT_END, ['['] = ARRAY_BEGIN, [']'] = ARRAY_END,
@@ -172,7 +177,9 @@ static void expect(const struct decoder *decoder, bool is_there, const char *wha
                    token_names[decoder->token], position(decoder));
 }
 
-/** Behind an element: true if another follows, whose first token has then been read. */
+/**
+ * Reads on after an element. Returns true if another element follows, whose first token has then been read.
+ */
 static bool has_next_element(struct decoder *decoder, enum token end, const char *expected) {
     if (next(decoder) == end)
         return false;
@@ -198,7 +205,7 @@ static void push_array(struct decoder *decoder) {
     lua_State *lua = decoder->lua;
     lua_newtable(lua);
     if (decoder->settings[BZS_JSON_MARK_ARRAYS]) {
-        lua_createtable(lua, 0, 1); /* one for each array: a script can change it */
+        lua_createtable(lua, 0, 1); /* Each array gets its own metatable, because a script can change it. */
         lua_pushboolean(lua, true);
         lua_setfield(lua, -2, BZS_JSON_ARRAY_MARK);
         lua_setmetatable(lua, -2);
@@ -212,7 +219,7 @@ static void push_array(struct decoder *decoder) {
     } while (has_next_element(decoder, ARRAY_END, "comma or array end"));
 }
 
-/** Completes the value that the last token has begun. */
+/** Reads the rest of the value that starts with the last token, and leaves the value on the stack. */
 static void push_value(struct decoder *decoder) {
     bzs_lua_count_work(decoder->lua, 8);
     if (decoder->token < SCALARS)

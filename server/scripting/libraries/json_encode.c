@@ -1,4 +1,4 @@
-/* cjson.encode. The functions take their value from the top of Lua's stack. */
+/* Implements cjson.encode(). Each function takes its value from the top of the Lua stack. */
 #include <math.h>
 #include <stdio.h>
 
@@ -52,7 +52,8 @@ static void add_string(struct bzs_lua_buffer *out) {
 
 static size_t format_number(double number, int precision, char text_out[BZS_DOUBLE_SIZE]) {
     if (!signbit(number) && number < 1e14 && number == (double)(int64_t)number) {
-        size_t size = bzs_format_integer((int64_t)number, text_out); /* much faster */
+        /* This is much faster than snprintf(). */
+        size_t size = bzs_format_integer((int64_t)number, text_out);
         if (size <= (size_t)precision)
             return size;
     }
@@ -123,7 +124,7 @@ static bool is_marked(lua_State *lua) {
     return mark;
 }
 
-/** The length of the table as an array, holes included; -1 if it is to be an object. */
+/** Returns the table's length as an array, including holes, or -1 if it has to be encoded as an object. */
 static int array_length(const struct encoder *encoder) {
     int last = 0;
     int count = 0;

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The libraries that Redis gives scripts beside Lua's own. Each function pushes a table and returns 1.
+ * @brief The libraries that Redis adds to Lua's standard ones. Each function pushes a table and returns 1.
  */
 #ifndef BLITZDB_SERVER_SCRIPTING_LIBRARIES_H
 #define BLITZDB_SERVER_SCRIPTING_LIBRARIES_H

@@ -1,6 +1,6 @@
 /*
- * `struct`: values laid out as in a structure of C, with the sizes and the byte order of x86-64 on every
- * machine. LuaJIT has nothing like it but the FFI, and Debian has no package of it.
+ * The `struct` library, which lays out values like a C structure. It uses the sizes and byte order of x86-64
+ * on every machine. LuaJIT offers only the FFI for this, and Debian does not package the library.
  */
 #include <limits.h>
 
@@ -23,7 +23,7 @@ static const struct option {
     ['>'] = {NO_VALUE, 0},   ['!'] = {NO_VALUE, 0},
 };
 
-/** A format being read, and the field that it has come to. */
+/** A format string that is being read, and its current field. */
 struct format {
     lua_State *lua;
     const char *at;
@@ -70,7 +70,7 @@ static bool next_field(struct format *format) {
     return letter != '\0';
 }
 
-/** Bytes left free before the field. What that gives for a size like 3 is odd, and what Redis gives. */
+/** Returns the padding before the field. For a size such as 3 the result is odd, but it matches Redis. */
 static size_t padding(const struct format *format, size_t offset) {
     if (format->size == 0 || format->kind == CHARACTERS)
         return 0;
@@ -82,7 +82,7 @@ static void refuse_option(const struct format *format) {
     luaL_argerror(format->lua, 1, lua_pushfstring(format->lua, "invalid format option '%c'", format->letter));
 }
 
-/** Beyond 64 bits C defines nothing; these are the results of x86-64. */
+/** C does not define the conversion of numbers beyond 64 bits. These are the results on x86-64. */
 static uint64_t integer_bits(double number) {
     if (number >= 0)
         return number < 0x1p64 ? (uint64_t)number : 0;
@@ -97,7 +97,8 @@ static void add_field(struct bzs_lua_buffer *out, const struct format *format, i
     if (is_string) {
         size_t size = 0;
         const char *text = luaL_checklstring(out->lua, argument, &size);
-        luaL_argcheck(out->lua, size >= format->size, argument + 1, "string too short"); /* as Redis counts */
+        /* Redis reports the next argument's number here. */
+        luaL_argcheck(out->lua, size >= format->size, argument + 1, "string too short");
         bzs_lua_buffer_add(out, text, format->size > 0 ? format->size : size + (format->kind == TERMINATED));
         return;
     }
@@ -123,10 +124,10 @@ static int pack(lua_State *lua) {
     return bzs_lua_buffer_push(&out);
 }
 
-/** The results of unpack lie on the stack above so many arguments. */
+/** The number of arguments that stay on the stack below the results of unpack(). */
 enum { UNPACK_ARGUMENTS = 2 };
 
-/** The size of `c0` is the value before it, which is then no result. */
+/** Pops the size for `c0`, which is the previous value. That value is then not returned. */
 static size_t pop_size(lua_State *lua, size_t left) {
     if (lua_gettop(lua) == UNPACK_ARGUMENTS || !lua_isnumber(lua, -1))
         luaL_error(lua, "format 'c0' needs a previous size");
@@ -143,7 +144,7 @@ static double read_number(const struct format *format, const char *data) {
     return format->kind == SIGNED ? (double)bzs_bits_signed(bits, format->size) : (double)bits;
 }
 
-/** Returns how many bytes the field has taken. */
+/** Pushes the value of a field, and returns the number of bytes that it used. */
 static size_t push_field(const struct format *format, const char *data, size_t left) {
     lua_State *lua = format->lua;
     size_t size = format->size;
@@ -193,7 +194,8 @@ static int measure(lua_State *lua) {
     while (next_field(&format)) {
         luaL_argcheck(lua, format.kind != TERMINATED, 1, "option 's' has no fixed size");
         luaL_argcheck(lua, format.kind != CHARACTERS || format.size > 0, 1, "option 'c0' has no fixed size");
-        if (format.kind == UNKNOWN && !is_alphanumeric(format.letter)) /* Redis lets the others pass here */
+        /* Redis ignores unknown letters and digits here. */
+        if (format.kind == UNKNOWN && !is_alphanumeric(format.letter))
             refuse_option(&format);
         size += padding(&format, size) + format.size;
     }

@@ -1,4 +1,4 @@
-/** The basic functions, and those of `coroutine` and `os`. */
+/** Lua's basic functions, and those of `coroutine` and `os`. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -8,10 +8,10 @@
 #include "scripting/standard/standard.h"
 #include "scripting/values.h"
 
-/** To unwind the stack costs as much as so many instructions. */
+/** Unwinding the stack costs about as much as this many instructions. */
 enum { ERROR_WORK = 1000 };
 
-/** Calls the function at index 2 with what is above it. Index 1 becomes whether that went well. */
+/** Calls the function at index 2 with the values above it, and stores its success at index 1. */
 static bool call_protected(lua_State *lua, int handler) {
     bzs_lua_count_work(lua, 1);
     bool is_fine = lua_pcall(lua, lua_gettop(lua) - 2, LUA_MULTRET, handler) == 0;
@@ -21,7 +21,7 @@ static bool call_protected(lua_State *lua, int handler) {
     return is_fine;
 }
 
-/** The error of a command is caught as its text. */
+/** A command's error table is returned as its text. */
 static int base_pcall(lua_State *lua) {
     luaL_checkany(lua, 1);
     lua_pushnil(lua);
@@ -31,7 +31,10 @@ static int base_pcall(lua_State *lua) {
     return lua_gettop(lua);
 }
 
-/** A handler for an error of the hook would run inside the hook, where nothing could stop it. */
+/**
+ * Skips the script's error handler once the script is stopped. The handler would run inside the hook, where
+ * nothing could stop it.
+ */
 static int handle_unless_stopped(lua_State *lua) {
     return bzs_interpreter_of(lua)->run.stop != NULL ? 1 : bzs_lua_forward(lua, 1);
 }
@@ -152,7 +155,7 @@ static int base_unpack(lua_State *lua) {
     return (int)count;
 }
 
-/** Goes through a copy of what a view shows. */
+/** For a read-only proxy, it iterates over a copy of the real table. */
 static int base_pairs(lua_State *lua) {
     luaL_checktype(lua, 1, LUA_TTABLE);
     lua_settop(lua, 1);
@@ -199,7 +202,7 @@ static int base_setmetatable(lua_State *lua) {
     return 1;
 }
 
-/** Counts, and does nothing else: the collector serves the next script too. */
+/** Only the option "count" has an effect, because later scripts use the same collector. */
 static int base_collectgarbage(lua_State *lua) {
     static const char *const options[] = {"count",   "step",     "collect",    "stop",
                                           "restart", "setpause", "setstepmul", NULL};
@@ -229,7 +232,9 @@ const luaL_Reg bzs_lua_base[] = {
     {NULL, NULL},
 };
 
-/** A chain of coroutines of C functions would fill the C stack without one instruction. */
+/**
+ * C functions are refused, because nested coroutines of them could fill the C stack without running the hook.
+ */
 static int coroutine_make(lua_State *lua) {
     luaL_argcheck(lua, lua_isfunction(lua, 1) && !lua_iscfunction(lua, 1), 1, "Lua function expected");
     return bzs_lua_forward(lua, 1);
@@ -237,7 +242,9 @@ static int coroutine_make(lua_State *lua) {
 
 const luaL_Reg bzs_lua_coroutine[] = {{"create", coroutine_make}, {"wrap", coroutine_make}, {NULL, NULL}};
 
-/** Of the thread, which a run never leaves: the time of the process would count other clients in. */
+/**
+ * Returns the thread's CPU time, since a run stays on one thread. Process time would include other clients.
+ */
 static int os_clock(lua_State *lua) {
     lua_pushnumber(lua, (lua_Number)bzs_clock_ns(CLOCK_THREAD_CPUTIME_ID) / 1e9);
     return 1;

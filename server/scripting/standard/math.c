@@ -1,4 +1,4 @@
-/** Functions of `math`. Random numbers are those of lrand48() in POSIX, as in Redis. */
+/** The functions of `math`. As in Redis, random numbers come from the algorithm of POSIX lrand48(). */
 #include <math.h>
 
 #include "scripting/interpreter.h"
@@ -7,7 +7,7 @@
 
 #define IS_SEEDED (UINT64_C(1) << 48)
 
-/** From 0 up to, but without, 1. A script that sets no seed gets one of its own. */
+/** Returns a number in [0, 1). A script that sets no seed gets a unique one. */
 static lua_Number next_random(struct bzs_interpreter *interpreter) {
     struct bzs_lua_run *run = &interpreter->run;
     if (run->random == 0) {
@@ -40,7 +40,7 @@ static int math_randomseed(lua_State *lua) {
     return 0;
 }
 
-/** A second argument is no base. */
+/** As in Lua 5.1, a second argument is ignored. LuaJIT would use it as the base. */
 static int math_log(lua_State *lua) {
     lua_pushnumber(lua, log(luaL_checknumber(lua, 1)));
     return 1;

@@ -4,7 +4,7 @@
 #include <string.h>
 
 static void step(struct bzs_pattern *pattern, size_t steps) {
-    enum { STEPS_MAX = 128 }; /* few, as each may be a frame on the C stack */
+    enum { STEPS_MAX = 128 }; /* This is small, because each step may add a frame to the C stack. */
     pattern->steps += steps;
     if (pattern->steps >= STEPS_MAX) {
         bzs_lua_count_work(pattern->lua, pattern->steps);
@@ -12,7 +12,7 @@ static void step(struct bzs_pattern *pattern, size_t steps) {
     }
 }
 
-/** Whether `%letter` stands for the byte. */
+/** Returns true if the class `%letter` matches the byte. */
 static bool is_of_class(char letter, unsigned char byte) {
     static int (*const tests[256])(int) = {
         ['a'] = isalpha, ['c'] = iscntrl, ['d'] = isdigit, ['l'] = islower, ['p'] = ispunct,
@@ -24,7 +24,7 @@ static bool is_of_class(char letter, unsigned char byte) {
     return (test != NULL ? test(byte) != 0 : byte == 0) == (small == letter);
 }
 
-/** The same for `[...]`. */
+/** Returns true if the set `[...]` matches the byte. */
 static bool is_in_set(struct bzs_slice set, unsigned char byte) {
     bool is_negated = set.data[1] == '^', is_listed = false;
     const char *close = set.data + set.size - 1;
@@ -37,7 +37,7 @@ static bool is_in_set(struct bzs_slice set, unsigned char byte) {
     return is_listed != is_negated;
 }
 
-/** The beginning of the items that stands for one byte. */
+/** Returns the character class at the start of the pattern. */
 static struct bzs_slice read_class(struct bzs_pattern *pattern, const char *items) {
     if (items[0] == '%' && items[1] == '\0')
         luaL_error(pattern->lua, "malformed pattern (ends with '%%')");
@@ -61,11 +61,11 @@ static inline bool matches_class(struct bzs_pattern *pattern, struct bzs_slice c
                            : is_in_set(class, (unsigned char)*at);
 }
 
-/* Each of these returns where the text goes on, or NULL if it does not match. */
+/* Each of these functions returns the position in the text after the match, or NULL if there is no match. */
 
 static const char *match(struct bzs_pattern *pattern, const char *items, const char *at);
 
-/** A class with `*`, `+`, `?` or `-`, and all behind it. */
+/** Matches a class followed by `*`, `+`, `?` or `-`, and then the rest of the pattern. */
 static const char *match_repeated(struct bzs_pattern *pattern, struct bzs_slice class, const char *at) {
     char mark = class.data[class.size];
     const char *rest = class.data + class.size + 1;
@@ -80,7 +80,7 @@ static const char *match_repeated(struct bzs_pattern *pattern, struct bzs_slice 
     return NULL;
 }
 
-/** All behind a `(`. */
+/** Opens a capture and matches the rest of the pattern. */
 static const char *match_opened(struct bzs_pattern *pattern, const char *items, const char *at) {
     bool is_position = items[0] == ')';
     if (pattern->capture_count == BZS_CAPTURES_MAX)
@@ -92,7 +92,7 @@ static const char *match_opened(struct bzs_pattern *pattern, const char *items, 
     return end;
 }
 
-/** All behind a `)`. */
+/** Closes a capture and matches the rest of the pattern. */
 static const char *match_closed(struct bzs_pattern *pattern, const char *items, const char *at) {
     for (int i = pattern->capture_count - 1; i >= 0; i--) {
         if (pattern->captures[i].to != NULL)
@@ -106,7 +106,7 @@ static const char *match_closed(struct bzs_pattern *pattern, const char *items, 
     return NULL;
 }
 
-/** `%bxy`. */
+/** Matches `%bxy`. */
 static const char *match_balanced(struct bzs_pattern *pattern, const char **items, const char *at) {
     const char *pair = *items + 2;
     if (pair[0] == '\0' || pair[1] == '\0')
@@ -122,7 +122,7 @@ static const char *match_balanced(struct bzs_pattern *pattern, const char **item
     return depth == 0 ? at : NULL;
 }
 
-/** `%f[set]`. */
+/** Matches `%f[set]`. */
 static const char *match_frontier(struct bzs_pattern *pattern, const char **items, const char *at) {
     if ((*items)[2] != '[')
         luaL_error(pattern->lua, "missing '[' after '%%f' in pattern");
@@ -133,7 +133,7 @@ static const char *match_frontier(struct bzs_pattern *pattern, const char **item
     return !is_in_set(set, before) && is_in_set(set, (unsigned char)*at) ? at : NULL;
 }
 
-/** `%1`. */
+/** Matches `%1` to `%9`. */
 static const char *match_back_reference(struct bzs_pattern *pattern, const char **items, const char *at) {
     int index = (*items)[1] - '1';
     if (index < 0 || index >= pattern->capture_count || pattern->captures[index].to == NULL) {

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief Lua's patterns, matched by backtracking that counts its steps: some take exponential time, and
- * LuaJIT's matcher cannot be stopped. Source: Lua 5.1 Reference Manual, 5.4.1.
+ * @brief Matches Lua patterns by backtracking, and counts the steps. Some patterns take exponential time, and
+ * LuaJIT's own matcher cannot be stopped. Source: Lua 5.1 Reference Manual, 5.4.1.
  */
 #ifndef BLITZDB_SERVER_PATTERN_H
 #define BLITZDB_SERVER_PATTERN_H
@@ -13,29 +13,31 @@ enum { BZS_CAPTURES_MAX = 32 };
 /** A search in one text. */
 struct bzs_pattern {
     lua_State *lua;
-    const char *begin, *end; /**< of the text, which has a zero byte behind it */
-    const char *items;       /**< the pattern; ends at its first zero byte */
+    const char *begin, *end; /**< The text, which is followed by a zero byte. */
+    const char *items;       /**< The pattern, which ends at its first zero byte. */
     bool is_anchored;
-    size_t steps;          /**< that have not been spent yet */
-    const char *from, *to; /**< the last match */
+    size_t steps;          /**< The steps not yet reported to bzs_lua_count_work(). */
+    const char *from, *to; /**< The last match. */
     int capture_count;
     struct bzs_capture {
-        const char *from, *to; /**< `to` is NULL while it is open */
+        const char *from, *to; /**< `to` is NULL while the capture is open. */
         bool is_position;
     } captures[BZS_CAPTURES_MAX];
 };
 
-/** Begins a search; a leading `^` is an ordinary character unless `may_anchor`. */
+/** Begins a search. A leading `^` is an ordinary character unless `may_anchor` is true. */
 void bzs_pattern_init(struct bzs_pattern *pattern, lua_State *lua, struct bzs_slice text, const char *items,
                       bool may_anchor);
 
-/** Finds the first match from an offset on, which may lie behind the text. Raises for a bad pattern. */
+/**
+ * Finds the first match at or after an offset, which may exceed the text. It raises for a malformed pattern.
+ */
 bool bzs_pattern_find(struct bzs_pattern *pattern, size_t offset);
 
-/** Pushes a capture of the last match, counted from 0; if there are none, the match is the first. */
+/** Pushes a capture of the last match, counted from 0. Without captures, index 0 is the whole match. */
 void bzs_pattern_push(const struct bzs_pattern *pattern, int index);
 
-/** Pushes all of them, and returns how many. */
+/** Pushes all captures and returns their number. */
 int bzs_pattern_push_all(const struct bzs_pattern *pattern);
 
 #endif

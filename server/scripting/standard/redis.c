@@ -26,7 +26,7 @@ static int raise_error(lua_State *lua, const char *error) {
     return lua_error(lua);
 }
 
-/** The run of a script that may go on and call commands. */
+/** Returns the current run. It raises an error if the script is stopped or may not call commands. */
 static struct bzs_lua_run *check_run(lua_State *lua) {
     struct bzs_lua_run *run = &bzs_interpreter_of(lua)->run;
     bzs_lua_count_work(lua, 0);
@@ -35,7 +35,7 @@ static struct bzs_lua_run *check_run(lua_State *lua) {
     return run;
 }
 
-/** A number as an argument keeps all its digits, unlike with tostring(). */
+/** Formats a number as a command argument. Unlike tostring(), it keeps all digits. */
 static struct bzs_slice format_argument(lua_Number number, char text[BZS_DOUBLE_SIZE]) {
     int64_t whole = bzs_lua_truncate(number);
     if (fabs(number) <= 0x1p62 && (lua_Number)whole == number)
@@ -55,7 +55,7 @@ struct arguments {
     char inline_numbers[INLINE_MAX * BZS_DOUBLE_SIZE];
 };
 
-/** Takes all that is on the stack; NULL, or the error. */
+/** Reads all values on the stack as arguments. Returns NULL or the error. */
 static const char *read_arguments(lua_State *lua, struct arguments *arguments) {
     char *numbers = arguments->inline_numbers;
     arguments->argc = (size_t)lua_gettop(lua);
@@ -77,7 +77,7 @@ static const char *read_arguments(lua_State *lua, struct arguments *arguments) {
     return arguments->argc > 0 ? NULL : "ERR Please specify at least one argument for this redis lib call";
 }
 
-/** Pushes the answer of a command; false if that is an error. */
+/** Runs a command and pushes its reply. Returns false if the reply is an error. */
 static bool call_command(lua_State *lua) {
     struct arguments arguments;
     struct bzs_slice reply_bytes;
@@ -111,8 +111,8 @@ static int redis_acl_check_cmd(lua_State *lua) {
     if (command == NULL)
         return raise_error(lua, "ERR Invalid command passed to redis.acl_check_cmd()");
     const struct bzs_user *user = check_run(lua)->execution->session.user;
-    size_t argc =
-        bzs_command_fits_arity(command, arguments.argc) ? arguments.argc : 1; /* else no key can be told */
+    /* With a wrong number of arguments the keys are unknown, so only the name is checked. */
+    size_t argc = bzs_command_fits_arity(command, arguments.argc) ? arguments.argc : 1;
     lua_pushboolean(lua, bzs_check_call(user, command, arguments.argv, argc).denied == BZS_DENIED_NOTHING);
     return 1;
 }
@@ -128,7 +128,7 @@ static int redis_status_reply(lua_State *lua) {
     return 1;
 }
 
-/** The first word is the code, if there are several. */
+/** If the text has several words, the first is the error code. Otherwise the code is ERR. */
 static int redis_error_reply(lua_State *lua) {
     if (!has_one_string(lua))
         return return_error(lua, "ERR wrong number or type of arguments");
@@ -184,7 +184,8 @@ static int redis_log(lua_State *lua) {
         if (word != NULL && i > 2 && size < sizeof(line))
             line[size++] = ' ';
         for (; word != NULL && *word != '\0' && size < sizeof(line); word++)
-            line[size++] = (unsigned char)*word < ' ' ? ' ' : *word; /* or it could forge a line */
+            /* Control characters are replaced, so that a script cannot forge a log line. */
+            line[size++] = (unsigned char)*word < ' ' ? ' ' : *word;
     }
     if (run->execution != NULL)
         bzs_execution_log(run->execution, (int)level, (struct bzs_slice){line, size});
@@ -205,7 +206,7 @@ static int redis_setresp(lua_State *lua) {
     return 0;
 }
 
-/** Without effect: every write is logged. */
+/** It has no effect, because every write is logged. */
 static int redis_set_repl(lua_State *lua) {
     if (lua_gettop(lua) != 1)
         return raise_error(lua, "ERR redis.set_repl() requires one argument.");

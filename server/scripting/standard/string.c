@@ -52,7 +52,7 @@ static int string_char(lua_State *lua) {
     return 1;
 }
 
-/** Reads text, pattern and start of find() and match(); returns the start as an offset. */
+/** Reads the text, pattern and start arguments of find() and match(). Returns the start as an offset. */
 static size_t begin_search(lua_State *lua, struct bzs_pattern *pattern) {
     struct bzs_slice text = bzs_lua_check_text(lua, 1);
     bzs_pattern_init(pattern, lua, text, luaL_checkstring(lua, 2), true);
@@ -96,7 +96,7 @@ static size_t next_offset(const struct bzs_pattern *pattern) {
     return (size_t)(pattern->to - pattern->begin) + (pattern->to == pattern->from);
 }
 
-/** Its upvalues are text, pattern and offset. */
+/** The iterator of gmatch(). Its upvalues are the text, the pattern and the offset. */
 static int next_match(lua_State *lua) {
     struct bzs_pattern pattern;
     bzs_pattern_init(&pattern, lua, bzs_lua_check_text(lua, lua_upvalueindex(1)),
@@ -122,7 +122,7 @@ static void add_between(luaL_Buffer *result, const char *from, const char *to) {
     luaL_addlstring(result, from, (size_t)(to - from));
 }
 
-/** Adds argument 3 of gsub(), a text in which `%1` is a capture. */
+/** Appends argument 3 of gsub(), a text in which `%1` refers to a capture. */
 static void add_template(luaL_Buffer *result, const struct bzs_pattern *pattern) {
     struct bzs_slice template = bzs_lua_check_text(pattern->lua, 3);
     bzs_lua_count_work(pattern->lua, template.size);
@@ -141,7 +141,7 @@ static void add_template(luaL_Buffer *result, const struct bzs_pattern *pattern)
     }
 }
 
-/** Adds what argument 3, a table or a function, makes of the match. */
+/** Appends the replacement that argument 3, a table or a function, gives for the match. */
 static void add_computed(luaL_Buffer *result, const struct bzs_pattern *pattern) {
     lua_State *lua = pattern->lua;
     if (lua_istable(lua, 3)) {
@@ -186,7 +186,9 @@ static int string_gsub(lua_State *lua) {
     return 2;
 }
 
-/** A third argument is no separator, and nothing is not repeated two billion times. */
+/**
+ * As in Lua 5.1, there is no separator argument. An empty string returns at once, however large the count.
+ */
 static int string_rep(lua_State *lua) {
     size_t size = bzs_lua_check_text(lua, 1).size;
     int count = bzs_lua_check_int(lua, 2);
@@ -209,7 +211,7 @@ static void add_quoted(luaL_Buffer *result, struct bzs_slice text) {
     luaL_addchar(result, '"');
 }
 
-/** How many flags and digits stand between a `%` and its letter: ten at most. */
+/** Returns the number of characters between a `%` and its conversion letter, which is at most ten. */
 static size_t measure_options(lua_State *lua, const char *options) {
     size_t flags = strspn(options, " #+-0"), width = strspn(options + flags, "0123456789");
     size_t precision =
@@ -221,9 +223,9 @@ static size_t measure_options(lua_State *lua, const char *options) {
     return flags + width + precision;
 }
 
-/** Adds one value as printf() does with these options, which were measured, and this conversion. */
+/** Appends one value with printf(). The options must have passed measure_options(). */
 static void add_printed(luaL_Buffer *result, struct bzs_slice options, const char *conversion, ...) {
-    char format[16] = "%", text[512]; /* the largest number has 309 digits, and 99 may follow */
+    char format[16] = "%", text[512]; /* The largest number has 309 digits, and 99 decimals may follow. */
     memcpy(format + 1, options.data, options.size);
     memcpy(format + 1 + options.size, conversion, strlen(conversion) + 1);
     va_list value;
@@ -247,7 +249,7 @@ static void add_integer(luaL_Buffer *result, struct bzs_slice options, char lett
         add_printed(result, options, (char[]){'l', 'l', letter, '\0'}, (long long)whole);
 }
 
-/** As in Lua 5.1, a short text ends at a zero byte and a long one does not. */
+/** As in Lua 5.1, a short string is cut at a zero byte, but a long one is not. */
 static void add_text(luaL_Buffer *result, struct bzs_slice options, int index) {
     enum { LONG_SIZE = 100 };
     if (lua_type(result->L, index) == LUA_TNUMBER) {
@@ -286,7 +288,7 @@ static void add_formatted(luaL_Buffer *result, struct bzs_slice options, int ind
         luaL_error(lua, "invalid option '%%%s' to 'format'", letter);
 }
 
-/** LuaJIT's rounds halves otherwise than the C library, and quotes otherwise. */
+/** LuaJIT's version rounds ties and quotes strings differently from Lua 5.1. */
 static int string_format(lua_State *lua) {
     struct bzs_slice format = bzs_lua_check_text(lua, 1);
     int index = 1, count = lua_gettop(lua);
@@ -308,7 +310,7 @@ static int string_format(lua_State *lua) {
     return 1;
 }
 
-/** Returns its arguments but the first; compile.c says what for. */
+/** Returns all its arguments except the first. compile.c explains its purpose. */
 static int string_pass(lua_State *lua) {
     int count = lua_gettop(lua);
     return count > 0 ? count - 1 : 0;

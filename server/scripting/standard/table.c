@@ -59,7 +59,7 @@ static int table_concat(lua_State *lua) {
     return bzs_lua_forward(lua, 4);
 }
 
-/** Compares by its upvalue, or by `<` if that is nil. */
+/** Compares with the function in its upvalue, or with `<` if that is nil, and counts the work. */
 static int compare_counted(lua_State *lua) {
     bzs_lua_count_work(lua, 16);
     if (!lua_isnil(lua, lua_upvalueindex(1)))
@@ -68,7 +68,10 @@ static int compare_counted(lua_State *lua) {
     return 1;
 }
 
-/** Quicksort takes quadratic time for input that is made for it; the hook sees only comparisons in Lua. */
+/**
+ * Quicksort takes quadratic time on crafted input, and the hook sees only comparisons written in Lua. Other
+ * comparisons are therefore wrapped in compare_counted().
+ */
 static int table_sort(lua_State *lua) {
     enum { SHORT_MAX = 128 };
     luaL_checktype(lua, 1, LUA_TTABLE);

@@ -1,4 +1,4 @@
-# Certificates, keys and ciphers. The headers of GnuTLS are needed here, the library when a server has a tls-port.
+# Certificates, keys and ciphers. The build needs only the headers of GnuTLS; the server loads the library on demand.
 target_compile_definitions(blitzdb_server_core PRIVATE BZS_HAS_TLS=$<BOOL:${BLITZDB_HAS_TLS}>)
 target_sources(blitzdb_server_core PRIVATE fingerprint.c tls.c)
 if(BLITZDB_HAS_TLS)

@@ -17,13 +17,13 @@ static const struct {
      "ECDHE-RSA-AES128-GCM-SHA256", "AES AESGCM AES128"},
 };
 
-/** A list in the making. Sets of ciphers have a bit for each. */
+/** A cipher list that is being built. A set of ciphers has one bit per cipher. */
 struct choice {
     unsigned order[CIPHERS];
     unsigned chosen, banned;
 };
 
-/** Takes the first word off a text; false if there is none. */
+/** Removes the first word from a text. Returns false if there is none. */
 static bool take(struct bzs_slice *rest, const char *separators, struct bzs_slice *word_out) {
     const char *end = rest->data + rest->size;
     const char *begin = rest->data;
@@ -63,7 +63,7 @@ static void add(struct choice *choice, unsigned set) {
     choice->chosen |= set & ~choice->banned;
 }
 
-/** One rule, such as `!ECDHE+AES128`. What it does not know names nothing, as in OpenSSL. */
+/** Applies one rule, such as `!ECDHE+AES128`. As in OpenSSL, an unknown name matches no cipher. */
 static void apply_rule(struct choice *choice, struct bzs_slice rule, bool has_rsa_key) {
     char sign = rule.data[0];
     size_t skipped = sign == '!' || sign == '-';
@@ -120,8 +120,10 @@ static const char *profile_of(const char *list) {
     return level == '3' ? "HIGH" : level == '4' ? "ULTRA" : level == '5' ? "FUTURE" : "MEDIUM";
 }
 
-/** Both strings name all versions: by them a client of 1.2 is told that it could have had 1.3 (RFC
- * 8446, 4.1.3). */
+/**
+ * The strings for both versions enable all configured versions. GnuTLS needs that to tell a TLS 1.2 client
+ * that TLS 1.3 was available, which protects against downgrades (RFC 8446, 4.1.3).
+ */
 const char *bzs_tls_priority(const struct bzs_tls_settings *settings, bool has_rsa_key,
                              enum bzs_tls_version version, char text_out[BZS_TLS_PRIORITY_SIZE]) {
     const char *protocols = settings->protocols != NULL ? settings->protocols : "TLSv1.2 TLSv1.3";

@@ -13,8 +13,8 @@ struct bzs_tls_context {
     struct bzs_credentials credentials;
     struct bzs_trust trust;
     gnutls_priority_t priorities[BZS_TLS_VERSIONS];
-    gnutls_certificate_request_t request; /**< of a client's certificate */
-    struct bzs_resumption *resumption;    /**< NULL: every handshake is a full one */
+    gnutls_certificate_request_t request; /**< Whether a client certificate is requested or required. */
+    struct bzs_resumption *resumption;    /**< NULL if sessions are not resumed. */
     enum bzs_user_field user_field;
     uint64_t fingerprint;
 };
@@ -34,7 +34,9 @@ static bool set_priority(struct bzs_tls_context *context, const struct bzs_tls_s
     return true;
 }
 
-/** There is one, whatever the peer wishes for. */
+/**
+ * Returns the server's only certificate, regardless of which authorities and algorithms the peer asks for.
+ */
 static int retrieve_certificate(gnutls_session_t session, const gnutls_datum_t *authorities,
                                 int authority_count, const gnutls_pk_algorithm_t *kinds, int kind_count,
                                 gnutls_pcert_st **chain_out, unsigned *chain_count_out,
@@ -114,7 +116,9 @@ uint64_t bzs_tls_context_fingerprint(const struct bzs_tls_context *context) {
     return context->fingerprint;
 }
 
-/** GnuTLS has one list of ciphers for all versions, the settings have two. */
+/**
+ * GnuTLS has one cipher list for all versions, but the settings have two. This switches lists for TLS 1.2.
+ */
 static int select_priorities(gnutls_session_t session) {
     const struct bzs_tls_peer *peer = bzs_gnutls.session_get_ptr(session);
     if (bzs_gnutls.protocol_get_version(session) == GNUTLS_TLS1_3)
@@ -131,7 +135,7 @@ static int verify(gnutls_session_t session) {
     return peer->verify_error != NULL ? GNUTLS_E_CERTIFICATE_ERROR : 0;
 }
 
-/** By itself GnuTLS writes the keys to the file that the variable SSLKEYLOGFILE names. */
+/** Without this callback, GnuTLS writes the session keys to the file that SSLKEYLOGFILE names. */
 static int discard_key_log(gnutls_session_t session, const char *label, const gnutls_datum_t *secret) {
     (void)session;
     (void)label;
@@ -144,11 +148,12 @@ static int configure_session(gnutls_session_t session, const struct bzs_tls_peer
     bzs_gnutls.session_set_keylog_function(session, discard_key_log);
     bzs_gnutls.session_set_verify_function(session, verify);
     bzs_gnutls.handshake_set_post_client_hello_function(session, select_priorities);
-    bzs_gnutls.handshake_set_timeout(session, 0); /* the loop watches the time */
+    bzs_gnutls.handshake_set_timeout(session, 0); /* The event loop enforces the timeout. */
     if (!peer->is_client)
         bzs_gnutls.certificate_server_set_request(session,
                                                   peer->is_member ? GNUTLS_CERT_REQUIRE : context->request);
-    bzs_gnutls.certificate_send_x509_rdn_sequence(session, 1); /* 1: strangers are not told the authorities */
+    /* The value 1 hides the list of trusted authorities from unauthenticated peers. */
+    bzs_gnutls.certificate_send_x509_rdn_sequence(session, 1);
     int code = bzs_gnutls.priority_set(session, context->priorities[BZS_TLS_1_3]);
     if (code >= 0)
         code = bzs_gnutls.credentials_set(session, GNUTLS_CRD_CERTIFICATE, context->credentials.all);

@@ -1,4 +1,4 @@
-/** In the place of context.c, in a program that is built without GnuTLS. */
+/** Replaces context.c in a server that is built without GnuTLS. */
 #include "transport/tls/context.h"
 
 struct bzs_tls_context *bzs_tls_context_create(const struct bzs_tls_settings *settings,

@@ -11,7 +11,10 @@
 
 enum { RSA_BITS_MIN = 2048 };
 
-/** GnuTLS would not say which file it cannot read or why, and would wait for a pipe. */
+/**
+ * Checks a file first, because GnuTLS does not say which file it cannot read or why, and would block on a
+ * pipe.
+ */
 static bool check_file(const char *setting, const char *path, const struct bzs_config_place *place) {
     struct stat status;
     if (path == NULL)
@@ -42,7 +45,9 @@ static bool read_identity(struct bzs_credentials *credentials, const struct bzs_
     }
 }
 
-/** Takes note of the own certificate; NULL, or why handshakes with it would fail. */
+/**
+ * Records the key type and expiry of the server's certificate. Returns NULL, or why handshakes would fail.
+ */
 static const char *examine(struct bzs_credentials *credentials, gnutls_x509_crt_t own) {
     unsigned bits = 0, usage = 0;
     int algorithm = bzs_gnutls.x509_crt_get_pk_algorithm(own, &bits);
@@ -89,7 +94,7 @@ static bool take_key(struct bzs_credentials *credentials, bool owns_process) {
     return is_taken;
 }
 
-/** Makes the own certificate ready to be shown; NULL, or why it cannot be. */
+/** Prepares the server's certificate and key for handshakes. Returns NULL or the error. */
 static const char *prepare(struct bzs_credentials *credentials, bool owns_process) {
     gnutls_x509_crt_t own = NULL;
     bool is_ready = take_key(credentials, owns_process) && take_chain(credentials) &&

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief Who this server is and whom it believes: its certificate, its key and the authorities, read from
- *        their files. They serve either side of a connection.
+ * @brief The server's certificate chain, private key and trusted authorities, read from their files. They are
+ * used both as a TLS server and as a TLS client.
  */
 #ifndef BLITZDB_SERVER_TLS_CREDENTIALS_H
 #define BLITZDB_SERVER_TLS_CREDENTIALS_H
@@ -9,20 +9,23 @@
 #include "settings/config_place.h"
 #include "transport/tls/library.h"
 
-/** GnuTLS reads no more certificates from a file. */
+/** GnuTLS reads at most this many certificates of a chain from a file. */
 enum { BZS_CHAIN_MAX = 16 };
 
-/** Constant once read. Zeroed is initialized. */
+/** The credentials start zeroed, and are constant after they have been read. */
 struct bzs_credentials {
     gnutls_certificate_credentials_t all;
-    gnutls_pcert_st chain[BZS_CHAIN_MAX]; /**< what is shown, the own certificate first */
+    /** The chain that is presented, with the server's certificate first. */
+    gnutls_pcert_st chain[BZS_CHAIN_MAX];
     unsigned chain_count;
     gnutls_privkey_t signer;
-    int64_t expires_s; /**< Unix time at which the own certificate does */
+    int64_t expires_s; /**< The Unix time at which the server's certificate expires. */
     bool has_rsa_key;
 };
 
-/** Reads the files, or refuses them at that place. Then, too, they have to be released. */
+/**
+ * Reads the files, and reports an error at `place`. bzs_credentials_deinit() is needed even after a failure.
+ */
 bool bzs_credentials_read(struct bzs_credentials *credentials, const struct bzs_tls_settings *settings,
                           const struct bzs_config_place *place);
 void bzs_credentials_deinit(struct bzs_credentials *credentials);

@@ -38,7 +38,7 @@
     X(d2i_PKCS8PrivateKey_bio)                                                                               \
     X(i2d_PrivateKey)
 
-/** Their addresses. */
+/** The addresses of these functions. */
 struct bzs_libcrypto {
 #define BZS_LIBCRYPTO_MEMBER(name) __typeof__(name) *(name);
     BZS_LIBCRYPTO_NAMES(BZS_LIBCRYPTO_MEMBER)

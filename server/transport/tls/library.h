@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief GnuTLS, loaded when it is needed: it takes more memory than the rest of an idle server.
+ * @brief Loads GnuTLS on demand, because it takes more memory than the rest of an idle server.
  */
 #ifndef BLITZDB_SERVER_TLS_LIBRARY_H
 #define BLITZDB_SERVER_TLS_LIBRARY_H
@@ -9,7 +9,9 @@
 #include <gnutls/gnutls.h>
 #include <gnutls/x509.h>
 
-/** What is used, without `gnutls_`. `malloc` and `free` are variables that point to functions. */
+/**
+ * The symbols that are used, without `gnutls_`. `malloc` and `free` are variables that point to functions.
+ */
 #define BZS_GNUTLS_NAMES(X)                                                                                  \
     X(alert_get)                                                                                             \
     X(alert_get_name)                                                                                        \
@@ -92,7 +94,7 @@
     X(x509_privkey_init)                                                                                     \
     X(x509_privkey_verify_params)
 
-/** Their addresses. */
+/** The addresses of these symbols. */
 struct bzs_gnutls {
 #define BZS_GNUTLS_MEMBER(name) __typeof__(gnutls_##name) *(name);
     BZS_GNUTLS_NAMES(BZS_GNUTLS_MEMBER)
@@ -101,7 +103,7 @@ struct bzs_gnutls {
 /** Filled in once the library is loaded. */
 extern struct bzs_gnutls bzs_gnutls;
 
-/** Loads the library for good; NULL, or why it cannot. */
+/** Loads the library for the rest of the process. Returns NULL or the error. */
 const char *bzs_gnutls_load(void);
 
 #endif

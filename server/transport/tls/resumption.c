@@ -5,24 +5,24 @@
 
 enum {
     BUCKETS_MAX = 1024 * 1024,
-    SESSION_SIZE_MAX = 16 * 1024,     /* it holds the certificates that the client has sent */
+    SESSION_SIZE_MAX = 16 * 1024,     /* A session includes the client's certificates. */
     TIMEOUT_MAX_S = 7 * 24 * 60 * 60, /* RFC 8446, 4.6.1 */
 };
 
 struct cached {
     unsigned id_size, size;
-    unsigned char bytes[]; /**< the ID, then the session, in which GnuTLS finds when it expires */
+    unsigned char bytes[]; /**< The session ID, followed by the session data, which includes its expiry. */
 };
 
 struct bzs_resumption {
     gnutls_datum_t ticket_key;
     int timeout_s;
     size_t bucket_count;
-    pthread_mutex_t mutex;    /**< a leaf */
-    struct cached *buckets[]; /**< a session takes the place of the one that was there */
+    pthread_mutex_t mutex;    /**< No other lock is taken under it. */
+    struct cached *buckets[]; /**< A new session replaces the one in its bucket. */
 };
 
-/** The server draws the IDs by chance: they are their own hashes. */
+/** Session IDs are random and chosen by the server, so their first bytes serve as the hash. */
 static struct cached **bucket_of(struct bzs_resumption *resumption, gnutls_datum_t id) {
     uint32_t hash = 0;
     if (id.size >= sizeof(hash))
@@ -49,7 +49,7 @@ static int store(void *user, gnutls_datum_t id, gnutls_datum_t session) {
     struct cached *cached =
         session.size <= SESSION_SIZE_MAX ? malloc(sizeof(*cached) + id.size + session.size) : NULL;
     if (cached == NULL)
-        return -1; /* the next handshake of this client is a full one */
+        return -1; /* This client's next handshake will be a full one. */
     *cached = (struct cached){id.size, session.size};
     memcpy(cached->bytes, id.data, id.size);
     memcpy(cached->bytes + id.size, session.data, session.size);

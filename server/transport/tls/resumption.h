@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief What lets a client come back without a full handshake: the key of the tickets that clients keep, and
- * a cache of sessions for those of TLS 1.2 that take no ticket. For any thread.
+ * @brief TLS session resumption: the key for session tickets, and a session cache for TLS 1.2 clients that do
+ * not support tickets. Any thread may call it.
  */
 #ifndef BLITZDB_SERVER_TLS_RESUMPTION_H
 #define BLITZDB_SERVER_TLS_RESUMPTION_H
@@ -11,11 +11,11 @@
 
 struct bzs_resumption;
 
-/** NULL: no memory. */
+/** Returns NULL if memory ran out. */
 struct bzs_resumption *bzs_resumption_create(const struct bzs_tls_settings *settings);
 void bzs_resumption_destroy(struct bzs_resumption *resumption);
 
-/** Offers both ways in a session that has not begun; a code of GnuTLS. */
+/** Enables tickets and the cache for a session before its handshake. Returns a GnuTLS status. */
 int bzs_resumption_offer(struct bzs_resumption *resumption, gnutls_session_t session);
 
 #endif

@@ -8,7 +8,7 @@
 
 /** RFC 8446, 4.2.3: the salt of RSA-PSS is as long as the hash. */
 static bool choose_scheme(EVP_PKEY_CTX *signing, gnutls_sign_algorithm_t scheme) {
-    if (scheme == GNUTLS_SIGN_RSA_RAW) /* what is given names its hash already */
+    if (scheme == GNUTLS_SIGN_RSA_RAW) /* The input already identifies its hash algorithm. */
         return true;
     const char *hash = bzs_gnutls.digest_get_name(bzs_gnutls.sign_get_hash_algorithm(scheme));
     if (hash == NULL ||
@@ -64,7 +64,7 @@ static EVP_PKEY *to_libcrypto_key(gnutls_x509_privkey_t key) {
     return copy;
 }
 
-/** The machine's openssl.cnf may forbid it. */
+/** Makes a test signature, because the machine's openssl.cnf may forbid signing with this key. */
 static bool can_sign(EVP_PKEY *key, bool is_rsa) {
     unsigned char hash[32] = {1};
     gnutls_datum_t signature;

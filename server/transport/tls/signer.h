@@ -1,9 +1,9 @@
 /**
  * @file
- * @brief The own key as handshakes use it.
+ * @brief Signs handshakes with the server's private key.
  *
- * With RSA and P-256 OpenSSL's libcrypto signs, if the machine has it: it is faster at that than GnuTLS. Not
- * inside another program, which may have another OpenSSL built in, or end the one that both share.
+ * For RSA and P-256 keys it uses OpenSSL's libcrypto if that is installed, because it signs faster than
+ * GnuTLS. An embedded server never loads libcrypto; see libcrypto.h.
  */
 #ifndef BLITZDB_SERVER_TLS_SIGNER_H
 #define BLITZDB_SERVER_TLS_SIGNER_H
@@ -12,7 +12,7 @@
 
 #include "transport/tls/library.h"
 
-/** Gives a copy of the key to a signer that has none yet; false if memory ran out. */
+/** Imports a copy of the key into an empty signer. Returns false if memory ran out. */
 bool bzs_signer_import(gnutls_privkey_t signer, gnutls_x509_privkey_t key, bool owns_process);
 
 #endif

@@ -3,7 +3,8 @@
 #include "base/clock.h"
 #include "transport/tls/fingerprint.h"
 
-enum { WARNING_MS = 1000, BURST_MS = 20 * WARNING_MS }; /* twenty at once, then one a second */
+/* Twenty warnings may be logged at once, and then one per second. */
+enum { WARNING_MS = 1000, BURST_MS = 20 * WARNING_MS };
 
 void bzs_tls_init(struct bzs_tls *tls, const struct bzs_messages *messages) {
     *tls = (struct bzs_tls){.messages = messages};
@@ -73,7 +74,7 @@ void bzs_tls_note_failure(struct bzs_tls *tls, const char *address, const char *
     int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
     int64_t quiet_ms = tls->quiet_ms;
     bool warns = quiet_ms - now_ms < BURST_MS;
-    if (warns) /* two threads at once may count as one */
+    if (warns) /* Two simultaneous warnings may be counted as one, which is harmless. */
         tls->quiet_ms = (quiet_ms > now_ms ? quiet_ms : now_ms) + WARNING_MS;
     atomic_fetch_add(&tls->failures, 1);
     bzs_say(tls->messages, warns ? BZS_WARNING : BZS_VERBOSE, "TLS with %s failed: %s", address, why);

@@ -1,9 +1,10 @@
 /**
  * @file
- * @brief The TLS of one server: the context that new connections get, and what is counted.
+ * @brief The TLS state of one server: the context for new connections, and the counters.
  *
- * A context is what the settings and their files said at one moment. It never changes; a connection keeps the
- * one that it began with, so reading the files again drops nobody. For any thread.
+ * A context holds the settings and the contents of their files as of one moment, and never changes. A
+ * connection keeps the context that it started with, so reloading the files disconnects no client. Any thread
+ * may call these functions.
  */
 #ifndef BLITZDB_SERVER_TLS_H
 #define BLITZDB_SERVER_TLS_H
@@ -11,30 +12,29 @@
 #include "telemetry/messages.h"
 #include "transport/tls/context.h"
 
-/** The TLS of one server. */
 struct bzs_tls {
     const struct bzs_messages *messages;
-    pthread_mutex_t mutex;           /**< a leaf */
-    struct bzs_tls_context *context; /**< guarded by it; NULL: no TLS is spoken */
+    pthread_mutex_t mutex;           /**< No other lock is taken under it. */
+    struct bzs_tls_context *context; /**< Guarded by the mutex. It is NULL if TLS is off. */
 
     /* Used only by bzs_tls_reload_if_changed() */
     int64_t checked_ms;
     uint64_t checked_fingerprint;
 
     /* Atomic */
-    _Atomic unsigned handshaking; /**< connections that are not through their handshake */
+    _Atomic unsigned handshaking; /**< The number of connections whose handshake is not complete. */
     _Atomic uint64_t handshakes, resumed, failures, reload_failures;
-    _Atomic int64_t expires_s; /**< Unix time at which the certificate does */
-    _Atomic int64_t quiet_ms;  /**< from when on the warnings so far count no more */
+    _Atomic int64_t expires_s; /**< The Unix time at which the certificate expires. */
+    _Atomic int64_t quiet_ms;  /**< Rate limiter: the time at which earlier warnings stop counting. */
 };
 
 void bzs_tls_init(struct bzs_tls *tls, const struct bzs_messages *messages);
 void bzs_tls_deinit(struct bzs_tls *tls);
 
-/** Takes a context over, for all connections from now on. */
+/** Takes ownership of a context, and uses it for all new connections. */
 void bzs_tls_adopt(struct bzs_tls *tls, struct bzs_tls_context *context);
 
-/** Creates and adopts one; if that fails, the log says why and the one before stays. */
+/** Creates and adopts a context. On failure it logs the reason and keeps the previous context. */
 bool bzs_tls_load(struct bzs_tls *tls, const struct bzs_tls_settings *settings);
 
 /**
@@ -44,10 +44,10 @@ bool bzs_tls_load(struct bzs_tls *tls, const struct bzs_tls_settings *settings);
  */
 void bzs_tls_reload_if_changed(struct bzs_tls *tls, const struct bzs_tls_settings *settings);
 
-/** The context for a new connection, which has to release it. */
+/** Returns a new reference to the current context. */
 struct bzs_tls_context *bzs_tls_acquire(struct bzs_tls *tls);
 
-/** Counts a connection that has failed, and tells the log; of a flood only some are warnings. */
+/** Counts and logs a failed connection. Beyond a rate limit, the log level is verbose instead of warning. */
 void bzs_tls_note_failure(struct bzs_tls *tls, const char *address, const char *why);
 
 #endif

@@ -1,10 +1,10 @@
 /**
  * @file
- * @brief Whether the certificates that a peer shows are believed.
+ * @brief Verifies the certificate chain of a peer, and caches successful results.
  *
- * The connections of a pool come at once, with the same certificates. The verdict depends only on those, on
- * the authorities and on the time in seconds, so a good one is remembered for the rest of its second. That
- * the peer has the key is proved in every handshake.
+ * The connections of a client's pool arrive together and have the same chain. The result depends only on the
+ * chain, the authorities and the time in seconds, so a success is cached for the rest of that second. Every
+ * handshake still proves that the peer has the private key.
  */
 #ifndef BLITZDB_SERVER_TLS_TRUST_H
 #define BLITZDB_SERVER_TLS_TRUST_H
@@ -14,19 +14,21 @@
 
 #include "transport/tls/library.h"
 
-/** Sizes of what is remembered. */
+/** The number of cache entries, and the size of each. */
 enum { BZS_TRUST_CACHE_ENTRIES = 64, BZS_TRUST_DIGEST_SIZE = 32 };
 
-/** The good verdicts under one set of authorities. Any thread may ask. */
+/** The cache of verified chains for one set of authorities. Any thread may use it. */
 struct bzs_trust {
-    pthread_mutex_t mutex; /**< a leaf */
+    pthread_mutex_t mutex; /**< No other lock is taken under it. */
     unsigned char verified[BZS_TRUST_CACHE_ENTRIES][BZS_TRUST_DIGEST_SIZE];
 };
 
 void bzs_trust_init(struct bzs_trust *trust);
 void bzs_trust_deinit(struct bzs_trust *trust);
 
-/** Why the certificate that a client or server has shown is not believed; NULL: it is. */
+/**
+ * Returns NULL if the peer's certificate is valid, and otherwise the reason. `is_server` is the peer's role.
+ */
 const char *bzs_trust_verify(struct bzs_trust *trust, gnutls_session_t session, bool is_server);
 
 #endif

@@ -1,4 +1,4 @@
-/* Users in sessions without a socket: their rights, their files, their slow hashes, and want of memory. */
+/* Tests users in sessions without a socket: permissions, files, slow hashes and allocation failures. */
 #include <semaphore.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -39,7 +39,7 @@ static const char *file_text(void) {
     return copy;
 }
 
-/** The file is the value of a setting, which other lines may stand before. */
+/** Starts a server whose configuration ends with `setting`, followed by the path of the file. */
 static void start(const char *setting) {
     char settings[2 * TMPDIR_PATH_MAX];
     snprintf(settings, sizeof(settings), "logfile /dev/null\n%s %s\n ", setting, path);
@@ -83,7 +83,7 @@ static void says(struct talk *talk, const char *words, const char *part) {
 
 TestSuite(users, .init = set_up, .fini = tear_down);
 
-/* One selector has to allow all of a call. */
+/* A single selector has to allow all of a call. */
 Test(users, are_held_to_their_rules) {
     says(&guest, "AUTH u x", "+OK");
 
@@ -108,7 +108,7 @@ Test(users, stay_deleted) {
     cr_assert(bzs_session_is_over(&guest.session));
 }
 
-/* The log joins denials that are alike, and keeps to its length. */
+/* The ACL LOG merges similar denials, and does not exceed its maximum length. */
 Test(users, leave_denials_in_the_log) {
     says(&admin, "CONFIG SET acllog-max-len 2", "+OK");
     says(&guest, "AUTH u x", "+OK");
@@ -121,7 +121,7 @@ Test(users, leave_denials_in_the_log) {
     says(&admin, "ACL LOG", "*2\r\n*20\r\n$5\r\ncount\r\n:2\r\n");
 }
 
-/* Who is logged in with few rights cannot guess freely, in a transaction neither. */
+/* A logged-in user with few permissions cannot guess passwords freely, not even in a transaction. */
 Test(users, cannot_guess_from_inside) {
     says(&guest, "AUTH u x", "+OK");
     for (int i = 0; i < BZS_LOGIN_FAILURES_MAX; i++)
@@ -181,7 +181,7 @@ Test(users, lose_the_fast_path_to_a_guesser) {
     cr_assert_not(bzs_login_limit_has_fast_path(&server->login_limit, no_address, begin_ms));
 }
 
-/* The fast path asks the user as it is now, and never computes a slow hash. */
+/* The fast path checks the current version of the user, and never computes a slow hash. */
 Test(users, take_the_fast_path_with_current_passwords_only) {
     restart("requirepass new\naclfile", "user u on >x >y +@all\nuser v on >x\nuser w on >x");
     says(&admin, "AUTH new", "+OK");
@@ -208,7 +208,7 @@ Test(users, keep_rules_for_commands_that_are_left_out) {
     says(&admin, "ACL DRYRUN v RESTORE k 0 x", "no permissions");
 }
 
-/* A bad file changes nothing, and no rule of it is told. */
+/* A bad file changes nothing, and the error does not reveal any of its rules. */
 Test(users, survive_bad_files) {
     static const char *const cases[][2] = {{"user v\nuser w on secret", ":2: rule 2: Syntax error."},
                                            {"user v\nuser v", ":2: Duplicate user 'v'"},
@@ -249,7 +249,7 @@ static void seal(void) {
     worker.owner = &owner;
 }
 
-/** The answer comes with that of the next command. */
+/** Waits for the background command. Its reply arrives together with that of the next command. */
 static void await(struct talk *talk) {
     cr_assert_not_null(talk->session.background);
     while (bzs_background_collect(&worker) == NULL)
@@ -257,7 +257,7 @@ static void await(struct talk *talk) {
     bzs_session_resume(&talk->session);
 }
 
-/* Files get slow hashes, which another thread makes until the first login has succeeded. */
+/* Files contain slow hashes. Logins compute them in another thread until the first login has succeeded. */
 Test(users, pay_for_the_slow_hash_once) {
     seal();
     cr_assert_not_null(strstr(file_text(), " #argon2id:"));
@@ -275,13 +275,13 @@ Test(users, pay_for_the_slow_hash_once) {
     says(&admin, "AUTH u x", "+OK");
 }
 
-/* An address that has its share of the slow hashes waits outside of their queue, and others pass it. */
+/* An address that has used its share of permits waits outside the queue, and other addresses overtake it. */
 Test(users, share_the_slow_hashes) {
     struct bzs_login_permit *place = NULL;
     seal();
     for (int i = 0; i < BZS_LOGIN_PERMITS_EACH; i++)
         place = bzs_login_limit_take_permit(&server->login_limit, no_address);
-    admin.session.address = "127.0.0.2:1\0?:0"; /* of the peer, and the own */
+    admin.session.address = "127.0.0.2:1\0?:0"; /* The peer's address, and the local one. */
 
     ask(&guest, "AUTH u y");
     ask(&admin, "AUTH u y");
@@ -298,7 +298,7 @@ Test(users, share_the_slow_hashes) {
     cr_assert_not_null(bzs_login_limit_take_permit(&server->login_limit, no_address));
 }
 
-/* A login that waits for its hash is judged by the user as it is afterwards. */
+/* A login that waits for its hash is checked against the version of the user that is current afterwards. */
 Test(users, may_go_during_a_login) {
     seal();
 
@@ -334,7 +334,10 @@ Test(users, lose_sealed_passwords) {
     says(&admin, "AUTH u x", "+OK\r\n-WRONGPASS");
 }
 
-/* A file never leaves open what requirepass locks, and a quick hash of that is saved as a slow one. */
+/*
+ * An `aclfile` cannot leave the default user open if requirepass is set. That password is saved as a slow
+ * hash.
+ */
 Test(users, get_requirepass) {
     restart("requirepass-hash " QUICK_OF_OLD "\naclfile", "user default on nopass ~* +@all");
     says(&admin, "PING", "-NOAUTH");
@@ -347,7 +350,7 @@ Test(users, get_requirepass) {
     says(&admin, "AUTH other", "-WRONGPASS");
 }
 
-/* After CONFIG REWRITE a start finds the users as they were, and no password that was taken away. */
+/* After CONFIG REWRITE, a restart finds the same users, and no password that was removed. */
 Test(users, are_rewritten) {
     restart("include",
             "requirepass first\nuser default on #" DIGEST_OF_X " ~* &* +@all\nuser gone\n"
@@ -368,7 +371,9 @@ Test(users, are_rewritten) {
     free(listed);
 }
 
-/** Runs a command with more and more allocations until it succeeds; until then nothing may change. */
+/**
+ * Runs a command with more and more allocations allowed until it succeeds. A failed run must change nothing.
+ */
 static void sweep(const char *words) {
     char *listed = strdup(ask(&admin, "ACL LIST")), *saved = strdup(file_text());
     for (int granted = 0;; granted++) {
@@ -386,7 +391,7 @@ static void sweep(const char *words) {
     free(saved);
 }
 
-/* Without memory a change does not happen, and a denial stays one. */
+/* If memory runs out, a change has no effect, and a denied command is still denied. */
 Test(users, change_wholly_or_not_at_all) {
     sweep("ACL SETUSER u >y ~k &d -get (+get ~z)");
     sweep("ACL SETUSER \"w'\" \"~a'\" (\"~b'\")");

@@ -1,10 +1,10 @@
-/* The look-up of commands: room for many more than there are, and what is kept for each of them. */
+/* Tests that the command table and the per-command statistics have room for many more commands. */
 #include "catalog/lookup.h"
 #include "commands/families.h"
 #include "server_fixture.h"
 #include "session/dispatch/accounting.h"
 
-/* Lists, hashes, sets, sorted sets, streams and scripts come to some 400, with as many subcommands. */
+/* This is about as many commands as the server has. Each gets one subcommand. */
 enum { MADE_UP = 400 };
 
 static struct bzs_command table[MADE_UP + 1];
@@ -15,8 +15,7 @@ static void answer(struct bzs_call *call) {
     bzs_reply_text(call->reply, call->command->name);
 }
 
-/** Declares commands from "aaxy" on, each with a subcommand; every other name is longer than eight letters.
- */
+/** Declares commands named "aaxy" and so on. Every second name is longer than eight letters. */
 static void make_up(void) {
     bzs_families_declare();
     for (int i = 0; i < MADE_UP; i++) {
@@ -36,7 +35,7 @@ static void make_up(void) {
 
 TestSuite(lookup, .init = make_up);
 
-/* All are found among each other, and each has a number of its own. */
+/* Every command is found, and has its own id. */
 Test(lookup, has_room) {
     size_t before = bzs_command_count();
     const struct bzs_command *get = bzs_command_find(bzs_slice_of("get"));
@@ -60,7 +59,7 @@ Test(lookup, has_room) {
     cr_assert_lt(last_id, bzs_command_row_count());
 }
 
-/* The last one runs, and its calls are counted. */
+/* The last command can be run, and its calls are counted. */
 Test(lookup, accounts_for_all) {
     char text[] = "bind 127.0.0.1\nport 0\nthreads 1\nloglevel warning\n ";
     cr_assert(bzs_command_add_table(table));
@@ -77,7 +76,7 @@ Test(lookup, accounts_for_all) {
     destroy_server();
 }
 
-/* What no longer fits is refused, and the others stay. */
+/* Commands that no longer fit are refused, and the earlier ones remain. */
 Test(lookup, says_that_it_is_full) {
     size_t count = 0;
 

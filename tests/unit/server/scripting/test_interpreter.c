@@ -1,17 +1,19 @@
-/* Scripts for which the system has no memory: each allocation is refused in turn. */
+/* Tests scripts that run out of memory, by making each allocation fail in turn. */
 #include "scripting/interpreter.h"
 #include "session_fixture.h"
 
 TestSuite(interpreter, .init = open_worker, .fini = close_worker);
 
 static lua_Alloc allocate;
-static long granted; /* allocations until one is refused */
+static long granted; /* The number of allocations before one fails. */
 
 static void *allocate_or_refuse(void *heap, void *block, size_t old_size, size_t size) {
     return size > old_size && granted-- == 0 ? NULL : allocate(heap, block, old_size, size);
 }
 
-/** Leaves a new, empty interpreter for the next script, which gets so many allocations. */
+/**
+ * Leaves a new, empty interpreter for the next script, in which `count` allocations succeed before one fails.
+ */
 static void prepare_refusal(struct talk *talk, long count) {
     struct bzs_call call = {.server = server, .session = &talk->session, .reply = &talk->reply};
     struct bzs_interpreter *interpreter = bzs_interpreter_acquire(&call);
@@ -39,7 +41,7 @@ static void sweep(const char *command, const char *wanted) {
     end_talk(&talk);
 }
 
-/* While the globals are made, the script is compiled, calls commands and libraries, and is answered. */
+/* The failure may come while creating the globals, compiling, calling commands and libraries, or replying. */
 Test(interpreter, answers_one_error_wherever_memory_ends) {
     sweep("EVAL "
           "#!lua\nreturn{redis.call('set',KEYS[1],1),redis.call('mget','k'),{set={a=1}},(('ab'):gsub('.','%0-"
@@ -48,7 +50,9 @@ Test(interpreter, answers_one_error_wherever_memory_ends) {
           "*5\r\n+OK\r\n*1\r\n$1\r\n1\r\n*1\r\n$1\r\na\r\n$4\r\na-b-\r\n*1\r\n:2\r\n");
 }
 
-/* Nor can a script catch it: not in a handler, a coroutine, the parser, or while its stack grows. */
+/*
+ * A script cannot catch the failure, whether in a handler, a coroutine, the parser, or while its stack grows.
+ */
 Test(interpreter, lets_nobody_catch_the_error) {
     sweep(
         "EVAL local\tfunction\tf(n)return(n>0)and(f(n-1)..n)or''end;pcall(f,60);xpcall(redis.call,tostring);"

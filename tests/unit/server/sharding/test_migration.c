@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Atlases, notes, and a move between two groups in one thread, with a mishap at every moment.
+ * @brief Tests slot maps, cluster messages, and a migration between two shards in one thread, with a fault
+ * injected at every step.
  */
 #include <criterion/criterion.h>
 #include <stdio.h>
@@ -15,7 +16,7 @@
 
 enum { SENT_MAX = 256 };
 
-/** A group of one member, which agrees at once. */
+/** A shard with one member, which commits every write at once. */
 static struct shard {
     struct bzs_raft_status raft_status;
     struct bzs_cluster *cluster;
@@ -30,7 +31,7 @@ static struct {
 } sent[SENT_MAX];
 static size_t sent_count;
 
-static const struct bzs_slot_range lower = {0, 8191}; /* has "b" and "c", not "a" */
+static const struct bzs_slot_range lower = {0, 8191}; /* It contains the keys "b" and "c", but not "a". */
 static const struct bzs_command write_key = {.flags = BZS_WRITE, .keys = {{BZS_RW, .first = 1}}};
 static const struct bzs_command flush = {.flags = BZS_WRITE};
 
@@ -52,7 +53,7 @@ static enum bzs_router_verdict admit(struct shard *shard, const struct bzs_comma
                             &(struct bzs_router_call){command, argv, 2, 0, BZS_NO_SLOT, error});
 }
 
-/** A client writes wherever it may, and must find what it wrote last. */
+/** If the shard admits a write, a client checks that it reads its last value, and writes the next one. */
 static void work_at(struct shard *shard) {
     uint8_t value = 0;
     size_t size;
@@ -64,7 +65,7 @@ static void work_at(struct shard *shard) {
     cr_assert_eq(blitzdb_exists(shard->db, "c", 1) == BLITZDB_OK, has_c);
 }
 
-/** Also ends a lack of memory. */
+/** Lets clients work, and injects the fault if its step has come. It also ends a simulated lack of memory. */
 static void pass_step(void) {
     if (fault == NULL)
         return;
@@ -95,7 +96,7 @@ void __wrap_bzs_group_propose(struct bzs_group_thread *group, unsigned clients) 
     pass_step();
 }
 
-/** Nothing waits: so the time passes in which memory comes back. */
+/** Advances the simulated clock instead of sleeping. A simulated lack of memory ends meanwhile. */
 void __wrap_bzs_cluster_sleep(struct bzs_cluster *cluster, int64_t time_ms);
 void __wrap_bzs_cluster_sleep(struct bzs_cluster *cluster, int64_t time_ms) {
     (void)cluster;
@@ -195,7 +196,7 @@ static uint64_t count_of(const struct shard *shard) {
     return count;
 }
 
-/** Returns who has the slots. */
+/** Checks that exactly one shard owns the slots and has their keys, and returns that shard. */
 static struct shard *check_outcome(void) {
     fault = NULL;
     drops_message = false;
@@ -261,7 +262,7 @@ static void remove_c(void) {
     has_c = false;
 }
 
-/** One key stands for all that a flush takes. */
+/** Deleting one key represents the effect of a flush. */
 static void flush_source(void) {
     if (!bzs_router_is_foreign_key(source.cluster, bzs_slice_of("c")) &&
         admit(&source, &flush, "") == BZS_ROUTER_ADMITTED)
@@ -315,7 +316,9 @@ Test(migration, ends_one_way_or_the_other_without_memory) {
     }
 }
 
-/* A command that never ends makes it give up, and what it has sent is deleted. */
+/*
+ * A command that never ends makes the source give up, and the target deletes the keys that it has received.
+ */
 static void take_ticket(void) {
     (void)bzs_router_take_ticket(source.cluster, &write_key);
 }
@@ -326,8 +329,7 @@ Test(migration, waits_for_long_commands, .init = set_up, .fini = tear_down) {
     cr_assert_not_null(strstr(source.cluster->migration_error, "too long"));
 }
 
-/* Once it has sealed, the target neither serves the keys nor drops them, however long the source is silent.
- */
+/* A prepared target neither serves the keys nor deletes them, however long the source is silent. */
 static void fall_silent(void) {
     if (source.leader->map.migration.stage == BZS_MIGRATION_MIGRATING) {
         steps_left = 0;
@@ -354,7 +356,7 @@ Test(migration, is_not_undone_by_old_messages, .init = set_up, .fini = tear_down
     }
 }
 
-/* The second group has passed some slots on to a third, of which the first has never heard. */
+/* The second shard has passed some slots to a third one, which the first shard does not know. */
 Test(slot_map, merges_by_version, .init = set_up, .fini = tear_down) {
     struct bzs_slot_map *first = &source.leader->map, *second = &target.leader->map;
     bzs_slot_map_assign(first, lower, 1);
@@ -370,7 +372,9 @@ Test(slot_map, merges_by_version, .init = set_up, .fini = tear_down) {
     cr_assert(bzs_slot_map_owns(first, 1, (struct bzs_slot_range){10, lower.last}));
 }
 
-/* No beginning of a note is one, and what a flipped bit leaves readable can be merged and written. */
+/*
+ * No truncated message decodes. If a message with a flipped bit decodes, its map can be merged and committed.
+ */
 Test(cluster_message, survives_bad_bytes, .init = set_up, .fini = tear_down) {
     struct bzs_slot_map *read = &target.leader->received_map, *own = &target.leader->map;
     struct bzs_cluster_message message = {.kind = BZS_REQUEST_PREPARE};

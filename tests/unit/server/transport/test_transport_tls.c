@@ -1,5 +1,7 @@
-/* TLS while memory runs out, and alerts that Python cannot send; what clients see otherwise is in
- * integration/security/tls.py. */
+/*
+ * Tests TLS with allocation failures, and with alerts that Python cannot send. integration/security/tls.py
+ * tests the rest.
+ */
 #include <criterion/criterion.h>
 #include <gnutls/x509.h>
 #include <string.h>
@@ -16,7 +18,7 @@ static void put(FILE *file, gnutls_datum_t text) {
     gnutls_free(text.data);
 }
 
-/** A key, and a certificate that it has signed itself. */
+/** Creates a key and a self-signed certificate. */
 static void write_identity(FILE *file) {
     gnutls_x509_privkey_t key;
     gnutls_x509_crt_t certificate;
@@ -38,7 +40,7 @@ static void write_identity(FILE *file) {
     gnutls_x509_privkey_deinit(key);
 }
 
-/** One turn of a server that sends back what it gets. */
+/** Runs one iteration of an echo server. */
 static void echo(struct bzs_stream *stream) {
     static int turns;
     cr_assert_lt(turns++, 10000, "no progress; greeting: %d, allocations left: %d", stream->is_handshaking,
@@ -61,7 +63,7 @@ static gnutls_session_t connect_client(struct bzs_stream *stream, int fd, const 
     return client;
 }
 
-/** True if a client hears its word again; else the stream has ended. */
+/** Returns true if the client receives its echo, and false if the stream has ended. */
 static bool is_echoed(struct bzs_stream *stream, int fd, const char *priority) {
     gnutls_certificate_credentials_t credentials;
     char heard[5] = "";
@@ -98,7 +100,7 @@ static bool serves(const struct bzs_tls_settings *settings, const char *priority
     return served;
 }
 
-/* Whichever allocation is refused, the stream ends and gives everything back. */
+/* Whichever allocation fails, the stream ends and frees all its memory. */
 Test(transport_tls, ends_without_memory) {
     static const char *const priorities[] = {"NORMAL", "NORMAL:-VERS-TLS1.3"};
     char path[32];
