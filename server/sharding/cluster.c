@@ -14,7 +14,8 @@ enum { INBOX_BYTES_MAX = 16 << 20 }; /* Further messages are dropped. */
 static bool meet(struct bzs_leader *leader, const char *address) {
     struct bzs_slot_map *map = &leader->map;
     if (!bzs_leader_is_empty(leader, 1))
-        return bzs_leader_refuse(leader, "several groups have database 0 only, and another one has keys");
+        return bzs_leader_refuse(
+            leader, "a cluster of several groups has database 0 only, but another database has keys");
     if (map->cluster_id == 0)
         bzs_leader_bootstrap(leader);
     leader->request = (struct bzs_cluster_message){.attempt = bzs_leader_next_serial(leader)};
@@ -25,12 +26,12 @@ static bool meet(struct bzs_leader *leader, const char *address) {
     if (!bzs_gossip_request(leader, address, BZS_REQUEST_MEET, bzs_slice_of("")))
         return false;
     return bzs_slot_map_is_active(map, leader->respondent) ||
-           bzs_leader_refuse(leader, "that group was forgotten: start it with empty directories");
+           bzs_leader_refuse(leader, "that group was forgotten; restart it with empty directories");
 }
 
 static bool start_migration(struct bzs_leader *leader, unsigned shard, struct bzs_slot_range slots) {
     if (!bzs_slot_map_owns(&leader->map, BZS_OWN_SHARD, slots))
-        return bzs_leader_refuse(leader, "not all of these slots are this group's");
+        return bzs_leader_refuse(leader, "not all of these slots belong to this group");
     bzs_cluster_set_migration_error(leader->cluster, "");
     leader->cluster->migrated_keys = 0;
     leader->map.migration = (struct bzs_migration){BZS_MIGRATION_MIGRATING, shard, slots, 0};
@@ -51,7 +52,8 @@ static bool execute_request(struct bzs_leader *leader, const struct bzs_cluster_
         return meet(leader, request->address);
     int shard = bzs_slot_map_find_address(&leader->map, request->address);
     if (shard <= BZS_OWN_SHARD)
-        return bzs_leader_refuse(leader, "that is no member of another group that CLUSTER MEET has added");
+        return bzs_leader_refuse(
+            leader, "that address belongs to no member of another group in this cluster; see CLUSTER MEET");
     return request->kind == BZS_CLUSTER_MOVE ? start_migration(leader, (unsigned)shard, request->slots)
                                              : forget(leader, (unsigned)shard);
 }
@@ -161,7 +163,7 @@ void bzs_cluster_stop(struct bzs_cluster *cluster) {
     bzs_cluster_wake(cluster);
     pthread_join(cluster->thread, NULL);
     cluster->has_thread = false;
-    bzs_cluster_complete_request(cluster, bzs_cluster_next_request(cluster), "the server ends");
+    bzs_cluster_complete_request(cluster, bzs_cluster_next_request(cluster), "the server is shutting down");
 }
 
 /* ---- Other threads ---- */

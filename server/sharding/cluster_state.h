@@ -15,7 +15,7 @@
 #include "sharding/key_set.h"
 
 #define BZS_SLOT_MAP_ATTACHMENT "blitzdb.slots"
-#define BZS_CLUSTER_BUSY "a move or another order is under way"
+#define BZS_CLUSTER_BUSY "a slot migration or another cluster change is in progress"
 
 /** The state of a slot according to the slot map. */
 enum bzs_slot_state {

@@ -111,12 +111,14 @@ static bool has_no_keys(struct bzs_leader *leader) {
 
 static bool handle_meet(struct bzs_leader *leader, int sender) {
     if (leader->map.cluster_id == leader->received_map.cluster_id)
-        return sender >= 0 ? reannounce(leader)
-                           : bzs_leader_refuse(leader, "it knows this group elsewhere: MEET from there");
+        return sender >= 0
+                   ? reannounce(leader)
+                   : bzs_leader_refuse(
+                         leader, "it knows this group elsewhere; send CLUSTER MEET from that group instead");
     if (leader->cluster->is_sharded || leader->request.kind == BZS_REQUEST_MEET)
         return bzs_leader_refuse(leader, "it is a part of another cluster");
     if (leader->received_map.count == BZS_SHARDS_MAX)
-        return bzs_leader_refuse(leader, "there is no room for one more");
+        return bzs_leader_refuse(leader, "the cluster already has the maximum number of groups");
     bool has_joined =
         has_no_keys(leader) &&
         bzs_leader_set_fence(leader, BZS_FENCE_PAUSE_SLOTS, (struct bzs_slot_range){0, BZS_SLOTS - 1}) &&
@@ -130,10 +132,9 @@ static const char *rejection_reason(const struct bzs_leader *leader,
                                     const struct bzs_cluster_message *message) {
     bool is_invited = leader->request.kind == BZS_REQUEST_MEET && message->attempt == leader->request.attempt;
     if (leader->received_map.cluster_id != leader->map.cluster_id)
-        return "counts this group to its cluster, of which nothing is known here: both may serve the same "
-               "slots";
+        return "lists this group in a cluster that is unknown here, so both may serve the same slots";
     if (!is_invited && bzs_slot_map_is_suspect(&leader->map, &leader->received_map.shards[BZS_OWN_SHARD]))
-        return "claims the place of a known group, and is ignored; CLUSTER MEET would give it that place";
+        return "claims the place of a known group and is ignored; use CLUSTER MEET to accept it";
     return NULL;
 }
 

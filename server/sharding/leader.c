@@ -26,7 +26,7 @@ struct bzs_leader *bzs_leader_create(struct bzs_cluster *cluster) {
 bool bzs_leader_is_current(struct bzs_leader *leader) {
     const struct bzs_cluster *cluster = leader->cluster;
     return (cluster->host.raft_status->role_epoch == leader->role_epoch && !cluster->is_stopping) ||
-           bzs_leader_fail(leader, "the leader has changed meanwhile: the outcome is unknown");
+           bzs_leader_fail(leader, "the leader has changed, so the outcome is unknown");
 }
 
 bool bzs_leader_fail(struct bzs_leader *leader, const char *error) {
@@ -206,7 +206,7 @@ bool bzs_leader_set_fence(struct bzs_leader *leader, enum bzs_fence fence, struc
 
 bool bzs_leader_check_keyless_writes(struct bzs_leader *leader) {
     return !leader->cluster->saw_keyless_write ||
-           bzs_leader_fail(leader, "a flush or a change of the functions came between");
+           bzs_leader_fail(leader, "a flush or a change of the functions interrupted the migration");
 }
 
 void bzs_leader_clear_fence(struct bzs_leader *leader) {

@@ -140,7 +140,7 @@ static bool commit_ownership(struct source *source) {
     struct bzs_slot_map *map = &source->leader->map;
     /* This shard has learned of a newer owner, as it can after a disaster recovery. */
     if (!bzs_slot_map_owns(map, BZS_OWN_SHARD, source->migration.slots))
-        return bzs_leader_refuse(source->leader, "the slots are another group's already");
+        return bzs_leader_refuse(source->leader, "the slots already belong to another group");
     bzs_slot_map_assign(map, source->migration.slots, source->migration.peer);
     map->migration = (struct bzs_migration){.stage = BZS_MIGRATION_NONE};
     return bzs_leader_commit_map(source->leader);
@@ -164,12 +164,13 @@ bool bzs_migration_run(struct bzs_leader *leader) {
     leader->is_permanent = false;
     for (int i = 0; i < ATTEMPTS_MAX && !leader->is_permanent; i++) {
         if (attempt(leader)) {
-            bzs_say(cluster->host.messages, BZS_NOTICE, "slots %d to %d have moved", slots.first, slots.last);
+            bzs_say(cluster->host.messages, BZS_NOTICE, "slots %d to %d have been migrated", slots.first,
+                    slots.last);
             return true;
         }
         if (!bzs_leader_is_current(leader))
             return false;
-        bzs_say(cluster->host.messages, BZS_WARNING, "an attempt to move slots %d to %d has failed: %s",
+        bzs_say(cluster->host.messages, BZS_WARNING, "an attempt to migrate slots %d to %d has failed: %s",
                 slots.first, slots.last, leader->error);
     }
     bzs_cluster_set_migration_error(cluster, leader->error);

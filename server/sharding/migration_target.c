@@ -60,7 +60,7 @@ static bool import_functions(struct bzs_leader *leader, struct bzs_slice librari
     if (libraries.size > 0 && !bzs_leader_write(leader, NULL, merge_libraries, &library_import))
         return false;
     return !library_import.has_conflict ||
-           bzs_leader_refuse(leader, "it has other functions: load the same into both");
+           bzs_leader_refuse(leader, "it has other functions; load the same libraries into both groups");
 }
 
 /* ---- Keys ---- */
@@ -113,7 +113,7 @@ static bool begin(struct bzs_leader *leader, unsigned sender, const struct bzs_c
     struct bzs_slot_map *map = &leader->map;
     const struct bzs_migration *remote = &leader->received_map.migration;
     if (map->migration.stage != BZS_MIGRATION_NONE)
-        return bzs_leader_refuse(leader, "it takes part in another move");
+        return bzs_leader_refuse(leader, "it is already taking part in another slot migration");
     if (leader->received_map.shards[remote->peer].name != map->shards[BZS_OWN_SHARD].name ||
         !bzs_slot_map_owns(map, sender, remote->slots))
         return bzs_leader_refuse(leader, "the request is outdated");
@@ -129,7 +129,7 @@ static bool begin(struct bzs_leader *leader, unsigned sender, const struct bzs_c
 
 static bool check_no_key_lost(struct bzs_leader *leader) {
     return leader->cluster->evicted_imported_key
-               ? bzs_leader_refuse(leader, "it lacks memory, and evicts what arrives")
+               ? bzs_leader_refuse(leader, "it is short of memory and has evicted imported keys")
                : bzs_leader_check_keyless_writes(leader);
 }
 

@@ -18,7 +18,7 @@ static bool check_is_leader(struct bzs_call *call) {
         return false;
     if (call->session->in_exec || call->session->background == NULL)
         return bzs_refuse(
-            call, "ERR this command waits for other servers, which it cannot in a transaction or script");
+            call, "ERR this command waits for other servers, so it cannot run in a transaction or script");
     bzs_raft_status_view(call->server->raft_status, &view);
     if (!bzs_replication_leader(&view, &leader))
         return bzs_refuse(call, "CLUSTERDOWN The cluster is down");

@@ -135,7 +135,7 @@ const char *bzs_tls_priority(const struct bzs_tls_settings *settings, bool has_r
     const struct choice choice = choose(speaks[version] ? list : NULL, version, has_rsa_key);
     if (choice.chosen == 0)
         return version == BZS_TLS_1_2
-                   ? "'tls-ciphers' leaves no suite for this key of those with ECDHE and AES-GCM or CHACHA20"
+                   ? "'tls-ciphers' leaves no suite with ECDHE and AES-GCM or CHACHA20 for this key"
                    : "'tls-ciphersuites' names no suite with AES-GCM or CHACHA20";
     snprintf(text_out, BZS_TLS_PRIORITY_SIZE,
              "NORMAL:%%PROFILE_%s:-SIGN-RSA-SHA1:-SIGN-ECDSA-SHA1:-KX-ALL:+ECDHE-ECDSA:+ECDHE-RSA:"
