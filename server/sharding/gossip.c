@@ -1,5 +1,6 @@
 #include "sharding/gossip.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -278,6 +279,7 @@ static void send_until_answered(struct bzs_leader *leader, const char *address, 
 bool bzs_gossip_request(struct bzs_leader *leader, const char *address, enum bzs_cluster_message_kind kind,
                         struct bzs_slice body) {
     struct bzs_cluster_message *request = &leader->request;
+    assert(!is_request(request)); /* At most one request is outstanding. */
     *request = (struct bzs_cluster_message){kind, request->attempt, request->step + 1, body};
     send_until_answered(leader, address, 0);
     while (request->kind == BZS_RESPONSE_BUSY) {

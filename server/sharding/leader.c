@@ -1,5 +1,6 @@
 #include "sharding/leader.h"
 
+#include <assert.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -198,6 +199,7 @@ static bool await(struct bzs_leader *leader, bool (*is_over)(struct bzs_cluster 
 
 bool bzs_leader_set_fence(struct bzs_leader *leader, enum bzs_fence fence, struct bzs_slot_range slots) {
     struct bzs_cluster *cluster = leader->cluster;
+    assert(slots.first >= 0 && slots.first <= slots.last && slots.last < BZS_SLOTS);
     cluster->fenced_first = slots.first;
     cluster->fenced_last = slots.last;
     cluster->fence = (int)fence;
@@ -240,6 +242,7 @@ static bool is_foreign(const void *user, int slot) {
 }
 
 bool bzs_leader_delete_orphans(struct bzs_leader *leader) {
+    assert(leader->map.migration.stage < BZS_MIGRATION_IMPORTING); /* Imported keys look like orphans. */
     struct bzs_key_set orphans = {.secret = &leader->cluster->secret};
     struct bzs_slot_scan scan = {leader->cluster->host.db, is_foreign, &leader->map, leader->orphan_cursor};
     bool is_ok = bzs_leader_check(leader, bzs_key_set_scan(&orphans, &scan));

@@ -34,7 +34,8 @@
  * executes the steps once and in order. The target learns the outcome from any later slot map of the source,
  * so FINISH may be lost too. If the attempt has failed, the target deletes the imported keys as orphans.
  *
- * Only the cluster thread calls these functions.
+ * Only the cluster thread calls these functions. Their assertions check only what this server's own code
+ * guarantees, whatever a peer sends or a stored slot map contains.
  */
 #ifndef BLITZDB_SERVER_MIGRATION_H
 #define BLITZDB_SERVER_MIGRATION_H

@@ -4,6 +4,7 @@
  */
 #include "sharding/migration.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 #include "protocol/rdb/libraries.h"
@@ -104,6 +105,7 @@ static bool catch_up(struct source *source) {
 static bool send_rest(struct source *source) {
     if (!set_fence(source, BZS_FENCE_PAUSE_SLOTS) || !set_fence(source, BZS_FENCE_PAUSE_BLOCKED))
         return false;
+    assert(source->leader->cluster->fence == BZS_FENCE_PAUSE_BLOCKED); /* Clients can dirty no more keys. */
     struct bzs_key_set keys = bzs_cluster_take_dirty_keys(source->leader->cluster);
     bool is_sent = send_keys(source, &keys) && send_batch(source);
     bzs_key_set_clear(&keys);
@@ -138,6 +140,7 @@ static bool begin(struct source *source) {
 /** The commit point of the migration: once this map is committed, the target owns the slots. */
 static bool commit_ownership(struct source *source) {
     struct bzs_slot_map *map = &source->leader->map;
+    assert(source->batch.size == 0); /* Every key has been sent. */
     /* This shard has learned of a newer owner, as it can after a disaster recovery. */
     if (!bzs_slot_map_owns(map, BZS_OWN_SHARD, source->migration.slots))
         return bzs_leader_refuse(source->leader, "the slots already belong to another group");
@@ -161,6 +164,8 @@ static bool attempt(struct bzs_leader *leader) {
 bool bzs_migration_run(struct bzs_leader *leader) {
     struct bzs_cluster *cluster = leader->cluster;
     struct bzs_slot_range slots = leader->map.migration.slots;
+    assert(leader->map.migration.stage == BZS_MIGRATION_MIGRATING);
+    assert(leader->map.migration.peer != BZS_OWN_SHARD);
     leader->is_permanent = false;
     for (int i = 0; i < ATTEMPTS_MAX && !leader->is_permanent; i++) {
         if (attempt(leader)) {

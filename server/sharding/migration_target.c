@@ -4,6 +4,8 @@
  */
 #include "sharding/migration.h"
 
+#include <assert.h>
+
 #include "protocol/rdb/libraries.h"
 
 /* ---- Functions ---- */
@@ -134,6 +136,7 @@ static bool check_no_key_lost(struct bzs_leader *leader) {
 }
 
 static bool store(struct bzs_leader *leader, struct bzs_slice records) {
+    assert(leader->map.migration.stage == BZS_MIGRATION_IMPORTING); /* Prepared keys never change. */
     for (struct bzs_rdb_cursor body = bzs_rdb_cursor_of(records); body.at != body.end;)
         if (!store_next(leader, &body))
             return false;
@@ -142,6 +145,7 @@ static bool store(struct bzs_leader *leader, struct bzs_slice records) {
 
 static bool prepare(struct bzs_leader *leader) {
     struct bzs_migration *migration = &leader->map.migration;
+    assert(migration->stage == BZS_MIGRATION_IMPORTING);
     bool is_prepared =
         bzs_leader_set_fence(leader, BZS_FENCE_PAUSE_KEYLESS, migration->slots) && check_no_key_lost(leader);
     if (is_prepared) {
@@ -155,6 +159,7 @@ static bool prepare(struct bzs_leader *leader) {
 enum bzs_cluster_message_kind bzs_migration_handle_request(struct bzs_leader *leader, unsigned sender,
                                                            const struct bzs_cluster_message *request) {
     const struct bzs_migration *migration = &leader->map.migration;
+    assert(sender != BZS_OWN_SHARD);
     bool is_begun = migration->stage >= BZS_MIGRATION_IMPORTING && migration->peer == sender &&
                     migration->attempt == request->attempt;
     bool is_repeated =
@@ -188,6 +193,7 @@ bool bzs_migration_import_is_over(const struct bzs_leader *leader, unsigned send
 
 void bzs_migration_end_import(struct bzs_leader *leader) {
     struct bzs_slot_map *map = &leader->map;
+    assert(map->migration.stage >= BZS_MIGRATION_IMPORTING);
     map->has_orphans |= !bzs_slot_map_owns(map, BZS_OWN_SHARD, map->migration.slots);
     map->migration = (struct bzs_migration){.stage = BZS_MIGRATION_NONE};
 }

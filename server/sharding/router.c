@@ -1,5 +1,6 @@
 #include "sharding/router.h"
 
+#include <assert.h>
 #include <stdio.h>
 
 #include "catalog/key_search.h"
@@ -149,6 +150,7 @@ void bzs_router_return_ticket(struct bzs_cluster *cluster, uint64_t ticket) {
     if (ticket == 0)
         return;
     pthread_mutex_lock(&cluster->mutex);
+    assert((ticket == cluster->ticket ? cluster->new_tickets : cluster->old_tickets) > 0);
     if (ticket == cluster->ticket)
         cluster->new_tickets--;
     else

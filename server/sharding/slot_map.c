@@ -1,5 +1,7 @@
 #include "sharding/slot_map.h"
 
+#include <assert.h>
+
 void bzs_slot_map_copy(struct bzs_slot_map *map, const struct bzs_slot_map *from) {
     memcpy(map, from, offsetof(struct bzs_slot_map, shards) + from->count * sizeof(from->shards[0]));
 }
@@ -85,6 +87,7 @@ static void assign(struct bzs_slot_map *map, int slot, unsigned shard, uint32_t 
 }
 
 void bzs_slot_map_assign(struct bzs_slot_map *map, struct bzs_slot_range slots, unsigned shard) {
+    assert(bzs_slot_map_owns(map, BZS_OWN_SHARD, slots)); /* Only the owner of a slot raises its version. */
     for (int slot = slots.first; slot <= slots.last; slot++)
         assign(map, slot, shard, map->versions[slot] + 1);
 }
