@@ -1,9 +1,9 @@
 /**
  * @file
- * @brief Sixteen bytes in a register, and the AES rounds of the hash: what processors have as instructions.
+ * @brief Wraps the processor's instructions for 16-byte vectors and for the AES rounds of the hash.
  *
- * Functions that use them are marked BZD_WITH_AES and run only where bzd_cpu_has_aes(). Without
- * BZD_HAS_BLOCKS there are none of them for this processor.
+ * Functions that use these instructions are marked BZD_WITH_AES, and may run only if bzd_cpu_has_aes()
+ * returns true. If BZD_HAS_BLOCKS is 0, they are not available for this architecture.
  */
 #ifndef BZD_BLOCK_H
 #define BZD_BLOCK_H
@@ -53,17 +53,17 @@ BZD_WITH_AES static inline bzd_block bzd_block_round(bzd_block state, bzd_block 
     return _mm_aesenc_si128(state, key);
 }
 
-/** Bits 40 to 47 of the low half in all places, 0 made 1. */
+/** Returns a vector in which every byte is bits 40 to 47 of the hash, or 1 if those bits are 0. */
 BZD_WITH_AES static inline bzd_block bzd_block_spread_tag(bzd_block hash) {
     return _mm_max_epu8(_mm_shuffle_epi8(hash, _mm_set1_epi8(5)), _mm_set1_epi8(1));
 }
 
-/** Where the bytes are the same as in memory, a bit for each. */
+/** Compares a vector with 16 aligned bytes, and returns a mask with one bit for each byte that is equal. */
 BZD_WITH_AES static inline unsigned bzd_block_matches(bzd_block block, const void *aligned) {
     return (unsigned)_mm_movemask_epi8(_mm_cmpeq_epi8(block, bzd_block_load_aligned(aligned)));
 }
 
-/** Puts a byte of memory into a place: one instruction, which compilers would make one wide load of. */
+/** Loads one byte into a vector. It is assembly because compilers would merge such loads into a wide one. */
 #define BZD_BLOCK_INSERT(block, from, place)                                                                 \
     __asm__("pinsrb %2, %1, %0" : "+x"(block) : "m"(*(from)), "i"(place))
 
@@ -132,7 +132,7 @@ static inline bool bzd_cpu_has_aes(void) {
 
 #if BZD_HAS_BLOCKS
 
-/** The first and the last eight of 8 to 16 bytes. */
+/** Loads the first eight and the last eight bytes of a string of 8 to 16 bytes. */
 BZD_WITH_AES static inline bzd_block bzd_block_load_ends(const uint8_t *from, size_t size) {
     uint64_t low;
     uint64_t high;
@@ -142,9 +142,9 @@ BZD_WITH_AES static inline bzd_block bzd_block_load_ends(const uint8_t *from, si
 }
 
 /**
- * The same of bytes that were just written, as callers do with keys, in whatever pieces. A wide load would
- * wait until all of them have left the processor's store buffer, and they wait for every look-up before this
- * one; the load of a byte is served from the buffer.
+ * Does the same as bzd_block_load_ends() for bytes that the caller has just written, as is usual for keys. A
+ * wide load would wait until all these writes have left the processor's store buffer, and they in turn wait
+ * for every earlier lookup. The load of a single byte is served directly from the store buffer.
  */
 BZD_WITH_AES static inline bzd_block bzd_block_load_fresh_ends(const uint8_t *from, size_t size) {
     const uint8_t *end = from + size - 8;

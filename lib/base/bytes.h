@@ -54,15 +54,17 @@ static inline bool bzd_slice_equal(struct bzd_slice a, struct bzd_slice b) {
     return a.size == 0 || memcmp(a.data, b.data, a.size) == 0;
 }
 
-/** The order of bytes, as memcmp() tells it; a prefix comes first. */
+/** Compares two byte strings as memcmp() does. A prefix sorts before the longer string. */
 static inline int bzd_slice_compare(struct bzd_slice a, struct bzd_slice b) {
     size_t size = a.size < b.size ? a.size : b.size;
     int order = size > 0 ? memcmp(a.data, b.data, size) : 0;
     return order != 0 ? order : (a.size > b.size) - (a.size < b.size);
 }
 
-/** Copies up to some hundred bytes with addresses that come from branches, which are foreseen, and not from
- * the size, which may have yet to arrive from memory. */
+/**
+ * Copies up to a few hundred bytes. The addresses depend on branches, which the processor predicts, and not
+ * on the size, which may still be on its way from memory.
+ */
 static inline __attribute__((always_inline)) void bzd_copy_short(uint8_t *to, const uint8_t *from,
                                                                  size_t size) {
     for (; __builtin_expect(size >= 64, 1); to += 64, from += 64) {
@@ -83,7 +85,9 @@ static inline __attribute__((always_inline)) void bzd_copy_short(uint8_t *to, co
     }
 }
 
-/** Copies what fits into a caller's buffer, and tells the whole size if that is wanted. */
+/**
+ * Copies as much of a value as fits into the caller's buffer, and reports the full size if it is asked for.
+ */
 static inline blitzdb_status bzd_copy_value(struct bzd_slice value, void *buffer, size_t buffer_size,
                                             size_t *value_size_out) {
     size_t size = value.size < buffer_size ? value.size : buffer_size;
@@ -106,8 +110,10 @@ blitzdb_status bzd_buffer_append(struct bzd_buffer *buffer, const void *data, si
 /** Empties and, above `keep` bytes of capacity, gives the memory back. */
 void bzd_buffer_clear(struct bzd_buffer *buffer, size_t keep);
 
-/** Starts loading one of many lines, into the outer caches: the innermost can wait for few at once. Always
- * inline, or the compiler finds that it has no effect. */
+/**
+ * Prefetches one of many cache lines into the outer caches, because the innermost cache can wait for only a
+ * few lines at once. If it were not always inlined, the compiler would drop the call as having no effect.
+ */
 static inline __attribute__((always_inline)) void bzd_prefetch_outer(const void *address) {
     __builtin_prefetch(address, 0, 1);
 }

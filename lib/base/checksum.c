@@ -1,4 +1,4 @@
-/** The public names of the checksum and the keyed hash. */
+/** The public functions for the checksum and the keyed hash. */
 #include <blitzdb/checksum.h>
 
 #include "base/crc32c.h"

@@ -59,7 +59,7 @@ static inline double bzd_double_of_bits(uint64_t bits) {
 uint8_t *bzd_put_varint(uint8_t *to, uint64_t number);
 /** Bytes bzd_put_varint() would write. */
 size_t bzd_varint_size(uint64_t number);
-/** Writes the size of some bytes as a varint, and them. */
+/** Writes the size of a byte string as a varint, followed by its bytes. */
 uint8_t *bzd_put_sized(uint8_t *to, struct bzd_slice bytes);
 
 /** Reads forward through foreign bytes. */
@@ -75,12 +75,15 @@ uint8_t bzd_cursor_u8(struct bzd_cursor *cursor);
 uint64_t bzd_cursor_varint(struct bzd_cursor *cursor);
 /** The next `size` bytes, borrowed; empty if there are not so many. */
 struct bzd_slice bzd_cursor_bytes(struct bzd_cursor *cursor, uint64_t size);
-/** A size and so many bytes; fails the cursor if they are more than `most`. */
+/** Reads a size and then that many bytes. The cursor fails if the size is greater than `most`. */
 struct bzd_slice bzd_cursor_sized(struct bzd_cursor *cursor, uint64_t most);
 /** Bytes left. */
 size_t bzd_cursor_left(const struct bzd_cursor *cursor);
 
-/** No checksum covers the number of a format. It has an odd number of bits set, so a flipped one shows. */
+/**
+ * Returns true if a format number has an odd number of bits set, as every valid one has. No checksum covers
+ * the number, so this is how a flipped bit is detected.
+ */
 static inline bool bzd_is_format(uint32_t number) {
     return __builtin_parity(number) != 0;
 }

@@ -1,9 +1,9 @@
 /**
  * @file
- * @brief Errors in words: what went wrong, why, and what helps, for the caller's ::blitzdb_error.
+ * @brief Writes error messages into the caller's ::blitzdb_error: what went wrong, why, and what helps.
  *
- * The first error wins: who comes later, while things are given back, changes nothing. NULL stands for a
- * caller who wants no words.
+ * The first error is kept, so a failure during cleanup does not overwrite it. The error may be NULL if the
+ * caller wants no message.
  */
 #ifndef BZD_ERROR_H
 #define BZD_ERROR_H
@@ -20,16 +20,18 @@
 blitzdb_status bzd_error_set(blitzdb_error *error, blitzdb_status status, int system_errno,
                              const char *format, ...) __attribute__((format(printf, 4, 5)));
 
-/** Empties an error, which may be NULL, at the begin of a call. */
+/** Clears an error at the start of a call. The error may be NULL. */
 void bzd_error_clear(blitzdb_error *error);
 
 /**
- * Ends a call that has an error: whatever went wrong, and whoever forgot to say so, the text is not empty
- * then. Returns `status`.
+ * Finishes a call that takes an error. If the call failed without setting a message, this sets a general one.
+ * Returns `status`.
  */
 blitzdb_status bzd_error_complete(blitzdb_error *error, blitzdb_status status);
 
-/** Says that a structure called `name` is not initialised, or of a newer header than the `known` bytes. */
+/**
+ * Reports that the structure `name` is not initialized, or is larger than the `known` bytes of this version.
+ */
 blitzdb_status bzd_error_struct_size(blitzdb_error *error, const char *name, size_t given, size_t known);
 
 /** The status for an errno of the environment: NO_SPACE for ENOSPC and EDQUOT, NO_MEMORY for ENOMEM and where

@@ -27,7 +27,7 @@ BZD_WITH_AES static inline bzd_block short_block(const uint8_t *data, size_t siz
     return bzd_block_make(data[0] | (uint64_t)data[size / 2] << 8 | (uint64_t)data[size - 1] << 16, 0);
 }
 
-/** What size and keyspace add to a hash. */
+/** Returns the contribution of a key's size and keyspace to its hash. */
 BZD_WITH_AES static uint64_t tweak_of(const struct bzd_hash_key *key, uint64_t keyspace, size_t size) {
     bzd_block tweak = bzd_block_xor(bzd_block_load(key->round_keys[5]), bzd_block_make(size, keyspace));
     return bzd_block_low(permute(tweak, key->round_keys + 6));

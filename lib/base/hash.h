@@ -31,7 +31,7 @@
 
 enum {
     BZD_HASH_ROUND_KEYS = 10,
-    /* Keys of these sizes are hashed inline. */
+    /* Keys from the first of these sizes to the second are hashed inline. */
     BZD_HASH_NAME_MIN = 8,
     BZD_HASH_NAME_MAX = 16,
 };
@@ -46,13 +46,15 @@ struct bzd_hash_key {
 /** Expands a secret from the environment's random source; looks at what the processor has. */
 void bzd_hash_key_init(struct bzd_hash_key *key, const struct bzd_siphash_key *secret);
 
-/** All that the hash of a short key needs in one keyspace. What its size adds is in the last round key. */
+/**
+ * The round keys for hashing a short key in one keyspace. The last round key also depends on the key's size.
+ */
 struct bzd_name_key {
     _Alignas(16) uint64_t round_keys[4][2];
-    uint64_t last_keys[BZD_HASH_NAME_MAX - BZD_HASH_NAME_MIN + 1][2]; /**< by size */
+    uint64_t last_keys[BZD_HASH_NAME_MAX - BZD_HASH_NAME_MIN + 1][2]; /**< indexed by the size of the key */
 };
 
-/** Only if `uses_aes`. */
+/** Derives the round keys for a keyspace. It may be called only if `key->uses_aes` is true. */
 void bzd_name_key_init(struct bzd_name_key *name_key, const struct bzd_hash_key *key, unsigned keyspace);
 
 /** The part with AES instructions; only if `uses_aes`. */
@@ -65,7 +67,9 @@ static inline uint64_t bzd_hash(const struct bzd_hash_key *key, unsigned keyspac
 }
 
 #if BZD_HAS_BLOCKS
-/** The hash, in the low half, of a key of ::BZD_HASH_NAME_MIN to ::BZD_HASH_NAME_MAX bytes, given its ends.
+/**
+ * Hashes a key of ::BZD_HASH_NAME_MIN to ::BZD_HASH_NAME_MAX bytes, given as its first and last eight bytes.
+ * The hash is the low half of the result.
  */
 BZD_WITH_AES static inline bzd_block bzd_hash_name(const struct bzd_name_key *key, bzd_block name,
                                                    size_t size) {

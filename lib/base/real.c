@@ -34,7 +34,8 @@ static bool parse_long(struct bzd_slice text, bool is_score, double *number_out)
         memcpy(copy, text.data, text.size);
     copy[text.size] = '\0';
     char *end = NULL;
-    const locale_t c_locale = newlocale(LC_ALL_MASK, "C", (locale_t)0); /* a constant; nothing is allocated */
+    /* The C locale is a constant, so nothing is allocated. */
+    const locale_t c_locale = newlocale(LC_ALL_MASK, "C", (locale_t)0);
     errno = 0;
     const double number = strtod_l(copy, &end, c_locale);
     const bool is_out_of_range = errno == ERANGE;

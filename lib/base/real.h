@@ -10,7 +10,9 @@
 
 #include "base/bytes.h"
 
-/** Parses the score of a sorted set. The whole text must be the number, and it must not overflow or vanish.
+/**
+ * Parses the score of a sorted set. The whole text must be the number, which must not overflow or underflow
+ * to 0.
  */
 bool bzd_parse_score(struct bzd_slice text, double *number_out);
 

@@ -16,8 +16,9 @@ static inline bool bzd_struct_size_is_known(size_t given, size_t ours) {
 }
 
 /**
- * Whether there is a member that ends at `end`, also in a structure that is refused because it was left zero
- * or is of a newer header. A size that no header has says that the members have no values either.
+ * Returns true if a caller's structure has the member that ends at offset `end`. This also works for a
+ * structure that is refused because its size is zero or comes from a newer header. If the size is implausibly
+ * large, the members are taken to be uninitialized too.
  */
 static inline bool bzd_struct_has(size_t given, size_t end) {
     const size_t largest = 4096;

@@ -34,11 +34,11 @@ struct bzd_check {
     void *user;
     blitzdb_check_result result;
     blitzdb_status status; /**< of the first damage, OK: none */
-    uint64_t log_gaps;  /**< places so far at which the records of the log have not continued those before */
-    uint64_t log_taken; /**< position after the last records of the log that were handed out */
-    uint64_t log_whole_to; /**< the same for the last records before the first gap */
-    bool begins_with_gap;  /**< set by the caller: the log is not to count as continuing the snapshot */
-    bool has_window_gap;   /**< records may be lost that were logged while the snapshot was being written */
+    uint64_t log_gaps;     /**< the gaps that were found in the log so far */
+    uint64_t log_taken;    /**< the position after the last records of the log that were handed out */
+    uint64_t log_whole_to; /**< the position after the last records before the first gap */
+    bool begins_with_gap;  /**< The caller sets this if the log must not count as continuing the snapshot. */
+    bool has_window_gap;   /**< Records that were logged while the snapshot was being written may be lost. */
     uint64_t bytes_total;  /**< of the files that will be read */
     uint64_t bytes_done;
     uint64_t bytes_shown; /**< to the progress callback */

@@ -3,8 +3,8 @@
  * @brief Applies the sound records of a damaged database, and writes the result as a new one: a snapshot, and
  * a MANIFEST that names it.
  *
- * The MANIFEST comes last: before it is there, nothing in the directory can be opened. One thread; nobody
- * else uses the store.
+ * The MANIFEST is written last, so the directory cannot be opened before it is complete. Only one thread uses
+ * the store.
  */
 #ifndef BZD_SALVAGE_H
 #define BZD_SALVAGE_H
@@ -18,11 +18,11 @@ struct bzd_salvage {
     /** The strings that were written whole since the last damage in the log, with empty values. */
     struct bzd_store intact;
     const struct bzd_check *check;
-    uint64_t gaps; /**< in the log, as of the last record */
+    uint64_t gaps; /**< the gaps in the log as of the last record */
     uint64_t patches_taken, patches_skipped;
 };
 
-/** Prepares a zeroed structure. NO_MEMORY. */
+/** Initializes a zeroed structure. It may return NO_MEMORY. */
 blitzdb_status bzd_salvage_init(struct bzd_salvage *salvage, const struct bzd_check *check);
 void bzd_salvage_deinit(struct bzd_salvage *salvage);
 /** Forgets all that was collected, for another pass over the directory. */

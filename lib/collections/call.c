@@ -23,7 +23,7 @@ static blitzdb_status submit_in_scope(const struct bzd_call *call, const blitzdb
     return bzd_call_run(call, db->core, db->scope);
 }
 
-/** Runs the call in a new transaction. `keys` may be NULL if there is a single draft. */
+/** Runs the call in a new transaction. `keys` may be NULL if there is a single key. */
 static blitzdb_status run_alone(const struct bzd_call *call, blitzdb *db, struct bzd_txn_key *txn_keys,
                                 const struct bzd_distinct *keys) {
     struct bzd_txn txn;

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief A write to one or several keys that is written once and works through every kind of handle.
+ * @brief A write to one or several keys that is implemented once and works through every kind of handle.
  *
  * A public function checks its own arguments, fills in a `struct bzd_call` and submits it. Its `run` is then
  * called with the handle of a transaction that holds the write locks of the target and the sources:
@@ -27,12 +27,13 @@
 #include "collections/scope.h"
 
 struct bzd_call {
-    /** `inside` is in the keyspace of the target. */
+    /** Does the work. The handle `inside` selects the keyspace of the target. */
     blitzdb_status (*run)(const struct bzd_call *call, blitzdb *inside);
     blitzdb_key target;
-    size_t count; /**< of the sources; may be 0. A key may be named more than once. */
+    size_t count; /**< The number of sources, which may be 0. A key may be named more than once. */
     const blitzdb_key *sources;
-    size_t growth;              /**< bytes that it is known to add; with 0 it is admitted at the limit too */
+    /** The bytes that the call is known to add. With 0 it is admitted even at the memory limit. */
+    size_t growth;
     struct bzd_slice arguments; /**< for `run`: a structure that is aligned to at most 8 bytes */
     struct bzd_slice more;      /**< for `run`: any bytes; a batch puts them directly after `arguments` */
     size_t element_count;
@@ -41,7 +42,7 @@ struct bzd_call {
     void (*release)(const struct bzd_call *kept); /**< is called when a batch drops its copy; may be NULL */
 };
 
-/** Checks the handle, the keys and the elements, and runs or keeps the call. */
+/** Checks the handle, the keys and the elements, and then runs the call or adds it to a batch. */
 blitzdb_status bzd_call_submit(const struct bzd_call *call, blitzdb *db);
 
 /** Returns a key in the keyspace of a handle. The handle may be NULL, which bzd_call_submit() refuses. */
@@ -53,7 +54,7 @@ static inline struct bzd_txn *bzd_call_txn(const blitzdb *inside) {
     return inside->scope->txn;
 }
 
-/** Returns the draft of the target or of a source. */
+/** Returns the transaction key of the target or of a source. */
 static inline struct bzd_txn_key *bzd_call_txn_key(const blitzdb *inside, const blitzdb_key *key) {
     return bzd_scope_txn_key(inside->scope, key->keyspace, bzd_slice_of(key->data, key->size));
 }

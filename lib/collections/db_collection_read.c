@@ -38,7 +38,8 @@ blitzdb_status blitzdb_collection_length(blitzdb *db, const void *key, size_t ke
 static blitzdb_status find_ranks(struct bzd_reading *reading, const blitzdb_range *range,
                                  struct bzd_rank_range *ranks_out) {
     const struct bzd_tree *tree = reading->value.trees;
-    if (bzd_tree_due_ms(tree->home.heap, tree->root) <= reading->now_ms) /* expired ones have to be counted */
+    /* Expired elements have to be counted. */
+    if (bzd_tree_due_ms(tree->home.heap, tree->root) <= reading->now_ms)
         bzd_reading_expect(reading, bzd_value_count(&reading->value));
     return bzd_rank_range_find(&reading->value, range, reading->now_ms, ranks_out);
 }
@@ -106,7 +107,10 @@ static void pass(struct walk *walk, struct bzd_slice item) {
         (void)walk->see(walk->user, &decoded.element);
 }
 
-/** Shows a page from a hash on, which may be in its middle after a merge; returns the hash behind it. */
+/**
+ * Passes on the items of a page from a hash on, and returns the first hash of the next page. After a merge,
+ * the hash may lie in the middle of the page.
+ */
 static uint64_t walk_page(struct walk *walk, const struct bzd_tree *tree, uint32_t hash) {
     const struct bzd_value *value = &walk->reading.value;
     struct bzd_place place;
@@ -148,7 +152,7 @@ static uint64_t walk_on(struct walk *walk, uint64_t cursor, size_t count) {
     for (unsigned i = 0; i < BZD_TREES_MAX; i++)
         if (value->trees[i].root != 0 && value->trees[i].shape->is_hashed)
             return walk_by_hash(walk, &value->trees[i], cursor, count);
-    /* Names that are too few to have an index come all at once. */
+    /* A collection whose names are too few to have an index is returned all at once. */
     bool has_names = value->type != NULL && value->type->find != NULL;
     return has_names ? walk_by_rank(walk, 0, SIZE_MAX) : walk_by_rank(walk, cursor, count);
 }
@@ -169,7 +173,7 @@ blitzdb_status blitzdb_collection_walk(blitzdb *db, const void *key, size_t key_
 
 /* -- Samples ----------------------------------------------------------------------------------------- */
 
-/** Ranks below `length`, drawn at random. */
+/** A random sequence of ranks below `length`. */
 struct draw {
     const struct bzd_hash_key *key;
     uint64_t seed;
@@ -182,8 +186,11 @@ static uint64_t dice(const struct draw *draw, unsigned round, uint64_t number) {
     return bzd_hash(draw->key, 0, bzd_slice_of(words, sizeof words));
 }
 
-/** The rank of a turn. Without repetition they are a shuffle that needs no memory: a Feistel network, applied
- * until it lands below the length (J. Black, P. Rogaway, "Ciphers with arbitrary finite domains", 2002). */
+/**
+ * Returns the rank at position `turn` of the sequence. Without repetition the sequence is a permutation that
+ * needs no memory: a Feistel network is applied until its result is below the length (J. Black, P. Rogaway,
+ * "Ciphers with arbitrary finite domains", 2002).
+ */
 static uint64_t rank_of_turn(const struct draw *draw, uint64_t turn) {
     enum { ROUNDS = 6 };
     if (draw->repeats)
@@ -216,7 +223,7 @@ blitzdb_status blitzdb_collection_sample(blitzdb *db, const void *key, size_t ke
         see != NULL ? bzd_reading_begin(&reading, db, bzd_slice_of(key, key_size), type) : BLITZDB_INVALID;
     if (status != BLITZDB_OK)
         return status;
-    (void)find_ranks(&reading, &(blitzdb_range){0}, &all); /* every type has this range */
+    (void)find_ranks(&reading, &(blitzdb_range){0}, &all); /* Every type supports the full range. */
     uint64_t wanted = count < 0 ? 0 - (uint64_t)count : (uint64_t)count;
     bool is_all = all.count == 0 || (count >= 0 && wanted >= all.count);
     if (count_out != NULL)

@@ -1,22 +1,28 @@
 /**
  * @file
- * @brief What the writes of several types share.
+ * @brief The parts of the writing calls that several types of collection share.
  */
 #ifndef BZD_DB_COLLECTION_WRITE_H
 #define BZD_DB_COLLECTION_WRITE_H
 
 #include "collections/request.h"
 
-/** Whether ::blitzdb_element_flags let an element with this score take the place of one, or of NULL. */
+/**
+ * Returns true if the ::blitzdb_element_flags let an element with this score replace `old`, which may be
+ * NULL.
+ */
 bool bzd_conditions_allow(unsigned flags, const blitzdb_element *old, double score);
-/** Puts an element where bzd_editing_find() has found `old`, and counts it. */
+/** Puts an element where bzd_editing_find() has found `old`, and counts it in the outcome. */
 blitzdb_status bzd_put_element(struct bzd_editing *editing, const blitzdb_element *element,
                                const blitzdb_element *old, struct bzd_found *found, bool is_last);
 
 /** The `run` of blitzdb_collection_add(). */
 blitzdb_status bzd_run_add(struct bzd_editing *editing, const struct bzd_request *request);
 
-/** Removes one name from a ::blitzdb_type. NOT_FOUND, but not in a batch. */
+/**
+ * Removes one name from a collection of a ::blitzdb_type. Returns NOT_FOUND if it is absent, except in a
+ * batch.
+ */
 blitzdb_status bzd_remove_one(blitzdb *db, struct bzd_slice key, unsigned type, struct bzd_slice name);
 
 #endif

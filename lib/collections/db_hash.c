@@ -36,7 +36,7 @@ blitzdb_status blitzdb_hash_del(blitzdb *db, const void *key, size_t key_size, c
                           bzd_slice_of(field, field_size));
 }
 
-enum { ADDS_NUMBER, ADDS_SCORE }; /* that of the request, or that of its element */
+enum { ADDS_NUMBER, ADDS_SCORE }; /* The increment is the request's number, or its element's score. */
 
 static blitzdb_status run_increment(struct bzd_editing *editing, const struct bzd_request *request) {
     const blitzdb_element *field = request->elements;
@@ -80,7 +80,7 @@ blitzdb_status blitzdb_hash_increment_double(blitzdb *db, const void *key, size_
     return bzd_request_submit(&request, db, key, key_size);
 }
 
-/** The time that a number and the flags of an expiry mean; 0: never. */
+/** Converts a time and the flags of an expiry to a deadline, which is 0 for never. */
 static int64_t deadline_of(struct bzd_editing *editing, int64_t at_ms, unsigned flags) {
     if (at_ms == 0 && flags == 0)
         return 0;

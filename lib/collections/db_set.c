@@ -49,7 +49,9 @@ blitzdb_status blitzdb_set_pop(blitzdb *db, const void *key, size_t key_size, ui
     return bzd_request_submit(&request, db, key, key_size);
 }
 
-/** With `flags` the member stays: it is about to be added to the same set. */
+/**
+ * Takes the member for a move. If `flags` is set, the target is the same set, so the member is not removed.
+ */
 static blitzdb_status run_take(struct bzd_editing *editing, const struct bzd_request *request) {
     struct bzd_slice name = bzd_element_name(request->elements);
     struct bzd_found found;

@@ -51,7 +51,8 @@ static blitzdb_status run_increment(struct bzd_editing *editing, const struct bz
     element.score += old != NULL ? old->score : 0;
     editing->sum.real = element.score;
     unsigned flags = request->flags;
-    if (isnan(element.score)) /* that is an error, and not a score that is too low or too high */
+    /* A NaN must be reported as an error, and not as a score that is too low or too high. */
+    if (isnan(element.score))
         flags &= BLITZDB_ONLY_NEW | BLITZDB_ONLY_EXISTING;
     if (!bzd_conditions_allow(flags, old, element.score))
         return BLITZDB_CONDITION_FAILED;

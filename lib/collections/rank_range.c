@@ -58,7 +58,8 @@ int bzd_rank_range_show(const struct bzd_value *value, const struct bzd_rank_ran
         return 0;
     uint64_t start = ranks->backwards ? ranks->rank + ranks->count - 1 : ranks->rank;
     uint64_t skipped = 0;
-    if (ranks->expired > 0) { /* the tree counts them: the way has to be gone from its end */
+    /* The ranks of the tree include expired elements, so the walk has to start at one end. */
+    if (ranks->expired > 0) {
         uint64_t last = bzd_value_count(value) - 1;
         skipped = ranks->backwards ? last - ranks->expired - start : start;
         start = ranks->backwards ? last : 0;

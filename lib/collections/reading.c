@@ -74,7 +74,7 @@ void bzd_reading_expect(struct bzd_reading *reading, uint64_t count) {
     uint64_t length = bzd_value_count(&reading->value);
     if (reading->has_read_view || length == 0)
         return;
-    /* Without a lock it may be a value that the callback writes to. */
+    /* If no lock is held, the callback may write to the value, so a read view is always needed. */
     if (reading->lock != NULL && count <= BZD_FEW_ELEMENTS &&
         count * bzd_value_bytes(&reading->value) <= FEW_BYTES * length)
         return;

@@ -21,7 +21,7 @@ size_t bzd_request_growth(const struct bzd_request *request, size_t key_size) {
                : 0;
 }
 
-/** Returns the copy, and moves `to` on. NULL stays what it is. */
+/** Copies bytes to `*to`, advances it, and returns the copy. It returns NULL for NULL. */
 static const void *copy_bytes(uint8_t **to, const void *data, size_t size) {
     if (data == NULL)
         return NULL;
@@ -110,7 +110,7 @@ static inline blitzdb_status run(const struct bzd_request *request, struct bzd_e
     return bzd_editing_end(editing, status == BLITZDB_OK ? request->run(editing, request) : status);
 }
 
-/** Hands the results out if `status` is OK, and answers that. */
+/** Passes the results to the caller if `status` is OK, and returns `status`. */
 static blitzdb_status deliver(const struct bzd_request *request, struct bzd_editing *editing,
                               blitzdb_status status) {
     const struct bzd_results *results = &request->results;
@@ -122,7 +122,10 @@ static blitzdb_status deliver(const struct bzd_request *request, struct bzd_edit
         bzd_edits_show(&editing->taken, status == BLITZDB_OK ? results->see : NULL, results->user);
         bzd_buffer_deinit(&editing->taken);
     }
-    /* More than the call may have added or copied, so that memory stays bounded where nobody pumps. */
+    /*
+     * Free more than the call may have added or copied, so that memory stays bounded even without
+     * maintenance.
+     */
     enum { COPIED_FOR_EDIT = 16 * 1024 };
     struct bzd_heap *heap = &editing->core->store.heap;
     if (bzd_heap_has_dropped(heap))
@@ -140,7 +143,10 @@ blitzdb_status bzd_request_stage(const struct bzd_request *request, struct bzd_t
     return run_and_deliver(request, (struct bzd_subject){.txn = txn, .txn_key = txn_key});
 }
 
-/** Nothing is evicted for a value without a key, as locks may be held. It grows while it could be stored. */
+/**
+ * Nothing is evicted for a value without a key, because locks may be held. It may grow as long as it could be
+ * stored.
+ */
 static bool may_grow(const struct blitzdb_value *value, size_t growth) {
     const struct bzd_core *core = value->handle.core;
     return growth == 0 || bzd_evict_has_room(core, growth) || bzd_heap_has_dropped(&core->store.heap) ||
@@ -162,7 +168,7 @@ static blitzdb_status submit_in_scope(const struct bzd_request *request, const b
 
 blitzdb_status bzd_request_submit(const struct bzd_request *request, blitzdb *db, const void *key,
                                   size_t key_size) {
-    struct bzd_txn_key txn_key; /* not cleared: the transaction fills it in */
+    struct bzd_txn_key txn_key; /* It is not cleared, because the transaction fills it in. */
     struct bzd_txn txn;
     struct bzd_editing editing;
     txn_key.key = bzd_slice_of(key, key_size);
@@ -178,11 +184,14 @@ blitzdb_status bzd_request_submit(const struct bzd_request *request, blitzdb *db
         return status;
     status = bzd_txn_end(&txn, run(request, &editing, (struct bzd_subject){&txn, &txn_key, true, NULL}));
     if (request->grows)
-        bzd_admit_after_write(db); /* pages may have been copied or split */
+        bzd_admit_after_write(db); /* Pages may have been copied or split. */
     return deliver(request, &editing, status);
 }
 
-/** Puts what was taken. The key may be the same, and keeps its expiry even if that was its only element. */
+/**
+ * Adds the element that was taken. If the target is the source, it keeps its expiry even if that was its only
+ * element.
+ */
 static blitzdb_status put_taken(struct bzd_request put, struct bzd_editing *taking, struct bzd_txn_key *to,
                                 int64_t expire_at_ms) {
     struct bzd_txn *txn = taking->subject.txn;
@@ -202,7 +211,10 @@ static blitzdb_status put_taken(struct bzd_request put, struct bzd_editing *taki
     return to->now.expire_at_ms == expire_at_ms ? BLITZDB_OK : bzd_txn_expire_at(txn, to, expire_at_ms);
 }
 
-/** Stages both halves or none: the transaction may go on after a failure. deliver() follows. */
+/**
+ * Stages both halves of a move or neither, because the transaction may continue after a failure. deliver()
+ * must follow.
+ */
 static blitzdb_status stage_move(const struct bzd_request *take, const struct bzd_request *put,
                                  struct bzd_editing *taking, struct bzd_subject from,
                                  struct bzd_txn_key *to) {
@@ -253,7 +265,10 @@ static blitzdb_status move_in_scope(const struct bzd_request *take, const struct
     return deliver(take, &taking, stage_move(take, put, &taking, from, target));
 }
 
-/** The way of a queue's jobs, on which no page is copied. CONDITION_FAILED: it is not that simple. */
+/**
+ * The fast path for moving a job between queues, which copies no page. Returns CONDITION_FAILED if it does
+ * not apply.
+ */
 static blitzdb_status move_in_place(const struct bzd_request *take, const struct bzd_request *put,
                                     struct bzd_editing *taking, struct bzd_txn *txn) {
     const struct bzd_subject from = {.txn = txn, .txn_key = txn->txn_keys},

@@ -1,9 +1,10 @@
 /**
  * @file
- * @brief A write to a collection as data: made at once, staged in a transaction, or kept for a batch.
+ * @brief Describes a write to a collection as data, so that it can run at once, in a transaction or in a
+ * batch.
  *
- * A public call fills one in and submits it. Its `run` looks at the collection and makes edits; it knows
- * nothing of locks, the log, or what kind of handle the call came through.
+ * A public call fills in a request and submits it. The request's `run` reads the collection and makes edits.
+ * It knows nothing of locks, the log, or the kind of handle that the call came through.
  */
 #ifndef BZD_REQUEST_H
 #define BZD_REQUEST_H
@@ -14,44 +15,55 @@
 /** Where the results of a request go; each may be NULL. */
 struct bzd_results {
     blitzdb_outcome *outcome;
-    void *sum;              /**< of the editing: 8 bytes */
-    blitzdb_element_fn see; /**< is shown what was taken */
-    void *user;             /**< for that, or for `run` */
+    void *sum;              /**< receives the 8 bytes of the editing's `sum` */
+    blitzdb_element_fn see; /**< is called for each element that was taken */
+    void *user;             /**< an argument for `see` or for `run` */
 };
 
 struct bzd_request {
     blitzdb_status (*run)(struct bzd_editing *editing, const struct bzd_request *request);
-    /** Of a move's first half: both halves in place. NULL, or CONDITION_FAILED: they have to be staged. */
+    /**
+     * In the first half of a move, this does both halves in place. If it is NULL or returns CONDITION_FAILED,
+     * they are staged.
+     */
     blitzdb_status (*move_directly)(struct bzd_editing *from, int64_t number, struct bzd_editing *to,
                                     int64_t to_number);
-    unsigned type;   /**< ::blitzdb_type; none: any collection */
-    bool grows;      /**< its elements may be added, and it is refused at the memory limit */
-    bool has_values; /**< they have more than names */
+    unsigned type;   /**< a ::blitzdb_type, or NONE for any collection */
+    bool grows;      /**< It may add its elements, so it is refused at the memory limit. */
+    bool has_values; /**< The elements have values as well as names. */
     size_t count;
     const blitzdb_element *elements;
     const blitzdb_range *range;
-    unsigned flags; /**< this and what follows mean what `run` takes them for */
+    unsigned flags; /**< The meaning of this field and the next depends on `run`. */
     int64_t number;
     struct bzd_results results;
 };
 
-/** Checks the handle, the key and the bytes of the elements, and does with it what the handle is for. */
+/**
+ * Checks the handle, the key and the elements, and then runs, stages or batches the request, depending on the
+ * handle.
+ */
 blitzdb_status bzd_request_submit(const struct bzd_request *request, blitzdb *db, const void *key,
                                   size_t key_size);
 
-/** Runs one that takes an element out of a key, and another with that element on `to`, in one step. The
- * results are the first one's, whose `flags` are set to whether both keys are the same. */
+/**
+ * Atomically runs `take`, which takes an element out of a key, and `put`, which adds that element to the key
+ * `to`. The results are those of `take`, whose `flags` are set to whether both keys are the same.
+ */
 blitzdb_status bzd_request_move(const struct bzd_request *take, const struct bzd_request *put, blitzdb *db,
                                 struct bzd_slice key, struct bzd_slice to);
 
-/** Runs it on a draft. */
+/** Runs a request on a key of a transaction. */
 blitzdb_status bzd_request_stage(const struct bzd_request *request, struct bzd_txn *txn,
                                  struct bzd_txn_key *txn_key);
-/** Bytes that it may add; 0: it is never refused. */
+/** Returns the bytes that a request may add, or 0 if it is never refused at the memory limit. */
 size_t bzd_request_growth(const struct bzd_request *request, size_t key_size);
-/** A copy with all that it points to, and without results, in one block to be freed; NULL: no memory. */
+/**
+ * Copies a request with all that it points to, but without its results, into one block that the caller frees.
+ * Returns NULL if there is no memory.
+ */
 struct bzd_request *bzd_request_copy(const struct bzd_request *request, const blitzdb_env *env);
-/** The same for a call whose keys were checked. */
+/** Copies a call in the same way. Its keys must have been checked. */
 struct bzd_call *bzd_call_copy(const struct bzd_call *call, const blitzdb_env *env);
 
 #endif

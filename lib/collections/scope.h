@@ -1,8 +1,8 @@
 /**
  * @file
- * @brief A scope: where the calls through a handle find their collection, if not under a key of the database.
+ * @brief A scope redirects the calls through a handle to a transaction, a batch, or a value without a key.
  *
- * So each call exists once, and works in a transaction, in a batch and on a value without a key.
+ * So each public call is implemented once, and works in all three and on the database itself.
  */
 #ifndef BZD_SCOPE_H
 #define BZD_SCOPE_H
@@ -12,26 +12,29 @@
 struct bzd_call;
 struct bzd_request;
 
-/** One of the three is set. */
+/** Exactly one of `txn`, `batch` and `value` is set. */
 struct bzd_scope {
     struct bzd_txn *txn;
-    const struct bzd_distinct *keys; /**< of that; NULL: it has a single draft */
-    blitzdb_status *failure;         /**< why its commit must fail; NULL: a failed call ends it anyway */
+    const struct bzd_distinct *keys; /**< the keys of `txn`, or NULL if it has a single key */
+    /**
+     * Receives the reason why the commit must fail. It is NULL if a failed call ends the transaction anyway.
+     */
+    blitzdb_status *failure;
     blitzdb_batch *batch;
     blitzdb_status (*keep)(blitzdb_batch *batch, struct bzd_slice key, const struct bzd_request *request);
     blitzdb_status (*keep_call)(blitzdb_batch *batch, const struct bzd_call *call);
     struct blitzdb_value *value;
-    const char **refusal; /**< of its handles */
+    const char **refusal; /**< the `refusal` of the scope's handles */
 };
 
 struct blitzdb_value {
     struct bzd_value value; /**< retained */
-    int64_t now_ms;         /**< the moment at which its time stands */
+    int64_t now_ms;         /**< the fixed time by which its elements expire */
     struct bzd_scope scope;
     struct blitzdb handle;
 };
 
-/** Fills a handle in, and returns it. */
+/** Initializes a handle for a scope, and returns it. */
 static inline blitzdb *bzd_scope_handle(blitzdb *handle, struct bzd_core *core, unsigned keyspace,
                                         const struct bzd_scope *scope) {
     *handle = (struct blitzdb){.core = core,
@@ -42,7 +45,9 @@ static inline blitzdb *bzd_scope_handle(blitzdb *handle, struct bzd_core *core, 
     return handle;
 }
 
-/** The draft of a key; NULL: this is no transaction, or it has not named the key. */
+/**
+ * Returns the transaction key for a key, or NULL if the scope is not a transaction or has not named the key.
+ */
 static inline struct bzd_txn_key *bzd_scope_txn_key(const struct bzd_scope *scope, unsigned keyspace,
                                                     struct bzd_slice key) {
     if (scope->keys != NULL)
@@ -51,7 +56,7 @@ static inline struct bzd_txn_key *bzd_scope_txn_key(const struct bzd_scope *scop
     return only != NULL && only->selected == keyspace && bzd_slice_equal(only->key, key) ? only : NULL;
 }
 
-/** Refuses a call because bzd_scope_txn_key() has no draft for one of its keys. */
+/** Refuses a call because bzd_scope_txn_key() has returned NULL for one of its keys. */
 static inline blitzdb_status bzd_scope_refuse_key(const blitzdb *db) {
     if (db->scope->batch != NULL)
         return bzd_refuse(db, "a batch cannot read, because it runs only at its commit; use a transaction");
@@ -59,7 +64,7 @@ static inline blitzdb_status bzd_scope_refuse_key(const blitzdb *db) {
                           "blitzdb_txn_begin()");
 }
 
-/** Checks the keys of a call that reads some, and may write one. */
+/** Checks the keys of a call that reads some sources, and may write a target. */
 static inline blitzdb_status bzd_check_keys(const struct bzd_core *core, size_t count,
                                             const blitzdb_key sources[], const blitzdb_key *target) {
     blitzdb_status status = count > 0 && sources != NULL ? BLITZDB_OK : BLITZDB_INVALID;
@@ -68,7 +73,7 @@ static inline blitzdb_status bzd_check_keys(const struct bzd_core *core, size_t 
     return status;
 }
 
-/** Makes an empty value, which must not move. */
+/** Initializes an empty value without a key, which must not be moved afterwards. */
 static inline void bzd_keyless_init(struct blitzdb_value *value, struct bzd_core *core, int64_t now_ms) {
     unsigned arena = atomic_fetch_add_explicit(&core->values, 1, memory_order_relaxed) % BZD_HEAP_ARENAS;
     bzd_value_init(&value->value, (struct bzd_home){&core->store.heap, arena}, NULL);
@@ -87,14 +92,14 @@ static inline blitzdb_status bzd_scope_enter(const blitzdb *db, struct bzd_slice
     return is_collection ? bzd_check_bytes(key.data, key.size) : BLITZDB_INVALID;
 }
 
-/** WRONG_TYPE unless a value is empty, of this ::blitzdb_type or, for none, any collection. */
+/** Returns WRONG_TYPE unless a value is empty or has this ::blitzdb_type. NONE accepts any collection. */
 static inline blitzdb_status bzd_check_type(const struct bzd_value *value, unsigned type) {
     const struct bzd_type *is = value->type;
     bool fits = is == NULL || is->number == type || (type == BLITZDB_TYPE_NONE && is->tree_count > 0);
     return fits ? BLITZDB_OK : BLITZDB_WRONG_TYPE;
 }
 
-/** Borrows what a draft shows. */
+/** Borrows the current value of a transaction key. */
 static inline void bzd_txn_key_value(const struct bzd_txn_key *txn_key, struct bzd_value *value_out) {
     if (txn_key->present)
         bzd_value_of_entry(value_out, txn_key->shard->home, &txn_key->now);

@@ -1,4 +1,4 @@
-/** The checksum of RDB, eight bytes a step. */
+/** Computes the CRC-64 of RDB, eight bytes at a time. */
 #include "dump/format.h"
 
 /* A CRC is linear, so the entry for a byte is the XOR of the entries for its bits. The macros expand eight

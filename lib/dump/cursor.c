@@ -3,8 +3,8 @@
 #include <string.h>
 
 enum {
-    LZF_GAIN_MAX = 88,     /* three bytes stand for a run of at most 264 */
-    UNPACKED_MAX = 1 << 30 /* a packed form around the largest element fits */
+    LZF_GAIN_MAX = 88,     /* Three bytes expand to at most 264. */
+    UNPACKED_MAX = 1 << 30 /* enough for a packed form that holds the largest element */
 };
 
 static const struct bzd_slice nothing = {"", 0};
@@ -50,7 +50,10 @@ uint64_t bzd_rdb_take_length(struct bzd_rdb_cursor *cursor) {
     return __builtin_bswap64(bzd_rdb_take_number(cursor, 8));
 }
 
-/** Takes one piece of LZF, bytes as they are or a run that was there before; answers how many it made. */
+/**
+ * Decodes one piece of LZF, which is a literal or a back reference. Returns the number of bytes that it
+ * produced.
+ */
 static size_t unpack_piece(struct bzd_rdb_cursor *from, char *to, size_t done, size_t left) {
     size_t control = (size_t)bzd_rdb_take_number(from, 1);
     if (control < 32) {
@@ -64,7 +67,7 @@ static size_t unpack_piece(struct bzd_rdb_cursor *from, char *to, size_t done, s
     if (!bzd_rdb_require(from, distance <= done && size <= left))
         return 0;
     for (size_t i = done; i < done + size; i++)
-        to[i] = to[i - distance]; /* the run may reach into itself */
+        to[i] = to[i - distance]; /* The source may overlap the output. */
     return size;
 }
 

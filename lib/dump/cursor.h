@@ -1,9 +1,10 @@
 /**
  * @file
- * @brief Reads the numbers, lengths and strings of RDB out of foreign bytes.
+ * @brief Reads the numbers, lengths and strings of RDB from untrusted bytes.
  *
- * The first failure stays in the cursor; from then on it stands still and gives zeros and empty strings. So a
- * caller reads on and asks once. Nothing is allocated but for what LZF can make of the bytes that are there.
+ * The cursor keeps its first failure. After that it does not advance, and returns zeros and empty strings, so
+ * a caller can read on and check the status once. It allocates only for LZF, and no more than the available
+ * bytes can expand to.
  */
 #ifndef BZD_RDB_CURSOR_H
 #define BZD_RDB_CURSOR_H
@@ -14,11 +15,11 @@
 
 struct bzd_rdb_cursor {
     const char *at, *end;
-    blitzdb_status status;  /**< of the first failure, as blitzdb_rdb_decode() lists them */
+    blitzdb_status status;  /**< the first failure; blitzdb_rdb_decode() lists the statuses */
     const blitzdb_env *env; /**< needed only by bzd_rdb_take_string() */
 };
 
-/** Holds a string that does not stand in the bytes as it is, until the next one. Zeroed is empty. */
+/** Holds a string that had to be decoded, until the next string replaces it. A zeroed structure is empty. */
 struct bzd_rdb_room {
     char digits[BZD_INTEGER_TEXT_MAX];
     char *unpacked; /**< to be released through the cursor's `env` */
@@ -38,7 +39,7 @@ static inline void bzd_rdb_fail(struct bzd_rdb_cursor *cursor, blitzdb_status st
         cursor->status = status;
 }
 
-/** The data is bad unless this holds; answers whether all is good so far. */
+/** Fails the cursor with CORRUPT unless `holds` is true. Returns true if the cursor has not failed. */
 static inline bool bzd_rdb_require(struct bzd_rdb_cursor *cursor, bool holds) {
     if (!holds)
         bzd_rdb_fail(cursor, BLITZDB_CORRUPT);
@@ -47,19 +48,19 @@ static inline bool bzd_rdb_require(struct bzd_rdb_cursor *cursor, bool holds) {
 
 struct bzd_slice bzd_rdb_take_bytes(struct bzd_rdb_cursor *cursor, uint64_t size);
 
-/** Numbers of 1 to 8 bytes, the lowest first. */
+/** These functions read little-endian numbers of 1 to 8 bytes. */
 uint64_t bzd_rdb_take_number(struct bzd_rdb_cursor *cursor, unsigned size);
 int64_t bzd_rdb_take_signed(struct bzd_rdb_cursor *cursor, unsigned size);
 
-/** Takes the next byte if it is one of those from `least` to `most`; else answers -1. */
+/** Takes and returns the next byte if it is from `least` to `most`. Otherwise it returns -1. */
 int bzd_rdb_take_if(struct bzd_rdb_cursor *cursor, uint8_t least, uint8_t most);
 
 uint64_t bzd_rdb_take_length(struct bzd_rdb_cursor *cursor);
 
-/** The string lies in the bytes or in the room. */
+/** Reads a string. The result points into the input or into `room`. */
 struct bzd_slice bzd_rdb_take_string(struct bzd_rdb_cursor *cursor, struct bzd_rdb_room *room);
 
-/** The string that an integer stands for. */
+/** Formats an integer as a string in `room`. */
 struct bzd_slice bzd_rdb_digits(int64_t number, struct bzd_rdb_room *room);
 
 #endif

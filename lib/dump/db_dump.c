@@ -1,4 +1,5 @@
-/** Serializes the value of a key. A string is read under the key's lock, and a collection from a frozen view.
+/**
+ * Serializes the value of a key. A string is read under the key's lock, and a collection from a read view.
  */
 #include "base/struct_size.h"
 #include "collections/scope.h"
@@ -41,7 +42,9 @@ static blitzdb_status dump_value(struct dump_job *job, blitzdb *value) {
     return show_all(value, bzd_rdb_payload_add, &job->payload);
 }
 
-/** Returns WRONG_TYPE if the key was replaced between the first look and the freezing. */
+/**
+ * Dumps a key. Returns WRONG_TYPE if the key was replaced between the first lookup and taking the read view.
+ */
 static blitzdb_status try_key(struct dump_job *job, blitzdb *db, const void *key, size_t key_size) {
     blitzdb_value *value = NULL;
     blitzdb_status status = blitzdb_view(db, 1, &key, &key_size, look_at, job);

@@ -99,7 +99,8 @@ static blitzdb_status restore_string(struct restore_job *job, const blitzdb_rdb_
 
 static blitzdb_status store_collection(struct restore_job *job, const blitzdb_value *collection) {
     const blitzdb_restore_options *options = &job->options;
-    const bool is_stream = bzd_type_hides_elements(collection->value.type); /* it is kept without entries */
+    /* A stream is kept even without entries. */
+    const bool is_stream = bzd_type_hides_elements(collection->value.type);
     if (has_expired(job) || (!is_stream && bzd_value_count(&collection->value) == 0))
         return store_nothing(job);
     const int64_t expire_at_ms =

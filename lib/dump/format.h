@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief RDB, in which Redis and Valkey write values: what its readers and its writer share.
+ * @brief The RDB format, in which Redis and Valkey serialize values. The readers and the writer share this
+ * header.
  *
  * A *length* begins with two bits: 00 and 6 bits; 01 and 14 bits; 0x80 and 32 bits; 0x81 and 64 bits, all big
  * endian. All other numbers are little endian.
@@ -9,9 +10,9 @@
  * 16 and 32 bits, whose decimal text is the string; 3 is LZF: the packed length, the length, the packed
  * bytes.
  *
- * A *value* has one of the encodings below. "n times" is a length and so many of what follows; the packed
- * forms (packed.h) stand inside a string. Up to version 11 and encoding 21 Redis and Valkey agree; from there
- * each counts by itself.
+ * A *value* has one of the encodings below. "n times" means a length n, followed by n items. The packed forms
+ * (packed.h) are stored inside a string. Redis and Valkey agree up to version 11 and encoding 21, and number
+ * later ones independently.
  */
 #ifndef BZD_RDB_FORMAT_H
 #define BZD_RDB_FORMAT_H

@@ -8,7 +8,7 @@ static void begin_intset(struct bzd_rdb_packed *packed) {
     packed->count = bzd_rdb_take_number(&packed->cursor, 4);
 }
 
-/** The forms that have an end mark. */
+/** Reads the header of a form that has an end mark. */
 static void begin_marked(struct bzd_rdb_packed *packed, size_t size) {
     struct bzd_rdb_cursor *cursor = &packed->cursor;
     if (!bzd_rdb_require(cursor, size > 0 && (uint8_t)cursor->end[-1] == PACKED_END))
@@ -43,7 +43,7 @@ bool bzd_rdb_packed_has_more(struct bzd_rdb_packed *packed) {
     return false;
 }
 
-/** A size in a ziplist or zipmap: one byte, or a mark and four. */
+/** Reads a size in a ziplist or zipmap, which is one byte, or a mark and four bytes. */
 static uint64_t take_size(struct bzd_rdb_cursor *cursor) {
     uint64_t size = bzd_rdb_take_number(cursor, 1);
     bzd_rdb_require(cursor, size != PACKED_END);
@@ -51,7 +51,7 @@ static uint64_t take_size(struct bzd_rdb_cursor *cursor) {
 }
 
 static int64_t take_ziplist_integer(struct bzd_rdb_cursor *cursor, int kind) {
-    static const unsigned widths[] = {2, 4, 8, 3}; /* of 0xC0, 0xD0, 0xE0, 0xF0 */
+    static const unsigned widths[] = {2, 4, 8, 3}; /* for the kinds 0xC0, 0xD0, 0xE0 and 0xF0 */
     if (kind == 0xFE)
         return bzd_rdb_take_signed(cursor, 1);
     if (kind > 0xF0)
@@ -72,7 +72,7 @@ static struct bzd_slice take_of_ziplist(struct bzd_rdb_packed *packed, struct bz
 }
 
 static struct bzd_slice take_listpack_content(struct bzd_rdb_cursor *cursor, struct bzd_rdb_room *room) {
-    static const unsigned widths[] = {8, 2, 3, 4}; /* of 0xF4, 0xF1, 0xF2, 0xF3 */
+    static const unsigned widths[] = {8, 2, 3, 4}; /* for the kinds 0xF4, 0xF1, 0xF2 and 0xF3 */
     uint64_t kind = bzd_rdb_take_number(cursor, 1);
     if (kind < 0x80)
         return bzd_rdb_digits((int64_t)kind, room);
@@ -89,7 +89,10 @@ static struct bzd_slice take_listpack_content(struct bzd_rdb_cursor *cursor, str
     return bzd_rdb_digits(bzd_rdb_take_signed(cursor, widths[kind & 3]), room);
 }
 
-/** The size behind an item has seven bits a byte, highest first; some sizes have a byte of zeros in front. */
+/**
+ * Reads an item and checks the size after it, which has seven bits in each byte, highest first. Some sizes
+ * begin with a zero byte.
+ */
 static struct bzd_slice take_of_listpack(struct bzd_rdb_cursor *cursor, struct bzd_rdb_room *room) {
     const char *begin = cursor->at;
     struct bzd_slice item = take_listpack_content(cursor, room);

@@ -8,7 +8,7 @@
  *     intset    4 width, 4 count                    an integer; they ascend
  *     zipmap    1 count of pairs                    a string; values have spare bytes           0xFF
  *
- * Every size, offset and count in them is compared with what is there.
+ * Every size, offset and count is checked against the actual bytes.
  */
 #ifndef BZD_RDB_PACKED_H
 #define BZD_RDB_PACKED_H
@@ -23,25 +23,25 @@ enum bzd_rdb_form {
     BZD_RDB_ZIPMAP,
 };
 
-/** Zeroed, it has no more items. */
+/** A reader of a packed string. A zeroed one has no more items. */
 struct bzd_rdb_packed {
-    struct bzd_rdb_cursor cursor; /**< over the items; has the failure */
+    struct bzd_rdb_cursor cursor; /**< reads the items, and keeps any failure */
     enum bzd_rdb_form form;
-    uint64_t count;       /**< as announced; UINT64_MAX: too many to tell */
-    uint64_t taken;       /**< items so far */
-    uint64_t size_before; /**< ziplist: of the item that was taken last */
-    uint64_t last_size;   /**< ziplist: of the last item, as announced */
-    unsigned width;       /**< intset */
-    int64_t number;       /**< intset: the item that was taken last */
+    uint64_t count;       /**< the count from the header, or UINT64_MAX if it was too large to store there */
+    uint64_t taken;       /**< the items read so far */
+    uint64_t size_before; /**< in a ziplist, the size of the item that was read last */
+    uint64_t last_size;   /**< in a ziplist, the size of the final item according to the header */
+    unsigned width;       /**< in an intset, the bytes of each item */
+    int64_t number;       /**< in an intset, the item that was read last */
 };
 
-/** Reads the head; the bytes are borrowed. */
+/** Reads the header of a packed string. The bytes are borrowed. */
 void bzd_rdb_packed_begin(struct bzd_rdb_packed *packed, enum bzd_rdb_form form, struct bzd_slice bytes);
 
-/** Whether an item follows; if not, the cursor tells whether all was well. */
+/** Returns true if another item follows. Otherwise the cursor's status tells whether the string was valid. */
 bool bzd_rdb_packed_has_more(struct bzd_rdb_packed *packed);
 
-/** The next item, an integer as its digits. */
+/** Returns the next item. An integer is returned as its digits. */
 struct bzd_slice bzd_rdb_packed_take(struct bzd_rdb_packed *packed, struct bzd_rdb_room *room);
 
 #endif

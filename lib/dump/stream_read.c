@@ -9,14 +9,14 @@ struct rdb_reader {
     blitzdb_stream_info info;
     blitzdb_stream_reader group;
     struct bzd_rdb_room group_room, room;
-    blitzdb_element *fields;     /* of one entry */
+    blitzdb_element *fields;     /* the fields of one entry */
     struct bzd_rdb_room *digits; /* two for each field, in the same allocation */
     uint64_t fields_max;
 };
 
 struct rdb_node {
     blitzdb_stream_id id;
-    struct bzd_rdb_packed items, names; /* the second stands at the first name */
+    struct bzd_rdb_packed items, names; /* `names` points to the first name */
     uint64_t name_count;
 };
 
@@ -24,14 +24,14 @@ static bool is_building(const struct rdb_reader *reader) {
     return reader->stream != NULL && bzd_rdb_is_good(reader->from);
 }
 
-/** Whatever the library refuses although it has room is bad data. */
+/** Records a status in the cursor. Any failure other than lack of memory means that the data is corrupt. */
 static void note(struct rdb_reader *reader, blitzdb_status status) {
     if (status == BLITZDB_NO_MEMORY || status == BLITZDB_MEMORY_LIMIT)
         bzd_rdb_fail(reader->from, status);
     bzd_rdb_require(reader->from, status == BLITZDB_OK);
 }
 
-/** Takes a length and so many things; answers the sum of what they answer. */
+/** Reads a length, calls `take` that many times, and returns the sum of its results. */
 static uint64_t take_each(struct rdb_reader *reader, uint64_t (*take)(struct rdb_reader *)) {
     uint64_t sum = 0;
     for (uint64_t left = bzd_rdb_take_length(reader->from); left > 0 && bzd_rdb_is_good(reader->from); left--)
@@ -62,7 +62,7 @@ static uint64_t take_integer(struct bzd_rdb_packed *items) {
     return (uint64_t)number;
 }
 
-/** Whether so many more items can be there; each has two bytes or more. */
+/** Checks that `count` more items can fit into the remaining bytes. Each item has at least two bytes. */
 static bool has_items(struct bzd_rdb_packed *items, uint64_t count) {
     return bzd_rdb_require(&items->cursor,
                            count > 0 && count <= (uint64_t)(items->cursor.end - items->cursor.at) / 2);
@@ -84,7 +84,7 @@ static bool make_room(struct rdb_reader *reader, uint64_t count) {
     return true;
 }
 
-/** Answers their number. */
+/** Reads the fields of an entry, and returns their number. */
 static size_t take_fields(struct rdb_reader *reader, struct rdb_node *node, bool has_names) {
     struct bzd_rdb_packed names = node->names;
     uint64_t count = has_names ? take_integer(&node->items) : node->name_count;
@@ -99,7 +99,7 @@ static size_t take_fields(struct rdb_reader *reader, struct rdb_node *node, bool
     return (size_t)count;
 }
 
-/** False for one that was removed. */
+/** Reads an entry, and returns false if it is marked as removed. */
 static bool take_entry(struct rdb_reader *reader, struct rdb_node *node) {
     blitzdb_stream_options options = {.struct_size = sizeof options, .flags = BLITZDB_STREAM_GIVEN_ID};
     uint64_t first = node->items.taken;
@@ -144,7 +144,7 @@ static void set_pending(struct rdb_reader *reader, const blitzdb_stream_pending 
                                                 reader->group.group_size, pending));
 }
 
-/** It is nobody's until a consumer names it. */
+/** Reads a pending entry, which has no consumer until a consumer names it. */
 static uint64_t take_pending(struct rdb_reader *reader) {
     blitzdb_stream_pending pending = {.id = take_raw_id(reader->from)};
     pending.delivered_ms = take_time(reader->from, 0);
@@ -162,7 +162,8 @@ static int copy_pending(void *copy, const blitzdb_stream_pending *pending) {
 static uint64_t take_owned(struct rdb_reader *reader) {
     const blitzdb_stream_reader all = {reader->group.group, reader->group.group_size, NULL, 0};
     blitzdb_stream_span span = {.struct_size = sizeof span, .flags = BLITZDB_STREAM_UP_TO};
-    blitzdb_stream_pending pending = {.consumer = ""}; /* one that is absent cannot be had either */
+    /* This makes the check below fail for an absent entry too. */
+    blitzdb_stream_pending pending = {.consumer = ""};
     span.min = span.max = take_raw_id(reader->from);
     if (!is_building(reader))
         return 1;
@@ -175,7 +176,7 @@ static uint64_t take_owned(struct rdb_reader *reader) {
     return 1;
 }
 
-/** Answers how many it has pending. */
+/** Reads a consumer, and returns the number of its pending entries. */
 static uint64_t take_consumer(struct rdb_reader *reader) {
     struct bzd_slice name = bzd_rdb_take_string(reader->from, &reader->room);
     blitzdb_stream_consumer consumer = {name.data, name.size, .seen_ms = take_time(reader->from, 0)};
@@ -193,7 +194,10 @@ static bool is_before(blitzdb_stream_id id, blitzdb_stream_id other) {
     return id.ms != other.ms ? id.ms < other.ms : id.sequence < other.sequence;
 }
 
-/** The oldest encoding does not tell; it is plain at both ends of the stream. */
+/**
+ * Returns the number of entries up to an id, or -1. The oldest encoding does not store it, but it is obvious
+ * at both ends of the stream.
+ */
 static int64_t entries_up_to(const blitzdb_stream_info *info, blitzdb_stream_id id) {
     if (info->length == 0 || is_before(id, info->first_id))
         return 0;
@@ -237,7 +241,7 @@ static void take_entries_and_ids(struct rdb_reader *reader) {
     bzd_rdb_require(reader->from, bzd_rdb_take_length(reader->from) == info->length);
     info->last_id = take_id(reader->from);
     if (reader->encoding >= BZD_RDB_STREAM_2) {
-        (void)take_id(reader->from); /* the first, which is known */
+        (void)take_id(reader->from); /* the first id, which is already known */
         info->max_removed_id = take_id(reader->from);
         info->added = bzd_rdb_take_length(reader->from);
     }

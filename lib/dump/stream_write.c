@@ -15,13 +15,13 @@ struct rdb_writer {
     struct {
         blitzdb_stream_id id;
         size_t at, names_at, name_count, items;
-        unsigned entries; /* 0: none is open */
+        unsigned entries; /* 0 if no node is open */
     } node;
     blitzdb_stream_reader group;
-    uint64_t unowned; /* pending entries of the group that are nobody's, and yet to be named */
+    uint64_t unowned; /* the group's pending entries without a consumer that have yet to be written */
 };
 
-/** Keeps the first failure; answers as a callback does. */
+/** Keeps the first failure, and returns 1 after any failure, which stops an iteration. */
 static int note(struct rdb_writer *writer, blitzdb_status status) {
     if (writer->status == BLITZDB_OK)
         writer->status = status;
@@ -44,7 +44,7 @@ static void amend(struct bzd_rdb_payload *to, size_t at, uint64_t number, unsign
         to->data[at + i] = (char)(number >> (8 * i));
 }
 
-/** Writes a length of 32 bits for amend_length(); answers the offset behind it. */
+/** Writes a placeholder for a 32-bit length, and returns the offset after it for amend_length(). */
 static size_t reserve_length(struct bzd_rdb_payload *to) {
     bzd_rdb_put_length(to, UINT32_MAX);
     return to->size;
@@ -54,8 +54,10 @@ static void amend_length(struct bzd_rdb_payload *to, size_t behind, uint32_t len
     amend(to, behind - 4, __builtin_bswap32(length), 4);
 }
 
-/** Writes the size of the item that began there. Up to Redis 8.6 one whose bits are all set has a byte more,
- * but for 127. */
+/**
+ * Writes the size of the item that began at `begin`. Up to Redis 8.6, a size whose bits are all set takes an
+ * extra byte, except 127.
+ */
 static void end_item(struct rdb_writer *writer, size_t begin) {
     uint64_t size = writer->to->size - begin;
     unsigned shift = 0;
@@ -282,7 +284,8 @@ blitzdb_status bzd_rdb_stream_write(struct bzd_rdb_payload *payload, blitzdb *st
                                                       [BLITZDB_RDB_REDIS_7] = BZD_RDB_STREAM_2,
                                                       [BLITZDB_RDB_REDIS_7_2] = BZD_RDB_STREAM_3,
                                                       [BLITZDB_RDB_REDIS_8_8] = BZD_RDB_STREAM_5};
-    static const uint8_t no_producers[] = {0x40, 100, 0x40, 100, 0, 0, 0}; /* Redis's default limits first */
+    /* It begins with Redis's default limits. */
+    static const uint8_t no_producers[] = {0x40, 100, 0x40, 100, 0, 0, 0};
     struct rdb_writer writer = {payload, stream, *options, .version = BLITZDB_RDB_REDIS_5};
     blitzdb_stream_info info = {0};
     note(&writer, blitzdb_stream_describe(stream, NULL, 0, &info));

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Writes a stream in RDB, as stream_read.h lays it out.
+ * @brief Writes a stream in RDB, in the layout that stream_read.h describes.
  */
 #ifndef BZD_RDB_STREAM_WRITE_H
 #define BZD_RDB_STREAM_WRITE_H
@@ -9,8 +9,8 @@
 #include "dump/stream_read.h"
 
 /**
- * Begins the payload and writes the stream of a value's handle, in the oldest encoding that has a place for
- * all its parts. Before version 14, what is pending for nobody goes to the first consumer.
+ * Begins the payload and writes the stream of a value's handle, in the oldest encoding that can hold all its
+ * parts. Before version 14, pending entries without a consumer are given to the first consumer.
  */
 blitzdb_status bzd_rdb_stream_write(struct bzd_rdb_payload *payload, blitzdb *stream,
                                     const blitzdb_dump_options *options);

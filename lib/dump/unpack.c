@@ -72,7 +72,7 @@ static bool is_packed(const struct bzd_rdb_unpack *unpack) {
     return encodings[unpack->encoding].form != BZD_RDB_PLAIN;
 }
 
-/** Whether all is good so far, also inside the packed string. */
+/** Returns true if there was no failure so far, including inside the packed string. */
 static bool is_good(struct bzd_rdb_unpack *unpack) {
     return bzd_rdb_require(&unpack->from, bzd_rdb_is_good(&unpack->packed.cursor));
 }
@@ -86,7 +86,7 @@ static void begin_packed(struct bzd_rdb_unpack *unpack) {
     bzd_rdb_packed_begin(&unpack->packed, form, bzd_rdb_take_string(&unpack->from, &unpack->block));
 }
 
-/** Goes to where the next element begins; false: there is none. */
+/** Moves to the beginning of the next element. Returns false if there is none. */
 static bool advance(struct bzd_rdb_unpack *unpack) {
     while (!bzd_rdb_packed_has_more(&unpack->packed)) {
         if (!is_good(unpack) || unpack->left == 0)
@@ -106,7 +106,7 @@ static struct bzd_slice take_item(struct bzd_rdb_unpack *unpack, struct bzd_rdb_
     return item;
 }
 
-/** NaN for what is no number. */
+/** Parses a score, and returns NaN if the text is not a number. */
 static double score_of(struct bzd_slice text) {
     double score = 0;
     return bzd_parse_score(text, &score) ? score : (double)NAN;
@@ -128,24 +128,28 @@ static double take_score(struct bzd_rdb_unpack *unpack) {
     return score;
 }
 
-/** The expiry of a field, if it stands before it; negative for what is no time. */
+/**
+ * Reads the expiry of a field in an encoding that puts it first. The result is negative if it is not a valid
+ * time.
+ */
 static int64_t take_expiry_before(struct bzd_rdb_unpack *unpack) {
     uint64_t later = unpack->encoding == BZD_RDB_HASH_EXPIRING ? bzd_rdb_take_length(&unpack->from) : 0;
     int64_t time_ms = 0;
     return later > 0 && __builtin_add_overflow(unpack->earliest_ms, later - 1, &time_ms) ? -1 : time_ms;
 }
 
-/** What follows the name of a field. */
+/** Reads the value and the expiry that follow the name of a field. */
 static void take_rest_of_field(struct bzd_rdb_unpack *unpack, blitzdb_element *field) {
     struct bzd_slice value = take_item(unpack, &unpack->value);
     field->value = value.data;
     field->value_size = value.size;
     if (unpack->encoding == BZD_RDB_HASH_EXPIRING_LISTPACK) {
-        struct bzd_slice time = take_item(unpack, &unpack->block); /* of the room only the digits are used */
+        struct bzd_slice time = take_item(unpack, &unpack->block); /* uses only the digits of `block` */
         bzd_rdb_require(&unpack->from, bzd_parse_integer(time, &field->expire_at_ms));
     } else if (unpack->encoding == BZD_RDB_HASH_VALKEY) {
         int64_t time_ms = bzd_rdb_take_signed(&unpack->from, 8);
-        field->expire_at_ms = time_ms == -1 || time_ms == 0 ? time_ms + 1 : time_ms; /* never; long ago */
+        /* -1 is never, 0 is long ago. */
+        field->expire_at_ms = time_ms == -1 || time_ms == 0 ? time_ms + 1 : time_ms;
     }
 }
 

@@ -38,14 +38,15 @@ static struct geohash_strip strip_at(double degrees, double limit, int depth) {
     return (struct geohash_strip){limit, depth, (uint64_t)((degrees + limit) / (2 * limit) * (1 << depth))};
 }
 
-/** Where it begins (side 0) or ends (1). */
+/** Returns the degrees at which a strip begins (side 0) or ends (side 1). */
 static double edge(struct geohash_strip strip, unsigned side) {
     double share = (double)(strip.index + side) / (1 << strip.depth);
-    double degrees = share * (2 * strip.limit); /* apart from the sum: fused, they would round otherwise */
+    /* It is a separate statement, because a fused multiply-add would round differently. */
+    double degrees = share * (2 * strip.limit);
     return degrees - strip.limit;
 }
 
-/** The strip before (-1) or behind (1); the first follows the last. */
+/** Returns the previous (-1) or the next (1) strip. The first strip follows the last. */
 static struct geohash_strip beside(struct geohash_strip strip, int way) {
     if (way != 0)
         strip.index = (strip.index + (uint64_t)way) % ((uint64_t)1 << strip.depth);
@@ -129,7 +130,10 @@ bool bzd_geohash_contains(const struct bzd_area *area, blitzdb_geo_point point, 
     return area->is_box || *distance_m_out <= area->east_m;
 }
 
-/** The grid whose cells are about as large as the area; they get narrower towards the poles. */
+/**
+ * Returns the depth of the grid whose cells are about as large as the area. Cells get narrower towards the
+ * poles.
+ */
 static int depth_for(const struct bzd_area *area) {
     double reach_m =
         area->is_box ? bzd_sqrt(area->east_m * area->east_m + area->north_m * area->north_m) : area->east_m;
@@ -161,7 +165,7 @@ static void coarsen(struct geohash_strip *strip) {
 }
 
 static bool reaches(const struct geohash_span *span, int way) {
-    if (way == 0 || span->strip.depth == 1) /* of two strips, both neighbours are the same */
+    if (way == 0 || span->strip.depth == 1) /* With two strips, both neighbours are the same. */
         return way >= 0;
     return way < 0 ? span->min <= edge(span->strip, 0) : span->max >= edge(span->strip, 1);
 }

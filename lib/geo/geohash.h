@@ -19,7 +19,7 @@ enum { BZD_GEOHASH_RANGES_MAX = 9 };
 struct bzd_area {
     blitzdb_geo_math math;
     blitzdb_geo_point center;
-    double center_cosine; /**< of the center's latitude */
+    double center_cosine; /**< the cosine of the center's latitude */
     bool is_box;
     double east_m, north_m; /**< from the center to the edge; both are the radius of a circle */
 };

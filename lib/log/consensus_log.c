@@ -1,6 +1,6 @@
 #include "log/consensus_log.h"
 
-/** What a group that is cut has in the place of its header. */
+/** The data that a finished WAL group keeps in the place of its header. */
 struct label {
     uint64_t position;
     uint32_t record_count;
@@ -41,7 +41,10 @@ static void exchange(struct bzd_buffer *one, struct bzd_buffer *other) {
     *other = kept;
 }
 
-/** Exchanges what was collected for an empty buffer, which has to keep the promises. Mutex held. */
+/**
+ * Swaps the collected records for an empty buffer, which must have room for all reservations. The mutex is
+ * held.
+ */
 static blitzdb_status cut(struct bzd_log *log, struct bzd_buffer *into) {
     if (log->collecting.size == 0)
         return BLITZDB_OK;
@@ -98,7 +101,8 @@ blitzdb_status bzd_consensus_log_take(struct bzd_log *log, struct bzd_proposal *
 }
 
 size_t bzd_proposal_read(struct bzd_proposal *proposal, uint8_t *to, size_t size) {
-    enum { LONGER = BZD_FRAME_HEADER_SIZE - BZD_WAL_GROUP_HEADER_SIZE }; /* a frame than its group */
+    /* By how much a frame is longer than its WAL group. */
+    enum { LONGER = BZD_FRAME_HEADER_SIZE - BZD_WAL_GROUP_HEADER_SIZE };
     size_t done = 0;
     while (done < size && proposal->wal_group.size > 0) {
         size_t at = proposal->given, end = proposal->wal_group.size + LONGER;

@@ -1,12 +1,14 @@
 /**
  * @file
- * @brief The log without files: its groups are given out as frames, and are durable when the caller says so.
+ * @brief The log in consensus mode, which has no files. Its WAL groups are proposed to the caller as frames,
+ * and become durable when the caller commits them.
  *
  *     collecting --cut--> group --> proposal --> the caller's buffer
  *
- * It counts as written for good, so no writer waits or relieves it; and as failed while it follows, so no
- * write takes place. Positions are used again after a clear: the top bits of `position` count how often it
- * has resigned, and so tell a late writer that an agreement is not about its record.
+ * The log always counts as written, so no writer waits for a write or does one. On a follower it counts as
+ * failed, so no write is accepted. Positions are used again after a clear. The top bits of `position`
+ * therefore count how often the log has stepped down, which tells a late writer that a commit is not about
+ * its record.
  */
 #ifndef BZD_CONSENSUS_LOG_H
 #define BZD_CONSENSUS_LOG_H
@@ -14,32 +16,42 @@
 #include "log/frame.h"
 #include "log/log.h"
 
-/** The frame that is being given out; used by one thread at a time. */
+/** The frame that the caller is reading. Only one thread at a time uses it. */
 struct bzd_proposal {
-    struct bzd_buffer wal_group; /**< empty: there is none */
-    size_t given;                /**< bytes of the frame */
+    struct bzd_buffer wal_group; /**< empty if there is no frame */
+    size_t given;                /**< the bytes of the frame that were read so far */
     uint64_t end;
     uint8_t header[BZD_FRAME_HEADER_SIZE];
 };
 
-/** Takes records. All before them counts as agreed on. Every shard is locked. */
+/** Makes the log accept records. Everything before them counts as committed. Every shard is locked. */
 void bzd_consensus_log_lead(struct bzd_log *log);
-/** Refuses records, drops its groups and ends all waits. Every shard is locked. */
+/** Makes the log refuse records, drops its WAL groups and ends all waits. Every shard is locked. */
 void bzd_consensus_log_step_down(struct bzd_log *log);
-/** Moves one that has resigned to a position that is agreed on. */
+/** Moves a log that has stepped down to a committed position. */
 void bzd_consensus_log_move(struct bzd_log *log, uint64_t position);
-/** Ends the group being collected; the next one is fresh. Every shard is locked. BUSY: the group that was
- * ended before still waits. */
+/**
+ * Ends the WAL group that is being collected, so that the next one is fresh (::BZD_LINK_FRESH). Every shard
+ * is locked. Returns BUSY if the group that was ended before has not been taken yet.
+ */
 blitzdb_status bzd_consensus_log_refresh(struct bzd_log *log);
 
-/** Takes the next group, if there is one, in place of a proposal that is given out. NO_MEMORY. */
+/**
+ * Moves the next WAL group, if there is one, into a proposal that was read completely. It may return
+ * NO_MEMORY.
+ */
 blitzdb_status bzd_consensus_log_take(struct bzd_log *log, struct bzd_proposal *proposal);
-/** Copies the next bytes of a frame, and returns their number; behind the last ones it is empty. */
+/**
+ * Copies the next bytes of the frame, and returns their number. After its last bytes the proposal is empty.
+ */
 size_t bzd_proposal_read(struct bzd_proposal *proposal, uint8_t *to, size_t size);
 
-/** INVALID: the position is behind all that was taken. */
+/** Commits the log up to a position. Returns INVALID if the position is after all that was proposed. */
 blitzdb_status bzd_consensus_log_commit(struct bzd_log *log, uint64_t position);
-/** Waits for the commit of a position as an append has told it. LOG_FAILED: it has resigned. */
+/**
+ * Waits until a position that an append has returned is committed. Returns LOG_FAILED if the log has stepped
+ * down.
+ */
 blitzdb_status bzd_consensus_log_await(struct bzd_log *log, uint64_t position);
 
 #endif

@@ -34,7 +34,8 @@ static blitzdb_status put_wal_groups(struct bzd_feed *feed, struct bzd_wal_segme
     if (size > segment->file.size ||
         memcmp(segment->database_id, feed->database_id, BZD_DATABASE_ID_SIZE) != 0)
         return BLITZDB_CORRUPT;
-    segment->file.size = size; /* nothing is read ahead that is being written */
+    /* This keeps the reader from reading ahead into bytes that are being written. */
+    segment->file.size = size;
     segment->offset += feed->position - segment->start;
     if (!feed->has_link)
         feed->link = frame.link;

@@ -3,7 +3,7 @@
 #include "base/crc32c.h"
 #include "log/wal_reader.h"
 
-enum { OLDEST_FORMAT = 4 }; /* there were no frames before it */
+enum { OLDEST_FORMAT = 4 }; /* Earlier formats had no frames. */
 
 static const uint8_t frame_magic[] = {'B', 'L', 'I', 'T', 'Z', 'C', 'H', 'G'};
 

@@ -83,7 +83,10 @@ blitzdb_status bzd_log_append_begin(struct bzd_log *log, size_t size, uint8_t **
     return bzd_log_append_promised(log, 0, size, to_out);
 }
 
-/** Where the next record goes, behind the header of its group; there is room. Mutex held. */
+/**
+ * Returns where the next record goes, after the header of its WAL group. There is room, and the mutex is
+ * held.
+ */
 static uint8_t *open_wal_group(struct bzd_log *log) {
     size_t header = log->collecting.size == 0 ? BZD_WAL_GROUP_HEADER_SIZE : 0;
     log->collecting.size += header;
@@ -387,7 +390,7 @@ struct bzd_log_mark bzd_log_await(struct bzd_log *log, uint64_t position, uint32
     int64_t now_ms = env->now_ms(env->user);
     uint64_t now_ns = env->monotonic_ns(env->user), end_ns = now_ns + wait_ms * UINT64_C(1000000);
     bzd_mutex_acquire(&log->mutex);
-    /* Only a write is a reason to wait again: the clock of the environment may stand still. */
+    /* The loop waits again only after a write, because the clock of the environment may stand still. */
     for (uint64_t seen = UINT64_MAX;
          load(&log->durable) == position && load(&log->written) != seen && now_ns < end_ns;) {
         seen = load(&log->written);

@@ -32,7 +32,7 @@
 
 struct bzd_log_waiter;
 
-/** All that was appended before a Unix time stands before a position. */
+/** Everything that was appended before the Unix time `time_ms` lies before `position`. */
 struct bzd_log_mark {
     uint64_t position;
     int64_t time_ms;
@@ -67,22 +67,22 @@ struct bzd_log {
     _Atomic int status; /**< OK, NO_SPACE or NO_MEMORY (will be tried again) or LOG_FAILED (final) */
     _Atomic int told; /**< the failure that the caller's logger knows of; OK again after a write that works */
     _Atomic uint32_t format;     /**< see bzd_log_need_format() */
-    _Atomic uint64_t kept_bytes; /**< capacity that the two buffers keep between writes */
+    _Atomic uint64_t kept_bytes; /**< the capacity that the two buffers keep between writes */
     _Atomic uint64_t syncs;
     _Atomic uint64_t last_sync_ns; /**< monotonic time of the last sync */
-    /* guarded by `mutex`; for feeds */
-    struct bzd_log_mark mark; /**< waits to become durable */
-    int64_t durable_ms;       /**< time of the last mark that did */
-    bool is_fresh;            /**< of an agreed log: `collecting` needs no part that was logged before it */
+    /* These fields are guarded by `mutex`, and serve replication. */
+    struct bzd_log_mark mark; /**< the mark that waits to become durable */
+    int64_t durable_ms;       /**< the time of the last mark that became durable */
+    bool is_fresh; /**< In consensus mode, `collecting` needs no PART record that was logged before it. */
 };
 
 /** Largest record, a batch with all it holds included. */
 #define BZD_LOG_RECORD_MAX ((size_t)2 << 30)
 
-/** Capacity that a buffer keeps when it is emptied. */
+/** The capacity that a buffer keeps when it is emptied. */
 enum { BZD_LOG_KEPT_BYTES = 1024 * 1024 };
 
-/** Of an agreed log, which has another use for the bits above: see consensus_log.h. */
+/** The largest position. Consensus mode uses the bits above it; see consensus_log.h. */
 #define BZD_LOG_POSITION_MAX (((uint64_t)1 << 56) - 1)
 
 static inline uint64_t bzd_log_position(const struct bzd_log *log) {
@@ -101,19 +101,25 @@ void bzd_log_deinit(struct bzd_log *log);
  */
 blitzdb_status bzd_log_admit(struct bzd_log *log);
 
-/** Bytes before a position that wait to be written; below 0 if the log is written beyond it. */
+/**
+ * Returns the bytes before a position that wait to be written. It is negative if the log is written beyond
+ * it.
+ */
 static inline int64_t bzd_log_waiting_bytes(const struct bzd_log *log, uint64_t position) {
     return (int64_t)(position - atomic_load_explicit(&log->written, memory_order_relaxed));
 }
 
-/** Whether bzd_log_admit() has nothing to wait for. */
+/** Returns true if bzd_log_admit() has nothing to wait for. */
 static inline bool bzd_log_is_ready(const struct bzd_log *log) {
     int64_t waiting = bzd_log_waiting_bytes(log, atomic_load_explicit(&log->position, memory_order_relaxed));
     return atomic_load_explicit(&log->status, memory_order_relaxed) == BLITZDB_OK &&
            ((uint64_t)waiting <= log->buffer_limit || waiting < 0);
 }
 
-/** Says before an append that the record is of a later format than 1; all files from then on say so. */
+/**
+ * Announces, before an append, that the record needs a format later than 1. All later files carry that
+ * format.
+ */
 static inline void bzd_log_need_format(struct bzd_log *log, uint32_t format) {
     uint32_t before = atomic_load_explicit(&log->format, memory_order_relaxed);
     while (before < format && !atomic_compare_exchange_weak(&log->format, &before, format))
@@ -123,7 +129,10 @@ static inline void bzd_log_need_format(struct bzd_log *log, uint32_t format) {
 /** Opens the collecting buffer for `size` bytes of one record (or one batch) and holds the log's mutex. */
 blitzdb_status bzd_log_append_begin(struct bzd_log *log, size_t size, uint8_t **to_out);
 
-/** The same if a group is begun and has the room; NULL: it is not that simple, and the mutex is not held. */
+/**
+ * The fast path of bzd_log_append_begin(), for a WAL group that has begun and has room. If it returns NULL,
+ * the mutex is not held.
+ */
 static inline uint8_t *bzd_log_append_try(struct bzd_log *log, size_t size) {
     const struct bzd_buffer *buffer = &log->collecting;
     bzd_mutex_acquire(&log->mutex);
@@ -136,7 +145,9 @@ static inline uint8_t *bzd_log_append_try(struct bzd_log *log, size_t size) {
     return NULL;
 }
 
-/** Ends either; `records` counts a batch's bracket and all it holds. Returns the position behind the record.
+/**
+ * Ends an append, and returns the position after it. `records` counts a BATCH record and each record in the
+ * batch.
  */
 static inline uint64_t bzd_log_append_end(struct bzd_log *log, size_t size, uint32_t records) {
     uint64_t position = atomic_load_explicit(&log->position, memory_order_relaxed) + size;
@@ -152,13 +163,15 @@ static inline uint64_t bzd_log_append_end(struct bzd_log *log, size_t size, uint
  * lack of memory. NO_MEMORY, LOG_FAILED: it was not kept.
  */
 blitzdb_status bzd_log_promise(struct bzd_log *log, size_t size);
-/** Ends a promise without a record. */
+/** Cancels a promise without appending a record. */
 void bzd_log_withdraw(struct bzd_log *log, size_t promised);
 /** As bzd_log_append_begin(), for a record of at most `promised` bytes; the promise is over, whatever the
  * answer. LOG_FAILED. */
 blitzdb_status bzd_log_append_promised(struct bzd_log *log, size_t promised, size_t size, uint8_t **to_out);
-/** The same for a change that has been made: if the log has failed since the promise, the record shares the
- * fate of those before it. */
+/**
+ * Appends under a promise for a change that has already been made. If the log has failed since the promise,
+ * the record is lost or kept together with those before it.
+ */
 uint8_t *bzd_log_append_anyway(struct bzd_log *log, size_t promised);
 /** A position from which the log replays to the present: the start of the group being collected. */
 uint64_t bzd_log_group_start(struct bzd_log *log);
@@ -166,11 +179,16 @@ uint64_t bzd_log_group_start(struct bzd_log *log);
 /** Waits until the log is with the operating system, or on disk, up to a position. */
 blitzdb_status bzd_log_write_out(struct bzd_log *log, uint64_t position);
 blitzdb_status bzd_log_sync(struct bzd_log *log, uint64_t position);
-/** Waits some time at most while the log is durable just up to a position; tells how far it is then. */
+/**
+ * Waits up to `wait_ms` for the log to become durable beyond a position, and returns how far it is durable
+ * then.
+ */
 struct bzd_log_mark bzd_log_await(struct bzd_log *log, uint64_t position, uint32_t wait_ms);
-/** Makes sure that a group is being collected, be it without records. */
+/** Makes sure that a WAL group is being collected, even if it has no records. */
 blitzdb_status bzd_log_append_nothing(struct bzd_log *log, uint64_t *position_out);
-/** Whether so much waits before a position that a writer should hand it to the system. */
+/**
+ * Returns true if so many bytes before a position are unwritten that a writer should write them to the file.
+ */
 static inline bool bzd_log_wants_relief(const struct bzd_log *log, uint64_t position) {
     return bzd_log_waiting_bytes(log, position) >= 64 * 1024;
 }

@@ -63,7 +63,7 @@
 #define BZD_WAL_SPARE_PREFIX "spare-"
 
 enum {
-    BZD_WAL_VERSION = 7, /* the newest */
+    BZD_WAL_VERSION = 7, /* the newest format */
     BZD_WAL_SEGMENT_HEADER_SIZE = 64,
     BZD_WAL_GROUP_HEADER_SIZE = 32,
     BZD_DATABASE_ID_SIZE = 16,

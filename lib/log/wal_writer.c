@@ -320,8 +320,10 @@ bool bzd_wal_writer_will_sync(const struct bzd_wal_writer *writer, size_t size) 
     return needs_segment(writer, size) || writer->segment_format < writer->format;
 }
 
-/** Makes older programs refuse the segment before it has a record that they would take for damage. One byte
- * changes, which no checksum covers. */
+/**
+ * Raises the format in the segment's header, so that older programs refuse the segment before it has a record
+ * that they would take for damage. Only one byte changes, and no checksum covers it.
+ */
 static blitzdb_status raise_format(struct bzd_wal_writer *writer, blitzdb_error *error) {
     uint8_t format = (uint8_t)writer->format;
     int failure = writer->env->write_at(writer->env->user, writer->file, &format, 1, 8);
@@ -336,7 +338,8 @@ static blitzdb_status raise_format(struct bzd_wal_writer *writer, blitzdb_error 
  * see wal_writer.h. Returns an errno. That there is no room is none: only speed is lost.
  */
 static int prepare_space(struct bzd_wal_writer *writer, uint64_t end) {
-    static uint8_t zeros[ZEROS_BYTES]; /* never written; a constant would take room in the library's file */
+    /* It is never written. As a constant it would take room in the library's file. */
+    static uint8_t zeros[ZEROS_BYTES];
     if (end <= writer->file_size)
         return 0;
     writer->file_size = end;

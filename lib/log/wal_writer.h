@@ -45,8 +45,8 @@ struct bzd_wal_writer {
     uint8_t database_id[BZD_DATABASE_ID_SIZE];
     uint64_t segment_limit;  /**< bytes before the next segment is begun */
     uint32_t prepare_bytes;  /**< space prepared at once; 0, as after init: none */
-    uint32_t format;         /**< that the next group needs; 1 after init */
-    uint32_t segment_format; /**< the header of the segment says at least this */
+    uint32_t format;         /**< the format that the next WAL group needs; 1 after init */
+    uint32_t segment_format; /**< The header of the segment names at least this format. */
     blitzdb_file *file;      /**< NULL: no segment is open */
     uint64_t segment_id;
     uint64_t segment_start;    /**< position of the segment's first group */
@@ -76,8 +76,10 @@ blitzdb_status bzd_wal_writer_begin_segment(struct bzd_wal_writer *writer, uint6
 blitzdb_status bzd_wal_writer_resume(struct bzd_wal_writer *writer, const struct bzd_wal_tail *tail,
                                      blitzdb_error *error);
 
-/** Tells whether a group of `size` bytes, its header included, will begin a segment or raise its format: that
- * syncs. */
+/**
+ * Returns true if writing a WAL group of `size` bytes, including its header, will begin a segment or raise
+ * its format. Both need a sync.
+ */
 bool bzd_wal_writer_will_sync(const struct bzd_wal_writer *writer, size_t size);
 
 /**

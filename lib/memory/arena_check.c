@@ -30,7 +30,7 @@ static bool blocks_are_valid(const struct bzd_region *region, const struct bzd_r
     return run->used_count + freed == blocks;
 }
 
-/** Just the pages of a block are touched, unless the system has larger ones. */
+/** Returns true if exactly the pages of a block are touched, or more on a system with larger pages. */
 static bool is_touched(const struct bzd_arena *arena, const struct bzd_region *region, unsigned span,
                        size_t size) {
     size_t touched = bzd_region_touched_bytes(region, span, span + region->spans[span].span_count);

@@ -7,7 +7,8 @@ enum {
     TRIM_REGIONS = 4,     /* regions looked at for idle pages in one call */
     SWEEP_REGIONS = 64,   /* the same for a sweep, until so many bytes were given back: */
     SWEEP_BYTES = 256 * 1024,
-    READY_TRIMS = 10, /* a ready region is given back after so many calls without a new run: a second or so */
+    READY_TRIMS = 10, /* A ready region is given back after this many calls without a new run, which is about
+                         a second. */
     /* Fewer idle bytes than this part (1/1024) of those in use are not worth a search through the regions. */
     SEARCH_SHIFT = 10,
 };
@@ -18,7 +19,10 @@ static bool has_too_much_idle(const struct bzd_arena *arena, unsigned shift) {
 }
 
 size_t bzd_region_discard(struct bzd_arena *arena, struct bzd_region *region, unsigned begin, unsigned end) {
-    /* The system takes whole pages: of a larger one, no span that it covers can go alone. */
+    /*
+     * The system releases only whole pages. If a page covers several spans, they can only be released
+     * together.
+     */
     const unsigned mask = (arena->page_parts - 1) / BZD_SPAN_PAGES;
     begin = (begin + mask) & ~mask;
     end &= ~mask;

@@ -5,11 +5,15 @@
 #include "os/mapping.h"
 
 enum {
-    /* Large blocks that are aligned for huge pages. To the system each of them is a mapping of its own, of
-     * which it lets a process have 65530; those without a gap between them count as one. */
+    /*
+     * The most large blocks that are aligned for huge pages. The system counts each of them as a mapping, and
+     * allows a process 65530 mappings. Unaligned blocks without gaps between them count as one.
+     */
     ALIGNED_MAX = 4096,
-    /* The next region is made ready when no other has so much room: time enough for some million new keys a
-     * second. After one that was useless, writers are taken to be slow. */
+    /*
+     * The next region is made ready when no other region has this much room, which leaves enough time at a
+     * few million new keys a second. After a ready region went unused, writers are assumed to be slow.
+     */
     READY_ROOM = BZD_REGION_SPANS / 4,
     READY_ROOM_SLOW = BZD_REGION_SPANS / 16,
 };
@@ -148,8 +152,10 @@ static bool enter_mapped(struct bzd_arena *arena, struct bzd_region *region) {
     return true;
 }
 
-/** Takes a region that is ready, if there is one. Nothing of it counts as touched from now on: the system
- * holds as much of any huge page. */
+/**
+ * Takes a ready region, if there is one. From now on none of it counts as touched, as for any other huge page
+ * that the system holds in full.
+ */
 static struct bzd_region *take_ready(struct bzd_arena *arena) {
     if (arena->ready_count == 0)
         return NULL;
@@ -168,7 +174,7 @@ static struct bzd_region *create_region(struct bzd_arena *arena, size_t size, bo
     if (region == NULL)
         region = map_region(arena, size, is_large, bzd_arena_wants_huge_pages(arena));
     if (region == NULL && arena->ready_count > 0) {
-        bzd_region_drop_ready(arena); /* this may be the memory that is missing */
+        bzd_region_drop_ready(arena); /* This may free the memory that was missing. */
         region = map_region(arena, size, is_large, bzd_arena_wants_huge_pages(arena));
     }
     if (region == NULL || enter_mapped(arena, region))
@@ -352,7 +358,7 @@ static struct bzd_region *region_with_room(struct bzd_arena *arena, enum bzd_reg
 
 /* -- The next region ------------------------------------------------------------------------------- */
 
-/** Whether the regions of a use are filling up, and a new one would have huge pages. */
+/** Returns true if the regions of a use are filling up, and a new region would have huge pages. */
 static bool is_filling_up(const struct bzd_arena *arena, enum bzd_region_use use) {
     if (!bzd_arena_wants_huge_pages(arena) || arena->empty_region_count > 0)
         return false;
@@ -363,7 +369,7 @@ static bool is_filling_up(const struct bzd_arena *arena, enum bzd_region_use use
     return true;
 }
 
-/** Asks for the next region in time: one for each use that is filling up. */
+/** Requests the next region in time, one for each use that is filling up. */
 static void look_ahead(struct bzd_arena *arena, enum bzd_region_use use) {
     uint32_t bit = UINT32_C(1) << use;
     arena->ready_trims = 0;
@@ -396,7 +402,7 @@ bool bzd_arena_prepare(struct bzd_arena *arena) {
         arena->ready[arena->ready_count++] = region;
         arena->ready_trims = 0;
         bzd_arena_count(&arena->held_bytes, bzd_region_ready_size());
-        arena->wants_region = false; /* whoever asked meanwhile meant this one */
+        arena->wants_region = false; /* This region also serves any request that came meanwhile. */
     }
     bzd_mutex_release(&arena->mutex);
     if (!is_kept)
@@ -492,7 +498,7 @@ void bzd_region_release(struct bzd_arena *arena, struct bzd_region *region, unsi
 }
 
 void bzd_region_touch(struct bzd_arena *arena, struct bzd_region *region, size_t offset, size_t size) {
-    const size_t mask = arena->page_parts - 1; /* the system has larger pages */
+    const size_t mask = arena->page_parts - 1; /* The system may have larger pages. */
     const size_t last = (offset + size - 1) / BZD_PAGE_SIZE | mask;
     for (size_t page = offset / BZD_PAGE_SIZE & ~mask; page <= last; page++) {
         struct bzd_run *run = &region->spans[page / BZD_SPAN_PAGES];

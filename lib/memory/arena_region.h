@@ -32,7 +32,8 @@ enum {
     BZD_REGION_INDEX_END = 1 << 21, /**< what fits above the offset in 40 bits */
     /* An arena of so many is worth huge pages, of which the last ones are half empty. */
     BZD_HUGE_FROM_REGIONS = 16,
-    BZD_HUGE_FROM_REGIONS_IF_FULL = 128, /**< Near a memory limit, those must be a smaller share. */
+    /** Near a memory limit, huge pages must be a smaller share of the arena. */
+    BZD_HUGE_FROM_REGIONS_IF_FULL = 128,
 };
 
 /** Ends a chain of freed blocks. */
@@ -43,13 +44,16 @@ struct bzd_run {
     uint32_t previous;   /**< in the list of runs of a class with room, by `region << 7 | span`; 0: none */
     uint32_t next;       /**< the same */
     uint32_t free_block; /**< first of the freed blocks; their first bytes chain them */
-    uint32_t fresh;      /**< the first block that was never used; behind the pages of a block of its own */
+    /**
+     * The first block that was never used. In a run of a single block, it is the end of that block's pages.
+     */
+    uint32_t fresh;
     uint16_t used_count; /**< blocks in use */
     uint16_t class_index;
     uint8_t span_count;        /**< in every span of the run; 0: the span is free */
     uint8_t distance;          /**< spans back to the first of the run */
     uint8_t touched;           /**< one bit for each page of this span; kept while the span is free */
-    _Atomic bool is_evacuated; /**< in every span of the run, which is then in no list */
+    _Atomic bool is_evacuated; /**< It is set in every span of the run, which is then in no list. */
 };
 
 struct bzd_region {
@@ -79,9 +83,9 @@ _Static_assert(sizeof(struct bzd_run) == 24, "what a region is described by stay
 struct bzd_region *bzd_region_find(const struct bzd_arena *arena, uint32_t index);
 /** Bytes of memory that describe a region. */
 size_t bzd_region_header_size(bool is_large, bool is_huge);
-/** Bytes that a region counts that was made ready. */
+/** Returns the bytes that a ready region counts as held. */
 size_t bzd_region_ready_size(void);
-/** Bytes of the table k of regions, see arena.h. */
+/** Returns the bytes of table k of the regions; see arena.h. */
 size_t bzd_region_table_size(unsigned table);
 
 /** Maps a region for one block of `size` bytes; NULL: no memory. The mapping counts as held as a whole. */
@@ -110,7 +114,7 @@ size_t bzd_region_discard(struct bzd_arena *arena, struct bzd_region *region, un
 void bzd_region_trim(struct bzd_arena *arena, struct bzd_region *region);
 /** Unmaps the regions that were made ready. */
 void bzd_region_drop_ready(struct bzd_arena *arena);
-/** Notes that bytes of a run are about to be used, and with them the pages of the system they stand in. */
+/** Marks bytes of a run as about to be used, together with the system pages that contain them. */
 void bzd_region_touch(struct bzd_arena *arena, struct bzd_region *region, size_t offset, size_t size);
 
 /** Puts a region into the list of its room, if it has room, or of those being emptied; takes it out again. */

@@ -8,7 +8,7 @@ struct key_blob {
 
 _Static_assert(2 * BZD_KEY_CELLS * sizeof(struct bzd_key_cell) <= UINT16_MAX, "sizes in a node have 16 bits");
 
-/** What is compared is mostly a few bytes, for which memcmp() takes longer. */
+/** Returns the length of the common prefix. It is usually a few bytes, for which memcmp() would be slower. */
 static inline size_t equal_bytes(const uint8_t *a, const uint8_t *b, size_t size) {
     size_t at = 0;
     while (at + 8 <= size && bzd_load_u64(a + at) == bzd_load_u64(b + at))
@@ -54,7 +54,7 @@ void bzd_key_cell_count(const struct bzd_key_cell *cell, struct bzd_heap *heap, 
         bzd_heap_free(heap, ref, sizeof *blob + blob->size);
 }
 
-/** A key from byte `skipped` on, given what a cell has from there. */
+/** Returns a key from byte `skipped` on, given the bytes that its cell has from there. */
 static struct bzd_slice rest_of_key(const struct bzd_heap *heap, const uint8_t *bytes, size_t size,
                                     size_t skipped) {
     if (skipped + size <= BZD_KEY_INLINE)
@@ -110,7 +110,7 @@ static size_t key_node_size(size_t count, size_t text_size) {
     return sizeof(struct bzd_key_node) + (count + 1) * sizeof(uint16_t) + text_size + BZD_KEY_STRIDE;
 }
 
-/** An empty node with room to grow, in one of few sizes; 0: no memory. */
+/** Allocates an empty node with room to grow, in one of a few sizes. Returns 0 if there is no memory. */
 static bzd_ref alloc_key_node(struct bzd_heap *heap, size_t size, size_t link_size) {
     bzd_ref ref;
     size = ((size + size / 8) | 127) + 1;
@@ -127,7 +127,7 @@ bzd_ref bzd_key_node_create(struct bzd_heap *heap, bool is_leaf) {
     return alloc_key_node(heap, 0, is_leaf ? 0 : sizeof(bzd_ref));
 }
 
-/** Reads a cell of two runs that are counted as one. */
+/** Reads a cell from two runs, as if they were one. */
 static void read_of_runs(const struct bzd_key_run *run, unsigned index, struct bzd_key_cell *cell_out) {
     if (index >= run->end - run->begin) {
         index -= run->end - run->begin;
@@ -136,7 +136,7 @@ static void read_of_runs(const struct bzd_key_run *run, unsigned index, struct b
     bzd_key_node_read(run->node, run->begin + index, cell_out);
 }
 
-/** The bytes of its cells, each with its prefix. */
+/** Returns the bytes of a run's cells, each counted with its prefix. */
 static size_t key_run_size(const struct bzd_key_run *run) {
     if (run->node == NULL)
         return 0;

@@ -1,6 +1,6 @@
 #include "order/key_tree.h"
 
-/** Follows a link, and starts loading as much as most leaves have. */
+/** Follows a link, and prefetches as many bytes as most leaves have. */
 static struct bzd_key_node *load_key_node(const struct bzd_heap *heap, const uint8_t *link) {
     struct bzd_key_node *node = bzd_key_node_at(heap, link);
     for (uintptr_t at = 0; at < 640; at += 64)
@@ -8,7 +8,7 @@ static struct bzd_key_node *load_key_node(const struct bzd_heap *heap, const uin
     return node;
 }
 
-/** Whether the cell before a rank has this key. */
+/** Returns true if the cell before a rank has this key. */
 static bool follows_key(const struct bzd_heap *heap, struct bzd_key_node *leaf, unsigned rank,
                         struct bzd_slice key) {
     struct bzd_key_cell cell;
@@ -18,7 +18,7 @@ static bool follows_key(const struct bzd_heap *heap, struct bzd_key_node *leaf, 
     return bzd_slice_compare(bzd_key_cell_key(&cell, heap), key) == 0;
 }
 
-/** The key for the link to the cells from `index` on: between leaves, no longer than it has to be. */
+/** Reads the separator key for the cells from `index` on. Between leaves it is as short as possible. */
 static void read_separator(struct bzd_key_node *node, unsigned index, struct bzd_key_cell *cell_out) {
     struct bzd_key_cell before;
     bzd_key_node_read(node, index - 1, &before);
@@ -28,7 +28,10 @@ static void read_separator(struct bzd_key_node *node, unsigned index, struct bzd
         cell_out->size = shared + 1;
 }
 
-/** Halves a full child of the node at `link`; false: no memory, nothing has changed. */
+/**
+ * Splits a full child of the node at `link` in half. Returns false, and changes nothing, if there is no
+ * memory.
+ */
 static bool split_key_child(struct bzd_heap *heap, uint8_t *link, unsigned index,
                             struct bzd_key_node *child) {
     enum { HALF = BZD_KEY_CELLS / 2 };
@@ -46,7 +49,7 @@ static bool split_key_child(struct bzd_heap *heap, uint8_t *link, unsigned index
     return true;
 }
 
-/** Sees to it that there is a root, and that it is not full; false: no memory. */
+/** Makes sure that there is a root, and that it is not full. Returns false if there is no memory. */
 static bool prepare_key_root(struct bzd_key_tree *tree) {
     bzd_ref old = bzd_load_u64(tree->root);
     if (old != 0 && bzd_key_node_at(tree->heap, tree->root)->count < BZD_KEY_CELLS)
@@ -58,7 +61,8 @@ static bool prepare_key_root(struct bzd_key_tree *tree) {
     bzd_put_u64(empty.bytes, old);
     bzd_put_u64(tree->root, ref);
     if (old != 0)
-        (void)bzd_key_node_put(tree->heap, tree->root, 0, &empty); /* every new node has room for it */
+        (void)bzd_key_node_put(tree->heap, tree->root, 0,
+                               &empty); /* Every new node has room for this cell. */
     return true;
 }
 
@@ -91,7 +95,10 @@ blitzdb_status bzd_key_tree_add(struct bzd_key_tree *tree, struct bzd_slice key)
     return BLITZDB_NO_MEMORY;
 }
 
-/** Makes one of a child and the next, if they fit. Lack of memory is harmless: a leaf may even be empty. */
+/**
+ * Merges a child with the next one if they fit into one node. Lack of memory is harmless, because a leaf may
+ * be empty.
+ */
 static void merge_key_children(struct bzd_heap *heap, struct bzd_key_node *node, unsigned index) {
     uint8_t *links[] = {bzd_key_node_link(node, index), bzd_key_node_link(node, index + 1)};
     struct bzd_key_node *lower = bzd_key_node_at(heap, links[0]), *upper = bzd_key_node_at(heap, links[1]);
@@ -104,7 +111,7 @@ static void merge_key_children(struct bzd_heap *heap, struct bzd_key_node *node,
     bzd_key_node_cut(node, heap, index + 1);
 }
 
-/** Returns the cells that the node has afterwards. */
+/** Removes a key from the subtree at `link`, and returns the number of cells that its top node has left. */
 static unsigned remove_key_below(struct bzd_heap *heap, const uint8_t *link,
                                  const struct bzd_key_gap *after) {
     struct bzd_key_node *node = load_key_node(heap, link);
@@ -155,7 +162,9 @@ void bzd_key_tree_free(struct bzd_key_tree *tree, size_t leaves) {
         free_keys_below(tree->heap, tree->root, &leaves);
 }
 
-/** The prefix is copied once, and the rest of most keys with one instruction. */
+/**
+ * Passes on the keys of a leaf. It copies the prefix once, and the rest of most keys with one instruction.
+ */
 static void walk_key_leaf(const struct bzd_heap *heap, struct bzd_key_run run, struct bzd_key_walk *walk) {
     const uint8_t *text = bzd_key_node_text(run.node);
     const uint16_t *starts = run.node->starts;

@@ -2,7 +2,7 @@
 
 #include "store/flush.h"
 
-/** Makes a tree unsorted, and has it sorted from the beginning. */
+/** Marks a tree as unsorted, so that its scan starts from the beginning. */
 static void restart_sorting(struct bzd_orders *orders, unsigned keyspace) {
     orders->unsorted_count += !orders->is_unsorted[keyspace];
     orders->is_unsorted[keyspace] = true;
@@ -130,7 +130,10 @@ static void find_unsorted(struct bzd_orders *orders) {
     }
 }
 
-/** Goes on for some buckets, unless the work has left this shard while the locks were waited for. */
+/**
+ * Sorts the keys of a few more buckets, unless the scan has left this shard while the caller waited for the
+ * locks.
+ */
 static blitzdb_status order_buckets(struct bzd_orders *orders, uint32_t index) {
     enum { BUCKETS_IN_A_STEP = 8 };
     struct bzd_store *store = orders->lock.store;

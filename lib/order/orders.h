@@ -1,10 +1,10 @@
 /**
  * @file
- * @brief The trees of all ordered keyspaces: a follower of the store.
+ * @brief The key trees of all ordered keyspaces. Together they are an observer of the store.
  *
- * A tree never has a key that the tables lack. It may lack keys, when it is new or was refused memory: then
- * it is *unsorted*, and nobody reads it until the tables were gone through, in short steps that any thread
- * may take.
+ * A tree never has a key that the tables lack. It may lack keys if it is new or was refused memory, and is
+ * then *unsorted*. It is not read until a scan of the tables has completed it. Any thread may advance that
+ * scan, in short steps.
  */
 #ifndef BZD_ORDERS_H
 #define BZD_ORDERS_H
@@ -14,24 +14,24 @@
 
 struct bzd_orders {
     struct bzd_observer observer;
-    /* changed under `lock`, read without */
-    _Atomic bool
-        is_wanted[BLITZDB_KEYSPACES_MAX]; /**< by selected keyspace; changes under all write locks too */
+    /* These fields are changed under `lock`, and read without it. */
+    _Atomic bool is_wanted[BLITZDB_KEYSPACES_MAX]; /**< Indexed by selected keyspace. A change also holds all
+                                                      write locks. */
     _Atomic uint32_t wanted_count;
     _Atomic uint32_t unsorted_count;
-    _Atomic uint64_t map_version; /**< for which the stored keyspaces with a tree were chosen */
-    _Atomic uint32_t next_shard;  /**< where sorting goes on ... */
+    _Atomic uint64_t map_version; /**< the version of the keyspace map by which the trees were chosen */
+    _Atomic uint32_t next_shard;  /**< the shard in which sorting continues */
     /* guarded by `lock` */
-    unsigned sorted_keyspace; /**< ... in this stored keyspace ... */
-    uint64_t next_bucket;     /**< ... as a cursor of its table */
+    unsigned sorted_keyspace; /**< the stored keyspace that is being sorted */
+    uint64_t next_bucket;     /**< the scan cursor in that shard's table */
     bool is_unsorted[BLITZDB_KEYSPACES_MAX];
     struct bzd_key_tree trees[BLITZDB_KEYSPACES_MAX];
     struct bzd_observer_lock lock;
 };
 
-/** Of zeroed ones. The store need not be made yet. */
+/** Initializes a zeroed structure. The store need not be initialized yet. */
 blitzdb_status bzd_orders_init(struct bzd_orders *orders, struct bzd_store *store);
-/** The nodes go with the store. */
+/** Destroys the lock. The nodes are freed with the store. */
 static inline void bzd_orders_deinit(struct bzd_orders *orders) {
     bzd_rwlock_deinit(&orders->lock.lock);
 }
@@ -41,14 +41,16 @@ static inline bool bzd_orders_has_tree(const struct bzd_orders *orders, unsigned
     return orders->lock.store->observers.is_ordered[keyspace];
 }
 
-/** Says whether a selected keyspace is to be ordered. No lock is held. */
+/** Sets whether a selected keyspace is ordered. The caller holds no lock. */
 void bzd_orders_choose(struct bzd_orders *orders, unsigned selected, bool is_wanted);
 
-/** Sorts until all is done, or for so many steps (BUSY). Without `locks` the caller holds every shard.
- * NO_MEMORY: what was sorted stays so. */
+/**
+ * Sorts until all trees are complete, or returns BUSY after this many steps. If `locks` is false, the caller
+ * has locked every shard. After NO_MEMORY the progress so far is kept.
+ */
 blitzdb_status bzd_orders_sort(struct bzd_orders *orders, size_t steps, bool locks);
 
-/** Sorts for some milliseconds at most; returns whether another call would do more. */
+/** Sorts for a few milliseconds at most, and returns true if there is more to do. */
 static inline bool bzd_orders_upkeep(struct bzd_orders *orders) {
     return bzd_orders_sort(orders, 256, true) == BLITZDB_BUSY;
 }

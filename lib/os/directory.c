@@ -5,7 +5,7 @@
 #include "base/error.h"
 #include "os/path.h"
 
-/** Ends a list at its first name. */
+/** Stops a directory listing at its first name. */
 static int stop(void *caller, const char *name) {
     (void)caller;
     (void)name;

@@ -1,9 +1,10 @@
 /**
  * @file
- * @brief The directory of a database as a whole: making it, locking it, making its names durable.
+ * @brief Creates, locks and syncs the directory of a database.
  *
- * What answers an errno answers one that says what is the matter: ENOTSUP, the file system cannot do it,
- * ENOLCK, it has no locks. Each system has its own for that, which mean something else elsewhere.
+ * Functions that return an errno normalize it: ENOTSUP means that the file system cannot do the operation,
+ * and ENOLCK means that it has no locks. Systems report these cases with various codes, which have other
+ * meanings elsewhere.
  */
 #ifndef BZD_DIRECTORY_H
 #define BZD_DIRECTORY_H
@@ -14,20 +15,20 @@
 #include <blitzdb/options.h>
 #include <blitzdb/status.h>
 
-/** Makes the directory, unless it is there; `is_new_out` tells. */
+/** Creates the directory unless it exists, and sets `is_new_out` to true if it did not exist. */
 blitzdb_status bzd_directory_make(const blitzdb_env *env, const char *dir, bool *is_new_out,
                                   blitzdb_error *error);
 /**
- * Makes the name of the directory durable. Of one that was there it may be durable already, and its parent
- * none of this user's business: then nothing fails.
+ * Makes the directory's own name durable by syncing its parent. A failure is ignored unless the directory is
+ * new, because an older name is probably durable, and the user may have no access to the parent.
  */
 blitzdb_status bzd_directory_keep(const blitzdb_env *env, const char *dir, bool is_new, blitzdb_error *error);
-/** Makes creations, renames and removals in the directory durable. Answers an errno. */
+/** Makes creations, renames and removals in the directory durable. Returns 0 or an errno. */
 int bzd_directory_sync(const blitzdb_env *env, const char *dir);
 
-/** Takes the lock on a file, which is made if needed. Answers an errno; then `file_out` is NULL. */
+/** Locks a file, and creates it if necessary. Returns 0, or an errno with `file_out` set to NULL. */
 int bzd_directory_lock(const blitzdb_env *env, const char *path, blitzdb_file **file_out);
-/** The same for a file that is there: nothing is made. */
+/** Works like bzd_directory_lock(), but fails instead of creating the file. */
 int bzd_directory_lock_existing(const blitzdb_env *env, const char *path, blitzdb_file **file_out);
 
 #endif

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The environment a caller gives, completed with the default's functions.
+ * @brief Completes the caller's environment with the default functions.
  */
 #ifndef BZD_ENV_TABLE_H
 #define BZD_ENV_TABLE_H

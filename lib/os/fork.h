@@ -1,10 +1,9 @@
 /**
  * @file
- * @brief Memory that a forked child reads as zero, where the system does not wipe it: Linux before 4.14,
- * gVisor.
+ * @brief Wipes memory in a forked child on systems that cannot do it themselves (Linux before 4.14, gVisor).
  *
- * The child itself wipes it then, before fork() returns there. A child of a bare clone() is not noticed. Safe
- * from any thread, also beside a fork.
+ * A fork handler zeroes the memory in the child before fork() returns there. A child of a bare clone() is not
+ * covered. These functions are thread-safe, even while another thread forks.
  */
 #ifndef BZD_FORK_H
 #define BZD_FORK_H
@@ -12,9 +11,9 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/** From now on children find zeros in this private mapping; false: no memory for that. */
+/** Registers a private mapping, which children will read as zeros. Returns false if there is no memory. */
 bool bzd_fork_wipe(void *memory, size_t size);
-/** To be called before a mapping goes; does nothing for one that was never given to bzd_fork_wipe(). */
+/** Unregisters a mapping before it is unmapped. It does nothing if the mapping is not registered. */
 void bzd_fork_forget(const void *memory);
 
 #endif

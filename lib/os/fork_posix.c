@@ -5,20 +5,22 @@
 #include <stdlib.h>
 #include <string.h>
 
-/** A mapping to be wiped. */
+/** A registered mapping. */
 struct wiped {
     struct wiped *next;
     void *memory;
     size_t size;
 };
 
-/* For the whole process, as fork() is. A C library that can unload this one forgets the handlers with it. */
+/* This state is global, because fork() is. If the library is unloaded, the C library removes its handlers. */
 static pthread_once_t once = PTHREAD_ONCE_INIT;
 static bool has_handlers; /* constant after `once` */
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static struct wiped *_Atomic mappings; /* changed under `mutex` */
 
-/** No other thread is halfway through a change when the process is copied. */
+/**
+ * Takes the mutex, so that no other thread is in the middle of changing the list when the process is copied.
+ */
 static void before_fork(void) {
     (void)pthread_mutex_lock(&mutex);
 }
@@ -49,7 +51,7 @@ bool bzd_fork_wipe(void *memory, size_t size) {
     return true;
 }
 
-/** Takes the entry of a mapping out of the list; NULL: there is none. */
+/** Removes the entry of a mapping from the list and returns it, or NULL if there is none. */
 static struct wiped *take(const void *memory) {
     struct wiped *before = NULL;
     struct wiped *at = mappings;
@@ -65,7 +67,7 @@ static struct wiped *take(const void *memory) {
 }
 
 void bzd_fork_forget(const void *memory) {
-    if (mappings == NULL) /* as ever where the system wipes */
+    if (mappings == NULL) /* This is always the case on systems that wipe the memory themselves. */
         return;
     (void)pthread_mutex_lock(&mutex);
     struct wiped *wiped = take(memory);

@@ -10,7 +10,7 @@
 
 /** What the visit of one directory needs. */
 struct visit {
-    struct bzd_buffer found; /**< numbers */
+    struct bzd_buffer found; /**< an array of uint64_t */
     const char *prefix;
     const char *suffix;
 };
@@ -39,7 +39,7 @@ blitzdb_status bzd_listing_init(struct bzd_listing *listing, const blitzdb_env *
         *listing = (struct bzd_listing){.env = env, .failure = failure};
         return bzd_status_of_errno(failure);
     }
-    uint64_t *numbers = (uint64_t *)(void *)visit.found.data; /* allocated, so aligned */
+    uint64_t *numbers = (uint64_t *)(void *)visit.found.data; /* The allocator has aligned the buffer. */
     *listing = (struct bzd_listing){env, numbers, visit.found.size / sizeof *numbers, 0};
     if (listing->count > 1)
         qsort(listing->numbers, listing->count, sizeof *listing->numbers, compare);

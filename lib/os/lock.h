@@ -1,8 +1,8 @@
 /**
  * @file
- * @brief Mutexes, conditions and the background thread: the only door to pthreads.
+ * @brief Mutexes, condition variables and threads. This is the library's only interface to pthreads.
  *
- * Waiting cannot fail; making a lock can (NO_MEMORY).
+ * Waiting cannot fail. Initializing a lock can fail with NO_MEMORY.
  */
 #ifndef BZD_LOCK_H
 #define BZD_LOCK_H
@@ -39,8 +39,10 @@ void bzd_condition_wait_ms(struct bzd_condition *condition, struct bzd_mutex *mu
 void bzd_condition_wait_ns(struct bzd_condition *condition, struct bzd_mutex *mutex, uint64_t timeout_ns);
 void bzd_condition_signal_all(struct bzd_condition *condition);
 
-/** Lets one thread wait until another one posts; a post that comes first is kept. Unlike a condition it needs
- * no mutex to wake up. */
+/**
+ * A semaphore on which one thread waits until another thread posts. A post that comes before the wait is
+ * remembered. Unlike a condition variable, it needs no mutex for waking up.
+ */
 struct bzd_wakeup {
     sem_t native;
 };
@@ -63,7 +65,7 @@ struct bzd_thread {
     bool running;
 };
 
-/** Tells the calling thread from all others that run. */
+/** Returns a number that identifies the calling thread among all running threads. */
 uintptr_t bzd_thread_id(void);
 
 /** Processors that this process may use; at least 1. */
@@ -71,17 +73,20 @@ uint32_t bzd_processor_count(void);
 
 blitzdb_status bzd_thread_start(struct bzd_thread *thread, void (*body)(void *argument), void *argument);
 
-/** Something that is done when the thread that asked for it ends, whatever ends it; not by exit(). */
+/**
+ * A callback that runs when the thread that registered it ends. It does not run when the process calls
+ * exit().
+ */
 struct bzd_thread_end {
     pthread_key_t native;
     bool is_set;
 };
 
-/** NO_MEMORY: the system has no room for it. */
+/** Registers the callback for the calling thread. Returns NO_MEMORY if the system has no room for it. */
 blitzdb_status bzd_thread_end_init(struct bzd_thread_end *end, void (*body)(void *argument), void *argument);
-/** Then nothing is done; possible from any thread, and from the body. Accepts a zeroed one. */
+/** Cancels the callback. Any thread may call this, and so may the callback. It accepts a zeroed structure. */
 void bzd_thread_end_deinit(struct bzd_thread_end *end);
-/** Whether it is the end of this thread that is waited for; no longer while the body runs. */
+/** Returns true if the calling thread registered the callback, and the callback has not started yet. */
 bool bzd_thread_end_is_mine(const struct bzd_thread_end *end);
 
 /** Lets other threads run that can. */

@@ -100,7 +100,7 @@ void bzd_wakeup_deinit(struct bzd_wakeup *wakeup) {
 }
 
 void bzd_wakeup_post(struct bzd_wakeup *wakeup) {
-    (void)sem_post(&wakeup->native); /* fails only if two thousand million posts are kept */
+    (void)sem_post(&wakeup->native); /* This fails only if two billion posts are pending. */
 }
 
 /** What a new thread is to do; lives on the stack of the starting thread until the new one has copied it. */

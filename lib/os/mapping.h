@@ -1,23 +1,25 @@
 /**
  * @file
- * @brief Memory straight from the system, in whole pages of whatever size it has.
+ * @brief Maps memory directly from the system, in whole pages of the system's page size.
  *
- * Safe from any thread, also beside a fork.
+ * These functions are thread-safe, even while another thread forks.
  */
 #ifndef BZD_MAPPING_H
 #define BZD_MAPPING_H
 
 #include <stddef.h>
 
-/** Bytes of a page: a power of two, from 4096 on. */
+/** Returns the size of a page in bytes, which is a power of two and at least 4096. */
 size_t bzd_page_size(void);
 
-/** Maps at least `size` zeroed bytes at a multiple of `alignment`, a power of two; `flags` are those of
- * ::blitzdb_map_flags. NULL: no memory, or no room for another mapping. */
+/**
+ * Maps at least `size` zeroed bytes at a multiple of `alignment`, which is a power of two. `flags` are
+ * ::blitzdb_map_flags. Returns NULL if the system has no memory or allows no more mappings.
+ */
 void *bzd_mapping_create(size_t size, size_t alignment, unsigned flags);
-/** Gives a whole mapping back. */
+/** Unmaps a whole mapping. */
 void bzd_mapping_destroy(void *memory, size_t size);
-/** Gives back the pages that lie in a part as a whole; its bytes read as zero or as before from now on. */
+/** Releases the pages that lie completely within a range. Afterwards its bytes read as zero or as before. */
 void bzd_mapping_discard(void *memory, size_t size);
 
 #endif

@@ -11,17 +11,19 @@
 #include "os/fork.h"
 
 /**
- * Addresses that the system has not taken back, noted in their own first bytes. A process that has as many
- * mappings as it may (vm.max_map_count) cannot unmap a part in the middle of one: that would make two.
+ * An address range that could not be unmapped. This record is stored in the range's own first bytes. A
+ * process that has reached its limit of mappings (vm.max_map_count) cannot unmap the middle of a mapping,
+ * because that would split it in two.
  */
 struct remnant {
     struct remnant *next;
     size_t size;
 };
 
-/* Of the whole process, as its mappings are. */
+/* The list is global, because the limit applies to the whole process. */
 static struct remnant *_Atomic remnants;
-static atomic_flag is_retrying = ATOMIC_FLAG_INIT; /* whoever sets it may take remnants out */
+/* Only the thread that sets this flag may remove remnants. */
+static atomic_flag is_retrying = ATOMIC_FLAG_INIT;
 
 size_t bzd_page_size(void) {
     return (size_t)sysconf(_SC_PAGESIZE);
@@ -40,7 +42,7 @@ static struct remnant *take_remnant(void) {
     return remnant;
 }
 
-/** Tries again, while it works. */
+/** Unmaps remnants until the list is empty or the system refuses again. */
 static void unmap_remnants(void) {
     if (atomic_flag_test_and_set(&is_retrying))
         return;
@@ -52,7 +54,9 @@ static void unmap_remnants(void) {
     atomic_flag_clear(&is_retrying);
 }
 
-/** Gives whole pages back: their memory at once, their addresses when the system takes them. */
+/**
+ * Releases whole pages. Their memory is freed at once, and their addresses as soon as the system allows it.
+ */
 static void unmap(void *memory, size_t size) {
     if (size == 0)
         return;
@@ -67,13 +71,13 @@ static void unmap(void *memory, size_t size) {
     add_remnant(remnant);
 }
 
-/** The size of a mapping for so many bytes. */
+/** Rounds a size up to whole pages. */
 static size_t whole_pages(size_t size) {
     const size_t mask = bzd_page_size() - 1;
     return (size + mask) & ~mask;
 }
 
-/** Takes as much more as the alignment may need, and gives both ends back. */
+/** Maps enough extra bytes to reach the alignment, and unmaps the excess at both ends. */
 static void *map_aligned(size_t size, size_t alignment) {
     const size_t page = bzd_page_size();
     const size_t slack = alignment > page ? alignment - page : 0;

@@ -1,8 +1,10 @@
 #include "os/rwlock.h"
 
-/* A lock is held for less than the time it takes to sleep and to be woken: so wait a few microseconds first.
- * If that was not enough, the holder has lost its processor, and others have to sleep for it to get one: to
- * yield would let them run on for all of their time. */
+/*
+ * A lock is usually held for less time than it takes to sleep and be woken, so a thread first spins for a few
+ * microseconds. If that is not enough, the holder has probably been descheduled. The waiters must then sleep
+ * so that the holder gets a processor; if they only yielded, they would use up their time slices.
+ */
 enum { TRIES_MAX = 50 };
 
 blitzdb_status bzd_rwlock_init(struct bzd_rwlock *lock, struct bzd_rwlock_waiters *waiters) {
@@ -25,7 +27,7 @@ static inline void relax(void) {
 #endif
 }
 
-/** Tries again for a while; false: that was not enough. */
+/** Spins for a while, and returns true if it got the lock. */
 static bool try_again(struct bzd_rwlock *lock, uint32_t free_below, bool (*attempt)(struct bzd_rwlock *)) {
     for (unsigned tries = 0; tries < TRIES_MAX; tries++) {
         relax();
@@ -36,14 +38,14 @@ static bool try_again(struct bzd_rwlock *lock, uint32_t free_below, bool (*attem
 }
 
 /**
- * Sleeps until the lock is there. A call from within a transaction asks for a lock that its thread holds: it
- * waits for itself then, as documented.
+ * Sleeps until the thread has the lock. If a call inside a transaction asks for a lock that its own thread
+ * holds, it deadlocks here, as the public documentation says.
  */
 static void wait_in_queue(struct bzd_rwlock *lock, bool (*enter)(struct bzd_rwlock *)) {
     int cancel = bzd_cancel_disable();
     bzd_mutex_acquire(&lock->waiters->mutex);
     (void)atomic_fetch_or_explicit(&lock->state, BZD_RWLOCK_QUEUE, memory_order_relaxed);
-    while (!enter(lock)) /* a post may be left from before */
+    while (!enter(lock)) /* The loop is needed because an earlier post may be left over. */
         bzd_wakeup_wait(&lock->waiters->left);
     bzd_mutex_release(&lock->waiters->mutex);
     bzd_cancel_restore(cancel);
@@ -53,7 +55,7 @@ void bzd_rwlock_wake(struct bzd_rwlock *lock) {
     bzd_wakeup_post(&lock->waiters->left);
 }
 
-/** Lets the first of the queue read as soon as nobody writes. */
+/** Takes the lock for reading on behalf of the first waiter. Returns false if a writer holds it. */
 static bool enter_reading(struct bzd_rwlock *lock) {
     uint32_t state = atomic_load_explicit(&lock->state, memory_order_relaxed);
     while ((state & BZD_RWLOCK_WRITER) == 0)
@@ -64,7 +66,7 @@ static bool enter_reading(struct bzd_rwlock *lock) {
     return false;
 }
 
-/** Lets it write as soon as nobody is inside. */
+/** Takes the lock for writing on behalf of the first waiter. Returns false if another thread holds it. */
 static bool enter_writing(struct bzd_rwlock *lock) {
     uint32_t only_queue = BZD_RWLOCK_QUEUE;
     return atomic_compare_exchange_strong_explicit(&lock->state, &only_queue, BZD_RWLOCK_WRITER,

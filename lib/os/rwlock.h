@@ -1,17 +1,16 @@
 /**
  * @file
- * @brief The reader-writer lock of a shard: one word, so that what a look-up needs fits beside it into the
- * same cache line.
+ * @brief The reader-writer lock of a shard: its state is one word, so that it shares a cache line with the
+ * fields that a lookup needs.
  *
- *     state: | writer | queue | readers inside, and those who try |
+ *     state: | writer | queue | count of readers that hold the lock or try to |
  *
- * Taking and giving back are one atomic operation each. Who cannot have the lock tries again for some
- * microseconds, then goes to the gate, where one thread at a time sleeps: it marks the lock as queued, and
- * from then on nobody overtakes it, neither reader nor writer; whoever leaves the lock free wakes it. The
- * others wait behind it for the gate. So a stream of readers cannot starve a writer, nor one of writers a
- * reader.
+ * Acquiring and releasing are one atomic operation each. A thread that cannot get the lock spins for some
+ * microseconds, and then queues on the mutex of the lock's waiters. The thread that holds this mutex is first
+ * in the queue. It sets the queue bit, which stops all readers and writers from overtaking it, and sleeps
+ * until the lock is released. So readers cannot starve a writer, and writers cannot starve a reader.
  *
- * Builds with assertions remember whether it is held for writing, and by whom. Waiting cannot fail.
+ * Builds with assertions remember which thread holds the lock for writing. Waiting cannot fail.
  */
 #ifndef BZD_RWLOCK_H
 #define BZD_RWLOCK_H
@@ -22,13 +21,13 @@
 
 enum {
     BZD_RWLOCK_WRITER = 1 << 30, /**< held for writing */
-    BZD_RWLOCK_QUEUE = 1 << 29,  /**< somebody sleeps at the gate, and is next */
+    BZD_RWLOCK_QUEUE = 1 << 29,  /**< A thread is waiting, and gets the lock next. */
 };
 
-/** Where those wait who cannot have the lock. */
+/** The queue of the threads that wait for a lock. */
 struct bzd_rwlock_waiters {
-    struct bzd_mutex mutex; /**< held by the one who is next */
-    struct bzd_wakeup left; /**< posted when the lock may be free for it */
+    struct bzd_mutex mutex; /**< held by the first thread of the queue */
+    struct bzd_wakeup left; /**< posted when the lock may have become free for that thread */
 };
 
 struct bzd_rwlock {
@@ -40,11 +39,11 @@ struct bzd_rwlock {
     struct bzd_rwlock_waiters *waiters;
 };
 
-/** The gate belongs to the lock until bzd_rwlock_deinit(). */
+/** Initializes a lock, which uses `waiters` until bzd_rwlock_deinit(). */
 blitzdb_status bzd_rwlock_init(struct bzd_rwlock *lock, struct bzd_rwlock_waiters *waiters);
 void bzd_rwlock_deinit(struct bzd_rwlock *lock);
 
-/* The unusual cases: waiting for the lock, and waking who waits. */
+/* These are the slow paths, which wait for the lock and wake the first waiter. */
 void bzd_rwlock_read_wait(struct bzd_rwlock *lock);
 void bzd_rwlock_write_wait(struct bzd_rwlock *lock);
 void bzd_rwlock_wake(struct bzd_rwlock *lock);
@@ -76,7 +75,7 @@ static inline void bzd_rwlock_read_acquire(struct bzd_rwlock *lock) {
         bzd_rwlock_read_wait(lock);
 }
 
-/** Takes it for writing only if it can be had at once. */
+/** Takes the lock for writing if that needs no waiting, and returns whether it did. */
 static inline bool bzd_rwlock_write_try(struct bzd_rwlock *lock) {
     uint32_t is_free = 0;
     if (!atomic_compare_exchange_strong_explicit(&lock->state, &is_free, BZD_RWLOCK_WRITER,

@@ -2,7 +2,7 @@
 
 #include <blitzdb/types.h>
 
-enum { BLOCKS_AT_ONCE = 48 }; /* and the blobs of the last page among them */
+enum { BLOCKS_AT_ONCE = 48 }; /* One call also frees all blobs of its last page. */
 enum { LARGE_BLOCK_MIN = 4096 };
 
 /** What one call has freed. */
@@ -10,7 +10,7 @@ struct freeing {
     struct bzd_heap *heap;
     unsigned blocks;
     uint64_t bytes;
-    bool is_new_tree; /**< none of its nodes has been dropped yet */
+    bool is_new_tree; /**< None of the tree's nodes has been dropped yet. */
 };
 
 blitzdb_status bzd_heap_init(struct bzd_heap *heap, struct bzd_arena *arenas,
@@ -71,8 +71,9 @@ static void free_block(struct freeing *freeing, bzd_ref ref, size_t size) {
     const struct bzd_arena *arena = &freeing->heap->arenas[bzd_heap_arena_of(ref)];
     uint64_t mappings = bzd_arena_mappings(arena);
     bzd_heap_free(freeing->heap, ref, size);
-    freeing->blocks +=
-        bzd_arena_mappings(arena) == mappings ? 1 : BLOCKS_AT_ONCE; /* its region went with it */
+    freeing->blocks += bzd_arena_mappings(arena) == mappings
+                           ? 1
+                           : BLOCKS_AT_ONCE; /* Unmapping a region uses up the call's budget. */
     freeing->bytes += size;
 }
 
@@ -126,8 +127,10 @@ static void free_page(struct freeing *freeing, bzd_ref ref) {
     free_block(freeing, ref, page->block_size);
 }
 
-/** Frees a page or node without an owner. A node that is not done in time is dropped with the
- * children left. */
+/**
+ * Frees a page or node that has no owner. If the budget runs out, the node is dropped with its remaining
+ * children.
+ */
 static void free_tree(struct freeing *freeing, bzd_ref ref) {
     struct bzd_heap *heap = freeing->heap;
     if ((bzd_heap_head(heap, ref)->flags & BZD_IS_NODE) == 0) {

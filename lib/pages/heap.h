@@ -1,13 +1,13 @@
 /**
  * @file
- * @brief The memory of all collections of a database: blocks that go with their last owner.
+ * @brief The heap holds the collections and large strings of a database, in reference-counted blocks.
  *
- * A block belongs to no shard, so a collection changes its key without moving. A reference names the arena
- * above its 40 bits. Releasing a tree frees some dozen blocks at once and *drops* the nodes that are left:
- * they wait in a list, and count as used, until bzd_heap_collect() has worked it off. So no call takes longer
- * for a larger tree.
+ * A block belongs to no shard, so a collection can change its key without moving. A reference has the number
+ * of its arena above its low 40 bits. Releasing a tree frees a few dozen blocks at once, and *drops* the
+ * remaining nodes: they wait in a list, and count as used, until bzd_heap_collect() frees them. So the time
+ * of a call does not grow with the size of a tree.
  *
- * From any thread. The mutex of the list is held together with no later lock.
+ * These functions are thread-safe. No other lock is taken while the mutex of the list is held.
  */
 #ifndef BZD_HEAP_H
 #define BZD_HEAP_H
@@ -19,15 +19,15 @@ enum { BZD_HEAP_ARENAS = 4, BZD_HEAP_ARENA_SHIFT = 40, BZD_HEAP_SPARES = 4 };
 
 /** A large block without an owner that is kept for reuse. */
 struct bzd_spare {
-    bzd_ref ref; /**< 0: there is none */
+    bzd_ref ref; /**< 0 in an empty slot */
     size_t size;
     unsigned age;
 };
 
 /** The size up to which a hashed tree stays compact (place.h). It may be changed at any time. */
 struct bzd_compact_limit {
-    _Atomic uint32_t length_max; /**< elements */
-    _Atomic uint32_t size_max;   /**< bytes of each name and of each value */
+    _Atomic uint32_t length_max; /**< the most elements */
+    _Atomic uint32_t size_max;   /**< the most bytes of each name and of each value */
 };
 
 struct bzd_heap {
@@ -37,7 +37,7 @@ struct bzd_heap {
     struct bzd_mutex mutex;
     /* changed under `mutex` */
     _Atomic bzd_ref dropped;
-    uint64_t dropped_count;         /**< nodes that are in that list or are being freed */
+    uint64_t dropped_count;         /**< the nodes that are in the list `dropped` or are being freed */
     _Atomic uint64_t pending_trees; /**< trees that have dropped nodes since `dropped_count` was last 0 */
     _Atomic uint64_t freed_trees;   /**< trees that were pending before */
     struct bzd_spare spares[BZD_HEAP_SPARES];
@@ -51,7 +51,7 @@ blitzdb_status bzd_heap_init(struct bzd_heap *heap, struct bzd_arena *arenas,
                              const struct bzd_hash_key *hash_key);
 /** Sets the compact limit of hashes or of sets. Zero selects the default, which is that of Redis. */
 void bzd_heap_set_compact_limit(struct bzd_heap *heap, unsigned type, uint32_t length_max, uint32_t size_max);
-/** The blocks go with the arenas. */
+/** Destroys the heap. Its blocks are freed with the arenas. */
 void bzd_heap_deinit(struct bzd_heap *heap);
 
 static inline unsigned bzd_heap_arena_of(bzd_ref ref) {
@@ -70,17 +70,17 @@ static inline struct bzd_head *bzd_heap_head(const struct bzd_heap *heap, bzd_re
     return bzd_heap_at(heap, ref);
 }
 
-/** The hash of an element's name. */
+/** Returns the hash of an element's name. */
 static inline uint32_t bzd_heap_hash(const struct bzd_heap *heap, struct bzd_slice name) {
     return (uint32_t)bzd_hash(heap->hash_key, 0, name);
 }
 
-/** Makes a block with one owner and an empty head; NULL: no memory. */
+/** Allocates a block with one owner and an empty head. Returns NULL if there is no memory. */
 void *bzd_heap_alloc(struct bzd_heap *heap, unsigned arena, size_t size, bzd_ref *ref_out);
-/** Frees a block, and nothing that it refers to. */
+/** Frees a block, but not the blocks that it refers to. */
 void bzd_heap_free(struct bzd_heap *heap, bzd_ref ref, size_t size);
 
-/** Adds an owner to a block that has one. 0 is allowed. */
+/** Increments the reference count of a block that already has an owner. `ref` may be 0. */
 static inline void bzd_heap_retain(const struct bzd_heap *heap, bzd_ref ref) {
     if (ref != 0)
         atomic_fetch_add_explicit(&bzd_heap_head(heap, ref)->owners, 1, memory_order_relaxed);
@@ -90,27 +90,27 @@ static inline bool bzd_head_is_shared(const struct bzd_head *head) {
     return atomic_load_explicit(&head->owners, memory_order_acquire) > 1;
 }
 
-/** Takes an owner from a page or node. 0 is allowed. */
+/** Decrements the reference count of a page or node, and frees it with its last owner. `ref` may be 0. */
 void bzd_heap_release(struct bzd_heap *heap, bzd_ref ref);
-/** Takes an owner from the blobs among some items of a page, whose bodies begin at `body`. */
+/** Releases the blobs of `count` items of a page, whose bodies begin at `body`. */
 void bzd_heap_release_blobs(struct bzd_heap *heap, const uint8_t *sizes, unsigned count, const uint8_t *body);
 
 static inline bool bzd_heap_has_dropped(const struct bzd_heap *heap) {
     return atomic_load_explicit(&heap->dropped, memory_order_relaxed) != 0;
 }
 
-/** Frees some dozen blocks of what was dropped; returns their bytes, 0: nothing waits. */
+/** Frees a few dozen dropped blocks. Returns their bytes, or 0 if none were waiting. */
 uint64_t bzd_heap_collect(struct bzd_heap *heap);
-/** Goes on with that until so many bytes are free, or nothing waits. */
+/** Frees dropped blocks until it has freed this many bytes, or none are left. */
 void bzd_heap_collect_bytes(struct bzd_heap *heap, uint64_t bytes);
 
 /** Replaces `block` with a spare of its size or a little more. Returns false if there is none. */
 bool bzd_heap_take_spare(struct bzd_heap *heap, struct bzd_spare *block);
 /** Keeps a block as a spare, or frees it. */
 void bzd_heap_keep_spare(struct bzd_heap *heap, struct bzd_spare block);
-/** Frees all spares, or ages them by one round of upkeep and frees the old ones. */
+/** Frees all spares, or ages them by one round of maintenance and frees the old ones. */
 void bzd_heap_free_spares(struct bzd_heap *heap, bool only_old);
-/** Limits spares to a small share of the memory limit; 0: there is no such limit. */
+/** Limits the spares to a small share of the memory limit, which is 0 if there is none. */
 static inline void bzd_heap_limit_spares(struct bzd_heap *heap, uint64_t memory_limit) {
     const uint64_t most = 64 << 20, part = memory_limit / 64;
     heap->spare_bytes_max = memory_limit != 0 && part < most ? part : most;

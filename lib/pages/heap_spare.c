@@ -4,7 +4,7 @@
 
 enum {
     SPARE_SIZE_MIN = 16 * 1024, /* the size classes recycle smaller blocks well enough */
-    SPARE_ROUNDS = 10,          /* of upkeep, for which a spare is kept: about a second */
+    SPARE_ROUNDS = 10,          /* the rounds of maintenance for which a spare is kept: about a second */
 };
 
 /** Empties a slot and returns what it held. The mutex is held. */

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The four kinds of blocks that a tree is made of, byte by byte. Private to the process.
+ * @brief The layout of the four kinds of blocks in a tree. They are never written to disk.
  *
  *     node   up to 32 children, all nodes or all pages: where each begins, its items, bytes, first deadline
  *     page   | head | a tag for each item, if hashed | a size for each | their bytes, without gaps |
@@ -8,7 +8,7 @@
  *     alias  takes the place of a blob whose first bytes, the *front*, have changed in size, or while it was
  * shared
  *
- * Each block counts who refers to it. One that has several owners is never changed.
+ * Each block has a reference count. A block that has several owners is never changed.
  */
 #ifndef BZD_LAYOUT_H
 #define BZD_LAYOUT_H
@@ -26,22 +26,22 @@ enum {
 enum bzd_head_flags {
     BZD_IS_NODE = 1,
     BZD_HAS_TAGS = 2,
-    BZD_HAS_BLOBS = 4,     /**< may have */
+    BZD_HAS_BLOBS = 4,     /**< Some items may be blobs. */
     BZD_HAS_DEADLINES = 8, /**< at least one item has a deadline */
     BZD_IS_COMPACT = 16,   /**< set in all pages of a compact tree; see place.h */
     BZD_IS_ALIAS = 32,
 };
 
-/** The deadline of what has none. */
+/** The deadline of something that does not expire. */
 #define BZD_NEVER INT64_MAX
 
-/** How every block begins. */
+/** The header with which every block begins. */
 struct bzd_head {
     _Atomic uint32_t owners;
     uint8_t flags;
-    uint8_t count; /**< items or children */
+    uint8_t count; /**< the number of items or children */
     uint16_t
-        size; /**< of a page: the bytes in use behind its head; of a node: the levels of nodes below it */
+        size; /**< In a page, the bytes in use after the head. In a node, the levels of nodes below it. */
 };
 
 struct bzd_page {
@@ -52,7 +52,9 @@ struct bzd_page {
 
 enum { BZD_FRONT_SIZE = 12 };
 
-/** The item is the alias's front, and the rest of the blob that it owns. The stub has the size of that item.
+/**
+ * An alias represents an item that consists of its `front`, followed by the rest of the blob that it owns.
+ * The stub has the size of that item.
  */
 struct bzd_alias {
     struct bzd_head head;
@@ -62,8 +64,7 @@ struct bzd_alias {
     uint8_t rest[sizeof(void *)]; /**< see bzd_blob_rest() */
 };
 
-/** Returns the address from which the bytes after the front of an item in a blob or alias have their offsets.
- */
+/** Returns the base address for the bytes after the front of an item that is in a blob or an alias. */
 static inline const uint8_t *bzd_blob_rest(const uint8_t *item) {
     const struct bzd_head *head = (const struct bzd_head *)(const void *)item - 1;
     if ((head->flags & BZD_IS_ALIAS) != 0)
@@ -76,18 +77,18 @@ static inline bzd_ref bzd_alias_blob(const struct bzd_head *head) {
     return (head->flags & BZD_IS_ALIAS) != 0 ? bzd_load_u48(((const struct bzd_alias *)head)->blob_ref) : 0;
 }
 
-/** What a node knows of a child, beside what searches look at. */
+/** The data that a node keeps about a child, apart from the fields that searches read. */
 struct bzd_child {
-    uint64_t bytes; /**< of all its blocks */
-    int64_t due_ms; /**< no deadline in it is earlier */
+    uint64_t bytes; /**< the memory of all its blocks */
+    int64_t due_ms; /**< No deadline in the child is earlier than this. */
 };
 
 struct bzd_node {
     struct bzd_head head;
-    uint64_t items; /**< of all children */
-    uint64_t bytes; /**< of all children, and its own */
+    uint64_t items; /**< the sum over all children */
+    uint64_t bytes; /**< the memory of all children and of the node itself */
     int64_t due_ms;
-    bzd_ref next_dropped; /**< when it has no owner any more; see heap.h */
+    bzd_ref next_dropped; /**< links the node into the heap's list once it has no owner; see heap.h */
     uint64_t keys[BZD_NODE_CHILDREN];
     bzd_ref refs[BZD_NODE_CHILDREN];
     uint32_t counts[BZD_NODE_CHILDREN];
@@ -106,7 +107,7 @@ static inline const uint8_t *bzd_page_bodies(const struct bzd_page *page) {
     return bzd_page_sizes(page) + page->head.count;
 }
 
-/** The bytes that an item with this size takes in its page. */
+/** Returns the bytes that an item with this size byte takes in its page. */
 static inline unsigned bzd_body_size(uint8_t size) {
     return size == BZD_BLOB_MARK ? BZD_STUB_SIZE : size;
 }

@@ -52,7 +52,8 @@ bool bzd_tree_is_compact(const struct bzd_tree *tree) {
     if (tree->root == 0)
         return false;
     const struct bzd_node *node = bzd_node_at(heap, tree->root);
-    if (node != NULL && node->keys[node->head.count - 1] != 0) /* saves loading a page of a large tree */
+    /* This check saves loading a page of a large tree. */
+    if (node != NULL && node->keys[node->head.count - 1] != 0)
         return false;
     return bzd_page_is_compact(first_page(heap, tree->root));
 }
@@ -93,11 +94,13 @@ uint64_t bzd_tree_count_expired(const struct bzd_tree *tree, int64_t now_ms) {
     return count;
 }
 
-/* -- The way down ------------------------------------------------------------------------------------ */
+/* -- Descending -------------------------------------------------------------------------------------- */
 
 enum { PAGE_SEARCHED = 2 * BZD_PAGE_ITEMS, NODE_SEARCHED = offsetof(struct bzd_node, children) };
 
-/** Enters a block: returns it if it is a node; of a page the place is the beginning. */
+/**
+ * Enters a block, and returns it if it is a node. For a page, it moves to the first item and returns NULL.
+ */
 static inline struct bzd_node *enter(struct bzd_place *place, bzd_ref ref, size_t searched_bytes) {
     void *block = bzd_heap_at(place->heap, ref);
     for (size_t at = 64; at < searched_bytes; at += 64)
@@ -136,7 +139,7 @@ void bzd_place_at_rank(struct bzd_place *place, const struct bzd_tree *tree, uin
     for (struct bzd_node *node = enter_root(place, tree); node != NULL;) {
         unsigned slot = node->head.count - 1u;
         uint64_t before_last = node->items - node->counts[slot];
-        if (rank >= before_last) /* where queues are worked on */
+        if (rank >= before_last) /* This is a shortcut for the tail of a queue. */
             rank -= before_last;
         else
             for (slot = 0; rank >= node->counts[slot]; slot++)
@@ -147,8 +150,10 @@ void bzd_place_at_rank(struct bzd_place *place, const struct bzd_tree *tree, uin
         go_to(place, (unsigned)rank);
 }
 
-/** The last child whose key is below this one, or the first; without a branch that could be
- * foreseen wrongly. */
+/**
+ * Returns the last child whose key is below `key`, or else the first. It has no branch that could be
+ * mispredicted.
+ */
 static inline unsigned last_below(const struct bzd_node *node, uint64_t key) {
     unsigned slot = 0;
     for (unsigned left = node->head.count; left > 1; left -= left / 2)
@@ -186,7 +191,7 @@ static inline unsigned search_children(const struct bzd_heap *heap, const struct
     return low;
 }
 
-/** The last child whose first item is before a bound, or the first. */
+/** Returns the last child whose first item is before a bound, or else the first child. */
 static unsigned last_before(const struct bzd_heap *heap, const struct bzd_node *node,
                             const struct bzd_bound *bound) {
     unsigned low = last_below(node, bound->key);
@@ -234,7 +239,10 @@ uint64_t bzd_tree_count_before(const struct bzd_tree *tree, const struct bzd_bou
 
 /* -- From a place ------------------------------------------------------------------------------------ */
 
-/** The depth below the last node on the way that has another child on one side; 0: none has. */
+/**
+ * Returns the depth below the last node on the path that has another child in this direction, or 0 if none
+ * has.
+ */
 static unsigned depth_of_fork(const struct bzd_place *place, bool backwards) {
     unsigned depth = place->depth;
     while (depth > 0 && place->slots[depth - 1] == (backwards ? 0 : place->nodes[depth - 1]->head.count - 1))
@@ -256,7 +264,10 @@ uint64_t bzd_place_rank(const struct bzd_place *place) {
 }
 
 bool bzd_place_is_shared(const struct bzd_place *place) {
-    /* From the root down: whoever copies a node owns its children before letting go of it. */
+    /*
+     * The check goes from the root down, because a thread that copies a node retains its children before it
+     * releases the node.
+     */
     for (unsigned level = 0; level < place->depth; level++)
         if (bzd_head_is_shared(&place->nodes[level]->head))
             return true;

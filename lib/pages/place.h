@@ -1,19 +1,20 @@
 /**
  * @file
- * @brief A tree of pages, and the ways to a place in it: by rank, by hash, by order, by deadline. Reads only.
+ * @brief Reads a tree of pages. A *place* is a cursor, which seeks by rank, hash, order or deadline.
  *
  * Every collection is a B+tree whose nodes count the items of each child; a small one is a single page. The
  * *shape* says what the keys of its nodes are:
  *
- *     hashed    the least hash that belongs to a child; in a page the items stand as they came, with tags
+ *     hashed    the least hash that belongs to a child; a page has its items in insertion order, with tags
  *     ordered   the key of a child's first item; between equal keys the items themselves decide
- *     neither   nothing: items stand where they were put
+ *     neither   nothing: items stay where they were put
  *
  * A hashed tree may be *compact*: its items are in insertion order across all pages, as in a Redis listpack.
  * All keys of its nodes are then 0, so every hash leads to the last page. New items are appended there, and a
  * search continues through the tags of the earlier pages. bzd_tree_rehash() ends this state for good.
  *
- * Whoever owns the root, or holds the lock of one who does, may read. A change ends all places of that tree.
+ * A thread may read a tree if it owns the root, or holds the lock of an entry that does. A change to a tree
+ * invalidates all its places.
  */
 #ifndef BZD_PLACE_H
 #define BZD_PLACE_H
@@ -25,85 +26,96 @@ enum { BZD_TREE_DEPTH_MAX = 12 };
 struct bzd_shape {
     bool is_hashed;
     bool starts_compact; /**< a new tree of this hashed shape is compact */
-    uint64_t (*key)(const struct bzd_heap *heap, struct bzd_slice item); /**< NULL: there are none */
-    int64_t (*deadline)(struct bzd_slice item); /**< answers 0 for none; NULL: no item has one */
+    uint64_t (*key)(const struct bzd_heap *heap, struct bzd_slice item); /**< NULL if items have no keys */
+    /** Returns 0 for an item without a deadline. It is NULL if no item has one. */
+    int64_t (*deadline)(struct bzd_slice item);
 };
 
 struct bzd_tree {
     struct bzd_home home;
     const struct bzd_shape *shape;
-    bzd_ref root; /**< 0: empty. No page of a tree is. */
+    bzd_ref root; /**< 0 if the tree is empty. A page is never empty. */
 };
 
-/** An item, or the end of a page. */
+/** A cursor, which points to an item or to the end of a page, and remembers the path from the root. */
 struct bzd_place {
     const struct bzd_heap *heap;
-    const struct bzd_page *page; /**< NULL: the tree is empty */
+    const struct bzd_page *page; /**< NULL if the tree is empty */
     const uint8_t *body;
     unsigned index;
-    unsigned depth; /**< nodes on the way */
+    unsigned depth; /**< the number of nodes on the path */
     uint8_t slots[BZD_TREE_DEPTH_MAX];
     struct bzd_node *nodes[BZD_TREE_DEPTH_MAX];
 };
 
-/** The node behind a reference; NULL: it is a page. */
+/** Returns the node that a reference points to, or NULL if it points to a page. */
 static inline struct bzd_node *bzd_node_at(const struct bzd_heap *heap, bzd_ref ref) {
     return (bzd_heap_head(heap, ref)->flags & BZD_IS_NODE) != 0 ? bzd_heap_at(heap, ref) : NULL;
 }
 
-/* Of a tree, or of a part of it: its items, its memory, and a time that no deadline is before. */
+/*
+ * For a tree or a subtree, these return the number of items, the memory, and a lower bound of the deadlines.
+ */
 uint64_t bzd_tree_count(const struct bzd_heap *heap, bzd_ref root);
 uint64_t bzd_tree_bytes(const struct bzd_heap *heap, bzd_ref root);
 int64_t bzd_tree_due_ms(const struct bzd_heap *heap, bzd_ref root);
-/** The memory that other trees have too. Unless the root `may_be_shared`, its own owners are ignored. */
+/**
+ * Returns the memory that is shared with other trees. The root's own owners count only if it `may_be_shared`.
+ */
 uint64_t bzd_tree_shared_bytes(const struct bzd_heap *heap, bzd_ref root, bool may_be_shared);
-/** Its first item; there is one. */
+/** Returns the first item of a tree that is not empty. */
 struct bzd_slice bzd_tree_first(const struct bzd_heap *heap, bzd_ref root);
 /** Returns true if the tree is compact. An empty tree is not. */
 bool bzd_tree_is_compact(const struct bzd_tree *tree);
 /** Returns the same as bzd_tree_due_ms(), except that a tree of a single page is read to get the exact time.
  */
 int64_t bzd_tree_earliest_ms(const struct bzd_tree *tree);
-/** Items whose deadline has come. Looks into the pages that are due. */
+/** Counts the items whose deadline has come. It reads only the pages that are due. */
 uint64_t bzd_tree_count_expired(const struct bzd_tree *tree, int64_t now_ms);
 
 static inline bool bzd_is_past(int64_t deadline_ms, int64_t now_ms) {
     return deadline_ms != 0 && deadline_ms <= now_ms;
 }
 
-/** Goes to the item of a rank; the count is the end of the last page. */
+/** Moves to the item at a rank. A rank that equals the count means the end of the last page. */
 void bzd_place_at_rank(struct bzd_place *place, const struct bzd_tree *tree, uint64_t rank);
-/** Goes to the beginning of the page that a hash belongs to. */
+/** Moves to the beginning of the page to which a hash belongs. */
 void bzd_place_at_hash(struct bzd_place *place, const struct bzd_tree *tree, uint32_t hash);
-/** Goes to the beginning of the first page that is due; false: none is. */
+/** Moves to the beginning of the first page that is due. Returns false if no page is. */
 bool bzd_place_at_due(struct bzd_place *place, const struct bzd_tree *tree, int64_t now_ms);
 
-/** A point in an ordered tree. */
+/** A position to search for in an ordered tree. */
 struct bzd_bound {
     uint64_t key;
-    bool (*is_before)(const struct bzd_bound *bound, struct bzd_slice item); /**< asked at an equal key */
-    struct bzd_slice bytes;                                                  /**< for that function */
+    /** It is called for items whose key equals `key`. */
+    bool (*is_before)(const struct bzd_bound *bound, struct bzd_slice item);
+    struct bzd_slice bytes; /**< an argument for `is_before` */
 };
 
-/** Goes to the first item that is not before a bound; false: there is none, and it is the end of the tree. */
+/**
+ * Moves to the first item that is not before a bound. If there is none, it moves to the end and returns
+ * false.
+ */
 bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, const struct bzd_bound *bound);
 
 /** Counts the items that `is_before` puts before a bound, by binary search. The keys are ignored. */
 uint64_t bzd_tree_count_before(const struct bzd_tree *tree, const struct bzd_bound *bound);
 
-/** Goes to the first item of the page from `index` on that has the tag of a hash; false: there is none. In a
- * compact tree the search continues in the earlier pages. */
+/**
+ * Moves to the page's first item from `index` on that has the tag of a hash, and returns false if there is
+ * none. In a compact tree the search continues in the earlier pages.
+ */
 bool bzd_place_match(struct bzd_place *place, unsigned index, uint32_t hash);
-/** The least hash of the next page; 0: this is the last one. */
+/** Returns the smallest hash of the next page, or 0 if this is the last page. */
 uint64_t bzd_place_next_hash(const struct bzd_place *place);
 uint64_t bzd_place_rank(const struct bzd_place *place);
-/** Whether a block on the way to an item has other owners. */
+/** Returns true if a block on the path to the place has other owners. */
 bool bzd_place_is_shared(const struct bzd_place *place);
 
-/** Goes to the nearest item of the next page, or of the one before; false: there is none. */
+/** Moves to the nearest item of the next or the previous page. Returns false if there is no such page. */
 bool bzd_place_turn_page(struct bzd_place *place, bool backwards);
 
-/** Goes to the next item, or to the one before; false: there is none, and the place stays. */
+/** Moves to the next or the previous item. If there is none, it returns false and does not move. */
 static inline bool bzd_place_step(struct bzd_place *place, bool backwards) {
     if (backwards ? place->index == 0 : place->index + 1 >= place->page->head.count)
         return bzd_place_turn_page(place, backwards);

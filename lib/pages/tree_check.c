@@ -1,7 +1,7 @@
 /** Checks a whole tree. */
 #include "pages/tree.h"
 
-/** What the nodes above a block say of its items. */
+/** The bounds that the nodes above a block set for its items. */
 struct claim {
     uint64_t key_min, key_max;
     int64_t due_ms;

@@ -1,7 +1,10 @@
-/** The items that two hashed trees share, page against page: both have the order of the same hash. */
+/**
+ * Finds the items that two hashed trees share. Both are ordered by the same hash, so they are compared page
+ * by page.
+ */
 #include "pages/tree.h"
 
-/** A page, with its items chained by tag. Links count from 1. */
+/** The items of a page, chained by tag. A link is an index plus 1. */
 struct tag_lookup {
     unsigned count;
     struct bzd_cell cells[BZD_PAGE_ITEMS];
@@ -24,7 +27,10 @@ static struct bzd_slice bytes_of(const struct bzd_heap *heap, const struct bzd_c
     return bzd_cell_bytes(heap, cell->body, cell->size);
 }
 
-/** Marks what another page has too. Its candidates are picked without a branch: one in three is one. */
+/**
+ * Marks the items that another page has too. Candidates are picked without a branch, because one item in
+ * three is a candidate, which would defeat branch prediction.
+ */
 static void mark(struct tag_lookup *tag_lookup, const struct bzd_heap *heap, const struct bzd_page *page) {
     struct bzd_cell picked[BZD_PAGE_ITEMS];
     const uint8_t *sizes = bzd_page_sizes(page), *body = bzd_page_bodies(page);
@@ -39,7 +45,7 @@ static void mark(struct tag_lookup *tag_lookup, const struct bzd_heap *heap, con
                 bzd_slice_equal(bytes_of(heap, &picked[i]), bytes_of(heap, &tag_lookup->cells[link - 1]));
 }
 
-/** The greatest hash of a page, or more. */
+/** Returns an upper bound of the hashes in a page. */
 static uint64_t last_hash(const struct bzd_place *place) {
     return bzd_place_next_hash(place) - 1;
 }

@@ -6,7 +6,9 @@ static bool should_move(struct bzd_heap *heap, bzd_ref ref, size_t size) {
     return bzd_arena_should_move(&heap->arenas[bzd_heap_arena_of(ref)], bzd_heap_in_arena(ref), size);
 }
 
-/** Moves a block that has one owner, if that helps; returns the bytes moved. Lack of memory is harmless. */
+/**
+ * Moves an unshared block if that helps its arena, and returns the bytes moved. Lack of memory is harmless.
+ */
 static size_t move_block(struct bzd_heap *heap, bzd_ref *link, size_t size) {
     const bzd_ref old = *link;
     unsigned arena = bzd_heap_arena_of(old);

@@ -63,7 +63,7 @@ static void load_ahead(const struct bzd_bulk *bulk, const struct bzd_shard *shar
     bzd_probe_entries(probes, count);
 }
 
-/** Lets the table of a keyspace follow what was done to it. */
+/** Resizes the table of a keyspace to fit its entries. */
 static void settle(struct bzd_shard *shard, unsigned keyspace, bool may_shrink) {
     while ((may_shrink || bzd_table_is_full(bzd_shard_table(shard, keyspace))) &&
            bzd_shard_maintain(shard, keyspace))

@@ -14,7 +14,7 @@ struct loading {
     struct bzd_mutex mutex;
     struct bzd_condition passed;
     /* guarded by `mutex` */
-    struct worker *busy;             /**< a list of those that load a block, in the order of the blocks */
+    struct worker *busy; /**< the workers that are loading a block, in the order of their blocks */
     struct bzd_snapshot_block block; /**< the newest one that was given out */
     bool has_begun;                  /**< one was */
     bool is_over; /**< no more are: the last one was, something failed, or nobody wants more */
@@ -57,7 +57,7 @@ static void note_fault(struct loading *loading, uint32_t number, blitzdb_status 
     loading->error = *error;
 }
 
-/** Where a worker stands among the busy ones, or their end. The mutex is held. */
+/** Returns the link to a worker in the list of busy workers, or the link at its end. The mutex is held. */
 static struct worker **busy_link(const struct worker *worker) {
     struct worker **link = &worker->loading->busy;
     while (*link != NULL && *link != worker)
@@ -103,8 +103,10 @@ static blitzdb_status apply(struct worker *worker) {
     return status;
 }
 
-/** The parts of a large collection need their order: waits until the blocks before are loaded, or have
- * failed. */
+/**
+ * Applies a record once all earlier blocks are loaded or have failed, because the parts of a large collection
+ * must be applied in order.
+ */
 static blitzdb_status apply_in_turn(const struct worker *worker, const struct bzd_record *record) {
     struct loading *loading = worker->loading;
     bzd_mutex_acquire(&loading->mutex);

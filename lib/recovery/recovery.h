@@ -22,7 +22,7 @@ struct bzd_recovery_request {
     const blitzdb_env *env;
     const struct bzd_logger *logger;
     const char *dir;
-    bool is_new;                /**< the directory was made for this */
+    bool is_new;                /**< The directory was created by this open. */
     uint32_t flags;             /**< ::blitzdb_open_flags */
     uint64_t log_segment_bytes; /**< of the writer that goes on */
     uint32_t threads;           /**< that load, this one included; at least 1 */

@@ -24,7 +24,7 @@ struct bzd_backup {
     const blitzdb_env *env;
     const char *dir;         /**< borrowed */
     blitzdb_file *lock_file; /**< NULL: not begun */
-    bool is_new;             /**< the directory was made for this */
+    bool is_new;             /**< The directory was created for this backup. */
     bool published;
 };
 

@@ -24,7 +24,7 @@ void bzd_checkpoint_deinit(struct bzd_checkpoint *checkpoint) {
     bzd_pace_deinit(&checkpoint->pace);
 }
 
-/** Between two writes; the log of a database without one is off unless the window is open. */
+/** Changes the state of the window between two writes. A database without a log of its own stops logging. */
 static void set_window(struct bzd_checkpoint *checkpoint, enum bzd_window window) {
     bzd_store_write_acquire_all(checkpoint->store);
     checkpoint->window = window;
@@ -80,7 +80,7 @@ static blitzdb_status begin_log(struct attempt *attempt, blitzdb_error *error) {
     return status;
 }
 
-/** Every shard is locked. */
+/** Records that the window has opened. Every shard is locked. */
 static void note_opening(struct attempt *attempt) {
     attempt->checkpoint->window = BZD_WINDOW_OPEN;
     attempt->checkpoint->windows++;
@@ -357,7 +357,10 @@ static blitzdb_status make_backup(struct attempt *attempt, blitzdb_error *error)
     return status == BLITZDB_OK ? publish_backup(attempt, error) : status;
 }
 
-/** Gives a feed the snapshot and the log behind it: a group at least, to which later ones are linked. */
+/**
+ * Sends the snapshot and the log of its window to a feed. It sends at least one WAL group, to which later
+ * ones link.
+ */
 static blitzdb_status make_stream(struct attempt *attempt, blitzdb_error *error) {
     struct bzd_log *log = attempt->checkpoint->log;
     struct bzd_feed *feed = attempt->request->feed;
@@ -374,7 +377,7 @@ static blitzdb_status make_stream(struct attempt *attempt, blitzdb_error *error)
     return bzd_error_complete(error, status);
 }
 
-/** Gives a feed the snapshot, and the position at which it is complete. */
+/** Sends the snapshot to a feed, with the log position at which it becomes consistent. */
 static blitzdb_status make_consensus_snapshot(struct attempt *attempt, blitzdb_error *error) {
     const struct bzd_checkpoint_request *request = attempt->request;
     bzd_store_write_acquire_all(attempt->checkpoint->store);

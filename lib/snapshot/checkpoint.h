@@ -34,11 +34,11 @@ enum bzd_checkpoint_state {
     BZD_CHECKPOINT_CANCELED, /**< runs, and is to end soon */
 };
 
-/** Where a record that is appended now stands, seen from the snapshot that is being written. */
+/** How a record that is appended now relates to the snapshot that is being written. */
 enum bzd_window {
-    BZD_WINDOW_CLOSED,  /**< whenever it is replayed, all keys are as they are now */
-    BZD_WINDOW_OPENING, /**< replay may begin right before it */
-    BZD_WINDOW_OPEN,    /**< replay begins where the window opened, and keys may be in a later state */
+    BZD_WINDOW_CLOSED,  /**< Whenever the record is replayed, all keys are as they are now. */
+    BZD_WINDOW_OPENING, /**< A replay may begin right before the record. */
+    BZD_WINDOW_OPEN,    /**< A replay begins where the window opened, and keys may be in a later state. */
 };
 
 /** How far the running snapshot has come; the totals are estimates. */
@@ -57,9 +57,11 @@ struct bzd_checkpoint {
     const char *dir;  /**< NULL: memory only */
     bool window_only; /**< the log runs only while a snapshot is written */
     bool *logging;    /**< the database's switch, guarded by all shards' write locks */
-    /* guarded by all shards' write locks; read under any lock of one */
+    /*
+     * These fields are guarded by the write locks of all shards, and may be read under any lock of any shard.
+     */
     enum bzd_window window;
-    uint64_t windows; /**< opened so far; a change of role and a clear count, too */
+    uint64_t windows; /**< the windows opened so far; a change of role and a clear also count */
     /* used by the snapshot that runs */
     struct bzd_manifest manifest; /**< as last published */
     uint64_t serial; /**< of the last attempt; never used again, as an unsynced MANIFEST may name it */
@@ -89,9 +91,15 @@ struct bzd_checkpoint_request {
     const char *dir; /**< absolute path of another directory; NULL: the database's own, which it has */
     void (*pause)(void *user); /**< called between two short pieces of work, without a lock; NULL: none */
     void *user;
-    struct bzd_feed *feed; /**< takes snapshot and window in place of a directory; the database has a log */
-    /* Of an agreed log, whose window the feed does not get: these tell where it is, or refuse, while every
-     * shard is locked. */
+    /**
+     * If set, this gets the snapshot and the log of its window instead of a directory. The database must have
+     * a log.
+     */
+    struct bzd_feed *feed;
+    /*
+     * In consensus mode the feed does not get the log of the window. These callbacks return the log's
+     * position instead, or refuse. Every shard is locked when they are called.
+     */
     blitzdb_status (*open_window)(void *user, uint64_t *position_out);
     blitzdb_status (*close_window)(void *user, uint64_t *position_out);
 };
@@ -117,7 +125,7 @@ static inline bool bzd_checkpoint_is_running(const struct bzd_checkpoint *checkp
     return atomic_load_explicit(&checkpoint->state, memory_order_acquire) != BZD_CHECKPOINT_IDLE;
 }
 
-/** Changes by callers that the last snapshot in the own directory may not hold. */
+/** Returns the number of changes by callers that the last snapshot in the database's directory may lack. */
 uint64_t bzd_checkpoint_changes_since(const struct bzd_checkpoint *checkpoint);
 /** Bytes of log that a recovery would read now. The database has a log. */
 uint64_t bzd_checkpoint_log_bytes(const struct bzd_checkpoint *checkpoint);

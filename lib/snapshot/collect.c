@@ -72,7 +72,7 @@ static void visit(void *user, bzd_ref ref) {
         walk->status = add_entry(walk, &entry);
 }
 
-/** Adds the entries of a few buckets; returns where to go on, 0: nowhere. */
+/** Adds the entries of a few buckets. Returns the cursor at which to continue, or 0 at the end. */
 static uint64_t add_buckets(struct walk *walk, uint64_t cursor) {
     const struct bzd_buffer *block = &walk->writer->block;
     size_t enough = block->size + BYTES_AT_ONCE;
@@ -93,7 +93,7 @@ static void end_piece(struct walk *walk) {
         walk->status = walk->pause(walk->user, walk->error);
 }
 
-/** Writes the first of those that wait, unless something has failed, and lets it go. */
+/** Writes the first waiting collection, unless an error has occurred, and releases it. */
 static void add_frozen(struct walk *walk) {
     struct frozen *frozen = walk->waiting;
     for (uint64_t rank = 0; walk->status == BLITZDB_OK && rank < bzd_value_count(&frozen->value);) {
@@ -110,7 +110,7 @@ static void add_frozen(struct walk *walk) {
     bzd_free(walk->edits.env, frozen);
 }
 
-/** Writes the entries that copies have frozen in the shard which the walk has just finished. */
+/** Writes the saved sources of copies in the shard that the walk has just finished. */
 static void add_copy_sources(struct walk *walk) {
     struct bzd_copy_source *source = bzd_copy_sources_take(walk->sources, walk->shard);
     for (; source != NULL; source = bzd_copy_sources_release(walk->sources, walk->shard, source)) {
@@ -141,7 +141,7 @@ static void add_partition(struct walk *walk) {
     uint64_t cursor = 0;
     if (walk->partition->keyspace != 0 &&
         !atomic_load_explicit(&walk->partition->is_used, memory_order_relaxed))
-        return; /* Whatever it gets from now on is in the log. */
+        return; /* Any key that the partition gets from now on is in the log. */
     do {
         cursor = add_buckets(walk, cursor);
         while (walk->waiting != NULL)

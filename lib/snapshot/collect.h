@@ -1,8 +1,8 @@
 /**
  * @file
- * @brief From the store to a snapshot's records: every entry, under short read locks.
+ * @brief Turns every entry of the store into records of a snapshot, under short read locks.
  *
- * A large collection is frozen under the lock, and written in parts without it.
+ * For a large collection it takes a read view under the lock, and writes it in parts without the lock.
  */
 #ifndef BZD_COLLECT_H
 #define BZD_COLLECT_H
@@ -11,11 +11,15 @@
 #include "snapshot/snapshot_writer.h"
 #include "store/store.h"
 
-/** Called between two short pieces of work, without a lock; anything but OK ends the snapshot. */
+/**
+ * A callback that runs between two short pieces of work, without a lock. Any status but OK ends the snapshot.
+ */
 typedef blitzdb_status (*bzd_collect_pause_fn)(void *user, blitzdb_error *error);
 
-/** Adds all attachments and entries, and has full blocks written on the way. `sources` and `pause` may be
- * NULL. */
+/**
+ * Adds all attachments and entries to a snapshot, and writes blocks as they fill up. `sources` and `pause`
+ * may be NULL.
+ */
 blitzdb_status bzd_collect(struct bzd_snapshot_writer *writer, struct bzd_store *store,
                            struct bzd_copy_sources *sources, bzd_collect_pause_fn pause, void *user,
                            blitzdb_error *error);

@@ -2,7 +2,10 @@
 
 #include "base/alloc.h"
 
-/* Frozen values may outlive their keys. They may take this much, and a quarter of the size of the data. */
+/*
+ * Saved values may outlive their keys. They may take this much memory, plus a quarter of the size of the
+ * data.
+ */
 enum { ROOM_BYTES_MIN = 16 << 20 };
 
 void bzd_copy_sources_begin(struct bzd_copy_sources *sources, struct bzd_store *store) {

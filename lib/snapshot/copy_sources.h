@@ -4,8 +4,8 @@
  *
  * A COPY record names its source instead of repeating the value, so a replay needs the source as it was at
  * the copy. A fuzzy snapshot may reach that key later, when it has changed or gone. The first copy of a key
- * therefore freezes its entry, and the snapshot writes the frozen entry in the place of the one in the table.
- * The snapshot then has every source as of its first copy or earlier, and the log leads from there.
+ * therefore saves its entry, and the snapshot writes the saved entry instead of the one in the table. The
+ * snapshot then has every source as of its first copy or earlier, and the log leads from there.
  *
  * The list of a shard is guarded by the shard's lock. Only the snapshot changes it under the read lock.
  */
@@ -15,7 +15,7 @@
 #include "store/store.h"
 
 struct bzd_copy_source {
-    struct bzd_watch name; /**< by which its shard finds it */
+    struct bzd_watch name; /**< its node in the shard's hash table of sources */
     struct bzd_copy_source *next;
     uint64_t bytes;
     uint8_t entry[]; /**< a copy of the entry, and one more owner of its value */
@@ -23,7 +23,7 @@ struct bzd_copy_source {
 
 struct bzd_copy_sources {
     struct bzd_store *store;
-    _Atomic int64_t room_bytes; /**< for more frozen values; the last one may exceed it */
+    _Atomic int64_t room_bytes; /**< the room for more saved values; the last one may exceed it */
     struct bzd_shard_sources {
         struct bzd_copy_source *first;
         struct bzd_watchers *names;
@@ -36,7 +36,7 @@ void bzd_copy_sources_begin(struct bzd_copy_sources *sources, struct bzd_store *
 /** Releases what a snapshot that failed has left. No copy is being made. */
 void bzd_copy_sources_end(struct bzd_copy_sources *sources);
 
-/** Returns false while the frozen values take too much memory. Needs no lock. */
+/** Returns false while the saved values take too much memory. It needs no lock. */
 static inline bool bzd_copy_sources_have_room(const struct bzd_copy_sources *sources) {
     return atomic_load_explicit(&sources->room_bytes, memory_order_relaxed) > 0;
 }
@@ -44,7 +44,7 @@ static inline bool bzd_copy_sources_have_room(const struct bzd_copy_sources *sou
 /** Returns true if the snapshot will no longer read this entry from the table of its shard. */
 bool bzd_copy_sources_cover(const struct bzd_copy_sources *sources, const struct bzd_shard *shard,
                             const uint8_t *entry);
-/** Freezes an entry of a table that is not covered yet. NO_MEMORY. */
+/** Saves an entry of a table that is not covered yet. It may return NO_MEMORY. */
 blitzdb_status bzd_copy_sources_add(struct bzd_copy_sources *sources, struct bzd_shard *shard, bzd_ref ref);
 
 /** Notes that the snapshot has passed a shard, which is not locked, and hands out its sources as a list. */

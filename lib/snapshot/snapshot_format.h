@@ -48,7 +48,7 @@
 #define BZD_SNAPSHOT_NAME_PREFIX "snapshot-"
 
 enum {
-    BZD_SNAPSHOT_VERSION = 7, /* the newest */
+    BZD_SNAPSHOT_VERSION = 7, /* the newest format */
     BZD_SNAPSHOT_HEADER_SIZE = 64,
     BZD_SNAPSHOT_BLOCK_HEADER_SIZE = 16,
     BZD_SNAPSHOT_BLOCK_SIZE = 1 << 20,

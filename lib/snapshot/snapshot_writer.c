@@ -161,7 +161,7 @@ blitzdb_status bzd_snapshot_writer_finish(struct bzd_snapshot_writer *writer, ui
                                           blitzdb_error *error) {
     if (writer->feed != NULL)
         return feed_blocks(writer);
-    uint8_t format[4]; /* known only now; no checksum covers it */
+    uint8_t format[4]; /* The format is known only now. No checksum covers it. */
     bzd_put_u32(format, writer->format);
     blitzdb_status status = write_blocks(writer, error);
     if (status == BLITZDB_OK && writer->format > 1)

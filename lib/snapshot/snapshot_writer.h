@@ -40,11 +40,11 @@ struct bzd_snapshot_info {
 struct bzd_snapshot_writer {
     struct bzd_snapshot_info info;
     struct bzd_temporary file;
-    struct bzd_feed *feed;   /**< takes the blocks in place of the file; NULL: none */
+    struct bzd_feed *feed;   /**< receives the blocks instead of the file, or is NULL */
     struct bzd_buffer block; /**< blocks that were not written yet */
     size_t last_block;       /**< where in `block` the header of the last one is */
-    uint32_t format;         /**< the oldest that has all its records */
-    uint64_t entries;        /**< records that give a key */
+    uint32_t format;         /**< the oldest format that has all its records */
+    uint64_t entries;        /**< the records that create a key */
     uint64_t snapshot_id;
     uint64_t offset;        /**< in the file, where `block` goes */
     uint64_t synced;        /**< the file is on disk up to here */
@@ -56,7 +56,10 @@ struct bzd_snapshot_writer {
 blitzdb_status bzd_snapshot_writer_begin(struct bzd_snapshot_writer *writer, const blitzdb_env *env,
                                          const char *dir, const struct bzd_snapshot_info *info,
                                          blitzdb_error *error);
-/** Begins one that has no file: its blocks are frames of a feed. The log and the END are the caller's. */
+/**
+ * Begins a snapshot whose blocks become frames of a feed instead of a file. The caller sends the log and the
+ * END frame.
+ */
 blitzdb_status bzd_snapshot_writer_begin_feed(struct bzd_snapshot_writer *writer, struct bzd_feed *feed,
                                               const struct bzd_snapshot_info *info);
 /** Appends a record to the current block. Memory only, no I/O: callable under a lock. */

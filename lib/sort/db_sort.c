@@ -1,6 +1,6 @@
 /**
- * Sorts a collection: copies its elements from a frozen view, gives each a weight, sorts the copies, and
- * looks up the patterns of the results.
+ * Sorts a collection: copies its elements from a read view, gives each a weight, sorts the copies, and looks
+ * up the patterns of the results.
  */
 #include <stdlib.h>
 
@@ -11,7 +11,7 @@
 
 /** The copy of an element. */
 struct sort_item {
-    size_t offset; /**< in the bytes; a weight that is compared as bytes follows the element */
+    size_t offset; /**< The offset in `bytes`. A weight that is compared as bytes follows the element. */
     uint32_t size;
     int32_t weight_size; /**< -1 if there is no such weight */
     double score;
@@ -23,10 +23,10 @@ struct sorter {
     blitzdb_element_fn see;
     void *user;
     blitzdb_outcome *outcome_out;
-    /* Each run changes the rest in a copy of its own. */
+    /* Each run changes the following fields in its own copy of this structure. */
     bool is_alpha, is_descending, keeps_order;
     blitzdb_status status;
-    struct bzd_buffer bytes; /**< of the items */
+    struct bzd_buffer bytes; /**< the bytes of the items */
     struct bzd_buffer key;   /**< the key that a pattern names */
     struct sort_item *items;
     size_t count;
@@ -41,9 +41,9 @@ static const char *star_in(const void *pattern, size_t size) {
 struct sort_lookup {
     blitzdb_element_fn see;
     void *user;
-    int result; /**< of `see` */
+    int result; /**< the result of `see` */
     bool is_found;
-    uint32_t type; /**< of the key */
+    uint32_t type; /**< the type of the key */
 };
 
 static void show_found(struct sort_lookup *lookup, const void *data, size_t size) {
@@ -93,7 +93,7 @@ static blitzdb_status read_key(struct sorter *sorter, struct bzd_slice pattern, 
                       lookup);
 }
 
-/** Shows what a pattern names, or NULL. Returns the result of `see`, or a status. */
+/** Passes the value that a pattern names, or NULL, to `see`. Returns the result of `see`, or a status. */
 static int look_up(struct sorter *sorter, struct bzd_slice pattern, struct bzd_slice name,
                    blitzdb_element_fn see, void *user) {
     struct sort_lookup lookup = {.see = see, .user = user};
@@ -249,7 +249,7 @@ static blitzdb_status select_and_deliver(struct sorter *sorter, blitzdb *source,
     return status == BLITZDB_OK ? deliver(sorter, first, count, list) : status;
 }
 
-/** Sorts the frozen value `sources[0]` into `list`, or for the caller if `list` is NULL. It may run twice. */
+/** Sorts the read view `sources[0]` into `list`, or for the caller if `list` is NULL. It may run twice. */
 static blitzdb_status sort_value(void *user, size_t source_count, blitzdb *const sources[], blitzdb *list) {
     struct sorter sorter = *(const struct sorter *)user;
     uint32_t type = BLITZDB_TYPE_NONE;

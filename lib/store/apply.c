@@ -8,7 +8,7 @@
 struct target {
     struct bzd_shard *shard;
     uint64_t hash;
-    bzd_ref ref; /**< 0: it is absent */
+    bzd_ref ref; /**< 0 if the key is absent */
 };
 
 static blitzdb_status put_entry(struct target target, const struct bzd_entry *entry) {
@@ -25,13 +25,13 @@ static blitzdb_status remove_entry(struct target target) {
     return BLITZDB_OK;
 }
 
-/** Returns the entry that gives the key of a record a string, or the anchor of a collection. */
+/** Returns an entry for the record's key that holds a string or the anchor of a collection. */
 static struct bzd_entry entry_of(const struct bzd_record *record, struct bzd_slice value,
                                  unsigned collection) {
     return (struct bzd_entry){record->keyspace, record->key, value, record->expire_at_ms, collection, NULL};
 }
 
-/** Gives the key of a record a collection, or removes it for an empty one. */
+/** Stores a collection under the record's key, or removes the key if the collection is empty. */
 static blitzdb_status put_value(struct target target, const struct bzd_record *record,
                                 const struct bzd_value *value) {
     uint8_t anchor[BZD_ANCHOR_SIZE_MAX];
@@ -63,7 +63,7 @@ static blitzdb_status edit(struct target target, const struct bzd_record *record
     struct bzd_value value;
     bzd_shard_value(target.shard, target.ref, &value);
     if (value.type->number != record->collection || value.version != record->version)
-        return BLITZDB_OK; /* the snapshot has seen the key later */
+        return BLITZDB_OK; /* The snapshot has a later state of the key. */
     bzd_ref edited = bzd_shard_begin_edit(target.shard, target.ref);
     if (edited == 0)
         return BLITZDB_NO_MEMORY;
@@ -105,7 +105,7 @@ static blitzdb_status put_ranges(struct bzd_shard *shard, uint64_t hash, const s
         const struct target target = target_of(shard, hash, record);
         struct bzd_entry entry = {.keyspace = record->keyspace, .key = record->key};
         if (!is_new && (target.ref == 0 || !bzd_entry_is_string(bzd_arena_at(shard->arena, target.ref))))
-            break; /* the snapshot has seen the key later */
+            break; /* The snapshot has a later state of the key. */
         if (!is_new)
             bzd_entry_decode(bzd_arena_at(shard->arena, target.ref), &entry);
         status = put_range(target, &entry, patch);
@@ -124,12 +124,12 @@ blitzdb_status bzd_store_apply_to_shard(struct bzd_shard *shard, uint64_t hash,
     }
     if (record->type == BZD_RECORD_MAKE)
         return make(target, record);
-    if (target.ref == 0 || record->type == BZD_RECORD_DEL) /* the others do nothing to an absent key */
+    if (target.ref == 0 || record->type == BZD_RECORD_DEL) /* Other records do nothing to an absent key. */
         return remove_entry(target);
     return record->type == BZD_RECORD_EDIT ? edit(target, record) : put_expiry(target, record->expire_at_ms);
 }
 
-/** Applies a record to its key, or gives the key an entry in its name. */
+/** Applies a record to its key or, if `entry` is not NULL, stores that entry under the record's key. */
 static blitzdb_status apply_to_key(struct bzd_store *store, const struct bzd_record *record,
                                    const struct bzd_entry *entry, bool locks) {
     uint64_t hash = bzd_store_hash(store, record->keyspace, record->key);
@@ -146,7 +146,7 @@ static blitzdb_status apply_to_key(struct bzd_store *store, const struct bzd_rec
     return status;
 }
 
-/* -- Large collections. What they are made of is missing only where damage was left out. -------------- */
+/* -- Large collections. Their parts or sources are missing only if a salvage has skipped damage. ----- */
 
 static blitzdb_status remove_key(struct bzd_store *store, const struct bzd_record *record, bool locks) {
     const struct bzd_record removal = {
@@ -154,7 +154,7 @@ static blitzdb_status remove_key(struct bzd_store *store, const struct bzd_recor
     return apply_to_key(store, &removal, NULL, locks);
 }
 
-/** Where the parts with a number are, or would be, in the list. */
+/** Returns the link to the parts with this number, or the link at the end of the list. */
 static struct bzd_parts **parts_link(struct bzd_store *store, uint64_t number) {
     struct bzd_parts **link = &store->parts;
     while (*link != NULL && (*link)->number != number)
@@ -197,7 +197,10 @@ static blitzdb_status adopt(struct bzd_store *store, const struct bzd_record *re
     return status;
 }
 
-/** Stands in the log only, and nobody else applies anything meanwhile. */
+/**
+ * Applies a COPY or COPY_STRING. These occur only in the log, where no other thread applies records
+ * meanwhile.
+ */
 static blitzdb_status copy(struct bzd_store *store, const struct bzd_record *record, bool locks) {
     unsigned keyspace = (unsigned)record->number;
     uint64_t hash = bzd_store_hash(store, keyspace, record->value);
@@ -238,7 +241,9 @@ static blitzdb_status apply_to_all(struct bzd_store *store, const struct bzd_rec
     return BLITZDB_OK;
 }
 
-/** Takes no lock: where attachments are read meanwhile, the caller has all. */
+/**
+ * Applies an ATTACH without locking. If other threads may read attachments, the caller has locked all shards.
+ */
 static blitzdb_status attach(struct bzd_store *store, const struct bzd_record *record) {
     struct bzd_attachment *attachment = bzd_attachment_create(store->env, record);
     if (attachment == NULL)

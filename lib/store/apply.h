@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief From records back to data: what recovery, salvage and copies do with each. No clock, no chance, no
+ * @brief Applies records to the store, for recovery, salvage and replicas. It uses no clock, randomness or
  * log.
  */
 #ifndef BZD_APPLY_H
@@ -8,15 +8,20 @@
 
 #include "store/store.h"
 
-/** Applies a record as it was logged, taking the locks it needs. Those that are not about one key alone come
- * from one thread at a time, in their order. Fails with NO_MEMORY, or with CORRUPT where its map cannot be.
+/**
+ * Applies a record and takes the locks that it needs. Records that depend on more than their own key must be
+ * applied in order, by one thread at a time. Returns NO_MEMORY, or CORRUPT for an invalid keyspace map.
  */
 blitzdb_status bzd_store_apply(struct bzd_store *store, const struct bzd_record *record);
-/** The same while the caller has locked every shard for writing; the caller frees what the heap has dropped
- * and what a flush has detached. */
+/**
+ * Applies a record while the caller has locked every shard for writing. The caller frees what the heap has
+ * dropped and what a flush has detached.
+ */
 blitzdb_status bzd_store_apply_locked(struct bzd_store *store, const struct bzd_record *record);
-/** Applies a record about one key alone to its shard, which is locked for writing by the caller and has room
- * for an insert. The table is not resized: bzd_shard_maintain() follows. */
+/**
+ * Applies a record that depends only on its own key. The caller has locked the shard for writing and reserved
+ * room for an insert, and calls bzd_shard_maintain() afterwards to resize the table.
+ */
 blitzdb_status bzd_store_apply_to_shard(struct bzd_shard *shard, uint64_t hash,
                                         const struct bzd_record *record);
 

@@ -1,8 +1,8 @@
 /**
  * @file
- * @brief The attachments of a store: a short list, each kept as the record that makes it.
+ * @brief The attachments of a store: a short list of named values, each stored as the record that creates it.
  *
- * The list changes under the write locks of all shards, and is read under any lock of one.
+ * The list changes under the write locks of all shards, and may be read under any lock of any shard.
  */
 #ifndef BZD_ATTACHMENT_H
 #define BZD_ATTACHMENT_H
@@ -11,20 +11,25 @@
 
 struct bzd_attachment {
     struct bzd_attachment *next;
-    struct bzd_record record; /**< its key is the name */
+    struct bzd_record record; /**< Its key is the name of the attachment. */
     uint8_t bytes[];
 };
 
-/** A copy of an ATTACH record, for bzd_attachment_put() or bzd_free(). NULL: no memory. */
+/**
+ * Copies an ATTACH record, or returns NULL if there is no memory. Pass the copy to bzd_attachment_put() or
+ * bzd_free().
+ */
 struct bzd_attachment *bzd_attachment_create(const blitzdb_env *env, const struct bzd_record *record);
 
-/** Where the one with a name is, or would be, in a list. */
+/** Returns the link to the attachment with this name, or the link at the end of the list. */
 struct bzd_attachment **bzd_attachment_link(struct bzd_attachment **list, struct bzd_slice name);
 
-/** Frees what a link points to, if anything. */
+/** Removes and frees the attachment that a link points to, if there is one. */
 void bzd_attachment_drop(const blitzdb_env *env, struct bzd_attachment **link);
 
-/** Gives it to a list in place of the one with its name; an empty one only removes that. */
+/**
+ * Adds an attachment to a list, replacing any of the same name. An empty attachment only removes the old one.
+ */
 void bzd_attachment_put(const blitzdb_env *env, struct bzd_attachment **list,
                         struct bzd_attachment *attachment);
 

@@ -27,7 +27,7 @@ struct bzd_deadlines {
     int64_t *nodes;       /**< 2 * `range_count` times, of which the first is unused */
     int64_t single[2];    /**< the nodes while there is one range */
     uint32_t range_count; /**< a power of two, and at most the number of buckets unless it is 1 */
-    uint32_t unchecked;   /**< The last ranges, so many of them, got their times from larger ranges. */
+    uint32_t unchecked;   /**< This many ranges at the end have inherited their times from larger ranges. */
     uint32_t additions;   /**< Counts deadlines since the nodes were allocated, up to `range_count`. */
 };
 

@@ -3,7 +3,7 @@
 #include "base/alloc.h"
 
 enum {
-    FEW_KEYS = 256,         /* are removed one by one, under the locks */
+    FEW_KEYS = 256,         /* Up to this many keys are removed one by one, under the locks. */
     BUCKETS_PER_PIECE = 16, /* about a hundred entries */
     BYTES_PER_PIECE = 1 << 20,
 };
@@ -11,13 +11,13 @@ enum {
 /** A table that belongs to no partition any more, or a tree. Buckets are freed from the last to the first. */
 struct bzd_detached {
     struct bzd_detached *next;
-    bzd_free_tree_fn free_tree; /**< NULL: this is a table */
+    bzd_free_tree_fn free_tree; /**< NULL for a table */
     uint64_t root;
     struct bzd_shard *shard;
     struct bzd_table table;
     struct bzd_deadlines deadlines[BZD_DEADLINE_KINDS];
     uint32_t buckets_left;
-    uint64_t counted_bytes; /**< of the tree, or of the table and its indexes of deadlines */
+    uint64_t counted_bytes; /**< the memory of the tree, or of the table and its indexes of deadlines */
 };
 
 void bzd_flush_splice(struct bzd_detached_list *to, struct bzd_detached_list *from) {

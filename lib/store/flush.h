@@ -18,18 +18,21 @@
  * writing. */
 void bzd_flush_detach(struct bzd_store *store, unsigned keyspace);
 
-/** Frees some nodes of a tree that nobody else uses. Returns the root of the rest, or 0 if nothing is left.
+/**
+ * Frees some nodes of a tree that is no longer in use. Returns the root of the rest, or 0 if nothing is left.
  */
 typedef uint64_t (*bzd_free_tree_fn)(struct bzd_store *store, uint64_t root);
 
-/** Has a tree of an index or of ordered keys freed like a detached table. Its `bytes` count as those of
- * tables until then. Returns false if there is no memory for that: the tree then stays the caller's. */
+/**
+ * Queues a tree of an index or of ordered keys to be freed like a detached table. Until then its `bytes`
+ * count as bytes of tables. Returns false if there is no memory, and the tree then stays the caller's.
+ */
 bool bzd_flush_detach_tree(struct bzd_store *store, bzd_free_tree_fn free_piece, uint64_t root,
                            uint64_t bytes);
 
 /** Moves the detached tables of one list to the end of another. */
 void bzd_flush_splice(struct bzd_detached_list *to, struct bzd_detached_list *from);
-/** Lets the tables of a list be freed, and empties the list. Nobody reads their entries any more. */
+/** Queues the tables of a list to be freed, and empties the list. No thread reads their entries any more. */
 void bzd_flush_enqueue(struct bzd_store *store, struct bzd_detached_list *tables);
 
 /** Returns true if detached tables wait to be freed. It needs no lock. */

@@ -1,7 +1,8 @@
 /**
  * @file
- * @brief What the store calls of its followers (observer.h). The shard is locked for writing; in a flush,
- * all.
+ * @brief The callbacks through which the store informs its observers (observer.h).
+ *
+ * Unless a callback says otherwise, the shard is locked for writing. During a flush all shards are.
  */
 #ifndef BZD_HOOKS_H
 #define BZD_HOOKS_H
@@ -15,7 +16,7 @@ struct bzd_patch;
 struct bzd_shard;
 struct bzd_txn;
 
-/** Stands for every stored keyspace in a flush. */
+/** In a flush, this value means every stored keyspace. */
 enum { BZD_ALL_KEYSPACES = BLITZDB_KEYSPACES_MAX };
 
 /** Tables that a flush has detached (flush.h). The list is empty if `first` is NULL. */
@@ -23,60 +24,79 @@ struct bzd_detached_list {
     struct bzd_detached *first, *last;
 };
 
-/** Follows keys. It is not told when a value changes in place, which leaves the key's expiry as it is. */
+/**
+ * An observer of keys. It is not told when a value changes in place, which leaves the key's expiry as it is.
+ */
 struct bzd_observer {
-    /** A key had the bytes `before` (NULL: it is new), and has the entry `after` now (0: it is gone). */
+    /**
+     * Reports that the entry `before` (NULL for a new key) is replaced by the entry `after` (0 for a removed
+     * key).
+     */
     void (*change)(struct bzd_observer *observer, struct bzd_shard *shard, const uint8_t *before,
                    bzd_ref after);
-    /** A stored keyspace, or all of them, is about to be emptied. Its keys may still be told as gone. */
+    /**
+     * Reports that a stored keyspace, or all of them, is about to be emptied. Its keys may still be reported
+     * as removed.
+     */
     void (*flush)(struct bzd_observer *observer, unsigned keyspace);
-    /** By stored keyspace: it has found that nothing there can expire. A deadline of an element clears it. */
+    /**
+     * For each stored keyspace, true if the observer has found that nothing there can expire. A deadline of
+     * an element clears the flag.
+     */
     _Atomic bool has_no_deadlines[BLITZDB_KEYSPACES_MAX];
 };
 
-/** What has become of an entry that was to leave its table. */
+/** What the store must do with an entry that is being replaced or removed. */
 enum bzd_disposal {
     BZD_DISPOSAL_FREE,
-    BZD_DISPOSAL_RETIRE,    /**< somebody may read it: it is to be retired */
-    BZD_DISPOSAL_EXCHANGED, /**< it stays, having exchanged its bytes with the one that was to come */
+    BZD_DISPOSAL_RETIRE,    /**< A query may be reading it, so it must be retired. */
+    BZD_DISPOSAL_EXCHANGED, /**< It stays in the table, and has exchanged its bytes with the new entry. */
 };
 
-/** Follows values, and reads them without the lock of their shard: only the guard changes in place what it
- * covers. */
+/**
+ * The guard is the observer of values, and is implemented by the secondary indexes. It reads values without
+ * their shard's lock, so only the guard itself may change a value that it covers in place.
+ */
 struct bzd_guard {
-    /** Of a ::blitzdb_type; with 0, whether a value of any type might have a unique field. */
+    /**
+     * Returns true if the guard covers a value of this ::blitzdb_type under the key. With type 0, it returns
+     * true if a value of any type might have a unique field.
+     */
     bool (*covers)(const struct bzd_guard *guard, unsigned keyspace, struct bzd_slice key, unsigned type);
-    /** One of the entries may be 0. */
+    /** Reports that one entry replaces another. One of the two references may be 0. */
     enum bzd_disposal (*change)(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref old_ref,
                                 bzd_ref new_ref, bool may_exchange);
     /** Does bzd_string_blob_rewrite() on the private blob of a covered entry. Unless it `must`, it returns
-     * false and does nothing if somebody may be reading the entry, or if a unique field would change. */
+     * false and does nothing if a query may be reading the entry, or if a unique field would change. */
     bool (*rewrite)(struct bzd_guard *guard, struct bzd_shard *shard, const uint8_t *entry,
                     const struct bzd_patch *patch, size_t size, bool must);
-    /** Takes over an entry that has left its table, and frees it when nobody reads it any more. */
+    /** Takes over an entry that has left its table, and frees it when no query reads it any more. */
     void (*retire)(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref ref, bzd_ref new_ref);
-    /** As a follower's. */
+    /** Works like the `flush` of an observer of keys. */
     void (*flush)(struct bzd_guard *guard, unsigned keyspace);
-    /** Takes over the tables of a list if their entries, which have so many bytes, are still being read. */
+    /** Takes over the tables of a list if their entries, which take `entry_bytes`, are still being read. */
     void (*retire_tables)(struct bzd_guard *guard, struct bzd_detached_list *tables, uint64_t entry_bytes);
-    /** Whether a transaction may be published. May set its `held_guard`, or that of its section. */
+    /**
+     * Checks whether a transaction may be published. It may set the `held_guard` of the transaction or its
+     * section.
+     */
     blitzdb_status (*admit)(struct bzd_guard *guard, struct bzd_txn *txn);
-    /** Lets other writers go on that a held guard has kept waiting. No shard is locked. */
+    /** Wakes the writers that have waited for a held guard. No shard is locked. */
     void (*release)(struct bzd_guard *guard);
-    /** A round of upkeep; returns whether there is more to do. No shard is locked. */
+    /** Does a round of maintenance, and returns true if there is more to do. No shard is locked. */
     bool (*work)(struct bzd_guard *guard);
-    /** While this is held for writing and there are no `readers`, the pages of covered values may move. */
+    /** The pages of covered values may move while this lock is held for writing and `readers` is 0. */
     struct bzd_rwlock *lock;
     uint32_t readers;
 };
 
-/** Each may be NULL. Changes under the write locks of all shards. */
+/** The observers of a store, each of which may be NULL. They change under the write locks of all shards. */
 struct bzd_observers {
     struct bzd_observer *order;
     struct bzd_guard *guard;
-    /* by stored keyspace: whether it concerns them */
+    /* For each stored keyspace, these flags say whether it concerns the observer. */
     _Atomic bool
-        is_ordered[BLITZDB_KEYSPACES_MAX]; /**< changes at any time, before the shards are gone through */
+        is_ordered[BLITZDB_KEYSPACES_MAX]; /**< It may change at any time, before the shards are scanned. */
     bool is_guarded[BLITZDB_KEYSPACES_MAX];
 };
 

@@ -18,8 +18,10 @@
 
 /** One stored keyspace. It lives until the database is closed. */
 struct bzd_keyspace {
-    _Atomic uint32_t *slot_counts;              /**< keys by hash slot; NULL: they are not counted */
-    struct bzd_partition *_Atomic partitions[]; /**< by shard; NULL: it never had a key there */
+    /** The number of keys in each hash slot, or NULL if they are not counted. */
+    _Atomic uint32_t *slot_counts;
+    /** Indexed by shard; NULL if the keyspace never had a key there. */
+    struct bzd_partition *_Atomic partitions[];
 };
 
 struct bzd_keyspaces {
@@ -27,16 +29,18 @@ struct bzd_keyspaces {
     const blitzdb_env *env;
     uint32_t shard_count;
     bool counts_slots;
-    struct bzd_partition none; /**< This empty one stands for all that do not exist. Nobody writes it. */
+    /** This empty partition represents all that do not exist. It is never written. */
+    struct bzd_partition none;
     /* changed under all write locks */
     _Atomic uint64_t version;
     unsigned map_end; /**< From here on, every number means itself. */
-    /* Each has the other number XOR its own index, so that zeros are the identity. */
+    /* Each element is the mapped number XOR its own index, so that all zeros are the identity map. */
     _Atomic uint16_t to_stored[BLITZDB_KEYSPACES_MAX];
     uint16_t to_selected[BLITZDB_KEYSPACES_MAX];
     /* atomic */
-    _Atomic uint32_t end;                                    /**< No keyspace from this one on has existed. */
-    struct bzd_keyspace *_Atomic all[BLITZDB_KEYSPACES_MAX]; /**< by stored number; NULL: never used */
+    _Atomic uint32_t end; /**< No keyspace from this one on has existed. */
+    /** Indexed by stored number; NULL if the keyspace was never used. */
+    struct bzd_keyspace *_Atomic all[BLITZDB_KEYSPACES_MAX];
 };
 
 /** Every selected keyspace is stored under its own number, in the form of a MAP record. */

@@ -8,7 +8,7 @@ void bzd_observer_acquire_for(struct bzd_observer_lock *lock, const struct bzd_s
                           memory_order_relaxed);
 }
 
-/** Forgets the touched shards that no writer has; returns the lock of another one, NULL: there is none. */
+/** Forgets the touched shards that no writer holds. Returns the lock of one that a writer holds, or NULL. */
 static struct bzd_rwlock *find_unsettled(struct bzd_observer_lock *lock) {
     for (uint32_t word = 0; word * 64 < lock->store->shard_count; word++)
         for (uint64_t bits = atomic_load(&lock->touched[word]); bits != 0;) {
@@ -22,7 +22,7 @@ static struct bzd_rwlock *find_unsettled(struct bzd_observer_lock *lock) {
 }
 
 void bzd_observer_acquire_settled(struct bzd_observer_lock *lock, bool shares) {
-    enum { ATTEMPTS = 4 }; /* then all writers are stopped for a moment */
+    enum { ATTEMPTS = 4 }; /* After this many attempts, all writers are stopped for a moment. */
     void (*acquire)(struct bzd_rwlock *) = shares ? bzd_rwlock_read_acquire : bzd_rwlock_write_acquire;
     struct bzd_store *store = lock->store;
     for (unsigned i = 0; i < ATTEMPTS; i++) {

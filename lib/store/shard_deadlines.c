@@ -5,7 +5,7 @@ struct visit {
     const struct bzd_shard *shard;
     enum bzd_deadline_kind kind;
     int64_t now_ms;
-    int64_t earliest_ms; /**< of the entries that are not listed */
+    int64_t earliest_ms; /**< the earliest deadline of the entries that are not listed */
     struct bzd_due_entries *due;
 };
 

@@ -64,7 +64,8 @@ blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, u
     }
     for (; arenas < BZD_ARENAS && (status = bzd_arena_init(&store->arenas[arenas], env)) == BLITZDB_OK;
          arenas++) {
-        store->arenas[arenas].lender = &store->arenas[0]; /* one huge page is filled in part, not four */
+        /* This leaves only one huge page partly filled, instead of four. */
+        store->arenas[arenas].lender = &store->arenas[0];
         store->arenas[arenas].keeps_spare_runs = arenas >= BZD_ENTRY_ARENAS;
     }
     if (status == BLITZDB_OK)

@@ -17,11 +17,11 @@
 enum {
     BZD_SHARDS_MAX = 1024,
     BZD_SHARDS_DEFAULT = 128,
-    BZD_ENTRY_ARENAS = 4, /**< those of the heap follow */
+    BZD_ENTRY_ARENAS = 4, /**< The arenas of the heap follow these. */
     BZD_ARENAS = BZD_ENTRY_ARENAS + BZD_HEAP_ARENAS,
 };
 
-/** A collection that PART records have built, and that waits for its key. */
+/** A collection that PART records have built, and that waits for its ADOPT record. */
 struct bzd_parts {
     struct bzd_parts *next;
     uint64_t number;
@@ -34,25 +34,28 @@ struct bzd_store {
     struct bzd_hash_key hash_key;
     uint32_t shard_count;
     struct bzd_shard *shards;
-    struct bzd_shard **shard_at; /**< the address of each */
+    struct bzd_shard **shard_at; /**< the address of each shard */
     void *shards_memory;
     struct bzd_keyspaces keyspaces;
     struct bzd_arena arenas[BZD_ARENAS];
     struct bzd_heap heap;
-    struct bzd_parts *parts; /**< a list, while records are applied; see apply.h */
-    /* changes under all write locks */
+    struct bzd_parts *parts; /**< a list that is used while records are applied; see apply.h */
+    /* These fields change under the write locks of all shards. */
     struct bzd_attachment *attachments;
     struct bzd_observers observers;
     /* atomic; changes when a table grows or shrinks */
-    _Atomic uint64_t table_claim; /**< bytes of all tables and followers, and what tables are about to take */
+    /** The bytes of all tables and observers, plus what the tables are about to allocate. */
+    _Atomic uint64_t table_claim;
     _Atomic uint64_t observer_bytes;
-    _Atomic uint64_t retired_bytes; /**< kept for the guard's readers: no eviction would free them */
+    /** Memory that is kept for the guard's readers, which no eviction would free. */
+    _Atomic uint64_t retired_bytes;
     /** The tables that wait to be freed after a flush (flush.h). */
     struct {
         struct bzd_mutex mutex;
         struct bzd_detached_list queue; /**< guarded by `mutex`; lacks the tables that are being worked on */
         _Atomic uint64_t table_count;   /**< in the queue or being worked on */
-        _Atomic uint64_t table_bytes, keys; /**< of all detached tables, also of those that readers hold */
+        /** The sums over all detached tables, including those that readers hold. */
+        _Atomic uint64_t table_bytes, keys;
         _Atomic uint64_t freed_keys;
     } detached;
 };
@@ -64,7 +67,7 @@ struct bzd_shard_set {
 
 blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, uint32_t shard_count,
                               bool counts_slots);
-/** No detached table may be left: see bzd_flush_free_all(). */
+/** Frees the store. No detached table may be left; see bzd_flush_free_all(). */
 void bzd_store_deinit(struct bzd_store *store);
 
 /** Returns a number that changes whenever the keyspace map does. */
@@ -82,12 +85,12 @@ static inline uint64_t bzd_store_hash(const struct bzd_store *store, unsigned st
     return bzd_hash(&store->hash_key, stored_keyspace, key);
 }
 
-/** The bits of a hash that choose the shard. */
+/** Returns the bits of a hash that choose the shard. */
 static inline uint32_t bzd_shard_bits(uint64_t hash) {
     return (uint32_t)(hash >> 54);
 }
 
-/** How many of them tell the shards apart. */
+/** Returns how many of these bits the store needs to tell its shards apart. */
 static inline unsigned bzd_store_shard_bits(const struct bzd_store *store) {
     return (unsigned)__builtin_ctz(store->shard_count);
 }
@@ -96,14 +99,14 @@ static inline uint32_t bzd_store_shard_index(const struct bzd_store *store, uint
     return bzd_shard_bits(hash) & (store->shard_count - 1);
 }
 
-/** The place of a key. */
+/** The location of a key: its shard, its stored keyspace and its hash. */
 struct bzd_spot {
     struct bzd_shard *shard;
     unsigned keyspace; /**< as stored */
     uint64_t hash;
 };
 
-/** Returns the table of a place. Its shard is locked. */
+/** Returns the table at a key's location. Its shard is locked. */
 static inline struct bzd_table *bzd_spot_table(const struct bzd_spot *spot) {
     return bzd_shard_table(spot->shard, spot->keyspace);
 }
@@ -114,7 +117,7 @@ static inline struct bzd_table *bzd_store_table(const struct bzd_store *store, u
     return bzd_shard_table(&store->shards[bzd_store_shard_index(store, hash)], stored_keyspace);
 }
 
-/** Finds the place of a key, which holds as long as the keyspace map does. */
+/** Finds the location of a key, which is valid until the keyspace map changes. */
 static inline __attribute__((always_inline)) void bzd_store_find_spot(const struct bzd_store *store,
                                                                       unsigned selected, struct bzd_slice key,
                                                                       struct bzd_spot *spot_out) {
@@ -140,13 +143,18 @@ void bzd_store_write_release(struct bzd_store *store, const struct bzd_shard_set
 void bzd_store_write_acquire_all(struct bzd_store *store);
 void bzd_store_write_release_all(struct bzd_store *store);
 
-/** Frees what a link of the list of parts points to, if anything. */
+/** Removes and frees the parts that a link points to, if there are any. */
 void bzd_store_drop_parts(struct bzd_store *store, struct bzd_parts **link);
 void bzd_store_drop_all_parts(struct bzd_store *store);
-/** Frees what no key has: parts, and all that the heap has dropped. No other thread applies records. */
+/**
+ * Frees the data that belongs to no key: parts, and what the heap has dropped. No other thread applies
+ * records.
+ */
 void bzd_store_clear_away(struct bzd_store *store);
-/** Makes the tables of keyspace 0 ready for so many entries, as far as there is memory. No other thread uses
- * the store. */
+/**
+ * Grows the tables of keyspace 0 for this many entries, as far as memory allows. No other thread uses the
+ * store.
+ */
 void bzd_store_expect(struct bzd_store *store, uint64_t entries);
 
 /** Tells who watches keys of two selected keyspaces that these were exchanged. Every shard is locked for
@@ -163,7 +171,7 @@ uint32_t bzd_store_next_used(const struct bzd_store *store, unsigned selected, u
 uint64_t bzd_store_count_all(const struct bzd_store *store, uint64_t *expiring_out);
 /** Returns the bytes of all tables with their indexes of deadlines. It needs no lock. */
 uint64_t bzd_store_table_bytes(const struct bzd_store *store);
-/** Bytes of entries, and of the blocks of collections. No lock. */
+/** Returns the bytes of all entries and of the blocks of collections. It needs no lock. */
 uint64_t bzd_store_data_bytes(const struct bzd_store *store);
 /** Changes by callers since open. No lock. */
 uint64_t bzd_store_count_writes(const struct bzd_store *store);

@@ -49,7 +49,7 @@ const uint8_t *bzd_tracked_key_entry(const struct bzd_tracked_key *tracked) {
     return look_up(tracked, &block) != 0 ? block : NULL;
 }
 
-/** Copies the entry in the table, if there is one; false: no memory. */
+/** Copies the entry in the table, if there is one. Returns false if there is no memory. */
 static bool copy_entry(const struct bzd_tracked_key *tracked, uint8_t **copy_out) {
     const uint8_t *block = bzd_tracked_key_entry(tracked);
     if (block == NULL)
@@ -69,9 +69,9 @@ blitzdb_status bzd_tracked_key_save(struct bzd_tracked_key *tracked) {
     return tracked->has_other ? BLITZDB_OK : BLITZDB_NO_MEMORY;
 }
 
-/* -- Edits in reverse -------------------------------------------------------------------------------- */
+/* -- Reverse edits ----------------------------------------------------------------------------------- */
 
-/** The edit that will take one back; its bytes may lie in `room`. */
+/** Returns the edit that will undo `edit`. Its bytes may point into `room`. */
 static struct bzd_edit reverse_of(const struct bzd_value *value, const struct bzd_edit *edit,
                                   const struct bzd_found *found, struct bzd_decoded *room) {
     bool has_names = value->type->find != NULL;
@@ -123,7 +123,7 @@ blitzdb_status bzd_tracked_key_edit(struct bzd_tracked_key *tracked, struct bzd_
     return status;
 }
 
-/** Makes the last of the edits to the other state. */
+/** Applies the newest reverse edit to the other state, and drops it. */
 static blitzdb_status step_back(struct bzd_tracked_key *tracked) {
     size_t offset, end = tracked->edits.size - sizeof offset;
     uint8_t room[BZD_ANCHOR_SIZE_MAX];
@@ -160,9 +160,9 @@ static blitzdb_status undo_patches(struct bzd_tracked_key *tracked) {
     return BLITZDB_OK;
 }
 
-/* -- Changing places --------------------------------------------------------------------------------- */
+/* -- Exchanging the states --------------------------------------------------------------------------- */
 
-/** Takes all the memory that an exchange needs. */
+/** Allocates all the memory that an exchange needs. */
 static blitzdb_status prepare(struct bzd_tracked_key *tracked) {
     struct bzd_shard *shard = tracked->spot.shard;
     blitzdb_status status = bzd_tracked_key_save(tracked);
@@ -196,7 +196,10 @@ static void exchange(struct bzd_tracked_key *tracked) {
     tracked->coming = 0;
 }
 
-/** The table is resized behind all exchanges: that may use reserved room. */
+/**
+ * Frees the leftovers and resizes the table. That must wait for all exchanges, because it may use reserved
+ * room.
+ */
 static void clear_up(struct bzd_tracked_key *tracked) {
     struct bzd_shard *shard = tracked->spot.shard;
     bzd_shard_drop_entry(shard, tracked->coming);

@@ -1,18 +1,17 @@
 /**
  * @file
- * @brief Watched keys: who asked to be told whether a key changes, by shard.
+ * @brief Watches, which tell their owners whether a key has changed. Each shard has its own table of them.
  *
- * A shard that nobody watches has no list: its `watchers` is NULL. Otherwise it is a small chained
- * hash table of watches, in which a key that gets an entry is looked up if bzd_shard_may_be_watched().
- * A watch knows the hash of its key, which is keyed by the database's secret and by the keyspace: two keys
- * with the same 64 bits would be one, which marks a watch too often, never too seldom.
+ * If no key of a shard is watched, its `watchers` is NULL. Otherwise it is a small chained hash table of
+ * watches. A written key is looked up there if bzd_shard_may_be_watched() returns true. A watch holds only
+ * the 64-bit hash of its key, which depends on the database's secret and on the keyspace. A collision can
+ * therefore mark a watch needlessly, but no change is ever missed.
  *
- *     watch ... EXEC      changed: an entry of this key was put meanwhile, or the one that was there is gone
+ * A key counts as changed if an entry was put for it, or if the entry that was there is gone. Only a put
+ * marks the watch. A removal is noticed when the owner checks the watch, and a key that has come back was
+ * put. An owner that has too many watches to check each of them gives them an alarm.
  *
- * So only what puts an entry marks watches. That one has gone, by whatever way, is seen when it is asked for:
- * one that came back was put. Who has too many watches to ask each of them gives them an alarm.
- *
- * Guarded by the shard's lock: written under its write lock; `changed` may be read without.
+ * Watches are written under the shard's write lock. `changed` may be read without the lock.
  */
 #ifndef BZD_WATCH_H
 #define BZD_WATCH_H
@@ -29,11 +28,12 @@ struct bzd_watch {
     struct bzd_watch *next;  /**< in its bucket */
     struct bzd_watch **link; /**< what points to it */
     uint64_t hash;
-    unsigned selected;          /**< its keyspace, as selected */
-    bool was_present;           /**< when the watch began */
-    _Atomic bool changed;       /**< for good */
-    _Atomic bool *alarm;        /**< NULL, or what is set with it, and also when the key goes */
-    void (*notify)(void *user); /**< NULL, or what is called when `changed` is set */
+    unsigned selected;    /**< its keyspace, as selected */
+    bool was_present;     /**< when the watch began */
+    _Atomic bool changed; /**< for good */
+    /** NULL, or a flag that is set together with `changed`, and also when the key is removed. */
+    _Atomic bool *alarm;
+    void (*notify)(void *user); /**< NULL, or a function that is called when `changed` is set */
     void *user;
 };
 
@@ -44,7 +44,7 @@ struct bzd_watchers {
     struct bzd_watch *buckets[];
 };
 
-/** The first of a chain in which all watches with a hash are; `watchers` may be NULL. */
+/** Returns the head of the chain that has all watches with this hash. `watchers` may be NULL. */
 static inline struct bzd_watch *bzd_watchers_chain(const struct bzd_watchers *watchers, uint64_t hash) {
     return watchers != NULL ? watchers->buckets[hash & (watchers->bucket_count - 1)] : NULL;
 }
@@ -56,9 +56,9 @@ blitzdb_status bzd_watchers_add(struct bzd_watchers **watchers, const blitzdb_en
 void bzd_watchers_remove(struct bzd_watchers **watchers, const blitzdb_env *env, struct bzd_watch *watch);
 /** Marks the watches of a key to which an entry was put. */
 void bzd_watchers_note_put(struct bzd_watchers *watchers, uint64_t hash);
-/** Sets the alarms of a key that has gone. */
+/** Sets the alarms of the watches on a key that was removed. */
 void bzd_watchers_note_removal(struct bzd_watchers *watchers, uint64_t hash);
-/** Sets those of all keys. */
+/** Sets the alarms of all watches. */
 void bzd_watchers_note_flush(struct bzd_watchers *watchers);
 /** Marks all watches of keys in two keyspaces, whose contents are exchanged. */
 void bzd_watchers_note_exchange(struct bzd_watchers *watchers, unsigned first, unsigned second);

@@ -1,7 +1,7 @@
-/** The calls of stream.h that append an entry, and that say which id comes next. */
+/** The calls of stream.h that append an entry, or set the id that comes next. */
 #include "streams/db_stream_remove.h"
 
-/** Lists of fields stay as long as their stream, so there are few and short ones. */
+/** Shared lists of field names are kept as long as their stream, so they are limited in number and size. */
 enum { LISTS_MAX = 32, LIST_SIZE_MAX = 2048 };
 
 static blitzdb_status choose_id(struct bzd_stream_update *update, blitzdb_stream_id last,
@@ -21,7 +21,10 @@ static blitzdb_status choose_id(struct bzd_stream_update *update, blitzdb_stream
     return bzd_id_is_less(last, *id_out) ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
 }
 
-/** The number of the entry's list of fields, which is put if it is new; 0: it gets none. */
+/**
+ * Returns the number of the shared list with the entry's field names, and adds the list if it is new. Returns
+ * 0 if the list is not shared.
+ */
 static uint8_t share_list(struct bzd_stream_update *update) {
     const struct bzd_slice list = update->call.list;
     struct bzd_place place;
@@ -72,7 +75,7 @@ static blitzdb_status run_add(struct bzd_stream_update *update) {
     return BLITZDB_OK;
 }
 
-/** Checks fields, and tells a size that is enough for encode_fields(). */
+/** Checks the fields, and computes a size that is enough for encode_fields(). */
 static blitzdb_status measure_fields(size_t count, const blitzdb_element fields[], size_t *size_out) {
     enum { SIZES_MAX = 2 * 5 };
     blitzdb_status status = count > 0 && fields != NULL ? BLITZDB_OK : BLITZDB_INVALID;

@@ -1,22 +1,28 @@
-/** The calls of stream.h that give entries to a consumer. They work at the memory limit, so that a queue
- * drains. */
+/**
+ * The calls of stream.h that deliver entries to a consumer. They work even at the memory limit, so that a
+ * queue can drain.
+ */
 #include "streams/stream_update.h"
 
-/** One turn of a consumer. */
+/** The state of one call that delivers entries to a consumer. */
 struct delivering {
     struct bzd_stream_update *update;
     const blitzdb_stream_delivery *options;
     struct bzd_stream_consumer consumer;
-    struct bzd_stream_entry entry; /**< the latest */
-    uint64_t left;                 /**< of the limit */
+    struct bzd_stream_entry entry; /**< the entry that was read last */
+    uint64_t left;                 /**< how many more entries the limit allows */
     int64_t now_ms;
-    bool has_moved;                 /**< the group is yet to be put */
-    struct bzd_stream_pending held; /**< so is this, if it has deliveries */
+    bool has_moved; /**< The group has changed, and its row has yet to be written. */
+    /** A pending row that has yet to be written, if its `deliveries` is not 0. */
+    struct bzd_stream_pending held;
 };
 
-/* -- What is shown afterwards ------------------------------------------------------------------------ */
+/* -- Results ----------------------------------------------------------------------------------------- */
 
-/** Keeps a copy of an entry of the stream as it was: its structure, then its bytes. NULL: it was removed. */
+/**
+ * Saves a copy of an entry for the caller: its structure, followed by its bytes. `row` is NULL if the entry
+ * was removed.
+ */
 static void save_result(struct delivering *delivering, blitzdb_stream_id id, const blitzdb_element *row) {
     struct bzd_stream_update *update = delivering->update;
     struct bzd_buffer *shown = update->call.shown;
@@ -36,7 +42,7 @@ static void save_result(struct delivering *delivering, blitzdb_stream_id id, con
 
 enum { SHOW_PRESENT = 1, SHOW_REMOVED = 2 };
 
-/** Returns whether more are wanted. */
+/** Passes the saved entries to the caller, and returns true if the caller wants more. */
 static bool show(const struct bzd_buffer *shown, unsigned which, blitzdb_stream_entry_fn see, void *user) {
     struct bzd_stream_entry entry;
     for (size_t at = 0; at < shown->size; at += sizeof entry + entry.list.size + entry.values.size) {
@@ -169,7 +175,7 @@ static void claim(struct delivering *delivering) {
 
 /* -- The calls --------------------------------------------------------------------------------------- */
 
-/** Puts what is left, so that the delivery of a single entry is made in place. */
+/** Writes the remaining rows, in an order that lets the delivery of a single entry happen in place. */
 static void end_delivery(struct delivering *delivering, bool puts_consumer) {
     struct bzd_stream_update *update = delivering->update;
     const bool puts_pending = delivering->held.deliveries > 0;
@@ -209,7 +215,7 @@ static blitzdb_status run_claim(struct bzd_stream_update *update) {
     return run_for_consumer(update, claim);
 }
 
-/** Completes a call and its order; false: what was given is not valid. */
+/** Completes a call and its operation. Returns false if the arguments are not valid. */
 static bool prepare(struct bzd_stream_call *call, struct bzd_stream_operation *operation,
                     const blitzdb_stream_reader *reader, const blitzdb_stream_delivery *delivery) {
     enum {

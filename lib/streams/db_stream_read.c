@@ -3,7 +3,7 @@
 #include "streams/rows.h"
 #include "write/spot.h"
 
-/** What a row costs to show, in elements, if others are searched for with it. */
+/** The cost of returning a row that needs searches for other rows, in units of one element. */
 enum { SEARCHING = 16 };
 
 static blitzdb_status begin(struct bzd_reading *reading, const blitzdb *db, const void *key,
@@ -16,7 +16,7 @@ static blitzdb_status end(struct bzd_reading *reading, blitzdb_status status) {
     return status;
 }
 
-/** Fills the defaults in; false: it is not valid. */
+/** Copies a caller's span and fills in the defaults. Returns false if it is not valid. */
 static bool take_span(const blitzdb_stream_span *given, blitzdb_stream_span *span_out) {
     *span_out = (blitzdb_stream_span){0};
     if (!bzd_stream_take_struct(given, span_out, sizeof *span_out))
@@ -28,7 +28,7 @@ static bool take_span(const blitzdb_stream_span *given, blitzdb_stream_span *spa
     return (span_out->flags & ~(unsigned)(BLITZDB_STREAM_REVERSE | BLITZDB_STREAM_UP_TO)) == 0;
 }
 
-/** Turns rows the way of a span; returns how many of them it takes. */
+/** Sets the direction of `rows` from a span, and returns how many rows the span takes. */
 static uint64_t follow_span(struct bzd_rows *rows, const blitzdb_stream_span *span) {
     rows->is_backwards = (span->flags & BLITZDB_STREAM_REVERSE) != 0;
     return bzd_rows_left(rows) < span->limit ? bzd_rows_left(rows) : span->limit;
@@ -75,7 +75,7 @@ blitzdb_status blitzdb_stream_describe(blitzdb *db, const void *key, size_t key_
 
 /* -- Groups and consumers ---------------------------------------------------------------------------- */
 
-/** Leaves of some rows the one of a name, unless its `rest` is NULL, and gets ready to show them. */
+/** Narrows `rows` to the row with a name, unless the name's `rest` is NULL, and prepares to read them. */
 static void pick(struct bzd_reading *reading, struct bzd_rows *rows, struct bzd_row_name name,
                  uint64_t *count_out) {
     if (name.rest.data != NULL) {
@@ -135,14 +135,14 @@ blitzdb_status blitzdb_stream_list_groups(blitzdb *db, const void *key, size_t k
     return end(&reading, BLITZDB_OK);
 }
 
-/** A group that is being read. */
+/** A consumer group that is being read. */
 struct visit {
     struct bzd_reading reading;
     struct bzd_stream_group group;
     struct bzd_slice consumer;
     struct bzd_rows rows;
-    blitzdb_stream_span span; /**< of pending entries */
-    int64_t now_ms;           /**< if that asks for idle ones */
+    blitzdb_stream_span span; /**< the span of pending entries */
+    int64_t now_ms;           /**< set if the span asks for idle entries */
 };
 
 static blitzdb_status begin_visit(struct visit *visit, const blitzdb *db, const void *key, size_t key_size,
@@ -187,7 +187,7 @@ blitzdb_status blitzdb_stream_list_consumers(blitzdb *db, const void *key, size_
 
 /* -- Pending entries --------------------------------------------------------------------------------- */
 
-/** Goes to the next one that is idle enough; false: there is none. */
+/** Moves to the next pending entry that is idle enough. Returns false if there is none. */
 static bool next_pending(const struct visit *visit, struct bzd_rows *rows,
                          struct bzd_stream_pending *pending_out) {
     while (bzd_rows_next(rows)) {
@@ -204,7 +204,7 @@ static bool next_pending(const struct visit *visit, struct bzd_rows *rows,
     return false;
 }
 
-/** Returns their number; `see` may be NULL. */
+/** Passes the pending entries to `see`, which may be NULL, and returns their number. */
 static uint64_t show_pending(const struct visit *visit, blitzdb_stream_pending_fn see, void *user) {
     struct bzd_rows rows = visit->rows;
     struct bzd_stream_pending pending = {0};

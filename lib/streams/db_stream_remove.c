@@ -10,10 +10,13 @@ static bool has_both(unsigned flags, unsigned pair) {
     return (flags & pair) == pair;
 }
 
-/** What the groups have to do with an entry. */
+/** Why the consumer groups still need an entry. */
 enum hold { HOLD_NONE, HOLD_PENDING, HOLD_UNREAD };
 
-/** Has all groups let go of an id, or tells what holds it, as the flags say. */
+/**
+ * Depending on the flags, removes an id from the pending entries of all groups, or returns why a group still
+ * needs it.
+ */
 static enum hold release(struct bzd_stream_update *update, blitzdb_stream_id id) {
     enum hold hold = HOLD_NONE;
     struct bzd_rows groups;
@@ -33,7 +36,7 @@ static enum hold release(struct bzd_stream_update *update, blitzdb_stream_id id)
     return hold;
 }
 
-/** Counts what was removed in the head, which keeps the last id from now on. */
+/** Counts the removed entries in the head row, which also keeps the last id from now on. */
 static void note_removed(struct bzd_stream_update *update, struct bzd_stream_head *head) {
     head->gone += update->outcome.removed;
     if (update->outcome.removed > 0)
@@ -132,7 +135,7 @@ struct bzd_ranks bzd_stream_excess(const struct bzd_stream_update *update, const
     return (struct bzd_ranks){first, first + excess};
 }
 
-/** Goes on behind entries that are pending, up to the first that a group has not read. */
+/** Trims entry by entry. It skips pending entries, and stops at the first entry that a group has not read. */
 static void trim_one_by_one(struct bzd_stream_update *update, uint64_t excess) {
     const blitzdb_stream_options *options = &update->call.operation->options;
     blitzdb_stream_id id = BZD_ID_MIN;
@@ -170,7 +173,7 @@ bool bzd_stream_trim_ahead(struct bzd_stream_update *update, struct bzd_stream_h
         bzd_stream_update_has(update, MINDS_GROUPS))
         return excess.begin == excess.end;
 
-    head.last_id = BZD_ID_MIN; /* the new entry has it, and the head keeps its size */
+    head.last_id = BZD_ID_MIN; /* The new entry holds the last id, and the head row keeps its size. */
     update->next_edit = BZD_THEN_A_PUT;
     update->outcome.removed = 1;
     note_removed(update, &head);

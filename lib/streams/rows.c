@@ -1,6 +1,6 @@
 #include "streams/rows.h"
 
-/** So that no number of a group, whatever a file says, leads into another section. */
+/** This mask keeps a group's number from leading into another section, whatever a file contains. */
 #define GROUP_MASK (UINT64_MAX >> 1)
 
 /* -- Names ------------------------------------------------------------------------------------------- */
@@ -41,7 +41,7 @@ struct bzd_row_name bzd_name_of_consumer_number(uint64_t group, uint64_t consume
 
 /* -- Single rows ------------------------------------------------------------------------------------- */
 
-/** Fills in the numbers that a row has; the others stay. */
+/** Decodes the numbers that a row has, and leaves the remaining ones unchanged. */
 static void read_numbers(const blitzdb_element *row, uint64_t *numbers, size_t count) {
     struct bzd_cursor cursor = bzd_cursor_over(bzd_row_value(row));
     for (size_t i = 0; i < count && cursor.at != cursor.end; i++)
@@ -131,8 +131,10 @@ blitzdb_stream_info bzd_rows_info(const struct bzd_value *stream) {
                                  .max_removed_id = head.max_removed_id};
 }
 
-/** The entries ever added up to an id. That is known at the end, and at the beginning of a stream without
- * holes; else -1. */
+/**
+ * Returns how many entries were ever added up to an id, or -1 if that is unknown. It is known at the end of a
+ * stream, and at the beginning of a stream without holes.
+ */
 static int64_t added_up_to(const blitzdb_stream_info *info, blitzdb_stream_id id) {
     if (!bzd_id_is_less(id, info->last_id))
         return bzd_id_is_less(info->last_id, id) ? -1 : (int64_t)info->added;
@@ -141,7 +143,7 @@ static int64_t added_up_to(const blitzdb_stream_info *info, blitzdb_stream_id id
     return (int64_t)(info->added - info->length + !bzd_id_is_less(id, info->first_id));
 }
 
-/** Whether a group has a count, and nothing was removed by id from where it is on. */
+/** Returns true if a group's `entries_read` is known, and no entry from its position on was removed by id. */
 static bool can_count_on(const struct bzd_stream_group *group, const blitzdb_stream_info *info) {
     return group->entries_read >= 0 && (!bzd_id_is_less(BZD_ID_MIN, info->max_removed_id) ||
                                         bzd_id_is_less(info->max_removed_id, group->last_id));
@@ -162,7 +164,7 @@ int64_t bzd_group_lag(const struct bzd_stream_group *group, const blitzdb_stream
     return read >= 0 ? (int64_t)(info->added - (uint64_t)read) : -1;
 }
 
-/* -- One after the other ----------------------------------------------------------------------------- */
+/* -- Iterating --------------------------------------------------------------------------------------- */
 
 static void begin(struct bzd_rows *rows, const struct bzd_tree *tree, size_t prefix_size,
                   struct bzd_ranks ranks) {
@@ -187,7 +189,7 @@ void bzd_rows_of_pending(struct bzd_rows *rows, const struct bzd_value *stream, 
     begin(rows, tree, prefix.size, bzd_row_span(tree, &prefix, min, max));
 }
 
-/** All names that begin with a prefix. Its first byte is not 0xFF. */
+/** Iterates over all names that begin with a prefix, whose first byte must not be 0xFF. */
 static void begin_with(struct bzd_rows *rows, const struct bzd_tree *tree, struct bzd_row_name prefix) {
     struct bzd_row_name behind = prefix;
     while (++behind.bytes[behind.size - 1] == 0)
@@ -224,7 +226,8 @@ void bzd_entry_of_row(const struct bzd_value *stream, const blitzdb_element *row
     const uint64_t number = bzd_cursor_u8(&cursor);
     if (number == 0) {
         entry->list = bzd_cursor_sized(&cursor, BLITZDB_SIZE_MAX);
-    } else if (number != entry->list_number) { /* the lists follow the head, so a number is a rank */
+        /* The lists follow the head row, so the number of a list is its rank. */
+    } else if (number != entry->list_number) {
         struct bzd_decoded list;
         bzd_value_at(stream, number < bzd_value_count(stream) ? number : 0, &list);
         entry->list = bzd_row_value(&list.element);

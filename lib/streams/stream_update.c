@@ -2,7 +2,7 @@
 
 /* -- As a request ------------------------------------------------------------------------------------ */
 
-/** Where the results of a request are left. One of a batch has none. */
+/** Receives the results of a request. A request in a batch has no such structure. */
 struct stream_results {
     const struct bzd_stream_call *call;
     blitzdb_stream_outcome outcome;
@@ -11,7 +11,7 @@ struct stream_results {
 static blitzdb_status run(struct bzd_editing *editing, const struct bzd_request *request) {
     const blitzdb_element *parts = request->elements;
     struct stream_results *stream_results = request->results.user;
-    struct bzd_stream_update update; /* not cleared: that would take as long as an edit */
+    struct bzd_stream_update update; /* It is not cleared, because that would take as long as an edit. */
     update.call = stream_results != NULL
                       ? *stream_results->call
                       : (struct bzd_stream_call){.operation = parts[0].data,
@@ -37,7 +37,7 @@ blitzdb_status bzd_stream_update_submit(const struct bzd_stream_call *call, blit
                                         size_t key_size, blitzdb_stream_outcome *outcome_out) {
     if (call->count > BLITZDB_SIZE_MAX / sizeof *call->ids)
         return BLITZDB_TOO_LARGE;
-    /* A batch copies these bytes in a row: what has to be aligned comes first. */
+    /* A batch copies these bytes without gaps, so the parts that must be aligned come first. */
     const blitzdb_element parts[] = {
         {call->operation, sizeof *call->operation, call->ids, call->count * sizeof *call->ids, 0, 0},
         {call->group.data, call->group.size, call->consumer.data, call->consumer.size, 0, 0}};
@@ -63,7 +63,7 @@ static uint8_t *append(uint8_t *to, struct bzd_slice bytes) {
     return to + bytes.size;
 }
 
-/** Makes a rider of a PUT whose value follows its name, if it can be one. */
+/** Tries to piggyback a PUT whose value directly follows its name in memory. Returns whether it did. */
 static bool piggyback(struct bzd_stream_update *update, struct bzd_edit edit, const struct bzd_found *found) {
     blitzdb_element *row = &edit.element;
     uint8_t *room = update->piggybacks[update->editing->piggyback_count];

@@ -1,10 +1,10 @@
 /**
  * @file
- * @brief One write to a stream: how it becomes a request, and the rows that it puts and removes.
+ * @brief One write to a stream: turns it into a request, and puts and removes its rows.
  *
- * After an edit has failed the later ones do nothing and the call fails, so they answer no status. Until the
- * *last* edit (editing.h) the stream as it was stays whole: a write walks through that while it makes the new
- * one.
+ * After an edit has failed, later edits do nothing and the call fails, so the functions for edits return no
+ * status. The old state of the stream stays intact until the *last* edit (editing.h), so a write can iterate
+ * over it while it builds the new state.
  */
 #ifndef BZD_STREAM_UPDATE_H
 #define BZD_STREAM_UPDATE_H
@@ -14,11 +14,12 @@
 
 struct bzd_stream_update;
 
-/** What a write is told, but for bytes and ids. */
+/** The parameters of a write, except its byte strings and ids. */
 struct bzd_stream_operation {
     blitzdb_status (*run)(struct bzd_stream_update *update);
-    bool grows;       /**< it is refused at the memory limit */
-    bool needs_group; /**< which is looked up before `run`: NOT_FOUND */
+    bool grows; /**< It is refused at the memory limit. */
+    /** The consumer group is looked up before `run`, and the call returns NOT_FOUND if it is absent. */
+    bool needs_group;
     unsigned flags;
     union {
         blitzdb_stream_options options;
@@ -30,7 +31,7 @@ struct bzd_stream_operation {
     };
 };
 
-/** A write, and where its results go, each of which may be NULL. */
+/** A write, and the destinations of its results, each of which may be NULL. */
 struct bzd_stream_call {
     const struct bzd_stream_operation *operation;
     union {
@@ -38,7 +39,7 @@ struct bzd_stream_call {
             struct bzd_slice group, consumer;
         };
         struct {
-            struct bzd_slice list, values; /**< of a new entry */
+            struct bzd_slice list, values; /**< the encoded fields of a new entry */
         };
     };
     size_t count;
@@ -47,10 +48,13 @@ struct bzd_stream_call {
     struct bzd_buffer *shown; /**< for `run` to fill */
 };
 
-/** What follows an edit. */
+/** What the write does after its next edit. */
 enum bzd_next_edit {
     BZD_THEN_ANYTHING,
-    BZD_THEN_A_PUT, /**< of a later row, on which it may ride (editing.h); nothing is read before that */
+    /**
+     * A PUT of a later row follows, on which the edit may piggyback (editing.h). Nothing is read before that.
+     */
+    BZD_THEN_A_PUT,
     BZD_THEN_NOTHING,
 };
 
@@ -60,10 +64,10 @@ struct bzd_stream_update {
     struct bzd_value before;
     const struct bzd_value *now;
     struct bzd_stream_group group;
-    blitzdb_status status;        /**< of the edits */
-    enum bzd_next_edit next_edit; /**< of the next edit */
+    blitzdb_status status; /**< the first failure of an edit */
+    enum bzd_next_edit next_edit;
     blitzdb_stream_outcome outcome;
-    uint8_t piggybacks[BZD_PIGGYBACKS_MAX][BZD_BLOB_MARK / 2]; /**< their bytes */
+    uint8_t piggybacks[BZD_PIGGYBACKS_MAX][BZD_BLOB_MARK / 2]; /**< the bytes of the piggybacked edits */
 };
 
 blitzdb_status bzd_stream_update_submit(const struct bzd_stream_call *call, blitzdb *db, const void *key,
@@ -73,27 +77,27 @@ static inline bool bzd_stream_update_has(const struct bzd_stream_update *update,
     return (update->call.operation->flags & flags) != 0;
 }
 
-/** Whether the stream is absent and may not be made. */
+/** Returns true if the stream is absent and the call may not create it. */
 static inline bool bzd_stream_update_lacks_stream(const struct bzd_stream_update *update) {
     return update->before.trees->root == 0 && bzd_stream_update_has(update, BLITZDB_STREAM_EXISTING);
 }
 
-/** Puts a row whose value is some parts. An entry has to be behind all others. */
+/** Puts a row whose value is the concatenation of `parts`. An entry must come after all other entries. */
 void bzd_stream_update_put(struct bzd_stream_update *update, struct bzd_row_name name,
                            const struct bzd_slice *parts, size_t count);
-/** Returns whether it was there. */
+/** Removes a row, and returns true if it existed. */
 bool bzd_stream_update_remove(struct bzd_stream_update *update, struct bzd_row_name name);
-/** With ::BZD_THEN_A_PUT it is one entry. */
+/** Removes a range of rows. With ::BZD_THEN_A_PUT the range must be a single entry. */
 void bzd_stream_update_cut(struct bzd_stream_update *update, struct bzd_ranks ranks);
 
-/* The group and the consumer are those of the call. */
+/* These functions write a row. The names of the consumer group and the consumer are taken from the call. */
 void bzd_stream_update_put_head(struct bzd_stream_update *update, const struct bzd_stream_head *head);
 void bzd_stream_update_put_group(struct bzd_stream_update *update);
 void bzd_stream_update_put_consumer(struct bzd_stream_update *update,
                                     const struct bzd_stream_consumer *consumer);
 void bzd_stream_update_put_pending(struct bzd_stream_update *update,
                                    const struct bzd_stream_pending *pending);
-/** Finds the consumer, or gives it a number; bzd_stream_update_put_consumer() follows. */
+/** Finds the call's consumer, or gives it a number. bzd_stream_update_put_consumer() must follow. */
 struct bzd_stream_consumer bzd_stream_update_find_or_add_consumer(struct bzd_stream_update *update);
 
 #endif

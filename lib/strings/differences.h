@@ -11,12 +11,12 @@
 /** A range of its own takes more room in the log than this many unchanged bytes. */
 enum { BZD_DIFFERENCES_GAP = 4 };
 
-/** Returns the string of a draft, which is empty if the key is absent. */
+/** Returns the string of a transaction key, which is empty if the key is absent. */
 static inline struct bzd_slice bzd_txn_key_string(const struct bzd_txn_key *txn_key) {
     return txn_key->present ? txn_key->now.value : bzd_slice_of(NULL, 0);
 }
 
-/** Returns OK if a draft shows a string, and otherwise NOT_FOUND or WRONG_TYPE. */
+/** Returns OK if a transaction key holds a string, and otherwise NOT_FOUND or WRONG_TYPE. */
 static inline blitzdb_status bzd_txn_key_string_status(const struct bzd_txn_key *txn_key) {
     if (!txn_key->present)
         return BLITZDB_NOT_FOUND;

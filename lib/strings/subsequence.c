@@ -10,7 +10,7 @@
 struct lcs_table {
     const uint8_t *first, *second;
     size_t first_size, second_size;
-    size_t words;    /**< in a row */
+    size_t words;    /**< the words in a row */
     uint64_t *rows;  /**< bit j of row i is clear if byte j of `second` lengthens the result for i bytes of
                         `first` */
     uint64_t *masks; /**< for each distinct byte of `first`, its positions in `second` */

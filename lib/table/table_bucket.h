@@ -1,25 +1,25 @@
 /**
  * @file
- * @brief The table from inside: the layout of buckets and overflow nodes, where they stand, and their piles.
+ * @brief The internals of the table: the layout and addressing of buckets and overflow nodes.
  *
  *     bucket (64 bytes, one cache line)        overflow node (32 bytes)
  *     0   9 tags, 0: empty slot                0   4 tags
  *     9   9 references of 5 bytes              4   4 references
- *     54  marks: 9 used, 7 proven              24  next node of the pile, 0: none
+ *     54  marks: 9 used, 7 proven              24  next node of the chain, 0: none
  *     56  first overflow node, 0: none         28  marks: 4 used, 4 proven
  *     60  split bits: 9 times 3, and a base    29  padding
  *                                              30  split bits: 4 times 3
  *
- * The *split bits* are the three bits of an entry's hash from the bucket's base on. The splits at these bits
- * need not look at the entries, which would be a cache miss for each; the next one does, and moves the base
- * on.
+ * The *split bits* are the three bits of an entry's hash from the bucket's base on. A split on one of these
+ * bits need not read the entries, which would cost a cache miss for each. The split after those three does
+ * read them, and advances the base.
  *
- * A bucket and its chain of overflow nodes are a *pile*. Only the head of the chain may have empty slots,
- * and these are its last ones; so a pile has as few nodes as its entries need, and taking an entry out moves
- * one from the head into the hole.
+ * A bucket and its overflow nodes form a *chain*. Only the first overflow node may have empty slots, and they
+ * are its last slots. So a chain has as few nodes as its entries need, and removing an entry moves another
+ * from the first node into the hole.
  *
- * A free overflow node has tags of zero and is in a doubly linked chain: `next`, and the previous one as
- * first reference.
+ * A free overflow node has tags of zero and is in a doubly linked list: `next`, and the previous one as first
+ * reference.
  */
 #ifndef BZD_TABLE_BUCKET_H
 #define BZD_TABLE_BUCKET_H
@@ -67,12 +67,12 @@ _Static_assert(offsetof(struct bzd_bucket, refs) >= 3 && offsetof(struct bzd_ove
                "eight bytes can be read that end with a reference");
 _Static_assert(sizeof(struct bzd_overflow) == 32, "two overflow nodes to a cache line");
 
-/** One item of a pile on its way from one place to another. */
+/** An item of a chain while it is being moved to another slot. */
 struct bzd_table_item {
     bzd_ref ref;
     uint8_t tag;
     uint8_t marks;      /**< BZD_MARK_* */
-    uint8_t split_bits; /**< from the base of the bucket it comes from or goes to */
+    uint8_t split_bits; /**< counted from the base of the bucket that it comes from or goes to */
 };
 
 /* -- Slots ---------------------------------------------------------------------------------------- */
@@ -171,7 +171,7 @@ static inline unsigned bzd_marks_with(unsigned clock, unsigned slot, unsigned sl
 
 enum {
     BZD_SPLIT_BITS = 3,
-    BZD_SPLIT_BASE_SHIFT = 27, /**< in a bucket, the base stands above those of the slots */
+    BZD_SPLIT_BASE_SHIFT = 27, /**< In a bucket, the base is stored above the split bits of the slots. */
 };
 
 _Static_assert(BZD_BUCKET_SLOTS *BZD_SPLIT_BITS <= BZD_SPLIT_BASE_SHIFT, "the split bits have room");
@@ -184,12 +184,12 @@ static inline uint8_t bzd_split_bits_of(uint64_t hash, unsigned base) {
     return (uint8_t)(hash >> base & ((1u << BZD_SPLIT_BITS) - 1));
 }
 
-/** Those of a slot, from those of all slots. */
+/** Extracts the split bits of one slot. */
 static inline uint8_t bzd_split_bits_at(uint32_t split_bits, unsigned slot) {
     return bzd_split_bits_of(split_bits, slot * BZD_SPLIT_BITS);
 }
 
-/** All of them with those of one slot exchanged for others. */
+/** Returns the split bits of all slots, with those of one slot replaced. */
 static inline uint32_t bzd_split_bits_with(uint32_t split_bits, unsigned slot, uint8_t bits) {
     unsigned shift = slot * BZD_SPLIT_BITS;
     return (split_bits & ~(((1u << BZD_SPLIT_BITS) - 1) << shift)) | (uint32_t)bits << shift;
@@ -212,14 +212,16 @@ static inline unsigned bzd_level_of(uint32_t count) {
     return 31u - (unsigned)__builtin_clz(count);
 }
 
-/** The bucket a hash belongs to; the table has one. By arithmetic: of a condition compilers make a branch,
- * which is foreseen wrongly for up to half of the keys. */
+/**
+ * Returns the bucket of a hash. The table must have a bucket. It uses arithmetic, because compilers turn a
+ * condition into a branch, which is mispredicted for up to half of the keys.
+ */
 static inline uint32_t bzd_table_bucket_of(const struct bzd_table *table, uint64_t hash) {
     bool is_beyond = ((uint32_t)hash & table->bucket_mask) >= table->bucket_count;
     return (uint32_t)hash & table->bucket_mask >> is_beyond;
 }
 
-/* -- Piles --------------------------------------------------------------------------------------- */
+/* -- Chains -------------------------------------------------------------------------------------- */
 
 /** Adds an item; a node for it was reserved. */
 void bzd_chain_add(struct bzd_table *table, struct bzd_bucket *bucket, struct bzd_table_item item);

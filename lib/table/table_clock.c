@@ -8,11 +8,11 @@ struct slots {
     unsigned count;
 };
 
-/** A walk over one pile. */
+/** A walk over one chain. */
 struct walk {
     bzd_table_clock_fn decide;
     void *user;
-    uint32_t place; /**< slots passed, of the whole pile */
+    uint32_t place; /**< the slots of the whole chain that were passed */
     uint32_t first; /**< where it begins */
     bool stopped;
 };
@@ -33,7 +33,7 @@ static unsigned walk_slots(struct walk *walk, struct slots slots, unsigned clock
     return clock;
 }
 
-/** Goes over one pile. Lines that stay as they are are not written. */
+/** Walks over one chain. It does not write to cache lines that stay unchanged. */
 static void walk_chain(struct bzd_table *table, struct bzd_bucket *bucket, struct walk *walk) {
     unsigned before = atomic_load_explicit(&bucket->clock, memory_order_relaxed);
     struct slots slots = {bucket->tags, (const uint8_t(*)[BZD_REF_SIZE])bucket->refs, BZD_BUCKET_SLOTS};

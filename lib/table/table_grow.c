@@ -65,13 +65,13 @@ static void prefetch_visit(void *user, bzd_ref ref) {
     __builtin_prefetch(bzd_arena_at(table->arena, ref));
 }
 
-/** The buckets a pile's items go to, told apart by a bit of the hash. */
+/** The buckets to which the items of a chain go. One bit of the hash chooses between them. */
 struct targets {
     struct bzd_bucket *low;
-    struct bzd_bucket *high; /**< NULL: all go to `low` */
-    unsigned bit;            /**< its number, counted from `base` */
-    unsigned base;           /**< of the split bits in both */
-    bool is_rehashed;        /**< the split bits of the pile have another base */
+    struct bzd_bucket *high; /**< NULL if all items go to `low` */
+    unsigned bit;            /**< the number of that bit, counted from `base` */
+    unsigned base;           /**< the base of the split bits in both buckets */
+    bool is_rehashed;        /**< The chain's split bits have another base, so its keys are hashed again. */
 };
 
 static void move_item(struct bzd_table *table, const struct targets *targets, struct bzd_table_item item) {
@@ -82,8 +82,8 @@ static void move_item(struct bzd_table *table, const struct targets *targets, st
 }
 
 /**
- * Moves the items of a pile, whose bucket was copied and emptied before. Nodes are released before their
- * items find a new place, so that a split needs no new ones.
+ * Moves the items of a chain whose bucket was copied and emptied. Each node is released before its items are
+ * inserted, so that a split needs no new nodes.
  */
 static void move_chain(struct bzd_table *table, const struct bzd_bucket *chain,
                        const struct targets *targets) {
@@ -121,9 +121,11 @@ static void set_split_base(struct bzd_bucket *bucket, unsigned base) {
     bucket->split_bits = (uint32_t)base << BZD_SPLIT_BASE_SHIFT;
 }
 
-/** The base from which the next splits find their bits, in a bucket that is split at `bit` and has run out of
- * them. At first, and in a table that was larger before, it is spread, so that it never is the turn of all
- * buckets in a row. */
+/**
+ * Returns the new base for a bucket that is split at `bit` and has run out of split bits. In a new table, and
+ * in one that was larger before, the bases are staggered, so that consecutive splits do not all have to hash
+ * their keys.
+ */
 static unsigned next_base(unsigned base, uint32_t index, unsigned bit) {
     return base > 0 && base < bit ? bit : bit - index % BZD_SPLIT_BITS;
 }
@@ -138,7 +140,7 @@ static bool split_bucket(struct bzd_table *table) {
     struct targets targets = {.low = bzd_bucket_at(table, low), .high = bzd_bucket_at(table, high)};
     unsigned base = bzd_split_base(targets.low);
     targets.is_rehashed =
-        bit - base >= BZD_SPLIT_BITS; /* also if the base is above, as the table has shrunk */
+        bit - base >= BZD_SPLIT_BITS; /* This is also true if the table has shrunk below the base. */
     targets.base = targets.is_rehashed ? next_base(base, low, bit) : base;
     targets.bit = bit - targets.base;
     if (targets.is_rehashed)
@@ -197,7 +199,7 @@ bool bzd_table_is_full(const struct bzd_table *table) {
     return table->entry_count * 4 > (uint64_t)table->bucket_count * SPLIT_LOAD_QUARTERS;
 }
 
-/** Whether a bucket can go. */
+/** Returns true if the table can do with one bucket less. */
 static bool is_sparse(const struct bzd_table *table) {
     uint64_t buckets = table->bucket_count;
     return buckets > 1 && table->entry_count * 4 < (buckets - 1) * MERGE_LOAD_QUARTERS;

@@ -58,8 +58,10 @@ static inline void bzd_probe_begin(struct bzd_probe *probe, const struct bzd_tab
     __builtin_prefetch(probe->bucket);
 }
 
-/** Takes up to 64 look-ups that have begun to the point where only keys remain to be compared: all entries
- * are loaded at the same time. */
+/**
+ * Advances up to 64 lookups that have begun until only their keys remain to be compared. The cache misses of
+ * all their entries overlap.
+ */
 void bzd_probe_entries(struct bzd_probe *probes, size_t count);
 
 /** Ends one of them as bzd_table_look_up() does. */

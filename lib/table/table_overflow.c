@@ -3,8 +3,9 @@
 enum {
     FREE_NODES_KEPT = 8, /* free nodes that are no reason to compact */
     FREE_SHIFT = 2,      /* and as little is a quarter of all */
-    ROOM_SHIFT = 3,      /* an eighth of the nodes must fit before the last shelf to give it back */
-    STEPS_MAX = 2,       /* nodes moved in one call */
+    /* The last shelf is given back if the others have an eighth more room than the nodes need. */
+    ROOM_SHIFT = 3,
+    STEPS_MAX = 2, /* nodes moved in one call */
 };
 
 static void drop_shelves(struct bzd_places *nodes, uint32_t count) {
@@ -97,7 +98,10 @@ static bool has_many_free(const struct bzd_table *table) {
 bool bzd_overflow_compact(struct bzd_table *table) {
     for (unsigned i = 0; i < STEPS_MAX && has_many_free(table); i++)
         drop_last_node(table);
-    /* The last shelf goes when some room is left without it, so that it does not come and go. */
+    /*
+     * The last shelf is freed only if the others have room to spare, so that it is not freed and allocated
+     * repeatedly.
+     */
     uint32_t shelves = table->overflow.shelf_count;
     uint32_t count = table->overflow_count + (table->overflow_count >> ROOM_SHIFT);
     if (shelves >= 2 && count <= bzd_places_shelf_begin(shelves - 1))

@@ -30,18 +30,23 @@ static bool is_lent(size_t size) {
     return size >= BZD_LEND_MIN;
 }
 
-/** Whether the pages of a shelf count one by one, as they are entered: where each lies in it as a whole. */
+/**
+ * Returns true if the pages of a shelf count one by one as they are entered, which requires that they lie
+ * wholly in it.
+ */
 static bool is_paged(const struct bzd_places *places, size_t size) {
     return is_lent(size) && places->page_size <= BZD_LEND_MIN;
 }
 
-/** Whether a shelf is a mapping of its own: an allocator would keep pages of this size in its pool for ever
- * once a table has shrunk, and there are few of them. */
+/**
+ * Returns true if a shelf is a mapping of its own. An allocator would keep blocks of this size in its pool
+ * forever after a table has shrunk, and there are few such shelves.
+ */
 static bool is_mapped(const struct bzd_places *places, size_t size) {
     return !is_lent(size) && size >= places->page_size;
 }
 
-/** What a shelf counts as soon as it is there. */
+/** Returns the bytes that a shelf counts as soon as it exists. */
 static size_t counted_size(const struct bzd_places *places, size_t size) {
     if (is_paged(places, size))
         return 0;
@@ -122,7 +127,7 @@ void bzd_places_deinit(struct bzd_places *places) {
     bzd_places_init(places, places->env, places->arena, places->place_size);
 }
 
-/** What counts from this place on: a page that begins with it, or nothing. */
+/** Returns the bytes that entering a place adds: a page if one begins there, and otherwise 0. */
 static size_t page_at(const struct bzd_places *places, uint32_t index) {
     uint32_t shelf = bzd_places_shelf_of(index);
     size_t offset = (size_t)(index - bzd_places_shelf_begin(shelf)) * places->place_size;

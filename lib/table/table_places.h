@@ -1,16 +1,16 @@
 /**
  * @file
- * @brief An array of places of one size that grows at its end and never moves: the table's buckets and its
- * nodes.
+ * @brief A segmented array whose elements, called places, never move. It holds the buckets or the overflow
+ * nodes of a table.
  *
- * The places stand on shelves of 1, 1, 2, 4 ... 256 and then 512 each, so a small array is small and a large
- * one is never much larger than what is used. Small shelves come from the allocator, those of a page or two
- * from the system, larger ones are lent by the arena, where they share its huge pages.
+ * Its segments, called *shelves*, have 1, 1, 2, 4 ... 256 and then 512 places each, so a small array is small
+ * and a large one is never much larger than what is used. Small shelves come from the allocator, those of a
+ * page or two from the system, larger ones are lent by the arena, where they share its huge pages.
  *
  *     shelves ──> [0] [1] [2 3] [4 5 6 7] ... [512 ... 1023] [1024 ... 1535] ...
  *
- * Places come into use in order, and leave it in reverse order. A place is zeroed when it is entered; of lent
- * shelves only the pages that were entered count as memory. Belongs to a table and follows its locking.
+ * Places come into use in order, and leave it in reverse order. A place is zeroed when it is entered; only
+ * the pages of a lent shelf that were entered count as memory. The array is guarded by the lock of its table.
  */
 #ifndef BZD_TABLE_PLACES_H
 #define BZD_TABLE_PLACES_H
@@ -33,16 +33,16 @@ struct bzd_shelf {
     uint8_t *base;
     union {
         void *allocated; /**< what the allocator gave: `base` is aligned by hand; or a mapping */
-        bzd_ref lent;    /**< of a large shelf */
+        bzd_ref lent;    /**< the origin of a large shelf */
     } origin;
 };
 
 struct bzd_places {
     struct bzd_shelf *shelves; /**< an array */
     uint32_t shelf_count;
-    uint32_t shelf_capacity; /**< of the array */
+    uint32_t shelf_capacity; /**< the capacity of `shelves` */
     uint32_t place_size;     /**< 32 or 64; shelves are aligned to 64 */
-    uint32_t page_size;      /**< of the system */
+    uint32_t page_size;      /**< the page size of the system */
     const blitzdb_env *env;
     struct bzd_arena *arena;
     uint64_t bytes; /**< memory of the shelves and their array */
@@ -53,43 +53,45 @@ void bzd_places_init(struct bzd_places *places, const blitzdb_env *env, struct b
                      uint32_t place_size);
 void bzd_places_deinit(struct bzd_places *places);
 
-/** Adds a shelf; false: no memory, and no more than the array of shelves may have changed. */
+/** Adds a shelf. Returns false if there is no memory; only the array of shelves may have grown then. */
 bool bzd_places_add_shelf(struct bzd_places *places);
-/** Removes the last shelf, whose places have been left. */
+/** Removes the last shelf, whose places must no longer be in use. */
 void bzd_places_drop_shelf(struct bzd_places *places);
 
-/** Begins to use the place behind the last one, for which there is a shelf. */
+/** Begins to use the place after the last one. Its shelf must exist. */
 void bzd_places_enter(struct bzd_places *places, uint32_t index);
 /** Stops using the last place. */
 void bzd_places_leave(struct bzd_places *places, uint32_t index);
 
-/** What entering `count` more places behind the first `used` would add to `bytes`, as far as it is one
- * shelf and one page; less than one place adds nothing. */
+/**
+ * Returns how much `bytes` would grow if `count` more places were entered after the first `used`, counting at
+ * most one shelf and one page. A count below 1 adds nothing.
+ */
 uint64_t bzd_places_bytes_ahead(const struct bzd_places *places, uint32_t used, int64_t count);
 
 /** What `bytes` must be if so many places are in use. */
 uint64_t bzd_places_count_bytes(const struct bzd_places *places, uint32_t used);
 
-/** The shelf of a place. */
+/** Returns the shelf of a place. */
 static inline uint32_t bzd_places_shelf_of(uint32_t index) {
     if (index >= BZD_PLACES_LARGE)
         return BZD_PLACES_SHIFT + (index >> BZD_PLACES_SHIFT);
     return 63u - (uint32_t)__builtin_clzll(2 * (uint64_t)index + 1);
 }
 
-/** The first place of a shelf. */
+/** Returns the first place of a shelf. */
 static inline uint32_t bzd_places_shelf_begin(uint32_t shelf) {
     if (shelf > BZD_PLACES_SHIFT)
         return (shelf - BZD_PLACES_SHIFT) << BZD_PLACES_SHIFT;
     return (UINT32_C(1) << shelf) >> 1;
 }
 
-/** Places that the shelves have. */
+/** Returns the number of places on all shelves. */
 static inline uint32_t bzd_places_capacity(const struct bzd_places *places) {
     return bzd_places_shelf_begin(places->shelf_count);
 }
 
-/** Address of a place on one of the large shelves. */
+/** Returns the address of a place on one of the large shelves. */
 static inline void *bzd_places_at_large(const struct bzd_places *places, uint32_t index, size_t place_size) {
     const struct bzd_shelf *shelves = places->shelves + BZD_PLACES_SHIFT;
     return shelves[index >> BZD_PLACES_SHIFT].base + index % BZD_PLACES_LARGE * place_size;

@@ -68,7 +68,7 @@ uint64_t bzd_table_scan(const struct bzd_table *table, uint64_t cursor, bzd_tabl
 
 /* -- Validity --------------------------------------------------------------------------------------- */
 
-/** What a check of one pile looks at. */
+/** The state of the check of one chain. */
 struct chain_check {
     const struct bzd_table *table;
     uint32_t index;

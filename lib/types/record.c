@@ -5,7 +5,7 @@
 #include "base/invariant.h"
 #include "types/value.h"
 
-/** What a record may have, in the order in which it is written. */
+/** The fields that a record may have, in the order in which they are written. */
 enum {
     HAS_KEY = 1,
     HAS_TYPE = 2,
@@ -105,7 +105,9 @@ bool bzd_record_next_range(struct bzd_cursor *cursor, struct bzd_patch *patch_ou
     return !cursor->failed;
 }
 
-/** Passes the ranges of a record and their final 0. Fails the cursor if there is no range. */
+/**
+ * Skips the ranges of a record and their final 0, and returns them. The cursor fails if there is no range.
+ */
 static struct bzd_slice take_ranges(struct bzd_cursor *cursor) {
     const uint8_t *begin = cursor->at, *end = begin;
     struct bzd_patch patch;
@@ -115,7 +117,7 @@ static struct bzd_slice take_ranges(struct bzd_cursor *cursor) {
     return bzd_slice_of(begin, (size_t)(end - begin));
 }
 
-/** A number if the record has it; fails the cursor above the limit. */
+/** Reads a number if the record has that field. The cursor fails if the number is greater than `most`. */
 static inline uint64_t take_number(struct bzd_cursor *cursor, unsigned has_it, uint64_t most) {
     uint64_t number = has_it != 0 ? bzd_cursor_varint(cursor) : 0;
     cursor->failed |= number > most;

@@ -12,7 +12,7 @@
  *     6 FLUSH         v bit set of keyspaces to empty; all 16 bits: every keyspace there is
  *     7 MAP           v keyspace map: four bits for each number a user selects, lowest first
  *
- * Format 2 adds those of collections (t = ::blitzdb_type, a byte; edits: see edit.h; expiry 0: never):
+ * Format 2 adds the records of collections (t = ::blitzdb_type, a byte; edits: see edit.h; expiry 0: never):
  *
  *     8 MAKE          k  v key size  key  t  v version  v size  edits  v expiry
  *     9 EDIT          k  v key size  key  t  v version  v size  edits
@@ -40,16 +40,17 @@
  * does not expire. A range holds resulting bytes at an absolute offset, so replaying all PATCHes in order
  * gives the same string whichever of them a snapshot has already seen.
  *
- * MAKE gives a key what the edits make of an empty collection. EDIT changes one that has this type and
- * version, and counts the version up; any other has seen it already, or will be made anew by a later record.
- * So replay may begin before a snapshot. PARTs build a collection without a key, which ADOPT gives to one.
- * COPY reads another key, so a snapshot must not have a later state of that key (snapshot/copy_sources.h).
+ * MAKE applies its edits to an empty collection, and stores the result under the key. EDIT changes a
+ * collection only if it has this type and version, and increments the version. Any other collection already
+ * contains the edits, or will be replaced by a later record. So replay may begin before a snapshot. PARTs
+ * build a collection without a key, and ADOPT assigns it to a key. COPY reads another key, so a snapshot must
+ * not have a later state of that key (snapshot/copy_sources.h).
  *
  * Keyspaces in records are the stored ones; MAP says which stored one a user's number means (SWAPDB changes
  * it). A record is valid if the type is known, every size is within the bytes there are and within its limit
  * (keys and values 512 MiB), the keyspace is below 1024, a FLUSH names none above 15, and the expiry is at
- * most 2^47, the version below 2^48, and the edits are such as their type takes. What a map says and whether
- * a batch is complete is for those to judge who know more than one record.
+ * most 2^47, the version below 2^48, and the edits are valid for their type. The callers check the contents
+ * of a map, and whether a batch is complete.
  */
 #ifndef BZD_RECORD_H
 #define BZD_RECORD_H
@@ -86,7 +87,7 @@ enum bzd_record_type {
 };
 
 enum {
-    BZD_NARROW_KEYSPACES = 16,                       /**< all that the formats before 7 can name */
+    BZD_NARROW_KEYSPACES = 16, /**< the number of keyspaces that the formats before 7 can name */
     BZD_FLUSH_ALL = (1 << BZD_NARROW_KEYSPACES) - 1, /**< the number of a FLUSH of every keyspace */
 };
 
@@ -95,16 +96,20 @@ struct bzd_record {
     enum bzd_record_type type;
     unsigned keyspace;
     struct bzd_slice key;
-    struct bzd_slice value; /**< or edits, or ranges without their final 0, or the key that is copied */
+    /**
+     * Depending on the type, this may instead hold edits, ranges without their final 0, or the key of the
+     * source.
+     */
+    struct bzd_slice value;
     int64_t expire_at_ms;
-    uint64_t
-        number; /**< BATCH: count, FLUSH: bit set, MAP: map, COPY, WIDE_FLUSH: keyspace; or that of parts */
+    uint64_t number; /**< The count of a BATCH, the bit set of a FLUSH, the map of a MAP, the keyspace of a
+                        COPY or WIDE_FLUSH, or the number that identifies parts. */
     uint64_t version;
-    uint32_t count;      /**< of elements */
+    uint32_t count;      /**< the number of elements */
     unsigned collection; /**< the ::blitzdb_type that the edits are for */
 };
 
-/** The oldest format that has a type of record. */
+/** Returns the oldest format that has this type of record. */
 static inline uint32_t bzd_record_format(enum bzd_record_type type) {
     return type < BZD_RECORD_MAKE ? 1 : type < BZD_RECORD_ATTACH ? 2 : type < BZD_RECORD_PATCH ? 4 : 7;
 }
@@ -130,7 +135,7 @@ static inline uint32_t bzd_record_format_of(const struct bzd_record *record) {
     return record->collection == BLITZDB_TYPE_STREAM ? 4 : bzd_record_format(record->type);
 }
 
-/** Whether it needs nothing but its own key, so that others can be applied beside it. */
+/** Returns true if a record depends only on its own key, so that other records can be applied in parallel. */
 static inline bool bzd_record_is_independent(enum bzd_record_type type) {
     return type < BZD_RECORD_BATCH || type == BZD_RECORD_MAKE || type == BZD_RECORD_EDIT ||
            bzd_record_is_patch(type);
@@ -158,19 +163,21 @@ uint8_t *bzd_record_add_range(uint8_t *end, struct bzd_patch patch);
 /** Reads the next range of a PATCH. Returns false after the last one, or if it is not valid. */
 bool bzd_record_next_range(struct bzd_cursor *cursor, struct bzd_patch *patch_out);
 
-/* These make the records of a collection that is not empty. Key, expiry and number are the caller's to fill
- * in; `edits` is where their bytes go. NO_MEMORY. */
+/*
+ * These functions build the records of a collection that is not empty, and encode its edits into `edits`. The
+ * caller fills in the key, the expiry and the number. They may return NO_MEMORY.
+ */
 
 struct bzd_value;
 
 blitzdb_status bzd_record_of_collection(const struct bzd_value *value, struct bzd_buffer *edits,
                                         struct bzd_record *record);
-/** `rank` is where it begins, and moves on. */
+/** Builds the PART that begins at `*rank`, and advances `*rank` past it. */
 blitzdb_status bzd_record_next_part(const struct bzd_value *value, uint64_t *rank, struct bzd_buffer *edits,
                                     struct bzd_record *record);
 void bzd_record_adoption(const struct bzd_value *value, struct bzd_record *record);
 
-/* A SET whose key and value have up to 255 bytes each, inline for the short path. */
+/* Returns the size of a SET whose key and value have up to 255 bytes each. It is inline for the fast path. */
 
 static inline size_t bzd_record_short_set_size(size_t key_size, size_t value_size) {
     return 4 + key_size + (key_size >> 7) + value_size + (value_size >> 7);
@@ -178,7 +185,7 @@ static inline size_t bzd_record_short_set_size(size_t key_size, size_t value_siz
 
 static inline __attribute__((always_inline)) uint8_t *bzd_record_put_short(uint8_t *to,
                                                                            struct bzd_slice bytes) {
-    *to++ = (uint8_t)bytes.size; /* from 128 on, its top bit says that the varint goes on */
+    *to++ = (uint8_t)bytes.size; /* From 128 on, the top bit says that the varint continues. */
     if (bytes.size >= 0x80)
         *to++ = 1;
     bzd_copy_short(to, (const uint8_t *)bytes.data, bytes.size);

@@ -18,7 +18,7 @@ struct bzd_string_blob {
     struct bzd_head head;
     uint32_t size;
     uint32_t capacity;
-    uint8_t ref[8]; /**< of this block, as bytes because blocks are aligned to 4 only */
+    uint8_t ref[8]; /**< the reference of this block, stored as bytes because blocks are aligned to only 4 */
     uint8_t bytes[];
 };
 
@@ -68,7 +68,7 @@ bool bzd_string_blob_is_private(struct bzd_heap *heap, const struct bzd_string_b
 /** Patches a private blob that has the capacity for it. */
 void bzd_string_blob_write(struct bzd_string_blob *blob, struct bzd_patch patch);
 
-/** The same, but the string has `size` bytes afterwards, which may be fewer than before. */
+/** Patches a private blob and sets its size, which may be smaller than before. */
 void bzd_string_blob_rewrite(struct bzd_string_blob *blob, struct bzd_patch patch, size_t size);
 
 /** Pins the blob as bzd_arena_pin() does, and returns the arena that unpins it in `arena_out`. */
@@ -80,7 +80,7 @@ bool bzd_string_blob_should_move(struct bzd_heap *heap, const struct bzd_string_
 /** What one patch has overwritten in a blob. A list of these, newest first, is an undo log. */
 struct bzd_undo {
     struct bzd_undo *next;
-    uint32_t blob_size; /**< before the patch */
+    uint32_t blob_size; /**< the size of the blob before the patch */
     uint32_t offset, size;
     uint8_t bytes[];
 };
@@ -90,7 +90,7 @@ static inline size_t bzd_undo_cost(const struct bzd_undo *undo) {
     return 64 + (size_t)undo->size;
 }
 
-/** Adds to an undo log what a patch is about to overwrite. NO_MEMORY. */
+/** Adds the bytes that a patch is about to overwrite to an undo log. It may return NO_MEMORY. */
 blitzdb_status bzd_undo_push(struct bzd_undo **log, const blitzdb_env *env,
                              const struct bzd_string_blob *blob, struct bzd_patch patch);
 /** Removes the newest entry of an undo log without applying it. */

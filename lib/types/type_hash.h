@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Short ways into hashes: for who reads the same field of many, or makes one of several fields.
+ * @brief Fast paths into hashes, for callers that read the same field of many hashes.
  */
 #ifndef BZD_TYPE_HASH_H
 #define BZD_TYPE_HASH_H
@@ -10,10 +10,11 @@
 
 enum {
     BZD_HASH_LONG_FIELD = 0x7F,
-    BZD_HASH_LARGE_VALUE = 256, /**< from this size on, the expiry of a field changes without its value */
+    /** From this size on, the expiry of a field is changed without rewriting its value. */
+    BZD_HASH_LARGE_VALUE = 256,
 };
 
-/** The root in the anchor (value.h) of the entry of a hash. */
+/** Returns the root of a hash from the anchor (value.h) in its entry. */
 static inline bzd_ref bzd_type_hash_root(const uint8_t *entry) {
     const bool is_plain = (entry[0] & ~BZD_ENTRY_KEYSPACE_MASK) == 1 << BZD_ENTRY_TYPE_SHIFT;
     const uint8_t *anchor =
@@ -21,8 +22,10 @@ static inline bzd_ref bzd_type_hash_root(const uint8_t *entry) {
     return bzd_load_u48(anchor + 6);
 }
 
-/** Starts loading that root, as far as a small hash reaches, and returns it. NULL: expiry has taken all
- * fields. */
+/**
+ * Prefetches as much of the root as a small hash has, and returns the root, or NULL if all fields have
+ * expired.
+ */
 static inline __attribute__((always_inline)) const struct bzd_page *
 bzd_type_hash_load(const struct bzd_heap *heap, const uint8_t *entry) {
     const bzd_ref ref = bzd_type_hash_root(entry);
@@ -34,11 +37,17 @@ bzd_type_hash_load(const struct bzd_heap *heap, const uint8_t *entry) {
     return root;
 }
 
-/** The value of the field with a name and its bzd_heap_hash(); `data` is NULL if it is absent by then. */
+/**
+ * Returns the value of a field, given its name and its bzd_heap_hash(). `data` is NULL if it is absent at
+ * `now_ms`.
+ */
 struct bzd_slice bzd_type_hash_value(struct bzd_heap *heap, const uint8_t *entry, struct bzd_slice name,
                                      uint32_t hash, int64_t now_ms);
 
-/** The item in which that field probably is; of size 0 unless the root is a page. No blob is touched. */
+/**
+ * Returns the item that probably holds the field, or an empty slice if the root is not a page. It reads no
+ * blob.
+ */
 static inline struct bzd_slice bzd_type_hash_guess(const struct bzd_heap *heap, const struct bzd_page *root,
                                                    uint32_t hash) {
     if (root == NULL || (root->head.flags & BZD_IS_NODE) != 0)
@@ -51,7 +60,10 @@ static inline struct bzd_slice bzd_type_hash_guess(const struct bzd_heap *heap, 
     return bzd_slice_of(NULL, 0);
 }
 
-/** Whether an item is one byte, this name and a value. One that expires or has a long name is not. */
+/**
+ * Returns true if an item consists of a size byte, this name and a value. A field with an expiry or a long
+ * name does not.
+ */
 static inline bool bzd_type_hash_is_plain(struct bzd_slice item, struct bzd_slice name) {
     const uint8_t *bytes = item.data, *wanted = name.data;
     if (item.size == 0 || bytes[0] != name.size || name.size >= BZD_HASH_LONG_FIELD)

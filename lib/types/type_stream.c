@@ -1,6 +1,6 @@
 /**
- * An item is the name of a row and its value: an id tells where it ends. Any other row has a zero byte and
- * the size of its name, 4 bytes, in front.
+ * An item is the name of a row followed by its value. The encoding of an id shows where such a name ends. A
+ * row without an id begins with a zero byte and the size of its name in 4 bytes.
  */
 #include "types/type_stream.h"
 
@@ -65,7 +65,8 @@ blitzdb_stream_id bzd_row_id(struct bzd_slice item, size_t offset) {
 }
 
 struct bzd_row_name bzd_row_owner(uint64_t group, uint64_t consumer) {
-    enum { FEW_GROUPS = 13, FEW_CONSUMERS = 15 }; /* these share one byte, which looks like a pending row's */
+    /* Such numbers share one byte, which looks like the first byte of a pending row. */
+    enum { FEW_GROUPS = 13, FEW_CONSUMERS = 15 };
     bool is_short = group < FEW_GROUPS && consumer < FEW_CONSUMERS;
     struct bzd_row_name name = {0};
     add_bytes(&name,
@@ -90,7 +91,7 @@ static inline size_t id_offset(const uint8_t *name) {
     return *name < BZD_ROW_ENTRY ? number_size(name) : 0;
 }
 
-/** A name with an id has to be just what would be written for it. */
+/** Returns true for a valid name. A name with an id must be in its canonical encoding. */
 static bool is_name(struct bzd_slice given) {
     uint8_t padded[48] = {0};
     struct bzd_row_name name = {0};
@@ -121,7 +122,9 @@ static void decode(struct bzd_slice item, struct bzd_decoded *out) {
         name.data, name.size, value, item.size - (size_t)(value - (const uint8_t *)item.data), 0, 0};
 }
 
-/** The first eight bytes of a name with an id. Only that of an entry may end before. */
+/**
+ * Returns the first eight bytes of a name with an id as a sort key. Only the name of an entry can be shorter.
+ */
 static uint64_t key_of(const struct bzd_heap *heap, struct bzd_slice item) {
     const uint8_t *at = item.data;
     (void)heap;
@@ -138,7 +141,7 @@ struct search {
     struct bzd_slice rest;
 };
 
-/** The order of an item and a name. No name with an id is the beginning of another. */
+/** Compares an item with a name. No name with an id is a prefix of another. */
 static int compare(const struct search *search, struct bzd_slice item) {
     const struct bzd_slice first = search->bound.bytes, name = has_id(item.data) ? item : name_of(item);
     int order =
@@ -153,7 +156,7 @@ static bool is_before(const struct bzd_bound *bound, struct bzd_slice item) {
     return compare((const struct search *)bound, item) < 0;
 }
 
-/** Goes to where a name is or belongs; returns whether it is there. */
+/** Moves to where a name is or belongs, and returns true if it is there. */
 static bool seek_parts(const struct bzd_tree *tree, struct bzd_slice first, struct bzd_slice rest,
                        struct bzd_place *place) {
     const struct search search = {{key_of(NULL, first), is_before, first}, rest};
@@ -205,7 +208,7 @@ static uint64_t length(const struct bzd_tree *trees) {
 
 /* -- Changing ---------------------------------------------------------------------------------------- */
 
-/** The item of a pending row in the second tree. */
+/** Returns the item that indexes a pending row in the second tree. */
 static struct bzd_row_name index_item_of(const blitzdb_element *row) {
     struct bzd_cursor value = bzd_cursor_over(bzd_slice_of(row->value, row->value_size));
     struct bzd_row_name index_item =
@@ -230,7 +233,10 @@ static blitzdb_status put_row(struct bzd_tree *trees, const blitzdb_element *row
                            : bzd_tree_insert(trees, found->places, &item);
 }
 
-/** The twin that has to go in the end, the old or the new one, is owned by then. */
+/**
+ * Puts a pending row and its index item. The index item that has to be removed at the end, whether old or
+ * new, is unshared by then, so removing it cannot fail.
+ */
 static blitzdb_status put_pending(struct bzd_tree *trees, const blitzdb_element *row,
                                   struct bzd_found *found) {
     const struct bzd_row_name index_item = index_item_of(row),
@@ -260,7 +266,9 @@ static blitzdb_status remove_row(struct bzd_tree *trees, struct bzd_found *found
     return bzd_tree_remove(trees, found->places);
 }
 
-/** Removes the pending rows of a group, if a cut of `*count` has all of them, or else the one that was found.
+/**
+ * Removes all pending rows of a group if the cut of `*count` rows covers them, and otherwise only the row
+ * that was found.
  */
 static blitzdb_status cut_pending(struct bzd_tree *trees, struct bzd_found *found, uint64_t *count) {
     const uint64_t section = number_at(found->it.element.data);
@@ -275,7 +283,7 @@ static blitzdb_status cut_pending(struct bzd_tree *trees, struct bzd_found *foun
     return status == BLITZDB_OK ? bzd_tree_cut(trees, all.begin, *count) : status;
 }
 
-/** Removes rows of one kind from a rank on: at most `*count`, which is set to their number. */
+/** Removes up to `*count` rows of one kind from a rank on, and sets `*count` to the number removed. */
 static blitzdb_status cut_some(struct bzd_tree *trees, uint64_t rank, uint64_t *count) {
     struct bzd_found found;
     bzd_place_at_rank(found.places, trees, rank);

@@ -106,7 +106,9 @@ void bzd_value_at(const struct bzd_value *value, uint64_t rank, struct bzd_decod
     value->type->decode(bzd_place_item(&place), out);
 }
 
-/** Whether what an edit is about is there; searches for its name. */
+/**
+ * Returns true if the name or the ranks of an edit exist, as far as it needs them. It searches for the name.
+ */
 static bool is_possible(const struct bzd_value *value, const struct bzd_edit *edit,
                         struct bzd_found *found_out) {
     uint64_t count = bzd_value_count(value);

@@ -1,10 +1,11 @@
 /**
  * @file
- * @brief A value of any type: what the store, the log and the snapshots do with it, without asking which.
+ * @brief Operations on a value of any type, for the store, the log and snapshots.
  *
- * In the place of a string's bytes the entry of a collection has an *anchor*: its version and the roots of
- * its trees, 6 bytes each. The entry is an owner of these roots. A `struct bzd_value` is an anchor taken
- * apart; it is borrowed from the entry unless it was retained, and then it is a frozen view.
+ * Where the entry of a string has its bytes, the entry of a collection has an *anchor*: its version and the
+ * roots of its trees, in 6 bytes each. The entry is an owner of these roots. A `struct bzd_value` is a
+ * decoded anchor. It is borrowed from the entry unless it was retained, which makes it a *read view*: later
+ * writes copy the pages that they change (copy-on-write), so the view stays as it was.
  *
  * The *version* counts the records that have changed the collection; see record.h.
  */
@@ -16,47 +17,50 @@
 
 enum {
     BZD_ANCHOR_SIZE_MAX = 6 + 6 * BZD_TREES_MAX,
-    BZD_FEW_ELEMENTS = 1024,    /**< so many may be gone through while others wait for a lock */
-    BZD_PART_BYTES = 16 * 1024, /**< a collection that takes more is written in parts of this size */
+    BZD_FEW_ELEMENTS = 1024,    /**< This many elements may be read while other threads wait for a lock. */
+    BZD_PART_BYTES = 16 * 1024, /**< A larger collection is written in parts of this size. */
 };
 
 #define BZD_VERSION_MAX (((uint64_t)1 << 48) - 1)
 
 struct bzd_value {
-    const struct bzd_type *type; /**< NULL: it is empty, and may become anything */
+    const struct bzd_type *type; /**< NULL if the value is empty and may take any type */
     uint64_t version;
     struct bzd_tree trees[BZD_TREES_MAX];
 };
 
-/** The descriptor of a ::blitzdb_type; NULL: there is none. */
+/** Returns the descriptor of a ::blitzdb_type, or NULL if the number is unknown. */
 const struct bzd_type *bzd_type_at(unsigned number);
-/** Whether these are one or more valid edits that a type takes; with `only_puts`, of that kind. */
+/**
+ * Returns true if the bytes are one or more valid edits that the type accepts. With `only_puts`, all must be
+ * PUTs.
+ */
 bool bzd_edits_are_valid(const struct bzd_type *type, struct bzd_slice edits, bool only_puts);
 
-/** Makes an empty one. */
+/** Initializes an empty value. */
 void bzd_value_init(struct bzd_value *value, struct bzd_home home, const struct bzd_type *type);
-/** Borrows that of an entry. A string has no trees, and no elements. */
+/** Borrows the value of an entry. The value of a string has no trees and no elements. */
 void bzd_value_of_entry(struct bzd_value *value, struct bzd_home home, const struct bzd_entry *entry);
-/** Writes the anchor, and returns it. */
+/** Encodes the anchor of a value into `room`, and returns it. */
 struct bzd_slice bzd_value_anchor(const struct bzd_value *value, uint8_t room[BZD_ANCHOR_SIZE_MAX]);
 
 void bzd_value_retain(const struct bzd_value *value);
 void bzd_value_release(const struct bzd_value *value);
-/* The same for the collection or the large string that an entry with an anchor owns. */
+/* These retain and release the collection or the large string that an entry with an anchor owns. */
 void bzd_value_retain_anchor(struct bzd_home home, const uint8_t *block);
 void bzd_value_release_anchor(struct bzd_home home, const uint8_t *block);
 
-/** Elements, expired ones included. */
+/** Returns the number of elements, including expired ones. */
 static inline uint64_t bzd_value_count(const struct bzd_value *value) {
     return bzd_tree_count(value->trees->home.heap, value->trees->root);
 }
 
-/** The same as users are told it: of a stream, the entries. */
+/** Returns the number of elements that users see, which for a stream is the number of its entries. */
 static inline uint64_t bzd_value_shown_count(const struct bzd_value *value) {
     return bzd_type_hides_elements(value->type) ? value->type->length(value->trees) : bzd_value_count(value);
 }
 
-/** Memory beside the entry, shared or not. */
+/** Returns the memory of the value outside its entry, including blocks that are shared. */
 uint64_t bzd_value_bytes(const struct bzd_value *value);
 
 static inline bool bzd_value_has_deadlines(const struct bzd_value *value) {
@@ -64,12 +68,17 @@ static inline bool bzd_value_has_deadlines(const struct bzd_value *value) {
            bzd_tree_due_ms(value->trees->home.heap, value->trees->root) != BZD_NEVER;
 }
 
-/** Elements; expired ones only if there are more than a few in all. */
+/**
+ * Returns the number of elements. Expired ones are left out only if there are at most ::BZD_FEW_ELEMENTS in
+ * all.
+ */
 uint64_t bzd_value_length(const struct bzd_value *value, int64_t now_ms);
-/** Whether that is 0. */
+/** Returns true if bzd_value_length() would return 0. */
 bool bzd_value_is_spent(const struct bzd_value *value, int64_t now_ms);
 
-/** Searches for a name, in a type that has `find`; returns its element unless it is absent or has expired. */
+/**
+ * Searches for a name in a type that has `find`. Returns its element, or NULL if it is absent or has expired.
+ */
 static inline const blitzdb_element *bzd_value_find(const struct bzd_value *value, struct bzd_slice name,
                                                     int64_t now_ms, struct bzd_found *found_out) {
     if (value->type == NULL)
@@ -79,13 +88,18 @@ static inline const blitzdb_element *bzd_value_find(const struct bzd_value *valu
     return found_out->is_there && !bzd_is_past(element->expire_at_ms, now_ms) ? element : NULL;
 }
 
-/** Reads the element of a rank that exists. */
+/** Reads the element at a rank, which must exist. */
 void bzd_value_at(const struct bzd_value *value, uint64_t rank, struct bzd_decoded *out);
 
-/** Makes valid edits; those of a name or rank that is not there do nothing. After a failure some are made. */
+/**
+ * Applies valid edits, and skips those whose name or rank does not exist. After a failure some may have been
+ * applied.
+ */
 blitzdb_status bzd_value_apply(struct bzd_value *value, struct bzd_slice edits);
-/** Appends the PUTs of the elements from `*rank` on, which moves on, until there are so many bytes.
- * NO_MEMORY. */
+/**
+ * Appends PUTs for the elements from `*rank` on until the buffer has `bytes` bytes, and advances `*rank`. It
+ * may return NO_MEMORY.
+ */
 blitzdb_status bzd_value_save(const struct bzd_value *value, uint64_t *rank, size_t bytes,
                               struct bzd_buffer *edits);
 

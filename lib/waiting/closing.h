@@ -7,9 +7,9 @@
 
 #include "write/core.h"
 
-/** Counts a call in. bzd_closing_leave() follows. */
+/** Registers a call. bzd_closing_leave() must follow. */
 void bzd_closing_enter(struct bzd_core *core);
-/** Counts a call out. The database may be freed before this function returns. */
+/** Unregisters a call. The database may be freed before this function returns. */
 void bzd_closing_leave(struct bzd_core *core);
 bool bzd_closing_has_begun(const struct bzd_core *core);
 /** Wakes the waiting calls, and returns when all counted calls have left. */

@@ -38,7 +38,7 @@ static blitzdb_status join_queues(struct waiting_call *call) {
     return status;
 }
 
-/** Tries the keys that are ready. TIMED_OUT: none is left, and the call may sleep. */
+/** Tries the keys that are ready. Returns TIMED_OUT if none is left, so that the call may sleep. */
 static blitzdb_status attempt_ready_keys(struct waiting_call *call) {
     for (size_t i = 0; i < call->operation->key_count;) {
         bool is_ready;

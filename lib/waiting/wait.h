@@ -20,7 +20,10 @@
 struct bzd_operation {
     blitzdb *db;
     size_t key_count;
-    /** Tries without waiting, because the key with this index is ready. TIMED_OUT: there was nothing. */
+    /**
+     * Tries the operation without waiting, because the key with this index is ready. Returns TIMED_OUT if
+     * there was nothing.
+     */
     blitzdb_status (*attempt)(struct bzd_operation *operation, size_t ready_index);
     /** Returns what is awaited under a key. It is called after the first attempt. */
     struct bzd_awaited (*awaited)(const struct bzd_operation *operation, size_t index);

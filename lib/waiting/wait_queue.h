@@ -28,12 +28,12 @@ struct bzd_waiter {
     const blitzdb *db;
     struct bzd_event *event;      /**< wakes the call */
     uint64_t ticket;              /**< orders the calls by arrival */
-    struct bzd_wait_queue *queue; /**< NULL while it is in none */
+    struct bzd_wait_queue *queue; /**< NULL while it is in no queue */
     struct bzd_waiter *previous, *next;
     _Atomic bool is_due; /**< the key has to be examined */
 };
 
-/** Joins the queue, which is created if necessary. NO_MEMORY: the waiter is in no queue. */
+/** Joins the queue, and creates it if necessary. After NO_MEMORY the waiter is in no queue. */
 blitzdb_status bzd_wait_queue_join(struct bzd_waiter *waiter);
 
 /** Tells whether the waiter is first and its key is ready. It follows the key to another queue after an

@@ -4,7 +4,7 @@
 #include "write/evict.h"
 #include "write/txn_log.h"
 
-/** The locks are held: room is not made here, but behind the end. */
+/** A section holds locks, so it cannot evict here. It evicts after its end. */
 static blitzdb_status admit_to_section(const blitzdb *db, size_t growth) {
     const struct bzd_section *section = db->section;
     if (section->kind == BLITZDB_SECTION_READS)

@@ -1,14 +1,17 @@
 /**
  * @file
- * @brief The door of every write, before any lock: the log takes records, and there is room.
+ * @brief Admits a write before it takes any lock: the log must accept records, and there must be memory for
+ * it.
  */
 #ifndef BZD_ADMIT_H
 #define BZD_ADMIT_H
 
 #include "write/section.h"
 
-/** Lets a write in that adds `growth` bytes of keys and values (0: it frees, or adds so little that it is
- * never refused). In a section INVALID if that may not write. */
+/**
+ * Admits a write that adds `growth` bytes of keys and values. Growth 0 stands for a write that frees memory,
+ * or adds so little that it is never refused. Returns INVALID in a read-only section.
+ */
 blitzdb_status bzd_admit(const blitzdb *db, size_t growth);
 
 /** Makes room behind a write that may have passed the limit; in a section its end does that. */

@@ -15,7 +15,10 @@ static bool is_large(const struct bzd_assignment *assignment) {
     return bzd_value_bytes(&assignment->value) > BZD_PART_BYTES;
 }
 
-/** A part belongs to no section and no batch: without its ADOPT it means nothing. Some shard is locked. */
+/**
+ * Appends a part directly to the log, outside any section or batch, because it has no effect without its
+ * ADOPT. The caller has locked some shard.
+ */
 static blitzdb_status append_part(struct bzd_core *core, const struct bzd_assignment *assignment,
                                   const struct bzd_record *part) {
     uint64_t position;
@@ -24,7 +27,7 @@ static blitzdb_status append_part(struct bzd_core *core, const struct bzd_assign
     return bzd_txn_log_append(&core->handles[0][0], part, &position);
 }
 
-/** The same by a thread that holds no lock, and so can wait for the log. */
+/** Appends a part for a caller that holds no lock, and so can wait for the log. */
 static blitzdb_status append_part_outside(struct bzd_core *core, const struct bzd_assignment *assignment,
                                           const struct bzd_record *part) {
     blitzdb_status status = bzd_txn_log_admit(core);
@@ -36,8 +39,10 @@ static blitzdb_status append_part_outside(struct bzd_core *core, const struct bz
     if (core->uses_consensus)
         return status;
     bzd_log_relieve(&core->log);
-    /* Others write beside this sync. They would wait for the one that ends a segment, which is so
-     * kept short. */
+    /*
+     * Other threads can write during this sync, but would have to wait for the sync that ends a segment.
+     * Syncing here keeps that one short.
+     */
     uint64_t durable = atomic_load(&core->log.durable), written = atomic_load(&core->log.written);
     return status == BLITZDB_OK && written > durable + UNSYNCED_MAX ? bzd_log_sync(&core->log, written)
                                                                     : status;
@@ -75,11 +80,11 @@ void bzd_assignment_prepare(struct bzd_assignment *assignment, const blitzdb *db
 
 void bzd_assignment_forget(const struct bzd_assignment *assignment, struct bzd_core *core) {
     const struct bzd_record end = {.type = BZD_RECORD_FORGET, .number = assignment->unused};
-    if (assignment->unused != 0) /* a failure costs memory at the next open, and nothing else */
+    if (assignment->unused != 0) /* A failure only costs memory when the database is next opened. */
         (void)append_part_outside(core, assignment, &end);
 }
 
-/** Returns false if the table has a state of the key that a rollback may still take back. */
+/** Returns false if the table holds a state of the key that a rollback may still undo. */
 static bool is_committed(const struct bzd_txn *txn, const struct bzd_txn_key *txn_key, bool *is_new_out) {
     const struct bzd_spot spot = {txn_key->shard, txn_key->keyspace, txn_key->hash};
     struct bzd_tracked_key *tracked;
@@ -95,18 +100,18 @@ static bool is_committed(const struct bzd_txn *txn, const struct bzd_txn_key *tx
 bool bzd_assignment_may_name_source(struct bzd_txn *txn, const struct bzd_txn_key *source) {
     struct bzd_checkpoint *checkpoint = &txn->core->checkpoint;
     struct bzd_copy_sources *sources = &checkpoint->copy_sources;
-    if (source->change == BZD_CHANGE_SET) /* its record would come after the copy */
+    if (source->change == BZD_CHANGE_SET) /* The source's record would come after the copy. */
         return false;
     if (checkpoint->window != BZD_WINDOW_OPEN)
         return checkpoint->window == BZD_WINDOW_CLOSED;
-    bool is_new; /* then the records before the copy make all of its value */
+    bool is_new; /* If the source is new, the records before the copy produce all of its value. */
     const bool can_freeze = is_committed(txn, source, &is_new) && bzd_copy_sources_have_room(sources);
     if (is_new || bzd_copy_sources_cover(sources, source->shard, source->old_block))
         return true;
     return can_freeze && bzd_copy_sources_add(sources, source->shard, source->old_ref) == BLITZDB_OK;
 }
 
-/** Completes the record that gives the key the collection. */
+/** Chooses and completes the record that assigns the collection to the key. */
 static blitzdb_status choose_record(struct bzd_txn *txn, struct bzd_assignment *assignment,
                                     struct bzd_buffer *edits, struct bzd_record *record) {
     const blitzdb *db = txn->db;
@@ -122,7 +127,7 @@ static blitzdb_status choose_record(struct bzd_txn *txn, struct bzd_assignment *
     if (assignment->is_one_record || !is_large(assignment) || checkpoint->window == BZD_WINDOW_OPENING)
         return bzd_record_of_collection(&assignment->value, edits, record);
     if (core->uses_consensus &&
-        bzd_is_optimistic(db)) /* parts that it left would hold up followers' snapshots */
+        bzd_is_optimistic(db)) /* Parts left behind by a rollback would delay the followers' snapshots. */
         return bzd_record_of_collection(&assignment->value, edits, record);
     bool has_parts = assignment->number != 0 && assignment->windows == checkpoint->windows;
     assignment->windows = checkpoint->windows;
@@ -155,7 +160,7 @@ blitzdb_status bzd_assignment_store(struct bzd_assignment *assignment, const bli
                                     struct bzd_slice key, bool replaces) {
     struct bzd_txn_key txn_key = {.key = key, .selected = db->keyspace};
     struct bzd_txn txn;
-    /* Its pages count already. */
+    /* The collection's pages already count as used memory. */
     size_t growth = bzd_value_count(&assignment->value) > 0 ? key.size + BZD_ANCHOR_SIZE_MAX : 0;
     blitzdb_status status = bzd_txn_begin(&txn, db, &txn_key, 1, growth);
     if (status != BLITZDB_OK)

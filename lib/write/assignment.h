@@ -1,47 +1,57 @@
 /**
  * @file
- * @brief Gives a key a whole collection, with records that hold wherever a replay begins.
+ * @brief Assigns a complete collection to a key, with records that are valid wherever a replay begins.
  *
- *     small                 MAKE, with all its elements
- *     that of another key   COPY, which names that key; a running snapshot is given that key as it is now
- *     any other             PARTs, if possible before any key is locked, then ADOPT
+ *     a small one       MAKE, with all its elements
+ *     another key's     COPY, which names that key; a running snapshot gets that key as it is now
+ *     any other         PART records, if possible before any key is locked, and then ADOPT
  *
- * Parts are of no use once a snapshot has begun behind the first of them: then they are logged again.
+ * If a snapshot begins after the first PART, a replay will not see all parts, so they are logged again.
  */
 #ifndef BZD_ASSIGNMENT_H
 #define BZD_ASSIGNMENT_H
 
 #include "write/txn.h"
 
-/** A collection on its way to a key. */
+/** A collection that is being assigned to a key. */
 struct bzd_assignment {
-    struct bzd_value value; /**< borrowed; it does not change meanwhile */
+    struct bzd_value value; /**< borrowed, and unchanged until the assignment ends */
     int64_t expire_at_ms;
-    bool is_one_record;               /**< MAKE whatever its size: an abort must leave no parts in the log */
-    const struct bzd_txn_key *source; /**< shows it in the same transaction; NULL: none does */
-    uint64_t number;                  /**< of its parts in the log; 0: they are not there */
-    uint64_t unused;                  /**< the number of parts that were prepared, and not staged; 0: none */
-    uint64_t windows;                 /**< snapshots begun before the first of them */
+    /** Use a MAKE record for any size, because an abort must leave no parts in the log. */
+    bool is_one_record;
+    /** The key of the same transaction that holds the collection, or NULL. */
+    const struct bzd_txn_key *source;
+    uint64_t number;  /**< the number that identifies its parts in the log, or 0 if they are not logged */
+    uint64_t unused;  /**< the number that identifies parts that were logged but not staged, or 0 */
+    uint64_t windows; /**< how many snapshots had begun before the first part was logged */
 };
 
-/** False if it has taken the database past the memory limit, and no eviction would help. */
+/**
+ * Returns false if the collection has taken the database past the memory limit, and eviction would not help.
+ */
 bool bzd_assignment_can_fit(const struct bzd_assignment *assignment, const struct bzd_core *core);
 
-/** Logs the parts of a large one while no key is locked; in a section, nothing. A failure is met
- * again later. */
+/**
+ * Logs the parts of a large collection while no key is locked. It does nothing in a section. A failure is
+ * ignored here, because staging tries again.
+ */
 void bzd_assignment_prepare(struct bzd_assignment *assignment, const blitzdb *db);
 
-/** Lets a replay forget the parts that were prepared in vain. No key is locked. */
+/** Logs a FORGET record for parts that were prepared but not used. No key is locked. */
 void bzd_assignment_forget(const struct bzd_assignment *assignment, struct bzd_core *core);
 
 /** Returns true if a record that is logged now may name `source`, a string or a collection, instead of
- * repeating its value. If a snapshot is being written, this freezes the source for it (copy_sources.h). */
+ * repeating its value. If a snapshot is being written, this saves the source's current state for it
+ * (copy_sources.h). */
 bool bzd_assignment_may_name_source(struct bzd_txn *txn, const struct bzd_txn_key *source);
 
-/** Stages it, or a deletion if it is empty or its expiry is past. */
+/** Stages the collection, or a deletion if it is empty or its expiry is in the past. */
 blitzdb_status bzd_assignment_stage(struct bzd_assignment *assignment, struct bzd_txn *txn,
                                     struct bzd_txn_key *txn_key);
-/** The same as a transaction of its own. CONDITION_FAILED: the key is there, and it does not replace. */
+/**
+ * Assigns the collection in a transaction of its own. Returns CONDITION_FAILED if the key exists and
+ * `replaces` is false.
+ */
 blitzdb_status bzd_assignment_store(struct bzd_assignment *assignment, const blitzdb *db,
                                     struct bzd_slice key, bool replaces);
 

@@ -8,7 +8,7 @@ static int64_t expiry_of(const struct bzd_txn_key *txn_key) {
     return txn_key->present ? txn_key->now.expire_at_ms : 0;
 }
 
-/** What the functions of a type take: NULL if the key is absent. */
+/** Returns the key's value in the form that the functions of a type take, or NULL if the key is absent. */
 static const struct bzd_slice *value_of(const struct bzd_txn_key *txn_key) {
     return txn_key->present ? &txn_key->now.value : NULL;
 }
@@ -74,7 +74,7 @@ blitzdb_status bzd_change_del(struct bzd_txn_key *txn_key) {
     return BLITZDB_OK;
 }
 
-/** Stages another value; the expiry stays. */
+/** Stages a new value and keeps the expiry. */
 static blitzdb_status replace(struct bzd_txn *txn, struct bzd_txn_key *txn_key, const void *data,
                               size_t size) {
     return bzd_txn_set(txn, txn_key, bzd_slice_of(data, size), expiry_of(txn_key));

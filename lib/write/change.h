@@ -1,10 +1,10 @@
 /**
  * @file
- * @brief The single changes that calls and batches are made of: each looks at a draft and stages what
- * follows.
+ * @brief The single changes of which calls and batches consist. Each reads a transaction key and stages its
+ * new state.
  *
- * None of them locks, logs or publishes; see txn.h. Each answers as the public call of the same name does,
- * and stages nothing if it does not answer OK.
+ * These functions do not lock, log or publish; txn.h does that. Each returns the same statuses as the public
+ * call of the same name, and stages nothing unless it returns OK.
  */
 #ifndef BZD_CHANGE_H
 #define BZD_CHANGE_H

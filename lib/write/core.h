@@ -1,14 +1,14 @@
 /**
  * @file
- * @brief The database behind the handle: fields grouped by what guards them, and the door every call comes
- * through.
+ * @brief The state of a database and of its handles, and the checks with which every public call begins.
  *
- * `struct blitzdb` is one keyspace of a database; `struct bzd_core` is the database. The store holds the
- * data, the log what must survive; the files of this folder tie the two together and know no file format.
+ * `struct blitzdb` is a handle for one keyspace, and `struct bzd_core` is the database. Its fields are
+ * grouped by the lock that guards them. The store holds the data in memory, and the log makes it durable. The
+ * files of this folder connect the two, and know no file format.
  *
- * Lock order: the mutex of reclaim.h, then shard locks ascending, then those of the indexes, then arena
- * mutex, then log mutex. The wake mutex of the background thread and the mutex of a snapshot's pace are never
- * held together with another one.
+ * Locks are taken in this order: the mutex of reclaim.h, the shard locks in ascending order, the locks of the
+ * indexes, an arena's mutex, the log's mutex. The wake mutex of the background thread and the mutex that
+ * paces a snapshot are never held together with another lock.
  */
 #ifndef BZD_CORE_H
 #define BZD_CORE_H
@@ -33,32 +33,40 @@ struct bzd_core;
 struct bzd_scope;
 struct bzd_section;
 
-/** A handle: one keyspace of a database, and how durable writes through it are. All handles live in the core,
- * but for those of a section or a scope. */
+/**
+ * A handle, which selects a keyspace of a database and the durability of writes. All handles are stored in
+ * the core, except those of a section or a scope.
+ */
 struct blitzdb {
     struct bzd_core *core;
     unsigned keyspace;           /**< as selected, not as stored */
     unsigned durability;         /**< of writes that do not say; default: the database's */
     struct bzd_section *section; /**< that calls through it are part of; NULL: none. See section.h. */
-    const struct bzd_fast_path *_Atomic fast_path; /**< closed for those */
-    const struct bzd_scope *scope;                 /**< of a transaction, a batch or a value; NULL: none */
-    const char **refusal; /**< for blitzdb_handle_error(); NULL: threads may share it */
+    const struct bzd_fast_path *_Atomic fast_path; /**< closed in the handles of sections and scopes */
+    const struct bzd_scope *scope; /**< the transaction, batch or value of this handle, or NULL */
+    /** Receives the text for blitzdb_handle_error(). It is NULL in a handle that threads may share. */
+    const char **refusal;
 };
 
-/** How far a copy has followed its source. */
+/** How far a replica has applied the changes of its primary. */
 struct bzd_replica {
-    _Atomic uint64_t complete_to; /**< `position` once the snapshot is complete, 0 before */
-    _Atomic int64_t sweep_ms;     /**< what had expired by then is needed by no later change */
-    _Atomic bool is_busy;         /**< who sets it may use the rest */
-    bool has_begun;               /**< the next three are known */
+    _Atomic uint64_t complete_to; /**< `position` once the snapshot is complete, and 0 before that */
+    _Atomic int64_t sweep_ms;     /**< No later change needs a key that had expired by this time. */
+    _Atomic bool is_busy;         /**< Only the thread that sets this flag may use the fields below. */
+    bool has_begun;               /**< The next three fields are valid. */
     uint32_t link;
     uint64_t position;
     uint8_t source_id[BZD_DATABASE_ID_SIZE];
-    struct bzd_buffer arrived; /**< of the next frame */
-    /* of an agreed database, whose snapshots read them */
-    _Atomic uint64_t complete_at;  /**< where its data mean something; UINT64_MAX amid a snapshot's frames */
-    _Atomic uint64_t reach;        /**< behind the frame that is being applied, or was last */
-    _Atomic bool needs_other_keys; /**< a frame is being applied with a record that needs more than its key */
+    struct bzd_buffer arrived; /**< the bytes of the next frame that have arrived so far */
+    /* The following fields are used in consensus mode, where snapshots read them. */
+    /**
+     * The log position from which the data is consistent, or UINT64_MAX while a snapshot is being received.
+     */
+    _Atomic uint64_t complete_at;
+    /** The log position after the frame that is being applied, or was applied last. */
+    _Atomic uint64_t reach;
+    /** The frame that is being applied has a record that depends on more than its own key. */
+    _Atomic bool needs_other_keys;
 };
 
 /** The calls of blitzdb/wait.h that were given a timeout. */
@@ -72,7 +80,8 @@ struct bzd_waits {
 /** The state of reclaim.h. It is zeroed at first. */
 struct bzd_reclaim {
     /* changed under `mutex`, and reset by a new limit; writes read them without it */
-    _Atomic uint64_t threshold_bytes; /**< A write helps if it would take the footprint above this. */
+    /** A write helps to reclaim memory if it would take the footprint above this. */
+    _Atomic uint64_t threshold_bytes;
     _Atomic uint64_t overhead_bytes;
     struct bzd_mutex mutex; /**< It is taken before the lock of any shard. */
     /* guarded by `mutex` */
@@ -91,24 +100,26 @@ struct bzd_core {
     blitzdb_env env;
     struct bzd_logger logger;
     uint32_t keyspace_count;
-    struct blitzdb *handles[BZD_DURABILITIES]; /**< by selected keyspace; they are in `handle_room` */
+    /** Indexed by selected keyspace; they are stored in `handle_room`. */
+    struct blitzdb *handles[BZD_DURABILITIES];
     struct bzd_fast_paths *fast_paths;
     uint32_t durability;
     uint32_t sync_interval_ms;
     uint32_t snapshot_interval_s;
     uint64_t snapshot_min_changes;
     uint64_t snapshot_log_bytes;
-    bool has_thread;     /**< the background thread runs */
-    bool has_log;        /**< writes are logged at all times */
-    bool uses_consensus; /**< its log has no files (log/consensus_log.h); it is a copy while it follows */
-    char *dir;           /**< NULL: memory only */
+    bool has_thread; /**< the background thread runs */
+    bool has_log;    /**< writes are logged at all times */
+    /** The log has no files (log/consensus_log.h), and the database is a replica while it is a follower. */
+    bool uses_consensus;
+    char *dir; /**< NULL: memory only */
     blitzdb_file *lock_file;
     struct bzd_recovery_result recovered;
     /* atomic; every call reads them, so they stand apart from what calls write */
     _Atomic uint64_t memory_limit;
     _Atomic uint32_t eviction;
     _Atomic bool tracks_use; /**< there is a limit, and its policy asks which entries are used */
-    _Atomic bool is_replica; /**< no write is admitted */
+    _Atomic bool is_replica; /**< The database admits no writes. */
     /* locks of their own */
     struct bzd_store store;
     struct bzd_log log; /**< without `has_log` used only while a snapshot is written */
@@ -118,45 +129,52 @@ struct bzd_core {
     struct bzd_reclaim reclaim;
     /* guarded by all shards' write locks; read under any of them */
     bool logging;           /**< writes append records now */
-    bool logs_whole_values; /**< no record of format 7 may be written: see blitzdb_format_limit() */
+    bool logs_whole_values; /**< No record of format 7 may be written; see blitzdb_format_limit(). */
     uint32_t unique_indexes_made;
     /* atomic */
-    struct bzd_guard *_Atomic indexes;  /**< NULL until the first one is made */
-    _Atomic uint32_t evict_shard;       /**< next shard to search for something to evict */
-    _Atomic uint32_t sweep_shard;       /**< next shard to search for entries to move */
-    _Atomic uint32_t expire_shard;      /**< next shard to search for expired entries */
-    _Atomic int64_t sweep_tick;         /**< when it last looked around beside a compaction */
-    _Atomic uint64_t interval_position; /**< newest write that counts on an interval sync; see txn_log.c */
-    _Atomic uint64_t values;            /**< counter behind the numbers of collections without a key */
-    _Atomic uint64_t random;            /**< counter behind the choice of random keys */
+    struct bzd_guard *_Atomic indexes; /**< NULL until the first index is created */
+    _Atomic uint32_t evict_shard;      /**< next shard to search for something to evict */
+    _Atomic uint32_t sweep_shard;      /**< the next shard to search for entries to move */
+    _Atomic uint32_t expire_shard;     /**< next shard to search for expired entries */
+    /** The last tick in which the sweep sampled idle shards during a compaction. */
+    _Atomic int64_t sweep_tick;
+    /** The log position of the newest write that relies on an interval sync; see txn_log.c. */
+    _Atomic uint64_t interval_position;
+    _Atomic uint64_t values; /**< a counter that numbers the collections without a key */
+    _Atomic uint64_t random; /**< counter behind the choice of random keys */
     struct bzd_waits waits;
     /* guarded by `wake_mutex` */
     struct bzd_mutex wake_mutex;
     struct bzd_condition wake;
     bool stopping;
     struct bzd_thread thread;
-    /* used by the thread whose end closes the database, if there is one (BLITZDB_OPEN_WITH_THREAD) */
+    /* Only the thread whose end closes the database uses these fields (BLITZDB_OPEN_WITH_THREAD). */
     struct bzd_thread_end owner;
-    blitzdb_txn *own_txn;         /**< that it is in */
-    blitzdb_section *own_section; /**< that it is in */
-    /* while `is_replica` */
+    blitzdb_txn *own_txn;         /**< the transaction that this thread has open */
+    blitzdb_section *own_section; /**< the section that this thread has open */
+    /* These fields are used while the database is a replica, or is in consensus mode. */
     struct bzd_replica replica;
-    struct bzd_proposal proposal; /**< while an agreed one leads; for who has set `copy.is_busy` */
+    struct bzd_proposal proposal; /**< used by a leader in consensus mode; guarded by `replica.is_busy` */
     struct blitzdb handle_room[];
 };
 
-/** Points all handles to the lanes of their keyspaces. Every shard is locked for writing, or nobody else uses
- * the database yet. */
+/**
+ * Points all handles to the fast paths of their keyspaces. The caller has locked every shard for writing, or
+ * no other thread uses the database yet.
+ */
 void bzd_core_choose_fast_paths(struct bzd_core *core);
 
-/** Under the same condition. The short path of a write asks for no admission, but is left where `logging` is
- * not `has_log`: so copies cost it nothing. */
+/**
+ * Makes the database a replica or a primary, under the same condition as the function above. The fast path of
+ * a write skips admission, but is not taken if `logging` differs from `has_log`. So it needs no check for
+ * replicas.
+ */
 static inline void bzd_core_set_replica(struct bzd_core *core, bool is_replica) {
     core->logging = core->has_log != is_replica;
     core->is_replica = is_replica;
 }
 
-/** Checks a handle of any kind; anything but OK must be returned as it is. */
+/** Checks a handle of any kind. The caller must return any status other than OK unchanged. */
 static inline blitzdb_status bzd_enter_any(const blitzdb *db) {
     if (db == NULL)
         return BLITZDB_INVALID;
@@ -170,7 +188,7 @@ static inline blitzdb_status bzd_refuse(const blitzdb *db, const char *reason) {
     return BLITZDB_INVALID;
 }
 
-/** As bzd_enter_any(), for a call that no scope takes. */
+/** Works like bzd_enter_any(), but also refuses the handle of a scope. */
 static inline blitzdb_status bzd_enter(const blitzdb *db) {
     if (db != NULL && db->scope != NULL)
         return bzd_refuse(db, "a transaction or a batch only takes calls on keys, and this call concerns the "
@@ -198,7 +216,7 @@ static inline int64_t bzd_now_ms(const struct bzd_core *core) {
     return core->env.now_ms(core->env.user);
 }
 
-/** Time that has passed since a monotonic moment. */
+/** Returns the milliseconds that have passed since a time of the monotonic clock. */
 static inline uint64_t bzd_ms_since(const struct bzd_core *core, uint64_t then_ns) {
     return (core->env.monotonic_ns(core->env.user) - then_ns) / 1000000;
 }
@@ -210,11 +228,16 @@ static inline void bzd_touch(struct bzd_core *core, struct bzd_shard *shard, uns
         bzd_table_touch(bzd_shard_table(shard, keyspace), hash, ref);
 }
 
-/** Has the upkeep remove an expired key that a call has met, before any other one. Its shard is locked. */
+/**
+ * Asks maintenance to remove an expired key that a call has met, ahead of other keys. Its shard is locked.
+ */
 void bzd_core_report_expired(struct bzd_core *core, struct bzd_shard *shard, unsigned keyspace,
                              uint64_t hash);
 
-/** Has the tables freed that a flush has detached: by the background thread, or else now. No lock is held. */
+/**
+ * Has the background thread free the tables that a flush has detached, or frees them now if there is no such
+ * thread. The caller holds no lock.
+ */
 void bzd_core_free_detached(struct bzd_core *core);
 
 /** A well-mixed number from a counter, under the database's secret. */

@@ -32,7 +32,7 @@ void bzd_distinct_deinit(struct bzd_distinct *distinct) {
     bzd_free(distinct->env, distinct->memory);
 }
 
-/** Where a key is in the table, or belongs. */
+/** Returns the slot of the hash table that has a key, or the free slot in which it belongs. */
 static inline uint32_t place_of(const struct bzd_distinct *distinct, unsigned selected, struct bzd_slice key,
                                 uint64_t hash) {
     uint32_t at = (uint32_t)hash & distinct->table_mask;

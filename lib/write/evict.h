@@ -1,22 +1,22 @@
 /**
  * @file
- * @brief The memory limit, and making room under it: entries go that victim.h chooses, each with a record.
+ * @brief Enforces the memory limit by evicting the entries that victim.h chooses. Each eviction is logged.
  *
- * `growth` is the size of the keys and values that a write adds. Entries are removed under the lock of their
- * shard, so whoever makes room holds no lock.
+ * `growth` is the size of the keys and values that a write adds. Eviction takes the lock of each victim's
+ * shard, so a caller that makes room must hold no lock.
  */
 #ifndef BZD_EVICT_H
 #define BZD_EVICT_H
 
 #include "write/core.h"
 
-/** Sets the limit, 0: none, and the policy, a valid one. */
+/** Sets the memory limit (0 for none) and the eviction policy, which must be valid. */
 void bzd_evict_set_limit(struct bzd_core *core, uint64_t limit_bytes, uint32_t eviction);
-/** True if `growth` more bytes stay within the limit. */
+/** Returns true if `growth` more bytes fit within the limit. */
 bool bzd_evict_has_room(const struct bzd_core *core, size_t growth);
-/** True if evicting could make room for them; false also if they alone pass the limit. */
+/** Returns true if eviction could make room for `growth` bytes. It cannot if they alone exceed the limit. */
 bool bzd_evict_can_make_room(const struct bzd_core *core, size_t growth);
-/** Evicts until they fit; MEMORY_LIMIT if nothing may be evicted. */
+/** Evicts until `growth` bytes fit. Returns MEMORY_LIMIT if nothing more may be evicted. */
 blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth);
 
 #endif

@@ -3,8 +3,8 @@
  * something due are visited, earliest first. A *piece* is a few ranges under one hold of the write lock. The
  * shards take turns, so that the same lock is not wanted again at once.
  *
- * A removal needs no record, as the deadline is in the log. Only an agreed database logs it: those who follow
- * remove nothing by themselves, and so stay equal whatever their clocks say.
+ * A removal needs no record, because the deadline is in the log. It is logged only in consensus mode, where
+ * followers remove nothing by themselves, and so stay equal to the leader whatever their clocks say.
  */
 #include "write/expire.h"
 
@@ -21,21 +21,21 @@ enum {
     BYTES_PER_COST = 256,
     PIECE_COST_MAX = 256,   /* This is what a reader may have to wait for: some tens of microseconds. */
     ROUND_COST_MAX = 32768, /* This is about half a millisecond. */
-    PAGES_PER_PIECE = 16,   /* of one collection */
+    PAGES_PER_PIECE = 16,   /* the limit for one collection */
 };
 
 struct piece {
     struct bzd_core *core;
     struct bzd_shard *shard;
-    struct bzd_partition *partition; /**< that is being visited; NULL: none */
+    struct bzd_partition *partition; /**< the partition that is being visited, or NULL */
     int64_t now_ms;
     uint64_t mappings; /**< The arena's count of mapped and unmapped regions when it was last charged. */
     uint32_t cost;
-    uint32_t removed; /**< keys of `partition` */
+    uint32_t removed; /**< the number of keys removed from `partition` */
     bool has_failed;  /**< Memory or the log refused a removal, so trying again at once would not help. */
 };
 
-/** Tells of elements that were removed, and removes the entry if they were its last ones. */
+/** Reports that expired elements were removed, and removes the entry if they were its last elements. */
 static void note_expired_elements(struct piece *piece, bzd_ref ref, bool is_empty) {
     const struct bzd_store *store = &piece->core->store;
     struct bzd_shard *shard = piece->shard;
@@ -71,7 +71,7 @@ static blitzdb_status list_expired(const struct bzd_value *value, int64_t now_ms
     return status;
 }
 
-/** As bzd_tree_expire(), with the record that says what it removes. */
+/** Calls bzd_tree_expire(), and logs the record that lists the removed elements. */
 static bool expire_as_recorded(const struct piece *piece, struct bzd_value *value,
                                const struct bzd_record *record) {
     struct bzd_log *log = &piece->core->log;
@@ -89,7 +89,7 @@ static bool expire_as_recorded(const struct piece *piece, struct bzd_value *valu
     return true;
 }
 
-/** As bzd_tree_expire(), for an agreed database. */
+/** Works like bzd_tree_expire(), but also logs the removals, as consensus mode requires. */
 static __attribute__((cold)) bool expire_logged(const struct piece *piece, bzd_ref ref,
                                                 struct bzd_value *value) {
     struct bzd_buffer edits = {.env = &piece->core->env};
@@ -177,8 +177,7 @@ static void visit_range(struct piece *piece, enum bzd_deadline_kind kind, uint32
     piece->cost += COST_RANGE;
 }
 
-/** Lets the table and the schedule follow what was removed from the present partition, and goes to another.
- */
+/** Adjusts the table and the schedule to the removals from the current partition, and switches to `next`. */
 static void switch_partition(struct piece *piece, struct bzd_partition *next) {
     struct bzd_partition *partition = piece->partition;
     if (partition != NULL) {
@@ -219,7 +218,7 @@ static bool visit_next(struct piece *piece, enum bzd_deadline_kind kind) {
 
 static void begin_piece(struct piece *piece, struct bzd_core *core, struct bzd_shard *shard, int64_t now_ms) {
     bzd_rwlock_write_acquire(&shard->lock);
-    /* By its own clock a copy would remove what a change on its way keeps alive. */
+    /* A replica must not use its own clock, or it could remove a key that a change in transit keeps alive. */
     *piece = (struct piece){.core = core,
                             .shard = shard,
                             .now_ms = core->is_replica ? core->replica.sweep_ms : now_ms,

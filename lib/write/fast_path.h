@@ -1,12 +1,13 @@
 /**
  * @file
- * @brief The fast lane: all that a call on one string needs before it has a shard, one lane for each of the
- * first stored keyspaces.
+ * @brief The data that the fast path of a call on one string needs to find its shard. Each of the first few
+ * stored keyspaces has its own.
  *
- * The lanes are in memory that a forked child finds wiped, so a lane without shards says at once that the
- * call has to take the ordinary way: the process is a child, the handle belongs to a section, or the
- * processor has no AES. A handle names its lane; exchanging two keyspaces changes that under all write locks,
- * so whoever has the lock of a shard and finds the lane he came with has the right shard.
+ * A fast path without shards is *closed*, and sends the call along the general path. That is so if the handle
+ * belongs to a section, if the processor has no AES, and in a forked child, which finds this memory wiped.
+ *
+ * A handle points to its fast path. Swapping two keyspaces changes the pointer while all shards are locked
+ * for writing. So a call has the right shard if the pointer is unchanged once it holds the shard's lock.
  */
 #ifndef BZD_FAST_PATH_H
 #define BZD_FAST_PATH_H
@@ -15,19 +16,21 @@
 
 #include "store/store.h"
 
-/** Only the keyspaces that fit into the flags of an entry have lanes. */
+/** Only the keyspaces whose numbers fit into the flags of an entry have fast paths. */
 enum { BZD_FAST_PATHS = BZD_ENTRY_KEYSPACE_MASK };
 
-/** Why a write must not take the short path. */
+/** The reasons why a write must take the slow path. */
 enum bzd_slow_path_reason { BZD_SLOW_PATH_LIMIT = 1, BZD_SLOW_PATH_GUARD = 2 };
 
 struct bzd_fast_path {
-    /* The shards by index: in the first field for keyspace 0, whose table is at a known place in its shard,
-     * and in the second for any other. Both are NULL in a closed lane. */
+    /*
+     * The shards by index. Keyspace 0 uses the first field, because its table is at a fixed offset in the
+     * shard, and other keyspaces use the second. Both are NULL in a closed fast path.
+     */
     struct bzd_shard *const *shards, *const *other_shards;
     uint32_t shard_mask;
     uint8_t keyspace;           /**< as stored */
-    _Atomic uint8_t tracks_use; /**< as in the database */
+    _Atomic uint8_t tracks_use; /**< a copy of the database's `tracks_use` */
     _Atomic uint8_t slow_reasons;
     struct bzd_name_key name_key;
 };
@@ -42,10 +45,10 @@ struct bzd_fast_paths {
     volatile uint8_t is_alive; /**< holds 1; reads as 0 in a forked child */
 };
 
-/** Maps all lanes, closed; NULL: no memory. */
+/** Maps the fast paths of all keyspaces, which start out closed. Returns NULL if there is no memory. */
 struct bzd_fast_paths *bzd_fast_paths_create(const blitzdb_env *env);
 void bzd_fast_paths_destroy(const blitzdb_env *env, struct bzd_fast_paths *fast_paths);
-/** Opens them if the processor has what it takes; nobody else uses them yet. */
+/** Opens the fast paths if the processor has AES. No other thread uses them yet. */
 void bzd_fast_paths_open(struct bzd_fast_paths *fast_paths, const struct bzd_store *store);
 
 #endif

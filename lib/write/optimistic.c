@@ -5,7 +5,7 @@
 
 /* -- Keys -------------------------------------------------------------------------------------------- */
 
-/** Notes how long the entry in the table is what the section has seen. */
+/** Notes whether the key is present, and lowers the transaction's `due_ms` to the key's expiry. */
 static void note_presence(struct bzd_section *section, struct bzd_tracked_key *tracked) {
     const uint8_t *block = bzd_tracked_key_entry(tracked);
     tracked->watch.was_present =
@@ -28,7 +28,7 @@ static void unlist_up_to(struct bzd_optimistic *optimistic, const struct bzd_tra
         optimistic->in_use->is_in_use = false;
 }
 
-/** A new key is in use. NULL: no memory. */
+/** Returns the tracked key for a key, or NULL if there is no memory. A key that is new starts out in use. */
 static struct bzd_tracked_key *find_or_add(struct bzd_section *section, const struct bzd_spot *spot,
                                            struct bzd_slice key) {
     struct bzd_optimistic *optimistic = section->optimistic;
@@ -46,7 +46,8 @@ static struct bzd_tracked_key *find_or_add(struct bzd_section *section, const st
         bzd_tracked_key_destroy(tracked);
         return NULL;
     }
-    bzd_probe_begin(&(struct bzd_probe){0}, bzd_spot_table(spot), spot->hash); /* loads its bucket */
+    /* This prefetches the key's bucket. */
+    bzd_probe_begin(&(struct bzd_probe){0}, bzd_spot_table(spot), spot->hash);
     tracked->next = optimistic->keys;
     optimistic->keys = tracked;
     list_in_use(optimistic, tracked);
@@ -73,7 +74,7 @@ blitzdb_status bzd_optimistic_save(struct bzd_section *section, const struct bzd
     return status == BLITZDB_OK ? bzd_tracked_key_save(tracked) : status;
 }
 
-/** Puts the section's state of a key into its table. */
+/** Puts the transaction's state of a key into the table. */
 static blitzdb_status use(struct bzd_optimistic *optimistic, struct bzd_tracked_key *tracked) {
     if (tracked->is_in_use)
         return BLITZDB_OK;
@@ -94,7 +95,10 @@ static blitzdb_status use_all(struct bzd_optimistic *optimistic) {
 
 /* -- Locks ------------------------------------------------------------------------------------------- */
 
-/** Takes the locks that it wants and lacks; false: one that comes out of order is taken. */
+/**
+ * Takes the shard locks that the transaction still needs. It does not wait for a lock that is out of order,
+ * and returns false if such a lock is busy.
+ */
 static bool lock(struct bzd_section *section) {
     struct bzd_optimistic *optimistic = section->optimistic;
     struct bzd_store *store = &section->core->store;
@@ -132,7 +136,7 @@ static void unlock(struct bzd_section *section) {
 
 /* -- Pauses ------------------------------------------------------------------------------------------ */
 
-/** Changes whenever a snapshot begins or ends. */
+/** Returns a number that changes whenever a snapshot begins or ends. */
 static uint64_t window_of(const struct bzd_core *core) {
     return (uint64_t)core->checkpoint.windows << 2 | core->checkpoint.window;
 }
@@ -175,7 +179,10 @@ static bool has_seen_something(const struct bzd_optimistic *optimistic) {
     return optimistic->keys != NULL || optimistic->has_seen_all;
 }
 
-/** Whether all is as it was before the pause, and the log will take the records. */
+/**
+ * Validates the transaction after a pause: nothing that it depends on has changed, and the log accepts its
+ * records.
+ */
 static bool can_resume(struct bzd_section *section) {
     struct bzd_optimistic *optimistic = section->optimistic;
     struct bzd_core *core = section->core;
@@ -193,7 +200,7 @@ static bool can_resume(struct bzd_section *section) {
     return section->record_count == 0 || bzd_section_append_begin(section, 0, &to) == BLITZDB_OK;
 }
 
-/** Has all the locks that it wants, if need be by way of a pause. */
+/** Takes all locks that the transaction needs. If the lock order forbids waiting, it pauses first. */
 static blitzdb_status work(struct bzd_section *section) {
     struct bzd_optimistic *optimistic = section->optimistic;
     while (!lock(section))
@@ -213,7 +220,7 @@ static blitzdb_status work(struct bzd_section *section) {
     return BLITZDB_OK;
 }
 
-/* -- Reaching ---------------------------------------------------------------------------------------- */
+/* -- Adding keys ------------------------------------------------------------------------------------- */
 
 static struct bzd_spot spot_of(const struct bzd_section *section, const blitzdb_key *key) {
     struct bzd_spot spot;
@@ -221,7 +228,10 @@ static struct bzd_spot spot_of(const struct bzd_section *section, const blitzdb_
     return spot;
 }
 
-/** Who has seen nothing cannot lose: it follows an exchange of keyspaces. */
+/**
+ * Locks the shards of the keys. A transaction that has seen nothing cannot conflict, so it retries after a
+ * swap of keyspaces.
+ */
 static blitzdb_status lock_keys(struct bzd_section *section, const blitzdb_key *keys, size_t count) {
     struct bzd_optimistic *optimistic = section->optimistic;
     const struct bzd_store *store = &section->core->store;
@@ -238,7 +248,10 @@ static blitzdb_status lock_keys(struct bzd_section *section, const blitzdb_key *
     }
 }
 
-/** Most calls are about one of the last keys, which is found without a hash. */
+/**
+ * Returns true if the key is one of the last few that were used. Most calls use such a key, and so need no
+ * hash.
+ */
 static bool is_recent_key(const struct bzd_section *section, const blitzdb_key *key) {
     const struct bzd_optimistic *optimistic = section->optimistic;
     enum { LAST_KEYS = 4 };
@@ -250,7 +263,7 @@ static bool is_recent_key(const struct bzd_section *section, const blitzdb_key *
     return false;
 }
 
-/** Whether one of the keys may have a unique field: what it can be set to depends on all others. */
+/** Returns true if one of the keys may have a unique field, whose allowed values depend on all other keys. */
 static bool needs_all_shards(const struct bzd_section *section, const blitzdb_key *keys, size_t count) {
     const struct bzd_guard *guard = section->core->store.observers.guard;
     for (size_t i = 0; guard != NULL && i < count; i++)
@@ -281,7 +294,7 @@ blitzdb_status bzd_optimistic_add_keys(struct bzd_section *section, const blitzd
             find_or_add(section, &spot, bzd_slice_of(keys[i].data, keys[i].size));
         status = tracked != NULL ? use(optimistic, tracked) : BLITZDB_NO_MEMORY;
     }
-    /* A key that lives by the section's clock, and that others may have seen expired. */
+    /* A key is still alive by the transaction's clock, but other threads may have seen it as expired. */
     if (status == BLITZDB_OK && optimistic->due_ms <= optimistic->resumed_ms)
         return bzd_optimistic_pause(section) == BLITZDB_OK ? BLITZDB_CONDITION_FAILED : BLITZDB_NO_MEMORY;
     return status;
@@ -289,7 +302,7 @@ blitzdb_status bzd_optimistic_add_keys(struct bzd_section *section, const blitzd
 
 /* -- Ending ------------------------------------------------------------------------------------------ */
 
-/** What is in use is final. The shards of all keys are locked. */
+/** Makes the changes to the keys in use final, and stops tracking keys. The shards of all keys are locked. */
 static void become_ordinary(struct bzd_section *section) {
     struct bzd_optimistic *optimistic = section->optimistic;
     const blitzdb_env *env = &section->core->env;
@@ -306,7 +319,8 @@ static void become_ordinary(struct bzd_section *section) {
             shard->expired += tracked->expired_keys;
             shard->expired_elements += tracked->expired_fields;
         }
-        if (is_final && optimistic->resumed_ms != 0) /* for who began to count during a pause */
+        /* Another thread may have read the count of writes during a pause. */
+        if (is_final && optimistic->resumed_ms != 0)
             bzd_shard_count_write(shard);
         bzd_tracked_key_destroy(tracked);
     }
@@ -317,11 +331,15 @@ static void become_ordinary(struct bzd_section *section) {
 blitzdb_status bzd_optimistic_commit(struct bzd_section *section) {
     struct bzd_optimistic *optimistic = section->optimistic;
     if (!optimistic->is_working && !optimistic->has_changes) {
-        bzd_optimistic_discard(section); /* it took place before the pause */
+        /* A read-only transaction counts as having happened before its pause. */
+        bzd_optimistic_discard(section);
         return BLITZDB_OK;
     }
     blitzdb_status status = optimistic->is_working ? BLITZDB_OK : work(section);
-    /* With a part of it in the store and no memory for either way, nothing is left but to try again. */
+    /*
+     * If only some changes are in the store and there is no memory to go forward or back, the loop has to
+     * retry.
+     */
     while (status == BLITZDB_OK && use_all(optimistic) != BLITZDB_OK)
         if (bzd_optimistic_pause(section) == BLITZDB_OK)
             return BLITZDB_NO_MEMORY;
@@ -331,6 +349,6 @@ blitzdb_status bzd_optimistic_commit(struct bzd_section *section) {
 }
 
 void bzd_optimistic_discard(struct bzd_section *section) {
-    (void)lock(section); /* all in order */
+    (void)lock(section); /* No lock is held yet, so this cannot fail. */
     become_ordinary(section);
 }

@@ -1,15 +1,16 @@
 /**
  * @file
- * @brief What a tentative section has beside an ordinary one: its keys with their ways back, and pauses.
+ * @brief Optimistic transactions: sections that can release their locks for a while, and can be rolled back.
  *
- *                pause: keys in use change places, all are watched, unlock
- *     working  ------------------------------------------------------------>  paused ---> lost
+ *                pause: put the original states back, watch the keys, unlock
+ *     working  ------------------------------------------------------------>  paused ---> conflict
  *              <------------------------------------------------------------
- *                reach: lock all shards it ever had; nothing has changed
+ *                add keys: lock all its shards again, validate
  *
- * So it can lose only while the store has nothing of it. After a pause a key comes back into use when it is
- * reached for, and the rest at the end: a pause costs what was done since the one before. Its shards are
- * locked for writing and muted: who watches a key hears of a change when it is final.
+ * A conflict can therefore arise only while none of the transaction's changes are in the store. A key is *in
+ * use* while the table holds the transaction's state of it. After a pause, a key comes back into use when it
+ * is added again, or at the commit. So the cost of a pause follows the work since the previous pause. The
+ * transaction's shards are locked for writing and muted, so watchers hear of a change only when it commits.
  */
 #ifndef BZD_OPTIMISTIC_H
 #define BZD_OPTIMISTIC_H
@@ -18,41 +19,47 @@
 #include "write/section.h"
 
 struct bzd_optimistic {
-    struct bzd_tracked_key *keys;   /**< all that it has reached for */
-    struct bzd_tracked_key *in_use; /**< since the last pause */
-    struct bzd_watchers *names;     /**< of all, by hash */
-    struct bzd_shard_set shards;    /**< of all */
-    uint32_t locked_end;            /**< the shards from this one on can be waited for */
+    struct bzd_tracked_key *keys;   /**< all keys that the transaction has added */
+    struct bzd_tracked_key *in_use; /**< the keys that it has used since the last pause */
+    struct bzd_watchers *names;     /**< a hash table of all its keys */
+    struct bzd_shard_set shards;    /**< the shards of all its keys */
+    uint32_t locked_end;            /**< Waiting for a shard from this index on keeps the lock order. */
     bool is_working;
     bool has_seen_all;
     bool has_changes;
-    bool needs_window;   /**< its records are right only while no snapshot begins or ends */
-    int64_t resumed_ms;  /**< 0: it has never paused */
-    size_t absent_bytes; /**< of the keys that were new to it after a pause, and absent */
-    /* what has to be true after a pause */
-    _Atomic bool has_conflict; /**< the alarm of its watches */
-    int64_t due_ms;            /**< none of its keys expires before */
+    bool needs_window;   /**< Its records are valid only if no snapshot begins or ends before the commit. */
+    int64_t resumed_ms;  /**< when it last resumed, or 0 if it has never paused */
+    size_t absent_bytes; /**< the memory for tracking absent keys that were first added after a pause */
+    /* The following fields validate the transaction after a pause. */
+    _Atomic bool has_conflict; /**< Its watches set this flag when another writer changes one of its keys. */
+    int64_t due_ms;            /**< None of its keys expires before this time. */
     uint64_t map_version, window, writes;
     uint32_t unique_indexes_made;
 };
 
-/** See blitzdb_section_add_keys(). A zeroed structure with `due_ms` set is paused, and has no keys. */
+/** Implements blitzdb_section_add_keys(). A zeroed structure with `due_ms` set is paused and has no keys. */
 blitzdb_status bzd_optimistic_add_keys(struct bzd_section *section, const blitzdb_key *keys, size_t count);
-/** See blitzdb_section_pause(). */
+/** Implements blitzdb_section_pause(). */
 blitzdb_status bzd_optimistic_pause(struct bzd_section *section);
-/** Makes it an ordinary section that holds its locks. After a failure it is paused. */
+/**
+ * Commits the transaction by turning it into an ordinary section that holds its locks. After a failure the
+ * transaction is paused.
+ */
 blitzdb_status bzd_optimistic_commit(struct bzd_section *section);
-/** Makes a paused one an ordinary section that has done nothing. */
+/** Rolls a paused transaction back by turning it into an ordinary section that has done nothing. */
 void bzd_optimistic_discard(struct bzd_section *section);
 
 static inline bool bzd_is_optimistic(const blitzdb *db) {
     return db->section != NULL && db->section->optimistic != NULL;
 }
 
-/** Finds a key in a locked shard that is about to change. NO_MEMORY; INVALID: it has to be reached for. */
+/**
+ * Finds the tracked key for a key that is about to change, and whose shard is locked. Returns NO_MEMORY, or
+ * INVALID if the key has to be added to the transaction first.
+ */
 blitzdb_status bzd_optimistic_find(struct bzd_section *section, const struct bzd_spot *spot,
                                    struct bzd_slice key, struct bzd_tracked_key **tracked_out);
-/** The same, and keeps its entry, which is about to be replaced or removed. */
+/** Works like bzd_optimistic_find(), and saves the key's entry, which is about to be replaced or removed. */
 blitzdb_status bzd_optimistic_save(struct bzd_section *section, const struct bzd_spot *spot,
                                    struct bzd_slice key);
 

@@ -1,10 +1,12 @@
 /**
  * @file
- * @brief Stages a write to a part of a string, and a copy of a string, at a cost that ignores its size.
+ * @brief Stages a write to a part of a string, and a copy of a string, at a cost that does not depend on its
+ * size.
  *
- * A large string is patched in place, which nobody sees because the transaction holds the write lock. The
- * transaction keeps the overwritten bytes in an undo log for its abort, and so does a tentative section for
- * its rollback. A string that is small, shared, pinned, read by a query or out of room is copied first.
+ * A large string is patched in place, which no reader can see because the transaction holds the write lock.
+ * The transaction keeps the overwritten bytes in an undo log for its abort, and so does an optimistic
+ * transaction for its rollback. A string that is small, shared, pinned, read by a query or out of room is
+ * copied first.
  */
 #ifndef BZD_PATCH_H
 #define BZD_PATCH_H

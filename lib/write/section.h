@@ -1,18 +1,18 @@
 /**
  * @file
- * @brief A section: many calls of one thread that all others see as one.
+ * @brief A section: several calls of one thread, which other threads see as one atomic step.
  *
  *     begin: lock the shards of all keys --> calls through the section's handles --> end: one log record,
  *                                            find their shards locked already,         unlock, settle
  *                                            change them at once, collect their records
  *
- * A handle whose `section` is not NULL belongs to a section. The calls ask for it where they would lock, read
- * the clock, make room or log; everything else is the same code as outside. What they change is in the tables
- * at once, so that the calls behind them see it; nobody else can look before the locks are given back. The
- * records are collected in the section; the journal appends them as one batch at its end, before the locks
- * go.
+ * A handle whose `section` is not NULL belongs to a section. Calls check for this where they would lock, read
+ * the clock, evict or log; otherwise they run the same code as outside a section. Their changes go into the
+ * tables at once, so that later calls see them, and no other thread can look until the locks are released.
+ * The section collects the records, and txn_log.h appends them as one batch before the locks are released.
  *
- * One thread, from begin to end. It holds the locks of `shards`, all of them if `whole`.
+ * One thread uses a section from its beginning to its end. The section holds the locks of `shards`, or of all
+ * shards if `whole` is true.
  */
 #ifndef BZD_SECTION_H
 #define BZD_SECTION_H
@@ -24,19 +24,20 @@ struct bzd_section {
     unsigned durability; /**< of the handle it was begun with */
     unsigned kind;       /**< ::blitzdb_section_kind */
     bool whole;          /**< every shard is locked */
-    bool shares_locks;   /**< they are held for reading */
+    bool shares_locks;   /**< The locks are held for reading. */
     bool may_grow;       /**< there was room at begin, or it can be made behind the end */
-    bool passes_limit;   /**< no call is refused for lack of room */
+    bool passes_limit;   /**< No call is refused because of the memory limit. */
     int64_t now_ms;      /**< the moment at which all of its calls take place */
     struct bzd_shard_set shards;
     struct bzd_buffer records; /**< encoded one behind the other */
     uint32_t record_count;
     bool is_lost;                      /**< the log has failed since the first of them */
     size_t promised;                   /**< bytes that the log keeps free for them; 0: nothing was logged */
-    struct bzd_optimistic *optimistic; /**< NULL: it is not; see optimistic.h */
-    struct bzd_guard *held_guard;      /**< to be released at the end */
-    const char *refusal;               /**< for blitzdb_handle_error() */
-    struct blitzdb *handles; /**< by keyspace; the first, and those that were asked for, are filled in */
+    struct bzd_optimistic *optimistic; /**< NULL unless this is an optimistic transaction (optimistic.h) */
+    struct bzd_guard *held_guard;      /**< the guard to release when the section ends, or NULL */
+    const char *refusal;               /**< the text for blitzdb_handle_error() */
+    /** Indexed by keyspace. Only the first handle and those that were requested are filled in. */
+    struct blitzdb *handles;
 };
 
 static inline blitzdb *bzd_section_handle(struct bzd_section *section, unsigned keyspace) {
@@ -53,7 +54,7 @@ static inline int64_t bzd_clock_ms(const blitzdb *db) {
     return db->section == NULL ? bzd_now_ms(db->core) : db->section->now_ms;
 }
 
-/** The place of a key whose shard the handle's section has locked; INVALID: it has not. */
+/** Finds the location of a key. Returns INVALID if the handle's section has not locked the key's shard. */
 blitzdb_status bzd_section_find_spot(const blitzdb *db, struct bzd_slice key, struct bzd_spot *spot_out);
 
 /** Refuses a call because the handle's section has not locked one of its keys. */
@@ -83,8 +84,11 @@ static inline blitzdb_status bzd_enter_outside(const blitzdb *db) {
     return status;
 }
 
-/** Opens the section's records for `size` more bytes. TOO_LARGE, NO_MEMORY, LOG_FAILED: nothing was changed.
- * Once it has worked, it works again for as many until some are written. */
+/**
+ * Makes room for `size` more bytes in the section's records. A failure (TOO_LARGE, NO_MEMORY, LOG_FAILED)
+ * changes nothing. After a success, a second call for the same size succeeds too, unless records were written
+ * in between.
+ */
 blitzdb_status bzd_section_append_begin(struct bzd_section *section, size_t size, uint8_t **to_out);
 /** Ends it; `count` records were written. */
 void bzd_section_append_end(struct bzd_section *section, size_t size, uint32_t count);

@@ -1,9 +1,9 @@
 /**
  * @file
- * @brief The way of a single key to its shard, inline: hash, lock, and make sure that it still belongs there.
+ * @brief Inline functions that hash a single key, lock its shard, and check that the key still belongs there.
  *
- * Gets and plain sets are what a database is asked for most, so their way is short: no list of drafts, no set
- * of shards. Calls that do more use txn.h.
+ * Gets and plain sets are the most frequent calls, so they take this short path, which needs no list of
+ * transaction keys and no set of shards. Calls that do more use txn.h.
  */
 #ifndef BZD_SPOT_H
 #define BZD_SPOT_H
@@ -36,7 +36,7 @@ bzd_spot_lock(const blitzdb *db, struct bzd_slice key, void (*acquire)(struct bz
     return BLITZDB_OK;
 }
 
-/** Looks a key up in its locked shard; 0: it is absent, or has expired. */
+/** Looks a key up in its locked shard. Returns 0 if the key is absent or has expired. */
 static inline bzd_ref bzd_spot_find(const blitzdb *db, const struct bzd_spot *spot, struct bzd_slice key,
                                     const uint8_t **block_out) {
     struct bzd_shard *shard = spot->shard;

@@ -1,10 +1,10 @@
 /**
  * Each shard is swept in passes, one table after the other, from its last bucket down to its first. In this
- * order a merge, which moves the entries of the last bucket into a lower one, never takes one from before the
- * sweep to behind it. A piece is a few buckets under one hold of the lock; the shards take turns, so that the
- * same lock is not wanted again at once.
+ * order a merge, which moves the entries of the last bucket into a lower one, never moves an entry that the
+ * sweep has yet to visit into a bucket that it has passed. A piece is a few buckets under one hold of the
+ * lock; the shards take turns, so that the same lock is not wanted again at once.
  *
- * A shard is busy, and has a piece in every turn, while its arena is being drained. A small arena is not
+ * A shard is busy, and gets a piece in every turn, while its arena is being drained. A small arena is not
  * drained but tidied. Entries are spread over the buckets at random, so what a pass has found so far is a
  * fair sample of what is left: the shard is busy while at least one entry in CHANGED_SHARE had to be moved.
  */
@@ -17,13 +17,13 @@ enum {
     BUCKETS_PER_PIECE = 8, /* some 50 entries: this is what a reader may have to wait for */
     ENTRIES_MAX = 128,     /* of a piece */
     GROUP_MAX = 64,        /* of one bucket; the hash is keyed, so there is no larger one in practice */
-    BYTES_MAX = 64 * 1024, /* moved in a piece; what is larger is alone in it */
+    BYTES_MAX = 64 * 1024, /* moved in one piece; a larger entry is a piece of its own */
     CHANGED_SHARE = 64,
     LOOKS = 16,        /* idle shards looked into in one round */
     LOOKS_IF_BUSY = 2, /* the same while others are busy: rounds follow each other then */
-    LOOK_EVERY_MS = 8, /* the same while pages are freed or moved, in far shorter rounds */
+    LOOK_EVERY_MS = 8, /* the interval of sampling during a compaction, whose rounds are far shorter */
     PIECES_PER_LOOK = 8,
-    COST_CHANGE = 8, /* what moving an entry costs, if looking at one costs 1 */
+    COST_CHANGE = 8, /* the cost of moving an entry; looking at one costs 1 */
     BYTES_PER_COST = 256,
     COST_PIECE = 16,
     COST_MAPPING = 8192,
@@ -34,7 +34,7 @@ enum {
 struct piece {
     struct bzd_core *core;
     struct bzd_shard *shard;
-    size_t bytes;      /**< moved */
+    size_t bytes;      /**< the bytes moved so far */
     uint64_t mappings; /**< of regions, as far as the arena counted them before */
     uint32_t mapped;   /**< regions since then */
     uint32_t moved;

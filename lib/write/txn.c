@@ -17,7 +17,7 @@ int64_t bzd_txn_now_ms(struct bzd_txn *txn) {
     return txn->now_ms;
 }
 
-/** Finds hash and shard of a draft under the present keyspace map; returns the shard's number. */
+/** Finds the hash and the shard of a key under the current keyspace map, and returns the shard's index. */
 static uint32_t place_txn_key(struct bzd_store *store, struct bzd_txn_key *txn_key) {
     txn_key->keyspace = bzd_store_keyspace(store, txn_key->selected);
     if (!txn_key->is_hashed || txn_key->keyspace != txn_key->selected) {
@@ -29,7 +29,7 @@ static uint32_t place_txn_key(struct bzd_store *store, struct bzd_txn_key *txn_k
     return index;
 }
 
-/** Places all drafts and takes the locks of their shards. */
+/** Finds the shards of all keys and locks them. */
 static void acquire(struct bzd_txn *txn) {
     struct bzd_store *store = &txn->core->store;
     if (txn->count == 1) {
@@ -52,7 +52,7 @@ static inline void unlock(struct bzd_txn *txn) {
         bzd_store_write_release(&txn->core->store, &txn->shards);
 }
 
-/** Places all drafts in shards that a section has locked; INVALID: it has not. */
+/** Finds the shards of all keys in a section. Returns INVALID if the section has not locked one of them. */
 static blitzdb_status find_txn_keys(struct bzd_txn *txn) {
     struct bzd_store *store = &txn->core->store;
     for (size_t i = 0; i < txn->count; i++)
@@ -87,7 +87,7 @@ static inline void release(struct bzd_txn *txn) {
         bzd_buffer_deinit(&txn->records);
 }
 
-/** Shows a draft the entry of its key, which was looked up. */
+/** Fills in the state of a transaction key from the entry that the lookup has found. */
 static void show(struct bzd_txn *txn, struct bzd_txn_key *txn_key) {
     txn_key->present = txn_key->had_expired = false;
     txn_key->expired_fields = 0;
@@ -113,7 +113,7 @@ static void look_up_one(struct bzd_txn *txn, struct bzd_txn_key *txn_key) {
     show(txn, txn_key);
 }
 
-/** Looks all drafts up, some at a time so that their cache misses overlap. */
+/** Looks up all keys, several at a time so that their cache misses overlap. */
 static void look_up_all(struct bzd_txn *txn) {
     struct bzd_probe probes[PROBES_MAX];
     for (size_t begin = 0, count; begin < txn->count; begin += count) {
@@ -178,7 +178,10 @@ blitzdb_status bzd_txn_stage_entry(struct bzd_txn_key *txn_key, struct bzd_entry
     return status;
 }
 
-/** Whether a value can wait in the transaction, and be written over the entry in the table: a counter. */
+/**
+ * Returns true if a short value, such as a counter, can wait in the transaction and overwrite the entry in
+ * place.
+ */
 static bool can_overwrite(const struct bzd_txn *txn, const struct bzd_txn_key *txn_key, size_t size,
                           int64_t expire_at_ms) {
     return txn->count == 1 && txn_key->present && txn_key->change == BZD_CHANGE_NONE && size > 0 &&
@@ -302,7 +305,7 @@ void bzd_txn_del(struct bzd_txn_key *txn_key) {
     txn_key->change = was_there ? BZD_CHANGE_DEL : BZD_CHANGE_NONE;
 }
 
-/** Reverts the patches that were made in place since the draft's undo log was `end`. */
+/** Reverts the patches that were made in place since the key's undo log was `end`. */
 static void revert_patches(const struct bzd_txn *txn, struct bzd_txn_key *txn_key,
                            const struct bzd_undo *end) {
     while (txn_key->undo != end) {
@@ -312,7 +315,7 @@ static void revert_patches(const struct bzd_txn *txn, struct bzd_txn_key *txn_ke
 }
 
 struct bzd_savepoint bzd_txn_save(struct bzd_txn *txn, struct bzd_txn_key *txn_key) {
-    txn->last_patched = NULL; /* the records so far must stay as they are */
+    txn->last_patched = NULL; /* A later patch must not extend a record from before the savepoint. */
     const struct bzd_savepoint saved = {*txn_key, txn->records.size, txn->record_count};
     txn_key->staged = 0;
     return saved;
@@ -327,7 +330,7 @@ blitzdb_status bzd_txn_keep_or_restore(struct bzd_txn *txn, struct bzd_txn_key *
         txn->last_patched = NULL;
         txn->records.size = saved->records_size;
         txn->record_count = saved->record_count;
-    } else if (txn_key->present && txn_key->staged == 0) { /* it was not changed */
+    } else if (txn_key->present && txn_key->staged == 0) { /* The key has not changed since the savepoint. */
         txn_key->staged = saved->txn_key.staged;
     } else {
         bzd_shard_drop_entry(txn_key->shard, saved->txn_key.staged);
@@ -339,7 +342,7 @@ static bool needs_record(const struct bzd_txn_key *txn_key) {
     return txn_key->change != BZD_CHANGE_NONE && txn_key->change != BZD_CHANGE_RECORDED;
 }
 
-/** Takes the record of a draft's change together. */
+/** Builds the record for a key's staged change. */
 static struct bzd_record record_of(const struct bzd_txn_key *txn_key) {
     struct bzd_record record = {.keyspace = txn_key->keyspace, .key = txn_key->key};
     if (txn_key->change == BZD_CHANGE_DEL) {
@@ -381,7 +384,7 @@ static blitzdb_status reserve_room(struct bzd_txn *txn) {
     return status;
 }
 
-/** Lets a tentative section keep the entries that are about to go. */
+/** Lets an optimistic transaction save the entries that are about to be replaced or removed. */
 static blitzdb_status save_rollback_state(const struct bzd_txn *txn) {
     blitzdb_status status = BLITZDB_OK;
     for (size_t i = 0; i < txn->count && status == BLITZDB_OK; i++) {
@@ -421,7 +424,10 @@ static void encode_records(const struct bzd_txn *txn, uint8_t *to) {
     }
 }
 
-/** Appends the changes to the log, as one; `position_out` is behind them, or stays as it was. */
+/**
+ * Appends all changes to the log as one batch, and sets `position_out` to the position after it if it is
+ * logged.
+ */
 static blitzdb_status append_records(struct bzd_txn *txn, uint64_t *position_out) {
     uint32_t count;
     uint8_t *to;
@@ -446,7 +452,7 @@ static void publish(struct bzd_txn *txn) {
             bzd_txn_events_report(txn->db, txn_key, txn->now_ms);
         if (txn_key->staged != 0)
             bzd_shard_put(txn_key->shard, txn_key->hash, txn_key->old_ref, txn_key->staged);
-        else if (txn_key->present && txn_key->now.blob != NULL) /* it was patched in place */
+        else if (txn_key->present && txn_key->now.blob != NULL) /* The string was patched in place. */
             bzd_shard_note_put(txn_key->shard, txn_key->hash);
         else if (txn_key->change == BZD_CHANGE_SET)
             bzd_shard_overwrite(txn_key->shard, txn_key->hash, txn_key->old_ref, txn_key->now.value);

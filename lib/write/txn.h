@@ -1,19 +1,20 @@
 /**
  * @file
- * @brief The one way to change data: lock the keys, look, stage changes, log them as one record, publish,
- * unlock.
+ * @brief Transactions, through which all data is changed: lock the keys, read, stage changes, log them as one
+ * record, publish, unlock.
  *
- * Every writing call of the library is a transaction of one or more *drafts*, one draft for each distinct
- * key. Staging shows nothing to anybody: a new value is written to a block of its own. Commit reserves room
- * in the tables and appends the record; what fails until then has changed nothing, and from there on nothing
- * can fail: the blocks are published. What a record says is resolved here: time, arithmetic and conditions
- * are looked at before, so that replaying a record needs none of them.
+ * Every writing call of the library is a transaction with one *transaction key* (txn_key.h) for each distinct
+ * key. Staging is invisible to other threads, because a new value is written to a block of its own. The
+ * commit reserves room in the tables and appends the record. A failure up to this point changes nothing, and
+ * publishing the blocks cannot fail. Time, arithmetic and conditions are resolved before the record is
+ * written, so replaying it needs none of them.
  *
- * A change of a collection is staged as an entry that shares all pages but the changed ones with the present
- * entry. Its record is written at once, behind those of earlier changes; what the drafts have come to in the
- * end follows at commit. A write to a part of a string (patch.h) has its record written at once as well.
+ * A change to a collection is staged as a new entry that shares all unchanged pages with the current entry.
+ * Its record is encoded at once, after the records of earlier changes, and so is the record of a write to a
+ * part of a string (patch.h). The records for the final states of other keys follow at the commit.
  *
- * One thread; the write locks of all drafts' shards are held from begin to commit or abort.
+ * A transaction belongs to one thread. It holds the write locks of its keys' shards until it commits or
+ * aborts.
  */
 #ifndef BZD_TXN_H
 #define BZD_TXN_H
@@ -27,21 +28,27 @@ struct bzd_txn {
     size_t count;
     int64_t now_ms; /**< the moment of the transaction; 0: nobody asked yet, see bzd_txn_now_ms() */
     bool published; /**< the changes are visible, whatever commit answered */
-    bool may_grow;  /**< there was room at begin, or it could be made; true unless the caller clears it */
-    struct bzd_buffer records; /**< of collections, encoded */
+    /**
+     * There was room under the memory limit when the transaction began, or room could be made. It is true
+     * unless the caller clears it.
+     */
+    bool may_grow;
+    struct bzd_buffer records; /**< the encoded records of collections and patches */
     uint32_t record_count;
-    uint32_t format;                        /**< that they need */
-    const struct bzd_txn_key *last_patched; /**< the last of them is a PATCH of this draft; NULL: it is not */
-    bool has_undo;                          /**< a draft may have an undo log */
-    size_t promised;                        /**< by the journal */
-    struct bzd_guard *held_guard;           /**< to be released at the end */
-    uint8_t short_value[24];                /**< of a SET that has no block staged */
-    struct bzd_shard_set shards;            /**< not used for a single draft, which knows its shard */
+    uint32_t format; /**< the file format that these records need */
+    /** The key that the last record patches, or NULL if the last record is not a PATCH. */
+    const struct bzd_txn_key *last_patched;
+    bool has_undo;                /**< Some key may have an undo log. */
+    size_t promised;              /**< the bytes that are reserved in the log */
+    struct bzd_guard *held_guard; /**< the guard to release when the transaction ends, or NULL */
+    uint8_t short_value[24];      /**< the value of a SET that will overwrite the entry in place */
+    /** The locked shards; unused if there is a single key, which knows its shard. */
+    struct bzd_shard_set shards;
 };
 
-/** What a draft and the records were before changes that count only together. */
+/** The state of a key and of the records before a series of changes that must succeed or fail together. */
 struct bzd_savepoint {
-    struct bzd_txn_key txn_key; /**< owns what was staged */
+    struct bzd_txn_key txn_key; /**< owns the block that was staged */
     size_t records_size;
     uint32_t record_count;
 };
@@ -55,46 +62,53 @@ int64_t bzd_txn_now_ms(struct bzd_txn *txn);
 static inline bool bzd_txn_may_log_parts(const struct bzd_txn *txn) {
     return txn->core->logging && !txn->core->logs_whole_values;
 }
-/** Stages a block that holds an entry of the draft's key. */
+/** Stages a block that holds a new entry for the key. */
 void bzd_txn_stage(struct bzd_txn_key *txn_key, bzd_ref ref, enum bzd_change change);
-/** Makes the block of a draft with the value and expiry of an entry, and stages it. */
+/** Allocates a block for the key with the value and the expiry of `entry`, and stages it. */
 blitzdb_status bzd_txn_stage_entry(struct bzd_txn_key *txn_key, struct bzd_entry entry,
                                    enum bzd_change change);
 /** Notes that the records of the transaction need a format. */
 void bzd_txn_need_format(struct bzd_txn *txn, uint32_t format);
-/** Stages a value; it may overlap what the draft shows now. A past expiry stages a deletion. */
+/** Stages a value, which may overlap the key's current value. An expiry in the past stages a deletion. */
 blitzdb_status bzd_txn_set(struct bzd_txn *txn, struct bzd_txn_key *txn_key, struct bzd_slice value,
                            int64_t expire_at_ms);
 /** Stages another expiry for a present key, 0: none; a past one stages a deletion. */
 blitzdb_status bzd_txn_expire_at(struct bzd_txn *txn, struct bzd_txn_key *txn_key, int64_t expire_at_ms);
-/** Makes room for a record of a collection, if writes are logged. With `is_all` the transaction will have no
- * other, and its commit will publish it. */
+/**
+ * Reserves room for a record of a collection, if logging is on. `is_all` promises that this is the
+ * transaction's only record, and that the transaction will commit.
+ */
 blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *record, bool is_all);
-/** The same for the two records of a move, which are all; and for the way back of the element that goes. */
+/**
+ * Reserves room for the two records of a move, which are the transaction's only records, and for the rollback
+ * state of the element that is moved.
+ */
 blitzdb_status bzd_txn_reserve_move(struct bzd_txn *txn, const struct bzd_record records[2],
                                     const struct bzd_txn_key *from, size_t element_size);
-/** Edits one element of the collection that a draft shows, in place; as the `apply` of its type. */
+/** Edits one element of the key's collection in place, as the `apply` function of its type does. */
 blitzdb_status bzd_txn_edit(struct bzd_txn *txn, const struct bzd_txn_key *txn_key, struct bzd_value *value,
                             const struct bzd_edit *edit, struct bzd_found *found);
-/** Adds that record: the entry that the draft shows was changed accordingly. */
+/** Adds a record for which room was reserved, after the key's entry has been changed accordingly. */
 void bzd_txn_record(struct bzd_txn *txn, struct bzd_txn_key *txn_key, const struct bzd_record *record);
-/** Adds the record of a SET now instead of at the commit, so that others can follow it. */
+/** Adds the record of a staged SET now instead of at the commit, so that other records can follow it. */
 blitzdb_status bzd_txn_record_set(struct bzd_txn *txn, struct bzd_txn_key *txn_key);
-/** Stages a collection that is not empty, with the record that leads to it and says its expiry. */
+/** Stages a collection that is not empty, together with the record that produces it and holds its expiry. */
 blitzdb_status bzd_txn_put(struct bzd_txn *txn, struct bzd_txn_key *txn_key, const struct bzd_value *value,
                            const struct bzd_record *record);
 /** Stages a deletion; nothing if the key is absent. */
 void bzd_txn_del(struct bzd_txn_key *txn_key);
-/** Sets aside what a draft has staged, so that changes leave it whole. The next function follows. */
+/**
+ * Saves a key's staged state, so that later changes leave it intact. bzd_txn_keep_or_restore() must follow.
+ */
 struct bzd_savepoint bzd_txn_save(struct bzd_txn *txn, struct bzd_txn_key *txn_key);
-/** Unless `status` is OK, takes back the draft's changes and all records since then. Answers that. */
+/** Rolls the key and the records back to the savepoint unless `status` is OK. Returns `status`. */
 blitzdb_status bzd_txn_keep_or_restore(struct bzd_txn *txn, struct bzd_txn_key *txn_key,
                                        const struct bzd_savepoint *saved, blitzdb_status status);
 /** Tells whether the changes stay within the memory limit, or at least take no more than they free. */
 bool bzd_txn_fits(const struct bzd_txn *txn, bool may_grow);
 /** Logs, publishes, unlocks and waits for what the durability asks; default: the handle's. */
 blitzdb_status bzd_txn_commit(struct bzd_txn *txn, unsigned durability);
-/** Commits with the durability of the handle if `status` is OK; else aborts, and answers that. */
+/** Commits with the handle's durability if `status` is OK. Otherwise it aborts and returns `status`. */
 blitzdb_status bzd_txn_end(struct bzd_txn *txn, blitzdb_status status);
 /** Drops what was staged and unlocks. */
 void bzd_txn_abort(struct bzd_txn *txn);

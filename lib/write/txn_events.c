@@ -7,7 +7,9 @@ static void tell(const blitzdb *db, const struct bzd_txn_key *txn_key, unsigned 
         bzd_key_events_tell(&db->core->store, txn_key->shard, txn_key->keyspace, txn_key->key, event);
 }
 
-/** A rollback brings the expired data back, so an optimistic section adds its counts only when it commits. */
+/**
+ * A rollback brings the expired data back, so an optimistic transaction adds its counts only when it commits.
+ */
 static void count_expired(const blitzdb *db, const struct bzd_txn_key *txn_key, uint64_t keys,
                           uint64_t fields) {
     const struct bzd_spot spot = {txn_key->shard, txn_key->keyspace, txn_key->hash};

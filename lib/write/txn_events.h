@@ -1,7 +1,7 @@
 /**
  * @file
  * @brief Counts and reports what a commit does besides its writes: it creates keys, and it removes expired
- * keys and fields that the upkeep has not reached yet.
+ * keys and fields that maintenance has not reached yet.
  */
 #ifndef BZD_TXN_EVENTS_H
 #define BZD_TXN_EVENTS_H
@@ -9,13 +9,15 @@
 #include "store/key_events.h"
 #include "write/txn_key.h"
 
-/** Returns false for most drafts, which then need no call of bzd_txn_events_report(). */
+/** Returns false for most keys, which then need no call of bzd_txn_events_report(). */
 static inline bool bzd_txn_events_are_possible(const struct bzd_txn_key *txn_key) {
     return txn_key->had_expired || txn_key->expired_fields > 0 || bzd_key_events_wanted(txn_key->shard);
 }
 
-/** Reports the events of a changed draft, just before it is published. `now_ms` is the moment of the
- * transaction, which is known if the draft `had_expired`. */
+/**
+ * Reports the events of a changed key, just before it is published. `now_ms` is the time of the transaction,
+ * which is known if the key's `had_expired` is true.
+ */
 void bzd_txn_events_report(const blitzdb *db, const struct bzd_txn_key *txn_key, int64_t now_ms);
 
 #endif

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief A draft: one key of a transaction, with what the transaction sees of it and what it will do to it.
+ * @brief One key of a transaction: the state that the transaction sees, and the change that it has staged.
  */
 #ifndef BZD_TXN_KEY_H
 #define BZD_TXN_KEY_H
@@ -13,7 +13,7 @@ enum bzd_change {
     BZD_CHANGE_SET,
     BZD_CHANGE_EXPIRY, /**< the value stays, the record is EXPIRE_AT */
     BZD_CHANGE_DEL,
-    BZD_CHANGE_RECORDED, /**< the records of the transaction say all */
+    BZD_CHANGE_RECORDED, /**< The transaction has already encoded the records of the change. */
 };
 
 /** One key of a transaction. */
@@ -21,9 +21,9 @@ struct bzd_txn_key {
     /* filled by the caller of begin */
     struct bzd_slice key; /**< borrowed until the end */
     unsigned selected;    /**< keyspace as selected */
-    bool is_hashed;       /**< `hash` is that of the key in the keyspace `selected` */
+    bool is_hashed;       /**< `hash` is already the hash of the key in the keyspace `selected`. */
     uint64_t hash;
-    /* filled by begin, with the hash if it is another one */
+    /* bzd_txn_begin() fills in these fields, and also `hash` unless the given one is valid. */
     unsigned keyspace; /**< keyspace as stored */
     struct bzd_shard *shard;
     bzd_ref old_ref; /**< in the table; 0: none. An expired entry may be there that is not `present`. */
@@ -34,18 +34,21 @@ struct bzd_txn_key {
     struct bzd_entry now; /**< valid if `present` */
     /* what it will do */
     enum bzd_change change;
-    bool has_records;        /**< some records of the transaction are about it */
-    uint32_t expired_fields; /**< that the edits overwrite or drop */
-    bzd_ref staged;          /**< block to publish; 0: none, or the one in the table was changed */
-    struct bzd_undo *undo;   /**< of the patches to the string in the table */
+    bool has_records;        /**< The transaction has encoded records about this key. */
+    uint32_t expired_fields; /**< the number of expired fields that the edits overwrite or drop */
+    /** The block to publish. It is 0 if there is none, or if the entry in the table was changed in place. */
+    bzd_ref staged;
+    struct bzd_undo *undo; /**< the undo log for patches that were made in place */
 };
 
-/** Whether a call on a string has to answer WRONG_TYPE. */
+/** Returns true if the key holds a collection, so that a call on a string must return WRONG_TYPE. */
 static inline bool bzd_txn_key_is_collection(const struct bzd_txn_key *txn_key) {
     return txn_key->present && txn_key->now.collection != 0;
 }
 
-/** Whether a value of this type under its key must not be changed in place. */
+/**
+ * Returns true if an index covers a value of this type under the key, so that it must not change in place.
+ */
 static inline bool bzd_txn_key_is_guarded(const struct bzd_txn_key *txn_key, unsigned type) {
     return bzd_shard_guards_key(txn_key->shard, txn_key->keyspace, txn_key->key, type);
 }

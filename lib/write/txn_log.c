@@ -2,7 +2,10 @@
 
 #include "base/invariant.h"
 
-/** A record that cannot be taken: without a log of its own the database loses its snapshot, not the write. */
+/**
+ * Handles a record that cannot be logged. In a database without a log of its own, the snapshot fails instead
+ * of the write.
+ */
 static blitzdb_status refuse(struct bzd_core *core, blitzdb_status status) {
     if (core->has_log)
         return status;
@@ -22,12 +25,12 @@ blitzdb_status bzd_txn_log_admit(struct bzd_core *core) {
 
 /* -- Appending -------------------------------------------------------------------------------------- */
 
-/** What stands in front of several records that are one change. */
+/** Returns the BATCH record that precedes several records of one change. */
 static struct bzd_record batch_header_of(uint32_t count) {
     return (struct bzd_record){.type = BZD_RECORD_BATCH, .number = count};
 }
 
-/** A single record needs none. */
+/** Returns the size of that BATCH record, or 0 for a single record, which needs none. */
 static size_t batch_header_size(uint32_t count) {
     if (count <= 1)
         return 0;

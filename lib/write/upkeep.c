@@ -11,7 +11,7 @@ enum {
     RETRY_MS = 60000,       /* between two attempts at a snapshot that fails, or repairs */
 };
 
-/** Has memory in place for what the writers are about to add; see bzd_arena_prepare(). */
+/** Maps memory ahead of the writes that will need it; see bzd_arena_prepare(). */
 static void prepare_memory(struct bzd_core *core) {
     for (unsigned i = 0; i < BZD_ARENAS; i++)
         (void)bzd_arena_prepare(&core->store.arenas[i]);
@@ -60,7 +60,7 @@ static bool snapshot_is_due(struct bzd_core *core) {
 struct long_work {
     struct bzd_core *core;
     uint64_t swept_ns;
-    uint64_t expired_ns; /**< when nothing was left to expire */
+    uint64_t expired_ns; /**< the last time at which nothing was left to expire */
 };
 
 /** What must not wait for the end of a snapshot that the pump itself writes. */
@@ -83,7 +83,7 @@ static void take_snapshot(struct bzd_core *core) {
     (void)bzd_checkpoint_run(&core->checkpoint, &request, NULL); /* its status is kept, and was logged */
 }
 
-/** Returns how long the upkeep can rest: until the next sync or the next deadline. */
+/** Returns how long maintenance can sleep, which is until the next sync or the next deadline. */
 static uint32_t pause_ms(const struct bzd_core *core) {
     uint32_t pause = core->has_log && core->sync_interval_ms < PUMP_INTERVAL_MS ? core->sync_interval_ms
                                                                                 : PUMP_INTERVAL_MS;
@@ -117,7 +117,10 @@ static void run(void *argument) {
         (void)bzd_upkeep_pump(core,
                               &next_ms); /* a failed sync is in the log's status and meets the next writer */
         bzd_mutex_acquire(&core->wake_mutex);
-        /* Arenas call without the mutex. A call between this look and the wait is heard at its end. */
+        /*
+         * Arenas signal without the mutex. A signal between this check and the wait is noticed when the wait
+         * ends.
+         */
         if (!core->stopping && next_ms > 0 && !wants_memory(core))
             bzd_condition_wait_ms(&core->wake, &core->wake_mutex, next_ms);
     }

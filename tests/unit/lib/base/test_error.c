@@ -1,4 +1,4 @@
-/* Error details: the first one counts, and it says why and what helps. */
+/* Error details: the first error is kept, and it says why and what helps. */
 #include <criterion/criterion.h>
 #include <errno.h>
 #include <stdio.h>

@@ -31,7 +31,7 @@ static inline int note(void *user, const blitzdb_element *element) {
     return 0;
 }
 
-/** Fills `parsed`; returns how many. */
+/** Parses a text into `parsed`, and returns the number of elements. */
 static inline size_t parse(const char *text) {
     size_t count = 0;
     for (; *text != '\0'; text += strspn(text, " ")) {

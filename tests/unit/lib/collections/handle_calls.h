@@ -6,7 +6,7 @@
  * seed() makes or "new", and writes its results to `out` or `seen`.
  */
 
-/* Strings and whole keys. */
+/* Calls on strings and on whole keys. */
 CALL(READ, blitzdb_get(h, T("text"), out.text, sizeof out.text, &out.size))
 CALL(READ, blitzdb_get(h, T("number"), out.text, sizeof out.text, &out.size))
 CALL(READ, keep_allocated(blitzdb_get_alloc(h, T("text"), &allocated, &out.size)))
@@ -158,7 +158,7 @@ CALL(READ, keep_allocated(blitzdb_dump(h, T("text"), NULL, &allocated, &out.size
 CALL(READ, keep_allocated(blitzdb_dump(h, T("hash"), NULL, &allocated, &out.size, &out.number)))
 CALL(WRITE, blitzdb_restore(h, T("new"), payload, payload_size, NULL, &out.outcome))
 
-/* These only need to know the database. */
+/* These calls only need to know the database. */
 CALL(NEUTRAL, (blitzdb_free(h, NULL), BLITZDB_OK))
 CALL(NEUTRAL, (blitzdb_prefetch(h, 3, names, name_sizes), BLITZDB_OK))
 CALL(NEUTRAL, blitzdb_keyspace_count(h) == BLITZDB_KEYSPACES ? BLITZDB_OK : BLITZDB_INVALID)
@@ -171,7 +171,7 @@ CALL(NEUTRAL, blitzdb_keyspace_count(h) == 16 ? BLITZDB_OK : BLITZDB_INVALID)
 CALL(NEUTRAL, keep_frozen(blitzdb_rdb_load(h, &serialized, &frozen)))
 CALL(NEUTRAL, keep_frozen(blitzdb_value_create(h, &frozen)))
 
-/* These concern the whole database. */
+/* These calls concern the whole database. */
 CALL(REFUSED, blitzdb_close(h))
 CALL(REFUSED, blitzdb_keyspace(h, 1, &(blitzdb *){NULL}))
 CALL(REFUSED, blitzdb_with_durability(h, BLITZDB_DURABILITY_ALWAYS, &(blitzdb *){NULL}))

@@ -68,7 +68,7 @@ Test(order, compact_sets_intersect_with_others) {
     cr_assert_eq(outcome.length, 400);
 }
 
-/* A rollback puts a removed field back in its place, and takes a conversion back. */
+/* A rollback puts a removed field back in its place, and undoes a conversion. */
 Test(order, a_rollback_restores_the_order) {
     const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
     fill("h", HASH, 0, 512, 0);

@@ -1,4 +1,6 @@
-/* Collections in transactions and batches, under watch, frozen, and made of others. */
+/*
+ * Collections in transactions and batches, under watches, as read views, and derived from other collections.
+ */
 #include "log/wal_reader.h"
 #include "store/apply.h"
 #include "write/core.h"
@@ -25,7 +27,7 @@ static blitzdb_txn *stage_changes(void) {
     return txn;
 }
 
-/* What is staged is seen inside, gone after an abort, and in the log after a commit. */
+/* Staged changes are visible inside the transaction, gone after an abort, and in the log after a commit. */
 Test(scopes, a_transaction_stages) {
     int64_t expire_at_ms;
     OK(add(db, "a", LIST, "1", 0));
@@ -39,7 +41,7 @@ Test(scopes, a_transaction_stages) {
     cr_assert(expire_at_ms == BLITZDB_EXPIRE_MAX_MS && count_keys(db) == 1);
 }
 
-/* It has its own copy of what it was given, and fails as a whole. */
+/* A batch keeps its own copy of its arguments, and fails as a whole. */
 Test(scopes, a_batch_keeps_its_changes) {
     blitzdb_batch *batch;
     blitzdb *later;
@@ -63,7 +65,7 @@ Test(scopes, a_batch_keeps_its_changes) {
 
 static const blitzdb_key named[] = {{"a", 1, 0}, {"b", 1, 0}, {"c", 1, 0}, {"l", 1, 0}, {"m", 1, 0}};
 
-/** Each call needs the one before it. Their arguments do not outlive them. */
+/** Makes calls that each depend on the one before. Their arguments do not outlive them. */
 static void move_and_combine(blitzdb *handle) {
     char text[] = "aby";
     double weights[] = {2, 10};
@@ -107,7 +109,7 @@ static blitzdb_txn *stage_moves(void) {
     return txn;
 }
 
-/* A move that fails has taken nothing, in memory or in the log, and the transaction goes on. */
+/* A move that fails has removed nothing, in memory or in the log, and the transaction continues. */
 Test(scopes, a_transaction_moves_and_combines) {
     blitzdb_txn_abort(stage_moves());
     reopen();
@@ -120,7 +122,7 @@ Test(scopes, a_transaction_moves_and_combines) {
     expect_moved_and_combined(db);
 }
 
-/* Each is one change, and the last takes all back if it fails. */
+/* Each move or combination is one change of the batch, and a failure of the last undoes them all. */
 Test(scopes, a_batch_moves_and_combines) {
     blitzdb_batch *batch;
     blitzdb *later;
@@ -141,7 +143,10 @@ Test(scopes, a_batch_moves_and_combines) {
     expect_moved_and_combined(db);
 }
 
-/* There and back, with a move in the selected keyspace between. The target loses its expiry. */
+/*
+ * The result goes to another keyspace and back, with a move in the selected keyspace in between. The target
+ * loses its expiry.
+ */
 Test(scopes, a_batch_combines_large_sets_across_keyspaces) {
     const blitzdb_key other = {"a", 1, 1};
     blitzdb_combine_options options = {.struct_size = sizeof options, .target = &other};
@@ -166,7 +171,7 @@ Test(scopes, a_batch_combines_large_sets_across_keyspaces) {
     cr_assert(expire_at_ms == 0 && length(db, "a") == BZD_PART_BYTES / 4 - 1);
 }
 
-/* A change in place is one; a member that is there already is none. */
+/* A change in place counts as a change, but adding a member that is already there does not. */
 Test(scopes, a_watch_sees_changes) {
     blitzdb_watch *watch;
     blitzdb_section *section;
@@ -183,7 +188,7 @@ Test(scopes, a_watch_sees_changes) {
     blitzdb_watch_destroy(watch);
 }
 
-/* Neither side sees what the other does, and a flush leaves the value alone. */
+/* A read view and its key do not see each other's changes, and a flush leaves the view alone. */
 Test(scopes, a_frozen_value_has_a_life_of_its_own) {
     blitzdb_value *value;
     OK(add(db, "a", LIST, "1", 0));
@@ -209,7 +214,7 @@ static const char *combined(uint32_t kind, uint32_t aggregate) {
     return all(db, "c");
 }
 
-/* A sorted set with a set, whose members count 1. */
+/* A sorted set is combined with a set, whose members have the score 1. */
 Test(scopes, sets_are_combined) {
     OK(add(db, "a", SORTED, "x:1 y:2 7:3", 0));
     OK(add(db, "b", SET, "7 z", 0));
@@ -226,7 +231,7 @@ static uint64_t combined_length(uint32_t kind, uint64_t limit) {
     return outcome.length;
 }
 
-/* Sets of many pages, of like and of unlike sizes. */
+/* The sets have many pages, and have similar or very different sizes. */
 Test(scopes, large_sets_are_combined) {
     fill("a", SET, 0, 1000, 0);
     for (unsigned end = 1001; end < 30000; end *= 5) {
@@ -239,7 +244,7 @@ Test(scopes, large_sets_are_combined) {
     }
 }
 
-/** Stands in for a thread that writes to the source during the first call, which holds no lock. */
+/** Simulates a thread that writes to the source during the first call, which holds no lock. */
 static blitzdb_status count_and_disturb(void *calls, size_t count, blitzdb *const sources[],
                                         blitzdb *result) {
     if (++*(unsigned *)calls == count)
@@ -267,7 +272,7 @@ static bool replay_is_left_with_parts(void) {
     return has_parts;
 }
 
-/* The result is that of the sources as they are when it gets its key. */
+/* The result matches the sources as they are at the moment when it is stored. */
 Test(scopes, a_derivation_begins_again_after_a_change) {
     unsigned calls = 0;
     fill("a", LIST, 0, 3000, 0);
@@ -283,7 +288,7 @@ static int remove_from(void *handle, const blitzdb_element *member) {
     return blitzdb_set_remove(handle, NULL, 0, member->data, member->size);
 }
 
-/* The range is that of the moment at which it began. */
+/* A range returns the elements as they were when it began. */
 Test(scopes, a_callback_may_write_to_its_value) {
     blitzdb_value *value;
     fill("a", SET, 0, 500, 0);

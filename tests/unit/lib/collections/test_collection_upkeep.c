@@ -9,7 +9,7 @@ static uint64_t data_bytes(void) {
     return stats.entry_bytes;
 }
 
-/** Returns how many rounds that took. */
+/** Pumps until there is nothing left to do, and returns the number of rounds. */
 static unsigned pump_until_idle(void) {
     unsigned rounds = 0;
     for (uint32_t next_ms = 0; next_ms == 0; rounds++)
@@ -22,7 +22,10 @@ static void count_event(void *counts, unsigned keyspace, const void *key, size_t
     ((unsigned *)counts)[event]++;
 }
 
-/* For every call, before the upkeep has come by; and the key with its last one. */
+/*
+ * An expired field is absent for every call before maintenance removes it. The key is absent with its last
+ * field.
+ */
 Test(upkeep, an_expired_field_is_absent) {
     int32_t results[3];
     OK(add(db, "h", HASH, "a=1 b=2 c=3", 0));
@@ -46,7 +49,7 @@ Test(upkeep, an_expired_field_is_absent) {
     OK(add(db, "h", LIST, "x", 0));
 }
 
-/* A large hash loses them over several rounds, and whoever listens is told. */
+/* A large hash loses its expired fields over several rounds, and the key callback is told. */
 Test(upkeep, expired_fields_are_removed) {
     unsigned events[8] = {0};
     fill("h", HASH, 0, 20000, mem_env_now_ms(disk) + 10);
@@ -107,7 +110,7 @@ Test(upkeep, lazy_freeing_is_reported) {
     cr_assert(stats.lazy_free_pending == 0 && stats.lazy_free_finished == 1 && stats.entry_bytes == 0);
 }
 
-/* A copy takes none until it differs; what is deleted counts until the upkeep has freed it. */
+/* A copy takes no memory until it differs. Deleted data counts until maintenance has freed it. */
 Test(upkeep, memory_is_counted_exactly) {
     blitzdb_key_info info = {.struct_size = sizeof info};
     fill("abcd", HASH, 0, 20000, 0); /* an entry that fills its block */
@@ -155,7 +158,7 @@ Test(upkeep, the_limit_bounds_a_value) {
     }
 }
 
-/* Whole collections go, and no more of them than it takes. */
+/* Eviction removes whole collections, and no more of them than necessary. */
 Test(upkeep, the_limit_evicts) {
     enum { LIMIT = 300000 };
     OK(blitzdb_set_memory_limit(db, LIMIT, BLITZDB_EVICTION_ALLKEYS_LRU));
@@ -170,7 +173,10 @@ Test(upkeep, the_limit_evicts) {
     }
 }
 
-/* Nine of ten collections go, all over the memory: pages and blobs of the others move together. */
+/*
+ * Nine of ten collections are deleted, all over the memory. The pages and blobs of the others are then
+ * compacted.
+ */
 Test(upkeep, memory_goes_back_after_deletions) {
     static char text[1000];
     blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
@@ -197,7 +203,7 @@ Test(upkeep, memory_goes_back_after_deletions) {
     cr_assert_str_eq(part(db, "large", (blitzdb_range){.offset = 4999}), "00004999:4999");
 }
 
-/* Its fields went without a record; too many to be counted at a look-up. */
+/* The hash's fields expired without a record, and are too many to be counted by a lookup. */
 Test(upkeep, a_spent_hash_does_not_come_back) {
     fill("h", HASH, 0, 2000, mem_env_now_ms(disk) + 10);
     mem_env_advance_ms(disk, 10);
@@ -208,7 +214,7 @@ Test(upkeep, a_spent_hash_does_not_come_back) {
     cr_assert_eq(exists_text(db, "h"), BLITZDB_NOT_FOUND);
 }
 
-/* Pops copy the pages of a copy, and free those of the copy before it. */
+/* Pops copy the pages of a copied list, and free the pages of the previous copy. */
 Test(upkeep, memory_is_bounded_without_a_pump) {
     fill("a", SET, 0, 30000, 0);
     uint64_t bytes = data_bytes();

@@ -7,7 +7,7 @@
 enum kind {
     READ,      /* works in a transaction */
     WRITE,     /* works in a transaction and in a batch */
-    WRITE_NOW, /* writes, but is made for its result, so a batch refuses it */
+    WRITE_NOW, /* It writes, but is called for its result, so a batch refuses it. */
     NEUTRAL,   /* works through any handle */
     REFUSED,
 };
@@ -346,7 +346,7 @@ Test(handles, a_call_that_fails_halfway_fails_the_commit) {
     cr_assert_eq(count_keys(db), 0);
 }
 
-/* A refused allocation stages nothing, or else makes the commit fail. */
+/* A call whose allocation fails stages nothing, or else makes the commit fail. */
 Test(handles, a_call_without_memory_leaves_no_half) {
     for (size_t run = 0; run < 2 * CALL_COUNT; run++) {
         const size_t i = run / 2;

@@ -1,4 +1,4 @@
-/* Tentative sections: invisible while they pause, whole or gone in the end, and lost when they have to be. */
+/* Optimistic transactions are invisible while they pause, are atomic, and detect every conflict. */
 #include <errno.h>
 
 #include "collection_fixture.h"
@@ -26,7 +26,7 @@ static blitzdb_status end(void) {
     return blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
 }
 
-/** Begins one that has seen a key, has written another, and pauses. */
+/** Begins a transaction that reads one key, writes another, and pauses. */
 static void pause_after_seeing(const char *key) {
     OK(begin());
     OK(key != NULL ? reach(key) : blitzdb_section_add_keys(section, NULL, 0));
@@ -58,7 +58,7 @@ static blitzdb_status write_to_stream(blitzdb *handle, uint32_t what, uint32_t n
     return blitzdb_stream_add(handle, T("stream"), parse("a=1"), parsed, &options, NULL);
 }
 
-/** A write to `keys[dice % KEYS]`, the same for the same dice. */
+/** Makes a write to `keys[dice % KEYS]`. The same `dice` always gives the same write. */
 static blitzdb_status write_some(blitzdb *handle, uint64_t dice) {
     const uint32_t type = (uint32_t)(dice % KEYS), what = (dice >> 8) % 16,
                    number = (uint32_t)(dice >> 16) % 300;
@@ -129,7 +129,7 @@ static uint64_t digest(blitzdb *handle) {
     return sum;
 }
 
-/** Some writes with pauses between them, of which the model gets those that took place. */
+/** Makes some writes with pauses between them, and applies those that took effect to the model. */
 static void play_a_section(blitzdb *model, struct rng *rng) {
     uint64_t done[12];
     size_t count = 0;
@@ -171,17 +171,17 @@ static void play(bool with_faults) {
     OK(blitzdb_close(model));
 }
 
-/* In memory and in the log, whatever the type and the edit. */
+/* A transaction is atomic in memory and in the log, for every type and edit. */
 Test(optimistic, is_whole_or_gone) {
     play(false);
 }
 
-/* The same when any one allocation fails. */
+/* It is also atomic when any one allocation fails. */
 Test(optimistic, is_whole_or_gone_without_memory) {
     play(true);
 }
 
-/* Other keys do not matter, and neither does a snapshot. */
+/* Writes to other keys cause no conflict, and neither does a snapshot. */
 Test(optimistic, outlives_what_does_not_concern_it) {
     pause_after_seeing("seen");
     for (unsigned i = 0; i < 1000; i++)
@@ -194,7 +194,7 @@ Test(optimistic, outlives_what_does_not_concern_it) {
     OK(exists_text(db, "written"));
 }
 
-/* Each way in which what it has seen can end. */
+/* Every kind of change to a key that the transaction has read causes a conflict. */
 Test(optimistic, loses_to_every_change) {
     for (unsigned way = 0; way < 7; way++) {
         OK(blitzdb_flush_all(db));
@@ -216,7 +216,7 @@ Test(optimistic, loses_to_every_change) {
     }
 }
 
-/* By its own clock the key lives, and others have seen it gone. */
+/* The key is alive by the transaction's clock, but other threads have seen it as expired. */
 Test(optimistic, does_not_meet_a_key_that_expired_during_a_pause) {
     OK(blitzdb_set(db, T("any"), T("1")));
     OK(blitzdb_expire_at(db, T("any"), mem_env_now_ms(disk) + 20, 0));
@@ -240,7 +240,7 @@ Test(optimistic, a_large_copy_loses_to_a_snapshot) {
     assert_lost();
 }
 
-/* A run that was taken back does not spoil the watch of the next. */
+/* A transaction that was rolled back does not trigger the watch of the next one. */
 Test(optimistic, watches_hear_of_final_changes_only) {
     blitzdb_watch *watch;
     const blitzdb_section_options options = {
@@ -258,7 +258,7 @@ Test(optimistic, watches_hear_of_final_changes_only) {
     blitzdb_watch_destroy(watch);
 }
 
-/* What it had put aside is flushed too. */
+/* The flush also removes the changes that the transaction had set aside during a pause. */
 Test(optimistic, a_flush_makes_it_ordinary) {
     pause_after_seeing("seen");
     OK(reach("seen"));
@@ -272,7 +272,9 @@ Test(optimistic, a_flush_makes_it_ordinary) {
     cr_assert_eq(exists_text(db, "written"), BLITZDB_NOT_FOUND);
 }
 
-/** Moves the head of "a" behind "b" while an allocation fails; whether that worked. */
+/**
+ * Moves the head of "a" to the tail of "b" while an allocation fails, and returns true if the move succeeded.
+ */
 static bool move_without_memory(blitzdb *handle, unsigned nth) {
     mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = nth, .error = ENOMEM});
     blitzdb_status status =
@@ -282,7 +284,9 @@ static bool move_without_memory(blitzdb *handle, unsigned nth) {
     return status == BLITZDB_OK;
 }
 
-/* Both lists are edited in place: outside, taken back, and to the end. */
+/*
+ * Both lists are edited in place: outside a transaction, in one that is rolled back, and in one that commits.
+ */
 Test(optimistic, a_move_is_whole_or_gone) {
     unsigned moved = 0;
     fill("b", LIST, 0, 300, 0);

@@ -1,4 +1,4 @@
-/* blitzdb_dump() and blitzdb_restore(). */
+/* Tests of blitzdb_dump() and blitzdb_restore(). */
 #include "../collections/collection_fixture.h"
 
 static void *payload;

@@ -64,7 +64,7 @@ static void refuse_body(const char *body, size_t size) {
               "encoding %d, %zu bytes", body[0], size);
 }
 
-/** Also that no beginning of it is taken for the whole. */
+/** Checks the elements of a body, and that no prefix of it is accepted as a complete value. */
 static void expect_body(const char *body, size_t size, const char *text) {
     char found[ROOM];
     cr_assert_eq(decode_body(body, size, found), BLITZDB_OK, "%s", text);
@@ -88,7 +88,7 @@ static void expect_encoded(const char *text, const char *bytes, size_t size) {
 
 #define BYTES(text) text, sizeof(text) - 1
 
-/* Strings and integers, with the version behind them. */
+/* Strings and integers are encoded, followed by the version. */
 Test(rdb, encode) {
     expect_encoded("foobar", BYTES("\0\6foobar\x09\0"));
     expect_encoded("10", BYTES("\0\xc0\x0a\x09\0"));
@@ -141,15 +141,17 @@ Test(rdb, decode) {
     expect_body(BYTES("\0\xc3\5\x0a\0a\xe0\0\0"), "aaaaaaaaaa"); /* a run that reaches into itself */
 }
 
-/* Encodings that no server of today writes; the others are in the samples of integration/transfer. */
+/*
+ * These encodings are not written by current servers. The others are in the samples of integration/transfer.
+ */
 Test(rdb, old_encodings) {
     expect_body(BYTES("\3\3\1x\0031.5\1y\xfe\1z\xff"), "x:1.5,y:inf,z:-inf");
     expect_body(BYTES("\x09\x11\2\1x\1\2v..\xfe\1\0\0\0y\0\0\xff"), "x=v@0,y=@0");
     expect_body(BYTES("\x0e\2\x0b\x0b\0\0\0\x0a\0\0\0\0\0\xff\x0d\x0d\0\0\0\x0a\0\0\0\xff\xff\0\xf2\xff"),
-                "1"); /* an empty node, and one that does not tell its count */
+                "1"); /* an empty node, and one that does not state its count */
 }
 
-/** No byte but those of the payload's letters can be greater by one. */
+/** Checks that incrementing any byte makes the body invalid, except the bytes of the elements' letters. */
 static void expect_tight(const char *body, size_t size, const char *text) {
     expect_body(body, size, text);
     for (size_t i = 1; i < size; i++) {
@@ -161,7 +163,7 @@ static void expect_tight(const char *body, size_t size, const char *text) {
     }
 }
 
-/* Every size, offset, count and mark of a packed form is looked at. */
+/* Every size, offset, count and mark of a packed form is checked. */
 Test(rdb, lying_sizes) {
     expect_tight(BYTES("\x0a\x11\x11\0\0\0\x0d\0\0\0\2\0\0\1x\3\1y\xff"), "x,y");
     expect_tight(BYTES("\x10\x0d\x0d\0\0\0\2\0\x81x\2\x81y\2\xff"), "x=y@0");
@@ -170,18 +172,18 @@ Test(rdb, lying_sizes) {
     expect_tight(BYTES("\x09\7\1\1x\1\0y\xff"), "x=y@0");
 }
 
-/* Well-formed, and yet no value. */
+/* These bodies are well-formed, but are not valid values. */
 Test(rdb, bad_elements) {
     refuse_body(BYTES("\x0b\x0c\2\0\0\0\2\0\0\0xxxx"));                   /* an intset that does not ascend */
     refuse_body(BYTES("\x10\x0a\x0a\0\0\0\1\0\x81x\2\xff"));              /* a field without a value */
-    refuse_body(BYTES("\x11\x0d\x0d\0\0\0\2\0\x81x\2\x81y\2\xff"));       /* a score that is no number */
+    refuse_body(BYTES("\x11\x0d\x0d\0\0\0\2\0\x81x\2\x81y\2\xff"));       /* a score that is not a number */
     refuse_body(BYTES("\5\1\1x\0\0\0\0\0\0\xf8\x7f"));                    /* NaN */
-    refuse_body(BYTES("\x18\xff\xff\xff\xff\xff\xff\xff\x7f\1\2\1x\1y")); /* a time beyond all */
-    refuse_body(BYTES("\x16\1\1x\1y\1\0\0\0\0\0\0\0")); /* Valkey's, in a version of Redis */
+    refuse_body(BYTES("\x18\xff\xff\xff\xff\xff\xff\xff\x7f\1\2\1x\1y")); /* a time that overflows */
+    refuse_body(BYTES("\x16\1\1x\1y\1\0\0\0\0\0\0\0")); /* an encoding of Valkey with a version of Redis */
     refuse_body(BYTES("\1\x81\xff\xff\xff\xff\xff\xff\xff\xff\1x"));
 }
 
-/* Unknown encodings, and strings that are not well-formed, however good their footer. */
+/* Unknown encodings and malformed strings are refused, even with a valid footer. */
 Test(rdb, bad_data) {
     refuse_body(BYTES("\x08\3abc"));
     refuse_body(BYTES("\0"));
@@ -218,7 +220,7 @@ Test(rdb, bad_footer) {
     cr_assert_eq(decode(whole, found), BLITZDB_OK);
 }
 
-/* What newer servers dump for the same strings: the version in the footer is a later one. */
+/* Newer servers dump the same strings with a later version in the footer. */
 Test(rdb, later_versions) {
     static const struct {
         const char *payload;

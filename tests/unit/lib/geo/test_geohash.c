@@ -1,4 +1,4 @@
-/* Places as scores, and the cells that cover an area. */
+/* Positions as scores, and the cells that cover an area. */
 #include "geo/geohash.h"
 
 #include <criterion/criterion.h>
@@ -6,7 +6,7 @@
 
 #include "base/sphere.h"
 
-/* What Redis answers about Palermo and Catania. */
+/* The results match those of Redis for Palermo and Catania. */
 Test(geohash, known_places) {
     double score = bzd_geohash_encode((blitzdb_geo_point){13.361389, 38.115556});
     blitzdb_geo_point palermo = bzd_geohash_decode(score);
@@ -30,7 +30,7 @@ Test(geohash, any_score_is_on_the_map) {
         cr_assert(bzd_geohash_is_valid(bzd_geohash_decode(scores[i])));
 }
 
-/** From -1 to 1. */
+/** Returns a random number from -1 to 1. */
 static double draw(void) {
     static uint64_t state = 1;
     state = state * 6364136223846793005 + 1;
@@ -45,8 +45,10 @@ static size_t times_covered(const struct bzd_area *area, double score) {
     return times;
 }
 
-/* Each place in an area of 1 m to 1000 km is in just one cell, across the date line too; the far side is in
- * none. */
+/*
+ * Each position in an area of 1 m to 1000 km is in exactly one cell, even across the date line. The far side
+ * of the earth is in none.
+ */
 Test(geohash, cover) {
     size_t inside = 0;
     for (int i = 0; i < 20000; i++) {

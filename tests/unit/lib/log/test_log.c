@@ -206,7 +206,9 @@ Test(log, failed_write_is_final) {
     cr_assert_eq(bzd_log_sync(&tested, position), BLITZDB_LOG_FAILED);
 }
 
-/* A change that was made on a promise has its place in the log, and who waits for it learns of the failure.
+/*
+ * A change that was made on a promise gets its place in the log, and a thread that waits for it learns of the
+ * failure.
  */
 Test(log, keeps_a_promise_through_a_failure) {
     uint64_t position = append(3);

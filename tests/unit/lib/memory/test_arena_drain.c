@@ -65,7 +65,7 @@ Test(arena_drain, takes_no_new_blocks) {
     cr_assert(bzd_arena_is_valid(&arena));
 }
 
-/* The room that a drain takes away is made ready elsewhere before somebody needs it. */
+/* The room that a drain takes away is made ready elsewhere before a writer needs it. */
 Test(arena_drain, has_the_next_region_ready) {
     fill_and_thin_out();
     (void)bzd_arena_prepare(&arena);

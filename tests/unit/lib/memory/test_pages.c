@@ -1,4 +1,4 @@
-/* What the system gives memory in: pages of other sizes, and no more mappings than it allows. */
+/* The arena works with other page sizes, and within the system's limit on mappings. */
 #include <criterion/criterion.h>
 #include <stdio.h>
 
@@ -16,9 +16,9 @@ static void open_arena(void) {
     cr_assert_eq(bzd_arena_init(&arena, blitzdb_env_default()), BLITZDB_OK);
 }
 
-/* Pages that a kernel may be built with, and what the arena counts then. */
+/* The page sizes that a kernel may be built with. */
 
-/** What the arena counts of its regions, without what describes them. */
+/** Returns the memory that the arena counts for its regions, without their descriptors. */
 static uint64_t held_pages(void) {
     uint64_t held = atomic_load(&arena.held_bytes);
     for (uint32_t index = 1; index < arena.index_end; index++) {
@@ -30,7 +30,7 @@ static uint64_t held_pages(void) {
     return held;
 }
 
-/** What the system holds of them. */
+/** Returns the memory of these regions that the system really holds. */
 static uint64_t resident_pages(void) {
     uint64_t resident = 0;
     for (uint32_t index = 1; index < arena.index_end; index++) {
@@ -40,7 +40,7 @@ static uint64_t resident_pages(void) {
     return resident;
 }
 
-/** Blocks of all sizes come and go; the arena counts what the system holds, neither more nor less. */
+/** Allocates and frees blocks of all sizes. The arena must count exactly what the system holds. */
 static void use_at_random(size_t page_size) {
     enum { BLOCKS = 300 };
     static struct {
@@ -83,7 +83,7 @@ Test(pages, of_64_kib) {
     use_at_random(64 * KIB);
 }
 
-/* Whatever the size and the alignment, nothing stays mapped that was taken for them. */
+/* For any size and alignment, none of the extra memory that was mapped stays mapped. */
 Test(pages, nothing_stays_mapped) {
     kernel_set_page_size(64 * KIB);
     const size_t before = kernel_mapped_bytes();
@@ -100,8 +100,7 @@ Test(pages, nothing_stays_mapped) {
     cr_assert_eq(kernel_refusals(), 0);
 }
 
-/* A process that has as many mappings as it may gets rid of the memory at once, and of the addresses later.
- */
+/* A process at its limit of mappings releases the memory at once, and the addresses later. */
 Test(mappings, as_many_as_allowed) {
     const size_t before = kernel_mapped_bytes();
     uint8_t *memory[3];
@@ -130,7 +129,7 @@ static unsigned mapping_count(void) {
     return lines;
 }
 
-/* More large values than a process may have mappings (65530). */
+/* A database can hold more large values than a process may have mappings (65530). */
 Test(mappings, of_a_hundred_thousand_large_blocks) {
     enum { COUNT = 100000, SIZE = 2200000 };
     static bzd_ref refs[COUNT];

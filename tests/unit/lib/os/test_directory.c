@@ -1,5 +1,7 @@
-/* File systems that lack something, and directories that others have made: what a database needs is asked
- * for, and the error says what is the matter. */
+/*
+ * Tests with file systems that lack a feature, and with directories that another user has made. The database
+ * checks what it needs, and its error says what is wrong.
+ */
 #include <errno.h>
 
 #include "db_fixture.h"
@@ -17,7 +19,7 @@ static void destroy_disk(void) {
 
 TestSuite(directory, .init = make_disk, .fini = destroy_disk);
 
-/** From now on every call of a kind is answered like this. */
+/** Makes every later call of this kind return `answer`. */
 static void refuse(enum mem_env_call call, int answer) {
     mem_env_fail(disk, &(struct mem_env_fault){.call = call, .nth = 1, .error = answer, .for_good = true});
 }
@@ -31,7 +33,7 @@ static blitzdb_status try_to_open(void) {
     return status;
 }
 
-/* Whichever way a system says that it has no locks, or cannot sync a directory, the words are the same. */
+/* The message is the same however a system reports that it has no locks, or cannot sync a directory. */
 Test(directory, says_what_the_file_system_lacks) {
     static const struct {
         enum mem_env_call call;
@@ -55,8 +57,10 @@ Test(directory, says_what_the_file_system_lacks) {
     }
 }
 
-/* A parent that cannot be synced, of another user or on a read-only file system, matters only to a directory
- * that is new in it. */
+/*
+ * A parent may be impossible to sync, because it is another user's or is read-only. That matters only if the
+ * directory is new.
+ */
 Test(directory, of_somebody_else) {
     const blitzdb_env *env = mem_env_table(disk);
     const struct mem_env_fault of_parent = {.call = MEM_CALL_SYNC_DIR, .nth = 1, .error = EACCES};
@@ -79,7 +83,7 @@ Test(directory, of_somebody_else) {
     cr_assert_eq(blitzdb_close(db), BLITZDB_OK);
 }
 
-/* A volume without locks is no damage of the database on it. */
+/* A volume without locks is not reported as damage to its database. */
 Test(directory, without_locks_is_no_damage) {
     cr_assert_eq(try_to_open(), BLITZDB_OK);
     blitzdb_check_options options = BLITZDB_CHECK_OPTIONS_INIT;

@@ -112,7 +112,7 @@ Test(memory, discard_less_than_a_page) {
     env->unmap(env->user, memory, 16384);
 }
 
-/** Makes as many mappings as the process may have: every other page of an empty one gets other rights. */
+/** Uses up the process's mappings by giving every other page of an empty mapping a different protection. */
 static void *exhaust_mappings(size_t *size_out) {
     const size_t page = (size_t)sysconf(_SC_PAGESIZE);
     *size_out = ((size_t)1 << 20) * page;
@@ -124,7 +124,7 @@ static void *exhaust_mappings(size_t *size_out) {
     return filler;
 }
 
-/* Who has too many mappings for another hole gets the memory back all the same, but for the first page. */
+/* A process with too many mappings for another hole still gets the memory back, except for the first page. */
 Test(memory, unmap_without_a_mapping_left) {
     enum { PAGES = 4 };
     const size_t page = (size_t)sysconf(_SC_PAGESIZE);
@@ -136,7 +136,7 @@ Test(memory, unmap_without_a_mapping_left) {
     size_t filler_size;
     void *filler = exhaust_mappings(&filler_size);
     env->unmap(env->user, memory + page, 2 * page);
-    int looked = mincore(memory, PAGES * page, is_resident); /* fails where there was room for the hole */
+    int looked = mincore(memory, PAGES * page, is_resident); /* This fails if the range could be unmapped. */
     if (filler != MAP_FAILED)
         munmap(filler, filler_size);
 

@@ -129,7 +129,7 @@ static unsigned check_version(const char *version) {
     return count;
 }
 
-/* A new version is a line here. */
+/* Each new version needs a line here. */
 Test(golden, every_version_is_read) {
     cr_assert_geq(check_version("v1"), 10);
     cr_assert_geq(check_version("v2"), 4);
@@ -137,7 +137,7 @@ Test(golden, every_version_is_read) {
     cr_assert_geq(check_version("v7"), 3);
 }
 
-/** The newest format among the segments and snapshots of a directory. */
+/** Returns the newest format among the segments and snapshots of a directory. */
 static unsigned format_of(const char *path) {
     static uint8_t bytes[FILE_MAX];
     unsigned format = 0;
@@ -153,7 +153,7 @@ static unsigned format_of(const char *path) {
     return format;
 }
 
-/** Opens, makes an operation, closes, and tells the format. */
+/** Opens the database, performs an operation, closes it, and returns the format. */
 static unsigned format_after(const char *path, struct operation operation) {
     blitzdb_options options = options_of(NULL);
     blitzdb *db = NULL;
@@ -163,7 +163,9 @@ static unsigned format_after(const char *path, struct operation operation) {
     return format_of(path);
 }
 
-/* A directory stays format 1 until a collection is written, and a salvage without any leads back. */
+/*
+ * A directory keeps format 1 until a collection is written, and a salvage without collections returns to it.
+ */
 Test(golden, only_collections_need_format_2) {
     const struct operation snapshot = {.kind = OPERATION_SNAPSHOT};
     struct tmpdir work;
@@ -185,7 +187,7 @@ Test(golden, only_collections_need_format_2) {
     tmpdir_remove(&work);
 }
 
-/* The same for format 4 and a stream that is committed; a snapshot alone says it too. */
+/* A committed stream needs format 4 in the same way, even if only a snapshot has it. */
 Test(golden, streams_need_format_4) {
     const struct operation add = operation_elements(STEP_ADD, BLITZDB_TYPE_STREAM, 0, 1);
     struct operation aborted = add;
@@ -204,7 +206,7 @@ Test(golden, streams_need_format_4) {
     tmpdir_remove(&work);
 }
 
-/* The same for format 7 and a write that leaves most of a string alone. No snapshot needs that format. */
+/* A write that leaves most of a string unchanged needs format 7 in the same way. Its snapshot does not. */
 Test(golden, partial_writes_need_format_7) {
     struct operation aborted = operation_range("large", 100, "x");
     struct tmpdir work;

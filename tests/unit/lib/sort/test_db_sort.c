@@ -1,4 +1,4 @@
-/* blitzdb_sort(). */
+/* Tests of blitzdb_sort(). */
 #include "../collections/collection_fixture.h"
 
 static const blitzdb_key keys[] = {

@@ -1,4 +1,4 @@
-/* The index of deadlines beside a plain list of keys, while the table grows and shrinks. */
+/* Compares the index of deadlines with a plain list of keys, while the table grows and shrinks. */
 #include <criterion/criterion.h>
 
 #include "mem_env.h"

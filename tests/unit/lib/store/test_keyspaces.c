@@ -5,7 +5,10 @@
 
 TestSuite(keyspaces, .init = wide_open, .fini = fixture_close);
 
-/* These stand for the first table, the others with a short path, and each way to store the number. */
+/*
+ * These numbers cover the first table, the other keyspaces with a fast path, and each way to store the
+ * number.
+ */
 static const unsigned numbers[] = {0, 1, 14, 15, 16, 127, 128, 1023};
 enum { NUMBERS = sizeof numbers / sizeof *numbers, LARGE = 5000 };
 

@@ -1,4 +1,4 @@
-/* The calls of stream.h, one situation each. What they do to many entries is in test_stream_model.c. */
+/* The calls of stream.h, in one situation each. test_stream_model.c tests them with many entries. */
 #include <inttypes.h>
 
 #include "collections/scope.h"
@@ -21,7 +21,7 @@ static blitzdb_status append(unsigned flags, uint64_t ms, uint64_t sequence) {
                               &did);
 }
 
-/** The entries 1-0 and so on, and a group that has read none. */
+/** Makes the entries 1-0, 2-0 and so on, and a consumer group that has read none of them. */
 static void make_queue(unsigned count) {
     OK(blitzdb_stream_create_group(KEY, &fresh, 0));
     for (unsigned i = 1; i <= count; i++)
@@ -70,7 +70,7 @@ static blitzdb_status groups(void) {
     return blitzdb_stream_list_groups(KEY, NULL, 0, note_group, NULL, NULL);
 }
 
-/* Ids only grow: beyond the clock, beyond an entry that is gone, and up to the last there is. */
+/* Ids only increase: past the clock, past a removed entry, and up to the largest id. */
 Test(stream, ids) {
     const uint64_t now_ms = (uint64_t)mem_env_now_ms(disk);
     cr_assert_eq(append(BLITZDB_STREAM_EXISTING, 0, 0), BLITZDB_NOT_FOUND);
@@ -88,7 +88,7 @@ Test(stream, ids) {
     cr_assert_eq(append(0, 0, 0), BLITZDB_OUT_OF_RANGE);
 }
 
-/* Both ends are in a span, from either side, and the callback may have had enough. */
+/* A span includes both ends, works in both directions, and can be stopped by the callback. */
 Test(stream, spans) {
     const unsigned back = BLITZDB_STREAM_UP_TO | BLITZDB_STREAM_REVERSE;
     shows(blitzdb_stream_range(KEY, NULL, note_entry, NULL, NULL), "");
@@ -103,7 +103,7 @@ Test(stream, spans) {
     shows(blitzdb_stream_range(KEY, NULL, note_entry, seen, NULL), "/1-0 a=1");
 }
 
-/* In whole steps within the limit, or all. */
+/* Trimming removes whole steps within the limit, or else everything. */
 Test(stream, trims_in_steps) {
     static const uint64_t cases[][3] = {{40, 0, 0}, {30, 0, 10}, {0, 25, 20}, {0, 0, 15}};
     make_queue(45);
@@ -117,7 +117,7 @@ Test(stream, trims_in_steps) {
     OK(exists_text(db, "s"));
 }
 
-/* A hole ahead of a group makes its lag unknown, until it is at the end. */
+/* A hole ahead of a consumer group makes its lag unknown, until the group reaches the end. */
 Test(stream, lag) {
     make_queue(6);
     shows(groups(), "/g at 0 read -1 lag 6");
@@ -134,7 +134,7 @@ Test(stream, lag) {
     shows(groups(), "/ab at 6 read -1 lag 0/g at 6 read 6 lag 0");
 }
 
-/* A search takes what is idle, reports what was removed last, and says where to go on. */
+/* A search claims idle entries, reports removed ones last, and returns where to continue. */
 Test(stream, claims) {
     const unsigned given = BLITZDB_STREAM_FORCE | BLITZDB_STREAM_GIVEN_TIME | BLITZDB_STREAM_GIVEN_DELIVERIES;
     make_queue(13);
@@ -168,7 +168,7 @@ Test(stream, claims) {
     shows(blitzdb_stream_deliver(KEY, &ann, NULL, note_entry, NULL, NULL), "");
 }
 
-/* All of a stream can be made without a key, as RESTORE does. */
+/* A complete stream can be built without a key, as RESTORE does. */
 Test(stream, is_built_as_a_value) {
     const int64_t now_ms = mem_env_now_ms(disk);
     const blitzdb_stream_pending owned = {{2, 0}, "", 0, now_ms - 3, 4}, free = {{3, 0}, NULL, 0, now_ms, 0};
@@ -196,7 +196,7 @@ Test(stream, is_built_as_a_value) {
           "/2  idle 3 times 4/3 - idle 0 times 0");
 }
 
-/* Each refusal has its status, and no call on elements reaches the rows. */
+/* Each refusal has its own status, and the calls on elements cannot reach a stream's rows. */
 Test(stream, refusals) {
     make_queue(2);
     OK(set_text(db, "text", ""));
@@ -257,7 +257,7 @@ static int read_entry(void *user, blitzdb_stream_entry *entry) {
     return note_entry(user, entry);
 }
 
-/** Returns whether every call came to an answer. */
+/** Makes every call on a stream, and returns true if each gave an acceptable result. */
 static bool call_everything(blitzdb *on) {
     blitzdb_status statuses[9], *to = statuses;
     seen[0] = '\0';
@@ -278,7 +278,10 @@ static bool call_everything(blitzdb *on) {
     return to == statuses;
 }
 
-/* The rows of a stream with some bytes changed and any stretch cut out are refused, or can be worked with. */
+/*
+ * If some bytes of a stream's rows are changed and any range is cut out, the rows are refused or are safe to
+ * use.
+ */
 Test(stream, foreign_rows) {
     struct bzd_buffer saved = {.env = mem_env_table(disk)};
     struct rng rng = {1};

@@ -1,5 +1,7 @@
-/* Random calls on a stream against plain arrays: through every kind of handle, across restarts, beside a
- * frozen view, and with each of their allocations refused in turn. */
+/*
+ * Compares random calls on a stream with plain arrays: through every kind of handle, across restarts, with a
+ * read view open, and with each allocation failing in turn.
+ */
 #include <errno.h>
 
 #include "base/alloc.h"
@@ -20,7 +22,7 @@ static struct model {
         bool is_there, knows[CONSUMERS + 1];
         unsigned read;
         struct pending {
-            unsigned consumer, deliveries; /**< no consumer: it is not pending */
+            unsigned consumer, deliveries; /**< `consumer` is 0 if the entry is not pending. */
             int64_t delivered_ms;
         } pending[ENTRIES];
     } groups[GROUPS];
@@ -62,14 +64,17 @@ blitzdb_status counted_alloc(struct bzd_arena *arena, size_t size, bzd_ref *ref_
     return real_alloc(arena, size, ref_out);
 }
 
-/** Grows with the number, through every width of both parts. */
+/** Returns an id that grows with the entry's number, through every encoded width of both its parts. */
 static blitzdb_stream_id id_of(unsigned entry) {
     const uint64_t tick = entry / 320, rest = entry % 320;
     return (blitzdb_stream_id){tick * tick * tick << 39,
                                rest < 264 ? rest : ((uint64_t)2 << (rest - 257)) + 8};
 }
 
-/** More lists of names than are shared, with empty and long names and values. */
+/**
+ * Returns an entry's fields. There are more lists of names than can be shared, with empty and long names and
+ * values.
+ */
 static size_t fields_of(unsigned entry, blitzdb_element fields[3]) {
     for (unsigned i = 0; i < 3; i++)
         fields[i] = (blitzdb_element){text + i,
@@ -210,7 +215,7 @@ static void mix(uint64_t one, uint64_t other) {
     sum = ((sum ^ sum >> 29 ^ one) * 0x100000001B3 + other + 1) * 0x9E3779B97F4A7C15;
 }
 
-/** All bytes are runs of `text`, so their ends tell them. */
+/** All byte strings are ranges of `text`, so their ends identify them. */
 static void mix_bytes(const uint8_t *bytes, size_t size) {
     mix(size, size > 0 ? bytes[0] * 256u + bytes[size - 1] : 0);
 }
@@ -258,7 +263,7 @@ static uint64_t sum_of_value(blitzdb_value *value) {
     return sum + bzd_tree_count(value->value.trees->home.heap, value->value.trees[1].root);
 }
 
-/** Returns how many are pending. */
+/** Adds a group of the model to the checksum, and returns the number of its pending entries. */
 static unsigned mix_model_group(const struct group *group) {
     unsigned consumers = 0, count = 0;
     mix(id_of(group->read).ms, id_of(group->read).sequence);
@@ -339,7 +344,7 @@ static blitzdb_status step_in_batch(void) {
     return status;
 }
 
-/** Makes the step and takes it back, in both ways that there are. */
+/** Makes the step and rolls it back, in both of the ways that exist. */
 static void rehearse(void) {
     const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
     const blitzdb_key key = {"s", 1, 0};
@@ -357,7 +362,7 @@ static void rehearse(void) {
     blitzdb_txn_abort(txn);
 }
 
-/** With faults it is tried until the fault comes too late, or now and then given up. */
+/** With faults, the step is retried until the fault comes too late to hit it, or is sometimes abandoned. */
 static void take_step(void) {
     const unsigned way = below(8);
     blitzdb_status status = BLITZDB_NO_MEMORY;
@@ -367,7 +372,7 @@ static void take_step(void) {
     mem_env_advance_ms(disk, below(2));
     if (way == 0)
         rehearse();
-    blitzdb_value *view = NULL; /* with it, every way has to be copied */
+    blitzdb_value *view = NULL; /* With a read view, every changed path has to be copied. */
     if (way >= 6)
         OK(blitzdb_value_freeze(db, T("s"), ANY, &view));
     for (unsigned nth = 1; status == BLITZDB_NO_MEMORY && (nth == 1 || below(30) > 0); nth++) {
@@ -412,7 +417,7 @@ static void play(unsigned rounds) {
     assert_no_page_is_lost();
 }
 
-/* Until the tree has two levels of nodes. */
+/* The stream grows until its tree has two levels of nodes. */
 Test(stream_model, agrees) {
     play(55);
 }

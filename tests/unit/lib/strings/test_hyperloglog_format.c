@@ -7,7 +7,7 @@
 
 static struct bzd_hll hll, other;
 
-/** What Redis keeps after PFADD of a and b. */
+/** The bytes that Redis stores after a PFADD of a and b. */
 static const uint8_t of_a_and_b[] = {'H',  'Y',  'L',  'L',  1,    [15] = 0x80, 0x71,
                                      0xA6, 0x84, 0x4B, 0xFB, 0x80, 0x42,        0x5A};
 

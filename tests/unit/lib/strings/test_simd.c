@@ -1,4 +1,6 @@
-/* The loops over many bytes against plain ones, with the processor's instructions and with the portable code.
+/*
+ * Compares the vectorized loops with plain ones, both with the processor's instructions and with the portable
+ * code.
  */
 #include <criterion/criterion.h>
 
@@ -14,7 +16,7 @@ struct implementation {
     __typeof__(bzd_hll_registers_pack) *pack;
 };
 
-/* The same files once more, without the instructions. */
+/* These come from the same files, compiled once more without the special instructions. */
 __typeof__(bzd_bits_count) portable_count;
 __typeof__(bzd_bits_find) portable_find;
 __typeof__(bzd_bits_combine) portable_combine;

@@ -99,7 +99,7 @@ Test(table, matches_tags) {
     }
 }
 
-/* Buckets stand on cache lines, in small and in mapped shelves. */
+/* Buckets are aligned to cache lines, in small and in mapped shelves. */
 Test(table, buckets_are_aligned) {
     fill(0, 20000);
 
@@ -131,15 +131,17 @@ Test(table, grows_and_shrinks) {
     assert_agrees_with_model(KEYS);
 }
 
-/** Whether the next split of a bucket finds its bit of every hash in the bucket. */
+/** Returns true if the split bits of a bucket are enough for its next split. */
 static bool knows_next_split(uint32_t index) {
     unsigned depth = bzd_level_of(table.bucket_count);
-    uint32_t split = table.bucket_count - (UINT32_C(1) << depth); /* of this round already */
+    /* The buckets that this round has already split. */
+    uint32_t split = table.bucket_count - (UINT32_C(1) << depth);
     bool was_split = index < split || index >= UINT32_C(1) << depth;
     return depth + was_split - bzd_split_base(bzd_bucket_at(&table, index)) < BZD_SPLIT_BITS;
 }
 
-/* Most splits need not look at the entries; what they know instead stays true while the table comes and goes.
+/*
+ * Most splits need not read the entries, and the split bits stay correct while the table grows and shrinks.
  */
 Test(table, splits_by_what_the_bucket_knows) {
     for (unsigned round = 0; round < 3; round++) {
@@ -197,7 +199,10 @@ Test(table, discards_what_it_no_longer_counts) {
     cr_assert_eq(discarded_bytes, 4096);
 }
 
-/* Without maintenance piles become long; everything still works, and one call does little of what is due. */
+/*
+ * Without maintenance, chains become long. Everything still works, and one call does only a little of the
+ * overdue work.
+ */
 Test(table, works_without_maintenance) {
     for (uint32_t number = 0; number < 2000; number++)
         insert(number);
@@ -297,7 +302,7 @@ Test(table, clock_reports_and_clears) {
     cr_assert_eq(second.used, 0);
 }
 
-/* The bit goes with its entry through long piles, splits, removals beside it, replacement and merges. */
+/* A mark moves with its entry through long chains, splits, removals next to it, replacement and merges. */
 Test(table, clock_bits_move_with_entries) {
     for (uint32_t number = 0; number < 3000; number++)
         insert(number);
@@ -369,7 +374,7 @@ static unsigned seven(void *user, bzd_ref ref, unsigned marks) {
     return marks;
 }
 
-/* The hand goes on at the entry before which it stopped, in long piles too. */
+/* The hand continues at the entry before which it stopped, even in long chains. */
 Test(table, clock_stops_and_goes_on) {
     for (uint32_t number = 0; number < 300; number++)
         insert(number);
@@ -475,7 +480,7 @@ Test(table, merging_needs_nodes) {
     cr_assert_eq(buckets, 64);
     for (uint32_t number = 0; number < 352; number++)
         take_out(number);
-    /* Nine entries in the last bucket and nine in its neighbour; another pile takes all nodes there are. */
+    /* The last bucket and its neighbour get nine entries each, and another chain takes all overflow nodes. */
     for (uint32_t number = 0; number < 9; number++) {
         insert_at(number * 2, 63);
         insert_at(number * 2 + 100, 31);

@@ -171,12 +171,12 @@ static bool takes(enum bzd_record_type kind, unsigned type, const char *edits, s
                     encode(&(struct bzd_record){kind, .value = {edits, size}, .collection = type}, bytes));
 }
 
-/* Each type takes its own edits, and the parts of elements that it has; a PART takes PUTs only. */
+/* Each type accepts only its own edits and parts of elements. A PART accepts only PUTs. */
 Test(record, edits_fit_their_type) {
     static const struct {
         const char *bytes;
         size_t size;
-        const char *types; /* the numbers of those that take it */
+        const char *types; /* the numbers of the types that accept it */
     } edits[] = {
         {"\1\1a", 3, "2345"},
         {"\2\1a", 3, "234"},

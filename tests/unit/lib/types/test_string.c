@@ -1,4 +1,4 @@
-/* The string type: what its calls make of a value, or why they refuse to. */
+/* The arithmetic on strings: its results, and the values that it refuses. */
 #include <criterion/criterion.h>
 
 #include <string.h>
@@ -11,7 +11,7 @@ static struct bzd_slice text(const char *value) {
     return bzd_slice_of(value, strlen(value));
 }
 
-/* A whole number and its sum are text; an absent value counts as 0. */
+/* An integer and its sum are stored as text. An absent value counts as 0. */
 Test(string, increment) {
     struct bzd_string_number value;
     struct bzd_slice before = text("-12");
@@ -26,7 +26,7 @@ Test(string, increment) {
     cr_assert_eq(sum, 5);
 }
 
-/* An empty value is no number, though an absent one is; a sum that does not fit is refused. */
+/* An empty value is not a number, although an absent one is. A sum that overflows is refused. */
 Test(string, increment_refuses) {
     struct bzd_string_number value;
     struct bzd_slice empty = text(""), word = text("12a"), one = text("1");

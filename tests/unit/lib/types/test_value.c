@@ -1,5 +1,7 @@
-/* Pages, trees and the four types beside a plain array: random edits, with blocks refused at random, while
- * frozen views must stay as they were. The linker sends bzd_arena_alloc() here. */
+/*
+ * Compares pages, trees and the four types with a plain array under random edits, while allocations fail at
+ * random. Read views must stay as they were. The linker redirects bzd_arena_alloc() to this file.
+ */
 #include <criterion/criterion.h>
 #include <stdio.h>
 
@@ -15,7 +17,7 @@ struct row {
     int number;
 };
 
-/** A collection, and what it ought to hold: in its order, if it has one. */
+/** A collection, and the elements that it should hold, in its order if it has one. */
 struct pair {
     struct bzd_value value;
     size_t count;
@@ -35,7 +37,10 @@ blitzdb_status real_alloc(struct bzd_arena *arena, size_t size,
 blitzdb_status moody_alloc(struct bzd_arena *arena, size_t size,
                            bzd_ref *ref_out) __asm__("__wrap_bzd_arena_alloc");
 
-/** The index of a sorted set needs some hundred blocks in a row. */
+/**
+ * Fails allocations at random, but leaves gaps, because the index of a sorted set needs a few hundred blocks
+ * in a row.
+ */
 blitzdb_status moody_alloc(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
     static unsigned calls;
     bool refuses = calls++ / 500 % 2 == 0 && rng_below(&rng, 6) == 0;
@@ -43,7 +48,10 @@ blitzdb_status moody_alloc(struct bzd_arena *arena, size_t size, bzd_ref *ref_ou
     return refuses ? BLITZDB_NO_MEMORY : real_alloc(arena, size, ref_out);
 }
 
-/** Numbers, an empty name, names that begin with any byte, and names that need a blob. */
+/**
+ * Makes names of all kinds: numbers, an empty name, names that begin with any byte, and names that need a
+ * blob.
+ */
 static void invent_names(void) {
     for (unsigned i = 1; i < NAMES; i++) {
         sizes[i] = (size_t)sprintf(texts[i], "%lld", (long long)i * (i % 2 ? 1 : -3074457345618258));
@@ -119,7 +127,7 @@ static void splice_rows(size_t at, size_t removed, const struct row *added) {
     live.count += count - removed;
 }
 
-/** By score, then by name. */
+/** Returns the rank of a row in the order by score, and then by name. */
 static size_t rank_for(struct row row) {
     size_t low = 0;
     for (size_t high = live.count; low < high;) {
@@ -133,7 +141,7 @@ static size_t rank_for(struct row row) {
     return low;
 }
 
-/** By way of its bytes, as from a log. */
+/** Applies an edit by encoding and decoding it, as a replay does. */
 static bool apply(struct bzd_value *value, struct bzd_edit edit) {
     struct bzd_buffer edits = {.env = mem_env_table(env)};
     bool is_done = bzd_edit_append(&edits, &edit) == BLITZDB_OK &&
@@ -167,7 +175,7 @@ static void write_by_rank(struct row row) {
         splice_rows(rank, replaces, &row);
 }
 
-/** More than one are cut out of a view, which is dropped if that fails. */
+/** A cut of several elements works on a copy-on-write copy, which is dropped if the cut fails. */
 static void cut(size_t most) {
     size_t rank = rng_below(&rng, live.count);
     size_t count = 1 + rng_below(&rng, live.count - rank < most ? live.count - rank : most);
@@ -251,7 +259,7 @@ Test(value, a_list_agrees_with_an_array) {
     grow_and_shrink(&bzd_type_list);
 }
 
-/* The release of a large one leaves most of the work for later. */
+/* Releasing a large value leaves most of the work for later. */
 Test(value, is_freed_in_pieces) {
     bzd_value_init(&live.value, store.shards->home, &bzd_type_list);
     while (live.count < 3 * NAMES)

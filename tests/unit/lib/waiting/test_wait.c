@@ -442,7 +442,10 @@ Test(wait, replica_wakes_readers) {
 
 /* -- What ends a call -------------------------------------------------------------------------------- */
 
-/* Consumers end when their group or stream goes, in whatever way. A reader without a group waits on. */
+/*
+ * Consumers stop waiting when their group or stream is removed in any way. A reader without a group keeps
+ * waiting.
+ */
 Test(wait, consumers_end_with_their_group) {
     struct caller reader = caller_of(read_streams, BLITZDB_WAIT_FOREVER);
     start(&reader);
@@ -509,7 +512,7 @@ Test(wait, signal_interrupts) {
     struct caller caller = caller_of(pop_list, BLITZDB_WAIT_FOREVER);
     const struct sigaction action = {.sa_handler = cancel_from_handler, .sa_flags = SA_RESTART};
     caller.wait.flags = BLITZDB_WAIT_INTERRUPTIBLE;
-    cr_assert_eq(sigaction(SIGUSR1, &action, NULL), 0); /* there is no token, so it does nothing */
+    cr_assert_eq(sigaction(SIGUSR1, &action, NULL), 0); /* There is no token, so the handler does nothing. */
     start(&caller);
     while (!caller.has_returned) {
         (void)pthread_kill(caller.thread, SIGUSR1);

@@ -1,6 +1,8 @@
-/* A snapshot is not of one moment, and replay begins before what it holds. So each story here is told at
- * every moment of a snapshot, with each type, small and large, with a log and without; then the database is
- * opened again. */
+/*
+ * A snapshot is fuzzy, and replay begins before the states that it holds. So each scenario here runs at every
+ * moment of a snapshot: with each type, small and large, with a log and without. Then the database is
+ * reopened.
+ */
 #include "collections/scope.h"
 #include "db_fixture.h"
 #include "operation.h"
@@ -8,7 +10,7 @@
 
 enum { STORY_MAX = 6 };
 
-/** Steps that a type does not take are left out; the first STEP_SET ends it. */
+/** A scenario. Steps that a type does not support are left out, and the first STEP_SET ends it. */
 struct story {
     enum step_kind steps[STORY_MAX];
     enum operation_kind kind;
@@ -17,8 +19,8 @@ struct story {
 static struct model model;
 static struct story story;
 static uint32_t type;
-static bool has_room; /**< the snapshot may freeze the sources of copies */
-static int countdown; /**< moments until the story is told */
+static bool has_room; /**< The snapshot may save the sources of copies. */
+static int countdown; /**< the moments until the scenario runs */
 
 static void perform(struct operation operation) {
     blitzdb_status expected = operation_apply(&model, &operation, mem_env_now_ms(disk));
@@ -45,7 +47,7 @@ static void pass_moment(void *user) {
 /** The first call is on the log, while the window opens. */
 static void pass_file_call(void *user, enum mem_env_call call, const char *path) {
     (void)call;
-    if (strstr(path, "snapshot-") != NULL) /* from here on the pauses are the moments */
+    if (strstr(path, "snapshot-") != NULL) /* From here on, the moments are the snapshot's pauses. */
         mem_env_before_change(disk, NULL, NULL);
     pass_moment(user);
 }
@@ -66,13 +68,13 @@ static bool ends_as_the_model(void) {
     return is_same;
 }
 
-/** Without a log, what is written behind the window is not kept. */
+/** Without a log, writes after the snapshot's window are not kept. */
 static void pass_pause(void *user) {
     if (db->core->logging)
         pass_moment(user);
 }
 
-/** False: the snapshot has no such moment. The seed decides which shards the keys are in. */
+/** Returns false if the snapshot has no such moment. The seed decides which shards the keys are in. */
 static bool tell_at(int moment, bool is_large, uint32_t flags) {
     const struct bzd_checkpoint_request request = {.pause = pass_pause};
     begin(type + (uint64_t)moment, flags);
@@ -97,7 +99,7 @@ static void tell_everywhere(struct story told) {
         }
 }
 
-/* An edit that the snapshot has seen is not made a second time: ranks would mean other elements. */
+/* An edit that the snapshot contains is not applied again, because its ranks would mean other elements. */
 Test(assignment, edits_bear_repetition) {
     tell_everywhere((struct story){{STEP_CUT, STEP_ADD, STEP_RAISE, STEP_PUSH, STEP_MOVE}, OPERATION_SINGLE});
 }
@@ -108,19 +110,19 @@ Test(assignment, a_rename_loses_nothing) {
     tell_everywhere((struct story){{STEP_RENAME, STEP_ADD}, OPERATION_SECTION});
 }
 
-/* A copy or a union is of its sources as they were, not as the snapshot has them. */
+/* A copy or a union uses its sources as they were at the time, and not as the snapshot has them. */
 Test(assignment, derived_values_are_not_made_again) {
     tell_everywhere((struct story){{STEP_COPY, STEP_ADD}, OPERATION_SINGLE});
     tell_everywhere((struct story){{STEP_UNITE, STEP_ADD}, OPERATION_SINGLE});
 }
 
-/* The same where the log names the source, and the snapshot freezes it. */
+/* This also holds if the log names the source, and the snapshot saves it. */
 Test(assignment, a_frozen_source_is_as_it_was) {
     has_room = true;
     tell_everywhere((struct story){{STEP_ADD, STEP_COPY, STEP_CUT, STEP_RENAME, STEP_ADD}, OPERATION_SINGLE});
 }
 
-/** Logs the parts of a large value, as a thread does that is then held up before it locks its key. */
+/** Logs the parts of a large value, like a thread that is then delayed before it locks its key. */
 static blitzdb_value *prepare(struct bzd_assignment *assignment_out) {
     blitzdb_value *value;
     struct operation copy = operation_large(STEP_COPY, BLITZDB_TYPE_LIST);
@@ -141,7 +143,7 @@ static void store(void *assignment, enum mem_env_call call, const char *path) {
     cr_assert_eq(bzd_assignment_store(assignment, db, bzd_slice_of("l1", 2), true), BLITZDB_OK);
 }
 
-/* Replay would begin behind the parts and before their ADOPT. */
+/* Replay would begin after the parts and before their ADOPT. */
 Test(assignment, parts_before_a_snapshot_are_logged_again) {
     struct bzd_assignment assignment;
     blitzdb_value *value = prepare(&assignment);
@@ -153,7 +155,10 @@ Test(assignment, parts_before_a_snapshot_are_logged_again) {
     cr_assert(ends_as_the_model());
 }
 
-/* The same while the group with the parts is being written, and the snapshot has not chosen its start yet. */
+/*
+ * This also holds while the WAL group with the parts is being written, and the snapshot has not chosen its
+ * start yet.
+ */
 Test(assignment, parts_do_not_count_while_a_window_opens) {
     struct bzd_assignment assignment;
     blitzdb_value *value = prepare(&assignment);

@@ -16,7 +16,7 @@ static uint64_t data_bytes(void) {
     return bzd_store_data_bytes(&db->core->store);
 }
 
-/** Returns the bytes that were logged since the last call, with the header of their group. */
+/** Returns the bytes that were logged since the last call, including the header of their WAL group. */
 static uint64_t newly_logged(void) {
     static uint64_t before;
     OK(blitzdb_sync(db));
@@ -77,7 +77,10 @@ static uint64_t expiring_hashes(void) {
     return hashes;
 }
 
-/* A call on several fields edits a frozen view, as those of transactions, batches and indexed hashes do. */
+/*
+ * A call on several fields edits a copy-on-write copy, as do calls in transactions, in batches and on indexed
+ * hashes.
+ */
 Test(field_expiry, expiry_of_several_fields_copies_none) {
     static const char value[LARGE] = "start of the value";
     const blitzdb_element fields[] = {{.data = "f", .size = 1}, {.data = "g", .size = 1}};
@@ -116,7 +119,10 @@ Test(field_expiry, a_field_with_a_changed_expiry_survives_a_conversion) {
     cr_assert_eq(field_of("c").expire_at_ms, 0);
 }
 
-/* Nine of ten hashes go, so that compaction moves the values of the others together with their expiries. */
+/*
+ * Nine of ten hashes are deleted, so that compaction moves the values of the others together with their
+ * expiries.
+ */
 Test(field_expiry, survives_compaction) {
     enum { HASHES = 20000 };
     static char value[1000];

@@ -11,7 +11,7 @@ enum { LARGE = 5000 };
 
 static struct model model;
 static void (*scenario)(void);
-static int countdown; /* moments until the scenario runs */
+static int countdown; /* the moments until the scenario runs */
 
 static void perform(struct operation operation) {
     blitzdb_status expected = operation_apply(&model, &operation, mem_env_now_ms(disk));
@@ -116,12 +116,12 @@ static void rename_without_room(void) {
     rename_and_copy();
 }
 
-/* The first source uses up the room for frozen values, so the second is logged whole. */
+/* The first source uses up the room for saved values, so the second is logged in full. */
 Test(patch_replay, a_snapshot_freezes_only_so_much) {
     run_everywhere(rename_without_room);
 }
 
-static uint64_t refused; /* which allocation of the rename */
+static uint64_t refused; /* which allocation of the rename fails */
 
 static void rename_without_memory(void) {
     const struct operation rename = operation_between(STEP_RENAME, "a", "b");

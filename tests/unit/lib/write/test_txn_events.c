@@ -1,4 +1,4 @@
-/* A write that removes expired data before the upkeep does counts and reports it, exactly once. */
+/* A write that removes expired data before maintenance does counts and reports it exactly once. */
 #include "db_fixture.h"
 
 #define T(text) (text), strlen(text)
@@ -21,7 +21,7 @@ static void expect_counts(uint64_t keys, uint64_t fields) {
     cr_assert_eq(stats.expired_fields, fields);
 }
 
-/** Also makes sure that the upkeep finds nothing more to count. */
+/** Checks the counts, and that maintenance finds nothing more to count. */
 static void expect_final_counts(uint64_t keys, uint64_t fields) {
     expect_counts(keys, fields);
     OK(blitzdb_pump(db, NULL));
@@ -69,7 +69,7 @@ Test(txn_events, replaced_live_key) {
     expect_final_counts(0, 0);
 }
 
-/* A deletion finds nothing, and leaves the key to the upkeep. */
+/* A deletion finds nothing, and leaves the key to maintenance. */
 Test(txn_events, deleted_key) {
     make_expired_key();
     OK(blitzdb_watch_keys(db, note, NULL));
@@ -81,7 +81,7 @@ Test(txn_events, deleted_key) {
     cr_assert_str_eq(events, "X");
 }
 
-/* An optimistic section counts at its commit, because a rollback brings the expired key back. */
+/* An optimistic transaction counts at its commit, because a rollback brings the expired key back. */
 Test(txn_events, optimistic_section) {
     const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
     make_expired_key();
@@ -109,7 +109,7 @@ Test(txn_events, overwritten_fields) {
     cr_assert_str_eq(events, "FF");
 }
 
-/* The expired fields go with the last live one. */
+/* The expired fields are removed with the last live one. */
 Test(txn_events, last_live_field) {
     make_expired_fields(true);
 
@@ -119,7 +119,7 @@ Test(txn_events, last_live_field) {
     cr_assert_str_eq(events, "F");
 }
 
-/* A hash whose fields have all expired goes before the new key comes. */
+/* A hash whose fields have all expired is removed before the new key is created. */
 Test(txn_events, replaced_hash) {
     make_expired_fields(false);
 
