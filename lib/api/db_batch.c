@@ -15,8 +15,8 @@ enum operation_kind {
     OPERATION_EXPIRE_AT,
     OPERATION_CHECK_PRESENT,
     OPERATION_CHECK_ABSENT,
-    OPERATION_REQUEST, /**< to a collection */
-    OPERATION_CALL,    /**< on several collections; it has its own keys */
+    OPERATION_REQUEST, /**< a write to one collection */
+    OPERATION_CALL,    /**< a call on several keys, which it names itself */
 };
 
 /** One change. Bytes are named by their offset, because the buffer that holds them may move. */
@@ -28,15 +28,15 @@ struct operation {
     size_t expected_at;
     blitzdb_set_options set; /**< of a set; `expected` is filled in at commit */
     int64_t number;          /**< increment, expiry or offset */
-    void *kept;              /**< owned: the request or the call */
+    void *kept;              /**< the request or the call, which the batch owns */
 };
 
 struct blitzdb_batch {
     blitzdb *db;                  /**< the handle it was made with */
-    size_t source_count;          /**< of all calls */
+    size_t source_count;          /**< the number of source keys of all calls */
     struct bzd_buffer operations; /**< array of struct operation */
     struct bzd_buffer bytes;      /**< keys and values */
-    struct bzd_scope scope;       /**< its `batch` is NULL until the handle is asked for */
+    struct bzd_scope scope;       /**< its `batch` is NULL until blitzdb_batch_handle() is called */
     struct blitzdb handle;        /**< its keyspace is the selected one */
     const char *refusal;          /**< for blitzdb_handle_error() */
 };
@@ -104,7 +104,7 @@ size_t blitzdb_batch_count(const blitzdb_batch *batch) {
     return batch == NULL ? 0 : batch->operations.size / sizeof(struct operation);
 }
 
-/** Appends bytes for which there is room. */
+/** Appends bytes to a buffer that has room for them. */
 static void put(struct bzd_buffer *buffer, const void *data, size_t size) {
     if (size > 0)
         memcpy(buffer->data + buffer->size, data, size);
@@ -193,7 +193,7 @@ blitzdb_status blitzdb_batch_check_absent(blitzdb_batch *batch, const void *key,
     return add(batch, &operation, bzd_slice_of(key, key_size), bzd_slice_of(NULL, 0));
 }
 
-/** Takes over a copy, which is NULL if there was no memory. */
+/** Adds an operation that takes ownership of `kept`. That is a copy, or NULL if it could not be allocated. */
 static blitzdb_status add_kept(blitzdb_batch *batch, enum operation_kind kind, struct bzd_slice key,
                                void *kept) {
     struct operation operation = {.kind = kind, .kept = kept};
@@ -334,7 +334,7 @@ static blitzdb_status run_operation(const blitzdb_batch *batch, size_t index, st
     return BLITZDB_INVALID;
 }
 
-/** Runs all operations on locked drafts; one that fails rolls everything back. */
+/** Runs all operations on the locked keys. If one fails, everything is rolled back. */
 static blitzdb_status run_all(blitzdb_batch *batch, struct bzd_txn *txn, struct bzd_distinct *distinct,
                               unsigned durability, size_t *failed_index_out) {
     size_t count = blitzdb_batch_count(batch);
@@ -378,7 +378,7 @@ static void name_key(struct bzd_distinct *distinct, const blitzdb_key *key) {
     bzd_distinct_add(distinct, key->keyspace, bzd_slice_of(key->data, key->size));
 }
 
-/** One key for each operation, in their order; then the sources of the calls. */
+/** Lists one key for each operation, in order, and then the source keys of the calls. */
 static void name_keys(const blitzdb_batch *batch, struct bzd_distinct *distinct) {
     size_t count = blitzdb_batch_count(batch);
     for (size_t i = 0; i < count; i++) {

@@ -66,17 +66,17 @@ enum { FIELD_BYTES_MAX = 9 };
 /** The bytes of the string that a field covers. */
 struct field_span {
     size_t begin, end;
-    size_t index; /**< of the field */
+    size_t index; /**< the index of the field */
 };
 
 struct field_update {
     const blitzdb_bitfield *fields;
     size_t count;
     struct bzd_slice string;
-    size_t new_size; /**< of the string afterwards */
-    /* These arrays are one block. */
-    struct field_span *spans;  /**< ascending */
-    struct bzd_patch *windows; /**< ascending; their bytes are in `copies` */
+    size_t new_size; /**< the size of the string after the update */
+    /* These arrays share one allocation. */
+    struct field_span *spans;  /**< in ascending order */
+    struct bzd_patch *windows; /**< in ascending order; their bytes are in `copies` */
     size_t *copy_at;           /**< for each field, where its first byte is in `copies` */
     uint8_t *copies;
     size_t window_count;

@@ -1,4 +1,4 @@
-/** A database as the source of copies: its snapshot and its durable changes. */
+/** The primary's side of replication: it streams a snapshot and the durable changes. */
 #include "log/feed.h"
 #include "write/txn_log.h"
 
@@ -28,7 +28,7 @@ blitzdb_status blitzdb_changes_snapshot(blitzdb *db, blitzdb_changes_fn fn, void
 
 static blitzdb_status read_changes(struct bzd_core *core, struct bzd_feed *feed, uint32_t wait_ms) {
     if (feed->position == 0)
-        return BLITZDB_NOT_FOUND; /* of a copy without a snapshot */
+        return BLITZDB_NOT_FOUND; /* This is the position of a replica without a snapshot. */
     struct bzd_log_mark end = bzd_log_await(&core->log, feed->position, wait_ms);
     if (feed->position > end.position)
         return BLITZDB_NOT_FOUND;

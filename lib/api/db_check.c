@@ -20,7 +20,7 @@ struct inspection {
     size_t result_size; /**< of the caller's structure, 0: none wanted */
 };
 
-/** Where the caller wants to read what went wrong, also with options that will be refused; NULL: nowhere. */
+/** Returns the caller's error structure or NULL, even if the options will be refused. */
 static blitzdb_error *error_of(const blitzdb_check_options *options) {
     const size_t end = offsetof(blitzdb_check_options, error) + sizeof options->error;
     return options != NULL && bzd_struct_has(options->struct_size, end) ? options->error : NULL;
@@ -56,7 +56,8 @@ static blitzdb_status begin(struct inspection *inspection, const char *path,
     return BLITZDB_OK;
 }
 
-/** It is no damage if the directory or the medium is read-only, or has no locks. */
+/** Returns true for an error that means a read-only directory or a file system without locks, which is not
+ * damage. */
 static bool is_harmless(int failure) {
     return failure == EACCES || failure == EPERM || failure == EROFS || failure == ENOLCK;
 }

@@ -6,7 +6,7 @@
 #include "collections/call.h"
 #include "collections/rank_range.h"
 
-enum { ENOUGH = 1 }; /* ends a walk, and is no status */
+enum { ENOUGH = 1 }; /* ends an iteration early; it is not a status */
 
 struct source {
     const struct bzd_value *value;
@@ -22,10 +22,10 @@ struct combining {
     size_t count;
     struct source *sources;
     const struct source *walked;
-    size_t known; /**< so many of the first sources are known to have the member that is sifted */
+    size_t known; /**< this many of the first sources are known to have the current member */
     struct bzd_value *result;
-    bool is_row; /**< the result is only shown, as it comes, and has no doubles: it needs no pages */
-    struct bzd_buffer row; /**< its members then, as PUTs */
+    bool is_row; /**< the result is only passed on, in order and without duplicates, so it needs no pages */
+    struct bzd_buffer row; /**< in that case, its members as PUT edits */
     uint64_t length;
 };
 
@@ -91,7 +91,7 @@ static int show_all(const struct bzd_value *value, blitzdb_element_fn see, void 
     return bzd_rank_range_show(value, &(struct bzd_rank_range){.count = bzd_value_count(value)}, see, user);
 }
 
-/** The smallest first. Sums are made in this order too, and so are rounded as those of Redis. */
+/** Sorts the smallest source first. Scores are summed in this order too, so that they round as in Redis. */
 static int by_size(const void *a, const void *b) {
     const struct source *first = a, *second = b;
     uint64_t one = bzd_value_count(first->value), other = bzd_value_count(second->value);
@@ -125,7 +125,8 @@ static bool has_hash_order(const struct bzd_value *set) {
     return !bzd_tree_is_compact(set->trees) || bzd_node_at(set->trees->home.heap, set->trees->root) == NULL;
 }
 
-/** Whether reading all of the second source is cheaper than searching it for each member of the first. */
+/** Returns true if reading the whole second source is cheaper than searching it for each member of the
+ * first. */
 static bool goes_by_pages(const struct combining *job) {
     enum { READS_FOR_SEARCH = 8 };
     return job->options.kind == BLITZDB_INTERSECTION && job->count > 1 && !has_scores(job->result) &&
@@ -190,7 +191,7 @@ static blitzdb_status run_kept(const struct bzd_call *call, blitzdb *inside) {
     return blitzdb_combine(inside, call->count, call->sources, &options, NULL, NULL, NULL);
 }
 
-/** Without a target it is a read, and a batch takes none. */
+/** Runs the call through a transaction or a batch. Without a target it is a read, which a batch refuses. */
 static blitzdb_status keep(blitzdb *db, size_t count, const blitzdb_key sources[],
                            const blitzdb_combine_options *options) {
     blitzdb_status status = options->target != NULL

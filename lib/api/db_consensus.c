@@ -1,15 +1,16 @@
-/** A database whose log is agreed on: its two roles, its proposals and its snapshots. */
+/** The calls of consensus.h: the leader and follower roles, proposals and snapshots. */
 #include "api/db_replica.h"
 #include "write/section.h"
 
-static blitzdb_status enter_agreed(const blitzdb *db) {
+static blitzdb_status enter_consensus(const blitzdb *db) {
     blitzdb_status status = bzd_enter_outside(db);
     return status == BLITZDB_OK && !db->core->uses_consensus ? BLITZDB_UNSUPPORTED : status;
 }
 
-/** On OK nobody else applies, proposes or changes the role, until leave(). */
+/** Begins an exclusive call. After BLITZDB_OK, no other thread applies, proposes or changes the role until
+ * leave(). */
 static __attribute__((noinline)) blitzdb_status enter_alone(const blitzdb *db) {
-    blitzdb_status status = enter_agreed(db);
+    blitzdb_status status = enter_consensus(db);
     return status == BLITZDB_OK && atomic_exchange(&db->core->replica.is_busy, true) ? BLITZDB_BUSY : status;
 }
 
@@ -22,7 +23,7 @@ static void change_role(struct bzd_core *core, bool follows) {
     struct bzd_replica *replica = &core->replica;
     bzd_checkpoint_cancel(&core->checkpoint);
     bzd_store_write_acquire_all(&core->store);
-    core->checkpoint.windows++; /* the parts that were logged so far are of no use */
+    core->checkpoint.windows++; /* This invalidates the value parts that were logged so far. */
     core->is_replica = follows;
     replica->reach = replica->complete_to = replica->position = bzd_log_position(&core->log);
     bzd_store_drop_all_parts(&core->store);
@@ -85,7 +86,7 @@ blitzdb_status blitzdb_consensus_propose(blitzdb *db, void *buffer, size_t size,
 }
 
 blitzdb_status blitzdb_consensus_commit(blitzdb *db, uint64_t position) {
-    blitzdb_status status = enter_agreed(db);
+    blitzdb_status status = enter_consensus(db);
     return status == BLITZDB_OK ? bzd_consensus_log_commit(&db->core->log, position) : status;
 }
 
@@ -97,7 +98,8 @@ struct window {
     uint64_t begin;
 };
 
-/** A frame that is being applied is replayed from its start, which only records about one key bear. */
+/** Begins the snapshot window. A frame that is being applied will be replayed from its start, which is safe
+ * only for records that depend on no other key. */
 static blitzdb_status open_window(void *user, uint64_t *position_out) {
     struct window *window = user;
     struct bzd_core *core = window->core;
@@ -118,7 +120,7 @@ static blitzdb_status close_window(void *user, uint64_t *position_out) {
 blitzdb_status blitzdb_consensus_snapshot(blitzdb *db, blitzdb_changes_fn fn, void *user, uint64_t *begin_out,
                                           uint64_t *end_out) {
     blitzdb_status status =
-        fn != NULL && begin_out != NULL && end_out != NULL ? enter_agreed(db) : BLITZDB_INVALID;
+        fn != NULL && begin_out != NULL && end_out != NULL ? enter_consensus(db) : BLITZDB_INVALID;
     if (status != BLITZDB_OK)
         return status;
     struct bzd_core *core = db->core;

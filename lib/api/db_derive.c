@@ -1,10 +1,11 @@
 /**
- * Collections that are made of others.
+ * blitzdb_derive(), which computes a collection from other collections.
  *
- *     freeze the sources -> make the result and log it, unlocked -> lock, compare the sources -> store
+ *     take read views -> compute and log the result, unlocked -> lock, validate the sources -> store
  *
- * A frozen source is the same as long as its key has that root. If one is not, or all are small, the result
- * is made under the locks. So it is in a transaction, of what that has staged.
+ * A source is unchanged as long as its key has the same root page as its read view. If a source has changed,
+ * or if all are small, the result is computed under the locks. In a transaction it is always computed under
+ * the locks, from the staged data.
  */
 #include "collections/reading.h"
 #include "write/assignment.h"
@@ -15,12 +16,12 @@ struct derivation {
     size_t count;
     blitzdb_derive_fn derive;
     void *user;
-    /* one block; each has the sources, then the result or its target */
+    /* These arrays share one allocation. Each has the sources, followed by the result or its target. */
     struct blitzdb_value *values;
     blitzdb **handles;
     blitzdb_key *keys;
     struct bzd_assignment result;
-    bool is_made; /**< of the sources as they are frozen */
+    bool is_made; /**< the result matches the current read views */
     blitzdb_outcome outcome;
 };
 
@@ -53,8 +54,8 @@ static void deinit(struct derivation *job) {
         bzd_heap_collect_bytes(&core->store.heap, made_bytes);
 }
 
-/** Freezes the sources, or does so again; `inside` is any handle of a section or transaction that has them.
- */
+/** Takes new read views of the sources. `inside` is a handle of a section or transaction that has locked
+ * them. */
 static blitzdb_status freeze(struct derivation *job, const blitzdb *inside) {
     for (size_t i = 0; i < job->count; i++) {
         const blitzdb_key *key = &job->keys[i];
@@ -95,7 +96,8 @@ static blitzdb_status store(struct derivation *job, const blitzdb *inside) {
     return bzd_assignment_store(&job->result, handle, bzd_slice_of(target->data, target->size), true);
 }
 
-/** Takes a step in a section of this kind over all keys, or under the locks that the caller holds. */
+/** Runs `step` in a section of this kind over the job's keys, or under the locks that the caller already
+ * holds. */
 static blitzdb_status locked(struct derivation *job, uint32_t kind,
                              blitzdb_status (*step)(struct derivation *, const blitzdb *)) {
     if (job->db->section != NULL || job->db->scope != NULL)

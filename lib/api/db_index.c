@@ -1,5 +1,5 @@
-/** Indexes are created, dropped and described. One is declared last, so a creation that fails leaves nothing.
- */
+/** Creates, drops and describes indexes. An index is declared last, so a failed creation leaves nothing
+ * behind. */
 #include "api/db_keyspace.h"
 #include "base/error.h"
 #include "base/struct_size.h"
@@ -8,14 +8,14 @@
 #include "write/admit.h"
 #include "write/section.h"
 
-/** Every shard is locked. */
+/** Checks that the name is free, or may be replaced. The caller has locked every shard. */
 static blitzdb_status check_name(struct bzd_core *core, const struct bzd_declaration *declaration,
                                  uint32_t flags) {
     bool is_taken = *bzd_attachment_link(&core->store.attachments, declaration->record.key) != NULL;
     return is_taken && (flags & BLITZDB_INDEX_REPLACE) == 0 ? BLITZDB_CONDITION_FAILED : BLITZDB_OK;
 }
 
-/** Every shard is locked. */
+/** Adds an index that queries do not see yet. The caller has locked every shard. */
 static blitzdb_status add_hidden(const blitzdb *db, const blitzdb_index *given,
                                  struct bzd_index **index_out) {
     struct bzd_core *core = db->core;
@@ -28,7 +28,8 @@ static blitzdb_status add_hidden(const blitzdb *db, const blitzdb_index *given,
     return *index_out != NULL ? check_name(core, declaration, given->flags) : BLITZDB_NO_MEMORY;
 }
 
-/** Every shard is locked before and behind it, and meanwhile only in a section. */
+/** Builds a hidden index. Every shard is locked before and after the call. Outside a section, the locks are
+ * released during the build. */
 static blitzdb_status build(const blitzdb *db, struct bzd_index *index, blitzdb_error *error) {
     blitzdb_status status = BLITZDB_OK;
     if (db->section == NULL)
@@ -39,7 +40,7 @@ static blitzdb_status build(const blitzdb *db, struct bzd_index *index, blitzdb_
         status = is_built ? BLITZDB_OK : bzd_build_step(index, db->section != NULL, error);
         bzd_index_unlock(index->all);
         if (status == BLITZDB_OK)
-            status = bzd_admit(db, 1); /* keeps to the memory limit */
+            status = bzd_admit(db, 1); /* This enforces the memory limit. */
     }
     if (db->section == NULL)
         bzd_store_write_acquire_all(&db->core->store);

@@ -1,4 +1,5 @@
-/** Handles of keyspaces, and calls beyond single keys: count, flush, exchange, attachments, a random key. */
+/** Keyspace handles, and the calls that go beyond single keys: count, flush, swap, attachments and random
+ * keys. */
 #include "api/db_keyspace.h"
 
 #include "base/slot.h"
@@ -148,7 +149,7 @@ blitzdb_status blitzdb_swap_keyspaces(blitzdb *db, unsigned first, unsigned seco
     return bzd_unlock_all(db, status, position);
 }
 
-/** A removal that finds nothing has no record, which would raise the format. */
+/** Removing an absent attachment logs nothing, because the record would raise the format of the directory. */
 blitzdb_status bzd_attach(const blitzdb *db, const struct bzd_record *record, uint64_t *position_out) {
     struct bzd_core *core = db->core;
     if (record->value.size == 0 && *bzd_attachment_link(&core->store.attachments, record->key) == NULL)
@@ -180,7 +181,7 @@ blitzdb_status blitzdb_attachment_set(blitzdb *db, const char *name, const void 
     return bzd_unlock_all(db, status, position);
 }
 
-/** Makes a copy for the caller, with a zero behind it. */
+/** Copies bytes for the caller, and appends a zero byte. */
 static blitzdb_status hand_out(const struct bzd_core *core, struct bzd_slice bytes, void **copy_out,
                                size_t *size_out) {
     char *copy = bzd_alloc(&core->env, bytes.size + 1);

@@ -1,13 +1,13 @@
 /**
  * @file
- * @brief The steps of a call that changes more than single keys.
+ * @brief The shared steps of calls that change more than single keys.
  */
 #ifndef BZD_DB_KEYSPACE_H
 #define BZD_DB_KEYSPACE_H
 
 #include "write/core.h"
 
-/** The door: on OK every shard is locked. */
+/** Checks the handle for such a call. After BLITZDB_OK, every shard is locked. */
 blitzdb_status bzd_lock_all(const blitzdb *db);
 /** Logs and applies an ATTACH record. */
 blitzdb_status bzd_attach(const blitzdb *db, const struct bzd_record *record, uint64_t *position_out);

@@ -283,8 +283,8 @@ err_unmap:
     return status;
 }
 
-/** The thread that the database was opened with ends, perhaps in the middle of something. Only the logger can
- * be told how it went. */
+/** Closes the database when its opening thread ends, possibly in the middle of a transaction or section. A
+ * failure can only be reported to the logger. */
 static void close_with_thread(void *argument) {
     struct bzd_core *core = argument;
     struct bzd_logger logger = core->logger;
@@ -306,7 +306,7 @@ static blitzdb_status open_given(const char *path, const blitzdb_options *given,
     if (status != BLITZDB_OK)
         return status;
     if (path != NULL && (options.flags & BLITZDB_OPEN_CONSENSUS) != 0)
-        return bzd_error_set(options.error, BLITZDB_INVALID, 0, "an agreed database has no path");
+        return bzd_error_set(options.error, BLITZDB_INVALID, 0, "a consensus database has no path");
     if (bzd_env_complete(options.env, &env) != BLITZDB_OK)
         return bzd_error_set(options.error, BLITZDB_INVALID, 0,
                              "option env has a struct_size this library does not know");

@@ -8,14 +8,14 @@
 #include <blitzdb/options.h>
 
 /**
- * Copies what the caller gave, checks it and puts the defaults in.
+ * Copies the caller's options, validates them and fills in the defaults.
  * @param[in] given may be NULL: all defaults
  * @retval BLITZDB_INVALID a field is out of range, which `error` names; or the structure is not one of this
  * library's
  */
 blitzdb_status bzd_options_read(const blitzdb_options *given, blitzdb_options *options);
 
-/** Where the caller wants to read what went wrong, also with options that will be refused; NULL: nowhere. */
+/** Returns the caller's error structure or NULL, even if the options will be refused. */
 blitzdb_error *bzd_options_error(const blitzdb_options *given);
 
 #endif

@@ -1,7 +1,8 @@
 /**
- * Keys in order: the switch, and the visit of a range at one moment.
+ * The calls of order.h: turning the key order on or off, and scanning a range atomically.
  *
- * The tree alone answers where no value is asked for and nothing can expire. Otherwise all shards are locked.
+ * The order tree alone serves a scan if no values are wanted and nothing can expire. Otherwise all shards are
+ * locked.
  */
 #include "api/db_order.h"
 
@@ -22,7 +23,7 @@ blitzdb_status bzd_key_range_read(const blitzdb_key_range *given, blitzdb_key_ra
     if (given != NULL && !bzd_struct_size_is_known(given->struct_size, sizeof *range))
         return BLITZDB_INVALID;
     if (given != NULL)
-        memmove(range, given, given->struct_size); /* for memcpy() gcc writes a slow string instruction */
+        memmove(range, given, given->struct_size); /* For memcpy(), gcc emits a slow string instruction. */
     range->struct_size = sizeof *range;
     if (range->limit == 0)
         range->limit = SIZE_MAX;
@@ -34,7 +35,7 @@ blitzdb_status bzd_key_range_read(const blitzdb_key_range *given, blitzdb_key_ra
     return is_valid ? BLITZDB_OK : BLITZDB_INVALID;
 }
 
-/** Moves one end of a walk to a key, if there is one and that is inward. */
+/** Moves one bound of a walk to `key`, if the key is given and that narrows the range. */
 static void narrow_walk(struct bzd_key_walk *walk, struct bzd_slice key, bool is_high, bool is_left_out) {
     const struct bzd_key_gap gap = {key, is_high == is_left_out ? BZD_GAP_BEFORE : BZD_GAP_AFTER};
     struct bzd_key_gap *end = is_high ? &walk->high : &walk->low;
@@ -56,14 +57,14 @@ static void aim_walk(struct bzd_key_walk *walk, const blitzdb_key_range *range) 
 
 enum { FETCHED_AT_ONCE = 24 };
 
-/** Keys of a walk whose entries are looked up together, so that the cache misses overlap. */
+/** Keys whose entries are looked up together, so that the cache misses overlap. */
 struct fetching {
     const struct bzd_store *store;
     unsigned keyspace; /**< as stored */
     bool with_values;
     int64_t now_ms;
-    struct bzd_key_walk walk;          /**< that feeds it */
-    const struct bzd_key_walk *wanted; /**< the caller's */
+    struct bzd_key_walk walk;          /**< the walk that supplies the keys */
+    const struct bzd_key_walk *wanted; /**< the caller's walk */
     size_t count;
     struct bzd_slice keys[FETCHED_AT_ONCE];
     struct bzd_probe probes[FETCHED_AT_ONCE];
@@ -107,7 +108,7 @@ static void fetch_key(void *user, const blitzdb_scan_entry *entry) {
         show_fetched(fetching);
 }
 
-/** Every shard is locked. */
+/** Walks the range and looks up the entries. The caller has locked every shard. */
 static void walk_with_entries(const blitzdb *db, unsigned keyspace, bool with_values,
                               struct bzd_key_walk *walk) {
     struct fetching fetching = {.store = &db->core->store,
@@ -123,7 +124,8 @@ static void walk_with_entries(const blitzdb *db, unsigned keyspace, bool with_va
     walk->left = fetching.walk.left;
 }
 
-/** Finds out whether nothing in a keyspace can expire, and notes it. Every shard is locked. */
+/** Checks whether nothing in a keyspace can expire, and remembers if so. The caller has locked every
+ * shard. */
 static bool proves_timeless(struct bzd_orders *orders, unsigned keyspace) {
     const struct bzd_store *store = orders->lock.store;
     for (uint32_t i = 0; i < store->shard_count; i++)
@@ -138,7 +140,8 @@ static bool has_sorted_tree(const struct bzd_orders *orders, unsigned keyspace) 
     return bzd_orders_has_tree(orders, keyspace) && !orders->is_unsorted[keyspace];
 }
 
-/** False: the tree is not enough. Who exchanges keyspaces does not touch it, but holds the first shard. */
+/** Walks the order tree without reading entries, and returns false if that is not enough. A swap of keyspaces
+ * does not lock the tree, so the lock of the first shard excludes it. */
 static bool walk_tree_alone(const blitzdb *db, struct bzd_key_walk *walk) {
     struct bzd_store *store = &db->core->store;
     struct bzd_orders *orders = &db->core->orders;
@@ -155,7 +158,7 @@ static bool walk_tree_alone(const blitzdb *db, struct bzd_key_walk *walk) {
     return suffices;
 }
 
-/** False: the keys are not sorted. */
+/** Walks with all shards locked. Returns false if the keys are not sorted yet. */
 static bool walk_under_shards(const blitzdb *db, bool with_values, struct bzd_key_walk *walk) {
     struct bzd_store *store = &db->core->store;
     struct bzd_orders *orders = &db->core->orders;

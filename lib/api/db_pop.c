@@ -28,7 +28,7 @@ struct pop_call {
     void *user;
     blitzdb_pop_outcome *outcome_out;
     size_t key_index;      /**< the key that is being tried */
-    blitzdb_outcome taken; /**< from that key */
+    blitzdb_outcome taken; /**< what was taken from that key */
 };
 
 static void report(const struct pop_call *pop) {

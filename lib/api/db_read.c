@@ -51,7 +51,7 @@ struct found {
     struct bzd_entry entry;
 };
 
-/** As read_begin(); found_end() follows on OK. */
+/** Works like read_begin(). After BLITZDB_OK, the caller must call found_end(). */
 static blitzdb_status find(blitzdb *db, const void *key, size_t key_size, struct found *found) {
     const struct bzd_txn_key *txn_key;
     found->reading.db = NULL;
@@ -72,7 +72,7 @@ static void found_end(struct found *found) {
         read_end(&found->reading);
 }
 
-/** The same as find() for a call that needs a string. */
+/** Works like find(), for a call that needs a string. */
 static blitzdb_status find_string(blitzdb *db, const void *key, size_t key_size, struct found *found) {
     blitzdb_status status = find(db, key, key_size, found);
     if (status != BLITZDB_OK || found->entry.collection == 0)
@@ -262,7 +262,7 @@ blitzdb_status blitzdb_expire_time(blitzdb *db, const void *key, size_t key_size
     return BLITZDB_OK;
 }
 
-/** Fills in all but the use of the entry in a block. Its shard is locked. */
+/** Fills in everything about an entry except `use`. The caller has locked its shard. */
 static void describe(const struct bzd_shard *shard, bzd_ref ref, blitzdb_key_info *info_out) {
     const uint8_t *block = bzd_arena_at(shard->arena, ref);
     struct bzd_value value;
@@ -274,7 +274,7 @@ static void describe(const struct bzd_shard *shard, bzd_ref ref, blitzdb_key_inf
     info_out->is_compact = bzd_tree_is_compact(value.trees);
 }
 
-/** The key is not touched. */
+/** Inspects a key without marking it as used. */
 static blitzdb_status inspect(const blitzdb *db, struct bzd_slice key, blitzdb_key_info *info_out) {
     struct bzd_spot spot;
     const uint8_t *block;
@@ -290,7 +290,8 @@ static blitzdb_status inspect(const blitzdb *db, struct bzd_slice key, blitzdb_k
     return ref != 0 ? BLITZDB_OK : BLITZDB_NOT_FOUND;
 }
 
-/** The use stays 0: the transaction has touched its keys, so their marks say nothing. */
+/** Inspects a key in a transaction. `use` stays 0, because the transaction has itself marked its keys as
+ * used. */
 static blitzdb_status inspect_scoped(const blitzdb *db, struct bzd_slice key, blitzdb_key_info *info_out) {
     const struct bzd_txn_key *txn_key;
     blitzdb_status status = bzd_scoped_find(db, key, &txn_key);

@@ -8,14 +8,14 @@
 #include "api/scoped.h"
 #include "write/spot.h"
 
-/** What a view callback sees of an entry in a block. */
+/** Returns an entry in the form that a view callback receives. */
 static inline blitzdb_view_entry bzd_shown_entry(size_t index, const uint8_t *block) {
     struct bzd_entry entry;
     bzd_entry_decode(block, &entry);
     return bzd_view_entry_of(index, &entry);
 }
 
-/** blitzdb_get() of anything: the short path is in db_string.c. */
+/** The general path of blitzdb_get(). The fast path is in db_string.c. */
 blitzdb_status bzd_get_any(blitzdb *db, const void *key, size_t key_size, void *buffer, size_t buffer_size,
                            size_t *value_size_out);
 

@@ -13,11 +13,11 @@ struct reading_many {
     const size_t *key_sizes;
     unsigned keyspace; /**< as stored */
     uint64_t *hashes;
-    bool holds_each; /**< the shard of each key is locked for it, else those of `shards` are */
+    bool holds_each; /**< each key has locked its own shard; otherwise `shards` are locked */
     struct bzd_shard_set shards;
     int64_t now_ms; /**< one moment for all of them; 0: nobody asked yet */
     struct bzd_probe probes[PROBES_MAX];
-    struct bzd_rwlock *locks[PROBES_MAX]; /**< if `holds_each` */
+    struct bzd_rwlock *locks[PROBES_MAX]; /**< used if `holds_each` is set */
     uint64_t on_stack[PROBES_MAX];
 };
 
@@ -46,9 +46,9 @@ static void release_each(struct reading_many *many, size_t count) {
 }
 
 /**
- * Locks the shard of each key, one that occurs twice a second time, and begins all look-ups on the way:
- * hashing and locking go on while the memory is loaded. No lock is waited for, so neither the order does harm
- * nor the repetition. False: one could not be had at once; none is held.
+ * Tries to lock the shard of each key, and starts each lookup at once, so that hashing and locking overlap
+ * with the memory loads. A shard may be locked twice. The function never waits for a lock, so neither the
+ * order nor the repetition can deadlock. If a lock is not free, it releases all and returns false.
  */
 static inline __attribute__((always_inline)) bool
 try_each(struct reading_many *many,
@@ -141,7 +141,7 @@ static blitzdb_status lock_many(struct reading_many *many) {
         many->keyspace = bzd_store_keyspace(store, many->db->keyspace);
         many->holds_each = many->db->section == NULL && try_lock_many(many);
         blitzdb_status status = many->holds_each ? BLITZDB_OK : wait_for_many(many);
-        /* While a section goes on, nobody exchanges keyspaces. */
+        /* Keyspaces cannot be swapped while a section is open. */
         if (many->db->section != NULL || bzd_store_map_version(store) == version)
             return status;
         unlock_many(many);
@@ -206,7 +206,8 @@ static inline __attribute__((always_inline)) const uint8_t *find_one_of(struct r
     return block;
 }
 
-/** The entry of a key if it is the probe's first candidate, and a small string without an expiry. */
+/** Returns the entry of a key if it is the probe's first candidate and a small string without an expiry, and
+ * otherwise NULL. */
 static inline const uint8_t *find_plain(const struct bzd_probe *probe, unsigned keyspace,
                                         struct bzd_slice key) {
     const uint8_t *block = probe->block;
@@ -215,7 +216,7 @@ static inline const uint8_t *find_plain(const struct bzd_probe *probe, unsigned 
     return __builtin_expect(is_it, 1) ? block : NULL;
 }
 
-/** Ends the look-up of any key, and copies what fits. */
+/** Finishes the lookup of any kind of key, and copies as much of the value as fits. */
 static __attribute__((noinline)) blitzdb_status copy_one_of(struct reading_many *many, size_t i, void *buffer,
                                                             size_t buffer_size, size_t *value_size_out) {
     const uint8_t *block = find_one_of(many, i);

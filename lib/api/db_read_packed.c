@@ -1,4 +1,4 @@
-/** Reading many keys that come, and whose values go, in one piece of memory each; and many elements. */
+/** The read calls of packed.h, which pass many keys, values or elements in a single buffer. */
 #include <blitzdb/packed.h>
 
 #include "write/core.h"

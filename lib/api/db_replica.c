@@ -1,4 +1,5 @@
-/** A database as a copy: takes frames, applies their records beside its readers, and takes over. */
+/** The replica's side of replication: it receives frames, applies their records while readers run, and can be
+ * promoted. */
 #include "api/db_replica.h"
 
 #include "index/indexes.h"
@@ -10,11 +11,12 @@
 enum {
     RECORDS_AT_ONCE = 64,
     FRAME_KEPT_BYTES = 2 << 20,
-    /* A write reads the clock before it is logged, a section long before; and clocks are set back. */
+    /* The expiry sweep lags behind the primary's time by this much. A write reads the clock before it is
+     * logged, a section reads it long before, and clocks can be set back. */
     SWEEP_DELAY_MS = 60000,
 };
 
-/** Applies a valid keyspace map, and tells handles and watches of it. Every shard is locked. */
+/** Applies a valid keyspace map, and notifies the handles and watches. The caller has locked every shard. */
 static __attribute__((cold)) void change_map(struct bzd_core *core, const struct bzd_record *record) {
     uint16_t before[BLITZDB_KEYSPACES_MAX];
     const unsigned count = core->keyspace_count;
@@ -28,7 +30,7 @@ static __attribute__((cold)) void change_map(struct bzd_core *core, const struct
             bzd_store_note_exchange(&core->store, i, i);
 }
 
-/** Forgets all that came from the source. Every shard is locked. */
+/** Discards everything that came from the primary. The caller has locked every shard. */
 static __attribute__((cold)) void start_over(struct bzd_core *core) {
     struct bzd_store *store = &core->store;
     core->replica.has_begun = false;
@@ -77,8 +79,8 @@ static bzd_ref find_key(const struct bzd_store *store, unsigned keyspace, struct
     return bzd_table_find(bzd_shard_table(*shard_out, keyspace), hash, key);
 }
 
-/** Whether a record builds on a key or field that is absent: the sweep has taken it, in spite of the delay.
- */
+/** Returns true if a record depends on a key or field that is absent. The expiry sweep has then removed it
+ * despite the delay. */
 static bool lacks_key(const struct bzd_store *store, const struct bzd_record *record) {
     bool copies = bzd_record_is_copy(record->type);
     if (!copies && record->type != BZD_RECORD_EDIT && record->type != BZD_RECORD_PATCH &&
@@ -90,17 +92,18 @@ static bool lacks_key(const struct bzd_store *store, const struct bzd_record *re
     return ref == 0 || (record->collection == BLITZDB_TYPE_HASH && lacks_field(shard, ref, record));
 }
 
-/** Gives the running snapshot the source of a copy as it is now, or else cancels the snapshot. */
-static void freeze_source(struct bzd_core *core, const struct bzd_record *replica) {
+/** Gives the running snapshot a read view of the source key of a COPY record, or else cancels the
+ * snapshot. */
+static void freeze_source(struct bzd_core *core, const struct bzd_record *record) {
     struct bzd_copy_sources *sources = &core->checkpoint.copy_sources;
     struct bzd_shard *shard;
-    bzd_ref ref = find_key(&core->store, (unsigned)replica->number, replica->value, &shard);
+    bzd_ref ref = find_key(&core->store, (unsigned)record->number, record->value, &shard);
     if (ref != 0 && !bzd_copy_sources_cover(sources, shard, bzd_arena_at(shard->arena, ref)) &&
         bzd_copy_sources_add(sources, shard, ref) != BLITZDB_OK)
         bzd_checkpoint_cancel(&core->checkpoint);
 }
 
-/** The shards that it needs are locked. */
+/** Applies one record. The caller has locked the shards that it needs. */
 static blitzdb_status apply_record(struct bzd_core *core, const struct bzd_record *record) {
     struct bzd_store *store = &core->store;
     if (bzd_record_is_copy(record->type) && core->checkpoint.window == BZD_WINDOW_OPEN)
@@ -117,7 +120,7 @@ static blitzdb_status apply_record(struct bzd_core *core, const struct bzd_recor
     return status;
 }
 
-/** Starts loading the entries that the next records are about. Their shards are locked. */
+/** Prefetches the entries of the next records. The caller has locked their shards. */
 static void load_ahead(const struct bzd_store *store, struct bzd_cursor records) {
     struct bzd_probe probes[RECORDS_AT_ONCE];
     uint32_t count = 0;
@@ -132,7 +135,8 @@ static void load_ahead(const struct bzd_store *store, struct bzd_cursor records)
     bzd_probe_entries(probes, count);
 }
 
-/** Applies some whole changes. Half of one cannot be taken back, and nobody may see it. */
+/** Applies a few complete changes under all locks. A partial change cannot be rolled back, and no reader may
+ * see it. */
 static blitzdb_status apply_changes(struct bzd_core *core, struct bzd_cursor *records) {
     blitzdb_status status = BLITZDB_OK;
     bzd_store_write_acquire_all(&core->store);
@@ -147,7 +151,7 @@ static blitzdb_status apply_changes(struct bzd_core *core, struct bzd_cursor *re
     }
     if (status != BLITZDB_OK)
         start_over(core);
-    else if (core->uses_consensus) /* for paused sections that have seen all keys */
+    else if (core->uses_consensus) /* This makes paused transactions that use all keys conflict. */
         bzd_shard_count_write(core->store.shards);
     bzd_store_write_release_all(&core->store);
     bzd_heap_collect_bytes(&core->store.heap, UINT64_MAX);
@@ -163,7 +167,7 @@ static blitzdb_status apply_records(struct bzd_core *core, struct bzd_slice payl
     return status;
 }
 
-/** Applies the frame that is next. */
+/** Applies the frame that is next in order. */
 static blitzdb_status apply_frame(struct bzd_core *core, const struct bzd_frame *frame) {
     struct bzd_replica *replica = &core->replica;
     if (frame->kind == BZD_FRAME_TIME) {
@@ -182,7 +186,7 @@ static blitzdb_status apply_frame(struct bzd_core *core, const struct bzd_frame 
     return BLITZDB_OK;
 }
 
-/** Applies, skips or refuses a sound frame. */
+/** Applies, skips or refuses a frame whose checksum is right. */
 static blitzdb_status take_frame(struct bzd_core *core, const struct bzd_frame *frame) {
     struct bzd_replica *replica = &core->replica;
     if (frame->kind <= BZD_FRAME_BLOCK && replica->complete_to != 0)
@@ -200,13 +204,13 @@ static blitzdb_status take_frame(struct bzd_core *core, const struct bzd_frame *
     return bzd_frame_end(frame) <= replica->complete_to ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
 }
 
-/* -- Frames of an agreed database. LOG_FAILED: it has emptied itself. ----------------------------------- */
+/* -- Frames of a consensus database. LOG_FAILED means that it has emptied itself. -- */
 
-/** What the records of a group need. */
+/** The locks and keys that the records of a WAL group need. */
 struct needs {
-    bool needs_other_keys; /**< more than their own keys */
+    bool needs_other_keys; /**< a record depends on more than its own key */
     bool copies;
-    struct bzd_shard *shard; /**< one of `shards`; NULL: too many records to tell */
+    struct bzd_shard *shard; /**< one of `shards`; NULL if the group has too many records */
     struct bzd_shard_set shards;
 };
 
@@ -226,7 +230,7 @@ static void find_needs(const struct bzd_store *store, const struct bzd_wal_group
     }
 }
 
-/** Applies a small group under the locks of its keys. */
+/** Applies a small WAL group under the locks of its keys. */
 static blitzdb_status apply_few(struct bzd_core *core, struct bzd_slice payload, const struct needs *needs) {
     blitzdb_status status = BLITZDB_OK;
     bzd_store_write_acquire(&core->store, &needs->shards);
@@ -238,7 +242,7 @@ static blitzdb_status apply_few(struct bzd_core *core, struct bzd_slice payload,
         status = apply_record(core, &record);
     }
     if (status != BLITZDB_OK)
-        core->replica.complete_to = 0; /* before anybody sees half a change */
+        core->replica.complete_to = 0; /* This must happen before a reader can see the partial change. */
     bzd_shard_count_write(needs->shard);
     bzd_store_write_release(&core->store, &needs->shards);
     if (status != BLITZDB_OK)
@@ -278,7 +282,8 @@ static blitzdb_status take_group(struct bzd_core *core, const struct bzd_frame *
     if (frame->group.position != replica->position)
         return bzd_frame_end(frame) <= replica->position ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
     find_needs(&core->store, &frame->group, &needs);
-    /* No snapshot begins in the middle of such a group. One that runs freezes the sources of its copies. */
+    /* No snapshot may begin in the middle of a group that needs other keys. A running snapshot takes read
+     * views of the source keys of COPY records. */
     replica->needs_other_keys = needs.needs_other_keys;
     bool gives_way = needs.copies && core->checkpoint.state == BZD_CHECKPOINT_RUNNING &&
                      !bzd_copy_sources_have_room(&core->checkpoint.copy_sources);
@@ -308,7 +313,7 @@ static __attribute__((cold)) blitzdb_status take_snapshot_frame(struct bzd_core 
     return BLITZDB_OK;
 }
 
-static blitzdb_status take_agreed_frame(struct bzd_core *core, const struct bzd_frame *frame) {
+static blitzdb_status take_consensus_frame(struct bzd_core *core, const struct bzd_frame *frame) {
     if (memcmp(core->log.writer.database_id, frame->database_id, BZD_DATABASE_ID_SIZE) != 0 ||
         frame->kind == BZD_FRAME_TIME || bzd_frame_end(frame) > BZD_LOG_POSITION_MAX)
         return BLITZDB_CONDITION_FAILED;
@@ -319,8 +324,9 @@ static blitzdb_status take_agreed_frame(struct bzd_core *core, const struct bzd_
 
 /* -- Bytes ---------------------------------------------------------------------------------------------- */
 
-/** Reads a frame where it stands, or puts it together: memory is asked for as bytes arrive, never on the word
- * of a header. NOT_FOUND: the bytes are used up. */
+/** Decodes the next frame in place, or assembles it from several calls. Memory is allocated only for bytes
+ * that have arrived, never for the size that a header claims. Returns NOT_FOUND when the bytes are used
+ * up. */
 static blitzdb_status next_frame(struct bzd_buffer *arrived, struct bzd_slice *bytes,
                                  struct bzd_frame *frame_out) {
     for (;;) {
@@ -350,7 +356,7 @@ static blitzdb_status take_bytes(struct bzd_core *core, struct bzd_slice bytes) 
         status = next_frame(arrived, &bytes, &frame);
         if (status != BLITZDB_OK)
             return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
-        status = core->uses_consensus ? take_agreed_frame(core, &frame) : take_frame(core, &frame);
+        status = core->uses_consensus ? take_consensus_frame(core, &frame) : take_frame(core, &frame);
         if (status == BLITZDB_BUSY)
             arrived->size = before;
         else
@@ -359,8 +365,8 @@ static blitzdb_status take_bytes(struct bzd_core *core, struct bzd_slice bytes) 
     return status;
 }
 
-/** On OK the caller has the copy for itself, until it clears `is_busy`. */
-static blitzdb_status enter_copy(const blitzdb *db) {
+/** After BLITZDB_OK, the caller has exclusive use of the replica until it clears `is_busy`. */
+static blitzdb_status enter_replica(const blitzdb *db) {
     blitzdb_status status = bzd_enter_outside(db);
     if (status != BLITZDB_OK)
         return status;
@@ -373,7 +379,7 @@ static blitzdb_status enter_copy(const blitzdb *db) {
 }
 
 blitzdb_status blitzdb_changes_apply(blitzdb *db, const void *bytes, size_t size) {
-    blitzdb_status status = bzd_size_is_valid(bytes, size) ? enter_copy(db) : BLITZDB_INVALID;
+    blitzdb_status status = bzd_size_is_valid(bytes, size) ? enter_replica(db) : BLITZDB_INVALID;
     if (status != BLITZDB_OK)
         return status;
     status = take_bytes(db->core, bzd_slice_of(bytes, size));
@@ -388,7 +394,7 @@ uint64_t blitzdb_changes_position(blitzdb *db) {
 }
 
 blitzdb_status blitzdb_replica_promote(blitzdb *db) {
-    blitzdb_status status = enter_copy(db);
+    blitzdb_status status = enter_replica(db);
     if (status != BLITZDB_OK)
         return status;
     struct bzd_core *core = db->core;

@@ -201,9 +201,9 @@ struct blitzdb_iterator {
     uint64_t cursor;
     bool at_end; /**< the scan is through; what was copied may still be handed out */
     bool has_pattern;
-    struct bzd_buffer pattern; /**< or the bytes of the range */
-    struct bzd_buffer last;    /**< key, behind which the range goes on */
-    blitzdb_key_range range;   /**< what is left of a walk in order; zeroed: it is none */
+    struct bzd_buffer pattern; /**< the pattern, or the bytes of the range */
+    struct bzd_buffer last;    /**< the key after which the range continues */
+    blitzdb_key_range range;   /**< the rest of an ordered iteration; zeroed for an unordered one */
     struct bzd_buffer bytes;   /**< keys and values of the entries below */
     struct bzd_buffer entries; /**< array of struct copied */
     size_t next;               /**< entry to hand out next */
@@ -239,7 +239,7 @@ blitzdb_status blitzdb_iterator_create(blitzdb *db, const void *pattern, size_t 
     return BLITZDB_OK;
 }
 
-/** Lets a part of the range point to a copy, for which room was reserved. */
+/** Makes a bound of the range point to a copy, for which room was reserved. */
 static void keep_bound(blitzdb_iterator *iterator, const void **data, size_t size) {
     const uint8_t *copy = iterator->pattern.data + iterator->pattern.size;
     (void)bzd_buffer_append(&iterator->pattern, *data, size);
@@ -255,7 +255,7 @@ blitzdb_status blitzdb_order_iterator_create(blitzdb *db, const blitzdb_key_rang
         return status;
     blitzdb_key_range *own = &iterator->range;
     status = bzd_key_range_read(range, own);
-    if (status == BLITZDB_OK) /* and a byte, so that empty ones have an address */
+    if (status == BLITZDB_OK) /* The extra byte gives empty bounds an address. */
         status = bzd_buffer_reserve(&iterator->pattern,
                                     own->prefix_size + own->low_size + own->high_size + own->after_size + 1);
     if (status != BLITZDB_OK) {
@@ -322,7 +322,8 @@ static blitzdb_status copy_next_buckets(blitzdb_iterator *iterator) {
     return BLITZDB_OK;
 }
 
-/** Every shard may be locked meanwhile: what follows a large amount is left for the next call. */
+/** Copies entries until the buffer is large, and leaves the rest for the next call, because every shard may
+ * be locked meanwhile. */
 static void copy_while_small(void *user, const blitzdb_scan_entry *entry) {
     if (((const blitzdb_iterator *)user)->bytes.size <= KEEP_BYTES)
         copy_entry(user, entry);

@@ -1,4 +1,4 @@
-/** The calls of search.h: they find the index, have the text parsed, and run the result. */
+/** The calls of search.h. They find the index, parse the text and execute the query. */
 #include "base/error.h"
 #include "base/struct_size.h"
 #include "index/declaration.h"
@@ -105,7 +105,7 @@ blitzdb_status blitzdb_search_parse(blitzdb *db, const char *index, const char *
 
 /* -- Running ----------------------------------------------------------------------------------------- */
 
-/** Makes distances of the columns that have the name which the query gives to its distance. */
+/** Turns each column that has the name of the text's distance into a DISTANCE column. */
 static blitzdb_status resolve_distance(blitzdb_query *query, blitzdb_search *search) {
     if (search->distance_name == NULL || query->columns == NULL)
         return BLITZDB_OK;
@@ -149,7 +149,7 @@ blitzdb_status blitzdb_search_run(blitzdb *db, const blitzdb_query *query, const
                                   const blitzdb_search_options *options, blitzdb_row_fn fn, void *user) {
     blitzdb_search *search = NULL;
     if (query == NULL || query->struct_size != sizeof *query)
-        return blitzdb_query_execute(db, query, NULL, NULL); /* which says why it refuses the query */
+        return blitzdb_query_execute(db, query, NULL, NULL); /* This call reports why the query is invalid. */
     blitzdb_status status =
         blitzdb_search_parse(db, query->index, text, text_size, options, &search, query->error);
     if (status != BLITZDB_OK)

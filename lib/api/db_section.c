@@ -1,4 +1,4 @@
-/** Sections and watched keys: the public face of section.h, optimistic.h and watch.h. */
+/** The public calls for sections, optimistic transactions and watched keys. */
 #include "base/struct_size.h"
 #include "write/evict.h"
 #include "write/optimistic.h"
@@ -173,13 +173,14 @@ static blitzdb_status lock(struct bzd_section *section, const blitzdb_section_op
     return BLITZDB_OK;
 }
 
-static blitzdb_status reach_for_watch(struct bzd_section *section, const blitzdb_watch *watch) {
+static blitzdb_status add_watched_key(struct bzd_section *section, const blitzdb_watch *watch) {
     const blitzdb_key key = {watch->key, watch->key_size, watch->db->keyspace};
     blitzdb_status status = bzd_optimistic_add_keys(section, &key, 1);
     return status == BLITZDB_OK && has_changed(watch, section->now_ms) ? BLITZDB_CONDITION_FAILED : status;
 }
 
-/** The same for a tentative one. With all locks taken at once it does not pause, and so cannot lose. */
+/** Works like lock(), for an optimistic transaction. All locks are taken at once, so it neither pauses nor
+ * conflicts. */
 static blitzdb_status lock_optimistic(struct bzd_section *section, const blitzdb_section_options *options) {
     blitzdb_status status = BLITZDB_OK;
     section->optimistic->due_ms = BZD_NEVER;
@@ -190,9 +191,9 @@ static blitzdb_status lock_optimistic(struct bzd_section *section, const blitzdb
         status =
             bzd_optimistic_add_keys(section, options->whole != 0 ? NULL : options->keys, options->key_count);
     for (size_t i = 0; i < options->watch_count && status == BLITZDB_OK; i++)
-        status = reach_for_watch(section, options->watches[i]);
+        status = add_watched_key(section, options->watches[i]);
     if (status != BLITZDB_OK) {
-        (void)bzd_optimistic_commit(section); /* it has changed nothing */
+        (void)bzd_optimistic_commit(section); /* The transaction has changed nothing. */
         release(section);
     }
     return status;
@@ -225,7 +226,7 @@ static blitzdb_status begin(struct bzd_section *section, const blitzdb *db,
     return section->optimistic != NULL ? lock_optimistic(section, options) : lock(section, options);
 }
 
-/** Notes what has to be ended if the database is closed with this thread. */
+/** Records the section, so that it can be ended if the database is closed with this thread. */
 static void note_own(struct bzd_core *core, blitzdb_section *section) {
     if (bzd_thread_end_is_mine(&core->owner))
         core->own_section = section;

@@ -10,12 +10,12 @@ struct read_call {
     blitzdb_stream_read_fn see;
     void *user;
     size_t index;                   /**< the cursor that is being read */
-    blitzdb_stream_outcome outcome; /**< of that cursor */
+    blitzdb_stream_outcome outcome; /**< the outcome for that cursor */
 };
 
 /* -- One attempt ------------------------------------------------------------------------------------- */
 
-/** Looks for the stream and its group, and fixes what "from now on" means outside a group. */
+/** Finds the stream and its group. Outside a group, it resolves "from now on" to an id. */
 static blitzdb_status locate(const struct read_call *call, blitzdb *db, blitzdb_stream_cursor *cursor) {
     const blitzdb_stream_reader *reader = call->options.reader;
     blitzdb_stream_info info = {0};

@@ -1,12 +1,11 @@
 /**
  * @file
- * @brief GET and SET of a string under a key of an ordinary size: the short paths.
+ * @brief The fast paths of GET and SET, for a string under a key of ordinary size.
  *
- * A look-up is two cache misses, one behind the other. Those of the next call overlap with them only if all
- * instructions in between fit into the window in which the processor looks ahead (256 on some), the caller's
- * own included. So whatever such a string does not need is told by one of the branches here and done by the
- * general call; no address is computed from a size that has yet to arrive; and
- * tests/regress/instructions.sh fails when one of these functions grows.
+ * A lookup is two dependent cache misses. They overlap with those of the next call only if all instructions
+ * in between, including the caller's, fit into the processor's reorder window (256 on some). Therefore a
+ * branch sends every unusual case to the general path, and no address is computed from a size that is still
+ * being loaded. tests/regress/instructions.sh fails if one of these functions grows.
  */
 #include "api/db_read.h"
 #include "api/db_write.h"
@@ -17,10 +16,10 @@
 #define LIKELY(condition) __builtin_expect(!!(condition), 1)
 #define INLINE inline __attribute__((always_inline))
 
-/** A key on its way. One of 8 to 16 bytes is a name, which fits a register. */
+/** The state of a lookup. A key of 8 to 16 bytes is called a *name*, and fits a vector register. */
 struct look {
     bzd_block name;
-    bzd_block hash; /**< in the low half */
+    bzd_block hash; /**< the hash is in the low half */
     struct bzd_shard *shard;
 };
 
@@ -28,7 +27,7 @@ static INLINE bool is_name(size_t key_size) {
     return key_size - BZD_HASH_NAME_MIN <= BZD_HASH_NAME_MAX - BZD_HASH_NAME_MIN;
 }
 
-/** Whether it is longer than a name, and its size still has one byte in an entry. */
+/** Returns true if a key is longer than a name, but an entry still stores its size in one byte. */
 static INLINE bool is_long(size_t key_size) {
     return key_size - (BZD_HASH_NAME_MAX + 1) <= UINT8_MAX - (BZD_HASH_NAME_MAX + 1);
 }
@@ -37,7 +36,7 @@ BZD_WITH_AES static INLINE struct look begin(const struct blitzdb *db, const str
                                              struct bzd_shard *const *shards, const void *key,
                                              size_t key_size) {
     struct look look;
-    if (is_name(key_size)) { /* known where this is compiled */
+    if (is_name(key_size)) { /* This is known at compile time. */
         look.name = bzd_block_load_fresh_ends(key, key_size);
         look.hash = bzd_hash_name(&fast_path->name_key, look.name, key_size);
     } else {
@@ -49,7 +48,7 @@ BZD_WITH_AES static INLINE struct look begin(const struct blitzdb *db, const str
     return look;
 }
 
-/** Whether this is the key. */
+/** Returns true if `found` equals the key. */
 BZD_WITH_AES static INLINE bool is_key(const struct look *look, const uint8_t *found, const uint8_t *key,
                                        size_t key_size) {
     if (is_name(key_size))
@@ -69,15 +68,15 @@ static INLINE const struct bzd_bucket *bucket_of(const struct bzd_table *table, 
     return table->bucket_count > 0 ? bzd_bucket_at(table, index) : &empty_bucket;
 }
 
-/** The string without an expiry that a key most probably has; NULL: it is elsewhere, of another kind, or
- * absent. */
+/** Returns the key's entry if it is in the most likely slot and is a string without an expiry. Otherwise it
+ * returns NULL. */
 BZD_WITH_AES static INLINE uint8_t *find(const struct look *look, unsigned keyspace, const uint8_t *key,
                                          size_t key_size) {
     const struct bzd_table *table = bzd_shard_table(look->shard, keyspace);
     const struct bzd_bucket *bucket = bucket_of(table, (uint32_t)bzd_block_low(look->hash));
     uint64_t match = bzd_block_matches(bzd_block_spread_tag(look->hash), bucket) & 0x1FFu;
     if (!LIKELY(match != 0)) {
-        if (bucket->overflow != 0) /* for the general call, which looks there */
+        if (bucket->overflow != 0) /* The general path will look there. */
             __builtin_prefetch(bzd_overflow_at(table, bucket->overflow));
         return NULL;
     }
@@ -87,7 +86,7 @@ BZD_WITH_AES static INLINE uint8_t *find(const struct look *look, unsigned keysp
     return is_it ? block : NULL;
 }
 
-/* Each path is compiled for keyspace 0, which `is_first`, and once more for the others. */
+/* Each path is compiled twice: for keyspace 0 (`is_first`), and for the other keyspaces. */
 BZD_WITH_AES static blitzdb_status get_in_other(blitzdb *db, const void *key, size_t key_size, void *buffer,
                                                 size_t buffer_size, size_t *value_size_out);
 BZD_WITH_AES static blitzdb_status set_in_other(blitzdb *db, const void *key, size_t key_size,
@@ -95,7 +94,8 @@ BZD_WITH_AES static blitzdb_status set_in_other(blitzdb *db, const void *key, si
 
 BZD_WITH_AES static INLINE blitzdb_status get(blitzdb *db, const void *key, size_t key_size, void *buffer,
                                               size_t buffer_size, size_t *value_size_out, bool is_first) {
-    blitzdb *volatile kept_db = db; /* for the general call: in memory, because there are too few registers */
+    /* The general path needs these. They stay in memory, because registers are scarce. */
+    blitzdb *volatile kept_db = db;
     const void *volatile kept_key = key;
     const struct bzd_fast_path *fast_path = atomic_load_explicit(&db->fast_path, memory_order_relaxed);
     struct bzd_shard *const *shards = is_first ? fast_path->shards : fast_path->other_shards;
@@ -121,8 +121,8 @@ general:
     return bzd_get_any(kept_db, kept_key, key_size, buffer, buffer_size, value_size_out);
 }
 
-/* The size of a name is told to the compiler, so that nothing of the other kind is in the function of this
- * one. */
+/* Tells the compiler that a condition holds, so that the function for one kind of key contains no code for
+ * the other kind. */
 #define SAY(condition)                                                                                       \
     do {                                                                                                     \
         if (!(condition))                                                                                    \
@@ -141,7 +141,8 @@ BZD_WITH_AES static blitzdb_status get_by_long_key(blitzdb *db, const void *key,
     return get(db, key, key_size, buffer, buffer_size, value_size_out, true);
 }
 
-/** Appends the record of a SET; returns the position behind it, or 0 if that takes more than a copy. */
+/** Appends the log record of a SET, and returns the position after it. Returns 0 if appending needs more than
+ * a copy. */
 static INLINE uint64_t append(struct bzd_log *log, unsigned keyspace, struct bzd_slice key,
                               struct bzd_slice value) {
     size_t size = bzd_record_short_set_size(key.size, value.size);
@@ -153,8 +154,7 @@ static INLINE uint64_t append(struct bzd_log *log, unsigned keyspace, struct bzd
 }
 
 /**
- * Writes over a value of the same size, if there is no more to do than that and, if the database has a log, a
- * record.
+ * Overwrites a value of the same size, if nothing else is needed except the log record.
  */
 BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key, size_t key_size,
                                                    const void *value, size_t value_size, bool has_log,
@@ -179,9 +179,10 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
         uint8_t *block = find(&look, is_first ? 0 : fast_path->keyspace, kept_key, key_size);
         uint64_t position = 0;
         bool fits = LIKELY(block != NULL) && LIKELY(block[2] == value_size);
-        __asm__("" : "+r"(value_size)); /* or the compiler takes the entry's, which has yet to arrive */
+        /* Otherwise the compiler uses the entry's size, which is still being loaded. */
+        __asm__("" : "+r"(value_size));
         if (fits) {
-            /* A store asks for its line only when all before it is done. */
+            /* A store requests its cache line only after all earlier instructions have finished. */
             __builtin_prefetch(block + (key_size + value_size) / 2);
             __builtin_prefetch(block + key_size + value_size + BZD_ENTRY_SMALL_HEADER - 1);
         }
@@ -207,7 +208,7 @@ general:
 
 BZD_WITH_AES static __attribute__((noinline)) blitzdb_status
 set_logged(blitzdb *db, const void *key, size_t key_size, const void *value, size_t value_size) {
-    if (LIKELY(is_name(key_size))) /* compiled for each kind of key */
+    if (LIKELY(is_name(key_size))) /* Each kind of key gets its own compiled copy. */
         return set_over(db, key, key_size, value, value_size, true, true);
     SAY(is_long(key_size));
     return set_over(db, key, key_size, value, value_size, true, true);

@@ -37,7 +37,7 @@ struct string_viewer {
     void *user;
 };
 
-/** Shows the string of a draft to the caller, or returns NOT_FOUND or WRONG_TYPE. */
+/** Passes the string of a transaction's key to the callback, or returns NOT_FOUND or WRONG_TYPE. */
 static blitzdb_status show(const struct bzd_txn_key *txn_key, const struct string_viewer *viewer) {
     blitzdb_status status = bzd_txn_key_string_status(txn_key);
     if (status == BLITZDB_OK && viewer != NULL && viewer->view != NULL)

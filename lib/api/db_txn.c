@@ -9,8 +9,8 @@ struct blitzdb_txn {
     struct bzd_distinct distinct;
     struct bzd_scope scope;
     const char *refusal;      /**< for blitzdb_handle_error() */
-    blitzdb_status failure;   /**< of a call that has staged only a part of its change */
-    struct blitzdb handles[]; /**< by keyspace; filled in when they are asked for */
+    blitzdb_status failure;   /**< the status of a call that has staged only a part of its change */
+    struct blitzdb handles[]; /**< one for each keyspace, initialized on first use */
 };
 
 /** Checks the keys, finds the distinct ones and copies their bytes. */
@@ -54,11 +54,11 @@ blitzdb_status blitzdb_txn_begin(blitzdb *db, const blitzdb_key *keys, size_t co
     return BLITZDB_OK;
 }
 
-/** Checks a transaction and gives the draft of a key by its place in begin's list. */
-static blitzdb_status enter(blitzdb_txn *txn, size_t index, struct bzd_txn_key **draft_out) {
+/** Checks a transaction, and returns the key with this index in the list of blitzdb_txn_begin(). */
+static blitzdb_status enter(blitzdb_txn *txn, size_t index, struct bzd_txn_key **txn_key_out) {
     if (txn == NULL || index >= txn->distinct.count)
         return BLITZDB_INVALID;
-    *draft_out = bzd_distinct_txn_key(&txn->distinct, index);
+    *txn_key_out = bzd_distinct_txn_key(&txn->distinct, index);
     return bzd_enter(txn->txn.db);
 }
 

@@ -1,4 +1,4 @@
-/** Durability, snapshots, upkeep, the memory limit and statistics of the whole database. */
+/** Durability, snapshots, maintenance, the memory limit and the statistics of the whole database. */
 #include "base/error.h"
 #include "base/struct_size.h"
 #include "write/evict.h"

@@ -1,4 +1,4 @@
-/** Values without a key, and whole values from key to key. */
+/** The calls of value.h on values without a key, and copies of whole values between keys. */
 #include "collections/call.h"
 #include "collections/reading.h"
 #include "write/admit.h"
@@ -97,7 +97,7 @@ blitzdb_status blitzdb_value_store(blitzdb *db, const void *key, size_t key_size
         return store_in_scope(db, bzd_slice_of(key, key_size),
                               &(struct value_store){assignment, flags == BLITZDB_COPY_REPLACE});
     if (flags != BLITZDB_COPY_REPLACE && blitzdb_exists(db, key, key_size) == BLITZDB_OK)
-        return BLITZDB_CONDITION_FAILED; /* before anything is logged */
+        return BLITZDB_CONDITION_FAILED; /* This is checked before anything is logged. */
     bzd_assignment_prepare(&assignment, db);
     status =
         bzd_assignment_store(&assignment, db, bzd_slice_of(key, key_size), flags == BLITZDB_COPY_REPLACE);
@@ -107,7 +107,7 @@ blitzdb_status blitzdb_value_store(blitzdb *db, const void *key, size_t key_size
 
 /* -- Copies ------------------------------------------------------------------------------------------ */
 
-/** `whole` is what the source was a moment ago, if that was logged. */
+/** Stages a copy. `assignment` holds an earlier state of the source, if that was logged in advance. */
 static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_txn_key *from, struct bzd_txn_key *to,
                                  struct bzd_assignment *assignment, unsigned flags) {
     if (!from->present)
@@ -118,7 +118,8 @@ static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_txn_key *from, 
         return BLITZDB_OK;
     bzd_ref logged_root = assignment->value.trees->root;
     bzd_txn_key_value(from, &assignment->value);
-    if (assignment->value.trees->root != logged_root) /* it was frozen: any change has copied the root */
+    /* A read view shares the root, so any change has copied it. */
+    if (assignment->value.trees->root != logged_root)
         assignment->number = 0;
     assignment->source = from;
     assignment->expire_at_ms = from->now.expire_at_ms;
@@ -129,7 +130,7 @@ static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_txn_key *from, 
     return status;
 }
 
-/** Freezes the source and logs it, if a running snapshot has no room to freeze it. */
+/** Takes a read view of the source and logs it, if a running snapshot has no room for its own view of it. */
 static void prepare_copy(const blitzdb *db, const struct bzd_txn_key *from,
                          struct bzd_assignment *assignment) {
     struct blitzdb_value frozen;

@@ -1,5 +1,5 @@
-/** Writing calls on one key: each is a transaction of one draft, on the stack, but for the short ways of a
- * plain SET and DEL. */
+/** The calls that write one key. Each is a transaction of one key on the stack, except for the fast paths of
+ * a plain SET and DEL. */
 #include "api/db_write.h"
 
 #include "api/scoped.h"
@@ -104,7 +104,8 @@ blitzdb_status blitzdb_set_with(blitzdb *db, const void *key, size_t key_size, c
     return status;
 }
 
-/** Appends the record of a SET if writes are logged; `position_out` is behind it, or stays as it was. */
+/** Appends the record of a SET if writes are logged. `position_out` receives the position after the record,
+ * and is unchanged without a log. */
 static inline blitzdb_status append_set(const blitzdb *db, const struct bzd_spot *spot, struct bzd_slice key,
                                         struct bzd_slice value, uint64_t *position_out) {
     if (!db->core->logging)
@@ -145,9 +146,9 @@ static inline bool has_events(const blitzdb *db, const struct bzd_shard *shard, 
 }
 
 /**
- * The short way of a SET: a look-up that writes over a value of the same size, or, if it `may_grow`, an entry
- * that is put there; and a record if writes are logged. The shard is locked. NOT_FOUND: it is not that
- * simple, and nothing was done. `position_out` is behind the record, or stays as it was.
+ * The fast path of a SET. It overwrites a value of the same size or, if it `may_grow`, stores a new entry,
+ * and it logs the write. The caller has locked the shard. Returns NOT_FOUND, without a change, if the general
+ * path is needed. `position_out` is set as by append_set().
  */
 static inline __attribute__((always_inline)) blitzdb_status set_at(blitzdb *db, const struct bzd_spot *spot,
                                                                    struct bzd_slice key,
@@ -191,7 +192,7 @@ static blitzdb_status settle(blitzdb *db, blitzdb_status status, uint64_t positi
                                                  : status;
 }
 
-/** The short way in a section, over a value of the same size. */
+/** The fast path in a section, which overwrites a value of the same size. */
 static blitzdb_status set_inside(blitzdb *db, struct bzd_slice key, struct bzd_slice value,
                                  uint64_t *position_out) {
     struct bzd_spot spot;
@@ -247,7 +248,7 @@ blitzdb_status bzd_set_any(blitzdb *db, const void *key, size_t key_size, const 
     if (status != BLITZDB_OK)
         return status;
     bool may_grow = bzd_evict_has_room(db->core, key_size + value_size);
-    /* Above the limit every write evicts, or helps to give memory back. */
+    /* Above the limit, every write evicts keys or helps to return memory. */
     if (may_grow ? bzd_reclaim_is_due(db->core, value_size) : !bzd_evict_has_room(db->core, 0))
         return set_grown(db, name, bytes);
     status = set_outside(db, name, bytes, may_grow, &position);
@@ -264,7 +265,7 @@ blitzdb_status bzd_set_locked(blitzdb *db, const struct bzd_spot *spot, struct b
     return status == BLITZDB_NOT_FOUND ? set_grown(db, key, value) : settle(db, status, position);
 }
 
-/** A DEL of any kind. */
+/** The general path of a DEL. */
 static blitzdb_status del_any(blitzdb *db, const void *key, size_t key_size) {
     struct writing writing;
     blitzdb_status status = write_begin(db, key, key_size, 0, &writing);
@@ -364,7 +365,8 @@ blitzdb_status blitzdb_append(blitzdb *db, const void *key, size_t key_size, con
     if (writing.txn.published && value_size_out != NULL)
         *value_size_out = value_size;
     if (writing.txn.published)
-        bzd_admit_after_write(db); /* a string that was copied has taken more than the bytes appended */
+        /* A string that had to be copied has taken more memory than the appended bytes. */
+        bzd_admit_after_write(db);
     return status;
 }
 

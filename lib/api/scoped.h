@@ -1,8 +1,9 @@
 /**
  * @file
- * @brief The calls on strings and whole keys, as the handle of a transaction or a batch makes them.
+ * @brief The calls on strings and whole keys, for the handle of a transaction or a batch.
  *
- * A public function comes here if bzd_is_scoped(), and otherwise keeps its own short path through the store.
+ * A public function calls these if bzd_is_scoped() is true, and otherwise uses its own fast path through the
+ * store.
  */
 #ifndef BZD_SCOPED_H
 #define BZD_SCOPED_H
@@ -21,8 +22,10 @@ static inline blitzdb_view_entry bzd_view_entry_of(size_t index, const struct bz
                                 BLITZDB_TYPE_STRING};
 }
 
-/** Checks the handle and the key, and returns what the transaction sees. NOT_FOUND: the key is absent. */
-blitzdb_status bzd_scoped_find(const blitzdb *db, struct bzd_slice key, const struct bzd_txn_key **draft_out);
+/** Checks the handle and the key, and returns the key as the transaction sees it. Returns NOT_FOUND if the
+ * key is absent. */
+blitzdb_status bzd_scoped_find(const blitzdb *db, struct bzd_slice key,
+                               const struct bzd_txn_key **txn_key_out);
 
 /* These do what the public functions of the same names do. Their arrays and callbacks were checked. */
 blitzdb_status bzd_scoped_get(blitzdb *db, const void *key, size_t key_size, void *buffer, size_t buffer_size,

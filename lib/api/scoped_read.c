@@ -1,15 +1,15 @@
-/** Reads of strings and whole keys through the handle of a transaction, which see its drafts. */
+/** Reads of strings and whole keys through the handle of a transaction. They see its staged changes. */
 #include "api/scoped.h"
 
 blitzdb_status bzd_scoped_find(const blitzdb *db, struct bzd_slice key,
-                               const struct bzd_txn_key **draft_out) {
+                               const struct bzd_txn_key **txn_key_out) {
     blitzdb_status status = bzd_scope_enter(db, key, BLITZDB_TYPE_NONE);
     if (status != BLITZDB_OK)
         return status;
-    *draft_out = bzd_scope_txn_key(db->scope, db->keyspace, key);
-    if (*draft_out == NULL)
+    *txn_key_out = bzd_scope_txn_key(db->scope, db->keyspace, key);
+    if (*txn_key_out == NULL)
         return bzd_scope_refuse_key(db);
-    return (*draft_out)->present ? BLITZDB_OK : BLITZDB_NOT_FOUND;
+    return (*txn_key_out)->present ? BLITZDB_OK : BLITZDB_NOT_FOUND;
 }
 
 blitzdb_status bzd_scoped_get(blitzdb *db, const void *key, size_t key_size, void *buffer, size_t buffer_size,
@@ -23,7 +23,7 @@ blitzdb_status bzd_scoped_get(blitzdb *db, const void *key, size_t key_size, voi
     return bzd_copy_value(txn_key->now.value, buffer, buffer_size, value_size_out);
 }
 
-/** A call on several keys is refused before it has shown any of them. */
+/** Checks all keys first, so that a call is refused before it has returned any of them. */
 static blitzdb_status check_keys(const blitzdb *db, size_t count, const void *const keys[],
                                  const size_t key_sizes[]) {
     blitzdb_status status =
