@@ -88,7 +88,7 @@ set_tests_properties(example/notes_second PROPERTIES FIXTURES_REQUIRED "notes_fo
 blitzdb_expect_output(notes_first "^2 notes\n")
 blitzdb_expect_output(notes_second "^4 notes\n")
 
-# The second process counts on where the first one ended.
+# The second process continues to count where the first one ended.
 blitzdb_add_example_test(
     replica sh -c "rm -rf first.db second.db && \"$0\" primary first.db | \"$0\" standby second.db" $<TARGET_FILE:replica>)
 blitzdb_expect_output(replica "order 3\npromoted\norder 4\n$")

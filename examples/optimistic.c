@@ -28,12 +28,12 @@ static blitzdb_status visit(blitzdb *db, int64_t *visits_out) {
     blitzdb_status status;
     do {
         blitzdb_section *section;
-        check(blitzdb_section_begin_optimistic(db, &options, &section), "beginning a section");
+        check(blitzdb_section_begin_optimistic(db, &options, &section), "beginning a transaction");
         status = follow(section, visits_out);
         if (status == BLITZDB_OK)
             status = blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
         else
-            check(blitzdb_section_rollback(section), "taking a section back");
+            check(blitzdb_section_rollback(section), "rolling back");
     } while (status == BLITZDB_CONDITION_FAILED);
     return status;
 }

@@ -80,7 +80,7 @@ class Headers:
 
 
 def inside(outer, offset, fields):
-    """The fields of a structure as those of the one that it lies in."""
+    """Returns the fields of a nested structure as fields of the outer one."""
     return [(f"{outer}_{name}", offset + at, kind) for name, at, kind in fields]
 
 

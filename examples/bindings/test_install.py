@@ -1,9 +1,9 @@
 #!/usr/bin/python3
 """The bindings as packages: test_install.py python|node|lua [FOLDER], with BLITZDB_LIBRARY set.
 
-Each is installed by the tool of its language, which may not ask the network: Python's by pip from a git repository,
-Node's by npm from the packed folder, Lua's by luarocks. Then its example runs in an empty folder. FOLDER is that of
-test_node.py, which has what the package for Node needs.
+Each binding is installed offline by the tool of its language: Python's by pip from a git repository, Node's by npm
+from the packed folder, and Lua's by luarocks. Then its example runs in an empty folder. FOLDER is that of
+test_node.py, which has the dependencies of the Node package.
 """
 
 import os
@@ -17,7 +17,7 @@ HERE = Path(__file__).resolve().parent
 
 
 def run(*command, **more):
-    """What the command prints; all of it, if it fails."""
+    """Returns what the command prints. If it fails, all of its output is shown."""
     done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, timeout=120, **more)
     if done.returncode != 0:
         sys.exit(f"{' '.join(map(str, command))} ends with {done.returncode}:\n{done.stdout}{done.stderr}")

@@ -28,7 +28,7 @@ blitzdb_add_study(dashboard counters)
 blitzdb_add_study(readings series)
 blitzdb_add_study(simulation jobs)
 
-# Those that ask queries are one file each, and in process only.
+# The studies of queries are one file each, and run only in process.
 foreach(source IN ITEMS readings/readings_by_time.c dashboard/dashboard_groups.c cache/semantic_cache.c)
     cmake_path(GET source STEM program)
     add_executable(${program} ${source} study.c)

@@ -1,5 +1,6 @@
-/* A stored declaration is cut at every length, and has each of its bits flipped. The database opens with its
- * data; what still is a declaration answers and follows writes; and the name can be declared anew. */
+/* Truncates a stored declaration at every length, and flips each of its bits. The database must open with its
+ * data. A declaration that is still valid must serve queries and follow writes, and the name can be declared
+ * again. */
 #include "api/db_keyspace.h"
 #include "mem_env.h"
 #include "operation.h"
@@ -11,7 +12,7 @@ enum { KEYS = 6 };
 
 static unsigned accepted, tried;
 
-/** Those that have a field and those that lack it are all. */
+/** Checks that the keys with a field and the keys without it add up to all keys. */
 static void query_fields(void *db, const blitzdb_index_info *info) {
     for (size_t i = 0; i < info->index->field_count; i++) {
         const blitzdb_column column = {info->index->fields[i].name, .order = 1};
@@ -28,7 +29,7 @@ static void query_fields(void *db, const blitzdb_index_info *info) {
     accepted++;
 }
 
-/** The public call refuses such a name. */
+/** Writes the attachment directly, because the public call refuses such a name. */
 static void attach(blitzdb *db, const void *bytes, size_t size) {
     const struct bzd_record record = {.type = BZD_RECORD_ATTACH,
                                       .key = bzd_slice_of(ATTACHMENT, strlen(ATTACHMENT)),
@@ -69,7 +70,7 @@ static void try_declaration(struct schema *schema, const void *bytes, size_t siz
     mem_env_destroy(env);
 }
 
-/** Of an index with a number, words, a text, a point and a vector. */
+/** Damages the declaration of an index with a number, words, a text, a point and a vector. */
 static void damage_declaration(blitzdb *db, uint32_t type) {
     struct schema schema = {0};
     void *stored;

@@ -1,12 +1,13 @@
 /**
  * @file
- * @brief An index never disagrees with the data: random queries beside everything that changes a database.
+ * @brief Checks that an index always agrees with the data, by running random queries during every kind of
+ * change.
  *
- * The answers are compared with what plain reads show. A twin without indexes gets the same writes: it shows
- * that indexes change no write, and that a refused duplicate would have been one. In the worlds with faults a
- * short run is repeated, and each time another allocation or file call fails.
+ * The results are compared with what plain reads return. A twin database without indexes gets the same
+ * writes. It shows that indexes change no write, and that each refused duplicate was a real one. In the
+ * worlds with faults, a short run is repeated, and each time a different allocation or file call fails.
  *
- * Usage: index_model [SECONDS [SEED [WORLD]]]; it goes on with the next seeds until the time is over.
+ * Usage: index_model [SECONDS [SEED [WORLD]]]. It continues with the next seeds until the time is over.
  */
 #include <inttypes.h>
 
@@ -28,8 +29,8 @@ static struct run {
     struct mem_env *env;
     blitzdb *db, *twin, *follower;
     blitzdb *inside[SPACES];          /**< handles of a section */
-    uint64_t declared[SPACES][NAMES]; /**< seeds of schemas; 0: none */
-    uint64_t calls;                   /**< of the kind that may fail, before the end */
+    uint64_t declared[SPACES][NAMES]; /**< the seed of each schema; 0 for none */
+    uint64_t calls;                   /**< the calls that could fail, up to the end of the run */
     unsigned step, depth;
     bool may_fail, fails_for_good;
 } run;
@@ -40,7 +41,7 @@ static uint64_t below(uint64_t bound) {
     return rng_below(&run.rng, bound);
 }
 
-/** Whether a call ran into the fault; no other failure is allowed. */
+/** Returns true if a call has hit the injected fault. No other failure is allowed. */
 static bool has_failed(blitzdb_status status) {
     bool is_fault = status == BLITZDB_NO_MEMORY || status == BLITZDB_IO || status == BLITZDB_LOG_FAILED;
     if ((is_fault && run.may_fail && (mem_env_faults(run.env) > 0 || world->traits & STARVES)) ||
@@ -123,7 +124,8 @@ static bool violates_any(blitzdb *const spaces[SPACES]) {
     return false;
 }
 
-/** Whether a change of declarations was made. After a failure of the log it may be either way. */
+/** Returns true if a change of the declarations took effect. After a log failure, either outcome is
+ * allowed. */
 static bool took_effect(blitzdb_status status, blitzdb_status expected) {
     if (status != expected)
         expect(has_failed(status), "the call is refused");
@@ -207,7 +209,7 @@ static struct writer new_writer(void) {
                            !run.fails_for_good};
 }
 
-/** Whether the twin has to make the same write. */
+/** Returns true if the twin has to make the same write. */
 static bool concerns_twin(blitzdb_status status) {
     expect(!violates_any((blitzdb *[]){run.db, space_of(run.db, 1)}), "no two keys share what is unique");
     if (status == BLITZDB_DUPLICATE && world->traits & UNIQUE)
@@ -215,7 +217,7 @@ static bool concerns_twin(blitzdb_status status) {
     return (operation_is_answer(status) || !has_failed(status)) && run.twin != NULL;
 }
 
-/** NULL: it ran into the fault. */
+/** Begins a section over all keys. Returns NULL if that hit the injected fault. */
 static blitzdb_section *begin_whole(blitzdb *db) {
     const blitzdb_section_options whole = {sizeof whole, .whole = 1};
     blitzdb_section *section;
@@ -239,7 +241,7 @@ static void change_inside(void) {
         (void)write_atom(&writer, run.inside);
 }
 
-/** It sees its own writes, which are then taken back. */
+/** A query in a transaction sees the transaction's own writes, which are then rolled back. */
 static void query_in_section(void) {
     blitzdb_section *section = begin_whole(run.db);
     if (section == NULL)
@@ -274,7 +276,7 @@ static blitzdb_status remove_thing(struct writer *writer, blitzdb *db, unsigned 
     return one_in(&writer->rng, 16) ? BLITZDB_OK : blitzdb_del(db, key, thing_key(number, key));
 }
 
-/** Lets the trees grow or shrink by whole levels. */
+/** Makes the trees grow or shrink by whole levels. */
 static void change_all(blitzdb_status (*write)(struct writer *, blitzdb *, unsigned)) {
     for (unsigned number = 0; number < world->keys; number++) {
         struct writer writer = new_writer(), again = writer;
@@ -321,7 +323,8 @@ static void settle(void) {
     }
 }
 
-/** Things lie between ballast of their sizes, which goes: then the upkeep moves them together. */
+/** Writes things between filler values of the same sizes and deletes the fillers, so that compaction moves
+ * the things. */
 static void leave_gaps(void) {
     struct writer writer = {{seed}, .keys = UINT32_MAX};
     blitzdb *ballast = space_of(run.db, BALLAST_SPACE);
@@ -341,7 +344,7 @@ static void feed_copy(void) {
     if (status == BLITZDB_OK)
         status = position ? blitzdb_changes_read(run.db, &position, 0, deliver, &applied) : BLITZDB_NOT_FOUND;
     if (status == BLITZDB_NOT_FOUND && run.depth > 0)
-        return; /* a query to the copy may be under way */
+        return; /* a query on the replica may be running */
     if (status == BLITZDB_NOT_FOUND) {
         OK(blitzdb_close(run.follower));
         run.follower = open_database(NULL, BLITZDB_OPEN_REPLICA);
@@ -435,7 +438,8 @@ static void close_all(void) {
     expect(mem_env_live_memory(run.env) == 0, "closing gives all memory back");
 }
 
-/** After a power failure, or where faults are counted after closing. What was synced is still declared. */
+/** Reopens after a power failure, or after closing in a world that counts faults. Synced declarations must
+ * survive. */
 static void reopen(void) {
     bool is_synced = below(2) && !has_failed(blitzdb_sync(run.db));
     (void)has_failed(blitzdb_write_out(run.db));
@@ -449,11 +453,12 @@ static void reopen(void) {
     run.db = open_database("db", 0);
     if (!is_synced)
         read_declared(run.db, run.declared);
-    if (below(2)) /* or else writes come first */
+    if (below(2)) /* otherwise writes come first */
         query_all(run.db);
 }
 
-/** Closing gives whole arenas back, and would hide an entry that some view still keeps. */
+/** Checks that all memory is returned. Closing frees whole arenas, and would hide an entry that a view has
+ * leaked. */
 static void give_all_back(void) {
     blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
     char key[KEY_MAX];
@@ -469,8 +474,8 @@ static void give_all_back(void) {
     OK(blitzdb_order_set(run.db, BLITZDB_ORDER_OFF));
     settle();
     OK(blitzdb_stats(run.db, &stats));
-    bool may_strand =
-        run.fails_for_good && world->keys > 100; /* more may leave a view than it has spare notes for */
+    /* more entries may be retired than there are spare records */
+    bool may_strand = run.fails_for_good && world->keys > 100;
     expect(stats.keys == 0 && (stats.entry_bytes == 0 || may_strand), "no entry is left");
     expect(run.db->core->store.observer_bytes == 0 && run.db->core->store.retired_bytes == 0, "nor counted");
 }

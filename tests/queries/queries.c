@@ -74,7 +74,7 @@ static const blitzdb_field *random_field(struct trial *trial) {
     return &index->fields[rng_below(trial->rng, index->field_count)];
 }
 
-/** Often what some thing holds. */
+/** Returns a random operand, which is often a value that some thing has. */
 static blitzdb_datum random_datum(struct trial *trial, const blitzdb_field *field, uint32_t test) {
     const struct things *things = trial->things;
     const struct cell *held =
@@ -94,7 +94,7 @@ static blitzdb_datum random_datum(struct trial *trial, const blitzdb_field *fiel
                            .bytes = {value, random_value(trial->rng, &shape, BLITZDB_TYPE_STRING, value)}};
 }
 
-/** Where distances are rounded, none lies near a radius. */
+/** Returns a radius that is not near any rounded distance. */
 static double random_radius(struct rng *rng, const blitzdb_field *field) {
     static const double metres[] = {5, 1200, 2000, 1e5, 1.3e6, 7e6, 1.9e7, 3e7},
                         cosines[] = {1e-4, 0.999, 1.001, 3};
@@ -156,7 +156,7 @@ static blitzdb_column key_column(struct trial *trial) {
     return (blitzdb_column){.kind = BLITZDB_COLUMN_VALUE};
 }
 
-/** A column that is rounded has no certain ties, so none orders behind it. */
+/** Chooses the sort order. A rounded column has no certain ties, so no sort key follows it. */
 static void make_order(struct trial *trial) {
     size_t count = trial->query.column_count, first = rng_below(trial->rng, COLUMNS);
     for (size_t rank = 1; rank <= count && !one_in(trial->rng, 3); rank++) {

@@ -1,4 +1,4 @@
-/* What a query must answer: every thing is looked at, and the rows are sorted. */
+/* The expected result of a query, computed by examining every thing and sorting the rows. */
 #include <ctype.h>
 #include <math.h>
 
@@ -7,7 +7,7 @@
 #define EARTH_RADIUS_M 6372797.560856
 #define DEGREE (3.14159265358979323846 / 180)
 
-/* qsort() hands nothing on to its function. */
+/* These are global, because qsort() passes no context to its comparison. */
 static const struct schema *schema;
 static const blitzdb_query *asked;
 
@@ -34,7 +34,7 @@ static int compare_bytes(blitzdb_bytes a, blitzdb_bytes b, bool ignores_case) {
     return (a.size > b.size) - (a.size < b.size);
 }
 
-/** What is absent is last in both directions. */
+/** Compares two cells. Absent values sort last in both directions. */
 static int compare(const struct cell *a, const struct cell *b, int direction) {
     if (a->kind == ABSENT || b->kind == ABSENT)
         return (a->kind == ABSENT) - (b->kind == ABSENT);
@@ -63,7 +63,7 @@ static bool ends_word(const blitzdb_field *field, unsigned char byte) {
     return field->kind == BLITZDB_FIELD_TEXT ? byte < 128 && !isalnum(byte) : byte == field->separator;
 }
 
-/** The words of a cell, or the cell itself; answers their number. */
+/** Splits a cell into its words, or returns the cell itself. Returns the number of parts. */
 static size_t split(const blitzdb_field *field, const struct cell *cell, struct cell parts_out[VALUE_MAX]) {
     const unsigned char *text = cell->bytes.data;
     size_t count = 0;
@@ -112,7 +112,7 @@ static struct cell distance_of(const struct thing *thing, const blitzdb_field *f
     return (struct cell){NUMBER, .number = field->format == BLITZDB_METRIC_L2 ? aa - 2 * ab + bb : 1 - ab};
 }
 
-/** Whether the first of some words passes; a phrase goes on in the others. */
+/** Returns true if the first of the words matches. A phrase continues in the following words. */
 static bool first_passes(const blitzdb_filter *filter, const blitzdb_field *field, const struct cell *parts,
                          size_t count) {
     struct cell value = cell_of(&filter->value), upper = cell_of(&filter->upper), phrase[VALUE_MAX];
@@ -203,7 +203,7 @@ static int by_distance(const void *a, const void *b) {
     return compare(&((const struct row *)a)->cells[COLUMNS], &((const struct row *)b)->cells[COLUMNS], 1);
 }
 
-/** The order of a cell of the rows, as that of a column. */
+/** Returns the `order` of the column that a cell of the rows belongs to. */
 static int order_of(size_t cell) {
     if (cell < COLUMNS)
         return cell < asked->column_count ? asked->columns[cell].order : 0;

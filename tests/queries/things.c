@@ -1,10 +1,10 @@
-/* Awkward values, random declarations, and the copy of a database that plain reads make. */
+/* Edge-case values, random declarations, and the model of a database that is built from plain reads. */
 #include "things.h"
 
 #include <inttypes.h>
 #include <math.h>
 
-/* Few are aligned. The first seven are numbers, the next two words. */
+/* Few of these fields are aligned. The first seven are numbers, and the next two are words. */
 const blitzdb_field thing_fields[FIELDS] = {
     {"i8", BLITZDB_FIELD_NUMBER, BLITZDB_NUMBER_SIGNED, 0, 1, 0, 0, "i8"},
     {"u16", BLITZDB_FIELD_NUMBER, BLITZDB_NUMBER_UNSIGNED, 1, 2, 0, 0, "u16"},
@@ -72,7 +72,7 @@ static size_t number_as_bytes(struct rng *rng, const blitzdb_field *field, char 
     return field->size;
 }
 
-/** Words share beginnings of every length that a code could hold. */
+/** Returns words that share prefixes of every length that a code could hold. */
 static size_t random_word(struct rng *rng, bool may_have_zero, char *word) {
     static const char *const stems[] = {"abcdefghijklmnop", "abcdefghijklmnop", "ABcdefGHijklmnop",
                                         "\xff\xff\xff\xff\xff\xff\xff\xff\xc3\xa4zzzzzz"};

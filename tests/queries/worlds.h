@@ -15,9 +15,9 @@ enum trait {
     TIME = 4,      /**< keys and fields expire */
     EVICTS = 8,    /**< the memory limit and its policy change */
     FILES = 16,    /**< with snapshots and power failures */
-    COPY = 32,     /**< a copy follows, and is asked too */
-    AGREED = 64,   /**< two databases lead in turn */
-    GAPS = 128,    /**< the upkeep moves entries and pages */
+    COPY = 32,     /**< a replica follows, and is queried too */
+    AGREED = 64,   /**< two consensus databases lead in turn */
+    GAPS = 128,    /**< compaction moves entries and pages */
     STARVES = 256, /**< allocations fail again and again */
 };
 
@@ -25,7 +25,7 @@ static const struct world {
     const char *name;
     unsigned traits, runs, keys, steps;
     struct mem_env_fault fault;
-    unsigned variety, struct_size; /**< of its writers */
+    unsigned variety, struct_size; /**< passed to its writers */
 } worlds[] = {
     {"timeless", TWIN, 4, 30, .steps = 1000},
     {"tiny", TWIN, 4, 8, 1000, .struct_size = 23},

@@ -1,4 +1,4 @@
-/* Every way to change a thing. The same state of a writer makes the same calls on equal databases. */
+/* Every way to change a thing. A writer in the same state makes the same calls on equal databases. */
 #include "things.h"
 
 enum { PADDING = 1100, HUGE_SIZE = 700000 };
@@ -18,7 +18,7 @@ static struct rng source_of_value(struct writer *writer) {
     return (struct rng){rng_below(&writer->rng, writer->variety ? writer->variety : UINT64_MAX)};
 }
 
-/** Valid until the next one. Some are cut short, some have a tail. */
+/** Returns a struct that is valid until the next call. Some are truncated, and some have extra bytes. */
 static blitzdb_bytes random_struct(struct writer *writer) {
     struct rng *rng = &writer->rng, source = source_of_value(writer);
     static char bytes[HUGE_SIZE];
@@ -219,7 +219,7 @@ blitzdb_status write_atom(struct writer *writer, blitzdb *const spaces[SPACES]) 
 
 blitzdb_status write_section(struct writer *writer, blitzdb *db, unsigned atoms, void (*meanwhile)(void)) {
     char names[3][KEY_MAX];
-    blitzdb_key keys[5]; /* three, from any of which an atom begins */
+    blitzdb_key keys[5]; /* three keys, at any of which an atomic write can begin */
     for (size_t i = 0; i < COUNT(keys); i++)
         keys[i] = i < 3 ? random_key(writer, names[i]) : keys[i - 3];
     blitzdb_section_options options = {sizeof options, keys, 3, .whole = one_in(&writer->rng, 4)};

@@ -10,11 +10,11 @@
  *     if (auto value = db->get("greeting"))
  *         puts(value->c_str());
  *
- * Nothing here throws of its own, and all of it compiles with -fno-exceptions: a call gives a status, or a
- * result, which is a value or a status. (A std::string that finds no memory does what it always does.) Keys
- * and values are std::string_view and hold any bytes; what comes out is copied. Handles are moved, not
- * copied. docs/bindings.md of the source tree is the manual, and the headers of C say what each call
- * promises. Collections, indexes and the other topics are in the headers beside this one.
+ * The binding throws no exceptions of its own, and compiles with -fno-exceptions. A call returns a status, or
+ * a result that holds a value or a status. (A std::string that runs out of memory behaves as usual.) Keys and
+ * values are std::string_view and may hold any bytes; results are copies. Handles can be moved but not
+ * copied. docs/bindings.md in the source tree is the manual, and the C headers say what each call guarantees.
+ * Collections, indexes and the other topics have their own headers.
  */
 #ifndef BLITZDB_HPP
 #define BLITZDB_HPP
@@ -133,14 +133,14 @@ struct set_options : blitzdb_set_options {
         expected_size = value.size();
         return *this;
     }
-    /** Only if the key is absent or has another value; `value` must live until the call. */
+    /** Writes only if the key is absent or has another value. `value` must live until the call. */
     set_options &if_not_equal(std::string_view value) noexcept {
         if_equal(value).condition = BLITZDB_IF_NOT_EQUAL;
         return *this;
     }
 };
 
-/** Which keys in order: the fields of blitzdb_key_range, with values. Bytes must live until the call. */
+/** A blitzdb_key_range that also returns the values. The bytes of its bounds must live until the call. */
 struct key_range : blitzdb_key_range {
     explicit key_range(std::string_view start = {}) noexcept : blitzdb_key_range() {
         struct_size = sizeof(blitzdb_key_range);
@@ -153,7 +153,7 @@ struct key_range : blitzdb_key_range {
     key_range &to(std::string_view key) noexcept {
         return with(high, high_size, key);
     }
-    /** Goes on with a walk that ended at this key. */
+    /** Resumes an iteration that ended at this key. */
     key_range &behind(std::string_view key) noexcept {
         return with(after, after_size, key);
     }
@@ -296,7 +296,7 @@ template <typename T> result<T> given(blitzdbpp::status done, T value) {
 /** One entry that a walk shows; its bytes are valid until the next step. */
 struct entry {
     std::string_view key;
-    std::string_view value;    /**< empty for a collection; keyspace::type_of() tells */
+    std::string_view value;    /**< empty for a collection; see keyspace::type_of() */
     std::int64_t expire_at_ms; /**< Unix time, 0: never */
 };
 
@@ -441,7 +441,7 @@ class keyspace {
         blitzdbpp::status done = blitzdb_type_of(handle_, key.data(), key.size(), &type);
         return detail::given(done, static_cast<blitzdb_type>(type));
     }
-    /** Of any type, with the expiry. `flags`: 0 or BLITZDB_COPY_REPLACE. */
+    /** Copies a key of any type with its expiry. `flags` is 0 or BLITZDB_COPY_REPLACE. */
     blitzdbpp::status copy(std::string_view key, std::string_view to, unsigned flags = 0,
                            std::optional<unsigned> to_keyspace = std::nullopt) {
         const blitzdb_key source = {key.data(), key.size(), number_};
@@ -544,11 +544,11 @@ class keyspace {
     walk scan(std::string_view pattern) const {
         return scan_for(pattern.data() != nullptr ? pattern.data() : "", pattern.size());
     }
-    /** The order is off after every open. */
+    /** Turns the key order on or off. It is off after every open. */
     blitzdbpp::status keep_order(blitzdb_order_mode mode = BLITZDB_ORDER_ON) {
         return blitzdb_order_set(handle_, mode);
     }
-    /** Sees no key twice. */
+    /** Iterates over a range of keys in order. No key is returned twice. */
     walk ordered(const key_range &range = key_range()) const {
         walk begun;
         begun.status_ = blitzdb_order_iterator_create(handle_, &range, begun.iterator_.out());
@@ -574,7 +574,7 @@ class keyspace {
         return blitzdb_flush_keyspace(handle_);
     }
 
-    /** Another set of keys, 0 to 15 unless options::keyspaces was set. */
+    /** Returns another keyspace. They are numbered 0 to 15 unless options::keyspaces was set. */
     result<keyspace> select(unsigned number) const {
         ::blitzdb *other = nullptr;
         blitzdbpp::status done = blitzdb_keyspace(handle_, number, &other);
@@ -601,7 +601,8 @@ class keyspace {
 
 namespace detail {
 
-/** The keys as a batch or a transaction sees them. The handle is NULL after its end, or after a move. */
+/** The keys as a batch or a transaction sees them. The handle is NULL after it has ended or was moved
+ * from. */
 class scoped_keyspace : public keyspace {
   protected:
     scoped_keyspace() noexcept : keyspace(nullptr) {
@@ -618,8 +619,8 @@ class scoped_keyspace : public keyspace {
 
 } // namespace detail
 
-/** Changes that take place together, or not at all. It takes the writes of a keyspace, whose results have no
- * meaning before the commit. Must be gone before its database is closed. */
+/** Changes that are applied atomically. A batch accepts the writes of a keyspace, whose results are
+ * meaningless before the commit. Destroy it before its database is closed. */
 class batch : public detail::scoped_keyspace {
   public:
     blitzdbpp::status set(std::string_view key, std::string_view value) {
@@ -684,8 +685,8 @@ class batch : public detail::scoped_keyspace {
     std::size_t failed_index_ = 0;
 };
 
-/** Named keys that are read and changed as one step; without commit() nothing is. It takes the calls of a
- * keyspace, and some also take the index of a key. Must be gone before its database is closed. */
+/** A transaction on named keys, which changes nothing without commit(). It accepts the calls of a keyspace,
+ * and some calls also accept the index of a key. Destroy it before its database is closed. */
 class transaction : public detail::scoped_keyspace {
   public:
     using keyspace::del, keyspace::expire_at, keyspace::get, keyspace::set, keyspace::set_range;
@@ -766,7 +767,7 @@ class section {
     keyspace *operator->() noexcept {
         return &keys_;
     }
-    /** For collections; NULL when it has ended. */
+    /** Returns the handle that collections use, or NULL after the section has ended. */
     ::blitzdb *handle() const noexcept {
         return section_.get() != nullptr ? keys_.handle() : nullptr;
     }
@@ -808,8 +809,8 @@ inline result<section> keyspace::begin_section(std::initializer_list<std::string
  * their destructors, too: declare them behind it, and let them go out of scope before close() is called. */
 class database : public keyspace {
   public:
-    /** A directory, or memory only if `path` is NULL. `error` receives details of a failure. The library must
-     * not be of an earlier version than the headers. */
+    /** Opens a directory, or a database in memory if `path` is NULL. `error` receives the details of a
+     * failure. The library must not be older than the headers. */
     static result<database> open(const char *path, options how = options(), blitzdb_error *error = nullptr) {
         if (blitzdb_version_number() < BLITZDB_VERSION_NUMBER)
             return blitzdbpp::status(BLITZDB_VERSION);

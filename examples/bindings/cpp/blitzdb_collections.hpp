@@ -7,8 +7,8 @@
  *         for (const auto &[field, value] : user.items())
  *             std::cout << field << " " << value << "\n";
  *
- * Such an object is a key and where it is; it keeps nothing of the contents. Flags, ends of lists and what
- * each call promises are those of the headers of C. In a batch the numbers that writes give are 0.
+ * Such an object holds only a key and its location, and caches none of the contents. The C headers describe
+ * the flags, the list ends and the guarantees of each call. In a batch, the numbers that writes return are 0.
  */
 #ifndef BLITZDB_COLLECTIONS_HPP
 #define BLITZDB_COLLECTIONS_HPP
@@ -23,8 +23,8 @@ namespace blitzdbpp {
 using outcome = blitzdb_outcome;
 using strings = std::vector<std::string_view>;
 
-/** Where a collection is. A database, section, transaction or batch is asked for its handle at each call: the
- * object must outlive the collection, and once it has ended, or was moved from, calls answer INVALID. */
+/** The location of a collection. Each call asks the database, section, transaction or batch for its handle,
+ * so that object must outlive the collection. After it has ended or was moved from, calls return INVALID. */
 class place {
   public:
     place(keyspace keys) noexcept : keys_(keys) {
@@ -38,7 +38,8 @@ class place {
     ::blitzdb *handle() const noexcept {
         return ask_ != nullptr ? ask_(owner_) : keys_.handle();
     }
-    /** None of a batch, which would pop later and show nothing. */
+    /** Returns the handle for calls that return elements. A batch has none, because it would pop later and
+     * return nothing. */
     ::blitzdb *reader() const noexcept {
         return is_batch_ ? nullptr : handle();
     }
@@ -59,10 +60,10 @@ class place {
     bool is_batch_ = false;
 };
 
-/** A stretch of a list or sorted set, by default all: `range::scores(1, 5).reversed().page(0, 10)`. */
+/** A range of a list or sorted set, by default all of it: `range::scores(1, 5).reversed().page(0, 10)`. */
 class range {
   public:
-    /** Both are in it; -1 is the last element. */
+    /** Selects by rank. Both bounds are inclusive, and -1 is the last element. */
     static range ranks(std::int64_t first, std::int64_t last) {
         range made;
         made.fields_.kind = BLITZDB_RANGE_RANK;
@@ -77,7 +78,7 @@ class range {
         made.fields_.max_score = max;
         return made;
     }
-    /** Of members whose names are in order; std::nullopt is no end. */
+    /** Selects by member, for members that ascend with their ranks. std::nullopt leaves an end open. */
     static range bytes(std::optional<std::string_view> min, std::optional<std::string_view> max) {
         range made;
         made.fields_.kind = BLITZDB_RANGE_BYTES;
@@ -94,7 +95,7 @@ class range {
     range without_max() const {
         return with(BLITZDB_RANGE_WITHOUT_MAX);
     }
-    /** Without its first `offset` elements, and at most `limit` of the rest. */
+    /** Returns the range without its first `offset` elements, and with at most `limit` of the rest. */
     range page(std::uint64_t offset, std::uint64_t limit = UINT64_MAX) const {
         range made = *this;
         offset = std::min(offset, limit_);
@@ -102,7 +103,7 @@ class range {
         made.limit_ = std::min(limit, limit_ - offset);
         return made;
     }
-    /** For a call of C, to which a limit of 0 means all; it points into this object. */
+    /** Returns the C structure, in which a limit of 0 means all. It points into this object. */
     blitzdb_range fields() const noexcept {
         blitzdb_range made = fields_;
         made.struct_size = sizeof made;
@@ -128,7 +129,7 @@ class range {
 
 /** How the scores of sorted sets are combined. */
 struct scoring {
-    std::vector<double> weights; /**< none, or one for each that is combined; the scores of a set are 1 */
+    std::vector<double> weights; /**< empty, or one for each source; members of a set have the score 1 */
     blitzdb_aggregate aggregate = BLITZDB_AGGREGATE_SUM;
 };
 
@@ -137,7 +138,7 @@ namespace detail {
 using field = std::pair<std::string, std::string>;
 using member = std::pair<std::string, double>;
 
-/** A packed element, and what it is taken for. */
+/** A packed element, with its conversions to the item types. */
 struct shown : blitzdb_packed_element {
     const char *data;
 
@@ -164,7 +165,7 @@ struct shown : blitzdb_packed_element {
     }
 };
 
-/** What the library shows is packed first, so that nothing of C++ allocates, or throws, under a lock. */
+/** A buffer that the library packs results into, so that no C++ code allocates or throws under a lock. */
 struct gathered : blitzdb_packed_elements {
     explicit gathered(::blitzdb *handle) noexcept
         : blitzdb_packed_elements{handle, nullptr, 0, 0, BLITZDB_OK} {
@@ -198,7 +199,7 @@ inline std::vector<blitzdb_element> elements_of(const strings &names) {
     return elements;
 }
 
-/** The first of many, or NOT_FOUND. */
+/** Returns the first item of a result, or NOT_FOUND. */
 template <typename T, typename Item> result<T> first_of(result<std::vector<Item>> many) {
     std::optional<T> first;
     if (many && !many->empty())
@@ -210,8 +211,9 @@ template <typename T, typename Item> result<T> first_of(result<std::vector<Item>
 
 } // namespace detail
 
-/** Elements of one moment for a range-for, read piece by piece from a frozen view: the key may be changed
- * meanwhile, but the database not closed before this is gone. Ask status() behind the loop. */
+/** A range for a range-based for loop, which reads a collection in pieces from a read view. The key may
+ * change meanwhile, but the database must stay open until this object is destroyed. Check status() after the
+ * loop. */
 template <typename Item> class frozen {
   public:
     struct iterator {
@@ -282,7 +284,7 @@ template <typename Item> class frozen {
     bool is_last_ = false;
 };
 
-/** What the types are made of; each makes public what it has. */
+/** The base of the collection types. Each type makes the members public that apply to it. */
 template <blitzdb_type Type, typename Item> class collection {
   public:
     using many = result<std::vector<Item>>;
@@ -302,13 +304,14 @@ template <blitzdb_type Type, typename Item> class collection {
         static_assert(Type == BLITZDB_TYPE_LIST || Type == BLITZDB_TYPE_SORTED_SET, "it has no order");
         return {where_, key_, Type, which};
     }
-    /** So many different ones at random, or all; below 0: so many, which may repeat. */
+    /** Returns up to `count` distinct random elements. A negative count returns that many, which may
+     * repeat. */
     many sample(std::int64_t count) const {
         return show(blitzdb_collection_sample, Type, count);
     }
 
   protected:
-    /** OK or NOT_FOUND. */
+    /** Returns OK or NOT_FOUND. */
     status exists(std::string_view name) const {
         return detail::first_of<double>(find<double>({name})).status();
     }
@@ -326,7 +329,7 @@ template <blitzdb_type Type, typename Item> class collection {
         const blitzdb_range fields = which.fields();
         return ask<std::uint64_t>(blitzdb_collection_range, Type, &fields, nullptr, nullptr);
     }
-    /** Removes a range, and gives it. */
+    /** Removes a range, and returns its elements. */
     many take(const range &which) {
         const blitzdb_range fields = which.fields();
         return show(blitzdb_collection_take, Type, &fields);
@@ -335,13 +338,13 @@ template <blitzdb_type Type, typename Item> class collection {
         const blitzdb_range fields = which.fields();
         return ask<outcome>(blitzdb_collection_take, Type, &fields, nullptr, nullptr);
     }
-    /** The union, intersection or difference of this and other keys. */
+    /** Returns the union, intersection or difference of this key and others. */
     many combine(blitzdb_combine_kind kind, strings others, const scoring &how = {}) const {
         others.insert(others.begin(), key_);
         detail::gathered all(where_.reader());
         return all.as<Item>(combine_into(kind, others, how, &all, nullptr));
     }
-    /** Becomes that of some keys. */
+    /** Replaces this key with the union, intersection or difference of the sources. */
     result<outcome> store(blitzdb_combine_kind kind, const strings &sources, const scoring &how = {}) {
         outcome did{};
         status done = combine_into(kind, sources, how, nullptr, &did);
@@ -357,13 +360,13 @@ template <blitzdb_type Type, typename Item> class collection {
     template <typename Call, typename... More> status call(Call function, More... more) const {
         return function(where_.handle(), key_.data(), key_.size(), more...);
     }
-    /** What a call gives in its last argument. */
+    /** Makes a call, and returns what it writes to its last argument. */
     template <typename T, typename Call, typename... More> result<T> ask(Call function, More... more) const {
         T value{};
         status done = call(function, more..., &value);
         return detail::given(done, value);
     }
-    /** The same for a call that also writes its result if the key is absent. */
+    /** Works like ask(), for a call that also writes its result if the key is absent. */
     template <typename T, typename Call, typename... More>
     result<T> ask_any(Call function, More... more) const {
         T value{};
@@ -406,7 +409,7 @@ template <blitzdb_type Type, typename Item> class collection {
     std::string key_;
 };
 
-/** Its items are pairs of a field and its value. */
+/** A hash. Its items are pairs of a field and its value. */
 class hash : public collection<BLITZDB_TYPE_HASH, detail::field> {
   public:
     using collection::collection;
@@ -422,7 +425,7 @@ class hash : public collection<BLITZDB_TYPE_HASH, detail::field> {
                         std::int64_t expire_at_ms = 0) {
         return mset({{field, value}}, flags, expire_at_ms);
     }
-    /** Any container of pairs. */
+    /** Sets several fields, given as any container of pairs. */
     template <typename Pairs = std::initializer_list<std::pair<std::string_view, std::string_view>>>
     result<outcome> mset(const Pairs &pairs, unsigned flags = 0, std::int64_t expire_at_ms = 0) {
         std::vector<blitzdb_element> elements;
@@ -444,7 +447,7 @@ class hash : public collection<BLITZDB_TYPE_HASH, detail::field> {
                            delta.size(), sum, &sum_size);
         return detail::given(done, std::string(sum, done.ok() ? sum_size : 0));
     }
-    /** Gives a blitzdb_field_result for each. */
+    /** Sets the expiry of fields, and returns a blitzdb_field_result for each. */
     result<std::vector<std::int32_t>> expire_at(const strings &fields, std::int64_t expire_at_ms,
                                                 unsigned flags = 0) {
         std::vector<std::int32_t> results(fields.size());
@@ -458,7 +461,7 @@ class hash : public collection<BLITZDB_TYPE_HASH, detail::field> {
     result<std::vector<std::int32_t>> persist(const strings &fields) {
         return expire_at(fields, 0);
     }
-    /** When each ends, as a Unix time; 0: never. */
+    /** Returns the expiry of each field as a Unix time, or 0 if it has none. */
     result<std::vector<std::optional<std::int64_t>>> expire_times(const strings &fields) const {
         return find<std::int64_t>(fields);
     }
@@ -482,7 +485,7 @@ class set : public collection<BLITZDB_TYPE_SET, std::string> {
     result<outcome> add_many(const strings &members) {
         return put(detail::elements_of(members), 0);
     }
-    /** At random. */
+    /** Removes and returns a random member. */
     result<std::string> pop() {
         return detail::first_of<std::string>(pop_many(1));
     }
@@ -494,7 +497,7 @@ class set : public collection<BLITZDB_TYPE_SET, std::string> {
     }
 };
 
-/** Its items are pairs of a member and its score. */
+/** A sorted set. Its items are pairs of a member and its score. */
 class sorted_set : public collection<BLITZDB_TYPE_SORTED_SET, detail::member> {
   public:
     using collection::collection;
@@ -510,7 +513,7 @@ class sorted_set : public collection<BLITZDB_TYPE_SORTED_SET, detail::member> {
     result<outcome> set(std::string_view member, double score, unsigned flags = 0) {
         return mset({{member, score}}, flags);
     }
-    /** Any container of pairs. */
+    /** Sets several scores, given as any container of pairs. */
     template <typename Pairs = std::initializer_list<std::pair<std::string_view, double>>>
     result<outcome> mset(const Pairs &pairs, unsigned flags = 0) {
         std::vector<blitzdb_element> elements;
@@ -524,7 +527,7 @@ class sorted_set : public collection<BLITZDB_TYPE_SORTED_SET, detail::member> {
             call(blitzdb_sorted_set_increment, member.data(), member.size(), delta, flags, &sum, nullptr);
         return detail::given(done, sum);
     }
-    /** How many stand before a member; with BLITZDB_RANGE_REVERSE, behind it. */
+    /** Returns the number of members before this one, or after it with BLITZDB_RANGE_REVERSE. */
     result<std::uint64_t> rank(std::string_view member, unsigned flags = 0) const {
         std::uint64_t before = 0;
         status done = call(blitzdb_sorted_set_rank, member.data(), member.size(), flags, &before, nullptr);
@@ -566,7 +569,7 @@ class list : public collection<BLITZDB_TYPE_LIST, std::string> {
     result<std::string> pop_front() {
         return detail::first_of<std::string>(take(range::ranks(0, 0)));
     }
-    /** Replaces what is from `start` to before `stop`. */
+    /** Replaces the elements from `start` up to, but not including, `stop`. */
     result<outcome> splice(std::int64_t start, std::int64_t stop, const strings &added) {
         return ask<outcome>(blitzdb_list_splice, start, stop, added.size(),
                             detail::elements_of(added).data());
@@ -575,7 +578,8 @@ class list : public collection<BLITZDB_TYPE_LIST, std::string> {
                                   blitzdb_list_end side = BLITZDB_LIST_HEAD) {
         return ask<outcome>(blitzdb_list_insert, side, pivot.data(), pivot.size(), item.data(), item.size());
     }
-    /** Removes equal elements: all, the first `count`, or below 0 the last. */
+    /** Removes elements that equal `item`: all, the first `count`, or the last ones if `count` is
+     * negative. */
     result<outcome> remove(std::string_view item, std::int64_t count = 0) {
         return ask<outcome>(blitzdb_list_remove, count, item.data(), item.size());
     }

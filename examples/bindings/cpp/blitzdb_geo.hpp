@@ -64,7 +64,7 @@ class geo : collection<BLITZDB_TYPE_SORTED_SET, std::string> {
     result<outcome> set(std::string_view name, point position, unsigned flags = 0) {
         return mset({{name, position}}, flags);
     }
-    /** Any container of pairs. */
+    /** Adds or moves several members, given as any container of pairs. */
     template <typename Pairs = std::initializer_list<std::pair<std::string_view, point>>>
     result<outcome> mset(const Pairs &pairs, unsigned flags = 0) {
         std::vector<blitzdb_geo_member> members;
@@ -84,7 +84,7 @@ class geo : collection<BLITZDB_TYPE_SORTED_SET, std::string> {
             found.push_back(std::isnan(one.longitude) ? std::nullopt : std::optional(one));
         return detail::given(done, std::move(found));
     }
-    /** In metres; NOT_FOUND if a member is absent. */
+    /** Returns the distance in metres, or NOT_FOUND if a member is absent. */
     result<double> distance(std::string_view first, std::string_view second) const {
         return ask<double>(blitzdb_geo_distance, first.data(), first.size(), second.data(), second.size());
     }

@@ -12,13 +12,13 @@
 
 #include "blitzdb.hpp"
 
-/** The member of a struct as a field of its name; see blitzdbpp::field::at(). */
+/** Describes a struct member as a field of the same name; see blitzdbpp::field::at(). */
 #define BLITZDBPP_MEMBER(type, member)                                                                       \
     blitzdbpp::field::at<decltype(type::member)>(#member, offsetof(type, member))
 
 namespace blitzdbpp {
 
-/** The bytes of a struct or an array, as a value or a vector. */
+/** Returns the bytes of a struct or an array, for use as a value or a vector. */
 template <typename T> std::string_view bytes_of(const T &object) noexcept {
     static_assert(std::is_trivially_copyable_v<T> && !std::is_pointer_v<T>);
     return {reinterpret_cast<const char *>(&object), sizeof object};
@@ -28,8 +28,8 @@ struct field : blitzdb_field {
     field(const char *called, blitzdb_field_kind as, std::uint32_t how = 0) noexcept
         : blitzdb_field{called, as, 0, 0, 0, how, 0, nullptr} {
     }
-    /** A place in a struct: a number, char[] as a word, float[] as a vector by cosine, double[2] as a point.
-     */
+    /** Describes a field at an offset in a struct. Its type selects the kind: a number, char[] for a word,
+     * float[] for a vector with the cosine metric, or double[2] for a point. */
     template <typename T> static field at(const char *called, std::uint32_t place) noexcept {
         field made(called, BLITZDB_FIELD_NUMBER);
         made.offset = place;
@@ -56,10 +56,10 @@ struct field : blitzdb_field {
     }
 };
 
-/** What a column holds. Only an integer above INT64_MAX is unsigned. */
+/** The value of a column. Only an integer above INT64_MAX is unsigned. */
 using datum = std::variant<std::monostate, std::int64_t, std::uint64_t, double, std::string>;
 
-/** What a field is compared with: any number, bytes, which are copied, or `{}` for an open end. */
+/** The operand of a filter: any number, bytes (which are copied), or `{}` for an open end. */
 class operand {
   public:
     operand() = default;
@@ -81,13 +81,13 @@ class operand {
     std::shared_ptr<const std::string> bytes_;
 };
 
-/** Which keys are meant; combined with `&&`, `||` and `!`. */
+/** A predicate on keys. Combine filters with `&&`, `||` and `!`. */
 class filter {
   public:
     static filter equal(const char *name, const operand &value) {
         return {BLITZDB_TEST_EQUAL, name, value};
     }
-    /** Both ends are in it, unless ::blitzdb_filter_flags say otherwise. */
+    /** Both bounds are inclusive, unless ::blitzdb_filter_flags exclude them. */
     static filter range(const char *name, const operand &min, const operand &max, std::uint32_t flags = 0) {
         return {BLITZDB_TEST_RANGE, name, min, max, flags};
     }
@@ -119,7 +119,7 @@ class filter {
         : filter_{test, flags, name, value.datum_, upper.datum_, nullptr, 0}, kept_{value.bytes_,
                                                                                     upper.bytes_} {
     }
-    /** A chain stays flat, because the library limits the depth. */
+    /** Joins filters, and flattens a chain of one operator, because the library limits the depth. */
     static filter join(blitzdb_test test, std::initializer_list<const filter *> sides) {
         filter made(test, nullptr);
         auto parts = std::make_shared<std::vector<blitzdb_filter>>();
@@ -138,10 +138,11 @@ class filter {
         return made;
     }
     blitzdb_filter filter_;
-    std::vector<std::shared_ptr<const void>> kept_; /**< all that it points to, its own parts first */
+    /** keeps alive what the filter points to, its own parts first */
+    std::vector<std::shared_ptr<const void>> kept_;
 };
 
-/** The fields of blitzdb_query, and words for those that need memory. */
+/** A blitzdb_query, with methods that set and own the members that need memory. */
 class query : public blitzdb_query {
   public:
     struct row {
@@ -180,14 +181,14 @@ class query : public blitzdb_query {
         wants_none_ = most == 0;
         return *this;
     }
-    /** The position must live until the call. */
+    /** Selects the `count` keys nearest to a position, which must live until the call. */
     query &nearest_to(const char *name, std::string_view position, std::uint64_t count) noexcept {
         near = {position.data(), position.size()};
         near_field = name;
         nearest = count;
         return *this;
     }
-    /** Answers as of one moment. */
+    /** Executes the query on a consistent read view. */
     result<std::vector<row>> execute(const keyspace &db) const {
         blitzdb_query whole = *this;
         whole.filter = where_ ? where_->get() : nullptr;
@@ -252,7 +253,7 @@ class query : public blitzdb_query {
 /** The name of query in 0.1.1. */
 using question = query;
 
-/** Declares and builds; `type` is BLITZDB_TYPE_HASH, or BLITZDB_TYPE_STRING for structs. */
+/** Creates and builds an index. `type` is BLITZDB_TYPE_HASH, or BLITZDB_TYPE_STRING for structs. */
 inline status create_index(const keyspace &db, const char *name, std::uint32_t type,
                            const std::vector<blitzdb_field> &fields,
                            std::initializer_list<std::string_view> prefixes = {}, std::uint32_t flags = 0,
@@ -270,9 +271,9 @@ inline status drop_index(const keyspace &db, const char *name) {
 }
 
 struct index_info {
-    std::map<std::string, std::uint32_t> fields; /**< the ::blitzdb_field_kind of each */
+    std::map<std::string, std::uint32_t> fields; /**< the ::blitzdb_field_kind of each field */
     std::uint64_t keys, entries, memory_bytes;
-    std::uint32_t percent; /**< that is built */
+    std::uint32_t percent; /**< the progress of the build */
 };
 
 inline result<std::map<std::string, index_info>> indexes(const keyspace &db) {

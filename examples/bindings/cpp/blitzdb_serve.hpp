@@ -1,7 +1,6 @@
 /**
  * @file
- * @brief A server for clients of Redis on an open database. Link libblitzdb-serve; docs/serve.md is the
- * manual.
+ * @brief Serves an open database to Redis clients. Link with libblitzdb-serve; docs/serve.md is the manual.
  */
 #ifndef BLITZDB_SERVE_HPP
 #define BLITZDB_SERVE_HPP
@@ -12,8 +11,8 @@
 
 namespace blitzdbpp {
 
-/** Runs until it goes out of scope, is stopped, or its database is closed. One thread at a time starts and
- * ends the servers of a database. */
+/** A server that runs until it goes out of scope, is stopped, or its database is closed. Only one thread at a
+ * time may start and stop the servers of a database. */
 class server {
   public:
     /** `settings` are lines of a configuration file, `flags` are ::blitzdb_serve_flags. */
@@ -25,14 +24,14 @@ class server {
         if (!done.ok())
             return done;
         auto shared = std::make_shared<running>(running(started, blitzdb_serve_stop));
-        auto end = [shared](running *) { shared->reset(); }; // of whichever comes first
+        auto end = [shared](running *) { shared->reset(); }; // run by whichever ends first
         db.servers_.emplace_back(shared.get(), end);
         return server({shared.get(), end});
     }
     server(server &&) = default;
     server &operator=(server &&) = default;
 
-    /** Of TCP; 0: there is none, or no server any more. */
+    /** Returns the TCP port, or 0 if there is none or the server has stopped. */
     int port() const noexcept {
         return running_ ? blitzdb_serve_port(running_->get()) : 0;
     }

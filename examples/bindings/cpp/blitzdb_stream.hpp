@@ -19,7 +19,7 @@ class stream : collection<BLITZDB_TYPE_STREAM, detail::field> {
     using entries = result<std::vector<entry>>;
     using collection::collection, collection::key, collection::size;
 
-    /** The outcome has the id. */
+    /** Appends an entry. The outcome contains its id. */
     result<blitzdb_stream_outcome>
     append(const std::vector<std::pair<std::string_view, std::string_view>> &fields,
            const blitzdb_stream_options &options = BLITZDB_STREAM_OPTIONS_INIT) {
@@ -28,7 +28,7 @@ class stream : collection<BLITZDB_TYPE_STREAM, detail::field> {
             elements.push_back({name.data(), name.size(), value.data(), value.size(), 0, 0});
         return ask<blitzdb_stream_outcome>(blitzdb_stream_add, elements.size(), elements.data(), &options);
     }
-    /** Both ends are in it. */
+    /** Returns a range of entries. Both bounds are inclusive. */
     entries slice(id min = {}, id max = {UINT64_MAX, UINT64_MAX}, std::uint64_t limit = UINT64_MAX,
                   unsigned flags = 0) const {
         const blitzdb_stream_span span{sizeof span, flags | BLITZDB_STREAM_UP_TO, 0, min, max, limit, 0};
@@ -47,7 +47,7 @@ class stream : collection<BLITZDB_TYPE_STREAM, detail::field> {
         const blitzdb_stream_group made{group.data(), group.size(), {}, -1, 0, 0, 0};
         return call(blitzdb_stream_create_group, &made, flags);
     }
-    /** Entries that are new to the group, which become pending. */
+    /** Returns the entries that are new to the group, and makes them pending. */
     entries read_group(std::string_view group, std::string_view consumer, std::uint64_t limit = UINT64_MAX,
                        unsigned flags = 0) {
         const blitzdb_stream_reader reader{group.data(), group.size(),
@@ -64,7 +64,7 @@ class stream : collection<BLITZDB_TYPE_STREAM, detail::field> {
     template <typename Call, typename... More>
     entries gather(std::uint64_t limit, Call function, More... more) const {
         std::vector<entry> found;
-        if (limit == 0) /* which to the library is all */
+        if (limit == 0) /* To the library, 0 would mean all. */
             return found;
         detail::gathered all(reader());
         const auto parts = all.as<detail::shown>(

@@ -39,17 +39,17 @@ int main() {
     if (auto step = db->begin_transaction({"from", "to"})) {
         const int amount = 30, left = std::stoi(std::string(*step->get(0))) - amount;
         if (step->set(0, std::to_string(left)).ok() && step->set(1, std::to_string(amount)).ok())
-            status = step->commit(); // without it nothing would change
+            status = step->commit(); // without this, nothing changes
     }
     std::cout << *db->get("from") << " " << *db->get("to") << "\n";
 
-    // A key as a collection.
+    // Use a key as a collection.
     blitzdbpp::sorted_set board(*db, "board");
     if (board.mset({{"ann", 10}, {"bob", 30}, {"eve", 20}}))
         for (const auto &[name, score] : board.items(blitzdbpp::range::scores(15, 99).reversed()))
             std::cout << name << " " << score << "\n";
 
-    // Keys by what they hold.
+    // Find keys by their contents.
     struct item {
         int stock;
     };

@@ -102,7 +102,7 @@ static void steps_and_their_ends(keyspace db) {
     EXPECT_STATUS(list(*changes, "l").pop_back().status(), BLITZDB_INVALID);
     EXPECT(*row.size() == 4 && changes->commit().ok() && *row.size() == 8);
 
-    fill(*db.begin_transaction({"h", "s", "z", "l"})); /* dropped */
+    fill(*db.begin_transaction({"h", "s", "z", "l"})); /* never committed */
     auto step = db.begin_transaction({"l"});
     list staged(*step, "l");
     EXPECT(*staged.pop_back() == "d" && step->commit().ok() && *row.size() == 7);

@@ -27,12 +27,12 @@ local pack, key_pack, value_pack = on_keys.pack, on_keys.key_pack, on_keys.value
 
 local OK, BUFFER_TOO_SMALL = 0, -3
 local SCAN_KEYS_ONLY, SCAN_STRINGS_ONLY = 1, 2
-local KEYSPACES = 16 -- by default
+local KEYSPACES = 16 -- the default number
 local SCAN_BYTES = 65536
 
-local NAME = "libblitzdb.so.0.1" -- of every version
+local NAME = "libblitzdb.so.0.1" -- the same in every version
 
-local blitzdb = { VERSION = "0.1.2" } -- of the library that this is made for; later ones have all of it, too
+local blitzdb = { VERSION = "0.1.2" } -- the oldest library that has everything this binding uses
 
 -- Numbers for names.
 local EVICTIONS = {
@@ -110,7 +110,7 @@ Database.enter = enter
 
 local FLAGS = { must_exist = 1, must_create = 2, no_log = 4 }
 
--- os.exit() ends the program without a look at what is still open, wherever it is called.
+-- os.exit() would end the program without closing the open databases, so it is wrapped.
 local open_cores = setmetatable({}, { __mode = "k" })
 local exit = os.exit
 function os.exit(...)
@@ -172,7 +172,7 @@ function Database:closed()
   return self.core.pointer == nil
 end
 
--- Many keys. blitzdb/keys.lua has the other calls on keys; these two are atomic here, because they are batches.
+-- These two calls on many keys are atomic, because they use a batch. blitzdb/keys.lua has the other calls on keys.
 
 local function packed_batch(self, add)
   local lib, handle = enter(self)
@@ -266,7 +266,7 @@ end
 -- Calls fill(batch), then applies what it added, or nothing. An error of fill() drops all of it.
 function Database:batch(fill, durability)
   local lib, handle, core = enter(self)
-  local chosen = number_of(DURABILITIES, durability, "durability") -- before there is anything to give back
+  local chosen = number_of(DURABILITIES, durability, "durability") -- checked before anything is acquired
   local out = ffi.new("blitzdb_batch *[1]")
   check(lib, lib.blitzdb_batch_create(handle, out))
   local batch = setmetatable({ lib = lib, core = core, number = self.number, pointer = out[0], count = 0 }, Batch)
@@ -374,9 +374,9 @@ end
 
 -- Walking over the keys.
 
--- `for key, value, expire_at_ms in db:scan("user:*")`. Keys there throughout are seen, and may be seen twice; the
--- database may be changed meanwhile. A walk that is given up costs nothing. Options: keys_only, without which
--- collections are left out.
+-- Iterates: `for key, value, expire_at_ms in db:scan("user:*")`. The database may change meanwhile. Keys that exist
+-- throughout are returned, possibly twice. An abandoned iteration costs nothing. Collections are skipped unless the
+-- option keys_only is set.
 function Database:scan(pattern, options)
   local chosen = ffi.new("blitzdb_scan_options")
   chosen.struct_size = ffi.sizeof(chosen)
@@ -427,7 +427,7 @@ end
 
 -- The database as a whole.
 
--- Another set of keys of the same database, 0 to 15 unless it was opened with `keyspaces`.
+-- Returns another keyspace of the database: 0 to 15, unless it was opened with `keyspaces`.
 function Database:keyspace(number)
   local lib, handle, core = enter(self)
   local out = ffi.new("blitzdb *[1]")

@@ -33,7 +33,7 @@ db:transaction({ "from", "to" }, function(step)
 end)
 print(db:get("from"), db:get("to"))
 
--- A key as a collection.
+-- Use a key as a collection.
 local user, jobs, board = db:as_hash("user:3"), db:as_list("jobs"), db:as_sorted_set("board")
 user:set("name", "eve")
 jobs:push_many { "shuffle", "deal" }
@@ -41,7 +41,7 @@ board:mset { ann = 10, bob = 30, eve = 20 }
 print(user:get("name"), jobs:pop("head"))
 for name, score in board:pairs { score = { 15, math.huge }, reverse = true } do print(name, score) end
 
--- Keys by what they hold.
+-- Find keys by their contents.
 db:create_index("users", { name = "word", age = "number" }, { prefixes = { "user:" } })
 user:set("age", "31")
 local adults = db:query("users", { where = { field = "age", min = 18 }, columns = { "name" } })

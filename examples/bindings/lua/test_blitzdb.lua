@@ -20,7 +20,7 @@ local function raises(name, call, ...)
   return problem
 end
 
--- The arguments as one text, with lists in braces.
+-- Formats the arguments as one text, with lists in braces.
 local function text(...)
   local words = {}
   for i = 1, select("#", ...) do
@@ -460,7 +460,7 @@ local function run_program(path, ends)
   return os.execute(("%s %s 2>%s.err"):format(arg[-1], name, path)) / 256
 end
 
--- However a program ends, and wherever: LuaJIT collects everything at once after an error.
+-- The database is closed however and wherever a program ends. After an error, LuaJIT collects everything at once.
 function tests.the_end_of_the_program_closes()
   for name, program in pairs {
     left = { "", 0 },

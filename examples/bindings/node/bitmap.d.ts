@@ -17,7 +17,7 @@ export interface BitRange {
 export interface BitField {
   /** Signed 'i1' to 'i64', or unsigned 'u1' to 'u63'. */
   type: `${'i' | 'u'}${number}`;
-  /** In bits. */
+  /** The position in bits. */
   offset: Integer;
   /** The result is the previous value. */
   set?: Integer;

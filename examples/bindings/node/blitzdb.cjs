@@ -17,7 +17,7 @@ const OK = 0;
 const NOT_FOUND = -1;
 const BUFFER_TOO_SMALL = -3;
 const INVALID = -4;
-const KEYSPACES = 16; // by default
+const KEYSPACES = 16; // the default number
 const SCAN_BYTES = 65536;
 const [SCAN_KEYS_ONLY, SCAN_STRINGS_ONLY] = [1, 2];
 const HEAD_BYTES = 16; // of an entry that a scan found: key size, value size, expiry
@@ -27,7 +27,7 @@ const EVICTIONS = {
   'allkeys-lfu': 6, 'volatile-lfu': 7,
 };
 const FLAGS = { mustExist: 1, mustCreate: 2, noLog: 4 };
-/** A worker may be ended anywhere, by terminate(), and runs nothing any more: the library closes the database then. */
+/** terminate() can end a worker at any point without running more of its code, so the library closes the database. */
 const WITH_THREAD = isMainThread ? 0 : 16;
 
 const EMPTY = Buffer.alloc(0);
@@ -46,7 +46,7 @@ class Core {
     this.held = undefined;
     this.pending = 0; // calls in other threads
     this.batches = 0; // being filled
-    this.stops = new Set(); // of its servers
+    this.stops = new Set(); // each stops a server
     this.waits = new WaitQueue(this);
     this.makeRoom(SMALL);
     openCores.add(this);
@@ -79,7 +79,7 @@ class Core {
     if (status !== OK) throw this.library.error(status);
   }
 
-  /** Closes at the end of the program, which may have come in the middle of anything. */
+  /** Closes the database at the end of the program, which may have interrupted any operation. */
   end() {
     for (; this.held !== undefined; this.held = this.held.outer) this.held.abandon();
     this.batches = 0;
@@ -115,7 +115,7 @@ process.on('exit', () => {
     try {
       core.end();
     } catch (error) {
-      failure ??= error; // the others are closed all the same
+      failure ??= error; // the others are still closed
     }
   }
   if (failure !== undefined) throw failure;
@@ -154,7 +154,7 @@ class Database extends Queries {
     this.#handle = handle;
     this.#number = number;
     this.#scope = scope;
-    this.#owner = owner; // when the last handle is gone, so is this, and the database is closed
+    this.#owner = owner; // collected with the last handle, which closes the database
     const enter = () => this.#enter() && handle;
     const alone = (key, run) => this.transaction([key], run);
     Object.defineProperty(this, PLACE, { value: { core, number, enter, alone, canWait: scope === undefined } });
@@ -184,7 +184,7 @@ class Database extends Queries {
     throw errorOf(this, status);
   }
 
-  // Keys has the other calls on keys. These two are atomic here, because they are batches.
+  // These two calls are atomic, because they use a batch. The class Keys has the other calls on keys.
 
   mset(entries, options) {
     const pairs = pairsOf(entries);
@@ -424,7 +424,7 @@ class Database extends Queries {
     const core = this.#core;
     return new Promise((resolve, reject) => {
       call.async(this.#handle, ...parameters, (problem, status) => {
-        this.#core.pending--; // the handle is not collected before
+        this.#core.pending--; // keeps the handle alive until now
         if (problem) reject(problem);
         else if (status !== OK) reject(core.library.error(status, detail));
         else resolve();
@@ -459,7 +459,7 @@ function* entriesOf(bytes) {
   }
 }
 
-/** The place of a batch or transaction, whose handle `ask` writes to `pointer`. */
+/** Returns the PLACE of a batch or transaction. `ask` writes its handle to `pointer`. */
 function placeOf(step, core, number, ask) {
   const enter = () => {
     if (step.handle === null) refuseClosed(step.what);

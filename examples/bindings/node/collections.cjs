@@ -1,7 +1,7 @@
 'use strict';
 /**
- * Hashes, sets, sorted sets and lists; collections.d.ts says what each method does. The library never calls JavaScript:
- * it packs what it shows, and that is read when the call is over.
+ * Hashes, sets, sorted sets and lists; collections.d.ts says what each method does. The library never calls JavaScript.
+ * It packs its results into a buffer, which is read after the call.
  */
 
 const { BlitzError, LAYOUTS, Structure, address, exact, inRange, structures } = require('./library.cjs');
@@ -12,7 +12,7 @@ const ABSENT = 0xffffffff; // the size of an element that is not there
 const KEEP_EXPIRY = 16;
 const EXPIRE_FROM_NOW = 16;
 const DECIMAL_BYTES = 5120; // BLITZDB_DECIMAL_SIZE_MAX
-const WALK_STEP = 256; // elements
+const WALK_STEP = 256; // elements for each step of an iteration
 
 const TYPES = { string: 1, hash: 2, set: 3, sorted_set: 4, list: 5, stream: 6 };
 const ONLY = { new: 1, existing: 2, greater: 4, less: 8 };
@@ -21,23 +21,24 @@ const RANGE_FLAGS = { reverse: 1, withoutMin: 2, withoutMax: 4 };
 const ENDS = { head: 0, tail: 1 };
 const COMBINATIONS = { union: 0, intersection: 1, difference: 2 };
 const AGGREGATES = { sum: 0, min: 1, max: 2, count: 3 };
-const FIELD_RESULTS = ['absent', 'no-expiry', 'refused', 'changed', 'removed']; // from -2
+const FIELD_RESULTS = ['absent', 'no-expiry', 'refused', 'changed', 'removed']; // for the numbers from -2 on
 const RANGE_OPTIONS = [...Object.keys(RANGE_KINDS), ...Object.keys(RANGE_FLAGS), 'offset', 'limit'];
 
 /**
- * A database, transaction or batch has its place under this name: its `core`, the `number` of its keyspace, `enter()`,
- * which gives the handle if it may be used, and `alone(key, run)`, which runs calls on a key as one step.
+ * The property under which a database, transaction or batch describes itself. It has the `core`, the `number` of the
+ * keyspace, `enter()`, which returns the handle if it may be used, and `alone(key, run)`, which makes several calls on
+ * a key atomic together.
  */
 const PLACE = Symbol('place');
 
-// Arguments.
+// These functions convert arguments.
 
 function sized(data) {
   const bytes = toBytes(data);
   return [bytes, bytes.length];
 }
 
-/** Two fields of a structure: bytes and their number. */
+/** Returns two members of a structure: a pointer to bytes, and their size. */
 function slice(data, name = 'data') {
   const bytes = toBytes(data);
   return { [name]: bytes, [name === 'data' ? 'size' : `${name}_size`]: bytes.length };
@@ -50,7 +51,7 @@ function names(items, call) {
   return elements(Array.from(items, (item) => slice(item)));
 }
 
-/** An index, which may be infinite as of an Array. */
+/** Converts an index, which may be infinite as for an Array. */
 function position(index) {
   return inRange('index', Math.max(Number.MIN_SAFE_INTEGER, Math.min(index, Number.MAX_SAFE_INTEGER)), 63n);
 }
@@ -70,7 +71,7 @@ const RANGE_ENDS = {
   bytes: (min = null, max = null) => ({ ...(min !== null && slice(min, 'min')), ...(max !== null && slice(max, 'max')) }),
 };
 
-/** A blitzdb_range. Its limit of 0 means all, so none are what is behind the greatest offset. */
+/** Returns a blitzdb_range. Its limit of 0 would mean all, so an empty range uses the greatest offset. */
 function rangeOf(options = {}) {
   checkOptions(options, RANGE_OPTIONS);
   const [kind, second] = Object.keys(RANGE_KINDS).filter((name) => options[name] !== undefined);
@@ -85,7 +86,8 @@ function rangeOf(options = {}) {
   }]);
 }
 
-// Calls. The handle is asked for last: converting an argument may run anything, also close().
+// These functions call the library. They fetch the handle last, because converting an argument may run any code, even
+// close().
 
 const outcome = new Structure('blitzdb_outcome');
 const packed = new Structure('blitzdb_packed_elements');
@@ -101,7 +103,7 @@ function wake(self, key) {
   self[PLACE].core.waits.wake(key);
 }
 
-/** False for one of the answers; any other failure is thrown. */
+/** Returns false for a status in `answers`, and throws for any other failure. */
 function isOk(self, status, ...answers) {
   if (status !== OK && !answers.includes(status)) throw errorOf(self, status);
   return status === OK;
@@ -113,7 +115,7 @@ function call(self, name, ...more) {
   return self[PLACE].core.library[name](self[PLACE].enter(), ...key, ...more);
 }
 
-/** The number that a call gives in its last argument. */
+/** Makes a call, and returns the number that it writes to its last argument. */
 function ask(self, Kind, name, ...more) {
   const result = new Kind(1);
   isOk(self, call(self, name, ...more, result));
@@ -121,7 +123,7 @@ function ask(self, Kind, name, ...more) {
 }
 
 function write(self, name, ...more) {
-  outcome.bytes.fill(0); // a batch leaves it alone
+  outcome.bytes.fill(0); // a batch does not write it
   isOk(self, call(self, name, ...more, outcome.bytes));
   return outcome.toObject();
 }
@@ -164,7 +166,7 @@ function enterToRead(self) {
   return handle;
 }
 
-/** The status of a call and the elements that it shows; `before` ends with the function that packs them. */
+/** Returns the status of a call and the elements that it packed. `before` ends with the packing function. */
 function shownBy(self, name, before, behind = []) {
   const { core } = self[PLACE];
   const handle = enterToRead(self);
@@ -174,7 +176,7 @@ function shownBy(self, name, before, behind = []) {
   return [status || packed.get('status'), unpack(core.take(BigInt(packed.get('data')), packed.get('size')))];
 }
 
-/** Those of a collection; the arguments stand before and behind the callback. */
+/** Returns the elements of a call on a collection, whose arguments come `before` and `behind` the callback. */
 function gather(self, name, before, behind = [null]) {
   const { packElement, packStreamEntry } = self[PLACE].core.library;
   const isStream = typeOf(self) === TYPES.stream;
@@ -197,7 +199,7 @@ function* walk(self) {
   while (cursor[0] !== 0n);
 }
 
-/** The key of a collection of the same keyspace, or the key itself. */
+/** Returns the key of `other`, which is a key or a collection of the same keyspace. */
 function keyOf(self, other) {
   if (!(other instanceof Keyed)) return other;
   if (other[PLACE].core !== self[PLACE].core || other[PLACE].number !== self[PLACE].number)
@@ -210,7 +212,7 @@ function keysOf(self, others) {
   return structures('blitzdb_key', others.map((one) => ({ ...slice(keyOf(self, one)), keyspace: self[PLACE].number })));
 }
 
-/** The arguments of blitzdb_combine(); the target stands behind the sources. */
+/** Returns the arguments of blitzdb_combine(). The target follows the sources in their array. */
 function combination(self, kind, sources, options, isStored) {
   checkOptions(options, ['weights', 'aggregate']);
   const [count, keys] = [sources.length, keysOf(self, [...sources, self])];
@@ -232,7 +234,7 @@ function expireFields(self, fields, timeMs, flags) {
   return Array.from(results, (result) => FIELD_RESULTS[result + 2]);
 }
 
-/** A key and where it is. Each kind has its TYPE. */
+/** A key and its location. Each subclass has its TYPE. */
 class Keyed {
   constructor(holder, key) {
     this.key = Buffer.from(toBytes(key));
@@ -248,7 +250,7 @@ class Counted extends Keyed {
   }
 }
 
-/** Each kind says what `item` an element becomes, and how `all` are visited. */
+/** Each subclass defines `item`, which converts an element, and `all`, which iterates over the elements. */
 class Collection extends Counted {
   static item = (one) => one.data;
   static all = walk;
@@ -260,7 +262,7 @@ class Collection extends Counted {
   }
 
   clear() {
-    if (this[PLACE].isBatch || this.size > 0) this.#holder.delete(this.key); // the size refuses another type
+    if (this[PLACE].isBatch || this.size > 0) this.#holder.delete(this.key); // reading the size refuses another type
   }
 
   sample(count) {
@@ -421,7 +423,7 @@ class MemberSet extends withSetOperations(Named) {
 class SortedSet extends withSetOperations(Mapping) {
   static TYPE = TYPES.sorted_set;
   static item = (one) => [one.data, one.score];
-  static all = range; // a walk has no order
+  static all = range; // the cursor iteration is unordered
 
   mset(entries, options = {}) {
     const rows = pairsOf(entries).map(([member, score]) => ({ ...slice(member), score }));
@@ -468,7 +470,7 @@ class SortedSet extends withSetOperations(Mapping) {
 
 class List extends Collection {
   static TYPE = TYPES.list;
-  static all = range; // a walk goes by indexes, which shift
+  static all = range; // a cursor is an index, and indexes shift
 
   get length() {
     return this.size;
@@ -563,7 +565,7 @@ class List extends Collection {
   }
 }
 
-/** What the modules of the other types are made of. */
+/** The helpers that the modules of the other types use. */
 const parts = {
   Counted, Keyed, Named, PLACE, TYPES, ask, call, conditions, elements, isOk, keysOf, names, position, replace, show, shownBy,
   sized, slice, write,
@@ -573,7 +575,7 @@ const { Bitmap } = require('./bitmap.cjs')(parts);
 const { HyperLogLog } = require('./hyperloglog.cjs')(parts);
 const { Geo } = require('./geo.cjs')(parts);
 
-/** What has a PLACE. */
+/** The base of the classes that have a PLACE. */
 class Holder {
   asHash(key) {
     return new Hash(this, key);

@@ -1,4 +1,4 @@
-/** Hashes, sets, sorted sets and lists. The Buffers that one call gives are parts of one copy. */
+/** Hashes, sets, sorted sets and lists. The Buffers that one call returns are slices of one copy. */
 
 import type { Bitmap } from './bitmap';
 import type { Geo } from './geo';
@@ -7,16 +7,16 @@ import type { Bytes, Integer } from './index';
 
 export type KeyType = 'string' | 'hash' | 'set' | 'zset' | 'list' | 'stream';
 export type End = 'head' | 'tail';
-/** What became of a field whose expiry was to change; 'removed': the time is past. */
+/** The result of changing the expiry of one field. 'removed' means that the time is in the past. */
 export type FieldResult = 'absent' | 'no-expiry' | 'refused' | 'changed' | 'removed';
-/** What a write did to the elements, and how many there are now. */
+/** What a write changed, and the number of elements afterwards. */
 export type Outcome = Record<'added' | 'updated' | 'removed' | 'length', number>;
 export type Entries<Value> = Iterable<readonly [Bytes, Value]> | Record<string, Value>;
 /** One or more collections of the same keyspace, or their keys. */
 export type Sources<Kind> = Kind | Bytes | readonly (Kind | Bytes)[];
 type Combination = 'union' | 'intersection' | 'difference';
 
-/** When an element, a score or an expiry is written. */
+/** Conditions for writing an element, a score or an expiry. */
 export interface Only<Condition = 'new' | 'existing' | 'greater' | 'less'> {
   only?: Condition | readonly Condition[];
 }
@@ -27,39 +27,39 @@ export interface FieldOptions extends Only<'new' | 'existing'> {
 }
 
 export interface RankRange {
-  /** The first and the last, which is in it; -1 is the last of all. */
+  /** The first and the last rank, both inclusive. -1 is the last element. */
   rank?: readonly [number, number?];
-  /** From the last to the first; ranks count from there as well. */
+  /** Runs from the last element to the first, and counts ranks from the end. */
   reverse?: boolean;
   offset?: number;
   limit?: number;
 }
 
-/** At most one of rank, score and bytes; null is no end. */
+/** Give at most one of rank, score and bytes. null leaves an end open. */
 export interface Range extends RankRange {
   score?: readonly [number | null, (number | null)?];
-  /** Of members whose names are in order. */
+  /** Selects by member, for members that ascend with their ranks. */
   bytes?: readonly [Bytes | null, (Bytes | null)?];
   withoutMin?: boolean;
   withoutMax?: boolean;
 }
 
 export interface Scoring {
-  /** One for each that is combined; the scores of a set are 1. */
+  /** One weight for each source. Members of a set have the score 1. */
   weights?: readonly number[];
   aggregate?: 'sum' | 'min' | 'max' | 'count';
 }
 
-/** A key and where it is; nothing of its contents is kept here. It may be changed while it is iterated. */
+/** A key and its location. None of its contents are cached, and it may change during an iteration. */
 declare class Collection<Key, Value, Item> implements Iterable<Item> {
   protected constructor();
   readonly key: Buffer;
   readonly size: number;
   /** Deletes the key. */
   clear(): void;
-  /** So many different ones at random, or all; below 0: so many, which may repeat. */
+  /** Returns up to `count` distinct random elements. A negative count returns that many, which may repeat. */
   sample(count: number): Item[];
-  /** All of it, of one moment. */
+  /** Reads the whole collection atomically. */
   toArray(): Item[];
   [Symbol.iterator](): Generator<Item, void, undefined>;
   entries(): Generator<[Key, Value], void, undefined>;
@@ -73,80 +73,80 @@ declare class Named<Value, Item> extends Collection<Buffer, Value, Item> {
   hasMany(names: Iterable<Bytes>): boolean[];
   /** False if there was none. */
   delete(name: Bytes): boolean;
-  /** Gives how many of them were there. */
+  /** Deletes several elements, and returns how many of them existed. */
   deleteMany(names: Iterable<Bytes>): number;
 }
 
 declare class Mapping<In, Out, Options> extends Named<Out, [Buffer, Out]> {
   get(name: Bytes): Out | undefined;
   mget(names: Iterable<Bytes>): (Out | undefined)[];
-  /** False if `only` did not hold, a score is the same as before, or the expiry is past. */
+  /** Returns false if `only` did not hold, a score is unchanged, or the expiry is in the past. */
   set(name: Bytes, value: In, options?: Options): boolean;
-  /** Sets each for which `only` holds. */
+  /** Sets each entry for which `only` holds. */
   mset(entries: Entries<In>, options?: Options): Outcome;
 }
 
-/** Fields with values, much like a Map. */
+/** A map from fields to values, much like a Map. */
 export class Hash extends Mapping<Bytes, Buffer, FieldOptions> {
   getString(field: Bytes): string | undefined;
-  /** Adds to a decimal integer, and gives the sum; an absent field counts as 0. */
+  /** Adds to a decimal integer, and returns the sum. An absent field counts as 0. */
   increment(field: Bytes, delta?: Integer): Integer;
   incrementDouble(field: Bytes, delta: number): number;
   /** Adds with the precision and formatting of Redis's HINCRBYFLOAT, and returns the sum as text. */
   incrementDecimal(field: Bytes, delta: Integer | string): string;
-  /** `only` is about the expiry that each has. */
+  /** Makes fields expire after some milliseconds. `only` is a condition on the current expiry of each. */
   expire(fields: Iterable<Bytes>, ttlMs: Integer, options?: Only): FieldResult[];
-  /** 0 without `only`: never. */
+  /** Works like expire(), with a Unix time. 0 without `only` removes the expiry. */
   expireAt(fields: Iterable<Bytes>, expireAtMs: Integer, options?: Only): FieldResult[];
   persist(fields: Iterable<Bytes>): FieldResult[];
-  /** When each ends, as a Unix time; 0: never; undefined: there is no such field. */
+  /** Returns the expiry of each field as a Unix time: 0 if it has none, and undefined if the field is absent. */
   expireTimes(fields: Iterable<Bytes>): (number | undefined)[];
 }
 
-/** Different members, much like a Set. */
+/** A set of distinct members, much like a Set. */
 export class MemberSet extends Named<Buffer, Buffer> {
-  /** False if it was there. */
+  /** Adds a member. Returns false if it already existed. */
   add(member: Bytes): boolean;
-  /** Gives how many of them are new. */
+  /** Adds members, and returns how many of them are new. */
   addMany(members: Iterable<Bytes>): number;
-  /** At random. */
+  /** Removes and returns a random member. */
   pop(): Buffer | undefined;
   popMany(count: number): Buffer[];
-  /** False if the member is not here. */
+  /** Moves a member to another set. Returns false if this set does not contain it. */
   move(to: MemberSet | Bytes, member: Bytes): boolean;
   union(others: Sources<MemberSet>): Buffer[];
   intersection(others: Sources<MemberSet>): Buffer[];
   difference(others: Sources<MemberSet>): Buffer[];
-  /** Becomes a combination of the sources, and gives its size. */
+  /** Stores a combination of the sources here, and returns its size. */
   store(kind: Combination, sources: Sources<MemberSet>): number;
 }
 
-/** Members and their scores, much like a Map in the order of these. */
+/** A map from members to scores, much like a Map that is ordered by score. */
 export class SortedSet extends Mapping<number, number, Only> {
-  /** Gives the sum; undefined if `only` did not hold. An absent member counts as 0. */
+  /** Returns the sum, or undefined if `only` did not hold. An absent member counts as 0. */
   increment(member: Bytes, delta?: number, options?: Only): number | undefined;
-  /** How many stand before a member, or behind it. */
+  /** Returns the number of members before this one, or after it with `reverse`. */
   rank(member: Bytes, options?: { reverse?: boolean }): number | undefined;
   range(which?: Range): [Buffer, number][];
   count(which?: Range): number;
-  /** Removes a range, and gives it. */
+  /** Removes a range, and returns its members. */
   take(which: Range): [Buffer, number][];
-  /** Removes a range, and gives its size. */
+  /** Removes a range, and returns its size. */
   deleteRange(which: Range): number;
   popMin(count?: number): [Buffer, number][];
   popMax(count?: number): [Buffer, number][];
   union(others: Sources<SortedSet | MemberSet>, options?: Scoring): [Buffer, number][];
   intersection(others: Sources<SortedSet | MemberSet>, options?: Scoring): [Buffer, number][];
   difference(others: Sources<SortedSet | MemberSet>): [Buffer, number][];
-  /** Becomes a combination of the sources, and gives its size. */
+  /** Stores a combination of the sources here, and returns its size. */
   store(kind: Combination, sources: Sources<SortedSet | MemberSet>, options?: Scoring): number;
 }
 
-/** Elements in a row; what has the name of a method of Array does the same. */
+/** A list of elements. A method with the name of an Array method works like that method. */
 export class List extends Collection<number, Buffer, Buffer> {
   readonly length: number;
   at(index: number): Buffer | undefined;
-  /** False if there is no such index. */
+  /** Replaces an element. Returns false if there is no such index. */
   set(index: number, item: Bytes): boolean;
   range(which?: RankRange): Buffer[];
   slice(start?: number, end?: number): Buffer[];
@@ -154,22 +154,23 @@ export class List extends Collection<number, Buffer, Buffer> {
   includes(item: Bytes): boolean;
   push(...items: Bytes[]): number;
   unshift(...items: Bytes[]): number;
-  /** One after the other, by default at the tail; only 'existing': not to an absent key. Gives the length. */
+  /** Adds the items in order, by default at the tail, and returns the length. With only: 'existing', an absent key is
+   * not created. */
   pushMany(items: Iterable<Bytes>, end?: End, options?: Only<'existing'>): number;
   pop(): Buffer | undefined;
   shift(): Buffer | undefined;
-  /** One after the other, by default from the tail. */
+  /** Removes and returns up to `count` elements, by default from the tail. */
   popMany(count: number, end?: End): Buffer[];
-  /** Gives the length. */
+  /** Inserts items before an index, and returns the length. */
   insert(index: number, ...items: Bytes[]): number;
-  /** Beside the first that is equal to the pivot, by default towards the head; false if there is none. */
+  /** Inserts next to the first element that equals the pivot, by default before it. Returns false if there is none. */
   insertBeside(pivot: Bytes, item: Bytes, side?: End): boolean;
   splice(start: number, count?: number, ...items: Bytes[]): Buffer[];
-  /** Removes equal elements and gives their number: all, the first `count`, or below 0 the last. */
+  /** Removes equal elements and returns their number: all, the first `count`, or the last ones if it is negative. */
   remove(item: Bytes, count?: number): number;
-  /** Removes all but these two and what is between them. */
+  /** Keeps only the elements from `first` to `last`, inclusive. */
   trim(first: number, last: number): void;
-  /** Moves an element, by default from the head to the tail of that list, and gives it. */
+  /** Moves an element, by default from this head to the tail of `to`, and returns it. */
   move(to: List | Bytes, end?: End, toEnd?: End): Buffer | undefined;
 }
 
@@ -177,22 +178,24 @@ export class List extends Collection<number, Buffer, Buffer> {
 export type StreamEntry = [id: string, fields: [Buffer, Buffer][]];
 export type Trimming = { maxLength?: number; minId?: string };
 
-/** A group that is not there throws 'NOT_FOUND'. */
+/** A stream. A missing group throws 'NOT_FOUND'. */
 export class Stream {
   private constructor();
   readonly key: Buffer;
   readonly size: number;
-  /** Adds an entry, then trims; gives its id. One that is not greater than the last throws 'CONDITION_FAILED'. */
+  /** Adds an entry, then trims, and returns the id. An id that is not greater than the last throws
+   * 'CONDITION_FAILED'. */
   append(fields: Iterable<readonly [Bytes, Bytes]> | Record<string, Bytes>, options?: Trimming & { id?: string }): string;
-  /** Both ends are in it. */
+  /** Returns a range of entries. Both bounds are inclusive. */
   range(options?: { min?: string; max?: string; reverse?: boolean; limit?: number }): StreamEntry[];
-  /** Removes the oldest entries, and gives their number. */
+  /** Removes the oldest entries, and returns their number. */
   trim(options: Trimming): number;
-  /** Makes the stream too; false if the group is there. With atEnd, only entries to come are new to it. */
+  /** Creates a group, and the stream if needed. Returns false if the group exists. With atEnd, the group reads only
+   * future entries. */
   createGroup(group: Bytes, options?: { atEnd?: boolean }): boolean;
-  /** Entries that are new to the group, which become pending; with again, those that the consumer has pending. */
+  /** Returns the group's new entries and makes them pending. With `again`, returns the consumer's pending entries. */
   readGroup(group: Bytes, consumer: Bytes, options?: { limit?: number; again?: boolean }): StreamEntry[];
-  /** Gives how many of them were pending. */
+  /** Acknowledges entries, and returns how many of them were pending. */
   acknowledge(group: Bytes, ids: Iterable<string>): number;
 }
 
@@ -202,12 +205,12 @@ type Write =
   | 'trim' | 'append' | 'createGroup' | 'acknowledge' | 'incrementDecimal' | 'setRange' | 'copy' | 'rename' | 'store'
   | 'fields' | 'merge' | 'sortInto' | 'restore';
 
-/** A collection in a batch: writes that read nothing, without their results. */
+/** A collection in a batch. It has only the writes that read nothing, and they return no results. */
 export type Batched<Kind> = {
   [Name in keyof Kind & Write]: Kind[Name] extends (...given: infer Given) => unknown ? (...given: Given) => void : never;
 };
 
-/** Gives a key as a collection: an empty one if it is absent. Another type throws 'WRONG_TYPE' when it is used. */
+/** Returns keys as collections. An absent key is an empty one, and another type throws 'WRONG_TYPE' when it is used. */
 export interface Holder {
   asHash(key: Bytes): Hash;
   asSet(key: Bytes): MemberSet;
@@ -220,4 +223,4 @@ export interface Holder {
   typeOf(key: Bytes): KeyType | undefined;
 }
 
-export {}; // only what says so is exported
+export {}; // exports only what is marked as exported

@@ -33,14 +33,14 @@ db.transaction(['from', 'to'], (step) => {
 });
 console.log(db.getString('from'), db.getString('to'));
 
-// A key as something like a Map, a Set or an Array.
+// Use a key like a Map, a Set or an Array.
 const [user, jobs, board] = [db.asHash('user:3'), db.asList('jobs'), db.asSortedSet('board')];
 user.set('name', 'eve');
 jobs.push('shuffle', 'deal');
 board.mset({ ann: 10, bob: 30, eve: 20 });
 console.log(`${[...user]} ${jobs.shift()} ${board.range({ score: [15, Infinity], reverse: true })}`);
 
-// Keys by what they hold.
+// Find keys by their contents.
 db.createIndex('users', { name: 'word', age: 'number' }, { prefixes: ['user:'] });
 user.set('age', '31');
 console.log(`${db.query('users', { where: { field: 'age', min: 18 }, columns: ['name'] })}`);
@@ -56,5 +56,5 @@ console.log(active.count(), visitors.count(), `${towns.search([7.4, 47], { radiu
 // Waits for a job while the event loop runs.
 console.log(`${await db.waitPop(['urgent', 'jobs'], { timeoutMs: 5000 })}`);
 
-await db.snapshot(); // waits for the disk, so it gives a promise
+await db.snapshot(); // waits for the disk, so it returns a promise
 db.close();

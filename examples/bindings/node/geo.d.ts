@@ -3,12 +3,12 @@
 import type { Entries, Only, Outcome } from './collections';
 import type { Bytes } from './index';
 
-/** In degrees. It is stored to about 0.6 metres. */
+/** A position in degrees. It is stored to about 0.6 metres. */
 export type Point = readonly [longitude: number, latitude: number];
 export type Unit = 'm' | 'km' | 'ft' | 'mi';
 
 export type Area = ({ radius: number } | { box: readonly [width: number, height: number] }) & {
-  /** Of the sizes and of the distances in the result; metres by default. */
+  /** The unit of the sizes and of the distances in the result; metres by default. */
   unit?: Unit;
   limit?: number;
   /** The farthest member comes first. */

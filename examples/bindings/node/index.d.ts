@@ -48,7 +48,7 @@ export interface OpenOptions {
   logSegmentBytes?: Integer;
   logBufferBytes?: Integer;
   recoveryThreads?: number;
-  /** 1 to 1,024; 16 by default. */
+  /** The number of keyspaces, 1 to 1,024; 16 by default. */
   keyspaces?: number;
 }
 
@@ -67,7 +67,7 @@ export interface SetOptions {
 
 export interface CopyOptions {
   replace?: boolean;
-  /** Of the new key. */
+  /** The keyspace of the new key. */
   keyspace?: number;
 }
 
@@ -88,7 +88,8 @@ export class BlitzError extends Error {
    */
   readonly code: string;
   readonly status: number;
-  /** Which file, which offset, why; of open() and snapshots. Or why a transaction, batch or section has refused the call. */
+  /** The file, offset and reason if open() or a snapshot failed, or why a transaction, batch or section refused a
+   * call. */
   readonly detail: string;
   /** Of the system call that failed, or 0. */
   readonly errno: number;
@@ -141,9 +142,9 @@ export class Database implements Iterable<[Buffer, Buffer]> {
   section<T>(keys: Iterable<Bytes> | null, run: (inside: Database) => T, options?: SectionOptions): T;
 
   /**
-   * Walks over the keys: key, value, Unix time of its end in milliseconds or 0. Keys there throughout are seen, and
-   * may be seen twice; the database may be changed meanwhile. A walk that is given up costs nothing.
-   * Collections are left out wherever values are given.
+   * Iterates over the keys, and yields each key, its value, and its expiry as a Unix time in milliseconds or 0. The
+   * database may change meanwhile. Keys that exist throughout are returned, possibly twice. An abandoned iteration
+   * costs nothing. Collections are skipped whenever values are returned.
    */
   scan(pattern?: Bytes, options?: { keysOnly?: boolean }): Generator<[Buffer, Buffer, number], void, undefined>;
   keys(): Generator<Buffer, void, undefined>;
@@ -157,7 +158,7 @@ export class Database implements Iterable<[Buffer, Buffer]> {
   clear(): void;
   clearAll(): void;
 
-  /** Another set of keys, 0 to 15 unless it was opened with `keyspaces`. */
+  /** Returns another keyspace: 0 to 15, unless the database was opened with `keyspaces`. */
   keyspace(number: number): Database;
   /** The same keys; writes through what is given are as durable as asked. */
   withDurability(durability: Durability): Database;
@@ -176,7 +177,8 @@ export class Database implements Iterable<[Buffer, Buffer]> {
   snapshotTo(path: string): Promise<void>;
 
   readonly closed: boolean;
-  /** Lets clients of Redis in. `settings` are lines of a configuration file, such as 'port 0'. Not in a worker. */
+  /** Serves the database to Redis clients. `settings` are lines of a configuration file, such as 'port 0'. It is not
+   * available in a worker. */
   serve(settings?: string, options?: { readOnly?: boolean }): Server;
   /** Ends the database with all its keyspaces; what is written is on disk then. */
   close(): void;
@@ -186,9 +188,9 @@ export class Database implements Iterable<[Buffer, Buffer]> {
 /** Opens a directory, which is created if it is not there, or a database in memory without a path. */
 export function open(path?: string | null, options?: OpenOptions): Database;
 
-/** Runs until stop(), or until the database is closed. */
+/** A server that runs until stop(), or until the database is closed. */
 export interface Server {
-  /** Of TCP; 0: none. */
+  /** The TCP port, or 0 if there is none. */
   readonly port: number;
   stop(): void;
   [Symbol.dispose](): void;

@@ -52,7 +52,7 @@ class Scratch {
 
 const keyScratch = new Scratch();
 const valueScratch = new Scratch();
-const word = new BigUint64Array(1); // what a call gives, seen as one of these; koffi knows little-endian machines only
+const word = new BigUint64Array(1); // receives a call's output; koffi supports only little-endian machines
 const signed = new BigInt64Array(word.buffer);
 const double = new Float64Array(word.buffer);
 const low = new Uint32Array(word.buffer); // the size of a value fits 32 bits
@@ -346,7 +346,7 @@ class Keys extends Values {
       if (room <= LARGE) core.makeRoom(room);
       buffer = room <= LARGE ? core.buffer : Buffer.allocUnsafeSlow(room);
     }
-    const values = Buffer.from(buffer.subarray(0, Number(word[0]))); // one copy, of which the values are parts
+    const values = Buffer.from(buffer.subarray(0, Number(word[0]))); // the values are slices of this one copy
     const found = new Array(count);
     for (let i = 0, at = 0; i < count; i++) {
       const size = valueSizes[i];

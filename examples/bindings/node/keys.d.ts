@@ -29,7 +29,7 @@ export interface Keys {
   set(key: Bytes, value: Bytes, options?: SetOptions): boolean;
   /** Sets as set() does, and gives the value before. */
   swap(key: Bytes, value: Bytes, options?: SetOptions): Buffer | undefined;
-  /** False if there was none. With `expected` it must have that value, with `unless` another one. */
+  /** Returns false if nothing was deleted. With `expected` the key must have that value, with `unless` another one. */
   delete(key: Bytes, options?: Pick<SetOptions, 'expected' | 'unless'>): boolean;
   /** Returns a string and deletes it in the same step. */
   getAndDelete(key: Bytes): Buffer | undefined;
@@ -56,7 +56,7 @@ export interface Keys {
   dump(key: Bytes): Buffer | undefined;
   /** Gives a key the value of a dump. Returns false if the key exists and `replace` is not set. */
   restore(key: Bytes, payload: Uint8Array, options?: { replace?: boolean; ttlMs?: Integer; expireAtMs?: Integer }): boolean;
-  /** Of any type, with the expiry; false if the key is absent, or `to` is there and not to be replaced. */
+  /** Copies a key of any type with its expiry. Returns false if it is absent, or if `to` exists without `replace`. */
   copy(key: Bytes, to: Bytes, options?: CopyOptions): boolean;
   rename(key: Bytes, to: Bytes, options?: CopyOptions): boolean;
 

@@ -3,8 +3,8 @@
 
 const koffi = require('koffi');
 
-const VERSION = '0.1.2'; // of the library that this is made for; later ones have all of it, too
-const NAME = 'libblitzdb.so.0.1'; // of every version
+const VERSION = '0.1.2'; // the oldest library that has everything this binding uses
+const NAME = 'libblitzdb.so.0.1'; // the same in every version
 
 const INVALID = -4;
 const RTLD_LAZY = 1;
@@ -285,7 +285,7 @@ class Structure {
   }
 }
 
-/** An array of structures, from objects of their fields. Bytes are copied behind it, so that they live as long. */
+/** Builds an array of structures from objects. Their bytes are copied to its end, so that they live as long. */
 function structures(name, rows) {
   const { fields, size } = LAYOUTS[name];
   const isBytes = (row, field) => row[field] instanceof Uint8Array && fields[field].kind === 'ptr';
@@ -352,7 +352,7 @@ class Library {
         'BLITZDB_LIBRARY');
     }
     this.checkVersion(handle);
-    // The end of a worker unloads its libraries before the library closes what is still open: keep this one for good.
+    // A worker unloads its libraries before the library closes its open databases, so this one is pinned.
     const kept = handle.func('void *dlopen(const char *path, int mode)')(path, RTLD_LAZY);
     const dlsym = handle.func('void *dlsym(void *library, const char *name)');
     this.packElement = dlsym(kept, 'blitzdb_pack_element');
@@ -382,7 +382,7 @@ class Library {
         'or later; install that, or take the binding that came with the library');
   }
 
-  /** The error for a status, with what a blitzdb_error or blitzdb_handle_error() says. */
+  /** Returns the error for a status, with the details of a blitzdb_error or of blitzdb_handle_error(). */
   error(status, detail, reason) {
     const end = detail === undefined ? 0 : detail.indexOf(0, 8);
     const text = detail === undefined ? '' : detail.toString('utf8', 8, end);

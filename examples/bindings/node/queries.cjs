@@ -1,5 +1,5 @@
 'use strict';
-/** Keys in order, indexes, and queries to these; queries.d.ts says what each method does. */
+/** Ordered keys, secondary indexes and queries; queries.d.ts says what each method does. */
 
 const { PLACE, TYPES, WALK_STEP, errorOf, flagsOf, position, shownBy, sized, slice } = require('./collections.cjs');
 const { ERROR_BYTES, address, exact, inRange, structures } = require('./library.cjs');
@@ -23,7 +23,7 @@ const KEY_ENDS = ['prefix', 'low', 'high', 'after'];
 const QUERY_OPTIONS = ['where', 'columns', 'offset', 'limit', 'total', 'near', 'nearField', 'nearest', 'timeoutMs', 'effort',
   'parameters', 'dialect'];
 
-/** An array of structures that point to the Buffers of their rows, and keep them. What is undefined is zero. */
+/** Builds an array of structures that point to the Buffers of their rows and keep them alive. Undefined means zero. */
 function linked(name, rows) {
   const member = ([field, value = 0]) => [field, value instanceof Uint8Array ? address(value) : value];
   return Object.assign(structures(name, rows.map((row) => Object.fromEntries(Object.entries(row).map(member)))), { rows });
@@ -35,14 +35,14 @@ function nameOf(name) {
   return Buffer.from(`${name}\0`);
 }
 
-/** The members of a blitzdb_bytes. */
+/** Returns the members of a blitzdb_bytes. */
 function bytesOf(given, at = '') {
   const data = Array.isArray(given) && given.length === 2 ? Float64Array.from(given) : given; // a point
   const bytes = ArrayBuffer.isView(data) ? Buffer.from(data.buffer, data.byteOffset, data.byteLength) : toBytes(data);
   return { [`${at}data`]: bytes, [`${at}size`]: bytes.length };
 }
 
-/** The members of a blitzdb_datum. */
+/** Returns the members of a blitzdb_datum. */
 function datumOf(given, at) {
   if (given === undefined) return {};
   if (typeof given === 'number') return { [`${at}kind`]: DATUM_KINDS.real, [`${at}real`]: given };
@@ -92,7 +92,7 @@ function textOptionsOf({ parameters = {}, dialect }) {
   return linked('blitzdb_search_options', [{ parameters: linked('blitzdb_search_parameter', rows), parameter_count: rows.length, dialect }]);
 }
 
-/** Of a column, by its kind: see blitzdb_pack_row(). */
+/** Converts the packed value of a column according to its kind; see blitzdb_pack_row(). */
 function valueOf({ data, value, score, expireAtMs: kind }) {
   if (kind === DATUM_KINDS.integer) return exact(value.readBigInt64LE());
   if (kind === DATUM_KINDS.unsigned) return value.readBigUInt64LE();
@@ -100,10 +100,10 @@ function valueOf({ data, value, score, expireAtMs: kind }) {
   return kind === DATUM_KINDS.bytes ? data : undefined;
 }
 
-/** The elements that belong to the head that was read last. */
+/** Returns the elements that belong to the header element that was read last. */
 const partsOf = (head, shown) => Array.from({ length: head.score }, () => shown.next().value);
 
-/** The part of a Database that finds keys by their order and by what they hold. */
+/** The methods of a Database that find keys by their order or by their contents. */
 class Queries extends Waits {
   get #library() {
     return this[PLACE].core.library;

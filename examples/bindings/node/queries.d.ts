@@ -1,4 +1,4 @@
-/** Keys in order, indexes, and queries to these. The members are those of the structures of C. */
+/** Ordered keys, secondary indexes and queries. The members are those of the C structures. */
 
 import type { Point } from './geo';
 import type { Bytes } from './index';
@@ -12,7 +12,7 @@ export interface KeyRange {
   prefix?: Bytes;
   low?: Bytes;
   high?: Bytes;
-  /** The last key of an earlier walk, which this one goes on with. */
+  /** The last key of an earlier iteration, after which this one resumes. */
   after?: Bytes;
   withoutLow?: boolean;
   withoutHigh?: boolean;
@@ -23,13 +23,13 @@ export interface KeyRange {
 
 export interface Field {
   kind: FieldKind;
-  /** With it, the index is one of structs. */
+  /** The offset in a struct. If it is given, the index covers structs. */
   offset?: number;
-  /** Bytes in a struct, or of any vector. */
+  /** The size in bytes of a struct member or of a vector. */
   size?: number;
-  /** Of a number in a struct, or the metric of a vector. */
+  /** The format of a number in a struct, or the metric of a vector. */
   format?: 'signed' | 'unsigned' | 'floating' | 'l2' | 'inner' | 'cosine';
-  /** A write that gives two keys one value has the code 'DUPLICATE'. */
+  /** A write that gives two keys the same value fails with the code 'DUPLICATE'. */
   unique?: boolean;
   ignoreCase?: boolean;
   unsorted?: boolean;
@@ -48,11 +48,11 @@ export interface IndexInfo {
   keys: number;
   entries: number;
   memoryBytes: number;
-  /** That is built. */
+  /** The progress of the build. */
   percent: number;
 }
 
-/** A field without a test has to be there. */
+/** A filter that has only a field matches the keys that have this field. */
 export type Filter =
   | { field: string; equal: Datum }
   | { field: string; prefix: Bytes }
@@ -63,7 +63,7 @@ export type Filter =
 export interface Column {
   kind?: 'field' | 'value' | 'distance' | 'group' | 'count' | 'sum' | 'min' | 'max' | 'avg' | 'least' | 'greatest' | 'mean';
   field?: string;
-  /** 1: rows rise by it, -1: they fall; 2 and -2 decide ties. */
+  /** 1 sorts ascending and -1 descending. The column with 2 or -2 breaks ties. */
   order?: number;
 }
 
@@ -72,12 +72,12 @@ export interface Query {
   where?: Filter | string;
   /** The value of each `$name` in the text. They are never read as syntax. */
   parameters?: Record<string, Datum | Float32Array>;
-  /** Of the text: 1 to 4; 2 by default. */
+  /** The dialect of the text, 1 to 4; 2 by default. */
   dialect?: number;
   columns?: readonly (Column | string)[];
   offset?: number;
   limit?: number;
-  /** The answer gets a `total`: its rows without offset and limit. */
+  /** Adds `total` to the result, which is the number of rows before offset and limit. */
   total?: boolean;
   near?: Position;
   nearField?: string;
@@ -89,20 +89,20 @@ export interface Query {
 /** The name of Query in 0.1.1. */
 export type Question = Query;
 
-/** The key, which a group has not, and then the columns. */
+/** A row has the key and then the columns. The row of a group has no key. */
 export type Row = (Buffer | number | bigint | undefined)[];
 
 export interface Queries {
-  /** Switches the order of this keyspace, which is off after every open. */
+  /** Turns the key order of this keyspace on or off. It is off after every open. */
   keepOrder(on?: boolean): void;
-  /** Walks as scan() does, but in order, and sees no key twice. A collection comes with an empty value. */
+  /** Iterates like scan(), but in order, and returns no key twice. A collection has an empty value. */
   ordered(range?: KeyRange): Generator<[Buffer, Buffer, number], void, undefined>;
-  /** Declares and builds; false if the name is taken. */
+  /** Creates and builds an index. Returns false if the name is taken. */
   createIndex(name: string, fields: Record<string, Field | FieldKind>, options?: IndexOptions): boolean;
-  /** The keys stay; false if there is no such index. */
+  /** Drops an index and keeps its keys. Returns false if there is no such index. */
   dropIndex(name: string): boolean;
   indexes(): Map<string, IndexInfo>;
-  /** Answers as of one moment. The event loop waits meanwhile: see `timeoutMs`. */
+  /** Executes a query on a consistent read view. It blocks the event loop meanwhile; see `timeoutMs`. */
   query<R extends Row = Row>(index: string, query?: Query): R[] & { total?: number };
   /** The name of query() in 0.1.1. */
   ask<R extends Row = Row>(index: string, query?: Query): R[] & { total?: number };

@@ -1,5 +1,5 @@
 'use strict';
-/** A server for clients of Redis on an open database, by libblitzdb-serve. docs/serve.md is the manual. */
+/** Serves an open database to Redis clients, through libblitzdb-serve. docs/serve.md is the manual. */
 
 const { isMainThread } = require('node:worker_threads');
 const koffi = require('koffi');
@@ -23,7 +23,7 @@ function loadBeside(library) {
   }
 }
 
-/** Starts a server and puts its end into `core.stops`. `enter` throws where the database cannot be called. */
+/** Starts a server, and adds its stop function to `core.stops`. `enter` throws if the database cannot be called. */
 function serve(core, handle, settings, options, enter) {
   checkOptions(options, ['readOnly']);
   if (typeof settings !== 'string' || settings.includes('\0'))

@@ -1,5 +1,5 @@
 'use strict';
-/** Streams, made of the parts that collections.cjs lends; collections.d.ts says what each method does. */
+/** Streams, built with the helpers of collections.cjs; collections.d.ts says what each method does. */
 
 const { Structure, structures } = require('./library.cjs');
 const { checkList, checkOptions, pairsOf } = require('./options.cjs');
@@ -11,7 +11,7 @@ function flagsOf(given) {
   return Object.entries(STREAM_FLAGS).reduce((flags, [name, flag]) => flags | ((given[name] ?? false) === false ? 0 : flag), 0);
 }
 
-/** The two fields of an id in a structure. */
+/** Returns the two members of an id in a structure. */
 function idOf(prefix, text) {
   const [, ms, sequence] = /^(\d+)-(\d+)$/.exec(text ?? '0-0') ?? [];
   if (ms === undefined) throw new TypeError(`${text} is no id, such as '5-0'`);
@@ -45,7 +45,7 @@ module.exports = ({ Counted, TYPES, call, elements, isOk, position, show, sized,
 
   function entries(self, name, before, structure, fields) {
     const limit = position(fields.limit ?? Infinity);
-    if (limit === 0n) return []; // which to the library is all
+    if (limit === 0n) return []; // to the library, 0 would mean all
     return entriesOf(show(self, name, [...before, structures(structure, [{ ...fields, limit }])]));
   }
 

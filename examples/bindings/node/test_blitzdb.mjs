@@ -385,7 +385,7 @@ inFolder('the end of the program closes', (folder) => {
   db.close();
 });
 
-// Where the end may find a program: `end` is called there, and may come back or not.
+// The points at which a program may end. `end` is called there, and may or may not return.
 const PLACES = {
   nowhere: 'end()',
   batch: 'db.batch((batch) => { batch.set("late", "1"); end(); })',
@@ -395,7 +395,7 @@ const PLACES = {
   snapshot: 'db.snapshot(); db.set("late", "0"); end()',
 };
 
-/** The program has written `k`, and was ended at a place. */
+/** Checks the database of a program that has written `k`, and was ended at one of these points. */
 function checkEnded(folder, place) {
   const db = open(folder);
   const late = place === 'snapshot' ? '0' : undefined;
@@ -412,7 +412,7 @@ for (const [place, program] of Object.entries(PLACES)) {
     checkEnded(folder, place);
   });
 
-  // terminate() runs no code of the worker any more, `finally` neither.
+  // After terminate(), no code of the worker runs, not even `finally`.
   inFolder(`a worker that is ended gives the directory back: ${place}`, async (folder) => {
     const whole = `${begin}(${JSON.stringify(folder)}, { background: true }); db.set('k', 'v');
       const end = () => { require('node:worker_threads').parentPort.postMessage(0); for (;;); }; ${program}`;

@@ -19,7 +19,7 @@ const READ_FLAGS = { noAck: 256 };
 const POLL_SERVED_MS = 2; // while a server runs
 const POLL_IDLE_MS = 250; // otherwise: a read in a consumer group must notice that its stream was deleted or has expired
 const POLL_REST = 20; // a pause is at least this many times as long as the poll before it
-const TIMER_MAX_MS = 2 ** 31 - 1; // of setTimeout()
+const TIMER_MAX_MS = 2 ** 31 - 1; // the limit of setTimeout()
 const LIST_POP = { name: 'list_pop_any', type: TYPES.list, ends: ENDS, item: (one) => one.data };
 const SORTED_POP = { name: 'sorted_set_pop_any', type: TYPES.sorted_set, ends: SORTED_ENDS, item: (one) => [one.data, one.score] };
 
@@ -159,7 +159,7 @@ function waitFor(self, kind, keys, { timeoutMs = Infinity, signal }, attempt) {
   return new Wait(core.waits, names, source, attempt).begin(timeoutMs, signal);
 }
 
-/** Returns the elements that a call shows without waiting, or undefined if there are none. */
+/** Returns the elements that a call finds without waiting, or undefined if there are none. */
 function attemptCall(self, name, before, pack, behind = []) {
   const [status, shown] = shownBy(self, name, [...before, null, pack], behind);
   return isOk(self, status, TIMED_OUT) ? shown : undefined;

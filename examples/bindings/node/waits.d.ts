@@ -14,7 +14,7 @@ export interface ReadOptions extends WaitOptions {
   /** Reads in a consumer group; `consumer` is needed too. */
   group?: Bytes;
   consumer?: Bytes;
-  /** The most entries of each stream. */
+  /** The maximum number of entries from each stream. */
   limit?: number;
   /** In a group, the entries do not become pending. */
   noAck?: boolean;

@@ -33,14 +33,14 @@ with blitzdb.open("data", background=True) as db:
         step[b"to"] = b"%d" % (int(step[b"to"]) + amount)
     print(db[b"from"], db[b"to"])
 
-    # A key as a mapping, a set or a sequence.
+    # Use a key as a mapping, a set or a sequence.
     user, jobs, board = db.as_hash(b"user:3"), db.as_list(b"jobs"), db.as_sorted_set(b"board")
     user[b"name"] = b"eve"
     jobs.extend([b"shuffle", b"deal"])
     board.update({b"ann": 10, b"bob": 30, b"eve": 20})
     print(user.copy(), jobs.popleft(), list(board.by_score(15, reverse=True)))
 
-    # Keys by what they hold.
+    # Find keys by their contents.
     db.create_index("users", {"name": "word", "age": "number"}, prefixes=[b"user:"])
     user[b"age"] = b"31"
     print(db.query("users", blitzdb.where("age", min=18), columns=["name"]))

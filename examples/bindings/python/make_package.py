@@ -1,4 +1,4 @@
-"""Makes the package that pip installs: the folder blitzdb/ and what tells about it.
+"""Builds the package that pip installs: the folder blitzdb/ and its metadata.
 
 A build backend of PEP 517 that needs nothing but Python, so that `pip install` works from a clone without a network.
 """

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""The collections of the Python binding, beside Python's own. BLITZDB_LIBRARY names the shared library."""
+"""Compares the collections of the Python binding with Python's own. BLITZDB_LIBRARY names the shared library."""
 
 import itertools
 import math
@@ -18,7 +18,7 @@ MANY = [b"%d" % number for number in range(700)]
 
 
 def answer(call, *arguments):
-    """What a call gives, or the class of what it raises."""
+    """Returns the result of a call, or the class of its exception."""
     try:
         return call(*arguments)
     except (LookupError, ValueError) as error:

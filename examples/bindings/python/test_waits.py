@@ -21,7 +21,7 @@ class Waits(Memory):
         self.addCleanup(self.db.close)
 
     def until_waiting(self, count=1):
-        """This thread can only get past it if the waiting ones have released the GIL."""
+        """Waits until calls are blocked. This thread gets on only if they have released the GIL."""
         while self.db.waiter_count() < count:
             os.sched_yield()
 

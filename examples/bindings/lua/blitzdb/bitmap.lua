@@ -1,4 +1,4 @@
---[[ Strings as arrays of bits, or of small integers, made of the parts that collections.lua lends.
+--[[ Strings as arrays of bits, or of small integers, built with the helpers of collections.lua.
 
 Offsets count from 0, as in Redis: bit 0 is the highest bit of the first byte. Bits after the end are 0. A range is a
 table of first, last (which is included) and unit ("byte" or "bit"); negative positions count from the end.

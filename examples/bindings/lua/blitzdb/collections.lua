@@ -1,7 +1,7 @@
---[[ Hashes, sets, sorted sets and lists, and the methods by which a database, transaction or batch gives them.
+--[[ Hashes, sets, sorted sets and lists, and the methods by which a database, transaction or batch returns them.
 
 Indexes and ranks count from 1, and -1 is the last. The library never calls Lua, whose finalizers would run under the
-lock of a key: it packs what it shows, and that is read when the call is over.
+lock of a key. It packs its results into a buffer, which is read after the call.
 ]]
 local ffi = require "ffi"
 local bit = require "bit"
@@ -14,7 +14,7 @@ local checked, of_type, option_names, array_of = terms.checked, terms.of_type, t
 local OUT_OF_RANGE = -7
 local KEEP_EXPIRY, EXPIRE_FROM_NOW = 16, 16
 local COPY_REPLACE, COPY_MOVE = 1, 2
-local WALK_STEP = 256 -- elements
+local WALK_STEP = 256 -- elements for each step of an iteration
 local FAR = 2 ^ 53 -- beyond the end of any collection
 
 local TYPES = { hash = 2, set = 3, sorted_set = 4, list = 5, stream = 6 }
@@ -33,7 +33,7 @@ local RANGE_OPTIONS = option_names "rank score bytes reverse without_min without
 local SCORING_OPTIONS = option_names "weights aggregate"
 local COPY_OPTIONS = option_names "replace keyspace"
 
--- Arguments.
+-- These functions convert arguments.
 
 local new_elements, new_keys = array_of "blitzdb_element", array_of "blitzdb_key"
 local new_ranges, new_combinations = array_of "blitzdb_range", array_of "blitzdb_combine_options"
@@ -42,20 +42,20 @@ local function slice(data, keyspace)
   return { data = bytes(data), size = #data, keyspace = keyspace }
 end
 
--- The count and the elements of a list of strings.
+-- Returns the count and the array of elements for a list of strings.
 local function names(items)
   local rows = {}
   for i = 1, #of_type("table", items) do rows[i] = slice(items[i]) end
   return #rows, new_elements(rows)
 end
 
--- The index of C; 0 is before the first.
+-- Converts a Lua index to that of C. The index 0 is before the first element.
 local function position(index)
   if in_range("index", index, "int64_t") == 0 then return -FAR end
   return index > 0 and index - 1 or index
 end
 
--- The flags for the option `only`: a name, or a list of them.
+-- Returns the flags for the option `only`, which is a name or a list of names.
 local function conditions(options, allowed)
   local only, flags = checked(options, allowed or ONLY_OPTIONS).only, 0
   for _, name in ipairs(type(only) == "table" and only or { only }) do
@@ -70,7 +70,7 @@ local function range_ends(kind, min, max)
   return { min = min and bytes(min), min_size = min and #min, max = max and bytes(max), max_size = max and #max }
 end
 
--- A blitzdb_range. Its limit of 0 means all, so none are what is behind the greatest offset.
+-- Returns a blitzdb_range. Its limit of 0 would mean all, so an empty range uses the greatest offset.
 local function range_of(which)
   which = checked(which, RANGE_OPTIONS)
   local row = {}
@@ -87,7 +87,7 @@ local function range_of(which)
   return new_ranges { row }
 end
 
--- The key of a collection of the same keyspace, or the key itself.
+-- Returns the key of `other`, which is a key or a collection of the same keyspace.
 local function key_of(self, other)
   if type(other) ~= "table" or other.holder == nil then return bytes(other) end
   if other.holder.core ~= self.holder.core or other.holder.number ~= self.holder.number then
@@ -105,21 +105,21 @@ local function keys_of(self, sources)
   return #rows, new_keys(rows), rows
 end
 
--- Calls.
+-- These functions call the library.
 
--- Gives the library and the status, as check() and its like take them.
+-- Calls a function on this key, and returns the library and the status, which check() and similar functions take.
 local function call(self, name, ...)
   local lib, handle = self.holder:enter()
   return lib, lib["blitzdb_" .. name](handle, self.key, #self.key, ...)
 end
 
--- The same for a call whose arguments name all of its keys.
+-- Works like call(), for a function whose arguments name all of its keys.
 local function call_on_keys(self, name, ...)
   local lib, handle = self.holder:enter()
   return lib, lib["blitzdb_" .. name](handle, ...)
 end
 
--- Makes a write whose other arguments run(outcome) knows; gives added, updated, removed and length.
+-- Makes the write in run(outcome), and returns a table with added, updated, removed and length.
 local function write(run)
   local done = ffi.new("blitzdb_outcome")
   check(run(done))
@@ -129,7 +129,7 @@ local function write(run)
   }
 end
 
--- An iterator over what the call in run(see, user) shows.
+-- Returns an iterator over the elements that the call in run(see, user) reports.
 local function gather(self, run)
   local lib, handle = self.holder:enter()
   if self.holder.what == "batch" then refuse(terms.BATCH_READS) end
@@ -140,12 +140,12 @@ local function gather(self, run)
   return shown
 end
 
--- For the calls that take the type and one more argument.
+-- Works like gather(), for the calls that take the type and one more argument.
 local function show(self, name, argument)
   return gather(self, function(see, user) return call(self, name, self.TYPE, argument, see, user, nil) end)
 end
 
--- A list of fields, members or elements, and one of their values or scores if they have any.
+-- Returns a list of fields, members or elements, and a second list of their values or scores if they have any.
 local function listed(self, shown)
   local items, seconds = {}, {}
   for data, value, score in shown do
@@ -155,7 +155,7 @@ local function listed(self, shown)
   return items
 end
 
--- What pick() makes of each, at the same indexes; nil where there is none.
+-- Looks up items, and returns the result of pick() for each at the same index, or nil if the item is absent.
 local function find(self, items, pick)
   local count, named = names(items)
   local shown = gather(self, function(see, user) return call(self, "collection_find", self.TYPE, count, named, see, user) end)
@@ -171,7 +171,7 @@ local function add(self, flags, count, elements)
   return write(function(done) return call(self, "collection_add", self.TYPE, count, elements, flags, done) end)
 end
 
--- What every collection can do.
+-- The methods of every collection.
 
 local Any = {}
 
@@ -188,18 +188,20 @@ function Any:clear()
   if self.holder.what == "batch" or self:count() > 0 then self.holder:delete(self.key) end -- count() refuses another type
 end
 
--- So many different ones at random, or all; below 0: so many, which may repeat. Lists as of range().
+-- Returns up to `count` distinct random elements, in lists as range() does. A negative count returns that many, which
+-- may repeat.
 function Any:sample(count)
   return listed(self, show(self, "collection_sample", in_range("count", count, "int64_t")))
 end
 
--- All of it, or a range of a list or sorted set, of one moment: a list, and a second one of values or scores. A range
--- has one of rank, score and bytes, each { min, max } with nil for no end; reverse, without_min, without_max, offset, limit.
+-- Reads the whole collection, or a range of a list or sorted set, atomically. Returns a list, and a second list of
+-- values or scores. A range has one of rank, score and bytes, each as { min, max } with nil for an open end. It may
+-- also have reverse, without_min, without_max, offset and limit.
 function Any:range(which)
   return listed(self, show(self, "collection_range", range_of(which)))
 end
 
--- Hashes, sets and sorted sets.
+-- The methods of hashes, sets and sorted sets.
 
 local Named = {}
 
@@ -207,7 +209,7 @@ function Named:exists(name)
   return self:exists_many({ bytes(name) })[1] == true
 end
 
--- A table of the same indexes: true, or nil.
+-- Returns a table with true at the index of each item that exists.
 function Named:exists_many(items)
   return find(self, items, function() return true end)
 end
@@ -217,13 +219,13 @@ function Named:delete(name)
   return self:delete_many { bytes(name) } > 0
 end
 
--- Gives how many of them were there.
+-- Deletes several elements, and returns how many of them existed.
 function Named:delete_many(items)
   local count, named = names(items)
   return write(function(done) return call(self, "collection_remove", self.TYPE, count, named, done) end).removed
 end
 
--- `for field, value in hash:pairs()`, `for member in set:pairs()`.
+-- Iterates: `for field, value in hash:pairs()` or `for member in set:pairs()`.
 function Named:pairs()
   local cursor, shown, is_last = ffi.new("uint64_t[1]"), terms.unpacked "", false
   local function step(see, user) return call(self, "collection_walk", self.TYPE, cursor, WALK_STEP, see, user) end
@@ -237,7 +239,7 @@ function Named:pairs()
   end
 end
 
--- Hashes and sorted sets.
+-- The methods of hashes and sorted sets.
 
 local Mapping = { has_second = true }
 
@@ -245,18 +247,19 @@ function Mapping:get(name)
   return self:mget({ bytes(name) })[1]
 end
 
--- A table of the same indexes, all of one moment; nil where there is none.
+-- Reads several values atomically. Returns a table with the same indexes, with nil for absent names.
 function Mapping:mget(items)
   return find(self, items, self.second)
 end
 
--- Options as of mset(). False if `only` did not hold, a score is the same as before, or the expiry is past.
+-- Takes the options of mset(). Returns false if `only` did not hold, a score is unchanged, or the expiry is in the
+-- past.
 function Mapping:set(name, value, options)
   local done = self:mset({ [bytes(name)] = value or error("there is nothing to set: see delete()", 2) }, options)
   return done.added + done.updated > 0
 end
 
--- Sorted sets and lists.
+-- The methods of sorted sets and lists.
 
 local Ordered = {}
 
@@ -266,17 +269,18 @@ function Ordered:count(which)
   return tonumber(count[0])
 end
 
--- Removes a range, and gives it as range() does.
+-- Removes a range, and returns it as range() does.
 function Ordered:take(which)
   return listed(self, show(self, "collection_take", range_of(which)))
 end
 
--- Removes a range, and gives its length.
+-- Removes a range, and returns its length.
 function Ordered:delete_range(which)
   return write(function(done) return call(self, "collection_take", self.TYPE, range_of(which), nil, nil, done) end).removed
 end
 
--- `for member, score in sorted_set:pairs(which)`, `for i, element in list:pairs(which)`: over a copy of the range.
+-- Iterates over a copy of a range: `for member, score in sorted_set:pairs(which)` or `for i, element in
+-- list:pairs(which)`.
 function Ordered:pairs(which)
   local shown, count = show(self, "collection_range", range_of(which)), 0
   return function()
@@ -287,8 +291,9 @@ function Ordered:pairs(which)
   end
 end
 
--- Sets and sorted sets. Sources are a collection of the same keyspace, a key, or a list of these. Options for sorted
--- sets: weights (one for each that is combined; the scores of a set are 1), aggregate ("sum", "min", "max", "count").
+-- The methods of sets and sorted sets. Sources are a collection of the same keyspace, a key, or a list of these. Sorted
+-- sets have the options weights (one for each source; members of a set have the score 1) and aggregate ("sum", "min",
+-- "max" or "count").
 
 local Combined = {}
 
@@ -308,23 +313,23 @@ local function combine(self, kind, sources, options, see, user, outcome)
   return lib, lib.blitzdb_combine(handle, count, keys, chosen, see, user, outcome)
 end
 
--- union(), intersection() and difference() give lists as range() does.
+-- union(), intersection() and difference() return lists as range() does.
 for kind in pairs(COMBINATIONS) do
   Combined[kind] = function(self, others, options)
     return listed(self, gather(self, function(see, user) return combine(self, kind, others, options, see, user) end))
   end
 end
 
--- Becomes the "union", "intersection" or "difference" of the sources, and gives its length.
+-- Stores the "union", "intersection" or "difference" of the sources here, and returns its length.
 function Combined:store(kind, sources, options)
   return write(function(done) return combine(self, kind, sources, options, nil, nil, done) end).length
 end
 
--- What a database, a transaction and a batch can do. Each has its core, the number of its keyspace, and enter(), which
--- gives the library and the handle if it may be used.
+-- The methods that a database, a transaction and a batch share. Each of them has its core, the number of its keyspace,
+-- and enter(), which returns the library and the handle if the handle may be used.
 local Holder = {}
 
--- A type with the methods of its parts, of which the later ones win, and Holder:as_NAME(key).
+-- Creates a type with the methods of its parts, where later parts override earlier ones, and adds Holder:as_NAME(key).
 local function class(name, ...)
   local made = { TYPE = TYPES[name] }
   made.__index = made
@@ -341,8 +346,8 @@ function Hash.second(_, value)
   return value
 end
 
--- Sets a table of fields; gives added, updated, removed and length in a table. Options: only ("new", "existing"),
--- expire_at_ms, keep_ttl.
+-- Sets a table of fields, and returns a table with added, updated, removed and length. Options: only ("new",
+-- "existing"), expire_at_ms, keep_ttl.
 function Hash:mset(items, options)
   options = options or {}
   local flags, rows = conditions(options, FIELD_OPTIONS) + (options.keep_ttl and KEEP_EXPIRY or 0), {}
@@ -353,7 +358,7 @@ function Hash:mset(items, options)
   return add(self, flags, #rows, new_elements(rows))
 end
 
--- Adds to an integer, and gives the sum; an absent field counts as 0.
+-- Adds to an integer, and returns the sum. An absent field counts as 0.
 function Hash:increment(field, delta)
   local sum = ffi.new("int64_t[1]")
   check(call(self, "hash_increment", bytes(field), #field, in_range("delta", delta or 1, "int64_t"), sum))
@@ -379,13 +384,13 @@ local function expire(self, fields, time_ms, flags)
   return results
 end
 
--- Lets a list of fields end in some milliseconds; gives one of FIELD_RESULTS for each. Options: only, about the expiry
--- that each has.
+-- Makes a list of fields expire after some milliseconds, and returns one of FIELD_RESULTS for each. The option `only`
+-- is a condition on the current expiry of each field.
 function Hash:expire(fields, ttl_ms, options)
   return expire(self, fields, ttl_ms, conditions(options) + EXPIRE_FROM_NOW)
 end
 
--- The same at a Unix time; 0 without `only`: never.
+-- Works like expire(), with a Unix time. 0 without `only` removes the expiry.
 function Hash:expire_at(fields, expire_at_ms, options)
   return expire(self, fields, expire_at_ms, conditions(options))
 end
@@ -394,24 +399,24 @@ function Hash:persist(fields)
   return expire(self, fields, 0, 0)
 end
 
--- When each ends, as a Unix time; 0: never; nil: there is no such field.
+-- Returns the expiry of each field as a Unix time: 0 if it has none, and nil if the field is absent.
 function Hash:expire_times(fields)
   return find(self, fields, function(_, _, _, expire_at_ms) return expire_at_ms end)
 end
 
 local Set = class("set", Named, Combined)
 
--- False if it was there.
+-- Adds a member. Returns false if it already existed.
 function Set:add(member)
   return self:add_many { bytes(member) } > 0
 end
 
--- Gives how many of them are new.
+-- Adds members, and returns how many of them are new.
 function Set:add_many(members)
   return add(self, 0, names(members)).added
 end
 
--- Takes one out at random, or gives nil.
+-- Removes and returns a random member, or nil.
 function Set:pop()
   return self:pop_many(1)[1]
 end
@@ -421,7 +426,7 @@ function Set:pop_many(count)
   return listed(self, gather(self, function(see, user) return call(self, "set_pop", count, see, user, nil) end))
 end
 
--- Moves a member to another set; false if it is not here.
+-- Moves a member to another set. Returns false if this set does not contain it.
 function Set:move(to, member)
   to = key_of(self, to)
   return found(call(self, "set_move", to, #to, bytes(member), #member, nil))
@@ -433,7 +438,8 @@ function SortedSet.second(_, _, score)
   return score
 end
 
--- Sets a table of members and scores; gives what that of a hash does. Options: only ("greater" and "less", too).
+-- Sets a table of members and scores, and returns what Hash:mset() does. The option `only` may also be "greater" or
+-- "less".
 function SortedSet:mset(items, options)
   local rows = {}
   for member, score in pairs(items) do
@@ -442,14 +448,14 @@ function SortedSet:mset(items, options)
   return add(self, conditions(options), #rows, new_elements(rows))
 end
 
--- Adds to a score, and gives the sum; nil if `only` did not hold.
+-- Adds to a score, and returns the sum, or nil if `only` did not hold.
 function SortedSet:increment(member, delta, options)
   local sum = ffi.new("double[1]")
   return took_place(call(self, "sorted_set_increment", bytes(member), #member, delta or 1, conditions(options), sum, nil))
     and sum[0] or nil
 end
 
--- The place of a member, or nil. Options: reverse.
+-- Returns the rank of a member, or nil. Options: reverse.
 function SortedSet:rank(member, options)
   local rank, flags = ffi.new("uint64_t[1]"), checked(options, RANK_OPTIONS).reverse and RANGE_FLAGS.reverse or 0
   return found(call(self, "sorted_set_rank", bytes(member), #member, flags, rank, nil)) and tonumber(rank[0]) + 1 or nil
@@ -470,7 +476,7 @@ function List:get(index)
   return self:range({ rank = { in_range("index", index, "int64_t"), index } })[1]
 end
 
--- False if there is no such index.
+-- Replaces an element. Returns false if there is no such index.
 function List:set(index, item)
   local lib, status = call(self, "list_set", position(index), bytes(item), #item)
   return status ~= OUT_OF_RANGE and found(lib, status)
@@ -480,7 +486,7 @@ function List:push(item, side, options)
   return self:push_many({ bytes(item) }, side, options)
 end
 
--- Adds one after the other, and gives the length. Options: only ("existing": not to an absent key).
+-- Adds the items in order, and returns the length. With the option only = "existing", an absent key is not created.
 function List:push_many(items, side, options)
   local at, flags, count, named = number_of(ENDS, side or "tail", "end"), conditions(options), names(items)
   return write(function(done) return call(self, "list_push_many", at, count, named, flags, done) end).length
@@ -500,23 +506,23 @@ function List:insert(index, item)
   check(call(self, "list_splice", position(index), position(index), 1, new_elements { slice(item) }, nil))
 end
 
--- Inserts beside the first that is equal to the pivot, by default towards the head; false if there is none.
+-- Inserts next to the first element that equals the pivot, by default before it. Returns false if there is none.
 function List:insert_beside(pivot, item, side)
   return took_place(call(self, "list_insert", number_of(ENDS, side, "end"), bytes(pivot), #pivot, bytes(item), #item, nil))
 end
 
--- Removes equal elements and gives their number: all, the first `count`, or below 0 the last.
+-- Removes equal elements and returns their number: all, the first `count`, or the last ones if `count` is negative.
 function List:remove(item, count)
   count = in_range("count", count or 0, "int64_t")
   return write(function(done) return call(self, "list_remove", count, bytes(item), #item, done) end).removed
 end
 
--- Removes all but these two and what is between them.
+-- Keeps only the elements from `first` to `last`, inclusive.
 function List:trim(first, last)
   check(call(self, "list_trim", position(first), position(last), nil))
 end
 
--- Moves an element, by default from the head to the tail of that list, and gives it, or nil.
+-- Moves an element, by default from this head to the tail of `to`. Returns the element, or nil.
 function List:move(to, side, to_side)
   to, side, to_side = key_of(self, to), number_of(ENDS, side, "end"), number_of(ENDS, to_side or "tail", "end")
   return (gather(self, function(see, user) return call(self, "list_move", side, to, #to, to_side, see, user, nil) end)())
@@ -542,16 +548,17 @@ local Geo = add_class("geo", require "blitzdb.geo"(parts))
 Geo.TYPE, Geo.count, Geo.clear, Geo.second = TYPES.sorted_set, Any.count, Any.clear, Any.second
 for name, method in pairs(Named) do Geo[name] = method end
 
--- Keys of any type.
+-- These methods work on keys of any type.
 
--- What a key holds: "string", "hash", "set", "zset", "list" or "stream"; nil if it is absent.
+-- Returns the type of a key: "string", "hash", "set", "zset", "list" or "stream", or nil if it is absent.
 function Holder:type_of(key)
   local number = ffi.new("uint32_t[1]")
   check(call({ holder = self, key = bytes(key) }, "type_of", number))
   return number[0] ~= 0 and ffi.string(self.core.lib.blitzdb_type_name(number[0])) or nil
 end
 
--- Both keep the expiry; false if the key is absent, or `to` is there and not to be replaced. Options: replace, keyspace.
+-- copy() and rename() keep the expiry. They return false if the key is absent, or if `to` exists without the option
+-- replace. The option keyspace selects the keyspace of `to`.
 for name, flags in pairs { copy = 0, rename = COPY_MOVE } do
   Holder[name] = function(self, key, to, options)
     options = checked(options, COPY_OPTIONS)

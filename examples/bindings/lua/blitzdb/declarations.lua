@@ -1,4 +1,4 @@
--- What the binding calls, from the headers, word for word; a test compares them.
+-- The C declarations that the binding uses, copied from the headers. A test compares them.
 local ffi = require "ffi"
 
 ffi.cdef [[

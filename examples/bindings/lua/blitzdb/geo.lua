@@ -1,4 +1,4 @@
---[[ Members of a sorted set that have a position on the earth, made of the parts that collections.lua lends.
+--[[ Members of a sorted set that have a position on the earth, built with the helpers of collections.lua.
 
 A point is { longitude, latitude } in degrees, and is stored to about 0.6 metres. A unit is "m", "km", "ft" or "mi".
 ]]

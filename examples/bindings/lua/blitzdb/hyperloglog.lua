@@ -1,4 +1,4 @@
--- HyperLogLogs, which estimate the number of distinct elements, made of the parts that collections.lua lends.
+-- HyperLogLogs, which estimate the number of distinct elements. They use the helpers of collections.lua.
 local ffi = require "ffi"
 local terms = require "blitzdb.terms"
 

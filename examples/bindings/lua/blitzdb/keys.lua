@@ -38,7 +38,7 @@ function Keys:get(key)
     local status = lib.blitzdb_get(handle, key, #key, core.buffer, core.room, core.size)
     if status == OK then
       local value = ffi.string(core.buffer, core.size[0])
-      if core.room > LARGE then make_room(core, SMALL) end -- it would stay as long as the database
+      if core.room > LARGE then make_room(core, SMALL) end -- or it would last as long as the database
       return value
     end
     if status == NOT_FOUND then return nil end

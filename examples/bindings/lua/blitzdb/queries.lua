@@ -1,4 +1,4 @@
--- The methods of a database for keys in order, indexes, and queries to these.
+-- The methods of a database for ordered keys, secondary indexes and queries.
 local ffi = require "ffi"
 local Holder = require "blitzdb.collections"
 local terms = require "blitzdb.terms"
@@ -7,7 +7,7 @@ local checked, of_type, flags_of, shown_by = terms.checked, terms.of_type, terms
 
 local OK, CONDITION_FAILED = 0, -2
 local TYPE_STRING, TYPE_HASH = 1, 2
-local WALK_STEP = 256 -- keys
+local WALK_STEP = 256 -- keys for each step of an iteration
 
 local KEY_FLAGS = { reverse = 1, without_low = 2, without_high = 4, with_values = 8 }
 local FIELD_KINDS = { word = 1, number = 2, text = 3, point = 4, vector = 5 }
@@ -29,8 +29,9 @@ local FIELD_OPTIONS = option_names "kind offset size format unique ignore_case u
 local INDEX_OPTIONS, COLUMN_OPTIONS = option_names "prefixes replace background", option_names "kind field order"
 local QUERY_OPTIONS = option_names "where columns offset limit total near near_field nearest timeout_ms effort parameters dialect"
 
--- An array of structures, their number, and the tables of members that convert() makes of a list. The array points to
--- what these hold: keep them in the table of its parent, where the FFI passes over names that are no members.
+-- Converts a list with convert(), and returns an array of structures, their number and the tables of their members. The
+-- array points into those tables, so keep them in the table of the parent structure. The FFI ignores names there that
+-- are not members.
 local function linked(name, list, convert)
   local rows = {}
   for i in pairs(of_type("table", list)) do
@@ -40,7 +41,7 @@ local function linked(name, list, convert)
   return ffi.new(name .. "[?]", #rows, rows), #rows, rows
 end
 
--- Calls a function of the library with a structure of these members behind the handle.
+-- Calls a function of the library with the handle, followed by a structure with these members.
 local function call_with(call, handle, name, members, ...)
   return terms.holding(members, call, handle, terms.structure(name, members), ...)
 end
@@ -63,7 +64,7 @@ local function datum_of(given)
   return { kind = DATUM_KINDS.bytes, bytes = slice(given) }
 end
 
--- The test of a filter, and the members that hold its value and its upper end.
+-- Returns the operator of a filter, and the names of the members that hold its value and its upper bound.
 local function test_of(it)
   if it.within then return "within", "near", "within" end
   if it.min or it.above or it.max or it.below then return "range", it.above and "above" or "min", it.below and "below" or "max" end
@@ -139,7 +140,7 @@ local function integers(packed)
   return array
 end
 
--- Of a column, by its kind: see blitzdb_pack_row().
+-- Converts the packed value of a column according to its kind; see blitzdb_pack_row().
 local function value_of(data, integer, real, kind)
   if kind == DATUM_KINDS.integer then return terms.exact(integers(integer)[0]) end
   if kind == DATUM_KINDS.unsigned then return ffi.cast("uint64_t", integers(integer)[0]) end
@@ -148,13 +149,13 @@ end
 
 local Queries = setmetatable({}, { __index = Holder })
 
--- Switches the order of this keyspace on, or with false off, as it is after every open.
+-- Turns the key order of this keyspace on, or off with false. It is off after every open.
 function Queries:keep_order(on)
   local lib, handle = self:enter()
   terms.check(lib, lib.blitzdb_order_set(handle, on == false and 0 or 1))
 end
 
--- Walks as scan() does, but in order, and sees no key twice. A collection comes with an empty value.
+-- Iterates like scan(), but in order, and returns no key twice. A collection has an empty value.
 function Queries:ordered(options)
   options = checked(options, RANGE_OPTIONS)
   local range = { flags = flags_of(KEY_FLAGS, options) + (options.keys_only and 0 or KEY_FLAGS.with_values) }
@@ -178,7 +179,8 @@ function Queries:ordered(options)
   end
 end
 
--- Declares and builds; false if the name is taken. `fields` has for each name a kind, or a table of FIELD_OPTIONS.
+-- Creates and builds an index. Returns false if the name is taken. `fields` maps each name to a kind, or to a table of
+-- FIELD_OPTIONS.
 function Queries:create_index(name, fields, options)
   options = checked(options, INDEX_OPTIONS)
   local it, rows = { name = name_of(name), type = TYPE_HASH, flags = flags_of(INDEX_FLAGS, options) }, {}
@@ -195,13 +197,13 @@ function Queries:create_index(name, fields, options)
   return status == OK
 end
 
--- The keys stay; false if there is no such index.
+-- Drops an index and keeps its keys. Returns false if there is no such index.
 function Queries:drop_index(name)
   local lib, handle = self:enter()
   return terms.found(lib, lib.blitzdb_index_drop(handle, name_of(name)))
 end
 
--- For each name: fields with their kinds, keys, entries, memory_bytes, and the percent that is built.
+-- Returns a table that maps each index to its fields and their kinds, keys, entries, memory_bytes and percent built.
 function Queries:indexes()
   local found, lib, handle = {}, self:enter()
   local status, shown = shown_by(lib, handle, function(user)
@@ -220,9 +222,10 @@ function Queries:indexes()
   return found
 end
 
--- A list of rows as of one moment, each a list of its columns with a `key`, which a group has not; with the option
--- `total` also their number without offset and limit. `where` is a filter, or a query in the language of FT.SEARCH, in
--- which the option `parameters` gives the value of each $name.
+-- Executes a query on a consistent read view, and returns a list of rows. Each row is a list of its columns with a
+-- `key`; the row of a group has no key. With the option `total`, the second result is the number of rows before offset
+-- and limit. `where` is a filter, or a text in the language of FT.SEARCH, in which the option `parameters` gives the
+-- value of each $name.
 function Queries:query(index, options)
   options = checked(options, QUERY_OPTIONS)
   local it = query_of(index, options)

@@ -1,4 +1,4 @@
---[[ The methods of streams, made of the parts that collections.lua lends.
+--[[ The methods of streams, built with the helpers of collections.lua.
 
 An id is a text such as "1700000000000-0"; an entry is { id = ..., fields = { name = value, ... } }.
 ]]
@@ -23,7 +23,7 @@ local function id_of(text)
   return (not text or text_of(id) == text) and id or error(text .. ' is no id, such as "5-0"', 3)
 end
 
--- Those that the options name, and one more.
+-- Returns the flags that the options name, together with the flag `more`.
 local function flags_of(options, more)
   local flags = more and STREAM_FLAGS[more] or 0
   for name, flag in pairs(STREAM_FLAGS) do flags = flags + (options[name] and flag or 0) end
@@ -60,12 +60,12 @@ local function make_class(parts)
   local new_readers = array_of "blitzdb_stream_reader"
 
   local function entries(self, limit, limited, run)
-    if limit == 0 then return {} end -- which to the library is all
+    if limit == 0 then return {} end -- to the library, 0 would mean all
     limited.limit = in_range("limit", limit or 0, "uint64_t")
     return entries_of(gather(self, run))
   end
 
-  -- Adds an entry with the fields in the order of their names, then trims; gives its id. Options: id, max_length, min_id.
+  -- Adds an entry with its fields sorted by name, then trims, and returns the id. Options: id, max_length, min_id.
   function Stream:append(fields, options)
     local rows, done = {}, ffi.new("blitzdb_stream_outcome")
     for name, value in pairs(fields) do
@@ -76,7 +76,7 @@ local function make_class(parts)
     return text_of(done.id)
   end
 
-  -- A list of entries. Options: min and max, which are in it, reverse, limit.
+  -- Returns a list of entries. Options: min and max (both inclusive), reverse, limit.
   function Stream:range(options)
     options = checked(options, RANGE_OPTIONS)
     local flags = flags_of(options, options.max and "up_to")
@@ -84,20 +84,22 @@ local function make_class(parts)
     return entries(self, options.limit, span, function(see, user) return call(self, "stream_range", span, see, user, nil) end)
   end
 
-  -- Removes the oldest entries, and gives their number. Options: max_length or min_id.
+  -- Removes the oldest entries, and returns their number. Options: max_length or min_id.
   function Stream:trim(options)
     local done = ffi.new("blitzdb_stream_outcome")
     terms.check(call(self, "stream_trim", options_of(checked(options, TRIM_OPTIONS)), done))
     return tonumber(done.removed)
   end
 
-  -- Makes the stream too; false if the group is there. With the option at_end, only entries to come are new to it.
+  -- Creates a group, and the stream if needed. Returns false if the group exists. With the option at_end, the group
+  -- reads only future entries.
   function Stream:create_group(group, options)
     local made = new_groups { { name = bytes(group), name_size = #group, entries_read = -1 } }
     return terms.took_place(call(self, "stream_create_group", made, flags_of(checked(options, GROUP_OPTIONS))))
   end
 
-  -- Entries that are new to the group, which become pending. Options: limit; again, for those that the consumer has pending.
+  -- Returns the group's new entries and makes them pending. With the option again, it returns the consumer's pending
+  -- entries instead. The option limit bounds their number.
   function Stream:read_group(group, consumer, options)
     options = checked(options, READ_OPTIONS)
     local reader = new_readers { { group = bytes(group), group_size = #group, consumer = bytes(consumer), consumer_size = #consumer } }
@@ -107,7 +109,7 @@ local function make_class(parts)
     end)
   end
 
-  -- Gives how many of a list of ids were pending.
+  -- Acknowledges a list of ids, and returns how many of them were pending.
   function Stream:acknowledge(group, ids)
     local array, done = ffi.new("blitzdb_stream_id[?]", #ids), ffi.new("blitzdb_stream_outcome")
     for i = 1, #ids do array[i - 1] = id_of(bytes(ids[i])) end

@@ -1,4 +1,4 @@
--- What every call is made of: arguments that are checked, and statuses that become answers or errors.
+-- The helpers of every call. They check arguments, and turn statuses into results or errors.
 local ffi = require "ffi"
 
 local OK, NOT_FOUND, CONDITION_FAILED, INVALID = 0, -1, -2, -4
@@ -158,8 +158,8 @@ local function exact(number)
   return math.abs(converted) <= 2 ^ 53 and converted == number and converted or number
 end
 
--- Gives what makes an array of structures from tables of their fields. Strings are copied behind the array, so that
--- they live as long as it does.
+-- Returns a function that builds an array of structures from tables of their fields. Strings are copied to the end of
+-- the array, so that they live as long as it does.
 local function array_of(name)
   local array_type, size = ffi.typeof(name .. "[?]"), ffi.sizeof(name)
   return function(rows)
@@ -203,7 +203,7 @@ local function ttl_of(options)
   return options.ttl_ms or 0
 end
 
-local in_use = {} -- the collector follows no pointer of C
+local in_use = {} -- the garbage collector follows no C pointer
 
 -- Returns the status of call(...), and keeps a table alive meanwhile because a structure points to what it holds.
 local function holding(kept, call, ...)
@@ -229,7 +229,7 @@ local function increment_decimal(delta, run)
   return ffi.string(sum, size[0])
 end
 
--- An iterator over packed elements: data, value, score, expiry; false for one that is absent.
+-- Returns an iterator over packed elements. It yields data, value, score and expiry, or false for an absent element.
 local function unpacked(copy)
   local head, at = ffi.new("blitzdb_packed_element"), 0
   return function()
@@ -243,7 +243,7 @@ local function unpacked(copy)
   end
 end
 
--- The status of the call in run(user), and such an iterator over what it packs.
+-- Returns the status of the call in run(user), and an iterator over the elements that it packed.
 local function shown_by(lib, handle, run)
   local packed = ffi.new("blitzdb_packed_elements", handle)
   local status = run(packed)

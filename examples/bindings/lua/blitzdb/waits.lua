@@ -31,7 +31,7 @@ function Token:cancel()
   self.lib.blitzdb_cancel_token_cancel(self.pointer)
 end
 
--- Makes the call in run(lib, handle, wait, user). Returns an iterator over what it shows, or nil and the reason.
+-- Makes the call in run(lib, handle, wait, user). Returns an iterator over its elements, or nil and the reason.
 local function wait_for(self, options, run)
   local token = options.cancel
   if token ~= nil and getmetatable(token) ~= Token then error("the option cancel is a token of cancel_token()", 3) end

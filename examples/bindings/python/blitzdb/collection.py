@@ -1,7 +1,7 @@
-"""What the collections have in common: elements on their way in and out, and ranges.
+"""The code that the collections share: the conversion of elements, and ranges.
 
-The library never calls Python, whose finalizers and signal handlers would run under the lock of a key: it packs what it
-shows, and that is read when the call is over.
+The library never calls Python, because finalizers and signal handlers would then run under the lock of a key. It
+packs its results into a buffer, which is read after the call.
 """
 
 from __future__ import annotations
@@ -26,12 +26,12 @@ TYPES = {"string": 1, "hash": 2, "set": 3, "sorted_set": 4, "list": 5, "stream":
 RANGE_KINDS = {"rank": 1, "score": 2, "bytes": 3}
 RANGE_FLAGS = {"reverse": 1, "without_min": 2, "without_max": 4}
 DECIMAL_BYTES = 5120  # BLITZDB_DECIMAL_SIZE_MAX
-WALK_STEP = 256  # elements
+WALK_STEP = 256  # elements for each step of an iteration
 _HEAD = struct.Struct("=IIdq")  # blitzdb_packed_element
 
 
 class Outcome(NamedTuple):
-    """What a write did to the elements, and how many there are now."""
+    """What a write changed, and the number of elements afterwards."""
 
     added: int
     updated: int
@@ -52,7 +52,7 @@ def sized(data: Bytes) -> tuple[bytes, int]:
 
 
 def elements(rows: Iterable[tuple]) -> tuple[int, Any]:
-    """A count and an array, of the first fields of a blitzdb_element for each."""
+    """Returns a count and an array of blitzdb_element. Each row has the first members of one element."""
     listed: list[Any] = list(rows)
     return len(listed), (lib.Element * len(listed))(*listed)
 
@@ -62,7 +62,7 @@ def names(items: Iterable[Bytes]) -> tuple[int, Any]:
 
 
 def stretch(reverse: bool = False, offset: int = 0, limit: int | None = None, **fields: Any) -> lib.Range:
-    """A blitzdb_range. Its limit of 0 means all, so none are what is behind the greatest offset."""
+    """Returns a blitzdb_range. Its limit of 0 would mean all, so an empty range uses the greatest offset."""
     made = lib.Range(ctypes.sizeof(lib.Range), limit=in_bits(limit or 0, 64), **fields)
     made.offset = (1 << 64) - 1 if limit == 0 else in_bits(offset, 64)
     made.flags |= RANGE_FLAGS["reverse"] if reverse else 0
@@ -87,7 +87,7 @@ def _unpack(packed: bytes) -> Iterator[Element | None]:
 
 
 def gather(place: Place, function: Any, before: tuple, behind: tuple = ()) -> tuple[int, Iterator[Any]]:
-    """The status of a call and the Elements that it shows; `before` ends with the function that packs them."""
+    """Returns the status of a call and the Elements that it packed. `before` ends with the packing function."""
     copy = b""
 
     def call(handle: int | None) -> int:
@@ -112,7 +112,7 @@ def increment_decimal(place: Place, function: Any, *arguments: Any, delta: Decim
 
 
 class Keyed:
-    """A key and where it is; nothing of its contents is kept here."""
+    """A key and its location. None of its contents are cached here."""
 
     _TYPE: int
 
@@ -128,7 +128,7 @@ class Keyed:
         return self._place._check(status, *answers)
 
     def _ask(self, function: Any, *arguments: Any) -> bool:
-        """Whether the call found what it is about."""
+        """Makes a call, and returns False if it reports NOT_FOUND."""
         return self._is_ok(self._place._call(function, self.key, len(self.key), *arguments), NOT_FOUND)
 
     def _try(self, name: str, *arguments: Any) -> int:
@@ -156,7 +156,7 @@ class Keyed:
         return self._gather(function, (self.key, len(self.key), *arguments), behind)
 
     def _gather(self, function: Any, before: tuple, behind: tuple) -> Iterator[Any]:
-        """The Elements that a call shows; its arguments stand before and behind the callback."""
+        """Returns the Elements of a call, whose arguments come `before` and `behind` the callback."""
         is_stream = self._TYPE == TYPES["stream"]
         pack = self._lib.pack_stream_entry if is_stream else self._lib.pack_element
         status, shown = gather(self._place, function, (*before, pack), behind)
@@ -178,12 +178,12 @@ class Collection(Counted):
 
     def clear(self) -> None:
         """Deletes the key."""
-        if self._place._what == "batch" or len(self) > 0:  # which refuses another type
+        if self._place._what == "batch" or len(self) > 0:  # len() refuses another type
             with contextlib.suppress(KeyError):
                 del self._place[self.key]
 
     def sample(self, count: int) -> list[bytes]:
-        """So many different fields, members or elements at random, or all; below 0: so many, which may repeat."""
+        """Returns up to `count` distinct random elements. A negative count returns that many, which may repeat."""
         return [one.data for one in self._show(self._lib.collection_sample, self._TYPE, in_bits(count))]
 
     def _write(self, name: str, *arguments: Any) -> Outcome:
@@ -192,7 +192,7 @@ class Collection(Counted):
         return Outcome(done.added, done.updated, done.removed, done.length)
 
     def _missed(self, removed: int) -> bool:
-        """Whether there was nothing to remove, which a batch does not know."""
+        """Returns True if there was nothing to remove. A batch cannot know that, and returns False."""
         return removed == 0 and self._place._what != "batch"
 
     def _range(self, which: lib.Range | None) -> Iterator[Element]:
@@ -213,6 +213,6 @@ class Collection(Counted):
 
     @contextlib.contextmanager
     def _alone(self: C) -> Iterator[C]:
-        """The same collection, for calls that are one step. Arguments are converted before: that may run anything."""
+        """Yields this collection in a transaction. Convert arguments first, because that may run arbitrary code."""
         with self._place._alone(self.key) as place:
             yield type(self)(place, self.key)

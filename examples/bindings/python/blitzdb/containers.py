@@ -36,7 +36,7 @@ class Named(Collection):
         return [one is not None for one in self._find(items)]
 
     def delete_many(self, items: Iterable[Bytes]) -> int:
-        """Gives how many of them were there."""
+        """Deletes several elements, and returns how many of them existed."""
         return self._write("collection_remove", self._TYPE, *names(items)).removed
 
     def _remove(self, name: Bytes) -> None:
@@ -66,15 +66,15 @@ class _Values(ValuesView):
 
 
 class _Map(Named, MutableMapping[bytes, V], Generic[V, W]):
-    """What MutableMapping would make of several calls is one step here."""
+    """A mapping whose methods are atomic, even where MutableMapping would make several calls."""
 
     @abc.abstractmethod
     def _item(self, element: Element) -> tuple[bytes, V]:
-        """What comes out."""
+        """Converts an element to an item of the mapping."""
 
     @abc.abstractmethod
     def _row(self, name: Bytes, value: W) -> tuple:
-        """What goes in: the fields of a blitzdb_element but the expiry."""
+        """Converts an item to the members of a blitzdb_element, except for the expiry."""
 
     def _put(self, items: Any, flags: int = 0, expire_at_ms: int = 0) -> Outcome:
         rows = elements((*self._row(name, value), expire_at_ms) for name, value in pairs_of(items))
@@ -93,7 +93,7 @@ class _Map(Named, MutableMapping[bytes, V], Generic[V, W]):
         self._remove(name)
 
     def mget(self, items: Iterable[Bytes]) -> list[V | None]:
-        """Many, all of one moment; None where there is none."""
+        """Reads several values atomically, with None for each absent name."""
         return [None if one is None else self._item(one)[1] for one in self._find(items)]
 
     def update(self, items: Pairs[W] = ()) -> None:  # type: ignore[override]
@@ -106,7 +106,7 @@ class _Map(Named, MutableMapping[bytes, V], Generic[V, W]):
         return _Values(self)
 
     def copy(self) -> dict[bytes, V]:
-        """All of it, of one moment."""
+        """Reads the whole mapping atomically."""
         return dict(map(self._item, self._range(None)))
 
     def setdefault(self, name: Bytes, default: W) -> V:  # type: ignore[override]
@@ -126,7 +126,7 @@ class _Map(Named, MutableMapping[bytes, V], Generic[V, W]):
         return value
 
     def popitem(self) -> tuple[bytes, V]:
-        """Takes one out, at random."""
+        """Removes and returns a random item."""
         with self._alone() as alone:
             for name in alone.sample(1):
                 return name, alone.pop(name)
@@ -134,7 +134,7 @@ class _Map(Named, MutableMapping[bytes, V], Generic[V, W]):
 
 
 class Hash(_Map[bytes, Bytes]):
-    """Fields with values, each of which may expire."""
+    """A mapping from fields to values. Each field can have its own expiry."""
 
     _TYPE = TYPES["hash"]
 
@@ -156,7 +156,7 @@ class Hash(_Map[bytes, Bytes]):
         return self._put(items, term(Only, only) | (KEEP_EXPIRY if keep_ttl else 0), in_bits(expire_at_ms))
 
     def increment(self, field: Bytes, delta: int = 1) -> int:
-        """Adds to a decimal integer, and gives the sum; an absent field counts as 0."""
+        """Adds to a decimal integer, and returns the sum. An absent field counts as 0."""
         result = ctypes.c_int64()
         self._is_ok(self._try("hash_increment", *sized(field), ctypes.c_int64(in_bits(delta)), result))
         return result.value
@@ -171,18 +171,18 @@ class Hash(_Map[bytes, Bytes]):
         return increment_decimal(self._place, self._lib.hash_increment_decimal, *sized(self.key), *sized(field), delta=delta)
 
     def expire(self, fields: Iterable[Bytes], ttl_ms: int, *, only: Only | str = Only(0)) -> list[FieldResult]:
-        """Lets fields end in some milliseconds; `only` is about the expiry that each has."""
+        """Makes fields expire after some milliseconds. `only` is a condition on the current expiry of each."""
         return self._expire(fields, ttl_ms, term(Only, only) | EXPIRE_FROM_NOW)
 
     def expire_at(self, fields: Iterable[Bytes], expire_at_ms: int, *, only: Only | str = Only(0)) -> list[FieldResult]:
-        """The same at a Unix time; 0 without `only`: never."""
+        """Works like expire(), with a Unix time. 0 without `only` removes the expiry."""
         return self._expire(fields, expire_at_ms, term(Only, only))
 
     def persist(self, fields: Iterable[Bytes]) -> list[FieldResult]:
         return self.expire_at(fields, 0)
 
     def expire_times(self, fields: Iterable[Bytes]) -> list[int | None]:
-        """When each ends, as a Unix time; 0: never; None: there is no such field."""
+        """Returns the expiry of each field as a Unix time: 0 if it has none, and None if the field is absent."""
         return [None if one is None else one.expire_at_ms for one in self._find(fields)]
 
     def _expire(self, fields: Iterable[Bytes], time_ms: int, flags: int) -> list[FieldResult]:
@@ -193,10 +193,10 @@ class Hash(_Map[bytes, Bytes]):
 
 
 class _Members(Named):
-    """What can be combined."""
+    """The base of the types that have unions, intersections and differences."""
 
     def store(self, kind: Combination | str, *sources: Source, **scoring: Any) -> int:
-        """Becomes the "union", "intersection" or "difference" of the sources, and gives its length."""
+        """Stores the "union", "intersection" or "difference" of the sources here, and returns its length."""
         count, keys, options = self._combination(kind, sources, **scoring)
         options.target = ctypes.pointer(self._target())
         done = lib.Outcome()
@@ -232,7 +232,7 @@ def _encoded(operand: Any) -> Any:
 
 
 class Set(_Members, MutableSet[bytes]):
-    """Different members. Operators give a set of Python."""
+    """A set of distinct members. Its operators return a Python set."""
 
     _TYPE = TYPES["set"]
     _from_iterable = set
@@ -247,7 +247,7 @@ class Set(_Members, MutableSet[bytes]):
         self._remove(member)
 
     def update(self, *members: Iterable[Bytes]) -> int:
-        """Gives how many of them are new."""
+        """Adds members, and returns how many of them are new."""
         return self._write("collection_add", self._TYPE, *names(one for many in members for one in several(many)), 0).added
 
     def pop(self) -> bytes:
@@ -256,15 +256,15 @@ class Set(_Members, MutableSet[bytes]):
         raise KeyError(f"{self!r} is empty")
 
     def pop_many(self, count: int) -> list[bytes]:
-        """Takes so many out at random, or all."""
+        """Removes and returns up to `count` random members."""
         return [one.data for one in self._show(self._lib.set_pop, in_bits(count, 64))]
 
     def move(self, to: Set | Bytes, member: Bytes) -> bool:
-        """Moves a member to another set; False if it is not here."""
+        """Moves a member to another set. Returns False if this set does not contain it."""
         return self._ask(self._lib.set_move, *self._key_of(to), *sized(member), None)
 
     def copy(self) -> set[bytes]:
-        """All of it, of one moment."""
+        """Reads the whole set atomically."""
         return {one.data for one in self._range(None)}
 
     def union(self, *others: Source) -> set[bytes]:
@@ -303,7 +303,7 @@ class Set(_Members, MutableSet[bytes]):
 
 
 class SortedSet(_Members, _Map[float, float]):
-    """Members and their scores, in the order of these, then of their bytes."""
+    """A mapping from members to scores, ordered by score and then by the bytes of the member."""
 
     _TYPE = TYPES["sorted_set"]
 
@@ -314,7 +314,7 @@ class SortedSet(_Members, _Map[float, float]):
         return (*sized(name), None, 0, ctypes.c_double(value))
 
     def _walk(self) -> Iterator[Element]:
-        return self._range(None)  # the library's walk has no order
+        return self._range(None)  # the library's cursor iteration is unordered
 
     def __reversed__(self) -> Iterator[bytes]:
         return (one.data for one in self._range(stretch(reverse=True)))
@@ -324,18 +324,18 @@ class SortedSet(_Members, _Map[float, float]):
         return self._put(items, term(Only, only))
 
     def increment(self, member: Bytes, delta: float = 1, *, only: Only | str = Only(0)) -> float | None:
-        """Adds to a score, and gives the sum; None if `only` did not hold. An absent member counts as 0."""
+        """Adds to a score, and returns the sum, or None if `only` did not hold. An absent member counts as 0."""
         score = ctypes.c_double()
         status = self._try("sorted_set_increment", *sized(member), ctypes.c_double(delta), term(Only, only), score, None)
         return score.value if self._is_ok(status, CONDITION_FAILED) else None
 
     def rank(self, member: Bytes, *, reverse: bool = False) -> int | None:
-        """How many stand before a member, or behind it; None if it is absent."""
+        """Returns the number of members before this one (after it with `reverse`), or None if it is absent."""
         rank = ctypes.c_uint64()
         return rank.value if self._ask(self._lib.sorted_set_rank, *sized(member), reverse, rank, None) else None
 
     def by_rank(self, first: int = 0, last: int = -1, *, reverse: bool = False) -> Range:
-        """Both are in it; with `reverse` they count from the greatest score."""
+        """Selects by rank, with inclusive bounds. With `reverse`, ranks count from the greatest score."""
         return Range(self, reverse=reverse, **ranks(first, last))
 
     def by_score(
@@ -348,7 +348,7 @@ class SortedSet(_Members, _Map[float, float]):
         self, min: Bytes | None = None, max: Bytes | None = None, *, reverse: bool = False, without_min: bool = False,
         without_max: bool = False,
     ) -> Range:
-        """Of members whose names are in order; None is no end."""
+        """Selects by member, for members that ascend with their ranks. None leaves an end open."""
         ends: dict[str, Any] = {}
         for name, end in (("min", min), ("max", max)):
             ends[name], ends[name + "_size"] = (None, 0) if end is None else sized(end)
@@ -365,8 +365,10 @@ class SortedSet(_Members, _Map[float, float]):
         return Range(self, limit=count, reverse=True).take()
 
     def union(self, *others: Source, **scoring: Any) -> dict[bytes, float]:
-        """With sorted sets, or sets, whose scores are 1. Options: `weights`, one for each with this one first, and
-        `aggregate`: "sum", "min", "max" or "count"; intersection() and store() have them, too."""
+        """Returns the union with other sorted sets, or with sets, whose members have the score 1. The options are
+        `weights`, one for each source starting with this one, and `aggregate`: "sum", "min", "max" or "count".
+        intersection() and store() accept them too.
+        """
         return dict(map(self._item, self._combine("union", others, **scoring)))
 
     def intersection(self, *others: Source, **scoring: Any) -> dict[bytes, float]:
@@ -377,7 +379,7 @@ class SortedSet(_Members, _Map[float, float]):
 
 
 class Range:
-    """A stretch of a sorted set, which is looked up whenever it is used: pairs of a member and its score."""
+    """A range of a sorted set, as pairs of a member and its score. It is evaluated each time it is used."""
 
     def __init__(self, of: SortedSet, **fields: Any) -> None:
         self._of = of
@@ -385,7 +387,7 @@ class Range:
         self._which = stretch(**fields)
 
     def page(self, offset: int = 0, limit: int | None = None) -> Range:
-        """What is between the same ends, without the first `offset`, and at most `limit` of the rest."""
+        """Returns the same range without its first `offset` members, and with at most `limit` of the rest."""
         return Range(self._of, **{**self._fields, "offset": offset, "limit": limit})
 
     def __iter__(self) -> Iterator[tuple[bytes, float]]:
@@ -397,9 +399,9 @@ class Range:
         return count.value
 
     def take(self) -> list[tuple[bytes, float]]:
-        """Removes them, and gives them."""
+        """Removes the members, and returns them."""
         return list(map(self._of._item, self._of._take(self._which)))
 
     def clear(self) -> int:
-        """Removes them, and gives their number."""
+        """Removes the members, and returns their number."""
         return self._of._write("collection_take", self._of._TYPE, self._which, None, None).removed

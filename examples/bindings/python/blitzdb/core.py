@@ -59,7 +59,7 @@ class Core:
         self.library = library
         self.keyspaces = keyspaces
         self.closing = False
-        self.stops: dict[object, Callable[[], None]] = {}  # of its servers
+        self.stops: dict[object, Callable[[], None]] = {}  # each stops a server
         self.waits: set[Callable[[], None]] = set()  # each cancels a call that is waiting
         self._pointer: int | None = pointer
         self._process = os.getpid()
@@ -94,7 +94,9 @@ class Core:
             self._changed.notify_all()
 
     def close(self) -> int:
-        """Takes the handles away, cancels waits, waits for the calls under way, closes. Returns the status; 0 the second time."""
+        """Invalidates the handles, cancels waits, waits for running calls and closes. Returns the status, or 0 if
+        repeated.
+        """
         if os.getpid() != self._process:
             return self._leave_to_parent()
         state = self.local.state
@@ -112,8 +114,10 @@ class Core:
         return self.library.close(pointer) if pointer is not None else 0
 
     def end(self) -> None:
-        """Closes what nobody uses any more, or at the end of the program. A thread that is left in a transaction or
-        section would keep that waiting for ever: what was written is on disk then, and the rest goes with the process."""
+        """Closes a database that is no longer referenced, or at the end of the program. A thread that is still in a
+        transaction or section would block that forever. In that case the written data are synced, and the rest is
+        released with the process.
+        """
         if os.getpid() != self._process:
             return
         with self._changed:

@@ -26,7 +26,7 @@ if TYPE_CHECKING:
     from .together import Batch, Section, Transaction
 
 T = TypeVar("T")
-KEYSPACES = 16  # by default
+KEYSPACES = 16  # the default number
 SCAN_BYTES = 65536
 SCAN_KEYS_ONLY, SCAN_STRINGS_ONLY = 1, 2
 
@@ -35,8 +35,8 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
     """A database, or one of its keyspaces. Every method may be called from any thread.
 
     Keys and values are bytes. A str is accepted as its UTF-8, and a bytearray or memoryview is copied; results are
-    always bytes. Times are integers in milliseconds. What does not work raises an Error; the end of the last object
-    closes an open database.
+    always bytes. Times are integers in milliseconds. A failure raises an Error. An open database is closed when its
+    last object is destroyed.
     """
 
     __hash__ = object.__hash__  # a handle is itself, not its contents
@@ -47,7 +47,7 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
         self._lib = core.library
         self._local = core.local if local is None else local
         self._owner = owner
-        self._number = number  # of the keyspace
+        self._number = number  # the number of the keyspace
         self._handle: int | None = handle
         core.add_handle(self)
 
@@ -86,7 +86,7 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
     def _alone(self, key: bytes) -> Transaction:
         return self.transaction(key)
 
-    # Keys has the calls on keys. These are written out here, because programs make them most.
+    # The class Keys has all calls on keys. The most frequent ones are written out here for speed.
 
     def get(self, key: Bytes, default: T = None) -> bytes | T:  # type: ignore[assignment, override]
         """The value of a key, or the default."""
@@ -220,9 +220,9 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
     def scan(self, pattern: Bytes | None = None, *, keys_only: bool = False) -> Iterator[tuple[bytes, bytes, int]]:
         """Walks over the keys: key, value, Unix time of its end in milliseconds or 0. The pattern is a glob.
 
-        Keys there from the first to the last step are seen, and may be seen twice; the database may be changed
-        meanwhile. Nothing is held between two steps, so a walk that is given up costs nothing. Collections are
-        left out, unless `keys_only`.
+        Iterates over the keys, while the database may change. Keys that exist throughout are returned, possibly
+        twice. Nothing is held between two steps, so an abandoned iteration costs nothing. Collections are skipped
+        unless `keys_only` is set.
         """
         text = None if pattern is None else to_bytes(pattern)
         options = ScanOptions(struct_size=ctypes.sizeof(ScanOptions), pattern=text)
@@ -265,7 +265,7 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
         )
 
     def keyspace(self, number: int) -> Database:
-        """Another set of keys of the same database, 0 to 15 unless it was opened with `keyspaces`."""
+        """Returns another keyspace of the database: 0 to 15, unless it was opened with `keyspaces`."""
         if in_bits(number, 32) >= self._core.keyspaces:
             text = f"there is no keyspace {number}: they are 0 to {self._core.keyspaces - 1}"
             raise InvalidError(INVALID, "INVALID", text)
@@ -316,7 +316,7 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
         return fields_of(info)
 
     def serve(self, settings: str = "", *, read_only: bool = False) -> Server:
-        """Lets clients of Redis in. `settings` are lines of a configuration file, such as "port 0"."""
+        """Serves the database to Redis clients. `settings` are lines of a configuration file, such as "port 0"."""
         return Server(self, settings, read_only)
 
     def close(self) -> None:
@@ -386,7 +386,7 @@ def open(
     owner = _Owner()
     weakref.finalize(owner, core.end)
     util = sys.modules.get("multiprocessing.util")
-    if util is not None:  # whose processes end without atexit
+    if util is not None:  # its processes end without atexit
         util.Finalize(owner, core.end, exitpriority=0)
     return Database(core, handle.value, owner)  # type: ignore[arg-type]
 

@@ -11,7 +11,7 @@ OUT_OF_RANGE = -7
 CANCELED = -20
 TIMED_OUT = -23
 CLOSED = -24
-INVALID_TEXT = "an argument is out of range, or the call is not possible here"  # the library's words are about C
+INVALID_TEXT = "an argument is out of range, or the call is not possible here"  # the library's text is about C
 
 
 class Error(Exception):
@@ -118,7 +118,7 @@ class CanceledError(Error):
 
 
 class WrongTypeError(Error, TypeError):
-    """The key holds another type than the call is for."""
+    """The key holds a different type than the call needs."""
 
 
 class DuplicateError(Error):

@@ -63,8 +63,9 @@ class Keys(Sorting, Dumping):
         unless: Bytes | None = None,
         durability: Durability | str = Durability.DEFAULT,
     ) -> bool:
-        """Sets a key; False if the condition did not hold. With `expected` the key must have that value,
-        and with `unless` it must not."""
+        """Sets a key, and returns False if the condition did not hold. With `expected` the key must have that value,
+        and with `unless` it must not.
+        """
         key, value = to_bytes(key), to_bytes(value)
         options = set_options(ttl_ms, expire_at_ms, keep_ttl, condition, expected, durability, unless)
         return self._took_place(self._change(self._lib.set_with, key, len(key), value, len(value), byref(options)))
@@ -95,7 +96,9 @@ class Keys(Sorting, Dumping):
         return default if old is None else old
 
     def delete(self, key: Bytes, *, expected: Bytes | None = None, unless: Bytes | None = None) -> bool:
-        """Deletes a key; False if there was none. With `expected` it must have that value, with `unless` another one."""
+        """Deletes a key, and returns False if it did not. With `expected` it must have that value, with `unless`
+        another.
+        """
         key = to_bytes(key)
         if expected is None and unless is None:
             return self._found(self._change(getattr(self._lib, "del"), key, len(key)))
@@ -165,11 +168,12 @@ class Keys(Sorting, Dumping):
         return find_lcs(self, first, second, min_match_size, max_work)
 
     def copy(self, key: Bytes, to: Bytes, *, replace: bool = False, keyspace: int | None = None) -> bool:
-        """Copies a key of any type with its expiry; False if it is absent, or `to` is there and not to be replaced."""
+        """Copies a key of any type with its expiry. Returns False if it is absent, or if `to` exists without `replace`.
+        """
         return self._copy(key, to, keyspace, COPY_REPLACE * bool(replace))
 
     def rename(self, key: Bytes, to: Bytes, *, replace: bool = False, keyspace: int | None = None) -> bool:
-        """As copy(), and the key is gone."""
+        """Works like copy(), and removes the original key."""
         return self._copy(key, to, keyspace, COPY_REPLACE * bool(replace) | COPY_MOVE)
 
     def _copy(self, key: Bytes, to: Bytes, keyspace: int | None, flags: int) -> bool:
@@ -220,7 +224,7 @@ class Keys(Sorting, Dumping):
             raise KeyError(to_bytes(key))
         return fields_of(info)
 
-    # Many keys. A Database replaces these methods with single calls of the library, which are atomic.
+    # These methods work on many keys. A Database replaces them with single, atomic calls of the library.
 
     def mget(self, keys: Iterable[Bytes]) -> list[bytes | None]:
         """Returns the values of many keys, with None for each key that holds no string."""

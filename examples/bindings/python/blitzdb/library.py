@@ -11,9 +11,9 @@ from typing import TYPE_CHECKING, Any, TypeVar
 
 from .errors import BY_STATUS, CLOSED, INVALID, INVALID_TEXT, ClosedError, Error, LibraryError
 
-__version__ = "0.1.2"  # of the BlitzDB this binding came with
-VERSION = (0, 1, 2)  #: the version this binding is made for; later ones have all of it, too
-NAME = "libblitzdb.so.0.1"  #: of every version
+__version__ = "0.1.2"  # the BlitzDB version that this binding came with
+VERSION = (0, 1, 2)  #: the oldest library that has everything this binding uses
+NAME = "libblitzdb.so.0.1"  #: the same in every version
 T = TypeVar("T")
 
 
@@ -304,7 +304,7 @@ class Datum(ctypes.Structure):
 
 
 class Filter(ctypes.Structure):
-    """Its parts are of its own type."""
+    """A blitzdb_filter. It refers to its own type, so its fields are set below."""
 
 
 Filter._fields_ = [
@@ -345,7 +345,7 @@ class Query(ctypes.Structure):
     ]
 
 
-#: By their names in C. The modules of single topics add theirs with declared_as().
+#: The structures by their C names. The modules of single topics add theirs with declared_as().
 STRUCTURES: dict[str, Any] = {
     "blitzdb_key": Key,
     "blitzdb_error": ErrorDetail,
@@ -383,13 +383,13 @@ def declared_as(name: str) -> Callable[[T], T]:
     return lambda structure: STRUCTURES.setdefault(name, structure)
 
 
-_BYTES = (c_char_p, c_size_t)  # bytes of Python go in without a copy
-_PACKED = (c_size_t, c_char_p, c_void_p)  # a count, bytes one behind the other, an array of sizes
-_SIZE_OUT = c_void_p  # of a c_size_t; its address as a number is what ctypes converts fastest
-_KEY = (c_void_p, *_BYTES)  # behind its handle
+_BYTES = (c_char_p, c_size_t)  # Python's bytes are passed without a copy
+_PACKED = (c_size_t, c_char_p, c_void_p)  # a count, concatenated bytes, an array of sizes
+_SIZE_OUT = c_void_p  # the address of a c_size_t as a number, which ctypes converts fastest
+_KEY = (c_void_p, *_BYTES)  # a handle and a key
 _TYPED = (*_KEY, c_uint32)
 _ELEMENTS = (c_size_t, POINTER(Element))
-_SEE = (c_void_p, c_void_p)  # a blitzdb_element_fn and what it is handed
+_SEE = (c_void_p, c_void_p)  # a blitzdb_element_fn and its argument
 _OUTCOME = POINTER(Outcome)
 _REVISED = POINTER(StreamOutcome)
 _KEYS = (c_size_t, POINTER(Key))
@@ -567,7 +567,7 @@ class Library:
     if TYPE_CHECKING:
 
         def __getattr__(self, name: str) -> Any:
-            """The functions of FUNCTIONS."""
+            """Declares to type checkers that the functions in FUNCTIONS are attributes."""
 
     def _check_version(self, dll: ctypes.CDLL) -> None:
         try:
@@ -583,7 +583,7 @@ class Library:
             )
 
     def error(self, status: int, detail: ErrorDetail | None = None, reason: bytes | None = None) -> Error:
-        """The exception for a status. `reason` is what blitzdb_handle_error() has returned."""
+        """Returns the exception for a status. `reason` is what blitzdb_handle_error() has returned."""
         if status == CLOSED:
             return ClosedError()
         text = INVALID_TEXT if status == INVALID else self.status_text(status).decode()

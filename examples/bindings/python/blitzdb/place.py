@@ -1,4 +1,4 @@
-"""Where collections are found: in a database, a transaction or a batch."""
+"""The location of a collection: a database, a transaction or a batch."""
 
 from __future__ import annotations
 
@@ -20,12 +20,13 @@ from .terms import Bytes, to_bytes
 
 
 class Place(abc.ABC):
-    """Gives a key as a collection. That makes no call: an absent key is an empty one, and a key of another type raises
-    WrongTypeError when it is used."""
+    """Returns keys as collections, without calling the library. An absent key is an empty collection, and a key of
+    another type raises WrongTypeError when it is used.
+    """
 
     _core: Core
     _lib: Library
-    _number: int  # of the keyspace
+    _number: int  # the number of the keyspace
     _what = "database"
 
     def as_hash(self, key: Bytes) -> Hash:
@@ -53,7 +54,7 @@ class Place(abc.ABC):
         return Geo(self, key)
 
     def type_of(self, key: Bytes) -> str | None:
-        """What a key holds: "string", "hash", "set", "zset", "list" or "stream"; None if it is absent."""
+        """Returns the type of a key: "string", "hash", "set", "zset", "list" or "stream", or None if it is absent."""
         key, number, library = to_bytes(key), ctypes.c_uint32(), self._core.library
         status = self._call(library.type_of, key, len(key), number)
         if status != OK:
@@ -66,10 +67,10 @@ class Place(abc.ABC):
 
     @abc.abstractmethod
     def _call(self, function: Any, *arguments: Any) -> int:
-        """Calls with the handle in front, which stays valid meanwhile; gives the status."""
+        """Calls a function with the handle as its first argument, keeps the handle valid, and returns the status."""
 
     def _change(self, function: Any, *arguments: Any) -> int:
-        """The same for a write, which a batch keeps for later."""
+        """Works like _call() for a write, which a batch defers until its commit."""
         return self._call(function, *arguments)
 
     def _error(self, status: int, detail: ErrorDetail | None = None) -> Exception:
@@ -77,7 +78,7 @@ class Place(abc.ABC):
         return self._lib.error(status, detail, reason)
 
     def _check(self, status: int, *answers: int, detail: ErrorDetail | None = None) -> bool:
-        """Returns True for OK and False for one of the answers. Any other status is raised."""
+        """Returns True for OK, and False for a status in `answers`. Any other status is raised."""
         if status != OK and status not in answers:
             raise self._error(status, detail)
         return status == OK
@@ -109,5 +110,5 @@ class Place(abc.ABC):
             self._lib.free(handle, memory)
 
     def _alone(self, key: bytes) -> contextlib.AbstractContextManager[Any]:
-        """A place in which several calls on a key are one step."""
+        """Returns a context in which several calls on a key are atomic together."""
         return contextlib.nullcontext(self)

@@ -1,4 +1,4 @@
-"""Keys in order, indexes, and queries to these. Names are text; keys and words are returned as bytes."""
+"""Ordered keys, secondary indexes and queries. Names are text; keys and words are returned as bytes."""
 
 from __future__ import annotations
 
@@ -55,10 +55,10 @@ class _TextOptions(ctypes.Structure):
 
 
 class Field(NamedTuple):
-    """Of an index; the members are those of blitzdb_field."""
+    """A field of an index. The members are those of blitzdb_field."""
 
     kind: str  #: "word", "number", "text", "point" or "vector"
-    offset: int | None = None  #: with it, the index is one of structs
+    offset: int | None = None  #: if set, the index covers structs
     size: int = 0
     format: str | None = None  #: "signed", "unsigned" or "floating"; of a vector "l2", "inner" or "cosine"
     unique: bool = False
@@ -69,29 +69,29 @@ class Field(NamedTuple):
 
 
 class IndexInfo(NamedTuple):
-    fields: dict[str, str]  #: the kind of each
+    fields: dict[str, str]  #: the kind of each field
     keys: int
     entries: int
     memory_bytes: int
-    percent: int  #: that is built
+    percent: int  #: the progress of the build
 
 
 class Column(NamedTuple):
-    """Of an answer."""
+    """A column of a query's result."""
 
     kind: str  #: "field", "value", "distance"; or "group", "count", "sum", "min", "max", "avg"
     field: str | None = None
-    order: int = 0  #: 1: rows rise by it, -1: they fall; 2 and -2 decide ties
+    order: int = 0  #: 1 sorts ascending and -1 descending; 2 and -2 break ties
 
 
 class Rows(list[tuple[Any, ...]]):
-    """Each is the key, which a group has not, and then the columns."""
+    """The rows of a result. Each has the key and then the columns; the row of a group has no key."""
 
-    total: int | None = None  #: without offset and limit, if it was asked for
+    total: int | None = None  #: the rows before offset and limit, if requested
 
 
 class Filter:
-    """Which keys are meant: made by where(), combined with `&`, `|` and `~`."""
+    """A predicate on keys. where() creates one, and `&`, `|` and `~` combine them."""
 
     def __init__(self, test: str, *parts: Filter, **members: Any) -> None:
         self._test, self._parts, self._members = test, parts, members
@@ -109,7 +109,7 @@ class Filter:
         raise TypeError("filters are combined with &, | and ~")
 
     def _join(self, test: str, other: Filter) -> Filter:
-        """A chain stays flat, because the library limits the depth."""
+        """Joins two filters, and flattens a chain of one operator, because the library limits the depth."""
         if not isinstance(other, Filter):
             return NotImplemented
         return Filter(test, *(part for one in (self, other) for part in (one._parts if one._test == test else [one])))
@@ -121,7 +121,9 @@ class Filter:
 
 
 def where(field: str, **test: Datum) -> Filter:
-    """One test: `equal`; `prefix`; `min` or `above`, `max` or `below`; `near` with `within`; none: the field is there."""
+    """Returns a filter on one field. Give `equal`, or `prefix`, or bounds (`min` or `above`, `max` or `below`), or
+    `near` with `within`. Without any of these, the filter matches keys that have the field.
+    """
     kind = next((name for name in ("equal", "prefix", "within") if name in test), "range" if test else "present")
     flags = _flags(FILTER_FLAGS, above="above" in test, below="below" in test)
     ends = ("above" if "above" in test else "min", "below" if "below" in test else "max")
@@ -167,7 +169,7 @@ def _datum(given: Datum) -> lib.Datum:
 
 
 def _value(shown: Element) -> Datum:
-    """Of a column, by its kind: see blitzdb_pack_row()."""
+    """Converts the packed value of a column according to its kind; see blitzdb_pack_row()."""
     (integer,) = struct.unpack("q", shown.value)
     return (None, integer, integer % (1 << 64), shown.score, shown.data)[shown.expire_at_ms]
 
@@ -195,10 +197,10 @@ def _text_options(parameters: Mapping[str, Parameter], dialect: int) -> Any:
 
 
 class Queries(Place):
-    """The part of a Database that finds keys by their order and by what they hold."""
+    """The methods of a Database that find keys by their order or by their contents."""
 
     def keep_order(self, on: bool = True) -> None:
-        """Switches the order of this keyspace, which is off after every open."""
+        """Turns the key order of this keyspace on or off. It is off after every open."""
         self._check(self._call(self._lib.order_set, bool(on)))
 
     def ordered(
@@ -206,7 +208,7 @@ class Queries(Place):
         after: Bytes | None = None, without_low: bool = False, without_high: bool = False, reverse: bool = False,
         limit: int | None = None, keys_only: bool = False,
     ) -> Iterator[tuple[bytes, bytes, int]]:
-        """Walks as scan() does, but in order, and sees no key twice. A collection comes with an empty value."""
+        """Iterates like scan(), but in order, and returns no key twice. A collection has an empty value."""
         ends = [part for end in (prefix, low, high, after) for part in ((None, 0) if end is None else sized(end))]
         flags = _flags(KEY_FLAGS, reverse=reverse, without_low=without_low, without_high=without_high, with_values=not keys_only)
         span = lib.KeyRange(ctypes.sizeof(lib.KeyRange), *ends, flags=flags)
@@ -224,7 +226,7 @@ class Queries(Place):
         self, name: str, fields: Mapping[str, Field | str], *, prefixes: Iterable[Bytes] = (), replace: bool = False,
         background: bool = False,
     ) -> bool:
-        """Declares and builds; False if the name is taken. A field may be given by its kind alone."""
+        """Creates and builds an index. Returns False if the name is taken. A field may be given as just its kind."""
         whole = {field: Field(it) if isinstance(it, str) else it for field, it in fields.items()}
         held = TYPES["hash" if all(it.offset is None for it in whole.values()) else "string"]
         index = lib.Index(
@@ -235,11 +237,11 @@ class Queries(Place):
         return self._check(self._call(self._lib.index_create, index, detail), CONDITION_FAILED, detail=detail)
 
     def drop_index(self, name: str) -> bool:
-        """The keys stay; False if there is no such index."""
+        """Drops an index and keeps its keys. Returns False if there is no such index."""
         return self._check(self._call(self._lib.index_drop, _name(name)), NOT_FOUND)
 
     def indexes(self) -> dict[str, IndexInfo]:
-        """Those of this keyspace."""
+        """Returns the indexes of this keyspace by name."""
         status, shown = gather(self, self._lib.index_describe, (None, self._lib.pack_index))
         self._check(status)
         kinds, found = {number: kind for kind, number in FIELD_KINDS.items()}, {}
@@ -254,7 +256,7 @@ class Queries(Place):
         nearest: int = 0, timeout_ms: int = 0, effort: int = 0, parameters: Mapping[str, Parameter] | None = None,
         dialect: int = 0,
     ) -> Rows:
-        """Answers a blitzdb_query, as of one moment. A column may be given by the name of its field alone.
+        """Executes a query on a consistent read view. A column may be given as just the name of its field.
 
         `where` is a Filter, or a query in the language of FT.SEARCH, such as "@city:{$city} @age:[18 +inf]". The
         `parameters` give the value of each `$name` in that text; they are never read as syntax.

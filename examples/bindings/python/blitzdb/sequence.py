@@ -1,4 +1,4 @@
-"""Lists: a sequence with the verbs of a deque."""
+"""Lists, as sequences with the methods of a deque."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from .terms import Bytes, End, Only, if_text, in_bits, several, term, to_bytes
 
 
 def _index(index: SupportsIndex) -> int:
-    """An index that fits 64 bits; every list ends before."""
+    """Clamps an index to 64 bits. No list is that long."""
     return max(-sys.maxsize, min(operator.index(index), sys.maxsize))
 
 
@@ -23,7 +23,7 @@ def _only(index: int) -> Range:
 
 
 def _ends(part: slice) -> tuple[int, int, int]:
-    """Start, stop and step, without knowing the length. With a step below 0, the two count from the tail."""
+    """Returns start, stop and step without knowing the length. With a negative step, both count from the tail."""
     step = 1 if part.step is None else _index(part.step)
     if step == 0:
         raise ValueError("slice step cannot be zero")
@@ -34,7 +34,7 @@ def _ends(part: slice) -> tuple[int, int, int]:
 
 
 class List(Collection, MutableSequence[bytes]):
-    """Elements in a row. A slice is a list of Python."""
+    """A list of elements. Slicing it returns a Python list."""
 
     _TYPE = TYPES["list"]
 
@@ -121,14 +121,14 @@ class List(Collection, MutableSequence[bytes]):
         self.push(items, End.HEAD)
 
     def push(self, items: Iterable[Bytes], end: End | str = End.TAIL, *, only: Only | str = Only(0)) -> int:
-        """Adds one after the other, and gives the length; only "existing": not to an absent key."""
+        """Adds the items in order, and returns the length. With only="existing", an absent key is not created."""
         return self._write("list_push_many", term(End, end), *names(items), term(Only, only)).length
 
     def insert(self, index: int, item: Bytes) -> None:
         self[index:index] = [item]
 
     def insert_beside(self, pivot: Bytes, item: Bytes, side: End | str = End.HEAD) -> bool:
-        """Inserts beside the first element that is equal to the pivot; False if there is none."""
+        """Inserts next to the first element that equals the pivot. Returns False if there is none."""
         status = self._try("list_insert", term(End, side), *sized(pivot), *sized(item), None)
         return self._is_ok(status, NOT_FOUND, CONDITION_FAILED)
 
@@ -139,7 +139,7 @@ class List(Collection, MutableSequence[bytes]):
         return self.pop(0)
 
     def pop_many(self, count: int, end: End | str = End.TAIL) -> list[bytes]:
-        """Takes so many out one after the other, or all."""
+        """Removes and returns up to `count` elements from one end."""
         return [one.data for one in self._take(stretch(term(End, end) == End.TAIL, limit=count))]
 
     def remove(self, item: Bytes) -> None:
@@ -147,15 +147,16 @@ class List(Collection, MutableSequence[bytes]):
             raise ValueError(f"{item!r} is not in the list")
 
     def discard(self, item: Bytes, count: int = 0) -> int:
-        """Removes equal elements and gives their number: all, the first `count`, or below 0 the last."""
+        """Removes equal elements and returns their number: all, the first `count`, or the last ones if it is negative.
+        """
         return self._write("list_remove", in_bits(count), *sized(item)).removed
 
     def trim(self, first: int, last: int) -> None:
-        """Removes all but these two and what is between them."""
+        """Keeps only the elements from `first` to `last`, inclusive."""
         self._write("list_trim", _index(first), _index(last))
 
     def move(self, to: List | Bytes, end: End | str = End.HEAD, to_end: End | str = End.TAIL) -> bytes | None:
-        """Moves an element to another list, or within this one, and gives it; None if there is none."""
+        """Moves an element to another list or within this one, and returns it, or None if the list is empty."""
         moved = self._show(self._lib.list_move, term(End, end), *self._key_of(to), term(End, to_end))
         return next((one.data for one in moved), None)
 

@@ -1,4 +1,4 @@
-"""A server for clients of Redis on an open database, by libblitzdb-serve. docs/serve.md is the manual."""
+"""Serves an open database to Redis clients, through libblitzdb-serve. docs/serve.md is the manual."""
 
 from __future__ import annotations
 
@@ -45,20 +45,20 @@ def _load(beside: Library) -> ctypes.CDLL:
 class Server:
     """What Database.serve() returns. It runs until stop(), or until the database is closed."""
 
-    port: int  #: of TCP; 0: none
+    port: int  #: the TCP port, or 0
 
     def __init__(self, db: Database, settings: str, read_only: bool) -> None:
         if "\0" in settings:
             raise ValueError("the settings have a zero byte")
         self._db = db
-        self._name = object()  # in the core, which must not keep the database alive through this server
+        self._name = object()  # its key in the core, which must not keep the database alive
         detail = ErrorDetail()
         options = ServeOptions(ctypes.sizeof(ServeOptions), READ_ONLY if read_only else 0, ctypes.pointer(detail))
         status = db._call(self._start, os.fsencode(settings), options)
         if status != OK:
             raise db._error(status, detail)
 
-    # These two run as calls of the database: it is not closed meanwhile.
+    # These two methods run as calls of the database, so it cannot be closed meanwhile.
 
     def _start(self, handle: int | None, settings: bytes, options: ServeOptions) -> int:
         dll, pointer = _load(self._db._lib), c_void_p()
@@ -73,7 +73,7 @@ class Server:
             self._db._core.stops.pop(self._name, lambda: None)()
 
     def stop(self) -> None:
-        """Ends all connections; the database stays open. May be repeated."""
+        """Closes all connections, and leaves the database open. It may be called again."""
         self._db._call(self._stop)
 
     def __enter__(self) -> Server:

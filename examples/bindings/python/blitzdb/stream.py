@@ -1,4 +1,4 @@
-"""Streams: entries in the order of their ids, and groups of consumers that share the work on them."""
+"""Streams of entries that are ordered by id, and their consumer groups."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ def entries_of(shown: Iterator[Any]) -> Iterator[Entry]:
 
 
 class Stream(Counted):
-    """An entry is its id and a dict of its fields. A group that is not there raises NotFoundError."""
+    """A stream. An entry is its id and a dict of its fields. A missing group raises NotFoundError."""
 
     _TYPE = TYPES["stream"]
 
@@ -58,26 +58,29 @@ class Stream(Counted):
         return made.ms, made.sequence
 
     def range(self, min: Id | None = None, max: Id | None = None, *, reverse: bool = False, limit: int = ALL) -> list[Entry]:
-        """Both ends are in it."""
+        """Returns a range of entries. Both bounds are inclusive."""
         span = lib.StreamSpan(sizeof(lib.StreamSpan), _flags(reverse=bool(reverse), up_to=max), 0, stream_id(min), stream_id(max))
         return self._entries(self._lib.stream_range, limit, span)
 
     def trim(self, *, max_length: int | None = None, min_id: Id | None = None) -> int:
-        """Removes the oldest entries, and gives their number."""
+        """Removes the oldest entries, and returns their number."""
         return self._revise("stream_trim", _options(None, max_length, min_id)).removed
 
     def create_group(self, group: Bytes, *, at_end: bool = False) -> bool:
-        """Makes the stream too; False if the group is there. With at_end, only entries to come are new to it."""
+        """Creates a group, and the stream if needed. Returns False if the group exists. With `at_end`, the group reads
+        only future entries.
+        """
         made = lib.StreamGroup(*sized(group), entries_read=-1)
         return self._is_ok(self._try("stream_create_group", made, _flags(at_end=bool(at_end))), CONDITION_FAILED)
 
     def read_group(self, group: Bytes, consumer: Bytes, *, limit: int = ALL, again: bool = False) -> list[Entry]:
-        """Entries that are new to the group, which become pending; with again, those that the consumer has pending."""
+        """Returns the group's new entries and makes them pending. With `again`, returns the consumer's pending entries.
+        """
         delivery = lib.StreamDelivery(sizeof(lib.StreamDelivery), _flags(again=bool(again)))
         return self._entries(self._lib.stream_deliver, limit, lib.StreamReader(*sized(group), *sized(consumer)), delivery)
 
     def acknowledge(self, group: Bytes, ids: Iterable[Id]) -> int:
-        """Gives how many of them were pending."""
+        """Acknowledges entries, and returns how many of them were pending."""
         listed = list(map(stream_id, ids))
         array = (lib.StreamId * len(listed))(*listed)
         return self._revise("stream_acknowledge", *sized(group), len(listed), array, 0, None).settled
@@ -88,7 +91,7 @@ class Stream(Counted):
         return done
 
     def _entries(self, function: Any, limit: int, *arguments: Any) -> list[Entry]:
-        if limit == 0:  # which to the library is all
+        if limit == 0:  # to the library, 0 would mean all
             return []
         arguments[-1].limit = in_bits(limit, 64)
         return list(entries_of(self._show(function, *arguments)))

@@ -55,33 +55,33 @@ class Condition(enum.IntEnum):
 
 
 class Only(enum.IntFlag):
-    """When an element, a score or the expiry of a field is written; combined with `|`."""
+    """Conditions for writing an element, a score or the expiry of a field. Combine them with `|`."""
 
-    NEW = 1  #: there is none yet
+    NEW = 1  #: only if there is none yet
     EXISTING = 2
-    GREATER = 4  #: than the score or expiry that is there
+    GREATER = 4  #: only if greater than the current score or expiry
     LESS = 8
 
 
 class FieldResult(enum.IntEnum):
-    """What became of a field whose expiry was to change."""
+    """The result of changing the expiry of one field."""
 
     ABSENT = -2
-    NO_EXPIRY = -1  #: it had none to take away
+    NO_EXPIRY = -1  #: it had no expiry to remove
     REFUSED = 0
     CHANGED = 1
-    REMOVED = 2  #: the time is past
+    REMOVED = 2  #: the time is in the past
 
 
 class End(enum.IntEnum):
-    """Of a list."""
+    """An end of a list."""
 
     HEAD = 0
     TAIL = 1
 
 
 class Combination(enum.IntEnum):
-    """Of sets."""
+    """How sets are combined."""
 
     UNION = 0
     INTERSECTION = 1
@@ -89,7 +89,7 @@ class Combination(enum.IntEnum):
 
 
 class Aggregate(enum.IntEnum):
-    """What becomes of several scores of one member."""
+    """How the scores that one member has in several sources are combined."""
 
     SUM = 0
     MIN = 1
@@ -98,7 +98,7 @@ class Aggregate(enum.IntEnum):
 
 
 def term(kind: type[enum.Enum], given: int | str) -> int:
-    """One of the above, which may be given by its name: "allkeys-lru"."""
+    """Returns the number of an enum member, which may be given by its name, such as "allkeys-lru"."""
     if not isinstance(given, str):
         return in_bits(given, 32)
     names = {one.name.lower().replace("_", "-"): one.value for one in kind}

@@ -270,7 +270,7 @@ class Section(_Step):
         self._begin(self._db._lib.section_begin, byref(options))
         try:
             return self._inside()
-        except BaseException:  # such as that the database is being closed, which waits for the end
+        except BaseException:  # for example, the database is closing and waits for this to end
             self._end(self._db._lib.section_end, self._durability)
             raise
 

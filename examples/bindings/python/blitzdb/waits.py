@@ -167,7 +167,7 @@ class Waits(Place):
     def _wait(
         self, timeout_ms: float | None, cancel: CancelToken | None, function: Any, before: tuple, pack: Any, *behind: Any
     ) -> Iterator[Any]:
-        """Returns the elements that a call shows, which are none at the timeout."""
+        """Returns the elements that a call has packed; at the timeout there are none."""
         if timeout_ms is not None and not timeout_ms >= 0:
             raise ValueError(f"timeout_ms is {timeout_ms}: it is 0 or more, or None for no limit")
         deadline_ms = time.monotonic() * 1000 + (math.inf if timeout_ms is None else timeout_ms)

@@ -1,4 +1,4 @@
-/** Indexes under the rarer ways in which data changes. Each key is a hash with the number `n`. */
+/** Tests indexes under the rarer ways in which data change. Each key is a hash with the number `n`. */
 #include <errno.h>
 
 #include "index/index.h" /* before the fixture, whose `db` its parameters would shadow */
@@ -77,7 +77,8 @@ static void pump(void) {
         cr_assert_eq(blitzdb_pump(db, &next_ms), BLITZDB_OK);
 }
 
-/** The upkeep builds beside writers, open builds all, and the statistics count the memory. */
+/** Maintenance builds an index during writes, an open builds it completely, and the statistics count its
+ * memory. */
 Test(index, is_built) {
     const blitzdb_options options = fixture_options();
     fill(3000, 1);
@@ -116,7 +117,7 @@ Test(index, views_stay_frozen) {
     cr_assert_eq(stats().entry_bytes, 0);
 }
 
-/** Entries and pages that move together are followed, beside a view too. */
+/** The index follows entries and pages that compaction moves, even while a view is open. */
 Test(index, follows_what_moves) {
     enum { KEYS = 4000 };
     static int key[500];
@@ -166,7 +167,7 @@ static void put_large(int keys, int fields, char filler) {
     cr_assert(is_fine);
 }
 
-/** The limit counts neither more nor less beside a view, whichever write leaves a block to it. */
+/** An open view does not change what the limit counts, whichever write leaves a block to it. */
 Test(index, large_values_count_once) {
     const struct bzd_store *store = &db->core->store;
     cr_assert_eq(create(db, 0, 0), BLITZDB_OK);
@@ -191,7 +192,7 @@ Test(index, large_values_count_once) {
     }
 }
 
-/** Only the first change of a key beside a view touches the trees of fields that stay the same. */
+/** While a view is open, only the first change of a key touches the trees of unchanged fields. */
 Test(index, a_view_keeps_only_what_it_knows) {
     struct bzd_view view;
     cr_assert_eq(create(db, 0, 0), BLITZDB_OK);
@@ -218,7 +219,7 @@ Test(index, names_the_formats) {
               strstr(error.text, "BLITZDB_METRIC_L2") != NULL);
 }
 
-/** An expired field gives its value up at once, and its pair when it is swept. */
+/** An expired field frees its unique value at once, and loses its pair when it is swept. */
 Test(index, fields_expire) {
     const int key = 1;
     const blitzdb_element name = {.data = "n", .size = 1};
@@ -257,7 +258,7 @@ static blitzdb_section *put_and_pause(int key, int number) {
     return section;
 }
 
-/** A paused section loses if its value is taken, or becomes unique, meanwhile. */
+/** A paused transaction conflicts if its value is taken, or becomes unique, in the meantime. */
 Test(index, a_pause_makes_no_duplicate) {
     fill(1, 1);
     blitzdb_section *section = put_and_pause(1, 1);
@@ -272,7 +273,7 @@ Test(index, a_pause_makes_no_duplicate) {
     cr_assert_eq(sum_of(db), 7);
 }
 
-/** Whichever allocation of a write beside a view fails, both see the truth, and values stay unique. */
+/** Whichever allocation of a write fails, the view and the index stay correct, and values stay unique. */
 Test(index, survives_lack_of_memory) {
     cr_assert_eq(create(db, BLITZDB_FIELD_UNIQUE, 0), BLITZDB_OK);
     for (uint64_t nth = 1, faults = 1; faults > 0; nth++) {

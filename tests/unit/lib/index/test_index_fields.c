@@ -6,7 +6,7 @@
 
 TestSuite(declaration, .init = fixture_open, .fini = fixture_close);
 
-/* Version 1, as directories have it: these bytes never change. */
+/* These are the bytes of version 1 in existing directories. They must never change. */
 static const char golden_name[] = "blitzdb.index.cusers";
 static const uint8_t golden[] = {1, 2,   1, 2, 1,   '!', 2, 'u',  ':',            /* up to the prefix */
                                  2, 't', 0, 2, 's', 0,   1, 0,    0,   0, 3, ',', /* a word */
@@ -33,7 +33,7 @@ static blitzdb_status decode(const uint8_t *bytes, size_t size) {
     return status;
 }
 
-/** It is stored as it always was, and nobody writes over it. */
+/** A declaration is stored in the released format, and cannot be overwritten as an attachment. */
 Test(declaration, is_golden) {
     blitzdb *third;
     void *value;
@@ -48,7 +48,7 @@ Test(declaration, is_golden) {
     blitzdb_free(db, value);
 }
 
-/** Bytes that are cut off, too many or of another version are refused, and no flipped bit does harm. */
+/** Truncated or surplus bytes and other versions are refused, and no flipped bit does harm. */
 Test(declaration, refuses_damage) {
     uint8_t bytes[sizeof golden + 1] = {0};
     memcpy(bytes, golden, sizeof golden);
@@ -85,7 +85,7 @@ Test(declaration, names_the_field) {
     }
 }
 
-/** So is the rest of it checked. */
+/** The other members of a declaration are checked too. */
 Test(declaration, refuses_nonsense) {
     blitzdb_index wrong[] = {users, users, users, users, users, users, users, users};
     wrong[0].struct_size = 0;
@@ -109,7 +109,7 @@ static void expect_words(const blitzdb_field *field, const char *given, const ch
     cr_assert_str_eq(joined, expected);
 }
 
-/** Words are cut and folded; broken UTF-8 stays as it is. */
+/** Words are split and case-folded. Invalid UTF-8 is left unchanged. */
 Test(words, are_cut_and_folded) {
     const blitzdb_field prose = {.kind = BLITZDB_FIELD_TEXT};
     expect_words(fields, " New York ,, \t,b", "new york|b|");
@@ -119,7 +119,7 @@ Test(words, are_cut_and_folded) {
     expect_words(&prose, "\x84X\xC3", "\x84x\xC3|");
 }
 
-/** The short way to read a number agrees with the general one. */
+/** The fast path for parsing a number agrees with the general one. */
 Test(field, reads_numbers) {
     const char *texts[] = {"0",
                            "-0",
@@ -149,7 +149,7 @@ Test(field, reads_numbers) {
     }
 }
 
-/** So does the way for many, with any byte at any place in or before up to nine digits. */
+/** So does the batch path, with any byte at any position in or before up to nine digits. */
 Test(field, reads_digits_at_once) {
     enum { ROOM = 17 };
     const struct bzd_field field = {.is.format = BLITZDB_NUMBER_FLOATING, .source = {"n", 1}};

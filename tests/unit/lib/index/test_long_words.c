@@ -105,12 +105,12 @@ Test(long_words, in_structs) {
     replace_by_twin(BLITZDB_TYPE_STRING);
 }
 
-/* The same with a field. */
+/* The same holds for a hash field. */
 Test(long_words, in_hashes) {
     replace_by_twin(BLITZDB_TYPE_HASH);
 }
 
-/* The index is built from keys that are there. */
+/* The index is built from existing keys. */
 Test(long_words, before_the_index) {
     type = BLITZDB_TYPE_STRING;
     put("a", twins[0]);
@@ -120,7 +120,7 @@ Test(long_words, before_the_index) {
     expect(1, 1, 2);
 }
 
-/* A key with both has one pair for them. */
+/* A key with both words has one pair for them. */
 Test(long_words, in_one_list) {
     char both[2 * sizeof *twins];
     (void)snprintf(both, sizeof both, "%s,%s", twins[0], twins[1]);

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief blitzdb_query_execute(): what it answers, how few keys it looks at for that, and how it fails.
+ * @brief Tests the results of blitzdb_query_execute(), how few keys it examines, and how it fails.
  */
 #include <inttypes.h>
 #include <math.h>
@@ -57,7 +57,7 @@ static int print_row(void *total_out, const blitzdb_row *row) {
     return 0;
 }
 
-/** The rows as text, or the name of the status. */
+/** Executes the query, and returns the rows as text, or the name of the status. */
 static const char *ask(blitzdb_filter filter) {
     uint64_t early_total = 0;
     blitzdb_query asked = query;
@@ -130,7 +130,7 @@ static const blitzdb_field item_fields[] = {
     {"name", BLITZDB_FIELD_WORD, 0, 24, .size = 16},
 };
 
-/** Keys "000" to "999", not written in their order. */
+/** Opens a database with the keys "000" to "999", which are written out of order. */
 static void open_items(void) {
     static const char names[][16] = {"ann", "bartholomew", "barton", "bartholomea"};
     fixture_open();
@@ -147,7 +147,7 @@ static void open_items(void) {
 
 TestSuite(structs, .init = open_items, .fini = fixture_close);
 
-/* The effort shows how many keys a plan looks at. */
+/* The `effort` limit shows how many keys a plan examines. */
 Test(structs, an_and_goes_by_its_cheapest_part) {
     query.effort = 10;
     expect(OF(AND, is("name", "ann"), between("half", 0, 13), between("id", 20, 29)), "020 024");
@@ -274,7 +274,7 @@ static uint64_t ticking(void *user) {
     return clock_ns += tick_ns;
 }
 
-/** Asks one that takes long, and memory, in every stage. */
+/** Executes a query that needs time and memory in every stage. */
 static const char *ask_much(bool is_grouped) {
     if (is_grouped)
         COLUMNS(COLUMN(GROUP, "half", 0), COLUMN(GROUP, "name", 1), COLUMN(SUM, "id", 0));
@@ -283,7 +283,7 @@ static const char *ask_much(bool is_grouped) {
     return ask(OF(OR, between("id", 0, 700), is("name", "ann")));
 }
 
-/* Each look at the clock takes a millisecond. */
+/* Each reading of the clock advances it by a millisecond. */
 Test(structs, time_runs_out_at_any_stage) {
     static blitzdb_env env;
     static char whole[sizeof rows];
@@ -461,7 +461,7 @@ Test(hashes, distances_and_the_nearest) {
     expect(all, ":20");
 }
 
-/* The trees still have the pairs of what has expired. */
+/* The trees still have the pairs of expired fields. */
 Test(hashes, expired_fields_are_absent) {
     const blitzdb_element age = {.data = "age", .size = 3};
     int32_t result;

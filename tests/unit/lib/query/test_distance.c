@@ -1,11 +1,11 @@
-/* Distances against their definitions in doubles and libm, with the processor's vectors and without. */
+/* Compares distances with their definitions in doubles and libm, with and without SIMD. */
 #include <criterion/criterion.h>
 #include <float.h>
 #include <stdlib.h>
 
 #include "query/distance.h"
 
-/* The same file once more, in its portable form. */
+/* The same source file is compiled again in its portable form. */
 bool portable_init(struct bzd_origin *origin, uint32_t metric, const void *vector, size_t size);
 double portable_distance(const struct bzd_origin *origin, const void *vector, const void *ahead);
 double portable_distance_m(const double from[2], const double to[2]);
@@ -22,7 +22,7 @@ static const double degree = BZD_DEGREE, earth_radius_m = BZD_EARTH_RADIUS_M;
 
 enum { COUNT = 37, COUNT_MAX = 1536 };
 
-/** From -1 to 1. */
+/** Returns a random number from -1 to 1. */
 static double draw(uint64_t *seed) {
     *seed = *seed * 6364136223846793005U + 1442695040888963407U;
     return (double)(*seed >> 11) * 0x1p-52 - 1;
@@ -33,7 +33,7 @@ static void fill(float *vector, size_t count, double scale, uint64_t seed) {
         vector[i] = (float)(draw(&seed) * scale);
 }
 
-/** Both forms get the vectors at odd addresses, where their memory ends. */
+/** Checks both forms, with vectors at odd addresses that end where their allocation ends. */
 static void expect(uint32_t metric, const float *a, const float *b, size_t count, double wanted,
                    double error) {
     const size_t size = count * sizeof *a;
@@ -74,13 +74,13 @@ static void expect_as_defined(size_t count, double scale_a, double scale_b) {
     expect(BLITZDB_METRIC_COSINE, a, b, count, lengths == 0 ? 1 : 1 - ab / lengths, 1e-6);
 }
 
-/* Every length around the steps, and those of usual embeddings. */
+/* This covers every length around the step size, and the lengths of common embeddings. */
 Test(distance, is_as_defined) {
     for (size_t count = 1; count <= COUNT_MAX; count += count < 96 ? 1 : 96)
         expect_as_defined(count, 1, 1);
 }
 
-/* Zero vectors, and numbers whose squares or products no float holds. */
+/* This covers zero vectors, and numbers whose squares or products do not fit a float. */
 Test(distance, takes_all_magnitudes) {
     const double scales[] = {0, 1e-44, 1e-33, 1e-22, 1e-12, 1, 1e18, 1e25, FLT_MAX};
     const size_t count = sizeof scales / sizeof *scales;
@@ -103,7 +103,7 @@ Test(distance, ends_are_exact) {
     }
 }
 
-/* Wherever such a number stands, the vector has no distance and is no origin. */
+/* A vector with an infinite or NaN component has no distance, and cannot be an origin. */
 Test(distance, is_nan_unless_finite) {
     const float bad[] = {NAN, INFINITY, -INFINITY}, zero[COUNT] = {0};
     for (size_t i = 0; i < (size_t)3 * COUNT; i++) {
@@ -121,7 +121,7 @@ Test(distance, is_nan_unless_finite) {
     }
 }
 
-/* From millimetres to the other side of the earth; no point is nearer than its latitude allows. */
+/* The distances range from millimetres to the antipodes. No point is nearer than its latitude allows. */
 Test(distance_m, is_the_haversine) {
     uint64_t seed = 1;
     for (int i = 0; i < 5000; i++) {
@@ -146,7 +146,8 @@ static double metres(double east, double north, double to_east, double to_north)
     return bzd_distance_m((double[]){east, north}, (double[]){to_east, to_north});
 }
 
-/* Palermo and Catania by GEOPOS and GEODIST; the date line, the poles, the antipodes. */
+/* Palermo and Catania come from GEOPOS and GEODIST. The others are the date line, the poles and the
+ * antipodes. */
 Test(distance_m, known_places) {
     cr_assert(fabs(metres(13.361389338970184, 38.1155563954963, 15.087267458438873, 37.50266842333162) -
                    166274.1516) < 1e-4);
@@ -157,7 +158,7 @@ Test(distance_m, known_places) {
         cr_assert(fabs(metres(-80, north, 100, -north) - 180 * degree * earth_radius_m) < 1);
 }
 
-/* The series are never given what they would not end for. */
+/* The power series never get an argument for which they would not converge. */
 Test(distance_m, is_nan_off_the_earth) {
     const double bad[] = {180.001, -180.001, 1e300, INFINITY, NAN};
     for (size_t i = 0; i < sizeof bad / sizeof *bad; i++) {

@@ -1,4 +1,4 @@
-/* Vectors are loaded far ahead of their sums, also beyond a bunch: each key must get its own distance. */
+/* Vectors are prefetched far ahead, even across key batches. Each key must still get its own distance. */
 #include <criterion/criterion.h>
 #include <string.h>
 
@@ -10,7 +10,7 @@ enum { KEYS = 333, DIMENSIONS_MAX = 2100, LACKING = 17 };
 
 static const float zeros[DIMENSIONS_MAX];
 
-/** The last number of a vector is its key. Every LACKING-th is too short to count. */
+/** Writes vectors whose last component is their key. Every LACKING-th vector is too short to be indexed. */
 static void fill(blitzdb *db, uint32_t type, uint32_t size) {
     float vector[DIMENSIONS_MAX] = {0};
     for (uint32_t key = 0; key < KEYS; key++) {
@@ -60,8 +60,8 @@ static void expect_all_in_order(uint32_t type, uint32_t size) {
     cr_assert_eq(blitzdb_close(db), BLITZDB_OK);
 }
 
-/* The sizes have the longest lead, one in between, and the shortest. */
-Test(gauge, many_vectors_come_nearest_first) {
+/* The sizes give the longest prefetch distance, one in between, and the shortest. */
+Test(field_distance, many_vectors_come_nearest_first) {
     const uint32_t dimensions[] = {3, 129, 384, DIMENSIONS_MAX};
     for (size_t i = 0; i < sizeof dimensions / sizeof *dimensions; i++) {
         expect_all_in_order(BLITZDB_TYPE_STRING, dimensions[i] * sizeof(float));
