@@ -21,8 +21,10 @@ static const struct bzs_suspend_reason for_keys = {.resumption = BZS_RESUME_BACK
                                                    .reply = reply_timeout};
 static const struct bzs_suspend_reason for_retry = {.resumption = BZS_RESUME_DISPATCH};
 
-/** Makes the queues of a command's keys ready. Takes the mutex for the first of them, unless it is held, and
- * tells whether it is held then. */
+/**
+ * Marks the queues of a command's keys as ready. Unless the mutex is already held, it is taken for the first
+ * key that may have a queue. Returns true if the mutex is held afterwards.
+ */
 static bool signal_keys(struct bzs_blocked_clients *clients, const struct bzs_command *command,
                         const struct bzs_slice *argv, size_t argc, bool is_locked) {
     struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
@@ -44,7 +46,7 @@ static struct bzs_background *background_at(struct bzs_link *entry) {
                           struct bzs_background, client);
 }
 
-/** Its own worker may not have noticed yet, and the element would be lost. */
+/** Checks the connection now. Its worker may not have noticed the end yet, and an element would be lost. */
 static bool is_disconnected(struct bzs_background *background) {
     if (!background->is_disconnected)
         background->is_disconnected =
@@ -52,13 +54,13 @@ static bool is_disconnected(struct bzs_background *background) {
     return background->is_disconnected;
 }
 
-/** False if CLIENT UNBLOCK came first. */
+/** Reserves a blocked session for this thread. Returns false if CLIENT UNBLOCK came first. */
 static bool claim(struct bzs_session *session) {
     uint8_t expected = BZS_BLOCKED;
     return atomic_compare_exchange_strong(&session->blocked, &expected, (uint8_t)BZS_BEING_SERVED);
 }
 
-/** Many wait for the same, so `last_unready` keeps the last one for whom there was nothing. */
+/** Many clients wait for the same entries, so `last_unready` remembers the last one that had none. */
 static bool is_stream_ready(blitzdb *db, const struct bzs_key_queue_entry *entry,
                             const struct bzs_key_queue_entry **last_unready) {
     if ((*last_unready == NULL || !bzs_stream_waits_are_equal(entry, *last_unready)) &&
@@ -68,7 +70,10 @@ static bool is_stream_ready(blitzdb *db, const struct bzs_key_queue_entry *entry
     return false;
 }
 
-/** Claims the first in a queue for whom the key has something; for a new_client that may be WRONGTYPE. */
+/**
+ * Claims the first client in a queue that the key can serve, or returns NULL. The client that is just
+ * blocking is also served by a key of another type, so that it gets WRONGTYPE.
+ */
 static struct bzs_background *claim_next(struct bzs_key_queue *queue,
                                          const struct bzs_background *new_client) {
     uint32_t type = BLITZDB_TYPE_NONE;
@@ -91,7 +96,7 @@ static struct bzs_background *claim_next(struct bzs_key_queue *queue,
     return NULL;
 }
 
-/** Its user may have lost the right while it waited. */
+/** Runs a blocked command. Its permissions and its slot may have changed while it waited. */
 static void run_if_permitted(struct bzs_call *call) {
     struct bzs_session *proxy = call->session;
     struct bzs_background *background = proxy->background;
@@ -106,7 +111,10 @@ static void run_if_permitted(struct bzs_call *call) {
         call->command->handler(call);
 }
 
-/** It waits on if another thread has taken what was there. The queue may be gone otherwise. */
+/**
+ * Runs the command of a claimed client and wakes the client, after which the queue may have been freed. The
+ * client stays blocked if another thread has taken the element first.
+ */
 static void serve(struct bzs_blocked_clients *clients, const struct bzs_key_queue *queue,
                   struct bzs_background *background) {
     const struct bzs_queued *queued = background->queued;
@@ -121,7 +129,10 @@ static void serve(struct bzs_blocked_clients *clients, const struct bzs_key_queu
     (void)bzs_session_unblock(background->session);
     bzs_blocked_clients_remove(clients, &background->client);
     signal_keys(clients, queued->command, queued->argv, queued->argc,
-                true); /* it may have moved the element on */
+                /*
+                 * A command such as BLMOVE has written another key, for which other clients may be waiting.
+                 */
+                true);
     bzs_background_complete(background);
 }
 
@@ -151,7 +162,7 @@ static bool join(struct bzs_blocked_clients *clients, struct bzs_background *bac
     return true;
 }
 
-/** Makes those queues of a waiter ready whose keys may have something for it. */
+/** Marks as ready those queues of a client whose keys may be able to serve it. */
 static void signal_for(struct bzs_blocked_clients *clients, const struct bzs_background *background) {
     for (size_t i = 0; i < background->client.entry_count; i++) {
         const struct bzs_key_queue_entry *entry = &background->client.entries[i];
@@ -223,7 +234,7 @@ void bzs_wake_after_host_writes(struct bzs_server *server) {
 
 void bzs_wake_for_keys(struct bzs_blocked_clients *clients, const struct bzs_command *command,
                        const struct bzs_slice *argv, size_t argc) {
-    if (!bzs_keys_are_declared(command)) { /* it is about whole keyspaces */
+    if (!bzs_keys_are_declared(command)) { /* The command works on whole keyspaces. */
         pthread_mutex_lock(&clients->mutex);
         bzs_blocked_clients_signal_all(clients);
     } else if (!signal_keys(clients, command, argv, argc, false)) {

@@ -1,14 +1,18 @@
 /**
  * @file
- * @brief Blocked commands: they wait in the queues of their keys, and who writes a key serves its queue.
+ * @brief Blocks clients on keys, and wakes (unblocks) them when one of the keys is ready.
  *
- *     BLPOP k 0    joins the queue of k, then looks at k         under the mutex of
- * blocking/queues/blocked_clients.h RPUSH k v    writes k, then looks whether k has a queue    and runs the
- * BLPOP, as a background command
+ * A blocked client waits in the queues of its keys (blocking/queues/blocked_clients.h). The thread that
+ * writes such a key runs the client's command as a background command, and hands the reply to the client's
+ * worker.
  *
- * One of the two sees the other, so no wake-up is lost. The writer serves before its next command, and so
- * cannot take back what a waiter is due. Which keys were written the declaration tells: handlers do nothing
- * for it. What a blocking handler does stands in commands/blocking.h.
+ *     BLPOP k 0    joins the queue of k, and then reads k, both under the mutex of the queues
+ *     RPUSH k v    writes k, then checks whether k has a queue, and if so runs the BLPOP
+ *
+ * At least one of the two sees the other, so no wake-up is lost. A writer serves the blocked clients before
+ * its own next command, so it cannot take back an element that is due to them. The command's declaration says
+ * which keys it has written, so the handlers of writes need to do nothing. For the handlers of blocking
+ * commands, see commands/blocking.h.
  */
 #ifndef BLITZDB_SERVER_WAKE_H
 #define BLITZDB_SERVER_WAKE_H
@@ -16,19 +20,21 @@
 #include "session/call.h"
 #include "session/shared/shared.h"
 
-/** What a command waits for. */
+/** The condition that a blocked command waits for. */
 struct bzs_wake_condition {
-    size_t first, count; /**< the arguments that are its keys */
-    uint32_t type;       /**< the ::blitzdb_type that one of them has to hold */
+    size_t first, count; /**< The range of the arguments that are keys. */
+    uint32_t type;       /**< The ::blitzdb_type that one of the keys must hold. */
     int64_t until_ms;
-    blitzdb_stream_id *after; /**< for each stream: it has to have entries behind this one */
-    size_t group; /**< unless 0, the argument that names a group: it has to have new entries, or be gone */
+    /** For each stream, the ID after which it must have entries. It may be NULL. */
+    blitzdb_stream_id *after;
+    /** The argument that names a consumer group, or 0. The group must have new entries, or be gone. */
+    size_t group;
 };
 
-/** Lets the session wait; false: no memory. */
+/** Suspends the session of a call until the condition holds. Returns false if memory runs out. */
 bool bzs_wake_when_ready(struct bzs_call *call, const struct bzs_wake_condition *condition);
 
-/** Returns true if the session is waiting in a blocking command. */
+/** Returns true if the session is waiting in a blocking command such as BLPOP. */
 bool bzs_wake_is_blocked_on_keys(const struct bzs_session *session);
 
 /**
@@ -37,18 +43,20 @@ bool bzs_wake_is_blocked_on_keys(const struct bzs_session *session);
  */
 bool bzs_wake_to_retry(struct bzs_session *session);
 
-/** Ends the wait of a consumer whose stream went without a command: it expired, or was evicted. For the
- * session's worker. */
+/**
+ * Wakes a blocked consumer whose stream has expired or was evicted, which no command reports. Only the
+ * session's worker may call it.
+ */
 void bzs_wake_if_stream_is_gone(struct bzs_session *session);
 
-/** Serves who waits for what a host has written; see blocking/queues/key_watcher.h. */
+/** Wakes the clients whose keys the host program has written; see blocking/queues/key_watcher.h. */
 void bzs_wake_after_host_writes(struct bzs_server *server);
 
-/** The part of bzs_wake_after_command() for when somebody waits. */
+/** Does the work of bzs_wake_after_command() when some client is blocked. */
 void bzs_wake_for_keys(struct bzs_blocked_clients *clients, const struct bzs_command *command,
                        const struct bzs_slice *argv, size_t argc);
 
-/** Serves who waits for what a command has written. From any thread that holds no lock. */
+/** Wakes the clients whose keys a command has written. Any thread that holds no lock may call it. */
 static inline void bzs_wake_after_command(struct bzs_server *server, const struct bzs_command *command,
                                           const struct bzs_slice *argv, size_t argc) {
     if ((command->flags & BZS_WRITE) != 0 && bzs_blocked_clients_exist(&server->blocked_clients))

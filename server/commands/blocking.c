@@ -7,7 +7,7 @@
 #include "commands/collections/elements.h"
 #include "session/proxy_session.h"
 
-/** The reply of a pop while the library shows the elements. */
+/** The state of a pop's reply while the library passes the elements to show_popped(). */
 struct pop_reply {
     const struct bzs_pop *pop;
     const blitzdb_bytes *keys;
@@ -29,7 +29,7 @@ bool bzs_pop_take(struct bzs_call *call, const blitzdb_bytes *keys, size_t count
     static const char *const events[2][2] = {{"zpopmin", "zpopmax"}, {"lpop", "rpop"}};
     const struct bzs_pop *pop = user;
     const bool is_list = pop->type == BLITZDB_TYPE_LIST;
-    struct pop_reply popped; /* not cleared, because a listing is large */
+    struct pop_reply popped; /* It is not zeroed, because a listing is large. */
     popped.pop = pop;
     popped.keys = keys;
     popped.outcome.removed = 0;
@@ -96,7 +96,7 @@ bool bzs_block(struct bzs_call *call, const struct bzs_block *block) {
     return may_wait;
 }
 
-/** Both the time and the clock are rounded up: nobody is told too early that the time is over. */
+/** Both the timeout and the clock are rounded up, so that no client times out too early. */
 static bool to_deadline(struct bzs_call *call, double timeout_ms, int64_t *until_ms_out) {
     if (timeout_ms <= -1)
         return bzs_refuse(call, "ERR timeout is negative");

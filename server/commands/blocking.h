@@ -1,56 +1,62 @@
 /**
  * @file
- * @brief For handlers that take from the first of some keys that has something, and may wait for that.
+ * @brief Support for handlers that pop from the first non-empty one of several keys, and may block.
  *
- * The handler of a command that waits is run again when one of its keys is there, perhaps by another thread
- * (blocking/wake.h). So it does nothing before bzs_block() but read its arguments.
+ * The handler of a blocked command runs again when one of its keys is ready, possibly in another thread
+ * (blocking/wake.h). It must therefore do nothing before bzs_block() except read its arguments.
  */
 #ifndef BLITZDB_SERVER_COMMAND_BLOCKING_H
 #define BLITZDB_SERVER_COMMAND_BLOCKING_H
 
 #include "commands/command.h"
 
-/** What a command takes, and how long it waits for it. */
+/** Describes what a command takes from its keys, and how long it may block. */
 struct bzs_block {
-    size_t first, count; /**< the arguments that are its keys */
-    uint32_t type;       /**< the ::blitzdb_type that ends the wait */
-    int64_t until_ms;    /**< of bzs_arg_timeout(); 0: it does not wait */
+    size_t first, count; /**< The range of the arguments that are keys. */
+    uint32_t type;       /**< The ::blitzdb_type that ends the wait. */
+    int64_t until_ms;    /**< The deadline from bzs_arg_timeout(), or 0 if the command does not block. */
     /** Takes from the first of these keys that has elements and replies, perhaps with an error. Returns false
      * without a reply if all of them are absent. */
     bool (*take)(struct bzs_call *call, const blitzdb_bytes *keys, size_t count, void *user);
     void *user;
 };
 
-/** Takes, now or later; a wait in vain is answered by a null array. False: there is nothing and it may not
- * wait, which the caller has to answer. */
+/**
+ * Calls `take` now, or blocks the client until a key is ready. A timeout is answered with a null array.
+ * Returns false if all keys are empty and the command may not block; the caller must reply then.
+ */
 bool bzs_block(struct bzs_call *call, const struct bzs_block *block);
 
-/** Reads seconds to wait, with a fraction, 0 being forever; false: the error reply has been written. */
+/**
+ * Parses a timeout in seconds, which may have a fraction; 0 means none. Returns false after an error reply.
+ */
 bool bzs_arg_timeout(struct bzs_call *call, size_t index, int64_t *until_ms_out);
 
-/** The same for whole milliseconds. */
+/** Does the same for a timeout in whole milliseconds. */
 bool bzs_arg_timeout_ms(struct bzs_call *call, size_t index, int64_t *until_ms_out);
 
-/** Reads which of two words an argument is, 0 or 1; false: the error reply has been written. */
+/** Finds out which of two words an argument is, as 0 or 1. Returns false after an error reply. */
 bool bzs_arg_either(struct bzs_call *call, size_t index, const char *const words[2], unsigned *which_out);
 
 /** A pop from a list or a sorted set, and the form of its reply. */
 struct bzs_pop {
-    uint32_t type; /**< a ::blitzdb_type */
+    uint32_t type; /**< A ::blitzdb_type. */
     unsigned end;
     uint64_t count;
-    unsigned shape; /**< a ::bzs_shape */
-    size_t parts;   /**< of a reply that begins with the key; 0: the reply has only elements */
+    unsigned shape; /**< A ::bzs_shape. */
+    size_t parts;   /**< The length of a reply that begins with the key, or 0 if it has only elements. */
 };
 
 /** The `take` of a ::bzs_block whose `user` is a ::bzs_pop. */
 bool bzs_pop_take(struct bzs_call *call, const blitzdb_bytes *keys, size_t count, void *user);
 
-/** Pops from the key in argument 1 without waiting; false: the key is absent, and nothing was written. */
+/** Pops from the key in argument 1 without blocking. Returns false without a reply if the key is absent. */
 bool bzs_pop_now(struct bzs_call *call, struct bzs_pop *pop);
 
-/** Reads `numkeys key... END [COUNT count]` from this argument on, the keys into `block`; false: the error
- * reply has been written. */
+/**
+ * Parses `numkeys key... END [COUNT count]`, starting at this argument, and stores the range of the keys in
+ * `block`. Returns false after an error reply.
+ */
 bool bzs_arg_multi_pop(struct bzs_call *call, size_t index, const char *const ends[2],
                        struct bzs_block *block, struct bzs_pop *pop_out);
 

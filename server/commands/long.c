@@ -2,7 +2,7 @@
 
 #include "catalog/key_search.h"
 
-/* Bytes that are about as much work as an element: of arguments, which are decoded, and of a string. */
+/* The numbers of bytes that cost about as much as one element: in arguments, and in a stored string. */
 enum { ARGUMENT_BYTES = 16, STRING_BYTES = 64 };
 
 static int64_t length_of(const struct bzs_call *call, struct bzs_slice key) {
@@ -30,7 +30,7 @@ bool bzs_long_keys(const struct bzs_call *call) {
     return elements >= BZS_LONG_ELEMENTS;
 }
 
-/** A rank counted from the first element, and brought into the collection. */
+/** Converts a rank, which may be negative, into an index from 0 to `length`. */
 static int64_t index_of(int64_t rank, int64_t length) {
     if (rank < 0)
         return rank < -length ? 0 : rank + length;

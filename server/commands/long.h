@@ -1,30 +1,35 @@
 /**
  * @file
- * @brief The usual ways to tell that a call is long, for `is_long` of a declaration.
+ * @brief Common tests for the `is_long` of a command's declaration, which decides whether a call is
+ *        offloaded.
  *
- * They guess, and answer nothing: a wrong guess costs time only, and bad arguments are the handler's affair.
+ * The tests only estimate, and never reply. A wrong estimate costs only time, and the handler deals with
+ * invalid arguments.
  */
 #ifndef BLITZDB_SERVER_COMMAND_LONG_H
 #define BLITZDB_SERVER_COMMAND_LONG_H
 
 #include "commands/command.h"
 
-/** From so many elements on a call is long: sorting them takes about a millisecond. */
+/** A call is long from this many elements on. Sorting them takes about a millisecond. */
 enum { BZS_LONG_ELEMENTS = 4096 };
 
-/** The keys that it reads hold that many elements together, or strings that are as much work. */
+/** Returns true if the keys that the call reads hold that many elements, or strings that are as much work. */
 bool bzs_long_keys(const struct bzs_call *call);
 
-/** Arguments 2 and 3 are ranks that span that many elements of the key in argument 1. */
+/** Returns true if the ranks in arguments 2 and 3 span that many elements of the key in argument 1. */
 bool bzs_long_ranks(const struct bzs_call *call);
 
-/** Argument 2, or the last one behind the word COUNT, asks for that many that are there, or with repeats. */
+/**
+ * Returns true if the count asks for that many elements, and either the keys have them or a negative count
+ * allows repeats. The count is argument 2, or the last argument if it follows the word COUNT.
+ */
 bool bzs_long_count(const struct bzs_call *call);
 
-/** The arguments are that many, or have the bytes of that many small elements. */
+/** Returns true if the call has that many arguments, or as many bytes as that many small elements. */
 bool bzs_long_arguments(const struct bzs_call *call);
 
-/** Always, but while the database is being loaded: its placeholder may be closed under a side thread. */
+/** Returns true except during loading, when the placeholder database could be closed under a pool thread. */
 static inline bool bzs_long_once_loaded(const struct bzs_call *call) {
     return !call->session->worker->loading;
 }

@@ -1,4 +1,4 @@
-# Who a client is, and what its commands leave behind.
+# Sessions: the state of a client, its suspension, and the commands that other threads run for it.
 target_sources(
     blitzdb_server_core
     PRIVATE suspend.c

@@ -3,13 +3,13 @@
 #include <arpa/inet.h>
 #include <string.h>
 
-/** The bytes of an address: 4, 16, or 0 if there are none. */
+/** Parses the IP address and returns its size: 4, 16, or 0 if there is none. */
 static size_t parse(const char *address, unsigned char bytes_out[16]) {
     char host[INET6_ADDRSTRLEN] = "";
     const char *end = strrchr(address, ':');
     bool is_v6 = address[0] == '[';
     size_t size = end != NULL ? (size_t)(end - address) : 0;
-    if (is_v6 && size > 2) { /* the brackets */
+    if (is_v6 && size > 2) { /* Skips the brackets. */
         address++;
         size -= 2;
     }
@@ -21,7 +21,7 @@ static size_t parse(const char *address, unsigned char bytes_out[16]) {
     return is_v6 ? 16 : 4;
 }
 
-/** No peer has port 0; "?:0" is one that is not known. */
+/** No TCP peer has port 0. The address "?:0" is not a path; it means that the peer is unknown. */
 bool bzs_address_is_path(const char *address) {
     size_t size = strlen(address);
     return size > 3 && strcmp(address + size - 2, ":0") == 0;

@@ -1,17 +1,17 @@
 /**
  * @file
- * @brief What the address of a peer tells, as a session keeps it: "1.2.3.4:5", "[2001:db8::1]:5", or for a
- *        socket in the file system its path, ":0" behind it.
+ * @brief Interprets a peer's address in the form that a session stores: "1.2.3.4:5", "[2001:db8::1]:5", or
+ *        the path of a Unix socket followed by ":0".
  */
 #ifndef BLITZDB_SERVER_ADDRESS_H
 #define BLITZDB_SERVER_ADDRESS_H
 
 #include <stdbool.h>
 
-/** Room for one, with its end. */
+/** The size of a buffer for an address, including the terminating null byte. */
 #define BZS_ADDRESS_SIZE 128
 
-/** True for a socket in the file system. */
+/** Returns true for the address of a Unix socket. */
 bool bzs_address_is_path(const char *address);
 
 /** True if the peer is on this machine. */

@@ -6,7 +6,7 @@
 
 #include "session/shared/shared.h"
 
-/** True if it is less work to copy the rest of the input than the arguments. */
+/** Returns true if it is less work to copy the rest of the input than to copy the arguments. */
 static bool fills_input(const struct bzs_worker *worker, const struct bzs_slice *argv, size_t argc) {
     if (worker->input_size < BZS_BACKGROUND_LARGE_SIZE)
         return false;
@@ -130,15 +130,18 @@ static void destroy_when_sent(void *background) {
     bzs_background_destroy(background);
 }
 
-/** Appends bytes that stay where they are; false: no memory. */
+/** Appends bytes to a reply without copying them. Returns false if memory runs out. */
 static bool lend(struct bzs_reply *reply, struct bzs_slice bytes, void (*when_sent)(void *), void *owner) {
     struct bzs_reply_value value = {bzs_reply_stream_end(reply), bytes.data, bytes.size, 0, when_sent, owner};
     reply->failed = reply->failed || !bzs_reply_values_add(&reply->values, &value);
     return !reply->failed;
 }
 
-/** The first and the last byte are copied: what is lent stands between bytes of the buffer. The last
- * piece that is sent takes the background command with it. */
+/**
+ * Appends the reply of a background command without copying it. Only its first and last byte are copied,
+ * because borrowed bytes must lie between bytes of the buffer. The command is destroyed when the last
+ * borrowed piece has been sent.
+ */
 static bool lend_reply(struct bzs_background *background, struct bzs_reply *reply) {
     const struct bzs_reply *answer = &background->reply;
     size_t at = 1;

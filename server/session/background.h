@@ -1,15 +1,14 @@
 /**
  * @file
- * @brief A background command: a command that some other thread runs for a session, which waits meanwhile.
+ * @brief A background command is a command that another thread runs while its session is suspended.
  *
- *     the session's worker         a side thread (a long command),          the session's worker
- *                                  or who writes its key (a blocked one)
- *     bzs_background_create()  ----->  runs it, bzs_background_complete()  ------>
- * bzs_background_append_reply()
+ *     the session's worker      bzs_background_create()
+ *     another thread            runs the command, then calls bzs_background_complete()
+ *     the session's worker      bzs_background_collect(), bzs_background_append_reply()
  *
- * It carries all that the command needs and all that it leaves behind, so the session may end at any time:
- * a background command that comes back to nobody is destroyed. How it is run stands in
- * session/proxy_session.h.
+ * The other thread is a pool thread for a long command, and the writer of the key for a blocked command. It
+ * runs the command in a proxy session (session/proxy_session.h). A background command owns its arguments and
+ * its results, so the session may end at any time. The command is then destroyed when it is collected.
  */
 #ifndef BLITZDB_SERVER_BACKGROUND_H
 #define BLITZDB_SERVER_BACKGROUND_H
@@ -18,50 +17,55 @@
 #include "jobs/job_pool.h"
 #include "session/call.h"
 
-/** From this size on, copying or releasing bytes is worth avoiding in the thread of a worker. */
+/** From this size on, a worker's thread avoids copying or freeing a buffer. */
 #define BZS_BACKGROUND_LARGE_SIZE ((size_t)256 * 1024)
 
 /** One background command. */
 struct bzs_background {
-    /* Constant once it is under way */
+    /* Constant once another thread can see the command */
     struct bzs_worker *worker;
     struct bzs_queued *queued;
     blitzdb *db;
     uint64_t session_id;
-    int64_t since_ms;        /**< when it was made, by the monotonic clock */
-    uint64_t ticket;         /**< of a long one, see sharding/router.h */
-    uint64_t leader_epoch;   /**< in which a leader has admitted it; else 0 */
-    struct bzs_user *caller; /**< held: whose rights count; who serves a blocked one renews it */
-    void *user;              /**< of who runs it */
+    int64_t since_ms;      /**< The time of its creation on the monotonic clock. */
+    uint64_t ticket;       /**< The ticket of a long command; see sharding/router.h. */
+    uint64_t leader_epoch; /**< The role epoch in which a leader admitted it, or 0. */
+    /** The user whose rights apply, retained. The thread that serves a blocked command renews it. */
+    struct bzs_user *caller;
+    void *user; /**< Data of the code that runs the command. */
     struct bzs_login_permit *login_permit;
 
-    /** NULL: it has ended; never while the background command is in a queue of waiters. Only its worker
-     * follows it. */
+    /**
+     * The session, or NULL once it has been canceled. Only its worker may dereference it, except that a
+     * thread that holds the mutex of the blocked clients may do so while the command is in their queues.
+     */
     struct bzs_session *_Atomic session;
-    _Atomic bool has_input_ended; /**< its client has gone, or only sends no more: TCP does not tell which */
+    /** The client has disconnected, or has only stopped sending. TCP does not tell which. */
+    _Atomic bool has_input_ended;
 
-    /* For the thread of the worker */
-    bool wants_input; /**< the arguments stand in the connection's input, which it has to be given */
-    char *input;      /**< that input */
-    struct bzs_reply invalidations; /**< invalidations: before the answer they would leave it in a cache */
+    /* Only for the worker's thread */
+    bool wants_input; /**< The arguments point into the connection's input, which must be handed over. */
+    char *input;      /**< The input after it has been handed over. */
+    /** Tracking invalidations that must follow the reply, or else the client would cache a stale reply. */
+    struct bzs_reply invalidations;
 
-    /* Of a blocked one; guarded by the mutex of the waiters */
+    /* For a blocked command, guarded by the mutex of the blocked clients */
     struct bzs_blocked_client client;
-    uint32_t type;              /**< the ::blitzdb_type that it waits for */
-    bool is_disconnected;       /**< its client was seen to have gone */
-    struct bzs_slice ready_key; /**< the key that it is run for */
+    uint32_t type;              /**< The ::blitzdb_type that it waits for. */
+    bool is_disconnected;       /**< Its client is known to have disconnected. */
+    struct bzs_slice ready_key; /**< The key for which it is being run. */
 
-    /* For who runs it, then for the worker */
+    /* For the thread that runs the command, and afterwards for the worker */
     struct bzs_reply reply;
-    uint64_t log_begin; /**< where the log ended before */
+    uint64_t log_begin; /**< The end of the WAL before the command ran. */
     uint64_t hits, misses;
-    uint16_t keyspace;      /**< a transaction may change it */
-    uint8_t login_stage;    /**< of a login, see session/dispatch/login.h */
-    bool wrote;             /**< a script did */
-    struct bzs_reply tally; /**< of the commands of a script, see session/dispatch/accounting.h */
+    uint16_t keyspace;      /**< A transaction may select another one. */
+    uint8_t login_stage;    /**< See session/dispatch/login.h. */
+    bool wrote;             /**< A script has written. */
+    struct bzs_reply tally; /**< The statistics of a script's commands (dispatch/accounting.h). */
     int64_t taken_ns;
     struct bzs_job job;
-    struct bzs_background *next; /**< among those that are back */
+    struct bzs_background *next; /**< The next completed command. */
 };
 
 /** Copies a call, or leaves huge arguments where they are (see `wants_input`). NULL means no memory. */
@@ -74,16 +78,19 @@ bool bzs_background_submit(const struct bzs_call *call, struct bzs_background *b
 /** Suspends the session of the call until another thread has completed its background command. */
 void bzs_background_await(const struct bzs_call *call, struct bzs_background *background);
 
-/** Releases it; a large one in a side thread. */
+/** Frees a background command. A large one is freed in a pool thread. */
 void bzs_background_destroy(struct bzs_background *background);
 
-/** Gives one that has run back to its worker. From any thread. */
+/** Returns a command that has run to its worker. Any thread may call it. */
 void bzs_background_complete(struct bzs_background *background);
 
-/** Takes those that have come back to the own worker for a session that still waits, linked by `next`. */
+/**
+ * Takes the worker's completed commands and wakes their sessions. Returns the commands, linked by `next`.
+ * Those whose session has been canceled are destroyed instead.
+ */
 struct bzs_background *bzs_background_collect(struct bzs_worker *worker);
 
-/** Appends its answer to a writer, without copying a large one; the background command is gone then. */
+/** Appends the command's reply, without copying a large one, and takes ownership of the command. */
 void bzs_background_append_reply(struct bzs_background *background, struct bzs_reply *reply);
 
 #endif

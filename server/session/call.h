@@ -18,7 +18,7 @@ struct bzs_call {
     struct bzs_server *server;
     struct bzs_session *session;
     const struct bzs_command *command;
-    blitzdb *db;                  /**< handle of the session's keyspace */
+    blitzdb *db;                  /**< the handle of the session's keyspace */
     size_t argc;                  /**< arguments, the command's name included */
     const struct bzs_slice *argv; /**< the arguments, borrowed from the input or a queue */
     struct bzs_reply *reply;      /**< where the answer goes */

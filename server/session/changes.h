@@ -1,8 +1,8 @@
 /**
  * @file
- * @brief What handlers say about the keys they have changed, or have looked for in vain; see events.h.
+ * @brief Lets handlers report the keys that they have changed or did not find; see session/shared/events.h.
  *
- * While nobody listens that is one predictable branch.
+ * While no client listens, a report costs one predictable branch.
  */
 #ifndef BLITZDB_SERVER_CHANGES_H
 #define BLITZDB_SERVER_CHANGES_H

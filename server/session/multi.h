@@ -1,21 +1,22 @@
 /**
  * @file
- * @brief Transactions of a session: what MULTI queues, what WATCH watches, and EXEC.
+ * @brief The transaction of a session: the commands that MULTI queues and the keys that WATCH watches.
  *
- *     WATCH k ...   a watch of the library for each key
- *     MULTI         from here on commands are checked, copied and answered QUEUED
- *     EXEC          one section of the library (see blitzdb_section_begin()) around all of them:
- *                   refused if a watched key has changed; otherwise each is run as always
+ *     WATCH k ...   creates a watch of the library for each key
+ *     MULTI         from here on, commands are checked, copied and answered with QUEUED
+ *     EXEC          runs them all in one section of the library (see blitzdb_section_begin()),
+ *                   unless a watched key has changed
  *
- * The section is about the keys that the queued commands name, each in the keyspace that a SELECT before it
- * chooses, or about everything, if one of them is about whole keyspaces or names keys in another one. So
- * nobody else runs anything on these keys meanwhile, everybody sees all of it or nothing, and the log has it
- * as one record. Commands that are not about data need no section and run in their place.
+ * The section locks the keys that the queued commands name, each in the keyspace that the preceding SELECT
+ * chooses. It locks everything if a command works on whole keyspaces or names keys in another keyspace. No
+ * other client can use these keys meanwhile, every client sees all of the transaction or none of it, and the
+ * WAL stores it as one record. Commands that do not touch data need no section, and run in their turn.
  *
- * A queue with scripts is an attempt (session/dispatch/execution.h) if its other commands are such as scripts
- * may call. Otherwise its section is about everything.
+ * A transaction with scripts runs as a script execution (session/dispatch/execution.h) if a script could call
+ * all its other commands. Otherwise its section locks everything.
  *
- * A session without MULTI and WATCH has none of this: its pointer is NULL. For the thread of its worker.
+ * A session that has called neither MULTI nor WATCH has a NULL pointer instead. Only the thread of the
+ * session's worker uses this module.
  */
 #ifndef BLITZDB_SERVER_MULTI_H
 #define BLITZDB_SERVER_MULTI_H
@@ -41,7 +42,7 @@ struct bzs_queued *bzs_queued_create(const struct bzs_command *command, const st
 /** Releases it; NULL is allowed. */
 void bzs_queued_destroy(struct bzs_queued *queued);
 
-/** True for a write, and for a script that may make some. */
+/** Returns true for a write command, and for a script that may write. */
 static inline bool bzs_command_may_write(const struct bzs_command *command) {
     return (command->flags & BZS_WRITE) != 0 ||
            ((command->traits & BZS_RUNS_SCRIPT) != 0 && (command->flags & BZS_READONLY) == 0);
@@ -51,12 +52,12 @@ static inline bool bzs_command_may_write(const struct bzs_command *command) {
 struct bzs_multi {
     bool open;                /**< MULTI was called */
     bool spoiled;             /**< a command was refused: EXEC will be, too */
-    bool has_lost_watch;      /**< a role epoch has ended since WATCH: as if a key had changed */
+    bool has_lost_watch;      /**< a role epoch has ended since WATCH, which counts as a changed key */
     unsigned flags;           /**< ::bzs_command_flags of all commands together */
-    unsigned traits;          /**< ::bzs_command_traits of them */
-    bool may_write;           /**< one of them may */
-    bool runs_once;           /**< one of them cannot be taken back and repeated */
-    blitzdb_section *section; /**< while EXEC runs, unless it is an attempt */
+    unsigned traits;          /**< ::bzs_command_traits of all commands together */
+    bool may_write;           /**< some command may write */
+    bool runs_once;           /**< some command cannot be rolled back and repeated */
+    blitzdb_section *section; /**< set while EXEC runs, except in a script execution */
     struct bzs_queued **commands;
     size_t command_count, command_capacity;
     size_t memory_bytes; /**< of the queue and the watches */
@@ -80,10 +81,10 @@ bool bzs_multi_add(struct bzs_multi *multi, const struct bzs_command *command, c
 
 /** A key to be watched. */
 struct bzs_multi_key {
-    blitzdb *db; /**< handle of its keyspace */
+    blitzdb *db; /**< the handle of its keyspace */
     unsigned keyspace;
     struct bzs_slice name;
-    uint64_t hash; /**< keyed: clients choose the names */
+    uint64_t hash; /**< a keyed hash, because clients choose the names */
 };
 
 /** Begins to watch a key, unless it does; false: memory ran out. */

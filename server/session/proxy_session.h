@@ -1,10 +1,10 @@
 /**
  * @file
- * @brief Runs a background command (session/background.h) in whichever thread: its handler sees a stand-in
- * for the session.
+ * @brief Runs a background command (session/background.h) in any thread. Its handler sees a proxy session
+ *        instead of the real one.
  *
- * The stand-in has the number, user, keyspace, durability and protocol of the session, and a worker with
- * nothing but a clock and counters: enough for commands about data.
+ * The proxy has the ID, user, keyspace, durability and protocol of the real session. Its worker has only a
+ * clock and counters, which is enough for commands that work on data.
  */
 #ifndef BLITZDB_SERVER_PROXY_SESSION_H
 #define BLITZDB_SERVER_PROXY_SESSION_H
@@ -12,10 +12,10 @@
 #include "session/background.h"
 #include "session/call.h"
 
-/** Runs a handler for it. */
+/** Runs a handler for the background command. */
 void bzs_proxy_session_run_with(struct bzs_background *background, bzs_handler handler);
 
-/** Runs that of its command. */
+/** Runs the handler that the command declares. */
 static inline void bzs_proxy_session_run(struct bzs_background *background) {
     bzs_proxy_session_run_with(background, background->queued->command->handler);
 }

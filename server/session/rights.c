@@ -28,7 +28,10 @@ static void add_to_log(struct bzs_server *server, const struct bzs_action *actio
     bzs_denials_add(&server->access.denials, &denial, (size_t)server->config->denials_max);
 }
 
-/** Adds the client to the texts. It is an effect: a script that is run again is denied once. */
+/**
+ * Records a denial together with a description of the client. The action is deferred, so that a script that
+ * is restarted is logged only once.
+ */
 static void log_denial(const struct bzs_session *session, enum bzs_denied denied,
                        struct bzs_slice texts[BZS_DENIAL_TEXTS]) {
     struct bzs_reply line = {0};

@@ -1,9 +1,9 @@
 /**
  * @file
- * @brief Holds a session to the rights of its user, and tells it and ACL LOG what it may not do.
+ * @brief Enforces the permissions of a session's user, and reports denials to the client and to ACL LOG.
  *
- * A change counts from the next command on, in whichever thread. A script or a long command that has begun
- * ends with the rights that it began with.
+ * A change of a user takes effect with the next command, in every thread. A script or a long command that has
+ * started keeps the permissions that it started with.
  */
 #ifndef BLITZDB_SERVER_RIGHTS_H
 #define BLITZDB_SERVER_RIGHTS_H
@@ -11,41 +11,41 @@
 #include "acl/check.h"
 #include "session/call.h"
 
-/** True if the session is logged in and may do everything: all that its commands pay for access control. */
+/** Returns true if the session is logged in as an unrestricted user, whose commands need no other check. */
 static inline bool bzs_rights_are_all(const struct bzs_session *session) {
     return __builtin_expect(atomic_load_explicit(&session->user->is_unrestricted, memory_order_relaxed), 1);
 }
 
-/** Ends the sessions of deleted users; that of the call once it has its answer. */
+/** Closes the sessions of deleted users. The calling session is closed after it has its reply. */
 void bzs_rights_disconnect_deleted_users(const struct bzs_call *call);
 
 /** Where a call comes from. */
 enum bzs_origin { BZS_FROM_CLIENT, BZS_FROM_QUEUE, BZS_FROM_SCRIPT };
 
-/** Room for the error of a denial. */
+/** The size of a buffer for the error text of a denial. */
 enum { BZS_DENIAL_SIZE = 320 };
 
-/** True if the user of `caller` may not make a call; it is noted for ACL LOG then. */
+/** Returns true if the user of `caller` may not make this call, and then records the denial for ACL LOG. */
 bool bzs_rights_deny(const struct bzs_session *caller, const struct bzs_call *call, enum bzs_origin origin,
                      char error_out[BZS_DENIAL_SIZE]);
 
-/** The same, and the error is answered. */
+/** Does the same as bzs_rights_deny(), and replies with the error. */
 bool bzs_rights_answer_denial(const struct bzs_session *caller, const struct bzs_call *call,
                               enum bzs_origin origin);
 
-/** The same, without a call for who may do everything. */
+/** Does the same as bzs_rights_answer_denial(), with a fast path for unrestricted users. */
 static inline bool bzs_rights_refuse(const struct bzs_session *caller, const struct bzs_call *call,
                                      enum bzs_origin origin) {
     return !bzs_rights_are_all(caller) && bzs_rights_answer_denial(caller, call, origin);
 }
 
-/** The same for the keys of an index, which only the handler knows. */
+/** Checks access to the keys of an index, which only the handler knows. Returns true after an error reply. */
 bool bzs_rights_refuse_index(const struct bzs_call *call, const blitzdb_index *index);
 
-/** Notes for ACL LOG that a login under this name has failed. */
+/** Records for ACL LOG that a login with this user name has failed. */
 void bzs_rights_note_login(const struct bzs_session *session, struct bzs_slice name);
 
-/** Notes for ACL LOG that the client's certificate has this name, which no enabled user has. */
+/** Records for ACL LOG that no enabled user has the name in the client's certificate. */
 void bzs_rights_note_certificate(const struct bzs_session *session, struct bzs_slice name);
 
 #endif

@@ -10,14 +10,17 @@
 
 enum {
     LEADER_WAIT_TIMEOUTS = 3,
-    ROOM_POLL_MS = 100,               /* the publish queue can drain without a notification */
-    UNCOMMITTED_BYTES_MAX = 16 << 20, /* beside one command a thread */
+    ROOM_POLL_MS = 100,               /* The commit queue can drain without a notification. */
+    UNCOMMITTED_BYTES_MAX = 16 << 20, /* Each thread may exceed it by one command. */
 };
 
-/** What a command asks of a member; each includes those before it. */
+/** What a command requires of the member. Each value includes those before it. */
 enum need { NOTHING, FRESH_DATA, LEADER, ROOM };
 
-/** Changes that a follower applies wake nobody. */
+/**
+ * Returns true for a read with BLOCK. It needs the leader, because changes that a follower applies wake no
+ * client.
+ */
 static bool may_block(const struct bzs_call *call) {
     for (size_t i = 1; (call->command->flags & BZS_BLOCKING) != 0 && i < call->argc; i++)
         if (bzs_slice_is(call->argv[i], "block"))
@@ -25,13 +28,13 @@ static bool may_block(const struct bzs_call *call) {
     return false;
 }
 
-/** Nor do they invalidate what clients have cached. */
+/** A tracking client needs the leader too, because changes that a follower applies send no invalidations. */
 static bool is_tracked(const struct bzs_session *session) {
     const struct bzs_peer *peer = session->peer;
     return peer != NULL && (peer->tracking & BZS_TRACKING_ON) != 0;
 }
 
-/** The queue that the call would run, or NULL. */
+/** Returns the transaction that the call would execute, or NULL. */
 static const struct bzs_multi *queue_of(const struct bzs_call *call) {
     const struct bzs_multi *multi = call->session->multi;
     bool runs = (call->command->traits & BZS_RUNS_QUEUE) != 0 && bzs_multi_is_open(multi) && !multi->spoiled;
@@ -46,7 +49,7 @@ static enum need need_of(const struct bzs_call *call) {
         return ROOM;
     if ((traits & BZS_PUBLISHES) != 0 && call->session->worker->role_epoch.leads)
         return ROOM;
-    if ((traits & BZS_SEES_DATA) != 0 && bzs_keys_are_declared(call->command)) /* it watches them */
+    if ((traits & BZS_SEES_DATA) != 0 && bzs_keys_are_declared(call->command)) /* The command is WATCH. */
         return LEADER;
     bool watches = queue != NULL && queue->watch_count > 0;
     return (flags & BZS_READONLY) != 0 || (traits & BZS_SEES_DATA) != 0 || watches ? FRESH_DATA : NOTHING;
@@ -58,7 +61,7 @@ static const struct bzs_slice *first_key(const struct bzs_command *command, cons
     return bzs_keys_find(command, argv, argc, ranges) > 0 ? &argv[ranges[0].first] : NULL;
 }
 
-/** NULL: it has none. */
+/** Returns the first key of the call or of its transaction, or NULL if there is none. */
 static const struct bzs_slice *key_of(const struct bzs_call *call) {
     const struct bzs_multi *queue = queue_of(call);
     const struct bzs_slice *key = first_key(call->command, call->argv, call->argc);
@@ -132,7 +135,7 @@ static void postpone(struct bzs_call *call, const struct bzs_suspend_reason *rea
             call, (struct bzs_suspension){.reason = reason, .until_ms = until_ms, .value = changes});
 }
 
-/** The patience is the worker's, or each command of a pipeline would wait anew. */
+/** The deadline belongs to the worker, because otherwise each command of a pipeline would wait anew. */
 static void await_leader(struct bzs_call *call) {
     struct bzs_worker *worker = call->session->worker;
     if (worker->role_epoch.down_since_ms == 0 ||
@@ -146,7 +149,7 @@ static void await_leader(struct bzs_call *call) {
         refuse(call, "CLUSTERDOWN The cluster is down");
 }
 
-/** Without a key it is ASK: after MOVED, redis-py looks for the key to choose the server. */
+/** A command without a key gets ASK, because after MOVED redis-py needs a key to choose the server. */
 static void redirect(struct bzs_call *call, const struct bzs_slice *key,
                      const struct bzs_member_address *address) {
     char error[BZS_ADDRESS_TEXT_SIZE + 32];
@@ -155,7 +158,7 @@ static void redirect(struct bzs_call *call, const struct bzs_slice *key,
     refuse(call, error);
 }
 
-/** Scripts and questions to an index read keys that they do not declare. */
+/** Scripts and index queries read keys that they do not declare. */
 static bool reads_unnamed_keys(const struct bzs_call *call) {
     const struct bzs_multi *queue = queue_of(call);
     return ((queue != NULL ? queue->traits : call->command->traits) & (BZS_RUNS_SCRIPT | BZS_ON_INDEX)) != 0;
@@ -193,8 +196,10 @@ static struct bzs_router_call router_call_of(const struct bzs_call *call, char *
                                     call->session->keyspace, BZS_NO_SLOT, error};
 }
 
-/** Whether the worker has dealt with all slots that have gone (net/role_epoch.h). For a follower that takes a
- * look at the data, so once in a batch is enough. */
+/**
+ * Returns true if the worker has dealt with every slot that the group has lost (net/role_epoch.h). A follower
+ * has to read the database to find out, so it checks only once in each batch.
+ */
 static bool knows_losses(struct bzs_worker *worker) {
     if ((!worker->role_epoch.leads && worker->role_epoch.saw_data) ||
         bzs_router_loss_count(worker->server->cluster) == worker->role_epoch.losses)

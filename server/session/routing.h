@@ -1,22 +1,24 @@
 /**
  * @file
- * @brief Whether a member runs a command: the first step of raft/consensus/raft_status.h.
+ * @brief Decides whether a member of a Raft group runs a command. This is the first step that
+ *        raft/consensus/raft_status.h describes.
  *
- * What is not on data runs anywhere. The rest runs here, is sent to the leader, or is put off: while there is
- * no leader with a lease, for three election timeouts; while too much is uncommitted, until that is over.
+ * A command that does not touch data runs on any member. Any other command runs here, is redirected to the
+ * leader, or is postponed. It is postponed for up to three election timeouts while no leader has a lease, and
+ * for as long as too many writes are uncommitted.
  */
 #ifndef BLITZDB_SERVER_ROUTING_H
 #define BLITZDB_SERVER_ROUTING_H
 
 #include "session/call.h"
 
-/** False if the command must not run now: it was answered, or put off. */
+/** Returns false if the command must not run now. It has then been answered or postponed. */
 bool bzs_routing_admit(struct bzs_call *call);
 
-/** For a call of a script, or a blocked command that is served; false: the error has been answered. */
+/** Checks the slot of a script's call, or of a woken blocked command. Returns false after an error reply. */
 bool bzs_routing_admit_nested(struct bzs_call *call, bool is_of_script);
 
-/** True if the member leads with a lease, or knows who leads. */
+/** Returns true if this member is the leader and has a lease, or knows which other member leads. */
 bool bzs_routing_has_leader(const struct bzs_worker *worker);
 
 #endif

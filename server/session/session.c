@@ -9,7 +9,7 @@
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
 
-/* ---- Its user ---- */
+/* ---- The session's user ---- */
 
 static void replace_user(struct bzs_session *session, struct bzs_user *user) {
     bzs_user_release(session->user);
@@ -21,7 +21,7 @@ static void log_in(struct bzs_session *session, struct bzs_user *user) {
     bzs_session_set_authenticated(session, user != session->worker->server->access.nobody);
 }
 
-/** Who a session is without a login, held for the caller. */
+/** Returns the user of a session that has not logged in, retained for the caller. */
 static struct bzs_user *initial_user(struct bzs_access *access) {
     struct bzs_user *user = bzs_access_find(access, BZS_DEFAULT_USER);
     if (user->is_on && user->needs_no_password)
@@ -36,7 +36,7 @@ void bzs_session_set_user(struct bzs_session *session, struct bzs_user *user) {
     pthread_mutex_unlock(&session->worker->sessions_mutex);
 }
 
-/** A look at the subscriptions of a session. */
+/** The state of a check of a session's subscriptions against its permissions. */
 struct review {
     const struct bzs_user *user;
     bool is_pattern, has_lost;
@@ -57,7 +57,7 @@ static bool has_lost_channel(const struct bzs_session *session) {
     return review.has_lost;
 }
 
-/** Also logs a stranger in if no password is needed. */
+/** Switches to the user's current version, and logs the session in if no password is needed any more. */
 static void follow_user(struct bzs_session *session) {
     struct bzs_access *access = &session->worker->server->access;
     if (session->user == NULL || (!session->authenticated && access->is_open))
@@ -77,7 +77,7 @@ void bzs_session_renew_user(struct bzs_session *session) {
     pthread_mutex_unlock(&session->worker->sessions_mutex);
 }
 
-/* ---- Its life and its state ---- */
+/* ---- The session's lifetime and state ---- */
 
 void bzs_session_init(struct bzs_session *session, struct bzs_worker *worker, struct bzs_reply *reply,
                       const char *address) {
@@ -151,7 +151,7 @@ void bzs_session_set_durability(struct bzs_session *session, enum bzs_durability
         [BZS_DURABILITY_NO] = BLITZDB_DURABILITY_NONE,
     };
     blitzdb *db;
-    if (session->worker->server->raft_status == NULL && /* a member holds every reply */
+    if (session->worker->server->raft_status == NULL && /* In a Raft group, every reply is held. */
         blitzdb_with_durability(session->db, of_handle[durability], &db) == BLITZDB_OK)
         session->db = db;
     session->durability = (uint8_t)durability;
@@ -205,7 +205,7 @@ bool bzs_session_set_text(struct bzs_session *session, char **text, struct bzs_s
     return true;
 }
 
-/** Two threads may want it at once: the session's own, and one that redirects to it. */
+/** Two threads may create the peer at once: the session's own, and one that redirects invalidations to it. */
 struct bzs_peer *bzs_session_peer(struct bzs_session *session) {
     struct bzs_peer *peer = atomic_load(&session->peer);
     if (peer != NULL)

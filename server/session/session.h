@@ -1,15 +1,14 @@
 /**
  * @file
- * @brief One session: who it is, which keyspace and transaction it is in, when its writes are safe, which
- *        protocol it speaks, and what it waits for.
+ * @brief A session is the state of one client: its user, keyspace, transaction, durability, protocol and
+ *        suspension.
  *
- * Everything that commands change or ask for stands here, so a command needs no socket: a session can be made
- * by whoever has a worker and a writer for the replies (a test, a playback, and each connection, see
- * net/connection.h). What a command wants done to the connection, if there is one, it says by
- * `close_when_sent` and `close_now`.
+ * Everything that commands read or change is here, so a command needs no socket. Any code that has a worker
+ * and a reply buffer can create a session: a connection (net/connection.h), a replay or a test. A command
+ * asks for its connection to be closed by setting `close_when_sent` or `close_now`.
  *
- * Ownership and threads: a session belongs to the thread of its worker. Other threads may read the members
- * under "shown by CLIENT LIST" while they hold the worker's `sessions_mutex`, and nothing else.
+ * Ownership and threads: a session belongs to the thread of its worker. Other threads may read the fields
+ * that CLIENT LIST shows while they hold the worker's `sessions_mutex`, and nothing else.
  */
 #ifndef BLITZDB_SERVER_SESSION_H
 #define BLITZDB_SERVER_SESSION_H
@@ -35,7 +34,7 @@ struct bzs_server;
 struct bzs_user;
 struct bzs_worker;
 
-/** When the writes of a session are safe: what CLIENT DURABILITY says. */
+/** The durability of a session's writes, as set by CLIENT DURABILITY. */
 enum bzs_durability {
     BZS_DURABILITY_DEFAULT = 0, /**< as the setting appendfsync says */
     BZS_DURABILITY_ALWAYS,
@@ -61,46 +60,46 @@ enum bzs_session_modes {
 /** One session. */
 struct bzs_session {
     /* Constant after creation */
-    struct bzs_worker *worker; /**< whose thread runs the commands; knows the server */
-    struct bzs_reply *reply;   /**< where the answers go */
-    const char *address;       /**< of the peer, "[address]:port" or "path:0"; then that of this side */
+    struct bzs_worker *worker; /**< the worker whose thread runs the commands */
+    struct bzs_reply *reply;   /**< the buffer for the replies */
+    const char *address;       /**< the peer's address (address.h), followed by the local one */
     uint64_t id;
     int64_t created_ms; /**< on the clock of the worker's `tick_ms` */
 
     /* Changed by commands, only in the thread of the worker */
-    blitzdb *db;                      /**< handle of the keyspace, with the durability of the session */
+    blitzdb *db;                      /**< the keyspace's handle, with the session's durability */
     struct bzs_multi *multi;          /**< what MULTI has queued and WATCH watches; NULL: nothing */
     uint64_t wrote_up_to;             /**< end of the log after the last turn that wrote */
-    int64_t unauthenticated_since_ms; /**< since when it is not logged in, on the clock of `tick_ms` */
+    int64_t unauthenticated_since_ms; /**< when it became unauthenticated, by `tick_ms` */
     struct bzs_suspension suspension;
     /** The background command that the suspension waits for, or NULL. A proxy session has the one it runs. */
     struct bzs_background *background;
-    int fd;                   /**< number of the socket, shown by CLIENT LIST; -1: none */
+    int fd;                   /**< the socket that CLIENT LIST shows, or -1 */
     uint8_t durability;       /**< ::bzs_durability */
     bool holds_replies;       /**< writes are answered after their sync */
-    bool authenticated;       /**< true from the start if no password is set; see below who sets it */
-    bool in_exec;             /**< the commands of a transaction or script run: none may wait */
+    bool authenticated;       /**< set by bzs_session_set_authenticated() */
+    bool in_exec;             /**< a transaction or script is running, so no command may suspend */
     bool wrote;               /**< a write command ran in this turn */
     bool must_hold;           /**< one of them is answered after its sync only */
-    bool close_when_sent;     /**< it is over once the output has left; nothing more is run */
-    bool close_now;           /**< it is over, and its output is dropped */
-    bool accepts_lag : 1;     /**< READONLY: a follower answers its reads */
-    bool is_on_data : 1;      /**< its last command was, on a member */
+    bool close_when_sent;     /**< run nothing more, and close once the output has been sent */
+    bool close_now;           /**< close at once and drop the output */
+    bool accepts_lag : 1;     /**< READONLY was called, so a follower may answer reads */
+    bool is_on_data : 1;      /**< in a Raft group, the last command touched data */
     bool syncs_functions : 1; /**< REPLCONF has asked for an RDB of the functions alone */
-    bool must_save : 1;       /**< FLUSHALL ran in its transaction or script, which saves at its end */
+    bool must_save : 1;       /**< the transaction or script ran FLUSHALL, and saves when it ends */
     bool in_script : 1;       /**< the running command was called by a script */
-    bool ends_server : 1;     /**< by SHUTDOWN: its peer sees the end once the database is closed */
+    bool ends_server : 1; /**< it called SHUTDOWN, and its socket stays open until the database is closed */
 
     /* Shown by CLIENT LIST: written by the worker's thread, read by others under its sessions' mutex */
     _Atomic uint8_t protocol;
     _Atomic uint16_t keyspace;
-    _Atomic uint8_t modes;        /**< ::bzs_session_modes */
-    _Atomic uint8_t blocked;      /**< ::bzs_session_blocked; others may end it */
-    _Atomic bool has_timeout;     /**< while it is blocked: the wait has a time limit */
-    _Atomic bool killed;          /**< others may say that it has to be closed */
-    _Atomic uint32_t watch_count; /**< keys that WATCH watches, as of the end of the last turn */
-    struct bzs_link all;          /**< in the worker's list of all sessions */
-    struct bzs_user *user;        /**< held; changed under the mutex, see rights.h */
+    _Atomic uint8_t modes;                       /**< ::bzs_session_modes */
+    _Atomic uint8_t blocked;                     /**< ::bzs_session_blocked, which other threads may change */
+    _Atomic bool has_timeout;                    /**< the session is blocked with a deadline */
+    _Atomic bool killed;                         /**< others may say that it has to be closed */
+    _Atomic uint32_t watch_count;                /**< the number of watched keys after the last iteration */
+    struct bzs_link all;                         /**< in the worker's list of all sessions */
+    struct bzs_user *user;                       /**< retained, and changed under the mutex; see rights.h */
     char *name, *library_name, *library_version; /**< changed under the mutex; NULL: none */
     /** How other threads reach the session (peer.h). Another thread may create it, so every load must
      * acquire. */
@@ -114,16 +113,16 @@ struct bzs_session {
 };
 
 /**
- * Begins a session in keyspace 0, speaking RESP2. It joins no list.
- * @param[in] reply,address borrowed for as long as it lasts; the address may be NULL: there is none
+ * Initialises a session in keyspace 0 with RESP2. It is not added to any list.
+ * @param[in] reply,address borrowed for the life of the session; the address may be NULL
  */
 void bzs_session_init(struct bzs_session *session, struct bzs_worker *worker, struct bzs_reply *reply,
                       const char *address);
 
-/** Ends it: leaves all lists but `all` and releases everything. */
+/** Removes the session from all lists except `all`, and frees everything that it owns. */
 void bzs_session_deinit(struct bzs_session *session);
 
-/** Ends subscriptions, tracking, monitoring and muted replies: RESET, and at the end. */
+/** Ends subscriptions, tracking, monitoring and muted replies, for RESET and for the end of the session. */
 void bzs_session_leave(struct bzs_session *session);
 
 /** Brings the session back to how it began: what RESET does, the protocol and the login included. */
@@ -135,18 +134,22 @@ bool bzs_session_select(struct bzs_session *session, unsigned keyspace);
 /** Chooses the durability of the writes to come. Without a log, all are the same. */
 void bzs_session_set_durability(struct bzs_session *session, enum bzs_durability durability);
 
-/** Takes over what changed at the server: the database, once it is loaded, the setting `appendfsync` and its
- * user. Under the sessions' mutex of the worker. */
+/**
+ * Updates the session after the database has been loaded, or `appendfsync` or its user has changed. The
+ * caller holds the worker's `sessions_mutex`.
+ */
 void bzs_session_follow(struct bzs_session *session);
 
-/** Where the log ended behind the last write of this session, or somewhat later. */
+/** Returns a WAL position at or after the end of the session's last write. */
 uint64_t bzs_session_log_position(const struct bzs_session *session);
 
-/** Logs the session in as a user that the caller has held for it; NULL: it is who a new one would be. */
+/** Logs the session in, and takes over the caller's reference to the user. NULL means as a new session. */
 void bzs_session_set_user(struct bzs_session *session, struct bzs_user *user);
 
-/** Takes over what has become of its user; the session ends if that is gone, or has lost a channel that it
- * listens to. */
+/**
+ * Switches to the current version of the session's user. The session is closed if the user has been deleted,
+ * or may no longer use a channel that the session subscribes to.
+ */
 void bzs_session_renew_user(struct bzs_session *session);
 
 /** Makes a FLUSHALL of the session durable if `must_save` is set. Inside a transaction or script it does
@@ -154,7 +157,7 @@ void bzs_session_renew_user(struct bzs_session *session);
  * snapshot: in the log, in INFO and by refusing writes. */
 void bzs_session_save_flush(struct bzs_session *session);
 
-/** Lets the server count the session as logged in or out; it gives no rights. */
+/** Counts the session as authenticated or not. This grants no permissions. */
 void bzs_session_set_authenticated(struct bzs_session *session, bool authenticated);
 
 /** Chooses protocol 2 or 3 for the replies. */
@@ -166,20 +169,22 @@ void bzs_session_set_mode(struct bzs_session *session, unsigned mode, bool on);
 /** Replaces one of the texts shown by CLIENT LIST; empty: none. False if memory ran out. */
 bool bzs_session_set_text(struct bzs_session *session, char **text, struct bzs_slice value);
 
-/** The peer of a session, made if there is none; NULL: no memory. In the thread of its worker, or under that
- * worker's sessions' mutex. */
+/**
+ * Returns the session's peer, which is created if necessary, or NULL if memory runs out. The caller is the
+ * worker's thread or holds the worker's `sessions_mutex`.
+ */
 struct bzs_peer *bzs_session_peer(struct bzs_session *session);
 
-/** Has a session closed before its next command; `own`, that of the caller, once it has its reply. */
+/** Closes a session before its next command. The caller's `own` session is closed after its reply. */
 void bzs_session_kill(struct bzs_session *session, const struct bzs_session *own);
 
-/** True once nothing more is to be run. */
+/** Returns true once the session must run no more commands. */
 static inline bool bzs_session_is_over(const struct bzs_session *session) {
     return session->close_when_sent || session->close_now ||
            atomic_load_explicit(&session->killed, memory_order_relaxed);
 }
 
-/** Notes whether a command was a write, whose answer may have to wait for the log. */
+/** Records whether a command was a write, whose reply may have to wait for the WAL. */
 static inline void bzs_session_note_write(struct bzs_session *session, bool writes) {
     session->wrote |= writes;
     session->must_hold |= writes && session->holds_replies;
@@ -218,16 +223,16 @@ static inline const char *bzs_session_local_address(const struct bzs_session *se
 /** Appends the line of CLIENT LIST and CLIENT INFO, with its line end, to `line_out`. */
 void bzs_session_describe(const struct bzs_session *session, int64_t tick_ms, struct bzs_reply *line_out);
 
-/** Looks at one session. */
+/** A callback that is called for each session. */
 typedef void bzs_session_visitor(void *user, struct bzs_session *session);
 
 /**
- * Visits the sessions of one worker. Its `sessions_mutex` is held meanwhile, so the visitor must neither wait
- * nor walk itself; in the worker's own thread it may change the session, too.
+ * Visits the sessions of one worker under its `sessions_mutex`, so the visitor must neither block nor start
+ * another visit. In the worker's own thread, the visitor may also change the session.
  */
 void bzs_sessions_of_worker(struct bzs_worker *worker, bzs_session_visitor *visit, void *user);
 
-/** Visits the sessions of all workers, one after the other: no two of them are locked at once. */
+/** Visits the sessions of all workers. Only one worker is locked at a time. */
 void bzs_sessions_of_server(const struct bzs_server *server, bzs_session_visitor *visit, void *user);
 
 #endif

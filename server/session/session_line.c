@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The line of CLIENT LIST. It is written by any thread, under the sessions' mutex of the worker.
+ * @brief Writes a session's line of CLIENT LIST. Any thread may do so under the worker's `sessions_mutex`.
  */
 #include <stdio.h>
 #include <string.h>

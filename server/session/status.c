@@ -33,8 +33,8 @@ void bzs_reply_status(struct bzs_call *call, blitzdb_status status) {
         break;
     case BLITZDB_LOG_FAILED:
         bzs_reply_error(call->reply, "MISCONF Errors writing to the AOF file: writes are refused until a "
-                                     "snapshot succeeds: the server tries each minute, BGSAVE tries now; see "
-                                     "its messages");
+                                     "snapshot succeeds. The server tries one every minute, and BGSAVE tries "
+                                     "now. See the server's log");
         break;
     case BLITZDB_IO:
     case BLITZDB_NO_SPACE:
@@ -44,8 +44,9 @@ void bzs_reply_status(struct bzs_call *call, blitzdb_status status) {
     default:
         if (status == BLITZDB_INVALID && call->server->cluster != NULL &&
             call->server->config->databases > BLITZDB_KEYSPACES)
-            bzs_reply_error(call->reply, "ERR databases from 16 on take writes only after every member of "
-                                         "the group has been seen running 0.1.2 or later");
+            bzs_reply_error(call->reply,
+                            "ERR databases 16 and above accept writes only after every member of "
+                            "the group has been seen running 0.1.2 or later");
         else
             bzs_reply_error(call->reply, "ERR %s", blitzdb_status_text(status));
         break;

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The statuses of the library in the words of Redis.
+ * @brief Translates the statuses of the library into Redis's error replies.
  */
 #ifndef BLITZDB_SERVER_STATUS_H
 #define BLITZDB_SERVER_STATUS_H

@@ -62,7 +62,7 @@ static void destroy_queue(struct bzs_blocked_clients *clients, struct bzs_key_qu
     free(queue);
 }
 
-/** The queue of a key, made if there is none; NULL: no memory. */
+/** Returns the queue of a key, which is created if necessary, or NULL if memory runs out. */
 static struct bzs_key_queue *queue_of(struct bzs_blocked_clients *clients, unsigned keyspace,
                                       struct bzs_slice key) {
     uint64_t hash = hash_of(clients, key);
@@ -132,7 +132,7 @@ bool bzs_blocked_clients_withdraw(struct bzs_blocked_clients *clients, struct bz
     return has_waited;
 }
 
-/** Another name with the same hash does no harm: its key is looked at in vain. */
+/** A hash collision does no harm, because it only causes a needless look at the other key. */
 void bzs_blocked_clients_signal(struct bzs_blocked_clients *clients, struct bzs_slice key) {
     struct bzs_node *node = bzs_map_first(&clients->queues, hash_of(clients, key));
     for (; node != NULL; node = bzs_map_next(node))

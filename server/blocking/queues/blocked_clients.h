@@ -1,13 +1,13 @@
 /**
  * @file
- * @brief Who waits for which key, over all workers: a queue for each key, in the order of arrival.
+ * @brief The blocked clients of all workers: one queue for each key, in the order of arrival.
  *
- * A queue is ready while its key may have something for it; blocking/wake.h serves those. Writers
- * learn without a lock that nobody waits: from `queue_count`, and else from a counter that the key's name
- * hashes to.
+ * A queue is ready while its key may be able to serve one of its clients; blocking/wake.h serves the ready
+ * queues. A writer finds out without a lock that no client waits for its key, first from `queue_count` and
+ * then from a counter that is chosen by the hash of the key's name.
  *
- * Threads: the mutex is held for every function that does not say otherwise. The library is called under it,
- * so it is never taken inside a section or a callback.
+ * Threads: the caller holds the mutex, unless a function says otherwise. The library is called under the
+ * mutex, so the mutex must never be taken inside a section or a callback of the library.
  */
 #ifndef BLITZDB_SERVER_BLOCKED_CLIENTS_H
 #define BLITZDB_SERVER_BLOCKED_CLIENTS_H
@@ -25,34 +25,35 @@
 
 enum { BZS_BLOCKED_CLIENTS_COUNTERS = 4096 };
 
-/** Those who wait for one key; never empty. */
+/** The queue of the clients that are blocked on one key. It is never empty. */
 struct bzs_key_queue {
-    struct bzs_node node; /**< by the name alone */
+    struct bzs_node node; /**< Hashed by the key's name, without the keyspace. */
     struct bzs_link all, ready;
     struct bzs_link entries;
     struct bzs_watched_key watched;
     unsigned keyspace;
-    size_t consumers; /**< waiters with a consumer group, who are also answered when the key is absent */
+    /** The number of clients with a consumer group. They are also served when the key is absent. */
+    size_t consumers;
     size_t size;
     char key[];
 };
 
-/** A waiter in one queue. */
+/** The entry of a blocked client in one queue. */
 struct bzs_key_queue_entry {
     struct bzs_link link;
     struct bzs_key_queue *queue;
     struct bzs_blocked_client *client;
-    blitzdb_stream_id after; /**< in a stream it waits for entries behind this one */
+    blitzdb_stream_id after; /**< For a stream, the ID after which the client wants entries. */
 };
 
-/** One who waits. Zeroed is in no queue. */
+/** A blocked client. A zeroed one is in no queue. */
 struct bzs_blocked_client {
     struct bzs_key_queue_entry *entries;
     size_t entry_count;
-    struct bzs_slice group; /**< unless NULL: it waits for entries that are new to this group instead */
+    struct bzs_slice group; /**< A consumer group whose undelivered entries the client waits for, or NULL. */
 };
 
-/** The queues. */
+/** All queues of a server. */
 struct bzs_blocked_clients {
     pthread_mutex_t mutex;
     struct bzs_map queues;
@@ -61,47 +62,50 @@ struct bzs_blocked_clients {
 
     /* Read without the mutex */
     _Alignas(64) _Atomic size_t queue_count;
-    _Atomic size_t consumer_queue_count; /**< queues that have `consumers` */
+    _Atomic size_t consumer_queue_count; /**< The number of queues that have `consumers`. */
     struct bzs_hash_key hash_key;
     _Atomic unsigned counters[BZS_BLOCKED_CLIENTS_COUNTERS];
 };
 
-/** Without the mutex; nobody waits at the end. */
+/** These two are called without the mutex. No client may be blocked at the end. */
 void bzs_blocked_clients_init(struct bzs_blocked_clients *clients);
 void bzs_blocked_clients_deinit(struct bzs_blocked_clients *clients);
 
-/** False if nobody waits. Without the mutex. */
+/** Returns true if any client is blocked. It needs no mutex. */
 static inline bool bzs_blocked_clients_exist(const struct bzs_blocked_clients *clients) {
     return __builtin_expect(atomic_load(&clients->queue_count) != 0, 0);
 }
 
-/** False if nobody waits for a key of this name. Without the mutex. */
+/** Returns false if certainly no client is blocked on a key of this name. It needs no mutex. */
 bool bzs_blocked_clients_may_wait_for(const struct bzs_blocked_clients *clients, struct bzs_slice key);
 
-/** Joins the queues of these keys, with places in this order; false: no memory, it is in none. */
+/**
+ * Adds a client to the queues of these keys. Its entries have the order of the keys. If memory runs out, it
+ * returns false and the client is in no queue.
+ */
 bool bzs_blocked_clients_add(struct bzs_blocked_clients *clients, struct bzs_blocked_client *client,
                              unsigned keyspace, const struct bzs_slice *keys, size_t count);
 
-/** Makes a waiter that has just joined a consumer of this group. */
+/** Makes a client that has just been added a consumer of this group. */
 void bzs_blocked_clients_set_group(struct bzs_blocked_clients *clients, struct bzs_blocked_client *client,
                                    struct bzs_slice group);
 
-/** Leaves all queues. */
+/** Removes a client from all its queues. */
 void bzs_blocked_clients_remove(struct bzs_blocked_clients *clients, struct bzs_blocked_client *client);
 
-/** The same, taking the mutex itself; false: it was in none, so it has been served. */
+/** Takes the mutex and removes a client. Returns false if it was in no queue, as after being served. */
 bool bzs_blocked_clients_withdraw(struct bzs_blocked_clients *clients, struct bzs_blocked_client *client);
 
-/** Makes a queue ready, behind those that are. */
+/** Appends a queue to the ready queues, unless it is ready already. */
 void bzs_blocked_clients_mark_ready(struct bzs_blocked_clients *clients, struct bzs_key_queue *queue);
 
-/** Makes the queues of this name ready, in every keyspace. */
+/** Marks the queues of this key name as ready, in every keyspace. */
 void bzs_blocked_clients_signal(struct bzs_blocked_clients *clients, struct bzs_slice key);
 
-/** Makes the queues ready whose keys the lookout has seen written. */
+/** Marks as ready the queues whose keys the key watcher has seen written. */
 void bzs_blocked_clients_signal_written(struct bzs_blocked_clients *clients);
 
-/** Makes all queues ready. */
+/** Marks all queues as ready. */
 void bzs_blocked_clients_signal_all(struct bzs_blocked_clients *clients);
 
 #endif

@@ -48,7 +48,10 @@ void bzs_key_watcher_remove(struct bzs_watched_key *watched) {
 
 void bzs_key_watcher_renew(struct bzs_key_watcher *watcher,
                            void (*on_written)(struct bzs_watched_key *watched)) {
-    struct bzs_link taken; /* a host that writes all the time would never let the list itself run empty */
+    /*
+     * The list is taken as a whole, because a host that writes all the time would never let it become empty.
+     */
+    struct bzs_link taken;
     bzs_link_init(&taken);
     pthread_mutex_lock(&watcher->mutex);
     bzs_link_append(&watcher->written, &taken);

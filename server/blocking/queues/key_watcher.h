@@ -1,11 +1,14 @@
 /**
  * @file
- * @brief Finds out which keys a host has written: it runs no command that would serve those who wait.
+ * @brief Detects writes of the host program to keys on which clients are blocked. The host writes through the
+ *        library, so no command wakes these clients.
  *
- * Each such key has a post, with a watch of the library. The first write puts the post into a list and rings;
- * further ones cost nothing until it is renewed. Who renews first and looks at the key then misses none.
+ * Each key has a watch of the library. The first write puts the key into a list and calls `notify`. Later
+ * writes cost nothing until the watch is renewed. A caller that renews the watch first and then reads the key
+ * misses no write.
  *
- * Threads: one at a time calls these functions, outside of sections. Any may ring, with a shard locked.
+ * Threads: only one thread at a time may call these functions, and not inside a section. Any thread may call
+ * `notify`, while it holds the lock of a shard.
  */
 #ifndef BLITZDB_SERVER_KEY_WATCHER_H
 #define BLITZDB_SERVER_KEY_WATCHER_H
@@ -16,32 +19,32 @@
 
 #include "base/link.h"
 
-/** What all posts share. */
+/** The state that all watched keys share. */
 struct bzs_key_watcher {
-    blitzdb *db; /**< NULL: there is no host, and posts do nothing */
+    blitzdb *db; /**< It is NULL if there is no host. Nothing is watched then. */
     void (*notify)(void *user);
     void *user;
-    pthread_mutex_t mutex;   /**< a leaf */
-    struct bzs_link written; /**< guarded by mutex: posts */
+    pthread_mutex_t mutex;   /**< No other lock is taken under it. */
+    struct bzs_link written; /**< The keys that have been written, guarded by the mutex. */
 };
 
-/** The post of one key. */
+/** One watched key. */
 struct bzs_watched_key {
     struct bzs_link link;
     struct bzs_key_watcher *watcher;
     blitzdb_watch *watch;
-    blitzdb_key key; /**< its bytes are borrowed */
+    blitzdb_key key; /**< Its bytes are borrowed. */
 };
 
 void bzs_key_watcher_init(struct bzs_key_watcher *watcher, blitzdb *db, void (*notify)(void *user),
                           void *user);
 void bzs_key_watcher_deinit(struct bzs_key_watcher *watcher);
 
-/** Begins to watch a key. Without memory for that it counts as written, but nothing rings. */
+/** Starts watching a key. If memory runs out, the key counts as written, but `notify` is not called. */
 void bzs_key_watcher_add(struct bzs_key_watcher *watcher, struct bzs_watched_key *watched, blitzdb_key key);
 void bzs_key_watcher_remove(struct bzs_watched_key *watched);
 
-/** Renews the posts whose keys were written, and tells of each. */
+/** Renews the watches of the keys that were written, and calls `on_written` for each key. */
 void bzs_key_watcher_renew(struct bzs_key_watcher *watcher,
                            void (*on_written)(struct bzs_watched_key *watched));
 

@@ -1,4 +1,4 @@
-# The way of a command from its arguments to its handler.
+# Takes a command from its arguments to its handler.
 target_sources(
     blitzdb_server_core
     PRIVATE accounting.c

@@ -133,7 +133,7 @@ void bzs_account_close(const struct bzs_session *session) {
         book_run(account, run, each_ns, all_ns, keeps_histograms);
         rest_ns -= all_ns;
     }
-    /* A background command is booked with its whole duration, but it did not run in this turn. */
+    /* A background command is counted with its whole duration, but did not run in this iteration. */
     if (batch->begin_ns >= session->worker->iteration_begin_ns)
         bzs_counter_add(&session->worker->counters.command_ns, taken_ns);
     if (taken_ns >= (uint64_t)atomic_load_explicit(&telemetry->notable_ns, memory_order_relaxed))
@@ -177,7 +177,7 @@ void bzs_account_tally(struct bzs_reply *tally, const struct bzs_call *call,
         row->sum.failed += sum->failed;
         return;
     }
-    if (call->command != NULL) /* without memory it goes uncounted */
+    if (call->command != NULL) /* If memory runs out, the call is not counted. */
         bzs_reply_raw(tally, &(struct tally_row){call->command, *sum}, sizeof(struct tally_row));
 }
 

@@ -90,13 +90,16 @@ void bzs_account_failed(const struct bzs_call *call, uint64_t output);
 void bzs_account_rejected(const struct bzs_call *call, uint64_t output);
 /** The same for an error that belongs to no command; false if what was answered is none. */
 bool bzs_account_error(const struct bzs_session *session, uint64_t output);
-/** The same in any writer and thread. */
+/** Does the same as bzs_account_error() for any reply buffer, in any thread. */
 bool bzs_account_error_in(struct bzs_server *server, const struct bzs_reply *reply, uint64_t output);
 
-/** Adds a call to the tally of a run that may not count (execution.h), and tells the slow log. Any thread. */
+/**
+ * Adds a script's call to a tally, which is discarded if the script is restarted (execution.h), and defers an
+ * entry in the slow log if the call was slow. Any thread may call it.
+ */
 void bzs_account_tally(struct bzs_reply *tally, const struct bzs_call *call,
                        const struct bzs_command_sum *sum);
-/** Adds a tally to the account of a session's loop. */
+/** Adds a tally to the account of the session's event loop. */
 void bzs_account_book_tally(const struct bzs_session *session, const struct bzs_reply *tally);
 
 /** Whether a command is timed together with its neighbours: its work depends on nothing, and nothing is

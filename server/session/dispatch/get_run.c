@@ -61,7 +61,10 @@ static size_t count_alike(const struct bzs_resp_batch *batch, size_t from) {
     return end - from;
 }
 
-/** A leader that has all slots admits reads with the command before them: they are settled together. */
+/**
+ * Returns true if the reads are admitted together with the preceding command. A leader that owns all slots
+ * may do that, because it checks its lease for all of them at once afterwards.
+ */
 static bool is_admitted_along(const struct bzs_call *call) {
     const struct bzs_role_epoch *role_epoch = &call->session->worker->role_epoch;
     return role_epoch->leads && role_epoch->saw_data && call->session->modes == 0 &&
@@ -77,7 +80,7 @@ static bool is_plain(struct bzs_call *call) {
            !session->worker->loading && bzs_timing_batch_accepts(&session->worker->account->batch, call);
 }
 
-/** How many of the first GETs the user may run; the next one is refused by itself. */
+/** Returns how many of the first GETs the user may run. The next one is refused when it runs by itself. */
 static size_t count_permitted(const struct run *run) {
     const struct bzs_user *user = run->call.session->user;
     size_t count = 0;
@@ -88,7 +91,7 @@ static size_t count_permitted(const struct run *run) {
     return count;
 }
 
-/** A guess by sizes alone: the second argument, or what follows the digest of a script and a number. */
+/** Guesses the key from sizes alone: the first argument, or the first key of what looks like EVALSHA. */
 static struct bzs_slice likely_key(const struct bzs_batch_command *command) {
     enum { DIGEST_SIZE = 40 };
     const struct bzs_slice *argv = command->argv;
@@ -96,7 +99,7 @@ static struct bzs_slice likely_key(const struct bzs_batch_command *command) {
                                                                                                  : argv[1];
 }
 
-/** What usually are the keys of some commands; returns how many there are. */
+/** Collects the likely keys of some commands, and returns their number. */
 static size_t collect_keys(const struct bzs_resp_batch *batch, size_t begin, size_t end,
                            const void *keys_out[], size_t sizes_out[]) {
     size_t count = 0;

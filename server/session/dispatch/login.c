@@ -5,7 +5,7 @@
 #include "session/rights.h"
 #include "session/shared/shared.h"
 
-/** Who may do everything has nothing to guess. */
+/** An unrestricted session is never throttled, because it gains nothing by guessing a password. */
 static bool is_throttled(const struct bzs_session *session) {
     unsigned char key[BZS_LOGIN_KEY_SIZE];
     bzs_address_key(session->address, key);
@@ -78,7 +78,7 @@ static bool submit_hash(struct bzs_call *call, struct bzs_user *user, size_t pas
     return bzs_background_submit(call, background, BZS_JOB_PASSWORD);
 }
 
-/** Lets the session wait for the slow hashes; false: they have to be made here. */
+/** Suspends the session for the slow hash. Returns false if this thread has to compute the hash. */
 static bool offload_hash(struct bzs_call *call, struct bzs_user *user, size_t password_at) {
     unsigned char key[BZS_LOGIN_KEY_SIZE];
     if (!bzs_call_may_suspend(call))
@@ -94,7 +94,10 @@ static bool offload_hash(struct bzs_call *call, struct bzs_user *user, size_t pa
     return true;
 }
 
-/** After the wait the user is asked again, who may have changed meanwhile. Unknown: the session waits. */
+/**
+ * Checks the password, also after a wait, because the user may have changed meanwhile. Returns
+ * ::BZS_MATCH_UNKNOWN if the session has been suspended.
+ */
 static enum bzs_match check_password(struct bzs_call *call, struct bzs_user *user, size_t password_at,
                                      enum bzs_login_stage stage) {
     if (user == NULL || stage == BZS_LOGIN_REJECTED)

@@ -1,22 +1,27 @@
 /**
  * @file
- * @brief Where a login is checked. It may have to wait, and its handler is run again after each wait:
+ * @brief Checks logins. A login can be suspended for three reasons, and its handler runs again after each.
  *
- *     its address has failed too often   for a second, unless it takes the fast path of acl/login_limit.h
- *     the password is sealed             for the thread that hashes slowly, see settings/password.h
- *     that thread has no place for it    for a moment, again and again
+ * - If its address has failed too often, it waits for a second, unless it can take the fast path of
+ *   acl/login_limit.h.
+ * - If the password is stored as a slow hash (settings/password.h), it waits for a job that computes the
+ *   hash.
+ * - If no permit for such a job is free, it waits for a moment and tries again.
  *
- * That thread is one, so guesses cost one processor at most, and of a pool that connects only the first pays.
+ * Only one hash is computed at a time, so guessing costs at most one processor. When a connection pool logs
+ * in, only its first connection pays for the hash.
  */
 #ifndef BLITZDB_SERVER_LOGIN_H
 #define BLITZDB_SERVER_LOGIN_H
 
 #include "session/call.h"
 
-/** How far a login has come when its handler runs. */
+/** The stage of a login when its handler runs. The last two are the results of the slow hash. */
 enum bzs_login_stage { BZS_LOGIN_NEW, BZS_LOGIN_DELAYED, BZS_LOGIN_VERIFIED, BZS_LOGIN_REJECTED };
 
-/** Logs the session in, by the password in an argument; false: the error is answered, or the session waits.
+/**
+ * Logs the session in with the password in an argument. Returns false after an error reply, or if the session
+ * has been suspended.
  */
 bool bzs_login(struct bzs_call *call, struct bzs_slice name, size_t password_at);
 

@@ -59,7 +59,7 @@ static bool is_read_only(const struct bzs_call *call) {
     return true;
 }
 
-/** When the pause ends that concerns the command; 0: none does. */
+/** Returns the end of the pause that applies to the command, or 0 if none does. */
 static int64_t paused_until(const struct bzs_worker *worker, bool reads_only) {
     const struct bzs_server *server = worker->server;
     int64_t until_ms = atomic_load(&server->hub.pause_until_ms);
@@ -120,12 +120,13 @@ static bool is_claim_released(const struct bzs_suspension *wait, const struct bz
 static const struct bzs_suspend_reason for_claim = {
     .resumption = BZS_RESUME_DISPATCH, .shown_as = BZS_POSTPONED, .is_over = is_claim_released};
 
-/** Puts the command off, or refuses it, if a long script claims its keys. */
+/** Postpones or refuses the command if an offloaded script has claimed its keys, and returns true then. */
 static bool waits_for_claim(struct bzs_call *call) {
     if ((call->server->hub.watching & BZS_WATCHING_CLAIMS) == 0 ||
         (call->command->flags & BZS_ALLOW_BUSY) != 0)
         return false;
-    uint64_t releases = call->server->offloaded_scripts.releases; /* first: no release goes unnoticed */
+    /* The count is read first, so that no release is missed. */
+    uint64_t releases = call->server->offloaded_scripts.releases;
     struct bzs_blocking_claim claim = blocking_claim_of(call);
     if (claim.busy == NULL)
         return false;

@@ -1,10 +1,10 @@
 /**
  * @file
- * @brief What stands between a command and its handler in sessions that are not plain ones: subscribers,
- *        monitors, pauses, muted replies, tracked reads, and all sessions of a member (routing.h).
+ * @brief The steps between a command and its handler that only some sessions need: subscribers, monitors,
+ *        pauses, muted replies, tracked reads, and every session in a Raft group (session/routing.h).
  *
- * A plain session on a server where nobody watches passes with one branch: bzs_modes_matter() looks at
- * the client's own modes and at what the server watches, and only then is anything of this module run.
+ * Other sessions pass with one branch. bzs_modes_matter() checks the session's modes and what the server
+ * watches, and nothing else in this module runs unless it returns true.
  */
 #ifndef BLITZDB_SERVER_MODES_H
 #define BLITZDB_SERVER_MODES_H
@@ -26,10 +26,13 @@ static inline bool bzs_modes_matter(const struct bzs_call *call) {
  */
 bool bzs_modes_admit(struct bzs_call *call);
 
-/** Remembers what a tracked client reads: before the command, and behind it, as a write between forgets. */
+/**
+ * Records the keys that a tracking client reads. It is called before the command and again after it, because
+ * a write in between removes the record.
+ */
 void bzs_modes_track(const struct bzs_call *call);
 
-/** Runs a handler, shows the command to monitors and remembers what a tracked client reads. */
+/** Runs a handler, shows the command to monitors, and records the keys that a tracking client reads. */
 void bzs_modes_handle(struct bzs_call *call, bzs_handler handler);
 
 /** Ends a command of the client, also a refused one, but none inside EXEC: CLIENT CACHING and CLIENT REPLY

@@ -37,7 +37,7 @@ static void put_quoted(struct bzs_reply *line, struct bzs_slice text) {
     bzs_reply_raw(line, "\"", 1);
 }
 
-/** True for an argument that may be a password. */
+/** Returns true for an argument that may be a password. */
 static bool is_secret(const struct bzs_call *call, size_t index) {
     if ((call->command->traits & BZS_PRIVATE_AFTER_AUTH) == 0)
         return (call->command->traits & BZS_PRIVATE) != 0 && index > 0;

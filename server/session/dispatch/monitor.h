@@ -15,7 +15,7 @@
 /** Shows a command that has run to everybody who wants to see it. */
 void bzs_monitor_show(const struct bzs_call *call);
 
-/** The same whatever its flags say: a script is shown before what it calls. */
+/** Shows a command regardless of its flags. A script uses it to appear before the commands that it calls. */
 void bzs_monitor_show_always(const struct bzs_call *call);
 
 #endif

@@ -4,7 +4,10 @@
 #include "session/proxy_session.h"
 #include "sharding/router.h"
 
-/** Once the side threads stop, no worker is left who would answer. A change is done all the same. */
+/**
+ * A read is skipped if its session has ended or the pool is stopping, because its reply would not be sent.
+ * Writes and administrative commands always run.
+ */
 static void run(struct bzs_job *job) {
     struct bzs_background *background = BZS_LINK_OWNER(job, struct bzs_background, job);
     struct bzs_server *server = background->worker->server;

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief Long commands: what its declaration calls long runs in a side thread, as a background command, while
- * the worker serves its other sessions.
+ * @brief Offloads long commands. A call that its declaration considers long runs in the job pool as a
+ *        background command, while the worker serves its other sessions.
  */
 #ifndef BLITZDB_SERVER_OFFLOAD_H
 #define BLITZDB_SERVER_OFFLOAD_H
@@ -9,13 +9,16 @@
 #include "session/call.h"
 #include "session/dispatch/execution_offload.h"
 
-/** Hands the command over if it is long, and lets the session wait; false: it has to run here. */
+/** Offloads the command if it is long, and suspends the session. Returns false if it has to run here. */
 bool bzs_offload_if_long(struct bzs_call *call);
 
-/** The same for a handler that has found out by itself, has answered nothing, and may have a stand-in. */
+/**
+ * Offloads a command whose handler has found out that it is long. The handler must not have replied, and
+ * bzs_call_may_suspend() must be true. Returns false if the command has to run here.
+ */
 bool bzs_offload(struct bzs_call *call);
 
-/** Runs the handler of a command, here or there. */
+/** Runs the handler of a command, either in this thread or in the job pool. */
 static inline void bzs_offload_or_run(struct bzs_call *call) {
     if (__builtin_expect((call->command->traits & BZS_RUNS_SCRIPT) != 0, 0))
         bzs_execution_dispatch(call);

@@ -67,7 +67,7 @@ static const struct bzs_command *look_up(struct bzs_call *call) {
     return child;
 }
 
-/** Not inlined: its buffer would cost every command a guard of the stack. */
+/** It is not inlined, because its buffer would add a stack protector to every command. */
 __attribute__((noinline)) static bool is_permitted(struct bzs_call *call) {
     struct bzs_session *session = call->session;
     char error[BZS_DENIAL_SIZE];
@@ -115,7 +115,7 @@ static inline void execute(struct bzs_call *call, uint64_t errors, uint64_t outp
         bzs_modes_handle(call, bzs_offload_or_run);
     else
         bzs_offload_or_run(call);
-    if (session->background != NULL) /* conclude_background() does the rest */
+    if (session->background != NULL) /* conclude_background() does the rest. */
         return;
     bzs_session_note_write(session, (call->command->flags & BZS_WRITE) != 0);
     if (!session->in_exec)
@@ -185,7 +185,7 @@ static void continue_login(struct bzs_call *call, uint8_t stage) {
     call->session->suspension.login_stage = BZS_LOGIN_NEW;
 }
 
-/** Unlike other commands that were put off, it has been admitted, shown and counted. */
+/** Resumes a delayed login. Unlike a postponed command, it has already been admitted and counted. */
 static void conclude_delayed_login(struct bzs_session *session, const struct bzs_queued *queued) {
     struct bzs_call call = call_of(session, queued);
     uint64_t output = bzs_reply_stream_end(session->reply);
@@ -194,7 +194,7 @@ static void conclude_delayed_login(struct bzs_session *session, const struct bzs
     bzs_modes_conclude(&call, output);
 }
 
-/** Ends the command of a background command as if it had just run here. */
+/** Finishes a background command as if it had just run in this thread. */
 static void conclude_background(struct bzs_session *session) {
     struct bzs_background *background = session->background;
     struct bzs_reply invalidations = background->invalidations;

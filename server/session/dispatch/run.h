@@ -1,23 +1,20 @@
 /**
  * @file
- * @brief The way of a command from its arguments to a reply.
+ * @brief Takes a command from its arguments to its reply.
  *
- *     look-up -> arity, rights, write stop, loading    -> modes.h -> multi.h: queued? -> handler
- *                                                                    accounting.h: timed and counted
+ *     look-up -> arity, rights, write stop, loading -> modes.h -> queued by MULTI? -> handler -> accounting.h
  *
- * Who has a session, with or without a connection, runs commands in it here.
+ * All commands of a session run through this module, whether or not the session has a connection.
  */
 #ifndef BLITZDB_SERVER_RUN_H
 #define BLITZDB_SERVER_RUN_H
 
 #include "session/call.h"
 
-/** Runs one command in a session; exactly one answer goes to its writer. */
+/** Runs one command in a session. It writes exactly one reply, unless it suspends the session. */
 void bzs_session_run(struct bzs_session *session, const struct bzs_slice *argv, size_t argc);
 
-/** Goes on after a wait: answers the background command that is back, or runs the command that CLIENT PAUSE
- * has put off.
- */
+/** Resumes a session that has been woken, as the ::bzs_resumption of its reason says (session/suspend.h). */
 void bzs_session_resume(struct bzs_session *session);
 
 /**

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief The keys that a command or the queue of a transaction is about, as a section of the library wants
- *        them. They borrow the bytes of the arguments.
+ * @brief Collects the keys of a command or transaction in the form that a section of the library needs. The
+ *        keys borrow the bytes of the arguments.
  */
 #ifndef BLITZDB_SERVER_SCOPE_H
 #define BLITZDB_SERVER_SCOPE_H
@@ -11,17 +11,19 @@
 #include "session/call.h"
 #include "session/multi.h"
 
-/** Some keys; not to be copied. */
+/** A set of keys. It may point into itself, so it must not be copied. */
 struct bzs_scope {
     blitzdb_key *keys;
     size_t count, capacity;
-    bool whole; /**< it is about more than these, or there was no memory to name them all */
+    bool whole; /**< The scope is everything, because not all keys are named or memory ran out. */
     blitzdb_key few[16];
 };
 
 void bzs_scope_of_call(struct bzs_scope *scope, const struct bzs_call *call);
 
-/** For a queue that begins in this keyspace, one of `databases`. Of its scripts the declared keys are known.
+/**
+ * Collects the keys of a transaction that starts in this keyspace; `databases` is the number of keyspaces. A
+ * script contributes only the keys that it declares.
  */
 void bzs_scope_of_queue(struct bzs_scope *scope, const struct bzs_multi *multi, unsigned keyspace,
                         int64_t databases);
@@ -31,10 +33,10 @@ static inline void bzs_scope_deinit(struct bzs_scope *scope) {
         free(scope->keys);
 }
 
-/** The options of a section about a scope, with the watches and the kind of a queue unless that is NULL. */
+/** Returns the options of a section for a scope. `multi`, unless NULL, supplies the watches and the kind. */
 blitzdb_section_options bzs_scope_options(const struct bzs_scope *scope, const struct bzs_multi *multi);
 
-/** Runs a step of a write without keys in a section with all locks: its transaction's, or a new one. */
+/** Runs a step of a keyless write with all locks held, in the section of its transaction or in a new one. */
 blitzdb_status bzs_scope_run_alone(const struct bzs_call *call, bool grows,
                                    blitzdb_status (*step)(struct bzs_call *call, const void *user),
                                    const void *user);

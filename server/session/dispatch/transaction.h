@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Commands of a session in a transaction: queued instead of run, or refused; see multi.h.
+ * @brief Queues or refuses the commands of a session that is in a transaction; see session/multi.h.
  */
 #ifndef BLITZDB_SERVER_TRANSACTION_H
 #define BLITZDB_SERVER_TRANSACTION_H
@@ -8,17 +8,16 @@
 #include "session/call.h"
 #include "session/multi.h"
 
-/** What a session has queued and watches, made if there is nothing; NULL: memory ran out. */
+/** Returns the session's transaction, which is created if necessary, or NULL if memory runs out. */
 struct bzs_multi *bzs_transaction_of(struct bzs_session *session);
 
 /** Notes that a command was refused before it could be queued. */
 void bzs_transaction_spoil(struct bzs_session *session);
 
-/** Answers a checked command of a session that has called MULTI: by queueing or by refusing it; false: it
- * runs at once. */
+/** Queues or refuses a checked command after MULTI. Returns false if the command has to run at once. */
 bool bzs_transaction_queue(struct bzs_call *call);
 
-/** The same for every session. */
+/** Does the same, with a fast path for sessions without a transaction. */
 static inline bool bzs_transaction_takes(struct bzs_call *call) {
     return call->session->multi != NULL && bzs_transaction_queue(call);
 }
@@ -30,7 +29,7 @@ void bzs_transaction_refuse(struct bzs_call *call, const char *format, ...)
 /** Begins to watch a key, unless it does; false: memory ran out. */
 bool bzs_transaction_watch(struct bzs_session *session, struct bzs_slice name);
 
-/** Answers why the section of an EXEC did not begin. */
+/** Replies with the reason why the section of an EXEC could not begin. */
 void bzs_transaction_reply_refused(struct bzs_call *call, blitzdb_status status);
 
 #endif

@@ -18,7 +18,7 @@ bool bzs_write_stop_is_on(const struct bzs_server *server) {
 bool bzs_write_stop_refuses_change(struct bzs_call *call) {
     bool is_refused = call->server->is_guest && call->server->is_read_only;
     if (is_refused)
-        bzs_reply_error(call->reply, "READONLY The program serves its database to be read only.");
+        bzs_reply_error(call->reply, "READONLY The host program serves its database as read-only.");
     return is_refused;
 }
 
@@ -27,9 +27,10 @@ static bool host_refuses(struct bzs_call *call) {
     bool changes = (command->flags & BZS_WRITE) != 0 || (command->traits & BZS_ADMINISTERS) != 0;
     if ((command->traits & BZS_FOR_OWNER) == 0)
         return changes && bzs_write_stop_refuses_change(call);
-    bzs_reply_error(call->reply,
-                    "ERR '%s' is refused: process and files belong to the program that this server runs in",
-                    command->name);
+    bzs_reply_error(
+        call->reply,
+        "ERR '%s' is refused: the process and its files belong to the program that hosts this server",
+        command->name);
     return true;
 }
 

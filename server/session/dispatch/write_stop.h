@@ -1,9 +1,11 @@
 /**
  * @file
- * @brief Refuses writes that would not be saved: while snapshots fail (stop-writes-on-bgsave-error), and to a
- *        directory that may not be changed. And what the host of a guest does not allow.
+ * @brief Refuses writes that would not be saved, because snapshots are failing (stop-writes-on-bgsave-error)
+ *        or the directory is read-only. It also refuses what a host program does not allow its embedded
+ *        server.
  *
- * Who has snapshots and no log would otherwise learn from the next restart that hours of writes are gone.
+ * Without it, a user with snapshots and no WAL would find out only at the next restart that hours of writes
+ * are lost.
  */
 #ifndef BLITZDB_SERVER_WRITE_STOP_H
 #define BLITZDB_SERVER_WRITE_STOP_H
@@ -15,7 +17,7 @@
 /** Whether writes are refused because snapshots fail and nothing else would keep them. */
 bool bzs_write_stop_is_on(const struct bzs_server *server);
 
-/** For a command that only ::BZS_ADMINISTERS with some arguments. True: it has been answered. */
+/** Checks a command that changes the server only with some arguments. Returns true after an error reply. */
 bool bzs_write_stop_refuses_change(struct bzs_call *call);
 
 /** The part of bzs_write_stop_refuses() that has to look closer. */

@@ -13,6 +13,6 @@ void bzs_wrong_protocol_refuse(struct bzs_session *session, const char *protocol
     session->close_when_sent = true; /* what was answered before is sent, wherever the stream was cut */
     bool is_time = said == 0 || now - said >= SAID_MS;
     if (is_time && atomic_compare_exchange_strong(&server->wrong_protocol_logged_ms, &said, now))
-        bzs_say(server->messages, BZS_WARNING, "%s spoke %s to the port for commands and was disconnected",
+        bzs_say(server->messages, BZS_WARNING, "%s spoke %s on the command port and was disconnected",
                 session->address, protocol);
 }

@@ -1,4 +1,4 @@
-/* Who may log in, at once or later, without a socket that could say from where. */
+/* Tests logins, immediate and delayed, in sessions without a socket. */
 #include "session/address.h"
 #include "session_fixture.h"
 
@@ -50,7 +50,7 @@ Test(login, waits_after_many_failures) {
     end_talk(&talk);
 }
 
-/* What an address tells: networks of IPv6 count as one, sockets in the file system are of this machine. */
+/* The addresses of one IPv6 network count as one, and Unix sockets are local. */
 Test(login, reads_addresses) {
     static const struct {
         const char *address;
@@ -62,7 +62,7 @@ Test(login, reads_addresses) {
         {"[::1]:6379", false, true, {0}},
         {"[2001:db8:0:1::5]:1", false, false, {0x20, 0x01, 0x0d, 0xb8, 0, 0, 0, 1}},
         {"/run/blitzdb/socket:0", true, true, {0}},
-        {"10.1.2.3:0", true, true, {0}}, /* a file may have such a name; no peer has port 0 */
+        {"10.1.2.3:0", true, true, {0}}, /* A path may look like this, but no TCP peer has port 0. */
         {"?:0", false, false, {0}},
     };
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {

@@ -1,4 +1,4 @@
-/* Transactions answer what they announce: one element for each command, and the next answer behind them. */
+/* EXEC replies with exactly one element for each command, and the next reply follows them. */
 #include "command_lines.h"
 #include "server_fixture.h"
 #include "whole_reply.h"
@@ -11,7 +11,7 @@ static void open_server(void) {
     create_server_with(text);
 }
 
-/** Sends a line of words and keeps the answer; @ stands for a word. */
+/** Sends an inline command, in which @ is replaced by a word, and keeps the reply. */
 static void send_line(struct bzs_connection *client, const char *words) {
     char line[256];
     snprintf(line, sizeof(line), "%s\r\n", words);
@@ -23,7 +23,7 @@ static void send_line(struct bzs_connection *client, const char *words) {
     answers_size += answer.size;
 }
 
-/** How many replies came, without pushes; 0 if they are not whole. */
+/** Returns the number of replies, not counting pushes, or 0 if one is incomplete. */
 static size_t count_replies(void) {
     size_t count = 0;
     for (size_t at = 0; at < answers_size;) {
@@ -35,7 +35,7 @@ static size_t count_replies(void) {
     return count;
 }
 
-/** Runs a command between two others of a transaction; false: it has closed the connection. */
+/** Runs a command between two others in a transaction. Returns false if it closed the connection. */
 static bool run_in_transaction(const char *hello, const char *line) {
     const char *const lines[] = {hello, "MULTI", "ECHO before", line, "ECHO behind", "EXEC", "ECHO last"};
     struct bzs_connection *client = connect_client();
@@ -47,7 +47,7 @@ static bool run_in_transaction(const char *hello, const char *line) {
     return is_open;
 }
 
-/* Whatever a command does, the connection stays in step. */
+/* No command can make the replies of a connection get out of step with its requests. */
 Test(multi, announces_what_comes) {
     static const char *const protocols[] = {"HELLO 2", "HELLO 3"};
     for (size_t i = 0; i < sizeof(command_lines) / sizeof(command_lines[0]); i++) {
@@ -75,7 +75,7 @@ static void expect(const char *const lines[], const char *last_answer) {
     destroy_server();
 }
 
-/* A transaction whose answers would be left out is refused as a whole. */
+/* A transaction that would mute its replies is refused as a whole. */
 Test(multi, refuses_to_mute) {
     expect((const char *const[]){"MULTI", "CLIENT REPLY SKIP", NULL},
            "-ERR Command not allowed inside a transaction\r\n");
@@ -83,7 +83,7 @@ Test(multi, refuses_to_mute) {
            "-EXECABORT Transaction discarded because of previous errors.\r\n");
 }
 
-/* Each name would be an answer of its own. */
+/* Each channel would get a reply of its own, which EXEC cannot announce. */
 Test(multi, refuses_several_subscriptions_at_once) {
     expect((const char *const[]){"MULTI", "SUBSCRIBE a b", "EXEC", NULL},
            "*1\r\n-ERR 'subscribe' takes one name at a time inside a transaction\r\n");

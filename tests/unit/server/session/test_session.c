@@ -3,7 +3,7 @@
 
 TestSuite(session, .init = open_worker, .fini = close_worker);
 
-/* Data, keyspaces and transactions are as over a connection. */
+/* Data, keyspaces and transactions work as they do over a connection. */
 Test(session, runs_commands) {
     struct talk talk;
     begin_talk(&talk);
@@ -20,7 +20,7 @@ Test(session, runs_commands) {
     end_talk(&talk);
 }
 
-/* What is chosen in one session is nobody else's; the data is everybody's. */
+/* Each session has its own settings, but all share the data. */
 Test(session, keeps_to_itself) {
     struct talk one, other;
     begin_talk(&one);
@@ -38,8 +38,7 @@ Test(session, keeps_to_itself) {
     end_talk(&other);
 }
 
-/* A command that wants the connection closed says so, and whoever made the session decides what that means.
- */
+/* A command only asks for the connection to be closed. The session's owner decides what to do. */
 Test(session, says_when_it_is_over) {
     struct talk talk;
     begin_talk(&talk);
@@ -51,7 +50,7 @@ Test(session, says_when_it_is_over) {
     end_talk(&talk);
 }
 
-/* What others publish waits in the mailbox of the worker. */
+/* Messages that other sessions publish wait in the worker's mailbox. */
 Test(session, is_sent_messages) {
     struct talk listener, speaker;
     begin_talk(&listener);
