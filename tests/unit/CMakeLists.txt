@@ -151,6 +151,7 @@ if(TARGET blitzdb_server_core)
     blitzdb_add_unit_test(server/catalog/lookup blitzdb_server_core)
     blitzdb_add_unit_test(server/admin/metrics blitzdb_server_core)
     blitzdb_add_unit_test(server/net/role_epoch blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
+    blitzdb_add_unit_test(server/net/suspended blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
     blitzdb_add_unit_test(server/admin/relays blitzdb_server_core
                           -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc,--wrap=pthread_create)
     blitzdb_add_unit_test(server/cursors/cursors blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
