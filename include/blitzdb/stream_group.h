@@ -12,7 +12,7 @@
 #ifndef BLITZDB_STREAM_GROUP_H
 #define BLITZDB_STREAM_GROUP_H
 
-#include <blitzdb/stream.h>
+#include <blitzdb/stream_types.h>
 
 #ifdef __cplusplus
 extern "C" {
