@@ -27,28 +27,28 @@ blitzdb_status bzd_status_of_make_dir(int system_errno) {
 static const char *obstacle_of_errno(int system_errno) {
     switch (system_errno) {
     case EISDIR:
-        return "a directory stands in the place of the file";
+        return "a directory is where the file should be";
     case ELOOP:
-        return "a symbolic link stands in the place of the file; links are not followed";
+        return "a symbolic link is where the file should be; links are not followed";
     case EINVAL:
-        return "a device, pipe or socket stands in the place of the file";
+        return "a device, pipe or socket is where the file should be";
     case ENOTDIR:
         return "a part of the path is a file, not a directory";
     case ENOENT:
-        return "the directory it belongs into does not exist; create that first";
+        return "its parent directory does not exist; create that first";
     case EACCES:
     case EPERM:
-        return "this user has no permission; the owner of the database has all it needs";
+        return "this user has no permission; run as the owner of the database";
     case EROFS:
-        return "the file system is read-only, and a database has to be written to";
+        return "the file system is read-only, but a database needs to write";
     case EMFILE:
     case ENFILE:
-        return "no descriptor is left; raise the limit (ulimit -n)";
+        return "no file descriptor is left; raise the limit (ulimit -n)";
     case ENAMETOOLONG:
         return "the name is too long";
     case ENOLCK:
-        return "the file system has no locks, which keep others out; mount it with them, or put the database "
-               "on another one";
+        return "the file system has no locks to keep other processes out; mount it with locks, or put the "
+               "database on another one";
     case ENOTSUP:
         return "the file system cannot do that; put the database on another one, such as ext4 or XFS";
     default:
@@ -69,15 +69,15 @@ static const char *known_reason(int system_errno) {
     case EDQUOT:
         return "the disk quota is used up; make room";
     case EFBIG:
-        return "the file may not get that large; raise the limit (ulimit -f)";
+        return "the file would exceed the size limit; raise the limit (ulimit -f)";
     case EIO:
         return "input/output error of the device; look at the kernel's log";
     case ENOMEM:
         return "the system has no memory left";
     case ENOENT:
-        return "the file or its directory is not there";
+        return "the file or its directory does not exist";
     case EINVAL:
-        return "the file system cannot do that, or a device, pipe or socket stands in the place of the file";
+        return "the file system cannot do that, or a device, pipe or socket is where the file should be";
     default:
         return obstacle_of_errno(system_errno);
     }
@@ -131,11 +131,11 @@ blitzdb_status bzd_error_complete(blitzdb_error *error, blitzdb_status status) {
 
 blitzdb_status bzd_error_struct_size(blitzdb_error *error, const char *name, size_t given, size_t known) {
     if (given > known)
-        return bzd_error_set(
-            error, BLITZDB_INVALID, 0,
-            "the %s have %zu bytes, of which this library knows %zu: the program was compiled for a "
-            "newer version of BlitzDB; install that one",
-            name, given, known);
+        return bzd_error_set(error, BLITZDB_INVALID, 0,
+                             "the %s have %zu bytes, but this library knows only %zu: the program was "
+                             "compiled for a newer version of BlitzDB; install that one",
+                             name, given, known);
     return bzd_error_set(error, BLITZDB_INVALID, 0,
-                         "the %s have no struct_size; begin with BLITZDB_OPTIONS_INIT or its like", name);
+                         "the %s have no struct_size; begin with BLITZDB_OPTIONS_INIT or the matching macro",
+                         name);
 }

@@ -64,7 +64,7 @@ blitzdb_status bzd_check_unreadable(struct bzd_check *check, const char *file, u
         return bzd_error_set(check->options.error, BLITZDB_NO_MEMORY, 0, "%s", error->text);
     char number[BZD_REASON_MAX];
     bzd_check_damage(check, BLITZDB_IO, file, offset, bytes,
-                     "the system cannot read it: %s; what is behind it in this file was not checked",
+                     "the system cannot read it: %s; the rest of this file was not checked",
                      bzd_reason_of_errno(error->system_errno, number));
     return BLITZDB_OK;
 }

@@ -98,7 +98,7 @@ static blitzdb_status choose_snapshot(struct visit *visit) {
         plan->log_start = info.start_position;
         bzd_check_note(visit->check, ".", 0, 0,
                        "reading snapshot %016" PRIx64
-                       " and the log behind it; whether that is the newest state is not known",
+                       " and the log after it; whether that is the newest state is not known",
                        serial);
         return BLITZDB_OK;
     }

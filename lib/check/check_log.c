@@ -9,7 +9,7 @@
 #include "os/path.h"
 #include "store/store.h"
 
-#define LOST_WRITES "the writes there are lost, so keys may have older values or be back"
+#define LOST_WRITES "the writes there are lost, so keys may have older values and deleted keys may be back"
 
 /** One reading. */
 struct walk {
@@ -65,9 +65,9 @@ static blitzdb_status take_group(struct walk *walk, const struct bzd_wal_group *
     uint64_t size = walk->segment.offset - offset;
     const char *fault = NULL;
     if (group->durable > group->position)
-        fault = "the group claims that bytes behind it are durable";
+        fault = "the group claims that bytes after it are durable";
     else if (!records_are_sound(group))
-        fault = "the checksum of the group fits, but its records are not valid";
+        fault = "the checksum of the group matches, but its records are not valid";
     if (fault != NULL) {
         damage(walk, offset, size, fault);
         return BLITZDB_OK;
@@ -201,14 +201,14 @@ static blitzdb_status walk_to_end(struct walk *walk) {
         return unreadable(walk, &error);
     if (is_more) {
         bzd_check_damage(walk->check, BLITZDB_CORRUPT, segment->file.name, segment->offset, 0,
-                         "the log goes on where the MANIFEST says that it was closed; it is used");
+                         "the log continues where the MANIFEST says that it was closed; it is used");
         walk->segment_end = UINT64_MAX;
         return walk_groups(walk);
     }
     uint64_t behind = segment->file.size - segment->offset;
     if (behind > 0)
         bzd_check_note(walk->check, segment->file.name, segment->offset, behind,
-                       "behind the end of this part of the log; it is not read");
+                       "after the end of this part of the log; it is not read");
     return BLITZDB_OK;
 }
 
@@ -225,7 +225,7 @@ static bool judge_header(struct walk *walk, const uint8_t *header) {
     if (is_segment && version > BZD_WAL_VERSION) {
         walk->has_hole = true;
         bzd_check_damage(walk->check, BLITZDB_VERSION, name, 8, segment->file.size,
-                         "format version %u; this version knows %d, so nothing of the file is used",
+                         "format version %u; this version knows %d, so the file is not used",
                          (unsigned)version, BZD_WAL_VERSION);
         return false;
     }
@@ -238,8 +238,8 @@ static bool judge_header(struct walk *walk, const uint8_t *header) {
     }
     if (!is_sound) {
         bzd_check_damage(
-            walk->check, BLITZDB_CORRUPT, name, 0, 0, "%s; groups are used if their checksums fit",
-            is_segment ? "checksum of the segment's header does not fit" : "this is not a log segment");
+            walk->check, BLITZDB_CORRUPT, name, 0, 0, "%s; groups are used if their checksums match",
+            is_segment ? "checksum of the segment's header does not match" : "this is not a log segment");
     } else if (bzd_load_u64(header + 24) != segment->start) {
         bzd_check_damage(walk->check, BLITZDB_CORRUPT, name, 24, 0,
                          "the segment begins at another position than its name says; what the groups say is "
@@ -248,8 +248,7 @@ static bool judge_header(struct walk *walk, const uint8_t *header) {
     }
     if (is_sound && walk->plan->has_id &&
         memcmp(header + 32, walk->plan->database_id, BZD_DATABASE_ID_SIZE) != 0) {
-        damage(walk, 32, segment->file.size,
-               "the segment belongs to another database; nothing of it is used");
+        damage(walk, 32, segment->file.size, "the segment belongs to another database; it is not used");
         return false;
     }
     return true;
@@ -260,7 +259,7 @@ static blitzdb_status walk_segment(struct walk *walk) {
     blitzdb_error error = {0};
     const uint8_t *header;
     if (segment->start > INT64_MAX || segment->file.size > INT64_MAX) {
-        damage(walk, 0, segment->file.size, "its position or size is not possible");
+        damage(walk, 0, segment->file.size, "its position or size is not valid");
         return BLITZDB_OK;
     }
     if (segment->file.size < BZD_WAL_SEGMENT_HEADER_SIZE) {
@@ -345,10 +344,9 @@ static size_t count_segments(struct walk *walk, const struct bzd_listing *segmen
             char name[BZD_NAME_MAX];
             bzd_name_numbered(name, BZD_WAL_NAME_PREFIX, start, "");
             walk->has_hole = true;
-            bzd_check_damage(
-                walk->check, BLITZDB_CORRUPT, name, 0, 0,
-                "the log goes on behind the position where the MANIFEST says that it was closed; "
-                "it is used");
+            bzd_check_damage(walk->check, BLITZDB_CORRUPT, name, 0, 0,
+                             "the log continues after the position where the MANIFEST says that it was "
+                             "closed; it is used");
             return count;
         }
         count--;

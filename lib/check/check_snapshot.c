@@ -54,9 +54,9 @@ static const char *parse_header(struct walk *walk, const uint8_t *header) {
     uint32_t crc = bzd_crc32c(0, header + BZD_SNAPSHOT_HEADER_CHECKED_FROM,
                               BZD_SNAPSHOT_HEADER_SIZE - BZD_SNAPSHOT_HEADER_CHECKED_FROM);
     if (!bzd_is_format(version) || bzd_load_u32(header + 12) != crc)
-        return "checksum of the header does not fit";
+        return "checksum of the header does not match";
     if (!bzd_map_is_valid(walk->keyspace_map))
-        return "the keyspace map is not possible";
+        return "the keyspace map is not valid";
     walk->info.is_readable = true;
     return NULL;
 }
@@ -69,20 +69,21 @@ static bool judge_header(struct walk *walk, const uint8_t *header, const struct 
     if (is_ours && version > BZD_SNAPSHOT_VERSION) {
         walk->info.is_readable = false;
         bzd_check_damage(walk->check, BLITZDB_VERSION, walk->file.name, 8, walk->file.size,
-                         "format version %u; this version knows %d, so nothing of the file is used",
+                         "format version %u; this version knows %d, so the file is not used",
                          (unsigned)version, BZD_SNAPSHOT_VERSION);
         return false;
     }
     if (reason != NULL) {
         bzd_check_damage(
             walk->check, BLITZDB_CORRUPT, walk->file.name, 0, 0,
-            "%s; blocks are used if their checksums fit, but what the keyspaces mean is not sure", reason);
+            "%s; blocks are used if their checksums match, but the numbers of the keyspaces are uncertain",
+            reason);
         return true;
     }
     if (!plan->has_id || memcmp(walk->info.database_id, plan->database_id, BZD_DATABASE_ID_SIZE) == 0)
         return true;
     walk->info.is_readable = false;
-    damage(walk, 32, walk->file.size, "the snapshot belongs to another database; nothing of it is used");
+    damage(walk, 32, walk->file.size, "the snapshot belongs to another database; it is not used");
     return false;
 }
 
@@ -111,7 +112,7 @@ static blitzdb_status look_at_block(struct walk *walk, uint64_t offset, struct b
     if (status != BLITZDB_OK)
         return status;
     uint32_t crc = bzd_crc32c_begin(walk->snapshot_id);
-    *fault_out = "checksum of the block does not fit";
+    *fault_out = "checksum of the block does not match";
     if (bzd_load_u32(bytes) != bzd_crc32c(crc, bytes + BZD_SNAPSHOT_BLOCK_CHECKED_FROM,
                                           (size_t)size - BZD_SNAPSHOT_BLOCK_CHECKED_FROM))
         return BLITZDB_OK;
@@ -185,7 +186,7 @@ static blitzdb_status take_records(struct walk *walk, const struct block *block,
     if (!records_are_sound(block, &entries)) {
         walk->has_conflict = true;
         damage(walk, offset, BZD_SNAPSHOT_BLOCK_HEADER_SIZE + block->payload.size,
-               "the checksum of the block fits, but its records are not valid");
+               "the checksum of the block matches, but its records are not valid");
         return BLITZDB_OK;
     }
     walk->check->result.entries += entries;
@@ -203,13 +204,13 @@ static void take_last_block(struct walk *walk, const struct block *block, uint64
     const uint8_t *payload = block->payload.data;
     uint64_t end = bzd_load_u64(payload + 8);
     if (!walk->has_conflict && bzd_load_u64(payload) != walk->record_count)
-        damage(walk, offset, 0, "the snapshot has not as many records as it says");
+        damage(walk, offset, 0, "the snapshot does not have as many records as it says");
     if (walk->info.is_readable && end < walk->info.start_position)
         damage(walk, offset, 0, "the end position is before the start position");
     else
         walk->info.end_position = end;
     if (walk->offset != walk->file.size)
-        damage(walk, walk->offset, walk->file.size - walk->offset, "the file goes on behind the last block");
+        damage(walk, walk->offset, walk->file.size - walk->offset, "the file continues after the last block");
 }
 
 /** Takes a block whose checksum fits and steps over it. */
@@ -221,8 +222,8 @@ static blitzdb_status take_block(struct walk *walk, const struct block *block) {
     if (!is_expected) {
         walk->has_conflict = true;
         bzd_check_damage(walk->check, BLITZDB_CORRUPT, walk->file.name, offset, 0,
-                         "block %u stands where block %" PRIu64 " should; it is used",
-                         (unsigned)block->number, walk->next_number);
+                         "block %u is where block %" PRIu64 " should; it is used", (unsigned)block->number,
+                         walk->next_number);
     }
     if (block->number >= walk->next_number)
         walk->next_number = (uint64_t)block->number + 1;
@@ -277,7 +278,7 @@ static blitzdb_status walk_blocks(struct walk *walk) {
         bzd_check_progress(walk->check, walk->offset - before);
     }
     if (!walk->has_last)
-        damage(walk, walk->offset, 0, "the snapshot has no end; what was behind this is missing");
+        damage(walk, walk->offset, 0, "the snapshot has no end; everything after this is missing");
     return BLITZDB_OK;
 }
 

@@ -59,13 +59,13 @@ static blitzdb_status take_group(const struct reading *reading, const struct bzd
     const struct bzd_file_reader *file = &reading->segment.file;
     uint64_t end = bzd_wal_segment_position(&reading->segment);
     if (group->durable > group->position)
-        return bzd_file_reader_corrupt(file, offset, "the group claims that bytes behind it are durable",
+        return bzd_file_reader_corrupt(file, offset, "the group claims that bytes after it are durable",
                                        reading->error);
     if (end > reading->segment_end)
         return bzd_file_reader_corrupt(file, offset, "the group goes beyond the end of its part of the log",
                                        reading->error);
     if (!bzd_wal_records_are_sound(group))
-        return bzd_file_reader_corrupt(file, offset, "the checksum fits, but the records are not valid",
+        return bzd_file_reader_corrupt(file, offset, "the checksum matches, but the records are not valid",
                                        reading->error);
     reading->tail->durable = group->durable;
     reading->tail->position = end;
@@ -81,7 +81,7 @@ static blitzdb_status take_group(const struct reading *reading, const struct bzd
  */
 static blitzdb_status judge_fault(struct reading *reading, const char *fault) {
     struct bzd_wal_segment *segment = &reading->segment;
-    const char *why = ", though the log goes on behind it";
+    const char *why = ", although the log continues after it";
     if (reading->segment_end == UINT64_MAX) {
         struct bzd_wal_rest rest;
         blitzdb_status status = bzd_wal_segment_inspect_rest(segment, &rest, reading->error);
@@ -125,7 +125,7 @@ static blitzdb_status check_seal(struct reading *reading) {
     blitzdb_status status = bzd_wal_segment_next(segment, &group, &fault, reading->error);
     if (status == BLITZDB_OK && fault == NULL)
         return bzd_file_reader_corrupt(&segment->file, offset,
-                                       "the log goes on where the MANIFEST says that it was closed",
+                                       "the log continues where the MANIFEST says that it was closed",
                                        reading->error);
     return status;
 }
@@ -191,10 +191,10 @@ static blitzdb_status check_behind_seal(const struct reading *reading, uint64_t 
                              bzd_text_of_errno(failure));
     if (size <= BZD_WAL_SEGMENT_HEADER_SIZE)
         return BLITZDB_OK;
-    return bzd_error_set(reading->error, BLITZDB_CORRUPT, 0,
-                         "%s: offset 0: the log goes on behind the position where the MANIFEST says that it "
-                         "was closed",
-                         name);
+    return bzd_error_set(
+        reading->error, BLITZDB_CORRUPT, 0,
+        "%s: offset 0: the log continues after the position where the MANIFEST says that it was closed",
+        name);
 }
 
 /** Lists the segments that begin before the end and finds the one that contains `from`. */

@@ -27,7 +27,7 @@ static blitzdb_status check_header(struct bzd_wal_segment *segment, const uint8_
     uint32_t crc = bzd_crc32c(0, header + BZD_WAL_HEADER_CHECKED_FROM,
                               BZD_WAL_SEGMENT_HEADER_SIZE - BZD_WAL_HEADER_CHECKED_FROM);
     if (!bzd_is_format(version) || bzd_load_u32(header + 12) != crc) {
-        *fault_out = "checksum of the segment's header does not fit";
+        *fault_out = "checksum of the segment's header does not match";
         return BLITZDB_OK;
     }
     segment->format = version;
@@ -44,7 +44,7 @@ static blitzdb_status read_header(struct bzd_wal_segment *segment, const char **
                                   blitzdb_error *error) {
     /* So far no sum of a position and a file's size can overflow. */
     if (segment->start > INT64_MAX || segment->file.size > INT64_MAX)
-        return bzd_file_reader_corrupt(&segment->file, 0, "its position or size is not possible", error);
+        return bzd_file_reader_corrupt(&segment->file, 0, "its position or size is not valid", error);
     if (segment->file.size < BZD_WAL_SEGMENT_HEADER_SIZE) {
         *fault_out = "the segment's header is cut off";
         return BLITZDB_OK;
@@ -96,7 +96,7 @@ static bool group_header_fits(const struct bzd_wal_segment *segment, const uint8
 /** The fault of the header of a group that should stand at the present offset, or NULL. */
 static const char *header_fault(const struct bzd_wal_segment *segment, const uint8_t *header) {
     if (!group_header_fits(segment, header))
-        return "checksum of the group's header does not fit";
+        return "checksum of the group's header does not match";
     if (bzd_load_u64(header + 8) != bzd_wal_segment_position(segment))
         return "the group belongs to another position";
     uint64_t room = segment->file.size - segment->offset - BZD_WAL_GROUP_HEADER_SIZE;
@@ -127,7 +127,7 @@ blitzdb_status bzd_wal_segment_next(struct bzd_wal_segment *segment, struct bzd_
     if (status != BLITZDB_OK)
         return status;
     if (bzd_load_u32(group) != checksum(segment, group, size)) {
-        *fault_out = "checksum of the group does not fit";
+        *fault_out = "checksum of the group does not match";
         return BLITZDB_OK;
     }
     *group_out = (struct bzd_wal_group){

@@ -82,7 +82,7 @@ blitzdb_status bzd_path_make_absolute(const blitzdb_env *env, const char *path,
         return bzd_error_set(error, BLITZDB_INVALID, 0, "the path is empty");
     if (size >= BZD_PATH_MAX || failure != 0 || strlen(absolute_out) > BZD_PATH_MAX - BZD_NAME_MAX)
         return bzd_error_set(error, BLITZDB_INVALID, 0,
-                             "the path is too long: %d bytes are possible, from the root on: %s",
+                             "the path is too long: the limit is %d bytes for the absolute path: %s",
                              BZD_PATH_MAX - BZD_NAME_MAX, path);
     return BLITZDB_OK;
 }

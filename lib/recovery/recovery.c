@@ -205,7 +205,7 @@ static blitzdb_status load(const struct bzd_recovery_request *request, struct bz
         status = read_log(request, store, result, tail, durable);
     bzd_store_clear_away(store);
     if (status == BLITZDB_CANCELED)
-        return bzd_error_set(request->error, status, 0, "the progress callback did not want to go on");
+        return bzd_error_set(request->error, status, 0, "the progress callback asked to stop");
     return status;
 }
 

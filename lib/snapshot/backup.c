@@ -52,7 +52,7 @@ static blitzdb_status check_holds_none(const struct bzd_backup *backup, blitzdb_
     bool may_be_open = contents.has_lock && backup->lock_file == NULL;
     if (contents.has_files && !may_be_open)
         return bzd_error_set(error, BLITZDB_CONDITION_FAILED, 0,
-                             "%s holds a database, or files of one, already; use another directory",
+                             "%s already holds a database, or files of one; use another directory",
                              backup->dir);
     return BLITZDB_OK;
 }

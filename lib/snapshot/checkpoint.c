@@ -125,10 +125,10 @@ static blitzdb_status end_window(struct attempt *attempt, blitzdb_error *error) 
     attempt->info.end_position = end;
     blitzdb_status status = atomic_load(&checkpoint->window_status);
     if (status != BLITZDB_OK)
-        return bzd_error_set(error, status, 0, "logging the changes beside a snapshot");
+        return bzd_error_set(error, status, 0, "logging the changes during a snapshot");
     status = bzd_log_sync(checkpoint->log, end);
     if (status != BLITZDB_OK)
-        return bzd_error_set(error, status, 0, "syncing the log behind a snapshot");
+        return bzd_error_set(error, status, 0, "syncing the log after a snapshot");
     return BLITZDB_OK;
 }
 

@@ -128,10 +128,10 @@ static blitzdb_status parse(const uint8_t *bytes, uint64_t file_size, struct bzd
     if (lines_size < (size_t)(text.at - bytes))
         return corrupt(fault, file_size, "the file is cut off");
     if (!checksum_fits(bzd_slice_of(bytes, lines_size), bytes + lines_size))
-        return corrupt(fault, lines_size, "the checksum does not fit");
+        return corrupt(fault, lines_size, "the checksum does not match");
     text.end = bytes + lines_size;
     if (!take_lines(&text, manifest))
-        return corrupt(fault, (uint64_t)(text.at - bytes), "the checksum fits, but a line is not valid");
+        return corrupt(fault, (uint64_t)(text.at - bytes), "the checksum matches, but a line is not valid");
     return BLITZDB_OK;
 }
 

@@ -37,7 +37,7 @@ static blitzdb_status read_header(struct bzd_snapshot_reader *reader, const uint
     uint32_t crc = bzd_crc32c(0, header + BZD_SNAPSHOT_HEADER_CHECKED_FROM,
                               BZD_SNAPSHOT_HEADER_SIZE - BZD_SNAPSHOT_HEADER_CHECKED_FROM);
     if (!bzd_is_format(version) || bzd_load_u32(header + 12) != crc)
-        return corrupt(reader, 0, "checksum of the header does not fit", error);
+        return corrupt(reader, 0, "checksum of the header does not match", error);
     if (memcmp(header + 32, database_id, sizeof reader->info.database_id) != 0)
         return corrupt(reader, 32, "the snapshot belongs to another database", error);
 
@@ -134,7 +134,7 @@ blitzdb_status bzd_snapshot_reader_load(const struct bzd_snapshot_reader *reader
 
     const uint8_t *bytes = memory->data;
     if (!is_sound(reader, bytes, size))
-        return corrupt(reader, block->offset, "checksum of the block does not fit", error);
+        return corrupt(reader, block->offset, "checksum of the block does not match", error);
     if (bzd_load_u32(bytes + 12) != block->number)
         return corrupt(reader, block->offset, "the block is not the next one", error);
     *payload_out =
@@ -150,13 +150,13 @@ blitzdb_status bzd_snapshot_reader_records(const struct bzd_snapshot_reader *rea
     for (; bzd_cursor_left(&cursor) > 0; count++) {
         struct bzd_record record;
         if (!bzd_record_decode(&cursor, &record) || !bzd_record_fits_snapshot(record.type))
-            return corrupt(reader, block->offset, "the checksum fits, but a record is not valid", error);
+            return corrupt(reader, block->offset, "the checksum matches, but a record is not valid", error);
         blitzdb_status status = take(user, &record);
         if (status != BLITZDB_OK)
             return status;
     }
     if (count != block->record_count)
-        return corrupt(reader, block->offset, "the block has not as many records as it says", error);
+        return corrupt(reader, block->offset, "the block does not have as many records as it says", error);
     return BLITZDB_OK;
 }
 
@@ -169,12 +169,12 @@ blitzdb_status bzd_snapshot_reader_end(const struct bzd_snapshot_reader *reader,
         return corrupt(reader, block->offset, "the last block has a wrong size", error);
     const uint8_t *bytes = payload.data;
     if (bzd_load_u64(bytes) != records)
-        return corrupt(reader, block->offset, "the snapshot has not as many records as it says", error);
+        return corrupt(reader, block->offset, "the snapshot does not have as many records as it says", error);
     uint64_t end_position = bzd_load_u64(bytes + 8);
     if (end_position < reader->info.start_position)
         return corrupt(reader, block->offset, "the end position is before the start position", error);
     if (end != reader->file.size)
-        return corrupt(reader, end, "the file goes on behind the last block", error);
+        return corrupt(reader, end, "the file continues after the last block", error);
     *info_out = reader->info;
     info_out->record_count = records;
     info_out->end_position = end_position;

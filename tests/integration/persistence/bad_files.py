@@ -59,7 +59,7 @@ def make_socket(path):
 STRANGERS = {
     "pipe": (os.mkfifo, "a device, pipe or socket"),
     "socket": (make_socket, "a device, pipe or socket"),
-    "directory": (os.mkdir, "a directory stands"),
+    "directory": (os.mkdir, "a directory is where"),
     "link": (lambda path: os.symlink(path + ".moved", path), "a symbolic link"),
     "dangling link": (lambda path: os.symlink("nowhere", path), "a symbolic link"),
 }

@@ -263,7 +263,8 @@ Test(db_check, damaged_manifest) {
 
     damage("db/MANIFEST", 40);
     cr_assert_eq(verify(&result), BLITZDB_CORRUPT);
-    cr_assert(strstr(findings, "damage MANIFEST 120 +0 the checksum does not fit\n") != NULL, "%s", findings);
+    cr_assert(strstr(findings, "damage MANIFEST 120 +0 the checksum does not match\n") != NULL, "%s",
+              findings);
     cr_assert_eq(result.records, 3, "the log is read nevertheless");
 }
 

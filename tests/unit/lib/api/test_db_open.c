@@ -96,8 +96,10 @@ Test(db_open, missing_parent) {
     check_options.env = options.env;
 
     cr_assert_eq(blitzdb_open("absent/db", &options, &other), BLITZDB_NOT_FOUND);
-    cr_assert(strstr(error.text, "creating directory absent/db: the directory it belongs into does not "
-                                 "exist; create that first") != NULL);
+    cr_assert(
+        strstr(error.text,
+               "creating directory absent/db: its parent directory does not exist; create that first") !=
+        NULL);
     cr_assert_eq(blitzdb_snapshot_to(db, "absent/db", NULL), BLITZDB_NOT_FOUND);
     cr_assert_eq(blitzdb_salvage("db", "absent/db", &check_options, NULL), BLITZDB_LOCKED);
     cr_assert_eq(set_text(db, "key", "value"), BLITZDB_OK);

@@ -26,9 +26,8 @@ Test(error, says_why) {
     } cases[] = {
         {ENOSPC, "a: cannot be written", "a: cannot be written: no space left on the device; make room"},
         {ENOSPC, "b: no space left on the device; make room", "b: no space left on the device; make room"},
-        {EISDIR, "c", "c: a directory stands in the place of the file"},
-        {EISDIR, "d: a directory stands in the place of the file",
-         "d: a directory stands in the place of the file"},
+        {EISDIR, "c", "c: a directory is where the file should be"},
+        {EISDIR, "d: a directory is where the file should be", "d: a directory is where the file should be"},
         {EPROTO, "e", NULL},
         {0, "f", "f"},
     };
@@ -73,7 +72,7 @@ Test(status_of_errno, names_what_can_be_acted_on) {
 /* What kept a file from being opened is said in words, and an error that says nothing special is not silent.
  */
 Test(text_of_errno, says_what_stands_in_the_way) {
-    cr_assert_not_null(strstr(bzd_text_of_errno(EISDIR), "a directory stands"));
+    cr_assert_not_null(strstr(bzd_text_of_errno(EISDIR), "a directory is where"));
     cr_assert_not_null(strstr(bzd_text_of_errno(ELOOP), "symbolic link"));
     cr_assert_not_null(strstr(bzd_text_of_errno(EINVAL), "device, pipe or socket"));
     cr_assert_not_null(strstr(bzd_text_of_errno(EMFILE), "ulimit -n"));

@@ -80,11 +80,10 @@ Test(wal_segment, explains_corruption) {
     cr_assert_eq(small_log_read(&log, log.file.bytes, log.file.size, &seen, &tail), BLITZDB_CORRUPT);
 
     char expected[200];
-    (void)snprintf(
-        expected, sizeof expected,
-        "log-0000000000000000: offset %zu: checksum of the group does not fit, and a later group proves "
-        "that it was synced",
-        log.group_end[0]);
+    (void)snprintf(expected, sizeof expected,
+                   "log-0000000000000000: offset %zu: checksum of the group does not match, and a later "
+                   "group proves that it was synced",
+                   log.group_end[0]);
     cr_assert_str_eq(log.fixture.error.text, expected);
     cr_assert_eq(seen.count, log.records[0]);
     fixture_deinit(&log.fixture);

@@ -357,7 +357,7 @@ Test(recovery, older_seal) {
 
     raw_file_write(options.env, "db/MANIFEST", old.bytes, old.size);
     cr_assert_eq(blitzdb_open("db", &options, &db), BLITZDB_CORRUPT);
-    cr_assert(strstr(error.text, "goes on where the MANIFEST says that it was closed") != NULL, "%s",
+    cr_assert(strstr(error.text, "continues where the MANIFEST says that it was closed") != NULL, "%s",
               error.text);
 
     raw_file_write(options.env, "db/MANIFEST", new.bytes, new.size);
