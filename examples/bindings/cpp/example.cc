@@ -39,7 +39,7 @@ int main() {
     if (auto step = db->begin_transaction({"from", "to"})) {
         const int amount = 30, left = std::stoi(std::string(*step->get(0))) - amount;
         if (step->set(0, std::to_string(left)).ok() && step->set(1, std::to_string(amount)).ok())
-            status = step->commit(); // without this, nothing changes
+            status = step->commit(); // without it nothing would change
     }
     std::cout << *db->get("from") << " " << *db->get("to") << "\n";
 
