@@ -42,6 +42,10 @@ enum bzd_total {
     BZD_TOTALS
 };
 
+/** A shard also adds up the keys, and the expiring keys, of each group of this many keyspaces. Eviction uses
+ * the sums to draw a keyspace without a walk through all of them. Keyspace 0 is left out of its group. */
+enum { BZD_GROUP_KEYSPACES = 16, BZD_GROUP_TOTALS = BZD_TOTAL_EXPIRING + 1 };
+
 struct bzd_partition {
     struct bzd_table table; /**< This comes first, so that it follows the lock in keyspace 0. */
     /* written under the lock, read without */
@@ -52,6 +56,7 @@ struct bzd_partition {
     struct bzd_partition *_Atomic next; /**< in the list of its shard, which keeps its order */
     /* constant */
     _Atomic uint64_t *shard_totals; /**< of all partitions of the shard but the first; NULL in the first */
+    uint32_t *group_totals;         /**< of its group of keyspaces, under the lock; NULL in the first */
     unsigned keyspace;              /**< as stored */
     _Atomic uint32_t *slot_counts;  /**< of the whole keyspace; NULL: slots are not counted */
     _Atomic uint64_t *table_claim;  /**< of the store: see bzd_store_claimed_bytes() */
@@ -92,8 +97,11 @@ static inline uint64_t bzd_partition_total(const struct bzd_partition *partition
 static inline void bzd_partition_add(struct bzd_partition *partition, enum bzd_total total,
                                      uint64_t difference) {
     bzd_counter_add(&partition->totals[total], difference);
-    if (partition->shard_totals != NULL)
-        bzd_counter_add(&partition->shard_totals[total], difference);
+    if (partition->shard_totals == NULL)
+        return;
+    bzd_counter_add(&partition->shard_totals[total], difference);
+    if ((unsigned)total < BZD_GROUP_TOTALS)
+        partition->group_totals[total] += (uint32_t)difference;
 }
 
 /** Counts an entry with an anchor in (`sign` 1) or out (`sign` -1, in unsigned arithmetic). */

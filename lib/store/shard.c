@@ -48,6 +48,7 @@ static __attribute__((cold)) struct bzd_partition *create_partition(struct bzd_s
         return NULL;
     bzd_partition_init(partition, shard->arena, shard->first.table.hash_key, shard->first.table_claim);
     partition->shard_totals = shard->other_totals;
+    partition->group_totals = shard->group_totals[keyspace / BZD_GROUP_KEYSPACES];
     atomic_init(&partition->next, bzd_partition_next(&shard->first));
     register_partition(shard, partition, keyspace);
     atomic_store_explicit(&shard->first.next, partition, memory_order_release);

@@ -66,6 +66,8 @@ struct bzd_shard {
     /* written under `lock` by readers too */
     _Atomic bool has_reports;
     _Atomic uint64_t reported[BZD_REPORTED_MAX]; /**< see bzd_shard_report_expired(); 0: none */
+    /* guarded by `lock`, and used only outside keyspace 0 */
+    uint32_t group_totals[BLITZDB_KEYSPACES_MAX / BZD_GROUP_KEYSPACES][BZD_GROUP_TOTALS];
 };
 
 /** Initializes a shard whose `arena`, `keyspaces` and `index` are set and whose other fields are zero. */

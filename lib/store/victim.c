@@ -248,13 +248,28 @@ size_t bzd_victim_count_for(const struct bzd_shard *shard, uint64_t bytes) {
     return count < BZD_VICTIMS_MAX ? (size_t)count : BZD_VICTIMS_MAX;
 }
 
+/** Returns the partition of a candidate, which is counted in the order of the keyspaces. */
+static struct bzd_partition *partition_at(struct bzd_shard *shard, enum bzd_total total, uint64_t rank) {
+    if (rank < bzd_partition_total(&shard->first, total))
+        return &shard->first;
+    rank -= bzd_partition_total(&shard->first, total);
+    unsigned group = 0;
+    for (; rank >= shard->group_totals[group][total]; group++)
+        rank -= shard->group_totals[group][total];
+    for (unsigned keyspace = group > 0 ? group * BZD_GROUP_KEYSPACES : 1;; keyspace++) {
+        struct bzd_partition *partition = bzd_shard_partition(shard, keyspace);
+        if (rank < bzd_partition_total(partition, total))
+            return partition;
+        rank -= bzd_partition_total(partition, total);
+    }
+}
+
 /** Goes to the partition of one of the shard's candidates, which is drawn at random. */
 static void draw_partition(struct looking *looking, uint64_t candidates) {
     struct bzd_victims *search = looking->search;
-    struct bzd_partition *partition = &looking->shard->first;
     uint64_t rank = throw_dice(search, candidates < UINT32_MAX ? (uint32_t)candidates : UINT32_MAX);
-    for (; rank >= candidates_in(partition, looking->policy); partition = bzd_partition_next(partition))
-        rank -= candidates_in(partition, looking->policy);
+    struct bzd_partition *partition =
+        partition_at(looking->shard, total_of_candidates(looking->policy), rank);
     looking->partition = partition;
     looking->buckets_left = partition->table.bucket_count;
     search->has_collections |= partition->collections > 0;

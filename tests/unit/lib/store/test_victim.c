@@ -1,6 +1,8 @@
 /* Which entries go: one shard, searched by hand under each policy. */
 #include "write/core.h"
 
+#include <stdlib.h>
+
 #include "store/victim.h"
 
 #include "db_fixture.h"
@@ -226,4 +228,40 @@ Test(victim, random_finds_everything) {
     read_keys('a', 50);
     unsigned used = count_found(BLITZDB_EVICTION_ALLKEYS_RANDOM, 1000, 'a');
     cr_assert(used > 300 && used < 700, "%u of 1000", used);
+}
+
+static blitzdb *handle_of(unsigned keyspace) {
+    blitzdb *handle;
+    cr_assert_eq(blitzdb_keyspace(db, keyspace, &handle), BLITZDB_OK);
+    return handle;
+}
+
+/* A keyspace is drawn by its share of the candidates, whichever group of keyspaces it is in. */
+Test(victim, keyspaces_are_drawn_by_their_candidates) {
+    static const unsigned keyspaces[] = {0, 1, 15, 16, 500, 1023};
+    blitzdb_options options = fixture_options();
+    options.shard_count = 1;
+    options.keyspaces = BLITZDB_KEYSPACES_MAX;
+    fixture_reopen(&options);
+    for (unsigned i = 0; i < 6; i++)
+        for (unsigned key = 0; key < 60; key++) { /* Keyspace i has 10 * i keys that expire. */
+            blitzdb_set_options how = BLITZDB_SET_OPTIONS_INIT;
+            how.ttl_ms = key < 10 * i ? 100000 : 0;
+            cr_assert_eq(blitzdb_set_with(handle_of(keyspaces[i]), &key, sizeof key, "v", 1, &how),
+                         BLITZDB_OK);
+        }
+    cr_assert_eq(blitzdb_flush_keyspace(handle_of(15)), BLITZDB_OK);
+
+    int all[BLITZDB_KEYSPACES_MAX] = {0}, expiring[BLITZDB_KEYSPACES_MAX] = {0};
+    for (unsigned i = 0; i < 2600; i++) {
+        all[bzd_entry_keyspace(
+            bzd_arena_at(the_shard()->arena, search(BLITZDB_EVICTION_ALLKEYS_RANDOM, 1).refs[0]))]++;
+        expiring[bzd_entry_keyspace(
+            bzd_arena_at(the_shard()->arena, search(BLITZDB_EVICTION_VOLATILE_RANDOM, 1).refs[0]))]++;
+    }
+
+    for (int i = 0; i < 6; i++) {
+        cr_assert_leq(abs(all[keyspaces[i]] - (i == 2 ? 0 : 520)), 100, "keyspace %u", keyspaces[i]);
+        cr_assert_leq(abs(expiring[keyspaces[i]] - (i == 2 ? 0 : 200 * i)), 100, "keyspace %u", keyspaces[i]);
+    }
 }
