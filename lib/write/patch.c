@@ -179,6 +179,17 @@ blitzdb_status bzd_patch_stage(struct bzd_txn *txn, struct bzd_txn_key *txn_key,
     return BLITZDB_OK;
 }
 
+/** Returns true if a copy is better logged with the key of its source, and up to 2 bytes for the keyspace,
+ * than with its value. That record needs format 7, which older programs refuse, so a small saving does not
+ * raise the format of the log. */
+static bool is_worth_naming(const struct bzd_txn *txn, const struct bzd_txn_key *source) {
+    enum { KEYSPACE_SIZE_MAX = 2, SAVING_FOR_NEW_FORMAT = 256 };
+    const bool has_format =
+        atomic_load_explicit(&txn->core->log.format, memory_order_relaxed) >= BLITZDB_FORMAT_PARTIAL_WRITES;
+    return source->now.value.size >
+           source->key.size + (has_format ? KEYSPACE_SIZE_MAX : SAVING_FOR_NEW_FORMAT);
+}
+
 blitzdb_status bzd_patch_stage_copy(struct bzd_txn *txn, const struct bzd_txn_key *from,
                                     struct bzd_txn_key *to) {
     const struct bzd_record record = {.type = BZD_RECORD_COPY_STRING,
@@ -188,7 +199,7 @@ blitzdb_status bzd_patch_stage_copy(struct bzd_txn *txn, const struct bzd_txn_ke
                                       .value = from->key,
                                       .expire_at_ms = from->now.expire_at_ms};
     const bool refers =
-        from->now.blob != NULL && bzd_txn_may_log_parts(txn) && bzd_assignment_may_name_source(txn, from);
+        is_worth_naming(txn, from) && bzd_txn_may_log_parts(txn) && bzd_assignment_may_name_source(txn, from);
     blitzdb_status status = refers ? bzd_txn_reserve(txn, &record, false) : BLITZDB_OK;
     if (status == BLITZDB_OK)
         status = bzd_txn_stage_entry(to, from->now, BZD_CHANGE_SET);

@@ -156,6 +156,27 @@ Test(patch, logs_little_around_the_bytes) {
     cr_assert_str_eq(part_of(db, "k", LARGE - 1), "0end");
 }
 
+Test(patch, a_rename_logs_the_shorter_of_name_and_value) {
+    static const char long_key[] =
+        "a key that is far longer than the value that it has, and that is logged once";
+    set_large("k", 1000);
+    set_large("s", 100);
+    OK(set_text(db, long_key, "v"));
+    (void)newly_logged();
+
+    OK(copy_key(db, "k", "new", BLITZDB_COPY_MOVE));
+    cr_assert_leq(newly_logged(), LOG_OVERHEAD_MAX);
+    OK(copy_key(db, "s", "t", BLITZDB_COPY_MOVE));
+    cr_assert_leq(newly_logged(), LOG_OVERHEAD_MAX);
+    OK(copy_key(db, long_key, "short", BLITZDB_COPY_MOVE));
+    cr_assert_leq(newly_logged(), sizeof long_key + LOG_OVERHEAD_MAX);
+
+    reopen();
+    cr_assert_str_eq(part_of(db, "new", 996), "....");
+    cr_assert_str_eq(part_of(db, "short", 0), "v");
+    cr_assert_eq(exists_text(db, "k"), BLITZDB_NOT_FOUND);
+}
+
 Test(patch, appends_copy_a_few_times_only) {
     static const char piece[500];
     unsigned copies = 0;
