@@ -5,10 +5,6 @@
 
 #include "collections/rank_range.h"
 
-/* While one call fills a new collection with this many elements, its pages grow in steps of FILL_ROOM bytes
- * instead of moving to a new block for each element. They shrink to fit at the end. */
-enum { FILL_COUNT_MIN = 16, FILL_COUNT_MAX = 4096, FILL_ROOM = 1024 };
-
 bool bzd_conditions_allow(unsigned flags, const blitzdb_element *old, double score) {
     if (old == NULL)
         return (flags & BLITZDB_ONLY_EXISTING) == 0;
@@ -34,38 +30,31 @@ blitzdb_status bzd_put_element(struct bzd_editing *editing, const blitzdb_elemen
                              is_last);
 }
 
-static blitzdb_element with_parts(const blitzdb_element *given, unsigned parts) {
-    blitzdb_element element = {.data = given->data, .size = given->size};
-    if ((parts & BZD_PART_VALUE) != 0) {
-        element.value = given->value;
-        element.value_size = given->value_size;
-    }
-    element.score = (parts & BZD_PART_SCORE) != 0 ? given->score : 0;
-    element.expire_at_ms = (parts & BZD_PART_EXPIRY) != 0 ? given->expire_at_ms : 0;
-    return element;
+static inline blitzdb_status add_one(struct bzd_editing *editing, const struct bzd_request *request,
+                                     size_t index) {
+    const struct bzd_type *type = editing->value.type;
+    blitzdb_element element = bzd_element_with_parts(&request->elements[index], type->parts);
+    struct bzd_found found;
+    const blitzdb_element *old =
+        type->find != NULL ? bzd_editing_find(editing, bzd_element_name(&element), &found) : NULL;
+    if (editing->value.trees->root == 0 && type->room != NULL)
+        found.room = type->room(request->elements + index + 1, request->count - index - 1);
+    if (old != NULL && (request->flags & BLITZDB_KEEP_EXPIRY) != 0)
+        element.expire_at_ms = old->expire_at_ms;
+    if (!isnan(element.score) && !bzd_conditions_allow(request->flags, old, element.score))
+        return BLITZDB_OK;
+    return bzd_put_element(editing, &element, old, &found, index + 1 == request->count);
 }
 
 blitzdb_status bzd_run_add(struct bzd_editing *editing, const struct bzd_request *request) {
-    const struct bzd_type *type = editing->value.type;
-    const bool is_filling = editing->value.trees->root == 0 && type->find != NULL &&
-                            request->count >= FILL_COUNT_MIN && request->count <= FILL_COUNT_MAX;
+    struct bzd_load load = {.elements = request->elements, .count = request->count};
     blitzdb_status status = BLITZDB_OK;
-    for (size_t i = 0; i < request->count && status == BLITZDB_OK; i++) {
-        blitzdb_element element = with_parts(&request->elements[i], type->parts);
-        struct bzd_found found;
-        const blitzdb_element *old =
-            type->find != NULL ? bzd_editing_find(editing, bzd_element_name(&element), &found) : NULL;
-        if (is_filling)
-            found.room = FILL_ROOM;
-        else if (editing->value.trees->root == 0 && type->room != NULL)
-            found.room = type->room(request->elements + i + 1, request->count - i - 1);
-        if (old != NULL && (request->flags & BLITZDB_KEEP_EXPIRY) != 0)
-            element.expire_at_ms = old->expire_at_ms;
-        if (isnan(element.score) || bzd_conditions_allow(request->flags, old, element.score))
-            status = bzd_put_element(editing, &element, old, &found, i + 1 == request->count);
-    }
-    for (unsigned i = 0; i < type->tree_count && is_filling && status == BLITZDB_OK; i++)
-        bzd_tree_shrink(&editing->value.trees[i]);
+    if (editing->value.trees->root == 0 && (request->flags & BLITZDB_ONLY_EXISTING) == 0)
+        status = bzd_editing_load(editing, &load);
+    for (size_t i = 0; i < request->count && status == BLITZDB_OK; i++)
+        if (!bzd_load_has_taken(&load, i))
+            status = add_one(editing, request, i);
+    bzd_value_load_end(&editing->value, &load);
     return status;
 }
 

@@ -23,7 +23,12 @@ static blitzdb_status run_push(struct bzd_editing *editing, const struct bzd_req
     blitzdb_status status = BLITZDB_OK;
     if (request->flags == BLITZDB_ONLY_EXISTING && bzd_value_count(&editing->value) == 0)
         return BLITZDB_OK;
-    for (size_t i = 0; i < request->count && status == BLITZDB_OK; i++)
+    struct bzd_load load = {
+        .elements = request->elements, .count = request->count, .is_reversed = kind == BZD_EDIT_INSERT};
+    if (editing->value.trees->root == 0)
+        status = bzd_editing_load(editing, &load);
+    bzd_value_load_end(&editing->value, &load);
+    for (size_t i = load.taken; i < request->count && status == BLITZDB_OK; i++)
         status = write_at(editing, kind, 0, &request->elements[i], i + 1 == request->count);
     return status;
 }

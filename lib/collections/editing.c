@@ -168,6 +168,24 @@ blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_e
     return status == BLITZDB_OK && editing->piggyback_count > 0 ? apply_piggybacks(editing) : status;
 }
 
+blitzdb_status bzd_editing_load(struct bzd_editing *editing, struct bzd_load *load) {
+    blitzdb_status status = bzd_value_load(&editing->value, load);
+    if (status != BLITZDB_OK || load->taken == 0)
+        return status;
+    editing->has_read_view = true;
+    editing->ways += load->taken;
+    editing->outcome.added += load->taken;
+    const bool is_logged = editing->subject.txn != NULL && editing->core->logging;
+    for (size_t i = 0; i < load->count && is_logged && status == BLITZDB_OK; i++) {
+        const struct bzd_edit put = {
+            .kind = BZD_EDIT_PUT,
+            .element = bzd_element_with_parts(bzd_load_element(load, i), editing->value.type->parts)};
+        if (bzd_load_has_taken(load, i))
+            status = bzd_edit_append(&editing->edits, &put);
+    }
+    return status;
+}
+
 blitzdb_status bzd_editing_remove(struct bzd_editing *editing, struct bzd_slice name, bool is_last) {
     struct bzd_found found;
     if (bzd_editing_find(editing, name, &found) == NULL)

@@ -10,6 +10,7 @@
 #define BZD_EDITING_H
 
 #include "collections/scope.h"
+#include "types/value_load.h"
 
 /** What is edited: a draft of a transaction, or a value without a key. */
 struct bzd_subject {
@@ -52,6 +53,8 @@ int bzd_editing_keep(void *editing, const blitzdb_element *element);
 /** Makes an edit, as `apply` of type.h does. `is_last`: nothing follows that edits or can fail. */
 blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_edit *edit,
                                  struct bzd_found *found, bool is_last);
+/** Makes a PUT of each element that bzd_value_load() takes. The collection is empty. */
+blitzdb_status bzd_editing_load(struct bzd_editing *editing, struct bzd_load *load);
 /** Keeps an edit, whose bytes stay, as a rider of the next, which leaves its `rank` as it is and, if it is
  * the last, is a PUT. It is a PUT of an item of the same size that is no blob or, as the last, a CUT of one;
  * the second tree has nothing of it. False: that is of no use here, and the caller makes the edit. */

@@ -9,4 +9,5 @@ target_sources(
             tree_balance.c
             tree_check.c
             tree_common.c
+            tree_load.c
             tree_tidy.c)

@@ -104,13 +104,18 @@ static void write_head(struct bzd_page *page, unsigned flags, unsigned count, si
     page->head.size = (uint16_t)size;
 }
 
-/** Writes an item whose body begins at an offset of a page's bytes. */
-static void write_cell(struct bzd_page *page, unsigned index, size_t at, const struct bzd_cell *cell) {
+/** Writes the tag and the size of an item. */
+static inline void write_index(struct bzd_page *page, unsigned index, const struct bzd_cell *cell) {
     page->bytes[index] = cell->tag; /* without tags, its size takes this place */
     page->bytes[(size_t)(bzd_page_sizes(page) - page->bytes) + index] = cell->size;
-    memmove(page->bytes + at, cell->body, bzd_body_size(cell->size));
     if (cell->size == BZD_BLOB_MARK)
         page->head.flags |= BZD_HAS_BLOBS;
+}
+
+/** Writes an item whose body begins at an offset of a page's bytes. */
+static void write_cell(struct bzd_page *page, unsigned index, size_t at, const struct bzd_cell *cell) {
+    write_index(page, index, cell);
+    memmove(page->bytes + at, cell->body, bzd_body_size(cell->size));
 }
 
 bzd_ref bzd_page_create(struct bzd_home home, unsigned flags, const struct bzd_cell *cells, unsigned count) {
@@ -159,19 +164,19 @@ static void move_around(struct bzd_page *to, const struct bzd_page *from, const 
 }
 
 /** The block for a page of another size: its own while it grows or little of that is unused, or if there is
- * no smaller one. A new block has `room` more bytes. NULL: no memory. */
-static struct bzd_page *block_for(struct bzd_home home, bzd_ref *ref, size_t size, size_t room) {
+ * no smaller one. NULL: no memory. */
+static struct bzd_page *block_for(struct bzd_home home, bzd_ref *ref, size_t size) {
     struct bzd_page *page = bzd_heap_at(home.heap, *ref);
     bool fits = HEAD_SIZE + size <= page->block_size;
     if (fits && (size > page->head.size || page->block_size - HEAD_SIZE - size <= page->block_size / 8u))
         return page;
-    struct bzd_page *other = allocate(home, size + room, ref);
+    struct bzd_page *other = allocate(home, size, ref);
     return other == NULL && fits ? page : other;
 }
 
 /** Takes some items out and puts one, or none, in their place; false: no memory. */
 static bool exchange(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned removed,
-                     const struct bzd_cell *cell, size_t room) {
+                     const struct bzd_cell *cell) {
     const bzd_ref old_ref = *ref;
     const struct bzd_page *old = bzd_heap_at(home.heap, old_ref);
     const unsigned flags = old->head.flags, added = cell != NULL;
@@ -186,7 +191,7 @@ static bool exchange(struct bzd_home home, bzd_ref *ref, unsigned index, unsigne
     const size_t size = at + gaps[2].new_size + (old->head.size - gaps[2].at - gaps[2].old_size);
     if (tags > 0) /* a search by hash has loaded little of it */
         bzd_page_prefetch(old);
-    struct bzd_page *page = block_for(home, ref, size, room);
+    struct bzd_page *page = block_for(home, ref, size);
     if (page == NULL)
         return false;
     if ((flags & BZD_HAS_BLOBS) != 0)
@@ -237,6 +242,34 @@ blitzdb_status bzd_page_create_with(struct bzd_home home, unsigned flags, const 
     return BLITZDB_OK;
 }
 
+size_t bzd_item_size_in_page(const struct bzd_item *item, unsigned flags) {
+    const size_t size = item->parts[0].size + item->parts[1].size + item->parts[2].size;
+    return index_size(flags) + (size < BZD_BLOB_MARK ? size : BZD_STUB_SIZE);
+}
+
+bzd_ref bzd_page_create_of(struct bzd_home home, unsigned flags, const struct bzd_item *items,
+                           unsigned count) {
+    size_t size = 0, at = count * index_size(flags);
+    for (unsigned i = 0; i < count; i++)
+        size += bzd_item_size_in_page(&items[i], flags);
+    bzd_ref ref;
+    struct bzd_page *page = allocate(home, size, &ref);
+    if (page == NULL)
+        return 0;
+    write_head(page, flags, count, size);
+    for (unsigned i = 0; i < count; i++) {
+        struct bzd_cell cell;
+        if (!assemble(home, &items[i], page->bytes + at, &cell)) {
+            bzd_heap_release_blobs(home.heap, bzd_page_sizes(page), i, bzd_page_bodies(page));
+            bzd_heap_free(home.heap, ref, page->block_size);
+            return 0;
+        }
+        write_index(page, i, &cell);
+        at += bzd_body_size(cell.size);
+    }
+    return ref;
+}
+
 blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, bool replaces,
                             const struct bzd_item *item) {
     uint8_t body[BZD_BLOB_MARK];
@@ -246,7 +279,7 @@ blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, 
     struct bzd_page *page = bzd_heap_at(home.heap, *ref);
     if (replaces && cell.size != BZD_BLOB_MARK && cell.size == bzd_page_sizes(page)[index]) {
         bzd_copy_short(page->bytes + (bzd_page_body(page, index) - page->bytes), body, cell.size);
-    } else if (!exchange(home, ref, index, replaces, &cell, replaces ? 0 : item->room)) {
+    } else if (!exchange(home, ref, index, replaces, &cell)) {
         bzd_heap_release_blobs(home.heap, &cell.size, 1, body);
         return BLITZDB_NO_MEMORY;
     }
@@ -288,18 +321,5 @@ bool bzd_page_replace_front(struct bzd_home home, struct bzd_page *page, unsigne
 }
 
 void bzd_page_remove(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned count) {
-    (void)exchange(home, ref, index, count, NULL, 0); /* what is left fits where it is */
-}
-
-void bzd_page_shrink(struct bzd_home home, bzd_ref *ref) {
-    const bzd_ref old_ref = *ref;
-    const struct bzd_page *old = bzd_heap_at(home.heap, old_ref);
-    if (bzd_arena_block_size(HEAD_SIZE + old->head.size) == old->block_size)
-        return;
-    struct bzd_page *page = allocate(home, old->head.size, ref);
-    if (page == NULL)
-        return;
-    write_head(page, old->head.flags, old->head.count, old->head.size);
-    memcpy(page->bytes, old->bytes, old->head.size);
-    bzd_heap_free(home.heap, old_ref, old->block_size);
+    (void)exchange(home, ref, index, count, NULL); /* what is left fits where it is */
 }

@@ -13,7 +13,7 @@
 struct bzd_item {
     struct bzd_slice parts[3];
     uint32_t hash;       /**< in a hashed tree; its lowest byte is the tag */
-    uint32_t room;       /**< bytes for items that are about to follow, if its page needs a new block */
+    uint32_t room;       /**< bytes for items that are about to follow, if it is the first of its tree */
     int64_t deadline_ms; /**< 0: none */
 };
 
@@ -57,6 +57,11 @@ bzd_ref bzd_page_create(struct bzd_home home, unsigned flags, const struct bzd_c
 /** Makes a page of one new item. NO_MEMORY. */
 blitzdb_status bzd_page_create_with(struct bzd_home home, unsigned flags, const struct bzd_item *item,
                                     bzd_ref *ref_out);
+/** Makes a page of new items that have no deadline. Returns 0 if there is no memory. */
+bzd_ref bzd_page_create_of(struct bzd_home home, unsigned flags, const struct bzd_item *items,
+                           unsigned count);
+/** Returns the bytes that an item adds to a page with these flags. */
+size_t bzd_item_size_in_page(const struct bzd_item *item, unsigned flags);
 
 /* These change a page that has one owner, and may move it. */
 
@@ -68,7 +73,5 @@ blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, 
 bool bzd_page_replace_front(struct bzd_home home, struct bzd_page *page, unsigned index,
                             size_t old_front_size, struct bzd_slice front);
 void bzd_page_remove(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned count);
-/** Moves a page to the smallest block that holds it. Without memory the page stays where it is. */
-void bzd_page_shrink(struct bzd_home home, bzd_ref *ref);
 
 #endif

@@ -173,16 +173,6 @@ void bzd_tree_rehash(struct bzd_tree *tree) {
         tree->root = hashed.root;
 }
 
-void bzd_tree_shrink(struct bzd_tree *tree) {
-    for (uint64_t rank = 0, count = bzd_tree_count(tree->home.heap, tree->root); rank < count;) {
-        struct bzd_place place;
-        bzd_place_at_rank(&place, tree, rank);
-        rank += place.page->head.count;
-        bzd_page_shrink(tree->home, bzd_tree_link(tree, &place, place.depth));
-        bzd_tree_note_change(tree, &place, place.depth);
-    }
-}
-
 /* -- Removing ---------------------------------------------------------------------------------------- */
 
 /** Removes the largest branch that begins with the page of a place and has at most so many items; returns

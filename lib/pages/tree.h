@@ -30,8 +30,6 @@ blitzdb_status bzd_tree_remove(struct bzd_tree *tree, struct bzd_place *place);
 blitzdb_status bzd_tree_cut(struct bzd_tree *tree, uint64_t rank, uint64_t count);
 /** Turns a compact tree into an ordinary hashed one. If memory runs out, the tree stays compact. */
 void bzd_tree_rehash(struct bzd_tree *tree);
-/** Frees the unused room in all pages of a tree that shares no block. Lack of memory is harmless. */
-void bzd_tree_shrink(struct bzd_tree *tree);
 /** Removes the expired items of one page that is due; returns whether another call may find more. */
 bool bzd_tree_expire(struct bzd_tree *tree, int64_t now_ms);
 

@@ -7,7 +7,7 @@ enum {
     ONLY_PAGE_BYTES = 16 * 1024,
 };
 
-static struct bzd_node *create_node(const struct bzd_tree *tree, bzd_ref *ref_out) {
+struct bzd_node *bzd_node_create(const struct bzd_tree *tree, bzd_ref *ref_out) {
     struct bzd_node *node = bzd_heap_alloc(tree->home.heap, tree->home.arena, sizeof *node, ref_out);
     if (node != NULL)
         node->head.flags = BZD_IS_NODE;
@@ -52,6 +52,14 @@ static void describe(const struct bzd_tree *tree, struct bzd_node *node, unsigne
     node->children[slot].bytes = below != NULL ? below->bytes : bzd_page_bytes(bzd_heap_at(heap, ref));
     if (!tree->shape->is_hashed && tree->shape->key != NULL)
         node->keys[slot] = below != NULL ? below->keys[0] : tree->shape->key(heap, bzd_tree_first(heap, ref));
+}
+
+void bzd_node_append(const struct bzd_tree *tree, struct bzd_node *node, bzd_ref child, uint32_t hash_min) {
+    const unsigned slot = node->head.count++;
+    node->refs[slot] = child;
+    node->keys[slot] = hash_min;
+    node->children[slot].due_ms = bzd_tree_due_ms(tree->home.heap, child);
+    describe(tree, node, slot);
 }
 
 void bzd_tree_note_change(const struct bzd_tree *tree, const struct bzd_place *place, unsigned level) {
@@ -124,10 +132,14 @@ struct half {
     uint64_t key;
 };
 
+size_t bzd_tree_page_bytes(const struct bzd_shape *shape, bool is_root, bool is_compact) {
+    if (shape->is_hashed && (is_root || is_compact))
+        return ONLY_PAGE_BYTES;
+    return shape->key == NULL || is_root ? ROW_PAGE_BYTES : PAGE_BYTES;
+}
+
 bool bzd_tree_page_is_full(const struct bzd_tree *tree, const struct bzd_place *place) {
-    size_t full = tree->shape->key == NULL || place->depth == 0 ? ROW_PAGE_BYTES : PAGE_BYTES;
-    if (tree->shape->is_hashed && (place->depth == 0 || bzd_page_is_compact(place->page)))
-        full = ONLY_PAGE_BYTES;
+    size_t full = bzd_tree_page_bytes(tree->shape, place->depth == 0, bzd_page_is_compact(place->page));
     return place->page->head.count == BZD_PAGE_ITEMS || place->page->head.size >= full;
 }
 
@@ -190,7 +202,7 @@ static struct half split_page(struct bzd_tree *tree, const struct bzd_place *pla
 static struct half split_node(const struct bzd_tree *tree, const struct bzd_place *place,
                               struct bzd_node *node) {
     struct half half = {0};
-    struct bzd_node *second = create_node(tree, &half.ref);
+    struct bzd_node *second = bzd_node_create(tree, &half.ref);
     if (second == NULL)
         return half;
     unsigned low = split_point(tree, place, node->head.count);
@@ -205,15 +217,11 @@ static struct half split_node(const struct bzd_tree *tree, const struct bzd_plac
 /** Puts a node above the root, and the way of a place through it; false: no memory. */
 static bool add_level(struct bzd_tree *tree, struct bzd_place *place) {
     const bzd_ref only = tree->root;
-    struct bzd_node *root = place->depth < BZD_TREE_DEPTH_MAX ? create_node(tree, &tree->root) : NULL;
+    struct bzd_node *root = place->depth < BZD_TREE_DEPTH_MAX ? bzd_node_create(tree, &tree->root) : NULL;
     if (root == NULL)
         return false;
-    root->head.count = 1;
-    root->keys[0] = 0;
     root->head.size = (uint16_t)place->depth;
-    root->refs[0] = only;
-    root->children[0].due_ms = bzd_tree_due_ms(place->heap, only);
-    describe(tree, root, 0);
+    bzd_node_append(tree, root, only, 0);
     bzd_node_add_up(root);
     for (unsigned level = place->depth++; level > 0; level--) {
         place->nodes[level] = place->nodes[level - 1];
@@ -290,7 +298,7 @@ static bzd_ref join_pages(const struct bzd_tree *tree, const struct bzd_page *fi
 static bzd_ref join_nodes(const struct bzd_tree *tree, const struct bzd_node *first,
                           const struct bzd_node *second, uint64_t key) {
     bzd_ref ref;
-    struct bzd_node *node = create_node(tree, &ref);
+    struct bzd_node *node = bzd_node_create(tree, &ref);
     if (node == NULL)
         return 0;
     move_tail(node, 0, first, 0);

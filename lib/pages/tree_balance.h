@@ -20,11 +20,17 @@ bool bzd_tree_unshare(const struct bzd_tree *tree, bzd_ref *link);
 
 /** Tells the nodes above a level that its block has changed. */
 void bzd_tree_note_change(const struct bzd_tree *tree, const struct bzd_place *place, unsigned level);
+/** Makes a node without children. Returns NULL, and leaves `ref_out` as it is, if there is no memory. */
+struct bzd_node *bzd_node_create(const struct bzd_tree *tree, bzd_ref *ref_out);
+/** Adds a last child, whose key in a hashed tree is `hash_min`. The caller calls bzd_node_add_up() later. */
+void bzd_node_append(const struct bzd_tree *tree, struct bzd_node *node, bzd_ref child, uint32_t hash_min);
 /** Makes the sums of a node from what it knows of its children. */
 void bzd_node_add_up(struct bzd_node *node);
 /** Takes a child out of a node, which has another one; the caller has its reference. */
 void bzd_node_take_out(struct bzd_node *node, unsigned slot);
 
+/** Returns the size at which a page takes no further item. */
+size_t bzd_tree_page_bytes(const struct bzd_shape *shape, bool is_root, bool is_compact);
 /** Whether the page of a place has to be split before it takes another item. */
 bool bzd_tree_page_is_full(const struct bzd_tree *tree, const struct bzd_place *place);
 /** Splits that page, or the first node that has to be split before it. False: no memory. */

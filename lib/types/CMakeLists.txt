@@ -10,5 +10,6 @@ target_sources(
             type_sorted_set.c
             type_stream.c
             value.c
+            value_load.c
             record.c
             string.c)

@@ -65,6 +65,18 @@ static inline struct bzd_edit bzd_edit_of_expiry(const blitzdb_element *element)
         .element = {.data = element->data, .size = element->size, .expire_at_ms = element->expire_at_ms}};
 }
 
+/** Returns a copy of an element in which all but the name and these ::bzd_element_parts is zero. */
+static inline blitzdb_element bzd_element_with_parts(const blitzdb_element *given, unsigned parts) {
+    blitzdb_element element = {.data = given->data, .size = given->size};
+    if ((parts & BZD_PART_VALUE) != 0) {
+        element.value = given->value;
+        element.value_size = given->value_size;
+    }
+    element.score = (parts & BZD_PART_SCORE) != 0 ? given->score : 0;
+    element.expire_at_ms = (parts & BZD_PART_EXPIRY) != 0 ? given->expire_at_ms : 0;
+    return element;
+}
+
 /** Those that are not zero. */
 unsigned bzd_element_parts(const blitzdb_element *element);
 

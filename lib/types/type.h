@@ -16,6 +16,8 @@
 
 enum { BZD_TREES_MAX = 2 };
 
+struct bzd_load;
+
 /** An element as it was read. Valid, where it stands, until its trees change. */
 struct bzd_decoded {
     blitzdb_element element;
@@ -53,6 +55,10 @@ struct bzd_type {
     blitzdb_status (*apply)(struct bzd_tree *trees, const struct bzd_edit *edit, struct bzd_found *found);
     /** Bytes that a new one reserves for elements that will follow its first. NULL: none. */
     uint32_t (*room)(const blitzdb_element elements[], size_t count);
+    /** Fills empty trees, which stay empty after a failure (value_load.h). NULL: it has no bulk loading. */
+    blitzdb_status (*load)(struct bzd_tree *trees, struct bzd_load *load);
+    /** Returns the hash under which `find` looks for a name. NULL: that is bzd_heap_hash(). */
+    uint32_t (*hash)(const struct bzd_heap *heap, struct bzd_slice name);
     /** Whether an element may have this name. NULL: any. */
     bool (*is_name)(struct bzd_slice name);
     /** The length that users are told of a type that hides its elements from them. NULL: it does not. */

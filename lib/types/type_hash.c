@@ -9,6 +9,8 @@
  */
 #include "types/type_hash.h"
 
+#include "types/value_load.h"
+
 enum { EXPIRES = 0x80, LONG_FIELD = BZD_HASH_LONG_FIELD };
 
 static inline blitzdb_element element_of(struct bzd_slice item) {
@@ -134,6 +136,19 @@ static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, 
     return put(tree, &edit->element, found);
 }
 
+static struct bzd_item item_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH]) {
+    const struct bzd_load *load = user;
+    const blitzdb_element *field = load->order[index];
+    return (struct bzd_item){.parts = {front_of(field, false, scratch),
+                                       bzd_element_name(field),
+                                       {field->value, field->value_size}},
+                             .hash = load->hashes[bzd_load_index(load, field)]};
+}
+
+static blitzdb_status load_all(struct bzd_tree *tree, struct bzd_load *load) {
+    return bzd_value_load_hashed(tree, BLITZDB_TYPE_HASH, load, item_at);
+}
+
 const struct bzd_type bzd_type_hash = {
     .name = "hash",
     .number = BLITZDB_TYPE_HASH,
@@ -145,5 +160,6 @@ const struct bzd_type bzd_type_hash = {
     .decode = decode,
     .find = find,
     .apply = apply,
+    .load = load_all,
     .room = room_for,
 };

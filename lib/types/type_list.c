@@ -1,5 +1,5 @@
 /** The list: an item is the bytes of an element, and stands at its index. */
-#include "types/type.h"
+#include "types/value_load.h"
 
 static void decode(struct bzd_slice item, struct bzd_decoded *out) {
     out->element = (blitzdb_element){.data = item.data, .size = item.size};
@@ -18,6 +18,15 @@ static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, 
     return bzd_tree_insert(tree, &place, &item);
 }
 
+static struct bzd_item item_at(const void *load, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH]) {
+    (void)scratch;
+    return (struct bzd_item){.parts = {bzd_element_name(bzd_load_element(load, index))}};
+}
+
+static blitzdb_status load_all(struct bzd_tree *tree, struct bzd_load *load) {
+    return bzd_tree_load(tree, &(struct bzd_item_source){.count = load->count, .at = item_at, .user = load});
+}
+
 const struct bzd_type bzd_type_list = {
     .name = "list",
     .number = BLITZDB_TYPE_LIST,
@@ -25,4 +34,5 @@ const struct bzd_type bzd_type_list = {
     .tree_count = 1,
     .decode = decode,
     .apply = apply,
+    .load = load_all,
 };

@@ -4,7 +4,7 @@
  *     0xFE   a whole number follows, in up to 8 bytes, lowest first, with its sign in the lowest bit
  *     0xFF   a member follows that begins with one of these two
  */
-#include "types/type.h"
+#include "types/value_load.h"
 
 enum { MARK_NUMBER = 0xFE, MARK_ESCAPE = 0xFF };
 
@@ -78,6 +78,23 @@ static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, 
     return status;
 }
 
+static uint32_t hash_of_name(const struct bzd_heap *heap, struct bzd_slice name) {
+    uint8_t digits[8];
+    return bzd_heap_hash(heap, member_of_name(name, digits).rest);
+}
+
+static struct bzd_item item_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH]) {
+    const struct bzd_load *load = user;
+    const struct member member = member_of_name(bzd_element_name(load->order[index]), scratch + 1);
+    scratch[0] = member.mark;
+    return (struct bzd_item){.parts = {{scratch, member.mark != 0}, member.rest},
+                             .hash = load->hashes[bzd_load_index(load, load->order[index])]};
+}
+
+static blitzdb_status load_all(struct bzd_tree *tree, struct bzd_load *load) {
+    return bzd_value_load_hashed(tree, BLITZDB_TYPE_SET, load, item_at);
+}
+
 const struct bzd_type bzd_type_set = {
     .name = "set",
     .number = BLITZDB_TYPE_SET,
@@ -87,4 +104,6 @@ const struct bzd_type bzd_type_set = {
     .decode = decode,
     .find = find,
     .apply = apply,
+    .load = load_all,
+    .hash = hash_of_name,
 };

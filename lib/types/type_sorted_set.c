@@ -9,7 +9,9 @@
  * A lead has the name if another member has, or had, the same score. So each leads to one member at once,
  * which a walk in the order of the hashes needs.
  */
-#include "types/type.h"
+#include <stdlib.h>
+
+#include "types/value_load.h"
 
 enum { MEMBERS, NAME_INDEX }; /* the trees */
 enum { HASH_SIZE = 4, NAME_AT = HASH_SIZE + 9, UNINDEXED_MAX = 128 };
@@ -48,6 +50,15 @@ static inline uint64_t load_score(const uint8_t *from, size_t size, size_t room)
 static inline struct member member_of(struct bzd_slice item) {
     const uint8_t *at = item.data;
     return (struct member){load_score(at + 1, at[0], item.size - 1), {at + 1 + at[0], item.size - 1 - at[0]}};
+}
+
+static inline struct member member_of_element(const blitzdb_element *element) {
+    return (struct member){bits_of(element->score), bzd_element_name(element)};
+}
+
+static inline struct bzd_item item_of(struct member member, uint8_t front[1 + 8]) {
+    front[0] = (uint8_t)put_score(front + 1, member.bits);
+    return (struct bzd_item){.parts = {{front, 1u + front[0]}, member.name}};
 }
 
 /** The name is empty if the lead has none. */
@@ -129,7 +140,6 @@ static bool find_by_index(const struct bzd_tree *trees, struct bzd_slice name, s
 }
 
 static void find(const struct bzd_tree *trees, struct bzd_slice name, struct bzd_found *out) {
-    out->room = 0;
     out->is_there = trees[NAME_INDEX].root != 0 ? find_by_index(trees, name, out)
                                                 : find_by_scan(trees, name, &out->places[MEMBERS]);
     if (out->is_there)
@@ -166,15 +176,21 @@ static void locate(const struct bzd_tree *trees, const blitzdb_range *range, uin
 
 /* -- Leads ------------------------------------------------------------------------------------------- */
 
+static inline struct bzd_item index_item_of(struct member member, uint32_t hash, bool is_tied,
+                                            uint8_t front[NAME_AT]) {
+    memset(front, 0, NAME_AT);
+    size_t size = HASH_SIZE + put_score(bzd_put_u32(front, hash), member.bits);
+    struct bzd_item item = {.parts = {{front, is_tied ? NAME_AT : size}}, .hash = hash};
+    if (is_tied)
+        item.parts[1] = member.name;
+    return item;
+}
+
 /** Writes the lead of a member where the search for it has ended. */
 static blitzdb_status put_index_item(struct bzd_tree *trees, struct member member, bool is_tied,
                                      struct bzd_found *found) {
-    uint8_t front[NAME_AT] = {0};
-    size_t size = HASH_SIZE + put_score(bzd_put_u32(front, found->hash), member.bits);
-    struct bzd_item item = {
-        .parts = {{front, is_tied ? NAME_AT : size}}, .hash = found->hash, .room = found->room};
-    if (is_tied)
-        item.parts[1] = member.name;
+    uint8_t front[NAME_AT];
+    const struct bzd_item item = index_item_of(member, found->hash, is_tied, front);
     if (found->is_there)
         return bzd_tree_replace(&trees[NAME_INDEX], &found->places[NAME_INDEX], &item);
     return bzd_tree_insert(&trees[NAME_INDEX], &found->places[NAME_INDEX], &item);
@@ -192,9 +208,9 @@ static bool shares_score(const struct bzd_place *place) {
 }
 
 /** Makes the index. Lack of memory is harmless: searches take longer until the next attempt. */
-static void build_name_index(struct bzd_tree *trees, uint32_t room) {
+static void build_name_index(struct bzd_tree *trees) {
     struct bzd_place place;
-    struct bzd_found found = {.is_there = false, .room = room};
+    struct bzd_found found = {.is_there = false};
     bzd_place_at_rank(&place, &trees[MEMBERS], 0);
     do {
         struct member member = member_of(bzd_place_item(&place));
@@ -217,7 +233,6 @@ static blitzdb_status prepare_tie(struct bzd_tree *trees, struct bzd_place place
         return BLITZDB_OK;
     struct member other = member_of(bzd_place_item(&place));
     struct bzd_found found;
-    found.room = 0;
     found.is_there = find_by_index(trees, other.name, &found);
     return put_index_item(trees, other, true, &found);
 }
@@ -228,8 +243,7 @@ static blitzdb_status prepare_tie(struct bzd_tree *trees, struct bzd_place place
 static blitzdb_status add(struct bzd_tree *trees, struct member member, struct bzd_found *found,
                           uint64_t *rank_out) {
     uint8_t front[1 + 8];
-    front[0] = (uint8_t)put_score(front + 1, member.bits);
-    const struct bzd_item item = {.parts = {{front, 1u + front[0]}, member.name}, .room = found->room};
+    const struct bzd_item item = item_of(member, front);
     struct bzd_place place;
     (void)seek(&place, trees, member);
     *rank_out = bzd_place_rank(&place);
@@ -286,13 +300,61 @@ static blitzdb_status apply(struct bzd_tree *trees, const struct bzd_edit *edit,
         return cut(trees, edit->rank, edit->count);
     if (edit->kind == BZD_EDIT_REMOVE)
         return take_out(trees, found);
-    struct member member = {bits_of(edit->element.score), bzd_element_name(&edit->element)};
+    struct member member = member_of_element(&edit->element);
     if (found->is_there)
         return member.bits == bits_of(found->it.element.score) ? BLITZDB_OK : move(trees, member, found);
     uint64_t rank;
     blitzdb_status status = add(trees, member, found, &rank);
     if (trees[NAME_INDEX].root == 0 && bzd_tree_count(trees->home.heap, trees[MEMBERS].root) > UNINDEXED_MAX)
-        build_name_index(trees, found->room);
+        build_name_index(trees);
+    return status;
+}
+
+/* -- Bulk loading ------------------------------------------------------------------------------------ */
+
+/** Compares two pointers to elements by score, and then by name. */
+static int compare_elements(const void *left_place, const void *right_place) {
+    const blitzdb_element *left = *(const blitzdb_element *const *)left_place;
+    const blitzdb_element *right = *(const blitzdb_element *const *)right_place;
+    if (left->score != right->score)
+        return left->score < right->score ? -1 : 1;
+    return bzd_slice_compare(bzd_element_name(left), bzd_element_name(right));
+}
+
+/** Sorts the members unless they came in order, and marks those that share their score with another. */
+static void sort_members(struct bzd_load *load) {
+    const blitzdb_element **order = load->order;
+    size_t sorted = 1;
+    while (sorted < load->taken && compare_elements(&order[sorted - 1], &order[sorted]) < 0)
+        sorted++;
+    if (sorted < load->taken)
+        qsort(order, load->taken, sizeof(const blitzdb_element *), compare_elements);
+    for (size_t i = 0; i < load->taken; i++)
+        load->marks[bzd_load_index(load, order[i])] =
+            (i > 0 && order[i - 1]->score == order[i]->score) ||
+            (i + 1 < load->taken && order[i + 1]->score == order[i]->score);
+}
+
+static struct bzd_item member_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH]) {
+    const struct bzd_load *load = user;
+    return item_of(member_of_element(load->order[index]), scratch);
+}
+
+static struct bzd_item index_item_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH]) {
+    const struct bzd_load *load = user;
+    const size_t at = bzd_load_index(load, load->by_hash[index]);
+    return index_item_of(member_of_element(&load->elements[at]), load->hashes[at], load->marks[at] != 0,
+                         scratch);
+}
+
+/** As in build_name_index(), lack of memory for the index is harmless. */
+static blitzdb_status load_all(struct bzd_tree *trees, struct bzd_load *load) {
+    struct bzd_item_source source = {.count = load->taken, .at = member_at, .user = load};
+    sort_members(load);
+    blitzdb_status status = bzd_tree_load(&trees[MEMBERS], &source);
+    source.at = index_item_at;
+    if (status == BLITZDB_OK && load->taken > UNINDEXED_MAX)
+        (void)bzd_tree_load(&trees[NAME_INDEX], &source);
     return status;
 }
 
@@ -308,4 +370,5 @@ const struct bzd_type bzd_type_sorted_set = {
     .find = find,
     .locate = locate,
     .apply = apply,
+    .load = load_all,
 };

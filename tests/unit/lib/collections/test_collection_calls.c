@@ -190,7 +190,7 @@ static uint64_t memory_of(const char *key) {
     return info.memory_bytes;
 }
 
-/* Pages have spare room while one call fills a new collection. None of it is left afterwards. */
+/* A collection that one call fills takes no more memory than one that grows element by element. */
 Test(calls, a_collection_filled_at_once_has_no_spare_room) {
     enum { COUNT = 700 };
     static const uint32_t types[] = {BLITZDB_TYPE_HASH, BLITZDB_TYPE_SORTED_SET};

@@ -1,0 +1,103 @@
+#include "pages/tree_load.h"
+
+#include "pages/tree_balance.h"
+
+struct load {
+    const struct bzd_tree *tree;
+    const struct bzd_item_source *source;
+    size_t next;      /**< the first item that is in no page yet */
+    bool is_one_page; /**< The page that is being filled is to be the root. */
+};
+
+/** The items of one page, and the item that follows them. */
+struct page_items {
+    struct bzd_item items[BZD_PAGE_ITEMS + 1];
+    uint8_t scratch[BZD_PAGE_ITEMS + 1][BZD_ITEM_SCRATCH];
+};
+
+/** A page or a node that was made. */
+struct subtree {
+    bzd_ref ref;       /**< 0: there was no memory */
+    uint32_t hash_min; /**< the hash of its first item */
+};
+
+static unsigned page_flags(const struct load *load) {
+    return (load->tree->shape->is_hashed ? BZD_HAS_TAGS : 0u) |
+           (load->source->is_compact ? BZD_IS_COMPACT : 0u);
+}
+
+/** Fetches the items of the next page and returns their number. Items with the same hash must share a page,
+ * so the number is 0 if more than a page of them follow. A root takes as many items as single inserts would
+ * put there. Other pages end before the item that would fill them, so that the next insert need not split. */
+static unsigned gather(const struct load *load, struct page_items *page) {
+    const struct bzd_item_source *source = load->source;
+    const bool is_by_hash = load->tree->shape->is_hashed && !source->is_compact;
+    unsigned border = 0; /* the last place at which the page may end */
+    const size_t full = bzd_tree_page_bytes(load->tree->shape, load->is_one_page, source->is_compact);
+    size_t size = load->is_one_page ? 0 : sizeof(struct bzd_page);
+    for (unsigned i = 0; load->next + i < source->count; i++) {
+        page->items[i] = source->at(source->user, load->next + i, page->scratch[i]);
+        if (i == 0 || !is_by_hash || page->items[i].hash != page->items[i - 1].hash)
+            border = i;
+        const size_t next_size = size + bzd_item_size_in_page(&page->items[i], page_flags(load));
+        if (i == BZD_PAGE_ITEMS || (border == i && (load->is_one_page ? size : next_size) >= full))
+            return border;
+        size = next_size;
+    }
+    return (unsigned)(source->count - load->next);
+}
+
+/** It is not inlined, so that the recursion does not repeat its large frame. */
+static __attribute__((noinline)) struct subtree load_page(struct load *load) {
+    struct page_items page;
+    const unsigned count = gather(load, &page);
+    if (count == 0)
+        return (struct subtree){0};
+    load->next += count;
+    return (struct subtree){bzd_page_create_of(load->tree->home, page_flags(load), page.items, count),
+                            page.items[0].hash};
+}
+
+static struct subtree load_subtree(struct load *load, unsigned levels);
+
+/** Makes a node whose first child is given, and fills it with subtrees that have as many `levels` of nodes as
+ * that child. A failure releases the child. */
+static struct subtree load_node(struct load *load, struct subtree first, unsigned levels) {
+    struct subtree parent = {.hash_min = first.hash_min};
+    struct bzd_node *node = first.ref != 0 ? bzd_node_create(load->tree, &parent.ref) : NULL;
+    if (node == NULL) {
+        bzd_heap_release(load->tree->home.heap, first.ref);
+        return parent;
+    }
+    const bool is_by_hash = load->tree->shape->is_hashed && !load->source->is_compact;
+    node->head.size = (uint16_t)levels;
+    for (struct subtree child = first; child.ref != 0; child = load_subtree(load, levels)) {
+        bzd_node_append(load->tree, node, child.ref, is_by_hash ? child.hash_min : 0);
+        if (node->head.count == BZD_NODE_CHILDREN || load->next == load->source->count) {
+            bzd_node_add_up(node);
+            return parent;
+        }
+    }
+    bzd_heap_release(load->tree->home.heap, parent.ref);
+    return (struct subtree){0};
+}
+
+static struct subtree load_subtree(struct load *load, unsigned levels) {
+    return levels == 0 ? load_page(load) : load_node(load, load_subtree(load, levels - 1), levels - 1);
+}
+
+bool bzd_tree_load_fits_page(const struct bzd_tree *tree, const struct bzd_item_source *source) {
+    const struct load load = {tree, source, 0, true};
+    struct page_items page;
+    return source->count <= BZD_PAGE_ITEMS && gather(&load, &page) == source->count;
+}
+
+blitzdb_status bzd_tree_load(struct bzd_tree *tree, const struct bzd_item_source *source) {
+    struct load load = {tree, source, 0, bzd_tree_load_fits_page(tree, source)};
+    struct subtree root = load_page(&load);
+    root.hash_min = 0; /* Every lower hash belongs to the first page too. */
+    for (unsigned levels = 0; root.ref != 0 && load.next < source->count; levels++)
+        root = load_node(&load, root, levels);
+    tree->root = root.ref;
+    return root.ref != 0 ? BLITZDB_OK : BLITZDB_NO_MEMORY;
+}

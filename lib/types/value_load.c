@@ -1,0 +1,109 @@
+#include "types/value_load.h"
+
+#include <math.h>
+
+/* Fewer elements are added faster one by one. More could not be counted by a tree. */
+enum { LOAD_COUNT_MIN = 8, LOAD_COUNT_MAX = INT32_MAX };
+
+static bool can_load(const struct bzd_type *type, const struct bzd_load *load) {
+    if (type->load == NULL || load->count < LOAD_COUNT_MIN || load->count > LOAD_COUNT_MAX)
+        return false;
+    for (size_t i = 0; i < load->count; i++)
+        if (((type->parts & BZD_PART_SCORE) != 0 && isnan(load->elements[i].score)) ||
+            ((type->parts & BZD_PART_EXPIRY) != 0 && load->elements[i].expire_at_ms != 0))
+            return false;
+    return true;
+}
+
+static size_t bucket_of(const struct bzd_load *load, size_t index) {
+    return (size_t)((uint64_t)load->hashes[index] * load->count >> 32);
+}
+
+/** Fills `by_hash` with a stable counting sort into as many buckets as there are elements. */
+static void distribute(struct bzd_load *load) {
+    uint32_t *ends = memset(load->marks, 0, load->count * sizeof *load->marks);
+    for (size_t i = 0; i < load->count; i++)
+        ends[bucket_of(load, i)]++;
+    for (size_t i = 1; i < load->count; i++)
+        ends[i] += ends[i - 1];
+    for (size_t i = load->count; i-- > 0;)
+        load->by_hash[--ends[bucket_of(load, i)]] = &load->elements[i];
+}
+
+/** Inserts an element among the `taken` ones of `by_hash`, or returns false if its name is there. Only its
+ * own bucket is searched. The hash has a secret key, so distinct names cannot be chosen to crowd one bucket.
+ */
+static bool insert_by_hash(struct bzd_load *load, const blitzdb_element *element) {
+    const uint32_t hash = load->hashes[bzd_load_index(load, element)];
+    size_t at = load->taken;
+    for (; at > 0; at--) {
+        const blitzdb_element *other = load->by_hash[at - 1];
+        const uint32_t other_hash = load->hashes[bzd_load_index(load, other)];
+        if (other_hash < hash)
+            break;
+        if (other_hash == hash && bzd_slice_equal(bzd_element_name(other), bzd_element_name(element)))
+            return false;
+    }
+    for (size_t i = load->taken++; i > at; i--)
+        load->by_hash[i] = load->by_hash[i - 1];
+    load->by_hash[at] = element;
+    return true;
+}
+
+/** Allocates and fills the arrays of a load whose elements have names. Returns false if there is no memory.
+ */
+static bool sort_names(const struct bzd_value *value, struct bzd_load *load) {
+    enum { BYTES_PER_ELEMENT = 2 * sizeof(void *) + 2 * sizeof(uint32_t) + sizeof(bool) };
+    const struct bzd_heap *heap = value->trees->home.heap;
+    load->by_hash = bzd_alloc(heap->arenas->env, load->count * BYTES_PER_ELEMENT);
+    if (load->by_hash == NULL)
+        return false;
+    load->order = load->by_hash + load->count;
+    load->hashes = (void *)(load->order + load->count);
+    load->marks = load->hashes + load->count;
+    load->is_repeat = (void *)(load->marks + load->count);
+    for (size_t i = 0; i < load->count; i++) {
+        const struct bzd_slice name = bzd_element_name(&load->elements[i]);
+        load->hashes[i] =
+            value->type->hash != NULL ? value->type->hash(heap, name) : bzd_heap_hash(heap, name);
+    }
+    distribute(load);
+    for (size_t i = 0; i < load->count; i++) {
+        const blitzdb_element *element = load->by_hash[i];
+        load->is_repeat[bzd_load_index(load, element)] = !insert_by_hash(load, element);
+    }
+    for (size_t i = 0, listed = 0; i < load->count; i++)
+        if (!load->is_repeat[i])
+            load->order[listed++] = &load->elements[i];
+    return true;
+}
+
+blitzdb_status bzd_value_load(struct bzd_value *value, struct bzd_load *load) {
+    if (!can_load(value->type, load))
+        return BLITZDB_OK;
+    if (value->type->find == NULL)
+        load->taken = load->count;
+    else if (!sort_names(value, load))
+        return BLITZDB_NO_MEMORY;
+    return value->type->load(value->trees, load);
+}
+
+static bool is_compact(const struct bzd_heap *heap, unsigned type, const struct bzd_load *load) {
+    const struct bzd_compact_limit *limit = type == BLITZDB_TYPE_HASH ? &heap->hash_limit : &heap->set_limit;
+    const size_t size_max = limit->size_max;
+    bool fits = load->taken <= limit->length_max;
+    for (size_t i = 0; i < load->taken && fits; i++)
+        fits = load->order[i]->size <= size_max &&
+               (type != BLITZDB_TYPE_HASH || load->order[i]->value_size <= size_max);
+    return fits;
+}
+
+blitzdb_status bzd_value_load_hashed(struct bzd_tree *tree, unsigned type, struct bzd_load *load,
+                                     struct bzd_item (*item_at)(const void *load, size_t index,
+                                                                uint8_t scratch[BZD_ITEM_SCRATCH])) {
+    const struct bzd_item_source source = {load->taken, is_compact(tree->home.heap, type, load), item_at,
+                                           load};
+    if (!source.is_compact && !bzd_tree_load_fits_page(tree, &source))
+        load->order = load->by_hash;
+    return bzd_tree_load(tree, &source);
+}
