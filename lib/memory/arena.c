@@ -236,36 +236,6 @@ void bzd_arena_deinit(struct bzd_arena *arena) {
     bzd_mutex_deinit(&arena->mutex);
 }
 
-/** Unmaps everything and starts anew. */
-static void forget_regions(struct bzd_arena *arena) {
-    bzd_region_destroy_all(arena);
-    memset(arena->partial_runs, 0, sizeof arena->partial_runs);
-    memset(arena->regions_by_room, 0, sizeof arena->regions_by_room);
-    arena->region_count = 0;
-    arena->large_count = 0;
-    arena->empty_region_count = 0;
-    arena->index_low = 0;
-    arena->index_end = 0;
-    arena->trim_index = 0;
-    arena->drained_regions = 0;
-    arena->drain_pause = 0;
-    arena->drain_last_pause = 0;
-    arena->drain_index = 0;
-    arena->idle_bytes = 0;
-    arena->filling_uses = 0;
-    arena->ready_was_useless = false;
-    atomic_store_explicit(&arena->drain, 0, memory_order_relaxed);
-    atomic_store_explicit(&arena->wants_region, false, memory_order_relaxed);
-    atomic_store_explicit(&arena->used_bytes, 0, memory_order_relaxed);
-    atomic_store_explicit(&arena->held_bytes, arena->gone_bytes, memory_order_relaxed);
-}
-
-void bzd_arena_reset(struct bzd_arena *arena) {
-    bzd_mutex_acquire(&arena->mutex);
-    forget_regions(arena);
-    bzd_mutex_release(&arena->mutex);
-}
-
 static blitzdb_status alloc_any(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
     if (size <= SMALL_MAX)
         return alloc_small(arena, size, ref_out);
@@ -345,6 +315,56 @@ bool bzd_arena_is_evacuated(const struct bzd_arena *arena, bzd_ref ref) {
     const struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
     uint32_t span = ref_unit(ref) >> (BZD_SPAN_BITS - BZD_UNIT_BITS);
     return !region->is_large && atomic_load_explicit(&region->spans[span].is_evacuated, memory_order_relaxed);
+}
+
+/** Returns the first chosen run of a region that begins after `ref`, or 0. */
+static bzd_ref find_evacuated(const struct bzd_region *region, bzd_ref ref) {
+    for (unsigned span = 0; region != NULL && !region->is_large && span < BZD_REGION_SPANS; span++) {
+        const struct bzd_run *run = &region->spans[span];
+        if (run->is_evacuated && run->distance == 0 && make_ref(region, bzd_span_unit(span)) > ref)
+            return make_ref(region, bzd_span_unit(span));
+    }
+    return 0;
+}
+
+bzd_ref bzd_arena_next_evacuated(struct bzd_arena *arena, bzd_ref ref) {
+    bzd_ref found = 0;
+    bool has_region = true;
+    for (uint32_t index = ref != 0 ? ref_region(ref) : 1; has_region && found == 0; index++) {
+        bzd_mutex_acquire(&arena->mutex);
+        has_region = arena->is_evacuating && index < arena->index_end;
+        found = has_region ? find_evacuated(bzd_region_find(arena, index), ref) : 0;
+        bzd_mutex_release(&arena->mutex);
+    }
+    return found;
+}
+
+static bool visit_part(const struct bzd_region *region, const struct bzd_run *run, unsigned part,
+                       void (*visit)(void *user, bzd_ref ref), void *user) {
+    const uint32_t step = (uint32_t)(bzd_class_size(run->class_index) / BZD_UNIT_SIZE);
+    const uint32_t begin = bzd_span_unit((unsigned)(run - region->spans)) + part * BZD_RUN_PART_BLOCKS * step;
+    const uint32_t end = begin + BZD_RUN_PART_BLOCKS * step;
+    bool is_free[BZD_RUN_PART_BLOCKS] = {false};
+    for (uint32_t unit = run->free_block; unit != BZD_UNIT_NONE;) {
+        if (unit >= begin && unit < end)
+            is_free[(unit - begin) / step] = true;
+        memcpy(&unit, bzd_region_at(region, unit), sizeof unit);
+    }
+    for (uint32_t i = 0, unit = begin; unit < end && unit < run->fresh; i++, unit += step)
+        if (!is_free[i])
+            visit(user, make_ref(region, unit));
+    return end < run->fresh;
+}
+
+bool bzd_arena_visit_run(struct bzd_arena *arena, bzd_ref ref, unsigned part,
+                         void (*visit)(void *user, bzd_ref ref), void *user) {
+    bzd_mutex_acquire(&arena->mutex);
+    struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
+    const struct bzd_run *run = region != NULL && !region->is_large ? run_of(region, ref) : NULL;
+    const bool has_more = run != NULL && run->span_count > 0 && run->class_index < BZD_ARENA_CLASSES &&
+                          visit_part(region, run, part, visit, user);
+    bzd_mutex_release(&arena->mutex);
+    return has_more;
 }
 
 bool bzd_arena_should_move(struct bzd_arena *arena, bzd_ref ref, size_t size) {

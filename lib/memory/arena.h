@@ -40,6 +40,7 @@ enum {
     BZD_REGION_TABLES = 21, /**< table k names regions 2^k to 2^(k+1) - 1 */
     BZD_REGION_SPANS = 128,
     BZD_ARENA_CLASSES = 272,
+    BZD_RUN_PART_BLOCKS = 256, /**< see bzd_arena_visit_run() */
     BZD_LEND_MIN = 16 * 1024,
     BZD_LEND_MAX = 64 * 1024,
 };
@@ -120,8 +121,6 @@ blitzdb_status bzd_arena_alloc(struct bzd_arena *arena, size_t size, bzd_ref *re
 bool bzd_arena_alloc_in_run(struct bzd_arena *arena, size_t size, bzd_ref *ref_out);
 /** Frees a block; `size` is what was asked for. */
 void bzd_arena_free(struct bzd_arena *arena, bzd_ref ref, size_t size);
-/** Frees every block and gives the regions back. */
-void bzd_arena_reset(struct bzd_arena *arena);
 
 /**
  * Keeps the bytes of a block where they are until bzd_arena_unpin(), also if it is freed meanwhile. Only a
@@ -178,6 +177,16 @@ uint64_t bzd_arena_begin_evacuation(struct bzd_arena *arena);
 void bzd_arena_end_evacuation(struct bzd_arena *arena);
 /** Returns true if a block is in a chosen run. It reads no byte of the block and takes no lock. */
 bool bzd_arena_is_evacuated(const struct bzd_arena *arena, bzd_ref ref);
+/** Returns the first block, used or not, of the first chosen run that begins after `ref`. Zero stands for the
+ * start of the arena in `ref`, and for its end in the result. */
+bzd_ref bzd_arena_next_evacuated(struct bzd_arena *arena, bzd_ref ref);
+/**
+ * Calls `visit`, under the mutex, for the blocks in use in one part of the run that contains `ref`. Parts
+ * have ::BZD_RUN_PART_BLOCKS blocks and are numbered from 0. Returns true if another part follows. `ref` may
+ * have been freed; nothing is visited unless it now lies in the run of a size class.
+ */
+bool bzd_arena_visit_run(struct bzd_arena *arena, bzd_ref ref, unsigned part,
+                         void (*visit)(void *user, bzd_ref ref), void *user);
 /** Gives about `wanted` bytes of idle pages back, even those that the arena would rather keep. Returns the
  * bytes. */
 uint64_t bzd_arena_discard_idle(struct bzd_arena *arena, uint64_t wanted);
@@ -216,7 +225,7 @@ bool bzd_arena_should_move(struct bzd_arena *arena, bzd_ref ref, size_t size);
  * touched yet; the borrower accounts them, not the arena. BLITZDB_NO_MEMORY changes nothing.
  */
 blitzdb_status bzd_arena_lend(struct bzd_arena *arena, size_t size, bzd_ref *ref_out);
-/** Takes back what was lent; before a reset or deinit everything must be. */
+/** Takes back what was lent; before a deinit everything must be. */
 void bzd_arena_take_back(struct bzd_arena *arena, bzd_ref ref, size_t size);
 
 /** Bytes a block of this size really takes. */

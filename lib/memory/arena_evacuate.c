@@ -81,16 +81,16 @@ static void count_run(struct bzd_arena *arena, struct bzd_region *region, struct
 }
 
 /** Returns the bytes that emptying a run would free, or 0 if it should stay. A run goes if it is no fuller
- * than the average and the others have room for its blocks, or if a new run would need only two thirds of its
- * pages. */
+ * than the average and the others have room for its blocks, or if a new run would need only three quarters of
+ * its pages. */
 static size_t gain_of(const struct bzd_region *region, const struct bzd_run *run, struct class_census *sums) {
     size_t capacity = capacity_of(region, run), held = held_bytes_of(region, run);
     if (capacity <= sums->free && run->used_count * sums->runs < sums->used + sums->runs) {
         sums->free -= capacity;
         return held;
     }
-    size_t needed = run->used_count * bzd_class_size(run->class_index) + BZD_PAGE_SIZE;
-    if (3 * needed > 2 * held)
+    size_t needed = bzd_region_large_size(run->used_count * bzd_class_size(run->class_index));
+    if (4 * needed > 3 * held)
         return 0;
     sums->free -= capacity - run->used_count < sums->free ? capacity - run->used_count : sums->free;
     return held - needed;

@@ -14,6 +14,7 @@ target_sources(
             tracked_key.c
             patched.c
             apply.c
+            run_entries.c
             compact.c
             key_events.c
             victim.c)

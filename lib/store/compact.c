@@ -1,7 +1,11 @@
 #include "store/compact.h"
 
+#include "memory/arena_class.h"
+#include "store/run_entries.h"
+
 /* Work is measured in bytes that could be moved in the same time. */
-enum { COST_BUCKET = 16, COST_SLOT = 32, COST_ENTRY = 256, COST_PAGE = 1024 };
+enum { COST_BUCKET = 16, COST_ENTRY = 256, COST_PAGE = 1024 };
+enum { RUNS_PER_PIECE = 4 }; /* Of evacuated entries, a piece moves this many runs. */
 enum { COLLECTS_MAX = 2, SLACK_MIN = 512 * 1024 };
 /* A pass looks at every key. Beside writers, who make new slack all the time, a round rests for so many
  * pieces. */
@@ -9,9 +13,7 @@ enum { PIECES_PER_REST = 64 };
 
 struct piece {
     struct bzd_compaction *at;
-    const struct bzd_store *store;
     struct bzd_shard *shard;
-    bool reads_values;     /**< of this bucket */
     uint32_t entries_seen; /**< of the bucket */
     size_t cost;
 };
@@ -65,15 +67,6 @@ static bool tidy_unread(struct piece *piece, bzd_ref ref) {
     return is_through;
 }
 
-/** Lack of memory is harmless. */
-static void move_entry(struct piece *piece, bzd_ref ref) {
-    const uint8_t *block = bzd_arena_at(piece->shard->arena, ref);
-    struct bzd_entry entry;
-    bzd_entry_decode(block, &entry);
-    piece->cost += COST_ENTRY + bzd_entry_block_size(block);
-    (void)bzd_shard_tidy(piece->shard, bzd_store_hash(piece->store, entry.keyspace, entry.key), ref);
-}
-
 static void prefetch_entry(void *user, bzd_ref ref) {
     const struct piece *piece = user;
     __builtin_prefetch(bzd_arena_at(piece->shard->arena, ref));
@@ -83,32 +76,27 @@ static void visit(void *user, bzd_ref ref) {
     struct piece *piece = user;
     if (piece->entries_seen++ != piece->at->entries_done)
         return;
-    piece->cost += piece->reads_values ? COST_ENTRY : COST_SLOT;
-    if (piece->reads_values && bzd_entry_has_anchor(bzd_arena_at(piece->shard->arena, ref)) &&
-        !tidy_unread(piece, ref))
+    piece->cost += COST_ENTRY;
+    if (bzd_entry_has_anchor(bzd_arena_at(piece->shard->arena, ref)) && !tidy_unread(piece, ref))
         return;
     piece->at->entries_done++;
     piece->at->tree = 0;
     piece->at->rank = 0;
-    if (piece->at->moves_entries && bzd_arena_is_evacuated(piece->shard->arena, ref))
-        move_entry(piece, ref);
 }
 
 static bool reads_values_of(const struct bzd_compaction *at, uint32_t bucket) {
-    return !at->skips_values && bucket < at->partition->table.bucket_count &&
-           bzd_partition_may_have_anchor(at->partition, bucket);
+    return bucket < at->partition->table.bucket_count && bzd_partition_may_have_anchor(at->partition, bucket);
 }
 
 /** Continues in the current bucket. Entries are read only where a collection or a large string may be, so a
  * few of those among many small strings make a short pass. */
 static void tidy_bucket(struct piece *piece, const struct bzd_table *table) {
     struct bzd_compaction *at = piece->at;
-    piece->reads_values = reads_values_of(at, at->bucket);
     piece->entries_seen = 0;
     piece->cost += COST_BUCKET;
     if (reads_values_of(at, at->bucket + 1))
         bzd_table_visit_bucket(table, at->bucket + 1, prefetch_entry, piece);
-    if (piece->reads_values || at->moves_entries)
+    if (reads_values_of(at, at->bucket))
         bzd_table_visit_bucket(table, at->bucket, visit, piece);
     if (at->entries_done >= piece->entries_seen) {
         at->bucket++;
@@ -125,8 +113,7 @@ static bool tidy_shard(struct piece *piece) {
         at->partition = &shard->first;
     while (at->partition != NULL && piece->cost < BZD_TIDY_BYTES) {
         const struct bzd_partition *partition = at->partition;
-        bool has_work = at->moves_entries || (partition->collections > 0 && !at->skips_values);
-        if (has_work && at->bucket < partition->table.bucket_count) {
+        if (partition->collections > 0 && at->bucket < partition->table.bucket_count) {
             tidy_bucket(piece, &partition->table);
         } else {
             at->partition = bzd_partition_next(partition);
@@ -168,9 +155,32 @@ static bool rests(struct bzd_compaction *at, const struct bzd_store *store) {
     return at->pieces > 0;
 }
 
+/** Without memory the entry stays where it is. An allocation that fails also ends the evacuation. */
+static bool move_entry(void *user, const struct bzd_spot *spot, bzd_ref ref) {
+    (void)user;
+    return bzd_arena_is_evacuated(spot->shard->arena, ref) && bzd_shard_tidy(spot->shard, spot->hash, ref);
+}
+
+/** Empties the next few evacuated runs of entries, and returns true if none is left. */
+static bool move_entries(struct bzd_compaction *at, struct bzd_store *store) {
+    for (unsigned runs = 0; runs < RUNS_PER_PIECE && at->arena < BZD_ENTRY_ARENAS;) {
+        struct bzd_arena *arena = &store->arenas[at->arena];
+        at->run = bzd_arena_next_evacuated(arena, at->run);
+        if (at->run == 0) {
+            at->arena++;
+            continue;
+        }
+        bzd_run_entries_visit(store, arena, at->run, move_entry, NULL);
+        runs++;
+    }
+    return at->arena == BZD_ENTRY_ARENAS;
+}
+
 bool bzd_compact_piece(struct bzd_compaction *at, struct bzd_store *store) {
-    struct piece piece = {.at = at, .store = store};
-    for (; at->shard < store->shard_count; at->shard++) {
+    struct piece piece = {.at = at};
+    if (at->moves_entries && !move_entries(at, store))
+        return false;
+    for (; !at->skips_values && at->shard < store->shard_count; at->shard++) {
         piece.shard = &store->shards[at->shard];
         if (!tidy_shard(&piece))
             return false;
@@ -178,14 +188,12 @@ bool bzd_compact_piece(struct bzd_compaction *at, struct bzd_store *store) {
     return true;
 }
 
-uint64_t bzd_compact_pieces(const struct bzd_compaction *at, const struct bzd_store *store,
-                            uint64_t moved_bytes) {
+uint64_t bzd_compact_pieces(const struct bzd_store *store, uint64_t entry_bytes, uint64_t value_bytes) {
     enum { TABLE_BYTES_PER_KEY = 12 };
-    uint64_t keys = store->table_claim / TABLE_BYTES_PER_KEY;
-    uint64_t cost = moved_bytes + keys * (at->skips_values ? COST_SLOT : COST_ENTRY);
-    for (unsigned i = 0; i < BZD_HEAP_ARENAS && !at->skips_values; i++)
+    uint64_t cost = value_bytes > 0 ? value_bytes + store->table_claim / TABLE_BYTES_PER_KEY * COST_ENTRY : 0;
+    for (unsigned i = 0; i < BZD_HEAP_ARENAS && value_bytes > 0; i++)
         cost += 2 * store->heap.arenas[i].used_bytes;
-    return cost / BZD_TIDY_BYTES + 1;
+    return entry_bytes / RUNS_PER_PIECE / BZD_SPAN_SIZE + cost / BZD_TIDY_BYTES + 1;
 }
 
 static void go_on(struct bzd_compaction *at, struct bzd_store *store) {

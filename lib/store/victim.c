@@ -40,6 +40,16 @@ bool bzd_eviction_tracks_use(uint32_t eviction) {
     return policies[eviction].kind == BY_USE;
 }
 
+bool bzd_eviction_is_ordered(uint32_t eviction) {
+    return policies[eviction].kind == BY_EXPIRY;
+}
+
+bool bzd_victim_is_eligible(const struct bzd_table *table, uint64_t hash, bzd_ref ref, uint32_t eviction) {
+    const struct policy *policy = &policies[eviction];
+    return (!policy->is_volatile || bzd_entry_expire_at(bzd_arena_at(table->arena, ref)) != 0) &&
+           (policy->kind != BY_USE || bzd_table_marks(table, hash, ref) == 0);
+}
+
 /** A search and where it is. */
 struct looking {
     struct bzd_victims *search;
@@ -59,7 +69,7 @@ static const uint8_t *block_of(const struct looking *looking, bzd_ref ref) {
 }
 
 static bool may_go(const struct looking *looking, bzd_ref ref) {
-    return !looking->policy->is_volatile || bzd_entry_expire_at(block_of(looking, ref)) != 0;
+    return !looking->policy->is_volatile || (*block_of(looking, ref) & BZD_ENTRY_HAS_EXPIRY) != 0;
 }
 
 /** A number from 0 to `bound` - 1, from a linear congruential generator (D. Knuth, MMIX); the high bits are
@@ -91,6 +101,8 @@ static bool skip_to_expiring(struct looking *looking, uint32_t *bucket) {
     *bucket = (*bucket + distance) % table->bucket_count;
     looking->has_expiring = false;
     bzd_table_visit_bucket(table, *bucket, prefetch_entry, looking);
+    if (distance == 0 && *bucket + 1 < table->bucket_count) /* The next bucket is likely to be read too. */
+        bzd_table_visit_bucket(table, *bucket + 1, prefetch_entry, looking);
     bzd_table_visit_bucket(table, *bucket, note_expiring, looking);
     if (!looking->has_expiring)
         bzd_shard_recheck_bucket(looking->shard, looking->partition, *bucket);

@@ -64,5 +64,9 @@ uint64_t bzd_victim_count_candidates(const struct bzd_shard *shard, uint32_t evi
 bool bzd_eviction_is_volatile(uint32_t eviction);
 /** True if the policy asks which entries are used. */
 bool bzd_eviction_tracks_use(uint32_t eviction);
+/** Returns true if a policy ranks its candidates, so that one victim cannot stand in for another. */
+bool bzd_eviction_is_ordered(uint32_t eviction);
+/** Returns true if a search with a policy that is not ordered would take this entry on reaching it. */
+bool bzd_victim_is_eligible(const struct bzd_table *table, uint64_t hash, bzd_ref ref, uint32_t eviction);
 
 #endif

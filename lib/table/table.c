@@ -86,16 +86,17 @@ void bzd_probe_entries(struct bzd_probe *probes, size_t count) {
 
 /* -- Places in a pile ------------------------------------------------------------------------------ */
 
-/** Finds the place of a reference that is in the pile. */
-static struct place place_of(const struct bzd_table *table, const struct bzd_bucket *bucket, uint8_t tag,
-                             bzd_ref ref) {
+enum { NOWHERE = BZD_BUCKET_SLOTS };
+
+/** Finds the place of a reference. Its index is ::NOWHERE if the pile does not have it. */
+static inline struct place find_place(const struct bzd_table *table, const struct bzd_bucket *bucket,
+                                      uint8_t tag, bzd_ref ref) {
     for (unsigned match = bzd_bucket_match(bucket, tag); match != 0; match &= match - 1) {
         unsigned slot = (unsigned)__builtin_ctz(match);
         if (bzd_bucket_ref(bucket, slot) == ref)
             return (struct place){NULL, slot};
     }
-    for (uint32_t index = bucket->overflow;;) {
-        BZD_ASSERT(index != 0);
+    for (uint32_t index = bucket->overflow; index != 0;) {
         struct bzd_overflow *node = bzd_overflow_at(table, index);
         for (unsigned match = bzd_overflow_match(node, tag); match != 0; match &= match - 1) {
             unsigned slot = (unsigned)__builtin_ctz(match);
@@ -104,6 +105,15 @@ static struct place place_of(const struct bzd_table *table, const struct bzd_buc
         }
         index = node->next;
     }
+    return (struct place){NULL, NOWHERE};
+}
+
+/** Finds the place of a reference that is in the pile. */
+static struct place place_of(const struct bzd_table *table, const struct bzd_bucket *bucket, uint8_t tag,
+                             bzd_ref ref) {
+    const struct place place = find_place(table, bucket, tag, ref);
+    BZD_ASSERT(place.index != NOWHERE);
+    return place;
 }
 
 static struct bzd_table_item read_place(const struct bzd_bucket *bucket, struct place place) {
@@ -232,6 +242,13 @@ void bzd_table_touch(struct bzd_table *table, uint64_t hash, bzd_ref ref) {
         atomic_fetch_or_explicit(&bucket->clock, (uint16_t)bit, memory_order_relaxed);
     else
         atomic_fetch_or_explicit(&place.node->clock, (uint8_t)bit, memory_order_relaxed);
+}
+
+bool bzd_table_contains(const struct bzd_table *table, uint64_t hash, bzd_ref ref) {
+    if (table->bucket_count == 0)
+        return false;
+    const struct bzd_bucket *bucket = bzd_bucket_at(table, bzd_table_bucket_of(table, hash));
+    return find_place(table, bucket, bzd_tag_of(hash), ref).index != NOWHERE;
 }
 
 unsigned bzd_table_marks(const struct bzd_table *table, uint64_t hash, bzd_ref ref) {

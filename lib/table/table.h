@@ -60,6 +60,8 @@ void bzd_table_deinit(struct bzd_table *table);
 
 /** Finds an entry, 0: none. */
 bzd_ref bzd_table_find(const struct bzd_table *table, uint64_t hash, struct bzd_slice key);
+/** Returns true if the table has this block under this hash. It reads no entry, so the block may be gone. */
+bool bzd_table_contains(const struct bzd_table *table, uint64_t hash, bzd_ref ref);
 /** Marks an entry as used lately: writes only if the bit is not set. Atomic beside other readers. */
 void bzd_table_touch(struct bzd_table *table, uint64_t hash, bzd_ref ref);
 

@@ -136,6 +136,12 @@ static const uint8_t *load_key(const uint8_t *block, size_t *key_size_out, size_
     return (block[0] & BZD_ENTRY_HAS_EXPIRY) != 0 ? at + BZD_ENTRY_EXPIRY_SIZE : at;
 }
 
+struct bzd_slice bzd_entry_key(const uint8_t *block) {
+    size_t key_size, value_size;
+    const uint8_t *key = load_key(block, &key_size, &value_size);
+    return bzd_slice_of(key, key_size);
+}
+
 size_t bzd_entry_block_size_general(const uint8_t *block) {
     size_t key_size, value_size;
     const uint8_t *key = load_key(block, &key_size, &value_size);

@@ -87,6 +87,8 @@ static inline bool bzd_entry_is_live(int64_t expire_at_ms, int64_t now_ms) {
 size_t bzd_entry_size(const struct bzd_entry *entry);
 /** Writes the block; `to` has bzd_entry_size() bytes. */
 void bzd_entry_encode(uint8_t *to, const struct bzd_entry *entry);
+/** Returns the key of an entry of any kind. It reads nothing outside the block. */
+struct bzd_slice bzd_entry_key(const uint8_t *block);
 /** Compares with an entry of any kind, without taking the value apart. */
 bool bzd_entry_has_key_general(const uint8_t *block, struct bzd_slice key);
 /** Takes a block of any kind apart. */

@@ -1,7 +1,9 @@
 #include "write/evict.h"
 
+#include "memory/arena_class.h"
 #include "store/flush.h"
 #include "store/key_events.h"
+#include "store/run_entries.h"
 #include "store/victim.h"
 #include "write/reclaim.h"
 #include "write/txn_log.h"
@@ -16,6 +18,10 @@ enum {
     MARGIN_BYTES = 4096,
     /* Once evicting, a write frees this part of the limit more: it has a shard locked and in the cache. */
     SPARE_SHARE = 512,
+    /* A write that needs this much evicts whole runs of small strings; see defer_victim(). */
+    RUN_DEMAND_MIN = 2 * BZD_SPAN_SIZE,
+    /* At this debt the runs have too few eligible entries, and victims are evicted one by one again. */
+    DEBT_MAX = 2 * BZD_SPAN_SIZE,
 };
 
 /** What one write evicts. */
@@ -25,6 +31,9 @@ struct hunt {
     uint64_t wanted_bytes;
     uint64_t freed_bytes;
     size_t evicted;
+    blitzdb_status status; /**< of the last eviction */
+    int64_t debt_bytes;    /**< the bytes of deferred victims, less those that runs have paid */
+    bzd_ref paying_run;    /**< a block of the run that pays the debt after this search, or 0 */
 };
 
 /** Bytes of blocks and tables that a write of `growth` bytes asks for. */
@@ -75,31 +84,67 @@ static blitzdb_status evict_entry(struct bzd_core *core, struct bzd_shard *shard
     return BLITZDB_OK;
 }
 
-/** Evicts what a search in one shard finds. */
-static blitzdb_status evict_from(struct hunt *hunt, struct bzd_shard *shard) {
-    blitzdb_status status = BLITZDB_OK;
+/** Evicts one entry of `size` bytes and counts it. Returns false if the log has refused the removal. */
+static bool evict_counted(struct hunt *hunt, struct bzd_shard *shard, bzd_ref ref, uint64_t size) {
+    hunt->status = evict_entry(hunt->core, shard, ref);
+    if (hunt->status != BLITZDB_OK)
+        return false;
+    hunt->freed_bytes += size;
+    hunt->evicted++;
+    return true;
+}
+
+/**
+ * Returns true if a victim stays and adds its size to the debt. Small victims are scattered over all runs, so
+ * a large value could use their memory only after most other entries had been moved. Instead, whenever the
+ * debt reaches the size of a run, the eligible entries of one victim's run are evicted. Small strings thus
+ * lose as many bytes as the search asks for, and keys of other sizes and types keep their share.
+ */
+static bool defer_victim(struct hunt *hunt, const struct bzd_shard *shard, bzd_ref ref, uint64_t size) {
+    if (hunt->debt_bytes >= DEBT_MAX || bzd_entry_has_anchor(bzd_arena_at(shard->arena, ref)))
+        return false;
+    hunt->debt_bytes += (int64_t)size;
+    if (hunt->debt_bytes >= BZD_SPAN_SIZE && hunt->paying_run == 0)
+        hunt->paying_run = ref;
+    return true;
+}
+
+/** Evicts an entry of the paying run if it is eligible. Returns false when no more bytes are wanted. */
+static bool pay_debt(void *user, const struct bzd_spot *spot, bzd_ref ref) {
+    struct hunt *hunt = user;
+    const uint8_t *block = bzd_arena_at(spot->shard->arena, ref);
+    if (bzd_entry_has_anchor(block) ||
+        !bzd_victim_is_eligible(bzd_spot_table(spot), spot->hash, ref, hunt->search.eviction))
+        return true;
+    const uint64_t size = bzd_arena_block_size(bzd_entry_block_size(block));
+    hunt->debt_bytes -= (int64_t)size;
+    hunt->wanted_bytes -= size < hunt->wanted_bytes ? size : hunt->wanted_bytes;
+    return evict_counted(hunt, spot->shard, ref, size) && hunt->wanted_bytes > 0;
+}
+
+/** Evicts or defers what a search in one shard finds. */
+static void evict_from(struct hunt *hunt, struct bzd_shard *shard) {
     bzd_rwlock_write_acquire(&shard->lock);
     hunt->search.wanted = bzd_victim_count_for(shard, hunt->wanted_bytes);
+    hunt->paying_run = 0;
     bzd_victim_search(&hunt->search, shard);
     /* The number was guessed from the entries, which say nothing of how large collections are. */
     uint64_t enough = hunt->search.has_collections ? hunt->freed_bytes + hunt->wanted_bytes : UINT64_MAX;
-    for (size_t i = 0; i < hunt->search.count && status == BLITZDB_OK && hunt->freed_bytes <= enough; i++) {
+    for (size_t i = 0; i < hunt->search.count && hunt->freed_bytes <= enough; i++) {
         bzd_ref ref = hunt->search.refs[i];
         uint64_t size = bzd_shard_memory_of(shard, ref);
-        status = evict_entry(hunt->core, shard, ref);
-        hunt->freed_bytes += status == BLITZDB_OK ? size : 0;
-        hunt->evicted += status == BLITZDB_OK;
+        if (!defer_victim(hunt, shard, ref, size) && !evict_counted(hunt, shard, ref, size))
+            break;
     }
     bzd_rwlock_write_release(&shard->lock);
-    return status;
+    if (hunt->paying_run != 0 && hunt->status == BLITZDB_OK && hunt->freed_bytes <= enough)
+        bzd_run_entries_visit(&hunt->core->store, shard->arena, hunt->paying_run, pay_debt, hunt);
 }
 
 /** Goes through the shards in turn until one has given something. MEMORY_LIMIT: no shard has a key that
  * the policy lets go. A search that finds nothing has corrected the index of deadlines, so the loop ends. */
 static blitzdb_status evict_some(struct hunt *hunt) {
     struct bzd_core *core = hunt->core;
-    size_t evicted_before = hunt->evicted;
-    blitzdb_status status = BLITZDB_OK;
     /* The index is local, or other threads could take the turn of the only shard with candidates. */
     uint32_t index = atomic_fetch_add(&core->evict_shard, 1);
     for (uint32_t skipped = 0, searches = 0; skipped < core->store.shard_count; index++) {
@@ -112,9 +157,9 @@ static blitzdb_status evict_some(struct hunt *hunt) {
             atomic_store_explicit(&core->evict_shard, index + 1, memory_order_relaxed);
         skipped = 0;
         hunt->search.spares_used = searches++ < SPARING_SEARCHES && core->store.shard_count > 1;
-        status = evict_from(hunt, shard);
-        if (status != BLITZDB_OK || hunt->evicted > evicted_before)
-            return status;
+        evict_from(hunt, shard);
+        if (hunt->search.count > 0)
+            return hunt->status;
     }
     return BLITZDB_MEMORY_LIMIT;
 }
@@ -148,6 +193,9 @@ static blitzdb_status evict_for(struct bzd_core *core, uint64_t limit, uint64_t 
     struct hunt hunt = {.core = core};
     hunt.search.eviction = eviction;
     hunt.search.dice = bzd_random(core);
+    /* The debt begins at a random amount, which on average makes up for what is left unpaid at the end. */
+    const bool evicts_runs = demand >= RUN_DEMAND_MIN && !bzd_eviction_is_ordered(eviction);
+    hunt.debt_bytes = evicts_runs ? (int64_t)(hunt.search.dice % BZD_SPAN_SIZE) : DEBT_MAX;
     while (hunt.evicted < EVICTIONS_MAX || hunt.freed_bytes < demand) {
         uint64_t missing = counted_bytes(core) + demand;
         missing = missing > limit ? missing - limit : 0;

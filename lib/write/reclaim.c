@@ -98,16 +98,15 @@ static void end_evacuation(struct bzd_arena *arenas, unsigned count) {
         bzd_arena_end_evacuation(&arenas[i]);
 }
 
-/** Chooses runs in some arenas, and adds their bytes to `*gain`. Returns false if they are not worth a pass.
- */
-static bool begin_evacuation(struct bzd_arena *arenas, unsigned count, uint64_t gain_min, uint64_t *gain) {
+/** Chooses runs in some arenas and returns the bytes that emptying them frees. If that is less than
+ * `gain_min`, the runs stay in use. */
+static uint64_t begin_evacuation(struct bzd_arena *arenas, unsigned count, uint64_t gain_min) {
     uint64_t bytes = 0;
     for (unsigned i = 0; i < count; i++)
         bytes += bzd_arena_begin_evacuation(&arenas[i]);
-    *gain += bytes;
     if (bytes < gain_min)
         end_evacuation(arenas, count);
-    return bytes >= gain_min;
+    return bytes;
 }
 
 /** Frees the blocks and runs that are kept for reuse, and gives all idle pages back. */
@@ -120,23 +119,32 @@ static void free_spares(struct bzd_core *core) {
         continue;
 }
 
+/** Returns by how much the footprint may grow during a pass. What it already is above the ceiling counts
+ * against that. Otherwise a series of passes that gain little would raise it by one tolerance each. */
+static uint64_t credit_of(const struct bzd_core *core, uint64_t scale) {
+    uint64_t excess = minus(footprint_of(core), ceiling_of(core->reclaim.limit_bytes));
+    return larger(minus(tolerance_of(scale), excess), step_of(scale) / 2);
+}
+
 /** Measures the overhead, and begins a pass if that would gain enough. */
 static void plan(struct bzd_core *core) {
     struct bzd_reclaim *reclaim = &core->reclaim;
     struct bzd_store *store = &core->store;
     free_spares(core);
-    uint64_t slack = slack_of(core), gain = 0;
+    uint64_t slack = slack_of(core);
     uint64_t scale = larger(reclaim->limit_bytes, footprint_of(core)), gain_min = step_of(scale) / 2;
-    bool moves_entries = begin_evacuation(store->arenas, BZD_ENTRY_ARENAS, gain_min, &gain);
-    bool moves_values = begin_evacuation(store->heap.arenas, BZD_HEAP_ARENAS, gain_min, &gain);
+    uint64_t entry_gain = begin_evacuation(store->arenas, BZD_ENTRY_ARENAS, gain_min);
+    uint64_t value_gain = begin_evacuation(store->heap.arenas, BZD_HEAP_ARENAS, gain_min);
+    bool moves_entries = entry_gain >= gain_min, moves_values = value_gain >= gain_min;
     slack = smaller(slack, slack_of(core));
-    reclaim->overhead_bytes = overhead_for(reclaim->limit_bytes, minus(slack, gain));
+    reclaim->overhead_bytes = overhead_for(reclaim->limit_bytes, minus(slack, entry_gain + value_gain));
     reclaim->planned_claim = bzd_store_claimed_bytes(store);
     reclaim->pass = (struct bzd_compaction){.is_passing = moves_entries || moves_values,
                                             .moves_entries = moves_entries,
                                             .skips_values = !moves_values};
-    reclaim->credit_left = tolerance_of(scale);
-    reclaim->piece_credit = reclaim->credit_left / bzd_compact_pieces(&reclaim->pass, store, gain);
+    reclaim->credit_left = credit_of(core, scale);
+    reclaim->piece_credit =
+        reclaim->credit_left / bzd_compact_pieces(store, entry_gain, moves_values ? value_gain : 0);
 }
 
 static void end_pass(struct bzd_core *core) {

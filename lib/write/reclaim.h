@@ -8,7 +8,7 @@
  * cured otherwise:
  *
  * 1. Idle pages are given back to the system.
- * 2. When there are none, some runs are evacuated: one pass over all keys moves their blocks into the free
+ * 2. When there are none, some runs are evacuated: a pass (compact.h) moves their blocks into the free
  *    blocks of other runs, which leaves idle pages again.
  * 3. Slack that no move can remove is the *overhead*. Eviction counts it against the limit.
  *

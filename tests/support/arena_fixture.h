@@ -27,4 +27,11 @@ static inline void close_arena(void) {
     mem_env_destroy(env);
 }
 
+/** Replaces the arena with an empty one, and expects that the old one has given everything back. */
+static inline void renew_arena(void) {
+    bzd_arena_deinit(&arena);
+    cr_assert_eq(mem_env_live_memory(env), 0);
+    cr_assert_eq(bzd_arena_init(&arena, mem_env_table(env)), BLITZDB_OK);
+}
+
 #endif

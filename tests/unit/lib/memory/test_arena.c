@@ -125,7 +125,7 @@ Test(arena, regions_are_filled) {
             alloc(sizes[i]);
         size_t mapped = arena.region_count * 2 * MIB;
         cr_assert_leq(mapped * 100, used() * (sizes[i] > 32768 ? 125 : 112), "size %zu", sizes[i]);
-        bzd_arena_reset(&arena);
+        renew_arena();
     }
 }
 
@@ -249,19 +249,12 @@ Test(arena, shorter_block_on_old_pages) {
     bzd_arena_free(&arena, second, 50 * 1024);
 }
 
-/* A reset forgets blocks of all kinds, and the arena works as before. */
-Test(arena, reset) {
-    for (int round = 0; round < 3; round++) {
-        for (size_t size = 10; size < 4 * MIB; size = size * 3 / 2)
-            make_block(size, 1);
+/* A deinit gives back the memory of blocks of all kinds, although they were not freed. */
+Test(arena, deinit_frees_all_blocks) {
+    for (size_t size = 10; size < 4 * MIB; size = size * 3 / 2)
+        make_block(size, 1);
 
-        bzd_arena_reset(&arena);
-
-        cr_assert_eq(used(), 0);
-        cr_assert_eq(held(), 0);
-        cr_assert_eq(mem_env_live_memory(env), 0);
-        cr_assert(bzd_arena_is_valid(&arena));
-    }
+    renew_arena();
 }
 
 /* Random sizes and order: no block is overwritten, and lists and counters agree all the time. */
@@ -503,7 +496,7 @@ Test(arena, refused_memory) {
             assert_block(&blocks[i]);
         bzd_ref ref = alloc(700000);
         bzd_arena_free(&arena, ref, 700000);
-        bzd_arena_reset(&arena);
+        renew_arena();
     }
     cr_assert_gt(nth, 10);
 }

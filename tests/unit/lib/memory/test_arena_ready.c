@@ -96,11 +96,11 @@ Test(arena_ready, gives_way) {
     cr_assert(bzd_arena_is_valid(&arena));
 }
 
-/* A reset leaves nothing behind. */
-Test(arena_ready, reset) {
+/* A deinit leaves nothing behind. */
+Test(arena_ready, deinit) {
     fill_until_it_asks();
     cr_assert(bzd_arena_prepare(&arena));
-    bzd_arena_reset(&arena);
+    renew_arena();
     cr_assert_eq(mem_env_live_memory(env), 0);
 }
 
@@ -116,5 +116,5 @@ Test(arena_ready, one_for_each_use) {
 
     cr_assert_eq(arena.ready_count, 2);
     cr_assert(bzd_arena_is_valid(&arena));
-    bzd_arena_reset(&arena);
+    renew_arena();
 }

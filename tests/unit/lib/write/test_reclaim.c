@@ -2,6 +2,10 @@
  * unless a test says so, so the writes do all the work. */
 #include "write/core.h"
 
+#include "memory/arena_class.h"
+#include "store/run_entries.h"
+#include "write/evict.h"
+
 #include "db_fixture.h"
 #include "rng.h"
 
@@ -114,10 +118,25 @@ Test(reclaim, with_a_log_and_expiring_keys) {
 Test(reclaim, mixed_sizes) {
     open_with(NULL, BLITZDB_EVICTION_ALLKEYS_LFU);
     write_values(write_string, 100, 3900, 2 * LIMIT);
-    expect_data_share(80);
+    expect_data_share(84);
     write_values(write_string, 100, 30000, 2 * LIMIT);
-    expect_data_share(75);
+    expect_data_share(88);
     expect_intact_strings();
+}
+
+/* A pass that begins above the ceiling may let the footprint grow less than the first one, or a series of
+ * passes would raise it without bound. */
+Test(reclaim, passes_share_one_tolerance) {
+    open_with(NULL, BLITZDB_EVICTION_ALLKEYS_LFU);
+    const struct bzd_reclaim *reclaim = &db->core->reclaim;
+    uint64_t highest = 0;
+    while (stats_now().evicted < 4000) {
+        write_values(write_string, 100, 3900, 1);
+        if (reclaim->pass.is_passing && reclaim->threshold_bytes + reclaim->credit_left > highest)
+            highest = reclaim->threshold_bytes + reclaim->credit_left;
+    }
+    cr_assert_gt(highest, LIMIT);
+    cr_assert_leq(highest, LIMIT / 1000 * 1022);
 }
 
 /* The blocks of collections move as well. */
@@ -202,6 +221,144 @@ Test(reclaim, a_pass_for_values_reads_few_other_keys) {
         pieces++;
 
     cr_assert_leq(pieces, 20);
+}
+
+/* A walk through all keys would take about 30 pieces. */
+Test(reclaim, a_pass_for_entries_reads_no_other_keys) {
+    open_with_few_large_keys(0);
+    for (; next_key < 102000; next_key++)
+        cr_assert_eq(write_string(next_key, 200), BLITZDB_OK);
+    for (uint64_t key = 100000; key < next_key; key += 2)
+        cr_assert_eq(blitzdb_del(db, &key, sizeof key), BLITZDB_OK);
+    struct bzd_store *store = &db->core->store;
+    for (unsigned i = 0; i < BZD_ENTRY_ARENAS; i++)
+        cr_assert_gt(bzd_arena_begin_evacuation(&store->arenas[i]), 0);
+
+    struct bzd_compaction pass = {.is_passing = true, .moves_entries = true, .skips_values = true};
+    unsigned pieces = 1;
+    while (!bzd_compact_piece(&pass, store))
+        pieces++;
+
+    cr_assert_leq(pieces, 10);
+    for (unsigned i = 0; i < BZD_ENTRY_ARENAS; i++) {
+        cr_assert_eq(bzd_arena_next_evacuated(&store->arenas[i], 0), 0, "the chosen runs are gone");
+        bzd_arena_end_evacuation(&store->arenas[i]);
+    }
+    expect_intact_strings();
+}
+
+static bool has_key(uint64_t key) {
+    static uint8_t value[SIZE_MAX_USED];
+    size_t size;
+    return blitzdb_get(db, &key, sizeof key, value, sizeof value, &size) == BLITZDB_OK;
+}
+
+/** Writes `count` new keys with `write`, and then sets the limit to the memory that is in use. */
+static void reach_limit(write_fn write, size_t size, unsigned count, unsigned eviction) {
+    for (uint64_t end = next_key + count; next_key < end; next_key++)
+        if (write(next_key, size) != BLITZDB_OK)
+            cr_assert_fail("a write was refused");
+    cr_assert_eq(blitzdb_set_memory_limit(db, stats_now().memory_bytes, eviction), BLITZDB_OK);
+}
+
+/* A large value gets its room from whole runs, so that hardly any entry has to move. */
+Test(reclaim, large_values_evict_whole_runs) {
+    open_with_few_large_keys(0);
+    reach_limit(write_expiring, 100, 30000, BLITZDB_EVICTION_VOLATILE_LRU);
+
+    for (unsigned i = 0; i < 20; i++)
+        cr_assert_eq(write_expiring(next_key++, SIZE_MAX_USED), BLITZDB_OK);
+
+    cr_assert_gt(stats_now().evicted, 5000);
+    cr_assert_eq(db->core->reclaim.pass.arena, 0, "no pass has moved entries");
+    cr_assert_eq(stats_now().keys - stats_now().keys_with_expiry, 100000);
+}
+
+/* The other entries of a victim's run stay if they are in use, or if the policy protects them. */
+Test(reclaim, a_run_keeps_what_the_policy_keeps) {
+    open_with(NULL, BLITZDB_EVICTION_VOLATILE_LRU);
+    for (; next_key < 60000; next_key++) /* Both kinds of entries have the same size. */
+        if ((next_key % 10 == 0 ? write_string(next_key, 106) : write_expiring(next_key, 100)) != BLITZDB_OK)
+            cr_assert_fail("a write was refused");
+    for (uint64_t key = 1; key < 60000; key += 10)
+        (void)has_key(key);
+    reach_limit(write_string, 0, 0, BLITZDB_EVICTION_VOLATILE_LRU);
+
+    for (unsigned i = 0; i < 10; i++)
+        cr_assert_eq(write_expiring(next_key++, SIZE_MAX_USED), BLITZDB_OK);
+
+    unsigned permanent = 0, used = 0;
+    for (uint64_t key = 0; key < 60000; key += 10) {
+        permanent += has_key(key);
+        used += has_key(key + 1);
+    }
+    cr_assert_gt(stats_now().evicted, 4000);
+    cr_assert_eq(permanent, 6000);
+    cr_assert_geq(used, 5950); /* A few slots of a table have no room for the mark of an earlier use. */
+}
+
+/* Small keys are not evicted in the place of large ones. They lose a little less, because the hand does not
+ * count those that have left with a run before it comes by. */
+Test(reclaim, evicting_runs_is_fair_to_small_keys) {
+    enum { LARGE = 400, SMALL = 50000 };
+    open_with(NULL, BLITZDB_EVICTION_ALLKEYS_LRU);
+    reach_limit(write_string, 10000, LARGE, BLITZDB_EVICTION_ALLKEYS_LRU);
+    cr_assert_eq(blitzdb_set_memory_limit(db, LIMIT, BLITZDB_EVICTION_ALLKEYS_LRU), BLITZDB_OK);
+    reach_limit(write_string, 100, SMALL, BLITZDB_EVICTION_ALLKEYS_LRU);
+
+    for (unsigned i = 0; i < 80; i++)
+        cr_assert_eq(write_string(next_key++, SIZE_MAX_USED), BLITZDB_OK);
+
+    int large = 0, small = 0;
+    for (uint64_t key = 0; key < LARGE + SMALL; key++)
+        *(key < LARGE ? &large : &small) += has_key(key);
+    const int lead_percent = small * 100 / SMALL - large * 100 / LARGE;
+    cr_assert(lead_percent > -10 && lead_percent < 20, "%d and %d are left", large, small);
+}
+
+/* A removal that the log cannot take ends the eviction of a run, and the write fails. */
+Test(reclaim, no_memory_for_the_removals_of_a_run) {
+    open_with("db", BLITZDB_EVICTION_ALLKEYS_LRU);
+    reach_limit(write_string, 10, 200000, BLITZDB_EVICTION_ALLKEYS_LRU);
+
+    blitzdb_status status = BLITZDB_OK;
+    mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = 1, .for_good = true});
+    for (unsigned i = 0; i < 100 && status == BLITZDB_OK; i++)
+        status = bzd_evict_make_room(db->core, (size_t)(i + 1) * SIZE_MAX_USED);
+    mem_env_disarm(disk);
+
+    cr_assert_eq(status, BLITZDB_NO_MEMORY);
+    const uint64_t keys = stats_now().keys;
+    open_with("db", BLITZDB_EVICTION_NONE);
+    cr_assert_eq(stats_now().keys, keys);
+}
+
+static bool count_entry(void *count, const struct bzd_spot *spot, bzd_ref ref) {
+    (void)spot;
+    (void)ref;
+    ++*(uint64_t *)count;
+    return true;
+}
+
+/* The blocks of flushed keys stay in their runs for a while, beside new entries with the same keys. */
+Test(reclaim, a_run_with_flushed_entries) {
+    open_with(NULL, BLITZDB_EVICTION_ALLKEYS_LRU);
+    for (unsigned round = 0; round < 2; round++) {
+        cr_assert_eq(blitzdb_flush(db, BLITZDB_FLUSH_ASYNC), BLITZDB_OK);
+        for (next_key = 0; next_key < 2000; next_key++)
+            cr_assert_eq(write_string(next_key, 1), BLITZDB_OK);
+    }
+    struct bzd_store *store = &db->core->store;
+    cr_assert_gt(store->detached.keys, 0);
+
+    uint64_t visited = 0;
+    for (unsigned i = 0; i < BZD_ENTRY_ARENAS; i++)
+        for (bzd_ref span = 0; span < 2 * BZD_REGION_SPANS; span++)
+            bzd_run_entries_visit(store, &store->arenas[i],
+                                  (BZD_REGION_SPANS + span) << (BZD_SPAN_BITS - BZD_UNIT_BITS), count_entry,
+                                  &visited);
+
+    cr_assert_eq(visited, 2000);
 }
 
 static void write_until_a_pass_runs(void) {
