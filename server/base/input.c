@@ -50,9 +50,12 @@ bool bzs_input_append(struct bzs_input *input, const char *data, size_t size) {
     return true;
 }
 
+static size_t ahead_of(size_t waiting) {
+    return waiting < AHEAD_MAX / AHEAD_FACTOR ? waiting * AHEAD_FACTOR : AHEAD_MAX;
+}
+
 char *bzs_input_room(struct bzs_input *input, size_t missing, size_t size_max, size_t *size_out) {
-    size_t waiting = bzs_input_size(input);
-    size_t ahead = waiting < AHEAD_MAX / AHEAD_FACTOR ? waiting * AHEAD_FACTOR : AHEAD_MAX;
+    size_t ahead = ahead_of(bzs_input_size(input));
     if (bzs_input_free_size(input) < BZS_INPUT_TAIL &&
         !bzs_input_reserve(input, (missing < ahead ? missing : ahead) + BZS_INPUT_TAIL))
         return NULL;
@@ -64,11 +67,20 @@ void bzs_input_received(struct bzs_input *input, size_t size) {
     input->end += size;
 }
 
+/** Returns true if so little waits that a smaller block is worth a copy. The beginning of another large value
+ * keeps a block that bzs_input_room() might have made for it, because it would have to be copied back. */
+static bool should_shrink(const struct bzs_input *input) {
+    size_t waiting = bzs_input_size(input);
+    if (waiting >= SHRINK_MIN && input->capacity <= waiting + ahead_of(waiting) + BZS_INPUT_TAIL)
+        return false;
+    return input->capacity > SHRINK_MIN && waiting < input->capacity / 4;
+}
+
 void bzs_input_consume(struct bzs_input *input, size_t size) {
     input->begin += size;
     size_t waiting = bzs_input_size(input);
     if (waiting == 0)
         bzs_input_deinit(input);
-    else if (input->capacity > SHRINK_MIN && waiting < input->capacity / 4)
+    else if (should_shrink(input))
         (void)resize(input, waiting); /* no harm if memory for it cannot be had */
 }

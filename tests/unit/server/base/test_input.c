@@ -91,6 +91,24 @@ Test(input, grows_once_for_a_value) {
     cr_assert_eq(receive_value(200000, 6000000), 2);
 }
 
+/* The beginning of the next large value of a pipeline is not copied to a small block and back. */
+Test(input, keeps_its_block_between_large_values) {
+    enum { VALUE_SIZE = 250 * 4096 };
+    struct bzs_input input = {0};
+    size_t size;
+    cr_assert(bzs_input_reserve(&input, VALUE_SIZE + BZS_INPUT_TAIL));
+    for (size_t at = 0; at < VALUE_SIZE + BZS_INPUT_TAIL; at += 4096)
+        append(&input, at, 4096);
+
+    bzs_input_consume(&input, VALUE_SIZE);
+    cr_assert_eq(input.capacity, VALUE_SIZE + BZS_INPUT_TAIL);
+    cr_assert_not_null(bzs_input_room(&input, VALUE_SIZE - BZS_INPUT_TAIL, VALUE_SIZE, &size));
+
+    cr_assert_eq(input.capacity, VALUE_SIZE + BZS_INPUT_TAIL);
+    expect_stream(&input, VALUE_SIZE);
+    bzs_input_deinit(&input);
+}
+
 /* A long queue from which little is taken at a time is not moved for each piece that arrives. */
 Test(input, long_queue_stays_in_place) {
     enum { PIECE = 4000, COUNT = 1000, TURNS = 200 };
