@@ -104,7 +104,7 @@ blitzdb_status blitzdb_collection_remove(blitzdb *db, const void *key, size_t ke
 
 blitzdb_status bzd_remove_one(blitzdb *db, struct bzd_slice key, unsigned type, struct bzd_slice name) {
     const blitzdb_element element = {.data = name.data, .size = name.size};
-    blitzdb_outcome outcome = {.removed = 1}; /* a batch does not write it */
+    blitzdb_outcome outcome = {.removed = 1}; /* A batch does not write the outcome. */
     blitzdb_status status = blitzdb_collection_remove(db, key.data, key.size, type, 1, &element, &outcome);
     return status == BLITZDB_OK && outcome.removed == 0 ? BLITZDB_NOT_FOUND : status;
 }

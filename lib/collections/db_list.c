@@ -3,7 +3,7 @@
 #include "collections/reading.h"
 #include "collections/request.h"
 
-/** The rank of an index; at least the length if there is none. */
+/** Converts an index to a rank. The result is at least the length if the index is out of range. */
 static uint64_t rank_of(const struct bzd_value *list, int64_t index) {
     return (uint64_t)index + (index < 0 ? bzd_value_count(list) : 0);
 }
@@ -55,7 +55,7 @@ blitzdb_status blitzdb_list_push(blitzdb *db, const void *key, size_t key_size, 
     return blitzdb_list_push_many(db, key, key_size, end, 1, &element, 0, NULL);
 }
 
-/** Hands the element at an end to a function that answers a status, and takes it out if that is OK. */
+/** Passes the element at one end to `take`, which returns a status, and removes the element if that is OK. */
 static blitzdb_status pop(struct bzd_editing *editing, int64_t end, blitzdb_element_fn take, void *user) {
     uint64_t length = bzd_value_count(&editing->value);
     uint64_t rank = end == BLITZDB_LIST_HEAD ? 0 : length - 1;
@@ -74,7 +74,7 @@ struct room {
     size_t *size_out;
 };
 
-/** A batch has no room. */
+/** Copies an element into the caller's buffer. In a batch there is no buffer, and `user` is NULL. */
 static int copy_out(void *user, const blitzdb_element *element) {
     const struct room *room = user;
     return room == NULL ? BLITZDB_OK
@@ -196,7 +196,7 @@ blitzdb_status blitzdb_list_splice(blitzdb *db, const void *key, size_t key_size
 
 static blitzdb_status run_trim(struct bzd_editing *editing, const struct bzd_request *request) {
     struct bzd_rank_range kept;
-    (void)bzd_rank_range_find(&editing->value, request->range, 0, &kept); /* a list has ranks */
+    (void)bzd_rank_range_find(&editing->value, request->range, 0, &kept); /* This cannot fail for a list. */
     uint64_t end = kept.rank + kept.count;
     blitzdb_status status =
         bzd_editing_cut(editing, end, bzd_value_count(&editing->value) - end, kept.rank == 0);
@@ -213,7 +213,10 @@ blitzdb_status blitzdb_list_trim(blitzdb *db, const void *key, size_t key_size, 
 
 /* -- By value ---------------------------------------------------------------------------------------- */
 
-/** Moves `rank` to the nearest element that is equal to one; false: there is none, or no such rank. */
+/**
+ * Moves `*rank` to the nearest element that equals `wanted`. Returns false if there is none, or if the rank
+ * does not exist.
+ */
 static bool find_equal(const struct bzd_value *list, const blitzdb_element *wanted, bool backwards,
                        uint64_t *rank) {
     struct bzd_place place;
@@ -278,8 +281,8 @@ blitzdb_status blitzdb_list_remove(blitzdb *db, const void *key, size_t key_size
 
 struct list_search {
     struct bzd_slice wanted;
-    uint64_t to_skip; /**< matches that are not reported */
-    uint64_t index;   /**< of the next element */
+    uint64_t to_skip; /**< the matches that are yet to be skipped */
+    uint64_t index;   /**< the index of the next element */
     bool backwards;
     blitzdb_list_index_fn see;
     void *user;

@@ -50,13 +50,16 @@ static struct bzd_record record_of(const struct bzd_editing *editing) {
     };
 }
 
-/** The elements now, as bzd_value_length() counts them. */
+/** Returns the current number of elements, as bzd_value_length() counts them. */
 static uint64_t length_of(struct bzd_editing *editing) {
     return bzd_value_length(&editing->value,
                             bzd_value_has_deadlines(&editing->value) ? bzd_editing_now_ms(editing) : 0);
 }
 
-/** Whether the only edit of a call is atomic, leaves the entry there, and will not have to be taken back. */
+/**
+ * Returns true if the only edit of a call is atomic, does not remove the key, and will not have to be rolled
+ * back.
+ */
 static bool fits_in_place(struct bzd_editing *editing, const struct bzd_edit *edit) {
     const struct bzd_subject *subject = &editing->subject;
     bool removes = edit->kind == BZD_EDIT_REMOVE || edit->kind == BZD_EDIT_CUT;
@@ -69,7 +72,7 @@ static bool fits_in_place(struct bzd_editing *editing, const struct bzd_edit *ed
 bool bzd_editing_piggyback(struct bzd_editing *editing, const struct bzd_edit *edit) {
     const struct bzd_txn *txn = editing->subject.txn;
     struct bzd_place place;
-    /* A tentative section takes back one edit at a time. */
+    /* An optimistic transaction records the reverse of one edit at a time. */
     if (editing->has_read_view || txn == NULL || bzd_is_optimistic(txn->db))
         return false;
     bzd_place_at_rank(&place, editing->value.trees, edit->rank);
@@ -79,7 +82,7 @@ bool bzd_editing_piggyback(struct bzd_editing *editing, const struct bzd_edit *e
     return true;
 }
 
-/** Fails only in a frozen view. */
+/** Applies the piggybacked edits. This can fail only if pages have to be copied. */
 static blitzdb_status apply_piggybacks(struct bzd_editing *editing) {
     blitzdb_status status = BLITZDB_OK;
     for (unsigned i = 0; i < editing->piggyback_count && status == BLITZDB_OK; i++) {
@@ -100,7 +103,7 @@ static blitzdb_status log_edits(struct bzd_editing *editing, const struct bzd_ed
     return status;
 }
 
-/** Makes an edit in place whose record has room. */
+/** Applies an edit in place, after room for its record was reserved. */
 static inline blitzdb_status apply_reserved(struct bzd_editing *editing, const struct bzd_edit *edit,
                                             struct bzd_found *found, const struct bzd_record *record) {
     struct bzd_txn_key *txn_key = editing->subject.txn_key;
@@ -201,7 +204,7 @@ blitzdb_status bzd_editing_cut(struct bzd_editing *editing, uint64_t rank, uint6
     return count > 0 ? bzd_editing_apply(editing, &edit, NULL, is_last) : BLITZDB_OK;
 }
 
-/** Puts the frozen view in the place of what it was made of. */
+/** Replaces the original collection with the edited copy. */
 static blitzdb_status stage(struct bzd_editing *editing) {
     const struct bzd_subject *subject = &editing->subject;
     if (subject->txn == NULL) {

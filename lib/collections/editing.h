@@ -1,10 +1,11 @@
 /**
  * @file
- * @brief The edits that one call makes to one collection: all of them take place, as one record, or none.
+ * @brief Applies the edits of one call to one collection atomically, and logs them as one record.
  *
- * They are made to a frozen view, which copies the pages that it changes, and that is staged in the end. Most
- * calls make a single edit, which is atomic by itself: it is made *in place*, when its record has room. So
- * is a PUT with *riders*: edits that follow it and need no memory, and so cannot fail.
+ * In general the edits are applied to a copy-on-write copy of the collection, which is staged at the end.
+ * Most calls make a single edit, which is atomic by itself, so it is applied *in place* once its record has
+ * room. The same holds for a PUT with *piggybacked* edits, which follow it and cannot fail because they need
+ * no memory.
  */
 #ifndef BZD_EDITING_H
 #define BZD_EDITING_H
@@ -12,11 +13,11 @@
 #include "collections/scope.h"
 #include "types/value_load.h"
 
-/** What is edited: a draft of a transaction, or a value without a key. */
+/** The target of the edits: a key of a transaction, or a value without a key. */
 struct bzd_subject {
     struct bzd_txn *txn;
     struct bzd_txn_key *txn_key;
-    bool is_all; /**< the transaction is committed right after this call, and has no other change */
+    bool is_all; /**< The transaction commits right after this call, and has no other change. */
     struct blitzdb_value *keyless;
 };
 
@@ -25,51 +26,68 @@ enum { BZD_PIGGYBACKS_MAX = 2 };
 struct bzd_editing {
     struct bzd_subject subject;
     struct bzd_core *core;
-    struct bzd_value value;  /**< as the edits have left it; has a type if one was asked for */
-    bool has_read_view;      /**< it is retained */
-    struct bzd_buffer edits; /**< so far, if they are logged */
-    struct bzd_buffer taken; /**< elements that the caller is shown afterwards, as PUTs */
-    uint64_t ways;           /**< from a root to a page, that the edits may have copied */
-    uint32_t expired_fields; /**< that the edits have overwritten or dropped */
+    /** The collection with the edits so far. It has a type if the caller named one. */
+    struct bzd_value value;
+    bool has_read_view;      /**< `value` is retained, so edits copy the pages that they change. */
+    struct bzd_buffer edits; /**< the encoded edits so far, if they are logged */
+    struct bzd_buffer taken; /**< the elements that are passed to the caller afterwards, encoded as PUTs */
+    uint64_t ways;           /**< the number of paths from a root to a page that the edits may have copied */
+    uint32_t expired_fields; /**< the expired fields that the edits have overwritten or dropped */
     unsigned piggyback_count;
     struct bzd_edit piggybacks[BZD_PIGGYBACKS_MAX];
     blitzdb_outcome outcome;
     union {
         int64_t integer;
         double real;
-    } sum; /**< what an increment hands out */
+    } sum; /**< the result of an increment */
 };
 
-/** Begins with a collection of a ::blitzdb_type, or of any. WRONG_TYPE. bzd_editing_end() follows in any
- * case. */
+/**
+ * Begins to edit a collection of a ::blitzdb_type, or of any type for NONE. bzd_editing_end() must follow,
+ * even if this returns WRONG_TYPE.
+ */
 blitzdb_status bzd_editing_begin(struct bzd_editing *editing, struct bzd_subject subject, unsigned type);
 int64_t bzd_editing_now_ms(struct bzd_editing *editing);
-/** Searches for a name; returns its element unless it is absent or has expired. */
+/** Searches for a name. Returns its element, or NULL if it is absent or has expired. */
 const blitzdb_element *bzd_editing_find(struct bzd_editing *editing, struct bzd_slice name,
                                         struct bzd_found *found_out);
-/** Keeps a copy of an element in `taken`: a ::blitzdb_element_fn that answers a status. */
+/** Keeps a copy of an element in `taken`. It is a ::blitzdb_element_fn that returns a status. */
 int bzd_editing_keep(void *editing, const blitzdb_element *element);
 
-/** Makes an edit, as `apply` of type.h does. `is_last`: nothing follows that edits or can fail. */
+/**
+ * Applies an edit, as the `apply` of type.h does. `is_last` promises that nothing follows that edits or can
+ * fail.
+ */
 blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_edit *edit,
                                  struct bzd_found *found, bool is_last);
 /** Makes a PUT of each element that bzd_value_load() takes. The collection is empty. */
 blitzdb_status bzd_editing_load(struct bzd_editing *editing, struct bzd_load *load);
-/** Keeps an edit, whose bytes stay, as a rider of the next, which leaves its `rank` as it is and, if it is
- * the last, is a PUT. It is a PUT of an item of the same size that is no blob or, as the last, a CUT of one;
- * the second tree has nothing of it. False: that is of no use here, and the caller makes the edit. */
+/**
+ * Queues an edit to be applied right after the next one, and borrows its bytes. The next edit must not change
+ * this edit's `rank`, and must be a PUT if it is the call's last edit.
+ *
+ * The queued edit is a PUT of an item that keeps its size and is not a blob or, if it is the last one queued,
+ * a CUT of one item. It must not affect the second tree. Returns false if piggybacking does not help here;
+ * the caller then applies the edit itself.
+ */
 bool bzd_editing_piggyback(struct bzd_editing *editing, const struct bzd_edit *edit);
-/** As bzd_editing_apply() for a REMOVE of a name, and for a CUT, which are counted in the outcome. They may
- * find nothing. */
+/**
+ * These apply a REMOVE of a name and a CUT like bzd_editing_apply(), and count them in the outcome. It is not
+ * an error if there is nothing to remove.
+ */
 blitzdb_status bzd_editing_remove(struct bzd_editing *editing, struct bzd_slice name, bool is_last);
 blitzdb_status bzd_editing_cut(struct bzd_editing *editing, uint64_t rank, uint64_t count, bool is_last);
 
-/** Stages the edits if `status` is OK, else drops them and answers that. `taken` is left to the caller. */
+/**
+ * Stages the edits if `status` is OK. Otherwise it drops them and returns `status`. The caller frees `taken`.
+ */
 blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status status);
 
-/** Whether an element can leave a collection without names in place, and without memory. */
+/** Returns true if an element of a collection without names can be removed in place, without allocating. */
 bool bzd_editing_can_move(const struct bzd_editing *editing, uint64_t rank);
-/** Moves it, in place, to another one that is not empty. That is all that their transaction does. */
+/**
+ * Moves that element in place to another collection that is not empty. The transaction must do nothing else.
+ */
 blitzdb_status bzd_editing_move(struct bzd_editing *from, uint64_t rank, struct bzd_editing *to,
                                 const struct bzd_edit *put);
 

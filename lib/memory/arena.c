@@ -79,7 +79,7 @@ void bzd_run_unlink(struct bzd_arena *arena, struct bzd_run *run) {
 
 /* -- Blocks of a class ----------------------------------------------------------------------------- */
 
-/** Makes a run for a class that has none with room; false: no memory. */
+/** Creates a run for a class that has no run with room. Returns false if there is no memory. */
 static bool make_run(struct bzd_arena *arena, unsigned class_index) {
     unsigned span_count = bzd_class_spans(bzd_class_size(class_index));
     unsigned span;
@@ -98,7 +98,7 @@ static bool make_run(struct bzd_arena *arena, unsigned class_index) {
     return true;
 }
 
-/** Starts loading the lines that one of the next blocks of a run will be written to. */
+/** Prefetches the cache lines to which one of the next blocks of a run will be written. */
 static inline void expect_block(const uint8_t *block) {
     __builtin_prefetch(block, 1);
     __builtin_prefetch(block + 64, 1);
@@ -286,7 +286,8 @@ void bzd_arena_take_back(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     struct bzd_run *run = run_of(region, ref);
     BZD_ASSERT(run->class_index == BZD_CLASS_LENT && run->span_count == spans_for(size));
     unsigned span = (unsigned)(run - region->spans);
-    bzd_region_touch(arena, region, (size_t)span * BZD_SPAN_SIZE, size); /* by the borrower */
+    /* The borrower has touched these pages. */
+    bzd_region_touch(arena, region, (size_t)span * BZD_SPAN_SIZE, size);
     (void)bzd_region_discard(arena, region, span, span + run->span_count);
     bzd_region_release(arena, region, span);
     bzd_mutex_release(&arena->mutex);

@@ -63,24 +63,28 @@ enum bzd_scarcity {
 struct bzd_arena {
     /* constant after init */
     const blitzdb_env *env;
-    struct bzd_arena *lender; /**< of the shelves of its tables: itself, unless its owner names another */
-    bool keeps_spare_runs;    /**< see bzd_arena_release_spare_runs(); false unless its owner says so */
-    uint32_t page_parts;      /**< pages of 4 KiB in one of the system: 1, 4 or 16 */
+    /** The arena that lends the shelves of its tables. It is this arena, unless the owner sets another. */
+    struct bzd_arena *lender;
+    bool keeps_spare_runs; /**< See bzd_arena_release_spare_runs(). It is false unless the owner sets it. */
+    uint32_t page_parts;   /**< the number of 4 KiB pages in a page of the system: 1, 4 or 16 */
     /* written under `mutex`; a reader sees what the lock that gave it the reference ordered before */
     uint8_t **_Atomic bases; /**< addresses of the regions, by index */
-    uint8_t apart[64];       /**< what every look-up reads is in no line that is written all the time */
+    /** Keeps the fields that every lookup reads out of cache lines that are often written. */
+    uint8_t apart[64];
     /* guarded by `mutex` */
     struct bzd_mutex mutex;
-    /** Table k has regions 2^k to 2^(k+1) - 1: what is known about each, and behind that the addresses of all
-     * up to here. `bases` is the part of the last table; the earlier ones stay for readers that are looking
-     * there. */
+    /**
+     * Table k describes regions 2^k to 2^(k+1) - 1, and is followed by the addresses of all regions up to
+     * there. `bases` points to the addresses in the last table. Earlier tables are kept, because readers may
+     * still use them.
+     */
     struct bzd_region **regions[BZD_REGION_TABLES];
     uint32_t partial_runs[BZD_ARENA_CLASSES]; /**< heads of lists: runs of a class with room, 0: none */
     /** heads of lists, by use and by the longest stretch of free spans */
     uint32_t regions_by_room[BZD_REGION_USES][BZD_REGION_SPANS + 1];
     uint32_t drained_regions;    /**< head of a list: regions being emptied */
     uint32_t region_count;       /**< regions of all kinds */
-    uint32_t large_count;        /**< those of one large block */
+    uint32_t large_count;        /**< the regions that hold one large block */
     uint32_t empty_region_count; /**< kept regions without a block: at most one */
     uint32_t index_low;          /**< every region index below is taken; 0 is never used */
     uint32_t index_end;          /**< every region index from here on was never taken */
@@ -90,18 +94,18 @@ struct bzd_arena {
     uint32_t drain_wanted;       /**< regions it set out to empty */
     uint32_t drain_pause;        /**< calls to begin a drain that will not */
     uint32_t drain_last_pause;   /**< what it was after the last drain, if that gained little */
-    /** the next regions, touched ahead and in no table yet */
+    /** The next regions, which are already touched but in no table yet. */
     struct bzd_region *ready[BZD_REGION_USES];
     uint32_t ready_count;
-    bool ready_was_useless;     /**< one was given back since the last region was taken */
-    uint32_t filling_uses;      /**< a bit for each use whose regions were filling up, the last time */
-    uint32_t ready_trims;       /**< calls of bzd_arena_trim() since a run was last taken */
+    bool ready_was_useless;     /**< A ready region was given back since the last region was taken. */
+    uint32_t filling_uses;      /**< a bit for each use whose regions were filling up at the last check */
+    uint32_t ready_trims;       /**< the calls of bzd_arena_trim() since a run was last taken */
     bool leaves_pages;          /**< The run that was taken last leaves some of its pages untouched. */
-    struct bzd_condition *call; /**< signalled when a region should be made ready; NULL: nobody waits */
+    struct bzd_condition *call; /**< signalled when a region should be made ready, or NULL */
     /* atomic, for looking without a lock */
     _Atomic uint32_t drain;      /**< number of the present drain, 0: none */
     _Atomic uint32_t drains;     /**< number of the last one */
-    _Atomic bool wants_region;   /**< it should have another region ready */
+    _Atomic bool wants_region;   /**< The arena should have another region ready. */
     _Atomic bool is_evacuating;  /**< see bzd_arena_begin_evacuation() */
     _Atomic uint8_t scarcity;    /**< ::bzd_scarcity */
     _Atomic uint64_t used_bytes; /**< blocks in use, rounded to their class */
@@ -138,16 +142,16 @@ bool bzd_arena_is_pinned(struct bzd_arena *arena, bzd_ref ref, size_t size);
 bool bzd_arena_wants_tidying(const struct bzd_arena *arena);
 
 /**
- * Has the next region ready, in memory as a whole, if the arena is large and the others are filling up, and
- * one more if those that are lent are as well: the first touch of a huge page may take milliseconds, which no
- * writer should wait for. Called without any lock; returns whether it had to do that. One that is not needed
- * is given back by bzd_arena_trim().
+ * Maps and touches the next region in advance if the arena is large and its regions are filling up, and one
+ * more if the regions for lending are filling up too. The first touch of a huge page may take milliseconds,
+ * which no writer should have to wait for. The caller holds no lock. Returns true if it prepared a region.
+ * bzd_arena_trim() gives back a region that is not needed.
  */
 bool bzd_arena_prepare(struct bzd_arena *arena);
-/** Chooses what is signalled when there is something to prepare, NULL: nothing is. */
+/** Sets the condition that is signalled when there is a region to prepare. It may be NULL. */
 void bzd_arena_set_call(struct bzd_arena *arena, struct bzd_condition *call);
 
-/** Whether bzd_arena_prepare() has something to do. No lock. */
+/** Returns true if bzd_arena_prepare() has something to do. It needs no lock. */
 static inline bool bzd_arena_wants_region(const struct bzd_arena *arena) {
     return atomic_load_explicit(&arena->wants_region, memory_order_relaxed);
 }
@@ -196,16 +200,20 @@ static inline void bzd_arena_set_scarcity(struct bzd_arena *arena, enum bzd_scar
         atomic_store_explicit(&arena->scarcity, (uint8_t)scarcity, memory_order_relaxed);
 }
 
-/** Blocks that grow go from class to class, and each time a run would be made and released for one of them.
- * So an arena can keep an empty run that is the only one with room in its class, until this is called.
- * Returns false if it has stopped early, behind a run that took its region with it. */
+/**
+ * Releases the spare runs. A block that grows moves from class to class, and each move would create and
+ * release a run for that one block. So an arena can keep an empty run until this call, if it is the only run
+ * with room in its class. Returns false if it stopped early, because releasing a run unmapped a region.
+ */
 bool bzd_arena_release_spare_runs(struct bzd_arena *arena);
 
 /** Between these two, idle pages stay while blocks are freed: soon whole regions may be empty. */
 void bzd_arena_begin_sweep(struct bzd_arena *arena);
 void bzd_arena_end_sweep(struct bzd_arena *arena);
-/** Gives some idle pages back if there are too many; returns whether it did. A region that was made ready for
- * nothing goes as well. */
+/**
+ * Gives some idle pages back if there are too many, and returns whether it did. It also gives back a ready
+ * region that was not needed.
+ */
 bool bzd_arena_trim(struct bzd_arena *arena);
 
 /** The number of the drain that goes on, 0: none. No lock. */

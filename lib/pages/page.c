@@ -6,13 +6,13 @@
 
 enum { HEAD_SIZE = offsetof(struct bzd_page, bytes) };
 
-/** Eight bytes as four sums of 16 bits. */
+/** Adds up eight bytes in pairs, and returns four sums of 16 bits. */
 static inline uint64_t in_pairs(uint64_t word) {
     const uint64_t even = UINT64_C(0x00FF00FF00FF00FF);
     return (word & even) + (word >> 8 & even);
 }
 
-/** The sum of up to 128 bytes; no other byte is read. */
+/** Returns the sum of up to 128 bytes. It reads no byte outside them. */
 static inline size_t sum_of(const uint8_t *sizes, size_t count) {
     uint64_t sums = 0;
     size_t i = 0;
@@ -85,7 +85,7 @@ unsigned bzd_page_cells(const struct bzd_page *page, struct bzd_cell *cells_out)
     return page->head.count;
 }
 
-/** What an item takes beside its body. */
+/** Returns the bytes that an item takes in addition to its body. */
 static size_t index_size(unsigned flags) {
     return (flags & BZD_HAS_TAGS) != 0 ? 2 : 1;
 }
@@ -106,13 +106,13 @@ static void write_head(struct bzd_page *page, unsigned flags, unsigned count, si
 
 /** Writes the tag and the size of an item. */
 static inline void write_index(struct bzd_page *page, unsigned index, const struct bzd_cell *cell) {
-    page->bytes[index] = cell->tag; /* without tags, its size takes this place */
+    page->bytes[index] = cell->tag; /* In a page without tags, the size overwrites this. */
     page->bytes[(size_t)(bzd_page_sizes(page) - page->bytes) + index] = cell->size;
     if (cell->size == BZD_BLOB_MARK)
         page->head.flags |= BZD_HAS_BLOBS;
 }
 
-/** Writes an item whose body begins at an offset of a page's bytes. */
+/** Writes an item, with its body at offset `at` of the page's bytes. */
 static void write_cell(struct bzd_page *page, unsigned index, size_t at, const struct bzd_cell *cell) {
     write_index(page, index, cell);
     memmove(page->bytes + at, cell->body, bzd_body_size(cell->size));
@@ -138,14 +138,16 @@ bzd_ref bzd_page_create(struct bzd_home home, unsigned flags, const struct bzd_c
 
 /* -- Changing ---------------------------------------------------------------------------------------- */
 
-/** Bytes of a page that give way to others. A change makes three: among tags, sizes and bodies. */
+/**
+ * A range of a page's bytes that is replaced. Each change has three: in the tags, the sizes and the bodies.
+ */
 struct gap {
     size_t at, old_size, new_size;
 };
 
 enum { GAPS = 3 };
 
-/** Moves what stands around the gaps, to another page or within this one. */
+/** Moves the bytes around the gaps, either to another page or within the same page. */
 static void move_around(struct bzd_page *to, const struct bzd_page *from, const struct gap gaps[GAPS]) {
     struct {
         size_t to, from, size;
@@ -155,7 +157,7 @@ static void move_around(struct bzd_page *to, const struct bzd_page *from, const 
         moves[i + 1].from = gaps[i].at + gaps[i].old_size;
         moves[i + 1].size = (i + 1 < GAPS ? gaps[i + 1].at : from->head.size) - moves[i + 1].from;
     }
-    bool grows = moves[GAPS].to > moves[GAPS].from; /* then the last one has to go first */
+    bool grows = moves[GAPS].to > moves[GAPS].from; /* If so, the last part has to move first. */
     for (unsigned step = 0; step <= GAPS; step++) {
         unsigned i = grows ? GAPS - step : step;
         if (to != from || moves[i].to != moves[i].from)
@@ -174,7 +176,7 @@ static struct bzd_page *block_for(struct bzd_home home, bzd_ref *ref, size_t siz
     return other == NULL && fits ? page : other;
 }
 
-/** Takes some items out and puts one, or none, in their place; false: no memory. */
+/** Removes some items, and puts one or none in their place. Returns false if there is no memory. */
 static bool exchange(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned removed,
                      const struct bzd_cell *cell) {
     const bzd_ref old_ref = *ref;
@@ -189,7 +191,7 @@ static bool exchange(struct bzd_home home, bzd_ref *ref, unsigned index, unsigne
                                     cell != NULL ? bzd_body_size(cell->size) : 0}};
     const size_t at = gaps[2].at + added * (tags + 1) - removed * (tags + 1);
     const size_t size = at + gaps[2].new_size + (old->head.size - gaps[2].at - gaps[2].old_size);
-    if (tags > 0) /* a search by hash has loaded little of it */
+    if (tags > 0) /* A search by hash has loaded little of the page. */
         bzd_page_prefetch(old);
     struct bzd_page *page = block_for(home, ref, size);
     if (page == NULL)
@@ -205,7 +207,10 @@ static bool exchange(struct bzd_home home, bzd_ref *ref, unsigned index, unsigne
     return true;
 }
 
-/** Puts the parts of an item together: in `body`, or in a blob whose stub goes there. False: no memory. */
+/**
+ * Concatenates the parts of an item in `body`, or in a blob whose stub it writes to `body`. Returns false if
+ * there is no memory.
+ */
 static bool assemble(struct bzd_home home, const struct bzd_item *item, uint8_t *body,
                      struct bzd_cell *cell_out) {
     size_t size = item->parts[0].size + item->parts[1].size + item->parts[2].size;
@@ -288,7 +293,7 @@ blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, 
     return BLITZDB_OK;
 }
 
-/** Puts an alias with a new front in the place of a blob or alias. False: no memory. */
+/** Replaces a blob or an alias with an alias that has a new front. Returns false if there is no memory. */
 static bool make_alias(struct bzd_home home, uint8_t *stub, size_t old_front_size, struct bzd_slice front) {
     const struct bzd_alias *old = bzd_heap_at(home.heap, bzd_stub_ref(stub));
     const bool was_alias = bzd_alias_blob(&old->head) != 0;
@@ -321,5 +326,6 @@ bool bzd_page_replace_front(struct bzd_home home, struct bzd_page *page, unsigne
 }
 
 void bzd_page_remove(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned count) {
-    (void)exchange(home, ref, index, count, NULL); /* what is left fits where it is */
+    /* This cannot fail, because the rest fits into the block. */
+    (void)exchange(home, ref, index, count, NULL);
 }

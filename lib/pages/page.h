@@ -1,37 +1,42 @@
 /**
  * @file
- * @brief A page: up to 128 strings of bytes, its *items*, in one block that is no larger than they are.
+ * @brief A page holds up to 128 byte strings, its *items*, in one block that is just large enough for them.
  *
- * What an item means is the business of its type. The layout is in layout.h.
+ * The type of the collection gives the items their meaning. layout.h describes the layout.
  */
 #ifndef BZD_PAGE_H
 #define BZD_PAGE_H
 
 #include "pages/heap.h"
 
-/** An item to be written: its bytes are these parts in a row. They may lie in the page that takes them. */
+/**
+ * An item that is to be written. Its bytes are the concatenation of the parts, which may lie in the target
+ * page.
+ */
 struct bzd_item {
     struct bzd_slice parts[3];
-    uint32_t hash;       /**< in a hashed tree; its lowest byte is the tag */
+    uint32_t hash;       /**< used in a hashed tree; its lowest byte is the tag */
     uint32_t room;       /**< bytes for items that are about to follow, if it is the first of its tree */
-    int64_t deadline_ms; /**< 0: none */
+    int64_t deadline_ms; /**< 0 if there is none */
 };
 
-/** An item as a page has it. */
+/** An item as it is stored in a page. */
 struct bzd_cell {
     const uint8_t *body;
     uint8_t size;
     uint8_t tag;
 };
 
-/** Where new blocks come from. */
+/** The heap and the arena from which new blocks are allocated. */
 struct bzd_home {
     struct bzd_heap *heap;
     unsigned arena;
 };
 
-/** The bytes of an item, in its page or in its blob. Of an alias only the front can be read there: the type
- * that makes aliases finds the other bytes with bzd_blob_rest(). */
+/**
+ * Returns the bytes of an item, in its page or in its blob. Only the front of an alias can be read there; the
+ * type that makes aliases finds the other bytes with bzd_blob_rest().
+ */
 static inline struct bzd_slice bzd_cell_bytes(const struct bzd_heap *heap, const uint8_t *body,
                                               uint8_t size) {
     if (__builtin_expect(size != BZD_BLOB_MARK, 1))
@@ -39,22 +44,22 @@ static inline struct bzd_slice bzd_cell_bytes(const struct bzd_heap *heap, const
     return bzd_slice_of(bzd_heap_head(heap, bzd_stub_ref(body)) + 1, bzd_stub_size(body));
 }
 
-/** Where the body of an item begins; `index` may be the count. */
+/** Returns the address of an item's body. `index` may equal the count, for the end of the page. */
 const uint8_t *bzd_page_body(const struct bzd_page *page, unsigned index);
-/** Starts loading all of it. */
+/** Prefetches the whole page. */
 void bzd_page_prefetch(const struct bzd_page *page);
-/** Its memory, blobs included. */
+/** Returns the memory of a page, including its blobs. */
 uint64_t bzd_page_bytes(const struct bzd_page *page);
-/** Returns true if another page has the bytes of the blob that a stub leads to. */
+/** Returns true if another page shares the blob that a stub refers to. */
 bool bzd_page_shares_blob(const struct bzd_heap *heap, const uint8_t *stub);
-/** That of its blobs which other pages have too. */
+/** Returns the memory of those blobs of a page that other pages share. */
 uint64_t bzd_page_shared_bytes(const struct bzd_heap *heap, const struct bzd_page *page);
-/** Lists its items; returns their number. */
+/** Lists the items of a page, and returns their number. */
 unsigned bzd_page_cells(const struct bzd_page *page, struct bzd_cell *cells_out);
 
-/** Makes a page of items that other pages keep; 0: no memory. */
+/** Creates a page from items of other pages, which keep theirs. Returns 0 if there is no memory. */
 bzd_ref bzd_page_create(struct bzd_home home, unsigned flags, const struct bzd_cell *cells, unsigned count);
-/** Makes a page of one new item. NO_MEMORY. */
+/** Creates a page with one new item. It may return NO_MEMORY. */
 blitzdb_status bzd_page_create_with(struct bzd_home home, unsigned flags, const struct bzd_item *item,
                                     bzd_ref *ref_out);
 /** Makes a page of new items that have no deadline. Returns 0 if there is no memory. */
@@ -63,13 +68,18 @@ bzd_ref bzd_page_create_of(struct bzd_home home, unsigned flags, const struct bz
 /** Returns the bytes that an item adds to a page with these flags. */
 size_t bzd_item_size_in_page(const struct bzd_item *item, unsigned flags);
 
-/* These change a page that has one owner, and may move it. */
+/* The following functions change a page that has a single owner, and may move it. */
 
-/** Writes an item before the one at `index`, or in its place. BLITZDB_NO_MEMORY changes nothing. */
+/**
+ * Inserts an item before the one at `index`, or replaces that one. If it returns NO_MEMORY, nothing has
+ * changed.
+ */
 blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, bool replaces,
                             const struct bzd_item *item);
-/** Replaces the first bytes of an item in a blob by at most 8 more, and copies nothing else. False: no
- * memory. */
+/**
+ * Replaces the first bytes of an item in a blob with a front that is at most 8 bytes longer, and copies
+ * nothing else. Returns false if there is no memory.
+ */
 bool bzd_page_replace_front(struct bzd_home home, struct bzd_page *page, unsigned index,
                             size_t old_front_size, struct bzd_slice front);
 void bzd_page_remove(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned count);

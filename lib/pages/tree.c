@@ -24,7 +24,7 @@ static void note_deadline(const struct bzd_place *place, int64_t deadline_ms) {
     }
 }
 
-/** Tells the nodes above a page exactly when it is due. */
+/** Sets the exact earliest deadline of a page in the nodes above it. */
 static void renew_due(const struct bzd_place *place, int64_t due_ms) {
     for (unsigned level = place->depth; level-- > 0;) {
         place->nodes[level]->children[place->slots[level]].due_ms = due_ms;
@@ -49,7 +49,7 @@ static void note_lost_deadline(struct bzd_tree *tree, const struct bzd_place *pl
         renew_due(place, BZD_NEVER);
 }
 
-/** Writes an item at a place that is owned. */
+/** Writes an item at a place whose path is not shared. */
 static blitzdb_status put(struct bzd_tree *tree, const struct bzd_place *place, bool replaces,
                           const struct bzd_item *item) {
     bzd_ref *link = bzd_tree_link(tree, place, place->depth);
@@ -67,7 +67,7 @@ static blitzdb_status put(struct bzd_tree *tree, const struct bzd_place *place, 
     return BLITZDB_OK;
 }
 
-/** Owns a place and has room made in its page. */
+/** Unshares the path to a place, and splits its page until it has room. */
 static blitzdb_status make_room(struct bzd_tree *tree, struct bzd_place *place, uint32_t hash) {
     blitzdb_status status = bzd_tree_own(tree, place);
     while (status == BLITZDB_OK && bzd_tree_page_is_full(tree, place)) {
@@ -91,7 +91,8 @@ blitzdb_status bzd_tree_insert(struct bzd_tree *tree, struct bzd_place *place, c
     }
     if (bzd_tree_count(place->heap, tree->root) == UINT32_MAX)
         return BLITZDB_TOO_LARGE;
-    if (place->depth > 0 && bzd_page_is_compact(place->page)) /* a search has left the last page */
+    /* A search may have moved away from the last page. */
+    if (place->depth > 0 && bzd_page_is_compact(place->page))
         bzd_place_at_hash(place, tree, item->hash);
     blitzdb_status status = make_room(tree, place, item->hash);
     if (status != BLITZDB_OK)
@@ -102,7 +103,8 @@ blitzdb_status bzd_tree_insert(struct bzd_tree *tree, struct bzd_place *place, c
 }
 
 blitzdb_status bzd_tree_replace(struct bzd_tree *tree, struct bzd_place *place, const struct bzd_item *item) {
-    bzd_ref held = 0; /* a page that is left to other owners may go with them, and the item lie in it */
+    /* The item may lie in a shared page, which its other owners could free once this tree has copied it. */
+    bzd_ref held = 0;
     for (unsigned level = 0; level <= place->depth && held == 0; level++) {
         bzd_ref ref = *bzd_tree_link(tree, place, level);
         if (bzd_head_is_shared(bzd_heap_head(place->heap, ref)))
@@ -175,8 +177,10 @@ void bzd_tree_rehash(struct bzd_tree *tree) {
 
 /* -- Removing ---------------------------------------------------------------------------------------- */
 
-/** Removes the largest branch that begins with the page of a place and has at most so many items; returns
- * their number. */
+/**
+ * Removes the largest subtree that begins with the page of a place and has at most `count` items. Returns how
+ * many it had.
+ */
 static uint64_t remove_branch(struct bzd_tree *tree, const struct bzd_place *place, uint64_t count) {
     unsigned level = place->depth;
     while (level > 0 && place->slots[level - 1] == 0 && place->nodes[level - 1]->items <= count)
@@ -193,7 +197,7 @@ static uint64_t remove_branch(struct bzd_tree *tree, const struct bzd_place *pla
     return removed;
 }
 
-/** Removes at least one and at most so many items from an owned place on; returns their number. */
+/** Removes from 1 to `count` items at a place whose path is not shared. Returns how many it removed. */
 static uint64_t remove_some(struct bzd_tree *tree, const struct bzd_place *place, uint64_t count) {
     unsigned left = place->page->head.count - place->index;
     const bool loses_deadline = count > 1 || has_deadline(tree, place);
@@ -254,7 +258,7 @@ static void find_survivors(const struct bzd_tree *tree, const struct bzd_page *p
     }
 }
 
-/** Leaves of an owned page what has not expired; false: no memory. */
+/** Removes the expired items of an unshared page. Returns false if there is no memory. */
 static bool expire_page(struct bzd_tree *tree, const struct bzd_place *place, int64_t now_ms) {
     struct survivors left;
     find_survivors(tree, place->page, now_ms, &left);
@@ -283,6 +287,6 @@ bool bzd_tree_expire(struct bzd_tree *tree, int64_t now_ms) {
     if (!bzd_place_at_due(&place, tree, now_ms))
         return false;
     if (place.depth == 0 && bzd_tree_count_expired(tree, now_ms) == 0)
-        return false; /* no node remembers when it is due */
+        return false; /* A single page has no node that remembers when it is due. */
     return bzd_tree_own(tree, &place) == BLITZDB_OK && expire_page(tree, &place, now_ms);
 }

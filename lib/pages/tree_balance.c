@@ -1,9 +1,12 @@
 #include "pages/tree_balance.h"
 
 enum {
-    PAGE_BYTES = 2048,     /* an insert moves so many at most; a node spends 36 on each page */
-    ROW_PAGE_BYTES = 4000, /* where nothing is searched for, or a node would be the first */
-    /* As long as a hashed tree is one page it has the order of arrival, which programs are used to. */
+    PAGE_BYTES = 2048, /* An insert moves at most this many bytes. A node spends 36 bytes on each page. */
+    /* The limit if items are not searched for, or if a split would create the first node. */
+    ROW_PAGE_BYTES = 4000,
+    /*
+     * A hashed tree keeps its insertion order while it is a single page, and programs are used to that order.
+     */
     ONLY_PAGE_BYTES = 16 * 1024,
 };
 
@@ -26,8 +29,10 @@ void bzd_node_add_up(struct bzd_node *node) {
     }
 }
 
-/** Makes the children of a node from a slot on the last ones of another, or of the same, from
- * `to_slot` on. */
+/**
+ * Moves the children of `from` from `slot` on to the end of `to`, starting at `to_slot`. The nodes may be the
+ * same.
+ */
 static void move_tail(struct bzd_node *to, unsigned to_slot, const struct bzd_node *from, unsigned slot) {
     size_t count = from->head.count - slot;
     memmove(to->keys + to_slot, from->keys + slot, count * sizeof *to->keys);
@@ -43,7 +48,7 @@ void bzd_node_take_out(struct bzd_node *node, unsigned slot) {
     bzd_node_add_up(node);
 }
 
-/** Notes what a child holds. */
+/** Updates the count, the bytes and the key that a node keeps for a child. */
 static void describe(const struct bzd_tree *tree, struct bzd_node *node, unsigned slot) {
     const struct bzd_heap *heap = tree->home.heap;
     bzd_ref ref = node->refs[slot];
@@ -128,7 +133,7 @@ bool bzd_tree_unshare(const struct bzd_tree *tree, bzd_ref *link) {
 
 /** The second half of a block that was split. */
 struct half {
-    bzd_ref ref; /**< 0: no memory, and nothing was split */
+    bzd_ref ref; /**< 0 if there was no memory and nothing was split */
     uint64_t key;
 };
 
@@ -143,14 +148,19 @@ bool bzd_tree_page_is_full(const struct bzd_tree *tree, const struct bzd_place *
     return place->page->head.count == BZD_PAGE_ITEMS || place->page->head.size >= full;
 }
 
-/** The first of two halves of something, give or take a quarter. Equal halves would grow in step with all
- * others, and together leave one size class after the other half empty. */
+/**
+ * Returns a pseudo-random share of `whole` between a quarter and three quarters. Equal halves would all grow
+ * in step, and would leave one size class after another half empty.
+ */
 static uint64_t uneven_half(const struct bzd_place *place, uint64_t whole) {
     uint64_t dice = (bzd_place_rank(place) + 1) * UINT64_C(0x9E3779B97F4A7C15) >> 56;
     return whole * (128 + dice) / 512;
 }
 
-/** How many of `count` stay in the first half. What grows at one of its ends leaves full blocks behind. */
+/**
+ * Returns how many of `count` items stay in the first half. A tree that grows at one end leaves full blocks
+ * behind.
+ */
 static unsigned split_point(const struct bzd_tree *tree, const struct bzd_place *place, unsigned count) {
     uint64_t rank = bzd_place_rank(place);
     if (tree->shape->is_hashed || (rank > 0 && rank < bzd_tree_count(place->heap, tree->root)))
@@ -158,7 +168,7 @@ static unsigned split_point(const struct bzd_tree *tree, const struct bzd_place 
     return rank == 0 ? 1 : count - 1;
 }
 
-/** Brings the items whose hash is below a border to the front; returns their number. */
+/** Chooses a border, moves the items whose hash is below it to the front, and returns their number. */
 static unsigned part_by_hash(const struct bzd_tree *tree, const struct bzd_place *place,
                              struct bzd_cell *cells, uint64_t *border_out) {
     const struct bzd_heap *heap = place->heap;
@@ -214,7 +224,7 @@ static struct half split_node(const struct bzd_tree *tree, const struct bzd_plac
     return half;
 }
 
-/** Puts a node above the root, and the way of a place through it; false: no memory. */
+/** Adds a node above the root, and extends the path of the place. Returns false if there is no memory. */
 static bool add_level(struct bzd_tree *tree, struct bzd_place *place) {
     const bzd_ref only = tree->root;
     struct bzd_node *root = place->depth < BZD_TREE_DEPTH_MAX ? bzd_node_create(tree, &tree->root) : NULL;
@@ -232,7 +242,7 @@ static bool add_level(struct bzd_tree *tree, struct bzd_place *place) {
     return true;
 }
 
-/** Takes away roots that have one child. */
+/** Removes roots that have only one child. */
 static void drop_levels(struct bzd_tree *tree) {
     struct bzd_heap *heap = tree->home.heap;
     for (const struct bzd_node *root;
@@ -259,7 +269,7 @@ bool bzd_tree_split(struct bzd_tree *tree, struct bzd_place *place) {
     }
     struct bzd_node *parent = place->nodes[level - 1];
     unsigned slot = place->slots[level - 1];
-    move_tail(parent, slot + 1, parent, slot); /* a half with deadlines is due when the whole was */
+    move_tail(parent, slot + 1, parent, slot); /* Both halves inherit the deadline of the block. */
     parent->refs[slot + 1] = half.ref;
     parent->keys[slot + 1] = half.key;
     for (unsigned i = slot; i <= slot + 1; i++) {
@@ -277,7 +287,7 @@ bool bzd_tree_split(struct bzd_tree *tree, struct bzd_place *place) {
 
 /* -- Merging ----------------------------------------------------------------------------------------- */
 
-/** How full a block is, in hundredths. */
+/** Returns how full a block is, in percent. */
 static unsigned fill_of(const struct bzd_head *head) {
     if ((head->flags & BZD_IS_NODE) != 0)
         return head->count * 100u / BZD_NODE_CHILDREN;
@@ -294,7 +304,7 @@ static bzd_ref join_pages(const struct bzd_tree *tree, const struct bzd_page *fi
     return bzd_page_create(tree->home, first->head.flags | second->head.flags, cells, count);
 }
 
-/** `key` is where the second one begins. */
+/** Joins two nodes into a new one. `key` is the key at which the second node begins. */
 static bzd_ref join_nodes(const struct bzd_tree *tree, const struct bzd_node *first,
                           const struct bzd_node *second, uint64_t key) {
     bzd_ref ref;
@@ -309,7 +319,9 @@ static bzd_ref join_nodes(const struct bzd_tree *tree, const struct bzd_node *fi
     return ref;
 }
 
-/** Makes one child of the one in a slot and the next, if they leave room in it. */
+/**
+ * Merges the child in a slot with the next child, if the result has room to spare. Returns whether it did.
+ */
 static bool join(const struct bzd_tree *tree, struct bzd_node *parent, unsigned slot) {
     enum { JOINED_FILL_MAX = 75 };
     struct bzd_heap *heap = tree->home.heap;

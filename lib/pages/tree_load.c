@@ -17,7 +17,7 @@ struct page_items {
 
 /** A page or a node that was made. */
 struct subtree {
-    bzd_ref ref;       /**< 0: there was no memory */
+    bzd_ref ref;       /**< 0 if there was no memory */
     uint32_t hash_min; /**< the hash of its first item */
 };
 

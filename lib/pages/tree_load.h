@@ -7,7 +7,7 @@
 
 #include "pages/place.h"
 
-/** The bytes of an item that a source may have to compute, because they stand nowhere else. */
+/** The bytes of an item that a source may have to compute, because they are not stored anywhere. */
 enum { BZD_ITEM_SCRATCH = 16 };
 
 /** The items of a new tree. None has a deadline. */

@@ -7,14 +7,16 @@
 enum { COST_BUCKET = 16, COST_ENTRY = 256, COST_PAGE = 1024 };
 enum { RUNS_PER_PIECE = 4 }; /* Of evacuated entries, a piece moves this many runs. */
 enum { COLLECTS_MAX = 2, SLACK_MIN = 512 * 1024 };
-/* A pass looks at every key. Beside writers, who make new slack all the time, a round rests for so many
- * pieces. */
+/*
+ * A pass reads every key, and writers keep creating slack. So while there are writes, compaction rests for
+ * one round per this many pieces of the last pass.
+ */
 enum { PIECES_PER_REST = 64 };
 
 struct piece {
     struct bzd_compaction *at;
     struct bzd_shard *shard;
-    uint32_t entries_seen; /**< of the bucket */
+    uint32_t entries_seen; /**< in the current bucket */
     size_t cost;
 };
 
@@ -35,7 +37,7 @@ static bool tidy_string(struct piece *piece, uint8_t *block) {
     return true;
 }
 
-/** Goes on in a collection or a large string; returns whether it is through. */
+/** Continues in a collection or a large string, and returns true if that value is finished. */
 static bool tidy_value(struct piece *piece, bzd_ref ref) {
     struct bzd_compaction *at = piece->at;
     struct bzd_value value;
@@ -56,7 +58,7 @@ static bool tidy_value(struct piece *piece, bzd_ref ref) {
     return at->tree == BZD_TREES_MAX;
 }
 
-/** The same, but passes over a guarded one that may be being read. */
+/** Works like tidy_value(), but skips a guarded value while a query may be reading it. */
 static bool tidy_unread(struct piece *piece, bzd_ref ref) {
     struct bzd_guard *guard = bzd_shard_guard(piece->shard);
     if (guard == NULL || !bzd_shard_guards(piece->shard, ref))
@@ -104,7 +106,7 @@ static void tidy_bucket(struct piece *piece, const struct bzd_table *table) {
     }
 }
 
-/** Goes on in a shard; returns whether it is through. */
+/** Continues in a shard, and returns true if the shard is finished. */
 static bool tidy_shard(struct piece *piece) {
     struct bzd_compaction *at = piece->at;
     struct bzd_shard *shard = piece->shard;
@@ -124,7 +126,7 @@ static bool tidy_shard(struct piece *piece) {
     return at->partition == NULL;
 }
 
-/** That of the arenas that are too small for a drain. */
+/** Returns the unused memory of those arenas that are too small to be drained. */
 static uint64_t slack_of(const struct bzd_heap *heap) {
     uint64_t bytes = 0;
     for (const struct bzd_arena *arena = heap->arenas; arena < heap->arenas + BZD_HEAP_ARENAS; arena++) {

@@ -12,28 +12,32 @@
 
 #include "store/store.h"
 
-/** Zeroed at first. */
+/** The state of compaction. It starts out zeroed. */
 struct bzd_compaction {
-    _Atomic bool is_taken; /**< by a thread, which alone uses the rest */
-    _Atomic bool has_more; /**< the last answer of bzd_compact() */
+    _Atomic bool is_taken; /**< Only the thread that sets this flag uses the other fields. */
+    _Atomic bool has_more; /**< the last result of bzd_compact() */
     bool is_passing;
     bool moves_entries; /**< The pass also moves entries out of evacuated runs. */
     bool skips_values;  /**< It leaves collections and large strings where they are. */
     unsigned arena;     /**< the arena of entries whose runs are being emptied */
     bzd_ref run;        /**< the run of that arena that was emptied last, or 0 */
     uint32_t shard;
-    const struct bzd_partition *partition; /**< of that shard; NULL: the pass has not begun there */
+    /** The current partition of that shard, or NULL if the pass has not begun there. */
+    const struct bzd_partition *partition;
     uint32_t bucket;
-    uint32_t entries_done; /**< of that bucket */
-    unsigned tree;         /**< of the next entry */
-    uint64_t rank;         /**< in that tree */
-    uint64_t slack_bytes;  /**< held and not used: the least since the last pass */
-    uint32_t pieces;       /**< of the pass; behind it, those that have not been rested for */
-    uint64_t writes;       /**< of the store, when they were last counted */
+    uint32_t entries_done; /**< the entries of that bucket that are finished */
+    unsigned tree;         /**< the current tree of the next entry */
+    uint64_t rank;         /**< the next rank in that tree */
+    uint64_t slack_bytes;  /**< the least memory that was held but unused since the last pass */
+    /** The pieces of the current pass. After the pass, the pieces for which compaction has yet to rest. */
+    uint32_t pieces;
+    uint64_t writes; /**< the store's count of writes when it was last read */
 };
 
-/** Works for a quarter of a millisecond or so; returns whether there is more to do. No lock is held. A pass
- * begins only if it `is_quiet`: nothing else is about to be removed. */
+/**
+ * Works for about a quarter of a millisecond, and returns true if there is more to do. The caller holds no
+ * lock. A pass begins only if `is_quiet`, which means that no other data is about to be removed.
+ */
 bool bzd_compact(struct bzd_compaction *compaction, struct bzd_store *store, bool is_quiet);
 
 /** Does one piece of a pass that the caller has begun. Returns true if the pass is complete. No lock is held.

@@ -27,7 +27,7 @@ struct bzd_noted_table {
     uint32_t bucket_count;
     uint32_t overflow_count;
     uint32_t overflow_free_count;
-    uint64_t index_bytes, index_claim; /**< of the indexes of deadlines */
+    uint64_t index_bytes, index_claim; /**< the memory of the indexes of deadlines */
 };
 
 /** Entries with an anchor are counted in this many ranges, by the low bits of their hashes. */
@@ -53,15 +53,16 @@ struct bzd_partition {
     _Atomic uint64_t expiry_sum;        /**< see bzd_shard_ttl_sum_ms() */
     _Atomic uint64_t with_deadlines;    /**< collections that have expiring elements */
     _Atomic bool is_used;               /**< It has been written since its last flush. */
-    struct bzd_partition *_Atomic next; /**< in the list of its shard, which keeps its order */
+    struct bzd_partition *_Atomic next; /**< the next in the list of its shard, whose order never changes */
     /* constant */
-    _Atomic uint64_t *shard_totals; /**< of all partitions of the shard but the first; NULL in the first */
-    uint32_t *group_totals;         /**< of its group of keyspaces, under the lock; NULL in the first */
-    unsigned keyspace;              /**< as stored */
-    _Atomic uint32_t *slot_counts;  /**< of the whole keyspace; NULL: slots are not counted */
-    _Atomic uint64_t *table_claim;  /**< of the store: see bzd_store_claimed_bytes() */
+    /** The sums over all partitions of the shard but the first; NULL in the first. */
+    _Atomic uint64_t *shard_totals;
+    uint32_t *group_totals;        /**< of its group of keyspaces, under the lock; NULL in the first */
+    unsigned keyspace;             /**< as stored */
+    _Atomic uint32_t *slot_counts; /**< the counts of the whole keyspace, or NULL if slots are not counted */
+    _Atomic uint64_t *table_claim; /**< of the store: see bzd_store_claimed_bytes() */
     /* guarded by the lock */
-    bool table_rests;       /**< bzd_table_maintain() found nothing to do, the last time */
+    bool table_rests;       /**< The last call of bzd_table_maintain() found nothing to do. */
     uint64_t collections;   /**< entries with an anchor: collections and large strings */
     uint64_t claimed_bytes; /**< this partition's part of `*table_claim` */
     struct bzd_noted_table noted;
@@ -114,7 +115,7 @@ static inline bool bzd_partition_may_have_anchor(const struct bzd_partition *par
     return partition->anchors[bucket % BZD_ANCHOR_RANGES] > 0;
 }
 
-/** Returns when the upkeep has to visit the partition: at its earliest deadline, at once if an index of
+/** Returns when maintenance has to visit the partition: at its earliest deadline, at once if an index of
  * deadlines has unchecked ranges, or at ::BZD_NEVER. */
 int64_t bzd_partition_due_ms(const struct bzd_partition *partition);
 

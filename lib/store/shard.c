@@ -8,7 +8,7 @@
  * the shard, so that a reader who sees a key in `expiring` but not yet in the sum is only slightly wrong. */
 enum { EXPIRY_UNIT_MS = 256 };
 
-/** Makes a partition that was initialized a part of its keyspace. */
+/** Registers an initialized partition with its keyspace. */
 static void register_partition(struct bzd_shard *shard, struct bzd_partition *partition, unsigned stored) {
     struct bzd_keyspace *keyspace = bzd_keyspaces_find(shard->keyspaces, stored);
     partition->keyspace = stored;
@@ -38,7 +38,7 @@ void bzd_shard_deinit(struct bzd_shard *shard) {
     bzd_rwlock_deinit(&shard->lock);
 }
 
-/** Returns NULL if there is no memory. */
+/** Creates the partition of a keyspace in this shard. Returns NULL if there is no memory. */
 static __attribute__((cold)) struct bzd_partition *create_partition(struct bzd_shard *shard,
                                                                     unsigned keyspace) {
     if (bzd_keyspaces_create(shard->keyspaces, keyspace) == NULL)
@@ -89,7 +89,9 @@ void bzd_shard_anchor(struct bzd_shard *shard, bzd_ref ref, const struct bzd_val
     uint8_t room[BZD_ANCHOR_SIZE_MAX], *block = bzd_arena_at(shard->arena, ref);
     struct bzd_slice anchor = bzd_value_anchor(value, room);
     bzd_rwlock_assert_write_held(&shard->lock);
-    /* The entry shares its cache line with those of other shards: it is written only if it has to be. */
+    /*
+     * The entry shares its cache line with entries of other shards, so it is written only if it has changed.
+     */
     if (memcmp(bzd_entry_value(block).data, anchor.data, anchor.size) != 0)
         bzd_entry_overwrite(block, anchor);
     note_deadlines(shard, value);
@@ -168,7 +170,10 @@ void bzd_shard_drop_entry(struct bzd_shard *shard, bzd_ref ref) {
     free_block(shard, ref, block, bzd_entry_block_size(block));
 }
 
-/** Counts an entry of `size` bytes in (`sign` 1) or out (`sign` -1, in unsigned arithmetic). */
+/**
+ * Adds an entry of `size` bytes to the counters (`sign` 1) or subtracts it (`sign` -1, in unsigned
+ * arithmetic).
+ */
 static void count_entry(const struct bzd_shard *shard, struct bzd_partition *partition, uint64_t hash,
                         const uint8_t *block, size_t size, uint64_t sign) {
     bzd_partition_add(partition, BZD_TOTAL_KEYS, sign);
@@ -185,7 +190,7 @@ static void count_entry(const struct bzd_shard *shard, struct bzd_partition *par
     bzd_partition_add(partition, BZD_TOTAL_ENTRY_BYTES, sign * size);
 }
 
-/** Counts a key that comes or goes in its hash slot. Writers in other shards share the counter. */
+/** Adds a key to the count of its hash slot, or subtracts it. Writers in other shards share the counter. */
 static __attribute__((noinline)) void count_in_slot(struct bzd_partition *partition, const uint8_t *block,
                                                     uint32_t sign) {
     struct bzd_entry entry;
@@ -250,14 +255,14 @@ void bzd_shard_recount(struct bzd_shard *shard, bzd_ref ref, const struct bzd_va
         add_deadline(shard, hash_of(shard, ref), ref, BZD_ELEMENT_DEADLINES);
 }
 
-/** The part of counting a new entry in that only a collection needs. */
+/** Updates the counters that only a new collection affects. */
 static void count_new_collection(struct bzd_shard *shard, bzd_ref ref) {
     struct bzd_value value;
     bzd_shard_value(shard, ref, &value);
     bzd_shard_recount(shard, ref, &value);
 }
 
-/** Counts an entry out that is in no table any more, and frees it. */
+/** Subtracts an entry that has left its table from the counters, and frees it. */
 static void free_entry(struct bzd_shard *shard, struct bzd_partition *partition, uint64_t hash, bzd_ref ref) {
     const uint8_t *block = bzd_arena_at(shard->arena, ref);
     size_t size = bzd_entry_block_size(block);
@@ -265,7 +270,7 @@ static void free_entry(struct bzd_shard *shard, struct bzd_partition *partition,
     free_block(shard, ref, block, size);
 }
 
-/** The same for an entry that a large string has replaced: the next such write can reuse its blob. */
+/** Frees an entry that a large string has replaced, and keeps its blob for reuse by the next such write. */
 static void free_replaced_entry(struct bzd_shard *shard, struct bzd_partition *partition, uint64_t hash,
                                 bzd_ref ref) {
     struct bzd_string_blob *blob = bzd_entry_blob(bzd_arena_at(shard->arena, ref));
@@ -282,8 +287,10 @@ static inline bool is_followed(const struct bzd_shard *shard, const struct bzd_p
            (observers->is_ordered[partition->keyspace] || observers->is_guarded[partition->keyspace]);
 }
 
-/** Puts one entry in the place of another, either of which may be 0, and tells the followers. Returns the one
- * that the table has now. */
+/**
+ * Replaces one entry with another, either of which may be 0, and tells the observers. Returns the entry that
+ * is in the table afterwards.
+ */
 static bzd_ref change_observed(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref,
                                bool may_exchange) {
     struct bzd_guard *guard = shard->observers->guard;
@@ -321,7 +328,7 @@ bool bzd_shard_guards(const struct bzd_shard *shard, bzd_ref ref) {
     return bzd_shard_guards_key(shard, entry.keyspace, entry.key, bzd_entry_type(&entry));
 }
 
-/** Another block with the same bytes, counted in; 0: no memory. */
+/** Makes a duplicate of an entry and adds it to the counters. Returns 0 if there is no memory. */
 static bzd_ref duplicate_entry(struct bzd_shard *shard, bzd_ref ref) {
     const uint8_t *block = bzd_arena_at(shard->arena, ref);
     struct bzd_entry entry;
@@ -358,7 +365,9 @@ static inline size_t plain_size(const uint8_t *block) {
     return (size_t)BZD_ENTRY_SMALL_HEADER + block[1] + block[2];
 }
 
-/** The short way for a plain entry that is new or replaces a plain one, if only its table has to know. */
+/**
+ * The fast path for a plain entry that is new or replaces a plain one. Returns false if it does not apply.
+ */
 static inline bool put_plain(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref) {
     struct bzd_partition *first = &shard->first;
     const uint8_t *block = bzd_arena_at(shard->arena, new_ref);
@@ -479,7 +488,8 @@ bool bzd_shard_maintain(struct bzd_shard *shard, unsigned keyspace) {
     return has_more;
 }
 
-/** Returns true for the only watch of a caller on its key. The watches of tentative sections have alarms. */
+/** Returns true for the only watch of a caller on its key. The watches of optimistic transactions have
+ * alarms. */
 static bool is_only_watch(const struct bzd_shard *shard, const struct bzd_watch *watch) {
     if (watch->alarm != NULL)
         return false;

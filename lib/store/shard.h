@@ -1,9 +1,10 @@
 /**
  * @file
- * @brief One shard: a reader-writer lock, the partitions it guards (partition.h), and its counters.
+ * @brief A shard: a reader-writer lock, the partitions that it guards (partition.h), and its counters.
  *
- * Some shards share an arena, and nothing else. The functions here change table, counters and memory in
- * one step that cannot fail: whoever calls them holds the write lock and has reserved room.
+ * Shards have nothing in common, except that several use one arena. The functions here change the table, the
+ * counters and the memory in one step that cannot fail. Their caller holds the write lock and has reserved
+ * room.
  */
 #ifndef BZD_SHARD_H
 #define BZD_SHARD_H
@@ -20,52 +21,59 @@
 #include "store/watch.h"
 #include "types/value.h"
 
-/** A shard remembers so many expired keys that reads have met. */
+/** A shard remembers this many expired keys that reads have met. */
 enum { BZD_REPORTED_MAX = 4 };
 
 struct bzd_shard {
-    /* the lock, what a look-up needs of the first table and what every write counts are one cache line */
+    /*
+     * One cache line holds the lock, the count of writes, and the fields of the first table that a lookup
+     * needs.
+     */
     _Alignas(64) struct bzd_rwlock lock;
-    _Atomic uint64_t
-        writes; /**< changes by callers, not by expiry, eviction or recovery; read without the lock */
+    _Atomic uint64_t writes; /**< Counts changes by callers, but not expiry, eviction or recovery. It is read
+                                without the lock. */
     /* guarded by `lock` */
-    struct bzd_partition first; /**< of keyspace 0, and the head of the list of all */
+    /** The partition of keyspace 0, which is also the head of the list of partitions. */
+    struct bzd_partition first;
     struct bzd_arena *arena;
-    struct bzd_keyspaces *keyspaces; /**< of the store */
-    uint32_t index;                  /**< among the shards */
-    uint64_t watched; /**< a bit for each remainder by 64 that a watched hash has had since nobody watched */
+    struct bzd_keyspaces *keyspaces; /**< the keyspaces of the store */
+    uint32_t index;                  /**< its index in the store */
+    /**
+     * A filter with bit (hash mod 64) set for each watched key. It is cleared when the last watch is removed.
+     */
+    uint64_t watched;
     struct bzd_watchers *watchers;         /**< who watches keys; NULL: nobody */
-    const struct bzd_observers *observers; /**< of the store; NULL: it has none */
-    struct bzd_home home;                  /**< of the pages that writes to its collections make */
+    const struct bzd_observers *observers; /**< the observers of the store, or NULL if there are none */
+    struct bzd_home home;                  /**< where writes to its collections allocate pages */
     uint32_t pending_inserts;              /**< of the transaction that holds the write lock */
-    struct bzd_partition *sweep_partition; /**< where the sweep is; NULL: between two passes */
+    struct bzd_partition *sweep_partition; /**< where the sweep is, or NULL between two passes */
     uint32_t sweep_bucket;                 /**< the sweep's pass has yet to see the buckets below this one */
     uint32_t sweep_seen;                   /**< entries it has seen */
-    uint32_t sweep_changed;                /**< of these, those it moved */
+    uint32_t sweep_changed;                /**< how many of these entries it has moved */
     uint32_t sweep_drain; /**< the drain of the arena that went on when the pass began, 0: none */
     bool sweep_repeats;   /**< the pass before changed so much that this one is made at once */
-    bool is_muted;        /**< changes may be taken back: `watchers` are not told */
+    bool is_muted;        /**< Changes may still be rolled back, so `watchers` are not told. */
     /** Tells which partitions are due. It is an index of deadlines in which keyspaces take the place of
      * buckets. */
     struct bzd_deadlines schedule;
     uint32_t schedule_size;            /**< Every keyspace in the schedule is below this. */
     blitzdb_key_fn key_fn;             /**< told about keys that come and go by themselves; NULL: nobody is */
     void *key_user;                    /**< handed to it */
-    struct bzd_rwlock_waiters waiters; /**< of `lock` */
+    struct bzd_rwlock_waiters waiters; /**< the threads that wait for `lock` */
     uint64_t expiry_epoch;             /**< constant: the time of its creation, in the unit of `expiry_sum` */
     /* written under `lock`, read without */
-    _Atomic uint64_t other_totals[BZD_TOTALS]; /**< of all partitions but the first */
+    _Atomic uint64_t other_totals[BZD_TOTALS]; /**< the sums over all partitions but the first */
     _Atomic int64_t due_ms;                    /**< the earliest time in `schedule` */
     _Atomic uint64_t expired;
     _Atomic uint64_t evicted;
     _Atomic uint64_t expired_elements;
     _Atomic uint64_t watched_keys; /**< distinct keys with a watch of blitzdb_watch_create() */
     _Atomic uint32_t drain_done;   /**< the last drain of the arena for which every entry was looked at */
-    _Atomic bool has_deadlines;    /**< elements of its collections may expire */
+    _Atomic bool has_deadlines;    /**< Some elements of its collections may expire. */
     _Atomic bool sweep_is_busy;    /**< the sweep should go on here at once */
-    /* written under `lock` by readers too */
+    /* Readers write these fields too, while they hold `lock`. */
     _Atomic bool has_reports;
-    _Atomic uint64_t reported[BZD_REPORTED_MAX]; /**< see bzd_shard_report_expired(); 0: none */
+    _Atomic uint64_t reported[BZD_REPORTED_MAX]; /**< see bzd_shard_report_expired(); 0 in a free slot */
     /* guarded by `lock`, and used only outside keyspace 0 */
     uint32_t group_totals[BLITZDB_KEYSPACES_MAX / BZD_GROUP_KEYSPACES][BZD_GROUP_TOTALS];
 };
@@ -99,20 +107,24 @@ static inline uint64_t bzd_shard_total(const struct bzd_shard *shard, enum bzd_t
  * for it. */
 blitzdb_status bzd_shard_reserve(struct bzd_shard *shard, unsigned keyspace, size_t count);
 
-/** Allocates and fills the block of an entry that is not in the table yet; it is one more owner of a
- * collection or of a blob. A large string without a blob is copied into a new one. */
+/**
+ * Allocates and fills the block of an entry that is not in the table yet. The entry becomes one more owner of
+ * its collection or blob. A large string without a blob is copied into a new blob.
+ */
 blitzdb_status bzd_shard_make_entry(struct bzd_shard *shard, const struct bzd_entry *entry, bzd_ref *ref_out);
 /** Frees a block that is not in the table. 0 is allowed. */
 void bzd_shard_drop_entry(struct bzd_shard *shard, bzd_ref ref);
 
 /** Borrows the value of an entry. */
 void bzd_shard_value(const struct bzd_shard *shard, bzd_ref ref, struct bzd_value *value_out);
-/** Tells an entry what has become of the collection that was borrowed from it. Nobody who watches is told. */
+/**
+ * Writes the changed roots and version of a borrowed collection back into its entry. Watchers are not told.
+ */
 void bzd_shard_anchor(struct bzd_shard *shard, bzd_ref ref, const struct bzd_value *value);
 /** Updates `with_deadlines` and the index of deadlines after the collection of an entry has changed. The
  * entry is counted in the shard. */
 void bzd_shard_recount(struct bzd_shard *shard, bzd_ref ref, const struct bzd_value *value);
-/** The memory of an entry with all that it refers to. 0 is allowed. */
+/** Returns the memory of an entry and of all blocks that it refers to. `ref` may be 0. */
 uint64_t bzd_shard_memory_of(const struct bzd_shard *shard, bzd_ref ref);
 
 /** Returns the sum of the times to live in a stored keyspace. It needs no lock. */
@@ -124,36 +136,36 @@ int64_t bzd_shard_deadline_of(const struct bzd_shard *shard, bzd_ref ref, enum b
 /** Adds the deadlines of an entry to the indexes again; see bzd_shard_take_due(). */
 void bzd_shard_add_deadlines(struct bzd_shard *shard, bzd_ref ref);
 
-/** Whether time can make an entry absent. */
+/** Returns true if the entry has an expiry, or is a collection whose elements may have one. */
 static inline bool bzd_shard_may_expire(const struct bzd_shard *shard, const uint8_t *block) {
     return (block[0] & BZD_ENTRY_HAS_EXPIRY) != 0 ||
            (!bzd_entry_is_string(block) && atomic_load_explicit(&shard->has_deadlines, memory_order_relaxed));
 }
 
-/** Whether it has: the entry has expired, or all of its few elements have. */
+/** Returns true if the entry has expired, or is a small collection whose elements have all expired. */
 bool bzd_shard_has_expired(const struct bzd_shard *shard, const uint8_t *block, int64_t now_ms);
 
-/** NO_MEMORY: the watch was not added. */
+/** Adds a watch to the shard, unless it returns NO_MEMORY. */
 blitzdb_status bzd_shard_watch(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_watch *watch);
 void bzd_shard_unwatch(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_watch *watch);
 
-/** False for most keys while few are watched, so that the processor foresees it. */
+/** Returns false for most keys while few are watched, so that the processor predicts the branch. */
 static inline bool bzd_shard_may_be_watched(const struct bzd_shard *shard, uint64_t hash) {
     return (shard->watched >> hash % 64 & 1) != 0;
 }
 
-/** Tells who watches a key that it was written. */
+/** Tells the watchers of a key that it was written. */
 static inline void bzd_shard_note_put(struct bzd_shard *shard, uint64_t hash) {
     if (bzd_shard_may_be_watched(shard, hash) && !shard->is_muted)
         bzd_watchers_note_put(shard->watchers, hash);
 }
 
-/** NULL: there is none. */
+/** Returns the store's guard, or NULL if there is none. */
 static inline struct bzd_guard *bzd_shard_guard(const struct bzd_shard *shard) {
     return __builtin_expect(shard->observers != NULL, 0) ? shard->observers->guard : NULL;
 }
 
-/** Whether a guard covers the value of this type under a key. */
+/** Returns true if the guard covers a value of this type under a key. */
 static inline bool bzd_shard_guards_key(const struct bzd_shard *shard, unsigned keyspace,
                                         struct bzd_slice key, unsigned type) {
     const struct bzd_guard *guard = bzd_shard_guard(shard);
@@ -161,16 +173,24 @@ static inline bool bzd_shard_guards_key(const struct bzd_shard *shard, unsigned 
            guard->covers(guard, keyspace, key, type);
 }
 
-/** The same of an entry. */
+/** Returns true if the guard covers an entry. */
 bool bzd_shard_guards(const struct bzd_shard *shard, bzd_ref ref);
-/** The entry whose collection may be edited in place: this one, or a twin if it is guarded. 0: no memory. */
+/**
+ * Returns an entry whose collection may be edited in place: `ref` itself, or a duplicate if the guard covers
+ * it. Returns 0 if there is no memory.
+ */
 bzd_ref bzd_shard_begin_edit(struct bzd_shard *shard, bzd_ref ref);
-/** Anchors the value in the entry that was `edited` for `ref`; returns the one that the table has now. */
+/**
+ * Writes the edited value into the entry that bzd_shard_begin_edit() returned for `ref`. Returns the entry
+ * that is in the table afterwards.
+ */
 bzd_ref bzd_shard_end_edit(struct bzd_shard *shard, bzd_ref ref, bzd_ref edited,
                            const struct bzd_value *value);
 
-/** Publishes an entry in place of `old_ref` (0: the key is new and room is reserved); the old block is freed,
- * or the new one if a guard has exchanged their bytes. */
+/**
+ * Publishes an entry in place of `old_ref`, which is 0 if the key is new and room is reserved. It frees the
+ * old block, or the new one if the guard has exchanged their bytes.
+ */
 void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref);
 /** Writes a value over the one of an entry, which has the same size. */
 void bzd_shard_overwrite(struct bzd_shard *shard, uint64_t hash, bzd_ref ref, struct bzd_slice value);

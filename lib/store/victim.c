@@ -8,7 +8,7 @@ enum {
     BUCKET_ENTRIES_MAX = 64, /* of one bucket; what is behind them has its turn another time */
     TTL_SAMPLE = 32,
     TTL_VICTIMS = 4, /* of a sample, at most: an eighth */
-    DRAWS_MAX = 4,   /* of a keyspace, in one search */
+    DRAWS_MAX = 4,   /* how often one search draws a keyspace */
 };
 
 enum kind { BY_NOTHING, BY_USE, BY_CHANCE, BY_EXPIRY };
@@ -54,14 +54,15 @@ bool bzd_victim_is_eligible(const struct bzd_table *table, uint64_t hash, bzd_re
 struct looking {
     struct bzd_victims *search;
     struct bzd_shard *shard;
-    struct bzd_partition *partition; /* that is being read */
+    struct bzd_partition *partition; /* the partition that is being read */
     const struct policy *policy;
     unsigned sample_end; /* The sample of this partition is complete at so many entries. */
     bzd_ref weakest;     /* of those that would have been kept; 0: none */
     unsigned weakest_rank;
-    uint32_t buckets_left; /* until the search has gone round the table; no entry may be chosen twice */
-    bool has_expiring;     /* the bucket that was read last has a key with an expiry */
-    unsigned sampled;      /* entries with an expiry that were looked at */
+    /* The buckets until the search has gone round the table. No entry may be chosen twice. */
+    uint32_t buckets_left;
+    bool has_expiring; /* the bucket that was read last has a key with an expiry */
+    unsigned sampled;  /* entries with an expiry that were looked at */
 };
 
 static const uint8_t *block_of(const struct looking *looking, bzd_ref ref) {

@@ -38,20 +38,24 @@ struct bzd_victims {
     uint32_t eviction; /**< ::blitzdb_eviction, not none */
     uint64_t dice;     /**< state of the random numbers: anything unpredictable */
     size_t wanted;     /**< entries, from 1 to ::BZD_VICTIMS_MAX */
-    bool spares_used; /**< A small table in which every key is in use gives none: another shard may do better.
-                       */
+    /**
+     * A small table in which every key is in use yields no victim, because another shard may have a better
+     * one.
+     */
+    bool spares_used;
     /* filled by the search */
-    bool has_collections; /**< A table that was read has entries that are larger than they look. */
+    /** A table that was read has collections or large strings, which take more memory than their entries. */
+    bool has_collections;
     uint32_t buckets_read;
     size_t count;
     bzd_ref refs[BZD_VICTIMS_MAX];
 };
 
 /**
- * Looks for `wanted` entries of a shard that the policy gives up first, in some buckets that follow those of
- * the last search. If it finds any it returns at least one, however many are in use: the work is bounded.
- * The volatile policies read only the buckets that the index of deadlines names. The keyspace is drawn
- * by the number of its candidates, so that each key has the same chance to be looked at.
+ * Looks for the `wanted` entries of a shard that the policy would evict first, in a few buckets after those
+ * of the last search. If it finds any candidates it returns at least one, even if all are in use, so the work
+ * is bounded. The volatile policies read only the buckets that the index of deadlines names. The keyspace is
+ * drawn in proportion to its number of candidates, so that each key has the same chance of being examined.
  */
 void bzd_victim_search(struct bzd_victims *search, struct bzd_shard *shard);
 

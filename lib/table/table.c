@@ -2,7 +2,7 @@
 
 #include "table/table_lookup.h"
 
-/** A place in a pile; `node` is NULL for the bucket's own slots. */
+/** A slot in a bucket's chain. `node` is NULL for the bucket's own slots. */
 struct place {
     struct bzd_overflow *node;
     unsigned index;
@@ -44,11 +44,12 @@ static inline void probe_entry(struct bzd_probe *probe, bzd_ref ref) {
     probe->ref = ref;
     probe->block = bzd_arena_at(probe->table->arena, ref);
     __builtin_prefetch(probe->block);
-    __builtin_prefetch(probe->block + probe->table->entry_reach / 2); /* it may touch three lines */
+    /* An entry may span three cache lines. */
+    __builtin_prefetch(probe->block + probe->table->entry_reach / 2);
     __builtin_prefetch(probe->block + probe->table->entry_reach);
 }
 
-/** Returns whether the chain has to be followed. */
+/** Probes the bucket's own slots, and returns true if the overflow nodes have to be searched. */
 static inline bool probe_bucket(struct bzd_probe *probe) {
     unsigned match = bzd_bucket_match(probe->bucket, bzd_tag_of(probe->hash));
     if (__builtin_expect(match != 0, 1)) {
@@ -84,11 +85,11 @@ void bzd_probe_entries(struct bzd_probe *probes, size_t count) {
         probe_chain(&probes[__builtin_ctzll(chains)]);
 }
 
-/* -- Places in a pile ------------------------------------------------------------------------------ */
+/* -- Slots in a chain ------------------------------------------------------------------------------ */
 
 enum { NOWHERE = BZD_BUCKET_SLOTS };
 
-/** Finds the place of a reference. Its index is ::NOWHERE if the pile does not have it. */
+/** Finds the place of a reference. Its index is ::NOWHERE if the chain does not have it. */
 static inline struct place find_place(const struct bzd_table *table, const struct bzd_bucket *bucket,
                                       uint8_t tag, bzd_ref ref) {
     for (unsigned match = bzd_bucket_match(bucket, tag); match != 0; match &= match - 1) {
@@ -108,7 +109,7 @@ static inline struct place find_place(const struct bzd_table *table, const struc
     return (struct place){NULL, NOWHERE};
 }
 
-/** Finds the place of a reference that is in the pile. */
+/** Finds the slot of a reference that is in the chain. */
 static struct place place_of(const struct bzd_table *table, const struct bzd_bucket *bucket, uint8_t tag,
                              bzd_ref ref) {
     const struct place place = find_place(table, bucket, tag, ref);

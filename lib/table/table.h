@@ -5,7 +5,7 @@
  * A bucket is one cache line: nine tags side by side (one SIMD or word compare finds the candidates), nine
  * 40-bit references, marks for the clock below, and the index of an overflow node (32 bytes: four tags, four
  * references). The table grows and shrinks one bucket at a time (W. Litwin, "Linear hashing", 1980), so no
- * call ever moves more than one bucket's pile. Buckets never move.
+ * call ever moves more than one bucket's chain. Buckets never move.
  *
  *     hash: | shard (taken by the caller) | tag: bits 40-47 | ... | bucket: low bits |
  *
@@ -37,9 +37,10 @@ struct bzd_table {
     /* what a look-up needs comes first, and so shares a cache line or two with the lock before it */
     struct bzd_arena *arena; /**< where the entries live */
     uint32_t bucket_count;   /**< 0 until the first reservation */
-    uint32_t bucket_mask;    /**< the bits of a hash that tell so many apart */
+    uint32_t bucket_mask;    /**< the bits of a hash that are needed for this many buckets */
     struct bzd_places buckets;
-    uint32_t entry_reach; /**< from the first to the last byte of the newest entry, or two cache lines */
+    /** The distance from the first to the last byte of the newest entry, at most two cache lines. */
+    uint32_t entry_reach;
     struct bzd_places overflow;
     const struct bzd_hash_key *hash_key;
     const blitzdb_env *env;
@@ -47,7 +48,7 @@ struct bzd_table {
     uint32_t overflow_free;  /**< head of the chain, 0: none */
     uint32_t overflow_free_count;
     uint32_t hand_bucket; /**< where the hand of the clock stands; any number is safe */
-    uint32_t hand_place;  /**< in that bucket's pile */
+    uint32_t hand_place;  /**< the position of the hand in that bucket's chain */
     uint64_t entry_count;
     uint64_t bytes; /**< memory of buckets and nodes */
 };
@@ -55,7 +56,7 @@ struct bzd_table {
 /** Makes an empty table that holds no memory yet. */
 void bzd_table_init(struct bzd_table *table, const blitzdb_env *env, struct bzd_arena *arena,
                     const struct bzd_hash_key *hash_key);
-/** Releases the shelves, not the entries. */
+/** Frees the buckets and overflow nodes, but not the entries. */
 void bzd_table_deinit(struct bzd_table *table);
 
 /** Finds an entry, 0: none. */
@@ -82,7 +83,7 @@ blitzdb_status bzd_table_reserve(struct bzd_table *table, size_t count);
 void bzd_table_expect(struct bzd_table *table, uint64_t entries);
 /** Whether bzd_table_maintain() would split a bucket. */
 bool bzd_table_is_full(const struct bzd_table *table);
-/** Whether it would neither split nor merge one. */
+/** Returns true if the table would neither split nor merge a bucket. */
 bool bzd_table_fits(const struct bzd_table *table);
 /** Inserts an entry whose key is absent; room was reserved. */
 void bzd_table_insert(struct bzd_table *table, uint64_t hash, bzd_ref ref);
@@ -128,15 +129,13 @@ unsigned bzd_table_marks(const struct bzd_table *table, uint64_t hash, bzd_ref r
  */
 typedef unsigned (*bzd_table_clock_fn)(void *user, bzd_ref ref, unsigned marks);
 
-/** Moves the hand over the entries before it, to the end of one bucket's pile at most. The table has a
- * bucket.
- */
+/** Moves the clock hand forward, at most to the end of one bucket's chain. The table must have a bucket. */
 void bzd_table_clock(struct bzd_table *table, bzd_table_clock_fn decide, void *user);
 
 /**
- * Bytes that the table is about to take with one of its next inserts, beyond `bytes`. Tables grow by whole
- * shelves and pages; who keeps to a limit counts them before they come, while there is time to make room.
- * Buckets and nodes may each grow by ::BZD_TABLE_SMALL_STEP without being announced.
+ * bzd_table_bytes_ahead() returns the bytes that one of the next inserts will add to `bytes`. Tables grow by
+ * whole shelves and pages, so a caller with a memory limit counts them in advance, while there is time to
+ * make room. Buckets and nodes may each grow by ::BZD_TABLE_SMALL_STEP without being announced.
  */
 enum { BZD_TABLE_SMALL_STEP = 512 };
 uint64_t bzd_table_bytes_ahead(const struct bzd_table *table);

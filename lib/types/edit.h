@@ -1,10 +1,11 @@
 /**
  * @file
- * @brief Edits: the six changes that every write to a collection comes down to, and their bytes in files.
+ * @brief Edits: the six kinds of change of which every write to a collection consists, and their encoding in
+ * files.
  *
- * A byte, then by kind (v = varint):
+ * An edit is a byte with its kind, followed by these fields (v = varint):
  *
- *     1 PUT      element             in the place of the one with its name; at the end of a list
+ *     1 PUT      element             replaces the element of that name, or is appended to a list
  *     2 REMOVE   v size  name
  *     3 INSERT   v rank  element
  *     4 REPLACE  v rank  element
@@ -14,7 +15,7 @@
  *     element:   v size  name, then what the byte's upper bits announce:
  *                0x10 v size  value     0x20 score, IEEE 754, 8 bytes     0x40 v expiry (Unix ms)
  *
- * An edit is valid if its sizes are at most 512 MiB, its score is no NaN and its expiry at most 2^47.
+ * An edit is valid if its sizes are at most 512 MiB, its score is not NaN, and its expiry is at most 2^47.
  */
 #ifndef BZD_EDIT_H
 #define BZD_EDIT_H
@@ -23,7 +24,7 @@
 
 #include "base/codec.h"
 
-/** The bytes of an edit beside its name and value. */
+/** The most bytes that an edit takes in addition to its name and value. */
 enum { BZD_EDIT_NUMBERS_MAX = 1 + 4 * BZD_VARINT_MAX + 8 };
 
 enum bzd_edit_kind {
@@ -39,14 +40,16 @@ static inline bool bzd_edit_has_rank(unsigned kind) {
     return kind >= BZD_EDIT_INSERT && kind <= BZD_EDIT_CUT;
 }
 
-/** What an element may have beside its name. */
+/** The parts that an element may have in addition to its name. */
 enum bzd_element_parts {
     BZD_PART_VALUE = 0x10,
     BZD_PART_SCORE = 0x20,
     BZD_PART_EXPIRY = 0x40,
 };
 
-/** The bytes are borrowed. What its kind, or the type of its collection, has no use for is zero. */
+/**
+ * An edit. Its bytes are borrowed. Fields that its kind or the type of its collection does not use are zero.
+ */
 struct bzd_edit {
     enum bzd_edit_kind kind;
     blitzdb_element element;
@@ -77,14 +80,14 @@ static inline blitzdb_element bzd_element_with_parts(const blitzdb_element *give
     return element;
 }
 
-/** Those that are not zero. */
+/** Returns the ::bzd_element_parts of an element that are not zero. */
 unsigned bzd_element_parts(const blitzdb_element *element);
 
-/** BLITZDB_NO_MEMORY leaves the buffer as it was. */
+/** Encodes an edit at the end of a buffer. If it returns NO_MEMORY, the buffer is unchanged. */
 blitzdb_status bzd_edit_append(struct bzd_buffer *edits, const struct bzd_edit *edit);
-/** Reads the next edit; false: there is none, or it is not valid. */
+/** Decodes the next edit. Returns false if there is none, or if it is not valid. */
 bool bzd_edit_decode(struct bzd_cursor *cursor, struct bzd_edit *edit_out);
-/** Shows the elements of valid edits until `see`, which may be NULL, returns something else than 0. */
+/** Passes the elements of valid edits to `see`, which may be NULL, until it returns a value other than 0. */
 void bzd_edits_show(const struct bzd_buffer *edits, blitzdb_element_fn see, void *user);
 
 #endif

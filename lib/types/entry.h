@@ -1,8 +1,8 @@
 /**
  * @file
- * @brief One key and its value in memory, byte by byte: a single block. After publication nothing of it
- * changes but the value, which another one of the same size may be written over under the write lock. A
- * large string is stored apart from its entry: see string_blob.h.
+ * @brief The layout of an entry, which holds one key and its value in a single block. Once an entry is
+ * published, only its value may change: it can be overwritten with one of the same size, under the write
+ * lock. A large string is stored apart from its entry: see string_blob.h.
  *
  *     offset  size  what
  *     0       1     flags: bits 0-3 keyspace, bit 4 has expiry, bits 5-6 width class, bit 7 has type byte
@@ -34,15 +34,16 @@
 /** Parts of the flags byte. */
 enum {
     BZD_ENTRY_KEYSPACE_MASK = 0x0F,
-    BZD_ENTRY_KEYSPACE_SIZE = 2, /**< of a keyspace that does not fit into the flags */
+    BZD_ENTRY_KEYSPACE_SIZE = 2, /**< the bytes for a keyspace that does not fit into the flags */
     BZD_ENTRY_HAS_EXPIRY = 0x10,
     BZD_ENTRY_WIDTH_SHIFT = 5,
     BZD_ENTRY_WIDTH_MASK = 0x03,
     BZD_ENTRY_TYPE_SHIFT = 7,
     BZD_ENTRY_HAS_DEADLINES = 0x80, /**< in the type byte: the shard counts it as having expiring elements */
     BZD_ENTRY_EXPIRY_SIZE = 6,
-    BZD_ENTRY_SMALL_HEADER = 3, /**< of a string without an expiry whose sizes have one byte each */
-    BZD_ENTRY_HEADER_MAX = 18,  /**< all that is neither key nor value */
+    /** The header of a string without an expiry whose sizes take one byte each. */
+    BZD_ENTRY_SMALL_HEADER = 3,
+    BZD_ENTRY_HEADER_MAX = 18, /**< the most bytes that are neither key nor value */
 };
 
 /** An entry taken apart; the slices point into it. */
@@ -51,8 +52,8 @@ struct bzd_entry {
     struct bzd_slice key;
     struct bzd_slice value;
     int64_t expire_at_ms;         /**< 0: never */
-    unsigned collection;          /**< its ::blitzdb_type; 0: it is a string */
-    struct bzd_string_blob *blob; /**< holds `value`; NULL: the entry does */
+    unsigned collection;          /**< the ::blitzdb_type of a collection, or 0 for a string */
+    struct bzd_string_blob *blob; /**< the blob that holds `value`, or NULL if the entry holds it */
 };
 
 static inline unsigned bzd_entry_type(const struct bzd_entry *entry) {
@@ -97,7 +98,7 @@ void bzd_entry_decode_general(const uint8_t *block, struct bzd_entry *entry_out)
 size_t bzd_entry_block_size_general(const uint8_t *block);
 /** Returns the blob of a large string, and NULL for any other entry. */
 struct bzd_string_blob *bzd_entry_blob(const uint8_t *block);
-/** Points the entry of a large string to another blob. The owners of both are the caller's to count. */
+/** Points the entry of a large string to another blob. The caller adjusts the reference counts of both. */
 void bzd_entry_set_blob(uint8_t *block, struct bzd_string_blob *blob);
 
 /* What follows runs for every look-up and is inline for that reason. Most entries are small strings: both
@@ -142,7 +143,9 @@ static inline struct bzd_slice bzd_entry_value(const uint8_t *block) {
     return entry.value;
 }
 
-/** Whether a value can be written over the present one: that is a string of its size, without an expiry. */
+/**
+ * Returns true if the entry can be overwritten in place: it is a string of the same size, without an expiry.
+ */
 static inline bool bzd_entry_can_take(const uint8_t *block, size_t value_size) {
     return (block[0] & BZD_ENTRY_HAS_EXPIRY) == 0 && bzd_entry_is_string(block) &&
            bzd_entry_value(block).size == value_size;
@@ -179,7 +182,7 @@ static inline int64_t bzd_entry_expire_at(const uint8_t *block) {
     return entry.expire_at_ms;
 }
 
-/** Writes a value over the one of an entry, which has the same size. A blob must be private. */
+/** Overwrites the value of an entry with one of the same size. A blob must be private. */
 static inline void bzd_entry_overwrite(uint8_t *block, struct bzd_slice value) {
     struct bzd_slice present = bzd_entry_value(block);
     BZD_ASSERT(present.size == value.size);

@@ -1,11 +1,11 @@
 /**
  * @file
- * @brief What every type of value can do: its descriptor.
+ * @brief The descriptor of a value type, with the functions that each type provides.
  *
- * A string is its bytes, in its entry. Every other type is one or two trees (pages/place.h) and says how its
- * elements are items of them. Saving, loading, copying, freeing and measuring follow from that and are the
- * same for all: see value.h. A new type is a file like type_list.c, a number in `blitzdb/types.h`, and a line
- * in the table of value.c.
+ * A string is stored in its entry. Every other type is one or two trees (pages/place.h), and its descriptor
+ * says how its elements are encoded as items of those trees. Saving, loading, copying, freeing and measuring
+ * follow from that, and are the same for all types; see value.h. To add a type, write a file like
+ * type_list.c, add a number to `blitzdb/types.h`, and add a line to the table in value.c.
  */
 #ifndef BZD_TYPE_H
 #define BZD_TYPE_H
@@ -18,57 +18,70 @@ enum { BZD_TREES_MAX = 2 };
 
 struct bzd_load;
 
-/** An element as it was read. Valid, where it stands, until its trees change. */
+/**
+ * A decoded element. It is valid until its trees change, and must not be copied, because it may point into
+ * itself.
+ */
 struct bzd_decoded {
     blitzdb_element element;
-    char text[BZD_INTEGER_TEXT_MAX]; /**< bytes that the item has in another form */
+    char text[BZD_INTEGER_TEXT_MAX]; /**< holds the digits of a member that is stored as a number */
 };
 
-/** The end of a search for a name. */
+/** The result of a search for a name. */
 struct bzd_found {
-    uint32_t room; /**< for the items of an insert (see ::bzd_item); a type that uses it sets 0 in `find` */
-    bool is_there; /**< expired or not */
+    /** Extra room for the items of an insert (see ::bzd_item). A type that uses it sets it to 0 in `find`. */
+    uint32_t room;
+    bool is_there; /**< The name exists, although its element may have expired. */
     uint32_t hash;
     struct bzd_decoded it;
-    struct bzd_place places[BZD_TREES_MAX]; /**< in each tree, as far as the type's `apply` needs them */
+    /** The place in each tree, as far as the type's `apply` needs it. */
+    struct bzd_place places[BZD_TREES_MAX];
 };
 
 struct bzd_type {
     const char *name;
     unsigned number; /**< ::blitzdb_type */
-    unsigned parts;  /**< ::bzd_element_parts that its elements may have */
-    unsigned edits;  /**< a bit for each ::bzd_edit_kind that it takes */
+    unsigned parts;  /**< the ::bzd_element_parts that its elements may have */
+    unsigned edits;  /**< a bit for each ::bzd_edit_kind that it accepts */
     unsigned tree_count;
-    /** The first tree has an item for each element. A second one follows from it; if hashed, by name. */
+    /**
+     * The first tree has an item for each element. A second tree is derived from it, and indexes the names if
+     * it is hashed.
+     */
     struct bzd_shape shapes[BZD_TREES_MAX];
     /** Reads an item of the first tree. */
     void (*decode)(struct bzd_slice item, struct bzd_decoded *out);
-    /** The item of the first tree that one of the second stands for. */
+    /** Returns the item of the first tree to which an item of the second tree refers. */
     struct bzd_slice (*follow)(const struct bzd_tree *trees, struct bzd_slice item);
-    /** NULL: names may repeat, and are not searched for. */
+    /** Searches for a name. It is NULL in a type whose names may repeat and are not searched for. */
     void (*find)(const struct bzd_tree *trees, struct bzd_slice name, struct bzd_found *out);
-    /** The ranks at which a range of scores or bytes begins and ends. NULL: there is no such order. */
+    /**
+     * Finds the ranks at which a range of scores or bytes begins and ends. It is NULL in a type without such
+     * an order.
+     */
     void (*locate)(const struct bzd_tree *trees, const blitzdb_range *range, uint64_t *begin_out,
                    uint64_t *end_out);
-    /** Makes an edit whose ranks exist, or whose name was searched for and, if it is to be removed, found. A
-     * failure changes no element, but in a CUT of more than one. */
+    /**
+     * Applies an edit. Its ranks must exist, or its name must have been searched for, and found if it is to
+     * be removed. A failure changes no element, except in a CUT of more than one element.
+     */
     blitzdb_status (*apply)(struct bzd_tree *trees, const struct bzd_edit *edit, struct bzd_found *found);
-    /** Bytes that a new one reserves for elements that will follow its first. NULL: none. */
+    /** Returns the bytes that a new collection reserves for the elements after its first. It may be NULL. */
     uint32_t (*room)(const blitzdb_element elements[], size_t count);
-    /** Fills empty trees, which stay empty after a failure (value_load.h). NULL: it has no bulk loading. */
+    /** Fills empty trees, which stay empty after a failure (value_load.h). It may be NULL. */
     blitzdb_status (*load)(struct bzd_tree *trees, struct bzd_load *load);
-    /** Returns the hash under which `find` looks for a name. NULL: that is bzd_heap_hash(). */
+    /** Returns the hash under which `find` looks for a name. If it is NULL, that is bzd_heap_hash(). */
     uint32_t (*hash)(const struct bzd_heap *heap, struct bzd_slice name);
-    /** Whether an element may have this name. NULL: any. */
+    /** Returns true if an element may have this name. If it is NULL, every name is allowed. */
     bool (*is_name)(struct bzd_slice name);
-    /** The length that users are told of a type that hides its elements from them. NULL: it does not. */
+    /** Returns the length that users see in a type that hides its elements. It is NULL in other types. */
     uint64_t (*length)(const struct bzd_tree *trees);
 };
 
 extern const struct bzd_type bzd_type_string, bzd_type_hash, bzd_type_set, bzd_type_sorted_set, bzd_type_list,
     bzd_type_stream;
 
-/** NULL is allowed. */
+/** Returns true if users cannot read the elements of a type directly. `type` may be NULL. */
 static inline bool bzd_type_hides_elements(const struct bzd_type *type) {
     return type != NULL && type->length != NULL;
 }

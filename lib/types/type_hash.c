@@ -1,10 +1,10 @@
 /**
- * The hash: a hashed tree of items like this.
+ * A hash is a hashed tree with one item for each field:
  *
- *     | 1 byte: 0x80 if it expires, and the field's size, or 127 | 4 bytes: that size, only behind 127 |
+ *     | 1 byte: 0x80 if it expires, and the field's size, or 127 | 4 bytes: that size, only after 127 |
  *     | 6 bytes: the expiry, if it has one | field | value |
  *
- * The expiry of a large field changes with the front of its item alone, if need be in an alias
+ * The expiry of a large field is changed by rewriting only the front of its item, in an alias if necessary
  * (pages/layout.h). Such an item keeps the room for its expiry, which is 0 once it no longer expires.
  */
 #include "types/type_hash.h"
@@ -75,9 +75,9 @@ struct bzd_slice bzd_type_hash_value(struct bzd_heap *heap, const uint8_t *entry
     return bzd_slice_of(NULL, 0);
 }
 
-/** What these fields take in a page; 0 if that is much. */
+/** Returns the bytes that these fields take in a page, or 0 if they are too large to reserve room for. */
 static uint32_t room_for(const blitzdb_element fields[], size_t count) {
-    enum { ROOM_MAX = 512, BESIDE_FIELD = 3, FIELD_MAX = 240 /* so that it needs no blob */ };
+    enum { ROOM_MAX = 512, BESIDE_FIELD = 3, FIELD_MAX = 240 /* needs no blob */ };
     size_t room = 0;
     for (size_t i = 0; i < count; i++) {
         const size_t size = fields[i].size + fields[i].value_size;

@@ -1,4 +1,4 @@
-/** The list: an item is the bytes of an element, and stands at its index. */
+/** A list is a tree whose items are the bytes of its elements, in the order of their indexes. */
 #include "types/value_load.h"
 
 static void decode(struct bzd_slice item, struct bzd_decoded *out) {

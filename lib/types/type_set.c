@@ -1,16 +1,16 @@
 /**
- * The set: a hashed tree whose items are the members, but for two first bytes that no UTF-8 text has.
+ * A set is a hashed tree whose items are its members. Two first bytes, which no UTF-8 text has, are special:
  *
- *     0xFE   a whole number follows, in up to 8 bytes, lowest first, with its sign in the lowest bit
+ *     0xFE   an integer follows, in up to 8 bytes, lowest first, with its sign in the lowest bit
  *     0xFF   a member follows that begins with one of these two
  */
 #include "types/value_load.h"
 
 enum { MARK_NUMBER = 0xFE, MARK_ESCAPE = 0xFF };
 
-/** An item in its two parts. What is hashed is the rest. */
+/** An item, split into its mark and the rest. Only the rest is hashed. */
 struct member {
-    uint8_t mark; /**< 0: none */
+    uint8_t mark; /**< 0 if there is none */
     struct bzd_slice rest;
 };
 
@@ -21,7 +21,7 @@ static inline struct member member_of_item(struct bzd_slice item) {
     return (struct member){bytes[0], {bytes + 1, item.size - 1}};
 }
 
-/** `digits` is room for a number. */
+/** Encodes a name as a member. `digits` receives the bytes of an integer. */
 static struct member member_of_name(struct bzd_slice name, uint8_t digits[8]) {
     const uint8_t first = name.size > 0 ? *(const uint8_t *)name.data : 0;
     int64_t number;

@@ -1,23 +1,23 @@
 /**
- * The sorted set: its members in an ordered tree and, once there were more than 128, a hashed index of
- * *leads*, which tell the score of a member and so the way to it.
+ * A sorted set keeps its members in an ordered tree. Once it has had more than 128, it also has a hashed
+ * *name index*, whose items give the score of a member, and so lead to it in the ordered tree.
  *
  *     member   | 1 byte: size of the score | score: highest byte first, without the zeros at its end | name |
- *     lead     | 4 bytes: hash of the name | score, likewise |
+ *     index    | 4 bytes: hash of the name | score, likewise |
  *              | 4 bytes: hash of the name | score and zeros: 9 bytes | name |
  *
- * A lead has the name if another member has, or had, the same score. So each leads to one member at once,
- * which a walk in the order of the hashes needs.
+ * An index item includes the name if another member has, or had, the same score. So each item identifies
+ * exactly one member, which a scan in the order of the hashes relies on.
  */
 #include <stdlib.h>
 
 #include "types/value_load.h"
 
-enum { MEMBERS, NAME_INDEX }; /* the trees */
+enum { MEMBERS, NAME_INDEX }; /* the indexes of the two trees */
 enum { HASH_SIZE = 4, NAME_AT = HASH_SIZE + 9, UNINDEXED_MAX = 128 };
 
 struct member {
-    uint64_t bits; /**< of the score */
+    uint64_t bits; /**< the bits of the score */
     struct bzd_slice name;
 };
 
@@ -25,7 +25,7 @@ static uint64_t bits_of(double score) {
     return score == 0 ? 0 : bzd_bits_of_double(score);
 }
 
-/** A number that has the order of the score. */
+/** Maps the bits of a score to an integer that sorts in the same order. */
 static uint64_t key_of_bits(uint64_t bits) {
     return bits >> 63 != 0 ? ~bits : bits | (uint64_t)1 << 63;
 }
@@ -37,7 +37,7 @@ static size_t put_score(uint8_t *to, uint64_t bits) {
     return size;
 }
 
-/** `room` bytes can be read there. */
+/** Reads a score of `size` bytes. At least `room` bytes are readable at `from`. */
 static inline uint64_t load_score(const uint8_t *from, size_t size, size_t room) {
     if (room >= 8)
         return __builtin_bswap64(bzd_load_u64(from)) & ~(UINT64_MAX >> 4 * size >> 4 * size);
@@ -61,7 +61,7 @@ static inline struct bzd_item item_of(struct member member, uint8_t front[1 + 8]
     return (struct bzd_item){.parts = {{front, 1u + front[0]}, member.name}};
 }
 
-/** The name is empty if the lead has none. */
+/** Decodes an index item. The name is empty if the item has none. */
 static struct member member_of_index_item(struct bzd_slice item) {
     const uint8_t *at = item.data;
     if (item.size < NAME_AT)
@@ -96,7 +96,7 @@ static bool is_at_most(const struct bzd_bound *bound, struct bzd_slice item) {
     return bzd_slice_compare(member_of(item).name, bound->bytes) <= 0;
 }
 
-/** Goes to where a member is or belongs; false: that is behind the last one. */
+/** Moves to where a member is or belongs. Returns false if that is after the last member. */
 static bool seek(struct bzd_place *place, const struct bzd_tree *trees, struct member member) {
     return bzd_place_at_bound(place, &trees[MEMBERS],
                               &(struct bzd_bound){key_of_bits(member.bits), is_below, member.name});
@@ -174,7 +174,7 @@ static void locate(const struct bzd_tree *trees, const blitzdb_range *range, uin
                                   : rank_of_name(trees, range->max, range->max_size, with_max);
 }
 
-/* -- Leads ------------------------------------------------------------------------------------------- */
+/* -- The name index ---------------------------------------------------------------------------------- */
 
 static inline struct bzd_item index_item_of(struct member member, uint32_t hash, bool is_tied,
                                             uint8_t front[NAME_AT]) {
@@ -186,7 +186,7 @@ static inline struct bzd_item index_item_of(struct member member, uint32_t hash,
     return item;
 }
 
-/** Writes the lead of a member where the search for it has ended. */
+/** Writes the index item of a member at the place where the search for its name has ended. */
 static blitzdb_status put_index_item(struct bzd_tree *trees, struct member member, bool is_tied,
                                      struct bzd_found *found) {
     uint8_t front[NAME_AT];
@@ -196,7 +196,7 @@ static blitzdb_status put_index_item(struct bzd_tree *trees, struct member membe
     return bzd_tree_insert(&trees[NAME_INDEX], &found->places[NAME_INDEX], &item);
 }
 
-/** Goes a step; whether there is a member with this score. */
+/** Moves to the next or the previous member, and returns true if it exists and has this score. */
 static bool steps_to_score(struct bzd_place *place, bool backwards, uint64_t bits) {
     return bzd_place_step(place, backwards) && member_of(bzd_place_item(place)).bits == bits;
 }
@@ -207,7 +207,10 @@ static bool shares_score(const struct bzd_place *place) {
     return steps_to_score(&before, true, bits) || steps_to_score(&behind, false, bits);
 }
 
-/** Makes the index. Lack of memory is harmless: searches take longer until the next attempt. */
+/**
+ * Builds the name index. Lack of memory is harmless, because searches only take longer until the next
+ * attempt.
+ */
 static void build_name_index(struct bzd_tree *trees) {
     struct bzd_place place;
     struct bzd_found found = {.is_there = false};
@@ -224,7 +227,10 @@ static void build_name_index(struct bzd_tree *trees) {
     } while (bzd_place_step(&place, false));
 }
 
-/** Tells whether a score that is about to come in at a place is there, and names who had it alone. */
+/**
+ * Finds out whether a score that is about to be inserted at `place` already exists. If only one member has
+ * it, this adds the name to that member's index item.
+ */
 static blitzdb_status prepare_tie(struct bzd_tree *trees, struct bzd_place place, uint64_t bits,
                                   bool *is_tied_out) {
     *is_tied_out = (place.index < place.page->head.count && member_of(bzd_place_item(&place)).bits == bits) ||
@@ -239,7 +245,9 @@ static blitzdb_status prepare_tie(struct bzd_tree *trees, struct bzd_place place
 
 /* -- Changing ---------------------------------------------------------------------------------------- */
 
-/** Adds a member, beside the one with its name if that was found; `rank_out` is where. */
+/**
+ * Adds a member, and writes its rank to `rank_out`. An old member of the same name stays in the ordered tree.
+ */
 static blitzdb_status add(struct bzd_tree *trees, struct member member, struct bzd_found *found,
                           uint64_t *rank_out) {
     uint8_t front[1 + 8];
@@ -257,11 +265,15 @@ static blitzdb_status add(struct bzd_tree *trees, struct member member, struct b
         return status;
     status = put_index_item(trees, member, is_tied, found);
     if (status != BLITZDB_OK)
-        (void)bzd_tree_cut(&trees[MEMBERS], *rank_out, 1); /* the way is owned */
+        (void)bzd_tree_cut(&trees[MEMBERS], *rank_out,
+                           1); /* This cannot fail, because the path is not shared. */
     return status;
 }
 
-/** The new score comes first: that is what can fail. */
+/**
+ * Changes the score of a member. It adds the new item before it removes the old one, because only adding can
+ * fail.
+ */
 static blitzdb_status move(struct bzd_tree *trees, struct member member, struct bzd_found *found) {
     uint64_t old_rank = bzd_place_rank(&found->places[MEMBERS]);
     uint64_t rank = 0;

@@ -25,7 +25,7 @@ struct bzd_load {
     const blitzdb_element **by_hash; /**< in the order of their hashes */
     const blitzdb_element **order;   /**< in the order in which they came; `load` may change that */
     /* The others have a place for each of `elements`. */
-    uint32_t *hashes; /**< of the names */
+    uint32_t *hashes; /**< the hashes of the names */
     uint32_t *marks;  /**< free for `load` to use */
     bool *is_repeat;
 };

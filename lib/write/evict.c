@@ -31,7 +31,7 @@ struct hunt {
     uint64_t wanted_bytes;
     uint64_t freed_bytes;
     size_t evicted;
-    blitzdb_status status; /**< of the last eviction */
+    blitzdb_status status; /**< the result of the last eviction */
     int64_t debt_bytes;    /**< the bytes of deferred victims, less those that runs have paid */
     bzd_ref paying_run;    /**< a block of the run that pays the debt after this search, or 0 */
 };
@@ -128,7 +128,10 @@ static void evict_from(struct hunt *hunt, struct bzd_shard *shard) {
     hunt->search.wanted = bzd_victim_count_for(shard, hunt->wanted_bytes);
     hunt->paying_run = 0;
     bzd_victim_search(&hunt->search, shard);
-    /* The number was guessed from the entries, which say nothing of how large collections are. */
+    /*
+     * The number of victims was estimated from the sizes of entries, which leave out the pages of
+     * collections.
+     */
     uint64_t enough = hunt->search.has_collections ? hunt->freed_bytes + hunt->wanted_bytes : UINT64_MAX;
     for (size_t i = 0; i < hunt->search.count && hunt->freed_bytes <= enough; i++) {
         bzd_ref ref = hunt->search.refs[i];
@@ -141,8 +144,10 @@ static void evict_from(struct hunt *hunt, struct bzd_shard *shard) {
         bzd_run_entries_visit(&hunt->core->store, shard->arena, hunt->paying_run, pay_debt, hunt);
 }
 
-/** Goes through the shards in turn until one has given something. MEMORY_LIMIT: no shard has a key that
- * the policy lets go. A search that finds nothing has corrected the index of deadlines, so the loop ends. */
+/**
+ * Searches the shards in turn until a key has been evicted. Returns MEMORY_LIMIT if no shard has a key that
+ * the policy may evict. A search that finds nothing corrects the index of deadlines, so the loop ends.
+ */
 static blitzdb_status evict_some(struct hunt *hunt) {
     struct bzd_core *core = hunt->core;
     /* The index is local, or other threads could take the turn of the only shard with candidates. */
@@ -164,8 +169,10 @@ static blitzdb_status evict_some(struct hunt *hunt) {
     return BLITZDB_MEMORY_LIMIT;
 }
 
-/** Frees what is left of flushed keys and of large collections that are gone; true: a write fits now, or has
- * freed its demand. */
+/**
+ * Frees the remains of flushed keys and of deleted large collections. Returns true if the write fits now, or
+ * if it has freed as much as it demands.
+ */
 static bool collect_dropped(struct bzd_core *core, uint64_t limit, uint64_t demand) {
     for (uint64_t freed = 0; freed <= demand && !fits(core, limit, demand);) {
         uint64_t bytes = bzd_flush_free_piece(&core->store);
@@ -201,7 +208,10 @@ static blitzdb_status evict_for(struct bzd_core *core, uint64_t limit, uint64_t 
         missing = missing > limit ? missing - limit : 0;
         hunt.wanted_bytes = missing + limit / SPARE_SHARE;
         blitzdb_status status = evict_some(&hunt);
-        /* Others may have made the room: a flush leaves nothing to find. */
+        /*
+         * Another thread may have made room meanwhile. After a flush, for example, there is no victim to
+         * find.
+         */
         if (collect_dropped(core, limit, demand))
             return BLITZDB_OK;
         if (status != BLITZDB_OK)
@@ -229,7 +239,7 @@ void bzd_evict_set_limit(struct bzd_core *core, uint64_t limit_bytes, uint32_t e
         bzd_reclaim_reset(&core->reclaim);
     for (unsigned i = 0; i < BZD_FAST_PATHS; i++) {
         atomic_store(&core->fast_paths->of[i].tracks_use, core->tracks_use);
-        do { /* again if another thread has set the limit meanwhile */
+        do { /* The loop repeats if another thread has set the limit meanwhile. */
             limit_bytes = core->memory_limit;
             bzd_fast_path_set_slow_reason(&core->fast_paths->of[i], BZD_SLOW_PATH_LIMIT, limit_bytes > 0);
         } while (limit_bytes != core->memory_limit);

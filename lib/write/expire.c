@@ -282,7 +282,7 @@ void bzd_expire_elements(struct bzd_core *core) {
         for (struct bzd_partition *at = &piece.shard->first; at != NULL; at = bzd_partition_next(at)) {
             switch_partition(&piece, at);
             while (!piece.has_failed && visit_next(&piece, BZD_ELEMENT_DEADLINES))
-                piece.cost = 0; /* Nobody else uses the database yet, so a piece may be long. */
+                piece.cost = 0; /* No other thread uses the database yet, so a piece may be long. */
         }
         end_piece(&piece);
     }

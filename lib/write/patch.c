@@ -10,11 +10,11 @@ enum { UNCHANGED_BYTES_MAX = 4 };
 
 /* -- In place ---------------------------------------------------------------------------------------- */
 
-/** Who owns the blob that a draft shows, among those that belong to its key. */
+/** The owners of the blob that a transaction key shows, as far as they belong to that key. */
 struct owners {
-    bool has_table;                  /**< the entry in the table */
-    struct bzd_tracked_key *tracked; /**< the rollback state of a tentative section; NULL: it does not */
-    bool are_all;                    /**< no other key, reader or index uses the blob */
+    bool has_table;                  /**< The entry in the table owns the blob. */
+    struct bzd_tracked_key *tracked; /**< the tracked key whose rollback state owns the blob, or NULL */
+    bool are_all;                    /**< No other key, reader or index uses the blob. */
 };
 
 static blitzdb_status find_owners(struct bzd_txn *txn, const struct bzd_txn_key *txn_key,
@@ -45,7 +45,10 @@ static bool fits_in_place(const struct bzd_txn_key *txn_key, const struct owners
            (owners->tracked == NULL || owners->tracked->undo_cost <= txn_key->now.blob->size);
 }
 
-/** BUSY: an index needs the old bytes. */
+/**
+ * Patches the entry in the table and keeps the overwritten bytes. Returns BUSY if an index needs the old
+ * bytes.
+ */
 static blitzdb_status write_to_table(struct bzd_txn *txn, struct bzd_txn_key *txn_key,
                                      struct bzd_patch patch) {
     if (bzd_undo_push(&txn_key->undo, &txn->core->env, txn_key->now.blob, patch) != BLITZDB_OK)
@@ -57,8 +60,10 @@ static blitzdb_status write_to_table(struct bzd_txn *txn, struct bzd_txn_key *tx
     return BLITZDB_BUSY;
 }
 
-/** A section's undo entry for a patch that is then not made is harmless: it restores the bytes that are
- * there. */
+/**
+ * Patches the blob in place. If the patch fails after an undo entry was added for the section, that entry is
+ * harmless, because it restores the bytes that are already there.
+ */
 static blitzdb_status write_in_place(struct bzd_txn *txn, struct bzd_txn_key *txn_key,
                                      const struct owners *owners, struct bzd_patch patch) {
     struct bzd_string_blob *blob = txn_key->now.blob;
@@ -119,25 +124,29 @@ static blitzdb_status write_patch(struct bzd_txn *txn, struct bzd_txn_key *txn_k
 
 /* -- Records ----------------------------------------------------------------------------------------- */
 
-/** False: the commit logs the whole value, if it logs anything. */
+/**
+ * Returns true if the patch gets a PATCH record. Otherwise the commit logs the whole value, if logging is on.
+ */
 static bool logs_range(const struct bzd_txn *txn, const struct bzd_txn_key *txn_key, struct bzd_patch patch) {
     const size_t size = txn_key->present ? txn_key->now.value.size : 0;
     if (!bzd_txn_may_log_parts(txn))
         return false;
-    if (txn_key->change ==
-        BZD_CHANGE_SET) /* its bytes are logged anyway, but the zeros of a gap need not be */
+    if (txn_key->change == BZD_CHANGE_SET) /* The SET logs all bytes anyway, except the zeros of a gap. */
         return patch.offset > size + UNCHANGED_BYTES_MAX;
     return bzd_patched_size(size, patch) - patch.bytes.size > UNCHANGED_BYTES_MAX ||
            (txn_key->present && txn_key->now.expire_at_ms != 0);
 }
 
-/** Makes room for the record of a patch, after that of a SET which it builds on. */
+/**
+ * Reserves room for the record of a patch. If the patch builds on a staged SET, that SET is recorded first.
+ */
 static blitzdb_status reserve_range(struct bzd_txn *txn, struct bzd_txn_key *txn_key,
                                     const struct bzd_record *record, struct bzd_patch patch) {
     blitzdb_status status = BLITZDB_OK;
     if (txn_key->change == BZD_CHANGE_SET && txn_key->staged == 0 && txn_key->now.blob == NULL)
-        status = bzd_txn_stage_entry(txn_key, txn_key->now,
-                                     BZD_CHANGE_SET); /* it was to be overwritten in place */
+        status =
+            bzd_txn_stage_entry(txn_key, txn_key->now,
+                                BZD_CHANGE_SET); /* The commit would have overwritten the value in place. */
     if (status == BLITZDB_OK && txn_key->change == BZD_CHANGE_SET)
         status = bzd_txn_record_set(txn, txn_key);
     return status == BLITZDB_OK

@@ -12,7 +12,7 @@
  *    blocks of other runs, which leaves idle pages again.
  * 3. Slack that no move can remove is the *overhead*. Eviction counts it against the limit.
  *
- * The upkeep does this work. A write helps when it finds the footprint above a threshold. Each piece of a
+ * Maintenance does this work. A write helps when it finds the footprint above a threshold. Each piece of a
  * pass raises that threshold a little, so the work of a write follows the memory that it adds, and the pass
  * ends before the footprint has grown by another percent.
  */
@@ -29,7 +29,8 @@ void bzd_reclaim_reset(struct bzd_reclaim *reclaim);
 bool bzd_reclaim_is_due(const struct bzd_core *core, uint64_t demand);
 /** Does the share of the work that falls to such a write. The caller holds no lock. */
 void bzd_reclaim_for_write(struct bzd_core *core, uint64_t demand);
-/** Does one piece of the work for the upkeep, and returns true if there is more. The caller holds no lock. */
+/** Does one piece of the work for maintenance, and returns true if there is more. The caller holds no lock.
+ */
 bool bzd_reclaim_round(struct bzd_core *core);
 /** Lowers the overhead if the slack has shrunk since it was measured. It takes no lock. */
 void bzd_reclaim_review_overhead(struct bzd_core *core, uint64_t limit);

@@ -32,7 +32,7 @@ Test(calls, refuse_another_type) {
     cr_assert_str_eq(all(db, "a long key"), "a=1");
 }
 
-/* Even one of the size of its anchor. */
+/* This holds even for a string that has the size of the collection's anchor. */
 Test(calls, a_string_replaces_a_collection) {
     OK(add(db, "a long key", HASH, "a=1", 0));
 
@@ -41,7 +41,7 @@ Test(calls, a_string_replaces_a_collection) {
     cr_assert_str_eq(get_text(db, "a long key"), "twelve bytes");
 }
 
-/* The key keeps its expiry through changes, and goes with its last element. */
+/* The key keeps its expiry through changes, and is removed with its last element. */
 Test(calls, a_hash_counts_and_ends) {
     int64_t sum, ttl_ms;
     OK(add(db, "h", HASH, "a=1 b=x", 0));
@@ -69,7 +69,7 @@ Test(calls, many_elements_go_in_together) {
     cr_assert_str_eq(all(db, "z"), "a:1");
 }
 
-/* By rank, score and bytes, in both directions, with ends that are beyond everything. */
+/* Ranges work by rank, score and bytes, in both directions, and with bounds beyond all elements. */
 Test(calls, ranges_have_their_ends) {
     enum { RANK = BLITZDB_RANGE_RANK, SCORE, BYTES, BACK = BLITZDB_RANGE_REVERSE };
     OK(add(db, "z", SORTED, "d:inf c:2 b:2 a:-1 o:-0", 0));
@@ -95,7 +95,7 @@ Test(calls, ranges_have_their_ends) {
         "a ab");
 }
 
-/* Both ends, the middle, and by value; the log says the same. */
+/* A list can be changed at both ends, in the middle and by value, and the log restores the same list. */
 Test(calls, a_list_is_changed_anywhere) {
     char buffer[2];
     size_t size;
@@ -115,7 +115,9 @@ Test(calls, a_list_is_changed_anywhere) {
     cr_assert_str_eq(all(db, "l"), "1 y z a new B");
 }
 
-/* A move that cannot arrive takes nothing; one within a list of one element leaves it its expiry. */
+/*
+ * A move that cannot complete removes nothing. A move within a list of one element keeps the list's expiry.
+ */
 Test(calls, a_move_is_one_step) {
     int64_t ttl_ms;
     OK(add(db, "l", LIST, "a", 0));
@@ -147,7 +149,7 @@ static void remove_numbers(unsigned begin, unsigned end) {
     }
 }
 
-/* Pages are split and merged between its steps. */
+/* A walk returns each lasting element once, although pages are split and merged between its steps. */
 Test(calls, a_walk_shows_what_stays_once) {
     enum { STAYING = 200, ALL = 1500 };
     for (uint32_t type = HASH; type <= SORTED; type++) {
@@ -168,7 +170,10 @@ Test(calls, a_walk_shows_what_stays_once) {
     }
 }
 
-/* Four of five, a thousand times: none twice in a draw, and each within eight deviations of 800. */
+/*
+ * Four of five elements are drawn a thousand times. No draw repeats one, and each count is within eight
+ * deviations of 800.
+ */
 Test(calls, a_sample_is_fair) {
     unsigned sums[5] = {0};
     fill("s", SET, 0, 5, 0);

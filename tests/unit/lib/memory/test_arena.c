@@ -501,7 +501,7 @@ Test(arena, refused_memory) {
     cr_assert_gt(nth, 10);
 }
 
-/* Each of some regions is kept by a spare run alone. */
+/* Several regions are each kept alive only by a spare run. */
 Test(arena, spare_runs_go_a_region_at_a_time) {
     enum { CLASSES = 5, BLOCKS = 2100, FILLER_SIZE = 1000 };
     static bzd_ref taken[CLASSES][BLOCKS];

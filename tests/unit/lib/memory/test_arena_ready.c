@@ -1,4 +1,4 @@
-/* The next region of a large arena, touched before a writer needs it. */
+/* The next region of a large arena is touched before a writer needs it. */
 #include <criterion/criterion.h>
 
 #include "arena_fixture.h"
@@ -21,7 +21,7 @@ static void fill_until_it_asks(void) {
         alloc();
 }
 
-/* Small arenas have nothing touched for them; a large one asks while there is still room. */
+/* Nothing is prepared for a small arena. A large one asks for a region while it still has room. */
 Test(arena_ready, asks_once_it_is_large) {
     while (arena.region_count < BZD_HUGE_FROM_REGIONS) {
         cr_assert_not(bzd_arena_prepare(&arena));
@@ -35,7 +35,7 @@ Test(arena_ready, asks_once_it_is_large) {
     cr_assert(bzd_arena_is_valid(&arena));
 }
 
-/* What is ready counts as held; the next region is that one, and the system is not asked. */
+/* A ready region counts as held. It becomes the next region, without a call to the system. */
 Test(arena_ready, is_the_next_region) {
     fill_until_it_asks();
     uint64_t before = held();
@@ -52,7 +52,7 @@ Test(arena_ready, is_the_next_region) {
     cr_assert(bzd_arena_is_valid(&arena));
 }
 
-/* An arena that has stopped growing gives it back, and asks again when it goes on. */
+/* An arena that has stopped growing gives the ready region back, and asks again when it grows. */
 Test(arena_ready, goes_when_nobody_writes) {
     fill_until_it_asks();
     uint64_t before = held();
@@ -69,7 +69,7 @@ Test(arena_ready, goes_when_nobody_writes) {
     fill_until_it_asks();
 }
 
-/* Without memory for it the arena works as before. */
+/* Without memory for a ready region, the arena works as before. */
 Test(arena_ready, refused_memory) {
     struct mem_env_fault fault = {.call = MEM_CALL_MAP, .nth = 1};
     fill_until_it_asks();
@@ -82,7 +82,7 @@ Test(arena_ready, refused_memory) {
     cr_assert(bzd_arena_prepare(&arena));
 }
 
-/* What is ready is given up for a large block that finds no other memory. */
+/* A ready region is given up for a large block that finds no other memory. */
 Test(arena_ready, gives_way) {
     struct mem_env_fault fault = {.call = MEM_CALL_MAP, .nth = 1};
     bzd_ref ref;
@@ -104,7 +104,7 @@ Test(arena_ready, deinit) {
     cr_assert_eq(mem_env_live_memory(env), 0);
 }
 
-/* What is lent has regions of its own: when both kinds fill up, two are ready. */
+/* Lent memory has regions of its own, so two regions are ready when both kinds fill up. */
 Test(arena_ready, one_for_each_use) {
     bzd_ref lent;
     fill_until_it_asks();

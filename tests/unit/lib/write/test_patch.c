@@ -1,4 +1,4 @@
-/* Writes to a part of a string: their results, their cost, and who must or must not see them. */
+/* Writes to a part of a string: their results, their cost, and which readers see them. */
 #include "write/core.h" /* before the fixture, whose `db` its parameters would shadow */
 
 #include <errno.h>
@@ -46,7 +46,7 @@ static uint64_t data_bytes(void) {
     return bzd_store_data_bytes(&db->core->store);
 }
 
-/** Returns the bytes that were logged since the last call, with the header of their group. */
+/** Returns the bytes that were logged since the last call, including the header of their WAL group. */
 static uint64_t newly_logged(void) {
     static uint64_t before;
     OK(blitzdb_sync(db));
@@ -259,7 +259,7 @@ static blitzdb *begin_tentative(blitzdb_section **section_out) {
     return inside;
 }
 
-/* The rollback state of a tentative section is the overwritten bytes, and a pause hides the patches. */
+/* The rollback state of an optimistic transaction is the overwritten bytes, and a pause hides the patches. */
 Test(patch, a_rollback_keeps_the_ranges_only) {
     blitzdb_section *section;
     set_large("k", LARGE);
@@ -499,7 +499,7 @@ Test(patch, respects_the_memory_limit) {
     cr_assert_str_eq(part_of(db, "c", 0), "a.......");
 }
 
-/* Replacing a large value reuses the memory of the one before, and the upkeep gives back what is left over.
+/* Replacing a large value reuses the memory of the one before, and maintenance gives back what is left over.
  */
 Test(patch, a_large_set_needs_no_fresh_mapping) {
     set_large("k", LARGE);

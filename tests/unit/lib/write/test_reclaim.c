@@ -168,7 +168,7 @@ Test(reclaim, without_eviction) {
     expect_intact_strings();
 }
 
-/* After the limit is lowered, writes evict and the upkeep gives the memory back. */
+/* After the limit is lowered, writes evict and maintenance gives the memory back. */
 Test(reclaim, lowered_limit) {
     open_with(NULL, BLITZDB_EVICTION_NONE);
     cr_assert_eq(blitzdb_set_memory_limit(db, 2 * LIMIT, BLITZDB_EVICTION_NONE), BLITZDB_OK);
