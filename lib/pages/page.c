@@ -165,8 +165,10 @@ static void move_around(struct bzd_page *to, const struct bzd_page *from, const 
     }
 }
 
-/** The block for a page of another size: its own while it grows or little of that is unused, or if there is
- * no smaller one. NULL: no memory. */
+/**
+ * Returns the block for a page that changes its size, or NULL if there is no memory. The page keeps its block
+ * if it fits there and grows, or leaves little unused, or if no smaller block is available.
+ */
 static struct bzd_page *block_for(struct bzd_home home, bzd_ref *ref, size_t size) {
     struct bzd_page *page = bzd_heap_at(home.heap, *ref);
     bool fits = HEAD_SIZE + size <= page->block_size;

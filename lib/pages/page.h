@@ -16,7 +16,7 @@
 struct bzd_item {
     struct bzd_slice parts[3];
     uint32_t hash;       /**< used in a hashed tree; its lowest byte is the tag */
-    uint32_t room;       /**< bytes for items that are about to follow, if it is the first of its tree */
+    uint32_t room;       /**< extra bytes for later items, if this is the first item of its tree */
     int64_t deadline_ms; /**< 0 if there is none */
 };
 

@@ -1,11 +1,13 @@
 /**
  * @file
- * @brief The upkeep of the heap: frees what was dropped, and moves pages together so that memory can go back.
+ * @brief Maintenance of the heap: frees dropped nodes, and compacts pages so that memory can return to the
+ * system.
  *
- * When an arena of the heap holds much more than is used, a *pass* goes through all collections, some pages
- * under one hold of a shard's lock. What it misses because things move meanwhile is left for a later pass;
- * pages that are shared stay where they are. Under a memory limit, a pass may first empty the evacuated runs
- * of entries. It finds those entries in the runs themselves (run_entries.h), so other keys cost nothing.
+ * When an arena of the heap holds much more memory than is used, a *pass* goes through all collections, and
+ * moves a few pages each time it holds a shard's lock. Pages that it misses because the data changes
+ * meanwhile are left for a later pass. Shared pages are never moved. Under a memory limit, a pass may first
+ * empty the evacuated runs of entries. It finds those entries in the runs themselves (run_entries.h), so
+ * other keys cost nothing.
  */
 #ifndef BZD_COMPACT_H
 #define BZD_COMPACT_H

@@ -57,7 +57,8 @@ struct bzd_partition {
     /* constant */
     /** The sums over all partitions of the shard but the first; NULL in the first. */
     _Atomic uint64_t *shard_totals;
-    uint32_t *group_totals;        /**< of its group of keyspaces, under the lock; NULL in the first */
+    /** The sums for its group of keyspaces, guarded by the lock. It is NULL in the first partition. */
+    uint32_t *group_totals;
     unsigned keyspace;             /**< as stored */
     _Atomic uint32_t *slot_counts; /**< the counts of the whole keyspace, or NULL if slots are not counted */
     _Atomic uint64_t *table_claim; /**< of the store: see bzd_store_claimed_bytes() */
