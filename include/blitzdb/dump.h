@@ -101,7 +101,7 @@ typedef struct blitzdb_restore_options {
  * if that has removed an old value. May be NULL.
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_CONDITION_FAILED the key exists, and `replace` is not set.
- * @retval BLITZDB_CORRUPT the payload is damaged, or holds an unknown type such as that of a module.
+ * @retval BLITZDB_DAMAGED_PAYLOAD the payload is damaged, or holds an unknown type such as that of a module.
  * @retval BLITZDB_OUT_OF_RANGE an expiry is later than ::BLITZDB_EXPIRE_MAX_MS.
  * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).

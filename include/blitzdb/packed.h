@@ -25,6 +25,7 @@
 #include <blitzdb/batch.h>
 #include <blitzdb/collection.h>
 #include <blitzdb/geo.h>
+#include <blitzdb/list.h>
 #include <blitzdb/query.h>
 #include <blitzdb/scan.h>
 #include <blitzdb/stream.h>
@@ -286,6 +287,73 @@ BLITZDB_API int blitzdb_pack_geo_member(void *user, const blitzdb_geo_member *me
  * @since 0.1.2
  */
 BLITZDB_API int blitzdb_pack_stream_read(void *user, size_t cursor_index, blitzdb_stream_entry *entry);
+
+/**
+ * @brief Appends an index that blitzdb_list_find() has found. It is a ::blitzdb_list_index_fn.
+ *
+ * It appends an element without bytes whose score is the index.
+ *
+ * @param[in,out] user a ::blitzdb_packed_elements.
+ * @param[in] index the index.
+ * @return the `status` of the buffer.
+ * @par Threads
+ * one thread at a time for each buffer.
+ * @par Complexity
+ * linear in the bytes, amortised.
+ * @since 0.1.2
+ */
+BLITZDB_API int blitzdb_pack_list_index(void *user, uint64_t index);
+
+/**
+ * @brief Appends the state of a consumer group. It is a ::blitzdb_stream_group_fn.
+ *
+ * The element has the name as its bytes. Its value holds the two parts of `last_id`, `entries_read`, `lag`,
+ * `consumers` and `pending`, in 64 bits each.
+ *
+ * @param[in,out] user a ::blitzdb_packed_elements.
+ * @param[in] group the group.
+ * @return the `status` of the buffer.
+ * @par Threads
+ * one thread at a time for each buffer.
+ * @par Complexity
+ * linear in the bytes, amortised.
+ * @since 0.1.2
+ */
+BLITZDB_API int blitzdb_pack_stream_group(void *user, const blitzdb_stream_group *group);
+
+/**
+ * @brief Appends the state of a consumer. It is a ::blitzdb_stream_consumer_fn.
+ *
+ * The element has the name as its bytes. Its value holds `seen_ms`, `active_ms` and `pending`, in 64 bits
+ * each.
+ *
+ * @param[in,out] user a ::blitzdb_packed_elements.
+ * @param[in] consumer the consumer.
+ * @return the `status` of the buffer.
+ * @par Threads
+ * one thread at a time for each buffer.
+ * @par Complexity
+ * linear in the bytes, amortised.
+ * @since 0.1.2
+ */
+BLITZDB_API int blitzdb_pack_stream_consumer(void *user, const blitzdb_stream_consumer *consumer);
+
+/**
+ * @brief Appends a pending entry. It is a ::blitzdb_stream_pending_fn.
+ *
+ * The element has the name of the consumer as its bytes. Its value holds the two parts of `id`,
+ * `delivered_ms` and `deliveries`, in 64 bits each.
+ *
+ * @param[in,out] user a ::blitzdb_packed_elements.
+ * @param[in] pending the pending entry.
+ * @return the `status` of the buffer.
+ * @par Threads
+ * one thread at a time for each buffer.
+ * @par Complexity
+ * linear in the bytes, amortised.
+ * @since 0.1.2
+ */
+BLITZDB_API int blitzdb_pack_stream_pending(void *user, const blitzdb_stream_pending *pending);
 
 #ifdef __cplusplus
 }

@@ -80,6 +80,10 @@ enum blitzdb_column_kind {
     BLITZDB_COLUMN_MIN = 6, /**< the minimum; NONE if no key has the field */
     BLITZDB_COLUMN_MAX = 7, /**< the maximum; NONE if no key has the field */
     BLITZDB_COLUMN_AVG = 8, /**< the arithmetic mean; NONE if no key has the field */
+    /** Returns one row for each distinct, non-empty word of a ::BLITZDB_FIELD_WORD (Redis FT.TAGVALS), split
+       and case-folded as the index does it. It must be the only column. Without a filter, the query usually
+       reads only one key for each word. Since 0.1.2 */
+    BLITZDB_COLUMN_TAG = 9,
     BLITZDB_COLUMN_LEAST = BLITZDB_COLUMN_MIN,    /**< the name of MIN in 0.1.1 */
     BLITZDB_COLUMN_GREATEST = BLITZDB_COLUMN_MAX, /**< the name of MAX in 0.1.1 */
     BLITZDB_COLUMN_MEAN = BLITZDB_COLUMN_AVG,     /**< the name of AVG in 0.1.1 */
@@ -174,6 +178,35 @@ typedef int (*blitzdb_row_fn)(void *user, const blitzdb_row *row);
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_query_execute(blitzdb *db, const blitzdb_query *query,
                                                                    blitzdb_row_fn fn, void *user);
+
+/**
+ * @brief Deletes the keys that a query returns. Without a filter, it empties the index (Redis FT.DROPINDEX
+ * with DD).
+ *
+ * The keys are those that match in the query's read view. Each is deleted in a write of its own, even if it
+ * has changed since, unless it now holds another type. Use a section to make the whole call atomic. The
+ * query's `cancel` is called at least once after the view is opened and before the first key is deleted.
+ *
+ * @param[in] db a handle of the index's keyspace. A section must be `whole`. The handles of transactions and
+ * batches are refused, because the keys are not known in advance.
+ * @param[in] query the query, as for blitzdb_query_execute(). It must not be an aggregate query.
+ * @param[in] fn called with the row of each key after that key is deleted; may be NULL.
+ * @param[in] user the argument of `fn`.
+ * @param[out] count_out receives the number of deleted keys, also after a failure; may be NULL.
+ * @retval BLITZDB_OK success, even if there was no key or `fn` stopped the query.
+ * @retval BLITZDB_NOT_FOUND there is no such index.
+ * @retval BLITZDB_TOO_LARGE, BLITZDB_CANCELED as for blitzdb_query_execute(); some keys may be deleted.
+ * @retval BLITZDB_NO_MEMORY an allocation failed; some keys may be deleted.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Complexity
+ * that of the query, and one deletion for each row.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_query_del(blitzdb *db, const blitzdb_query *query,
+                                                               blitzdb_row_fn fn, void *user,
+                                                               uint64_t *count_out);
 
 #ifdef __cplusplus
 }

@@ -65,7 +65,10 @@ typedef int blitzdb_status;
     X(TIMED_OUT, -23, "there was nothing to take or to read within the timeout")                             \
     X(CLOSED, -24, "the database was closed while the call was waiting; do not use its handles again")       \
     X(NOT_A_HYPERLOGLOG, -25, "the key holds a string that is not a HyperLogLog; nothing was changed")       \
-    X(DAMAGED_VALUE, -26, "the bytes of the value are damaged; nothing was changed, replace the value")
+    X(DAMAGED_VALUE, -26, "the bytes of the value are damaged; nothing was changed, replace the value")      \
+    X(DAMAGED_PAYLOAD, -27, "the payload is damaged or holds an unknown type; nothing was changed")          \
+    X(FORMAT_LIMIT, -28,                                                                                     \
+      "the write needs a newer log format than the format limit allows; nothing was changed")
 
 /** Status codes. New codes are only ever added at the end. */
 enum blitzdb_status_code {

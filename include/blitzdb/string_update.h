@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Reads or compares a string, and deletes it or changes its expiry in the same step.
+ * @brief Reads or tests strings, and sets them, deletes them or changes their expiry in the same step.
  *
  * Every call is atomic, and any thread may call it. A write is as durable as its handle. The calls also take
  * the handle of a section, a transaction or a batch. A batch calls no callback, and its commit fails if the
@@ -12,6 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include <blitzdb/collection.h>
 #include <blitzdb/expiry.h>
 #include <blitzdb/read.h>
 #include <blitzdb/types.h>
@@ -98,6 +99,90 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_get_and_expire(blitzdb *db,
                                                                     size_t key_size, int64_t expire_at_ms,
                                                                     unsigned flags, blitzdb_view_fn view,
                                                                     void *user);
+
+/**
+ * @brief Sets several keys atomically, with one condition and one expiry for all (Redis MSET, MSETNX,
+ * MSETEX).
+ *
+ * The condition is checked for all keys before the first is set. A key that is named twice gets its last
+ * value.
+ *
+ * @param[in] db any handle except that of a value.
+ * @param[in] count,keys at least one key, each with its keyspace.
+ * @param[in] values one element for each key. Its `data` and `size` are the value, which is copied.
+ * @param[in] options as for blitzdb_set_with(), or NULL. The condition may only be ::BLITZDB_IF_ABSENT or
+ * ::BLITZDB_IF_PRESENT, and `old_value_out` must be NULL.
+ * @retval BLITZDB_OK all keys are set.
+ * @retval BLITZDB_CONDITION_FAILED the condition is false for at least one key; no key is set.
+ * @retval BLITZDB_OUT_OF_RANGE the expiry is later than ::BLITZDB_EXPIRE_MAX_MS.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Complexity
+ * linear in the size of the keys and values.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_many(blitzdb *db, size_t count,
+                                                              const blitzdb_key keys[],
+                                                              const blitzdb_element values[],
+                                                              const blitzdb_set_options *options);
+
+/**
+ * Tests the present value of a key, and returns non-zero to allow a write. It runs under the key's write
+ * lock, so it must be short and must not call the database.
+ */
+typedef int (*blitzdb_predicate_fn)(void *user, const blitzdb_view_entry *entry);
+
+/**
+ * @brief Sets a string if a predicate accepts the present value (Redis SET with IFDEQ or IFDNE).
+ *
+ * @param[in] db any handle except that of a value or a batch, which could call the predicate only after this
+ * call has returned.
+ * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
+ * @param[in] value,value_size the value: 0 to 512 MiB, copied; NULL only with 0.
+ * @param[in] options NULL, or an expiry as for blitzdb_set_with(). Its other members must be zero.
+ * @param[in] predicate called at most once. If the key does not exist, the entry's `value` is NULL.
+ * @param[in] user the argument of `predicate`.
+ * @retval BLITZDB_OK set.
+ * @retval BLITZDB_CONDITION_FAILED the predicate returned 0.
+ * @retval BLITZDB_WRONG_TYPE the key holds another type; the predicate was not called.
+ * @retval BLITZDB_OUT_OF_RANGE the expiry is later than ::BLITZDB_EXPIRE_MAX_MS.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Complexity
+ * O(key_size + value_size), and the predicate.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_set_when(blitzdb *db, const void *key, size_t key_size,
+                                                              const void *value, size_t value_size,
+                                                              const blitzdb_set_options *options,
+                                                              blitzdb_predicate_fn predicate, void *user);
+
+/**
+ * @brief Deletes a string if a predicate accepts its value (Redis DELEX with IFDEQ or IFDNE).
+ *
+ * @param[in] db any handle except that of a value or a batch, which could call the predicate only after this
+ * call has returned.
+ * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
+ * @param[in] predicate called once if the key holds a string.
+ * @param[in] user the argument of `predicate`.
+ * @retval BLITZDB_OK deleted.
+ * @retval BLITZDB_NOT_FOUND the key does not exist.
+ * @retval BLITZDB_CONDITION_FAILED the predicate returned 0.
+ * @retval BLITZDB_WRONG_TYPE the key holds another type.
+ * @retval BLITZDB_NO_MEMORY, BLITZDB_MEMORY_LIMIT an allocation failed, or the memory limit is reached.
+ * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Complexity
+ * O(key_size), and the predicate.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_del_when(blitzdb *db, const void *key, size_t key_size,
+                                                              blitzdb_predicate_fn predicate, void *user);
 
 #ifdef __cplusplus
 }

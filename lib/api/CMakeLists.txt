@@ -26,6 +26,7 @@ target_sources(
             db_del_many.c
             db_store_range.c
             db_section.c
+            db_set_many.c
             key_list.c
             db_pop.c
             db_stream_cursors.c

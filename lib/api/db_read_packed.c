@@ -117,6 +117,31 @@ int blitzdb_pack_stream_read(void *user, size_t cursor_index, blitzdb_stream_ent
     return blitzdb_pack_stream_entry(user, entry);
 }
 
+int blitzdb_pack_stream_group(void *user, const blitzdb_stream_group *group) {
+    const uint64_t numbers[] = {group->last_id.ms,    group->last_id.sequence, (uint64_t)group->entries_read,
+                                (uint64_t)group->lag, group->consumers,        group->pending};
+    return blitzdb_pack_element(
+        user, &(blitzdb_element){group->name, group->name_size, numbers, sizeof numbers, 0, 0});
+}
+
+int blitzdb_pack_stream_consumer(void *user, const blitzdb_stream_consumer *consumer) {
+    const uint64_t numbers[] = {(uint64_t)consumer->seen_ms, (uint64_t)consumer->active_ms,
+                                consumer->pending};
+    return blitzdb_pack_element(
+        user, &(blitzdb_element){consumer->name, consumer->name_size, numbers, sizeof numbers, 0, 0});
+}
+
+int blitzdb_pack_stream_pending(void *user, const blitzdb_stream_pending *pending) {
+    const uint64_t numbers[] = {pending->id.ms, pending->id.sequence, (uint64_t)pending->delivered_ms,
+                                pending->deliveries};
+    return blitzdb_pack_element(
+        user, &(blitzdb_element){pending->consumer, pending->consumer_size, numbers, sizeof numbers, 0, 0});
+}
+
+int blitzdb_pack_list_index(void *user, uint64_t index) {
+    return blitzdb_pack_element(user, &(blitzdb_element){.score = (double)index});
+}
+
 int blitzdb_pack_geo_member(void *user, const blitzdb_geo_member *member) {
     return blitzdb_pack_element(user, &(blitzdb_element){member->data, member->size, &member->point,
                                                          sizeof member->point, member->distance, 0});

@@ -378,6 +378,24 @@ static blitzdb_status enter_replica(const blitzdb *db) {
     return BLITZDB_UNSUPPORTED;
 }
 
+/** Warns once for each higher keyspace that has keys, but that no handle can select. It needs no lock,
+ * because only the caller changes the map. */
+static void warn_of_hidden_keys(struct bzd_core *core) {
+    const struct bzd_store *store = &core->store;
+    const unsigned stored_end = store->keyspaces.end, map_end = store->keyspaces.map_end;
+    for (unsigned needed = stored_end > map_end ? stored_end : map_end;
+         needed > core->keyspace_count && needed > core->replica.keyspaces_needed; needed--) {
+        if (bzd_store_count(store, bzd_store_keyspace(store, needed - 1), NULL) == 0)
+            continue;
+        core->replica.keyspaces_needed = needed;
+        bzd_logger_write(
+            &core->logger, BLITZDB_LOG_WARNING, "replica",
+            "keyspace %u has keys that cannot be reached, because only %u keyspaces were asked for; "
+            "set the option keyspaces (databases in a server) to at least %u",
+            needed - 1, core->keyspace_count, needed);
+    }
+}
+
 blitzdb_status blitzdb_changes_apply(blitzdb *db, const void *bytes, size_t size) {
     blitzdb_status status = bzd_size_is_valid(bytes, size) ? enter_replica(db) : BLITZDB_INVALID;
     if (status != BLITZDB_OK)
@@ -385,6 +403,7 @@ blitzdb_status blitzdb_changes_apply(blitzdb *db, const void *bytes, size_t size
     status = take_bytes(db->core, bzd_slice_of(bytes, size));
     if ((status != BLITZDB_OK && status != BLITZDB_BUSY) || bytes == NULL)
         bzd_buffer_clear(&db->core->replica.arrived, 0);
+    warn_of_hidden_keys(db->core);
     db->core->replica.is_busy = false;
     return status;
 }

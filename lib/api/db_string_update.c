@@ -1,6 +1,7 @@
 /** The calls of string_update.h. */
 #include <blitzdb/string_update.h>
 
+#include "api/scoped.h"
 #include "collections/call.h"
 #include "strings/differences.h"
 #include "write/change.h"
@@ -81,4 +82,71 @@ blitzdb_status blitzdb_get_and_expire(blitzdb *db, const void *key, size_t key_s
                                   .arguments = {&expiry, sizeof expiry},
                                   .results = &(struct string_viewer){view, user}};
     return bzd_call_submit(&call, db);
+}
+
+struct string_predicate {
+    blitzdb_predicate_fn accepts;
+    void *user;
+};
+
+/** Asks the predicate in the call's `results` about a key that is absent or holds a string. */
+static bool is_accepted(const struct bzd_call *call, const struct bzd_txn_key *txn_key) {
+    const struct string_predicate *predicate = call->results;
+    const blitzdb_view_entry entry =
+        txn_key->present ? bzd_view_entry_of(0, &txn_key->now) : (blitzdb_view_entry){0};
+    return predicate->accepts(predicate->user, &entry) != 0;
+}
+
+static blitzdb_status submit_with_predicate(struct bzd_call call, blitzdb *db,
+                                            struct string_predicate predicate) {
+    if (predicate.accepts == NULL)
+        return BLITZDB_INVALID;
+    if (bzd_is_scoped(db) && db->scope->batch != NULL)
+        return bzd_refuse(
+            db, "a batch cannot call a predicate, because it runs only at its commit; use a transaction");
+    call.results = &predicate;
+    return bzd_call_submit(&call, db);
+}
+
+static blitzdb_status run_set_when(const struct bzd_call *call, blitzdb *inside) {
+    struct bzd_txn_key *txn_key = bzd_call_txn_key(inside, &call->target);
+    if (bzd_txn_key_is_collection(txn_key))
+        return BLITZDB_WRONG_TYPE;
+    if (!is_accepted(call, txn_key))
+        return BLITZDB_CONDITION_FAILED;
+    return bzd_change_set(bzd_call_txn(inside), txn_key, call->more, call->arguments.data);
+}
+
+blitzdb_status blitzdb_set_when(blitzdb *db, const void *key, size_t key_size, const void *value,
+                                size_t value_size, const blitzdb_set_options *options,
+                                blitzdb_predicate_fn predicate, void *user) {
+    blitzdb_set_options how;
+    blitzdb_status status = bzd_set_options_read(options, &how);
+    if (status == BLITZDB_OK)
+        status = bzd_check_bytes(value, value_size);
+    if (status != BLITZDB_OK)
+        return status;
+    if (how.condition != BLITZDB_IF_ANY || how.durability != BLITZDB_DURABILITY_DEFAULT ||
+        how.old_value_out != NULL)
+        return BLITZDB_INVALID;
+    const struct bzd_call call = {.run = run_set_when,
+                                  .target = bzd_call_key(db, key, key_size),
+                                  .growth = BZD_ENTRY_HEADER_MAX + key_size + value_size,
+                                  .arguments = {&how, sizeof how},
+                                  .more = {value, value_size}};
+    return submit_with_predicate(call, db, (struct string_predicate){predicate, user});
+}
+
+static blitzdb_status run_del_when(const struct bzd_call *call, blitzdb *inside) {
+    struct bzd_txn_key *txn_key = bzd_call_txn_key(inside, &call->target);
+    blitzdb_status status = bzd_txn_key_string_status(txn_key);
+    if (status != BLITZDB_OK)
+        return status;
+    return is_accepted(call, txn_key) ? bzd_change_del(txn_key) : BLITZDB_CONDITION_FAILED;
+}
+
+blitzdb_status blitzdb_del_when(blitzdb *db, const void *key, size_t key_size, blitzdb_predicate_fn predicate,
+                                void *user) {
+    const struct bzd_call call = {.run = run_del_when, .target = bzd_call_key(db, key, key_size)};
+    return submit_with_predicate(call, db, (struct string_predicate){predicate, user});
 }

@@ -147,6 +147,11 @@ static blitzdb_status read_options(const blitzdb_restore_options *given, blitzdb
     return is_too_late ? BLITZDB_OUT_OF_RANGE : BLITZDB_OK;
 }
 
+/** The decoder returns CORRUPT, whose text is about the files of a database. */
+static blitzdb_status blame_payload(blitzdb_status status) {
+    return status == BLITZDB_CORRUPT ? BLITZDB_DAMAGED_PAYLOAD : status;
+}
+
 blitzdb_status blitzdb_restore(blitzdb *db, const void *key, size_t key_size, const void *payload,
                                size_t size, const blitzdb_restore_options *options,
                                blitzdb_outcome *outcome_out) {
@@ -156,14 +161,14 @@ blitzdb_status blitzdb_restore(blitzdb *db, const void *key, size_t key_size, co
     if (status == BLITZDB_OK)
         status = read_options(options, &job.options);
     if (status == BLITZDB_OK)
-        status = blitzdb_rdb_verify(payload, size, &value);
+        status = blame_payload(blitzdb_rdb_verify(payload, size, &value));
     if (status != BLITZDB_OK)
         return status;
     if (db->scope != NULL && db->scope->value != NULL)
         return bzd_refuse(db, "a value has no key to restore; use blitzdb_rdb_load()");
     if (db->scope != NULL && db->scope->batch != NULL)
         return add_to_batch(&job, bzd_slice_of(payload, size));
-    status = restore_value(&job, &value);
+    status = blame_payload(restore_value(&job, &value));
     if (status == BLITZDB_OK && outcome_out != NULL)
         *outcome_out = job.outcome;
     return status;

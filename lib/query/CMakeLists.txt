@@ -14,4 +14,5 @@ target_sources(
             field_distance.c
             grouping.c
             result.c
+            tags.c
             db_query.c)

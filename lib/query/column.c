@@ -28,11 +28,16 @@ bool bzd_column_init(struct bzd_column *column, struct bzd_execution *execution,
         return execution->view.declared->type != BLITZDB_TYPE_HASH ||
                bzd_execution_fail(execution, BLITZDB_INVALID, NULL,
                                   "the column VALUE is for structs; set the flag WHOLE_HASH");
-    if (name == NULL || kind > BLITZDB_COLUMN_AVG)
+    if (name == NULL || kind > BLITZDB_COLUMN_TAG)
         return kind == BLITZDB_COLUMN_COUNT ||
                bzd_execution_fail(execution, BLITZDB_INVALID, NULL,
                                   "a column needs a known kind and a field, and nearest a near_field");
     column->field = bzd_execution_field(execution, name);
+    if (kind == BLITZDB_COLUMN_TAG &&
+        (column->field == NULL || column->field->is.kind != BLITZDB_FIELD_WORD ||
+         execution->query.column_count > 1))
+        return bzd_execution_fail(execution, BLITZDB_INVALID, name,
+                                  "must be a WORD field of the index, and the only column, to list its tags");
     if (column->field == NULL)
         column->field = undeclared(execution, name, kind >= BLITZDB_COLUMN_SUM);
     if (column->field == NULL)
@@ -74,7 +79,7 @@ bool bzd_columns_init(struct bzd_columns *columns, struct bzd_execution *executi
             add_sort_key(columns, i, given[i].order);
     }
     for (size_t i = 0; i < columns->count; i++)
-        if (given[i].kind == BLITZDB_COLUMN_GROUP)
+        if (given[i].kind == BLITZDB_COLUMN_GROUP || given[i].kind == BLITZDB_COLUMN_TAG)
             columns->sort_keys[columns->sort_key_count++] = (struct bzd_sort_key){i, 1, NULL};
     return true;
 }

@@ -1,7 +1,9 @@
 #include "base/error.h"
 #include "base/struct_size.h"
+#include "collections/call.h"
 #include "query/index_scan.h"
 #include "query/result.h"
+#include "query/tags.h"
 #include "write/core.h"
 
 /** The state of the pipeline that turns matching keys into result rows. */
@@ -160,6 +162,22 @@ static void return_groups(struct pipeline *pipeline) {
     bzd_result_emit_kept(&pipeline->result);
 }
 
+static void return_tags(struct pipeline *pipeline) {
+    struct bzd_index_scan *scan = &pipeline->scan;
+    struct bzd_tags tags = {.execution = scan->execution, .field = pipeline->result.columns.all->field};
+    scan->take = bzd_tags_take;
+    scan->user = &tags;
+    if (pipeline->near.measure != NULL)
+        scan_nearest(scan, pipeline->near.measure);
+    else if (scan->execution->query.filter != NULL || !bzd_tags_take_from_tree(&tags))
+        bzd_index_scan(scan, NULL);
+    report_total(scan->execution, tags.table.count);
+    for (size_t i = 0; i < tags.table.size && scan->execution->status == BLITZDB_OK; i++)
+        if (tags.table.slots[i].hash != 0 && !bzd_result_keep(&pipeline->result, tags.table.slots[i].item))
+            break;
+    bzd_result_emit_kept(&pipeline->result);
+}
+
 static void run(struct bzd_execution *execution, blitzdb_row_fn fn, void *user) {
     struct pipeline pipeline = {.scan = {.execution = execution, .root = bzd_plan_create(execution)}};
     if (pipeline.scan.root == NULL || !bzd_result_init(&pipeline.result, execution, fn, user))
@@ -167,10 +185,12 @@ static void run(struct bzd_execution *execution, blitzdb_row_fn fn, void *user) 
     if (execution->query.nearest != 0 &&
         !bzd_column_init(&pipeline.near, execution, BLITZDB_COLUMN_DISTANCE, execution->query.near_field))
         return;
-    if (pipeline.result.columns.are_grouped)
-        return_groups(&pipeline);
-    else
+    if (!pipeline.result.columns.are_grouped)
         return_keys(&pipeline);
+    else if (pipeline.result.columns.all->kind == BLITZDB_COLUMN_TAG)
+        return_tags(&pipeline);
+    else
+        return_groups(&pipeline);
 }
 
 static blitzdb_status check(const blitzdb_query *query, blitzdb_error *error) {
@@ -183,20 +203,77 @@ static blitzdb_status check(const blitzdb_query *query, blitzdb_error *error) {
     return BLITZDB_OK;
 }
 
-blitzdb_status blitzdb_query_execute(blitzdb *db, const blitzdb_query *query, blitzdb_row_fn fn, void *user) {
+static blitzdb_status execute(struct bzd_execution *execution, blitzdb *db, const blitzdb_query *query,
+                              blitzdb_row_fn fn, void *user) {
     if (query == NULL)
         return BLITZDB_INVALID;
     blitzdb_error *error = bzd_struct_has(query->struct_size, sizeof *query) ? query->error : NULL;
-    struct bzd_execution execution;
     bzd_error_clear(error);
     blitzdb_status status = bzd_enter(db);
     if (status == BLITZDB_OK)
         status = check(query, error);
     if (status == BLITZDB_OK)
-        status = bzd_execution_begin(&execution, db, query);
+        status = bzd_execution_begin(execution, db, query);
     if (status == BLITZDB_OK) {
-        run(&execution, fn, user);
-        status = bzd_execution_end(&execution);
+        run(execution, fn, user);
+        status = bzd_execution_end(execution);
     }
     return bzd_error_complete(error, status);
+}
+
+blitzdb_status blitzdb_query_execute(blitzdb *db, const blitzdb_query *query, blitzdb_row_fn fn, void *user) {
+    struct bzd_execution execution;
+    return execute(&execution, db, query, fn, user);
+}
+
+/** The state of blitzdb_query_del(). */
+struct query_deletion {
+    struct bzd_execution *execution;
+    blitzdb *db;
+    blitzdb_row_fn fn;
+    void *user;
+    uint64_t count;
+};
+
+/** A key that has changed its type since the view was opened no longer belongs to the index. */
+static blitzdb_status delete_if_indexed(const struct bzd_call *call, blitzdb *inside) {
+    const uint32_t *index_type = call->arguments.data;
+    uint32_t type = BLITZDB_TYPE_NONE;
+    blitzdb_status status = blitzdb_type_of(inside, call->target.data, call->target.size, &type);
+    if (status != BLITZDB_OK)
+        return status;
+    return type == *index_type ? blitzdb_del(inside, call->target.data, call->target.size)
+                               : BLITZDB_NOT_FOUND;
+}
+
+static int delete_row(void *user, const blitzdb_row *row) {
+    struct query_deletion *deletion = user;
+    struct bzd_execution *execution = deletion->execution;
+    if (execution->query.column_count > 0 && execution->query.columns->kind >= BLITZDB_COLUMN_GROUP)
+        bzd_execution_fail(execution, BLITZDB_INVALID, NULL, "an aggregate query has no keys to delete");
+    if (deletion->count == 0)
+        bzd_execution_read_clock(execution);
+    if (execution->status != BLITZDB_OK)
+        return 1;
+    const struct bzd_call call = {.run = delete_if_indexed,
+                                  .target = bzd_call_key(deletion->db, row->key.data, row->key.size),
+                                  .arguments =
+                                      bzd_slice_of(&execution->view.declared->type, sizeof(uint32_t))};
+    blitzdb_status status = bzd_call_submit(&call, deletion->db);
+    if (status == BLITZDB_NOT_FOUND)
+        return 0;
+    if (status != BLITZDB_OK)
+        return !bzd_execution_fail(execution, status, NULL, blitzdb_status_text(status));
+    deletion->count++;
+    return deletion->fn != NULL ? deletion->fn(deletion->user, row) : 0;
+}
+
+blitzdb_status blitzdb_query_del(blitzdb *db, const blitzdb_query *query, blitzdb_row_fn fn, void *user,
+                                 uint64_t *count_out) {
+    struct bzd_execution execution;
+    struct query_deletion deletion = {&execution, db, fn, user, 0};
+    blitzdb_status status = execute(&execution, db, query, delete_row, &deletion);
+    if (count_out != NULL)
+        *count_out = deletion.count;
+    return status;
 }

@@ -26,6 +26,8 @@ static void read_datum(const struct bzd_result *result, const void *subject, siz
                        blitzdb_datum *datum_out) {
     if (result->grouping != NULL)
         bzd_grouping_read(result->grouping, subject, column, datum_out);
+    else if (result->columns.all[column].kind == BLITZDB_COLUMN_TAG)
+        *datum_out = *(const blitzdb_datum *)subject;
     else
         bzd_column_read(&result->columns.all[column], subject, result->execution->view.now_ms, datum_out);
 }
@@ -69,7 +71,7 @@ bool bzd_result_emit(struct bzd_result *result, const void *subject) {
                            execution->query.flags != 0 ? read_hash(result, subject) : result->columns.count};
     if (!bzd_execution_step(execution, 1 + row.column_count) || !reserve(result, row.column_count))
         return false;
-    if (result->grouping == NULL) {
+    if (!result->columns.are_grouped) {
         struct bzd_entry entry;
         bzd_entry_decode(subject, &entry);
         row.key = (blitzdb_bytes){entry.key.data, entry.key.size};

@@ -57,6 +57,7 @@ struct bzd_replica {
     uint32_t link;
     uint64_t position;
     uint8_t source_id[BZD_DATABASE_ID_SIZE];
+    uint32_t keyspaces_needed; /**< the number of keyspaces that the last warning asked for, or 0 */
     struct bzd_buffer arrived; /**< the bytes of the next frame that have arrived so far */
     /* The following fields are used in consensus mode, where snapshots read them. */
     /**

@@ -77,8 +77,7 @@ blitzdb_status bzd_txn_log_need_format(const blitzdb *db, uint32_t format) {
     if (!db->core->logging)
         return BLITZDB_OK;
     if (format >= BLITZDB_FORMAT_PARTIAL_WRITES && db->core->logs_whole_values)
-        return bzd_refuse(
-            db, "keyspaces from 16 on need format 7, which blitzdb_format_limit() has not allowed yet");
+        return BLITZDB_FORMAT_LIMIT;
     bzd_log_need_format(&db->core->log, format);
     return BLITZDB_OK;
 }

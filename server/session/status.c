@@ -41,14 +41,12 @@ void bzs_reply_status(struct bzs_call *call, blitzdb_status status) {
         bzs_reply_error(call->reply, "MISCONF Errors writing to the AOF file: %s",
                         blitzdb_status_text(status));
         break;
+    case BLITZDB_FORMAT_LIMIT:
+        bzs_reply_error(call->reply, "ERR databases 16 and above accept writes only after every member of "
+                                     "the group has been seen running 0.1.2 or later");
+        break;
     default:
-        if (status == BLITZDB_INVALID && call->server->cluster != NULL &&
-            call->server->config->databases > BLITZDB_KEYSPACES)
-            bzs_reply_error(call->reply,
-                            "ERR databases 16 and above accept writes only after every member of "
-                            "the group has been seen running 0.1.2 or later");
-        else
-            bzs_reply_error(call->reply, "ERR %s", blitzdb_status_text(status));
+        bzs_reply_error(call->reply, "ERR %s", blitzdb_status_text(status));
         break;
     }
 }

@@ -91,6 +91,12 @@ static blitzdb_status read_packed_elements(blitzdb *db, bool is_stream) {
         status = blitzdb_stream_read(db, 1, &cursor, NULL, NULL, blitzdb_pack_stream_read, &packed);
     if (status == BLITZDB_OK)
         status = blitzdb_pack_geo_member(&packed, &(blitzdb_geo_member){.data = "m", .size = 1});
+    status = status == BLITZDB_OK ? blitzdb_pack_list_index(&packed, 1) : status;
+    status = status == BLITZDB_OK ? blitzdb_pack_stream_group(&packed, &(blitzdb_stream_group){0}) : status;
+    status =
+        status == BLITZDB_OK ? blitzdb_pack_stream_consumer(&packed, &(blitzdb_stream_consumer){0}) : status;
+    status =
+        status == BLITZDB_OK ? blitzdb_pack_stream_pending(&packed, &(blitzdb_stream_pending){0}) : status;
     blitzdb_free(db, packed.data);
     return status == BLITZDB_OK ? packed.status : status;
 }
@@ -186,8 +192,13 @@ static blitzdb_status use_index(blitzdb *db) {
     uint64_t groups = 0;
     blitzdb_packed_elements packed = {.db = db};
     const blitzdb_query query = {sizeof query, "i", &filter, &column, 1, .total_out = &groups};
+    const blitzdb_query tags = {sizeof tags, "i", NULL, &(blitzdb_column){"1", BLITZDB_COLUMN_TAG, 0},
+                                .column_count = 1};
+    const blitzdb_query none = {sizeof none, "i", .offset = 1000}; /* The sweep expects the keys to remain. */
     blitzdb_status status = blitzdb_index_create(db, &index, NULL);
     status = status == BLITZDB_OK ? blitzdb_query_execute(db, &query, blitzdb_pack_row, &packed) : status;
+    status = status == BLITZDB_OK ? blitzdb_query_execute(db, &tags, blitzdb_pack_row, &packed) : status;
+    status = status == BLITZDB_OK ? blitzdb_query_del(db, &none, NULL, NULL, NULL) : status;
     status = status == BLITZDB_OK ? blitzdb_index_describe(db, NULL, blitzdb_pack_index, &packed) : status;
     status = status == BLITZDB_OK ? blitzdb_index_drop(db, "i") : status;
     status = status == BLITZDB_OK ? packed.status : status;

@@ -98,6 +98,28 @@ static blitzdb_status do_del_many(struct probe *probe) {
     return blitzdb_del_many(probe->db, 3, keys, NULL, NULL);
 }
 
+static blitzdb_status do_set_many(struct probe *probe) {
+    static const blitzdb_key keys[] = {{"a", 1, 0}, {"l0", 2, 0}, {"absent", 6, 0}};
+    static const char large[20000];
+    static const blitzdb_element values[] = {
+        {.data = "1", .size = 1}, {.data = large, .size = sizeof large}, {0}};
+    return blitzdb_set_many(probe->db, 3, keys, values, NULL);
+}
+
+static int accept_any(void *user, const blitzdb_view_entry *entry) {
+    (void)user;
+    (void)entry;
+    return 1;
+}
+
+static blitzdb_status do_set_when(struct probe *probe) {
+    return blitzdb_set_when(probe->db, "a", 1, "a longer value", 14, NULL, accept_any, NULL);
+}
+
+static blitzdb_status do_del_when(struct probe *probe) {
+    return blitzdb_del_when(probe->db, "a", 1, accept_any, NULL);
+}
+
 static int count_index(void *count, uint64_t index) {
     *(unsigned *)count += index < 4;
     return 0;
@@ -128,11 +150,22 @@ static blitzdb_status do_hash_get_and_del(struct probe *probe) {
 }
 
 static void sweep_derived(void (*sweep)(const struct world *, const struct call *)) {
-    static blitzdb_status (*const runs[])(struct probe *) = {
-        do_geo_add,         do_geo_reads,    do_geo_store,           do_sort,
-        do_sort_and_store,  do_restore_hash, do_restore_string,      do_rdb,
-        do_del_many,        do_store_range,  do_hash_set_and_expire, do_hash_get_and_expire,
-        do_hash_get_and_del};
+    static blitzdb_status (*const runs[])(struct probe *) = {do_geo_add,
+                                                             do_geo_reads,
+                                                             do_geo_store,
+                                                             do_sort,
+                                                             do_sort_and_store,
+                                                             do_restore_hash,
+                                                             do_restore_string,
+                                                             do_rdb,
+                                                             do_del_many,
+                                                             do_store_range,
+                                                             do_hash_set_and_expire,
+                                                             do_hash_get_and_expire,
+                                                             do_hash_get_and_del,
+                                                             do_set_many,
+                                                             do_set_when,
+                                                             do_del_when};
     swept = (struct operation){0};
     for (unsigned i = 0; i < sizeof runs / sizeof *runs; i++)
         sweep_in_turn(runs[i], 100 + i, sweep);

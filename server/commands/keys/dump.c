@@ -133,7 +133,7 @@ static void restore(struct bzs_call *call, const blitzdb_restore_options *how) {
 
     if (status == BLITZDB_CONDITION_FAILED) {
         reply_busy(call);
-    } else if (status == BLITZDB_CORRUPT) {
+    } else if (status == BLITZDB_DAMAGED_PAYLOAD) {
         reply_corrupt(call, payload);
     } else if (status == BLITZDB_OUT_OF_RANGE) {
         bzs_reply_error(call->reply, "ERR invalid expire time in 'restore' command");

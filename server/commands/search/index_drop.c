@@ -12,43 +12,28 @@ struct deletion {
     bool has_begun, is_answered;
 };
 
-/** A key that has got another type since the question began is not the index's any more: NOT_FOUND. */
-static blitzdb_status stage_deletion(blitzdb_txn *txn, const blitzdb_key *key, uint32_t index_type) {
-    blitzdb *inside = NULL;
-    uint32_t type = BLITZDB_TYPE_NONE;
-    blitzdb_status status = blitzdb_txn_handle(txn, key->keyspace, &inside);
-    if (status == BLITZDB_OK)
-        status = blitzdb_type_of(inside, key->data, key->size, &type);
-    if (status != BLITZDB_OK)
-        return status;
-    return type == index_type ? blitzdb_txn_del(txn, 0) : BLITZDB_NOT_FOUND;
-}
-
-static bool delete_key(struct bzs_asking *asking, struct bzs_slice key) {
-    struct bzs_call *call = asking->call;
-    const blitzdb_key named = {key.data, key.size, bzs_data_keyspace(call)};
-    blitzdb_txn *txn = NULL;
-    blitzdb_status status = blitzdb_txn_begin(call->db, &named, 1, &txn);
-    if (status == BLITZDB_OK)
-        status = bzs_data_end(txn, stage_deletion(txn, &named, asking->info->index->type));
-    if (status == BLITZDB_OK)
-        bzs_call_changed(call, BZS_EVENTS_GENERIC, "del", key);
-    return status == BLITZDB_NOT_FOUND || bzs_data_succeeded(call, status);
-}
-
-static int delete_row(void *user, const blitzdb_row *row) {
+/** Checks the rights again until the first key is deleted, because the index may have been replaced. */
+static int is_refused(void *user) {
     struct deletion *deletion = user;
-    deletion->has_begun = deletion->has_begun || bzs_asking_is_still_allowed(deletion->asking);
-    deletion->is_answered =
-        !deletion->has_begun || !delete_key(deletion->asking, bzs_slice_of_bytes(row->key));
+    deletion->is_answered = !deletion->has_begun && !bzs_asking_is_still_allowed(deletion->asking);
     return deletion->is_answered;
+}
+
+static int note_deleted(void *user, const blitzdb_row *row) {
+    struct deletion *deletion = user;
+    deletion->has_begun = true;
+    bzs_call_changed(deletion->asking->call, BZS_EVENTS_GENERIC, "del", bzs_slice_of_bytes(row->key));
+    return 0;
 }
 
 static bool delete_keys(struct bzs_asking *asking) {
     struct deletion deletion = {.asking = asking};
+    blitzdb_query query = asking->question;
+    query.cancel = is_refused;
+    query.cancel_user = &deletion;
     if (!bzs_asking_has_all_keys(asking->call))
         return false;
-    blitzdb_status status = blitzdb_query_execute(asking->call->db, &asking->question, delete_row, &deletion);
+    blitzdb_status status = blitzdb_query_del(asking->call->db, &query, note_deleted, &deletion, NULL);
     return !deletion.is_answered && bzs_asking_succeeded(asking->call, status, NULL);
 }
 

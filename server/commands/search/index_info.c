@@ -2,8 +2,6 @@
  * @file
  * @brief FT._LIST, FT.INFO and FT.TAGVALS: which indexes there are, and what is in one.
  */
-#include <stdlib.h>
-
 #include "acl/check.h"
 #include "commands/data.h"
 #include "commands/search/index_report.h"
@@ -41,76 +39,30 @@ static void run_info(struct bzs_call *call) {
 
 struct tags {
     struct bzs_asking *asking;
-    const blitzdb_field *field;
-    struct bzs_reply gathered; /**< each as its size_t and its bytes; some more than once */
+    struct bzs_reply gathered;
     size_t count;
 };
 
-static void gather_tag(struct tags *tags, const char *begin, const char *end) {
-    while (tags->field->separator != 0 && begin < end && *begin == ' ')
-        begin++;
-    while (tags->field->separator != 0 && begin < end && end[-1] == ' ')
-        end--;
-    size_t size = (size_t)(end - begin);
-    if (size == 0)
-        return;
-    bzs_reply_raw(&tags->gathered, &size, sizeof(size));
-    for (bool folds = (tags->field->flags & BLITZDB_FIELD_IGNORE_CASE) != 0; begin < end; begin++)
-        bzs_reply_raw(&tags->gathered, folds ? &(char){bzs_lower(*begin)} : begin, 1);
-    tags->count++;
-}
-
-static int gather_tags(void *user, const blitzdb_row *row) {
+static int put_tag(void *user, const blitzdb_row *row) {
     struct tags *tags = user;
-    int separator = (int)tags->field->separator;
-    struct bzs_slice rest = bzs_slice_of_bytes(row->columns[0].bytes);
-    while (rest.size > 0 && !bzs_asking_is_full(tags->asking, &tags->gathered)) {
-        const char *end = separator != 0 ? memchr(rest.data, separator, rest.size) : NULL;
-        end = end != NULL ? end : rest.data + rest.size;
-        gather_tag(tags, rest.data, end);
-        rest = bzs_slice_from(rest, (size_t)(end - rest.data) + 1);
-    }
-    return rest.size > 0;
-}
-
-static int compare_tags(const void *one, const void *other) {
-    const struct bzs_slice *left = one;
-    const struct bzs_slice *right = other;
-    int order = memcmp(left->data, right->data, left->size < right->size ? left->size : right->size);
-    return order != 0 ? order : (left->size > right->size) - (left->size < right->size);
-}
-
-static void reply_distinct(const struct tags *tags) {
-    struct bzs_slice *all = bzs_asking_take(tags->asking, tags->count, sizeof(*all));
-    if (all == NULL)
-        return;
-    const char *at = tags->gathered.data;
-    for (size_t i = 0; i < tags->count; i++) {
-        memcpy(&all[i].size, at, sizeof(size_t));
-        all[i].data = at + sizeof(size_t);
-        at = all[i].data + all[i].size;
-    }
-    qsort(all, tags->count, sizeof(*all), compare_tags);
-    size_t count = 0;
-    for (size_t i = 0; i < tags->count; i++)
-        if (count == 0 || !bzs_slice_equals(all[count - 1], all[i]))
-            all[count++] = all[i];
-    bzs_reply_set(tags->asking->call->reply, count);
-    for (size_t i = 0; i < count; i++)
-        bzs_reply_bulk(tags->asking->call->reply, all[i].data, all[i].size);
+    bzs_reply_bulk(&tags->gathered, row->columns->bytes.data, row->columns->bytes.size);
+    tags->count++;
+    return bzs_asking_is_full(tags->asking, &tags->gathered);
 }
 
 static void list_tags(struct bzs_asking *asking) {
-    struct tags tags = {.asking = asking,
-                        .field = bzs_schema_field(asking->info->index, asking->call->argv[2])};
-    if (tags.field == NULL || tags.field->kind != BLITZDB_FIELD_WORD) {
-        bzs_refuse(asking->call, tags.field == NULL ? "No such field" : "Not a tag field");
+    struct tags tags = {.asking = asking};
+    const blitzdb_field *field = bzs_schema_field(asking->info->index, asking->call->argv[2]);
+    if (field == NULL || field->kind != BLITZDB_FIELD_WORD) {
+        bzs_refuse(asking->call, field == NULL ? "No such field" : "Not a tag field");
         return;
     }
-    asking->question.columns = &(blitzdb_column){.field = tags.field->name, .kind = BLITZDB_COLUMN_GROUP};
+    asking->question.columns = &(blitzdb_column){.field = field->name, .kind = BLITZDB_COLUMN_TAG};
     asking->question.column_count = 1;
-    if (bzs_asking_ask(asking, gather_tags, &tags) && bzs_asking_fits(asking, &tags.gathered))
-        reply_distinct(&tags);
+    if (bzs_asking_ask(asking, put_tag, &tags) && bzs_asking_fits(asking, &tags.gathered)) {
+        bzs_reply_set(asking->call->reply, tags.count);
+        bzs_reply_take(asking->call->reply, &tags.gathered);
+    }
     asking->question.columns = NULL;
     bzs_reply_deinit(&tags.gathered);
 }
@@ -142,7 +94,7 @@ const struct bzs_command bzs_commands_index_info[] = {
      .family = BZS_FAMILY_SEARCH,
      .since = "1.0.0",
      .summary = "Lists the tags that occur in a field.",
-     .complexity = "O(N) for N keys",
+     .complexity = "O(N log N) for N tags",
      .arguments = "index field"},
     {.name = NULL},
 };

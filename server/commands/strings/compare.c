@@ -41,58 +41,49 @@ static void run_digest(struct bzs_call *call) {
     bzs_data_view_string(call, reply_digest, call);
 }
 
-/** The key in argument 1, locked. */
-struct held {
-    blitzdb_txn *txn;
-    blitzdb_status status; /**< of reading it */
-    struct bzs_slice value;
-    int64_t expire_at_ms;
+/** The condition of a SET or DELEX, as the argument of a predicate. */
+struct comparison {
+    struct bzs_call *call;
+    const struct bzs_string_options *options;
+    bool has_replied;
 };
 
-/** False: the error reply has been written, and nothing is open. */
-static bool hold(struct bzs_call *call, struct held *held) {
-    const void *value = NULL;
-
-    *held = (struct held){0};
-    if (!bzs_data_begin(call, 1, &held->txn))
-        return false;
-    held->status = blitzdb_txn_get(held->txn, 0, &value, &held->value.size, &held->expire_at_ms);
-    held->value.data = value;
-    return true;
-}
-
-/** An absent key is equal to nothing. False: the error reply has been written. */
-static bool compare(struct bzs_call *call, const struct bzs_string_options *options, const struct held *held,
-                    bool *holds_out) {
+/** Tests the digest. An absent key is equal to nothing, and an invalid condition is an error only for a
+ * string. */
+static int digest_holds(void *user, const blitzdb_view_entry *entry) {
+    struct comparison *comparison = user;
+    struct bzs_call *call = comparison->call;
+    const struct bzs_string_options *options = comparison->options;
+    const bool wants_equal = (options->given & BZS_OPTION_IFDEQ) != 0;
     char digest[DIGEST_SIZE + 1];
-    bool is_equal = false;
 
-    if (held->status != BLITZDB_OK) {
-        if (held->status != BLITZDB_NOT_FOUND)
-            return bzs_data_succeeded(call, held->status);
-    } else {
-        if (options->compared.size != DIGEST_SIZE)
-            return bzs_refuse(call, "ERR must be exactly 16 hexadecimal characters");
-        if (!make_digest(call, held->value, digest))
-            return false;
-        is_equal = bzs_arg_is(options->compared, digest);
-    }
-    *holds_out = is_equal == ((options->given & BZS_OPTION_IFDEQ) != 0);
-    return true;
+    if (entry->value == NULL)
+        return !wants_equal;
+    if ((options->given & BZS_OPTIONS_DIGEST) == 0)
+        bzs_refuse(call, "ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
+    else if (options->compared.size != DIGEST_SIZE)
+        bzs_refuse(call, "ERR must be exactly 16 hexadecimal characters");
+    else if (make_digest(call, (struct bzs_slice){entry->value, entry->value_size}, digest))
+        return bzs_arg_is(options->compared, digest) == wants_equal;
+    comparison->has_replied = true;
+    return false;
 }
 
-/** Answers a SET before it is done, while the old value is still there; true: it is to be done. */
-static bool answer_set(struct bzs_call *call, const struct bzs_string_options *options,
-                       const struct held *held) {
-    bool wants_old = (options->given & BZS_OPTION_GET) != 0;
-    bool holds = false;
+/** Tests the digest, and writes the reply to SET while the old value is still there. */
+static int answer_set(void *user, const blitzdb_view_entry *entry) {
+    struct comparison *comparison = user;
+    struct bzs_call *call = comparison->call;
+    const bool wants_old = (comparison->options->given & BZS_OPTION_GET) != 0;
 
     if (wants_old)
-        bzs_data_looked_up(call, call->argv[1], held->status != BLITZDB_NOT_FOUND);
-    if (!compare(call, options, held, &holds))
+        bzs_data_looked_up(call, call->argv[1], entry->value != NULL);
+
+    const int holds = digest_holds(comparison, entry);
+
+    if (comparison->has_replied)
         return false;
-    if (wants_old && held->status == BLITZDB_OK)
-        bzs_reply_bulk(call->reply, held->value.data, held->value.size);
+    if (wants_old && entry->value != NULL)
+        bzs_reply_bulk(call->reply, entry->value, entry->value_size);
     else if (wants_old || !holds)
         bzs_reply_null(call->reply);
     else
@@ -102,25 +93,16 @@ static bool answer_set(struct bzs_call *call, const struct bzs_string_options *o
 
 void bzs_compare_digest_and_set(struct bzs_call *call, const struct bzs_string_options *options,
                                 const blitzdb_set_options *how) {
-    uint64_t reply_start = bzs_reply_stream_end(call->reply);
-    struct bzs_slice value = call->argv[2];
-    struct held held;
+    const uint64_t reply_start = bzs_reply_stream_end(call->reply);
+    const struct bzs_slice key = call->argv[1], value = call->argv[2];
+    blitzdb_status status = blitzdb_set_when(call->db, key.data, key.size, value.data, value.size, how,
+                                             answer_set, &(struct comparison){call, options, false});
 
-    if (!hold(call, &held))
-        return;
-    if (!answer_set(call, options, &held)) {
-        blitzdb_txn_abort(held.txn);
-        return;
-    }
-    if (!how->keep_ttl)
-        held.expire_at_ms = how->ttl_ms != 0 ? bzs_data_now_ms(call) + how->ttl_ms : how->expire_at_ms;
-
-    blitzdb_status status =
-        bzs_data_end(held.txn, blitzdb_txn_set(held.txn, 0, value.data, value.size, held.expire_at_ms));
-
+    if (status == BLITZDB_WRONG_TYPE && (options->given & BZS_OPTION_GET) != 0)
+        bzs_data_looked_up(call, key, true);
     if (status == BLITZDB_OK) {
-        bzs_string_options_note(call, call->argv[1], how);
-    } else {
+        bzs_string_options_note(call, key, how);
+    } else if (status != BLITZDB_CONDITION_FAILED) {
         bzs_reply_truncate(call->reply, reply_start);
         bzs_reply_status(call, status);
     }
@@ -138,22 +120,12 @@ static void reply_deleted(struct bzs_call *call, blitzdb_status status) {
 
 /** DELEX with a digest, or with an unknown condition, which is an error only if the key holds a string. */
 static void delete_by_digest(struct bzs_call *call, const struct bzs_string_options *options) {
-    struct held held;
-    bool holds = false;
+    struct comparison comparison = {call, options, false};
+    blitzdb_status status =
+        blitzdb_del_when(call->db, call->argv[1].data, call->argv[1].size, digest_holds, &comparison);
 
-    if (!hold(call, &held))
-        return;
-    if (held.status != BLITZDB_OK) {
-        reply_deleted(call, bzs_data_end(held.txn, held.status));
-    } else if ((options->given & BZS_OPTIONS_DIGEST) == 0) {
-        blitzdb_txn_abort(held.txn);
-        bzs_reply_error(call->reply, "ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
-    } else if (compare(call, options, &held, &holds)) {
-        reply_deleted(
-            call, bzs_data_end(held.txn, holds ? blitzdb_txn_del(held.txn, 0) : BLITZDB_CONDITION_FAILED));
-    } else {
-        blitzdb_txn_abort(held.txn);
-    }
+    if (!comparison.has_replied)
+        reply_deleted(call, status);
 }
 
 static void delete_on_condition(struct bzs_call *call) {

@@ -1,42 +1,52 @@
 /**
  * @file
- * @brief MSET, MSETNX and MSETEX: many keys with their values, as one batch.
+ * @brief MSET, MSETNX and MSETEX: many keys with their values, in one step.
  */
+#include <stdlib.h>
+
 #include "commands/strings/string_options.h"
+
+enum { PAIRS_INLINE = 32 };
 
 struct pairs {
     size_t first, end; /**< arguments */
-    unsigned given;    /**< ::bzs_string_option: NX and XX are about all keys together */
     blitzdb_set_options how;
 };
 
-/** All checks come first: a key that is named twice must not find itself. */
-static blitzdb_status collect(const struct bzs_slice *argv, const struct pairs *pairs, blitzdb_batch *batch) {
-    const blitzdb_set_options *how = (pairs->given & BZS_OPTIONS_EXPIRY) != 0 ? &pairs->how : NULL;
-    bool has_condition = (pairs->given & BZS_OPTIONS_CONDITION) != 0;
-    blitzdb_status status = BLITZDB_OK;
+/** `keys` and `values` have room for all pairs. */
+static blitzdb_status set_through(const struct bzs_call *call, const struct pairs *pairs, blitzdb_key keys[],
+                                  blitzdb_element values[]) {
+    const unsigned keyspace = bzs_data_keyspace(call);
+    size_t count = 0;
 
-    for (size_t i = pairs->first; has_condition && i < pairs->end && status == BLITZDB_OK; i += 2)
-        status = (pairs->given & BZS_OPTION_NX) != 0
-                     ? blitzdb_batch_check_absent(batch, argv[i].data, argv[i].size)
-                     : blitzdb_batch_check_present(batch, argv[i].data, argv[i].size);
+    for (size_t i = pairs->first; i < pairs->end; i += 2, count++) {
+        keys[count] = (blitzdb_key){call->argv[i].data, call->argv[i].size, keyspace};
+        values[count] = (blitzdb_element){.data = call->argv[i + 1].data, .size = call->argv[i + 1].size};
+    }
+
+    blitzdb_status status = blitzdb_set_many(call->db, count, keys, values, &pairs->how);
+
     for (size_t i = pairs->first; i < pairs->end && status == BLITZDB_OK; i += 2)
-        status =
-            blitzdb_batch_set(batch, argv[i].data, argv[i].size, argv[i + 1].data, argv[i + 1].size, how);
+        bzs_string_options_note(call, call->argv[i], &pairs->how);
     return status;
 }
 
 static blitzdb_status set_pairs(const struct bzs_call *call, const struct pairs *pairs) {
-    blitzdb_batch *batch = NULL;
-    blitzdb_status status = blitzdb_batch_create(call->db, &batch);
+    const size_t count = (pairs->end - pairs->first) / 2;
 
-    if (status == BLITZDB_OK)
-        status = collect(call->argv, pairs, batch);
-    if (status == BLITZDB_OK)
-        status = blitzdb_batch_commit(batch, BLITZDB_DURABILITY_DEFAULT, NULL);
-    blitzdb_batch_destroy(batch);
-    for (size_t i = pairs->first; i < pairs->end && status == BLITZDB_OK; i += 2)
-        bzs_string_options_note(call, call->argv[i], &pairs->how);
+    if (count <= PAIRS_INLINE) {
+        blitzdb_key keys[PAIRS_INLINE];
+        blitzdb_element values[PAIRS_INLINE];
+        return set_through(call, pairs, keys, values);
+    }
+
+    blitzdb_key *keys = malloc(count * sizeof(*keys));
+    blitzdb_element *values = malloc(count * sizeof(*values));
+    blitzdb_status status =
+        keys != NULL && values != NULL ? set_through(call, pairs, keys, values) : BLITZDB_NO_MEMORY;
+
+    free(keys);
+    free(values);
     return status;
 }
 
@@ -46,7 +56,7 @@ static void reply_whether_set(struct bzs_call *call, blitzdb_status status) {
 }
 
 static void run_mset(struct bzs_call *call) {
-    struct pairs pairs = {.first = 1, .end = call->argc};
+    struct pairs pairs = {.first = 1, .end = call->argc, .how = BLITZDB_SET_OPTIONS_INIT};
 
     if (call->argc % 2 == 0)
         bzs_reply_arity_error(call);
@@ -55,7 +65,8 @@ static void run_mset(struct bzs_call *call) {
 }
 
 static void run_msetnx(struct bzs_call *call) {
-    struct pairs pairs = {.first = 1, .end = call->argc, .given = BZS_OPTION_NX};
+    struct pairs pairs = {
+        .first = 1, .end = call->argc, .how = {sizeof(blitzdb_set_options), .condition = BLITZDB_IF_ABSENT}};
 
     if (call->argc % 2 == 0)
         bzs_reply_arity_error(call);
@@ -75,7 +86,7 @@ static bool parse_counted(struct bzs_call *call, struct pairs *pairs) {
     pairs->end = pairs->first + 2 * (size_t)count;
     if (!bzs_string_options_parse(call, pairs->end, BZS_OPTIONS_MSETEX, &options))
         return false;
-    pairs->given = options.given;
+    pairs->how.condition = bzs_string_options_condition(options.given);
     return bzs_string_options_expiry(call, &options, &pairs->how);
 }
 

@@ -81,12 +81,37 @@ def a_group_counts_the_keys_of_a_slot(program):
         expect(leader.ask("CLUSTER", "GETKEYSINSLOT", slot + 1, 10) == [], "the next slot is empty")
 
 
+def a_member_warns_of_hidden_keys(program):
+    with Group(program, "--databases", "8", size=1) as group:
+        leader = group.leader()
+        client = leader.client()
+        for words in (("SET", "k", "v"), ("SWAPDB", 0, 5)):
+            expect(client.ask(*words) == b"OK", "%r" % (words,))
+        expect("databases in a server" not in leader.said(), "a member with enough databases does not warn")
+        leader.arguments += ["--databases", "2"]
+        leader.restart()
+        wait_until(lambda: "(databases in a server) to at least 6" in leader.said(), "the member names the setting")
+
+
+def a_group_explains_a_refused_database(program):
+    """The leader cannot know the version of a member that is down."""
+    with Group(program, "--databases", "32") as group:
+        group.followers()[0].end()
+        leader = group.leader()
+        leader.restart()
+        client = group.leader().client()
+        client.ask("SELECT", 16)
+        wait_until(lambda: "only after every member" in str(client.ask("SET", "k", "v")), "the refusal names its cause")
+
+
 def main(program):
     with tempfile.TemporaryDirectory() as folder:
         high_databases_are_kept(program, folder)
     one_database_is_enough(program)
     flushes_free_their_memory(program)
     a_group_counts_the_keys_of_a_slot(program)
+    a_member_warns_of_hidden_keys(program)
+    a_group_explains_a_refused_database(program)
 
 
 if __name__ == "__main__":

@@ -146,6 +146,10 @@ CALL(READ, keep_subsequence(blitzdb_lcs(h, T("text"), T("text"), NULL, NULL, &su
 CALL(WRITE, blitzdb_increment_decimal(h, T("number"), T("0.5"), NULL, &out.size))
 CALL(WRITE, blitzdb_hash_increment_decimal(h, T("hash"), T("a"), T("0.5"), NULL, &out.size))
 CALL(WRITE, blitzdb_del_if(h, T("text"), BLITZDB_IF_EQUAL, T("hello")))
+CALL(WRITE,
+     blitzdb_set_many(h, 1, KEY("list"), ELEMENT("a"), OPTIONS(set_options, .condition = BLITZDB_IF_PRESENT)))
+CALL(WRITE_NOW, blitzdb_set_when(h, T("text"), T("other"), NULL, accept_value, NULL))
+CALL(WRITE_NOW, blitzdb_del_when(h, T("text"), accept_value, NULL))
 CALL(WRITE, blitzdb_get_and_del(h, T("text"), note_view, NULL))
 CALL(WRITE, blitzdb_get_and_expire(h, T("number"), BLITZDB_EXPIRE_MAX_MS, 0, note_view, NULL))
 
@@ -203,6 +207,7 @@ CALL(REFUSED, blitzdb_index_create(h, OPTIONS(index, .name = "i"), NULL))
 CALL(REFUSED, blitzdb_index_drop(h, "i"))
 CALL(REFUSED, blitzdb_index_describe(h, "i", blitzdb_pack_index, NULL))
 CALL(REFUSED, blitzdb_query_execute(h, OPTIONS(query, .index = "i"), blitzdb_pack_row, NULL))
+CALL(REFUSED, blitzdb_query_del(h, OPTIONS(query, .index = "i"), NULL, NULL, NULL))
 CALL(REFUSED, blitzdb_search_run(h, OPTIONS(query, .index = "i"), T("*"), NULL, blitzdb_pack_row, NULL))
 CALL(REFUSED, blitzdb_search_parse(h, "i", T("*"), NULL, &(blitzdb_search *){NULL}, NULL))
 CALL(REFUSED, blitzdb_attachment_set(h, "name", T("bytes")))

@@ -114,6 +114,11 @@ static void note_view(void *user, const blitzdb_view_entry *entry) {
     out.number += entry->expire_at_ms;
 }
 
+static int accept_value(void *user, const blitzdb_view_entry *entry) {
+    note_view(user, entry);
+    return 1;
+}
+
 static blitzdb_status note_source(void *user, size_t count, blitzdb *const sources[], blitzdb *result) {
     (void)result;
     return blitzdb_collection_range(sources[count - 1], T(""), ANY, NULL, note, user, NULL);

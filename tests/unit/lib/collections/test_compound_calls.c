@@ -20,6 +20,65 @@ Test(compound, del_many_reports_each_key) {
     cr_assert(count == 2 && count_keys(db) == 0);
 }
 
+Test(compound, set_many_has_one_condition_and_one_expiry) {
+    blitzdb_set_options options = {sizeof options, BLITZDB_IF_ABSENT, .ttl_ms = 5000};
+    int64_t ttl_ms;
+    (void)parse("1 2 3 4");
+
+    OK(blitzdb_set_many(db, 3, keys, parsed, &options));
+    cr_assert_eq(blitzdb_set_many(db, 2, keys + 2, parsed, &options), BLITZDB_CONDITION_FAILED);
+    options.condition = BLITZDB_IF_PRESENT;
+    cr_assert_eq(blitzdb_set_many(db, 4, keys, parsed, &options), BLITZDB_CONDITION_FAILED);
+    options.condition = BLITZDB_IF_EQUAL;
+    cr_assert_eq(blitzdb_set_many(db, 1, keys, parsed, &options), BLITZDB_INVALID);
+    cr_assert_eq(blitzdb_set_many(db, 0, keys, parsed, NULL), BLITZDB_INVALID);
+    cr_assert_eq(blitzdb_set_many(db, 2, (blitzdb_key[]){keys[3], {"d", 1, 16}}, parsed, NULL),
+                 BLITZDB_INVALID);
+    reopen();
+
+    OK(blitzdb_ttl(db, T("b"), &ttl_ms));
+    cr_assert(ttl_ms == 5000 && count_keys(db) == 2);
+    cr_assert_str_eq(get_text(db, "a"), "3");
+}
+
+Test(compound, set_many_in_a_batch_keeps_its_keys_and_values) {
+    blitzdb_batch *batch;
+    blitzdb *later;
+    char value[] = "2";
+    OK(blitzdb_batch_create(db, &batch));
+    OK(blitzdb_batch_handle(batch, &later));
+
+    OK(blitzdb_set_many(later, 2, keys, (blitzdb_element[]){{0}, {.data = value, .size = 1}}, NULL));
+    value[0] = '?';
+    OK(blitzdb_batch_commit(batch, 0, NULL));
+    blitzdb_batch_destroy(batch);
+
+    cr_assert_str_eq(get_text(db, "a"), "");
+    cr_assert_str_eq(get_text(db, "b"), "2");
+}
+
+static int has_size(void *size, const blitzdb_view_entry *entry) {
+    return entry->value_size == *(size_t *)size;
+}
+
+Test(compound, a_predicate_decides_on_a_set_and_a_deletion) {
+    size_t none = 0, three = 3;
+    const blitzdb_set_options if_absent = {sizeof if_absent, .condition = BLITZDB_IF_ABSENT};
+    OK(add(db, "c", SET, "m", 0));
+
+    cr_assert_eq(blitzdb_del_when(db, T("a"), has_size, &none), BLITZDB_NOT_FOUND);
+    OK(blitzdb_set_when(db, T("a"), T("one"), NULL, has_size, &none));
+    cr_assert_eq(blitzdb_set_when(db, T("a"), T("two"), NULL, has_size, &none), BLITZDB_CONDITION_FAILED);
+    cr_assert_eq(blitzdb_set_when(db, T("a"), T("two"), &if_absent, has_size, &three), BLITZDB_INVALID);
+    cr_assert_eq(blitzdb_set_when(db, T("c"), T("two"), NULL, has_size, NULL), BLITZDB_WRONG_TYPE);
+    cr_assert_eq(blitzdb_del_when(db, T("c"), has_size, NULL), BLITZDB_WRONG_TYPE);
+    cr_assert_eq(blitzdb_del_when(db, T("a"), NULL, NULL), BLITZDB_INVALID);
+    cr_assert_eq(blitzdb_del_when(db, T("a"), has_size, &none), BLITZDB_CONDITION_FAILED);
+    cr_assert_str_eq(get_text(db, "a"), "one");
+    OK(blitzdb_del_when(db, T("a"), has_size, &three));
+    cr_assert_eq(count_keys(db), 1);
+}
+
 static int note_index(void *stops, uint64_t index) {
     sprintf(seen + strlen(seen), "%u ", (unsigned)index);
     return stops != NULL;

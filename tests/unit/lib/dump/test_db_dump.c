@@ -65,13 +65,13 @@ Test(dump, changes_nothing_if_it_fails) {
     OK(set_text(db, "key", "old"));
     OK(blitzdb_rdb_encode(mem_env_table(disk), SET, parse("a a"), parsed, 0, &payload, &size));
 
-    cr_assert_eq(restore(db, "key", 1, 0), BLITZDB_CORRUPT);
+    cr_assert_eq(restore(db, "key", 1, 0), BLITZDB_DAMAGED_PAYLOAD);
     OK(add(db, "set", SET, "a b", 0));
     dump(db, "set");
     cr_assert_eq(restore(db, "key", 0, 0), BLITZDB_CONDITION_FAILED);
     cr_assert_eq(restore(db, "key", 1, INT64_MAX), BLITZDB_OUT_OF_RANGE);
     while (size-- > 0)
-        cr_assert_eq(restore(db, "key", 1, 0), BLITZDB_CORRUPT);
+        cr_assert_eq(restore(db, "key", 1, 0), BLITZDB_DAMAGED_PAYLOAD);
     cr_assert_eq(blitzdb_dump(db, T("key"), &too_old, &payload, &size, NULL), BLITZDB_INVALID);
     cr_assert_str_eq(get_text(db, "key"), "old");
 }

@@ -239,6 +239,70 @@ Test(structs, groups_and_their_aggregates) {
     cr_expect_eq(total, 400);
 }
 
+/** Lists the tags of all keys. Unlike ask(), it passes no filter. */
+static const char *all_tags(void) {
+    uint64_t unused;
+    rows[rows_size = 0] = '\0';
+    blitzdb_status status = blitzdb_query_execute(db, &query, print_row, &unused);
+    return status == BLITZDB_OK ? rows : blitzdb_status_name(status);
+}
+
+Test(structs, tags_cost_one_key_each) {
+    COLUMNS(COLUMN(TAG, "name", 0));
+    expect(between("id", 0, 1), ":ann :bartholomew");
+    query.effort = 4;
+    cr_expect_str_eq(all_tags(), ":ann :bartholomea :bartholomew :barton");
+    query.effort = 3;
+    cr_expect_str_eq(all_tags(), "TOO_LARGE");
+    COLUMNS(COLUMN(TAG, "id", 0));
+    expect_hint(all, "must be a WORD field");
+    COLUMNS(COLUMN(TAG, "name", 0), COLUMN(COUNT, NULL, 0));
+    expect_hint(all, "the only column");
+}
+
+static int change_the_next_key(void *user, const blitzdb_row *row) {
+    (void)user;
+    cr_assert_eq(blitzdb_exists(db, row->key.data, row->key.size), BLITZDB_NOT_FOUND);
+    if (row->columns->integer == 0)
+        cr_assert(blitzdb_del(db, "001", 3) == BLITZDB_OK &&
+                  blitzdb_set_add(db, "001", 3, "m", 1) == BLITZDB_OK);
+    return 0;
+}
+
+static int always(void *user) {
+    return user == NULL;
+}
+
+Test(structs, a_deletion_spares_keys_of_another_type) {
+    const blitzdb_filter first = between("id", 0, 9);
+    uint64_t count;
+    query.filter = &first;
+    COLUMNS(COLUMN(GROUP, "name", 0));
+    cr_assert_eq(blitzdb_query_del(db, &query, NULL, NULL, NULL), BLITZDB_INVALID);
+    COLUMNS(COLUMN(FIELD, "id", 1));
+    query.cancel = always;
+    cr_assert(blitzdb_query_del(db, &query, NULL, NULL, &count) == BLITZDB_CANCELED && count == 0);
+    query.cancel = NULL;
+
+    cr_assert(blitzdb_query_del(db, &query, change_the_next_key, NULL, &count) == BLITZDB_OK && count == 9);
+    query.filter = NULL;
+    cr_assert(blitzdb_query_del(db, &query, NULL, NULL, &count) == BLITZDB_OK && count == ITEMS - 10);
+    cr_assert_eq(count_keys(db), 1);
+}
+
+Test(structs, a_deletion_stops_at_a_failure) {
+    blitzdb_section *section;
+    blitzdb *reader;
+    const blitzdb_section_options options = {sizeof options, .whole = 1, .kind = BLITZDB_SECTION_READS};
+    cr_assert_eq(blitzdb_section_begin(db, &options, &section), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_handle(section, 0, &reader), BLITZDB_OK);
+
+    cr_assert_eq(blitzdb_query_del(reader, &query, NULL, NULL, NULL), BLITZDB_INVALID);
+
+    cr_assert_eq(blitzdb_section_end(section, 0), BLITZDB_OK);
+    cr_assert_eq(count_keys(db), ITEMS);
+}
+
 Test(structs, sums_are_exact_while_they_fit) {
     put("a", (struct item){INT64_MAX, UINT64_MAX, INFINITY, "up"});
     put("b", (struct item){INT64_MAX, 1, 0, "up"});
@@ -475,4 +539,24 @@ Test(hashes, expired_fields_are_absent) {
     expect(all, "a:30 b:- c:-");
     COLUMNS(COLUMN(COUNT, NULL, 0));
     expect(all, ":3");
+}
+
+Test(tags, are_split_and_folded_by_the_tree_and_by_a_scan, .init = fixture_open, .fini = fixture_close) {
+    const blitzdb_field fields[] = {
+        {"t", BLITZDB_FIELD_WORD, .flags = BLITZDB_FIELD_IGNORE_CASE, .separator = ','},
+        {"u", BLITZDB_FIELD_WORD, .flags = BLITZDB_FIELD_UNSORTED, .separator = ',', .source = "t"}};
+    const char *const lists[] = {"b, \303\204 ,,New York", "B,\303\244,new york", "gone"};
+    declare(BLITZDB_TYPE_HASH, fields, LENGTH(fields));
+    for (size_t i = 0; i < LENGTH(lists); i++)
+        cr_assert_eq(blitzdb_hash_set(db, &"abc"[i], 1, "t", 1, lists[i], strlen(lists[i])), BLITZDB_OK);
+    cr_assert_eq(blitzdb_expire(db, "c", 1, 10), BLITZDB_OK);
+
+    COLUMNS(COLUMN(TAG, "t", 0));
+    cr_expect_str_eq(all_tags(), ":b :gone :new york :\303\244");
+    mem_env_advance_ms(disk, 20);
+    cr_expect_str_eq(all_tags(), ":b :new york :\303\244");
+    COLUMNS(COLUMN(TAG, "u", -1));
+    query.offset = 2;
+    query.limit = 3;
+    cr_expect_str_eq(all_tags(), ":new york :b :New York");
 }

@@ -171,9 +171,9 @@ Test(keyspaces, only_a_write_beyond_the_first_sixteen_needs_format_7) {
     cr_assert_eq(blitzdb_format_used(db), 1);
 
     OK(blitzdb_format_limit(db, BLITZDB_FORMAT_WHOLE_VALUES));
-    cr_assert_eq(set_text(in(16), "k", "v"), BLITZDB_INVALID);
-    cr_assert_eq(blitzdb_hash_set(in(16), "k", 1, "f", 1, "v", 1), BLITZDB_INVALID);
-    cr_assert_eq(blitzdb_swap_keyspaces(db, 0, 16), BLITZDB_INVALID);
+    cr_assert_eq(set_text(in(16), "k", "v"), BLITZDB_FORMAT_LIMIT);
+    cr_assert_eq(blitzdb_hash_set(in(16), "k", 1, "f", 1, "v", 1), BLITZDB_FORMAT_LIMIT);
+    cr_assert_eq(blitzdb_swap_keyspaces(db, 0, 16), BLITZDB_FORMAT_LIMIT);
     cr_assert_eq(count_keys(in(16)), 0);
 
     OK(blitzdb_format_limit(db, BLITZDB_FORMAT_PARTIAL_WRITES));

@@ -1,0 +1,83 @@
+#include "query/tags.h"
+
+/** The hash depends on a secret, so that nobody can choose words that collide. */
+static uint64_t hash_of(const struct bzd_tags *tags, uint64_t code) {
+    return bzd_hash(tags->field->heap->hash_key, 0, bzd_slice_of(&code, sizeof code)) | BZD_CODE_SIGN;
+}
+
+/** Returns the slot of a word, or a free slot. If `word` is NULL, any word with this hash matches. */
+static struct bzd_lookup_slot *find_slot(const struct bzd_tags *tags, uint64_t hash,
+                                         const struct bzd_slice *word) {
+    for (uint64_t at = hash;;) {
+        struct bzd_lookup_slot *slot = bzd_lookup_table_next(&tags->table, hash, &at);
+        const blitzdb_datum *known = slot->item;
+        if (slot->hash == 0 || word == NULL ||
+            bzd_words_compare(&tags->field->is, *word, bzd_slice_of(known->bytes.data, known->bytes.size)) ==
+                0)
+            return slot;
+    }
+}
+
+static void add_word(struct bzd_tags *tags, struct bzd_slice word, uint64_t code) {
+    if (word.size == 0 || !bzd_lookup_table_reserve(&tags->table, tags->execution, 1))
+        return;
+    const uint64_t hash = hash_of(tags, code);
+    struct bzd_lookup_slot *slot = find_slot(tags, hash, &word);
+    const size_t folded_size = bzd_words_are_folded(&tags->field->is) ? word.size : 0;
+    blitzdb_datum *tag =
+        slot->hash == 0 ? bzd_execution_alloc(tags->execution, 1, sizeof *tag + folded_size) : NULL;
+    if (tag == NULL)
+        return;
+    uint8_t *folded = (uint8_t *)(tag + 1);
+    for (size_t i = 0; i < folded_size; i++)
+        folded[i] = bzd_words_fold(word, i);
+    *tag = blitzdb_datum_bytes(folded_size > 0 ? folded : word.data, word.size);
+    *slot = (struct bzd_lookup_slot){hash, tag};
+    tags->table.count++;
+}
+
+static void add_words(struct bzd_tags *tags, struct bzd_slice bytes) {
+    struct bzd_codes codes = {.bytes = bytes};
+    while (bzd_execution_step(tags->execution, 1) && bzd_field_next(tags->field, &codes))
+        add_word(tags, codes.word, codes.code);
+}
+
+bool bzd_tags_take(void *user, struct bzd_key_batch *batch, uint64_t keys) {
+    struct bzd_tags *tags = user;
+    struct bzd_slice bytes[BZD_KEY_BATCH_MAX];
+    for (keys = bzd_key_batch_bytes(batch, keys, tags->field, bytes); keys != 0;)
+        add_words(tags, bytes[bzd_key_batch_next(&keys)]);
+    return tags->execution->status == BLITZDB_OK;
+}
+
+/** Returns true if a word with this code was added. Two codes may have one hash, so the code is compared too.
+ */
+static bool has_code(const struct bzd_tags *tags, uint64_t code) {
+    const blitzdb_datum *tag =
+        tags->table.count > 0 ? find_slot(tags, hash_of(tags, code), NULL)->item : NULL;
+    return tag != NULL &&
+           bzd_code_of_word(tags->field, bzd_slice_of(tag->bytes.data, tag->bytes.size)) == code;
+}
+
+bool bzd_tags_take_from_tree(struct bzd_tags *tags) {
+    struct bzd_execution *execution = tags->execution;
+    const struct bzd_view *view = &execution->view;
+    if (!tags->field->is_sorted || view->has_expired || view->mixed[tags->field - view->fields] != 0)
+        return false;
+    const struct bzd_pairs *tree = bzd_execution_tree(execution, tags->field);
+    uint64_t examined = 0;
+    for (struct bzd_pair_run run = bzd_pairs_seek(tree, 0);
+         run.count > 0 && bzd_execution_step(execution, 1);) {
+        const struct bzd_pair pair = run.pairs[0];
+        if (!has_code(tags, pair.code)) {
+            if (++examined > execution->query.effort && execution->query.effort != 0)
+                bzd_execution_fail(execution, BLITZDB_TOO_LARGE, NULL,
+                                   "the query must examine more keys than its effort allows");
+            add_words(tags, bzd_field_stored(tags->field, pair.entry));
+        }
+        if (pair.code == UINT64_MAX)
+            break;
+        run = bzd_pairs_seek(tree, pair.code + 1);
+    }
+    return true;
+}
