@@ -573,6 +573,20 @@ class keyspace {
     blitzdbpp::status clear() {
         return blitzdb_flush_keyspace(handle_);
     }
+    /** Takes BLITZDB_FLUSH_ALL and BLITZDB_FLUSH_ASYNC. */
+    blitzdbpp::status flush(std::uint32_t flags) {
+        return blitzdb_flush(handle_, flags);
+    }
+    /** Returns the hash slot of a key, as Redis Cluster computes it. */
+    static unsigned slot_of(std::string_view key) noexcept {
+        return blitzdb_slot_of(key.data(), key.size());
+    }
+    /** Returns the number of keys in a hash slot. It needs BLITZDB_OPEN_COUNT_SLOTS. */
+    result<std::uint64_t> count_slot(unsigned slot) const {
+        std::uint64_t keys = 0;
+        blitzdbpp::status done = blitzdb_count_slot(handle_, slot, &keys);
+        return detail::given(done, keys);
+    }
 
     /** Returns another keyspace. They are numbered 0 to 15 unless options::keyspaces was set. */
     result<keyspace> select(unsigned number) const {

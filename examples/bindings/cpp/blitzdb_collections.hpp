@@ -157,6 +157,9 @@ struct shown : blitzdb_packed_element {
     void into(std::optional<std::string> &value) const {
         value.emplace(data + size, value_size);
     }
+    void into(std::uint64_t &index) const {
+        index = static_cast<std::uint64_t>(score);
+    }
     void into(std::optional<double> &value) const {
         value = score;
     }
@@ -373,9 +376,10 @@ template <blitzdb_type Type, typename Item> class collection {
         status done = call(function, more..., &value);
         return detail::given(done == BLITZDB_NOT_FOUND ? status() : done, value);
     }
-    template <typename Call, typename... More> many show(Call function, More... more) const {
+    template <typename T = Item, typename Call, typename... More>
+    result<std::vector<T>> show(Call function, More... more) const {
         detail::gathered all(where_.reader());
-        return all.as<Item>(
+        return all.as<T>(
             function(all.db, key_.data(), key_.size(), more..., blitzdb_pack_element, &all, nullptr));
     }
     template <typename T> result<std::vector<std::optional<T>>> find(const strings &names) const {
@@ -432,6 +436,27 @@ class hash : public collection<BLITZDB_TYPE_HASH, detail::field> {
         for (const auto &[field, value] : pairs)
             elements.push_back({field.data(), field.size(), value.data(), value.size(), 0, expire_at_ms});
         return put(elements, flags);
+    }
+    /** Sets all fields with one time to live, or none if the condition in `flags` is false for one of them.
+     */
+    template <typename Pairs = std::initializer_list<std::pair<std::string_view, std::string_view>>>
+    result<outcome> set_and_expire(const Pairs &pairs, milliseconds ttl, unsigned flags = 0) {
+        std::vector<blitzdb_element> elements;
+        for (const auto &[field, value] : pairs)
+            elements.push_back({field.data(), field.size(), value.data(), value.size(), 0, 0});
+        return ask<outcome>(blitzdb_hash_set_and_expire, elements.size(), elements.data(), flags, ttl.count(),
+                            unsigned{BLITZDB_EXPIRE_FROM_NOW});
+    }
+    /** Returns values, and sets their time to live in the same step. std::nullopt removes the expiry. */
+    result<std::vector<std::optional<std::string>>> get_and_expire(const strings &fields,
+                                                                   std::optional<milliseconds> ttl) {
+        return show<std::optional<std::string>>(blitzdb_hash_get_and_expire, fields.size(),
+                                                detail::elements_of(fields).data(), ttl ? ttl->count() : 0,
+                                                ttl ? unsigned{BLITZDB_EXPIRE_FROM_NOW} : 0);
+    }
+    result<std::vector<std::optional<std::string>>> get_and_del(const strings &fields) {
+        return show<std::optional<std::string>>(blitzdb_hash_get_and_del, fields.size(),
+                                                detail::elements_of(fields).data());
     }
     result<std::int64_t> increment(std::string_view field, std::int64_t delta = 1) {
         return ask<std::int64_t>(blitzdb_hash_increment, field.data(), field.size(), delta);
@@ -533,6 +558,14 @@ class sorted_set : public collection<BLITZDB_TYPE_SORTED_SET, detail::member> {
         status done = call(blitzdb_sorted_set_rank, member.data(), member.size(), flags, &before, nullptr);
         return detail::given(done, before);
     }
+    /** Becomes a range of another sorted set. */
+    result<outcome> store_range(std::string_view source, const range &which) {
+        const blitzdb_key from = where().key(source), to = where().key(key());
+        const blitzdb_range fields = which.fields();
+        outcome did{};
+        status done = blitzdb_sorted_set_store_range(where().handle(), &from, &to, &fields, &did);
+        return detail::given(done, did);
+    }
     many pop_min(std::uint64_t limit = 1) {
         return take(range().page(0, limit));
     }
@@ -551,6 +584,14 @@ class list : public collection<BLITZDB_TYPE_LIST, std::string> {
     }
     status set(std::int64_t index, std::string_view item) {
         return call(blitzdb_list_set, index, item.data(), item.size());
+    }
+    /** Returns the indexes of an element from its `rank`-th match on; see blitzdb_list_find(). */
+    result<std::vector<std::uint64_t>> indexes_of(std::string_view item, std::int64_t rank = 1,
+                                                  std::uint64_t scan_max = 0) const {
+        detail::gathered all(reader());
+        return all.as<std::uint64_t>(
+            call(blitzdb_list_find, item.data(), item.size(), rank, scan_max, blitzdb_pack_list_index, &all)
+                .code());
     }
     result<outcome> push_back(std::string_view item) {
         return push_many({item});

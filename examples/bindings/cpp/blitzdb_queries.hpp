@@ -170,8 +170,7 @@ class query : public blitzdb_query {
         parameters_[std::string(name)] = value;
         return *this;
     }
-    query &column(const char *name, blitzdb_column_kind kind = BLITZDB_COLUMN_FIELD,
-                     std::int32_t order = 0) {
+    query &column(const char *name, blitzdb_column_kind kind = BLITZDB_COLUMN_FIELD, std::int32_t order = 0) {
         columns_.push_back({name, kind, order});
         return *this;
     }
@@ -190,15 +189,22 @@ class query : public blitzdb_query {
     }
     /** Executes the query on a consistent read view. */
     result<std::vector<row>> execute(const keyspace &db) const {
-        blitzdb_query whole = *this;
-        whole.filter = where_ ? where_->get() : nullptr;
-        whole.columns = columns_.data();
-        whole.column_count = columns_.size();
+        const blitzdb_query whole = complete();
         std::vector<row> rows;
         const blitzdb_row_fn see = wants_none_ ? nullptr : take;
         const status done =
             text_ ? run_text(db, whole, see, &rows) : blitzdb_query_execute(db.handle(), &whole, see, &rows);
         return detail::given(done, std::move(rows));
+    }
+    /** Deletes the keys that the query returns, one by one, and returns their number. It refuses matching().
+     */
+    result<std::uint64_t> del(const keyspace &db) const {
+        const blitzdb_query whole = complete();
+        std::uint64_t count = 0;
+        const status done = text_         ? BLITZDB_INVALID
+                            : wants_none_ ? BLITZDB_OK
+                                          : blitzdb_query_del(db.handle(), &whole, nullptr, nullptr, &count);
+        return detail::given(done, count);
     }
     /** The name of execute() in 0.1.1. */
     result<std::vector<row>> ask(const keyspace &db) const {
@@ -208,6 +214,13 @@ class query : public blitzdb_query {
   private:
     using blitzdb_query::column_count, blitzdb_query::columns, blitzdb_query::filter;
 
+    blitzdb_query complete() const noexcept {
+        blitzdb_query whole = *this;
+        whole.filter = where_ ? where_->get() : nullptr;
+        whole.columns = columns_.data();
+        whole.column_count = columns_.size();
+        return whole;
+    }
     blitzdb_status run_text(const keyspace &db, const blitzdb_query &whole, blitzdb_row_fn see,
                             void *user) const {
         std::vector<blitzdb_search_parameter> given;

@@ -25,6 +25,55 @@ inline status del_if(const keyspace &db, std::string_view key, std::string_view 
     return blitzdb_del_if(db.handle(), key.data(), key.size(), condition, value.data(), value.size());
 }
 
+/** Sets a key if `accepts(std::optional<std::string_view>)` is true for the present value. The function runs
+ * under the key's lock, so it must be short, must not throw and must not use the database. */
+template <typename Predicate>
+status set_when(const keyspace &db, std::string_view key, std::string_view value, Predicate accepts,
+                const set_options &how = {}) {
+    const auto ask = [](void *user, const blitzdb_view_entry *entry) noexcept -> int {
+        std::optional<std::string_view> present;
+        if (entry->value != nullptr)
+            present.emplace(static_cast<const char *>(entry->value), entry->value_size);
+        return static_cast<bool>((*static_cast<Predicate *>(user))(present));
+    };
+    return blitzdb_set_when(db.handle(), key.data(), key.size(), value.data(), value.size(), &how, ask,
+                            &accepts);
+}
+
+/** Deletes a string if `accepts(std::string_view)` is true for its value; see set_when(). */
+template <typename Predicate> status del_when(const keyspace &db, std::string_view key, Predicate accepts) {
+    const auto ask = [](void *user, const blitzdb_view_entry *entry) noexcept -> int {
+        const std::string_view present(static_cast<const char *>(entry->value), entry->value_size);
+        return static_cast<bool>((*static_cast<Predicate *>(user))(present));
+    };
+    return blitzdb_del_when(db.handle(), key.data(), key.size(), ask, &accepts);
+}
+
+/** Sets all keys of a container of pairs, or none. The condition must hold for all keys before the first is
+ * set. */
+template <typename Pairs = std::initializer_list<std::pair<std::string_view, std::string_view>>>
+status set_many(const keyspace &db, const Pairs &pairs, const set_options &how = {}) {
+    std::vector<blitzdb_key> keys;
+    std::vector<blitzdb_element> values;
+    for (const auto &[key, value] : pairs) {
+        keys.push_back({key.data(), key.size(), db.number()});
+        values.push_back({value.data(), value.size(), nullptr, 0, 0, 0});
+    }
+    return keys.empty() ? BLITZDB_OK
+                        : blitzdb_set_many(db.handle(), keys.size(), keys.data(), values.data(), &how);
+}
+
+/** Deletes keys of any type atomically, and returns how many of them existed. */
+inline result<std::uint64_t> del_many(const keyspace &db, const std::vector<std::string_view> &names) {
+    std::vector<blitzdb_key> keys;
+    for (std::string_view name : names)
+        keys.push_back({name.data(), name.size(), db.number()});
+    std::uint64_t count = 0;
+    const status done =
+        keys.empty() ? BLITZDB_OK : blitzdb_del_many(db.handle(), keys.size(), keys.data(), nullptr, &count);
+    return detail::given(done, count);
+}
+
 inline result<std::string> get_and_del(const keyspace &db, std::string_view key) {
     std::string value;
     const status done = blitzdb_get_and_del(db.handle(), key.data(), key.size(), detail::copy_value, &value);

@@ -6,6 +6,7 @@
 #include "blitzdb_geo.hpp"
 #include "blitzdb_hyperloglog.hpp"
 #include "blitzdb_queries.hpp"
+#include "blitzdb_stream.hpp"
 #include "blitzdb_strings.hpp"
 #include "blitzdb_values.hpp"
 #include "blitzdb_waits.hpp"
@@ -95,7 +96,7 @@ static void sort_dump_and_restore(keyspace db) {
     const std::string payload = *dump(db, "to");
     EXPECT_STATUS(restore(db, "l", payload), BLITZDB_CONDITION_FAILED);
     EXPECT(restore(db, "l", payload, true, 1h).ok() && *list(db, "l").get(0) == "1" && *db.ttl("l") > 1min);
-    EXPECT_STATUS(restore(db, "bad", payload.substr(1)), BLITZDB_CORRUPT);
+    EXPECT_STATUS(restore(db, "bad", payload.substr(1)), BLITZDB_DAMAGED_PAYLOAD);
     EXPECT_STATUS(dump(db, "bad").status(), BLITZDB_NOT_FOUND);
 }
 
@@ -213,13 +214,79 @@ static void number_of_keyspaces() {
     EXPECT(db->select(1023)->set("k", "v").ok() && !db->select(1024));
 }
 
+static void many_keys_and_predicates(keyspace db) {
+    EXPECT(set_many(db, {{"a", "1"}, {"b", "2"}, {"a", "3"}}, set_options().if_absent()).ok());
+    EXPECT_STATUS(set_many(db, {{"b", "x"}, {"c", "x"}}, set_options().if_present()),
+                  BLITZDB_CONDITION_FAILED);
+    EXPECT(*db.get("a") == "3" && *del_many(db, {"a", "b", "c", "a"}) == 2 && *del_many(db, {}) == 0);
+    const auto is_absent = [](std::optional<std::string_view> value) { return !value; };
+    EXPECT(set_when(db, "k", "v", is_absent).ok() && !set_when(db, "k", "w", is_absent).ok());
+    EXPECT_STATUS(del_when(
+                      db, "k", [](std::string_view value) { return value == "w"; }),
+                  BLITZDB_CONDITION_FAILED);
+    EXPECT(del_when(db, "k", [](std::string_view value) { return value == "v"; }).ok());
+}
+
+static void compound_calls(keyspace db) {
+    hash fields(db, "h");
+    EXPECT(fields.set_and_expire({{"a", "1"}, {"b", "2"}}, 90s, BLITZDB_ONLY_NEW));
+    EXPECT(!fields.set_and_expire({{"b", "2"}, {"c", "3"}}, 90s, BLITZDB_ONLY_NEW));
+    EXPECT(*fields.get_and_expire({"a", "c"}, std::nullopt) == (maybe_texts{"1", std::nullopt}));
+    EXPECT(fields.expire_times({"a"})->front() == 0 && fields.expire_times({"b"})->front() > 0);
+    EXPECT(*fields.get_and_del({"b"}) == maybe_texts{"2"} && *fields.size() == 1);
+    list items(db, "l");
+    EXPECT(items.push_many({"x", "y", "x", "x"}) &&
+           *items.indexes_of("x", -2) == (std::vector<std::uint64_t>{2, 0}));
+    EXPECT(sorted_set(db, "z").mset({{"a", 1}, {"b", 2}, {"c", 3}}));
+    EXPECT(sorted_set(db, "to").store_range("z", range::scores(2, 9))->length == 2);
+}
+
+static void stream_administration(keyspace db) {
+    stream events(db, "s");
+    EXPECT(events.create_group("g").ok());
+    const stream::id first = events.append({{"f", "1"}})->id, second = events.append({{"f", "2"}})->id;
+    EXPECT(events.read_group("g", "ann")->size() == 2 && events.create_consumer("g", "bob").ok());
+    const stream::group_info group = events.groups()->front();
+    EXPECT(group.name == "g" && group.last_id.ms == second.ms && group.lag == 0 && group.pending == 2);
+    EXPECT(events.claim("g", "bob", {first}, 90s)->empty() && events.claim("g", "bob", {})->empty());
+    EXPECT(events.claim("g", "bob", {first})->front().fields[0].second == "1");
+    EXPECT(events.pending("g")->front().consumer == "bob" &&
+           events.pending("g", "bob")->front().deliveries == 2);
+    stream::id start{};
+    EXPECT(events.auto_claim("g", "cat", start, 0ms, 1)->size() == 1 && start.ms == second.ms);
+    EXPECT(events.consumers("g")->back().pending == 1 && events.del_consumer("g", "ann")->settled == 1);
+    EXPECT(events.set_group("g", stream::id{}).ok() && events.read_group("g", "ann")->size() == 2);
+    EXPECT(events.del_group("g").ok() && events.del({first})->removed == 1);
+    EXPECT(events.set_last_id({UINT64_MAX, 9}).ok() && events.info()->last_id.sequence == 9 &&
+           events.info()->added == 2);
+}
+
+static void tags_and_deletion(keyspace db) {
+    EXPECT(
+        create_index(db, "i", BLITZDB_TYPE_HASH, {{"t", BLITZDB_FIELD_WORD, 0, 0, 0, 0, ',', nullptr}}).ok());
+    EXPECT(hash(db, "a").set("t", "x, y") && hash(db, "b").set("t", "y,z"));
+    EXPECT(query("i").column("t", BLITZDB_COLUMN_TAG).execute(db)->size() == 3);
+    EXPECT(!query("i").matching("@t:{x}").del(db) && *query("i").page(0, 0).del(db) == 0);
+    EXPECT(*query("i").del(db) == 2 && *db.count() == 0);
+}
+
+static void slots_and_lazy_flushes() {
+    options how;
+    how.flags = BLITZDB_OPEN_COUNT_SLOTS;
+    auto db = database::open(nullptr, how);
+    EXPECT(db->set("{foo}a", "1").ok() && keyspace::slot_of("foo") == 12182 && *db->count_slot(12182) == 1);
+    EXPECT(db->flush(BLITZDB_FLUSH_ASYNC).ok() && *db->count() == 0);
+}
+
 int main() {
     for (auto test : {bitmaps, hyperloglogs, places, rarer_string_calls, sort_dump_and_restore, query_text,
-                      pops_that_wait, stream_reads, transaction_is_a_keyspace, batch_is_a_keyspace}) {
+                      pops_that_wait, stream_reads, transaction_is_a_keyspace, batch_is_a_keyspace,
+                      many_keys_and_predicates, compound_calls, stream_administration, tags_and_deletion}) {
         database db = in_memory();
         test(*db.select(3));
     }
     cancel_and_close_end_waits();
     number_of_keyspaces();
+    slots_and_lazy_flushes();
     return 0;
 }

@@ -41,8 +41,9 @@ local EVICTIONS = {
 }
 
 local SECTION_OPTIONS = option_names "reads durability"
+local FLUSH_OPTIONS, FLUSH_ALL, FLUSH_ASYNC = option_names "lazy", 1, 2
 local SCAN_OPTIONS = option_names "keys_only"
-local OPEN_OPTIONS = option_names [[library must_exist must_create no_log background durability eviction
+local OPEN_OPTIONS = option_names [[library must_exist must_create no_log count_slots background durability eviction
   memory_limit_bytes sync_interval_ms snapshot_interval_s snapshot_min_changes snapshot_log_bytes shard_count
   log_segment_bytes log_buffer_bytes recovery_threads keyspaces]]
 
@@ -108,7 +109,7 @@ local function enter(self)
 end
 Database.enter = enter
 
-local FLAGS = { must_exist = 1, must_create = 2, no_log = 4 }
+local FLAGS = { must_exist = 1, must_create = 2, no_log = 4, count_slots = 128 }
 
 -- os.exit() would end the program without closing the open databases, so it is wrapped.
 local open_cores = setmetatable({}, { __mode = "k" })
@@ -172,7 +173,7 @@ function Database:closed()
   return self.core.pointer == nil
 end
 
--- These two calls on many keys are atomic, because they use a batch. blitzdb/keys.lua has the other calls on keys.
+-- mset() is atomic, because it uses a batch. blitzdb/keys.lua has the other calls on keys.
 
 local function packed_batch(self, add)
   local lib, handle = enter(self)
@@ -195,14 +196,6 @@ function Database:mset(items, options)
   local chosen = options and fill_set_options(options)
   packed_batch(self, function(lib, batch)
     return lib.blitzdb_batch_set_packed(batch, #keys, packed_keys, key_sizes, packed_values, value_sizes, chosen)
-  end)
-end
-
--- Deletes a list of keys at once; absent ones are no error.
-function Database:delete_many(keys)
-  local packed, sizes = pack(key_pack, keys)
-  packed_batch(self, function(lib, batch)
-    return lib.blitzdb_batch_del_packed(batch, #keys, packed, sizes)
   end)
 end
 
@@ -452,12 +445,11 @@ function Database:swap_keyspaces(first, second)
   check(lib, lib.blitzdb_swap_keyspaces(handle, first, second))
 end
 
--- Calls without arguments, by their names here.
-local SIMPLE = { sync = "sync", write_out = "write_out", clear = "flush_keyspace", clear_all = "flush_all" }
-for name, function_name in pairs(SIMPLE) do
+-- Calls without arguments.
+for _, name in ipairs { "sync", "write_out" } do
   Database[name] = function(self)
     local lib, handle = enter(self)
-    check(lib, lib["blitzdb_" .. function_name](handle))
+    check(lib, lib["blitzdb_" .. name](handle))
   end
 end
 
@@ -483,6 +475,27 @@ function Database:snapshot_to(path)
   local detail = ffi.new("blitzdb_error")
   local status = lib.blitzdb_snapshot_to(handle, path, detail)
   if status ~= OK then fail(lib, status, detail) end
+end
+
+-- clear() removes all keys of this keyspace, and clear_all() those of all keyspaces. With the option lazy, the background
+-- thread or pump() frees their memory later.
+for name, flags in pairs { clear = 0, clear_all = FLUSH_ALL } do
+  Database[name] = function(self, options)
+    local lib, handle = enter(self)
+    check(lib, lib.blitzdb_flush(handle, flags + (terms.checked(options, FLUSH_OPTIONS).lazy and FLUSH_ASYNC or 0)))
+  end
+end
+
+-- Returns the hash slot of a key, as Redis Cluster computes it.
+function Database:slot_of(key)
+  return self.core.lib.blitzdb_slot_of(bytes(key), #key)
+end
+
+-- Returns the number of keys in a hash slot. It needs the option count_slots of open().
+function Database:count_slot(slot)
+  local count, lib, handle = ffi.new("uint64_t[1]"), enter(self)
+  check(lib, lib.blitzdb_count_slot(handle, in_range("slot", slot, "uint32_t"), count))
+  return tonumber(count[0])
 end
 
 function Database:set_memory_limit(limit_bytes, eviction)

@@ -90,7 +90,7 @@ on_memory("sort, dump and restore", function(db)
   local payload = db:dump "to"
   equal(text(db:dump "none", db:restore("l", payload), db:restore("l", payload, { replace = true, ttl_ms = 1e6 })), "nil false true")
   equal(text(db:ttl "l" > 0, db:as_list("l"):range()), "true {1 9}")
-  raises("CORRUPT", db.restore, db, "bad", payload:sub(2))
+  raises("DAMAGED_PAYLOAD", db.restore, db, "bad", payload:sub(2))
 end)
 
 on_memory("query text", function(db)
@@ -200,5 +200,73 @@ tests["the number of keyspaces"] = function()
   equal(text(db:keyspace(1023):get "k", db:get "k"), "v nil")
   says("0 to 1023", db.keyspace, db, 1024)
   raises("INVALID", blitzdb.open, nil, { keyspaces = 1025 })
+  db:close()
+end
+
+on_memory("many keys and predicates", function(db)
+  equal(text(db:set_many({ a = "1", b = "2" }, { condition = "absent", ttl_ms = 90000 }), db:set_many {}), "true true")
+  equal(text(db:set_many({ b = "x", c = "x" }, { condition = "present" }), db:get "b", db:ttl "b" > 0), "false 2 true")
+  equal(text(db:delete_many { "a", "b", "c", "a" }, db:delete_many {}, db:count()), "2 0 0")
+  local function is(wanted) return function(value) return value == wanted end end
+  equal(text(db:set_when("k", "v", is(nil)), db:set_when("k", "w", is(nil))), "true false")
+  equal(text(db:delete_when("k", is "w"), db:delete_when("k", is "v"), db:delete_when("k", is(nil))), "false true false")
+end)
+
+on_memory("compound calls on collections", function(db)
+  local fields, list, to = db:as_hash "h", db:as_list "l", db:as_sorted_set "to"
+  equal(fields:set_and_expire({ a = "1", b = "2" }, 90000, { only = "new" }), true)
+  equal(fields:set_and_expire({ b = "2", c = "3" }, 90000, { only = "new" }), false)
+  equal(text(unpack(fields:get_and_expire({ "c", "a" }, false), 1, 2)), "nil 1")
+  equal(text(fields:expire_times { "a" }[1], fields:expire_times { "b" }[1] > 0), "0 true")
+  equal(text(fields:get_and_delete { "b" }[1], fields:count()), "2 1")
+  list:push_many { "x", "y", "x", "x" }
+  equal(table.concat(list:find "x", " "), "1 3 4")
+  equal(table.concat(list:find("x", { rank = -2, scan_max = 3 }), " "), "3")
+  db:as_sorted_set("z"):mset { a = 1, b = 2, c = 3 }
+  equal(text(to:store_range("z", { score = { 2 } }), to:get "a", to:get "b"), "2 nil 2")
+end)
+
+on_memory("the administration of a stream", function(db)
+  local stream = db:as_stream "s"
+  equal(stream:info(), nil)
+  for ms = 1, 3 do stream:append({ f = "v" }, { id = ms .. "-1" }) end
+  stream:create_group "g"
+  stream:read_group("g", "ann", { limit = 2 })
+  equal(text(stream:create_consumer("g", "bob"), stream:create_consumer("g", "ann")), "true false")
+  local group = stream:groups()[1]
+  equal(text(group.name, group.last_id, group.entries_read, group.lag, group.consumers, group.pending), "g 2-1 2 1 2 2")
+  equal(text(#stream:claim("g", "bob", { "1-1" }, { min_idle_ms = 90000 }), #stream:claim("g", "bob", {})), "0 0")
+  equal(stream:claim("g", "bob", { "1-1" })[1].fields.f, "v")
+  local pending = stream:pending "g"
+  equal(text(#pending, pending[1].id, pending[1].consumer, pending[1].deliveries), "2 1-1 bob 2")
+  local claimed, next_start = stream:auto_claim("g", "cat", { limit = 1 })
+  equal(text(claimed[1].id, next_start, stream:consumers("g")[3].name, stream:consumers("g")[3].pending), "1-1 2-1 cat 1")
+  equal(text(stream:delete_consumer("g", "ann"), stream:delete_consumer("g", "ann"), #stream:pending("g", { consumer = "ann" })), "true false 0")
+  stream:set_group("g", nil)
+  equal(text(#stream:read_group("g", "ann"), stream:delete_group "g", stream:delete_group "g"), "0 true false")
+  equal(text(stream:delete { "2-1", "7-7" }, stream:set_last_id "2-0", stream:set_last_id "9-9"), "1 false true")
+  local info = stream:info()
+  equal(text(info.length, info.added, info.first_id, info.last_id, info.max_removed_id), "2 3 1-1 9-9 2-1")
+  raises("NOT_FOUND", stream.create_consumer, stream, "g", "ann")
+end)
+
+on_memory("tags, and deletion by a query", function(db)
+  db:create_index("i", { t = { kind = "word", separator = "," } })
+  for key, tags in pairs { a = "x, y", b = "y,z", c = "z" } do db:as_hash(key):set("t", tags) end
+  local rows = db:query("i", { columns = { { kind = "tag", field = "t" } } })
+  equal(text(#rows, rows[1][1], rows[3][1]), "3 x z")
+  says("table is needed", db.delete_where, db, "i")
+  equal(text(db:delete_where("i", { field = "t", equal = "x" }), db:delete_where("i", false), db:count()), "1 2 0")
+end)
+
+tests["slots and lazy flushes"] = function()
+  local db = blitzdb.open(nil, { count_slots = true })
+  db:mset { ["{foo}a"] = "1", ["{foo}b"] = "2" }
+  db:keyspace(1):set("k", "v")
+  equal(text(db:slot_of "foo", db:count_slot(12182)), "12182 2")
+  db:clear { lazy = true }
+  equal(text(db:count(), db:keyspace(1):count()), "0 1")
+  db:clear_all { lazy = true }
+  equal(db:keyspace(1):count(), 0)
   db:close()
 end

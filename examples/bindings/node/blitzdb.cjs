@@ -18,6 +18,7 @@ const NOT_FOUND = -1;
 const BUFFER_TOO_SMALL = -3;
 const INVALID = -4;
 const KEYSPACES = 16; // the default number
+const [FLUSH_ALL, FLUSH_ASYNC] = [1, 2];
 const SCAN_BYTES = 65536;
 const [SCAN_KEYS_ONLY, SCAN_STRINGS_ONLY] = [1, 2];
 const HEAD_BYTES = 16; // of an entry that a scan found: key size, value size, expiry
@@ -26,7 +27,7 @@ const EVICTIONS = {
   none: 0, 'allkeys-lru': 1, 'volatile-lru': 2, 'allkeys-random': 3, 'volatile-random': 4, 'volatile-ttl': 5,
   'allkeys-lfu': 6, 'volatile-lfu': 7,
 };
-const FLAGS = { mustExist: 1, mustCreate: 2, noLog: 4 };
+const FLAGS = { mustExist: 1, mustCreate: 2, noLog: 4, countSlots: 128 };
 /** terminate() can end a worker at any point without running more of its code, so the library closes the database. */
 const WITH_THREAD = isMainThread ? 0 : 16;
 
@@ -184,7 +185,7 @@ class Database extends Queries {
     throw errorOf(this, status);
   }
 
-  // These two calls are atomic, because they use a batch. The class Keys has the other calls on keys.
+  // mset() is atomic, because it uses a batch. The class Keys has the other calls on keys.
 
   mset(entries, options) {
     const pairs = pairsOf(entries);
@@ -194,13 +195,6 @@ class Database extends Queries {
       const chosen = options === undefined ? null : fillSetOptions(options);
       return library.batch_set_packed(batch, keys.count, keys.bytes, keys.sizes, values.bytes, values.sizes, chosen);
     });
-  }
-
-  deleteMany(keys, ...more) {
-    if (more.length > 0) throw new TypeError("deleteMany() takes one list of keys, as in deleteMany(['a', 'b'])");
-    checkList(keys, 'deleteMany');
-    const { count, bytes, sizes } = pack(keys);
-    this.#packedBatch((library, batch) => library.batch_del_packed(batch, count, bytes, sizes));
   }
 
   #packedBatch(add) {
@@ -351,12 +345,29 @@ class Database extends Queries {
       ? this.#core.take(pointer[0], Number(word[0])) : undefined;
   }
 
-  clear() {
-    this.#check(this.#enter().flush_keyspace(this.#handle));
+  clear(options) {
+    this.#flush(0, options);
   }
 
-  clearAll() {
-    this.#check(this.#enter().flush_all(this.#handle));
+  clearAll(options) {
+    this.#flush(FLUSH_ALL, options);
+  }
+
+  #flush(flags, options = {}) {
+    checkOptions(options, ['lazy']);
+    const chosen = flags | (options.lazy ? FLUSH_ASYNC : 0);
+    this.#check(this.#enter().flush(this.#handle, chosen));
+  }
+
+  slotOf(key) {
+    const bytes = toBytes(key);
+    return this.#core.library.slot_of(bytes, bytes.length);
+  }
+
+  countSlot(slot) {
+    const chosen = Number(inRange('slot', slot, 32n));
+    this.#check(this.#enter().count_slot(this.#handle, chosen, word));
+    return exact(word[0]);
   }
 
   // The database as a whole.

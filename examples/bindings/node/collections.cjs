@@ -363,6 +363,21 @@ class Hash extends Mapping {
     return write(this, 'collection_add', TYPES.hash, ...elements(pairsOf(entries).map(row)), flags);
   }
 
+  setAndExpire(entries, ttlMs, options = {}) {
+    const rows = elements(pairsOf(entries).map(([field, value]) => ({ ...slice(field), ...slice(value, 'value') })));
+    const status = call(this, 'hash_set_and_expire', ...rows, conditions(options), inRange('ttlMs', ttlMs, 63n), EXPIRE_FROM_NOW, null);
+    return isOk(this, status, CONDITION_FAILED);
+  }
+
+  getAndExpire(fields, ttlMs) {
+    const expiry = ttlMs === null ? [0, 0] : [inRange('ttlMs', ttlMs, 63n), EXPIRE_FROM_NOW];
+    return Array.from(show(this, 'hash_get_and_expire', [...names(fields, 'getAndExpire'), ...expiry]), (one) => one?.value);
+  }
+
+  getAndDelete(fields) {
+    return Array.from(show(this, 'hash_get_and_del', names(fields, 'getAndDelete')), (one) => one?.value);
+  }
+
   increment(field, delta = 1) {
     return ask(this, BigInt64Array, 'hash_increment', ...sized(field), inRange('delta', delta, 63n));
   }
@@ -459,6 +474,10 @@ class SortedSet extends withSetOperations(Mapping) {
     return write(this, 'collection_take', TYPES.sorted_set, rangeOf(which), null, null).removed;
   }
 
+  storeRange(source, which) {
+    return replace(this, 'sorted_set_store_range', keysOf(this, [source]), keysOf(this, [this]), rangeOf(which));
+  }
+
   popMin(count = 1) {
     return this.take({ limit: count });
   }
@@ -497,9 +516,16 @@ class List extends Collection {
     return this.range(end === 0 ? { limit: 0 } : { rank: [start, end - 1] });
   }
 
+  indexesOf(item, options = {}) {
+    checkOptions(options, ['rank', 'scanMax']);
+    const search = [...sized(item), inRange('rank', options.rank ?? 1, 63n), inRange('scanMax', options.scanMax ?? 0, 64n)];
+    const [status, shown] = shownBy(this, 'list_find', [...sized(this.key), ...search, this[PLACE].core.library.packListIndex]);
+    isOk(this, status);
+    return Array.from(shown, (one) => one.score);
+  }
+
   indexOf(item) {
-    const wanted = toBytes(item);
-    return this.toArray().findIndex((one) => one.equals(wanted));
+    return this.indexesOf(item)[0] ?? -1;
   }
 
   includes(item) {

@@ -89,6 +89,12 @@ declare class Mapping<In, Out, Options> extends Named<Out, [Buffer, Out]> {
 /** A map from fields to values, much like a Map. */
 export class Hash extends Mapping<Bytes, Buffer, FieldOptions> {
   getString(field: Bytes): string | undefined;
+  /** Sets all fields with one time to live. Returns false, and sets none, unless `only` holds for all of them. */
+  setAndExpire(entries: Entries<Bytes>, ttlMs: Integer, options?: Only<'new' | 'existing'>): boolean;
+  /** Returns values as mget() does, and sets their time to live in the same step. null removes the expiry. */
+  getAndExpire(fields: Iterable<Bytes>, ttlMs: Integer | null): (Buffer | undefined)[];
+  /** Returns values as mget() does, and removes the fields in the same step. */
+  getAndDelete(fields: Iterable<Bytes>): (Buffer | undefined)[];
   /** Adds to a decimal integer, and returns the sum. An absent field counts as 0. */
   increment(field: Bytes, delta?: Integer): Integer;
   incrementDouble(field: Bytes, delta: number): number;
@@ -133,6 +139,8 @@ export class SortedSet extends Mapping<number, number, Only> {
   take(which: Range): [Buffer, number][];
   /** Removes a range, and returns its size. */
   deleteRange(which: Range): number;
+  /** Becomes a range of another sorted set, and returns its size. */
+  storeRange(source: SortedSet | Bytes, which?: Range): number;
   popMin(count?: number): [Buffer, number][];
   popMax(count?: number): [Buffer, number][];
   union(others: Sources<SortedSet | MemberSet>, options?: Scoring): [Buffer, number][];
@@ -150,6 +158,8 @@ export class List extends Collection<number, Buffer, Buffer> {
   set(index: number, item: Bytes): boolean;
   range(which?: RankRange): Buffer[];
   slice(start?: number, end?: number): Buffer[];
+  /** Returns the indexes of an element from its `rank`-th match on; a negative rank searches from the tail. */
+  indexesOf(item: Bytes, options?: { rank?: number; scanMax?: number }): number[];
   indexOf(item: Bytes): number;
   includes(item: Bytes): boolean;
   push(...items: Bytes[]): number;
@@ -197,13 +207,40 @@ export class Stream {
   readGroup(group: Bytes, consumer: Bytes, options?: { limit?: number; again?: boolean }): StreamEntry[];
   /** Acknowledges entries, and returns how many of them were pending. */
   acknowledge(group: Bytes, ids: Iterable<string>): number;
+  /** Removes entries, and returns how many of them existed. */
+  delete(ids: Iterable<string>): number;
+  /** `added` counts the entries that were ever added. */
+  info(): { length: number; added: Integer; groups: number; firstId: string; lastId: string; maxRemovedId: string } | undefined;
+  /** Sets the id that new entries must exceed. Returns false if an entry has or had a greater id. */
+  setLastId(id: string): boolean;
+  /** Sets the id after which a group continues to read. null is the end of the stream. */
+  setGroup(group: Bytes, lastId: string | null): void;
+  /** Returns false if the group does not exist. */
+  deleteGroup(group: Bytes): boolean;
+  /** Returns false if the consumer exists. */
+  createConsumer(group: Bytes, consumer: Bytes): boolean;
+  /** Its entries are no longer pending. Returns false if the consumer does not exist. */
+  deleteConsumer(group: Bytes, consumer: Bytes): boolean;
+  /** `entriesRead` and `lag` are -1 if they are unknown. */
+  groups(): { name: Buffer; lastId: string; entriesRead: Integer; lag: Integer; consumers: number; pending: number }[];
+  /** `activeMs` is -1 for a consumer that has never received an entry. */
+  consumers(group: Bytes): { name: Buffer; seenMs: number; activeMs: number; pending: number }[];
+  /** Returns the unacknowledged entries of a group, or of one consumer, in the order of their ids. */
+  pending(group: Bytes, options?: { consumer?: Bytes; min?: string; limit?: number; minIdleMs?: number }):
+    { id: string; consumer: Buffer; deliveredMs: number; deliveries: Integer }[];
+  /** Transfers pending entries to a consumer, and returns them. A removed entry has no fields. */
+  claim(group: Bytes, consumer: Bytes, ids: Iterable<string>, options?: { minIdleMs?: number }): StreamEntry[];
+  /** Claims up to `limit` (100) idle entries from `start` on. `next` is the next start, or '0-0' at the end. */
+  autoClaim(group: Bytes, consumer: Bytes, options?: { minIdleMs?: number; start?: string; limit?: number }):
+    { next: string; entries: StreamEntry[] };
 }
 
 type Write =
   | 'clear' | 'delete' | 'deleteMany' | 'deleteRange' | 'set' | 'mset' | 'increment' | 'incrementDouble' | 'expire'
   | 'expireAt' | 'persist' | 'add' | 'addMany' | 'push' | 'unshift' | 'pushMany' | 'insert' | 'insertBeside' | 'remove'
   | 'trim' | 'append' | 'createGroup' | 'acknowledge' | 'incrementDecimal' | 'setRange' | 'copy' | 'rename' | 'store'
-  | 'fields' | 'merge' | 'sortInto' | 'restore';
+  | 'fields' | 'merge' | 'sortInto' | 'restore' | 'setMany' | 'setAndExpire' | 'storeRange' | 'setLastId' | 'setGroup'
+  | 'deleteGroup' | 'createConsumer' | 'deleteConsumer';
 
 /** A collection in a batch. It has only the writes that read nothing, and they return no results. */
 export type Batched<Kind> = {

@@ -35,6 +35,8 @@ export interface OpenOptions {
   mustCreate?: boolean;
   /** No log: only snapshots reach the disk. */
   noLog?: boolean;
+  /** Counts the keys of each hash slot, for countSlot(). */
+  countSlots?: boolean;
   /** A thread of the library syncs and expires; without it, call pump() now and then. */
   background?: boolean;
   durability?: Durability;
@@ -69,6 +71,11 @@ export interface CopyOptions {
   replace?: boolean;
   /** The keyspace of the new key. */
   keyspace?: number;
+}
+
+export interface FlushOptions {
+  /** The background thread or pump() frees the memory later. */
+  lazy?: boolean;
 }
 
 export interface StepOptions {
@@ -155,8 +162,12 @@ export class Database implements Iterable<[Buffer, Buffer]> {
   /** Keys there are, expired ones that were not reclaimed yet included. */
   readonly size: Integer;
   randomKey(): Buffer | undefined;
-  clear(): void;
-  clearAll(): void;
+  clear(options?: FlushOptions): void;
+  clearAll(options?: FlushOptions): void;
+  /** Returns the hash slot of a key, as Redis Cluster computes it. */
+  slotOf(key: Bytes): number;
+  /** Returns the number of keys in a hash slot. It needs the option `countSlots` of open(). */
+  countSlot(slot: number): number;
 
   /** Returns another keyspace: 0 to 15, unless the database was opened with `keyspaces`. */
   keyspace(number: number): Database;

@@ -1,7 +1,7 @@
 'use strict';
 /** The calls on strings and on keys of any type, which a database, a transaction and a batch all have. See keys.d.ts. */
 
-const { PLACE, errorOf, incrementDecimal, isOk, sized, wake } = require('./collections.cjs');
+const { PLACE, elements, errorOf, incrementDecimal, isOk, sized, slice, wake } = require('./collections.cjs');
 const { BlitzError, LAYOUTS, Structure, address, exact, inRange, structures } = require('./library.cjs');
 const { checkList, checkOptions, numberOf, pairsOf, toBytes } = require('./options.cjs');
 const { Values } = require('./values.cjs');
@@ -97,8 +97,27 @@ function pack(items) {
   return { count, bytes, sizes };
 }
 
+/** Returns an array of blitzdb_key for what pack() has returned. It is much faster than structures(). */
+function keysAt({ count, bytes, sizes }, keyspace) {
+  const words = new BigUint64Array(3 * count);
+  keep.packedKeys = bytes;
+  for (let i = 0, at = address(bytes); i < count; at += words[3 * i++ + 1]) {
+    words[3 * i] = at;
+    words[3 * i + 1] = BigInt(sizes[i]);
+    words[3 * i + 2] = BigInt(keyspace);
+  }
+  return words;
+}
+
 function sizeOf(data) {
   return typeof data === 'string' ? Buffer.byteLength(data) : toBytes(data).length;
+}
+
+/** A promise would count as true, whatever its result. */
+function isAccepted(accepts, value) {
+  const answer = accepts(value);
+  if (typeof answer?.then === 'function') throw new TypeError('a predicate must not be async: everybody else would wait for it');
+  return Boolean(answer);
 }
 
 class Keys extends Values {
@@ -185,6 +204,17 @@ class Keys extends Values {
     const [condition, value] = comparisonOf(options) ?? [];
     if (value === undefined) return this.delete(key);
     return tookPlace(this, this[PLACE].core.library.del_if(this[PLACE].enter(), ...sized(key), condition, value, value.length));
+  }
+
+  setWhen(key, value, accepts, options = {}) {
+    return this[PLACE].alone(key, (step) => isAccepted(accepts, step.get(key)) && step.set(key, value, options));
+  }
+
+  deleteWhen(key, accepts) {
+    return this[PLACE].alone(key, (step) => {
+      const value = step.get(key);
+      return value !== undefined && isAccepted(accepts, value) && step.delete(key);
+    });
   }
 
   getAndDelete(key) {
@@ -361,9 +391,25 @@ class Keys extends Values {
       if (this.set(key, value, options) === false) throw errorOf(this, CONDITION_FAILED);
   }
 
-  deleteMany(keys) {
+  setMany(entries, options = {}) {
+    const pairs = pairsOf(entries);
+    const [count, values] = elements(pairs.map(([, value]) => slice(value)));
+    const keys = pack(pairs.map(([key]) => key));
+    const chosen = fillSetOptions(options);
+    const { core: { library }, number, enter } = this[PLACE];
+    const handle = enter();
+    return count === 0 || tookPlace(this, library.set_many(handle, count, keysAt(keys, number), values, chosen));
+  }
+
+  deleteMany(keys, ...more) {
+    if (more.length > 0) throw new TypeError("deleteMany() takes one list of keys, as in deleteMany(['a', 'b'])");
     checkList(keys, 'deleteMany');
-    for (const key of Array.from(keys, toBytes)) this.delete(key);
+    const packed = pack(keys);
+    const { core: { library }, number, enter } = this[PLACE];
+    const handle = enter();
+    word[0] = 0n; // a batch leaves it alone
+    if (packed.count > 0) isOk(this, library.del_many(handle, packed.count, keysAt(packed, number), null, word));
+    return Number(word[0]);
   }
 }
 

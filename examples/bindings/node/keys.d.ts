@@ -31,6 +31,10 @@ export interface Keys {
   swap(key: Bytes, value: Bytes, options?: SetOptions): Buffer | undefined;
   /** Returns false if nothing was deleted. With `expected` the key must have that value, with `unless` another one. */
   delete(key: Bytes, options?: Pick<SetOptions, 'expected' | 'unless'>): boolean;
+  /** Sets a key if `accepts` is true for the present value. It runs in a transaction, so it must not use the database. */
+  setWhen(key: Bytes, value: Bytes, accepts: (value: Buffer | undefined) => boolean, options?: Omit<SetOptions, 'durability'>): boolean;
+  /** Deletes a string if `accepts` is true for its value. */
+  deleteWhen(key: Bytes, accepts: (value: Buffer) => boolean): boolean;
   /** Returns a string and deletes it in the same step. */
   getAndDelete(key: Bytes): Buffer | undefined;
   /** Returns a string and sets its time to live in the same step. null removes the expiry. */
@@ -73,6 +77,8 @@ export interface Keys {
   mget(keys: Iterable<Bytes>): (Buffer | undefined)[];
   /** Sets all of them, or none: those of a Map, a list of pairs or an object. */
   mset(entries: Iterable<readonly [Bytes, Bytes]> | Record<string, Bytes>, options?: Omit<SetOptions, 'durability'>): void;
-  /** Absent ones are no error. */
-  deleteMany(keys: Iterable<Bytes>): void;
+  /** Sets all keys or none. Returns false unless the condition holds for all keys before the first is set. */
+  setMany(entries: Iterable<readonly [Bytes, Bytes]> | Record<string, Bytes>, options?: Omit<SetOptions, 'expected' | 'unless'>): boolean;
+  /** Deletes keys atomically, and returns how many of them existed. */
+  deleteMany(keys: Iterable<Bytes>): number;
 }

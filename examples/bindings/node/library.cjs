@@ -49,7 +49,6 @@ int blitzdb_batch_expire_at(void *batch, void *key, size_t key_size, int64_t exp
 int blitzdb_batch_check_present(void *batch, void *key, size_t key_size);
 int blitzdb_batch_check_absent(void *batch, void *key, size_t key_size);
 int blitzdb_batch_set_packed(void *batch, size_t count, void *keys, void *key_sizes, void *values, void *value_sizes, void *options);
-int blitzdb_batch_del_packed(void *batch, size_t count, void *keys, void *key_sizes);
 int blitzdb_batch_commit(void *batch, unsigned int durability, void *failed_index_out);
 int blitzdb_txn_begin(void *db, void *keys, size_t count, void *txn_out);
 int blitzdb_txn_get(void *txn, size_t index, void *value_out, void *value_size_out, void *expire_at_ms_out);
@@ -64,8 +63,6 @@ int blitzdb_section_end(void *section, unsigned int durability);
 int blitzdb_scan_packed(void *db, void *cursor, void *options, void *buffer, size_t buffer_size, void *size_out);
 int blitzdb_random_key(void *db, void *key_out, void *key_size_out);
 int blitzdb_count(void *db, void *keys_out, void *keys_with_expiry_out);
-int blitzdb_flush_keyspace(void *db);
-int blitzdb_flush_all(void *db);
 int blitzdb_swap_keyspaces(void *db, unsigned int first, unsigned int second);
 int blitzdb_sync(void *db);
 int blitzdb_write_out(void *db);
@@ -144,6 +141,28 @@ int blitzdb_list_pop_any(void *db, size_t key_count, void *keys, unsigned int en
 int blitzdb_sorted_set_pop_any(void *db, size_t key_count, void *keys, unsigned int end, uint64_t count, void *wait, void *see, void *user, void *outcome_out);
 int blitzdb_list_move_wait(void *db, void *key, size_t key_size, unsigned int end, void *to, size_t to_size, unsigned int to_end, void *wait, void *see, void *user, void *outcome_out);
 int blitzdb_stream_read(void *db, size_t cursor_count, void *cursors, void *options, void *wait, void *see, void *user);
+int blitzdb_del_many(void *db, size_t count, void *keys, void *deleted_out, void *count_out);
+int blitzdb_set_many(void *db, size_t count, void *keys, void *values, void *options);
+int blitzdb_flush(void *db, uint32_t flags);
+int blitzdb_count_slot(void *db, unsigned int slot, void *keys_out);
+unsigned int blitzdb_slot_of(void *key, size_t key_size);
+int blitzdb_list_find(void *db, void *key, size_t key_size, void *element, size_t element_size, int64_t rank, uint64_t scan_max, void *see, void *user);
+int blitzdb_sorted_set_store_range(void *db, void *source, void *target, void *range, void *outcome_out);
+int blitzdb_hash_set_and_expire(void *db, void *key, size_t key_size, size_t count, void *fields, unsigned int flags, int64_t expire_at_ms, unsigned int expire_flags, void *outcome_out);
+int blitzdb_hash_get_and_expire(void *db, void *key, size_t key_size, size_t count, void *fields, int64_t expire_at_ms, unsigned int flags, void *see, void *user, void *outcome_out);
+int blitzdb_hash_get_and_del(void *db, void *key, size_t key_size, size_t count, void *fields, void *see, void *user, void *outcome_out);
+int blitzdb_query_del(void *db, void *query, void *fn, void *user, void *count_out);
+int blitzdb_stream_remove(void *db, void *key, size_t key_size, size_t count, void *ids, unsigned int flags, void *results_out, void *outcome_out);
+int blitzdb_stream_describe(void *db, void *key, size_t key_size, void *info_out);
+int blitzdb_stream_set_ids(void *db, void *key, size_t key_size, void *info, unsigned int flags);
+int blitzdb_stream_claim(void *db, void *key, size_t key_size, void *reader, size_t count, void *ids, void *delivery, void *see, void *user, void *outcome_out);
+int blitzdb_stream_list_groups(void *db, void *key, size_t key_size, void *group, size_t group_size, void *see, void *user, void *count_out);
+int blitzdb_stream_list_consumers(void *db, void *key, size_t key_size, void *reader, void *see, void *user, void *count_out);
+int blitzdb_stream_list_pending(void *db, void *key, size_t key_size, void *reader, void *span, void *see, void *user, void *count_out);
+int blitzdb_stream_set_group(void *db, void *key, size_t key_size, void *group, unsigned int flags);
+int blitzdb_stream_remove_group(void *db, void *key, size_t key_size, void *group, size_t group_size);
+int blitzdb_stream_create_consumer(void *db, void *key, size_t key_size, void *group, size_t group_size, void *consumer);
+int blitzdb_stream_remove_consumer(void *db, void *key, size_t key_size, void *reader, void *outcome_out);
 `;
 
 /** Structures as in the headers: `name:kind`. Kinds are u32, i32, u64, i64, f64 and ptr; a size_t is a u64. */
@@ -179,6 +198,9 @@ const STRUCTURES = {
   blitzdb_stream_reader: 'group:ptr group_size:u64 consumer:ptr consumer_size:u64',
   blitzdb_stream_group: `name:ptr name_size:u64 last_id_ms:u64 last_id_sequence:u64 entries_read:i64 lag:i64
     consumers:u64 pending:u64`,
+  blitzdb_stream_consumer: 'name:ptr name_size:u64 seen_ms:i64 active_ms:i64 pending:u64',
+  blitzdb_stream_info: `length:u64 added:u64 groups:u64 first_id_ms:u64 first_id_sequence:u64 last_id_ms:u64
+    last_id_sequence:u64 max_removed_id_ms:u64 max_removed_id_sequence:u64`,
   blitzdb_stream_options: `struct_size:u64 flags:u32 step:u32 id_ms:u64 id_sequence:u64 min_id_ms:u64
     min_id_sequence:u64 max_length:u64 limit:u64 step_bytes:u64`,
   blitzdb_stream_span: `struct_size:u64 flags:u32 reserved:u32 min_ms:u64 min_sequence:u64 max_ms:u64 max_sequence:u64
@@ -361,6 +383,10 @@ class Library {
     this.packIndex = dlsym(kept, 'blitzdb_pack_index');
     this.packGeoMember = dlsym(kept, 'blitzdb_pack_geo_member');
     this.packStreamRead = dlsym(kept, 'blitzdb_pack_stream_read');
+    this.packListIndex = dlsym(kept, 'blitzdb_pack_list_index');
+    this.packStreamGroup = dlsym(kept, 'blitzdb_pack_stream_group');
+    this.packStreamConsumer = dlsym(kept, 'blitzdb_pack_stream_consumer');
+    this.packStreamPending = dlsym(kept, 'blitzdb_pack_stream_pending');
     this.packRow = dlsym(kept, 'blitzdb_pack_row');
     for (const prototype of PROTOTYPES.trim().split('\n'))
       this[/blitzdb_(\w+)\(/.exec(prototype)[1]] = handle.func(prototype.replace(/;$/, ''));

@@ -16,7 +16,7 @@ const INDEX_FLAGS = { background: 1, replace: 2 };
 const DATUM_KINDS = { integer: 1, unsigned: 2, real: 3, bytes: 4 };
 const TESTS = { equal: 1, range: 2, prefix: 3, within: 4, present: 5, and: 6, or: 7, not: 8 };
 const FILTER_FLAGS = { above: 1, below: 2 };
-const COLUMN_KINDS = { field: 0, value: 1, distance: 2, group: 3, count: 4, sum: 5, min: 6, max: 7, avg: 8,
+const COLUMN_KINDS = { field: 0, value: 1, distance: 2, group: 3, count: 4, sum: 5, min: 6, max: 7, avg: 8, tag: 9,
   least: 6, greatest: 7, mean: 8 }; // the last three are the names in 0.1.1
 const JOINS = { all: TESTS.and, any: TESTS.or, none: TESTS.not };
 const KEY_ENDS = ['prefix', 'low', 'high', 'after'];
@@ -149,6 +149,15 @@ class Queries extends Waits {
 
   dropIndex(name) {
     return this.#isDone(this.#library.index_drop(this[PLACE].enter(), nameOf(name)), NOT_FOUND);
+  }
+
+  deleteWhere(index, where) {
+    if (typeof where !== 'object') throw new TypeError('deleteWhere() takes a filter, or null for all keys of the index');
+    const [error, count] = [Buffer.alloc(ERROR_BYTES), new BigUint64Array(1)];
+    const filter = where === null ? 0 : linked('blitzdb_filter', [filterOf(where)]);
+    const query = linked('blitzdb_query', [{ index: nameOf(index), filter, error }]);
+    this.#isDone(this.#library.query_del(this[PLACE].enter(), query, null, null, count), OK, error);
+    return Number(count[0]);
   }
 
   indexes() {

@@ -61,7 +61,7 @@ export type Filter =
   | { all: readonly Filter[] } | { any: readonly Filter[] } | { none: readonly Filter[] };
 
 export interface Column {
-  kind?: 'field' | 'value' | 'distance' | 'group' | 'count' | 'sum' | 'min' | 'max' | 'avg' | 'least' | 'greatest' | 'mean';
+  kind?: 'field' | 'value' | 'distance' | 'group' | 'count' | 'sum' | 'min' | 'max' | 'avg' | 'tag' | 'least' | 'greatest' | 'mean';
   field?: string;
   /** 1 sorts ascending and -1 descending. The column with 2 or -2 breaks ties. */
   order?: number;
@@ -101,6 +101,8 @@ export interface Queries {
   createIndex(name: string, fields: Record<string, Field | FieldKind>, options?: IndexOptions): boolean;
   /** Drops an index and keeps its keys. Returns false if there is no such index. */
   dropIndex(name: string): boolean;
+  /** Deletes the keys of an index that pass a filter, or all of them with null, one by one. Returns their number. */
+  deleteWhere(index: string, where: Filter | null): number;
   indexes(): Map<string, IndexInfo>;
   /** Executes a query on a consistent read view. It blocks the event loop meanwhile; see `timeoutMs`. */
   query<R extends Row = Row>(index: string, query?: Query): R[] & { total?: number };

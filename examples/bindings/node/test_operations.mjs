@@ -80,7 +80,7 @@ onMemory('dump and restore', (db) => {
   const payload = db.dump('h');
   same([db.dump('none'), db.restore('h', payload), db.restore('to', payload), db.asHash('to')], [undefined, false, true, [['f', 'v']]]);
   same([db.restore('h', payload, { replace: true, ttlMs: 1e6 }), db.ttl('h') > 0], [true, true]);
-  fails('CORRUPT', () => db.restore('bad', payload.subarray(1)));
+  fails('DAMAGED_PAYLOAD', () => db.restore('bad', payload.subarray(1)));
   fails('INVALID', () => db.restore('bad', payload, { ttlMs: 0 }));
 });
 
@@ -151,5 +151,66 @@ test('the number of keyspaces', () => {
   same([db.keyspace(1023).get('k'), db.get('k')], ['v', undefined]);
   fails(/0 to 1023/, () => db.keyspace(1024));
   fails('INVALID', () => open(null, { keyspaces: 1025 }));
+  db.close();
+});
+
+onMemory('many keys and predicates', (db) => {
+  same([db.setMany([['a', '1'], ['b', '2'], ['a', '3']], { condition: 'absent', ttlMs: 90000 }), db.setMany({ b: 'x', c: 'x' }, { condition: 'present' })], [true, false]);
+  same([db.mget(['a', 'b', 'c']), db.ttl('b') > 0, db.setMany({})], [['3', '2', undefined], true, true]);
+  same([db.deleteMany(['a', 'b', 'c', 'a', '']), db.deleteMany([]), db.size], [2, 0, 0]);
+  same([1, 2].map(() => db.setWhen('k', 'v', (old) => old === undefined)), [true, false]);
+  fails(TypeError, () => db.deleteWhen('k', async () => false));
+  same(['w', 'v', 'v'].map((wanted) => db.deleteWhen('k', (value) => String(value) === wanted)), [false, true, false]);
+});
+
+onMemory('compound calls on collections', (db) => {
+  const [fields, list, to] = [db.asHash('h'), db.asList('l'), db.asSortedSet('to')];
+  same([{ a: '1', b: '' }, { b: '2', c: '3' }].map((some) => fields.setAndExpire(some, 90000, { only: 'new' })), [true, false]);
+  same([fields.getAndExpire(['a', 'c'], null), fields.expireTimes(['a', 'b']).map(Boolean)], [['1', undefined], [false, true]]);
+  same([fields.getAndDelete(['b', 'c']), fields.toArray()], [['', undefined], [['a', '1']]]);
+  list.push('x', 'y', 'x', 'x');
+  same([list.indexesOf('x'), list.indexesOf('x', { rank: -2 }), list.indexesOf('x', { scanMax: 2 })], [[0, 2, 3], [2, 0], [0]]);
+  db.asSortedSet('z').mset({ a: 1, b: 2, c: 3 });
+  same([to.storeRange('z', { score: [2] }), to.toArray()], [2, [['b', 2], ['c', 3]]]);
+});
+
+onMemory('the administration of a stream', (db) => {
+  const stream = db.asStream('s');
+  const first = ['1-1', [['f', 'v']]];
+  same(stream.info(), undefined);
+  for (const id of ['1-1', '2-1', '3-1']) stream.append({ f: 'v' }, { id });
+  stream.createGroup('g');
+  stream.readGroup('g', 'ann', { limit: 2 });
+  same(['bob', 'ann'].map((name) => stream.createConsumer('g', name)), [true, false]);
+  same(stream.groups().map(Object.values), [['g', '2-1', 2, 1, 2, 2]]);
+  same([stream.claim('g', 'bob', ['1-1'], { minIdleMs: 90000 }), stream.claim('g', 'bob', []), stream.claim('g', 'bob', ['1-1'])], [[], [], [first]]);
+  same(stream.pending('g').map((one) => [one.id, one.consumer, one.deliveries]), [['1-1', 'bob', 2], ['2-1', 'ann', 1]]);
+  same(Object.values(stream.autoClaim('g', 'cat', { limit: 1 })), ['2-1', [first]]);
+  same(stream.consumers('g').map((one) => [one.name, one.pending]), [['ann', 1], ['bob', 0], ['cat', 1]]);
+  same([stream.deleteConsumer('g', 'ann'), stream.deleteConsumer('g', 'ann'), stream.pending('g', { consumer: 'ann' })], [true, false, []]);
+  stream.setGroup('g', null);
+  same([stream.readGroup('g', 'ann'), stream.deleteGroup('g'), stream.deleteGroup('g')], [[], true, false]);
+  same([stream.delete(['2-1', '7-7']), stream.setLastId('2-0'), stream.setLastId('9-9')], [1, false, true]);
+  same(Object.values(stream.info()), [2, 3, 0, '1-1', '9-9', '2-1']);
+  fails('NOT_FOUND', () => stream.consumers('g'));
+});
+
+onMemory('tags, and deletion by a query', (db) => {
+  db.createIndex('i', { t: { kind: 'word', separator: ',' } });
+  for (const [key, tags] of Object.entries({ a: 'x, y', b: 'y,z', c: 'z' })) db.asHash(key).set('t', tags);
+  same(db.query('i', { columns: [{ kind: 'tag', field: 't' }] }), [['x'], ['y'], ['z']]);
+  fails(TypeError, () => db.deleteWhere('i'));
+  same([db.deleteWhere('i', { field: 't', equal: 'x' }), db.deleteWhere('i', null), db.size], [1, 2, 0]);
+});
+
+test('slots and lazy flushes', () => {
+  const db = open(null, { countSlots: true });
+  db.mset({ '{foo}a': '1', '{foo}b': '2' });
+  db.keyspace(1).set('k', 'v');
+  same([db.slotOf('foo'), db.countSlot(12182)], [12182, 2]);
+  db.clear({ lazy: true });
+  same([db.size, db.keyspace(1).size], [0, 1]);
+  db.clearAll({ lazy: true });
+  same(db.keyspace(1).size, 0);
   db.close();
 });

@@ -113,7 +113,7 @@ class Values(Memory):
         payload = db.dump("h")
         self.assertEqual((db.dump("none"), db.restore("h", payload), db.restore("to", payload)), (None, False, True))
         self.assertEqual((db.as_hash("to").copy(), db.restore("h", payload, replace=True, ttl_ms=10**6), db.ttl("h") > 0), ({b"f": b"v"}, True, True))
-        self.assertRaises(blitzdb.CorruptError, db.restore, "bad", payload[1:])
+        self.assertRaisesRegex(blitzdb.DamagedPayloadError, "payload is damaged", db.restore, "bad", payload[1:])
         self.assertRaises(blitzdb.InvalidError, db.restore, "bad", payload, ttl_ms=0)
 
 
@@ -176,6 +176,68 @@ class Handles(Memory):
             self.assertEqual((db.keyspace(1023)["k"], "k" in db), (b"v", False))
             self.assertRaisesRegex(blitzdb.InvalidError, "0 to 1023", db.keyspace, 1024)
         self.assertRaises(blitzdb.InvalidError, blitzdb.open, keyspaces=1025)
+
+
+class CompoundCalls(Memory):
+    def test_many_keys(self):
+        db = self.db
+        self.assertTrue(db.set_many([("a", "1"), ("b", "2"), ("a", "3")], condition="absent", ttl_ms=90000))
+        self.assertFalse(db.set_many({"b": "x", "c": "x"}, condition="present"))
+        self.assertEqual((db.mget(["a", "b", "c"]), db.ttl("b") > 0, db.set_many({})), ([b"3", b"2", None], True, True))
+        self.assertEqual((db.delete_many(["a", "b", "c", "a"]), db.delete_many([]), len(db)), (2, 0, 0))
+
+    def test_predicates(self):
+        db = self.db
+        self.assertEqual([db.set_when("k", "v", lambda old: old is None, ttl_ms=90000) for _ in range(2)], [True, False])
+        self.assertEqual([db.delete_when("k", accepts) for accepts in (bytes.isupper, bytes.islower, bytes.islower)], [False, True, False])
+
+    def test_collections(self):
+        fields, items, scores = self.db.as_hash("h"), self.db.as_list("l"), self.db.as_sorted_set("z")
+        self.assertEqual([fields.set_and_expire(some, 90000, only="new") for some in ({"a": "1", "b": ""}, {"b": "2", "c": "3"})], [True, False])
+        self.assertEqual((fields.get_and_expire(["a", "c"], None), [bool(at) for at in fields.expire_times(["a", "b"])]), ([b"1", None], [False, True]))
+        self.assertEqual((fields.get_and_delete(["b", "c"]), fields.copy()), ([b"", None], {b"a": b"1"}))
+        items.extend(["x", "y", "x", "x"])
+        self.assertEqual((items.find("x"), items.find("x", rank=-2), items.find("x", scan_max=2)), ([0, 2, 3], [2, 0], [0]))
+        scores.update({"a": 1, "b": 2, "c": 3})
+        self.assertEqual((scores.by_score(2).store("to"), self.db.as_sorted_set("to").copy()), (2, {b"b": 2, b"c": 3}))
+
+    def test_stream_administration(self):
+        stream = self.db.as_stream("s")
+        self.assertIsNone(stream.info())
+        ids = [stream.append({"f": "v"}, id=(ms, 1)) for ms in (1, 2, 3)]
+        stream.create_group("g")
+        stream.read_group("g", "ann", limit=2)
+        self.assertEqual([stream.create_consumer("g", name) for name in ("bob", "ann")], [True, False])
+        self.assertEqual(stream.groups(), {b"g": ((2, 1), 2, 1, 2, 2)})
+        self.assertEqual((stream.claim("g", "bob", ids[:1], min_idle_ms=90000), stream.claim("g", "bob", [])), ([], []))
+        self.assertEqual(stream.claim("g", "bob", ids[:1]), [((1, 1), {b"f": b"v"})])
+        self.assertEqual([(one.id, one.consumer, one.deliveries) for one in stream.pending("g")], [((1, 1), b"bob", 2), ((2, 1), b"ann", 1)])
+        self.assertEqual(stream.auto_claim("g", "cat", limit=1), ((2, 1), [((1, 1), {b"f": b"v"})]))
+        self.assertEqual({name: one.pending for name, one in stream.consumers("g").items()}, {b"ann": 1, b"bob": 0, b"cat": 1})
+        self.assertEqual(([stream.delete_consumer("g", "ann") for _ in range(2)], stream.pending("g", "ann")), ([True, False], []))
+        stream.set_group("g", None)
+        self.assertEqual((stream.read_group("g", "ann"), [stream.delete_group("g") for _ in range(2)]), ([], [True, False]))
+        self.assertEqual((stream.delete([(2, 1), (7, 7)]), stream.set_last_id((2, 0)), stream.set_last_id((9, 9))), (1, False, True))
+        self.assertEqual(stream.info(), (2, 3, 0, (1, 1), (9, 9), (2, 1)))
+        self.assertRaises(blitzdb.NotFoundError, stream.consumers, "g")
+
+    def test_tags_and_deletion_by_a_query(self):
+        self.db.create_index("i", {"t": blitzdb.Field("word", separator=",")})
+        for key, tags in {"a": "x, y", "b": "y,z", "c": "z"}.items():
+            self.db.as_hash(key)["t"] = tags
+        self.assertEqual(self.db.query("i", columns=[blitzdb.Column("tag", "t")]), [(b"x",), (b"y",), (b"z",)])
+        self.assertEqual((self.db.delete_where("i", blitzdb.where("t", equal="x")), self.db.delete_where("i", None), len(self.db)), (1, 2, 0))
+
+    def test_slots_and_lazy_flushes(self):
+        with blitzdb.open(count_slots=True) as db:
+            db.mset({"{foo}a": "1", "{foo}b": "2"})
+            db.keyspace(1)["k"] = "v"
+            self.assertEqual((db.slot_of("foo"), db.count_slot(12182)), (12182, 2))
+            db.clear(lazy=True)
+            self.assertEqual((len(db), len(db.keyspace(1))), (0, 1))
+            db.clear_all(lazy=True)
+            self.assertEqual(len(db.keyspace(1)), 0)
+        self.assertRaises(blitzdb.UnsupportedError, self.db.count_slot, 0)
 
 
 if __name__ == "__main__":

@@ -31,6 +31,7 @@ local FIELD_OPTIONS = option_names "only expire_at_ms keep_ttl"
 local RANK_OPTIONS = option_names "reverse"
 local RANGE_OPTIONS = option_names "rank score bytes reverse without_min without_max offset limit"
 local SCORING_OPTIONS = option_names "weights aggregate"
+local FIND_OPTIONS = option_names "rank scan_max"
 local COPY_OPTIONS = option_names "replace keyspace"
 
 -- These functions convert arguments.
@@ -358,6 +359,36 @@ function Hash:mset(items, options)
   return add(self, flags, #rows, new_elements(rows))
 end
 
+-- Sets a table of fields with one time to live. Returns false, and sets none, unless the option `only` holds for all.
+function Hash:set_and_expire(items, ttl_ms, options)
+  local flags, rows = conditions(options), {}
+  in_range("ttl_ms", ttl_ms, "int64_t")
+  for field, value in pairs(items) do
+    rows[#rows + 1] = { data = bytes(field), size = #field, value = bytes(value), value_size = #value }
+  end
+  return took_place(call(self, "hash_set_and_expire", #rows, new_elements(rows), flags, ttl_ms, EXPIRE_FROM_NOW, nil))
+end
+
+local function values_of(shown, count)
+  local values = {}
+  for i = 1, count do values[i] = select(2, shown()) end
+  return values
+end
+
+-- Returns values as mget() does, and sets their time to live in the same step. false removes the expiry.
+function Hash:get_and_expire(fields, ttl_ms)
+  local time_ms, count, named = ttl_ms and in_range("ttl_ms", ttl_ms, "int64_t") or 0, names(fields)
+  return values_of(gather(self, function(see, user)
+    return call(self, "hash_get_and_expire", count, named, time_ms, ttl_ms and EXPIRE_FROM_NOW or 0, see, user, nil)
+  end), count)
+end
+
+-- Returns values as mget() does, and removes the fields in the same step.
+function Hash:get_and_delete(fields)
+  local count, named = names(fields)
+  return values_of(gather(self, function(see, user) return call(self, "hash_get_and_del", count, named, see, user, nil) end), count)
+end
+
 -- Adds to an integer, and returns the sum. An absent field counts as 0.
 function Hash:increment(field, delta)
   local sum = ffi.new("int64_t[1]")
@@ -461,6 +492,12 @@ function SortedSet:rank(member, options)
   return found(call(self, "sorted_set_rank", bytes(member), #member, flags, rank, nil)) and tonumber(rank[0]) + 1 or nil
 end
 
+-- Becomes a range of another sorted set, and returns its length.
+function SortedSet:store_range(source, which)
+  local keys, range = select(2, keys_of(self, { source, self })), range_of(which)
+  return write(function(done) return call_on_keys(self, "sorted_set_store_range", keys, keys + 1, range, done) end).length
+end
+
 function SortedSet:pop_min(count)
   return self:take { limit = count or 1 }
 end
@@ -480,6 +517,18 @@ end
 function List:set(index, item)
   local lib, status = call(self, "list_set", position(index), bytes(item), #item)
   return status ~= OUT_OF_RANGE and found(lib, status)
+end
+
+-- Returns the indexes of an element. Options: rank (the first match to return; a negative one searches from the tail),
+-- scan_max (the greatest number of elements to compare).
+function List:find(item, options)
+  options = checked(options, FIND_OPTIONS)
+  local rank, scan_max = in_range("rank", options.rank or 1, "int64_t"), in_range("scan_max", options.scan_max or 0, "uint64_t")
+  local indexes, pack = {}, self.holder.core.lib.blitzdb_pack_list_index
+  for _, _, index in gather(self, function(_, user) return call(self, "list_find", bytes(item), #item, rank, scan_max, pack, user) end) do
+    indexes[#indexes + 1] = index + 1
+  end
+  return indexes
 end
 
 function List:push(item, side, options)

@@ -95,8 +95,6 @@ blitzdb_status blitzdb_batch_check_absent(blitzdb_batch *batch, const void *key,
 blitzdb_status blitzdb_batch_set_packed(blitzdb_batch *batch, size_t count, const void *keys,
     const uint32_t key_sizes[], const void *values, const uint32_t value_sizes[],
     const blitzdb_set_options *options);
-blitzdb_status blitzdb_batch_del_packed(blitzdb_batch *batch, size_t count, const void *keys,
-    const uint32_t key_sizes[]);
 blitzdb_status blitzdb_batch_commit(blitzdb_batch *batch, unsigned durability, size_t *failed_index_out);
 blitzdb_status blitzdb_txn_begin(blitzdb *db, const blitzdb_key *keys, size_t count, blitzdb_txn **txn_out);
 blitzdb_status blitzdb_txn_get(blitzdb_txn *txn, size_t index, const void **value_out, size_t *value_size_out,
@@ -116,8 +114,6 @@ blitzdb_status blitzdb_scan_packed(blitzdb *db, uint64_t *cursor, const blitzdb_
     void *buffer, size_t buffer_size, size_t *size_out);
 blitzdb_status blitzdb_random_key(blitzdb *db, void **key_out, size_t *key_size_out);
 blitzdb_status blitzdb_count(blitzdb *db, uint64_t *keys_out, uint64_t *keys_with_expiry_out);
-blitzdb_status blitzdb_flush_keyspace(blitzdb *db);
-blitzdb_status blitzdb_flush_all(blitzdb *db);
 blitzdb_status blitzdb_swap_keyspaces(blitzdb *db, unsigned first, unsigned second);
 blitzdb_status blitzdb_sync(blitzdb *db);
 blitzdb_status blitzdb_write_out(blitzdb *db);
@@ -366,4 +362,61 @@ int blitzdb_pack_stream_read(void *user, size_t cursor_index, blitzdb_stream_ent
 blitzdb_status blitzdb_cancel_token_create(blitzdb *db, blitzdb_cancel_token **token_out);
 void blitzdb_cancel_token_cancel(blitzdb_cancel_token *token);
 void blitzdb_cancel_token_destroy(blitzdb_cancel_token *token);
+typedef struct blitzdb_stream_info { uint64_t length; uint64_t added; uint64_t groups; blitzdb_stream_id first_id;
+    blitzdb_stream_id last_id; blitzdb_stream_id max_removed_id; } blitzdb_stream_info;
+typedef struct blitzdb_stream_consumer { const void *name; size_t name_size; int64_t seen_ms; int64_t active_ms;
+    uint64_t pending; } blitzdb_stream_consumer;
+typedef struct blitzdb_stream_pending { blitzdb_stream_id id; const void *consumer; size_t consumer_size; int64_t
+    delivered_ms; uint64_t deliveries; } blitzdb_stream_pending;
+typedef int (*blitzdb_stream_group_fn)(void *user, const blitzdb_stream_group *group);
+typedef int (*blitzdb_stream_consumer_fn)(void *user, const blitzdb_stream_consumer *consumer);
+typedef int (*blitzdb_stream_pending_fn)(void *user, const blitzdb_stream_pending *pending);
+typedef int (*blitzdb_list_index_fn)(void *user, uint64_t index);
+blitzdb_status blitzdb_del_many(blitzdb *db, size_t count, const blitzdb_key keys[], uint8_t deleted_out[], uint64_t
+    *count_out);
+blitzdb_status blitzdb_set_many(blitzdb *db, size_t count, const blitzdb_key keys[], const blitzdb_element values[],
+    const blitzdb_set_options *options);
+blitzdb_status blitzdb_flush(blitzdb *db, uint32_t flags);
+blitzdb_status blitzdb_count_slot(blitzdb *db, unsigned slot, uint64_t *keys_out);
+unsigned blitzdb_slot_of(const void *key, size_t key_size);
+blitzdb_status blitzdb_list_find(blitzdb *db, const void *key, size_t key_size, const void *element, size_t
+    element_size, int64_t rank, uint64_t scan_max, blitzdb_list_index_fn see, void *user);
+blitzdb_status blitzdb_sorted_set_store_range(blitzdb *db, const blitzdb_key *source, const blitzdb_key *target, const
+    blitzdb_range *range, blitzdb_outcome *outcome_out);
+blitzdb_status blitzdb_hash_set_and_expire(blitzdb *db, const void *key, size_t key_size, size_t count, const
+    blitzdb_element fields[], unsigned flags, int64_t expire_at_ms, unsigned expire_flags, blitzdb_outcome
+    *outcome_out);
+blitzdb_status blitzdb_hash_get_and_expire(blitzdb *db, const void *key, size_t key_size, size_t count, const
+    blitzdb_element fields[], int64_t expire_at_ms, unsigned flags, blitzdb_element_fn see, void *user, blitzdb_outcome
+    *outcome_out);
+blitzdb_status blitzdb_hash_get_and_del(blitzdb *db, const void *key, size_t key_size, size_t count, const
+    blitzdb_element fields[], blitzdb_element_fn see, void *user, blitzdb_outcome *outcome_out);
+blitzdb_status blitzdb_query_del(blitzdb *db, const blitzdb_query *query, blitzdb_row_fn fn, void *user, uint64_t
+    *count_out);
+blitzdb_status blitzdb_stream_remove(blitzdb *db, const void *key, size_t key_size, size_t count, const
+    blitzdb_stream_id ids[], unsigned flags, int32_t results_out[], blitzdb_stream_outcome *outcome_out);
+blitzdb_status blitzdb_stream_describe(blitzdb *db, const void *key, size_t key_size, blitzdb_stream_info *info_out);
+blitzdb_status blitzdb_stream_set_ids(blitzdb *db, const void *key, size_t key_size, const blitzdb_stream_info *info,
+    unsigned flags);
+blitzdb_status blitzdb_stream_claim(blitzdb *db, const void *key, size_t key_size, const blitzdb_stream_reader *reader,
+    size_t count, const blitzdb_stream_id ids[], const blitzdb_stream_delivery *delivery, blitzdb_stream_entry_fn see,
+    void *user, blitzdb_stream_outcome *outcome_out);
+blitzdb_status blitzdb_stream_list_groups(blitzdb *db, const void *key, size_t key_size, const void *group, size_t
+    group_size, blitzdb_stream_group_fn see, void *user, uint64_t *count_out);
+blitzdb_status blitzdb_stream_list_consumers(blitzdb *db, const void *key, size_t key_size, const blitzdb_stream_reader
+    *reader, blitzdb_stream_consumer_fn see, void *user, uint64_t *count_out);
+blitzdb_status blitzdb_stream_list_pending(blitzdb *db, const void *key, size_t key_size, const blitzdb_stream_reader
+    *reader, const blitzdb_stream_span *span, blitzdb_stream_pending_fn see, void *user, uint64_t *count_out);
+blitzdb_status blitzdb_stream_set_group(blitzdb *db, const void *key, size_t key_size, const blitzdb_stream_group
+    *group, unsigned flags);
+blitzdb_status blitzdb_stream_remove_group(blitzdb *db, const void *key, size_t key_size, const void *group, size_t
+    group_size);
+blitzdb_status blitzdb_stream_create_consumer(blitzdb *db, const void *key, size_t key_size, const void *group, size_t
+    group_size, const blitzdb_stream_consumer *consumer);
+blitzdb_status blitzdb_stream_remove_consumer(blitzdb *db, const void *key, size_t key_size, const blitzdb_stream_reader
+    *reader, blitzdb_stream_outcome *outcome_out);
+int blitzdb_pack_list_index(void *user, uint64_t index);
+int blitzdb_pack_stream_group(void *user, const blitzdb_stream_group *group);
+int blitzdb_pack_stream_consumer(void *user, const blitzdb_stream_consumer *consumer);
+int blitzdb_pack_stream_pending(void *user, const blitzdb_stream_pending *pending);
 ]]

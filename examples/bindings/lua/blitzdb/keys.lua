@@ -105,14 +105,32 @@ function Keys:delete(key, options)
   return found(lib, lib.blitzdb_del(handle, key, #key))
 end
 
+-- Calls run(step) in a transaction on the key, unless `self` is already a transaction or a batch.
+local function alone(self, key, run)
+  if self.what then return run(self) end
+  return self:transaction({ key }, run)
+end
+
 local function get_and(self, key, change)
-  local function run(step)
+  return alone(self, key, function(step)
     local value = step:get(key)
     change(step)
     return value
-  end
-  if self.what then return run(self) end
-  return self:transaction({ key }, run)
+  end)
+end
+
+-- Sets a key as set() does if accepts() is true for the present value, or for nil if there is none. The function runs in
+-- a transaction, so it must be short and must not use the database.
+function Keys:set_when(key, value, accepts, options)
+  return alone(self, key, function(step) return accepts(step:get(key)) and Keys.set(step, key, value, options) or false end)
+end
+
+-- Deletes a string if accepts() is true for its value.
+function Keys:delete_when(key, accepts)
+  return alone(self, key, function(step)
+    local value = step:get(key)
+    return value and accepts(value) and step:delete(key) or false
+  end)
 end
 
 -- Deletes a string and returns it, or nil, in one step.
@@ -305,8 +323,7 @@ function Keys:mget(keys)
   return values
 end
 
--- A database replaces these two with single calls of the library.
-
+-- A database replaces this method with a batch.
 function Keys:mset(items, options)
   for key, value in pairs(items) do bytes(key) bytes(value) end -- bad input changes nothing
   for key, value in pairs(items) do
@@ -314,9 +331,34 @@ function Keys:mset(items, options)
   end
 end
 
+local function key_array(keys, keyspace)
+  local packed, sizes = pack(key_pack, keys)
+  local array = ffi.new("blitzdb_key[?]", #keys)
+  for i = 0, #keys - 1 do
+    array[i].data, array[i].size, array[i].keyspace = packed, sizes[i], keyspace
+    packed = packed + sizes[i]
+  end
+  return array
+end
+
+-- Sets all keys of a table or none, with the options of set(). Returns false unless the condition holds for all keys.
+function Keys:set_many(items, options)
+  local keys, rows = {}, {}
+  for key, value in pairs(items) do
+    keys[#keys + 1], rows[#rows + 1] = bytes(key), { data = bytes(value), size = #value }
+  end
+  if #keys == 0 then return true end
+  local values, chosen = terms.array_of "blitzdb_element"(rows), options and fill_set_options(options)
+  local lib, handle = self:enter()
+  return took_place(lib, lib.blitzdb_set_many(handle, #keys, key_array(keys, self.number), values, chosen))
+end
+
+-- Deletes a list of keys atomically, and returns how many of them existed.
 function Keys:delete_many(keys)
-  for i = 1, #keys do bytes(keys[i]) end
-  for i = 1, #keys do self:delete(keys[i]) end
+  if #terms.of_type("table", keys) == 0 then return 0 end
+  local count, lib, handle = ffi.new("uint64_t[1]"), self:enter()
+  check(lib, lib.blitzdb_del_many(handle, #keys, key_array(keys, self.number), nil, count))
+  return tonumber(count[0])
 end
 
 return {

@@ -18,7 +18,7 @@ local INDEX_FLAGS = { background = 1, replace = 2 }
 local DATUM_KINDS = { integer = 1, unsigned = 2, real = 3, bytes = 4 }
 local TESTS = { equal = 1, range = 2, prefix = 3, within = 4, present = 5, ["and"] = 6, ["or"] = 7, ["not"] = 8 }
 local FILTER_FLAGS = { above = 1, below = 2 }
-local COLUMN_KINDS = { field = 0, value = 1, distance = 2, group = 3, count = 4, sum = 5, min = 6, max = 7, avg = 8,
+local COLUMN_KINDS = { field = 0, value = 1, distance = 2, group = 3, count = 4, sum = 5, min = 6, max = 7, avg = 8, tag = 9,
   least = 6, greatest = 7, mean = 8 } -- the last three are the names in 0.1.1
 local JOINS = { all = TESTS["and"], any = TESTS["or"], none = TESTS["not"] }
 local KIND_NAMES = {}
@@ -243,6 +243,15 @@ function Queries:query(index, options)
     rows[#rows + 1] = row
   end
   return rows, it.total_out and tonumber(it.total_out[0])
+end
+
+-- Deletes the keys of an index that pass a filter, or all of them with false, one by one. Returns their number.
+function Queries:delete_where(index, where)
+  local it = query_of(index, { where = where ~= false and terms.of_type("table", where) or nil })
+  local count, lib, handle = ffi.new("uint64_t[1]"), self:enter()
+  local status = call_with(lib.blitzdb_query_del, handle, "blitzdb_query", it, nil, nil, count)
+  if status ~= OK then terms.fail(lib, status, it.error) end
+  return tonumber(count[0])
 end
 
 Queries.ask = Queries.query -- the name in 0.1.1

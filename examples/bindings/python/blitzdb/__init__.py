@@ -19,10 +19,12 @@ from .errors import (
     ClosedError,
     ConditionFailedError,
     CorruptError,
+    DamagedPayloadError,
     DamagedValueError,
     DuplicateError,
     Error,
     ForkedError,
+    FormatLimitError,
     InvalidError,
     IoError,
     LibraryError,
@@ -49,7 +51,7 @@ from .library import __version__
 from .queries import Column, Field, Filter, IndexInfo, Rows, where
 from .sequence import List
 from .server import Server
-from .stream import Stream
+from .stream import ConsumerInfo, GroupInfo, Pending, Stream, StreamInfo
 from .terms import Aggregate, Combination, Condition, Durability, End, Eviction, FieldResult, Only
 from .together import Batch, Section, Transaction
 from .waits import CancelToken

@@ -155,6 +155,21 @@ class Hash(_Map[bytes, Bytes]):
         """Sets each field for which `only` holds."""
         return self._put(items, term(Only, only) | (KEEP_EXPIRY if keep_ttl else 0), in_bits(expire_at_ms))
 
+    def set_and_expire(self, items: Pairs[Bytes], ttl_ms: int, *, only: Only | str = Only(0)) -> bool:
+        """Sets all fields with one time to live. Returns False, and sets none, unless `only` holds for all of them."""
+        rows = elements(self._row(name, value) for name, value in pairs_of(items))
+        status = self._try("hash_set_and_expire", *rows, term(Only, only), in_bits(ttl_ms), EXPIRE_FROM_NOW, None)
+        return self._is_ok(status, CONDITION_FAILED)
+
+    def get_and_expire(self, fields: Iterable[Bytes], ttl_ms: int | None) -> list[bytes | None]:
+        """Returns values as mget() does, and sets their time to live in the same step. None removes the expiry."""
+        expiry = (0, 0) if ttl_ms is None else (in_bits(ttl_ms), EXPIRE_FROM_NOW)
+        return [one and one.value for one in self._show(self._lib.hash_get_and_expire, *names(fields), *expiry)]
+
+    def get_and_delete(self, fields: Iterable[Bytes]) -> list[bytes | None]:
+        """Returns values as mget() does, and removes the fields in the same step."""
+        return [one and one.value for one in self._show(self._lib.hash_get_and_del, *names(fields))]
+
     def increment(self, field: Bytes, delta: int = 1) -> int:
         """Adds to a decimal integer, and returns the sum. An absent field counts as 0."""
         result = ctypes.c_int64()
@@ -405,3 +420,10 @@ class Range:
     def clear(self) -> int:
         """Removes the members, and returns their number."""
         return self._of._write("collection_take", self._of._TYPE, self._which, None, None).removed
+
+    def store(self, to: SortedSet | Bytes) -> int:
+        """Replaces another key with a sorted set of these members, and returns their number."""
+        of, done = self._of, lib.Outcome()
+        _, target = of._keys([to])
+        of._is_ok(of._place._change(of._lib.sorted_set_store_range, of._target(), target, self._which, done))
+        return done.length

@@ -27,6 +27,7 @@ if TYPE_CHECKING:
 
 T = TypeVar("T")
 KEYSPACES = 16  # the default number
+FLUSH_ALL, FLUSH_ASYNC = 1, 2
 SCAN_BYTES = 65536
 SCAN_KEYS_ONLY, SCAN_STRINGS_ONLY = 1, 2
 
@@ -161,11 +162,6 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
             len(key_sizes), keys, address(key_sizes), values, address(value_sizes), options,
         )
 
-    def delete_many(self, keys: Iterable[Bytes]) -> None:
-        """Deletes many keys at once; absent ones are no error."""
-        packed, sizes = pack(keys)
-        self._packed_batch(self._lib.batch_del_packed, len(sizes), packed, address(sizes))
-
     def _packed_batch(self, add: Any, *arguments: Any) -> None:
         """A batch of one kind of change."""
         batch = ctypes.c_void_p()
@@ -247,13 +243,24 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
         """Some key, or None if there is none."""
         return self._fetch(self._lib.random_key)
 
-    def clear(self) -> None:
-        """Removes all keys of this keyspace."""
-        self._do(self._lib.flush_keyspace)
+    def clear(self, *, lazy: bool = False) -> None:
+        """Removes all keys of this keyspace. With `lazy`, the background thread or pump() frees their memory later."""
+        self._do(self._lib.flush, FLUSH_ASYNC * bool(lazy))
 
-    def clear_all(self) -> None:
+    def clear_all(self, *, lazy: bool = False) -> None:
         """Removes all keys of all keyspaces."""
-        self._do(self._lib.flush_all)
+        self._do(self._lib.flush, FLUSH_ALL | FLUSH_ASYNC * bool(lazy))
+
+    def slot_of(self, key: Bytes) -> int:
+        """Returns the hash slot of a key, as Redis Cluster computes it."""
+        key = to_bytes(key)
+        return self._lib.slot_of(key, len(key))
+
+    def count_slot(self, slot: int) -> int:
+        """Returns the number of keys in a hash slot. The database must have been opened with `count_slots`."""
+        count = ctypes.c_uint64()
+        self._do(self._lib.count_slot, in_bits(slot, 32), byref(count))
+        return count.value
 
     # The database as a whole.
 
@@ -349,6 +356,7 @@ def open(
     must_exist: bool = False,
     must_create: bool = False,
     no_log: bool = False,
+    count_slots: bool = False,
     background: bool = False,
     durability: Durability | str = Durability.DEFAULT,
     eviction: Eviction | str = Eviction.NONE,
@@ -366,7 +374,7 @@ def open(
     detail = lib.ErrorDetail()
     options = Options(
         struct_size=ctypes.sizeof(Options),
-        flags=must_exist | must_create << 1 | no_log << 2,
+        flags=must_exist | must_create << 1 | no_log << 2 | count_slots << 7,
         durability=term(Durability, durability),
         eviction=term(Eviction, eviction),
         background=background,

@@ -134,7 +134,15 @@ class NotAHyperLogLogError(WrongTypeError):
 
 
 class DamagedValueError(Error, ValueError):
-    """A HyperLogLog or a dump is damaged; nothing was changed."""
+    """A HyperLogLog is damaged; nothing was changed."""
+
+
+class DamagedPayloadError(Error, ValueError):
+    """The payload for restore() is damaged; nothing was changed."""
+
+
+class FormatLimitError(Error):
+    """The write needs a newer log format than the database may use; nothing was changed."""
 
 
 BY_STATUS: dict[int, type[Error]] = {
@@ -162,4 +170,6 @@ BY_STATUS: dict[int, type[Error]] = {
     -23: TimedOutError,
     -25: NotAHyperLogLogError,
     -26: DamagedValueError,
+    -27: DamagedPayloadError,
+    -28: FormatLimitError,
 }

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import ctypes
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from ctypes import byref
 from decimal import Decimal
 from typing import Any, TypeVar
 
 from . import library as lib
-from .collection import increment_decimal, sized
+from .collection import elements, increment_decimal, sized
 from .dump import Dumping
 from .errors import CONDITION_FAILED
 from .lcs import Lcs, find_lcs
@@ -104,6 +104,20 @@ class Keys(Sorting, Dumping):
             return self._found(self._change(getattr(self._lib, "del"), key, len(key)))
         condition, compared = comparison(expected, unless)
         return self._took_place(self._change(self._lib.del_if, key, len(key), condition, compared, len(compared)))
+
+    def set_when(self, key: Bytes, value: Bytes, accepts: Callable[[bytes | None], object], **options: Any) -> bool:
+        """Sets a key as set() does if `accepts` is true for the present value, or for None if there is none.
+        The function runs in a transaction, so it must be short and must not use the database."""
+        key, value = to_bytes(key), to_bytes(value)
+        with self._alone(key) as step:
+            return bool(accepts(step.get(key))) and Keys.set(step, key, value, **options)
+
+    def delete_when(self, key: Bytes, accepts: Callable[[bytes], object]) -> bool:
+        """Deletes a string if `accepts` is true for its value. The function runs as that of set_when() does."""
+        key = to_bytes(key)
+        with self._alone(key) as step:
+            value = step.get(key)
+            return value is not None and bool(accepts(value)) and Keys.delete(step, key)
 
     _RAISE: Any = object()
 
@@ -224,7 +238,7 @@ class Keys(Sorting, Dumping):
             raise KeyError(to_bytes(key))
         return fields_of(info)
 
-    # These methods work on many keys. A Database replaces them with single, atomic calls of the library.
+    # These methods work on many keys. A Database replaces mget() and mset() with single, atomic calls of the library.
 
     def mget(self, keys: Iterable[Bytes]) -> list[bytes | None]:
         """Returns the values of many keys, with None for each key that holds no string."""
@@ -238,6 +252,21 @@ class Keys(Sorting, Dumping):
         """Works like dict.update(), but sets all keys atomically."""
         self.mset([*pairs_of(items), *keywords.items()])
 
-    def delete_many(self, keys: Iterable[Bytes]) -> None:
-        for key in [to_bytes(key) for key in several(keys)]:
-            self.delete(key)
+    def set_many(self, items: Pairs[Bytes], **options: Any) -> bool:
+        """Sets all keys or none, with the options of set(). The condition, "absent" or "present", must hold for all."""
+        pairs, chosen = pairs_of(items), set_options(**options)
+        count, keys = self._keys_of(key for key, _ in pairs)
+        _, values = elements(sized(value) for _, value in pairs)
+        return count == 0 or self._took_place(self._change(self._lib.set_many, count, keys, values, byref(chosen)))
+
+    def delete_many(self, keys: Iterable[Bytes]) -> int:
+        """Deletes many keys atomically, and returns how many of them existed."""
+        count, named = self._keys_of(several(keys))
+        deleted = ctypes.c_uint64()
+        if count > 0:
+            self._check(self._change(self._lib.del_many, count, named, None, byref(deleted)))
+        return deleted.value
+
+    def _keys_of(self, keys: Iterable[Bytes]) -> tuple[int, Any]:
+        rows = [(key, len(key), self._number) for key in map(to_bytes, keys)]
+        return len(rows), (lib.Key * len(rows))(*rows)

@@ -25,7 +25,7 @@ INDEX_FLAGS = {"background": 1, "replace": 2}
 DATUM_KINDS = {"integer": 1, "unsigned": 2, "real": 3, "bytes": 4}
 TESTS = {"equal": 1, "range": 2, "prefix": 3, "within": 4, "present": 5, "and": 6, "or": 7, "not": 8}
 FILTER_FLAGS = {"above": 1, "below": 2}
-COLUMN_KINDS = {"field": 0, "value": 1, "distance": 2, "group": 3, "count": 4, "sum": 5, "min": 6, "max": 7, "avg": 8}
+COLUMN_KINDS = {"field": 0, "value": 1, "distance": 2, "group": 3, "count": 4, "sum": 5, "min": 6, "max": 7, "avg": 8, "tag": 9}
 COLUMN_KINDS.update(least=6, greatest=7, mean=8)  # the names in 0.1.1
 
 Datum = Union[int, float, Bytes, array, Point, None]
@@ -79,7 +79,7 @@ class IndexInfo(NamedTuple):
 class Column(NamedTuple):
     """A column of a query's result."""
 
-    kind: str  #: "field", "value", "distance"; or "group", "count", "sum", "min", "max", "avg"
+    kind: str  #: "field", "value", "distance"; or "group", "count", "sum", "min", "max", "avg"; or "tag" alone
     field: str | None = None
     order: int = 0  #: 1 sorts ascending and -1 descending; 2 and -2 break ties
 
@@ -239,6 +239,16 @@ class Queries(Place):
     def drop_index(self, name: str) -> bool:
         """Drops an index and keeps its keys. Returns False if there is no such index."""
         return self._check(self._call(self._lib.index_drop, _name(name)), NOT_FOUND)
+
+    def delete_where(self, index: str, where: Filter | None) -> int:
+        """Deletes the keys of an index that pass a filter, or all of them with None, one by one. Returns their number."""
+        if where is not None and not isinstance(where, Filter):
+            raise TypeError("delete_where() takes a Filter or None")
+        detail, count = lib.ErrorDetail(), ctypes.c_uint64()
+        chosen = None if where is None else ctypes.pointer(where._encode())
+        query = lib.Query(ctypes.sizeof(lib.Query), _name(index), chosen, error=ctypes.pointer(detail))
+        self._check(self._call(self._lib.query_del, query, None, None, ctypes.byref(count)), detail=detail)
+        return count.value
 
     def indexes(self) -> dict[str, IndexInfo]:
         """Returns the indexes of this keyspace by name."""

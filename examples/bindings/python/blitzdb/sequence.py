@@ -7,7 +7,7 @@ import sys
 from collections.abc import Iterable, Iterator, MutableSequence
 from typing import Any, SupportsIndex, overload
 
-from .collection import TYPES, Collection, names, ranks, sized, stretch
+from .collection import TYPES, Collection, gather, names, ranks, sized, stretch
 from .errors import CONDITION_FAILED, NOT_FOUND, OUT_OF_RANGE
 from .library import Range
 from .terms import Bytes, End, Only, if_text, in_bits, several, term, to_bytes
@@ -101,6 +101,14 @@ class List(Collection, MutableSequence[bytes]):
 
     def index(self, item: Any, start: int = 0, stop: int = sys.maxsize) -> int:
         return self[:].index(if_text(item), start, stop)
+
+    def find(self, item: Bytes, *, rank: int = 1, scan_max: int = 0) -> list[int]:
+        """Returns the indexes of an element from its `rank`-th match on; a negative rank searches from the tail.
+        With `scan_max`, at most that many elements are compared."""
+        search = (*sized(self.key), *sized(item), in_bits(rank), in_bits(scan_max, 64), self._lib.pack_list_index)
+        status, shown = gather(self._place, self._lib.list_find, search)
+        self._is_ok(status)
+        return [int(one.score) for one in shown]
 
     def count(self, item: Any) -> int:
         return self[:].count(if_text(item))
