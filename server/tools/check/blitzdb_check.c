@@ -13,14 +13,14 @@ static const char usage[] =
     "usage: blitzdb-check DIR [--salvage OUT] [--quiet]\n"
     "       blitzdb-check --help | --version\n"
     "\n"
-    "Reads every byte of the database in DIR, which nobody may have open, and prints what is not as it was\n"
-    "written, one finding in a line, and a summary. Nothing in DIR is changed.\n"
+    "Verifies every byte of the database in DIR, and prints one line for each problem and a summary.\n"
+    "The database must not be open. Nothing in DIR is changed.\n"
     "\n"
-    "  --salvage OUT  write a new database to OUT, absent or empty, with everything that is sound in DIR\n"
-    "  --quiet        print nothing but damage and errors\n"
+    "  --salvage OUT  copy all undamaged data to a new database in OUT, which must be new or empty\n"
+    "  --quiet        print only damage and errors\n"
     "\n"
-    "Exit status: 0 sound, 1 there is damage (with --salvage: and OUT was written), 2 wrong usage, no\n"
-    "database, in use, not to be read, or OUT could not be written.\n";
+    "Exit status: 0 no damage, 1 damage found (--salvage still writes OUT), 2 usage error,\n"
+    "the database is missing, in use or unreadable, or OUT could not be written.\n";
 
 /* Takes the command line apart; false with an error. */
 static bool parse(int argc, char *argv[], struct bzk_check *check, struct bzt_error *error) {

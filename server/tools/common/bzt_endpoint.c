@@ -206,30 +206,30 @@ bool bzt_option_read(const struct bzt_option_row rows[], size_t count, struct bz
 }
 
 const char *bzt_endpoint_help(void) {
-    return "  -h HOST, --host            name or address of the server (127.0.0.1)\n"
-           "  -p PORT, --port            its port (6379)\n"
-           "  -s SOCKET, --socket        path of its Unix socket, instead of host and port\n"
-           "  -u URI                     redis://[[user]:password@]host[:port][/database] or "
-           "unix:///path?db=N\n"
+    return "  -h HOST, --host            server host (default: 127.0.0.1)\n"
+           "  -p PORT, --port            server port (default: 6379)\n"
+           "  -s SOCKET, --socket        Unix socket, instead of host and port\n"
+           "  -u URI                     redis://[[user]:password@]host[:port][/database] or\n"
+           "                             unix:///path?db=N\n"
            "  -a PASSWORD, --password, --pass\n"
-           "                             the variable BLITZDBCLI_AUTH or REDISCLI_AUTH is safer\n"
-           "  --user USER                logs in as this user, not as the default one\n"
-           "  --askpass                  asks for the password on the terminal\n"
-           "  --no-auth-warning          does not warn of -a\n"
-           "  --tls                      speaks TLS, as does rediss:// or any of the next six options\n"
-           "  --cacert FILE              the authorities to trust (those of the system)\n"
-           "  --cacertdir DIR            the same, as a directory of such files\n"
-           "  --cert FILE                a client certificate, for a server that asks for one\n"
-           "  --key FILE                 its private key (in the file of --cert)\n"
-           "  --sni NAME                 the name that the server is asked for and has to prove (the host)\n"
-           "  --insecure                 accepts any certificate, also that of an impostor\n"
-           "  -2, -3                     the version of the protocol (3 if the server knows it)\n"
-           "  --connect-timeout SECONDS  how long to wait for a connection (10)\n"
-           "  --read-timeout SECONDS     how long to wait for an answer (no limit)\n";
+           "                             password; setting BLITZDBCLI_AUTH or REDISCLI_AUTH is safer\n"
+           "  --user USER                log in as this user\n"
+           "  --askpass                  prompt for the password\n"
+           "  --no-auth-warning          do not warn about -a\n"
+           "  --tls                      use TLS; rediss:// and the next six options imply it\n"
+           "  --cacert FILE              CA certificates to trust (default: the system's)\n"
+           "  --cacertdir DIR            directory of CA certificates to trust\n"
+           "  --cert FILE                client certificate\n"
+           "  --key FILE                 client private key (default: the file of --cert)\n"
+           "  --sni NAME                 server name to request and verify (default: the host)\n"
+           "  --insecure                 do not verify the server's certificate\n"
+           "  -2, -3                     RESP version (default: 3 if the server supports it)\n"
+           "  --connect-timeout SECONDS  how long to wait for a connection (default: 10)\n"
+           "  --read-timeout SECONDS     how long to wait for a reply (default: no limit)\n";
 }
 
 const char *bzt_endpoint_help_database(void) {
-    return "  -n DATABASE                number of the database (0)\n";
+    return "  -n DATABASE                database number (default: 0)\n";
 }
 
 const char *bzt_endpoint_warning(const struct bzt_endpoint *endpoint) {

@@ -24,23 +24,21 @@ enum { EXIT_LOST = 1, EXIT_USAGE = 2, DEFAULT_SECONDS = 30 };
 static const char help_text[] =
     "usage: blitzdb-crashtest [option...] [-- server option...]\n"
     "\n"
-    "Starts blitzdb-server on a temporary directory, lets clients write, kills it with SIGKILL at random\n"
-    "moments - under load, during snapshots, changes of the log file, recovery and shutdown -, starts it "
-    "again\n"
-    "with other settings, and compares every write it had acknowledged. The last line sums it up.\n"
+    "Checks that blitzdb-server keeps every acknowledged write when it crashes. It starts its own\n"
+    "server, writes to it, kills it with SIGKILL, restarts it with other settings and compares the\n"
+    "data. Kills happen under load and during snapshots, WAL rotation, recovery and shutdown.\n"
     "\n"
-    "  --seconds SECONDS   run so long (default: 30, without a limit if --kills is given)\n"
-    "  --kills NUMBER      end after so many kills\n"
-    "  --seed NUMBER       repeat the choices of an earlier run; its moments cannot be repeated\n"
-    "  --server PATH       the program (default: blitzdb-server beside this one)\n"
-    "  --dir DIRECTORY     where the data is kept: new or empty, and left there (default: a temporary one)\n"
-    "  --verbose           a line for every round\n"
+    "  --seconds SECONDS   how long to run (default: 30, or no limit with --kills)\n"
+    "  --kills NUMBER      stop after this many kills\n"
+    "  --seed NUMBER       repeat the random choices of an earlier run, but not its timing\n"
+    "  --server PATH       server program (default: blitzdb-server next to this program)\n"
+    "  --dir DIRECTORY     new or empty data directory, which is kept (default: temporary)\n"
+    "  --verbose           print a line for each round\n"
     "  --help, --version\n"
-    "  -- OPTION...        handed on to the server, which may make it lose data: -- --appendonly no\n"
+    "  -- OPTION...        pass options to the server; -- --appendonly no makes it lose data\n"
     "\n"
-    "exit status: 0 nothing was lost, 1 something was or the server failed (see above the last line; the "
-    "data\n"
-    "is kept), 2 the test could not be carried out\n";
+    "Exit status: 0 nothing was lost, 1 data was lost or the server failed (the directory is\n"
+    "kept), 2 the test could not run.\n";
 
 static void stop(int number) {
     (void)number;

@@ -9,18 +9,17 @@
 static const char usage_text[] =
     "usage: blitzdb-top [OPTION...]\n"
     "\n"
-    "Shows what a server of the Redis protocol is doing, refreshed in place. Press h for the keys, q to "
-    "quit.\n"
+    "Shows live statistics of a Redis-protocol server. Press h for help and q to quit.\n"
     "\n"
-    "what is shown\n"
-    "  -d SECONDS                 time between two looks at the server (1)\n"
-    "  -n COUNT                   ends after so many frames\n"
-    "  --panel NAME               begins with overview, commands, clients or slow\n"
-    "  -b                         writes frames as text instead of using the screen\n"
-    "  --json                     the same as one line of JSON for each look\n"
-    "  --once                     writes one frame, of one interval, and ends\n"
+    "Display:\n"
+    "  -d SECONDS                 refresh interval (default: 1)\n"
+    "  -n COUNT                   exit after this many frames\n"
+    "  --panel NAME               first panel: overview, commands, clients or slow\n"
+    "  -b                         print frames as plain text\n"
+    "  --json                     print each frame as one line of JSON\n"
+    "  --once                     print one frame that covers one interval, and exit\n"
     "  --help, --version\n"
-    "where the server is\n";
+    "Connection:\n";
 
 /** The options of all tools, but -n, which is a number of frames here: a server's databases are seen
  * together. */

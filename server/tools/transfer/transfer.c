@@ -16,9 +16,10 @@ struct subcommand {
 
 static const struct subcommand subcommands[] = {
     {"dump", BZX_OPTION_DOOR | BZX_OPTION_DIR | BZX_OPTION_OUTPUT | BZX_OPTION_CHOICE, bzx_work_dump,
-     "usage: blitzdb-cli dump [-o FILE] [[--dir] DIR | SERVER] [-n KEYSPACE] [--pattern GLOB] [--quiet]\n"
+     "usage: blitzdb-cli dump [-o FILE] [[--dir] DIR | SERVER] [-n KEYSPACE] [--pattern GLOB]\n"
+     "                        [--quiet]\n"
      "\n"
-     "Writes all keys, with values and expiries, to FILE or standard output, checksummed, for restore.\n"},
+     "Writes all keys, values and expiries to a checksummed dump, which restore can load.\n"},
     {"restore",
      BZX_OPTION_DOOR | BZX_OPTION_INPUT | BZX_OPTION_FILE | BZX_OPTION_CHOICE | BZX_OPTION_PUT |
          BZX_OPTION_STATE,
@@ -26,10 +27,9 @@ static const struct subcommand subcommands[] = {
      "usage: blitzdb-cli restore [[-i] FILE] [--dir DIR | SERVER] [--replace | --skip-existing]\n"
      "                           [-n KEYSPACE] [--pattern GLOB] [--state FILE | --no-state] [--quiet]\n"
      "\n"
-     "Puts the keys of a dump into a database or a server, which must be empty unless told otherwise. A file "
-     "is\n"
-     "checked as a whole before anything is changed. The same command goes on where an earlier one was "
-     "ended.\n"},
+     "Loads a dump into a directory or server. The target must be empty unless you use --replace or\n"
+     "--skip-existing. A file is verified before anything is changed. To resume after an\n"
+     "interruption, run the same command again.\n"},
     {"import", BZX_OPTION_DOOR | BZX_OPTION_FROM | BZX_OPTION_CHOICE | BZX_OPTION_PUT | BZX_OPTION_STATE,
      bzx_work_import,
      "usage: blitzdb-cli import --from URI | --rdb FILE | --aof PATH | --jsonl PATH\n"
@@ -37,9 +37,9 @@ static const struct subcommand subcommands[] = {
      "                          [--replace | --skip-existing] [-n KEYSPACE] [--pattern GLOB]\n"
      "                          [--state FILE | --no-state] [--quiet]\n"
      "\n"
-     "Copies the keys of a running server of the Redis protocol, of its dump.rdb, the outcome of its\n"
-     "append-only log (a file, a manifest or their folder), or JSON lines of export. The target must be\n"
-     "empty unless told otherwise. The same command goes on where an earlier one was ended.\n"},
+     "Copies keys from a running Redis-protocol server, an RDB file, an AOF or exported JSON lines.\n"
+     "The target must be empty unless you use --replace or --skip-existing. To resume after an\n"
+     "interruption, run the same command again.\n"},
     {"export", BZX_OPTION_DOOR | BZX_OPTION_OUTPUT | BZX_OPTION_CHOICE | BZX_OPTION_FORMAT | BZX_OPTION_DUMP,
      bzx_work_export,
      "usage: blitzdb-cli export [--format jsonl | csv | resp] [-o FILE] [--dir DIR | --dump FILE | SERVER]\n"
@@ -49,11 +49,11 @@ static const struct subcommand subcommands[] = {
     {"check", BZX_OPTION_DIR | BZX_OPTION_SALVAGE, bzx_work_check,
      "usage: blitzdb-cli check [--dir] DIR [--salvage OUT] [--quiet]\n"
      "\n"
-     "Reads every byte of a database and names what is damaged, as blitzdb-check does.\n"},
+     "Verifies every byte of a database and reports any damage, like blitzdb-check.\n"},
     {"info", BZX_OPTION_DOOR | BZX_OPTION_DIR | BZX_OPTION_FILES, bzx_work_info,
      "usage: blitzdb-cli info [[--dir] DIR [--files] | SERVER] [--quiet]\n"
      "\n"
-     "Shows the files and keys of a database, with --files without loading it, or what a server tells.\n"},
+     "Summarizes the files and keys of a database directory, or the state of a server.\n"},
 };
 
 /* What each option means, for --help. */
@@ -61,33 +61,32 @@ static const struct {
     unsigned options; /* a subcommand that has one of these takes it */
     const char *help;
 } option_helps[] = {
-    {BZX_OPTION_FROM,
-     "  --from URI                 a running server, redis[s]://host:port or unix:///path\n"
-     "  --from-user USER, --from-tls, --from-cacert FILE, --from-cacertdir DIR,\n"
-     "  --from-cert FILE, --from-key FILE, --from-sni NAME, --from-insecure\n"
-     "                             for that server what --user and so on are for the target\n"
-     "  --rdb FILE                 a dump.rdb of Redis or Valkey; -: standard input\n"
-     "  --aof PATH                 an append-only log of Redis\n"
-     "  --jsonl PATH               JSON lines of export; -: standard input\n"},
+    {BZX_OPTION_FROM, "  --from URI                 a running server: redis[s]://host:port or unix:///path\n"
+                      "  --from-user USER, --from-tls, --from-cacert FILE, --from-cacertdir DIR,\n"
+                      "  --from-cert FILE, --from-key FILE, --from-sni NAME, --from-insecure\n"
+                      "                             login and TLS options for the source server\n"
+                      "  --rdb FILE                 an RDB file of Redis or Valkey, or - for standard input\n"
+                      "  --aof PATH                 a Redis append-only file, its manifest or its directory\n"
+                      "  --jsonl PATH               JSON lines written by export, or - for standard input\n"},
     {BZX_OPTION_FORMAT,
      "  --format FORMAT            jsonl (JSON lines, the default), csv, or resp (commands)\n"},
-    {BZX_OPTION_DUMP, "  --dump FILE                takes the keys from a dump\n"},
-    {BZX_OPTION_OUTPUT, "  -o FILE                    where to write, instead of standard output\n"},
-    {BZX_OPTION_INPUT, "  -i FILE                    the dump, instead of standard input\n"},
+    {BZX_OPTION_DUMP, "  --dump FILE                read the keys from a dump\n"},
+    {BZX_OPTION_OUTPUT, "  -o FILE                    output file (default: standard output)\n"},
+    {BZX_OPTION_INPUT, "  -i FILE                    dump to restore (default: standard input)\n"},
     {BZX_OPTION_DOOR | BZX_OPTION_DIR,
      "  --dir DIR                  a database directory that no process has open\n"},
-    {BZX_OPTION_FROM, "  --to URI                   the server to import into, as -u\n"},
-    {BZX_OPTION_FILES, "  --files                    shows the files only, and does not load the database\n"},
-    {BZX_OPTION_SALVAGE, "  --salvage OUT              writes what is sound to a new database\n"},
+    {BZX_OPTION_FROM, "  --to URI                   target server, in the same form as -u\n"},
+    {BZX_OPTION_FILES, "  --files                    list the files without loading the database\n"},
+    {BZX_OPTION_SALVAGE, "  --salvage OUT              copy all undamaged data to a new database\n"},
     {BZX_OPTION_CHOICE,
-     "  -n KEYSPACE                only this keyspace, a server's database; without it all\n"
+     "  -n KEYSPACE                only this keyspace (database number); the default is all\n"
      "  --pattern GLOB             only keys that match, such as 'user:*'\n"},
-    {BZX_OPTION_PUT, "  --replace                  keys the target has already get what comes\n"
-                     "  --skip-existing            they stay as they are\n"},
-    {BZX_OPTION_STATE, "  --state FILE               where to note how far it has come\n"
-                       "  --state-every MS           how often (1000)\n"
-                       "  --no-state                 does not note it\n"},
-    {~0U, "  --quiet                    says nothing but errors and what was left out\n"},
+    {BZX_OPTION_PUT, "  --replace                  overwrite keys that exist in the target\n"
+                     "  --skip-existing            keep keys that exist in the target\n"},
+    {BZX_OPTION_STATE, "  --state FILE               file that records progress, for resuming\n"
+                       "  --state-every MS           how often to record progress (default: 1000)\n"
+                       "  --no-state                 do not record progress\n"},
+    {~0U, "  --quiet                    print only errors and what was skipped\n"},
 };
 
 static void print_options(unsigned options) {
@@ -97,15 +96,18 @@ static void print_options(unsigned options) {
             (void)fputs(option_helps[i].help, stdout);
 }
 
-static const char servers[] = "\nSERVER is 127.0.0.1:6379, or what these options say:\n";
+static const char servers[] = "\n"
+                              "SERVER stands for these connection options:\n";
 
-static const char statuses[] = "\nExit status: 0 done, 1 failed, 2 wrong usage, 3 done but something was "
-                               "left out and named, 4 the input is\n"
-                               "damaged or cut off, 130 interrupted. See blitzdb-cli-transfer(1).\n";
+static const char statuses[] =
+    "\n"
+    "Exit status: 0 success, 1 failure, 2 usage error, 3 finished but skipped the reported items,\n"
+    "4 damaged or truncated input, 130 interrupted. See blitzdb-cli-transfer(1).\n";
 
-static const char check_statuses[] = "\nExit status: 0 sound, 1 damaged (with --salvage: and OUT was "
-                                     "written), 2 wrong usage, no database, in use,\n"
-                                     "not to be read, or OUT could not be written.\n";
+static const char check_statuses[] =
+    "\n"
+    "Exit status: 0 no damage, 1 damage found (--salvage still writes OUT), 2 usage error,\n"
+    "the database is missing, in use or unreadable, or OUT could not be written.\n";
 
 static const struct subcommand *find(const char *name) {
     for (size_t i = 0; i < sizeof subcommands / sizeof subcommands[0]; i++)
