@@ -206,24 +206,41 @@ size_t bzs_config_percentiles(struct bzs_config *config, double percentiles_out[
     return count;
 }
 
+enum { HELP_INDENT = 6, HELP_WIDTH = 92 };
+
+/** Prints an indented paragraph, and breaks its lines at spaces. */
+static void print_paragraph(FILE *stream, const char *text) {
+    while (strlen(text) > HELP_WIDTH) {
+        int length = HELP_WIDTH;
+        while (length > 0 && text[length] != ' ')
+            length--;
+        if (length == 0)
+            break;
+        fprintf(stream, "%*s%.*s\n", HELP_INDENT, "", length, text);
+        text += length + 1;
+    }
+    fprintf(stream, "%*s%s\n", HELP_INDENT, "", text);
+}
+
 void bzs_config_print_usage(FILE *stream) {
     fputs("Usage: blitzdb-server [CONFIG-FILE] [--SETTING VALUE]... [--check-config]\n"
           "\n"
-          "Serves a BlitzDB database over the Redis protocol. Without arguments: in memory only, on\n"
-          "127.0.0.1:6379. CONFIG-FILE is in the dialect of redis.conf, - reads it from standard input.\n"
-          "With --dir DIRECTORY the data is durable. Every setting is an environment variable as well:\n"
-          "BLITZDB_MAXMEMORY, BLITZDB_TCP_BACKLOG. Options win over the environment, which wins over the "
-          "file.\n"
-          "--check-config names everything that is wrong, and starts nothing. Settings:\n\n",
+          "Serves a BlitzDB database over the Redis protocol. Without arguments, it listens on\n"
+          "127.0.0.1:6379 and keeps the data only in memory. Use --dir DIRECTORY for persistence.\n"
+          "\n"
+          "CONFIG-FILE has the syntax of redis.conf, and - reads it from standard input. Every setting\n"
+          "is also an environment variable, such as BLITZDB_TCP_BACKLOG. Options override the\n"
+          "environment, and the environment overrides the file. --check-config reports all errors in\n"
+          "the configuration without starting the server.\n"
+          "\n"
+          "Settings:\n",
           stream);
     for (size_t i = 0; i < bzs_setting_count; i++) {
         const struct bzs_setting *setting = &bzs_settings[i];
-        char left[64];
-        snprintf(left, sizeof(left), "--%s %s", setting->name, setting->value);
-        bool is_long = strlen(left) > 27;
-        fprintf(stream, is_long ? "  %s\n%30s%s" : "  %-27s%s%s", left, is_long ? "" : " ", setting->help);
+        fprintf(stream, "  --%s %s", setting->name, setting->value);
         if (setting->fallback != NULL)
-            fprintf(stream, " (default: %s)", setting->fallback);
+            fprintf(stream, "  (default: %s)", setting->fallback);
         fputs("\n", stream);
+        print_paragraph(stream, setting->help);
     }
 }

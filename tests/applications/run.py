@@ -44,7 +44,7 @@ FEATURES = {
     b"set": "sets",
     b"sorted-set": "sorted sets",
     b"stream": "streams",
-    b"pubsub": "messages",
+    b"pubsub": "pub/sub",
     b"transactions": "transactions",
     b"scripting": "scripts",
     b"search": "search",
@@ -148,7 +148,7 @@ def try_program(path, options):
 
 def write_table(page, rows, total):
     """Replaces what stands between the two marks."""
-    lines = [total, "", "| program | what it does here | with | works |", "|---|---|---|---|"]
+    lines = [total, "", "| Program | Workload | Features used | Works |", "|---|---|---|---|"]
     lines += ["| %s |" % " | ".join(row) for row in sorted(rows, key=lambda row: row[0].lower())]
     before, _, behind = re.split(r"(?<=<!-- table -->)|(?=<!-- end of table -->)", page.read_text())
     page.write_text("\n\n".join([before, "\n".join(lines), behind]))

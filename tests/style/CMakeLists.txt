@@ -36,6 +36,10 @@ if(sanitizer_at EQUAL -1 AND BLITZDB_PYTHON)
     foreach(rule IN ITEMS links files quotes)
         blitzdb_add_script(style 120 document_${rule} ${documents} ${rule} ${PROJECT_SOURCE_DIR})
     endforeach()
+    if(TARGET blitzdb-server)
+        blitzdb_add_script(style 120 document_tables ${BLITZDB_PYTHON} ${PROJECT_SOURCE_DIR}/docs/site/reference_tables.py
+                           $<TARGET_FILE:blitzdb-server> --check)
+    endif()
     if(TARGET blitzdb-server AND BLITZDB_INSTALL)
         blitzdb_add_script(style 120 document_options ${documents} options ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
         blitzdb_add_script(style 300 document_commands ${documents} commands ${PROJECT_SOURCE_DIR}

@@ -7,11 +7,13 @@ lists those of the data commands. The test fails unless
 - the page names exactly these commands, each of them once;
 - each function of a row is declared in the header beside it, and the shared library exports it;
 - the machine code of each handler refers to a function of its row, directly or through other functions of the server;
-- each function of a row is used in that way by one of its commands.
+- each function of a row is used in that way by one of its commands;
+- each Python method on the page exists in the binding.
 
 A row under the heading "Commands without a function" gives a reason instead.
 """
 
+import importlib
 import re
 import subprocess
 import sys
@@ -72,6 +74,15 @@ def faults_of_function(function, headers, root, exported):
         yield f"{function}() is not exported"
 
 
+def faults_of_methods(root, table):
+    sys.dont_write_bytecode = True
+    sys.path.insert(0, str(root / "examples/bindings/python"))
+    binding = importlib.import_module("blitzdb")
+    for owner, method in re.findall(r"`([A-Z]\w+)\.(\w+)\(\)`", table):
+        if not hasattr(getattr(binding, owner, None), method):
+            yield f"the Python binding has no {owner}.{method}()"
+
+
 def faults(root, program, exported):
     table, exceptions = (root / PAGE).read_text(encoding="utf-8").split(EXCEPTIONS)
     listed = [command for commands, _, _ in rows_of(table + exceptions) for command in commands]
@@ -80,6 +91,7 @@ def faults(root, program, exported):
             yield f"{command} is not a data command of the server"
         elif listed.count(command) != 1:
             yield f"{command} needs one row, and has {listed.count(command)}"
+    yield from faults_of_methods(root, table)
     for commands, functions, headers in rows_of(table):
         reached = {command: program.functions_of(command) for command in commands if command in program.handlers}
         for command, used in reached.items():

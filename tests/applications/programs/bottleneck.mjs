@@ -1,4 +1,4 @@
-// Bottleneck (npm: bottleneck): throttle: three schedulers share two places and one reservoir
+// Bottleneck (npm: bottleneck): throttle: three schedulers share two slots and one quota
 import assert from "node:assert/strict";
 import Bottleneck from "bottleneck";
 import { address, atOnce, connect, numbers } from "../support.mjs";

@@ -1,4 +1,4 @@
-# ccache (Debian: ccache gcc): compiler cache: a second machine gets what the first one compiled
+# ccache (Debian: ccache gcc): compiler cache: a second machine reuses the results of the first
 set -eu
 export CCACHE_REMOTE_STORAGE="redis://127.0.0.1:$PORT|connect-timeout=10000"
 echo 'int answer(void) { return 42; }' >answer.c

@@ -1,4 +1,4 @@
-// connect-redis (npm: connect-redis): sessions of Express: made, found by their cookie, counted, cleared
+// connect-redis (npm: connect-redis): Express sessions: create, look up, count, clear
 import assert from "node:assert/strict";
 import { RedisStore } from "connect-redis";
 import express from "express";

@@ -1,4 +1,4 @@
-# django-redis (Debian: python3-django-redis): cache of Django: values, counters, a lock, deletion by pattern
+# django-redis (Debian: python3-django-redis): Django cache: values, counters, a lock, deletion by pattern
 import os
 
 from django.conf import settings

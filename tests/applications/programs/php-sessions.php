@@ -1,4 +1,4 @@
-<?php // phpredis (Debian: php-redis): sessions of PHP with locking: four processes change one session
+<?php // phpredis (Debian: php-redis): PHP sessions with locking: four processes change one session
 $port = (int) getenv("PORT");
 ini_set("session.save_handler", "redis");
 ini_set("session.save_path", "tcp://127.0.0.1:$port");

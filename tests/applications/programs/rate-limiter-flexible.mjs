@@ -1,4 +1,4 @@
-// rate-limiter-flexible (npm: rate-limiter-flexible): rate limiter: of 200 requests over four connections 50 pass
+// rate-limiter-flexible (npm: rate-limiter-flexible): rate limiter: admits 50 of 200 requests from four connections
 import assert from "node:assert/strict";
 import { RateLimiterRedis } from "rate-limiter-flexible";
 import { atOnce, connect, numbers, sorted } from "../support.mjs";

@@ -1,4 +1,4 @@
-// Redis OM (npm: redis-om): objects saved, and searched by tags, words, numbers and places
+// Redis OM (npm: redis-om): object mapper: search by tag, text, number and location
 import assert from "node:assert/strict";
 import { createClient } from "redis";
 import { Repository, Schema } from "redis-om";

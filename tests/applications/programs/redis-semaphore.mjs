@@ -1,4 +1,4 @@
-// redis-semaphore (npm: redis-semaphore): semaphore: four rivals want two of three permits each
+// redis-semaphore (npm: redis-semaphore): semaphore: four clients each request two of three permits
 import { MultiSemaphore } from "redis-semaphore";
 import { countUnderLock } from "../support.mjs";
 

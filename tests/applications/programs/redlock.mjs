@@ -1,4 +1,4 @@
-// Redlock (npm: redlock): lock: four rivals take, extend and release it
+// Redlock (npm: redlock): lock: four clients take, extend and release it
 import Redlock from "redlock";
 import { countUnderLock } from "../support.mjs";
 

@@ -1,4 +1,4 @@
-<?php // Symfony Cache (Debian: php-symfony-cache php-redis php-cli): cache: pages dropped by their tags
+<?php // Symfony Cache (Debian: php-symfony-cache php-redis php-cli): cache: invalidation by tag
 require "Symfony/Component/Cache/autoload.php";
 
 use Symfony\Component\Cache\Adapter\RedisTagAwareAdapter as Cache;

@@ -1,4 +1,4 @@
-<?php // Symfony Lock (Debian: php-symfony-lock php-redis php-cli): lock: shared by readers, then a writer's alone
+<?php // Symfony Lock (Debian: php-symfony-lock php-redis php-cli): lock: shared and exclusive modes
 require "Symfony/Component/Lock/autoload.php";
 
 use Symfony\Component\Lock\{LockFactory, Store\RedisStore};

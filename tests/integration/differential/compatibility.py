@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""docs/compatibility.md has decided every command and subcommand of a Redis, and says what is true of this server.
+"""docs/commands.md and docs/compatibility.md list every command of Redis, and say truly which ones this server has.
 
     compatibility.py --server build/dev/bin/blitzdb-server [--redis redis-server]
 """
@@ -14,12 +14,13 @@ from redis_process import RedisProcess, need_redis  # noqa: E402
 from server_process import ServerProcess, stopped_at_end  # noqa: E402
 from wire import client_of  # noqa: E402
 
-PAGE = (Path(__file__).resolve().parents[3] / "docs/compatibility.md").read_text()
+DOCS = Path(__file__).resolve().parents[3] / "docs"
+PAGES = (DOCS / "commands.md").read_text() + (DOCS / "compatibility.md").read_text()
 
 
 def cells(heading, column):
     """A column of the first table below a heading."""
-    table = re.search(r"(?ms)^#+ %s\n.*?^\|-[^\n]*\n(.*?)\n\n" % heading, PAGE)[1]
+    table = re.search(r"(?ms)^#+ %s\n.*?^\|-[^\n]*\n(.*?)\n\n" % heading, PAGES)[1]
     return [row.split("|")[column + 1] for row in table.splitlines()]
 
 
@@ -54,7 +55,8 @@ def main():
         ours, theirs, client = commands_of(server), commands_of(redis), client_of(server)
         refused = {name for name in ours if is_declared_refused(client, name)}
     known = ours | theirs
-    there, declined, absent = named("Commands", 1, known), named("Refused", 0, known), named("Unknown", 0, known)
+    there = named("All commands", 1, known)
+    declined, absent = named("Refused commands", 0, known), named("Unknown commands", 0, known)
     faults = {
         "not on the page": known - there - declined - absent,
         "said to be there, and is not": there - (ours - refused),
