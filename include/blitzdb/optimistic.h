@@ -94,11 +94,11 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_add_keys(blitzdb_se
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_pause(blitzdb_section *section);
 
 /**
- * @brief Commits an optimistic transaction, which becomes an ordinary section that must still be ended.
+ * @brief Checks an optimistic transaction for conflicts, and turns it into an ordinary section.
  *
- * After this call the section can neither conflict nor be rolled back. If it has changed anything, it holds
- * its locks until blitzdb_section_end(), which also waits for durability. This is the right time to notify
- * others of the changes.
+ * After this call the section can neither conflict nor be rolled back, so this is the right time to notify
+ * others of its changes. The call does not end the section. If the section has changed anything, it holds
+ * its locks until blitzdb_section_end(), which also waits for durability.
  *
  * @param[in] section the transaction. The call does nothing for an ordinary section.
  * @retval BLITZDB_OK success.
@@ -112,7 +112,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_pause(blitzdb_secti
  * linear in the keys of the transaction.
  * @since 0.1.2; in 0.1.1 it is called blitzdb_section_confirm().
  */
-BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_commit(blitzdb_section *section);
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_validate(blitzdb_section *section);
 
 /**
  * @brief Undoes all changes of an optimistic transaction, and releases it.

@@ -28,8 +28,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_reach(blitzdb_secti
                                                                    const blitzdb_key *keys, size_t count);
 
 /**
- * @brief The former name of blitzdb_section_commit().
- * @copydetails blitzdb_section_commit
+ * @brief The former name of blitzdb_section_validate().
+ * @copydetails blitzdb_section_validate
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_confirm(blitzdb_section *section);
 

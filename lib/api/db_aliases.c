@@ -15,7 +15,7 @@ blitzdb_status blitzdb_section_reach(blitzdb_section *section, const blitzdb_key
 }
 
 blitzdb_status blitzdb_section_confirm(blitzdb_section *section) {
-    return blitzdb_section_commit(section);
+    return blitzdb_section_validate(section);
 }
 
 blitzdb_status blitzdb_section_abort(blitzdb_section *section) {

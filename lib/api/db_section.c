@@ -317,7 +317,7 @@ size_t blitzdb_section_overhead(const blitzdb_section *section) {
 
 /* ---- Ending it ---- */
 
-blitzdb_status blitzdb_section_commit(blitzdb_section *section) {
+blitzdb_status blitzdb_section_validate(blitzdb_section *section) {
     blitzdb_status status = enter(section);
     if (status != BLITZDB_OK || section->section.optimistic == NULL)
         return status;

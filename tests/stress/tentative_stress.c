@@ -66,7 +66,7 @@ static bool reach(const struct attempt *attempt, const blitzdb_key *keys, size_t
 static bool end(const struct attempt *attempt, bool commits) {
     linger(attempt);
     if (commits && rng_below(attempt->rng, 2) == 0)
-        commits = stands(blitzdb_section_commit(attempt->section));
+        commits = stands(blitzdb_section_validate(attempt->section));
     if (!commits) {
         check(blitzdb_section_rollback(attempt->section), "abort");
         return false;

@@ -238,7 +238,7 @@ static blitzdb_status try_tentative(blitzdb *db, const struct operation *operati
             status = BLITZDB_INVALID; /* without memory it goes on */
     }
     if (status == BLITZDB_OK && operation->kind == OPERATION_SECTION && operation->step_count % 2 == 1)
-        status = blitzdb_section_commit(section);
+        status = blitzdb_section_validate(section);
     if ((status != BLITZDB_OK || operation->kind == OPERATION_ABORTED_TXN) &&
         blitzdb_section_rollback(section) == BLITZDB_OK)
         return status;

@@ -220,7 +220,7 @@ void bzs_execution_validate(struct bzs_execution *execution) {
     if (execution->run.section == execution->borrowed ||
         (execution->run.actions.failed && refuse(execution, BLITZDB_NO_MEMORY, NULL)))
         return;
-    blitzdb_status status = blitzdb_section_commit(execution->run.section);
+    blitzdb_status status = blitzdb_section_validate(execution->run.section);
     if (status == BLITZDB_CONDITION_FAILED)
         bzs_execution_roll_back(execution, BZS_RUN_CONFLICT);
     else if (status != BLITZDB_OK)

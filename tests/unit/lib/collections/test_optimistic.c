@@ -37,7 +37,7 @@ static void pause_after_seeing(const char *key) {
 
 static void assert_lost(void) {
     cr_assert_eq(reach("any"), BLITZDB_CONDITION_FAILED);
-    cr_assert_eq(blitzdb_section_commit(section), BLITZDB_CONDITION_FAILED);
+    cr_assert_eq(blitzdb_section_validate(section), BLITZDB_CONDITION_FAILED);
     cr_assert_eq(end(), BLITZDB_CONDITION_FAILED);
     cr_assert_eq(exists_text(db, "written"), BLITZDB_NOT_FOUND);
 }
