@@ -1,4 +1,4 @@
-# Programs of others do their jobs on the server. They all use scripts.
+# Third-party programs run their jobs on the server. They all use scripts.
 if(NOT TARGET blitzdb-server OR NOT BLITZDB_PYTHON OR NOT BLITZDB_HAS_LUA OR NOT thread_sanitizer_at EQUAL -1)
     return()
 endif()

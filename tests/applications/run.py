@@ -52,12 +52,12 @@ FEATURES = {
 
 
 def install_from_npm(packages):
-    """Answers the version of the first one."""
+    """Installs the packages, and returns the version of the first one."""
     is_test = set(packages) <= set(MANIFEST["dependencies"])
     wanted = {**MANIFEST["dependencies"], **({} if is_test else MANIFEST["devDependencies"])}
     MODULES.mkdir(parents=True, exist_ok=True)
     with open(MODULES / "installed", "a+") as installed:
-        fcntl.flock(installed, fcntl.LOCK_EX)  # the tests of two builds may come at once
+        fcntl.flock(installed, fcntl.LOCK_EX)  # The tests of two builds may run at the same time.
         installed.seek(0)
         if not wanted.items() <= json.loads(installed.read() or "{}").items():
             installed.truncate(0)
@@ -69,7 +69,7 @@ def install_from_npm(packages):
 
 
 def install_from_debian(packages):
-    """Answers the version of the first one, as its authors name it."""
+    """Installs the packages, and returns the upstream version of the first one."""
     probes = "\n".join("%s dpkg -s %s | grep -q 'ok installed'" % (name, name) for name in packages)
     subprocess.run(["sh", "-c", '. tests/common.sh && install_missing "$0"', probes], cwd=ROOT, check=True)
     version = subprocess.check_output(["dpkg-query", "-Wf", "${source:Upstream-Version}", packages[0]], text=True)
@@ -77,7 +77,7 @@ def install_from_debian(packages):
 
 
 def execute(path, port):
-    """Runs a copy in a folder from which node finds the modules. Answers its output if it fails."""
+    """Runs a copy of the program in a folder from which node finds the modules. Returns its output if it fails."""
     MODULES.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=MODULES) as folder, tempfile.TemporaryFile("w+", errors="replace") as output:
         shutil.copy(HERE / "support.mjs", folder)
@@ -98,8 +98,9 @@ def execute(path, port):
 
 
 def hidden_errors(client):
-    """Programs swallow errors, so the server is asked. NOSCRIPT is how a client learns to send its script, and
-    Redis OM drops an index before it makes it."""
+    """Asks the server for errors, because programs swallow them. Two are expected: NOSCRIPT tells a client to send its
+    script, and Redis OM drops an index before it creates it.
+    """
     codes = [name.removeprefix("errorstat_") for name in client.info("errorstats") if name != "errorstat_NOSCRIPT"]
     failed_drops = client.info("commandstats").get("cmdstat_ft.dropindex", "").partition("failed_calls=")[2]
     if client.info("errorstats").get("errorstat_Unknown") == "count=" + failed_drops:
@@ -134,7 +135,7 @@ def running(options):
 
 
 def try_program(path, options):
-    """Answers the cells of its row."""
+    """Runs a program, and returns the cells of its row in the table."""
     title, source, packages, job = re.match(r".*?(?://|#) (.+) \((npm|Debian): (.+?)\): (.+)", path.read_text()).groups()
     version = (install_from_npm if source == "npm" else install_from_debian)(packages.split())
     with running(options) as server:
@@ -147,7 +148,7 @@ def try_program(path, options):
 
 
 def write_table(page, rows, total):
-    """Replaces what stands between the two marks."""
+    """Replaces the text between the two marks."""
     lines = [total, "", "| Program | Workload | Features used | Works |", "|---|---|---|---|"]
     lines += ["| %s |" % " | ".join(row) for row in sorted(rows, key=lambda row: row[0].lower())]
     before, _, behind = re.split(r"(?<=<!-- table -->)|(?=<!-- end of table -->)", page.read_text())

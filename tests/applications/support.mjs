@@ -1,4 +1,4 @@
-// What the programs for node share.
+// Helpers that the programs for node share.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
@@ -10,13 +10,13 @@ export const numbers = (count) => [...Array(count).keys()];
 export const sorted = (list) => list.sort((a, b) => a - b);
 export const atOnce = (count, task) => Promise.all(numbers(count).map(task));
 
-/** The first argument of each of the next `count` such events. */
+/** Returns the first argument of each of the next `count` such events. */
 export function collect(emitter, event, count) {
   const seen = [];
   return new Promise((resolve) => emitter.on(event, (value) => seen.push(value) === count && resolve(seen)));
 }
 
-/** A web server on a free port, and its URL. */
+/** Starts a web server on a free port, and returns it with its URL. */
 export async function serve(handler) {
   const server = createServer(handler).listen(0, "127.0.0.1");
   await once(server, "listening");
@@ -35,7 +35,7 @@ export async function countUnderLock(exclusively) {
   assert.deepEqual(await client.keys("*"), ["count"], "the lock is given back");
 }
 
-/** Two servers of Socket.IO: what one says to a room reaches the visitor of the other, in order. */
+/** Runs two Socket.IO servers. What one sends to a room must reach the client of the other, in order. */
 export async function broadcast(makeAdapter, whenListening) {
   const [{ Server }, { io }] = await Promise.all([import("socket.io"), import("socket.io-client")]);
   const [[near, url], [far]] = await atOnce(2, async () => {

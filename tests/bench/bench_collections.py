@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Collections and streams beside Redis and Valkey: memory, processor time, and how long others wait.
+"""Compares collections and streams with Redis and Valkey: memory, processor time, and the latency of other clients.
 
     bench_collections.py --server BLITZDB_SERVER --redis PROGRAM [--valkey PROGRAM] [--parts memory,cpu,waits,streams]
 
@@ -9,7 +9,7 @@ waits   the longest that a SET of another client takes, which sends one every 0.
         two rounds. BlitzDB a second time while it writes one snapshot after the other.
 streams memory and cpu for a stream of a million entries
 
-Needs redis-cli, redis-benchmark and the module redis. The last column is BlitzDB to the best peer.
+It needs redis-cli, redis-benchmark and the module redis. The last column is the ratio of BlitzDB to the best peer.
 """
 
 import argparse
@@ -29,7 +29,7 @@ from server_peers import Server, known_commands
 
 MILLION = 1000000
 ANY = "__rand_int__"
-# The command that adds elements, and the words of one.
+# The command that adds elements, and the arguments for one element.
 KINDS = {
     "hash of 10 + 20": ("HSET", "f{0:09} v{0:019}"),
     "set of 16": ("SADD", "m{0:015}"),
@@ -64,7 +64,7 @@ STREAM_COMMANDS = {
     "XRANGE, 100": ("XRANGE x - + COUNT 100", 1, 4000),
     "XREADGROUP, 1": (XREADGROUP.format(1), 1, 50000),
 }
-# What comes before, unseen, and what others wait for.
+# The setup commands, which are not measured, and the command that may delay other clients.
 WAITS = {
     "nothing": ("PING", "PING"),
     "COPY of 10 M fields": ("PING", f"COPY B{FIRST} copy"),
@@ -89,7 +89,9 @@ def rows_of(element, numbers, step):
 
 
 def fill(server, prefix, kind, size, numbers=range(MILLION)):
-    """Values of `size` elements. An element is made of a scattered number, its own, that below 100, and a score."""
+    """Creates values of `size` elements. Each element is formatted from a scattered number, its own number, that number
+    below 100, and a score.
+    """
     command, element, *between = kind
     step = min(size, 100)
     lines = (f"{command} {prefix}{at * step // size:012} {''.join(between)}{row}\r\n"
@@ -120,16 +122,16 @@ def print_head(title, names):
 
 
 def growth(server, work, *arguments):
-    """Bytes that some work adds for each of a million: counted, and resident."""
+    """Returns the bytes that `work` adds for each of a million elements, as counted and as resident memory."""
     with redis.Redis(port=server.port) as client:
         used, resident = client.info("memory")["used_memory"], server.resident_mib()
         work(server, *arguments)
-        Event().wait(1.5)  # for what a server tidies up by itself
+        Event().wait(1.5)  # Let the server finish its background cleanup.
         return (client.info("memory")["used_memory"] - used) / MILLION, (server.resident_mib() - resident) * 2**20 / MILLION
 
 
 def bytes_each(options, name, size, *kinds):
-    """What the last of some fillings adds."""
+    """Fills the server with each kind in order, and returns the memory that the last kind adds."""
     with running(options, name, 0) as server:
         return [growth(server, fill, "", kind, size) for kind in kinds][-1]
 
@@ -205,7 +207,7 @@ def watch(port, has_begun, is_over, longest):
 
 
 def ask(server, command):
-    """Reads the answer, however long, without taking it apart."""
+    """Sends a command and reads its reply, however long, without parsing it."""
     with socket.create_connection(("127.0.0.1", server.port)) as link:
         link.sendall(f"{command}\r\nQUIT\r\n".encode())
         if link.recv(1) == b"-" and command != "BGSAVE":
@@ -222,7 +224,7 @@ def longest_wait_ms(server, before, command, beside_snapshot):
     shared[0].wait()
     ask(server, "BGSAVE" if beside_snapshot else "PING")
     ask(server, command)
-    Event().wait(1.5)  # for what is done behind the answer
+    Event().wait(1.5)  # Let the server finish the work that follows the reply.
     shared[1].set()
     watcher.join()
     with redis.Redis(port=server.port) as client:
@@ -236,7 +238,7 @@ def waits_of(options, name, beside_snapshot=False):
     with running(options, name, "0,1", *log) as server:
         fill(server, "B", KINDS["hash of 10 + 20"], 10 * MILLION, range(10 * MILLION))
         with redis.Redis(port=server.port) as client:
-            payload = client.dump(f"B{FIRST}")  # a COPY of BlitzDB's would leave nothing to free
+            payload = client.dump(f"B{FIRST}")  # After a COPY, BlitzDB would have nothing to free.
             for key in "CD":
                 client.restore(key + FIRST, 0, payload)
         del payload

@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Collections in a process: two threads beside one, and the longest call while large ones come and go.
+ * @brief Measures collections in a process: two threads against one, and the longest call while large
+ * collections are created and removed.
  */
 #include "bench_events.h"
 
@@ -9,7 +10,7 @@
 
 enum { FIELD_VALUE_SIZE = 20, ROUNDS = 15, CALLS = 100000 };
 
-/** Gives the hash with a key of one letter so many fields. */
+/** Adds `count` fields to the hash whose key is one letter. */
 static void fill(blitzdb *db, char key, uint64_t count, int64_t expire_at_ms) {
     for (uint64_t i = 0; i < count; i++) {
         const blitzdb_element field = {&i, sizeof i, some_value(), FIELD_VALUE_SIZE, 0, expire_at_ms};
@@ -80,7 +81,7 @@ static void compare_readers(struct bench *bench, blitzdb *db) {
     blitzdb_value_destroy(frozen);
 }
 
-/** Two databases share nothing but the machine: that is what it allows. */
+/** Two databases share only the machine, so they show the best scaling that it allows. */
 static void compare_writers(struct bench *bench, blitzdb *db) {
     const struct job writer = {db, 'a', true, bench->items};
     blitzdb *other = open_memory(BLITZDB_BACKGROUND_CALLER);
@@ -91,7 +92,7 @@ static void compare_writers(struct bench *bench, blitzdb *db) {
     blitzdb_close(other);
 }
 
-/** Pumps until so many keys are left and nothing is to do; returns the longest call, by processor time. */
+/** Pumps until `keys` keys are left and no work remains. Returns the processor time of the longest call. */
 static uint64_t pump_down(blitzdb *db, uint64_t keys) {
     uint64_t longest_ns = 0;
     for (uint32_t next_ms = 0; next_ms == 0 || stats_of(db).keys > keys;) {

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""A group of three beside etcd and beside Redis: writes of 100 bytes, and the time from kill -9 to the next write.
+"""Compares a Raft group of three with etcd and Redis: 100-byte writes, and the time from kill -9 to the next write.
 
     bench_group.py --bin build/bench/bin --redis PROGRAM [--parts writes,failover] [--peers etcd,Redis]
 
@@ -85,7 +85,7 @@ class Sentinel(RedisMember):
 
 
 class Contestant(contextlib.ExitStack):
-    """Servers that are whole after start(), and gone at the end of their block."""
+    """A set of servers that is ready after start(), and is stopped at the end of its `with` block."""
 
     manner = ()  # for bench_writers
 
@@ -110,7 +110,7 @@ class Contestant(contextlib.ExitStack):
         return member.ask("SET", "key", "value") == b"OK"
 
     def write(self, clients, seconds):
-        """The microseconds of each write."""
+        """Returns the latency of each write in microseconds."""
         words = [self.options.bin / "bench_writers", self.leader().port, clients, seconds, *self.manner]
         with tempfile.TemporaryFile(dir="/dev/shm") as output:
             subprocess.run(list(map(str, words)), stdout=output, check=True)
@@ -118,7 +118,7 @@ class Contestant(contextlib.ExitStack):
             return list(map(int, output))
 
     def processor_us(self):
-        """With that of threads that have ended."""
+        """Returns the processor time of the servers, including that of threads that have ended."""
         stats = [Path(f"/proc/{member.process.pid}/stat").read_text().rpartition(")")[2].split() for member in self.members]
         return sum(int(stat[11]) + int(stat[12]) for stat in stats) * 1e6 / os.sysconf("SC_CLK_TCK")
 
@@ -139,7 +139,7 @@ class Etcd(Contestant):
         until(lambda: all(member.state() != "electing" for member in members), "etcd is whole")
 
     def takes_write(self, member):
-        """A follower would pass it on to the dead leader, and wait."""
+        """A follower would forward the write to the dead leader, and wait."""
         return member.state() == "leader" and "header" in member.post("kv/put", key="a2V5", value="a2V5")
 
     def write(self, clients, seconds):
@@ -194,7 +194,7 @@ def running(options):
 
 
 def print_row(options, title, rounds):
-    """A round has a figure of each contestant."""
+    """Prints one row of the table. Each round holds one figure for each contestant."""
     cells = [f"{figure:,.{0 if figure >= 100 else 2}f}" for figure in map(statistics.median, zip(*rounds))]
     for index, peer in enumerate(options.peers, 1):
         ratios = [figures[0] / figures[index] for figures in rounds]

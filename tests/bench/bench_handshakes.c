@@ -1,9 +1,11 @@
-/* The server's side of TLS 1.3 in OpenSSL and in GnuTLS, over a pair of sockets and with a client of OpenSSL.
+/* Measures the server side of TLS 1.3 in OpenSSL and in GnuTLS, over a socket pair and with an OpenSSL
+ * client.
  *
  *     bench_handshakes THREADS CERTIFICATE KEY [AUTHORITY CLIENT_CERTIFICATE CLIENT_KEY]
  *
- * Prints for each library the microseconds of a handshake and of sealing a record of 64 bytes, and the bytes
- * of the heap that an idle connection holds. bench_tls.py makes the certificates and the table. */
+ * For each library it prints the microseconds for a handshake and for encrypting a 64-byte record, and the
+ * heap bytes of an idle connection. bench_tls.py makes the certificates and the table.
+ */
 #include <malloc.h>
 #include <pthread.h>
 #include <stdbool.h>
@@ -21,11 +23,11 @@ enum { HANDSHAKES = 200, THREADS_MAX = 2, STEPS_MAX = 10, RECORDS = 100000, RECO
 struct library {
     void *(*begin)(int fd);
     bool (*step)(void *session); /* true: the handshake is complete */
-    void (*seal)(void *session); /* RECORDS that go nowhere */
+    void (*seal)(void *session); /* Encrypts RECORDS records and discards them. */
     void (*end)(void *session);
 };
 
-/** What one thread does. Its sessions stay until the heap has been looked at. */
+/** The work of one thread. Its sessions stay open until the heap has been measured. */
 struct run {
     const struct library *library;
     pthread_t thread;
@@ -161,7 +163,7 @@ static void load_identity(SSL_CTX *context, char *const files[2]) {
             files[0]);
 }
 
-/** Neither server gives tickets, and OpenSSL's keeps no buffers while it is idle. */
+/** Neither server issues tickets, and the OpenSSL server keeps no buffers while it is idle. */
 static void prepare(char *const files[]) {
     client_context = SSL_CTX_new(TLS_client_method());
     server_context = SSL_CTX_new(TLS_server_method());

@@ -1,4 +1,4 @@
-// Keys in order beside LMDB, indexes beside SQLite, nearest vectors beside the speed of memory.
+// Compares ordered keys with LMDB, indexes with SQLite, and nearest-vector search with the memory bandwidth.
 #include <algorithm>
 
 #include <lmdb.h>

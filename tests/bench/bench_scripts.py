@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Scripts beside Redis and Valkey: processor time, two threads to one, and others beside an endless script.
+"""Compares scripts with Redis and Valkey: processor time, scaling to two threads, and the cost of an endless script.
 
     bench_scripts.py --server BLITZDB_SERVER --redis PROGRAM [--valkey PROGRAM] [--parts cpu,threads,endless]
 
@@ -25,7 +25,7 @@ from bench_collections import ANY, cpu_us, print_head, print_row, running
 from server_peers import known_commands
 
 KEYS = 10000
-# A script, what follows its SHA, and Lua that makes the data for a number `n`.
+# A script, the arguments after its SHA, and Lua code that creates the data for a number `n`.
 SCRIPTS = {
     "counter": ("""local n = redis.call('incr', KEYS[1])
         if n == 1 then redis.call('pexpire', KEYS[1], ARGV[1]) end return n""", f"1 count:{ANY} 600000", ""),
@@ -49,7 +49,7 @@ ENDLESS = {
 
 
 def prepare(server, title, count):
-    """Makes the data for so many calls; the command."""
+    """Creates the data for `count` calls, and returns the command."""
     text, arguments, making = SCRIPTS[title]
     with redis.Redis(port=server.port) as client:
         client.flushall()

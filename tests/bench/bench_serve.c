@@ -1,9 +1,11 @@
-/* What the calls of a program lose while it serves its database to 50 clients. Takes a minute.
+/* Measures how much the calls of a program slow down while it serves its database to 50 clients. It takes a
+ * minute.
  *
  * The program has one processor; the server and the clients share another. Both sides read nine times and
  * write once, on the same 100,000 keys. Short phases take turns, and the median of their ratios is reported:
  * against no server, and against the same load on another database, which leaves out what any busy neighbour
- * costs. */
+ * costs.
+ */
 #include <pthread.h>
 #include <sched.h>
 #include <stdbool.h>
@@ -50,7 +52,7 @@ static void keep_to_processor(int nth) {
     expect(sched_setaffinity(0, sizeof(one), &one) == 0, "there are two processors");
 }
 
-/** Seconds for each call of one phase. */
+/** Runs one phase, and returns the seconds for each call. */
 static struct cost work(int phase_ms) {
     static struct rng rng = {1};
     char found[sizeof(value)];

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""TLS beside Redis: processor time of the server for an operation and for a connection, and memory of an idle one.
+"""Compares TLS with Redis: server processor time for an operation and a connection, and memory for an idle connection.
 
     bench_tls.py --bin FOLDER --redis PROGRAM [--parts operations,connections,libraries]
 
@@ -31,7 +31,7 @@ CONNECTIONS = 50  # of a round
 
 class Server:
     def __init__(self, program, certificates, identities):
-        """Clients show the identities in turn. None is asked for if there is none."""
+        """Clients present the identities in rotation. Without identities, the server asks for no client certificate."""
         auth_clients = "yes" if identities else "no"
         self.port = free_port()
         self.contexts = itertools.cycle([certificates.context(identity) for identity in identities or [None]])
@@ -78,14 +78,16 @@ def load(server, program, *words):
 
 
 def operation_us(server, benchmark, command, pipeline):
-    """Under the load of bench_server.py."""
+    """Returns the processor time of an operation under the load of bench_server.py."""
     printed = load(server, benchmark, "-P", pipeline, "--ratio", "1:0" if command == "SET" else "0:1", "--warm-up", 0.1,
                    "--duration", 0.5, "--server-pid", server.process.pid, "--json", "--quiet")
     return json.loads(printed)["server_cpu_us_per_operation"]
 
 
 def waiting_operation_us(server, command, pipeline):
-    """redis-benchmark is slower than the server, which sleeps between its requests. With 50 handshakes."""
+    """Uses redis-benchmark, which is slower than the server, so the server sleeps between requests. The figure includes
+    50 handshakes.
+    """
     count, before = 50000 if pipeline == 1 else 400000, server.cpu_us()
     load(server, "redis-benchmark", "-P", pipeline, "-t", command, "-n", count)
     return (server.cpu_us() - before) / count
@@ -130,7 +132,7 @@ def connections(options):
 
 
 def handshakes(options, threads, files):
-    """The three figures of OpenSSL, then those of GnuTLS."""
+    """Returns the three figures of OpenSSL, then those of GnuTLS."""
     command = [options.bin / "bench_handshakes", str(threads), *files]
     rounds = [map(float, subprocess.check_output(command).split()) for _ in range(ROUNDS)]
     return [statistics.median(figures) for figures in zip(*rounds)]

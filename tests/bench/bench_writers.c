@@ -2,8 +2,8 @@
  * @file
  * @brief Clients that each wait for one SET of 100 bytes: bench_writers PORT CLIENTS SECONDS [wait]
  *
- * With `wait`, WAIT 1 goes behind each SET in the same packet, which blitzdb-benchmark cannot do. Prints the
- * microseconds that each write took, one in a line; any other reply than success ends it with status 1.
+ * With `wait`, WAIT 1 follows each SET in the same packet, which blitzdb-benchmark cannot do. The program
+ * prints the microseconds of each write on a line of its own. Any reply but success ends it with status 1.
  */
 #include <arpa/inet.h>
 #include <err.h>
@@ -53,7 +53,7 @@ static void send_write(struct client *client) {
         err(1, "write");
 }
 
-/* Whether the reply is complete. */
+/* Reads from the socket, and returns true if the reply is complete. */
 static bool receive(struct client *client) {
     char reply[256] = "";
     ssize_t size = read(client->socket, reply, sizeof reply - 1);

@@ -1,4 +1,4 @@
-// What the parts of bench_queries share: the items, and races in which all must give the same answers.
+// Shared parts of bench_queries: the items, and races in which all contestants must return the same results.
 #ifndef BLITZDB_BENCH_QUERIES_H
 #define BLITZDB_BENCH_QUERIES_H
 
@@ -17,7 +17,7 @@ struct Wishes {
     std::vector<std::string> parts = {"order", "questions", "aggregates", "writes",
                                       "plain", "memory",    "vectors"};
     std::vector<std::string> stores = {"structs", "hashes", "peers"};
-    std::string rows;   // only those whose names have this in them
+    std::string rows;   // Only rows whose names contain this text run.
     std::string before; // the shared library of an earlier version
     uint64_t items = 1000000;
     uint64_t rounds = 5;
@@ -40,12 +40,12 @@ inline uint64_t mix(uint64_t x) {
 using Key = std::array<char, 16>;
 Key key_of(uint64_t number);
 
-// No field has to do with another, or with the key.
+// The fields are independent of each other and of the key.
 struct Item {
     int64_t time;   // below the number of items
     int64_t amount; // below 10,000
     int64_t region;
-    char user[16]; // ANSWER_ROWS items have the same, on average
+    char user[16]; // ANSWER_ROWS items share a user, on average
     char note[24];
 };
 Item item_of(uint64_t seed, uint64_t items);
@@ -55,7 +55,7 @@ constexpr blitzdb_field number_at(const char *name, uint32_t offset, uint32_t fl
 }
 constexpr blitzdb_field TIME = number_at("time", offsetof(Item, time), 0);
 
-// Looks at the first and the last 8 bytes, of at least as many.
+// Hashes the first and the last 8 bytes. The size must be at least 8.
 inline uint64_t digest(const void *data, size_t size) {
     uint64_t first, last;
     std::memcpy(&first, data, 8);
@@ -78,7 +78,7 @@ struct Answer {
 };
 
 void must(blitzdb_status status);
-// Its name is "items"; it replaces the last.
+// Creates the index "items", which replaces the previous one.
 void create_index(blitzdb *db, uint32_t type, std::vector<blitzdb_field> fields);
 
 // BlitzDB in memory with all defaults, holding structs or hashes.
@@ -104,7 +104,7 @@ class Database {
     uint32_t type_;
 };
 
-// Does the operation of this number, and returns a digest of the answer.
+// A contestant. It runs the operation with a given number, and returns a digest of the result.
 struct Runner {
     std::string name;
     std::function<uint64_t(uint64_t number)> run;
@@ -118,7 +118,7 @@ struct Race {
     std::vector<Runner> ours = {}, peers = {};
 };
 
-// Prints a row for each of ours, beside the fastest peer. Different answers end the program.
+// Prints a row for each BlitzDB runner, compared with the fastest peer. Different results end the program.
 void run_race(const Wishes &wishes, const Race &race);
 
 void measure_order(const Wishes &wishes);

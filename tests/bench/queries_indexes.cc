@@ -1,4 +1,4 @@
-// Questions, aggregates and writes beside SQLite, and the memory of an index.
+// Compares queries, aggregates and writes with SQLite, and measures the memory of an index.
 #include <cstdio>
 
 #include "queries_sqlite.h"
@@ -6,7 +6,7 @@
 namespace bench {
 namespace {
 
-// Two fields are sorted, as SQLite has two indexes; both read the others from the items.
+// Two fields are sorted, because SQLite has two indexes. Both databases read the other fields from the items.
 const std::vector<blitzdb_field> FIELDS = {
     TIME,
     {"user", BLITZDB_FIELD_WORD, 0, offsetof(Item, user), sizeof Item::user, 0, 0, nullptr},
@@ -20,14 +20,14 @@ struct Stores {
     std::vector<Sqlite> peers = {};
 };
 
-// One question in both languages. Its filter is made of an item that is drawn.
+// One query for both BlitzDB and SQLite. Its filter is made from a random item.
 struct Question {
     const char *name;
     const char *sql;
     std::string_view sql_columns;
     blitzdb_filter (*filter)(const Item &);
     std::vector<blitzdb_column> columns = {};
-    uint64_t top = 0; // so many rows, in order
+    uint64_t top = 0; // the number of rows, which are sorted
 };
 
 blitzdb_filter range_of(const char *field, int64_t low, int64_t high) {
@@ -115,7 +115,7 @@ uint64_t ask(const Database &db, const Question &asked, const Item &item) {
 }
 
 void race_question(const Stores &stores, const Question &asked, Race race) {
-    std::vector<Item> drawn; // others than the last race has left in the cache
+    std::vector<Item> drawn; // not the items that the last race left in the cache
     for (uint64_t i = 0; i < stores.wishes.rounds * race.operations; i++)
         drawn.push_back(item_of(std::hash<std::string>()(race.name) + i, stores.wishes.items));
     for (const Database &db : stores.ours)
@@ -132,7 +132,7 @@ void race_question(const Stores &stores, const Question &asked, Race race) {
 struct Write {
     const char *name;
     const char *sql;
-    bool is_fresh; // its keys are not among those of the beginning
+    bool is_fresh; // It writes keys that did not exist at the start.
     bool has_item;
 };
 
@@ -150,7 +150,8 @@ uint64_t change(const Database &db, const Key &key, const Item *item) {
     return 1;
 }
 
-// Each of BlitzDB's writes stands alone. So does each of SQLite's, unless a round `is_bulk`: one transaction.
+// Each BlitzDB write is its own transaction. So is each SQLite write, unless `is_bulk` makes the whole round
+// one transaction.
 void race_write(const Stores &stores, const Write &write, bool is_bulk) {
     const uint64_t items = stores.wishes.items;
     Race race = {write.name + std::string(is_bulk ? ", SQLite in one transaction" : ", two indexes"),

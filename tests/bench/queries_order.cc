@@ -1,4 +1,4 @@
-// Keys in order from a place that is drawn, beside LMDB.
+// Compares ordered key scans from a random start with LMDB.
 #include <blitzdb/order.h>
 
 #include "queries.h"

@@ -1,5 +1,6 @@
-// A keyspace without index and order: alone, and beside a keyspace that has both. The peer is an earlier
-// library; without one it is this library once more, and "alone" shows how exact the measurement is.
+// Measures a keyspace without an index or a key order, both alone and next to a keyspace that has both. The
+// peer is an earlier library. Without one, the peer is this library again, and "alone" shows the measurement
+// error.
 #include <dlfcn.h>
 
 #include <blitzdb/order.h>
@@ -9,7 +10,7 @@
 namespace bench {
 namespace {
 
-// All are called through pointers, so that calls cost them the same.
+// Every library is called through pointers, so that the call overhead is the same.
 struct Library {
     const char *name;
     decltype(&blitzdb_open) open = blitzdb_open;
@@ -84,7 +85,7 @@ void measure_plain(const Wishes &wishes) {
     for (uint64_t i = 0; i < wishes.items; i++)
         for (const Library &library : all)
             set(library, i);
-    Wishes finer = wishes; // a hundredth shows only in many short rounds
+    Wishes finer = wishes; // A difference of 1 % shows only in many short rounds.
     finer.rounds *= 30;
     for (const auto &work :
          {std::pair{"GET", get}, {"SET", set}, {"DEL and SET", renew}, {"HSET", set_field}}) {

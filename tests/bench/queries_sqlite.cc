@@ -42,7 +42,8 @@ uint64_t Statement::ask(const Item &item, std::string_view columns, bool is_orde
             if (columns[i] == 'n') {
                 answer.add(sqlite3_column_int64(statement, i));
             } else {
-                const void *text = sqlite3_column_blob(statement, i); // spares it the zero at the end
+                // SQLite need not add a terminating zero.
+                const void *text = sqlite3_column_blob(statement, i);
                 answer.add(digest(text, sqlite3_column_bytes(statement, i)));
             }
         }

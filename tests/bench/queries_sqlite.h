@@ -14,10 +14,10 @@ namespace bench {
 class Statement {
   public:
     Statement(sqlite3 *db, const std::string &text);
-    // The digest of the rows, in whatever order they come unless `is_ordered`. `columns` has a letter for
-    // each: t for text, n for a number.
+    // Returns the digest of the rows, which depends on their order only if `is_ordered`. `columns` has a
+    // letter for each column: t for text, n for a number.
     uint64_t ask(const Item &item, std::string_view columns, bool is_ordered) const;
-    // The number of rows that it has changed. Without an item, ?1 is the key.
+    // Returns the number of changed rows. Without an item, ?1 is the key.
     uint64_t change(const Key &key, const Item *item) const;
 
   private:
@@ -28,7 +28,7 @@ class Statement {
 
 class Sqlite {
   public:
-    // With rowids an index finds its rows faster; without them it has the keys in itself.
+    // With rowids, an index finds its rows faster. Without them, the index contains the keys.
     Sqlite(bool has_rowids, uint64_t items);
     void execute(const std::string &text) const;
     Statement prepare(const std::string &text) const {

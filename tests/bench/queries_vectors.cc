@@ -1,4 +1,4 @@
-// The nearest vectors, beside a loop that only reads as many bytes.
+// Compares nearest-vector search with a loop that only reads the same number of bytes.
 #include <algorithm>
 #include <cmath>
 
@@ -13,7 +13,7 @@ constexpr size_t NEAREST = 10;
 constexpr size_t ORIGINS = 3;
 using Vector = std::array<float, 384>;
 
-// As most do, the index has another field beside the vector.
+// Like most real indexes, this one has another field besides the vector.
 struct Value {
     int64_t time;
     Vector vector;
@@ -55,7 +55,7 @@ uint64_t right_answer(const Vectors &vectors, uint32_t metric, const Vector &ori
     return answer.rows;
 }
 
-// One load for each line of the cache, at several places at once: some processors fetch more that way.
+// Loads once from each cache line, at several places at a time, which is faster on some processors.
 template <size_t STREAMS> void read_all(const Vectors &vectors) {
     const volatile char *bytes = reinterpret_cast<const char *>(vectors.data);
     const size_t size = vectors.count * sizeof(Vector) / STREAMS;

@@ -1,4 +1,4 @@
-// LMDB as store_lmdb.cc opens it, for those who need its cursors.
+// Exposes LMDB as store_lmdb.cc opens it, for the benchmarks that need its cursors.
 #ifndef BLITZDB_BENCH_STORE_LMDB_H
 #define BLITZDB_BENCH_STORE_LMDB_H
 

@@ -2,8 +2,8 @@
 # nothing for ThreadSanitizer to see in them.
 if(thread_sanitizer_at EQUAL -1)
     blitzdb_add_program(crash 900 model_test)
-    # All sequences up to these lengths, and which part of the sweeps is tried, another one each time;
-    # crash/whole_sweeps.sh tries all. AddressSanitizer is slower, and sees the same paths.
+    # The sweeps try all sequences up to these lengths, and a different part of their cases in each run;
+    # crash/whole_sweeps.sh tries all cases. AddressSanitizer is slower, and sees the same paths.
     set(lengths 2 3)
     set(fault_share 1)
     set(growth_share 3)
@@ -17,7 +17,7 @@ if(thread_sanitizer_at EQUAL -1)
         set(images 1)
     endif()
     blitzdb_add_program(crash 1800 power_loss gate ${lengths})
-    # What once failed, and the script for long runs, for a moment.
+    # Replay the seeds that once failed, and run the script for long campaigns briefly.
     file(GLOB seeds CONFIGURE_DEPENDS ${tests}/regress/seeds/power_loss*.txt)
     blitzdb_add_script(crash 300 power_loss_seeds $<TARGET_FILE:power_loss> replay ${seeds})
     blitzdb_add_script(
@@ -29,8 +29,8 @@ if(thread_sanitizer_at EQUAL -1)
     target_link_options(call_sweep PRIVATE -Wl,--wrap=bzd_arena_alloc)
     blitzdb_add_program(crash 900 growth_sweep ${growth_share})
     blitzdb_add_program(crash 900 corruption_sweep ${corruption_share})
-    # Breaks the order of the library's file calls. The library is the shared one, whose addresses tell the ways to a
-    # call apart; the programs that must notice it are parts of this one.
+    # This program breaks the order of the library's file calls. It uses the shared library, whose addresses distinguish
+    # the call paths. The tests that must notice the change are linked into it.
     add_executable(sync_mutants sync_mutants.c ${support_sources})
     foreach(program IN ITEMS backup_loss copy_loss)
         add_library(${program}_part OBJECT ${program}.c)
@@ -42,7 +42,7 @@ if(thread_sanitizer_at EQUAL -1)
         target_sources(sync_mutants PRIVATE $<TARGET_OBJECTS:${program}_part>)
     endforeach()
     target_link_libraries(sync_mutants PRIVATE blitzdb blitzdb_warnings Threads::Threads)
-    # With a sanitizer nothing else would be seen. Each run tries some, crash/whole_sweeps.sh all.
+    # A sanitizer would find nothing more here. Each run tries some cases, and crash/whole_sweeps.sh tries all.
     if(sanitizer_at EQUAL -1 AND BLITZDB_PYTHON AND NOT CMAKE_CROSSCOMPILING)
         blitzdb_add_script(
             crash 900 sync_mutants ${BLITZDB_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/sync_mutants.py
@@ -66,7 +66,7 @@ if(thread_sanitizer_at EQUAL -1)
         ${tests}/package/symbols.txt ${CMAKE_NM} $<TARGET_OBJECTS:call_sweep>)
 endif()
 
-# The real server, killed under load; fewer times where a sanitizer makes every start slow.
+# Kill the real server under load, fewer times if a sanitizer makes every start slow.
 if(TARGET blitzdb-crashtest AND NOT CMAKE_CROSSCOMPILING)
     set(kill sh ${CMAKE_CURRENT_SOURCE_DIR}/kill_campaign.sh $<TARGET_FILE:blitzdb-crashtest>)
     if(sanitizer_at EQUAL -1)

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The calls on collections, and what they find in the database.
+ * @brief The calls on collections that call_sweep.c sweeps, and the data that they work on.
  *
  * Part of call_sweep.c, kept apart for its length.
  */
@@ -15,8 +15,10 @@
 
 static struct operation swept; /**< by do_operation() */
 
-/** One of each type with the elements 0 to 3, or a stream. That of the swept operation is large if its
- * elements are. */
+/**
+ * Adds a stream, or one collection of each type with the elements 0 to 3. The collection of the swept
+ * operation is large if its elements are.
+ */
 static void add_collections(struct probe *probe) {
     struct operation small = swept.steps[0].type == BLITZDB_TYPE_STREAM
                                  ? operation_queue(OPERATION_BATCH)
@@ -28,7 +30,7 @@ static void add_collections(struct probe *probe) {
     }
 }
 
-/** Closing gives whole arenas back, and would hide a page that nobody has released. */
+/** Checks for leaked pages before closing, because closing frees whole arenas and would hide them. */
 static void check_pages(struct probe *probe) {
     struct bzd_heap *heap = &probe->db->core->store.heap;
     for (unsigned i = 0; i < 2 * OPERATION_ALL_TYPES; i++) {
@@ -58,7 +60,7 @@ static blitzdb_status copy_last(void *user, size_t count, blitzdb *const sources
     return status == BLITZDB_OK ? blitzdb_set_add(result, NULL, 0, &element, 1) : status;
 }
 
-/** Shows 1 + 4 + 2 elements. */
+/** Visits 1 + 4 + 2 elements. */
 static blitzdb_status read_elements(blitzdb *db, unsigned *seen) {
     const blitzdb_element name = {.data = "1", .size = 1};
     blitzdb_value *value = NULL;
@@ -116,7 +118,7 @@ static blitzdb_status move_and_combine_in_batch(blitzdb *db) {
     return status;
 }
 
-/** Commits even if the move has failed, which must have staged nothing then. */
+/** Commits even if the move has failed, in which case the move must have staged nothing. */
 static blitzdb_status move_in_txn(blitzdb *db) {
     static const blitzdb_key keys[] = {{"l0", 2, 0}, {"l1", 2, 0}};
     blitzdb_txn *txn;
@@ -142,7 +144,7 @@ static int apply_changes(void *copy, const void *bytes, size_t size) {
     return blitzdb_changes_apply(copy, bytes, size);
 }
 
-/** The source's allocations fail here, those of a copy in test_db_changes.c. */
+/** This fails the allocations of the primary. test_db_changes.c fails those of a replica. */
 static blitzdb_status make_copy(blitzdb *db) {
     const blitzdb_options options = {
         .struct_size = sizeof options, .flags = BLITZDB_OPEN_REPLICA, .shard_count = 1};
@@ -158,7 +160,7 @@ static blitzdb_status make_copy(blitzdb *db) {
                                                                                                     : status;
 }
 
-/** It is not agreed on; test_db_agreed.c fails the allocations of one that is. */
+/** This database is not in consensus mode. test_db_consensus.c fails the allocations of one that is. */
 static bool refuses_agreement(blitzdb *db) {
     uint8_t byte;
     size_t size;
@@ -227,7 +229,7 @@ static blitzdb_status use_order(blitzdb *db) {
 enum { OTHER_CALLS = 22 };
 static unsigned other_call;
 
-/** The calls that no operation makes. */
+/** Makes the calls that no random operation makes. */
 static blitzdb_status do_other_call(struct probe *probe) {
     static const blitzdb_key keys[] = {{"l0", 2, 0}, {"s1", 2, 0}};
     blitzdb *db = probe->db;
@@ -308,7 +310,7 @@ static blitzdb_status do_stream_call(struct probe *probe) {
     }
 }
 
-/** Sweeps a call in one of the databases that do not evict, which take turns. */
+/** Sweeps a call in one of the databases that do not evict, using a different one each time. */
 static void sweep_in_turn(blitzdb_status (*run)(struct probe *), unsigned number,
                           void (*sweep)(const struct world *, const struct call *)) {
     static const unsigned turns[] = {0, 1, 2, 1};

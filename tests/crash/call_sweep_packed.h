@@ -54,7 +54,7 @@ static blitzdb_status do_batch_packed(struct probe *probe) {
     return status;
 }
 
-/** The same key a hundred times, and a scan, which needs no memory. */
+/** Reads the same key a hundred times, and runs a scan, which needs no memory. */
 static blitzdb_status do_read_packed(struct probe *probe) {
     struct packed_keys keys = packed_keys();
     memset(keys.bytes, 'a', sizeof keys.bytes);

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief One run of a scenario in which calls fail: the states that its database may show, now, after a power
- * failure and after opening again, and what is told when it shows another one.
+ * @brief One run of a scenario in which calls fail. It tracks the states that the database may show now,
+ * after a power failure and after reopening, and reports any other state.
  *
  * Part of fault_sweep.c, kept apart for its length.
  */
@@ -25,7 +25,7 @@ struct setup {
     const char *path;
     uint32_t flags;
     uint32_t durability;
-    bool has_collections; /**< they are written in the place of strings */
+    bool has_collections; /**< They are written instead of strings. */
 };
 
 static const struct setup setups[] = {
@@ -46,7 +46,7 @@ struct sweep {
     struct model model;            /**< what the database shows */
     struct model chain[CHAIN_MAX]; /**< [0] is durable, then the states after each later change */
     size_t chain_count;
-    bool is_over;   /**< the fault stays away from now on */
+    bool is_over;   /**< No more faults are injected. */
     bool is_broken; /**< a violation was found: the rest of the run proves nothing */
 };
 
@@ -96,7 +96,7 @@ static void resume_fault(const struct sweep *sweep) {
         mem_env_rearm(sweep->env);
 }
 
-/** Whether a status is what the fault explains. */
+/** Returns true if the injected fault explains this status. */
 static bool is_explained(const struct sweep *sweep, blitzdb_status status) {
     if (mem_env_faults(sweep->env) == 0)
         return false;
@@ -104,7 +104,7 @@ static bool is_explained(const struct sweep *sweep, blitzdb_status status) {
         return status == BLITZDB_NO_MEMORY;
     int error = sweep->fault.error;
     if (error == EAGAIN && mem_env_fault_hit(sweep->env).call == MEM_CALL_LOCK)
-        return status == BLITZDB_LOCKED; /* that is what a lock answers that another process holds */
+        return status == BLITZDB_LOCKED; /* A lock that another process holds gives this status. */
     if (status == BLITZDB_LOG_FAILED || ((error == ENOMEM || error == EMFILE) && status == BLITZDB_NO_MEMORY))
         return true;
     return status == (error == ENOSPC || error == EDQUOT ? BLITZDB_NO_SPACE : BLITZDB_IO);
@@ -132,7 +132,10 @@ static bool shows(const struct sweep *sweep, blitzdb *db, const struct model *ex
     return model_matches(expected, db, mem_env_now_ms(sweep->env));
 }
 
-/** Whether an acknowledged operation, which leads to a state, is on disk. No change proves nothing. */
+/**
+ * Returns true if an acknowledged operation that leads to this state must be on disk. An operation that
+ * changes nothing proves nothing.
+ */
 static bool makes_durable(const struct sweep *sweep, const struct operation *operation,
                           const struct model *after) {
     if (operation->kind == OPERATION_SNAPSHOT)
@@ -156,7 +159,7 @@ static blitzdb_status open_database(const struct sweep *sweep, const struct mem_
     return blitzdb_open(sweep->setup->path, &options, db_out);
 }
 
-/** Finds what an opened database shows among the states that it may show, and takes that over. */
+/** Finds the contents of an opened database among the allowed states, and continues from that state. */
 static void adopt_chain(struct sweep *sweep, blitzdb *db, uint64_t *counter, const char *what) {
     for (size_t i = sweep->chain_count; i > 0; i--) {
         if (shows(sweep, db, &sweep->chain[i - 1])) {
@@ -168,7 +171,7 @@ static void adopt_chain(struct sweep *sweep, blitzdb *db, uint64_t *counter, con
     violation(sweep, what, BLITZDB_OK);
 }
 
-/** Takes the power away, in a copy, and looks at what is left. */
+/** Simulates a power failure on a copy of the disk, and checks what is left. */
 static void check_power_loss(struct sweep *sweep) {
     static const enum mem_env_damage damages[] = {MEM_DAMAGE_DROPPED, MEM_DAMAGE_APPLIED};
     for (size_t i = 0; i < 2 && mem_env_crash_count(sweep->env, damages[i]) > 0; i++) {

@@ -29,7 +29,7 @@ struct life {
     struct state states[STEPS_MAX + 1];
 };
 
-/** Most have one size, so that a leftover would fit behind a new record. */
+/** Most entries have the same size, so that a stale record would line up after a new one. */
 static struct bzs_raft_entry entry_of(uint64_t term, uint8_t *bytes_out) {
     uint32_t size = term % 7 == 0 ? (uint32_t)(term * 37 % ENTRY_MAX) : term % 11 == 0 ? 0 : 80;
     memset(bytes_out, (int)term, size);
@@ -189,7 +189,10 @@ static void make_trouble(struct life *life) {
     }
 }
 
-/** Without a fault it has troubles of its own. Returns whether the fault came. */
+/**
+ * Runs one random life of a log. If no fault is given, it injects random ones. Returns true if the given
+ * fault was reached.
+ */
 static bool live(uint64_t seed, unsigned steps, const struct mem_env_fault *fault, bool tries_every_crash) {
     static struct life life;
     life = (struct life){.env = mem_env_create(seed), .rng = {seed}, .tries_every_crash = tries_every_crash};

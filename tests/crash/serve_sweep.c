@@ -1,5 +1,6 @@
-/* blitzdb_serve() with each of its allocations refused, then each descriptor: it says why, leaves nothing
- * behind, and the database works on. */
+/* Fails each allocation of blitzdb_serve(), and then each descriptor. The call must report why and leak
+ * nothing, and the database must keep working.
+ */
 #include <fcntl.h>
 #include <sys/resource.h>
 

@@ -1,8 +1,8 @@
 #!/bin/sh
-# Tries everything of which a run of the tests tries a part: sh tests/crash/whole_sweeps.sh FOLDER [TSAN_FOLDER]
+# Runs all cases of the tests that usually run only a part: sh tests/crash/whole_sweeps.sh FOLDER [TSAN_FOLDER]
 #
-# FOLDER has the built programs, build/dev/bin, and TSAN_FOLDER those of preset tsan; it takes half an hour. The first
-# program that finds something ends it.
+# FOLDER has the built programs (build/dev/bin), and TSAN_FOLDER has those of the preset tsan. The script takes half an
+# hour, and stops at the first program that fails.
 set -eu
 
 [ $# = 1 ] || [ $# = 2 ] || {

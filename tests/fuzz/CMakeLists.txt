@@ -1,7 +1,6 @@
-# Whatever reads foreign bytes is fuzzed. Every compiler replays the inputs that were kept; with BLITZDB_FUZZ (the
-# preset fuzz) the same program looks for new ones when it is started with a folder to put them into.
-# campaign.sh runs all of them for a time.
-# blitzdb_add_fuzz_target(<name> [library...]): fuzz_<name>.c with the inputs in corpus/<name>.
+# Every parser of untrusted bytes is fuzzed. With any compiler, the program replays the saved inputs. With BLITZDB_FUZZ
+# (the preset fuzz), it searches for new inputs when it is given a folder for them. campaign.sh runs all targets for a
+# time. blitzdb_add_fuzz_target(<name> [library...]) builds fuzz_<name>.c with the inputs in corpus/<name>.
 option(BLITZDB_FUZZ "Link the fuzz targets with libFuzzer (clang)" OFF)
 mark_as_advanced(BLITZDB_FUZZ)
 function(blitzdb_add_fuzz_target name)

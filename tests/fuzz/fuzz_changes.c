@@ -1,5 +1,5 @@
-/* A copy takes any bytes, as they are and with checksums that fit; it can be read, take over and be closed.
- * So does an agreed database.
+/* Feeds arbitrary bytes to a replica, both unchanged and with matching checksums. Afterwards the replica can
+ * be read, promoted and closed. A database in consensus mode gets the same input.
  */
 #include <stdlib.h>
 

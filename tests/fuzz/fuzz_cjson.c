@@ -1,6 +1,6 @@
 /*
- * Any text is decoded or refused, and what was decoded is encoded to a text that stays as it is. Any value,
- * which cmsgpack makes of the input, is encoded to something that can be decoded, or refused.
+ * Any text is decoded or refused, and a decoded value encodes to a text that survives another round trip. Any
+ * value that cmsgpack makes from the input is refused, or encodes to a text that can be decoded.
  */
 #include "lua_check.h"
 

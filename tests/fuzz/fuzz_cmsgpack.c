@@ -1,6 +1,6 @@
 /*
- * Any bytes are unpacked or refused, value by value as all at once. What is packed again says the same in
- * JSON.
+ * Any bytes are unpacked or refused, with the same result value by value as all at once. Values that are
+ * packed again have the same JSON form.
  */
 #include "lua_check.h"
 

@@ -1,5 +1,5 @@
 /*
- * Any query, in either dialect, is refused with a reason, or becomes a filter that the library answers. Each
+ * Any query, in either dialect, is refused with a reason, or becomes a filter that the library executes. Each
  * key then passes either that filter or its negation.
  */
 #include <stdlib.h>

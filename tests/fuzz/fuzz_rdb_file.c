@@ -1,5 +1,6 @@
-/* Any bytes are a dump.rdb or are refused. What is given out is a well-formed entry, passing over values
- * leads as far as reading them, and no file is whole without its last byte. */
+/* Any bytes are read as a dump.rdb or are refused. Each returned entry is well formed, skipping values ends
+ * at the same place as reading them, and no file is accepted without its last byte.
+ */
 #include <stdlib.h>
 
 #include "rdb_source.h"
@@ -12,7 +13,7 @@ static void require(int holds) {
         abort();
 }
 
-/** Where the RDB ends; 0: it is refused. */
+/** Returns the offset at which the RDB ends, or 0 if it is refused. */
 static size_t read_all(const uint8_t *data, size_t size, const char *pattern, uint64_t *records_out) {
     struct bzx_failure failure = {BZX_EXIT_OK, ""};
     struct bzx_tally tally = {0};

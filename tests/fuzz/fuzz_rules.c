@@ -1,4 +1,6 @@
-/* Any rules, one a line, are refused or make a user whose line in a file makes the same user again. */
+/* Any ACL rules, one on each line, are refused, or make a user whose line in an ACL file recreates the same
+ * user.
+ */
 #include <stdlib.h>
 
 #include "acl/check.h"
@@ -16,7 +18,7 @@ static void require(bool holds) {
         abort();
 }
 
-/** NULL: refused. Passwords are dropped, as writing them is slow. */
+/** Returns NULL if the rules are refused. Passwords are dropped, because writing them is slow. */
 static struct bzs_user *make(const struct bzs_slice *rules, size_t count, bool opens_channels) {
     struct bzs_user *user = bzs_user_create(bzs_slice_of("u"), opens_channels), *copy = NULL;
     if (bzs_user_apply(user, &(struct bzs_user_change){rules, count, .opens_channels = opens_channels})) {

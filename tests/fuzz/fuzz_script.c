@@ -1,7 +1,8 @@
 /*
- * Whatever a script is given, and hands on to Lua, to a command or to its client, it is answered with exactly
- * one whole reply. The first byte chooses the protocol and one of the scripts here; the lines behind it are
- * the number of keys, the keys and the arguments. The input is compiled but never run: it need not end.
+ * A script gets exactly one complete reply, whatever it receives and passes on to Lua, to a command or to its
+ * client. The first byte chooses the protocol and one of the scripts below. The lines after it are the number
+ * of keys, the keys and the arguments. The input is also compiled, but never run, because it might not
+ * terminate.
  *
  * The server is a real one, because a script that takes long moves to another thread.
  */
@@ -66,7 +67,7 @@ static FILE *connect_to_server(void) {
     return connection;
 }
 
-/** As an inline command, with every byte in hexadecimal digits. */
+/** Sends the input as an inline command, with every byte in hexadecimal digits. */
 static void send_input(FILE *connection, const uint8_t *data, size_t size) {
     const char *script = scripts[(data[0] & 0x7fU) % (sizeof scripts / sizeof scripts[0])];
     (void)fprintf(connection, "HELLO %d\r\nFLUSHALL\r\n", 2 + (data[0] >> 7));
@@ -91,7 +92,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     FILE *connection = connect_to_server();
     send_input(connection, data, size);
     size_t answered = 0;
-    do { /* the timer of libFuzzer interrupts */
+    do { /* The timer of libFuzzer interrupts this call. */
         clearerr(connection);
         answered += fread(answer + answered, 1, sizeof answer - answered, connection);
     } while (ferror(connection) && errno == EINTR);

@@ -1,4 +1,6 @@
-/* A format, a line break and data: unpacking stays within the data, and agrees on sizes with packing. */
+/* The input is a format, a line break and data. Unpacking must stay within the data, and agree with packing
+ * on sizes.
+ */
 #include "lua_check.h"
 
 static const char check[] =

@@ -1,6 +1,6 @@
 /*
- * Runs a check written in Lua on an input, its `...`, in a bare interpreter with the libraries of scripts.
- * Then with one allocation refused: the check may fail, but has to hold again afterwards.
+ * Runs a Lua check, which gets the input as `...`, in a bare interpreter with the script libraries. The check
+ * then runs with one allocation refused. That run may fail, but the check must pass again afterwards.
  */
 #ifndef BLITZDB_TESTS_LUA_CHECK_H
 #define BLITZDB_TESTS_LUA_CHECK_H
@@ -26,7 +26,7 @@ uint64_t bzs_lua_run_number(lua_State *lua) {
     return run_number;
 }
 
-/** A block of malloc() for each object, so that a sanitizer knows its ends. */
+/** Uses a separate malloc() block for each object, so that a sanitizer knows its bounds. */
 static void *allocate(void *context, void *block, size_t old_size, size_t size) {
     (void)context;
     if (size == 0) {

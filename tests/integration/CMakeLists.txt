@@ -15,7 +15,8 @@ target_sources(embedding_host PRIVATE embedding/embedding_calls.c)
 target_link_libraries(embedding_host PRIVATE ${CMAKE_DL_LIBS})
 add_dependencies(embedding_host blitzdb)
 set_tests_properties(integration/embedding_host PROPERTIES ENVIRONMENT TSAN_OPTIONS=detect_deadlocks=0)
-# The same where the system does not wipe memory on a fork: mapped, in use, and unloaded with the library.
+# The same test for a system that cannot wipe memory on a fork: the memory is mapped, used, and unloaded with the
+# library.
 set(embedding_host_arguments unload $<TARGET_FILE:blitzdb>)
 foreach(name IN ITEMS env_fork embedding embedding_host)
     target_sources(${name} PRIVATE ${tests}/support/old_kernel.c)
@@ -45,14 +46,14 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON AND NOT CMAKE_CROSSCOMPILING AND thr
         integration/faults_strace integration/faults_disk PROPERTIES ENVIRONMENT ASAN_OPTIONS=detect_leaks=0)
 endif()
 
-# The server through its sockets, with the programs of others where they are installed. A client's test ends with
-# the exit status of the server, so that a sanitizer's report there fails it.
+# These tests use the server through its sockets, with third-party programs where they are installed. A client test ends
+# with the exit status of the server, so that a sanitizer report in the server fails it.
 if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     set(server --server $<TARGET_FILE:blitzdb-server>)
     set(client ${run} clients/clients.py)
 
-    # ThreadSanitizer sees everything that has more than one connection, and less of what takes long. What the C
-    # library gives back to the system is no matter where a sanitizer keeps memory of its own.
+    # ThreadSanitizer runs every test that has more than one connection, and shorter versions of the long tests. A
+    # sanitizer has its own allocator, so it does not matter there what the C library returns to the system.
     set(commands 70000)
     set(cases "")
     set(memory "")
@@ -83,7 +84,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     blitzdb_add_script(
         integration 600 benchmark_tool ${run} tools/benchmark_tool.py ${server}
         --benchmark $<TARGET_FILE:blitzdb-benchmark>)
-    # With --dir the program has the server's threads in it.
+    # With --dir, blitzdb-cli runs the server's threads in its own process.
     if(TARGET blitzdb-cli)
         set(cli ${server} --cli $<TARGET_FILE:blitzdb-cli>)
         if(BLITZDB_HAS_GROUP)
@@ -228,7 +229,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
 
     # systemd_unit.sh is not here: it is run by hand, because it needs root and a systemd of its own.
 
-    # Where there is one connection, or one thread, it has nothing to see.
+    # ThreadSanitizer has nothing to find in tests with one connection or one thread.
     if(thread_sanitizer_at EQUAL -1)
         # What Redis 7.0 lacks is compared with the Redis 8 that tests/run.sh installs.
         set(newer ${server} --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server)
@@ -270,7 +271,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             target_link_libraries(client_hiredis PRIVATE PkgConfig::hiredis blitzdb_warnings)
             set(program --program $<TARGET_FILE:client_hiredis>)
             blitzdb_add_script(integration 600 hiredis ${client} hiredis ${server} ${program})
-            # That of Debian 12 has no TLS; redis-cli and redis-benchmark speak it through the one that is built into them.
+            # The hiredis of Debian 12 has no TLS. redis-cli and redis-benchmark get TLS from their bundled hiredis.
             pkg_check_modules(hiredis_ssl QUIET IMPORTED_TARGET hiredis_ssl)
             target_compile_definitions(client_hiredis PRIVATE HAS_SSL=$<BOOL:${hiredis_ssl_FOUND}>)
             if(hiredis_ssl_FOUND)

@@ -8,7 +8,7 @@ if(BLITZDB_BUILD_SERVER AND NOT CMAKE_CROSSCOMPILING)
     blitzdb_add_script(package 600 musl sh ${CMAKE_CURRENT_SOURCE_DIR}/check_musl.sh ${PROJECT_SOURCE_DIR}
                        ${CMAKE_COMMAND})
 endif()
-# What abidiff compares is in the debug information, and of this processor.
+# abidiff compares the debug information, which is specific to this processor architecture.
 if(CMAKE_BUILD_TYPE STREQUAL "Debug" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
     foreach(way IN ITEMS check notices)
         blitzdb_add_script(

@@ -1,5 +1,5 @@
 #!/bin/sh
-# The build tells which features it has and lacks: check_features.sh SOURCE_DIR BUILD_DIR CMAKE
+# Checks that the build reports which features it has and lacks: check_features.sh SOURCE_DIR BUILD_DIR CMAKE
 set -eu
 
 source=$1

@@ -1,9 +1,9 @@
 #!/bin/sh
 # Builds the library and the server with musl, and uses both: check_musl.sh SOURCE_DIR CMAKE
 #
-# Everything is linked statically. What is shown of the server is all but HTTP, whose library is left out; libsodium is
-# Debian's archive, compiled for glibc, which calls one function that musl has by another name.
-# Exit status 77: there is no musl-gcc, or no libsodium.a.
+# Everything is linked statically. The server is built without HTTP, whose library is left out. libsodium is Debian's
+# archive, which was compiled for glibc and calls one function that has another name in musl. The exit status is 77 if
+# musl-gcc or libsodium.a is missing.
 set -eu
 
 source=$1
@@ -15,7 +15,7 @@ command -v musl-gcc >/dev/null && test -f "$sodium" || exit 77
 scratch=$(mktemp -d "${TMPDIR:-/tmp}/blitzdb-musl-XXXXXX")
 trap 'rm -rf "$scratch"' EXIT
 
-# quietly COMMAND...: shows what it says only if it fails.
+# quietly COMMAND...: prints the output of the command only if it fails.
 quietly() {
     "$@" >"$scratch/log" 2>&1 && return
     tail -n 40 "$scratch/log"
@@ -45,7 +45,7 @@ for program in package/consumer/musl stress/lock_stress; do
     "$scratch/program" "$scratch/data"
 done
 
-# The server finds what it kept, after a stop.
+# The server still has its data after a restart.
 PYTHONPATH=$source/tests/integration/support python3 - "$scratch/build/bin/blitzdb-server" <<'END'
 import socket
 import sys

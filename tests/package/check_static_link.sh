@@ -6,7 +6,7 @@ source=$1
 build=$2
 cc=$3
 library=$4
-# What the names of these topics begin with, after blitzdb_ or bzd_.
+# The prefixes of the symbols of these features, after blitzdb_ or bzd_.
 topics="bitmap bits hyperloglog hll lcs geo sort_ dump restore rdb query wait_ list_pop_any stream_read cancel_token"
 
 scratch=$(mktemp -d "${TMPDIR:-/tmp}/blitzdb-static-XXXXXX")

@@ -1,5 +1,6 @@
-/* Calls that ought to be short, so often: instructions get|set|mget|new|del|batch COUNT [DIR]. The script
- * beside it counts. */
+/* Repeats a call that should be short, so that instructions.sh can count its instructions: instructions
+ * get|set|mget|new|del|batch COUNT [DIR]
+ */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 #!/bin/sh
-# The short paths stay short: instructions.sh AMALGAMATION_DIR CC
+# Checks that the fast paths stay short: instructions.sh AMALGAMATION_DIR CC
 #
 # Counts the instructions of a GET, of a SET over a value of the same size without a log and with one, of a key among
 # 16 at once, of a new key, of a deletion, and of a SET among 16 in a batch, the caller's loop included, and fails where

@@ -1,4 +1,4 @@
-# Groups in one thread, with simulated time, network and disks; world.h is the place to begin.
+# The simulation runs Raft groups in one thread, with simulated time, network and disks. Start reading at world.h.
 add_library(
     blitzdb_simulation OBJECT
     world.c disk.c history.c data.c machine_env.c interleave.c invariants.c machine.c network.c client.c nemesis.c)
@@ -23,7 +23,7 @@ if(CMAKE_CROSSCOMPILING OR NOT BLITZDB_PYTHON OR CMAKE_C_FLAGS MATCHES "-fsaniti
 endif()
 blitzdb_add_script(crash 300 simulate_campaign sh ${CMAKE_CURRENT_SOURCE_DIR}/campaign.sh $<TARGET_FILE:simulate> 60 20 1)
 
-# What mistakes.py needs to build the program with one source exchanged: its name, then the command.
+# mistakes.py uses this recipe to build the program with one source replaced: a name, followed by the command.
 set(recipe
     $<TARGET_FILE:simulate> ${CMAKE_C_COMPILER} -D_GNU_SOURCE -I${PROJECT_SOURCE_DIR}/lib
     "-I$<JOIN:$<TARGET_PROPERTY:blitzdb_consensus,INCLUDE_DIRECTORIES>,$<SEMICOLON>-I>" ${wrapped} $<TARGET_OBJECTS:simulate>

@@ -13,7 +13,7 @@ jobs=$(nproc)
 share=$(((${3:-1000000} + jobs - 1) / jobs))
 seed=${4:-$(date +%s)000000}
 
-# A failure goes past awk, which may keep it until all have ended.
+# A failure message bypasses awk, which might buffer it until all processes have ended.
 simulate() {
     said=$("$1" --seconds "$2" --runs "$share" --seed "$3") && echo "$said" && return
     echo "failed: exit status $?"

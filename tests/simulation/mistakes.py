@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Proves that the simulation notices mistakes: makes each in a copy of a source, and runs that until it fails.
+"""Proves that the simulation notices bugs. It inserts each bug into a copy of a source, and runs until a failure.
 
 mistakes.py BUILD_DIR [--all] [name...]
 
@@ -16,7 +16,7 @@ from pathlib import Path
 SOURCES = Path(__file__).resolve().parents[2] / "server"
 RUNS_MAX = 50000
 
-# name: (file in server, text, what takes its place). White space in the text stands for any.
+# name: (file in server/, text, replacement). White space in the text matches any white space.
 MISTAKES = {
     "acknowledge_before_majority": (
         "raft/consensus/status_update.c", "bzs_member_entry(member, member->fsm.applied)",
@@ -52,7 +52,7 @@ RARE = {"vote_despite_promise", "follower_shows_own_changes", "commit_of_another
 
 
 def build(name, command, folder):
-    """The object stands before the libraries, so the linker leaves the right one out."""
+    """The object file comes before the libraries, so the linker leaves the correct version out."""
     file, right, wrong = MISTAKES[name]
     pattern = r"\s+".join(map(re.escape, right.split()))
     text, count = re.subn(pattern, wrong, (SOURCES / file).read_text(encoding="utf-8"))
@@ -64,7 +64,7 @@ def build(name, command, folder):
 
 
 def is_caught(name, program, right_program):
-    """A run must fail that passes without the mistake."""
+    """A bug is caught if a run fails with it and passes without it."""
     result = subprocess.run([program, "--seed", "1", "--runs", str(RUNS_MAX)], capture_output=True, text=True)
     failure = re.search(r"failed: (--seed (\d+) .*)", result.stdout)
     print(f"{name}: {failure[1] if failure else 'NOT CAUGHT'}", flush=True)

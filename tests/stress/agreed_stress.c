@@ -1,7 +1,8 @@
 /**
  * @file
- * @brief Writers of every kind never rest while two databases lead in turn, and snapshots are taken of both.
- * One that follows does not change by itself, and equals the other wherever their positions are equal.
+ * @brief Writers of every kind run without pause while two databases alternate as the leader, and snapshots
+ * are taken of both. A follower must not change by itself, and must equal the other database at equal log
+ * positions.
  */
 #include <pthread.h>
 #include <sched.h>
@@ -18,11 +19,11 @@ enum { WRITERS = 3, REIGNS = 100, FRAMES = 12 };
 static blitzdb *dbs[2];
 static atomic_bool is_over;
 static atomic_uint calls;
-static _Thread_local bool sees_all; /* also what has expired */
+static _Thread_local bool sees_all; /* This thread also sees expired keys. */
 
 static int64_t now_ms(void *unused) {
     (void)unused;
-    if (!sees_all) /* mostly under a lock, for which writers that were admitted then wait */
+    if (!sees_all) /* This is usually under a lock, for which admitted writers then wait. */
         (void)sched_yield();
     return sees_all ? 1 : MEM_ENV_START_MS + calls;
 }
@@ -44,7 +45,7 @@ static int deliver(void *to, const void *bytes, size_t size) {
     return blitzdb_changes_apply(to, bytes, size);
 }
 
-/** Gives a third database snapshots. */
+/** Sends snapshots to a third database. */
 static void *look_on(void *third) {
     for (uint64_t turn = 0, begin, end; !is_over; turn++) {
         OK(blitzdb_consensus_clear(third));
@@ -84,7 +85,8 @@ static void compare(blitzdb *resigned, blitzdb *other) {
         (void)sched_yield();
     expect(blitzdb_log_position(resigned) == position && model_matches(&model, resigned, 1),
            "it stands still");
-    while (blitzdb_changes_position(other) != position) { /* the other gets what was not proposed */
+    /* The other database gets the frames that were not proposed. */
+    while (blitzdb_changes_position(other) != position) {
         OK(blitzdb_consensus_clear(other));
         if (blitzdb_consensus_snapshot(resigned, deliver, other, &begin, &end) != BLITZDB_OK)
             (void)sched_yield();

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief A writer that also takes snapshots, a feed that waits for ever unless it is woken, and a reader of
- * the copy that sweeps it and never sees half a section. At the end both databases are equal.
+ * @brief Runs a writer that also takes snapshots, a change feed that waits forever unless it is woken, and a
+ * reader that sweeps the replica and must never see half a section. At the end both databases must be equal.
  */
 #include <pthread.h>
 #include <stdatomic.h>
@@ -59,7 +59,7 @@ static int deliver(void *to, const void *bytes, size_t size) {
     return blitzdb_changes_apply(to, bytes, size);
 }
 
-/** False: it takes a new copy. */
+/** Returns false if the replica needs a new full copy. */
 static bool follow_to_the_end(void) {
     pthread_t reader;
     uint64_t position;

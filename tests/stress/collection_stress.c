@@ -1,10 +1,11 @@
-/* Threads make random operations of every kind on the same few keys: edits, moves, copies and unions, alone
- * and joined, while time passes, fields expire and snapshots are written. Each holds a frozen view meanwhile,
- * which must stay as it was. What the database shows in the end, it must show again when it is opened.
+/* Threads run random operations of every kind on the same few keys: edits, moves, copies and unions, alone
+ * and combined. Meanwhile time passes, fields expire and snapshots are written. Each thread holds a read
+ * view, which must not change. The database must have the same contents after it is reopened.
  *
  * Then collections that span several blocks of a snapshot are loaded by several threads.
  *
- * Arguments: rounds (default 12), seed. */
+ * Arguments: rounds (default 12), seed.
+ */
 #include <inttypes.h>
 
 #include "crowd.h"
@@ -14,7 +15,7 @@ enum { VIEWS = 12, OPERATIONS_PER_VIEW = 16 };
 
 static void operate(struct rng *rng) {
     struct operation operation;
-    do /* strings have their own tests */
+    do /* Strings have their own tests. */
         operation = operation_random(rng, now_ms(NULL));
     while (operation_is_write(&operation) && operation.steps[0].kind < STEP_ADD && rng_below(rng, 8) != 0);
     blitzdb_status status = operation_run(db, &operation);
@@ -46,7 +47,7 @@ static void *work(void *rng) {
     return NULL;
 }
 
-/** Leaves gaps among the pages, so that the next pumps move them together beside the writers. */
+/** Leaves gaps among the pages, so that the next pumps compact them while the writers run. */
 static void leave_gaps(void) {
     enum { LISTS = 8000 };
     static const char element[1000];
@@ -57,7 +58,7 @@ static void leave_gaps(void) {
             check(blitzdb_del(db, &key, sizeof key), "del");
 }
 
-/** A block has 1 MiB: the list spans three at least, each of the others two. */
+/** A block has 1 MiB. The list spans at least three blocks, and each other collection spans two. */
 static void store_huge(void) {
     for (uint32_t type = BLITZDB_TYPE_HASH; type <= BLITZDB_TYPE_STREAM; type++) {
         struct operation store =

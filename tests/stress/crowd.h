@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Threads on one logged database, whose clock they advance and whose syncs only yield.
+ * @brief A fixture for threads that share one logged database. They advance its clock, and its syncs only
+ * yield.
  */
 #ifndef BLITZDB_TESTS_CROWD_H
 #define BLITZDB_TESTS_CROWD_H
@@ -15,7 +16,7 @@
 enum { WRITERS = 4 };
 
 static blitzdb *db;
-static _Atomic int64_t clock_ms = 1000000; /* relaxed: it must not put the threads in order */
+static _Atomic int64_t clock_ms = 1000000; /* relaxed, so that it does not synchronize the threads */
 
 static int64_t now_ms(void *user) {
     (void)user;

@@ -1,8 +1,10 @@
-/* Threads move amounts between accounts, rename them and compete for unique tickets, while they ask, build
- * and drop indexes, exchange keyspaces and write snapshots. Every answer must be of one moment: all accounts
- * are in it once, with the sum they began with, and no ticket has two holders. Half of the rounds evict.
+/* Threads move amounts between accounts, rename accounts and compete for unique tickets. Meanwhile they run
+ * queries, build and drop indexes, swap keyspaces and write snapshots. Every result must show one point in
+ * time: each account appears once, the sum is unchanged, and no ticket has two holders. Half of the rounds
+ * evict.
  *
- * Arguments: rounds (default 2), seed. */
+ * Arguments: rounds (default 2), seed.
+ */
 #include <inttypes.h>
 #include <string.h>
 
@@ -17,7 +19,9 @@ enum { ACCOUNTS = 150, TICKETS = 6, OPERATIONS = 1200 };
 
 static const blitzdb_field amount = {"n", BLITZDB_FIELD_NUMBER, BLITZDB_NUMBER_SIGNED, .size = 8};
 
-/** An index is named as the prefix of its keys: accounts as structs and hashes, tickets as both, and litter.
+/**
+ * Each index is named after the prefix of its keys: accounts and tickets, each as structs and as hashes, and
+ * litter.
  */
 enum { STRUCTS = 's', HASHES = 'h', STRUCT_TICKETS = 'S', HASH_TICKETS = 'H', LITTER = 'l' };
 
@@ -80,7 +84,7 @@ static void move_in_transaction(const blitzdb_key keys[2], int64_t delta) {
     allow(blitzdb_txn_commit(txn, 0), BLITZDB_OK, "commit");
 }
 
-/** A tentative one pauses or gives up half-way. */
+/** An optimistic transaction pauses or rolls back half-way. */
 static void move_in_section(struct rng *rng, const blitzdb_key keys[2], int64_t delta) {
     const blitzdb_section_options options = {sizeof options, keys, 2, .kind = BLITZDB_SECTION_WRITES};
     uint64_t way = rng_below(rng, 4);
@@ -114,7 +118,7 @@ static void move_amount(struct rng *rng) {
         (kind == HASHES ? move_in_batch : move_in_transaction)(keys, delta);
 }
 
-/** The last account of each kind wanders between two keys, and is written over where it is. */
+/** The last account of each kind moves between two keys, and is overwritten in place. */
 static void rename_account(struct rng *rng) {
     uint8_t kind = rng_below(rng, 2) ? STRUCTS : HASHES, side = (uint8_t)rng_below(rng, 2);
     uint8_t from[] = {kind, (uint8_t)(ACCOUNTS - side)}, to[] = {kind, (uint8_t)(ACCOUNTS - 1 + side)};
@@ -146,7 +150,7 @@ static void yield(void *unused) {
     (void)sched_yield();
 }
 
-/** Others get their turn between the check of a ticket and its publication. */
+/** Lets other threads run between the check of a ticket and its publication. */
 static void take_slowly(struct rng *rng, const uint8_t key[2]) {
     blitzdb_watch *watch;
     OK(blitzdb_watch_create(db, key, 2, &watch));
@@ -155,7 +159,7 @@ static void take_slowly(struct rng *rng, const uint8_t key[2]) {
     blitzdb_watch_destroy(watch);
 }
 
-/** A ticket that a section gives up is not free before that stands. */
+/** A ticket that a section releases is not free until the section has committed. */
 static void compete(struct rng *rng) {
     uint8_t key[2] = {rng_below(rng, 2) ? STRUCT_TICKETS : HASH_TICKETS};
     const blitzdb_section_options options = {sizeof options, &(blitzdb_key){key, 2, 0}, 1,
@@ -176,7 +180,7 @@ static void compete(struct rng *rng) {
           BLITZDB_CONDITION_FAILED, "end");
 }
 
-/** In keyspaces 1 and 2; it expires, is evicted, flushed and exchanged. */
+/** Writes filler keys to keyspaces 1 and 2, where they expire or are evicted, flushed and swapped. */
 static void litter(struct rng *rng) {
     const blitzdb_set_options options = {sizeof options, .ttl_ms = 1 + (int64_t)rng_below(rng, 20000)};
     const int64_t value[200] = {(int64_t)rng_below(rng, 1000)};
@@ -217,7 +221,7 @@ static int take_sums(void *user, const blitzdb_row *row) {
     return 0;
 }
 
-/** Those with a second letter come and go; the others are only replaced. */
+/** Indexes with a two-letter name are created and dropped. The others are only replaced. */
 static const char *const names[] = {"s", "h", "S", "H", "l", "s2", "h2", "S2"};
 
 static blitzdb *space_for(struct rng *rng, const char *name) {
@@ -285,7 +289,7 @@ static void *work(void *rng) {
     return NULL;
 }
 
-/** The pages of the hashes lie far apart, so that the upkeep moves them together beside the queries. */
+/** Spreads out the pages of the hashes, so that maintenance compacts them while queries run. */
 static void leave_gaps(void) {
     enum { BETWEEN = 40 };
     static const char padding[1000];

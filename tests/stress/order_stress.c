@@ -1,5 +1,6 @@
-/* Threads give their keys other names, each time as one change, while they switch the order, exchange
- * keyspaces and read: every call must see each token once. Argument: seed. */
+/* Threads rename their keys atomically, while they switch the key order on and off, swap keyspaces and read.
+ * Every call must see each token once. Argument: seed.
+ */
 #include <sched.h>
 #include <stdbool.h>
 #include <string.h>

@@ -1,8 +1,9 @@
-/* Threads read and write slots of one large string, by every kind of call, while others pin it, copy it,
- * query it, roll patches back and write snapshots. The history of the slots must be linearizable, and what
- * the database shows in the end, it must show again when it is opened.
+/* Threads read and write slots of one large string with every kind of call, while others pin, copy and query
+ * it, roll back patches and write snapshots. The history of the slots must be linearizable, and the database
+ * must have the same contents after it is reopened.
  *
- * Arguments: rounds (default 6), seed. */
+ * Arguments: rounds (default 6), seed.
+ */
 #include <inttypes.h>
 
 #include <blitzdb/filters.h>
@@ -38,7 +39,7 @@ static void read_range(struct linear_call *call, const char *key) {
     note_read(call, slots);
 }
 
-/** The bytes are looked at after others have had time to write. */
+/** Reads the pinned bytes after other threads have had time to write. */
 static void read_pinned(struct linear_call *call) {
     blitzdb_pinned *pinned;
     const void *value;
@@ -115,7 +116,10 @@ static void write_two(struct linear_call *call, struct rng *rng, bool aborts) {
     read_range(call, "k");
 }
 
-/** Writes in a tentative section that pauses. If it loses or `aborts`, the call reads instead. */
+/**
+ * Writes in an optimistic transaction that pauses. After a conflict, or if it `aborts`, the call reads
+ * instead.
+ */
 static void write_tentatively(struct linear_call *call, struct rng *rng, bool aborts) {
     blitzdb_section *section;
     blitzdb *inside;

@@ -1,10 +1,11 @@
 /* A program works on its database in four threads and serves it to 50 clients: all calls and commands
  * together are linearizable, and no client stays blocked on a list that the program has pushed to.
  *
- * Batches and transactions meet on two of the keys only, and each of most clients keeps to one of the
- * others: the search for an order grows with the calls that overlap.
+ * Batches and transactions use only two of the keys, and most clients each keep to one other key, because the
+ * search for a linearization grows with the number of overlapping calls.
  *
- * Arguments: rounds (default 60), seed. */
+ * Arguments: rounds (default 60), seed.
+ */
 #include <inttypes.h>
 #include <pthread.h>
 #include <sched.h>
@@ -50,7 +51,7 @@ static void note_step(struct linear_step *step, const redisReply *reply) {
         step->kind == LINEAR_GET && reply->str != NULL ? strtoll(reply->str, NULL, 10) : reply->integer;
 }
 
-/** One command, or a transaction of several. */
+/** Sends one command, or a transaction of several. */
 static void ask(redisContext *client, struct linear_call *call) {
     bool is_multi = call->step_count > 1;
     call->invoked = now_ns();
@@ -90,7 +91,7 @@ static void be_client(struct actor *actor) {
     freeReplyObject(job);
 }
 
-/** Its calls are spread over those of the clients, or it would be through before they have begun. */
+/** Spreads the host's calls over those of the clients. Otherwise the host would finish before they begin. */
 static void be_host(struct linear_caller *caller) {
     const struct linear_mix mix = {caller->thread < 2 ? 2 : LINEAR_KEYS_MAX, caller->thread < 2};
     const char jobs[] = {'j', 'o', 'b', 's', (char)('0' + caller->thread)};

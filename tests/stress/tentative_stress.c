@@ -1,12 +1,13 @@
-/* Tentative sections reach for each other's keys, pause, lose and are taken back, beside ordinary sections,
- * snapshots, flushes, exchanges of keyspaces and eviction.
+/* Optimistic transactions add each other's keys, pause, conflict and roll back. Ordinary sections, snapshots,
+ * flushes, swaps of keyspaces and eviction run at the same time.
  *
- * An account is a string, a field, a list, a stream, or the pending entries of one. A payment adds one to an
- * account on the left and one on the right, so whoever looks must find both sides equal, and as large as the
- * payments that were committed. Sections also make random steps on keys that anybody changes or evicts. What
- * the database shows in the end, it must show again when it is opened.
+ * An account is a string, a field, a list, a stream, or the pending entries of a stream. A payment adds one
+ * to an account on the left and to one on the right, so every reader must find both sides equal to the number
+ * of committed payments. Sections also make random steps on keys that any thread may change or evict. The
+ * database must have the same contents after it is reopened.
  *
- * Arguments: rounds (default 4), seed. */
+ * Arguments: rounds (default 4), seed.
+ */
 #include <inttypes.h>
 #include <sched.h>
 
@@ -16,7 +17,7 @@
 enum { STRING, FIELD, LIST, STREAM, PENDING, KINDS };
 enum { TURNS = 120, BANK = 7, LIMIT_MARGIN = 100000 };
 
-static bool wipes; /* in this round the bank is flushed and exchanged, too */
+static bool wipes; /* In this round the bank is also flushed and swapped. */
 static _Atomic uint64_t payments, losses;
 static const char names[2 * KINDS + 1] = "abcdeABCDE";
 static const blitzdb_stream_reader reader = {"g", 1, "a", 1};
@@ -62,7 +63,7 @@ static bool reach(const struct attempt *attempt, const blitzdb_key *keys, size_t
     return stands(blitzdb_section_add_keys(attempt->section, is_all ? NULL : keys, is_all ? 0 : count));
 }
 
-/** Answers whether it has taken place. */
+/** Ends the section, and returns true if it has committed. */
 static bool end(const struct attempt *attempt, bool commits) {
     linger(attempt);
     if (commits && rng_below(attempt->rng, 2) == 0)
@@ -141,7 +142,7 @@ static void pay(struct rng *rng) {
         atomic_fetch_add_explicit(&payments, count, memory_order_relaxed);
 }
 
-/** What a section has seen is of one moment even if it loses afterwards. Answers the sum of a side. */
+/** A section sees one point in time, even if it has a conflict afterwards. Returns the sum of one side. */
 static uint64_t audit(struct rng *rng) {
     struct attempt attempt = begin(rng, rng_below(rng, 3) != 0);
     uint64_t sums[2] = {0, 0};
@@ -183,7 +184,7 @@ static void *work(void *rng) {
     return NULL;
 }
 
-/** Answers how many keys were evicted. */
+/** Returns the number of evicted keys. */
 static uint64_t run_round(struct rng *seeds, bool evicts) {
     blitzdb_stats_info stats = {.struct_size = sizeof stats};
     payments = audit(seeds);

@@ -1,4 +1,5 @@
-# What the tests share: the simulated disk, the model, temporary directories, random operations, power failures.
+# The code that the tests share: the simulated disk, the model, temporary directories, random operations, power
+# failures.
 set(support_sources
     linear.c
     linear_caller.c

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief An arena on counted memory, for the unit tests of the arena and of what stands on it.
+ * @brief An arena on counted memory, for the unit tests of the arena and of the modules that use it.
  *
  * Each test of a suite with open_arena() and close_arena() has an empty `arena` of its own.
  */

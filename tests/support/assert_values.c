@@ -9,7 +9,7 @@
 
 enum { TEXT_MAX = 48, MESSAGE_MAX = 1024 };
 
-/** The older one of two texts. */
+/** Returns the older of two text buffers. */
 static char *next_text(void) {
     static char texts[2][TEXT_MAX];
     static unsigned used;
@@ -40,7 +40,7 @@ const char *pointer_text(const volatile void *value) {
     return text;
 }
 
-/** Fills in the name of the status that came, if the comparison is with the name of one. */
+/** Fills in the name of the actual status, if the expected value is the name of a status. */
 static void name_status(const struct value_comparison *comparison, const char *got, const char *wanted,
                         char *name, size_t size) {
     (void)snprintf(name, size, "BLITZDB_%s", blitzdb_status_name((blitzdb_status)atoi(wanted)));

@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Criterion's comparisons of numbers and pointers, which also say what was expected and what came.
+ * @brief Replaces Criterion's comparisons of numbers and pointers with ones that print the expected and
+ * actual values.
  *
  * Every unit test is compiled with this header in front of it; Criterion's own macros show the expression
  * only. Both sides are evaluated once, and compared in the type that C compares them in.
@@ -10,7 +11,7 @@
 
 #include <criterion/criterion.h>
 
-/** Where a comparison stands, and its words. */
+/** The source location and the text of a comparison. */
 struct value_comparison {
     const char *file;
     unsigned line;
@@ -19,13 +20,13 @@ struct value_comparison {
     const char *right;
 };
 
-/** Each writes a value out; there is room for two of them. */
+/** Each of these functions formats a value. Only the last two results stay valid. */
 const char *signed_text(long long value);
 const char *unsigned_text(unsigned long long value);
 const char *real_text(double value);
 const char *pointer_text(const volatile void *value);
 
-/** Reports a comparison that does not hold, with the message of the test if it has one, and ends the test. */
+/** Reports a failed comparison, with the message of the test if it has one, and ends the test. */
 _Noreturn void comparison_failed(const struct value_comparison *comparison, const char *got,
                                  const char *wanted, const char *message, ...);
 

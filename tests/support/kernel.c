@@ -48,7 +48,7 @@ size_t kernel_resident_bytes(const void *memory, size_t size) {
     return bytes;
 }
 
-/* What follows stands in for the C library's: see mmap(2), madvise(2). */
+/* The following functions replace those of the C library; see mmap(2) and madvise(2). */
 
 long sysconf(int name) {
     static long (*real)(int);
@@ -59,7 +59,7 @@ long sysconf(int name) {
     return real(name);
 }
 
-/** True, with errno, if the address is none that a kernel with such pages knows. */
+/** Returns true and sets errno if a kernel with this page size would reject the address. */
 static bool is_refused(const void *memory) {
     if ((uintptr_t)memory % page_size == 0)
         return false;

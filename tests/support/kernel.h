@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief Part of a program: memory comes from the system as from a kernel with larger pages, or in a process
- * that has as many mappings as it may.
+ * @brief Link this into a test to simulate a kernel with larger pages, or a process that has reached its
+ * limit of mappings.
  */
 #ifndef BLITZDB_TESTS_KERNEL_H
 #define BLITZDB_TESTS_KERNEL_H
@@ -9,15 +9,15 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-/** From now on pages have this size, a power of two from 4096 on. */
+/** Sets the page size, which must be a power of two and at least 4096. */
 void kernel_set_page_size(size_t size);
-/** From now on no mapping can be parted: munmap() answers ENOMEM. Or it can again. */
+/** While `is_full` is true, no mapping can be split, and munmap() fails with ENOMEM. */
 void kernel_set_full(bool is_full);
-/** Calls with an address that is no multiple of the page size. */
+/** Returns the number of calls with an address that was not a multiple of the page size. */
 size_t kernel_refusals(void);
-/** Bytes that are mapped, as far as they were mapped by mmap() of this program. */
+/** Returns the bytes that this program currently has mapped with mmap(). */
 size_t kernel_mapped_bytes(void);
-/** Bytes of the pages that hold something in a mapping. */
+/** Returns the bytes of the resident pages in a mapping. */
 size_t kernel_resident_bytes(const void *memory, size_t size);
 
 #endif

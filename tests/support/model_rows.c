@@ -52,7 +52,7 @@ size_t model_rows_next(const struct model_entry *entry, size_t index, int64_t no
     return index;
 }
 
-/** Rows have no padding, and scores must come back bit by bit. */
+/** Rows have no padding, and scores must be identical bit by bit. */
 static bool same_rows(const void *left, const void *right, size_t count) {
     return count == 0 || memcmp(left, right, count * sizeof(struct model_row)) == 0;
 }
@@ -72,7 +72,7 @@ bool model_rows_equal(const struct model_entry *left, const struct model_entry *
     }
 }
 
-/** Their number is known before the first comes. */
+/** Collects rows, whose number is known before the first one arrives. */
 struct arrival {
     struct model_entry *entry;
     uint64_t count;

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief Part of a program: with OLD_KERNEL in the environment, madvise() answers as a kernel that does not
- * know MADV_WIPEONFORK, Linux before 4.14 or gVisor.
+ * @brief Link this into a test to simulate Linux before 4.14 or gVisor. If the variable OLD_KERNEL is set,
+ * madvise() rejects MADV_WIPEONFORK.
  */
 #include <errno.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/** The steps on collections, made on a database. */
+/** Applies the steps on collections to a database. */
 #include <string.h>
 
 #include "expect.h"

@@ -1,12 +1,11 @@
-/** The steps on collections, made on the model: a collection is taken out as a copy, changed, and put back.
- */
+/** Applies the steps on collections to the model. A collection is copied out, changed, and put back. */
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "operation.h"
 
-/** A step under way. */
+/** A step in progress. */
 struct work {
     const struct step *step;
     const blitzdb_element *elements;
@@ -14,7 +13,7 @@ struct work {
     struct model_entry own, other;
 };
 
-/** The index of a name; the count if it is not there. */
+/** Returns the index of a name, or the number of rows if it is absent. */
 static size_t find(const struct model_entry *entry, const struct model_row *row) {
     size_t i = 0;
     while (i < entry->row_count && memcmp(&entry->rows[i].name, &row->name, sizeof row->name) != 0)
@@ -35,7 +34,7 @@ static void put(struct model_entry *entry, struct model_row row) {
         model_rows_insert(entry, i, row);
 }
 
-/** Adds the score of a row to that of its name, and in a hash a number to its value. */
+/** Adds the score of a row to the existing row of that name. In a hash, it adds a number to the value. */
 static void raise_row(struct model_entry *entry, struct model_row row, int64_t number) {
     size_t i = find(entry, &row);
     struct model_row sum = i < entry->row_count ? entry->rows[i] : (struct model_row){.name = row.name};
@@ -47,7 +46,7 @@ static void raise_row(struct model_entry *entry, struct model_row row, int64_t n
     put(entry, sum);
 }
 
-/** What is done once for each element of the step. */
+/** Applies the step to one of its elements. */
 static void change_one(struct model_entry *entry, const struct step *step, unsigned index,
                        struct model_row row) {
     if (step->kind == STEP_ADD || step->kind == STEP_STORE)
@@ -66,7 +65,7 @@ static void change_one(struct model_entry *entry, const struct step *step, unsig
         model_rows_remove(entry, step->first);
 }
 
-/** Copies what has not expired of a key; false: it has another type. */
+/** Copies the unexpired contents of a key. Returns false if the key has another type. */
 static bool take(const struct work *work, struct model *model, blitzdb_key key, struct model_entry *out) {
     const struct model_entry *entry = model_find(model, &key, work->now_ms);
     if (entry == NULL)

@@ -1,5 +1,5 @@
 /**
- * The steps on streams, made on a database and on the model.
+ * Applies the steps on streams to a database and to the model.
  *
  * Ids are 0-1, 0-2 and so on. The group is "g", its consumers are "a" and "b". In the model all is rows:
  *
@@ -131,7 +131,7 @@ blitzdb_status model_stream_read(struct model_entry *rows, blitzdb *db) {
 
 /* The model */
 
-/** The row of a name, or with NULL a field; of any id if that is 0. */
+/** Returns the row with this name, or a field if the name is NULL. An id of 0 matches any id. */
 static struct model_row *find(struct model_entry *rows, const char *name, uint64_t id) {
     for (size_t i = 0; i < rows->row_count; i++) {
         struct model_row *row = &rows->rows[i];
@@ -148,7 +148,7 @@ static double *number(struct model_entry *rows, const char *name) {
     return &row->score;
 }
 
-/** Answers whether there was any. */
+/** Removes the matching rows, and returns true if there were any. */
 static bool drop(struct model_entry *rows, const char *name, uint64_t id) {
     size_t before = rows->row_count;
     for (struct model_row *row; (row = find(rows, name, id)) != NULL;)
@@ -170,7 +170,7 @@ static void trim(struct model_entry *rows, unsigned kept) {
             kept -= find(rows, NULL, id) != NULL;
 }
 
-/** Makes an entry pending for the consumer of the step; false if it is not there. */
+/** Makes an entry pending for the consumer of the step. Returns false if the entry does not exist. */
 static bool give(struct model_entry *rows, const struct step *step, uint64_t id, int64_t now_ms) {
     const struct model_row *old = find(rows, "pending", id);
     const blitzdb_stream_pending pending = {

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Asks a configuration for its password.
+ * @brief Reads the password of a configuration.
  */
 #ifndef BLITZDB_TESTS_PASSWORD_FIXTURE_H
 #define BLITZDB_TESTS_PASSWORD_FIXTURE_H

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief Sessions without a connection: a server without a network, one worker whose thread is the test's,
- * and a writer that the answers go to.
+ * @brief A fixture for sessions without a connection: a server without a network, one worker on the test's
+ * thread, and a writer that receives the replies.
  */
 #ifndef BLITZDB_TESTS_SESSION_FIXTURE_H
 #define BLITZDB_TESTS_SESSION_FIXTURE_H
@@ -21,7 +21,7 @@ static struct bzs_messages messages;
 static struct bzs_server *server;
 static struct bzs_worker worker;
 
-/** The byte behind the settings is to spare. */
+/** The buffer must have one spare byte after the settings. */
 static inline void open_worker_with(char *settings) {
     struct bzs_config_error error = {.all_to = NULL};
     bzs_families_declare();
@@ -47,7 +47,7 @@ static inline void close_worker(void) {
     bzs_config_deinit(&config);
 }
 
-/** A session and its answers. */
+/** A session and its replies. */
 struct talk {
     struct bzs_session session;
     struct bzs_reply reply;
@@ -63,7 +63,10 @@ static inline void end_talk(struct talk *talk) {
     bzs_reply_deinit(&talk->reply);
 }
 
-/** Runs a command, given in words with a blank between them, and returns the answer: valid until the next. */
+/**
+ * Runs a command whose words are separated by spaces. Returns the reply, which is valid until the next
+ * command.
+ */
 static inline const char *ask(struct talk *talk, const char *words) {
     static char answer[4096];
     char text[256]; /* passwords are wiped */

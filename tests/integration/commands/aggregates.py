@@ -1,5 +1,7 @@
 #!/usr/bin/python3
-"""FT.AGGREGATE and FT.CURSOR beside a model, and indexes in the tools: aggregates.py --server PROGRAM [--cli PROGRAM]"""
+"""Tests FT.AGGREGATE and FT.CURSOR against a model, and indexes in the tools: aggregates.py --server PROGRAM [--cli
+PROGRAM]
+"""
 
 import argparse
 import concurrent.futures
@@ -56,7 +58,7 @@ ROWS = list(make_rows())
 
 
 def read_row(flat):
-    """Numbers as such; what stands for no number becomes None."""
+    """Converts a row of a reply. Numbers are parsed, and a text that means "no number" becomes None."""
     def value_of(name, text):
         if text is None or name in WORDS:
             return text and text.decode()
@@ -71,7 +73,9 @@ def as_resp2(reply):
 
 
 def add_groups(rng, request, rows):
-    """Like the next two, adds a step to the request and takes it in the model. Also tells names that decide all ties."""
+    """Adds a step to the request and applies it to the model, like the next two functions. It also returns the names
+    that break all ties.
+    """
     by = rng.sample(("city", "kind", "Price", "extra"), rng.randrange(3))
     groups = {} if by else {(): []}
     for row in rows:
@@ -217,7 +221,7 @@ def case_readers_at_once(server, client):
 
 
 def case_long(_, client):
-    """Too many keys or bytes for a loop: the command begins again in a side thread."""
+    """With too many keys or bytes for the event loop, the command restarts in a pool thread."""
     client.ask("EVAL", "for i = 1, 2200 do redis.call('HSET', 'l:' .. i, 'n', i) end", 0)
     client.ask("HSET", "l:1", "large", "x" * 1200000)
     client.ask(*"FT.CREATE long PREFIX 1 l: SCHEMA n NUMERIC".split())

@@ -8,7 +8,7 @@ from group_process import Group
 from server_process import ServerProcess, stopped_at_end
 from wire import Failure, client_of, expect
 
-MANY = 20000  # A flush of so many keys leaves the thread of its client.
+MANY = 20000  # A flush of this many keys is offloaded from the thread of its client.
 
 
 def fill(client, count):

@@ -1,10 +1,10 @@
 #!/usr/bin/python3
-"""Commands that another thread runs for a client: blocked ones, and long ones.
+"""Tests background commands, which another thread runs for a client: blocked commands and long commands.
 
     errands.py --server build/dev/bin/blitzdb-server --gate build/dev/lib/libsync_gate.so [case...]
 
-Cases run with one thread of the server and with three. Those about the order of events run with one, which is
-stopped while they happen, so that it finds them all in one turn.
+The cases run with one server thread and with three. Cases about the order of events run with one thread, which is
+stopped while the events happen, so that it finds them all in one event loop iteration.
 """
 
 import argparse
@@ -19,7 +19,7 @@ from durability_cases import GatedServer, is_silent
 from server_process import ServerProcess, stopped_at_end
 from wire import client_of, encode, expect
 
-LONG = [b"%060d" % i for i in range(5000)]  # long enough to run aside, and for a reply that is not copied
+LONG = [b"%060d" % i for i in range(5000)]  # long enough to be offloaded, and for a reply that is not copied
 
 
 def same(got, wanted):
@@ -52,7 +52,7 @@ class Stage:
         return client
 
     def run(self, *lines):
-        """Sends a pipeline; its last answer."""
+        """Sends a pipeline, and returns its last reply."""
         return read(send(self.own, *lines), len(lines))[-1]
 
     def blocked(self, *lines, after=()):
@@ -65,7 +65,7 @@ class Stage:
 
     @contextlib.contextmanager
     def one_turn(self):
-        self.client()  # epoll forgets who was ready before
+        self.client()  # This makes epoll forget which sockets were ready before.
         self.server.process.send_signal(signal.SIGSTOP)
         os.waitpid(self.server.process.pid, os.WUNTRACED)
         try:
@@ -80,7 +80,7 @@ class Stage:
 
     @contextlib.contextmanager
     def side_held(self):
-        """A new process, whose two side threads take no job. Each byte for the pipe lets one of them begin."""
+        """Starts a new server whose two pool threads take no job. Each byte written to the pipe releases one of them."""
         send(self.own, "SHUTDOWN")
         self.start_again()
         path = os.path.join(self.server.gate, "side")
@@ -93,7 +93,7 @@ class Stage:
             os.write(pipe, b"go")
 
     def abandon(self, *lines):
-        """Queues each long command for a client that is killed then."""
+        """Queues each long command for a client, and then kills that client."""
         for line in lines:
             client = self.client()
             with self.one_turn():
@@ -195,7 +195,7 @@ def paused(stage):
 
 
 def each_element_once(stage):
-    """Timeouts and moves race with the pushes. Who waits for ever would hang if a wake-up was lost."""
+    """Timeouts and moves race with the pushes. A client without a timeout would hang if a wake-up were lost."""
     count = 300
 
     def repeat(client, line):
@@ -261,7 +261,7 @@ def told_and_counted(stage):
 
 
 def huge_arguments(stage):
-    """They stay in the input, where more commands follow; and a long command serves waiters, too."""
+    """Huge arguments stay in the input buffer, where more commands follow. A long command also wakes blocked clients."""
     stage.fill()
     huge = os.urandom(600_000)
     insert = encode("LINSERT", "long", "BEFORE", LONG[0], huge)
@@ -325,7 +325,7 @@ def gone_meanwhile(stage):
 
 
 def answered_after_sync(stage):
-    """The durability is that of who asked, not of who ran it."""
+    """The durability setting of the requesting client applies, not that of the client that caused the command to run."""
     stage.fill()
     waiter = stage.blocked("BLPOP k 0", after=["CLIENT DURABILITY always", "SET synced 1"])
     for client, line, answer in ((stage.client(), "RPUSH k v", [b"k", b"v"]), (waiter, "LPOP long 5000", LONG)):
@@ -350,7 +350,7 @@ def shutdown(stage):
 
 
 def gone_while_queued(stage):
-    """Their writes are done. Their reads are not, or they would miss the key."""
+    """The queued writes of closed clients are executed. Their reads are not, or they would count a miss of the key."""
     stage.fill()
     stage.run("COPY long unread")
     with stage.side_held() as pipe:
@@ -363,7 +363,7 @@ def gone_while_queued(stage):
 
 
 def queued_at_shutdown(stage):
-    """Writes that have not begun when the last worker ends are done and kept."""
+    """Writes that have not begun when the last worker ends are still executed and stored."""
     stage.fill()
     with stage.side_held():
         stage.abandon("SORT long STORE a", "LRANGE long 0 -1", "SORT long STORE b", "SORT long DESC STORE c")

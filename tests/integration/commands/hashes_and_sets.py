@@ -1,12 +1,12 @@
 #!/usr/bin/python3
-"""Hashes, sets and SORT, where a comparison with Redis cannot see: hashes_and_sets.py SERVER"""
+"""Tests what a comparison with Redis cannot show of hashes, sets and SORT: hashes_and_sets.py SERVER"""
 
 import sys
 
 from server_process import ServerProcess, stopped_at_end
 from wire import Client, connect, encode, expect, receive_rest
 
-MANY = 5000  # enough for many pages, and for commands to run beside the event loop
+MANY = 5000  # enough for many pages, and for commands to be offloaded
 
 
 def check(client, command, answer):
@@ -19,7 +19,7 @@ def texts(numbers):
 
 
 def case_expired_fields_are_told(server, client):
-    """Nobody touches the hash: the upkeep tells subscribers and caches."""
+    """No command touches the hash, so background maintenance must notify subscribers and caching clients."""
     listener = Client(server)
     client.ask("HSET", "h", "a", 1, "b", 2)
     client.ask("CONFIG", "SET", "notify-keyspace-events", "Ehg")
@@ -35,7 +35,7 @@ def case_expired_fields_are_told(server, client):
 
 
 def case_endless_reply(server, client):
-    """It ends at the output limit; without one, at once if it could never fit."""
+    """An endless reply stops at the output limit. Without a limit, it stops at once if it could never fit."""
     client.ask("SADD", "s", "member")
     for limit, count in (("0", 2**62), ("100kb", 10**9)):
         client.ask("CONFIG", "SET", "client-output-buffer-limit", "normal %s 0 0" % limit)
@@ -48,7 +48,7 @@ def case_endless_reply(server, client):
 
 
 def case_gets_in_a_row(_, client):
-    """A collection among GETs that are answered together."""
+    """A key that holds a collection is among GETs that run as one batch."""
     client.ask("SET", "k", "v")
     client.ask("SADD", "s", "member")
     client.connection.sendall(b"".join(encode("GET", key) for key in "kskns"))
@@ -94,7 +94,7 @@ def case_scan_of_a_growing_hash(_, client):
 
 
 def case_large_results_are_kept(server, client):
-    """Each way to a stored result, and SORT_RO in a transaction, whose patterns name keys that it does not."""
+    """Covers each way to store a result, and SORT_RO in a transaction with patterns that refer to undeclared keys."""
     client.ask("SADD", "s", *range(MANY))
     client.ask("MSET", *(word for i in range(MANY) for word in ("w%d" % i, -i)))
     for command in ("SORT s STORE up", "SORT s BY w* STORE down", "SUNIONSTORE union s absent"):
@@ -113,7 +113,7 @@ def case_large_results_are_kept(server, client):
 
 
 def case_at_the_memory_limit(_, client):
-    """What grows is refused, what reads or shrinks is not."""
+    """Commands that add data are refused. Commands that read or remove data are not."""
     client.ask("HSET", "h", "a", 1, "b", 2, "c", 3)
     client.ask("SADD", "s", 1, 2)
     client.ask("CONFIG", "SET", "maxmemory", 1)

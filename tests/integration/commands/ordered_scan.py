@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""SCAN and KEYS over keys in order: ordered_scan.py --server PROGRAM"""
+"""Tests SCAN and KEYS with ordered keys: ordered_scan.py --server PROGRAM"""
 import argparse
 
 from attack_tools import wait_until

@@ -97,7 +97,7 @@ def bad_offsets_change_nothing(options):
 
 
 def random_command(dice):
-    """Values are around the size from which on they are stored apart from their keys."""
+    """The values are near the size at which they begin to be stored apart from their keys."""
     key, other = dice.sample(("a", "b", "c"), 2)
     offset = dice.choice((dice.randrange(60), dice.randrange(4000, 4200), dice.randrange(9000)))
     kind = dice.choice("iu") + str(dice.randrange(1, 64))

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""Indexes on the wire: search.py --server PROGRAM [--scripts 0|1] [--group 0|1]"""
+"""Tests the commands for indexes: search.py --server PROGRAM [--scripts 0|1] [--group 0|1]"""
 
 import argparse
 import shlex
@@ -216,7 +216,7 @@ def helpers_of_redis_py(server, _):
 
 
 def large_questions(_, client):
-    """They begin again in a side thread, and the commands behind them wait."""
+    """Large queries restart in a pool thread, and the commands after them wait."""
     ask_all(client, [("HSET", "p:x%d" % i, "weight", i, "t", "x y") for i in range(2500)])
     first, behind = ask_all(client, ["FT.SEARCH i x LIMIT 0 9999 RETURN 0".split(), ["DEL", "p:x0"]])
     same((first[0], len(set(first[1:])), behind), (2500, 2500, 1))
@@ -250,10 +250,10 @@ def endless_questions(server, client):
     ask_all(client, [("HSET", "p:x%d" % i, "t", "x " * 200 + "y") for i in range(2500)])
     answers(client, COUNT, [2504])
     endless = "FT.SEARCH i '%s' LIMIT 0 0" % ('"x y" ' * 4000)
-    busy = [under_way(server, client, endless) for _ in range(3)]  # all side threads
+    busy = [under_way(server, client, endless) for _ in range(3)]  # occupies all pool threads
     queued, _ = under_way(server, client, "FT.SEARCH i * NOCONTENT LIMIT 0 9999 TIMEOUT 100")
     ask_all(client, [["MULTI"], shlex.split(endless + " TIMEOUT 100")])
-    answers(client, "EXEC", ["Timeout limit was reached"])  # so the time of the queued one is over too
+    answers(client, "EXEC", ["Timeout limit was reached"])  # so the queued query has timed out too
     for _, number in busy[:2]:
         answers(client, "CLIENT KILL ID %d" % number, 1)
     same(queued.read(), "Timeout limit was reached")
@@ -298,7 +298,8 @@ def scripts(server, client):
     same(run(client, "EVAL", "redis.call('DEL', 'p:1') " + count, 0), [3])
     same(run(client, "EVAL_RO", count, 0), [3])
     refuses(user_with(server, client, "~q* +@all"), "EVAL", "NOPERM", count, 0)
-    twice = "redis.call('FT.CREATE', 'j', 'SCHEMA', 't', 'TEXT') redis.call('FT.DROPINDEX', 'i', 'DD') "  # begins again aside
+    # restarts in a pool thread
+    twice = "redis.call('FT.CREATE', 'j', 'SCHEMA', 't', 'TEXT') redis.call('FT.DROPINDEX', 'i', 'DD') "
     same(run(client, "EVAL", twice + count.replace("'i'", "'j'"), 0), [1])
     same(run(client, "EVAL", "redis.call('FLUSHDB') return redis.call('FT._LIST')", 0), [])
 

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""What differential.py cannot compare of streams: reads that wait, long ones, trimming with ~, ids of the clock.
+"""Tests what differential.py cannot compare for streams: blocking and long reads, trimming with ~, and clock-based ids.
 
     stream_cases.py --server build/dev/bin/blitzdb-server [case...]
 """
@@ -126,7 +126,7 @@ def trimming_about(stage):
 
 
 def trimming_about_by_bytes(stage):
-    """Each number is what Redis 8.8 answers."""
+    """Each expected number is the reply of Redis 8.8."""
 
     def lengths(size, count, *trim):
         stage.run("DEL k")

@@ -1,4 +1,4 @@
-"""The part of differential.py about collections: replies, contents, and what others are told of each command."""
+"""The part of differential.py for collections. It compares replies, contents, and the notifications of each command."""
 
 import re
 import time
@@ -8,7 +8,7 @@ from command_stream import encode
 from replies import COMPARE, elements, has_word, kind_of, pairs, parse, same_members, text_of
 from side_by_side import TIMEOUT_S, Difference, Run
 
-# As in differential.py; they hold beside every version of Redis.
+# Deliberate differences, as in differential.py. These apply to every version of Redis.
 DELIBERATE = [
     (
         "A write that leaves all as it was is no change for who watches the key.",
@@ -30,7 +30,7 @@ DELIBERATE = [
     ),
 ]
 
-# What reads all of a value; the key comes behind the first word.
+# The commands that read a whole value. The key is inserted after the first word.
 WHOLE = {
     b"hash": [b"hgetall"],
     b"set": [b"smembers"],
@@ -62,7 +62,7 @@ def leaves(raw):
 
 
 def each(rule):
-    """The rule for replies of the same shape whose strings and numbers are the same bytes or follow `rule`."""
+    """Returns a rule for replies of the same shape whose strings and numbers are identical or satisfy `rule`."""
 
     def compare(command, ours, theirs):
         if ours == theirs:
@@ -83,12 +83,12 @@ def number_of(raw):
 
 
 def same_pairs(_, ours, theirs):
-    """HGETALL: the order is free."""
+    """Compares replies of HGETALL, whose order is undefined."""
     return head(ours) == head(theirs) and sorted(pairs(elements(ours))) == sorted(pairs(elements(theirs)))
 
 
 def same_score(_, ours, theirs):
-    """Redis 7.0 writes 17 digits, later ones as few as will do, except in ZSCAN of a large set."""
+    """Redis 7.0 writes 17 digits. Later versions write as few as needed, except in ZSCAN of a large set."""
     return number_of(ours) == number_of(theirs)
 
 
@@ -97,12 +97,12 @@ def same_zero(_, ours, theirs):
 
 
 def same_coordinate(_, ours, theirs):
-    """Redis 7 writes 17 decimals, Redis 8 as few as will do."""
+    """Redis 7 writes 17 decimals, and Redis 8 writes as few as needed."""
     return text_of(ours) == (b"%.17f" % number_of(theirs)).rstrip(b"0").rstrip(b".")
 
 
 def same_greeting(command, ours, theirs):
-    """HELLO: Redis 8 comes with a module."""
+    """Compares replies of HELLO, in which Redis 8 lists a module."""
     return head(ours) == head(theirs) and elements(ours)[:6] == elements(theirs)[:6]
 
 
@@ -121,7 +121,9 @@ def rules_for(version):
 
 
 def told(connection):
-    """Takes what was pushed: the changes in their order, the keys missed or made, those that are invalid."""
+    """Takes the pushed messages, and returns the changes in order, the missed or created keys, and the invalidated
+    keys.
+    """
     pushes = [parse(raw)[0] for raw in connection.pushes]
     connection.pushes.clear()
     events = [text_of(push[2]) + b" " + text_of(push[3]) for push in pushes if text_of(push[0]) == b"pmessage"]
@@ -176,7 +178,7 @@ class CollectionRun(Run):
             self.scan(session, command)
 
     def travel(self, session, key):
-        """Each server goes on with what the other one has dumped."""
+        """Each server continues with the value that the other one has dumped."""
         if self.batch(session, [[b"exists", key]]) == [b":0\r\n"]:
             return
         ours, theirs = ([b"restore", key, b"0", text_of(one.send([b"dump", key])), b"replace"] for one in session)
@@ -186,7 +188,9 @@ class CollectionRun(Run):
         self.whole(session, key)
 
     def draw(self, session, command):
-        """Random elements: as many as from Redis, all of them in the value, and none twice unless that is asked for."""
+        """Checks random elements. There are as many as from Redis, all are in the value, and none repeats unless the
+        command allows it.
+        """
         name, key = command[0].lower(), command[1]
         kind = DRAWN_FROM[name[:1]]
         data = encode(read_all(kind, key)) + encode(command)
@@ -203,13 +207,15 @@ class CollectionRun(Run):
         may_repeat = len(command) > 2 and int(command[2]) < 0
         if not set(drawn) <= set(there) or not (may_repeat or len(set(drawn)) == len(drawn)):
             self.fail(command, ours, theirs)
-        if name == b"spop":  # Redis is to lose the same ones
+        if name == b"spop":  # Redis must remove the same elements.
             for undo, reply in ((b"sadd", theirs), (b"srem", ours)):
                 session[1].send([undo, key, *map(text_of, leaves(reply))])
             self.whole(session, key)
 
     def waits(self, count):
-        """Clients wait, elements arrive, and those still waiting are sent away: each must have got the same."""
+        """Clients block, elements arrive, and the remaining clients are unblocked. Each must get the same from both
+        servers.
+        """
         actor, *waiters = (self.open_session() for _ in range(6))
         self.batch(waiters[0], [[b"hello", b"3"]])
         numbers = [[text_of(connection.ask("client", "id")) for connection in waiter] for waiter in waiters]
@@ -233,8 +239,10 @@ class CollectionRun(Run):
             self.database(actor)
 
     def effects(self, count):
-        """After each command: its keyspace events, hits and misses, whether WATCH of one of its keys notices it, and
-        which keys are invalid for who caches all keys and for who caches what these commands have read."""
+        """Compares the effects of each command: keyspace events, hits and misses, whether a WATCH on one of its keys
+        fires, and the invalidations for a client that caches all keys and for one that caches what these commands have
+        read.
+        """
         actor, observer = self.open_session(), self.open_session()
         tracking = [b"client", b"tracking", b"on"]
         self.batch(actor, [[b"hello", b"3"], tracking, [b"config", b"set", b"notify-keyspace-events", b"EAmn"]])
@@ -253,11 +261,11 @@ class CollectionRun(Run):
         dump = lambda: [connection.send([b"dump", key]) for connection in observer][0]
         before = name in DOUBTFUL and dump()
         self.batch(observer, [[b"watch", key], [b"config", b"resetstat"]])
-        # PFCOUNT notes its result in the value, which makes the reply invalid at once here, and not in Redis.
+        # PFCOUNT caches its result in the value, which invalidates the reply at once in BlitzDB but not in Redis.
         self.batch(observer if name == b"pfcount" else actor, commands)
         if name in DOUBTFUL and dump() == before:
             self.batch(observer, [[b"unwatch"]])
-            for connection in observer:  # nor was a key made that is gone at once
+            for connection in observer:  # No key was created and removed at once, either.
                 connection.pushes = [push for push in connection.pushes if b":new\r\n" not in push]
         if any(command[0].lower() in UNWATCHED for command in commands):
             self.batch(observer, [[b"unwatch"]])

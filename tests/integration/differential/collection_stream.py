@@ -117,7 +117,8 @@ COUNTERS = """
 1! (del | type | exists) HLL
 """
 
-# Without an order of its own or with equal weights, the order of SORT ALPHA BY is free: these are not sent.
+# If the value has no defined order, or weights are equal, the order of SORT ALPHA BY is undefined. Such commands are
+# not sent.
 SORTING = """
 2 del NUMBERS ; ((rpush | sadd) SAME ({INTEGER} | {QUARTER} | {{INTEGER}}) | zadd SAME {QUARTER INTEGER})
 2! (mset {WEIGHT QUARTER} | hset RECORD FIELD QUARTER | del WEIGHT RECORD)
@@ -144,7 +145,7 @@ KEYS = """
 1! (set ANY INTEGER [nx | xx] [get] [keepttl] | mset ANY 1 | bitop or ANY ANY | pfcount ANY)
 """
 
-# Redis 8 takes an empty element for no number.
+# Redis 8 does not accept an empty element as a number.
 BEFORE_8_0 = """
 2 sort ANY [limit INDEX INDEX] [desc] [[store LIST]]
 """
@@ -168,14 +169,14 @@ SINCE_8_0 = f"""
 1! hscan HASH 0 [match PATTERN] novalues
 """
 
-# It needs a server with Lua.
+# These forms need a server with Lua.
 SCRIPTED = """
 2! del SET ; sadd SAME ({MEMBER} | {{INTEGER}}) ; eval SORT_SCRIPT 1 SAME [limit INDEX INDEX] [desc] [alpha]
 """
 SORT_SCRIPT = b"return redis.call('sort', KEYS[1], 'by', 'nosort', unpack(ARGV))"
 
-# Who waits for keys that are absent, and what may end it. A key that is waited for before another one, or stored
-# to, never has a wrong type: these are deliberate differences.
+# Commands that block on absent keys, and commands that may unblock them. A key that is listed before another one, or
+# that is a destination, never has a wrong type, because the servers differ there on purpose.
 WAITING = """(blpop | brpop) (l4 LIST | l5 l4) 0 | blmpop 0 1 LIST (left | right) [count 2] | blmove LIST n1 left right 0
     | (bzpopmin | bzpopmax) (z4 ZSET | z5 z4) 0 | bzmpop 0 1 ZSET (min | max) [count 2]"""
 ARRIVING = """(lpush | rpush) (LIST | l4 | l5) {MEMBER} | zadd (ZSET | z4 | z5) {QUARTER MEMBER}
@@ -192,8 +193,9 @@ ALL_KEYS = ANY + b" ".join(RESERVED.values()).split()
 BLOCKING = set(b"blpop brpop blmove brpoplpush blmpop bzpopmin bzpopmax bzmpop".split())
 DRAWING = set(b"spop srandmember hrandfield zrandmember".split())
 PROBED = DRAWING | set(b"scan hscan sscan zscan dump".split())
-DOUBTFUL = {b"ltrim", b"hsetex"}  # may change nothing, and Redis tells WATCH all the same
-UNWATCHED = set(b"xgroup xreadgroup xack xclaim xautoclaim xsetid xackdel xdelex".split())  # may change, untold in Redis
+DOUBTFUL = {b"ltrim", b"hsetex"}  # may change nothing, but Redis still fires WATCH
+# may change the key, but Redis does not fire WATCH
+UNWATCHED = set(b"xgroup xreadgroup xack xclaim xautoclaim xsetid xackdel xdelex".split())
 TIMED = set(b"hexpire hpexpire hexpireat hpexpireat hgetex hsetex".split())
 
 MEMBERS = b"a b c ab 1 2 3 -7".split()
@@ -207,7 +209,7 @@ BRACKETS = {"(": ")", "[": "]", "{": "}", "{{": "}}", "<": ">"}
 
 
 def read(tokens, closing):
-    """The choices up to a bracket; each is a list of tokens and of (opening bracket, choices)."""
+    """Parses the choices up to a closing bracket. Each is a list of tokens and of pairs (opening bracket, choices)."""
     choices = [[]]
     for token in tokens:
         if token == closing:
@@ -225,7 +227,7 @@ def choices_of(form):
 
 
 class Key(bytes):
-    """An argument that is not spoilt, so that every key is used as its name says."""
+    """An argument that is never corrupted, so that every key is used as its name says."""
 
 
 class CollectionGenerator(Generator):
@@ -242,7 +244,7 @@ class CollectionGenerator(Generator):
     # Arguments
 
     def arguments(self):
-        """For each NAME what makes a word, or a list of words."""
+        """Returns, for each NAME, a function that makes a word or a list of words."""
         between = lambda low, high, form=b"%d": lambda: form % self.between(low, high)
         among = lambda text: lambda: self.pick(text.split())
         mostly = lambda make, others: lambda: self.pick(others) if self.chance(6) else make()
@@ -308,12 +310,12 @@ class CollectionGenerator(Generator):
         return self.pick(ODD_MEMBERS if self.chance(8) else MEMBERS)
 
     def ranked(self):
-        """A score and a member. The scores ascend with the names, and many are equal."""
+        """Returns a score and a member. The scores ascend with the names, and many are equal."""
         member = self.member()
         return [b"%d" % int.from_bytes(member[:2].ljust(2, b"\0"), "big"), member]
 
     def quarter(self):
-        """Few different ones, so that scores are often equal."""
+        """Returns one of a few numbers, so that scores are often equal."""
         return b"%g" % (self.between(-20, 40) / 4)
 
     def bound(self):
@@ -323,7 +325,7 @@ class CollectionGenerator(Generator):
         return self.pick((b"-", b"+")) if self.chance(35) else self.pick((b"[", b"(")) + self.member()
 
     def nearby(self):
-        """In Sicily, at the date line, or near a pole."""
+        """Returns a position in Sicily, at the date line, or near a pole."""
         longitude, latitude = self.pick(((14, 38), (14, 38), (178, 0), (-178, 0), (60, 83)))
         return b"%.6f %.6f" % (longitude + self.random.uniform(-2, 2), latitude + self.random.uniform(-2, 2))
 
@@ -379,37 +381,38 @@ class CollectionGenerator(Generator):
     # Commands
 
     def spoil(self, command):
-        """Cuts the command short; or drops, adds or replaces an argument behind its keys."""
+        """Truncates the command, or drops, adds or replaces an argument after its keys."""
         if self.chance(25):
             del command[self.between(1, len(command) - 1) :]
             return
         first = 1 + max(at for at, word in enumerate(command) if isinstance(word, Key))
         at = self.between(first, len(command))
         words = SPOILERS if command[0].lower() in TIMED | PROBED | BLOCKING or self.chance(70) else ODD_NUMBERS
-        if command[0].lower() == b"lpos" and self.version < (7, 2):  # which has yet to refuse this rank
+        if command[0].lower() == b"lpos" and self.version < (7, 2):  # Older versions do not refuse this rank.
             words = [word for word in words if word != b"%d" % -(2**63)]
         command[at : at + self.between(0, 1)] = [self.pick(words)] * self.between(0, 1)
 
     def form(self):
-        """The commands of one form."""
+        """Returns the commands of one form."""
         form, may_spoil = self.pick(self.makers)
         self.make(form)
         if may_spoil and len(self.made) == 1 and self.chance(8):
             self.spoil(self.made[0])
         if self.made[-1][0].lower().startswith(b"sort"):
-            # Redis's SORT takes the overflow of an earlier command for its own, until another number has been read.
+            # SORT in Redis mistakes the overflow of an earlier command for its own, until another number has been
+            # parsed.
             self.made.insert(0, [b"incrbyfloat", b"zero", b"0"])
         if any(TEXT in command for command in self.made):
             self.made.insert(0, [b"set", TEXT, b"v"])
         return self.made
 
     def step(self):
-        """The commands of one form; one that might wait stands in a transaction, where it does not."""
+        """Returns the commands of one form. A command that might block is put into a transaction, where it cannot."""
         commands = self.form()
         return [[b"multi"], *commands, [b"exec"]] if commands[0][0].lower() in BLOCKING else commands
 
     def plain(self, make, without=frozenset()):
-        """What `make` makes, without probes and without SWAPDB, which WATCH takes for a change."""
+        """Returns commands from `make`, without probes and without SWAPDB, which WATCH treats as a change."""
         without = without | PROBED | {b"swapdb"}
         while True:
             commands = make()

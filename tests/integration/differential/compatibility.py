@@ -19,13 +19,13 @@ PAGES = (DOCS / "commands.md").read_text() + (DOCS / "compatibility.md").read_te
 
 
 def cells(heading, column):
-    """A column of the first table below a heading."""
+    """Returns a column of the first table below a heading."""
     table = re.search(r"(?ms)^#+ %s\n.*?^\|-[^\n]*\n(.*?)\n\n" % heading, PAGES)[1]
     return [row.split("|")[column + 1] for row in table.splitlines()]
 
 
 def named(heading, column, known):
-    """Reads `GET, CONFIG (GET, SET), MEMORY (all)`; what stands behind a semicolon is for people."""
+    """Parses `GET, CONFIG (GET, SET), MEMORY (all)`. Text after a semicolon is a remark, and is ignored."""
     names = set()
     for cell in cells(heading, column):
         for name, children in re.findall(r"([A-Z][A-Z_.-]+)(?: \((.*?)\))?", cell.split(";")[0]):
@@ -37,7 +37,7 @@ def named(heading, column, known):
 
 
 def commands_of(server):
-    """One that has subcommands is stood for by these."""
+    """Returns the commands of a server. A command that has subcommands is represented by them."""
     names = {name.decode().upper() for name in client_of(server).ask("COMMAND", "LIST")}
     return names - {name.split("|")[0] for name in names if "|" in name}
 

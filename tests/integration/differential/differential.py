@@ -12,8 +12,8 @@ database are too.
 Equal parts of the commands are about collections (collection_run.py), about streams (stream_run.py) and, beside
 Redis 7.0 only, about strings. Beside a later one they include the commands that 7.0 lacks.
 
-What no order or value is defined for is compared by the rules of replies.py; what differs on purpose stands in
-DELIBERATE, which is checked too. The first difference is printed with the seed, and the exit status is 1.
+Replies with an undefined order or value are compared by the rules of replies.py. DELIBERATE lists the intended
+differences, which are checked too. The first difference is printed with the seed, and the exit status is 1.
 """
 
 import argparse
@@ -31,8 +31,8 @@ from seed import default_seed  # noqa: E402
 from side_by_side import Difference, Run, start_servers  # noqa: E402
 from stream_run import StreamGenerator, StreamRun  # noqa: E402
 
-# Deliberate differences: why, the commands, the last reply of Redis, the last reply of BlitzDB. The random
-# stream stays away from them. docs/compatibility.md repeats this list.
+# Each deliberate difference has a reason, the commands, the last reply of Redis, and the last reply of BlitzDB. The
+# random stream avoids these cases. docs/compatibility.md repeats this list.
 EXPIRY = "An expiry more than 2^47 ms after 1970 (the year 6429) is refused, not kept."
 DELIBERATE = [
     (
@@ -93,7 +93,7 @@ DELIBERATE = [
     ),
 ]
 
-# A command before, the watched keys, a command of another connection between WATCH and EXEC.
+# Each row has a setup command, the watched keys, and a command that another connection sends between WATCH and EXEC.
 WATCHED = """
 | k | get k
 | k | set k v
@@ -161,7 +161,7 @@ class StringRun(Run):
 
     def everything(self, count):
         self.deliberate(DELIBERATE)
-        self.batch(self.sessions[0], [[b"config", b"resetstat"]])  # a refused BITCOUNT is a miss in Redis only
+        self.batch(self.sessions[0], [[b"config", b"resetstat"]])  # Only Redis counts a refused BITCOUNT as a miss.
         self.fixed()
         self.commands(count // 4, with_probes=False)
         self.counters()
@@ -172,13 +172,13 @@ class StringRun(Run):
         self.contents()
 
     def fixed(self):
-        """The fixed commands, one by one, so that a reply too many would be seen, too; the last one is QUIT."""
+        """Sends the fixed commands one by one, so that an extra reply would be noticed. The last command is QUIT."""
         for protocol in (b"2", b"3"):
             session = self.open_session()
             self.batch(session, [[b"hello", protocol]])
             for command in fixed_commands():
                 self.note(session, command, *(each.exchange(encode(command), 1)[0] for each in session))
-        for connection in self.open_session():  # the limit that they have set would close a client of a long run
+        for connection in self.open_session():  # The limit that they have set would disconnect a client in a long run.
             connection.ask("config", "set", "client-output-buffer-limit", "normal 0 0 0")
 
     def counters(self):
@@ -190,7 +190,7 @@ class StringRun(Run):
                 self.fail([b"info", b"stats"], b"".join(ours), b"".join(theirs))
 
     def watches(self):
-        """What another connection does to a watched key, and whether EXEC goes on."""
+        """Changes a watched key from another connection, and compares whether EXEC succeeds."""
         self.batch(self.sessions[0], [[b"hello", b"2"], [b"flushall"]])
         watching, other = self.open_session(), self.open_session()
         for line in WATCHED.strip().split("\n"):
@@ -208,7 +208,7 @@ class StringRun(Run):
                     raise Difference("%s\n  watching: %s" % (problem, line)) from None
 
     def travel(self):
-        """Values that one server dumps, the other one restores; short ones are dumped as the same bytes."""
+        """Each server restores the values that the other one dumps. Short values must have identical dumps."""
         ours, theirs = self.open_session()
         pick = self.generator.random
         values = [b"%d" % (sign * (2**bits + more)) for bits in (3, 7, 8, 15, 16, 31, 32, 63) for sign in (1, -1)
@@ -232,7 +232,7 @@ class StringRun(Run):
             self.compared += 1
 
     def many_keys(self):
-        """More keys than one step of KEYS or SCAN takes, which the stream never has."""
+        """Uses more keys than one step of KEYS or SCAN covers, which the random stream never does."""
         session = self.sessions[0]
         keys = [b"many:%d" % i for i in range(5000)]
         pairs = [part for key in keys for part in (key, key)]
@@ -244,7 +244,7 @@ class StringRun(Run):
 
 
 def compare(ours, theirs, options):
-    """Everything in its order; true if no difference was found."""
+    """Runs all comparisons in order. Returns true if no difference was found."""
     version = redis_release(options.redis)
     has_scripts = ours.connect().ask("eval", "return 1", "0") == b":1\r\n"
     runs = [CollectionRun(ours, theirs, CollectionGenerator(options.seed, version, has_scripts))]

@@ -25,7 +25,7 @@ for i = 1, 50000 do redis.call('ping') end
 return fields
 """
 
-# The setting, the commands that add, remove, read and scan, and the words that add the element with a number.
+# Each row has the setting, the commands that add, remove, read and scan, and the arguments that add a numbered element.
 KINDS = (
     ("hash-max-listpack-entries", "HSET HDEL HGETALL HSCAN", lambda n: ("f%d" % n, "v" * (n % 60))),
     ("set-max-listpack-entries", "SADD SREM SMEMBERS SSCAN", lambda n: ("m%d" % n,)),

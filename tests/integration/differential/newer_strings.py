@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""What Redis 8 added to strings, beside it: random commands must have the same replies and leave the same data.
+"""Compares the string commands that Redis 8 added. Random commands must get the same replies and leave the same data.
 
     newer_strings.py --server build/dev/bin/blitzdb-server --redis build/redis-8.8/bin/redis-server [--seed N]
 """
@@ -47,7 +47,7 @@ class NewerGenerator(Generator):
 
 
 def check_times(connection):
-    """What depends on the clock cannot be compared."""
+    """Checks the results that depend on the clock, which cannot be compared with Redis."""
     for command in ("set t v ifne w", "msetex 1 t v"):
         connection.ask(*command.split(), "ex", "9000")
         expect(8000 < int(connection.ask("ttl", "t")[1:]) <= 9000, command + " with a time to live")

@@ -1,4 +1,4 @@
-"""Raw replies for differential.py: their parts, and when two that are not the same bytes say the same."""
+"""Parses raw replies for differential.py, and decides when two replies with different bytes are equivalent."""
 
 from command_stream import EXACT_MS
 
@@ -39,7 +39,7 @@ def kind_of(raw):
 
 
 def text_of(raw):
-    """What a string or a number of a reply says."""
+    """Returns the text of a string or a number in a reply."""
     return raw.split(b"\r\n", 1)[1][:-2] if kind_of(raw) == b"$" else raw[1:-2]
 
 
@@ -52,7 +52,7 @@ def has_word(command, *words):
 
 
 def same_members(_, ours, theirs):
-    """KEYS and the like: the order is free."""
+    """Compares replies whose order is undefined, such as those of KEYS."""
     return kind_of(ours) == kind_of(theirs) in b"*~" and sorted(elements(ours)) == sorted(elements(theirs))
 
 
@@ -85,18 +85,20 @@ def same_kind(*kinds):
 
 
 def packed(_, ours, theirs):
-    """DUMP: Redis packs what becomes shorter by it, and ends with a later version and so another checksum."""
+    """Compares replies of DUMP. Redis compresses where that saves space, and writes a later version and so another
+    checksum.
+    """
     ours, theirs = (text_of(raw)[:-10] for raw in (ours, theirs))
     return ours == theirs or (theirs.startswith(b"\x00\xc3") and len(ours) > len(theirs))
 
 
 def client_reply(command, ours, theirs):
-    """CLIENT: the ID alone is free."""
+    """Compares replies of CLIENT, in which only the ID may differ."""
     return command[1].lower() == b"id" and same_kind(b":")(command, ours, theirs)
 
 
 def hello(_, ours, theirs):
-    """HELLO: the client's ID is free."""
+    """Compares replies of HELLO, in which the client's ID may differ."""
     ours, theirs = parse(ours)[0], parse(theirs)[0]
     if not isinstance(ours, list) or not isinstance(theirs, list) or len(ours) != len(theirs):
         return False

@@ -13,7 +13,7 @@ from command_stream import encode, encode_inline
 from redis_process import redis_version
 from replies import COMPARE, elements, has_word, kind_of, pairs, parse, text_of
 
-TIMEOUT_S = 60  # a watchdog, not a measure
+TIMEOUT_S = 60  # only stops a test that hangs
 DATABASES = 16
 
 
@@ -51,7 +51,9 @@ class Server:
         return Connection(self)
 
     def stop(self):
-        """True if the server was still there and ended well (a sanitizer would say no)."""
+        """Stops the server. Returns true if it was still running and exited cleanly, which a sanitizer finding
+        prevents.
+        """
         self.process.terminate()
         try:
             self.process.wait(TIMEOUT_S)
@@ -66,7 +68,7 @@ class Server:
 
 
 class Connection:
-    """A raw connection: bytes out, the raw bytes of single replies in. What is pushed between them is kept."""
+    """A connection that sends bytes and returns each reply unparsed. Push messages between the replies are kept."""
 
     def __init__(self, server):
         self.server = server
@@ -81,7 +83,7 @@ class Connection:
         self.pushes = []
 
     def exchange(self, data, count):
-        """Sends and returns the next `count` replies; reads while it writes, so that nobody gets stuck."""
+        """Sends the data and returns the next `count` replies. It reads while it writes, to avoid a deadlock."""
         replies, sent = [], data
         with contextlib.suppress(BlockingIOError):
             data = data[self.socket.send(data) :]
@@ -104,7 +106,7 @@ class Connection:
         while len(replies) < count and start < len(self.received):
             try:
                 _, end = parse(self.received, start)
-            except ValueError:  # the rest of a line is still to come
+            except ValueError:  # The rest of a line has not arrived yet.
                 break
             if end > len(self.received):
                 break
@@ -121,7 +123,7 @@ class Connection:
 
 
 def walk(connection, reply, command, at):
-    """Goes on with a scan, whose cursor is word `at`, to its end. What it has found, as a sorted array."""
+    """Continues a scan, whose cursor is word `at`, to its end. Returns the results as a sorted array."""
     name = command[0].lower()
     has_pairs = name == b"zscan" or (name == b"hscan" and not has_word(command[3:], b"novalues"))
     seen = set()
@@ -142,7 +144,7 @@ class Run:
     """One stream through both servers. Sessions are pairs of connections: (BlitzDB's, Redis's)."""
 
     rules = COMPARE
-    probed = {b"scan"}  # what a reply of its own says too little about
+    probed = {b"scan"}  # commands that a single reply cannot verify
 
     def __init__(self, ours, theirs, generator):
         self.servers = (ours, theirs)
@@ -162,7 +164,7 @@ class Run:
         )
 
     def note(self, session, command, ours, theirs):
-        """Checks a reply; that of EXEC is one of each command that was queued."""
+        """Checks a reply. The reply of EXEC is checked as one reply for each queued command."""
         queue = self.queues.get(session)
         name = command[0].lower()
         if name == b"exec" and queue and kind_of(ours) == kind_of(theirs) == b"*" and ours != theirs:
@@ -195,20 +197,20 @@ class Run:
         return theirs
 
     def scan(self, session, command):
-        """SCAN and its relatives: whole walks must find the same."""
+        """Compares SCAN and related commands, whose complete iterations must find the same elements."""
         at = 1 if command[0].lower() == b"scan" else 2
         first = [connection.send(command) for connection in session]
         if kind_of(first[0]) == b"-" or kind_of(first[1]) == b"-":
             self.check(command, *first)
             return
-        if command[at] == b"0":  # what another cursor means is the server's affair
+        if command[at] == b"0":  # The meaning of any other cursor depends on the server.
             self.check(command, *(walk(connection, reply, command, at) for connection, reply in zip(session, first)))
 
     def probe(self, session, command):
         self.scan(session, command)
 
     def commands(self, count, with_probes=True):
-        """Runs the stream. A probe needs several requests and so ends the pipeline it would stand in."""
+        """Runs the command stream. A probe needs several requests, so it ends the current pipeline."""
         while self.compared < count:
             session = self.generator.pick(self.sessions)
             size = 1 if self.generator.chance(20) else self.generator.random.randint(2, 60)
@@ -238,7 +240,7 @@ class Run:
             self.database(session)
 
     def deliberate(self, rows):
-        """The deliberate differences are as they are written down, and nothing of them stays."""
+        """Checks that the deliberate differences are as listed, and removes their traces."""
         for reason, commands, theirs_expected, ours_expected in rows:
             session = self.open_session()
             ours, theirs = ([each.ask(*text.split()) for text in commands][-1] for each in session)
@@ -252,7 +254,7 @@ class Run:
 
 
 def start_servers(options, directory):
-    """BlitzDB on a free port; Redis on a Unix socket, because it cannot choose a free port itself."""
+    """Starts BlitzDB on a free port, and Redis on a Unix socket, because Redis cannot choose a free port itself."""
     redis_socket = os.path.join(directory, "redis.sock")
     redis_options = ["--port", "0", "--unixsocket", redis_socket, "--save", "", "--appendonly", "no"]
     command = [os.path.abspath(options.server), "--port", "0", "--reported-version", redis_version(options.redis)]

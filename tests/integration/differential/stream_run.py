@@ -6,7 +6,7 @@ from collection_run import CollectionRun, each, head, is_nested
 from collection_stream import ANY, CollectionGenerator, Key
 from replies import TOLERANCE_MS, elements, kind_of, pairs, text_of
 
-# An entry is idle for hardly any time, or for days: the limits lie between.
+# An entry is idle either very briefly or for days, and the idle limits lie in between.
 STREAMS = """
 4 del STREAM ; xgroup create SAME g 0 mkstream ; xgroup create SAME h 0 {; xadd SAME NEW f v}
 1 xlen STREAM {{; xadd SAME NEW f INTEGER}}
@@ -34,7 +34,7 @@ STREAMS = """
 1! (copy STREAM STREAM replace | rename STREAM STREAM | pexpireat STREAM LATER | scan 0 type stream)
 1! (set h1 v | del h1 ; sadd h1 1)
 """
-# Redis 7.0 takes no payload that tells when a consumer was active, and refuses no timeout as too long.
+# Redis 7.0 rejects a payload with the active time of a consumer, and accepts any timeout however long.
 SINCE_7_2 = """
 1 multi ; xread block COUNT streams STREAM AFTER ; exec
 1! dump STREAM
@@ -73,7 +73,7 @@ DELIBERATE = [
 
 
 class StreamGenerator(CollectionGenerator):
-    """Ids are given, and grow slowly: most of the recent ones are in some stream."""
+    """Uses explicit ids that grow slowly, so that most recent ids exist in some stream."""
 
     clock = 0
     spoilt = None
@@ -122,7 +122,7 @@ class StreamGenerator(CollectionGenerator):
         command[:] = [b"x" if word == b"1\x00" else word for word in command]
 
     def form(self):
-        """Redis 7.0 makes a consumer only when it gets an entry, so there it is made beforehand."""
+        """Redis 7.0 creates a consumer only when it gets an entry, so for that version the consumer is created first."""
         commands = super().form()
         for command in commands.copy() if self.version < (7, 2) else []:
             if command[0].lower() in (b"xclaim", b"xautoclaim", b"xreadgroup"):
@@ -137,7 +137,7 @@ def same_time(_, ours, theirs):
 
 
 def same_pending(_, ours, theirs):
-    """The last but one of each row is a time."""
+    """The second-to-last field of each row is a time."""
     if head(ours) != head(theirs) or not all(map(is_nested, elements(ours))):
         return False
     rows = zip(map(elements, elements(ours)), map(elements, elements(theirs)))
@@ -145,8 +145,9 @@ def same_pending(_, ours, theirs):
 
 
 def same_info(version):
-    """XINFO: the fields of Redis 7.2, as far as the other server has them. Redis 7.0 has another meaning of
-    idle, and miscounts what a group has read once that is trimmed."""
+    """Compares XINFO on the fields of Redis 7.2 that the other server has. Redis 7.0 defines idle differently, and
+    miscounts the entries that a consumer group has read once they are trimmed.
+    """
     unshared = rb"radix-|idmp-|[pi]ids-|nacked-"
     unshared += rb"|inactive|active-time|idle|seen-time|lag|entries-read" * (version < (7, 2))
     fields = lambda raw: [pair for pair in pairs(elements(raw)) if not re.match(unshared, text_of(pair[0]))]
@@ -180,12 +181,12 @@ class StreamRun(CollectionRun):
         self.contents()
 
     def check(self, command, ours, theirs):
-        """Each version has its own words for a missing id."""
+        """Each version has a different error text for a missing id."""
         is_reworded = self.generator.version != (7, 2) and ours[:15] == theirs[:15] == b"-ERR Unbalanced"
         super().check(command, ours, ours if is_reworded else theirs)
 
     def effects_of(self, commands, actor, observer):
-        """The keys of a malformed XREAD count as read here, and not in Redis."""
+        """The keys of a malformed XREAD count as read in BlitzDB, but not in Redis."""
         if commands[0] is not self.generator.spoilt or commands[0][0].lower() != b"xread":
             super().effects_of(commands, actor, observer)
 

@@ -1,5 +1,7 @@
 #!/usr/bin/python3
-"""Users, HTTP, TLS and scripts of a server inside a program in a German locale: serving_doors.py LIBRARY DOOR..."""
+"""Tests users, HTTP, TLS and scripts of a server that is embedded in a program with a German locale:
+served_interfaces.py LIBRARY INTERFACE...
+"""
 
 import locale
 import os
@@ -97,7 +99,7 @@ def tls(db):
 
 
 def scripts(db):
-    """The program works beside a script that never ends, and can stop the server."""
+    """The program keeps working while an endless script runs, and can stop the server."""
     with db.serve("port 0\nbusy-reply-threshold 1") as server, socket.create_connection(("127.0.0.1", server.port)) as client:
         client.sendall(b"""EVAL "redis.call('set', 'k', 'w') while true do end" 0\r\n""")
         other = redis.Redis("127.0.0.1", server.port)

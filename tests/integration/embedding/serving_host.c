@@ -1,4 +1,6 @@
-/* blitzdb_serve() as a program and its clients see it: what works, what is refused, what stays untouched. */
+/* Tests blitzdb_serve() as a program and its clients see it: what works, what is refused, and what is left
+ * unchanged.
+ */
 #include <fcntl.h>
 #include <locale.h>
 #include <signal.h>
@@ -19,7 +21,7 @@ static blitzdb *db;
 static blitzdb_server *server;
 static redisContext *client;
 
-/** Whether the next reply, or the last of its elements, has this text in it. */
+/** Returns true if the next reply, or its last element, contains this text. */
 static bool hears(redisContext *who, const char *wanted) {
     char number[24];
     redisReply *reply = next_reply(who), *last = reply;
@@ -133,7 +135,7 @@ static void count_call(void *user) {
     ++*(int *)user;
 }
 
-/** What blocked clients stand on. */
+/** Blocked clients rely on this behavior. */
 static void test_watch_notifies_once(void) {
     blitzdb_watch *watch = NULL;
     int calls = 0;
@@ -205,7 +207,7 @@ static void test_locale(const struct tmpdir *dir) {
     expect(*localeconv()->decimal_point == ',', "the host keeps its comma");
 }
 
-/** Descriptors that are open, or only those that a new program would inherit. */
+/** Counts the open descriptors, or only those that a new program would inherit. */
 static int count_descriptors(bool inherited) {
     int count = 0;
     for (int fd = 0; fd < DESCRIPTORS; fd++)

@@ -46,7 +46,7 @@ def start_browser():
 
 
 class Page:
-    """What a user does and sees; places are selectors of CSS."""
+    """The page as a user sees and operates it. Places are CSS selectors."""
 
     def __init__(self, browser, url):
         self.browser, self.url, self.run = browser, url, browser.execute_script
@@ -90,7 +90,7 @@ class Page:
         tell("Emulation.setEmulatedMedia", {"features": [{"name": "prefers-color-scheme", "value": theme}]})
 
     def curve(self):
-        """The heights of the points of the first one."""
+        """Returns the heights of the points of the first curve."""
         path = self.run("return document.querySelector('.plot path')?.getAttribute('d')") or ""
         return [step.split()[1].removesuffix("h0") for step in path.split("L") if step]
 
@@ -268,7 +268,7 @@ def case_few_rights(page, client):
 
 
 def case_no_complaints(page, _):
-    """A request that crosses the close of its session is answered with 410, which is no mistake."""
+    """A request that races with the close of its session gets status 410, which is not an error."""
     complaints = [entry for entry in page.browser.get_log("browser") if "status of 410" not in entry["message"]]
     expect(not complaints, str(complaints))
 
@@ -316,7 +316,7 @@ CASES = (case_login, case_curves, case_types, case_pages, case_indexes, case_mar
 
 
 def check_group(browser, program):
-    """Seen from a follower."""
+    """Checks the console of a follower."""
     port = Port()
     with Group(program, size=1, election_ms=1000) as group:
         group.leader().ask("FT.CREATE", "pets", "SCHEMA", "kind", "TAG")

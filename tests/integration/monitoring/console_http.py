@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""The requests of the console, without a browser: console_http.py requests|stranger --server build/dev/bin/blitzdb-server"""
+"""Tests the console's HTTP requests without a browser: console_http.py requests|remote --server PROGRAM"""
 
 import argparse
 import contextlib
@@ -31,7 +31,7 @@ def until(fact, what):
 
 
 class Port:
-    """The HTTP port, asked as the page does from the address `source`."""
+    """A client of the HTTP port that sends requests as the page does, from the address `source`."""
 
     def __init__(self, source="127.0.0.1"):
         self.number = free_port()
@@ -40,7 +40,7 @@ class Port:
         self.options = ("--http-port", str(self.number), "--http-console", "yes")
 
     def request(self, method, path, body=b"", **changes):
-        """Status, body and headers. A header that is changed to None is left out."""
+        """Returns the status, the body and the headers. A header that is changed to None is left out."""
         headers = {"Host": self.host, "Origin": "http://" + self.host, "Content_Length": len(body), **changes}
         connection = http.client.HTTPConnection("127.0.0.1", self.number, TIMEOUT_S, (self.source, 0))
         with contextlib.closing(connection):
@@ -188,7 +188,7 @@ def case_waiting(port, client):
 
 
 def case_many_sessions(port, client):
-    for _ in range(2):  # sessions that have ended give their places up
+    for _ in range(2):  # Sessions that have ended free their slots.
         client.ask("CLIENT", "KILL", "LADDR", port.host)
         for _ in range(SESSIONS_MAX):
             until(lambda: port.open()[0] == 200, "a place is free")
@@ -218,7 +218,7 @@ def case_off_by_default(program):
 
 
 def case_stranger(program):
-    """In a network of its own, which has an address that is not loopback."""
+    """Runs in a separate network namespace, which has an address that is not loopback."""
     port = Port(source=STRANGER)
     with stopped_at_end(ServerProcess(program, *port.options, "--enable-debug-command", "local")) as server:
         Session(port).ask("PING", holds=b"-DENIED")

@@ -1,12 +1,13 @@
 #!/usr/bin/python3
-"""A group on machines of its own keeps its promises to the clients of others, whatever befalls it.
+"""Checks that a Raft group on separate machines keeps its guarantees to third-party clients under faults.
 
     failover.py --server build/dev/bin/blitzdb-server
 
-First the leader meets one fault after the other, each lasting until every client works again. Then members are added,
-removed, replaced and restarted, all are killed, and a majority is lost. In the end all hold the same, no acknowledged
-write is lost, none is doubled, no read was stale, and nothing was done that had an error for its reply. Times are only
-reported. It needs root or user namespaces, haproxy, npm and redis-py 6 or later; exit status 77 without.
+First the leader suffers one fault after another, and each fault lasts until every client works again. Then members are
+added, removed, replaced and restarted, all are killed, and a majority is lost. In the end all members hold the same
+data, no acknowledged write is lost or duplicated, no read was stale, and no command that got an error took effect.
+Times are only reported. The test needs root or user namespaces, haproxy, npm and redis-py 6 or later, and exits with
+status 77 without them.
 """
 
 import argparse
@@ -49,7 +50,7 @@ class Trial:
 
     @contextlib.contextmanager
     def event(self, name):
-        """Notes the time without writes from its begin until all are well again."""
+        """Records the time without writes, from the start of the event until all clients have recovered."""
         self.load.rush()
         begin = time.monotonic()
         try:
@@ -61,7 +62,7 @@ class Trial:
         self.pauses[name].append(self.load.pauses(begin))
 
     def insist(self, commands):
-        """The replies of whoever leads to commands that may be repeated."""
+        """Sends commands that are safe to repeat to the current leader, and returns the replies."""
 
         def replies():
             leader = self.group.leader()
@@ -77,7 +78,7 @@ class Trial:
             self.load.wait_for_clients()
 
     def order(self, is_done, *words):
-        """Repeats an order only if an election has come between, as it may on a busy machine."""
+        """Sends an admin request. It is repeated only if an election interrupts it, as may happen on a busy machine."""
         while not is_done(leader := self.group.settle()):
             term = leader.info()["group_term"]
             reply = leader.attempt(lambda: leader.ask("CLUSTER", *words))
@@ -121,7 +122,7 @@ class Trial:
             member.start()
 
     def majority_lost(self):
-        """Who has led to the end has all that was acknowledged."""
+        """The member that was the leader until the end has every acknowledged write."""
         survivor = self.group.leader()
         lost = [member for member in self.founders if member is not survivor]
         for member in lost:

@@ -6,15 +6,15 @@ import { createInterface } from 'node:readline';
 const [name, ...addresses] = process.argv.slice(2);
 const nodes = addresses.map((address) => address.split(':')).map(([host, port]) => ({ host, port: Number(port) }));
 const timeouts = { connectTimeout: 500, socketTimeout: 500 };
-// Of both, version 5 is the last for node 18.
+// For both clients, version 5 is the last one that supports node 18.
 const isOld = (client) => createRequire(import.meta.url)(`${client}/package.json`).version.startsWith('5.');
 
 async function ioredis() {
   const { default: Redis } = await import('ioredis');
   const cluster = new Redis.Cluster(nodes, {
-    retryDelayOnFailover: 0, // or it sends again what was under way when a connection broke
+    retryDelayOnFailover: 0, // Otherwise it resends the commands in flight when a connection breaks.
     slotsRefreshTimeout: 500,
-    // Without a leader, version 5 reads from a follower unasked, unless it may not say READONLY.
+    // Without a leader, version 5 reads from a follower on its own accord, unless it is denied READONLY.
     redisOptions: { ...timeouts, ...(isOld('ioredis') && { username: 'strict', password: 'any' }) },
   });
   cluster.on('error', () => {});
@@ -29,8 +29,8 @@ async function nodeRedis() {
     defaults: { disableOfflineQueue: true, socket: { ...timeouts, reconnectStrategy: 100 } },
   });
   await cluster.on('error', () => {}).connect();
-  // It stays with a member that is cut off as long as that answers at all, so its user has to connect anew.
-  // Version 5 also stays with one that is dead.
+  // node-redis stays with a partitioned member as long as that member replies at all, so its user has to
+  // reconnect. Version 5 also stays with a dead member.
   const isStuck = (error) => isOld('redis') || error.message.startsWith('CLUSTERDOWN');
   let refusals = 0;
   async function call(words) {

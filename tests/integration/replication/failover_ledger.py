@@ -1,8 +1,8 @@
-"""What the clients of failover.py were told, and whether it was true.
+"""Checks the replies that the clients of failover.py received against the final data.
 
-All push tokens that are unique to one list, and read its last one; so the list tells in the end which writes happened,
-how often, and in which order. Each also increments a counter of its own, and takes a new one after an
-increment without a reply, so that no counter is in doubt by more than one.
+All clients push unique tokens to one list, and read its last token. So the final list shows which writes happened, how
+often, and in which order. Each client also increments its own counter, and switches to a new counter after an increment
+without a reply, so that no counter is uncertain by more than one.
 """
 
 import collections
@@ -31,7 +31,7 @@ def check_pushes(calls, tokens):
 
 
 def check_reads(calls, tokens):
-    """A read shows at least all that anybody was told before it began."""
+    """A read must include everything that any client had been told before the read began."""
     places = {token: place for place, token in enumerate([None, *tokens])}
     reads = answered(calls, "LINDEX")
     told = [(call.end, call.reply) for call in answered(calls, "RPUSH")]
@@ -60,12 +60,12 @@ def check_increments(calls, counters):
 
 
 def untruths(calls, tokens, counters):
-    """Pairs of a verdict and a call. The calls of one client come in their order."""
+    """Finds the violations, as pairs of a verdict and a call. The calls of each client must be given in order."""
     return [*check_pushes(calls, tokens), *check_reads(calls, tokens), *check_increments(calls, counters)]
 
 
 def check_itself():
-    """Each verdict is reached where it is due."""
+    """Checks the checker: each kind of violation must be detected."""
     push, read, increment = ("RPUSH", LIST, "a"), ("LINDEX", LIST, "-1"), ("INCR", "n")
     for verdict, tokens, *story in (
         ("lost write", [], (push, DONE, 1)),

@@ -1,8 +1,8 @@
-"""The clients of failover.py, a thread each, which note every call.
+"""The clients of failover.py. Each one is a thread that records every call.
 
-Those of others are unmodified. Their options give them timeouts, and keep them from sending a command again when its
-connection broke: that would double it on any server. Beside them a writer and a reader stay with each member whatever
-it answers, and so see what a deposed leader says, and the first moment at which a new one takes writes.
+The third-party clients are unmodified. Their options set timeouts, and stop them from resending a command after a
+broken connection, which would duplicate it on any server. In addition, one writer and one reader stay with each member
+whatever it replies. They see what a deposed leader replies, and the first moment at which a new leader accepts writes.
 """
 
 import bisect
@@ -39,7 +39,9 @@ listen leader
 
 
 class Loyal(Client):
-    """Connects to its member when it has to, and without a greeting: a paused server finds a command when it wakes."""
+    """A client that stays with one member. It connects without a handshake, so that a paused server finds a command
+    waiting when it resumes.
+    """
 
     def __init__(self, member, timeout_s):
         self.connect = functools.partial(socket.create_connection, (member.host, member.port), timeout_s)
@@ -64,7 +66,8 @@ def python_clients(members):
         try:
             return DONE, client.execute_command(*words)
         except (redis.ResponseError, redis.BusyLoadingError) as error:
-            # While it looks for the leader after a broken connection, it may meet errors that are not the command's.
+            # While the client looks for the leader after a broken connection, it may get errors that do not belong to
+            # the command.
             return UNKNOWN if error.__context__ else REFUSED, repr(error)
         except (redis.RedisError, redis.exceptions.RedisClusterException) as error:
             return UNKNOWN, repr(error)
@@ -83,7 +86,7 @@ def call_node(process, words):
 
 
 class Worker(threading.Thread):
-    """Sends some kinds of commands in turn."""
+    """A thread that sends several kinds of commands in rotation."""
 
     def __init__(self, load, name, call, *kinds):
         super().__init__(name=name, daemon=True)
@@ -106,7 +109,7 @@ class Worker(threading.Thread):
                 return
 
     def since(self, moment):
-        """The calls that began later."""
+        """Returns the calls that began after this moment."""
         return self.calls[bisect.bisect(self.calls, (moment,)):]
 
     def has_worked(self, moment):
@@ -115,14 +118,14 @@ class Worker(threading.Thread):
 
 
 def longest_pause(workers, begin, end):
-    """Seconds between two moments in which none of them had a write acknowledged."""
+    """Returns the longest time, in seconds, in which none of the workers had a write acknowledged."""
     writes = answered([call for worker in workers for call in worker.since(begin - 60)], "RPUSH", "INCR")
     moments = [begin, *sorted(call.end for call in writes if begin < call.end < end), end]
     return max(later - earlier for earlier, later in itertools.pairwise(moments))
 
 
 class Load(contextlib.ExitStack):
-    """Works from start() to finish(); what it has started ends with its block."""
+    """The load runs from start() to finish(). Everything that it has started ends with its `with` block."""
 
     def __init__(self, pause_s):
         super().__init__()
@@ -155,7 +158,7 @@ class Load(contextlib.ExitStack):
         self.loyal.append(Worker(self, member.name, Loyal(member, 0.2), "LINDEX"))
 
     def wait_for_clients(self):
-        """Until each has sent every kind of command anew, with success."""
+        """Waits until each client has successfully sent every kind of command again."""
         moment = time.monotonic()
         for client in self.clients:
             try:
@@ -164,19 +167,19 @@ class Load(contextlib.ExitStack):
                 raise AssertionError("%s; its last calls: %s" % (error, client.calls[-3:])) from None
 
     def rush(self):
-        """Returns amid a short time without pauses, so that what comes next meets calls under way."""
+        """Starts a short burst without pauses and returns during it, so that the next fault hits calls in flight."""
         moment, self.rush_end = time.monotonic(), math.inf
         until(lambda: all(client.since(moment) for client in self.clients), "all rush", pause_max_s=0.005)
         self.rush_end = time.monotonic() + 0.01
 
     def pauses(self, begin):
-        """The longest time without writes since then: of the group, and of each client."""
+        """Returns the longest time without writes since `begin`, for the group and for each client."""
         end = time.monotonic()
         parties = [self.clients + self.loyal, *([client] for client in self.clients)]
         return [longest_pause(workers, begin, end) for workers in parties]
 
     def finish(self):
-        """All calls."""
+        """Stops the load, and returns all calls."""
         self.is_over.set()
         workers = self.clients + self.loyal
         until(lambda: not any(worker.is_alive() for worker in workers), "all clients have their last answer")

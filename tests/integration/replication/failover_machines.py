@@ -1,7 +1,7 @@
-"""Machines for failover.py, and what can befall them. Only for a process with network and mount namespaces of its own.
+"""Simulated machines and their faults for failover.py. The process needs its own network and mount namespaces.
 
-Each machine is a network namespace with a cable to one switch, at which the test and its clients sit too.
-A fault lasts as long as its block.
+Each machine is a network namespace with a cable to one switch, to which the test and its clients are also connected. A
+fault lasts as long as its `with` block.
 """
 
 import contextlib
@@ -12,7 +12,7 @@ import subprocess
 from group_process import Member, until
 
 NETWORK = "192.0.2.%d"
-NOBODY = "02:00:00:00:00:01"  # what is sent to this card vanishes, and the sender is not told
+NOBODY = "02:00:00:00:00:01"  # Frames for this MAC address are silently dropped.
 
 
 def ip(*commands, prefix=()):
@@ -27,7 +27,8 @@ def lay_network():
     mount("/run")  # where namespaces get their names
     ip(
         "link set lo up",
-        "link add name switch address 02:00:00:00:00:02 up type bridge",  # or it would change with its cables
+        # Otherwise its address would change with its ports.
+        "link add name switch address 02:00:00:00:00:02 up type bridge",
         "address add %s/24 dev switch" % (NETWORK % 254),
     )
 
@@ -49,7 +50,7 @@ class Machine(Member):
 
 
 class SmallMachine(Machine):
-    """Its disk is soon full."""
+    """A machine whose disk is small enough to be filled."""
 
     def __init__(self, *arguments):
         super().__init__(*arguments, "--group-journal-size", "1mb")
@@ -80,7 +81,7 @@ def paused(machine, _):
 
 @contextlib.contextmanager
 def partitioned(machine, others):
-    """Clients still reach it."""
+    """Cuts a machine off from the others. Clients still reach it."""
     ways = [way for other in others for way in ((other, machine), (machine, other))]
     for source, target in ways:
         ip(f"neighbour replace {target.host} lladdr {NOBODY} dev eth0", prefix=source.prefix)
@@ -98,7 +99,9 @@ def unplugged(machine, _):
 
 @contextlib.contextmanager
 def disk_full(machine, _):
-    """Another file takes whatever is or gets free, and large values take what the server has reserved."""
+    """Another file takes all space that is or becomes free, and large values use up the space that the server has
+    reserved.
+    """
 
     def has_resigned():
         disk = os.statvfs(machine.disk)

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""What clients see of a group: one server's behaviour, redirections, and nothing that is not agreed on.
+"""Tests what clients see of a Raft group: the behavior of a single server, redirections, and only committed data.
 
     group.py --server build/dev/bin/blitzdb-server [--scripts 0] [--http 0] [CASE ...]
 """
@@ -33,7 +33,7 @@ EVERY_TYPE = """SET string v EX 9999; INCRBYFLOAT number 0.1; SETBIT bits 99 1; 
 
 
 class WatchedMember(Member):
-    """One with a port for HTTP."""
+    """A member with an HTTP port."""
 
     def __init__(self, *arguments):
         self.http_port, self.http_claim = reserve_port()
@@ -68,7 +68,7 @@ def talk(client, text):
 
 
 def after(member, text):
-    """A new client that has been answered these commands."""
+    """Returns a new client that has run these commands."""
     client = member.client()
     ask_all(client, commands(text))
     return client
@@ -232,7 +232,7 @@ def nobody_is_left_behind(group, leader, follower):
 
 
 def errors_mean_not_done(group, leader, follower):
-    """Each writer pushes numbers: those that were answered are there once, those that were refused are not."""
+    """Each writer pushes numbers. An acknowledged number must be in the list once, and a refused number must be absent."""
     done, unknown, is_over = set(), set(), threading.Event()
 
     def write(member, numbers):
@@ -266,7 +266,7 @@ def errors_mean_not_done(group, leader, follower):
 
 def scripts_and_functions_follow(group, leader, follower):
     listener, reader = after(follower, "SUBSCRIBE c"), after(follower, "READONLY")
-    for rounds in (1, 3_000_000):  # the second one leaves its worker
+    for rounds in (1, 3_000_000):  # The second script is offloaded from its worker.
         script = "for i=1,%d do end local t=redis.call('time')[2] redis.call('publish','c',t) redis.call('set','k',t) return t"
         written = leader.ask("EVAL", script % rounds, 0)
         equal(listener.read()[2], written)
@@ -331,7 +331,7 @@ def data_outlive_their_leaders(group, leader, follower):
 
 
 def a_lonely_leader_tells_nothing(group, leader, follower):
-    """Its followers die before they hear of a write, and elect another leader while it sleeps."""
+    """The followers die before they receive a write, and elect another leader while the old one is paused."""
     others = group.followers()
     listener, writer, reader = after(leader, "SUBSCRIBE c"), after(leader, "SET k old"), leader.client()
     for member in others:
@@ -375,7 +375,7 @@ CASES = [
     unagreed_writes_are_bounded,
 ]
 WITH_ELECTIONS = [data_outlive_their_leaders, a_lonely_leader_tells_nothing, a_taken_port_ends_the_start]
-LONG_LEASE_MS = 6000  # outlasts what a case does while both followers sleep
+LONG_LEASE_MS = 6000  # longer than any case keeps both followers paused
 
 
 def run_cases(options, cases, election_ms):

@@ -1,4 +1,4 @@
-"""Who gets into a group, and which directory a member takes: group_links.py SERVER [tls]"""
+"""Tests which servers may join a group, and which directories a member accepts: group_links.py SERVER [tls]"""
 
 import pathlib
 import shutil

@@ -20,7 +20,7 @@ KEYS = 600
 
 
 class Tools:
-    """The programs beside the server."""
+    """Runs the tools that are in the same directory as the server."""
 
     def __init__(self, server):
         self.server = server
@@ -171,7 +171,7 @@ def case_directory(tools):
 
 
 def case_ask(tools):
-    """With a server that sends its client to itself for ever."""
+    """Uses a server that redirects its client to itself forever."""
     heard = []
 
     def serve():
@@ -210,7 +210,7 @@ def case_metrics(tools):
 
 
 def case_tls(tools):
-    """Login and TLS go along to the leader, which has to prove its own name."""
+    """The login and the TLS settings follow a redirection to the leader, whose certificate must match its own name."""
 
     class Guarded(Member):
         login = ("secret",)

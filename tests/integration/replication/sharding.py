@@ -1,4 +1,4 @@
-"""CLUSTER, and slots that move between groups while clients work: sharding.py SERVER [--rounds N]."""
+"""Tests CLUSTER, and slot migration between groups under load: sharding.py SERVER [--rounds N]."""
 
 import argparse
 import binascii
@@ -66,7 +66,7 @@ def rest(*members):
 
 
 def move(source, slots, target):
-    """Returns why it failed."""
+    """Migrates slots. Returns the reason if the migration fails."""
     begin_move(source, slots, target)
     rest(source, target)
     return info(source, "move_error")
@@ -251,7 +251,7 @@ class Load(contextlib.ExitStack):
 
 
 def under_load(one, two, rounds):
-    """redis-py as it comes: it sees no error, and each answer is the only possible one."""
+    """An unmodified redis-py sees no error, and each reply is the only possible one."""
     logging.getLogger("redis").setLevel(logging.CRITICAL)  # it logs each redirection
     cluster = redis.RedisCluster(one.host, one.port, reinitialize_steps=1000)
 
@@ -291,7 +291,9 @@ def recover(member):
 
 
 def recovery(group, two):
-    """In its place a group is known again at once; a copy elsewhere only when it is met."""
+    """A group that is recovered in place is recognized at once. A copy at another address is recognized only after it
+    is met.
+    """
     one, copy = group.leader(), group.new_member()
     group.members.append(copy)
     name = one.ask("CLUSTER", "MYSHARDID")
@@ -316,7 +318,7 @@ def recovery(group, two):
 
 
 class Ledger:
-    """Counts at any member that will, and knows between which numbers each counter must be."""
+    """Increments counters at any member that accepts, and tracks a lower and an upper bound for each counter."""
 
     def __init__(self, members):
         self.members = itertools.cycle(members)
@@ -343,7 +345,7 @@ class Ledger:
 
 
 def lost_leaders(source, target, rounds):
-    """Wherever the kill strikes, the move goes on; tests/unit/server/sharding tries every moment."""
+    """The migration continues whenever a leader is killed. tests/unit/server/sharding tries every moment."""
     same(meet(source.leader(), target.followers()[0]), b"OK")
     fill(source.leader(), 1000)
     ledger = Ledger(source.members + target.members)

@@ -1,6 +1,6 @@
-"""Slots go round among three groups while the network breaks: sharding_partitions.py SERVER [--rounds N] [--tls 0]
+"""Migrates slots among three groups during network partitions: sharding_partitions.py SERVER [--rounds N] [--tls 0]
 
-A move may be given up or go through; either way each slot has one owner, and no count is lost or doubled.
+A migration may be aborted or completed. Either way each slot has one owner, and no increment is lost or duplicated.
 """
 
 import argparse
@@ -32,7 +32,7 @@ def cut_taker(_, target, everybody):
 
 
 def cut_between(source, target, _):
-    """The third group still hears both."""
+    """Partitions the source from the target. The third group still reaches both."""
     with contextlib.ExitStack() as cuts:
         for member in (source.leader(), *source.followers()):
             cuts.enter_context(partitioned(member, (target.leader(), *target.followers())))
@@ -46,7 +46,7 @@ def order_move(source, target):
 
 def finish_move(source, target, groups):
     def is_over():
-        order_move(source, target)  # refused, unless the one before was given up
+        order_move(source, target)  # refused, unless the previous migration was aborted
         leaders = [group.leader() for group in groups]
         return all(ranges(one) == [(*ALL, target.leader().port)] and info(one, "move_state") == "none" for one in leaders)
 

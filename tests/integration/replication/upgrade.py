@@ -130,7 +130,7 @@ def a_rolling_upgrade_under_load(options):
                 until(lambda: group.settle().ask("CLUSTER", "HANDOVER", member.address) == b"OK", "a new one leads")
                 load.await_progress()
 
-            last.end()  # a member that is down counts as old, also for a leader that has never heard of it
+            last.end()  # A member that is down counts as old, even for a leader that has never heard from it.
             until(lambda: group.settle().ask("CLUSTER", "HANDOVER", first.address) == b"OK", "another one leads")
             load.await_progress()
             restart_as(group, last, options.old)

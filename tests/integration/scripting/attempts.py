@@ -1,9 +1,10 @@
 #!/usr/bin/python3
-"""Scripts beside other clients: repeated, moved to side threads, endless, and all the same one step.
+"""Tests scripts that run concurrently with other clients. A script stays atomic when it is retried, offloaded or
+endless.
 
     attempts.py --server build/dev/bin/blitzdb-server --gate build/dev/lib/libsync_gate.so [case...]
 
-A script that is held loops until somebody subscribes to a channel: that ends it, and touches none of its keys.
+A held script loops until a client subscribes to a channel. That ends the script without touching any of its keys.
 """
 
 import argparse
@@ -43,7 +44,9 @@ def code(answer):
 
 
 def await_aside(stage, answer="UNKILLABLE"):
-    """FUNCTION KILL leaves a script alone, and says whether it has written."""
+    """Waits until the script is offloaded. FUNCTION KILL does not kill a script, but its error says whether the script
+    has written.
+    """
     wait_until(lambda: code(stage.run("FUNCTION KILL")) == answer, "the script runs aside")
 
 
@@ -118,7 +121,7 @@ def effects_once(stage):
 
 
 def unseen_until_its_end(stage):
-    """Who blocks, or begins to track, while it runs is not forgotten."""
+    """A client that blocks or starts tracking while the script runs is still notified."""
     listener = stage.client("SUBSCRIBE news", "SUBSCRIBE __redis__:invalidate")
     runner = held(stage, "c('rpush', 'l', 'v') c('incr', 'n') c('publish', 'news', 'done') hold() return 1")
     waiter = stage.blocked("BLPOP l 0")
@@ -141,7 +144,7 @@ def tracked_and_served(stage):
 
 
 def in_transactions(stage):
-    for other in ["PING"], ["UNWATCH"]:  # the second cannot be repeated
+    for other in ["PING"], ["UNWATCH"]:  # The second command cannot be repeated.
         for first in "", "dawdle() ":
             waiter = stage.blocked("BLPOP l 0")
             client = stage.client("FLUSHALL", "WATCH n")
@@ -159,7 +162,7 @@ def watched_to_the_end(stage):
 
 
 def killed(stage):
-    """More of them than there are threads for long commands."""
+    """Runs more scripts than there are threads for long commands."""
     stage.fill()
     runners = [start(stage.client(), script("while true do pcall(c, 'llen', 'long') end")) for _ in range(5)]
     runners.append(start(stage.client("MULTI", "INCR n"), script("while true do end"), ["EXEC"]))
@@ -209,7 +212,7 @@ def gone_meanwhile(stage):
     wait_until(lambda: stage.run("GET n") == b"1", "it has come to its end")
 
 
-# Takes from one undeclared key for another; 0 is what they have together.
+# Transfers one unit between two undeclared keys. The sum of the keys is always 0.
 TRANSFER = """c('decr', 'a%d') %s c('incr', 'a%d') local sum = 0
 for i = 0, 5 do sum = sum + (c('get', 'a' .. i) or 0) end
 local n = c('rpush', 'order', sum) c('publish', 'news', n) return n"""
@@ -222,7 +225,7 @@ def transfers(client, seed, count):
 
 
 def crossing(stage):
-    """Each has a place of its own in one order, which is that of its client and of the messages."""
+    """The scripts are serialized in one order, which matches the order of each client and of the published messages."""
     listener = stage.client("SUBSCRIBE news")
     clients = [stage.client() for _ in range(6)]
     with ThreadPoolExecutor(6) as pool:
@@ -234,7 +237,7 @@ def crossing(stage):
 
 
 def hot_key(stage):
-    """Long scripts end, and each step on the counter sees all that were answered before it."""
+    """Long scripts finish, and each increment of the counter sees all increments that were acknowledged before it."""
     stage.run("SET n 0")
     slow = "local n = c('get', 'n') + 1 %s dawdle() c('set', 'n', n) return n"
     runners = [start(stage.client(), script(slow % more)) for more in ("", "", "c('dbsize')")]

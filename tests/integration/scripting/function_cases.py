@@ -1,4 +1,4 @@
-"""Commands about functions, in an order, that Redis 7.2 and this server have to answer alike."""
+"""A sequence of commands about functions, to which Redis 7.2 and this server must give the same replies."""
 
 
 def library(name, *functions, body="return args[1]"):

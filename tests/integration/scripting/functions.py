@@ -1,4 +1,4 @@
-"""Functions: answered as by Redis, kept, followed by every thread, and moved.
+"""Tests that functions reply as in Redis, are persisted, are updated in every thread, and can be transferred.
 
 usage: functions.py BLITZDB_SERVER BLITZDB_CLI REDIS_SERVER
 """
@@ -26,7 +26,7 @@ def client_of(server):
 
 
 def in_order(reply):
-    """Lists of maps have none."""
+    """Sorts a reply, because lists of maps have no defined order."""
     if isinstance(reply, dict):
         return {name: in_order(value) for name, value in reply.items()}
     if isinstance(reply, list) and all(isinstance(each, dict) for each in reply):

@@ -1,6 +1,7 @@
 """The scripts of scripts.py."""
 
-# A line each, answered with the bytes that Redis answers. Behind `#!` the two characters \n are a line end.
+# Each line is a script whose reply must equal that of Redis. In a script that begins with `#!`, the two characters \n
+# mean a line end.
 AS_IN_REDIS = r"""
 error('x')
 error('x', 0)

@@ -1,4 +1,4 @@
-"""Random scripts are answered with the bytes, and leave the data, that they do in Redis.
+"""Random scripts must return the same bytes and leave the same data as in Redis.
 
     script_differential.py --server PROGRAM --redis PROGRAM [--redis PROGRAM] [--count N] [--seed N]
 
@@ -35,14 +35,14 @@ end
 return all
 """
 
-# What it is, and patterns for the script, our reply and that of Redis.
+# Each row has a description, and patterns for the script, our reply and the reply of Redis.
 KNOWN = (
     ("an element without a name", r"\[9\]", rb"attempt to [a-z ]+ a nil value", rb"field '\?' \(a nil value\)"),
 )
 
 
 def verdict(script, ours, theirs):
-    """Of pairs of reply and data; None for a difference that is not known."""
+    """Classifies two pairs of a reply and data. Returns None for an unknown difference."""
     if ours in theirs:
         return "as every Redis" if len(set(theirs)) == 1 else "as Redis number %d" % (1 + theirs.index(ours))
     reply, data = theirs[-1]

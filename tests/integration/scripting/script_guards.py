@@ -1,6 +1,6 @@
-"""What has broken scripts in other servers gets an error here, and the server lives: script_guards.py --server PROGRAM
+"""Scripts that have broken other servers get an error, and the server survives: script_guards.py --server PROGRAM
 
-A row is a script and what it is answered. A text is a pattern for the error; anything else is the reply itself.
+Each row is a script and its expected reply. A text is a pattern for the error, and anything else is the reply itself.
 """
 
 import argparse
@@ -156,7 +156,7 @@ def check_rows(client):
 
 
 def check_deep_replies(client):
-    """CVE-2021-32626 as well: a reply without an end gets one, an error."""
+    """An endlessly nested reply is cut off with an error. This also covers CVE-2021-32626."""
     for script in (NESTED + "return t", "local t = {} t[1] = t return t"):
         client.connection.sendall(b'EVAL "%s" 0\r\n' % script.encode())
         line = next(line for line in client.reader if line != b"*1\r\n")
@@ -164,7 +164,7 @@ def check_deep_replies(client):
 
 
 def check_order_of_members(client):
-    """Equal tables are equal bytes, however they came about."""
+    """Equal tables are encoded as equal bytes, however they were built."""
     table = "{b = 1, ab = 2, [2.5] = 3, a = 4, [-1] = 5}"
     wanted = [b'{"-1":5,"2.5":3,"a":4,"ab":2,"b":1}', b"\x85\xff\x05\xca@ \0\0\x03\xa1a\x04\xa2ab\x02\xa1b\x01"]
     expect(client.ask("EVAL", "local t = %s return {cjson.encode(t), cmsgpack.pack(t)}" % table, 0) == wanted, table)

@@ -1,12 +1,12 @@
-"""Random scripts for script_differential.py: what programs might send, with their mistakes, and nothing hostile.
+"""Generates random scripts for script_differential.py: what programs might send, including mistakes, but no attacks.
 
-A script grows from GRAMMAR: each <name> is replaced by one of its alternatives, which ` | ` parts. Where the order
-of a table's keys would show, the table has one key.
+A script is expanded from GRAMMAR. Each <name> is replaced by one of its alternatives, which are separated by ` | `.
+Where the order of a table's keys would be visible, the table has one key.
 """
 
 import re
 
-# `show` makes one text of any values, so that nothing is lost on the way into a reply; but for a field that
+# `show` converts any values to one text, so that nothing is lost in the conversion to a reply. It omits a field that
 # Redis adds to errors for its own use.
 SHOW = (
     "local function one(v) "
@@ -51,7 +51,8 @@ GRAMMAR = {
         | {map = {[<string>] = <reply>}} | {set = {[<scalar>] = true}} | {big_number = '<digits>'} | {1, ok = 'a', err = 'b'}
         | {verbatim_string = {format = 'txt', string = <string>}} | {map = <scalar>}""",
     # The language
-    "message": r"'a' | 'MY error' | '-ERR a' | '' | 'a\0b' | ARGV[1]",  # Redis 8.8 answers twice if it has a line break
+    # Redis 8.8 replies twice if it contains a line break.
+    "message": r"'a' | 'MY error' | '-ERR a' | '' | 'a\0b' | ARGV[1]",
     "failure": """error(<message>) | error(<message>, 0) | error({err = <message>}) | error(redis.error_reply(<message>))
         | error(<small>) | assert(false, 'a<digit>') | assert(nil) | local x = missing | made = 1 | local t t.x = 1
         | local x = {} .. 'a' | local x = ARGV[9] + 1 | local x = 1 < ARGV[1] | redis.missing() | redis.call = 1

@@ -1,5 +1,7 @@
 #!/usr/bin/python3
-"""The interpreter, its limits and the cache: scripts.py SERVER. Its answers beside Redis: scripts.py SERVER REDIS"""
+"""Tests the interpreter, its limits and the script cache: scripts.py SERVER. To compare replies with Redis: scripts.py
+SERVER REDIS
+"""
 
 import hashlib
 import select

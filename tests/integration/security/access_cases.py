@@ -19,7 +19,7 @@ NO_KEY = "NOPERM No permissions to access a key"
 
 
 def check(client, line, wanted):
-    """A text is the beginning of an error. Without a line, the next reply is looked at."""
+    """Checks a reply. A text in `wanted` is the beginning of an error. Without a line, it only reads the next reply."""
     reply = client.ask(*line.split()) if line else client.read()
     is_right = isinstance(reply, Failure) and reply.startswith(wanted) if isinstance(wanted, str) else reply == wanted
     expect(is_right, "%s: %r, not %r" % (line, reply, wanted))
@@ -86,7 +86,7 @@ def case_lost_before_exec(place):
 
 
 def case_pipelines(place):
-    """Runs of GET and SET have a way of their own through the server, and so has the default user."""
+    """Consecutive GETs and SETs take a fast path through the server, and so does the default user."""
     admin = place.start()
     for name, client in (("u", place.user()), ("default", admin)):
         run = [("SET", key, "v") for key in "aaba" * 8] + [("GET", key) for key in "aaba" * 8]
@@ -95,7 +95,7 @@ def case_pipelines(place):
 
 
 def case_keys_behind_options(place):
-    """An option that comes twice, or a name that looks like one, hides no key."""
+    """A repeated option, or a name that looks like an option, must not hide a key from the check."""
     admin = place.start()
     must(admin, "GEOADD own 1 1 store", "XADD other 1 f v", "XGROUP CREATE other streams 0", "XGROUP CREATE other own 0")
     user, before = place.user("+@all ~own* ~store ~streams"), must(admin, "DUMP other")
@@ -152,7 +152,7 @@ def case_lost_while_paused(place):
 
 
 def case_deleted(place):
-    """Whatever they do, its connections end, even if the name is given again at once."""
+    """The connections of a deleted user are closed whatever they are doing, even if the user is recreated at once."""
     admin = place.start()
     users = [place.user() for _ in range(4)]
     for user, line in zip(users, ("PING", "MULTI", "SUBSCRIBE c", "CLIENT TRACKING ON")):
@@ -214,7 +214,7 @@ def case_file(place):
 
 
 def case_first_logins(place):
-    """What follows AUTH waits for the slow hash, and does not count against the limits before a login."""
+    """Commands after AUTH wait for the slow hash, and do not count against the limits for unauthenticated clients."""
     must(place.start("aclfile " + place.files.write("users", "")), "ACL SETUSER u on +set ~* >" + PASSWORD, "ACL SAVE")
     place.restart()
     commands = [("AUTH", "u", PASSWORD)] + [("SET", "k", bytes(20000))] * 50
@@ -256,7 +256,7 @@ def case_passwords_stay_secret(place):
 
 
 def case_threads(place):
-    """Each change is seen whole or not at all, by every thread, and from its answer on."""
+    """Every thread sees each change atomically, and no later than its reply."""
     place.start("aclfile " + place.files.write("users", ""))
     place.user("+@all ~a")
 

@@ -26,7 +26,7 @@ BAD = ("", "x", "+", "-", "+@", "+@nothing", "+nothing", "-select|0", "+get|", "
        "+config|get|x", "%X~a", "~a b", "&a b", "(", ")", "(+get", "((+get))", "(on)", "(nopass)", "(reset)", "#12",
        "#" + "A" * 64, "!" + "a" * 64, "!x", "<absent")
 
-# What it is, and patterns for the command and for our reply.
+# Each row has a description, and patterns for the command and for our reply.
 KNOWN = (
     ("the pattern * is listed so that it can be read back", "^ACL LIST", r"%RW~\* "),
     ("needs both rights to its key", r"\b(xreadgroup|xclaim|xautoclaim|pfdebug) ", "to access .* key"),
@@ -35,7 +35,7 @@ KNOWN = (
 
 
 def refusal(reply):
-    """What a reply says about rights; the rest is compared by other tests."""
+    """Extracts what a reply says about permissions. Other tests compare the rest."""
     if isinstance(reply, list):
         return next(filter(None, map(refusal, reply)), None)
     return reply if isinstance(reply, Failure) and re.search("NOPERM|ACL|can't (run|access|publish)", reply) else None
@@ -61,7 +61,8 @@ class Comparison:
         self.categories = sorted(as_text(self.admins[1].ask("ACL", "CAT")))
         made = [self.commands.make(name) for name in table if name in names[-1] for _ in range(VARIANTS)]
         self.dry_runs = [(words, encode("ACL", "DRYRUN", "u", *words)) for words in made]
-        # What is really run works on keys or publishes: nothing that changes the server or makes it connect.
+        # Only commands that work on keys or publish are really run, so nothing reconfigures the server or makes it
+        # connect.
         self.harmless = [name for name, about in table.items() if name in self.names and "@admin" not in about["categories"]
                          and (about["has_keys"] and about["group"] in (*MAKERS, "generic") or name.endswith("publish"))]
         for admin in self.admins:
@@ -102,7 +103,7 @@ class Comparison:
         return replies
 
     def make_user(self):
-        """False if the servers have not taken the same rules."""
+        """Creates a random user. Returns false if the servers have not accepted the same rules."""
         self.given = []
         self.compare("ACL", "DELUSER", "u")
         self.compare("ACL", "SETUSER", "u")
@@ -116,7 +117,7 @@ class Comparison:
 
     def show(self):
         self.compare("ACL", "GETUSER", "u")
-        self.compare("ACL", "LIST", view=lambda lines: lines[1:])  # behind the default user
+        self.compare("ACL", "LIST", view=lambda lines: lines[1:])  # after the default user
 
     def run_dry(self):
         commands, encoded = zip(*self.chance.sample(self.dry_runs, DRY_RUNS))

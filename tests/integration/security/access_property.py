@@ -1,9 +1,9 @@
-"""Who may not write a key does not change it, and who may not read it does not get its value.
+"""A user without write permission cannot change a key, and a user without read permission cannot learn its value.
 
     access_property.py --server PROGRAM [--variants N] [--seed N]
 
 Every command of the server's table is sent in random forms and in every way, alone and mixed with others. The keys a:*
-are guarded. The same commands from somebody with all rights show that they would have done harm.
+are protected. A user with all rights sends the same commands, to show that they would have done harm.
 """
 
 import argparse
@@ -15,7 +15,8 @@ from server_process import ServerProcess, stopped_at_end
 from wire import Client, connect, encode, expect, receive_rest
 
 CHANGES, LEARNS = "changes", "learns"
-# The rules of a user, and what must not happen. ALL is every command but those that rule the server or its keyspaces.
+# The rules of each user, and what must not happen. ALL is every command except those that administer the server or its
+# keyspaces.
 USERS = {
     "free": ("ALL ~*", set()),
     "category": ("+@all -@admin -@write ~*", {CHANGES}),
@@ -47,7 +48,9 @@ class Trial:
         self.server = server
 
     def send(self, commands):
-        """All that a new connection is answered, whatever state the commands put it in."""
+        """Sends the commands on a new connection, and returns all replies, whatever state the commands put the
+        connection in.
+        """
         with connect(self.server, unix=True) as connection:
             connection.sendall(commands + b"QUIT\r\n")
             return receive_rest(connection)

@@ -30,7 +30,7 @@ def rule(chance):
 
 
 def make_users(admin, chance, count):
-    """Rules that the server refuses are left out."""
+    """Creates random users, leaving out the rules that the server refuses."""
     for _ in range(count):
         name = word(chance)
         for _ in range(chance.randrange(12)):

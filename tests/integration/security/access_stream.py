@@ -1,4 +1,4 @@
-"""Random commands, made from what a server says about its table, and the data that they fit."""
+"""Generates random commands from the server's own command table, and the data that they work on."""
 
 from wire import Failure, encode, expect
 
@@ -7,7 +7,7 @@ CHANNELS = ("news", "news.eu", "news.*", "chat", "*")
 CALL = "return redis.pcall(unpack(ARGV))"
 LIBRARY = "#!lua name=access\nredis.register_function('call', function(_, words) return redis.pcall(unpack(words)) end)"
 
-# By the group of commands that works on it: what makes the key K, with the value V in it.
+# For each command family, the command that creates the key K with the value V in it.
 MAKERS = {
     "string": "SET K V EXAT 4000000000",
     "bitmap": "SET K 12",
@@ -19,7 +19,7 @@ MAKERS = {
     "hyperloglog": "PFADD K V",
     "stream": "XADD K 1 f V|XADD K 2 f V|XGROUP CREATE K m 0|XREADGROUP GROUP m m COUNT 1 STREAMS K >",
 }
-# Words by the name of an argument, or else by its type. Nothing waits for longer than a millisecond.
+# Sample words for an argument, by its name or else by its type. No command blocks for longer than a millisecond.
 WORDS = {
     "integer": "0 1 1 2 -1", "double": "0 1 2", "unix-time": "1 4100000000000", "string": "m m n new",
     "pattern": "* # a:string a:* a:hash->* b:*", "channel": " ".join(CHANNELS), "shardchannel": " ".join(CHANNELS),
@@ -57,7 +57,7 @@ def as_text(reply):
 
 
 def table_of(client):
-    """By their names, the documents of all commands that can be run, with `categories` and `has_keys` added."""
+    """Returns the documentation of all runnable commands by name, with `categories` and `has_keys` added."""
     table = {}
     for name, about in as_text(client.ask("COMMAND", "DOCS")).items():
         table |= about.get("subcommands", {name: about})
@@ -67,7 +67,7 @@ def table_of(client):
 
 
 class Commands:
-    """Follows the grammar of a command. Keys begin with a: or b:, and most have the type that it wants."""
+    """Generates commands from their grammar. Keys begin with a: or b:, and most have the type that the command expects."""
 
     def __init__(self, client, chance):
         self.table = table_of(client)
@@ -111,5 +111,5 @@ class Commands:
 
 
 def ways(words):
-    """A command as it is, in a transaction, in a script and in a function."""
+    """Returns a command in four forms: plain, in a transaction, in a script and in a function."""
     return [words], [["MULTI"], words, ["EXEC"]], [["EVAL", CALL, 0, *words]], [["FCALL", "call", 0, *words]]

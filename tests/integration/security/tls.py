@@ -26,7 +26,7 @@ OLD, NEW = ssl.TLSVersion.TLSv1_2, ssl.TLSVersion.TLSv1_3
 
 
 class Server(ServerProcess):
-    """Its only port speaks TLS; `admin` is at its Unix socket."""
+    """A server whose only TCP port uses TLS. `admin` is connected to its Unix socket."""
 
     def __init__(self, program, certificates):
         self.certificates = certificates
@@ -78,7 +78,7 @@ class Server(ServerProcess):
 
 
 class Records:
-    """A client that decides itself how its records reach the socket."""
+    """A client that controls how its TLS records are written to the socket."""
 
     def __init__(self, server, version=NEW):
         self.socket = connect(server)
@@ -120,7 +120,7 @@ def case_ports(server):
 
 
 def case_sizes(server):
-    """Crowds go through the ring; the largest value fills the sockets."""
+    """Many clients at once go through io_uring, and the largest value fills the socket buffers."""
     crowd = [server.visit(server.context(version)) for version in (OLD, NEW) * 6]
     for size in (1, 4100, 4200, 16384, 70000, 300000, 6 << 20):
         value = random.Random(size).randbytes(size)
@@ -139,7 +139,7 @@ def case_sizes(server):
 
 
 def case_records(server):
-    """The answer to a whole record shows that the piece behind it has been read."""
+    """The reply to a complete record shows that the partial record after it has been read."""
     for version in (OLD, NEW):
         client = Records(server, version)
         for size, cut in [(3, cut) for cut in range(1, 40)] + [(60000, cut) for cut in (16000, 20000, 49000)]:
@@ -268,7 +268,7 @@ def case_security_level(server):
 
 
 def case_expiring(server):
-    """A certificate that was let in is turned away once its only second is over."""
+    """A certificate that was accepted is rejected after its one second of validity."""
     def is_let_in(identity):
         with contextlib.suppress(ssl.SSLError, ConnectionError):
             return server.visit(server.context(NEW, identity))
@@ -300,7 +300,7 @@ def case_signatures(server):
 
 
 def case_second_signer(server):
-    """GnuTLS signs where OpenSSL is set up to do nothing."""
+    """GnuTLS signs when OpenSSL is configured so that it cannot."""
     barren = Path(server.certificates.folder, "openssl.cnf")
     barren.write_text("openssl_conf = all\n[all]\nproviders = these\n[these]\nnull = on\n[on]\nactivate = 1\n")
     server.popen["env"] = {**os.environ, "OPENSSL_CONF": str(barren)}
@@ -312,7 +312,7 @@ def case_second_signer(server):
 
 
 def case_reset(server):
-    """A client that dislikes the certificate is gone by the time its alert is read."""
+    """A client that rejects the certificate has closed its socket by the time the server reads its alert."""
     client = Records(server, OLD)
     with server.saying("TLS with %s:%d failed" % client.socket.getsockname()):
         server.process.send_signal(signal.SIGSTOP)
@@ -323,7 +323,9 @@ def case_reset(server):
 
 
 def case_chains(server):
-    """Clients know only the root. What lies between stands among the authorities, or behind the certificate."""
+    """Clients know only the root. Intermediate certificates are in the file of authorities, or follow the server's
+    certificate.
+    """
     own = server.certificates
     upper, _ = own.issue("upper", extension="basicConstraints=CA:true")
     lower, _ = own.issue("lower", extension="basicConstraints=CA:true", signer="upper")
@@ -423,7 +425,9 @@ def case_auto_reload(server):
 
 
 def compare_ciphers(server, key):
-    """A list means what OpenSSL makes of it: a client that strikes out what it got finds the same order."""
+    """A cipher list means the same as in OpenSSL. A client that removes each negotiated cipher from its offer finds the
+    same order.
+    """
     offered = ["ECDHE-%s-%s" % (key, name) for name in ("AES128-GCM-SHA256", "CHACHA20-POLY1305", "AES256-GCM-SHA384")]
     context = server.context(OLD)
     for rules in ("DEFAULT:!MEDIUM", "HIGH:!aNULL:!RSA:+AES256", "EECDH+AESGCM,EDH+AESGCM", "ALL:-AES:AES128",
@@ -473,7 +477,7 @@ def case_resumption(server):
 
 
 def case_limits(server):
-    """Without a password, too, handshakes have half of the places and login-timeout."""
+    """Even without a password, handshakes may use only half of the connection slots, and are subject to login-timeout."""
     server.set("maxclients", 40, "login-timeout", 1000)
     witness = server.visit()
     silent = [connect(server) for _ in range(20)]

@@ -15,7 +15,9 @@ def openssl(*arguments, given=b""):
 
 
 class Certificates:
-    """A folder that goes with the block. `ca` is a path; `server` and `client` are those of certificate and key."""
+    """A folder that is removed at the end of its `with` block. `ca` is a path. `server` and `client` are each the paths
+    of a certificate and its key.
+    """
 
     def __init__(self, kind=CURVE):
         self.kind = kind
@@ -48,18 +50,18 @@ class Certificates:
         return certificate, key
 
     def renew(self, name, new_name):
-        """A certificate of another name for the key of one that there is."""
+        """Makes a certificate with another name for the key of an existing certificate."""
         key, new = self.paths(name)[1], self.paths(new_name)[0]
         openssl("req", "-key", key, "-subj", "/CN=" + new_name, "-CA", self.ca, "-CAkey", self.ca_key, "-out", new)
         return new, key
 
     def server_arguments(self, port, auth_clients="yes"):
-        """For blitzdb-server and redis-server."""
+        """Returns the TLS arguments for blitzdb-server and redis-server."""
         return ["--tls-port", str(port), "--tls-cert-file", self.server[0], "--tls-key-file", self.server[1],
                 "--tls-ca-cert-file", self.ca, "--tls-auth-clients", auth_clients]
 
     def context(self, identity=None):
-        """For a client that trusts the authority, and shows this certificate with its key."""
+        """Returns a context for a client that trusts the authority, and presents this certificate and key."""
         context = ssl.create_default_context(cafile=self.ca)
         if identity:
             context.load_cert_chain(*identity)

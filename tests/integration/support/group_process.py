@@ -24,9 +24,9 @@ import time
 from server_process import TIMEOUT_S, failure_output
 from wire import Client, Failure, encode, expect
 
-LINK_OFFSET = 10000  # from the port for clients to that for members
+LINK_OFFSET = 10000  # the distance from the client port to the peer port
 PORTS = range(12000, 22000)  # neither port is among those that the system hands out by itself
-PATIENT_MS = 2000  # an election timeout at which a busy machine deposes nobody
+PATIENT_MS = 2000  # an election timeout so long that a busy machine deposes no leader
 CONTENTS = {
     b"string": ("GET",),
     b"list": ("LRANGE", 0, -1),
@@ -37,18 +37,20 @@ CONTENTS = {
 
 
 def until(probe, what, timeout_s=TIMEOUT_S, pause_max_s=0.05):
-    """Asks until the answer is true, and returns it."""
+    """Calls `probe` until its result is true, and returns that result."""
     deadline = time.monotonic() + timeout_s
     pause_s = 0.005
     while not (answer := probe()):
         expect(time.monotonic() < deadline, "waited in vain until " + what)
-        select.select([], [], [], pause_s)  # only spares the processor: nothing depends on how long it is
+        select.select([], [], [], pause_s)  # The pause only saves processor time. Nothing depends on its length.
         pause_s = min(2 * pause_s, pause_max_s)
     return answer
 
 
 def reserve_port():
-    """A free port with a free one LINK_OFFSET above, and a socket whose name keeps other tests from both."""
+    """Returns a free port with another free one LINK_OFFSET above it, and a socket whose name reserves both against
+    other tests.
+    """
     for port in random.SystemRandom().sample(PORTS, 100):
         claim = socket.socket(socket.AF_UNIX)
         try:
@@ -62,7 +64,7 @@ def reserve_port():
 
 
 def ask_all(client, commands):
-    """The replies to some commands, none of which may fail."""
+    """Returns the replies to the commands, none of which may fail."""
     client.connection.sendall(b"".join(encode(*command) for command in commands))
     replies = [client.read() for _ in commands]
     for command, reply in zip(commands, replies):
@@ -72,7 +74,7 @@ def ask_all(client, commands):
 
 
 def fingerprints(client, keys):
-    """For each key a hash of its type, deadline and value, whatever the order within a hash or a set."""
+    """Returns for each key a hash of its type, expiry and value, independent of the order within a hash or a set."""
     kinds = ask_all(client, [("TYPE", key) for key in keys])
     readers = [CONTENTS.get(kind, ("DUMP",)) for kind in kinds]
     values = ask_all(client, [(name, key, *rest) for key, (name, *rest) in zip(keys, readers)])
@@ -89,7 +91,7 @@ class Member:
 
     prefix = ()  # a command that starts the server
     host = "127.0.0.1"
-    login = ()  # the words behind AUTH, if client() needs any
+    login = ()  # the arguments of AUTH, if client() needs any
 
     def __init__(self, program, *arguments):
         self.program = program
@@ -112,19 +114,19 @@ class Member:
         return [str(word) for word in words]
 
     def start(self, **popen):
-        """Starts (again, on the same data) and waits until it answers, which it does without a leader."""
+        """Starts or restarts the server on its data, and waits until it replies, which it does even without a leader."""
         with open(self.log, "ab") as log:
             self.process = subprocess.Popen(self.command(), stdin=subprocess.DEVNULL, stdout=log, stderr=log, **popen)
         until(self.state, "%s answers" % self)
 
     def said(self):
-        """Its messages of all starts, so far."""
+        """Returns the log messages of all its starts so far."""
         with open(self.log, "a+", errors="replace") as log:
             log.seek(0)
             return log.read()
 
     def client(self, protocol=2):
-        """A new connection, at its Unix socket."""
+        """Returns a new connection to its Unix socket."""
         connection = socket.socket(socket.AF_UNIX)
         connection.settimeout(TIMEOUT_S)
         connection.connect(self.socket)
@@ -135,7 +137,7 @@ class Member:
         return client
 
     def ask(self, *words):
-        """One command on a connection of its own."""
+        """Runs one command on a new connection."""
         with contextlib.closing(self.client()) as client:
             return client.ask(*words)
 
@@ -144,7 +146,7 @@ class Member:
             return client.info(section)
 
     def attempt(self, question):
-        """What a function returns; None if the server, which must be running, does not answer it now."""
+        """Returns the result of a function, or None if the server, which must be running, does not reply now."""
         expect(self.process.poll() is None, "%s has ended by itself, status %s" % (self, self.process.returncode))
         try:
             return question()
@@ -152,18 +154,18 @@ class Member:
             return None
 
     def state(self):
-        """leader, follower, loading, electing or waiting; None before it answers."""
+        """Returns leader, follower, loading, electing or waiting, or None if the server does not reply yet."""
         return self.attempt(lambda: self.info().get("group_state"))
 
     def fellows(self):
-        """The fields of INFO about each member that it knows, by address."""
+        """Returns the INFO fields of each member that this server knows, by address."""
         info = self.info()
         lines = [info["group_member%d" % index] for index in range(int(info["group_members"]))]
         fellows = [dict(field.split("=") for field in line.split(",")) for line in lines]
         return {fellow["address"].partition("@")[0]: fellow for fellow in fellows}
 
     def digest(self):
-        """A hash of all keys of all keyspaces, read as a client reads them."""
+        """Returns a hash of all keys of all keyspaces, read as a client reads them."""
         found = set()
         with contextlib.closing(self.client()) as client:
             for keyspace in sorted({"db0", *client.info("keyspace")}):
@@ -190,13 +192,13 @@ class Member:
         return status
 
     def kill(self):
-        """As kill -9 does, if it runs."""
+        """Kills the server with SIGKILL, if it is running."""
         if self.process:
             self.process.kill()
             self.wait()
 
     def end(self):
-        """Ends it gracefully, if it runs, and checks the exit status. The data stay."""
+        """Stops the server gracefully, if it is running, and checks the exit status. The data are kept."""
         if self.process:
             self.process.terminate()
             self.resume()
@@ -208,7 +210,7 @@ class Member:
         self.start()
 
     def wipe(self):
-        """Kills it and takes its data away."""
+        """Kills the server and deletes its data."""
         self.kill()
         shutil.rmtree(self.data)
 
@@ -219,7 +221,9 @@ class Member:
 
 
 class Group:
-    """Runs within its block, which begins when it is whole. A failure shows what the members have said."""
+    """A Raft group that runs within its `with` block, which begins when all members have joined. A failure prints their
+    logs.
+    """
 
     def __init__(self, program, *arguments, size=3, election_ms=PATIENT_MS, member=Member):
         self.new_member = lambda *more: member(program, "--group-election-timeout", election_ms, *arguments, *more)
@@ -249,7 +253,7 @@ class Group:
                 member.discard()
 
     def end(self):
-        """Ends all gracefully. A sanitizer's finding counts even if its process was killed."""
+        """Stops all members gracefully. A sanitizer's finding counts even if its process was killed."""
         for member in self.members:
             member.end()
             said = member.said()
@@ -259,7 +263,7 @@ class Group:
         return [member for member in self.members if member.process and not member.is_paused]
 
     def leader(self, but=None):
-        """Waits until exactly one leads among those that are awake, leaving one out of account."""
+        """Waits until exactly one of the running, unpaused members is the leader. The member `but` is ignored."""
 
         def only_leader():
             leaders = [member for member in self.awake() if member is not but and member.state() == "leader"]
@@ -272,7 +276,7 @@ class Group:
         return [member for member in self.awake() if member is not leader]
 
     def settle(self):
-        """Waits until all that are awake follow one leader and vote; returns the leader."""
+        """Waits until all running, unpaused members follow one leader and are voters. Returns the leader."""
 
         def whole():
             leader = self.leader()
@@ -291,7 +295,7 @@ class Group:
         return member
 
     def digest(self):
-        """Waits until all that are awake hold the same; returns its hash."""
+        """Waits until all running, unpaused members hold the same data, and returns its hash."""
 
         def common():
             digests = {member.attempt(member.digest) for member in self.awake()}

@@ -1,9 +1,9 @@
 #!/usr/bin/python3
-"""The tools through TLS: they work, they verify, and what fails names its remedy.
+"""Tests the tools over TLS: they work, they verify certificates, and each error message names its remedy.
 
     tools_tls.py --server build/dev/bin/blitzdb-server --without-tls PROGRAM
 
-The tools are those beside the server; PROGRAM is blitzdb-benchmark as a build without TLS has it.
+The tools are taken from the directory of the server. PROGRAM is blitzdb-benchmark built without TLS.
 """
 
 import argparse
@@ -24,7 +24,7 @@ LARGE = bytes(range(256)) * 32768  # more than a socket takes at once
 
 
 def run(program, *words, status=0, given=b"", variables=()):
-    """Without a terminal; its output, or with another status than 0 its complaint."""
+    """Runs a tool without a terminal. Returns its output, or its error message if `status` is not 0."""
     environment = {name: value for name, value in os.environ.items() if not name.endswith("_AUTH")}
     done = subprocess.run([program, *map(str, words)], input=given, capture_output=True, timeout=TIMEOUT_S,
                           env={**environment, **dict(variables)}, start_new_session=True)
@@ -47,7 +47,7 @@ def identity(pair, prefix="--"):
 
 
 class End:
-    """A server that wants client certificates, with an authority of its own."""
+    """A server that requires client certificates, and has its own authority."""
 
     def __init__(self, stack, start):
         self.files = stack.enter_context(Certificates())

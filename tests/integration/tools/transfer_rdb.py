@@ -33,7 +33,7 @@ def commands_of(text):
 
 
 def write_sample(server, with_field_expiry):
-    """A value in each encoding, with each kind of item in the packed ones."""
+    """Writes a value in each encoding, with each kind of item in the packed encodings."""
     scores = ["-inf", "a", "inf", "b", 0.1, "c", -3, "d", 1e300, 5, 1.25e-300, b"\xff"]
     commands = [("SET", "string", LONG, "PXAT", LATER), ("SET", 70000, -5), ("SADD", "int16", 1, -2),
                 ("SADD", "int32", 1, -70000), ("SADD", "int64", -1, 1 << 40)]
@@ -52,7 +52,7 @@ def write_sample(server, with_field_expiry):
 
 
 def save_sample(program):
-    """With as much of what is passed over as the server knows."""
+    """Saves a sample that includes as many of the things that an import skips as this server supports."""
     name = "%s-%s.rdb" % (os.path.basename(program).split("-")[0], redis_version(program))
     server = RedisProcess("--maxmemory-policy", "allkeys-lfu" if "-7" in name else "allkeys-lru", program=program)
     write_sample(server, has_field_expiry(server))
@@ -66,7 +66,9 @@ def save_sample(program):
 
 
 def samples_of_servers(place):
-    """The dump.rdb of each server holds what its commands make here, and what is passed over is named."""
+    """Importing the dump.rdb of each server gives the same data as running its commands, and skipped items are
+    reported.
+    """
     server = place.blitzdb()
     write_sample(server, False)
     plain = contents(server)
@@ -94,7 +96,7 @@ def samples_of_servers(place):
 
 
 def odd_rdb_files(place):
-    """One that is damaged changes nothing. A pipe is read, and what is not chosen is not missed."""
+    """A damaged file changes nothing. A pipe can be read, and data that were not selected are not reported as missing."""
     whole = next(SAMPLES.glob("redis-6.2*")).read_bytes()
     for status, data, reason in (
         (4, whole[:-1], "cut off"),
@@ -115,7 +117,9 @@ def odd_rdb_files(place):
 
 
 def log_with_collections(place):
-    """Commands go on from the preamble: also such whose target is a source, and with fields that had expired."""
+    """The commands after the preamble are applied, including those whose target is also a source, and those on expired
+    fields.
+    """
     server, target = place.blitzdb(), place.blitzdb()
     write_sample(server, True)
     log = commands_of("SELECT 0|DEL stream|SUNIONSTORE int16 int16 int32|PFADD counter a b|PFCOUNT counter|SELECT 3|LPOP list|HSET h f 1")
@@ -131,7 +135,7 @@ def log_with_collections(place):
 
 
 def payloads_there_and_back(place):
-    """What DUMP gives on one side, RESTORE takes on the other."""
+    """RESTORE on each server accepts the output of DUMP on the other."""
     peer = place.redis()
     ours = place.blitzdb("--dump-for-valkey", "yes" if "valkey_version" in client_of(peer).info("server") else "no")
     write_sample(peer, has_field_expiry(peer))
@@ -157,7 +161,7 @@ def payload_of(body, version=9):
 
 
 def odd_payloads(place):
-    """One that is refused leaves the key alone; fields expire as the payload says."""
+    """A refused payload leaves the key unchanged, and fields expire as the payload says."""
     client = client_of(place.blitzdb())
     later = LATER.to_bytes(8, "little")
     for_redis, for_valkey = payload_of(b"\x18" + later + b"\1\1\1f\1v", 12), payload_of(b"\x16\1\1f\1v" + later, 80)
@@ -178,7 +182,7 @@ def odd_payloads(place):
 
 
 def write_large(server, size):
-    """A hash of so many bytes, and of each other type one that is too large for a single command."""
+    """Writes a hash of `size` bytes, and a value of each other type that is too large for a single command."""
     chance = random.Random(size)
     pipeline = Pipeline(server)
     for number in range(600):
@@ -187,14 +191,14 @@ def write_large(server, size):
         pipeline.send("ZADD", "zset", chance.random(), item[:500])
         pipeline.send("SADD", "set", item[:500])
         pipeline.send("RPUSH", "list", item[:500])
-    pipeline.send("RPUSH", "list", *range(4000))  # so many that DUMP runs aside
+    pipeline.send("RPUSH", "list", *range(4000))  # so many that DUMP is offloaded
     pipeline.send("HPEXPIREAT", "hash", LATER, "FIELDS", 2, 7, 599)
     pipeline.send("PEXPIREAT", "list", LATER)
     pipeline.flush()
 
 
 def large_collections(place):
-    """Values larger than the target's largest argument, and fields that expire, go along every way."""
+    """Every way of transfer carries values that exceed the target's largest argument, and fields that expire."""
     source, target = place.blitzdb(), place.blitzdb("--proto-max-bulk-len", "1mb")
     write_sample(source, True)
     write_large(source, place.options.large_mib << 20)
@@ -225,7 +229,7 @@ def large_collections(place):
 
 
 def collections_as_text(place):
-    """The lines of the manual, CSV, and what the tools that count say."""
+    """Checks the text lines shown in the manual, CSV, and the output of the tools that count."""
     lines = [
         '{"keyspace":0,"key":"h","hash":[{"field":"f","value_base64":"/w==","expire_at_ms":4000000000000}]}',
         '{"keyspace":0,"key":"l","list":[{"value":"a"},{"value":"a"}],"expire_at_ms":4000000000000}',

@@ -13,13 +13,13 @@ HISTORY = """XADD plain 1-5 a b|XADD plain 18446744073709551615-2 a c a d|XGROUP
     XADD queue 1 a 1|XADD queue 2 a 2|XADD queue 3 b 3|XADD queue 4 a 4|XGROUP CREATE queue g 0|XGROUP CREATE queue 5 $
     XREADGROUP GROUP g one COUNT 3 STREAMS queue >|XCLAIM queue g 2 0 2 TIME 1234567 RETRYCOUNT 9
     XGROUP CREATECONSUMER queue g idle|XDEL queue 1"""
-# What XINFO tells that is not of the data, and what a log of Redis does not keep.
+# XINFO fields that describe the layout instead of the data, and fields that the log of Redis does not keep.
 LAYOUT = ("radix-", "idmp-", "pids-", "iids-", "nacked-", "lag", "recorded-")
 NOT_LOGGED = ("seen-time", "active-time", "entries-read")
 
 
 def write_streams(server):
-    """With items of each size at which a listpack changes its ways, and an entry of many fields."""
+    """Writes items of each size at which a listpack changes its encoding, and an entry with many fields."""
     pipeline = Pipeline(server)
     items = NUMBERS + ["x" * size for size in (63, 64, 125, 126, 4095, 4096, 16377, 16378, 16379)]
     for number, item in enumerate(items + list(range(200))):
@@ -42,7 +42,7 @@ def facts(reply, path):
 
 
 def same_streams(what, server, source, ignored=()):
-    """In all that both tell."""
+    """Compares the streams in all fields that both servers report."""
     clients = client_of(server), client_of(source)
     for key in KEYS:
         found, wanted = (dict(facts(client.ask("XINFO", "STREAM", key, "FULL", "COUNT", 0), [key])) for client in clients)
@@ -54,10 +54,10 @@ def same_streams(what, server, source, ignored=()):
 
 
 def stream_payloads(place):
-    """What DUMP gives on one side, RESTORE takes on the other, where it is checked in depth."""
+    """RESTORE on each server accepts the output of DUMP on the other, with deep validation."""
     peer = place.redis("--sanitize-dump-payload", "yes")
     write_streams(peer)
-    client_of(peer).ask(*"XNACK queue g FAIL IDS 1 3-0".split())  # if it knows that
+    client_of(peer).ask(*"XNACK queue g FAIL IDS 1 3-0".split())  # if the peer has this command
     ours = place.blitzdb("--dump-stream-version", str(min(14, client_of(peer).ask("DUMP", "plain")[-10])))
     for source, target in ((peer, ours), (ours, peer)):
         giver, taker = client_of(source), client_of(target)
@@ -87,7 +87,7 @@ def streams_along_every_way(place):
 
 
 def streams_as_text(place):
-    """The line of the manual; what is pending for nobody gets an owner where it needs one."""
+    """Checks the text line shown in the manual. A pending entry without a consumer gets one where that is required."""
     entry, ids, group, consumer, pending = parts = [
         {"id": "5-0", "fields": [{"field": "f", "value": "v"}]},
         {"last_id": "5-0", "max_removed_id": "0-0", "added": 1},
@@ -112,7 +112,7 @@ def streams_as_text(place):
 
 
 def odd_streams(place):
-    """Parts that do not fit together are refused, and reach no server."""
+    """Streams with inconsistent parts are refused, and reach no server."""
     def counted(*parts):
         return bytes([len(parts)]) + b"".join(parts)
 

@@ -13,8 +13,8 @@ from wire import client_of, encode, expect
 KEY_MAX_MS, FIELD_MAX_MS = 1 << 47, (1 << 46) - 1
 YEAR_9999_MS = 253402300799000
 
-# A log, the keys that arrive, and the keys that are named. A key of keyspace 1 is written as 1:key.
-# Each log begins with BEGINNING, which leaves `bad` damaged and `good` whole.
+# Each row has a log, the keys that arrive, and the keys that are reported. A key of keyspace 1 is written as 1:key.
+# Each log begins with BEGINNING, which leaves `bad` damaged and `good` intact.
 BEGINNING = "SADD bad 1|SFUTURE bad 2|SADD good 1"
 LOGS = (
     ("SADD bad 3|PEXPIREAT bad 4000000000000", "good", "bad"),

@@ -1,4 +1,4 @@
-/* What is different with another C library: a thread of the library, a fork. */
+/* Uses the features that depend on the C library: a background thread of BlitzDB, and a fork. */
 #include <blitzdb/blitzdb.h>
 #include <stdio.h>
 #include <sys/wait.h>
