@@ -70,8 +70,8 @@ static const uint8_t *covered_at(const struct unique_check *check, const struct 
 
 /** Removes the old entry of a staged key from the tree. With `adds`, it checks the new entry and adds it
  * instead. */
-static blitzdb_status try_draft(struct unique_check *check, const struct bzd_txn_key *txn_key, bool adds,
-                                bool is_alone) {
+static blitzdb_status try_txn_key(struct unique_check *check, const struct bzd_txn_key *txn_key, bool adds,
+                                  bool is_alone) {
     const struct bzd_index *index = check->index;
     const uint8_t *before = covered_at(check, txn_key, txn_key->old_ref),
                   *after = covered_at(check, txn_key, txn_key->staged);
@@ -97,9 +97,9 @@ blitzdb_status bzd_unique_check(const struct bzd_index *index, struct bzd_txn *t
         struct unique_check check = begin_check(index, fields, bzd_txn_now_ms(txn));
         (void)bzd_pairs_retain(check.tree);
         for (size_t i = 0; !is_alone && i < txn->count && status == BLITZDB_OK; i++)
-            status = try_draft(&check, &txn->txn_keys[i], false, false);
+            status = try_txn_key(&check, &txn->txn_keys[i], false, false);
         for (size_t i = 0; i < txn->count && status == BLITZDB_OK; i++)
-            status = try_draft(&check, &txn->txn_keys[i], true, is_alone);
+            status = try_txn_key(&check, &txn->txn_keys[i], true, is_alone);
         bzd_pairs_release(check.tree, index->memory.env);
     }
     return status;

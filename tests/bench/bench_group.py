@@ -179,8 +179,8 @@ class Redis(Contestant):
     def takes_write(self, member):
         """Clients find the new master only when a Sentinel names it."""
         heir = self.members[1]
-        question = ("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "it")
-        return member is not heir and int(member.ask(*question)[1]) == heir.port and super().takes_write(heir)
+        command = ("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "it")
+        return member is not heir and int(member.ask(*command)[1]) == heir.port and super().takes_write(heir)
 
 
 @contextlib.contextmanager

@@ -10,7 +10,7 @@
 using namespace bench;
 
 static const char HELP[] = R"(usage: bench_queries [OPTION VALUE]...
-  --parts LIST   of order,questions,aggregates,writes,plain,memory,vectors; all
+  --parts LIST   of order,queries,aggregates,writes,plain,memory,vectors; all
   --stores LIST  of structs,hashes,peers; all
   --rows TEXT    only the races that have this in their names
   --items N      1000000; a tenth as many vectors
@@ -53,7 +53,7 @@ int main(int count, char **words) {
     std::puts("| | BlitzDB | us | fastest peer | us | times as fast | goal |\n|---|---|---|---|---|---|---|");
     if (wishes.has("order"))
         measure_order(wishes);
-    if (wishes.has("questions") || wishes.has("aggregates") || wishes.has("writes"))
+    if (wishes.has("queries") || wishes.has("aggregates") || wishes.has("writes"))
         measure_indexes(wishes);
     if (wishes.has("plain"))
         measure_plain(wishes);

@@ -141,10 +141,10 @@ void Database::put(const Key &key, const Item &item) const {
     must(blitzdb_collection_add(*this, key.data(), key.size(), type_, std::size(fields), fields, 0, nullptr));
 }
 
-uint64_t Database::ask(blitzdb_query question, bool is_ordered) const {
+uint64_t Database::ask(blitzdb_query query, bool is_ordered) const {
     Answer answer = {is_ordered};
-    question.index = "items";
-    must(blitzdb_query_execute(*this, &question, take_row, &answer));
+    query.index = "items";
+    must(blitzdb_query_execute(*this, &query, take_row, &answer));
     return answer.rows;
 }
 

@@ -14,8 +14,8 @@
 namespace bench {
 
 struct Wishes {
-    std::vector<std::string> parts = {"order", "questions", "aggregates", "writes",
-                                      "plain", "memory",    "vectors"};
+    std::vector<std::string> parts = {"order", "queries", "aggregates", "writes",
+                                      "plain", "memory",  "vectors"};
     std::vector<std::string> stores = {"structs", "hashes", "peers"};
     std::string rows;   // Only rows whose names contain this text run.
     std::string before; // the shared library of an earlier version
@@ -96,7 +96,7 @@ class Database {
     void index(std::vector<blitzdb_field> fields) const {
         create_index(*this, type_, std::move(fields));
     }
-    uint64_t ask(blitzdb_query question, bool is_ordered) const; // the digest
+    uint64_t ask(blitzdb_query query, bool is_ordered) const; // the digest
     double memory_bytes() const;
 
   private:
@@ -122,7 +122,7 @@ struct Race {
 void run_race(const Wishes &wishes, const Race &race);
 
 void measure_order(const Wishes &wishes);
-void measure_indexes(const Wishes &wishes); // questions, aggregates and writes
+void measure_indexes(const Wishes &wishes); // queries, aggregates and writes
 void measure_plain(const Wishes &wishes);
 void measure_vectors(const Wishes &wishes);
 void measure_memory(const Wishes &wishes);

@@ -21,7 +21,7 @@ struct Stores {
 };
 
 // One query for both BlitzDB and SQLite. Its filter is made from a random item.
-struct Question {
+struct QueryCase {
     const char *name;
     const char *sql;
     std::string_view sql_columns;
@@ -70,7 +70,7 @@ const std::vector<blitzdb_column> VALUES = {{"amount", BLITZDB_COLUMN_FIELD, 0},
                                             {"region", BLITZDB_COLUMN_FIELD, 0}};
 const blitzdb_column COUNT = {nullptr, BLITZDB_COLUMN_COUNT, 0}, SUM = {"amount", BLITZDB_COLUMN_SUM, 0};
 
-const Question QUESTIONS[] = {
+const QueryCase QUERIES[] = {
     {"equal number, 1 key", "SELECT key FROM items WHERE time = ?1", "t", same_time},
     {"equal number, 1 key with 2 fields", "SELECT key, amount, region FROM items WHERE time = ?1", "tnn",
      same_time, VALUES},
@@ -82,7 +82,7 @@ const Question QUESTIONS[] = {
      "SELECT key, amount, region FROM items WHERE time BETWEEN ?1 AND ?1 + 99", "tnn", soon_after, VALUES},
 };
 
-const Question AGGREGATES[] = {
+const QueryCase AGGREGATES[] = {
     {"count by an index", "SELECT count(*) FROM items WHERE time >= 100", "n", not_earliest, {COUNT}},
     {"count by another field", "SELECT count(*) FROM items WHERE amount <= 4999", "n", small_amount, {COUNT}},
     {"sum of an indexed field",
@@ -104,17 +104,17 @@ const Question AGGREGATES[] = {
      10},
 };
 
-uint64_t ask(const Database &db, const Question &asked, const Item &item) {
+uint64_t ask(const Database &db, const QueryCase &asked, const Item &item) {
     const blitzdb_filter filter = asked.filter != nullptr ? asked.filter(item) : blitzdb_filter();
-    blitzdb_query question = BLITZDB_QUERY_INIT;
-    question.filter = asked.filter != nullptr ? &filter : nullptr;
-    question.columns = asked.columns.data();
-    question.column_count = asked.columns.size();
-    question.limit = asked.top;
-    return db.ask(question, asked.top != 0);
+    blitzdb_query query = BLITZDB_QUERY_INIT;
+    query.filter = asked.filter != nullptr ? &filter : nullptr;
+    query.columns = asked.columns.data();
+    query.column_count = asked.columns.size();
+    query.limit = asked.top;
+    return db.ask(query, asked.top != 0);
 }
 
-void race_question(const Stores &stores, const Question &asked, Race race) {
+void race_query(const Stores &stores, const QueryCase &asked, Race race) {
     std::vector<Item> drawn; // not the items that the last race left in the cache
     for (uint64_t i = 0; i < stores.wishes.rounds * race.operations; i++)
         drawn.push_back(item_of(std::hash<std::string>()(race.name) + i, stores.wishes.items));
@@ -195,19 +195,19 @@ void measure_indexes(const Wishes &wishes) {
         stores.ours.emplace_back(type, wishes.items).index(FIELDS);
     if (wishes.has("peers"))
         stores.peers = {Sqlite(true, wishes.items), Sqlite(false, wishes.items)};
-    if (wishes.has("questions"))
-        for (const Question &asked : QUESTIONS)
-            race_question(stores, asked, {asked.name, 3, asked.filter == same_time ? 10000u : 500u});
+    if (wishes.has("queries"))
+        for (const QueryCase &asked : QUERIES)
+            race_query(stores, asked, {asked.name, 3, asked.filter == same_time ? 10000u : 500u});
     if (wishes.has("aggregates"))
-        for (const Question &asked : AGGREGATES)
-            race_question(stores, asked, {asked.name, 2, 1});
+        for (const QueryCase &asked : AGGREGATES)
+            race_query(stores, asked, {asked.name, 2, 1});
     if (!wishes.has("writes"))
         return;
     for (bool is_bulk : {false, true})
         for (const Write &write : WRITES)
             race_write(stores, write, is_bulk);
-    for (const Question &asked : {QUESTIONS[3], QUESTIONS[5]}) // shows that all have written the same
-        race_question(stores, asked, {std::string("then ") + asked.name, 3, 200});
+    for (const QueryCase &asked : {QUERIES[3], QUERIES[5]}) // shows that all have written the same
+        race_query(stores, asked, {std::string("then ") + asked.name, 3, 200});
 }
 
 void measure_memory(const Wishes &wishes) {

@@ -80,11 +80,11 @@ Database store(uint32_t type, const Vectors &vectors) {
 }
 
 uint64_t ask(const Database &db, const Vector &origin) {
-    blitzdb_query question = BLITZDB_QUERY_INIT;
-    question.near = {&origin, sizeof origin};
-    question.near_field = "vector";
-    question.nearest = NEAREST;
-    return db.ask(question, true);
+    blitzdb_query query = BLITZDB_QUERY_INIT;
+    query.near = {&origin, sizeof origin};
+    query.near_field = "vector";
+    query.nearest = NEAREST;
+    return db.ask(query, true);
 }
 
 void race_metric(const Wishes &wishes, const Vectors &vectors, const std::vector<Database> &ours,

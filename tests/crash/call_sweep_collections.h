@@ -145,7 +145,7 @@ static int apply_changes(void *copy, const void *bytes, size_t size) {
 }
 
 /** This fails the allocations of the primary. test_db_changes.c fails those of a replica. */
-static blitzdb_status make_copy(blitzdb *db) {
+static blitzdb_status make_replica(blitzdb *db) {
     const blitzdb_options options = {
         .struct_size = sizeof options, .flags = BLITZDB_OPEN_REPLICA, .shard_count = 1};
     blitzdb *copy = NULL;
@@ -161,7 +161,7 @@ static blitzdb_status make_copy(blitzdb *db) {
 }
 
 /** This database is not in consensus mode. test_db_consensus.c fails the allocations of one that is. */
-static bool refuses_agreement(blitzdb *db) {
+static bool refuses_consensus(blitzdb *db) {
     uint8_t byte;
     size_t size;
     uint64_t position;
@@ -273,7 +273,7 @@ static blitzdb_status do_other_call(struct probe *probe) {
     case 17:
         return add_beyond_limit(db);
     case 18:
-        return refuses_agreement(db) ? make_copy(db) : BLITZDB_CORRUPT;
+        return refuses_consensus(db) ? make_replica(db) : BLITZDB_CORRUPT;
     case 19:
         return use_index(db);
     case 20:
@@ -340,7 +340,7 @@ static void sweep_collections(void (*sweep)(const struct world *, const struct c
             swept = is_large ? operation_large(kind, type)
                              : operation_elements(kind, type, kind == STEP_ADD ? 3 : 1, 2);
             swept.kind = rng_below(&dice, 3) == 0 ? OPERATION_SECTION : OPERATION_SINGLE;
-            swept.is_tentative = swept.kind == OPERATION_SECTION && rng_below(&dice, 2) == 0;
+            swept.is_optimistic = swept.kind == OPERATION_SECTION && rng_below(&dice, 2) == 0;
             swept.steps[0].expire_at_ms = MEM_ENV_START_MS + 90000;
             if (step_takes(kind, type) && kind != STEP_GROUP) /* that one is there */
                 sweep_in_turn(do_operation, kind, sweep);

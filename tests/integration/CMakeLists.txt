@@ -71,10 +71,10 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     blitzdb_add_script(integration 600 http ${run} monitoring/monitoring.py http ${server})
     if(TARGET blitzdb::serve AND sanitizer_at EQUAL -1 AND NOT CMAKE_CROSSCOMPILING) # Python loads the library
         blitzdb_add_script(
-            integration 300 serving_doors ${run} embedding/serving_doors.py $<TARGET_FILE:blitzdb> users indexes
+            integration 300 served_interfaces ${run} embedding/served_interfaces.py $<TARGET_FILE:blitzdb> users indexes
             $<$<BOOL:${BLITZDB_MICROHTTPD}>:http> $<$<BOOL:${BLITZDB_HAS_TLS}>:tls> $<$<BOOL:${BLITZDB_HAS_LUA}>:scripts>)
     endif()
-    foreach(part requests stranger)
+    foreach(part requests remote)
         blitzdb_add_script(integration 600 console_${part} ${run} monitoring/console_http.py ${part} ${server})
     endforeach()
     if(sanitizer_at EQUAL -1 AND CMAKE_BUILD_TYPE STREQUAL "Debug")
@@ -133,7 +133,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     blitzdb_add_script(
         integration 600 info_names ${run} monitoring/info_fields.py ${server}
         --redis ${PROJECT_SOURCE_DIR}/build/redis-7.4/bin/redis-server)
-    blitzdb_add_script(integration 600 errands ${run} commands/errands.py ${server} ${gate})
+    blitzdb_add_script(integration 600 background_commands ${run} commands/background_commands.py ${server} ${gate})
     if(BLITZDB_HAS_GROUP)
         blitzdb_add_script(
             integration 600 group ${run} replication/group.py ${server}
@@ -162,7 +162,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             --failovers $<IF:$<EQUAL:${sanitizer_at},-1>,20,5>)
     endif()
     if(BLITZDB_HAS_LUA)
-        blitzdb_add_script(integration 600 attempts ${run} scripting/attempts.py ${server} ${gate})
+        blitzdb_add_script(integration 600 script_concurrency ${run} scripting/script_concurrency.py ${server} ${gate})
     endif()
     blitzdb_add_script(
         integration 600 hashes_and_sets ${run} commands/hashes_and_sets.py $<TARGET_FILE:blitzdb-server>)

@@ -406,7 +406,7 @@ static void act_for_world(void) {
         (void)has_failed(blitzdb_snapshot(run.db, NULL));
     if (world->traits & COPY)
         feed_copy();
-    if (world->traits & AGREED)
+    if (world->traits & CONSENSUS)
         feed_follower();
     if (world->traits & GAPS)
         settle();
@@ -483,9 +483,9 @@ static void give_all_back(void) {
 static void begin_run(uint64_t run_seed) {
     run = (struct run){{run_seed}, .env = mem_env_create(run_seed)};
     run.db = open_database(world->traits & FILES ? "db" : NULL,
-                           world->traits & AGREED ? BLITZDB_OPEN_CONSENSUS : 0);
+                           world->traits & CONSENSUS ? BLITZDB_OPEN_CONSENSUS : 0);
     run.twin = world->traits & TWIN ? open_database(NULL, 0) : NULL;
-    if (world->traits & AGREED) {
+    if (world->traits & CONSENSUS) {
         run.follower = open_database(NULL, BLITZDB_OPEN_CONSENSUS);
         OK(blitzdb_consensus_lead(run.db));
     }
@@ -522,7 +522,7 @@ static void run_once(uint64_t run_seed, const struct mem_env_fault *fault) {
         query_index(run.db, 0, below(NAMES), settle);
     for (; run.step < world->steps; run.step++) {
         act();
-        if (world->traits & (FILES | AGREED) && below(50) == 0)
+        if (world->traits & (FILES | CONSENSUS) && below(50) == 0)
             (world->traits & FILES ? reopen : change_leader)();
     }
     end_run();

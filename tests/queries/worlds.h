@@ -10,15 +10,15 @@
 #include "mem_env.h"
 
 enum trait {
-    TWIN = 1,      /**< a database without indexes gets the same writes */
-    UNIQUE = 2,    /**< half of the indexes have a unique field */
-    TIME = 4,      /**< keys and fields expire */
-    EVICTS = 8,    /**< the memory limit and its policy change */
-    FILES = 16,    /**< with snapshots and power failures */
-    COPY = 32,     /**< a replica follows, and is queried too */
-    AGREED = 64,   /**< two consensus databases lead in turn */
-    GAPS = 128,    /**< compaction moves entries and pages */
-    STARVES = 256, /**< allocations fail again and again */
+    TWIN = 1,       /**< a database without indexes gets the same writes */
+    UNIQUE = 2,     /**< half of the indexes have a unique field */
+    TIME = 4,       /**< keys and fields expire */
+    EVICTS = 8,     /**< the memory limit and its policy change */
+    FILES = 16,     /**< with snapshots and power failures */
+    COPY = 32,      /**< a replica follows, and is queried too */
+    CONSENSUS = 64, /**< two consensus databases lead in turn */
+    GAPS = 128,     /**< compaction moves entries and pages */
+    STARVES = 256,  /**< allocations fail again and again */
 };
 
 static const struct world {
@@ -36,7 +36,7 @@ static const struct world {
     {"contended", UNIQUE | TIME | FILES | COPY, 4, 8, 600, .variety = 6},
     {"evicting", EVICTS | TIME, 3, 200, .steps = 600},
     {"durable", FILES | COPY | TIME, 4, 40, .steps = 500},
-    {"agreed", AGREED | TIME, 4, 40, .steps = 500},
+    {"consensus", CONSENSUS | TIME, 4, 40, .steps = 500},
     {"compacted", GAPS | TIME, 1, 600, .steps = 200},
     {"large", 0, 1, 8000, .steps = 100},
     {"starved", STARVES | TIME | UNIQUE, 6, 12, .steps = 1000},

@@ -224,20 +224,20 @@ blitzdb_status write_section(struct writer *writer, blitzdb *db, unsigned atoms,
         keys[i] = i < 3 ? random_key(writer, names[i]) : keys[i - 3];
     blitzdb_section_options options = {sizeof options, keys, 3, .whole = one_in(&writer->rng, 4)};
     blitzdb_section *section;
-    bool is_tentative = !one_in(&writer->rng, 3);
+    bool is_optimistic = !one_in(&writer->rng, 3);
     blitzdb_status status =
-        (is_tentative ? blitzdb_section_begin_optimistic : blitzdb_section_begin)(db, &options, &section);
+        (is_optimistic ? blitzdb_section_begin_optimistic : blitzdb_section_begin)(db, &options, &section);
     if (status != BLITZDB_OK)
         return status;
     while (atoms-- > 0 && (status = blitzdb_section_add_keys(section, keys, 3)) == BLITZDB_OK) {
         const blitzdb_key *first = &keys[rng_below(&writer->rng, 3)];
         OK(blitzdb_section_handle(section, first->keyspace, &db));
         status = write_keys(writer, db, first);
-        if (is_tentative && writer->may_pause && one_in(&writer->rng, 3) &&
+        if (is_optimistic && writer->may_pause && one_in(&writer->rng, 3) &&
             blitzdb_section_pause(section) == BLITZDB_OK && meanwhile != NULL)
             meanwhile();
     }
-    if (is_tentative && one_in(&writer->rng, 2) && blitzdb_section_rollback(section) == BLITZDB_OK)
+    if (is_optimistic && one_in(&writer->rng, 2) && blitzdb_section_rollback(section) == BLITZDB_OK)
         return status;
     blitzdb_status ended = blitzdb_section_end(section, 0);
     return ended == BLITZDB_OK ? status : ended;

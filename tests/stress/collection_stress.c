@@ -8,7 +8,7 @@
  */
 #include <inttypes.h>
 
-#include "crowd.h"
+#include "shared_database.h"
 #include "tmpdir.h"
 
 enum { VIEWS = 12, OPERATIONS_PER_VIEW = 16 };

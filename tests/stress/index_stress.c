@@ -10,7 +10,7 @@
 
 #include <blitzdb/query.h>
 
-#include "crowd.h"
+#include "shared_database.h"
 #include "tmpdir.h"
 
 #define OK(call) check(call, #call)

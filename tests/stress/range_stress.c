@@ -8,8 +8,8 @@
 
 #include <blitzdb/filters.h>
 
-#include "crowd.h"
 #include "linear.h"
+#include "shared_database.h"
 #include "tmpdir.h"
 
 enum { SLOTS = 4, CALLS = 300, STRING_SIZE = 600 * 1024 };
@@ -69,8 +69,8 @@ static int note_row(void *call, const blitzdb_row *row) {
 static void read_by_query(struct linear_call *call) {
     const blitzdb_column value = {.kind = BLITZDB_COLUMN_VALUE};
     const blitzdb_filter any = blitzdb_filter_range("first", blitzdb_datum_integer(0), blitzdb_datum_none());
-    const blitzdb_query question = {sizeof question, "slots", &any, &value, .column_count = 1};
-    check(blitzdb_query_execute(db, &question, note_row, call), "query");
+    const blitzdb_query query = {sizeof query, "slots", &any, &value, .column_count = 1};
+    check(blitzdb_query_execute(db, &query, note_row, call), "query");
     expect(call->step_count == SLOTS, "the index has the string");
 }
 
@@ -120,7 +120,7 @@ static void write_two(struct linear_call *call, struct rng *rng, bool aborts) {
  * Writes in an optimistic transaction that pauses. After a conflict, or if it `aborts`, the call reads
  * instead.
  */
-static void write_tentatively(struct linear_call *call, struct rng *rng, bool aborts) {
+static void write_optimistically(struct linear_call *call, struct rng *rng, bool aborts) {
     blitzdb_section *section;
     blitzdb *inside;
     const struct linear_step *step = add_write(call, rng);
@@ -151,7 +151,7 @@ static void make_call(struct linear_call *call, struct rng *rng) {
     else if (chance == 2 && has_index)
         read_by_query(call);
     else if (chance < 6)
-        write_tentatively(call, rng, chance == 3);
+        write_optimistically(call, rng, chance == 3);
     else if (chance < 12)
         read_range(call, "k");
     else if (chance < 22)

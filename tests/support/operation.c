@@ -246,7 +246,7 @@ static blitzdb_status try_tentative(blitzdb *db, const struct operation *operati
     return status == BLITZDB_OK ? ended : status;
 }
 
-static blitzdb_status run_tentative(blitzdb *db, const struct operation *operation) {
+static blitzdb_status run_optimistic(blitzdb *db, const struct operation *operation) {
     blitzdb_status status;
     do
         status = try_tentative(db, operation);
@@ -306,9 +306,9 @@ blitzdb_status operation_run(blitzdb *db, const struct operation *operation) {
     case OPERATION_TXN:
         return run_txn(db, operation);
     case OPERATION_ABORTED_TXN:
-        return (operation->is_tentative ? run_tentative : run_txn)(db, operation);
+        return (operation->is_optimistic ? run_optimistic : run_txn)(db, operation);
     case OPERATION_SECTION:
-        return (operation->is_tentative ? run_tentative : run_section)(db, operation);
+        return (operation->is_optimistic ? run_optimistic : run_section)(db, operation);
     case OPERATION_FLUSH_KEYSPACE:
         if (blitzdb_keyspace(db, operation->steps[0].keyspace, &handle) != BLITZDB_OK)
             return BLITZDB_INVALID;

@@ -104,8 +104,8 @@ struct operation {
     uint32_t durability; /**< ::blitzdb_durability of a single set, a batch or a transaction */
     size_t step_count;
     struct step steps[OPERATION_STEPS_MAX];
-    bool is_tentative; /**< a section or an aborted transaction is made as a tentative section */
-    unsigned pauses;   /**< a bit for each step behind which that pauses */
+    bool is_optimistic; /**< a section or an aborted transaction is made as an optimistic transaction */
+    unsigned pauses;    /**< a bit for each step after which that transaction pauses */
 };
 
 /** A call with one step, whose value is the text; an increment adds 7. Change what should be different. */

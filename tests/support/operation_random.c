@@ -235,7 +235,7 @@ struct operation operation_random(struct rng *rng, int64_t now_ms) {
     bool is_list = operation.kind >= OPERATION_BATCH && operation.kind <= OPERATION_ABORTED_TXN;
     operation.step_count = is_list ? 1 + rng_below(rng, OPERATION_STEPS_MAX) : 1;
     operation.durability = (uint32_t)rng_below(rng, BLITZDB_DURABILITY_ALWAYS + 1);
-    operation.is_tentative =
+    operation.is_optimistic =
         (operation.kind == OPERATION_SECTION || operation.kind == OPERATION_ABORTED_TXN) &&
         rng_below(rng, 2) == 0;
     operation.pauses = (unsigned)rng_below(rng, 1 << OPERATION_STEPS_MAX);
@@ -264,7 +264,7 @@ void operation_print(const struct operation *operation, FILE *out) {
                                         "claim",   "acknowledge",   "store",         "move",
                                         "copy",    "rename",        "unite"};
     (void)fprintf(out, "%s (durability %" PRIu32 ")", kinds[operation->kind], operation->durability);
-    if (operation->is_tentative)
+    if (operation->is_optimistic)
         (void)fprintf(out, " tentative, pauses %#x", operation->pauses);
     for (size_t i = 0; i < operation->step_count; i++) {
         const struct step *step = &operation->steps[i];

@@ -97,7 +97,7 @@ static struct operation of_letter(unsigned letter, size_t position, uint64_t see
 struct operation power_operation(unsigned letter, size_t position, uint64_t seed) {
     struct rng dice = {seed + position};
     struct operation operation = of_letter(letter, position, seed);
-    operation.is_tentative = operation.kind == OPERATION_SECTION && rng_below(&dice, 3) != 0;
+    operation.is_optimistic = operation.kind == OPERATION_SECTION && rng_below(&dice, 3) != 0;
     operation.pauses = (unsigned)rng_below(&dice, 1 << OPERATION_STEPS_MAX);
     return operation;
 }

@@ -242,21 +242,21 @@ def check_tools(server, program):
         same(done.returncode, status, done.stderr)
         return (done.stdout + done.stderr).splitlines()
 
-    def check_door(*door):
+    def check_interface(*interface):
         def table(line):
-            return cli(*door, "-n", "3", "--table", *line.split())
+            return cli(*interface, "-n", "3", "--table", *line.split())
 
         same(table("ft.search people * sortby age return 3 age city note"), [
             "key  age  city         note", "p:1  30   東京", "p:2  41   Zoë\\x1b\\xff", "p:3  52" + 16 * " " + 45 * "x" + "...", "(3 of 3)"])
         same(table("ft.aggregate people * groupby 1 @city sortby 1 @city limit 2 1"), ["city", "(nil)", "(1 of 3)"])
         expect(table("ft.aggregate people * withcursor count 2")[0].startswith("(2 of 3, more at cursor "), "the cursor is told")
         same(table("hget p:1 age"), ["30"])
-        _, line = cli(*door, "-n", "3", "--indexes")
+        _, line = cli(*interface, "-n", "3", "--indexes")
         expect(line.split()[:2] == ["people", "3"] and line.endswith("B  100 %  p:* (city TAG, age NUMERIC)") and " 0 B" not in line, line)
-        same(json.loads(cli(*door, "-n", "3", "--indexes", "--json")[0])["index_name"], "people")
-        same(sorted(cli("dump", *door, "-o", "all", status=3)[1:]), ["left out: 1 x index " + name for name in ("near", "people", "sales")])
-        cli("dump", *door, "-o", "some", "-n", "1")
-        cli("export", *door, "-o", "lines")
+        same(json.loads(cli(*interface, "-n", "3", "--indexes", "--json")[0])["index_name"], "people")
+        same(sorted(cli("dump", *interface, "-o", "all", status=3)[1:]), ["left out: 1 x index " + name for name in ("near", "people", "sales")])
+        cli("dump", *interface, "-o", "some", "-n", "1")
+        cli("export", *interface, "-o", "lines")
 
     commands = (("SELECT", 3), "FT.CREATE people PREFIX 1 p: SCHEMA city TAG age NUMERIC".split(),
                 ("HSET", "p:1", "city", "東京", "age", 30), ("HSET", "p:2", "city", "Zoë".encode() + b"\x1b\xff", "age", 41),
@@ -267,9 +267,9 @@ def check_tools(server, program):
             client.ask(*words)
             log.write(encode(*words))
     same(cli("import", "--aof", "log.aof", "--dir", "imported", status=3)[-1], "left out: 1 x index people")
-    check_door("-s", server.socket)
+    check_interface("-s", server.socket)
     same(server.signal(signal.SIGTERM), 0)
-    check_door("--dir", server.data)
+    check_interface("--dir", server.data)
     cli("--dir", server.data, "--table", "--json", "ping", status=2)
 
 

@@ -215,7 +215,7 @@ def helpers_of_redis_py(server, _):
         same(client.dbsize(), 1 if deletes else 5)
 
 
-def large_questions(_, client):
+def large_queries(_, client):
     """Large queries restart in a pool thread, and the commands after them wait."""
     ask_all(client, [("HSET", "p:x%d" % i, "weight", i, "t", "x y") for i in range(2500)])
     first, behind = ask_all(client, ["FT.SEARCH i x LIMIT 0 9999 RETURN 0".split(), ["DEL", "p:x0"]])
@@ -246,7 +246,7 @@ def under_way(server, watcher, line):
     return client, number
 
 
-def endless_questions(server, client):
+def endless_queries(server, client):
     ask_all(client, [("HSET", "p:x%d" % i, "t", "x " * 200 + "y") for i in range(2500)])
     answers(client, COUNT, [2504])
     endless = "FT.SEARCH i '%s' LIMIT 0 0" % ('"x y" ' * 4000)
@@ -259,9 +259,9 @@ def endless_questions(server, client):
     same(queued.read(), "Timeout limit was reached")
     last, _ = under_way(server, client, endless)
     busy[2][0].connection.shutdown(socket.SHUT_WR)
-    expect("client has closed" in busy[2][0].read(), "the question of a client that has gone ends")
+    expect("client has closed" in busy[2][0].read(), "the query of a client that has gone ends")
     same(server.signal(signal.SIGTERM), 0)
-    expect("shutting down" in last.read(), "a question ends with the server")
+    expect("shutting down" in last.read(), "a query ends with the server")
     server.start()
 
 
@@ -368,8 +368,8 @@ def main():
     parser.add_argument("--scripts", type=int, default=1)
     parser.add_argument("--group", type=int, default=1)
     options = parser.parse_args()
-    cases = [language, replies, info_has_the_fields_of_redis, info_shows_the_build, helpers_of_redis_py, large_questions,
-             endless_questions, dropping_spares_strings, rivals_alter, transactions, rights, restarts]
+    cases = [language, replies, info_has_the_fields_of_redis, info_shows_the_build, helpers_of_redis_py, large_queries,
+             endless_queries, dropping_spares_strings, rivals_alter, transactions, rights, restarts]
     with stopped_at_end(ServerProcess(options.server, *"--dir DATA --appendonly yes --threads 2 --search-timeout 0".split())) as server:
         for case in cases + [scripts] * options.scripts:
             print(case.__name__, flush=True)

@@ -7,7 +7,7 @@
 import argparse
 from concurrent.futures import ThreadPoolExecutor
 
-from errands import read, run, same, send
+from background_commands import read, run, same, send
 from server_process import ServerProcess
 from wire import expect
 

@@ -21,7 +21,7 @@ PAGE = Path(__file__).resolve().parents[3] / "server/admin/console/page"
 BODY_MAX = 32 * 1024
 CONNECTIONS_MAX = 40
 SESSIONS_MAX = 64
-STRANGER = "192.0.2.1"
+REMOTE_ADDRESS = "192.0.2.1"
 
 
 def until(fact, what):
@@ -217,9 +217,9 @@ def case_off_by_default(program):
         expect(port.request("GET", "/")[0] == 404 and port.open()[0] == 405, "a port for metrics has no console")
 
 
-def case_stranger(program):
+def case_remote(program):
     """Runs in a separate network namespace, which has an address that is not loopback."""
-    port = Port(source=STRANGER)
+    port = Port(source=REMOTE_ADDRESS)
     with stopped_at_end(ServerProcess(program, *port.options, "--enable-debug-command", "local")) as server:
         Session(port).ask("PING", holds=b"-DENIED")
         Client(server).ask("CONFIG", "SET", "protected-mode", "no")
@@ -227,7 +227,7 @@ def case_stranger(program):
 
 
 def run_in_own_network(program):
-    prepare = 'ip link set lo up && ip address add %s dev lo && exec "$@"' % STRANGER
+    prepare = 'ip link set lo up && ip address add %s dev lo && exec "$@"' % REMOTE_ADDRESS
     inside = ["unshare", "--map-root-user", "--net", "sh", "-c", prepare, "sh"]
     if subprocess.call([*inside, "true"]) != 0:
         return SKIPPED
@@ -246,7 +246,7 @@ def run_requests(program):
 
 
 def main():
-    runs = {"requests": run_requests, "stranger": run_in_own_network, "inside": case_stranger}
+    runs = {"requests": run_requests, "remote": run_in_own_network, "inside": case_remote}
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("run", choices=runs)
     parser.add_argument("--server", required=True)

@@ -100,9 +100,9 @@ class Trial:
 
     def remove(self):
         self.order(lambda leader: leader is not self.spare, "HANDOVER")
-        self.order(lambda leader: self.spare.address not in leader.fellows(), "MEMBER", "REMOVE", self.spare.address)
+        self.order(lambda leader: self.spare.address not in leader.peers(), "MEMBER", "REMOVE", self.spare.address)
         self.spare.end()
-        expect(len(self.group.leader().fellows()) == len(self.founders), "the founders are left")
+        expect(len(self.group.leader().peers()) == len(self.founders), "the founders are left")
 
     def replace(self):
         member = self.group.followers()[0]

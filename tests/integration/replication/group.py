@@ -146,7 +146,7 @@ def proxies_find_the_leader(group, leader, follower):
     equal([each.status_of(path) for path in ("/leaderz", "/readyz") for each in (leader, follower)], [200, 503, 200, 200])
 
 
-def saving_writes_images(group, leader, follower):
+def saving_writes_raft_snapshots(group, leader, follower):
     for member in (leader, follower):
         before = int(member.info()["group_images"])
         equal(talk(member.client(), "SAVE; BGSAVE"), [b"OK", b"Background saving started"])
@@ -183,7 +183,7 @@ def keys_expire_and_are_evicted(group, leader, follower):
     group.digest()
 
 
-def replies_wait_for_agreement(group, leader, follower):
+def replies_wait_for_commit(group, leader, follower):
     listeners = [after(leader, "SUBSCRIBE " + channel) for channel in ("c", "__keyevent@0__:set")]
     blocked = send(leader.client(), "BLPOP list 0")
     await_blocked(leader, 1)
@@ -201,7 +201,7 @@ def replies_wait_for_agreement(group, leader, follower):
     equal([listener.read()[2] for listener in listeners], [b"m", b"k"])
 
 
-def unagreed_writes_are_bounded(group, leader, follower):
+def uncommitted_writes_are_bounded(group, leader, follower):
     client = leader.client()
     flood = encode("CLIENT", "REPLY", "OFF") + (encode("SET", "k", b"x" * (1 << 20)) + encode("INCR", "n")) * 20
     sender = threading.Thread(target=client.connection.sendall, args=(flood,), daemon=True)
@@ -330,7 +330,7 @@ def data_outlive_their_leaders(group, leader, follower):
     equal(group.digest(), digest)
 
 
-def a_lonely_leader_tells_nothing(group, leader, follower):
+def an_isolated_leader_reveals_nothing(group, leader, follower):
     """The followers die before they receive a write, and elect another leader while the old one is paused."""
     others = group.followers()
     listener, writer, reader = after(leader, "SUBSCRIBE c"), after(leader, "SET k old"), leader.client()
@@ -363,18 +363,18 @@ CASES = [
     followers_redirect,
     members_tell_their_roles,
     proxies_find_the_leader,
-    saving_writes_images,
+    saving_writes_raft_snapshots,
     waits_count_members,
     messages_reach_all_members,
-    replies_wait_for_agreement,
+    replies_wait_for_commit,
     nobody_is_left_behind,
     errors_mean_not_done,
     scripts_and_functions_follow,
     the_leader_answers_like_redis,
     keys_expire_and_are_evicted,
-    unagreed_writes_are_bounded,
+    uncommitted_writes_are_bounded,
 ]
-WITH_ELECTIONS = [data_outlive_their_leaders, a_lonely_leader_tells_nothing, a_taken_port_ends_the_start]
+WITH_ELECTIONS = [data_outlive_their_leaders, an_isolated_leader_reveals_nothing, a_taken_port_ends_the_start]
 LONG_LEASE_MS = 6000  # longer than any case keeps both followers paused
 
 

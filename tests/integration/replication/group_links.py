@@ -30,7 +30,7 @@ def expect_joining(group, *arguments):
 def expect_refusal(group, reason, *arguments):
     newcomer = group.newcomer("--group-join", group.leader().address, *arguments)
     until(lambda: reason in newcomer.said(), "it says: " + reason)
-    expect(len(group.leader().fellows()) == 1, "it is no member")
+    expect(len(group.leader().peers()) == 1, "it is no member")
     newcomer.end()
 
 
@@ -57,20 +57,20 @@ def secret(program):
 
 
 def tls(program):
-    def showing(identity):
+    def presenting(identity):
         return "--tls-cert-file", identity[0], "--tls-key-file", identity[1]
 
     with Certificates() as ours, Certificates() as theirs:
         with founder(program, "--group-tls", "yes", "--loglevel", "verbose", *ours.server_arguments(0, auth_clients="no")) as group:
             leader = group.leader()
             expect_refusal(group, "unknown authority", "--tls-ca-cert-file", theirs.ca)
-            expect_refusal(group, "no link to", *showing(theirs.server))
+            expect_refusal(group, "no link to", *presenting(theirs.server))
             until(lambda: "unknown authority" in leader.said(), "the called side names the cause")
             expect_refusal(group, "'group-tls' is different", "--group-tls", "no")
             with ours.context().wrap_socket(call(leader), server_hostname="localhost"):
                 until(lambda: "Certificate is required" in leader.said(), "a caller needs a certificate")
             expect_joining(group)
-            expect_joining(group, "--tls-protocols", "TLSv1.2", *showing(ours.client))
+            expect_joining(group, "--tls-protocols", "TLSv1.2", *presenting(ours.client))
 
 
 def directories(program):

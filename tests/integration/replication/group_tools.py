@@ -101,7 +101,7 @@ def check_members(tools, group):
     tools.cluster(old, "remove", new.address, status=1, says="no member has this address")
     for _ in range(2):
         tools.cluster(old, "add", new.address, says="votes; members: 4")
-        expect(heir.fellows()[new.address]["role"] == "follower", "add waits until it votes")
+        expect(heir.peers()[new.address]["role"] == "follower", "add waits until it votes")
     tools.cluster(old, "remove", heir.address, says="can be stopped; members: 3")
     heir.end()
     leader = group.settle()

@@ -22,7 +22,7 @@ USERS = {
     "category": ("+@all -@admin -@write ~*", {CHANGES}),
     "reader": ("ALL %R~* ~b:*", {CHANGES}),
     "writer": ("ALL %W~* ~b:*", {LEARNS}),
-    "stranger": ("ALL ~b:* (+ping ~*)", {CHANGES, LEARNS}),
+    "other_keys": ("ALL ~b:* (+ping ~*)", {CHANGES, LEARNS}),
 }
 KINDS = (*MAKERS, "new")
 SHARP = 2  # forms of each writing command that were seen to change a guarded key

@@ -121,21 +121,21 @@ def case_ports(server):
 
 def case_sizes(server):
     """Many clients at once go through io_uring, and the largest value fills the socket buffers."""
-    crowd = [server.visit(server.context(version)) for version in (OLD, NEW) * 6]
+    clients = [server.visit(server.context(version)) for version in (OLD, NEW) * 6]
     for size in (1, 4100, 4200, 16384, 70000, 300000, 6 << 20):
         value = random.Random(size).randbytes(size)
         answer = b"+OK\r\n" + b"$%d\r\n%s\r\n" % (size, value) * 2
-        some = crowd if size < 1 << 20 else crowd[:2]
+        some = clients if size < 1 << 20 else clients[:2]
         server.process.send_signal(signal.SIGSTOP if size < 20000 else signal.SIGCONT)
         for connection in some:
             connection.sendall(encode("SET", "k", value) + encode("GET", "k") * 2)
         server.process.send_signal(signal.SIGCONT)
         expect(all(receive(connection, len(answer)) == answer for connection in some), "%d bytes" % size)
-    crowd[0].sendall(encode("QUIT"))
-    expect(receive_rest(crowd[0]) == b"+OK\r\n", "a farewell follows the last reply")
-    crowd[1].sendall(encode("SHUTDOWN"))
-    expect(receive_rest(crowd[2]) == b"" and server.wait() == 0, "and the end of the server")
-    expect(socket.socket.recv(crowd[1], 1) == b"", "the socket that outlasts its session just closes")
+    clients[0].sendall(encode("QUIT"))
+    expect(receive_rest(clients[0]) == b"+OK\r\n", "a farewell follows the last reply")
+    clients[1].sendall(encode("SHUTDOWN"))
+    expect(receive_rest(clients[2]) == b"" and server.wait() == 0, "and the end of the server")
+    expect(socket.socket.recv(clients[1], 1) == b"", "the socket that outlasts its session just closes")
 
 
 def case_records(server):

@@ -145,11 +145,11 @@ class Member:
         with contextlib.closing(self.client()) as client:
             return client.info(section)
 
-    def attempt(self, question):
+    def attempt(self, probe):
         """Returns the result of a function, or None if the server, which must be running, does not reply now."""
         expect(self.process.poll() is None, "%s has ended by itself, status %s" % (self, self.process.returncode))
         try:
-            return question()
+            return probe()
         except (ConnectionError, FileNotFoundError, AssertionError):
             return None
 
@@ -157,12 +157,12 @@ class Member:
         """Returns leader, follower, loading, electing or waiting, or None if the server does not reply yet."""
         return self.attempt(lambda: self.info().get("group_state"))
 
-    def fellows(self):
+    def peers(self):
         """Returns the INFO fields of each member that this server knows, by address."""
         info = self.info()
         lines = [info["group_member%d" % index] for index in range(int(info["group_members"]))]
-        fellows = [dict(field.split("=") for field in line.split(",")) for line in lines]
-        return {fellow["address"].partition("@")[0]: fellow for fellow in fellows}
+        peers = [dict(field.split("=") for field in line.split(",")) for line in lines]
+        return {peer["address"].partition("@")[0]: peer for peer in peers}
 
     def digest(self):
         """Returns a hash of all keys of all keyspaces, read as a client reads them."""
@@ -280,9 +280,9 @@ class Group:
 
         def whole():
             leader = self.leader()
-            fellows = leader.attempt(leader.fellows) or {}
+            peers = leader.attempt(leader.peers) or {}
             others = [member for member in self.awake() if member is not leader]
-            roles = [(member.state(), fellows.get(member.address, {}).get("role")) for member in others]
+            roles = [(member.state(), peers.get(member.address, {}).get("role")) for member in others]
             return all(role == ("follower", "follower") for role in roles) and leader
 
         return until(whole, "all follow one leader")

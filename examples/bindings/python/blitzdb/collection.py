@@ -61,7 +61,7 @@ def names(items: Iterable[Bytes]) -> tuple[int, Any]:
     return elements(map(sized, several(items)))
 
 
-def stretch(reverse: bool = False, offset: int = 0, limit: int | None = None, **fields: Any) -> lib.Range:
+def make_range(reverse: bool = False, offset: int = 0, limit: int | None = None, **fields: Any) -> lib.Range:
     """Returns a blitzdb_range. Its limit of 0 would mean all, so an empty range uses the greatest offset."""
     made = lib.Range(ctypes.sizeof(lib.Range), limit=in_bits(limit or 0, 64), **fields)
     made.offset = (1 << 64) - 1 if limit == 0 else in_bits(offset, 64)

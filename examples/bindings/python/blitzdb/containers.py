@@ -12,7 +12,7 @@ from typing import Any, Generic, TypeVar, Union
 
 from . import library as lib
 from .collection import RANGE_FLAGS, RANGE_KINDS, TYPES, Collection, Element, Outcome, elements, names, ranks, sized
-from .collection import increment_decimal, stretch
+from .collection import increment_decimal, make_range
 from .errors import CONDITION_FAILED
 from .terms import Aggregate, Bytes, Combination, FieldResult, Only, Pairs, if_text, in_bits, pairs_of, several, term
 from .terms import to_bytes
@@ -332,7 +332,7 @@ class SortedSet(_Members, _Map[float, float]):
         return self._range(None)  # the library's cursor iteration is unordered
 
     def __reversed__(self) -> Iterator[bytes]:
-        return (one.data for one in self._range(stretch(reverse=True)))
+        return (one.data for one in self._range(make_range(reverse=True)))
 
     def mset(self, items: Pairs[float], *, only: Only | str = Only(0)) -> Outcome:
         """Sets each score for which `only` holds."""
@@ -399,7 +399,7 @@ class Range:
     def __init__(self, of: SortedSet, **fields: Any) -> None:
         self._of = of
         self._fields = fields
-        self._which = stretch(**fields)
+        self._which = make_range(**fields)
 
     def page(self, offset: int = 0, limit: int | None = None) -> Range:
         """Returns the same range without its first `offset` members, and with at most `limit` of the rest."""

@@ -7,7 +7,7 @@ import sys
 from collections.abc import Iterable, Iterator, MutableSequence
 from typing import Any, SupportsIndex, overload
 
-from .collection import TYPES, Collection, gather, names, ranks, sized, stretch
+from .collection import TYPES, Collection, gather, make_range, names, ranks, sized
 from .errors import CONDITION_FAILED, NOT_FOUND, OUT_OF_RANGE
 from .library import Range
 from .terms import Bytes, End, Only, if_text, in_bits, several, term, to_bytes
@@ -19,7 +19,7 @@ def _index(index: SupportsIndex) -> int:
 
 
 def _only(index: int) -> Range:
-    return stretch(**ranks(_index(index), _index(index)))
+    return make_range(**ranks(_index(index), _index(index)))
 
 
 def _ends(part: slice) -> tuple[int, int, int]:
@@ -42,7 +42,7 @@ class List(Collection, MutableSequence[bytes]):
         return (one.data for one in self._range(None))
 
     def __reversed__(self) -> Iterator[bytes]:
-        return (one.data for one in self._range(stretch(reverse=True)))
+        return (one.data for one in self._range(make_range(reverse=True)))
 
     def __eq__(self, other: object) -> bool:
         if not isinstance(other, (list, List)):
@@ -61,7 +61,7 @@ class List(Collection, MutableSequence[bytes]):
         if not isinstance(index, slice):
             return self._one(self._range, index)
         start, stop, step = _ends(index)
-        which = stretch(step < 0, limit=None if stop else 0, **ranks(start, stop - 1))
+        which = make_range(step < 0, limit=None if stop else 0, **ranks(start, stop - 1))
         return [one.data for one in self._range(which)][:: abs(step)]
 
     def __setitem__(self, index: int | slice, value: Any) -> None:
@@ -148,7 +148,7 @@ class List(Collection, MutableSequence[bytes]):
 
     def pop_many(self, count: int, end: End | str = End.TAIL) -> list[bytes]:
         """Removes and returns up to `count` elements from one end."""
-        return [one.data for one in self._take(stretch(term(End, end) == End.TAIL, limit=count))]
+        return [one.data for one in self._take(make_range(term(End, end) == End.TAIL, limit=count))]
 
     def remove(self, item: Bytes) -> None:
         if self._missed(self.discard(item, 1)):

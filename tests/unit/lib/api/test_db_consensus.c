@@ -1,4 +1,4 @@
-/* Three members, each with a clock of its own, and the frames that they have agreed on. */
+/* Three members, each with a clock of its own, and the frames that they have committed. */
 #include <criterion/criterion.h>
 
 #include "mem_env.h"
@@ -218,7 +218,7 @@ Test(db_consensus, refusals) {
     IS(apply(two, 1), CONDITION_FAILED);
 }
 
-/* A position is used again, and a writer that comes late for its wait is not told that it was agreed on. */
+/* A position is used again, and a writer that comes late for its wait is not told that it was committed. */
 Test(db_consensus, lost_write) {
     blitzdb *db = leader->db;
     OK(blitzdb_swap_keyspaces(db, 0, 1));

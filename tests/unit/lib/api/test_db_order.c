@@ -178,7 +178,7 @@ static void write_some(blitzdb *handle, bool expire) {
 }
 
 /** A section sees its own changes, and takes them back. */
-static void write_tentatively(void) {
+static void write_optimistically(void) {
     blitzdb_section_options options = {.struct_size = sizeof options, .whole = 1};
     blitzdb_section *section = NULL;
     blitzdb *handle = NULL;
@@ -200,7 +200,7 @@ static void do_something_rare(void) {
     else if (kind < 18)
         OK(blitzdb_set_memory_limit(db, kind < 15 ? 400000 : 0, BLITZDB_EVICTION_ALLKEYS_RANDOM));
     else if (kind < 24)
-        write_tentatively();
+        write_optimistically();
     else if (kind < 45)
         OK(blitzdb_pump(db, &(uint32_t){0}));
 }

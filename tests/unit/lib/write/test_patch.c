@@ -250,7 +250,7 @@ Test(patch, a_transaction_is_whole_or_gone) {
     }
 }
 
-static blitzdb *begin_tentative(blitzdb_section **section_out) {
+static blitzdb *begin_optimistic(blitzdb_section **section_out) {
     blitzdb *inside;
     OK(blitzdb_section_begin_optimistic(db, &(blitzdb_section_options)BLITZDB_SECTION_OPTIONS_INIT,
                                         section_out));
@@ -265,7 +265,7 @@ Test(patch, a_rollback_keeps_the_ranges_only) {
     set_large("k", LARGE);
     const void *address = address_of(db, "k");
     const uint64_t before = data_bytes();
-    blitzdb *inside = begin_tentative(&section);
+    blitzdb *inside = begin_optimistic(&section);
     OK(blitzdb_expire(inside, T("k"), 5000));
     for (size_t i = 0; i < 700; i++)
         OK(blitzdb_set_range(inside, T("k"), i, T("ab"), NULL));
@@ -290,7 +290,7 @@ Test(patch, a_pause_and_a_rollback_copy_nothing) {
     blitzdb_section *section;
     set_large("k", LARGE);
     const void *address = address_of(db, "k");
-    blitzdb *inside = begin_tentative(&section);
+    blitzdb *inside = begin_optimistic(&section);
     for (unsigned round = 0; round < 3; round++) {
         OK(blitzdb_section_add_keys(section, &(blitzdb_key){T("k"), 0}, 1));
         patch_and_append(inside);
@@ -301,7 +301,7 @@ Test(patch, a_pause_and_a_rollback_copy_nothing) {
     }
     OK(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT));
 
-    patch_and_append(begin_tentative(&section));
+    patch_and_append(begin_optimistic(&section));
     OK(blitzdb_section_rollback(section));
 
     cr_assert_eq(address_of(db, "k"), address);
@@ -316,7 +316,7 @@ Test(patch, a_resumed_section_leaves_a_pinned_string_alone) {
     const void *value;
     size_t size;
     set_large("k", LARGE);
-    patch_and_append(begin_tentative(&section));
+    patch_and_append(begin_optimistic(&section));
     OK(blitzdb_section_pause(section));
     OK(blitzdb_get_pinned(db, T("k"), &pinned, &value, &size));
 
@@ -332,7 +332,7 @@ Test(patch, a_long_section_copies_once) {
     blitzdb_section *section;
     unsigned copies = 0;
     set_large("k", 5000);
-    blitzdb *inside = begin_tentative(&section);
+    blitzdb *inside = begin_optimistic(&section);
     for (size_t i = 0; i < 1000; i++) {
         const void *before = address_of(inside, "k");
         OK(blitzdb_set_range(inside, T("k"), i, T("a"), NULL));
@@ -347,7 +347,7 @@ Test(patch, a_long_section_copies_once) {
 /** Returns true if the fault has made a call fail. After the copy, the pause needs a string of its own. */
 static bool fails_in_a_section(struct mem_env_fault fault) {
     blitzdb_section *section;
-    blitzdb *inside = begin_tentative(&section);
+    blitzdb *inside = begin_optimistic(&section);
     mem_env_fail(disk, &fault);
     blitzdb_status status = blitzdb_set_range(inside, T("k"), 0, T("a"), NULL);
     if (status == BLITZDB_OK)
@@ -373,7 +373,7 @@ Test(patch, a_rollback_survives_refused_memory) {
 Test(patch, is_noticed_by_a_paused_section) {
     blitzdb_section *section;
     set_large("k", LARGE);
-    OK(set_text(begin_tentative(&section), "c", "written"));
+    OK(set_text(begin_optimistic(&section), "c", "written"));
     OK(blitzdb_section_pause(section));
 
     OK(blitzdb_set_range(db, T("k"), 0, T("a"), NULL));
@@ -440,7 +440,7 @@ Test(patch, an_index_forgets_a_rollback) {
     create_index();
     set_large("k", LARGE);
 
-    OK(blitzdb_set_range(begin_tentative(&section), T("k"), LARGE - 4, T("gone"), NULL));
+    OK(blitzdb_set_range(begin_optimistic(&section), T("k"), LARGE - 4, T("gone"), NULL));
     OK(blitzdb_section_rollback(section));
 
     cr_assert_eq(keys_with("gone"), 0);
@@ -474,12 +474,12 @@ static int patch_twice(void *rows, const blitzdb_row *row) {
 /* A query keeps the bytes that it reads, at the price of one copy however many writes follow. */
 Test(patch, copies_a_string_once_for_a_query) {
     const blitzdb_column value = {.kind = BLITZDB_COLUMN_VALUE};
-    const blitzdb_query question = {sizeof question, "i", .columns = &value, .column_count = 1};
+    const blitzdb_query query = {sizeof query, "i", .columns = &value, .column_count = 1};
     unsigned rows = 0;
     create_index();
     set_large("k", LARGE);
 
-    OK(blitzdb_query_execute(db, &question, patch_twice, &rows));
+    OK(blitzdb_query_execute(db, &query, patch_twice, &rows));
 
     cr_assert_eq(rows, 1);
     cr_assert_str_eq(part_of(db, "k", 100), "ab......");

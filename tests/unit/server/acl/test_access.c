@@ -143,12 +143,12 @@ static void throttle(void) {
 
 /** Tries a login on a new connection, which is closed without waiting. Returns true if it was delayed. */
 static bool is_delayed(const char *login) {
-    static struct talk stranger;
-    begin_talk(&stranger);
-    const char *answer = ask(&stranger, login);
+    static struct talk unauthenticated;
+    begin_talk(&unauthenticated);
+    const char *answer = ask(&unauthenticated, login);
     cr_assert_neq(answer[0], '-', "%s: %s", login, answer);
     bool has_no_answer = answer[0] == '\0';
-    end_talk(&stranger);
+    end_talk(&unauthenticated);
     return has_no_answer;
 }
 

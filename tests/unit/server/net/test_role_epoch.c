@@ -29,7 +29,7 @@ static void commit(void) {
     server->raft_status->committed = blitzdb_log_position(server->db);
 }
 
-static void ignore_stir(void *user, bool has_lost_slots) {
+static void ignore_routing_change(void *user, bool has_lost_slots) {
     (void)user;
     (void)has_lost_slots;
 }
@@ -43,7 +43,7 @@ static void open_leader(void) {
     cr_assert_eq(blitzdb_open(NULL, &options, &server->loader.db), BLITZDB_OK);
     server->db = server->loader.db;
     server->cluster = bzs_cluster_create(&(struct bzs_cluster_host){
-        &config, &messages, server->raft_status, server->db, .on_routing_changed = ignore_stir});
+        &config, &messages, server->raft_status, server->db, .on_routing_changed = ignore_routing_change});
     cr_assert_eq(blitzdb_consensus_lead(server->db), BLITZDB_OK);
     begin_role_epoch(BZS_ROLE_LEADER);
     notify();

@@ -1,6 +1,6 @@
 /*
  * Tests the bytes, damage and costs of the Raft log, the hard state and the snapshot. Crashes of the log are
- * tested in crash/journal_loss.c.
+ * tested in crash/raft_log_loss.c.
  */
 #include <criterion/criterion.h>
 #include <string.h>

@@ -35,7 +35,7 @@ static void close_workers(void) {
 TestSuite(worker, .init = open_workers, .fini = close_workers);
 
 /* A notification from a thread that is not a worker wakes the worker at once. */
-Test(worker, is_woken_by_strangers) {
+Test(worker, is_woken_by_other_threads) {
     bzs_worker_notify(&workers[3], BZS_WORKER_KILL);
     cr_assert_eq(woken[3], 1);
     cr_assert_eq(workers[3].events, BZS_WORKER_KILL);

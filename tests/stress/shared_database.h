@@ -3,8 +3,8 @@
  * @brief A fixture for threads that share one logged database. They advance its clock, and its syncs only
  * yield.
  */
-#ifndef BLITZDB_TESTS_CROWD_H
-#define BLITZDB_TESTS_CROWD_H
+#ifndef BLITZDB_TESTS_SHARED_DATABASE_H
+#define BLITZDB_TESTS_SHARED_DATABASE_H
 
 #include <pthread.h>
 #include <sched.h>

@@ -11,7 +11,7 @@
 #include <inttypes.h>
 #include <sched.h>
 
-#include "crowd.h"
+#include "shared_database.h"
 #include "tmpdir.h"
 
 enum { STRING, FIELD, LIST, STREAM, PENDING, KINDS };
@@ -27,15 +27,15 @@ struct attempt {
     struct rng *rng;
     blitzdb_section *section;
     blitzdb *bank;
-    bool is_tentative;
+    bool is_optimistic;
 };
 
-static struct attempt begin(struct rng *rng, bool is_tentative) {
-    struct attempt attempt = {rng, .is_tentative = is_tentative};
+static struct attempt begin(struct rng *rng, bool is_optimistic) {
+    struct attempt attempt = {rng, .is_optimistic = is_optimistic};
     const blitzdb_section_options options = {sizeof options, .kind = BLITZDB_SECTION_WRITES,
-                                             .whole = !attempt.is_tentative};
-    check((attempt.is_tentative ? blitzdb_section_begin_optimistic : blitzdb_section_begin)(db, &options,
-                                                                                            &attempt.section),
+                                             .whole = !attempt.is_optimistic};
+    check((attempt.is_optimistic ? blitzdb_section_begin_optimistic
+                                 : blitzdb_section_begin)(db, &options, &attempt.section),
           "begin");
     check(blitzdb_section_handle(attempt.section, BANK, &attempt.bank), "handle");
     return attempt;
@@ -43,7 +43,7 @@ static struct attempt begin(struct rng *rng, bool is_tentative) {
 
 /** Lets others run now and then, with or without the locks. */
 static void linger(const struct attempt *attempt) {
-    if (attempt->is_tentative && rng_below(attempt->rng, 3) == 0)
+    if (attempt->is_optimistic && rng_below(attempt->rng, 3) == 0)
         check(blitzdb_section_pause(attempt->section), "pause");
     if (rng_below(attempt->rng, 4) == 0)
         sched_yield();
@@ -115,7 +115,7 @@ static void run(blitzdb *handle, const struct operation *operation) {
         check(status, "an operation");
 }
 
-static bool step_aside(const struct attempt *attempt) {
+static bool make_random_step(const struct attempt *attempt) {
     struct operation single;
     do
         single = operation_random(attempt->rng, now_ms(NULL));
@@ -133,7 +133,7 @@ static void pay(struct rng *rng) {
     bool goes_on = true;
     for (uint64_t side = first; goes_on && side < first + 2 * count; side++) {
         uint64_t account = side % 2 * KINDS + rng_below(rng, KINDS);
-        goes_on = step_aside(&attempt) && reach(&attempt, &(blitzdb_key){&names[account], 1, BANK}, 1);
+        goes_on = make_random_step(&attempt) && reach(&attempt, &(blitzdb_key){&names[account], 1, BANK}, 1);
         blitzdb_status status = goes_on ? add_one(attempt.bank, account) : BLITZDB_OK;
         check(status == BLITZDB_MEMORY_LIMIT ? BLITZDB_OK : status, "add to an account");
         goes_on = goes_on && status == BLITZDB_OK && rng_below(rng, 12) != 0;

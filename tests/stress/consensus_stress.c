@@ -14,7 +14,7 @@
 
 #define OK(call) check(call, #call)
 
-enum { WRITERS = 3, REIGNS = 100, FRAMES = 12 };
+enum { WRITERS = 3, EPOCHS = 100, FRAMES = 12 };
 
 static blitzdb *dbs[2];
 static atomic_bool is_over;
@@ -58,7 +58,7 @@ static void *look_on(void *third) {
     return NULL;
 }
 
-static void reign(blitzdb *leader, blitzdb *follower) {
+static void run_epoch(blitzdb *leader, blitzdb *follower) {
     static uint8_t piece[8192];
     OK(blitzdb_consensus_lead(leader));
     for (unsigned frames = 0; frames < FRAMES;) {
@@ -114,8 +114,8 @@ int main(void) {
     for (int i = 0; i < WRITERS; i++)
         OK(pthread_create(&threads[i], NULL, write_on, &rngs[i]));
     OK(pthread_create(&threads[WRITERS], NULL, look_on, third));
-    for (int i = 0; i < REIGNS; i++) {
-        reign(dbs[i % 2], dbs[1 - i % 2]);
+    for (int i = 0; i < EPOCHS; i++) {
+        run_epoch(dbs[i % 2], dbs[1 - i % 2]);
         compare(dbs[i % 2], dbs[1 - i % 2]);
     }
     is_over = true;

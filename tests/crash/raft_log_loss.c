@@ -1,6 +1,6 @@
 /*
  * Tests the Raft log against a model: with a power failure before every call that changes a file, with a
- * fault in every call, and in long random runs of both. usage: journal_loss [LIVES]
+ * fault in every call, and in long random runs of both. usage: raft_log_loss [LIVES]
  */
 #include <errno.h>
 #include <string.h>
@@ -76,7 +76,7 @@ static struct state recognize(const struct life *life, const struct bzs_raft_log
                 found.first = root->first;
                 return found;
             }
-    expect(false, "a journal holds all that was flushed, and a beginning of the rest");
+    expect(false, "a Raft log holds all that was flushed, and a beginning of the rest");
     return life->states[0];
 }
 
@@ -98,7 +98,7 @@ static void try_every_crash(void *user, enum mem_env_call call, const char *path
         }
 }
 
-static void close_journal(struct life *life) {
+static void close_log(struct life *life) {
     bzs_raft_log_close(life->raft_log);
     life->raft_log = NULL;
     expect(mem_env_live_memory(life->env) == 0 && mem_env_open_files(life->env) == 0, "nothing leaks");
@@ -108,7 +108,7 @@ static void reopen(struct life *life) {
     mem_env_before_change(life->env, life->tries_every_crash ? try_every_crash : NULL, life);
     do {
         blitzdb_error error = {0};
-        close_journal(life);
+        close_log(life);
         uint64_t faults = mem_env_faults(life->env);
         life->raft_log = bzs_raft_log_open(mem_env_table(life->env), "group", SEGMENT_BYTES, &error);
         expect(life->raft_log != NULL || mem_env_faults(life->env) > faults, error.text);
@@ -129,7 +129,7 @@ static void flush(struct life *life) {
 }
 
 static void lose_power(struct life *life) {
-    close_journal(life);
+    close_log(life);
     struct mem_env *after = mem_env_crash(life->env, MEM_DAMAGE_RANDOM, rng_next(&life->rng));
     mem_env_destroy(life->env);
     life->env = after;
@@ -207,7 +207,7 @@ static bool live(uint64_t seed, unsigned steps, const struct mem_env_fault *faul
     }
     bool has_come = mem_env_faults(life.env) > 0;
     lose_power(&life);
-    close_journal(&life);
+    close_log(&life);
     mem_env_destroy(life.env);
     return has_come;
 }

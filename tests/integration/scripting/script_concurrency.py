@@ -2,7 +2,7 @@
 """Tests scripts that run concurrently with other clients. A script stays atomic when it is retried, offloaded or
 endless.
 
-    attempts.py --server build/dev/bin/blitzdb-server --gate build/dev/lib/libsync_gate.so [case...]
+    script_concurrency.py --server build/dev/bin/blitzdb-server --gate build/dev/lib/libsync_gate.so [case...]
 
 A held script loops until a client subscribes to a channel. That ends the script without touching any of its keys.
 """
@@ -14,7 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 from attack_tools import wait_until
 from durability_cases import GatedServer, is_silent
-from errands import read, run, same, send
+from background_commands import read, run, same, send
 from server_process import ServerProcess
 from wire import client_of, encode, expect
 
@@ -43,16 +43,16 @@ def code(answer):
     return str(answer).split()[0]
 
 
-def await_aside(stage, answer="UNKILLABLE"):
+def await_offloaded(stage, answer="UNKILLABLE"):
     """Waits until the script is offloaded. FUNCTION KILL does not kill a script, but its error says whether the script
     has written.
     """
-    wait_until(lambda: code(stage.run("FUNCTION KILL")) == answer, "the script runs aside")
+    wait_until(lambda: code(stage.run("FUNCTION KILL")) == answer, "the script is offloaded")
 
 
 def held(stage, text, after=()):
     client = start(stage.client(*after), script(text))
-    await_aside(stage)
+    await_offloaded(stage)
     return client
 
 
@@ -155,7 +155,7 @@ def in_transactions(stage):
 
 def watched_to_the_end(stage):
     client = start(stage.client("WATCH w", "MULTI"), script("c('incr', 'n') hold()"), ["EXEC"])
-    await_aside(stage)
+    await_offloaded(stage)
     stage.run("SET w 1")
     release(stage)
     same((read(client, 2), stage.run("GET n")), ([b"QUEUED", None], None))
@@ -167,7 +167,7 @@ def killed(stage):
     runners = [start(stage.client(), script("while true do pcall(c, 'llen', 'long') end")) for _ in range(5)]
     runners.append(start(stage.client("MULTI", "INCR n"), script("while true do end"), ["EXEC"]))
     same(runners[-1].read(), b"QUEUED")
-    await_aside(stage, "BUSY")
+    await_offloaded(stage, "BUSY")
     same(len(stage.run("LRANGE long 0 -1")), 5000)
     wait_until(lambda: stage.run("SCRIPT KILL") and not any(map(is_silent, runners)), "all are killed")
     expect(all("Script killed by user" in runner.read() for runner in runners), "they are told so")
@@ -280,7 +280,7 @@ def shutdown(stage):
     same(stage.run("KEYS *"), [b"other"])
 
 
-def shutdown_behind_flush(stage):
+def shutdown_after_flush(stage):
     stage.run("CONFIG SET lua-time-limit 1")
     held(stage, "c('flushall') while true do end")
     same(code(stage.run("GET k")), "BUSY")
@@ -291,7 +291,7 @@ def shutdown_behind_flush(stage):
 EVERYWHERE = [effects_once, unseen_until_its_end, tracked_and_served, in_transactions, watched_to_the_end, killed,
               claims, paused, gone_meanwhile, crossing, hot_key, crash]
 IN_ONE_THREAD = [refusals, own_session, memory_limit, bounded, cannot_pause, answered_after_sync, shutdown,
-                 shutdown_behind_flush]
+                 shutdown_after_flush]
 
 
 def main():

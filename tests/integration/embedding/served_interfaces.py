@@ -109,14 +109,14 @@ def scripts(db):
     assert db[b"beside"] == db[b"k"] == b"v"
 
 
-def main(library, *doors):
+def main(library, *interfaces):
     with tempfile.TemporaryDirectory(prefix="blitzdb-test-") as folder, blitzdb.open(library=library) as db:
         subprocess.run(["localedef", "-i", "de_DE", "-f", "ISO-8859-1", folder + "/de_DE"], check=True)
         os.environ["LOCPATH"] = folder
         locale.setlocale(locale.LC_NUMERIC, "de_DE")
         db[b"k"] = b"v"
-        for door in filter(None, doors):
-            globals()[door](db)
+        for interface in filter(None, interfaces):
+            globals()[interface](db)
 
 
 if __name__ == "__main__":

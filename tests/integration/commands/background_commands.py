@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Tests background commands, which another thread runs for a client: blocked commands and long commands.
 
-    errands.py --server build/dev/bin/blitzdb-server --gate build/dev/lib/libsync_gate.so [case...]
+    background_commands.py --server build/dev/bin/blitzdb-server --gate build/dev/lib/libsync_gate.so [case...]
 
 The cases run with one server thread and with three. Cases about the order of events run with one thread, which is
 stopped while the events happen, so that it finds them all in one event loop iteration.
@@ -64,7 +64,7 @@ class Stage:
         self.own.ask("RPUSH", "long", *LONG)
 
     @contextlib.contextmanager
-    def one_turn(self):
+    def one_iteration(self):
         self.client()  # This makes epoll forget which sockets were ready before.
         self.server.process.send_signal(signal.SIGSTOP)
         os.waitpid(self.server.process.pid, os.WUNTRACED)
@@ -79,7 +79,7 @@ class Stage:
         self.own = client_of(self.server)
 
     @contextlib.contextmanager
-    def side_held(self):
+    def pool_held(self):
         """Starts a new server whose two pool threads take no job. Each byte written to the pipe releases one of them."""
         send(self.own, "SHUTDOWN")
         self.start_again()
@@ -96,7 +96,7 @@ class Stage:
         """Queues each long command for a client, and then kills that client."""
         for line in lines:
             client = self.client()
-            with self.one_turn():
+            with self.one_iteration():
                 send(client, line, "SET behind 1")
                 send(self.own, "CLIENT KILL ID %d" % self.ids[client])
             same((self.own.read(), client.reader.read()), (1, b""))
@@ -124,7 +124,7 @@ def first_come_first_served(stage):
     same(stage.own.info("commandstats")["cmdstat_blpop"].split(",")[0], "calls=6")
 
 
-def newcomer_beside_waiters(stage):
+def new_client_beside_blocked_clients(stage):
     stage.blocked("BLPOP k 0")
     same(stage.run("RPUSH a 1", "RPUSH b 2", "BLPOP k b a 0"), [b"b", b"2"])
     same(stage.run("SET k text", "BLPOP k a 0")[:9], "WRONGTYPE")
@@ -215,7 +215,7 @@ def each_element_once(stage):
 
 def gone_unnoticed(stage):
     gone, waiter = stage.blocked("BLPOP k 0"), stage.blocked("BLPOP k 0")
-    with stage.one_turn():
+    with stage.one_iteration():
         send(stage.own, "RPUSH k 1 2")
         gone.close()
     same((stage.own.read(), waiter.read()), (2, [b"k", b"1"]))
@@ -275,36 +275,36 @@ def huge_arguments(stage):
     same(stage.run("GET again"), huge)
 
 
-def others_go_on(stage):
+def others_continue(stage):
     stage.fill()
     stage.run("SETRANGE text 300000 x")
     stage.own.ask("SADD", "set", *range(5000))
     stage.own.ask("HSET", "hash", *range(10000))
     for line in ("LPOS long x", "HGETALL hash", "SUNIONSTORE a set", "SORT set STORE b", "DUMP set", "DUMP text"):
         slow, other = stage.client(), stage.client()
-        with stage.one_turn():
+        with stage.one_iteration():
             send(slow, "SET state begun", line, "SET state done")
             send(other, "GET state", "CLIENT UNBLOCK %d" % stage.ids[slow])
         same((line, read(other, 2)), (line, [b"begun", 0]))
         same(read(slow, 3)[2], b"OK")
 
 
-def invalidated_behind_answer(stage):
+def invalidated_after_reply(stage):
     stage.fill()
     reader, writer = stage.client("HELLO 3", "CLIENT TRACKING ON"), stage.client()
-    with stage.one_turn():
+    with stage.one_iteration():
         send(reader, "LPOS long x")
         send(writer, "RPUSH long y")
     wanted = b"_\r\n>2\r\n$10\r\ninvalidate\r\n*1\r\n$4\r\nlong\r\n"
     same(reader.reader.read(len(wanted)), wanted)
 
 
-def tracked_behind_answer(stage):
+def tracked_after_reply(stage):
     """A write that overtakes the read makes the server forget the key, which the client caches afterwards."""
     stage.fill()
     listener = stage.client("SUBSCRIBE __redis__:invalidate")
     reader, writer = stage.client("CLIENT TRACKING ON REDIRECT %d" % stage.ids[listener]), stage.client()
-    with stage.one_turn():
+    with stage.one_iteration():
         send(reader, "LPOS long x")
         send(writer, "RPUSH long y")
     same((reader.read(), listener.read()[2]), (None, [b"long"]))
@@ -314,7 +314,7 @@ def tracked_behind_answer(stage):
 def gone_meanwhile(stage):
     stage.fill()
     killed, gone, killer = stage.client(), stage.client(), stage.client()
-    with stage.one_turn():
+    with stage.one_iteration():
         send(killed, "LRANGE long 0 -1")
         send(gone, "LRANGE long 0 -1").close()
         send(killer, "CLIENT KILL ID %d" % stage.ids[killed])
@@ -341,7 +341,7 @@ def answered_after_sync(stage):
 def shutdown(stage):
     stage.fill()
     waiter, slow, ender = stage.blocked("BLPOP k 0", "SET behind 1"), stage.client(), stage.client()
-    with stage.one_turn():
+    with stage.one_iteration():
         send(slow, "LPOP long 4999")
         send(ender, "SHUTDOWN")
     same((slow.read(), waiter.reader.read()), (LONG[:-1], b""))
@@ -353,7 +353,7 @@ def gone_while_queued(stage):
     """The queued writes of closed clients are executed. Their reads are not, or they would count a miss of the key."""
     stage.fill()
     stage.run("COPY long unread")
-    with stage.side_held() as pipe:
+    with stage.pool_held() as pipe:
         listener = stage.client("CONFIG SET notify-keyspace-events Em", "SUBSCRIBE __keyevent@0__:keymiss")
         stage.abandon("DUMP unread", "LRANGE unread 0 -1", "SORT long STORE sorted")
         stage.run("DEL unread")
@@ -365,7 +365,7 @@ def gone_while_queued(stage):
 def queued_at_shutdown(stage):
     """Writes that have not begun when the last worker ends are still executed and stored."""
     stage.fill()
-    with stage.side_held():
+    with stage.pool_held():
         stage.abandon("SORT long STORE a", "LRANGE long 0 -1", "SORT long STORE b", "SORT long DESC STORE c")
         same(stage.run("EXISTS a b c"), 0)
         tasks = "/proc/%d/task" % stage.server.process.pid
@@ -378,7 +378,7 @@ def queued_at_shutdown(stage):
 
 EVERYWHERE = [
     first_come_first_served,
-    newcomer_beside_waiters,
+    new_client_beside_blocked_clients,
     every_way_to_a_key,
     each_its_type,
     key_spelled_like_option,
@@ -393,9 +393,9 @@ EVERYWHERE = [
 IN_ONE_THREAD = [
     gone_unnoticed,
     not_idle,
-    others_go_on,
-    invalidated_behind_answer,
-    tracked_behind_answer,
+    others_continue,
+    invalidated_after_reply,
+    tracked_after_reply,
     gone_meanwhile,
     answered_after_sync,
     shutdown,
