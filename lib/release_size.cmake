@@ -8,7 +8,7 @@ set(rare
     "^api/db_(aliases|changes|consensus|replica|decimal|derive|format|index|keyspace|lcs|open|options|order|read_packed|upkeep|value)"
     "^base/(error|logger|status)"
     "^index/(build|declaration|indexes|unique)"
-    "^log/(agreement|feed|frame|wal_reader|wal_segment|wal_spare|wal_writer)"
+    "^log/(consensus_log|feed|frame|wal_reader|wal_segment|wal_spare|wal_writer)"
     "^memory/arena_drain"
     "^order/"
     "^os/(dir|env|file|fork|listing|mapping|path|temp)"
@@ -17,7 +17,7 @@ set(rare
     "^snapshot/(backup|checkpoint|manifest|pace|snapshot_)"
     "^store/(attachment|compact|key_events)"
     "^streams/db_stream_groups"
-    "^write/(core|lane|upkeep|whole)")
+    "^write/(assignment|core|fast_path|upkeep)")
 list(JOIN rare "|" rare)
 set(compact -fno-align-jumps -fno-align-functions -fno-align-loops -fno-inline-functions -fno-reorder-blocks-and-partition
             -freorder-blocks-algorithm=simple)
