@@ -59,7 +59,7 @@ static void show_largest(blitzdb *db) {
     query.columns = &falling;
     query.column_count = 1;
     query.limit = 10;
-    check(blitzdb_query_execute(db, &query, show, stdout), "asking for the largest orders");
+    check(blitzdb_query_execute(db, &query, show, stdout), "querying the largest orders");
     //! [keys]
 }
 
@@ -70,7 +70,7 @@ static void show_regions(blitzdb *db) {
     query.index = "orders";
     query.columns = columns;
     query.column_count = 2;
-    check(blitzdb_query_execute(db, &query, show, stdout), "asking for the sums");
+    check(blitzdb_query_execute(db, &query, show, stdout), "querying the sums");
     //! [groups]
 }
 

@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 """Shows the failed tests of a preset: failures.py PRESET [COMMAND...], after ctest has written build/PRESET/junit.xml.
 
-What each one printed, and behind it the one command that repeats it alone. COMMAND is what has to stand in front of a
-test on this machine.
+It prints the output of each failed test, followed by the command that repeats that test alone. COMMAND is the prefix
+that a test command needs on this machine.
 """
 
 import re

@@ -96,8 +96,8 @@ BZD_WITH_AES static bool try_names(struct reading_many *many) {
 static bool try_lock_many(struct reading_many *many) {
     if (many->count > PROBES_MAX)
         return false;
-    bool has_lane = many->core->store.hash_key.uses_aes && many->keyspace < BZD_FAST_PATHS;
-    return has_lane ? try_names(many) : try_each(many, hash_any);
+    bool has_fast_path = many->core->store.hash_key.uses_aes && many->keyspace < BZD_FAST_PATHS;
+    return has_fast_path ? try_names(many) : try_each(many, hash_any);
 }
 
 /** Begins as many look-ups as fit together, of keys whose shards are locked. */

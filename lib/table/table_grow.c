@@ -112,8 +112,8 @@ static void move_chain(struct bzd_table *table, const struct bzd_bucket *chain,
 }
 
 /** Copies a bucket and empties it. */
-static void detach_chain(struct bzd_bucket *bucket, struct bzd_bucket *pile_out) {
-    memcpy(pile_out, bucket, sizeof *bucket);
+static void detach_chain(struct bzd_bucket *bucket, struct bzd_bucket *chain_out) {
+    memcpy(chain_out, bucket, sizeof *bucket);
     memset(bucket, 0, sizeof *bucket);
 }
 

@@ -1,5 +1,5 @@
-# How data changes, in the order in which the files build on each other: a section of calls, the log, room, the door,
-# transactions, and what falls due by itself.
+# How data changes, in the order in which the files build on each other: sections, the log, reclaiming memory,
+# admission of writes, transactions, and background maintenance.
 target_sources(
     blitzdb_internal
     PRIVATE fast_path.c

@@ -53,7 +53,10 @@ struct bzd_savepoint {
     uint32_t record_count;
 };
 
-/** Waits at the doors of log and memory limit, locks and looks up. `growth`: bytes it may add, 0: none. */
+/**
+ * Waits until the log and the memory limit admit the write, then locks and looks up the keys. `growth` is the
+ * number of bytes that the transaction may add, or 0.
+ */
 blitzdb_status bzd_txn_begin(struct bzd_txn *txn, const blitzdb *db, struct bzd_txn_key *txn_keys,
                              size_t count, size_t growth);
 /** The moment of the transaction: the clock is read once, and only if an expiry makes it matter. */

@@ -256,7 +256,7 @@ static void put_members(struct bzs_group_view *view, struct bzs_reply *text) {
         const char *name, *help;
     } metrics[] = {
         {"blitzdb_group_member_votes", "0 while a new member catches up"},
-        {"blitzdb_group_member_lag_bytes", "Agreed changes that a member does not have"},
+        {"blitzdb_group_member_lag_bytes", "Committed changes that a member does not have"},
         {"blitzdb_group_member_silent_seconds", "Time since the leader has heard of a member"},
     };
     for (size_t metric = 0; metric < sizeof(metrics) / sizeof(metrics[0]); metric++) {
@@ -281,14 +281,14 @@ static void put_group(const struct bzs_server *server, struct bzs_reply *text) {
         {"blitzdb_group_has_leader", GAUGE, "1 if this member knows of a leader", view.leader_id != 0},
         {"blitzdb_group_term", GAUGE, "Grows with each election", view.term},
         {"blitzdb_group_members", GAUGE, "Members of the group", view.count},
-        {"blitzdb_group_position_bytes", GAUGE, "Position of the last agreed change in the data",
+        {"blitzdb_group_position_bytes", GAUGE, "Position of the last committed change in the data",
          view.applied},
-        {"blitzdb_group_journal_bytes", GAUGE, "Size of the journal", view.log_bytes},
-        {"blitzdb_group_image_bytes", GAUGE, "Size of the image", view.snapshot_bytes},
-        {"blitzdb_group_image_failed", GAUGE, "1 if the last image could not be written",
+        {"blitzdb_group_journal_bytes", GAUGE, "Size of the Raft log", view.log_bytes},
+        {"blitzdb_group_image_bytes", GAUGE, "Size of the Raft snapshot", view.snapshot_bytes},
+        {"blitzdb_group_image_failed", GAUGE, "1 if the last Raft snapshot could not be written",
          view.has_failed_to_save},
-        {"blitzdb_group_disk_full", GAUGE, "1 while the journal has no room", view.lacks_space},
-        {"blitzdb_group_images_total", COUNTER, "Images written", view.snapshots},
+        {"blitzdb_group_disk_full", GAUGE, "1 while the Raft log has no room", view.lacks_space},
+        {"blitzdb_group_images_total", COUNTER, "Raft snapshots written", view.snapshots},
         {"blitzdb_group_reloads_total", COUNTER, "Times that the data were loaded anew", view.reloads},
     };
     for (size_t i = 0; i < sizeof(metrics) / sizeof(metrics[0]); i++)

@@ -77,7 +77,7 @@ static void compare_readers(struct bench *bench, blitzdb *db) {
     compare_threads(bench, "readers of one hash", reader, reader);
     must(blitzdb_value_freeze(db, "a", 1, BLITZDB_TYPE_HASH, &frozen), "blitzdb_value_freeze");
     reader.db = blitzdb_value_handle(frozen);
-    compare_threads(bench, "readers of a frozen view", reader, reader);
+    compare_threads(bench, "readers of a read view", reader, reader);
     blitzdb_value_destroy(frozen);
 }
 

@@ -35,7 +35,7 @@ static void operate_beside_view(struct rng *rng) {
         operate(rng);
     check(blitzdb_pump(db, NULL), "pump");
     check(model_rows_read(&after, blitzdb_value_handle(view)), "read it again");
-    expect(model_rows_equal(&before, &after, 0), "a frozen view stays as it was");
+    expect(model_rows_equal(&before, &after, 0), "a read view stays as it was");
     blitzdb_value_destroy(view);
     free(before.rows);
     free(after.rows);

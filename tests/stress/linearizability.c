@@ -2,7 +2,7 @@
  * each call began and ended and what it answered; then an order of the calls is looked for that explains all
  * of it (tests/support/linear.h). Every other round has calls on several keys: looks, batches, transactions.
  * The same is done with the fields of one hash, lists between which elements move, streams that are appended
- * to and read by a group, and tentative sections.
+ * to and read by a group, and optimistic transactions.
  *
  * Beside the keys that are watched, every thread fills and empties a few hundred of its own, so that the
  * tables split and merge all the time, and one more thread takes snapshots, empties and exchanges other
@@ -49,7 +49,7 @@ static const struct setting settings[] = {
     {"fields of a hash", true, 4, BLITZDB_BACKGROUND_THREAD, BLITZDB_DURABILITY_INTERVAL, LINEAR_FIELDS},
     {"lists", true, 8, BLITZDB_BACKGROUND_CALLER, BLITZDB_DURABILITY_INTERVAL, LINEAR_LISTS},
     {"streams", true, 4, BLITZDB_BACKGROUND_CALLER, BLITZDB_DURABILITY_INTERVAL, LINEAR_STREAMS},
-    {"tentative", true, 8, BLITZDB_BACKGROUND_THREAD, BLITZDB_DURABILITY_INTERVAL, LINEAR_TENTATIVE},
+    {"optimistic", true, 8, BLITZDB_BACKGROUND_THREAD, BLITZDB_DURABILITY_INTERVAL, LINEAR_OPTIMISTIC},
 };
 
 enum { SETTINGS = sizeof settings / sizeof settings[0] };

@@ -9,7 +9,7 @@ enum { THREADS = 8, ROUNDS = 20000, WRITES_AMONG_READERS = 200 };
 
 struct shared {
     struct bzd_rwlock lock;
-    struct bzd_rwlock_waiters gate;
+    struct bzd_rwlock_waiters waiters;
     uint64_t left;            /* guarded by `lock`; always equal to `right` when it is free */
     uint64_t right;           /* guarded by `lock` */
     _Atomic unsigned readers; /* that have begun */
@@ -101,7 +101,7 @@ static void run_all(struct shared *shared, void (*body)(void *argument)) {
 
 int main(void) {
     struct shared shared = {0};
-    expect(bzd_rwlock_init(&shared.lock, &shared.gate) == BLITZDB_OK, "the reader-writer lock is made");
+    expect(bzd_rwlock_init(&shared.lock, &shared.waiters) == BLITZDB_OK, "the reader-writer lock is made");
     expect(bzd_mutex_init(&shared.mutex) == BLITZDB_OK, "the mutex is made");
     expect(bzd_condition_init(&shared.turned) == BLITZDB_OK, "the condition is made");
 

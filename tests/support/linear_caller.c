@@ -344,7 +344,7 @@ static void call_lists(blitzdb *db, struct linear_call *call) {
             (struct linear_step){LINEAR_PUSH, LINEAR_DONE, target, .argument = step->result};
 }
 
-/* Streams and tentative sections */
+/* Streams and optimistic transactions */
 
 static int see_id(void *id, blitzdb_stream_entry *entry) {
     *(blitzdb_stream_id *)id = entry->id;
@@ -386,7 +386,7 @@ static void call_stream(blitzdb *db, struct linear_call *call) {
 }
 
 /** Any steps, with pauses between them; what rolls back is aborted at a refusal. False: it has lost. */
-static bool try_tentative(struct linear_caller *caller, struct linear_call *call) {
+static bool try_optimistic(struct linear_caller *caller, struct linear_call *call) {
     const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
     struct linear_caller inside = {.rng = {rng_next(&caller->rng)}};
     blitzdb_section *section;
@@ -412,10 +412,10 @@ static bool try_tentative(struct linear_caller *caller, struct linear_call *call
 }
 
 static void call_elements(struct linear_caller *caller, enum linear_shape shape, struct linear_call *call) {
-    if (caller->subject == LINEAR_TENTATIVE && shape == LINEAR_SHAPE_ONE)
+    if (caller->subject == LINEAR_OPTIMISTIC && shape == LINEAR_SHAPE_ONE)
         call_one(caller, call);
-    else if (caller->subject == LINEAR_TENTATIVE)
-        while (!try_tentative(caller, call))
+    else if (caller->subject == LINEAR_OPTIMISTIC)
+        while (!try_optimistic(caller, call))
             continue;
     else if (caller->subject == LINEAR_STREAMS)
         call_stream(caller->db, call);

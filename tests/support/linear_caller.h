@@ -17,10 +17,10 @@
 /** What the keys of a history are in the database. */
 enum linear_subject {
     LINEAR_STRINGS,
-    LINEAR_FIELDS,    /**< of the hash "h" */
-    LINEAR_LISTS,     /**< "a", "b" and so on, between which digits are moved */
-    LINEAR_STREAMS,   /**< likewise named: the number of their entries, or of those that are pending */
-    LINEAR_TENTATIVE, /**< strings; all but single steps are made in tentative sections */
+    LINEAR_FIELDS,     /**< of the hash "h" */
+    LINEAR_LISTS,      /**< "a", "b" and so on, between which digits are moved */
+    LINEAR_STREAMS,    /**< likewise named: the number of their entries, or of those that are pending */
+    LINEAR_OPTIMISTIC, /**< strings; all but single steps are made in optimistic transactions */
 };
 
 /** One thread. */

@@ -221,7 +221,7 @@ static blitzdb_status run_inside(blitzdb *inside, const struct step *step) {
 }
 
 /** ::BLITZDB_CONDITION_FAILED: it has lost. */
-static blitzdb_status try_tentative(blitzdb *db, const struct operation *operation) {
+static blitzdb_status try_optimistic(blitzdb *db, const struct operation *operation) {
     const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
     blitzdb_section *section = NULL;
     blitzdb_status status = blitzdb_section_begin_optimistic(db, &options, &section);
@@ -249,7 +249,7 @@ static blitzdb_status try_tentative(blitzdb *db, const struct operation *operati
 static blitzdb_status run_optimistic(blitzdb *db, const struct operation *operation) {
     blitzdb_status status;
     do
-        status = try_tentative(db, operation);
+        status = try_optimistic(db, operation);
     while (status == BLITZDB_CONDITION_FAILED);
     return status;
 }

@@ -265,7 +265,7 @@ void operation_print(const struct operation *operation, FILE *out) {
                                         "copy",    "rename",        "unite"};
     (void)fprintf(out, "%s (durability %" PRIu32 ")", kinds[operation->kind], operation->durability);
     if (operation->is_optimistic)
-        (void)fprintf(out, " tentative, pauses %#x", operation->pauses);
+        (void)fprintf(out, " optimistic, pauses %#x", operation->pauses);
     for (size_t i = 0; i < operation->step_count; i++) {
         const struct step *step = &operation->steps[i];
         (void)fprintf(out,

@@ -49,7 +49,7 @@ static void show_best(blitzdb *db, const char *field, uint64_t limit, struct tal
                                       {.kind = BLITZDB_COLUMN_COUNT},
                                       {.kind = BLITZDB_COLUMN_SUM, .field = "cents", .order = -1}};
     const blitzdb_query best = {sizeof best, "orders", .columns = columns, .column_count = 3, .limit = limit};
-    check(blitzdb_query_execute(db, &best, show, tally), "asking for groups");
+    check(blitzdb_query_execute(db, &best, show, tally), "querying the groups");
     study_expect(tally->rows == limit, "no group is missing");
 }
 

@@ -21,8 +21,8 @@ static inline bool bzs_modes_matter(const struct bzs_call *call) {
 }
 
 /**
- * The steps after the password's: false if the command must not run now. It was answered then, or, if the
- * server pauses, put off: the client waits and runs it later.
+ * Runs the checks that follow the password check. Returns false if the command must not run now. The command
+ * has then been answered or, if the server is paused, postponed: the client waits and runs it later.
  */
 bool bzs_modes_admit(struct bzs_call *call);
 

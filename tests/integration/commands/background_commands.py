@@ -83,7 +83,7 @@ class Stage:
         """Starts a new server whose two pool threads take no job. Each byte written to the pipe releases one of them."""
         send(self.own, "SHUTDOWN")
         self.start_again()
-        path = os.path.join(self.server.gate, "side")
+        path = os.path.join(self.server.gate, "pool")
         os.mkfifo(path)
         pipe = self.server.pipes[self] = os.open(path, os.O_RDWR)  # stays open for a thread that is late
         try:

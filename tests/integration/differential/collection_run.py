@@ -121,9 +121,7 @@ def rules_for(version):
 
 
 def told(connection):
-    """Takes the pushed messages, and returns the changes in order, the missed or created keys, and the invalidated
-    keys.
-    """
+    """Turns the pushed messages into one text: the changes in order, missed or created keys, and invalidated keys."""
     pushes = [parse(raw)[0] for raw in connection.pushes]
     connection.pushes.clear()
     events = [text_of(push[2]) + b" " + text_of(push[3]) for push in pushes if text_of(push[0]) == b"pmessage"]

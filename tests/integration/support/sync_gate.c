@@ -5,7 +5,7 @@
  *
  * While the folder has a file named `shut`, a sync writes one byte into the pipe `begun` there, reads one
  * from the pipe `verdicts`, and then happens, or fails with EIO if that byte was an `e`. The file `clock`, if
- * it is there, says how many seconds the wall clock is ahead. If there is a pipe `side`, each new side thread
+ * it is there, says how many seconds the wall clock is ahead. If there is a pipe `pool`, each new pool thread
  * reads a byte from it before its first job.
  */
 #include <errno.h>
@@ -51,14 +51,14 @@ __attribute__((visibility("default"))) int fdatasync(int fd) {
     return (int)syscall(SYS_fdatasync, fd);
 }
 
-/** What a side thread calls first, and nobody else. The headers of C libraries disagree on its types. */
+/** Only a new low-priority pool thread calls this. The headers of C libraries disagree on its types. */
 __attribute__((visibility("default"))) int setpriority(int which, id_t who, int niceness);
 
 int setpriority(int which, id_t who, int niceness) {
     const char *folder = getenv("SYNC_GATE_SOCKET");
     char byte = 0;
     if (folder != NULL)
-        (void)move_byte(folder, "side", O_RDONLY, &byte);
+        (void)move_byte(folder, "pool", O_RDONLY, &byte);
     return (int)syscall(SYS_setpriority, which, who, niceness);
 }
 

@@ -94,21 +94,22 @@ CALL(READ, blitzdb_stream_describe(h, T("stream"), &out.stream))
 CALL(READ, blitzdb_stream_list_groups(h, T("stream"), NULL, 0, NULL, NULL, &out.count))
 CALL(READ, blitzdb_stream_list_consumers(h, T("stream"), &reader, NULL, NULL, &out.count))
 CALL(READ, blitzdb_stream_list_pending(h, T("stream"), &reader, NULL, NULL, NULL, &out.count))
-CALL(WRITE, blitzdb_stream_add(h, T("stream"), 1, ELEMENT("a"), NULL, &out.revision))
+CALL(WRITE, blitzdb_stream_add(h, T("stream"), 1, ELEMENT("a"), NULL, &out.stream_outcome))
 CALL(WRITE,
      blitzdb_stream_trim(h, T("stream"), OPTIONS(stream_options, .flags = BLITZDB_STREAM_MAX_LENGTH), 0))
-CALL(WRITE, blitzdb_stream_remove(h, T("stream"), 1, &first_id, 0, NULL, &out.revision))
+CALL(WRITE, blitzdb_stream_remove(h, T("stream"), 1, &first_id, 0, NULL, &out.stream_outcome))
 CALL(WRITE,
      blitzdb_stream_create_group(h, T("stream"), &(blitzdb_stream_group){.name = "h", .name_size = 1}, 0))
 CALL(WRITE, blitzdb_stream_set_group(h, T("stream"), &group, 0))
 CALL(WRITE, blitzdb_stream_remove_group(h, T("stream"), T("g")))
-CALL(WRITE, blitzdb_stream_deliver(h, T("stream"), &reader, NULL, NULL, NULL, &out.revision))
-CALL(WRITE, blitzdb_stream_acknowledge(h, T("stream"), T("g"), 1, &first_id, 0, NULL, &out.revision))
-CALL(WRITE, blitzdb_stream_claim(h, T("stream"), &reader, 1, &first_id, NULL, NULL, NULL, &out.revision))
+CALL(WRITE, blitzdb_stream_deliver(h, T("stream"), &reader, NULL, NULL, NULL, &out.stream_outcome))
+CALL(WRITE, blitzdb_stream_acknowledge(h, T("stream"), T("g"), 1, &first_id, 0, NULL, &out.stream_outcome))
+CALL(WRITE,
+     blitzdb_stream_claim(h, T("stream"), &reader, 1, &first_id, NULL, NULL, NULL, &out.stream_outcome))
 CALL(WRITE, blitzdb_stream_set_ids(h, T("stream"), &(blitzdb_stream_info){.added = 9, .last_id = {9, 9}}, 0))
 CALL(WRITE,
      blitzdb_stream_create_consumer(h, T("stream"), T("g"), &(blitzdb_stream_consumer){"d", 1, 1, 1, 0}))
-CALL(WRITE, blitzdb_stream_remove_consumer(h, T("stream"), &reader, &out.revision))
+CALL(WRITE, blitzdb_stream_remove_consumer(h, T("stream"), &reader, &out.stream_outcome))
 CALL(WRITE,
      blitzdb_stream_set_pending(h, T("stream"), T("g"), &(blitzdb_stream_pending){{1, 1}, "c", 1, 5, 7}))
 

@@ -28,7 +28,7 @@ static struct {
     double real;
     blitzdb_outcome outcome;
     blitzdb_stream_info stream;
-    blitzdb_stream_outcome revision;
+    blitzdb_stream_outcome stream_outcome;
     blitzdb_geo_point point;
     blitzdb_bitfield_result fields[2];
 } out;

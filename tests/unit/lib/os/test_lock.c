@@ -9,8 +9,8 @@
 /* Readers share; who writes holds it alone and is known for it. */
 Test(rwlock, read_and_write) {
     struct bzd_rwlock lock;
-    struct bzd_rwlock_waiters gate;
-    cr_assert_eq(bzd_rwlock_init(&lock, &gate), BLITZDB_OK);
+    struct bzd_rwlock_waiters waiters;
+    cr_assert_eq(bzd_rwlock_init(&lock, &waiters), BLITZDB_OK);
 
     bzd_rwlock_read_acquire(&lock);
     cr_assert_not(bzd_rwlock_write_try(&lock));
