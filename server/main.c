@@ -91,7 +91,9 @@ static int run(struct bzs_config *config) {
     return code;
 }
 
-/** The end of --check-config, which has found nothing wrong in the settings themselves. */
+/**
+ * Finishes --check-config after the settings were found valid: checks the TLS files and prints the result.
+ */
 static int finish_check(const struct bzs_config *config) {
     struct bzs_config_error error = {.text = ""};
     if (config->tls.port != 0 || config->group.speaks_tls)
@@ -103,7 +105,7 @@ static int finish_check(const struct bzs_config *config) {
     return puts("OK: the configuration is in order") >= 0 && fflush(stdout) == 0 ? 0 : EXIT_CONFIG;
 }
 
-/** Puts the setting rename-command in force; false: it has been said why that cannot be. */
+/** Applies the setting rename-command. On failure it prints the reason and returns false. */
 static bool rename_commands(const struct bzs_config *config) {
     for (size_t i = 0; i < config->renamed_count; i++) {
         const struct bzs_renamed_command *renamed = &config->renamed[i];

@@ -121,9 +121,9 @@ blitzdb_status blitzdb_verify(const char *path, const blitzdb_check_options *opt
 }
 
 /**
- * The snapshot may have a string as it was after a gap in the log. Replaying only the patches before the gap
- * would then mix old and new bytes. So the directory is read again, and the strings of the snapshot take no
- * patch.
+ * Reads the directory again, this time without applying patches to the strings of the snapshot. The snapshot
+ * may hold a string as it was after a gap in the log. Replaying only the patches before the gap would then
+ * mix old and new bytes.
  */
 static blitzdb_status collect_again(const struct bzd_check *first, struct bzd_salvage *salvage) {
     struct bzd_check again = {.env = first->env,

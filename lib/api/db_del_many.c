@@ -12,7 +12,7 @@ static void note(struct deletion_results *results, size_t index, bool is_deleted
     results->count += is_deleted;
 }
 
-/** The first key is the target of the call, and the others are its sources. */
+/** Deletes the keys of a call. The first key is the target of the call, and the others are its sources. */
 static blitzdb_status run(const struct bzd_call *call, blitzdb *inside) {
     for (size_t i = 0; i <= call->count; i++) {
         struct bzd_txn_key *txn_key =

@@ -96,8 +96,10 @@ static blitzdb_status store(struct derivation *job, const blitzdb *inside) {
     return bzd_assignment_store(&job->result, handle, bzd_slice_of(target->data, target->size), true);
 }
 
-/** Runs `step` in a section of this kind over the job's keys, or under the locks that the caller already
- * holds. */
+/**
+ * Runs `step` in a section of the given `kind` over the job's keys, or under the locks that the caller
+ * already holds.
+ */
 static blitzdb_status locked(struct derivation *job, uint32_t kind,
                              blitzdb_status (*step)(struct derivation *, const blitzdb *)) {
     if (job->db->section != NULL || job->db->scope != NULL)

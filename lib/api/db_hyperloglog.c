@@ -72,7 +72,7 @@ static blitzdb_status run_write(const struct bzd_call *call, blitzdb *inside) {
     return status;
 }
 
-/** Completes a call, whose `run` will be `change`, and submits it. */
+/** Fills in the remaining fields of `call` so that it runs `change`, and submits the call. */
 static blitzdb_status submit(struct bzd_call call, blitzdb *db, blitzdb_status (*change)(struct hll_write *),
                              const blitzdb_hyperloglog_options *given) {
     blitzdb_hyperloglog_options options = {0};
@@ -312,7 +312,10 @@ blitzdb_status blitzdb_hyperloglog_inspect(blitzdb *db, const void *key, size_t 
     return bzd_string_view(db, key, key_size, inspect, &(struct hll_inspection){see, user, is_sparse_out});
 }
 
-/** Both encodings have to agree, and to be within six standard errors, which is 5 %. */
+/**
+ * Returns true if the sparse and the dense encoding give the same estimates for test data, and the estimates
+ * are within six standard errors (5 %) of the true counts.
+ */
 static bool estimates_are_right(struct bzd_hll *sparse, struct bzd_hll *dense) {
     bool is_right = true;
     bzd_hll_init(sparse, 512);

@@ -326,7 +326,10 @@ blitzdb_status blitzdb_ttl(blitzdb *db, const void *key, size_t key_size, int64_
     return BLITZDB_OK;
 }
 
-/** It is not inline, so that the key of bzd_view_one() can stay in registers. */
+/**
+ * Views one key through a scoped handle. This function is not inlined, so that the key of bzd_view_one() can
+ * stay in registers.
+ */
 static __attribute__((noinline)) blitzdb_status view_scoped(blitzdb *db, const void *key, size_t key_size,
                                                             blitzdb_view_fn view, void *user) {
     return bzd_scoped_view(db, 1, &key, &key_size, view, user);

@@ -365,7 +365,10 @@ static blitzdb_status take_bytes(struct bzd_core *core, struct bzd_slice bytes) 
     return status;
 }
 
-/** After BLITZDB_OK, the caller has exclusive use of the replica until it clears `is_busy`. */
+/**
+ * Begins a call on a replica. After BLITZDB_OK, the caller has exclusive use of the replica until it clears
+ * `is_busy`.
+ */
 static blitzdb_status enter_replica(const blitzdb *db) {
     blitzdb_status status = bzd_enter_outside(db);
     if (status != BLITZDB_OK)

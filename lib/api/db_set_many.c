@@ -5,8 +5,11 @@
 #include "write/admit.h"
 #include "write/change.h"
 
-/** The first key is the target of the call, and the others are its sources. If `keys` is not NULL, it has
- * exactly these keys in this order, so they need not be hashed again. */
+/**
+ * Returns the transaction key for the call's key number `index`. The first key is the target of the call, and
+ * the others are its sources. If `keys` is not NULL, it has exactly these keys in this order, so they need
+ * not be hashed again.
+ */
 static struct bzd_txn_key *txn_key_at(const struct bzd_call *call, const blitzdb *inside,
                                       const struct bzd_distinct *keys, size_t index) {
     if (keys != NULL)
@@ -14,7 +17,10 @@ static struct bzd_txn_key *txn_key_at(const struct bzd_call *call, const blitzdb
     return bzd_call_txn_key(inside, index == 0 ? &call->target : &call->sources[index - 1]);
 }
 
-/** All conditions are checked first, so that a key that is named twice does not find its own value. */
+/**
+ * Stages the new values of all keys. All conditions are checked first, so that a key that is named twice does
+ * not find its own value.
+ */
 static blitzdb_status stage(const struct bzd_call *call, const blitzdb *inside,
                             const struct bzd_distinct *keys) {
     blitzdb_set_options options = *(const blitzdb_set_options *)(const void *)call->arguments.data;

@@ -65,7 +65,10 @@ static void release_store(const struct bzd_call *kept) {
     bzd_value_release(&((const struct value_store *)(const void *)kept->arguments.data)->assignment.value);
 }
 
-/** A batch keeps the value as it is now, so the caller may change or destroy it. */
+/**
+ * Stores a value through a scoped handle, such as that of a batch. A batch keeps the value as it is now, so
+ * the caller may change or destroy it.
+ */
 static blitzdb_status store_in_scope(blitzdb *db, struct bzd_slice key, const struct value_store *store) {
     const struct bzd_value *value = &store->assignment.value;
     const struct bzd_call call = {.run = run_store,

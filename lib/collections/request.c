@@ -144,8 +144,8 @@ blitzdb_status bzd_request_stage(const struct bzd_request *request, struct bzd_t
 }
 
 /**
- * Nothing is evicted for a value without a key, because locks may be held. It may grow as long as it could be
- * stored.
+ * Returns true if a value without a key may grow by `growth` bytes. Nothing is evicted here, because locks
+ * may be held. The value may grow as long as it could still be stored within the memory limit.
  */
 static bool may_grow(const struct blitzdb_value *value, size_t growth) {
     const struct bzd_core *core = value->handle.core;

@@ -66,7 +66,10 @@ static bool has_expired(const struct restore_job *job) {
     return job->options.expire_at_ms != 0 && job->options.expire_at_ms <= now_ms(job->db);
 }
 
-/** A value that has expired is not stored, but it still replaces the old one. */
+/**
+ * Handles the restore of a value that has already expired. The value is not stored, but with `replace` the
+ * old value is still deleted.
+ */
 static blitzdb_status store_nothing(struct restore_job *job) {
     const bool replaces = job->options.replace != 0;
     blitzdb_status status = replaces ? blitzdb_del(job->db, job->key.data, job->key.size)
@@ -147,7 +150,10 @@ static blitzdb_status read_options(const blitzdb_restore_options *given, blitzdb
     return is_too_late ? BLITZDB_OUT_OF_RANGE : BLITZDB_OK;
 }
 
-/** The decoder returns CORRUPT, whose text is about the files of a database. */
+/**
+ * Converts the decoder's CORRUPT into DAMAGED_PAYLOAD, because the message of CORRUPT is about database
+ * files.
+ */
 static blitzdb_status blame_payload(blitzdb_status status) {
     return status == BLITZDB_CORRUPT ? BLITZDB_DAMAGED_PAYLOAD : status;
 }

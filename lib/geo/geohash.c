@@ -100,7 +100,10 @@ struct bzd_area bzd_geohash_area(blitzdb_geo_point center, const blitzdb_geo_mat
     return area;
 }
 
-/** Converts before it subtracts. The conversion is a statement of its own, so that it is not fused. */
+/**
+ * Returns the difference of two angles in radians. Both are converted first, in a separate statement, so that
+ * the compiler does not use a fused multiply-add.
+ */
 static double radians_between(double from_degrees, double to_degrees) {
     double from = from_degrees * BZD_DEGREE, to = to_degrees * BZD_DEGREE;
     return to - from;

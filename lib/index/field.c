@@ -116,7 +116,10 @@ static inline int64_t read_digits(struct bzd_slice text) {
 
 uint64_t bzd_field_numbers(const struct bzd_field *field, const struct bzd_slice bytes[], uint64_t some,
                            uint64_t codes_out[]) {
-    /* A page header or a long name precedes such a text, as read_digits() needs. */
+    /*
+     * read_digits() reads bytes before the text. That is safe for these texts, because a page header or a
+     * long name precedes them.
+     */
     const bool is_text = field->source.data != NULL;
     for (uint64_t left = some; left != 0; left &= left - 1) {
         const int i = __builtin_ctzll(left);

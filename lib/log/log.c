@@ -390,7 +390,10 @@ struct bzd_log_mark bzd_log_await(struct bzd_log *log, uint64_t position, uint32
     int64_t now_ms = env->now_ms(env->user);
     uint64_t now_ns = env->monotonic_ns(env->user), end_ns = now_ns + wait_ms * UINT64_C(1000000);
     bzd_mutex_acquire(&log->mutex);
-    /* The loop waits again only after a write, because the clock of the environment may stand still. */
+    /*
+     * A wait is repeated only if the log was written meanwhile. The deadline alone might never end the loop,
+     * because the environment's clock is not guaranteed to advance.
+     */
     for (uint64_t seen = UINT64_MAX;
          load(&log->durable) == position && load(&log->written) != seen && now_ns < end_ns;) {
         seen = load(&log->written);

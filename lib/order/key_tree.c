@@ -96,8 +96,8 @@ blitzdb_status bzd_key_tree_add(struct bzd_key_tree *tree, struct bzd_slice key)
 }
 
 /**
- * Merges a child with the next one if they fit into one node. Lack of memory is harmless, because a leaf may
- * be empty.
+ * Merges a child with the next one if they fit into one node. If memory runs out, the merge is skipped. That
+ * is harmless, because the tree tolerates underfull and even empty leaves.
  */
 static void merge_key_children(struct bzd_heap *heap, struct bzd_key_node *node, unsigned index) {
     uint8_t *links[] = {bzd_key_node_link(node, index), bzd_key_node_link(node, index + 1)};
@@ -189,7 +189,10 @@ static void walk_key_leaf(const struct bzd_heap *heap, struct bzd_key_run run, s
     }
 }
 
-/** Only the nodes at the two edges of the walk are searched for its gaps. */
+/**
+ * Visits the keys under `node` that are within the bounds of the walk. Only the nodes at the two edges of the
+ * range are searched for the bounds.
+ */
 static void walk_keys_below(const struct bzd_heap *heap, struct bzd_key_node *node, bool has_low,
                             bool has_high, struct bzd_key_walk *walk) {
     unsigned begin = has_low ? bzd_key_node_rank(node, heap, &walk->low) : 0;

@@ -73,8 +73,10 @@ blitzdb_status bzd_orders_init(struct bzd_orders *orders, struct bzd_store *stor
     return bzd_observer_lock_init(&orders->lock, store);
 }
 
-/** Gives a tree to the stored keyspaces that should have one, and to no others. A shard is locked, and the
- * trees are locked for writing. */
+/**
+ * Gives a key tree to each keyspace that should be ordered, and removes the trees of the others. The caller
+ * holds a shard lock, and the write lock of the trees.
+ */
 static void keep_wanted_trees(struct bzd_orders *orders) {
     struct bzd_store *store = orders->lock.store;
     for (unsigned selected = 0; selected < BLITZDB_KEYSPACES_MAX; selected++) {

@@ -151,8 +151,8 @@ void bzd_place_at_rank(struct bzd_place *place, const struct bzd_tree *tree, uin
 }
 
 /**
- * Returns the last child whose key is below `key`, or else the first. It has no branch that could be
- * mispredicted.
+ * Returns the last child whose key is below `key`, or the first child if there is none. The binary search is
+ * branchless, to avoid mispredictions.
  */
 static inline unsigned last_below(const struct bzd_node *node, uint64_t key) {
     unsigned slot = 0;
@@ -240,8 +240,8 @@ uint64_t bzd_tree_count_before(const struct bzd_tree *tree, const struct bzd_bou
 /* -- From a place ------------------------------------------------------------------------------------ */
 
 /**
- * Returns the depth below the last node on the path that has another child in this direction, or 0 if none
- * has.
+ * Returns the depth below the last node on the path that has another child in this direction, or 0 if there
+ * is no such node.
  */
 static unsigned depth_of_fork(const struct bzd_place *place, bool backwards) {
     unsigned depth = place->depth;

@@ -47,7 +47,10 @@ static unsigned gather(const struct load *load, struct page_items *page) {
     return (unsigned)(source->count - load->next);
 }
 
-/** It is not inlined, so that the recursion does not repeat its large frame. */
+/**
+ * Builds one page from the next items. This function is not inlined, so that its large stack frame is not
+ * repeated at every level of the recursion.
+ */
 static __attribute__((noinline)) struct subtree load_page(struct load *load) {
     struct page_items page;
     const unsigned count = gather(load, &page);

@@ -235,7 +235,10 @@ struct query_deletion {
     uint64_t count;
 };
 
-/** A key that has changed its type since the view was opened no longer belongs to the index. */
+/**
+ * Deletes a key if it still has the type of the index. A key that has changed its type since the view was
+ * opened no longer belongs to the index.
+ */
 static blitzdb_status delete_if_indexed(const struct bzd_call *call, blitzdb *inside) {
     const uint32_t *index_type = call->arguments.data;
     uint32_t type = BLITZDB_TYPE_NONE;

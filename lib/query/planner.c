@@ -6,7 +6,8 @@ enum {
     DEPTH_MAX = 64,
     COMPARED_MAX = 64, /* at most this many parts of an AND or OR are compared with each other */
     LOADED_EARLY = 8,  /* the entries that are prefetched while the candidates are counted */
-    ORDERED_BYTES = 4, /* the leading bytes of a word that its code keeps in order */
+    /* the number of leading bytes of a word that determine the order of its 64-bit index code */
+    ORDERED_BYTES = 4,
 };
 
 static bool refuse(struct bzd_execution *execution, const struct bzd_plan *test, const char *text) {

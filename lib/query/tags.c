@@ -1,6 +1,6 @@
 #include "query/tags.h"
 
-/** The hash depends on a secret, so that nobody can choose words that collide. */
+/** Hashes the code of a word. The hash depends on a secret, so that nobody can choose words that collide. */
 static uint64_t hash_of(const struct bzd_tags *tags, uint64_t code) {
     return bzd_hash(tags->field->heap->hash_key, 0, bzd_slice_of(&code, sizeof code)) | BZD_CODE_SIGN;
 }

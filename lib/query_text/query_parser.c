@@ -1,8 +1,8 @@
 /*
  *     query       expression [ "=>[" KNN ]
- *     expression  dialect 1: all of (any of factors); later: any of (all of factors)
+ *     expression  in dialect 1, an AND of ORs of factors; in later dialects, an OR of ANDs of factors
  *     factor      "-" factor | "(" expression ")" | "@" field operand | "*" | phrase | words
- *     words       dialect 1: as many as follow each other; later: one
+ *     words       in dialect 1, a sequence of words; in later dialects, a single word
  */
 #include "query_text/query_parser.h"
 

@@ -151,7 +151,10 @@ static int compare(const struct sorter *sorter, const struct sort_item *a, const
                              bzd_slice_of(b_data + b->size, (size_t)b->weight_size));
 }
 
-/** Equal items stay in the order of the collection, whether or not qsort_r() is stable. */
+/**
+ * Compares two items for qsort_r(). Equal items stay in the order of the collection, whether or not qsort_r()
+ * is stable.
+ */
 static int by_weight(const void *left, const void *right, void *user) {
     const struct sorter *sorter = user;
     const struct sort_item *a = left, *b = right;
@@ -168,7 +171,10 @@ static int check_integer(void *user, const blitzdb_element *element) {
     return !*is_integer;
 }
 
-/** A set has no order to keep, so NOSORT may have to sort it after all. */
+/**
+ * Decides whether a set is sorted in spite of NOSORT. That can be necessary because a set has no order of its
+ * own.
+ */
 static void choose_order_of_set(struct sorter *sorter, blitzdb *source, uint64_t length) {
     const blitzdb_sort_options *options = &sorter->options;
     bool are_integers = false;

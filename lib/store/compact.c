@@ -157,7 +157,10 @@ static bool rests(struct bzd_compaction *at, const struct bzd_store *store) {
     return at->pieces > 0;
 }
 
-/** Without memory the entry stays where it is. An allocation that fails also ends the evacuation. */
+/**
+ * Moves an entry if its memory is being evacuated. If the allocation fails, the entry stays where it is and
+ * the evacuation ends.
+ */
 static bool move_entry(void *user, const struct bzd_spot *spot, bzd_ref ref) {
     (void)user;
     return bzd_arena_is_evacuated(spot->shard->arena, ref) && bzd_shard_tidy(spot->shard, spot->hash, ref);

@@ -47,7 +47,10 @@ static void fill(int64_t *nodes, size_t count, const struct bzd_deadlines *from)
         nodes[node] = earlier(nodes[2 * node], nodes[2 * node + 1]);
 }
 
-/** Without memory an index that should grow stays as it is, and one that must shrink gets a single range. */
+/**
+ * Resizes the index to `count` ranges. If memory runs out, an index that should grow stays as it is, and an
+ * index that must shrink gets a single range.
+ */
 static void resize(struct bzd_deadlines *index, const blitzdb_env *env, uint32_t count) {
     int64_t *nodes = count > 1 ? bzd_alloc(env, (size_t)count * BYTES_PER_RANGE) : NULL;
     int64_t earliest_ms = bzd_deadlines_earliest(index);

@@ -202,7 +202,10 @@ static uint64_t free_rest(struct bzd_store *store, struct bzd_detached *detached
     return bytes;
 }
 
-/** The tables take turns, and with them their arenas, so that a writer gets the mutex of its arena soon. */
+/**
+ * The detached tables are freed in round-robin order. No arena's mutex is then held for long, so writers do
+ * not wait long for it.
+ */
 uint64_t bzd_flush_free_piece(struct bzd_store *store) {
     if (!bzd_flush_is_pending(store))
         return 0;

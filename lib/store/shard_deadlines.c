@@ -53,7 +53,7 @@ uint32_t bzd_partition_distance_to_expiring(const struct bzd_partition *partitio
 void bzd_shard_recheck_bucket(struct bzd_shard *shard, struct bzd_partition *partition, uint32_t bucket) {
     const struct bzd_deadlines *index = &partition->deadlines[BZD_KEY_DEADLINES];
     struct bzd_due_entries none;
-    /* An index that was refused memory has large ranges, which are not worth reading for one bucket. */
+    /* An index that could not be enlarged has large ranges, which are not worth reading for one bucket. */
     if (partition->table.bucket_count / index->range_count < 2)
         bzd_shard_take_due(shard, partition, BZD_KEY_DEADLINES, bzd_deadlines_range_of(index, bucket),
                            INT64_MIN, &none);
@@ -77,8 +77,11 @@ struct bzd_partition *bzd_shard_take_report(struct bzd_shard *shard, unsigned pl
     return report != 0 ? bzd_shard_partition(shard, (unsigned)(report >> 32) - 1) : NULL;
 }
 
-/** Gives a range of the schedule the earliest time of its partitions, and returns the partition that has it.
- * A range is one keyspace, unless the schedule is small or was refused memory. */
+/**
+ * Sets the time of a range of the schedule to the earliest deadline of its partitions, and returns the
+ * partition with that deadline. A range covers one keyspace, unless the schedule is small or could not be
+ * enlarged.
+ */
 static struct bzd_partition *correct_schedule(struct bzd_shard *shard, uint32_t range) {
     struct bzd_partition *earliest = NULL;
     int64_t earliest_ms = BZD_NEVER;

@@ -56,7 +56,7 @@ struct looking {
     struct bzd_shard *shard;
     struct bzd_partition *partition; /* the partition that is being read */
     const struct policy *policy;
-    unsigned sample_end; /* The sample of this partition is complete at so many entries. */
+    unsigned sample_end; /* The sample of this partition is complete at this number of entries. */
     bzd_ref weakest;     /* of those that would have been kept; 0: none */
     unsigned weakest_rank;
     /* The buckets until the search has gone round the table. No entry may be chosen twice. */
@@ -289,8 +289,9 @@ static void draw_partition(struct looking *looking, uint64_t candidates) {
 }
 
 /**
- * Where several keyspaces have candidates, a sample of deadlines is taken from several draws, and a small
- * keyspace whose keys are all in use loses none while another draw finds an unused one.
+ * If several keyspaces have candidates, a keyspace is drawn at random up to DRAWS_MAX times. A search by
+ * expiry spreads its sample over the draws. Other searches end at the first draw that finds a victim, so a
+ * small keyspace whose keys are all in use is spared if another draw finds an unused key.
  */
 void bzd_victim_search(struct bzd_victims *search, struct bzd_shard *shard) {
     struct looking looking = {.search = search, .shard = shard, .policy = &policies[search->eviction]};

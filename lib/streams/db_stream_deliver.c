@@ -215,7 +215,7 @@ static blitzdb_status run_claim(struct bzd_stream_update *update) {
     return run_for_consumer(update, claim);
 }
 
-/** Completes a call and its operation. Returns false if the arguments are not valid. */
+/** Fills in `call` and `operation` from the arguments. Returns false if the arguments are invalid. */
 static bool prepare(struct bzd_stream_call *call, struct bzd_stream_operation *operation,
                     const blitzdb_stream_reader *reader, const blitzdb_stream_delivery *delivery) {
     enum {

@@ -63,7 +63,11 @@ static uint8_t *append(uint8_t *to, struct bzd_slice bytes) {
     return to + bytes.size;
 }
 
-/** Tries to piggyback a PUT whose value directly follows its name in memory. Returns whether it did. */
+/**
+ * Tries to queue a PUT so that it is applied together with the next PUT (see "piggybacked" in
+ * collections/editing.h). The row's value must directly follow its name in memory. Returns true if the PUT
+ * was queued.
+ */
 static bool piggyback(struct bzd_stream_update *update, struct bzd_edit edit, const struct bzd_found *found) {
     blitzdb_element *row = &edit.element;
     uint8_t *room = update->piggybacks[update->editing->piggyback_count];

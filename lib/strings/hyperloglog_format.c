@@ -116,7 +116,7 @@ static void invalidate_cache(struct bzd_hll *hll) {
     bzd_hll_cache(hll, bzd_hll_cached(hll->bytes) | INT64_MIN);
 }
 
-/** Four dense registers share three bytes. */
+/** Returns the offset of the three bytes that hold a dense register. Four registers share them. */
 static size_t group_of(size_t index) {
     return BZD_HLL_HEAD_SIZE + index / 4 * 3;
 }

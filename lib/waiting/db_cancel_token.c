@@ -37,7 +37,10 @@ void blitzdb_cancel_token_cancel(blitzdb_cancel_token *token) {
     token->running_cancels--;
 }
 
-/** Only the first cancel of a token walks the list, and it never blocks, so this wait is short. */
+/**
+ * Waits until no thread is canceling the token. The wait is short, because only the first cancel walks the
+ * list, and it never blocks.
+ */
 static void wait_for_cancels(const blitzdb_cancel_token *token) {
     while (token->running_cancels != 0)
         bzd_thread_yield();

@@ -4,7 +4,10 @@
 #include "write/evict.h"
 #include "write/txn_log.h"
 
-/** A section holds locks, so it cannot evict here. It evicts after its end. */
+/**
+ * Checks that a write in a section may proceed and add `growth` bytes. Nothing is evicted here, because the
+ * section holds locks. Eviction happens after the section has ended.
+ */
 static blitzdb_status admit_to_section(const blitzdb *db, size_t growth) {
     const struct bzd_section *section = db->section;
     if (section->kind == BLITZDB_SECTION_READS)

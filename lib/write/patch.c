@@ -154,7 +154,10 @@ static blitzdb_status reserve_range(struct bzd_txn *txn, struct bzd_txn_key *txn
                : status;
 }
 
-/** Consecutive patches to one key share a record. The caller has reserved room. */
+/**
+ * Adds a patch to the log records of the transaction. Consecutive patches to one key share a record. The
+ * caller has reserved room.
+ */
 static void record_range(struct bzd_txn *txn, struct bzd_txn_key *txn_key, const struct bzd_record *record,
                          struct bzd_patch patch) {
     struct bzd_buffer *records = &txn->records;

@@ -45,7 +45,10 @@ static uint64_t ceiling_of(uint64_t limit) {
     return limit + smaller(tolerance_of(limit) * 3 / 2, UINT64_MAX - limit);
 }
 
-/** Memory that is kept only for readers is left out, because it goes when they have finished. */
+/**
+ * Returns the memory footprint. Memory that is kept only for readers is left out, because it is freed when
+ * they have finished.
+ */
 static uint64_t footprint_of(const struct bzd_core *core) {
     const struct bzd_store *store = &core->store;
     uint64_t bytes = load(&store->table_claim) + load(&core->log.kept_bytes);
@@ -154,9 +157,12 @@ static void end_pass(struct bzd_core *core) {
     core->reclaim.threshold_bytes = ceiling_of(core->reclaim.limit_bytes);
 }
 
-/** Does one piece of the pass, and lets the footprint grow a little for it. What the piece frees lowers the
- * threshold. Otherwise writes could live on that memory while the pass stands still and new slack builds up.
- * The threshold stays near the limit, because pages given back below it would be needed again at once. */
+/**
+ * Runs one step of the compaction pass, and raises the threshold by a small credit for that step. The memory
+ * that the step frees is subtracted from the threshold. Otherwise writes could use that memory without
+ * advancing the pass, and fragmentation would build up again. The threshold stays near the limit, because
+ * pages that are released below the limit would be needed again at once.
+ */
 static void continue_pass(struct bzd_core *core) {
     struct bzd_reclaim *reclaim = &core->reclaim;
     uint64_t credit = smaller(reclaim->piece_credit, reclaim->credit_left), slack = slack_of(core);
@@ -198,7 +204,10 @@ static void rest(struct bzd_core *core, uint64_t demand) {
     core->reclaim.has_passed = false;
 }
 
-/** A footprint that is far above the threshold, after the limit was lowered, comes down piece by piece. */
+/**
+ * Frees memory before a write that needs `demand` bytes. If the footprint is far above the threshold because
+ * the limit was lowered, each write brings it down by only one step.
+ */
 static void work_for_write(struct bzd_core *core, uint64_t demand) {
     struct bzd_reclaim *reclaim = &core->reclaim;
     uint64_t enough = minus(reclaim->last_bytes, DISCARD_BYTES);

@@ -8,7 +8,8 @@ static void tell(const blitzdb *db, const struct bzd_txn_key *txn_key, unsigned 
 }
 
 /**
- * A rollback brings the expired data back, so an optimistic transaction adds its counts only when it commits.
+ * Counts expired keys and fields in the statistics. A rollback brings the expired data back, so an optimistic
+ * transaction adds its counts only when it commits.
  */
 static void count_expired(const blitzdb *db, const struct bzd_txn_key *txn_key, uint64_t keys,
                           uint64_t fields) {

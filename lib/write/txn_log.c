@@ -127,7 +127,7 @@ blitzdb_status bzd_txn_log_append_section(struct bzd_section *section, uint64_t 
     return BLITZDB_OK;
 }
 
-/* -- Settling --------------------------------------------------------------------------------------- */
+/* -- Waiting for durability -------------------------------------------------------------------------- */
 
 /** Up to where somebody counts on the interval: everything, unless the database is opened without syncs. */
 static uint64_t interval_position(struct bzd_core *core) {

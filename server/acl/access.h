@@ -14,9 +14,12 @@
 
 /** The access control of a server. */
 struct bzs_access {
-    /** Constant. A user without permissions, for sessions that are not logged in. */
+    /** A user without permissions, for sessions that are not logged in. The field never changes. */
     struct bzs_user *nobody;
-    /** Constant. If it is true, a user with a password triggers bzs_password_protect(). */
+    /**
+     * If true, core dumps and access by other processes are disabled as soon as any user has a password
+     * (bzs_password_protect()). The field never changes.
+     */
     bool protects_memory;
     _Atomic bool is_open;     /**< The default user is enabled and needs no password. */
     _Atomic bool was_changed; /**< The `user` lines of the configuration are out of date. */
@@ -26,7 +29,10 @@ struct bzs_access {
     uint64_t last_id;
 };
 
-/** Initializes it without users. Returns false if memory ran out; bzs_access_deinit() is needed even then. */
+/**
+ * Initializes the access control with no users. Returns false if memory ran out; bzs_access_deinit() is
+ * needed even then.
+ */
 bool bzs_access_init(struct bzs_access *access, bool protects_memory);
 void bzs_access_deinit(struct bzs_access *access);
 

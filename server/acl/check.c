@@ -4,7 +4,10 @@
 
 #include "catalog/key_search.h"
 
-/** A command that neither reveals nor changes a value, such as EXISTS, needs only a matching pattern. */
+/**
+ * Returns the permissions that a command needs on a key. A command that neither reveals nor changes a value,
+ * such as EXISTS, needs only a matching pattern.
+ */
 static unsigned rights_needed(const struct bzs_command *command, unsigned key_flags) {
     if ((command->traits & BZS_READS_AND_WRITES_KEYS) != 0)
         return BZS_MAY_BOTH;

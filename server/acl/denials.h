@@ -1,7 +1,8 @@
 /**
  * @file
- * @brief The ACL LOG, and the counters of denials in INFO. Any thread may call it. No lock is taken under the
- * mutex.
+ * @brief The ACL LOG, and the counters of denials in INFO.
+ *
+ * The functions are thread-safe. They take no other lock while they hold the mutex.
  */
 #ifndef BLITZDB_SERVER_DENIALS_H
 #define BLITZDB_SERVER_DENIALS_H

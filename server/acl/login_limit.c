@@ -73,7 +73,10 @@ bool bzs_login_limit_has_fast_path(struct bzs_login_limit *limit, const unsigned
     return is_open;
 }
 
-/** A repeated guess keeps its entry, because it teaches an attacker nothing new. */
+/**
+ * Returns the entry in which to record a guess: its existing entry, or else the oldest entry. A repeated
+ * guess needs no new entry, because it teaches an attacker nothing new.
+ */
 static struct bzs_login_guess *entry_for(struct bzs_login_address *address, uint64_t hash) {
     for (size_t i = 0; i < BZS_LOGIN_GUESSES_MAX; i++)
         if (address->guesses[i].hash == hash)

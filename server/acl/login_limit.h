@@ -57,7 +57,7 @@ struct bzs_login_permit {
 /** A wrong user name and password that came from a throttled address. */
 struct bzs_login_guess {
     uint64_t hash;
-    int64_t until_ms; /**< it counts until this time */
+    int64_t until_ms; /**< the guess counts until this time */
 };
 
 /** What is remembered of an address. */

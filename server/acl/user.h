@@ -17,8 +17,8 @@
 
 /** One version of a user. */
 struct bzs_user {
-    _Atomic bool is_unrestricted; /**< It is active and may do everything, so no check is needed. */
-    _Atomic bool is_outdated;     /**< It was replaced or deleted. */
+    _Atomic bool is_unrestricted; /**< The user is active and may do everything, so no check is needed. */
+    _Atomic bool is_outdated;     /**< The user was replaced or deleted. */
     bool is_on, needs_no_password;
     const char *payload_flag; /**< It is only displayed, because RESTORE always validates. It may be NULL. */
     uint64_t id;              /**< It is the same in all versions, until the user is deleted. */

@@ -35,7 +35,10 @@ static bool add_word(struct parser *parser, struct bzs_slice word) {
     return true;
 }
 
-/** The error names a rule by its number, because the rule may be a password whose '>' is missing. */
+/**
+ * Applies the rules of the current line to a user. The error names a rule by its number, because the rule may
+ * be a password whose '>' is missing.
+ */
 static bool apply_words(struct parser *parser, struct bzs_user *user) {
     struct bzs_user_change change = {parser->words + 1, parser->count - 1,
                                      .opens_channels = parser->config->opens_channels != 0};
@@ -209,7 +212,10 @@ bool bzs_user_file_save(struct bzs_access *access, struct bzs_config *config,
     return error == 0 || bzs_config_refuse(&place, "%s", strerror(error));
 }
 
-/** `requirepass` overrides a `user` line at the next start, so it is removed once the two disagree. */
+/**
+ * Keeps `requirepass` consistent with the default user. It would override the `user` line at the next start,
+ * so it is removed if the two disagree.
+ */
 static void align_requirepass(struct bzs_access *access, struct bzs_config *config, bool writes_users) {
     struct bzs_user *user = bzs_access_find(access, BZS_DEFAULT_USER);
     pthread_mutex_lock(&config->mutex);

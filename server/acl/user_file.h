@@ -21,7 +21,10 @@ bool bzs_user_file_load(struct bzs_access *access, struct bzs_config *config,
 /** Validates the configured users without activating them. */
 bool bzs_user_file_check(struct bzs_config *config, struct bzs_config_error *error_out);
 
-/** Computes the slow hashes that the next two functions need. Call it first, while holding no lock. */
+/**
+ * Computes the slow password hashes that bzs_user_file_save() and bzs_user_file_rewrite() need. Call this
+ * function before them, while holding no lock.
+ */
 void bzs_user_file_prepare(struct bzs_access *access);
 
 /** Replaces the `aclfile` atomically. */

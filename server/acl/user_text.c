@@ -76,7 +76,10 @@ static size_t flags_of(const struct bzs_user *user, const char *flags_out[FLAGS_
     return count;
 }
 
-/** Every server starts with a default user that has `nopass ~*`, and ACL SETUSER only adds to that. */
+/**
+ * Writes `resetpass` and `resetkeys` where they are needed, because every server starts with a default user
+ * that has `nopass ~*`, and ACL SETUSER only adds to that.
+ */
 static void put_resets(struct words *words, const struct bzs_user *user) {
     if (user->password_count == 0 && !user->needs_no_password)
         put(words, "", "resetpass");

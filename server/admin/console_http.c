@@ -27,7 +27,10 @@ enum MHD_Result bzs_console_http_get(struct MHD_Connection *connection, const st
                            : bzs_http_respond(connection, MHD_HTTP_OK, file->type, file->data, file->size);
 }
 
-/** If this function responds, libmicrohttpd makes no further callbacks for the request. */
+/**
+ * Refuses a request whose headers are not acceptable. If this function responds, libmicrohttpd makes no
+ * further callbacks for the request.
+ */
 static enum MHD_Result check_headers(struct MHD_Connection *connection) {
     const char *refusal = find_refusal(connection);
     if (refusal != NULL)

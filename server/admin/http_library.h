@@ -21,7 +21,7 @@
     X(start_daemon)                                                                                          \
     X(stop_daemon)
 
-/** The addresses of those functions. */
+/** The addresses of the libmicrohttpd functions that the server uses. */
 struct bzs_http_library {
 #define BZS_HTTP_MEMBER(name) __typeof__(MHD_##name) *(name);
     BZS_HTTP_NAMES(BZS_HTTP_MEMBER)

@@ -7,7 +7,10 @@
 
 #include "admin/http_library.h"
 
-/** One callback of libmicrohttpd. It calls for the headers, for each chunk of the body, and at the end. */
+/**
+ * The arguments of one callback from libmicrohttpd. There is one callback for the headers, one for each chunk
+ * of the body, and one at the end.
+ */
 struct bzs_http_request {
     struct MHD_Connection *connection;
     const char *path;

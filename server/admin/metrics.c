@@ -293,7 +293,7 @@ static void put_group(const struct bzs_server *server, struct bzs_reply *text) {
     };
     for (size_t i = 0; i < sizeof(metrics) / sizeof(metrics[0]); i++)
         bzs_metrics_put(text, metrics[i].name, metrics[i].type, metrics[i].help, (double)metrics[i].value);
-    if (leads(server)) /* A follower's figures for the other members are out of date. */
+    if (leads(server)) /* A follower's statistics about the other members are out of date. */
         put_members(&view, text);
 }
 

@@ -1,10 +1,10 @@
 /**
  * @file
- * @brief Buckets that grow with the values: the arithmetic of all histograms.
+ * @brief The log-linear buckets that all histograms use.
  *
- * Log-linear: the values below 2^bits have a bucket each, and above, each power of two is cut into 2^bits
- * equal parts. So a value is known to one part in 2^bits, whatever its size, and finding its bucket is a
- * shift and an addition.
+ * Each value below 2^bits has its own bucket. Above that, each power of two is divided into 2^bits equal
+ * buckets. So the relative error of a value is at most 2^-bits, and finding its bucket takes a shift and an
+ * addition.
  */
 #ifndef BLITZDB_SERVER_BUCKETS_H
 #define BLITZDB_SERVER_BUCKETS_H
@@ -12,10 +12,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/** Buckets for the values below 2^value_bits. */
+/** The number of buckets that cover the values below 2^value_bits. */
 #define BZS_BUCKETS(bits, value_bits) (((value_bits) - (bits) + 1) << (bits))
 
-/** The bucket of a value; never falls as the value grows. */
+/** Returns the histogram bucket of a value. A larger value never has a lower bucket. */
 static inline size_t bzs_bucket_of(uint64_t value, unsigned bits) {
     if (value < (uint64_t)1 << bits)
         return (size_t)value;
@@ -32,7 +32,10 @@ static inline uint64_t bzs_bucket_end(size_t bucket, unsigned bits) {
     return ((uint64_t)(bucket % parts + parts) << shift) + (((uint64_t)1 << shift) - 1);
 }
 
-/** The first bucket by whose end so many values were counted, at least one; `size`: there are fewer. */
+/**
+ * Returns the first bucket at which the cumulative count reaches `rank` and is not 0. Returns `size` if there
+ * is no such bucket.
+ */
 static inline size_t bzs_bucket_by_rank(const uint64_t counts[], size_t size, double rank) {
     uint64_t seen = 0;
     for (size_t i = 0; i < size; i++) {

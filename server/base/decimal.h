@@ -1,7 +1,6 @@
 /**
  * @file
- * @brief Numbers between text and machine: decimal ones as strict as the protocol wants them, and hexadecimal
- * digits.
+ * @brief Parses and formats decimal integers as strictly as the protocol requires, and hexadecimal digits.
  */
 #ifndef BLITZDB_SERVER_DECIMAL_H
 #define BLITZDB_SERVER_DECIMAL_H

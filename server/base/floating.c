@@ -9,7 +9,9 @@
 
 #include "base/decimal.h"
 
-/** Up to 15 digits with a point or without: both sides of the division are exact, so it rounds as it should.
+/**
+ * Parses a decimal number of up to 15 characters, with or without a point. The dividend and the divisor are
+ * exact as doubles, so the result is rounded correctly.
  */
 static bool parse_short(struct bzs_slice text, double *number_out) {
     size_t first = text.size > 0 && text.data[0] == '-' ? 1 : 0;
@@ -33,7 +35,7 @@ static bool parse_short(struct bzs_slice text, double *number_out) {
 }
 
 static bool parse_any(struct bzs_slice text, bool is_lenient, double *number_out) {
-    char copy[5 * 1024]; /* every digit that a double has fits four times */
+    char copy[5 * 1024]; /* four times the room for the longest exact decimal form of a double */
     if (text.size >= sizeof(copy))
         return false;
     memcpy(copy, text.data, text.size);
@@ -84,7 +86,7 @@ static const uint64_t powers[] = {
     0xd01fef10a657842c, 0x9b10a4e5e9913129, 0xe7109bfba19c0c9d, 0xac2820d9623bf429, 0x80444b5e7aa7cf85,
     0xbf21e44003acdd2d, 0x8e679c2f5e44ff8f, 0xd433179d9c8cb841, 0x9e19db92b4e31ba9};
 
-/** The upper half of the product, rounded. */
+/** Returns the upper 64 bits of the product, rounded. */
 static uint64_t multiply(uint64_t a, uint64_t b) {
     uint64_t one = (a >> 32) * (b & UINT32_MAX);
     uint64_t other = (a & UINT32_MAX) * (b >> 32);
@@ -96,8 +98,8 @@ static uint64_t multiply(uint64_t a, uint64_t b) {
 struct interval {
     uint64_t top;
     uint64_t width;
-    uint64_t depth; /**< of the double itself below the top */
-    int point;      /**< 32 to 60 */
+    uint64_t depth; /**< the distance from `top` down to the double itself */
+    int point;      /**< the number of fraction bits, from 32 to 60 */
     int exponent;
 };
 
@@ -108,20 +110,27 @@ static struct interval interval_of(double positive) {
     uint64_t quarters = 4 * (bits < hidden ? bits : hidden + bits % hidden);
     int shift = __builtin_clzll(quarters + 2);
     int binary = (bits < hidden ? 1 : (int)(bits / hidden)) - 1077 - shift;
-    /* The first power that leaves 60 bits behind the point at most; 78913 / 2^18 is log10(2), 217706 / 2^16
-     * log2(10). */
+    /*
+     * Chooses the first power of ten that leaves at most 60 fraction bits. 78913 / 2^18 approximates
+     * log10(2), and 217706 / 2^16 approximates log2(10).
+     */
     int least = -(((binary + 61) * 78913) >> 18);
     int index = (least - POWER_FIRST + POWER_STEP - 1) / POWER_STEP;
     int power = POWER_FIRST + POWER_STEP * index;
-    /* Below a power of two the doubles are twice as dense. Both ends give up what rounding may have added. */
+    /*
+     * Below a power of two, doubles are twice as dense. Both ends move inward by 1 to allow for rounding
+     * errors.
+     */
     uint64_t bottom = multiply((quarters - (quarters == 4 * hidden ? 1 : 2)) << shift, powers[index]) + 1;
     uint64_t top = multiply((quarters + 2) << shift, powers[index]) - 1;
     return (struct interval){top, top - bottom, top - multiply(quarters << shift, powers[index]),
                              -(binary + ((power * 217706) >> 16) + 1), -power};
 }
 
-/** Cuts the top of the interval to as few digits as stay inside, then lowers the last while that comes
- * closer. */
+/**
+ * Returns a decimal number with the fewest digits inside the interval. It truncates the top of the interval,
+ * and then decrements the last digit for as long as that brings the number closer to the double.
+ */
 static struct decimal shortest(struct interval in) {
     struct decimal number = {in.top >> in.point, in.exponent};
     uint64_t unit = (uint64_t)1 << in.point;
@@ -142,7 +151,7 @@ static struct decimal shortest(struct interval in) {
     return number;
 }
 
-/** Puts a point behind the first digits of a text; returns the new size. */
+/** Inserts a decimal point after the first `before` digits of a text, and returns the new size. */
 static int insert_point(char *text, int size, int before) {
     memmove(text + before + 1, text + before, (size_t)(size - before));
     text[before] = '.';
@@ -157,7 +166,10 @@ static int append_exponent(char *text, int size, int exponent) {
     return size + 2 + (int)count;
 }
 
-/** Written out are up to 7 zeros at the end, up to 6 decimals, and all from 0.001 to 10000. */
+/**
+ * Formats a decimal number and returns the size of the text. No exponent is used for an integer with up to 7
+ * trailing zeros, for a number with up to 6 decimals, or for any number from 0.001 to 10000.
+ */
 static int lay_out(struct decimal number, char *text) {
     int size = (int)bzs_format_integer((int64_t)number.digits, text);
     int leading = number.exponent + size - 1;

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Doubles between text and machine, in the forms that Redis 7.2 reads and writes.
+ * @brief Parses and formats doubles in the forms that Redis 7.2 reads and writes.
  */
 #ifndef BLITZDB_SERVER_FLOATING_H
 #define BLITZDB_SERVER_FLOATING_H
@@ -10,16 +10,18 @@
 
 #include "base/slice.h"
 
-/** Room for every double as text; nothing is zero-terminated. */
+/** The buffer size that fits the text of any double. The text is not zero-terminated. */
 #define BZS_DOUBLE_SIZE 32
 
-/** What strtod() reads to its end, `inf` included; but no NaN, no blanks, nothing that a double cannot hold.
+/**
+ * Parses a text that strtod() reads completely, including `inf`. Returns false for NaN, for blanks, and for a
+ * number that a double cannot hold.
  */
 bool bzs_parse_double(struct bzs_slice text, double *number_out);
 
 /**
- * The same for the end of a range, where Redis is lenient: blanks may lead, a zero byte ends the text, no
- * text is 0, and what a double cannot hold is an infinity or 0.
+ * Parses a bound of a range as leniently as Redis does. Leading blanks are allowed, a zero byte ends the
+ * text, an empty text means 0, and a number that a double cannot hold becomes an infinity or 0.
  */
 bool bzs_parse_double_leniently(struct bzs_slice text, double *number_out);
 
@@ -31,7 +33,7 @@ bool bzs_parse_double_leniently(struct bzs_slice text, double *number_out);
  */
 size_t bzs_format_double(double number, char buffer_out[BZS_DOUBLE_SIZE]);
 
-/** The length of m, km, ft or mi; 0 for anything else. */
+/** Returns the length in metres of the unit m, km, ft or mi, or 0 for any other name. */
 double bzs_metres_of_unit(struct bzs_slice name);
 
 #endif

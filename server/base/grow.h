@@ -1,7 +1,6 @@
 /**
  * @file
- * @brief Arrays that grow at their end: doubled when they are full, so that adding takes constant time on
- * average.
+ * @brief Dynamic arrays. A full array doubles its capacity, so appending takes amortized constant time.
  */
 #ifndef BLITZDB_SERVER_GROW_H
 #define BLITZDB_SERVER_GROW_H
@@ -10,8 +9,8 @@
 #include <stdlib.h>
 
 /**
- * Makes room for one more item behind `count`.
- * @return the array, which may have moved; NULL: there is no memory, and the old array is as it was
+ * Makes room for one more item after the first `count`. Returns the array, which may have moved. If memory
+ * ran out, it returns NULL and leaves the old array unchanged.
  */
 static inline void *bzs_grow(void *items, size_t count, size_t *capacity, size_t item_size) {
     enum { FIRST_CAPACITY = 8 };

@@ -1,6 +1,6 @@
 #include "base/heap.h"
 
-#include <stdlib.h> /* says which C library this is */
+#include <stdlib.h> /* defines the macros that identify the C library */
 
 #ifdef __GLIBC__
 #include <malloc.h>

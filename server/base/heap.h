@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief What the C library's allocator can be told and asked, as far as it can: musl's has no such calls.
+ * @brief Tunes and queries the C library's allocator, where that is possible. musl has no such calls.
  */
 #ifndef BZS_HEAP_H
 #define BZS_HEAP_H
@@ -9,14 +9,17 @@
 #include <stddef.h>
 
 /**
- * Has large blocks go back to the system when they are freed. By itself glibc learns from each of them to
- * keep the next ones of that size: what an attack has taken, or one large command, would stay with the
- * process for ever.
+ * Makes the allocator return large blocks to the system when they are freed. By default, glibc raises its
+ * mmap threshold after each such block and keeps later ones. The memory of one large command, or of an
+ * attack, would then stay with the process forever.
  */
 void bzs_heap_keep_nothing_large(void);
 /** Gives free memory back to the system now. */
 void bzs_heap_trim(void);
-/** Bytes in use, and bytes taken from the system for them; false: the allocator does not tell. */
+/**
+ * Reports the bytes in use, and the bytes obtained from the system. Returns false if the allocator cannot
+ * tell.
+ */
 bool bzs_heap_sizes(size_t *used_out, size_t *taken_out);
 
 #endif

@@ -5,7 +5,10 @@
 
 /* From which size on a block that is mostly done with is exchanged for a small one. */
 enum { SHRINK_MIN = 16 * 1024 };
-/* Room for bytes that were only announced is limited to a multiple of those that have arrived, and in all. */
+/*
+ * Room for bytes that were announced but have not arrived is limited to AHEAD_FACTOR times the bytes
+ * received, and to AHEAD_MAX.
+ */
 enum { AHEAD_FACTOR = 32, AHEAD_MAX = 4 * 1024 * 1024 };
 
 void bzs_input_deinit(struct bzs_input *input) {
@@ -67,8 +70,11 @@ void bzs_input_received(struct bzs_input *input, size_t size) {
     input->end += size;
 }
 
-/** Returns true if so little waits that a smaller block is worth a copy. The beginning of another large value
- * keeps a block that bzs_input_room() might have made for it, because it would have to be copied back. */
+/**
+ * Returns true if so few bytes are buffered that copying them to a smaller block is worthwhile. The beginning
+ * of another large value keeps a block that bzs_input_room() might have made for it, because it would have to
+ * be copied back.
+ */
 static bool should_shrink(const struct bzs_input *input) {
     size_t waiting = bzs_input_size(input);
     if (waiting >= SHRINK_MIN && input->capacity <= waiting + ahead_of(waiting) + BZS_INPUT_TAIL)

@@ -1,9 +1,9 @@
 /**
  * @file
- * @brief Bytes of one connection that wait: to be a command or a reply, or to be sent.
+ * @brief A buffer for the bytes of one connection that have not been parsed or sent yet.
  *
- * The room grows in proportion to what has arrived, whatever length was announced, and is given back as soon
- * as nothing waits. Bytes can be received straight into it. One thread at a time.
+ * The buffer grows in proportion to the bytes that have arrived, whatever length was announced, and its
+ * memory is released as soon as it is empty. Bytes can be received directly into it. It is not thread-safe.
  */
 #ifndef BLITZDB_SERVER_INPUT_H
 #define BLITZDB_SERVER_INPUT_H
@@ -29,7 +29,7 @@ static inline size_t bzs_input_size(const struct bzs_input *input) {
     return input->end - input->begin;
 }
 
-/** Bytes that can be added without moving any. */
+/** Returns the number of bytes that can be added without moving the buffered ones. */
 static inline size_t bzs_input_free_size(const struct bzs_input *input) {
     return input->capacity - input->end;
 }

@@ -22,7 +22,7 @@ struct bzs_line_reader {
     enum bzs_line_syntax syntax;
     char *unread; /**< the bytes that have arrived but have not been returned */
     size_t unread_size;
-    size_t number;                     /**< of the last line, starting at 1 */
+    size_t number;                     /**< the number of the last line, starting at 1 */
     char reason[BZS_LINE_REASON_SIZE]; /**< why the last line was refused */
     bzs_line_source *source;           /**< NULL once all of the text has arrived */
     void *user;

@@ -1,22 +1,21 @@
 /**
  * @file
- * @brief Libraries that are loaded when they are needed: each takes more memory than an idle server.
+ * @brief Loads shared libraries on demand, because each of them takes more memory than an idle server.
  */
 #ifndef BLITZDB_SERVER_SHARED_LIBRARY_H
 #define BLITZDB_SERVER_SHARED_LIBRARY_H
 
 #include <stdbool.h>
 
-/** Room for what the loader of the system says. */
+/** The buffer size for an error message of the dynamic loader. */
 enum { BZS_LOADER_TROUBLE_SIZE = 256 };
 
 /**
- * Loads a library for good.
- *
- * @param file         as for dlopen(3)
- * @param names        of its symbols, each ended by a zero, and an empty one behind them
- * @param table_out    a structure with a pointer for each of them
- * @param trouble_out  why it failed; untouched if it did not
+ * Loads a library, which is never unloaded.
+ * @param file as for dlopen(3)
+ * @param names the names of the symbols, each zero-terminated, followed by an empty name
+ * @param table_out a structure with one pointer for each name
+ * @param trouble_out the reason for a failure; unchanged on success
  */
 bool bzs_shared_library_load(const char *file, const char *names, void *table_out,
                              char trouble_out[BZS_LOADER_TROUBLE_SIZE]);

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Bytes that belong to somebody else: arguments, keys, words.
+ * @brief A slice is a borrowed sequence of bytes, such as an argument, a key or a word.
  */
 #ifndef BLITZDB_SERVER_SLICE_H
 #define BLITZDB_SERVER_SLICE_H
@@ -23,18 +23,18 @@ static inline char bzs_lower(char c) {
 /** True if the bytes are this word, case-insensitively. */
 bool bzs_slice_is(struct bzs_slice slice, const char *word);
 
-/** The bytes of a zero-terminated text. */
+/** Returns a slice of the bytes of a zero-terminated string. */
 static inline struct bzs_slice bzs_slice_of(const char *text) {
     return (struct bzs_slice){text, strlen(text)};
 }
 
-/** What is left behind so many bytes; nothing if there are fewer. */
+/** Returns the part of a slice after its first `at` bytes. The result is empty if the slice is shorter. */
 static inline struct bzs_slice bzs_slice_from(struct bzs_slice slice, size_t at) {
     at = at < slice.size ? at : slice.size;
     return (struct bzs_slice){slice.data + at, slice.size - at};
 }
 
-/** True for the same bytes. */
+/** Returns true if both slices hold the same bytes. */
 static inline bool bzs_slice_equals(struct bzs_slice one, struct bzs_slice other) {
     return one.size == other.size && memcmp(one.data, other.data, one.size) == 0;
 }
@@ -42,13 +42,16 @@ static inline bool bzs_slice_equals(struct bzs_slice one, struct bzs_slice other
 /** Takes off the first line, and returns it without its newline. */
 struct bzs_slice bzs_slice_next_line(struct bzs_slice *rest);
 
-/** Takes off the first word between blanks, where quotes mean nothing; false: there is none. */
+/**
+ * Removes the first blank-separated word from `rest`. Quotes have no special meaning. Returns false if no
+ * word is left.
+ */
 bool bzs_slice_next_word(struct bzs_slice *rest, struct bzs_slice *word_out);
 
-/** True if one of the words between the blanks of a text is this one, case-insensitively. */
+/** Returns true if `word` is one of the blank-separated words of `text`, ignoring case. */
 bool bzs_slice_has_word(struct bzs_slice text, struct bzs_slice word);
 
-/** The same for a zero-terminated text. */
+/** Like bzs_slice_has_word(), but `words` is a zero-terminated string. */
 static inline bool bzs_slice_is_among(struct bzs_slice word, const char *words) {
     return bzs_slice_has_word(bzs_slice_of(words), word);
 }

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Tells where bytes are UTF-8, and makes it of JSON's escapes.
+ * @brief Validates UTF-8, and decodes JSON escape sequences into it.
  */
 #ifndef BLITZDB_SERVER_UTF8_H
 #define BLITZDB_SERVER_UTF8_H
@@ -14,13 +14,15 @@
  */
 size_t bzs_utf8_size(const void *text, size_t size);
 
-/** Bytes of the byte order mark that these bytes begin with, 3 or 0. Programs on Windows put it before a
- * text. */
+/**
+ * Returns 3 if the text begins with a UTF-8 byte order mark, as Windows programs write it, and 0 otherwise.
+ */
 size_t bzs_utf8_mark(const void *text, size_t size);
 
 /**
- * Reads what follows a backslash in a string of JSON (RFC 8259, section 7) and returns its size, 0 if it is
- * wrong. The character, at most four bytes, is written at `*to`, which moves behind it.
+ * Decodes the escape sequence after a backslash in a JSON string (RFC 8259, section 7). Returns the size of
+ * the sequence, or 0 if it is invalid. The character, at most four bytes, is written at `*to`, and `*to` is
+ * advanced past it.
  */
 size_t bzs_utf8_unescape(const uint8_t *text, size_t size, uint8_t **to);
 

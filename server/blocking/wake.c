@@ -60,7 +60,10 @@ static bool claim(struct bzs_session *session) {
     return atomic_compare_exchange_strong(&session->blocked, &expected, (uint8_t)BZS_BEING_SERVED);
 }
 
-/** Many clients wait for the same entries, so `last_unready` remembers the last one that had none. */
+/**
+ * Returns true if the stream has entries for a blocked client. Many clients wait for the same entries, so
+ * `last_unready` remembers the last client for which there were none.
+ */
 static bool is_stream_ready(blitzdb *db, const struct bzs_key_queue_entry *entry,
                             const struct bzs_key_queue_entry **last_unready) {
     if ((*last_unready == NULL || !bzs_stream_waits_are_equal(entry, *last_unready)) &&
@@ -71,8 +74,8 @@ static bool is_stream_ready(blitzdb *db, const struct bzs_key_queue_entry *entry
 }
 
 /**
- * Claims the first client in a queue that the key can serve, or returns NULL. The client that is just
- * blocking is also served by a key of another type, so that it gets WRONGTYPE.
+ * Claims the first client in a queue that the key can serve, or returns NULL. `new_client`, which is about to
+ * block, is also claimed if the key has another type, so that it gets WRONGTYPE.
  */
 static struct bzs_background *claim_next(struct bzs_key_queue *queue,
                                          const struct bzs_background *new_client) {

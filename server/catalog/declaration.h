@@ -55,35 +55,38 @@ enum bzs_command_flags {
 
 /** Internal properties of a command, which clients do not see. */
 enum bzs_command_traits {
-    BZS_NOT_QUEUED = 1 << 0, /**< It runs at once even after MULTI. */
-    BZS_RUNS_QUEUE = 1 << 1, /**< It is checked like the commands in its transaction's queue. */
+    BZS_NOT_QUEUED = 1 << 0, /**< The command runs at once even after MULTI. */
+    BZS_RUNS_QUEUE = 1 << 1, /**< The command is checked like the commands in its transaction's queue. */
     BZS_SELECTS = 1 << 2,    /**< Argument 1 is the keyspace for the commands after it. */
-    BZS_MORE_KEYS = 1 << 3,  /**< It uses keys that `keys` does not describe, or another keyspace. */
-    /** It returns the value of its only argument, so several calls can run as one batch. */
+    BZS_MORE_KEYS = 1 << 3,  /**< The command uses keys that `keys` does not describe, or another keyspace. */
+    /** The command returns the value of its only argument, so several calls can run as one batch. */
     BZS_GETS = 1 << 4,
     /**
-     * Its cost does not depend on its arguments, so it is timed in a batch with others. This is derived for
-     * most commands, and declared for those that Redis does not call fast.
+     * The command's cost does not depend on its arguments, so it is timed in a batch with others. This is
+     * derived for most commands, and declared for those that Redis does not call fast.
      */
     BZS_QUICK = 1 << 5,
     BZS_PUBLISHES = 1 << 6, /**< Other clients see its effect, so CLIENT PAUSE WRITE postpones it too. */
-    BZS_PUSHES = 1 << 7,    /**< Its replies are push messages, which CLIENT REPLY does not suppress. */
+    /** The command's replies are push messages, which CLIENT REPLY does not suppress. */
+    BZS_PUSHES = 1 << 7,
     BZS_FOR_SUBSCRIBERS =
-        1 << 8, /**< It is allowed for a RESP2 subscriber, to which push messages look like replies. */
+        /** The command is allowed for a RESP2 subscriber, to which push messages look like replies. */
+    1 << 8,
     BZS_KEEPS_CACHING = 1 << 9, /**< An earlier CLIENT CACHING still applies to the command after it. */
-    /** It is refused whenever writes are refused because snapshots fail. */
+    /** The command is refused whenever writes are refused because snapshots fail. */
     BZS_STOPS_WITH_WRITES = 1 << 10,
-    BZS_PRIVATE = 1 << 11,            /**< Its arguments may be passwords, and are never shown. */
+    BZS_PRIVATE = 1 << 11,            /**< The command's arguments may be passwords, and are never shown. */
     BZS_PRIVATE_AFTER_AUTH = 1 << 12, /**< MONITOR hides the two arguments after the word AUTH. */
-    /** Its handler runs as a script execution; see session/dispatch/execution.h. */
+    /** The command's handler runs as a script execution; see session/dispatch/execution.h. */
     BZS_RUNS_SCRIPT = 1 << 13,
-    /** It changes server state other than data, so a read-only embedded server refuses it. */
+    /** The command changes server state other than data, so a read-only embedded server refuses it. */
     BZS_ADMINISTERS = 1 << 14,
-    BZS_FOR_OWNER = 1 << 15, /**< It ends the process or moves files, so an embedded server refuses it. */
-    /** It needs read and write access to its keys, although their Redis flags say less. */
+    /** The command ends the process or moves files, so an embedded server refuses it. */
+    BZS_FOR_OWNER = 1 << 15,
+    /** The command needs read and write access to its keys, although their Redis flags say less. */
     BZS_READS_AND_WRITES_KEYS = 1 << 16,
-    BZS_SEES_DATA = 1 << 17, /**< It reads the database, although its flags do not say so. */
-    /** It uses the keys of an index. This is derived from its family. */
+    BZS_SEES_DATA = 1 << 17, /**< The command reads the database, although its flags do not say so. */
+    /** The command uses the keys of an index. This is derived from its family. */
     BZS_ON_INDEX = 1 << 18,
 };
 

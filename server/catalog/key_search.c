@@ -21,7 +21,10 @@ static bool is_keyword(const struct bzs_command *command, struct bzs_slice word)
     return false;
 }
 
-/** The argument after a keyword is a key, even if it is spelled like a keyword. */
+/**
+ * Finds the key that follows the last occurrence of `keyword`. The argument after a keyword is a key, even if
+ * it is spelled like a keyword.
+ */
 static void find_after_keyword(const struct bzs_command *command, const char *keyword,
                                const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range) {
     size_t from = range->first;

@@ -27,7 +27,7 @@ void bzs_cursors_deinit(struct bzs_cursors *cursors) {
     pthread_mutex_destroy(&cursors->mutex);
 }
 
-/** The mutex is held. */
+/** Counts the cursors and their memory. The caller holds the mutex. */
 static struct bzs_cursor_counts count(struct bzs_cursors *cursors, uint64_t owner) {
     struct bzs_cursor_counts counts = {0};
     for (struct bzs_link *link = cursors->all.next; link != &cursors->all; link = link->next) {

@@ -30,7 +30,7 @@ static uint64_t rank_of(const struct bzs_scan_cursor *entry) {
     return entry != NULL ? entry->rank : 0;
 }
 
-/** Never returns slot 0, which belongs to ::BZS_SCAN_CURSOR_LOST. */
+/** Chooses the slot for a new cursor. The result is never slot 0, which belongs to ::BZS_SCAN_CURSOR_LOST. */
 static size_t choose_slot(const struct bzs_scan_cursors *scan_cursors) {
     size_t first = scan_cursors->serial * SLOTS_TRIED % BZS_SCAN_CURSORS_MAX, chosen = first > 0 ? first : 1;
     for (size_t i = chosen + 1; i < first + SLOTS_TRIED; i++)

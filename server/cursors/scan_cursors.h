@@ -21,7 +21,7 @@
 
 enum { BZS_SCAN_CURSORS_MAX = 4096, BZS_SCAN_CURSOR_KEY_MAX = 1024 };
 
-/** A cursor of this kind that refers to no entry. */
+/** A cursor for ordered keys that refers to no entry of the table. */
 #define BZS_SCAN_CURSOR_LOST (UINT64_C(1) << 47)
 
 struct bzs_scan_cursors {

@@ -39,9 +39,10 @@ enum bzs_save_kind {
 /** The result of a request for a background snapshot. */
 enum bzs_save_verdict {
     BZS_SAVE_STARTED,
-    BZS_SAVE_SCHEDULED,     /**< it starts after the snapshot that is in progress */
-    BZS_SAVE_SAME_IS_BUSY,  /**< refused, because a snapshot of the same kind is in progress */
-    BZS_SAVE_OTHER_IS_BUSY, /**< refused, because another one is, and scheduling was not allowed */
+    BZS_SAVE_SCHEDULED,    /**< the save starts after the snapshot that is in progress */
+    BZS_SAVE_SAME_IS_BUSY, /**< refused, because a snapshot of the same kind is in progress */
+    /** refused, because a snapshot of the other kind is in progress and scheduling was not allowed */
+    BZS_SAVE_OTHER_IS_BUSY,
 };
 
 /** What clients are told about persistence. */

@@ -118,10 +118,10 @@ bool bzs_connection_is_paused(const struct bzs_connection *connection);
  */
 bool bzs_connection_wants_input(const struct bzs_connection *connection);
 
-/** Updates the figures that CLIENT LIST shows. Sizes above 4 GiB are shown as 4 GiB. */
+/** Updates the statistics that CLIENT LIST shows. Sizes above 4 GiB are shown as 4 GiB. */
 void bzs_connection_update_stats(struct bzs_connection *connection);
 
-/** Updates only the figures of the output, which are the only ones that sending changes. */
+/** Updates only the output statistics. This is enough after a send, which changes no others. */
 void bzs_connection_update_output_stats(struct bzs_connection *connection);
 
 #endif

@@ -119,7 +119,10 @@ static size_t input_max(const struct bzs_session *session) {
                : UNAUTHENTICATED_INPUT_MAX;
 }
 
-/** An unauthenticated client causes no warning in the log, because there may be many of them. */
+/**
+ * Drops a client whose input cannot be buffered. For an unauthenticated client this is not logged as a
+ * warning, because there may be many such clients.
+ */
 static void drop_for_input(struct bzs_session *session) {
     bzs_say(session->worker->server->messages, session->authenticated ? BZS_WARNING : BZS_VERBOSE,
             "client %llu at %s dropped: its buffered commands need more than %zu KiB, or memory ran out",

@@ -15,7 +15,10 @@ static bool awaits_nothing(const struct bzs_loop *loop) {
     return bzs_link_is_alone(&loop->held) && bzs_link_is_alone(&loop->worker.waiting);
 }
 
-/** Must be called before a reply is held or a session waits. Earlier sync failures do not affect them. */
+/**
+ * Notes the number of sync failures so far, so that they do not affect a new wait. It must be called before a
+ * reply is held or a session waits.
+ */
 static void begin_waiting(struct bzs_loop *loop) {
     if (awaits_nothing(loop))
         loop->failures_seen = atomic_load(&loop->worker.server->syncer.failures);

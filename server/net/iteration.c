@@ -96,7 +96,8 @@ static void follow_server(struct bzs_loop *loop) {
 /** Runs the commands that were left from the previous iteration, and then handles the new events. */
 static void run_ready(struct bzs_loop *loop, const struct epoll_event *events, int count) {
     while (!bzs_link_is_alone(&loop->runnable))
-        bzs_receive_run_buffered(loop, first_of(&loop->runnable)); /* This moves it to `active`. */
+        /* This moves the connection to `active`. */
+        bzs_receive_run_buffered(loop, first_of(&loop->runnable));
     for (int i = 0; i < count; i++)
         handle(loop, &events[i]);
     bzs_receive_flush(loop);

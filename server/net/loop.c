@@ -43,7 +43,8 @@ void bzs_loop_deinit(struct bzs_loop *loop) {
         bzs_link_remove(&session->all);
         bzs_connection_destroy(bzs_connection_of(session));
     }
-    (void)bzs_background_collect(&loop->worker); /* This frees them, because their sessions are gone. */
+    /* This frees the background commands, because their sessions are gone. */
+    (void)bzs_background_collect(&loop->worker);
     if (loop->epoll_fd >= 0)
         close(loop->epoll_fd);
     if (loop->wake_fd >= 0)

@@ -27,7 +27,10 @@ void bzs_ring_destroy(struct bzs_ring *ring) {
     free(ring);
 }
 
-/** MSG_DONTWAIT makes a request fail with EAGAIN instead of waiting for the socket. */
+/**
+ * Fills in an io_uring request for a transfer. MSG_DONTWAIT makes a request fail with EAGAIN instead of
+ * waiting for the socket.
+ */
 static void prepare(struct io_uring_sqe *request, enum bzs_direction direction,
                     struct bzs_transfer *transfer) {
     int fd = transfer->stream->fd;

@@ -104,11 +104,14 @@ static void keep_until_shutdown(const struct bzs_loop *loop, struct bzs_stream *
     stream->fd = atomic_exchange(&loop->acceptor->last_fd, stream->fd);
 }
 
-/** The client count is lowered before the socket closes, so a client that reconnects at once is admitted. */
+/**
+ * Closes and frees a connection. The client count is lowered before the socket closes, so a client that
+ * reconnects at once is admitted.
+ */
 static void close_connection(struct bzs_loop *loop, struct bzs_connection *connection) {
     struct bzs_worker *worker = &loop->worker;
     bool is_kept = connection->session.ends_server && loop->acceptor->keeps_last;
-    /* This removes it from the count of unauthenticated clients. */
+    /* This removes the client from the count of unauthenticated clients. */
     bzs_session_set_authenticated(&connection->session, true);
     atomic_fetch_sub(&worker->server->client_count, 1);
     pthread_mutex_lock(&worker->sessions_mutex);

@@ -6,7 +6,8 @@
 /** Schedules the connection of a session that has just been woken. */
 static void schedule(struct bzs_loop *loop, struct bzs_session *session) {
     struct bzs_connection *connection = bzs_connection_of(session);
-    bool must_resume = bzs_session_is_woken(session); /* Otherwise it has its reply, or has to be closed. */
+    /* A session that need not be resumed already has its reply, or has to be closed. */
+    bool must_resume = bzs_session_is_woken(session);
     /* The wait is not idle time, for which the sweep could close the connection before it has its reply. */
     atomic_store_explicit(&session->last_ms, loop->worker.tick_ms, memory_order_relaxed);
     connection->commands_left |=

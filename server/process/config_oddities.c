@@ -12,7 +12,8 @@ static bool has_entry(const char *dir, const char *name) {
 }
 
 /**
- * A server that is started in a Redis directory has an empty database, so this warns about the Redis files.
+ * Warns if the directory has Redis data files but no database. The server does not load those files, so it
+ * starts empty.
  */
 static void say_foreign_data(const struct bzs_config *config, const struct bzs_messages *messages) {
     static const char *const settings[] = {"dbfilename", "appenddirname", "appendfilename"};

@@ -49,7 +49,9 @@ struct bzs_replay_keys {
 
 enum { BZS_REPLAY_RANGES_MAX = 4 };
 
-/** Finds the keys of a command. Returns false if the server has no such command with so many arguments. */
+/**
+ * Finds the keys of a command. Returns false if the server has no such command with this number of arguments.
+ */
 bool bzs_replay_find_keys(const struct bzs_slice *argv, size_t argc,
                           struct bzs_replay_keys ranges_out[BZS_REPLAY_RANGES_MAX], size_t *count_out);
 

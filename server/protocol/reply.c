@@ -229,7 +229,9 @@ __attribute__((noinline)) static void put_bulk(struct bzs_reply *reply, const vo
     reply->size += head_size + size + 2;
 }
 
-/** Most bytes of a bulk string that is written without a call: a reply may have thousands of them. */
+/**
+ * The longest bulk string that is copied inline, without a function call. A reply may have thousands of them.
+ */
 enum { SHORT_MAX = 32 };
 
 /** Copies the first and the last `part` bytes, which overlap or meet. */

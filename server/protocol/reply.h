@@ -95,7 +95,7 @@ void bzs_reply_error(struct bzs_reply *reply, const char *format, ...) __attribu
 void bzs_reply_integer(struct bzs_reply *reply, int64_t number);
 /** A number with a fraction: a bulk, or `,number`. */
 void bzs_reply_double(struct bzs_reply *reply, double number);
-/** The same for a number that is text already. */
+/** Like bzs_reply_double(), but for a number that is already formatted as text. */
 void bzs_reply_double_text(struct bzs_reply *reply, const char *text, size_t size);
 void bzs_reply_bulk(struct bzs_reply *reply, const void *data, size_t size);
 /** `$size\r\n`: announces a bulk string whose bytes and line end follow. */

@@ -29,7 +29,7 @@ struct bzs_reply_values {
     size_t pending; /**< bytes of theirs that were not sent yet */
 };
 
-/** Adds a value at the end; false: no memory. */
+/** Appends a value. Returns false if memory ran out. */
 bool bzs_reply_values_add(struct bzs_reply_values **list, const struct bzs_reply_value *value);
 
 /** Notes that so many bytes were sent from this point of the stream on, of the buffer and of values in turn;

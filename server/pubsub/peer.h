@@ -55,8 +55,9 @@ struct bzs_peer {
     uint64_t id;             /**< of the session */
 
     /* Only for the thread of the worker */
-    struct bzs_session *session;                           /**< NULL once it has gone */
-    struct bzs_link mailed;                                /**< in the worker's list of those with new mail */
+    struct bzs_session *session; /**< NULL once it has gone */
+    /** in the worker's list of peers that have new messages */
+    struct bzs_link mailed;
     struct bzs_link subscriptions[BZS_SUBSCRIPTION_KINDS]; /**< see topics.h */
     int64_t soft_since_ms; /**< since when it has more unread than the soft limit; 0: it has not */
 

@@ -121,7 +121,10 @@ static void drop_stale_scripts(lua_State *lua, uint64_t epoch) {
     interpreter->cache_epoch = epoch;
 }
 
-/** EVAL looks up a compiled script by its text, which is much faster than computing its digest. */
+/**
+ * Finds the compiled script of a call, and compiles it if necessary. EVAL looks up a compiled script by its
+ * text, which is much faster than computing its digest.
+ */
 static bool find(lua_State *lua, struct bzs_call *call, enum bzs_lua_registry_key table_key,
                  struct bzs_lua_target *target) {
     struct bzs_slice name = call->argv[1];

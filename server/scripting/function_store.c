@@ -3,7 +3,7 @@
 #include "session/dispatch/scope.h"
 #include "session/shared/shared.h"
 
-/** The result is never 0, because 0 means that the counts are unknown. */
+/** Packs both counts into one word. The result is never 0, because 0 means that the counts are unknown. */
 static uint64_t pack_counts(struct bzs_function_counts counts) {
     return ~((uint64_t)counts.libraries << 32 | counts.functions);
 }
@@ -30,7 +30,9 @@ uint64_t bzs_function_store_version(struct bzs_server *server) {
     return server->functions_version;
 }
 
-/** `call->db` is the handle of a section that holds all locks. */
+/**
+ * Stores the function libraries in the database. `call->db` is the handle of a section that holds all locks.
+ */
 static blitzdb_status put(struct bzs_call *call, const void *user) {
     const struct bzs_function_update *update = user;
     struct bzs_server *server = call->server;

@@ -241,7 +241,10 @@ static bool merge(lua_State *lua, struct bzs_call *call) {
     return true;
 }
 
-/** This function must not raise, because it holds memory from malloc(). */
+/**
+ * Serializes the new set of libraries and stores it. This function must not raise a Lua error, because it
+ * holds memory from malloc().
+ */
 static blitzdb_status store(lua_State *lua, struct bzs_call *call, struct bzs_function_update update) {
     struct bzs_rdb_payload payload;
     update.counts = counts_of(lua, NEW);

@@ -6,7 +6,7 @@
 
 enum {
     TICK_WORK = 1000,    /* The number of instructions between two ticks. */
-    TICK_WORK_SLOW = 50, /* The same number while large blocks exist. */
+    TICK_WORK_SLOW = 50, /* Replaces TICK_WORK while large blocks exist. */
     LARGE_BYTES = 256 * 1024,
     HUGE_BYTES = 4 * 1024 * 1024, /* Filling a block of this size takes a millisecond. */
     KEPT_BYTES_MAX = 32 * 1024 * 1024,

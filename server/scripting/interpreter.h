@@ -46,7 +46,7 @@ struct bzs_interpreter {
     size_t used, reported; /**< The bytes in use, and the value last added to bzs_scripts. */
     size_t large_count;    /**< The number of blocks so large that one instruction may be slow. */
     size_t work;           /**< The work done in C since the last tick. */
-    bool is_poisoned;      /**< It ran out of memory, and must not be used again. */
+    bool is_poisoned;      /**< The interpreter ran out of memory, and must not be used again. */
     uint64_t run_number, cache_epoch;
     struct bzs_lua_run run;
 };

@@ -16,7 +16,7 @@ void bzs_sandbox_open(lua_State *lua);
 /** Replaces the table on top of the stack by a read-only proxy for it. */
 void bzs_lua_make_readonly(lua_State *lua);
 
-/** Does the same for a table of globals. Reading a name that the table lacks raises an error. */
+/** Like bzs_lua_make_readonly(), but for a table of globals: reading an undefined name raises an error. */
 void bzs_lua_make_globals_readonly(lua_State *lua);
 
 /**

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief The script cache, which maps SHA-1 digests to script texts up to a size limit. Any thread may call
- * it.
+ * @brief The script cache, which maps SHA-1 digests to script texts up to a size limit. The cache is
+ * thread-safe.
  *
  * Interpreters keep their compiled scripts until `epoch` changes. A script that is in use is therefore read
  * from this cache once per epoch, which is how the cache tracks recent use. Scripts from EVAL are evicted

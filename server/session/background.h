@@ -52,7 +52,7 @@ struct bzs_background {
     /* For a blocked command, guarded by the mutex of the blocked clients */
     struct bzs_blocked_client client;
     uint32_t type;              /**< The ::blitzdb_type that it waits for. */
-    bool is_disconnected;       /**< Its client is known to have disconnected. */
+    bool is_disconnected;       /**< The command's client is known to have disconnected. */
     struct bzs_slice ready_key; /**< The key for which it is being run. */
 
     /* For the thread that runs the command, and afterwards for the worker */

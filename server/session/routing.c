@@ -28,7 +28,10 @@ static bool may_block(const struct bzs_call *call) {
     return false;
 }
 
-/** A tracking client needs the leader too, because changes that a follower applies send no invalidations. */
+/**
+ * Returns true if CLIENT TRACKING is on. Such a client must use the leader, because a follower sends no
+ * invalidations for the changes that it applies.
+ */
 static bool is_tracked(const struct bzs_session *session) {
     const struct bzs_peer *peer = session->peer;
     return peer != NULL && (peer->tracking & BZS_TRACKING_ON) != 0;
@@ -117,7 +120,10 @@ static const struct bzs_suspend_reason for_room = {.resumption = BZS_RESUME_DISP
                                                    .shown_as = BZS_POSTPONED,
                                                    .is_over = may_have_room};
 
-/** Cluster clients expect the error itself from EXEC, not EXECABORT. */
+/**
+ * Replies with a routing error, and discards the transaction if the command is EXEC. Cluster clients expect
+ * the error itself from EXEC, not EXECABORT.
+ */
 static void refuse(struct bzs_call *call, const char *error) {
     bzs_reply_error(call->reply, "%s", error);
     if ((call->command->traits & BZS_RUNS_QUEUE) != 0) {
@@ -135,7 +141,10 @@ static void postpone(struct bzs_call *call, const struct bzs_suspend_reason *rea
             call, (struct bzs_suspension){.reason = reason, .until_ms = until_ms, .value = changes});
 }
 
-/** The deadline belongs to the worker, because otherwise each command of a pipeline would wait anew. */
+/**
+ * Postpones a command until there is a leader, or refuses it with CLUSTERDOWN after a deadline. The deadline
+ * belongs to the worker, because otherwise each command of a pipeline would wait anew.
+ */
 static void await_leader(struct bzs_call *call) {
     struct bzs_worker *worker = call->session->worker;
     if (worker->role_epoch.down_since_ms == 0 ||
@@ -149,7 +158,10 @@ static void await_leader(struct bzs_call *call) {
         refuse(call, "CLUSTERDOWN The cluster is down");
 }
 
-/** A command without a key gets ASK, because after MOVED redis-py needs a key to choose the server. */
+/**
+ * Redirects the client to `address` with MOVED. A command without a key gets ASK, because after MOVED
+ * redis-py needs a key to choose the server.
+ */
 static void redirect(struct bzs_call *call, const struct bzs_slice *key,
                      const struct bzs_member_address *address) {
     char error[BZS_ADDRESS_TEXT_SIZE + 32];

@@ -70,7 +70,7 @@ struct bzs_session {
     blitzdb *db;                      /**< the keyspace's handle, with the session's durability */
     struct bzs_multi *multi;          /**< what MULTI has queued and WATCH watches; NULL: nothing */
     uint64_t wrote_up_to;             /**< end of the log after the last turn that wrote */
-    int64_t unauthenticated_since_ms; /**< when it became unauthenticated, by `tick_ms` */
+    int64_t unauthenticated_since_ms; /**< when the session became unauthenticated, by `tick_ms` */
     struct bzs_suspension suspension;
     /** The background command that the suspension waits for, or NULL. A proxy session has the one it runs. */
     struct bzs_background *background;
@@ -88,7 +88,8 @@ struct bzs_session {
     bool syncs_functions : 1; /**< REPLCONF has asked for an RDB of the functions alone */
     bool must_save : 1;       /**< the transaction or script ran FLUSHALL, and saves when it ends */
     bool in_script : 1;       /**< the running command was called by a script */
-    bool ends_server : 1; /**< it called SHUTDOWN, and its socket stays open until the database is closed */
+    /** the client called SHUTDOWN, and its socket stays open until the database is closed */
+    bool ends_server : 1;
 
     /* Shown by CLIENT LIST: written by the worker's thread, read by others under its sessions' mutex */
     _Atomic uint8_t protocol;

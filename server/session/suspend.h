@@ -29,7 +29,7 @@ struct bzs_worker;
 /** The values of a session's `blocked`, which is the part of a suspension that other threads can see. */
 enum bzs_session_blocked {
     BZS_NOT_BLOCKED = 0,
-    BZS_POSTPONED,       /**< It is shown as blocked, but CLIENT UNBLOCK has no effect on it. */
+    BZS_POSTPONED,       /**< The client is shown as blocked, but CLIENT UNBLOCK has no effect on it. */
     BZS_BEING_SERVED,    /**< One of its keys is ready, and some thread is running its command. */
     BZS_BLOCKED,         /**< CLIENT UNBLOCK can end the wait. */
     BZS_UNBLOCK_TIMEOUT, /**< CLIENT UNBLOCK has asked for the reply of a timeout. */
@@ -78,8 +78,9 @@ struct bzs_suspension {
     const struct bzs_suspend_reason *reason; /**< It is NULL while the session is running. */
     int64_t until_ms; /**< The deadline on the clock of the worker's `tick_ms`, or INT64_MAX for none. */
     uint64_t value;   /**< A number for the reason's `is_over`, such as a WAL position. */
-    uint8_t replicas; /**< The replicas that WAIT or WAITAOF asks for. Any makes the wait open-ended. */
-    bool needs_sync;  /**< The event loop has to request a sync of the WAL. */
+    /** The replicas that WAIT or WAITAOF asks for. If it is not 0, the wait is open-ended. */
+    uint8_t replicas;
+    bool needs_sync; /**< The event loop has to request a sync of the WAL. */
 
     bool is_waiting;
     uint8_t login_stage;       /**< The ::bzs_login_stage while a login is being resumed, otherwise 0. */

@@ -77,7 +77,10 @@ static bool reannounce(struct bzs_leader *leader) {
     return bzs_leader_commit_map(leader);
 }
 
-/** If this group has an address of a failed shard, it takes over that shard's name, and with it the slots. */
+/**
+ * Takes over the name of a failed shard, and with it the slots, if this group has one of that shard's
+ * addresses.
+ */
 static bool replace_failed_shard(struct bzs_leader *leader) {
     struct bzs_shard *own = &leader->map.shards[BZS_OWN_SHARD];
     for (unsigned i = 0; i < own->count; i++) {

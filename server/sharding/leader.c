@@ -143,7 +143,10 @@ static blitzdb_status store_map(blitzdb *db, void *user) {
                                : BLITZDB_NO_MEMORY;
 }
 
-/** The map is committed and cannot be undone, so this function retries until it gets the memory. */
+/**
+ * Installs a slot map after its commit. The map is committed and cannot be undone, so this function retries
+ * until it gets the memory.
+ */
 static bool install_committed_map(struct bzs_leader *leader, struct bzs_slice stored) {
     struct bzs_cluster *cluster = leader->cluster;
     bool has_lost = leader->map.loss_count != cluster->loss_count;

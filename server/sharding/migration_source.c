@@ -132,7 +132,10 @@ static bool begin(struct source *source) {
     leader->cluster->migrated_keys = 0;
     if (!bzs_leader_commit_map(leader) || !set_fence(source, BZS_FENCE_NONE))
         return false;
-    /* This drops keys that late commands marked dirty for an earlier migration. */
+    /*
+     * Commands that were still running when an earlier migration ended may have marked keys as dirty. This
+     * call discards those marks.
+     */
     bzs_leader_clear_fence(leader);
     return send_functions(source) && set_fence(source, BZS_FENCE_TRACK_WRITES);
 }

@@ -45,7 +45,9 @@ struct keys {
     size_t count;
 };
 
-/** A shard channel is routed like a key of the same name. */
+/**
+ * Finds the arguments by which a command is routed. A shard channel is routed like a key of the same name.
+ */
 static void find_keys(const struct bzs_router_call *call, struct keys *keys) {
     const struct bzs_key_spec *first = &call->command->keys[0];
     keys->count = bzs_keys_find(call->command, call->argv, call->argc, keys->ranges);

@@ -121,7 +121,10 @@ static bool remove_stale_socket(const struct sockaddr_un *address) {
     return is_stale;
 }
 
-/** Nobody can connect before listen(), so wider permissions until then let nobody in. */
+/**
+ * Binds a Unix socket, sets its permissions and listens. The permissions may be wider before chmod(), but
+ * nobody can connect before listen().
+ */
 static bool bind_unix(int fd, const struct sockaddr_un *address, const struct bzs_config *config) {
     mode_t mode = config->unixsocket_mode != 0 ? (mode_t)config->unixsocket_mode : 0755;
     bool bound = bind(fd, (const struct sockaddr *)address, sizeof(*address)) == 0;

@@ -99,8 +99,9 @@ static void fail_by_alert(struct bzs_stream *stream, gnutls_alert_description_t 
 }
 
 /**
- * Java closes a TLS 1.3 connection with the alert user_canceled and then close_notify. RFC 8446, 6.1 makes
- * both closure alerts, but GnuTLS 3.7 reports the first as fatal and encrypts no more data after it.
+ * Returns true if the peer has sent the alert user_canceled. Java closes a TLS 1.3 connection with the alert
+ * user_canceled and then close_notify. RFC 8446, 6.1 makes both closure alerts, but GnuTLS 3.7 reports the
+ * first as fatal and encrypts no more data after it.
  */
 static bool is_user_canceled(const struct channel *channel, ssize_t result) {
     return (result == GNUTLS_E_FATAL_ALERT_RECEIVED || result == GNUTLS_E_WARNING_ALERT_RECEIVED) &&
@@ -141,7 +142,10 @@ static int continue_handshake(struct bzs_stream *stream) {
     return GNUTLS_E_AGAIN;
 }
 
-/** Returns the size of the plaintext. It is smaller than the record, and may overwrite the record. */
+/**
+ * Decrypts one TLS record into `content_out`, and returns the size of the plaintext. The plaintext is smaller
+ * than the record, so `content_out` may overlap the record.
+ */
 static size_t decrypt_record(struct bzs_stream *stream, struct iovec record, char *content_out) {
     struct channel *channel = channel_of(stream);
     channel->record = record;
@@ -261,7 +265,8 @@ static ssize_t send_tls(struct bzs_stream *stream, const struct iovec *parts, si
 /* ---- Opening and closing ---- */
 
 /**
- * The alert is dropped if the socket is full. That is safe, because a client can detect a truncated reply.
+ * Sends the alert close_notify. The alert is dropped if the socket is full. That is safe, because a client
+ * can detect a truncated reply.
  */
 static void send_close_notify(struct bzs_stream *stream) {
     struct channel *channel = channel_of(stream);

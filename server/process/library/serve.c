@@ -97,7 +97,10 @@ static void *run(void *argument) {
     return NULL;
 }
 
-/** The thread blocks all signals, and the threads that it starts inherit that mask. */
+/**
+ * Starts the server's thread. The thread blocks all signals, and the threads that it starts inherit that
+ * mask.
+ */
 static bool start_thread(blitzdb_server *server) {
     sigset_t all, before;
     sigfillset(&all);

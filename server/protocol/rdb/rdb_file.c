@@ -41,7 +41,10 @@ static const struct skipped {
     {MARK_KEY_COUNTS, "LL", NULL},
 };
 
-/** Skips one L, S or digit. */
+/**
+ * Skips the field that one character of a shape describes: a length (L), a string (S), or as many bytes as a
+ * digit says.
+ */
 static void skip_simple(struct bzs_rdb_file *file, char shape) {
     if (shape == 'L')
         (void)bzs_rdb_take_length(&file->cursor);

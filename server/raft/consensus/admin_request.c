@@ -44,7 +44,10 @@ static void add_member(struct bzs_member *member, bool is_heartbeat) {
         bzs_member_send(member, member->request.address, (struct bzs_raft_message){.kind = BZS_RAFT_TERM});
 }
 
-/** The leader never removes itself. The operator transfers leadership first (thesis, section 4.2.2). */
+/**
+ * Advances a request to remove a member. The leader never removes itself. The operator transfers leadership
+ * first (thesis, section 4.2.2).
+ */
 static void remove_member(struct bzs_member *member) {
     const struct raft_server *server = bzs_membership_find(member, member->request.address);
     bool may_change = bzs_membership_may_change(member);
@@ -113,7 +116,10 @@ static void transfer_leadership(struct bzs_member *member) {
         transfer_to(member, target);
 }
 
-/** The transfer is complete when the new leader has echoed a timestamp, which shows that it has a lease. */
+/**
+ * Completes a leadership transfer request once its outcome is known. The transfer is complete when the new
+ * leader has echoed a timestamp, which shows that it has a lease.
+ */
 static void await_new_leader(struct bzs_member *member) {
     const struct raft_server *wanted = bzs_membership_find(member, member->request.address);
     if (member->view.leader_id != 0 && member->leader.is_ready)

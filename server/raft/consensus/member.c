@@ -37,8 +37,9 @@ static bool fit_log_to_snapshot(struct bzs_member *member) {
 }
 
 /**
- * A member without entries has promised nothing, so it starts as an empty member again. One that has lost its
- * directory gets a new id, because it may not return under its old one (thesis, section 3.8).
+ * Gives a member whose log is empty an id, unless it has one. A member without entries has promised nothing,
+ * so it starts as an empty member again. A member that has lost its directory gets a new id, because it must
+ * not rejoin under its old id (thesis, section 3.8).
  */
 static bool assign_id_if_empty(struct bzs_member *member) {
     uint64_t id = bzs_raft_log_hard_state(member->log).id;
@@ -62,11 +63,11 @@ static bool has_its_address(struct bzs_member *member) {
 }
 
 /**
- * A follower promises its leader not to vote for one election timeout, and the leader's lease depends on that
- * (thesis, sections 4.2.3 and 6.4.1). The timeout may have been longer before the restart, so its length is
- * kept on disk. A longer timeout is recorded here, before the first promise that uses it. A shorter one is
- * recorded by on_heartbeat() after the old promise has ended, because the member may restart again before
- * then.
+ * Restores the promise not to vote after a restart. A follower promises its leader not to vote for one
+ * election timeout, and the leader's lease depends on that (thesis, sections 4.2.3 and 6.4.1). The timeout
+ * may have been longer before the restart, so its length is kept on disk. A longer timeout is recorded here,
+ * before the first promise that uses it. A shorter one is recorded by on_heartbeat() after the old promise
+ * has ended, because the member may restart again before then.
  */
 static void resume_promise(struct bzs_member *member) {
     uint32_t promise_ms = bzs_raft_log_promise_ms(member->log);

@@ -123,7 +123,7 @@ struct bzs_member {
 
     /* These fields are used while the member is the elected leader. */
     uint64_t barrier;    /**< The index of the no-op entry that begins its term, or 0 before there is one. */
-    int64_t transfer_ms; /**< When it started a leadership transfer, or 0. */
+    int64_t transfer_ms; /**< The time at which the member started a leadership transfer, or 0. */
 
     char *body; /**< Points to ::BZS_ENTRY_SIZE_MAX bytes in `room`, after the space for a message header. */
     char room[];

@@ -208,8 +208,8 @@ static bool has_caught_up(struct bzs_member *member, uint64_t id) {
 }
 
 /**
- * The founders are promoted first. Another member does not know which founders the group is waiting for, and
- * it might be elected.
+ * Returns true if a learner may be promoted to a voter. The founding members are promoted first, because any
+ * other member might be elected and would not know which founders the group is waiting for.
  */
 static bool may_promote(struct bzs_member *member, const char *address) {
     return contact_at(&member->setup, address) < member->setup.contact_count ||

@@ -44,7 +44,10 @@ static void send_append_entries(struct bzs_member *member, const struct raft_mes
     }
 }
 
-/** The result also renews the leader's lease: the follower promises not to vote for `promise_ms`. */
+/**
+ * Builds the result of AppendEntries. The result also renews the leader's lease: the follower promises not to
+ * vote for `promise_ms`.
+ */
 static struct bzs_raft_message make_append_entries_result(const struct bzs_member *member,
                                                           const struct raft_append_entries_result *result) {
     return (struct bzs_raft_message){.kind = BZS_RAFT_APPEND_ENTRIES_RESULT,
@@ -55,7 +58,7 @@ static struct bzs_raft_message make_append_entries_result(const struct bzs_membe
                                      .rejected = result->rejected};
 }
 
-/** InstallSnapshot carries only the metadata; see pending_snapshot.h. */
+/** Builds InstallSnapshot, which carries only the snapshot's metadata; see pending_snapshot.h. */
 static struct bzs_raft_message make_install_snapshot(struct bzs_member *member) {
     const struct bzs_raft_snapshot_metadata *metadata = &member->snapshot.metadata;
     memcpy(member->body, metadata->members, metadata->configuration_size);
@@ -100,8 +103,9 @@ static struct bzs_raft_message make_message(struct bzs_member *member, const str
 }
 
 /**
- * An empty member stops asking to join when it gets its first AppendEntries. So none is sent to it while the
- * configuration change that adds it could still be discarded.
+ * Returns true if a member is in the committed configuration. An empty member stops asking to join when it
+ * gets its first AppendEntries. So it is sent none while the configuration change that adds it could still be
+ * discarded.
  */
 static bool is_in_committed_configuration(const struct bzs_member *member, uint64_t id) {
     return bzs_configuration_find(&member->raft.configuration_committed, id) != NULL;

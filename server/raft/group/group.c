@@ -222,7 +222,7 @@ void bzs_group_send_bus(struct bzs_group_thread *group, const char *address, enu
 }
 
 /**
- * Completes the address of a request. An existing member is found by its client address alone, so any group
+ * Fills in the address of a request. An existing member is found by its client address alone, so any group
  * port will do for it.
  */
 static const char *address_request(const struct bzs_group_thread *group, struct request *request,
@@ -350,7 +350,10 @@ struct bzs_group_thread *bzs_group_start(const struct bzs_group_context *context
     return NULL;
 }
 
-/** The snapshot is canceled repeatedly, because it may not have begun yet. */
+/**
+ * Cancels a running snapshot and stops its job. The cancel is repeated, because the snapshot may not have
+ * begun yet.
+ */
 static void stop_snapshot_job(struct bzs_group_thread *group) {
     while (group->has_thread && blitzdb_snapshot_cancel(group->db) == BLITZDB_OK &&
            !bzs_job_pool_wait(group->context.jobs, BZS_JOB_RAFT_SNAPSHOT, CANCEL_MS))

@@ -246,8 +246,8 @@ static void limit_unauthenticated(struct bzs_links *links) {
 }
 
 /**
- * The port is edge-triggered. When descriptors run out, accept() is retried with the next caller instead of
- * in a busy loop.
+ * Registers a listening socket with epoll as edge-triggered. When descriptors run out, accept() is then
+ * retried at the next incoming connection instead of in a busy loop.
  */
 static bool watch_port(const struct bzs_links *links, int operation, struct bzs_socket *socket) {
     return watch(links, operation, socket->fd, (struct epoll_event){EPOLLIN | EPOLLET, {socket}});

@@ -58,7 +58,10 @@ static const char *receive_hello(struct bzs_peer_connection *connection, const c
     return wire->is_caller ? put(&connection->output, wire->proof, BZS_PROOF_SIZE) : NULL;
 }
 
-/** The reply to a wrong proof is all zeros, so that both servers log the cause. */
+/**
+ * Verifies the peer's proof that it knows the secret. The reply to a wrong proof is all zeros, so that both
+ * servers log the cause.
+ */
 static const char *receive_proof(struct bzs_peer_connection *connection, const char *bytes, size_t size,
                                  size_t *used_out) {
     static const uint8_t zeros[BZS_PROOF_SIZE];

@@ -13,7 +13,7 @@ struct bzs_fifo {
     size_t skipped, size, capacity;
 };
 
-/** Returns the address of a byte. It is valid until the next call of a function below. */
+/** Returns the address of a byte. The address is valid until the next reserve, push or drop. */
 static inline void *bzs_fifo_at(const struct bzs_fifo *fifo, uint64_t offset) {
     return fifo->memory + fifo->skipped + offset;
 }

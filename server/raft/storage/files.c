@@ -15,7 +15,8 @@ static int write_error(int failure) {
 }
 
 /**
- * A failed sync must not be retried. The unsynced data may be lost, and a second sync would still succeed.
+ * Reports ENOSPC from a sync as EIO, because a failed sync must not be retried. The unsynced data may be
+ * lost, and a second sync would still succeed.
  */
 static int sync_error(int failure) {
     return failure == ENOSPC ? EIO : failure;

@@ -11,7 +11,10 @@ enum { COPY_SIZE = 80, TRAILER_SIZE = 8, COPY_DISTANCE = 4096, FIRST_FORMAT = 1,
 
 static const char MAGIC[] = "BLITZBAL", TEMPORARY_NAME[] = BZS_HARD_STATE_NAME ".draft";
 
-/** A trailer that is missing or damaged reads as a promise of 0. */
+/**
+ * Reads `promise_ms` from the trailer of the file. A trailer that is missing or damaged reads as a promise of
+ * 0.
+ */
 static int read_trailer(struct bzs_hard_state_file *state_file, const blitzdb_env *env, uint64_t offset) {
     uint8_t trailer[TRAILER_SIZE];
     int failure = bzs_file_read(env, state_file->file, trailer, sizeof trailer, offset);

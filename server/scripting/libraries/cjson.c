@@ -8,7 +8,11 @@ static const char *const on_off[] = {"off", "on", NULL};
 static const char *const on_off_null[] = {"off", "on", "null", NULL};
 
 static const struct setting {
-    const char *function;     /**< NULL if the setting is a further argument of the previous function. */
+    /**
+     * The Lua function that changes the setting, or NULL if the function of the previous row takes it as a
+     * further argument.
+     */
+    const char *function;
     const char *const *words; /**< NULL if the setting is a number. */
     int fallback, min, max;
 } settings[BZS_JSON_SETTINGS] = {

@@ -70,7 +70,10 @@ static bool next_field(struct format *format) {
     return letter != '\0';
 }
 
-/** Returns the padding before the field. For a size such as 3 the result is odd, but it matches Redis. */
+/**
+ * Returns the padding before the field. If the size is not a power of two, the result does not align the
+ * field, but it matches Redis.
+ */
 static size_t padding(const struct format *format, size_t offset) {
     if (format->size == 0 || format->kind == CHARACTERS)
         return 0;
@@ -82,7 +85,10 @@ static void refuse_option(const struct format *format) {
     luaL_argerror(format->lua, 1, lua_pushfstring(format->lua, "invalid format option '%c'", format->letter));
 }
 
-/** C does not define the conversion of numbers beyond 64 bits. These are the results on x86-64. */
+/**
+ * Converts a number to a 64-bit integer. C does not define the conversion of numbers that do not fit, so this
+ * function reproduces the results of x86-64.
+ */
 static uint64_t integer_bits(double number) {
     if (number >= 0)
         return number < 0x1p64 ? (uint64_t)number : 0;

@@ -21,7 +21,7 @@ static bool call_protected(lua_State *lua, int handler) {
     return is_fine;
 }
 
-/** A command's error table is returned as its text. */
+/** Implements pcall(). A command's error table is returned as its text. */
 static int base_pcall(lua_State *lua) {
     luaL_checkany(lua, 1);
     lua_pushnil(lua);
@@ -94,7 +94,10 @@ static int base_tostring(lua_State *lua) {
     return 1;
 }
 
-/** In a base other than 10, Lua 5.1 reads an unsigned integer of 64 bits, so a negative one wraps around. */
+/**
+ * Parses the argument of tonumber() in a base other than 10. Lua 5.1 reads an unsigned 64-bit integer there,
+ * so a negative number wraps around.
+ */
 static bool read_in_base(lua_State *lua, int base, lua_Number *number_out) {
     const char *text = luaL_checkstring(lua, 1);
     char *end = NULL;
@@ -155,7 +158,7 @@ static int base_unpack(lua_State *lua) {
     return (int)count;
 }
 
-/** For a read-only proxy, it iterates over a copy of the real table. */
+/** Implements pairs(). For a read-only proxy, it iterates over a copy of the real table. */
 static int base_pairs(lua_State *lua) {
     luaL_checktype(lua, 1, LUA_TTABLE);
     lua_settop(lua, 1);
@@ -202,7 +205,10 @@ static int base_setmetatable(lua_State *lua) {
     return 1;
 }
 
-/** Only the option "count" has an effect, because later scripts use the same collector. */
+/**
+ * Implements collectgarbage(). Only the option "count" has an effect, because later scripts use the same
+ * collector.
+ */
 static int base_collectgarbage(lua_State *lua) {
     static const char *const options[] = {"count",   "step",     "collect",    "stop",
                                           "restart", "setpause", "setstepmul", NULL};
@@ -233,7 +239,8 @@ const luaL_Reg bzs_lua_base[] = {
 };
 
 /**
- * C functions are refused, because nested coroutines of them could fill the C stack without running the hook.
+ * Creates a coroutine. C functions are refused, because nested coroutines of them could fill the C stack
+ * without running the hook.
  */
 static int coroutine_make(lua_State *lua) {
     luaL_argcheck(lua, lua_isfunction(lua, 1) && !lua_iscfunction(lua, 1), 1, "Lua function expected");

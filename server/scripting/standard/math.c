@@ -68,7 +68,10 @@ static int math_rad(lua_State *lua) {
     return 1;
 }
 
-/** Of two arguments that are equal or unordered (NaN), Lua 5.1 keeps the first and LuaJIT the second. */
+/**
+ * Implements math.min() and math.max() as Lua 5.1 does. Of two arguments that are equal or unordered (NaN),
+ * Lua 5.1 keeps the first and LuaJIT the second.
+ */
 static int push_extreme(lua_State *lua, bool is_maximum) {
     lua_Number extreme = luaL_checknumber(lua, 1);
     for (int i = 2, count = lua_gettop(lua); i <= count; i++) {

@@ -128,7 +128,10 @@ static int redis_status_reply(lua_State *lua) {
     return 1;
 }
 
-/** If the text has several words, the first is the error code. Otherwise the code is ERR. */
+/**
+ * Implements redis.error_reply(). If the text has several words, the first is the error code. Otherwise the
+ * code is ERR.
+ */
 static int redis_error_reply(lua_State *lua) {
     if (!has_one_string(lua))
         return return_error(lua, "ERR wrong number or type of arguments");
@@ -206,7 +209,7 @@ static int redis_setresp(lua_State *lua) {
     return 0;
 }
 
-/** It has no effect, because every write is logged. */
+/** Implements redis.set_repl(). It has no effect, because every write is logged. */
 static int redis_set_repl(lua_State *lua) {
     if (lua_gettop(lua) != 1)
         return raise_error(lua, "ERR redis.set_repl() requires one argument.");

@@ -288,7 +288,7 @@ static void add_formatted(luaL_Buffer *result, struct bzs_slice options, int ind
         luaL_error(lua, "invalid option '%%%s' to 'format'", letter);
 }
 
-/** LuaJIT's version rounds ties and quotes strings differently from Lua 5.1. */
+/** Implements string.format(). LuaJIT's version rounds ties and quotes strings differently from Lua 5.1. */
 static int string_format(lua_State *lua) {
     struct bzs_slice format = bzs_lua_check_text(lua, 1);
     int index = 1, count = lua_gettop(lua);

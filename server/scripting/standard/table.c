@@ -69,8 +69,8 @@ static int compare_counted(lua_State *lua) {
 }
 
 /**
- * Quicksort takes quadratic time on crafted input, and the hook sees only comparisons written in Lua. Other
- * comparisons are therefore wrapped in compare_counted().
+ * Implements table.sort(). Quicksort takes quadratic time on crafted input, and the hook sees only
+ * comparisons written in Lua. Other comparisons are therefore wrapped in compare_counted().
  */
 static int table_sort(lua_State *lua) {
     enum { SHORT_MAX = 128 };

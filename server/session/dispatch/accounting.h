@@ -74,7 +74,7 @@ struct bzs_command_sum {
     uint64_t calls, nanoseconds, rejected, failed;
 };
 
-/** Makes an account with zeros for every command there is; NULL: memory ran out. */
+/** Creates zeroed statistics for every command. Returns NULL if memory ran out. */
 struct bzs_account *bzs_account_create(void);
 /** Releases it; NULL is allowed. */
 void bzs_account_destroy(struct bzs_account *account);

@@ -47,7 +47,10 @@ static uint32_t kind_of(unsigned flags) {
     return needs_room ? BLITZDB_SECTION_GROWS : BLITZDB_SECTION_WRITES;
 }
 
-/** A script that has not declared whether it writes may still read after the WAL has failed. */
+/**
+ * Begins the optimistic transaction of a script. A script that has not declared whether it writes may still
+ * read after the WAL has failed.
+ */
 static blitzdb_status begin_section(struct bzs_execution *execution, struct bzs_scope *scope,
                                     unsigned flags) {
     scope->whole |= execution->offloaded == NULL && execution->conflicts >= BZS_EXECUTION_FREE_RETRIES;
@@ -102,8 +105,8 @@ static void check_interruptions(struct bzs_execution *execution) {
 }
 
 /**
- * SCRIPT KILL may be unable to reach a script that keeps its worker or its locks, so such a script is aborted
- * at `lua-time-limit`.
+ * Marks a script as aborted at `lua-time-limit`, if it has not written or the server is stopping. SCRIPT KILL
+ * may be unable to reach a script that keeps its worker or its locks.
  */
 static void abort_if_overdue(struct bzs_execution *execution) {
     const struct bzs_server *server = execution->call->server;
@@ -174,8 +177,8 @@ static void yield_to_claims(struct bzs_execution *execution, const struct bzs_sc
 /* ---- Adding keys and validating ---- */
 
 /**
- * After a write to whole keyspaces the section cannot pause, so workers must be kept from blocking on its
- * locks.
+ * Claims the whole server for an offloaded script, or restarts the script in the job pool if possible. After
+ * a write to whole keyspaces the section cannot pause, so workers must be kept from blocking on its locks.
  */
 static void claim_server(struct bzs_execution *execution) {
     if (execution->offloaded != NULL)
@@ -204,7 +207,10 @@ blitzdb_status bzs_execution_add_keys(struct bzs_execution *execution, const str
     return status;
 }
 
-/** No data may change during CLIENT PAUSE, not even through a script that began earlier. */
+/**
+ * Makes an offloaded script that has written wait until CLIENT PAUSE ends. No data may change during CLIENT
+ * PAUSE, not even through a script that began earlier.
+ */
 static void wait_for_unpause(struct bzs_execution *execution) {
     bool waits = execution->offloaded != NULL && execution->run.wrote;
     while (waits)

@@ -13,9 +13,9 @@
 
 /** What is known about a script before it runs. */
 enum bzs_execution_flags {
-    BZS_EXECUTION_DECLARED = 1,  /**< It declares flags, as every function and `#!lua` script does. */
-    BZS_EXECUTION_NO_WRITES = 2, /**< It has the flag no-writes. */
-    BZS_EXECUTION_ALLOW_OOM = 4, /**< It has the flag allow-oom. */
+    BZS_EXECUTION_DECLARED = 1,  /**< The script declares flags, as every function and `#!lua` script does. */
+    BZS_EXECUTION_NO_WRITES = 2, /**< The script has the flag no-writes. */
+    BZS_EXECUTION_ALLOW_OOM = 4, /**< The script has the flag allow-oom. */
     BZS_EXECUTION_FUNCTION = 8,  /**< FUNCTION KILL ends it instead of SCRIPT KILL. */
 };
 
@@ -50,7 +50,7 @@ struct bzs_execution {
     const struct bzs_multi *queue; /**< the queue of that EXEC, or NULL */
     /** The section of an enclosing EXEC that cannot be repeated, or NULL. */
     blitzdb_section *borrowed;
-    struct bzs_offloaded_script *offloaded; /**< NULL while it runs on the worker */
+    struct bzs_offloaded_script *offloaded; /**< NULL while the script runs on the worker */
     struct bzs_script_buffers *buffers;
     bool may_offload;
     unsigned conflicts;
@@ -68,7 +68,7 @@ struct bzs_execution {
         size_t written_bytes;      /**< an estimate of the memory that the writes take */
         bool is_paused, is_long, wrote;
         bool wrote_unnoted;   /**< Some written keys were not noted for blocked clients. */
-        bool wrote_untracked; /**< It wrote while no client used tracking. */
+        bool wrote_untracked; /**< The script wrote while no client used tracking. */
     } run;
 
     struct bzs_execution_script {
@@ -76,7 +76,7 @@ struct bzs_execution {
         size_t argc;
         unsigned flags; /**< ::bzs_execution_flags */
         bool runs, wrote;
-        bool is_aborted; /**< It must end, but cannot be rolled back. */
+        bool is_aborted; /**< The script must end, but cannot be rolled back. */
         /** The range of the deferred actions that counts the error of the script's last command. */
         size_t error_begin, error_end;
     } script;

@@ -99,7 +99,10 @@ static struct bzs_slice likely_key(const struct bzs_batch_command *command) {
                                                                                                  : argv[1];
 }
 
-/** Collects the likely keys of some commands, and returns their number. */
+/**
+ * Collects the guessed key of each command from `begin` to `end` (see likely_key()), and returns the number
+ * of keys.
+ */
 static size_t collect_keys(const struct bzs_resp_batch *batch, size_t begin, size_t end,
                            const void *keys_out[], size_t sizes_out[]) {
     size_t count = 0;

@@ -5,7 +5,10 @@
 #include "session/rights.h"
 #include "session/shared/shared.h"
 
-/** An unrestricted session is never throttled, because it gains nothing by guessing a password. */
+/**
+ * Returns true if the session's address may not try another password yet. An unrestricted session is never
+ * throttled, because it gains nothing by guessing a password.
+ */
 static bool is_throttled(const struct bzs_session *session) {
     unsigned char key[BZS_LOGIN_KEY_SIZE];
     bzs_address_key(session->address, key);

@@ -5,8 +5,8 @@
 #include "sharding/router.h"
 
 /**
- * A read is skipped if its session has ended or the pool is stopping, because its reply would not be sent.
- * Writes and administrative commands always run.
+ * Runs an offloaded command in the job pool. A read is skipped if its session has ended or the pool is
+ * stopping, because its reply would not be sent. Writes and administrative commands always run.
  */
 static void run(struct bzs_job *job) {
     struct bzs_background *background = BZS_LINK_OWNER(job, struct bzs_background, job);

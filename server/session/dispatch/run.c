@@ -67,7 +67,10 @@ static const struct bzs_command *look_up(struct bzs_call *call) {
     return child;
 }
 
-/** It is not inlined, because its buffer would add a stack protector to every command. */
+/**
+ * Checks authentication and ACL permissions, and refuses the command if either is missing. This function is
+ * not inlined, because its buffer would add a stack protector to every command.
+ */
 __attribute__((noinline)) static bool is_permitted(struct bzs_call *call) {
     struct bzs_session *session = call->session;
     char error[BZS_DENIAL_SIZE];

@@ -17,7 +17,7 @@ void bzs_transaction_spoil(struct bzs_session *session);
 /** Queues or refuses a checked command after MULTI. Returns false if the command has to run at once. */
 bool bzs_transaction_queue(struct bzs_call *call);
 
-/** Does the same, with a fast path for sessions without a transaction. */
+/** Like bzs_transaction_queue(), with a fast path for sessions without a transaction. */
 static inline bool bzs_transaction_takes(struct bzs_call *call) {
     return call->session->multi != NULL && bzs_transaction_queue(call);
 }

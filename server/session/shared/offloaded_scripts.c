@@ -129,7 +129,10 @@ struct bzs_blocking_claim bzs_offloaded_scripts_find_claim(struct bzs_server *se
     return claim;
 }
 
-/** A write just after this check does no harm, because a killed script is rolled back completely. */
+/**
+ * Kills a script that has not written, and returns NULL. Otherwise it returns the error for the client. A
+ * write just after this check does no harm, because a killed script is rolled back completely.
+ */
 static const char *kill_one(struct bzs_offloaded_script *script, bool is_function) {
     if (script->wrote)
         return "UNKILLABLE Sorry the script already executed write commands against the dataset. You can "

@@ -38,7 +38,7 @@ enum bzs_claim {
 /** A script, or a transaction that contains scripts. Only its own thread changes it, under the mutex. */
 struct bzs_offloaded_script {
     struct bzs_link link;
-    int64_t since_ms; /**< when it was offloaded, on the monotonic clock */
+    int64_t since_ms; /**< when the script was offloaded, on the monotonic clock */
     enum bzs_claim claim;
     struct bzs_map used_keys; /**< the hashes of the keys */
     bool uses_all_keys;

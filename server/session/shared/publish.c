@@ -56,7 +56,10 @@ static void publish(struct bzs_server *server, const struct bzs_action *action) 
     bzs_reply_deinit(&encoded);
 }
 
-/** Only a leader publishes keyspace events. They may come from a thread that runs no commands. */
+/**
+ * Defers a keyspace event until its change is committed. Only a leader publishes keyspace events. They may
+ * come from a thread that runs no commands.
+ */
 static void defer_event(struct bzs_server *server, const struct bzs_action *action) {
     uint64_t role_epoch = server->raft_status->role_epoch;
     if (!bzs_server_leads(server))

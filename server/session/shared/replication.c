@@ -139,7 +139,10 @@ bool bzs_replication_leader(const struct bzs_group_view *view, struct bzs_member
     return false;
 }
 
-/** A member persists its data in the Raft log and in Raft snapshots, which the library does not know. */
+/**
+ * Fills in the persistence statistics of a Raft member. The library cannot supply them, because a member
+ * persists its data in the Raft log and in Raft snapshots.
+ */
 static void describe_member(struct bzs_raft_status *raft_status, blitzdb_stats_info *stats) {
     struct bzs_group_view view;
     bzs_raft_status_view(raft_status, &view);

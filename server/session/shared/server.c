@@ -79,8 +79,8 @@ static void init_telemetry(struct bzs_server *server) {
 }
 
 /**
- * Switching the key order waits for all shards. CONFIG SET may run inside EXEC, so it leaves this to the
- * keeper.
+ * Turns the key order of each database on or off as configured. This waits for all shards, so CONFIG SET,
+ * which may run inside EXEC, leaves it to the keeper.
  */
 static void apply_ordered_databases(struct bzs_server *server) {
     int64_t wanted = server->config->ordered_databases;

@@ -62,7 +62,7 @@ extern const struct bzs_worker_owner bzs_worker_owner_none;
 /** Buffers that successive scripts reuse; see session/dispatch/execution.h. */
 struct bzs_script_buffers {
     struct bzs_reply answer; /**< the reply of the command that the script has called */
-    struct bzs_reply tally;  /**< see session/dispatch/accounting.h */
+    struct bzs_reply tally;  /**< the statistics of the script's commands (session/dispatch/accounting.h) */
 };
 
 /**
@@ -89,7 +89,7 @@ struct bzs_worker {
     unsigned index;              /**< its index in the server's `workers` */
 
     /* Only the worker's thread uses these fields. */
-    bool loading;               /**< It still uses the placeholder, so most commands are refused. */
+    bool loading;               /**< The worker still uses the placeholder, so most commands are refused. */
     bool has_fixed_time;        /**< The owner sets the time, as in a replay or a script. */
     int64_t now_ms;             /**< the Unix time at which the last batch of commands began */
     int64_t tick_ms;            /**< the same on the monotonic clock, for timeouts */
@@ -116,7 +116,7 @@ struct bzs_worker {
     _Atomic unsigned events;                    /**< ::bzs_worker_events */
     _Atomic(struct bzs_background *) completed; /**< finished background commands, newest first */
     _Atomic unsigned blocked_count;             /**< the sessions that other clients may unblock */
-    _Atomic bool awaits_sync;                   /**< It must be woken after the next WAL sync. */
+    _Atomic bool awaits_sync;                   /**< The worker must be woken after the next WAL sync. */
     pthread_mutex_t sessions_mutex;
     struct bzs_link sessions; /**< all sessions; guarded by `sessions_mutex` */
     bool closed;              /**< No session may be added; guarded by `sessions_mutex`. */

@@ -66,7 +66,10 @@ static const char no_certificate[] =
 
 /* ---- Authorities ---- */
 
-/** GnuTLS would trust the complete certificates of a half-written file, and silently drop the others. */
+/**
+ * Returns true if a PEM file ends inside a block. GnuTLS would trust the complete certificates of a
+ * half-written file, and silently drop the others.
+ */
 static bool ends_inside_block(const struct file *file) {
     struct file rest = *file;
     for (unsigned char *begin; (begin = memmem(rest.bytes.data, rest.bytes.size, "-----BEGIN ", 11)) != NULL;)

@@ -117,7 +117,8 @@ uint64_t bzs_tls_context_fingerprint(const struct bzs_tls_context *context) {
 }
 
 /**
- * GnuTLS has one cipher list for all versions, but the settings have two. This switches lists for TLS 1.2.
+ * Switches a TLS 1.2 session to the cipher list for TLS 1.2. GnuTLS has one cipher list for all versions, but
+ * the settings have two.
  */
 static int select_priorities(gnutls_session_t session) {
     const struct bzs_tls_peer *peer = bzs_gnutls.session_get_ptr(session);
@@ -135,7 +136,10 @@ static int verify(gnutls_session_t session) {
     return peer->verify_error != NULL ? GNUTLS_E_CERTIFICATE_ERROR : 0;
 }
 
-/** Without this callback, GnuTLS writes the session keys to the file that SSLKEYLOGFILE names. */
+/**
+ * Discards a session key. Without this callback, GnuTLS writes the session keys to the file that
+ * SSLKEYLOGFILE names.
+ */
 static int discard_key_log(gnutls_session_t session, const char *label, const gnutls_datum_t *secret) {
     (void)session;
     (void)label;

@@ -34,7 +34,9 @@ static uint64_t hash_file(int folder_fd, const char *path) {
     return hash[0];
 }
 
-/** A sum does not depend on the order in which the files are listed. */
+/**
+ * Returns the sum of the hashes of a directory's files. A sum does not depend on the order of the listing.
+ */
 static uint64_t hash_folder(const char *path) {
     DIR *folder = path != NULL ? opendir(path) : NULL;
     uint64_t sum = 0;

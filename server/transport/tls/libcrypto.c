@@ -8,7 +8,7 @@ struct bzs_libcrypto bzs_libcrypto;
 
 static bool is_loaded;
 
-/** The library must not clean up at exit, when a thread may still be signing. */
+/** Loads libcrypto and disables its cleanup at exit, when a thread may still be signing. */
 static void load(void) {
 #define NAME(name) #name "\0"
     char load_error[BZS_LOADER_TROUBLE_SIZE];

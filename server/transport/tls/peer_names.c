@@ -28,7 +28,10 @@ static bool visit_common_name(gnutls_x509_crt_t certificate, bzs_name_visitor *v
     return true;
 }
 
-/** No name is as long as the certificate that contains it, so `size_max` is the size of the certificate. */
+/**
+ * Visits the URIs among a certificate's subject alternative names. `size_max` is the size of the certificate,
+ * which no name in it can reach.
+ */
 static bool visit_uris(gnutls_x509_crt_t certificate, size_t size_max, bzs_name_visitor *visit, void *user) {
     char *name = malloc(size_max);
     int type = name != NULL ? 0 : GNUTLS_E_MEMORY_ERROR;

@@ -76,7 +76,10 @@ static int import_directly(gnutls_x509_privkey_t key, const struct bzs_encoded_k
     return bzs_gnutls.x509_privkey_import2(key, &encoded->bytes, encoded->format, encoded->password, 0);
 }
 
-/** Each attempt gets a new key, because a failed import can leave parts of the key behind. */
+/**
+ * Tries one way of importing a private key. Each attempt gets a new key, because a failed import can leave
+ * parts of the key behind.
+ */
 static int attempt(int (*import)(gnutls_x509_privkey_t, const struct bzs_encoded_key *),
                    const struct bzs_encoded_key *encoded, gnutls_x509_privkey_t *key_out) {
     int code = bzs_gnutls.x509_privkey_init(key_out);
@@ -109,7 +112,10 @@ static int decode_by_gnutls(const struct bzs_encoded_key *encoded, gnutls_x509_p
 
 #include "transport/tls/libcrypto.h"
 
-/** The password is never NULL, because libcrypto would then ask for one on the terminal. */
+/**
+ * Decrypts a private key with libcrypto. The password is never NULL, because libcrypto would then ask for one
+ * on the terminal.
+ */
 static EVP_PKEY *decrypt(const struct bzs_encoded_key *encoded) {
     char *password = (char *)(encoded->password != NULL ? encoded->password : "");
     BIO *input = bzs_libcrypto.BIO_new_mem_buf(encoded->bytes.data, (int)encoded->bytes.size);

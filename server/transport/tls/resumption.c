@@ -22,7 +22,10 @@ struct bzs_resumption {
     struct cached *buckets[]; /**< A new session replaces the one in its bucket. */
 };
 
-/** Session IDs are random and chosen by the server, so their first bytes serve as the hash. */
+/**
+ * Returns the hash bucket of a session ID. Session IDs are random and chosen by the server, so their first
+ * bytes serve as the hash.
+ */
 static struct cached **bucket_of(struct bzs_resumption *resumption, gnutls_datum_t id) {
     uint32_t hash = 0;
     if (id.size >= sizeof(hash))

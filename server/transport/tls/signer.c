@@ -6,7 +6,10 @@
 
 #include "transport/tls/libcrypto.h"
 
-/** RFC 8446, 4.2.3: the salt of RSA-PSS is as long as the hash. */
+/**
+ * Configures the hash and the padding of a signature scheme. The salt of RSA-PSS is as long as the hash (RFC
+ * 8446, 4.2.3).
+ */
 static bool choose_scheme(EVP_PKEY_CTX *signing, gnutls_sign_algorithm_t scheme) {
     if (scheme == GNUTLS_SIGN_RSA_RAW) /* The input already identifies its hash algorithm. */
         return true;

@@ -42,7 +42,9 @@ bool bzs_tls_load(struct bzs_tls *tls, const struct bzs_tls_settings *settings) 
     return context != NULL;
 }
 
-/** A failed reload is repeated, because a certificate that is not valid yet becomes valid without a change.
+/**
+ * Reloads the certificates. A failed reload is tried again later, because a certificate that is not valid yet
+ * becomes valid without any change to its file.
  */
 static void reload(struct bzs_tls *tls, const struct bzs_tls_settings *settings, uint64_t fingerprint) {
     struct bzs_config_error error = {.all_to = NULL};
