@@ -15,9 +15,9 @@ enum { BZS_LOADER_TROUBLE_SIZE = 256 };
  * @param file as for dlopen(3)
  * @param names the names of the symbols, each zero-terminated, followed by an empty name
  * @param table_out a structure with one pointer for each name
- * @param trouble_out the reason for a failure; unchanged on success
+ * @param error_out the reason for a failure; unchanged on success
  */
 bool bzs_shared_library_load(const char *file, const char *names, void *table_out,
-                             char trouble_out[BZS_LOADER_TROUBLE_SIZE]);
+                             char error_out[BZS_LOADER_TROUBLE_SIZE]);
 
 #endif

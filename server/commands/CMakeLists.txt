@@ -45,10 +45,10 @@ target_sources(
             streams/stream_group.c
             streams/stream_claim.c
             streams/stream_info.c
-            search/pile.c
+            search/arena.c
             search/schema.c
             search/explain.c
-            search/asking.c
+            search/query_context.c
             search/search.c
             search/cursor.c
             search/aggregate_steps.c

@@ -72,30 +72,30 @@ static void run_hpersist(struct bzs_call *call) {
 }
 
 /** How times are told. */
-struct telling {
+struct time_format {
     struct bzs_reply *reply;
     int64_t unit_ms;
     bool is_relative;
 };
 
 static int reply_time(void *user, const blitzdb_element *field) {
-    const struct telling *telling = user;
+    const struct time_format *time_format = user;
 
     if (field == NULL || field->expire_at_ms == 0) {
-        bzs_reply_integer(telling->reply, field == NULL ? BLITZDB_FIELD_ABSENT : BLITZDB_FIELD_NO_EXPIRY);
+        bzs_reply_integer(time_format->reply, field == NULL ? BLITZDB_FIELD_ABSENT : BLITZDB_FIELD_NO_EXPIRY);
         return 0;
     }
 
-    int64_t time_ms = field->expire_at_ms - (telling->is_relative ? bzs_clock_ms(CLOCK_REALTIME) : 0);
+    int64_t time_ms = field->expire_at_ms - (time_format->is_relative ? bzs_clock_ms(CLOCK_REALTIME) : 0);
 
     /* Rounded up. A field may outlive its time in a transaction, where nothing expires. */
-    bzs_reply_integer(telling->reply, time_ms > 0 ? (time_ms - 1) / telling->unit_ms + 1 : 1);
+    bzs_reply_integer(time_format->reply, time_ms > 0 ? (time_ms - 1) / time_format->unit_ms + 1 : 1);
     return 0;
 }
 
-static void tell_times(struct bzs_call *call, unsigned time) {
-    struct telling telling = {call->reply, (time & BZS_TIME_SECONDS) != 0 ? 1000 : 1,
-                              (time & BZS_TIME_RELATIVE) != 0};
+static void reply_times(struct bzs_call *call, unsigned time) {
+    struct time_format time_format = {call->reply, (time & BZS_TIME_SECONDS) != 0 ? 1000 : 1,
+                                      (time & BZS_TIME_RELATIVE) != 0};
     struct bzs_slice key = call->argv[1];
     struct bzs_fields fields;
     struct bzs_listing listing;
@@ -107,24 +107,24 @@ static void tell_times(struct bzs_call *call, unsigned time) {
     bzs_reply_array(call->reply, fields.count);
     bzs_listing_end(&listing,
                     blitzdb_collection_find(call->db, key.data, key.size, BLITZDB_TYPE_HASH, fields.count,
-                                            fields.elements.list, reply_time, &telling));
+                                            fields.elements.list, reply_time, &time_format));
     bzs_elements_deinit(&fields.elements);
 }
 
 static void run_httl(struct bzs_call *call) {
-    tell_times(call, BZS_TIME_RELATIVE | BZS_TIME_SECONDS);
+    reply_times(call, BZS_TIME_RELATIVE | BZS_TIME_SECONDS);
 }
 
 static void run_hpttl(struct bzs_call *call) {
-    tell_times(call, BZS_TIME_RELATIVE);
+    reply_times(call, BZS_TIME_RELATIVE);
 }
 
 static void run_hexpiretime(struct bzs_call *call) {
-    tell_times(call, BZS_TIME_SECONDS);
+    reply_times(call, BZS_TIME_SECONDS);
 }
 
 static void run_hpexpiretime(struct bzs_call *call) {
-    tell_times(call, 0);
+    reply_times(call, 0);
 }
 
 static blitzdb_status get_and_expire(struct bzs_listing *listing, const struct bzs_fields *fields,

@@ -15,42 +15,43 @@ static bool is_integer(struct bzs_call *call, struct bzs_slice key) {
 }
 
 /** What Redis chooses the form of a collection by. */
-struct survey {
+struct value_stats {
     int64_t size_max; /**< of any field, value or member */
     int64_t bytes;    /**< that a list would take in one block, roughly */
     bool has_expiry;
 };
 
 static int note_element(void *user, const blitzdb_element *element) {
-    struct survey *survey = user;
+    struct value_stats *value_stats = user;
     int64_t size = (int64_t)(element->size > element->value_size ? element->size : element->value_size);
     int64_t number;
     bool is_text = !bzs_parse_integer((struct bzs_slice){element->data, element->size}, &number);
-    survey->size_max = size > survey->size_max ? size : survey->size_max;
-    survey->bytes += is_text ? size + (size < 64 ? 2 : 3) : 2 + (size - 1) / 2;
-    survey->has_expiry |= element->expire_at_ms != 0;
+    value_stats->size_max = size > value_stats->size_max ? size : value_stats->size_max;
+    value_stats->bytes += is_text ? size + (size < 64 ? 2 : 3) : 2 + (size - 1) / 2;
+    value_stats->has_expiry |= element->expire_at_ms != 0;
     return 0;
 }
 
 /** Reads all elements. Returns false if there are more than `length_max`, or if they cannot be read. */
 static bool look(struct bzs_call *call, struct bzs_slice key, int64_t length, int64_t length_max,
-                 struct survey *survey_out) {
-    *survey_out = (struct survey){0};
+                 struct value_stats *survey_out) {
+    *survey_out = (struct value_stats){0};
     return length <= length_max &&
            blitzdb_collection_range(call->db, key.data, key.size, BLITZDB_TYPE_NONE, NULL, note_element,
                                     survey_out, NULL) == BLITZDB_OK;
 }
 
 static bool is_packed(struct bzs_call *call, struct bzs_slice key, int64_t length,
-                      const struct bzs_packed_limit *limit, struct survey *survey_out) {
+                      const struct bzs_packed_limit *limit, struct value_stats *survey_out) {
     return look(call, key, length, limit->length_max, survey_out) && survey_out->size_max <= limit->size_max;
 }
 
 static bool is_packed_list(struct bzs_call *call, struct bzs_slice key, int64_t length) {
     int64_t limit = call->server->config->list_packed_max;
     int64_t bytes_max = limit >= 0 ? 8192 : 2048 << (limit < -5 ? 5 : -limit);
-    struct survey survey;
-    return look(call, key, length, limit >= 0 ? limit : bytes_max / 2, &survey) && survey.bytes < bytes_max;
+    struct value_stats value_stats;
+    return look(call, key, length, limit >= 0 ? limit : bytes_max / 2, &value_stats) &&
+           value_stats.bytes < bytes_max;
 }
 
 static int find_text(void *has_text, const blitzdb_element *element) {
@@ -70,19 +71,21 @@ static bool is_intset(struct bzs_call *call, struct bzs_slice key, int64_t lengt
 const char *bzs_encoding_name(struct bzs_call *call, struct bzs_slice key, const blitzdb_key_info *info) {
     const int64_t length = (int64_t)info->value_size;
     const struct bzs_config *config = call->server->config;
-    struct survey survey;
+    struct value_stats value_stats;
     switch (bzs_data_type(call, key)) {
     case BLITZDB_TYPE_HASH:
-        if (!info->is_compact || !is_packed(call, key, length, &config->hash_packed, &survey))
+        if (!info->is_compact || !is_packed(call, key, length, &config->hash_packed, &value_stats))
             return "hashtable";
-        return survey.has_expiry ? "listpackex" : "listpack";
+        return value_stats.has_expiry ? "listpackex" : "listpack";
     case BLITZDB_TYPE_SET:
         if (is_intset(call, key, length))
             return "intset";
-        return info->is_compact && is_packed(call, key, length, &config->set_packed, &survey) ? "listpack"
-                                                                                              : "hashtable";
+        return info->is_compact && is_packed(call, key, length, &config->set_packed, &value_stats)
+                   ? "listpack"
+                   : "hashtable";
     case BLITZDB_TYPE_SORTED_SET:
-        return is_packed(call, key, length, &config->sorted_set_packed, &survey) ? "listpack" : "skiplist";
+        return is_packed(call, key, length, &config->sorted_set_packed, &value_stats) ? "listpack"
+                                                                                      : "skiplist";
     case BLITZDB_TYPE_LIST:
         return is_packed_list(call, key, length) ? "listpack" : "quicklist";
     case BLITZDB_TYPE_STREAM:
@@ -95,9 +98,9 @@ const char *bzs_encoding_name(struct bzs_call *call, struct bzs_slice key, const
 }
 
 bool bzs_encoding_is_sorted(struct bzs_call *call, struct bzs_slice key, uint32_t type, int64_t length) {
-    struct survey survey;
+    struct value_stats value_stats;
     if (type == BLITZDB_TYPE_SET)
         return is_intset(call, key, length);
     return type == BLITZDB_TYPE_SORTED_SET &&
-           is_packed(call, key, length, &call->server->config->sorted_set_packed, &survey);
+           is_packed(call, key, length, &call->server->config->sorted_set_packed, &value_stats);
 }

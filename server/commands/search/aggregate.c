@@ -13,14 +13,14 @@ static void put_value(struct gathering *self, const blitzdb_column *column, cons
                                                 [BLITZDB_COLUMN_MIN] = "inf",
                                                 [BLITZDB_COLUMN_MAX] = "-inf",
                                                 [BLITZDB_COLUMN_AVG] = "nan"};
-    struct bzs_asking *asking = self->steps.asking;
+    struct bzs_query_context *context = self->steps.context;
     bool is_stored = column->kind == BLITZDB_COLUMN_FIELD || column->kind == BLITZDB_COLUMN_GROUP;
     const blitzdb_field *field =
-        is_stored ? bzs_schema_field(asking->info->index, bzs_slice_of(column->field)) : NULL;
+        is_stored ? bzs_schema_field(context->info->index, bzs_slice_of(column->field)) : NULL;
     if (datum->kind == BLITZDB_DATUM_NONE && of_no_numbers[column->kind] != NULL)
         bzs_reply_text(&self->out, of_no_numbers[column->kind]);
     else
-        bzs_asking_reply_datum(asking, &self->out, field, datum);
+        bzs_query_reply_datum(context, &self->out, field, datum);
 }
 
 /** Returns how many properties a row has: a key leaves out those that it lacks, a group has them all. */
@@ -45,12 +45,12 @@ static size_t put_properties(struct gathering *self, const blitzdb_row *row, boo
 /** The same for the other fields of the hash, which LOAD * brings. */
 static size_t put_others(struct gathering *self, const blitzdb_row *row, bool only_counts) {
     size_t count = 0;
-    for (size_t at = self->steps.asking->question.column_count; at < row->column_count; at += 2) {
+    for (size_t at = self->steps.context->query.column_count; at < row->column_count; at += 2) {
         if (bzs_properties_find(self->shown, bzs_slice_of_bytes(row->columns[at].bytes)) != NULL)
             continue;
         count++;
         for (size_t i = at; !only_counts && i < at + 2; i++)
-            bzs_asking_reply_datum(self->steps.asking, &self->out, NULL, &row->columns[i]);
+            bzs_query_reply_datum(self->steps.context, &self->out, NULL, &row->columns[i]);
     }
     return count;
 }
@@ -61,37 +61,38 @@ static int put_row(void *user, const blitzdb_row *row) {
     put_properties(self, row, false);
     put_others(self, row, false);
     self->steps.rows.rows_left++;
-    return bzs_asking_is_full(self->steps.asking, &self->out);
+    return bzs_query_is_full(self->steps.context, &self->out);
 }
 
-static void aggregate(struct bzs_asking *asking) {
-    struct gathering self = {.steps.asking = asking};
+static void aggregate(struct bzs_query_context *context) {
+    struct gathering self = {.steps.context = context};
     struct bzs_cursor *rows = &self.steps.rows;
     self.shown = bzs_steps_read(&self.steps);
     if (self.shown == NULL)
         return;
     bzs_reply_init(&self.out);
-    asking->question.total_out = &rows->total;
-    bool wants_rows = !self.steps.limits || asking->question.limit > 0;
-    if (bzs_asking_ask(asking, wants_rows ? put_row : NULL, &self) && bzs_asking_fits(asking, &self.out)) {
+    context->query.total_out = &rows->total;
+    bool wants_rows = !self.steps.limits || context->query.limit > 0;
+    if (bzs_query_execute(context, wants_rows ? put_row : NULL, &self) &&
+        bzs_query_fits(context, &self.out)) {
         rows->rest = (struct bzs_slice){self.out.data, self.out.size};
         if (self.steps.has_cursor)
-            bzs_cursor_open(asking, rows);
+            bzs_cursor_open(context, rows);
         else
-            bzs_cursor_reply_rows(asking->call->reply, rows, rows->rows_left);
+            bzs_cursor_reply_rows(context->call->reply, rows, rows->rows_left);
     }
-    asking->question.total_out = NULL;
+    context->query.total_out = NULL;
     bzs_reply_deinit(&self.out);
 }
 
 static void run_aggregate(struct bzs_call *call) {
-    bzs_asking_run(call, 1, aggregate);
+    bzs_query_run(call, 1, aggregate);
 }
 
 const struct bzs_command bzs_commands_aggregate[] = {
     {.name = "ft.aggregate",
      .handler = run_aggregate,
-     .is_long = bzs_asking_is_long,
+     .is_long = bzs_query_is_long,
      .arity = -3,
      .flags = BZS_READONLY,
      .family = BZS_FAMILY_SEARCH,

@@ -4,12 +4,12 @@
 
 enum { SORTED_ROWS = 10 };
 
-static bool lacks(struct bzs_steps *steps, const char *what) {
-    return bzs_asking_lacks(steps->asking, bzs_slice_of(what));
+static bool unsupported(struct bzs_steps *steps, const char *what) {
+    return bzs_query_unsupported(steps->context, bzs_slice_of(what));
 }
 
 static bool refuse(struct bzs_steps *steps, struct bzs_slice name, const char *why) {
-    bzs_reply_error(steps->asking->call->reply, "Property `%.*s` %s", bzs_shown_size(name), name.data, why);
+    bzs_reply_error(steps->context->call->reply, "Property `%.*s` %s", bzs_shown_size(name), name.data, why);
     return false;
 }
 
@@ -27,9 +27,9 @@ struct bzs_property *bzs_properties_find(struct bzs_properties *properties, stru
 /** Adds a property unless just this one is there. */
 static bool add(struct bzs_steps *steps, struct bzs_slice name, struct bzs_slice source, uint32_t kind) {
     struct bzs_properties *to = kind >= BLITZDB_COLUMN_GROUP ? &steps->of_groups : &steps->of_keys;
-    const struct bzs_property *namesake = bzs_properties_find(to, name);
-    if (namesake != NULL)
-        return (bzs_slice_equals(namesake->source, source) && namesake->column.kind == kind) ||
+    const struct bzs_property *existing = bzs_properties_find(to, name);
+    if (existing != NULL)
+        return (bzs_slice_equals(existing->source, source) && existing->column.kind == kind) ||
                refuse(steps, name, "specified more than once");
     if (to->count == BZS_PROPERTIES_MAX)
         return refuse(steps, name, "is one too many");
@@ -43,10 +43,10 @@ static bool read_load(struct bzs_steps *steps) {
     const struct bzs_slice *words;
     size_t count = 0;
     if (steps->groups)
-        return lacks(steps, "LOAD behind GROUPBY");
-    if (bzs_asking_accept(steps->asking, "*"))
+        return unsupported(steps, "LOAD behind GROUPBY");
+    if (bzs_query_accept(steps->context, "*"))
         steps->loads_all = true;
-    else if (!bzs_asking_list(steps->asking, &words, &count))
+    else if (!bzs_query_read_list(steps->context, &words, &count))
         return false;
     for (size_t i = 0; i < count; i++) {
         struct bzs_slice source = bare(words[i]), name = source;
@@ -57,7 +57,7 @@ static bool read_load(struct bzs_steps *steps) {
             name = words[i];
         }
         if (steps->sorts && !bzs_slice_equals(name, source))
-            return lacks(steps, "LOAD with AS behind SORTBY");
+            return unsupported(steps, "LOAD with AS behind SORTBY");
         if (!add(steps, name, source, BLITZDB_COLUMN_FIELD))
             return false;
     }
@@ -77,12 +77,12 @@ static uint32_t kind_of(struct bzs_slice function) {
     return 0;
 }
 
-static bool name_reducer(struct bzs_asking *asking, struct bzs_slice function, struct bzs_slice source,
-                         struct bzs_slice *name_out) {
-    if (bzs_asking_accept(asking, "as"))
-        return bzs_asking_text(asking, name_out);
+static bool name_reducer(struct bzs_query_context *context, struct bzs_slice function,
+                         struct bzs_slice source, struct bzs_slice *name_out) {
+    if (bzs_query_accept(context, "as"))
+        return bzs_query_read_text(context, name_out);
     const struct bzs_slice parts[] = {bzs_slice_of("__generated_alias"), function, source};
-    char *name = bzs_asking_take(asking, parts[0].size + function.size + source.size, 1);
+    char *name = bzs_query_alloc(context, parts[0].size + function.size + source.size, 1);
     *name_out = (struct bzs_slice){name, 0};
     for (size_t part = 0; name != NULL && part < 3; part++)
         for (size_t i = 0; i < parts[part].size; i++)
@@ -91,79 +91,80 @@ static bool name_reducer(struct bzs_asking *asking, struct bzs_slice function, s
 }
 
 static bool read_reducer(struct bzs_steps *steps) {
-    struct bzs_asking *asking = steps->asking;
+    struct bzs_query_context *context = steps->context;
     struct bzs_slice function, name;
     const struct bzs_slice *words;
     size_t count;
-    if (!bzs_asking_text(asking, &function) || !bzs_asking_list(asking, &words, &count))
+    if (!bzs_query_read_text(context, &function) || !bzs_query_read_list(context, &words, &count))
         return false;
     uint32_t kind = kind_of(function);
     if (kind == 0)
-        return bzs_asking_lacks(asking, function);
+        return bzs_query_unsupported(context, function);
     if (count != (kind != BLITZDB_COLUMN_COUNT))
-        return bzs_asking_refuse(asking, "COUNT takes none, the others one");
+        return bzs_query_refuse(context, "COUNT takes none, the others one");
     struct bzs_slice source = count > 0 ? bare(words[0]) : bzs_slice_of("");
-    return name_reducer(asking, function, source, &name) && add(steps, name, source, kind);
+    return name_reducer(context, function, source, &name) && add(steps, name, source, kind);
 }
 
 static bool read_group(struct bzs_steps *steps) {
     const struct bzs_slice *words;
     size_t count;
     if (steps->groups || steps->sorts || steps->limits)
-        return lacks(steps, "GROUPBY behind GROUPBY, SORTBY or LIMIT");
+        return unsupported(steps, "GROUPBY behind GROUPBY, SORTBY or LIMIT");
     steps->groups = true;
-    bool is_good = bzs_asking_list(steps->asking, &words, &count);
+    bool is_good = bzs_query_read_list(steps->context, &words, &count);
     for (size_t i = 0; is_good && i < count; i++)
         is_good = add(steps, bare(words[i]), bare(words[i]), BLITZDB_COLUMN_GROUP);
-    while (is_good && bzs_asking_accept(steps->asking, "reduce"))
+    while (is_good && bzs_query_accept(steps->context, "reduce"))
         is_good = read_reducer(steps);
-    return is_good && (steps->of_groups.count > 0 || lacks(steps, "GROUPBY 0 without REDUCE"));
+    return is_good && (steps->of_groups.count > 0 || unsupported(steps, "GROUPBY 0 without REDUCE"));
 }
 
 static bool read_sort(struct bzs_steps *steps) {
-    struct bzs_asking *asking = steps->asking;
+    struct bzs_query_context *context = steps->context;
     if (steps->sorts)
-        return lacks(steps, "A second SORTBY");
+        return unsupported(steps, "A second SORTBY");
     steps->sorts = true;
     steps->limits_first = steps->limits;
-    return bzs_asking_list(asking, &steps->order, &steps->order_count) &&
-           (!bzs_asking_accept(asking, "max") || bzs_asking_number(asking, INT64_MAX, &steps->sorted_max));
+    return bzs_query_read_list(context, &steps->order, &steps->order_count) &&
+           (!bzs_query_accept(context, "max") ||
+            bzs_query_read_number(context, INT64_MAX, &steps->sorted_max));
 }
 
 static bool read_limit(struct bzs_steps *steps) {
-    struct bzs_asking *asking = steps->asking;
+    struct bzs_query_context *context = steps->context;
     if (steps->limits)
-        return lacks(steps, "A second LIMIT");
+        return unsupported(steps, "A second LIMIT");
     steps->limits = true;
-    return bzs_asking_number(asking, INT64_MAX, &asking->question.offset) &&
-           bzs_asking_number(asking, INT64_MAX, &asking->question.limit);
+    return bzs_query_read_number(context, INT64_MAX, &context->query.offset) &&
+           bzs_query_read_number(context, INT64_MAX, &context->query.limit);
 }
 
 static bool read_step(struct bzs_steps *steps) {
-    struct bzs_asking *asking = steps->asking;
-    if (bzs_asking_accept(asking, "load"))
+    struct bzs_query_context *context = steps->context;
+    if (bzs_query_accept(context, "load"))
         return read_load(steps);
-    if (bzs_asking_accept(asking, "groupby"))
+    if (bzs_query_accept(context, "groupby"))
         return read_group(steps);
-    if (bzs_asking_accept(asking, "sortby"))
+    if (bzs_query_accept(context, "sortby"))
         return read_sort(steps);
-    if (bzs_asking_accept(asking, "limit"))
+    if (bzs_query_accept(context, "limit"))
         return read_limit(steps);
-    if (bzs_asking_accept(asking, "scorer")) /* redis-py always says it; only ADDSCORES would use it */
-        return bzs_asking_several(asking, 1) != NULL;
-    if (bzs_asking_accept(asking, "apply filter withschema"))
-        return bzs_asking_lacks(asking, asking->call->argv[asking->option_at]);
-    if (!bzs_asking_accept(asking, "withcursor"))
-        return bzs_asking_option(asking);
+    if (bzs_query_accept(context, "scorer")) /* redis-py always says it; only ADDSCORES would use it */
+        return bzs_query_read_several(context, 1) != NULL;
+    if (bzs_query_accept(context, "apply filter withschema"))
+        return bzs_query_unsupported(context, context->call->argv[context->option_at]);
+    if (!bzs_query_accept(context, "withcursor"))
+        return bzs_query_read_option(context);
     steps->has_cursor = true;
-    return bzs_cursor_options(asking, &steps->rows);
+    return bzs_cursor_options(context, &steps->rows);
 }
 
 /* ---- What the names mean, once the query is known ---- */
 
 static bool resolve(struct bzs_steps *steps, struct bzs_property *property) {
     property->is_key = bzs_slice_equals(property->source, bzs_slice_of("__key"));
-    return property->is_key || bzs_asking_column(steps->asking, property->source, &property->column);
+    return property->is_key || bzs_query_column(steps->context, property->source, &property->column);
 }
 
 static bool load(struct bzs_steps *steps, struct bzs_slice name) {
@@ -173,29 +174,29 @@ static bool load(struct bzs_steps *steps, struct bzs_slice name) {
 }
 
 static bool resolve_keys(struct bzs_steps *steps) {
-    const blitzdb_index *index = steps->asking->info->index;
-    const char *distance = steps->asking->query->distance_name;
+    const blitzdb_index *index = steps->context->info->index;
+    const char *distance = steps->context->parsed->distance_name;
     bool is_good = true, loads_struct = steps->loads_all && index->type != BLITZDB_TYPE_HASH;
     for (size_t i = 0; is_good && i < steps->of_keys.count; i++)
         is_good = resolve(steps, &steps->of_keys.all[i]);
     for (size_t i = 0; is_good && loads_struct && i < index->field_count; i++)
         is_good = load(steps, bzs_slice_of(index->fields[i].name));
     if (steps->loads_all && !loads_struct && !steps->groups)
-        steps->asking->question.flags |= BLITZDB_QUERY_WHOLE_HASH;
+        steps->context->query.flags |= BLITZDB_QUERY_WHOLE_HASH;
     return is_good && (distance == NULL || load(steps, bzs_slice_of(distance)));
 }
 
 /** The column that a step names; a field of the index needs no LOAD. */
 static blitzdb_column *column_of(struct bzs_steps *steps, struct bzs_properties *among,
                                  struct bzs_slice name) {
-    bool is_at_hand = steps->loads_all || bzs_schema_field(steps->asking->info->index, name) != NULL;
+    bool is_at_hand = steps->loads_all || bzs_schema_field(steps->context->info->index, name) != NULL;
     if (among == &steps->of_keys && is_at_hand && !load(steps, name))
         return NULL;
     struct bzs_property *property = bzs_properties_find(among, name);
     if (property == NULL)
         refuse(steps, name, "not loaded nor in schema");
     else if (property->is_key)
-        lacks(steps, "@__key in GROUPBY, REDUCE or SORTBY");
+        unsupported(steps, "@__key in GROUPBY, REDUCE or SORTBY");
     return property != NULL && !property->is_key ? &property->column : NULL;
 }
 
@@ -208,9 +209,9 @@ static bool resolve_groups(struct bzs_steps *steps) {
         if (source == NULL)
             return false;
         if (source->kind != BLITZDB_COLUMN_FIELD)
-            return lacks(steps, "A distance in GROUPBY or REDUCE");
+            return unsupported(steps, "A distance in GROUPBY or REDUCE");
         const blitzdb_field *field =
-            bzs_schema_field(steps->asking->info->index, bzs_slice_of(source->field));
+            bzs_schema_field(steps->context->info->index, bzs_slice_of(source->field));
         if (property->column.kind != BLITZDB_COLUMN_GROUP && field != NULL &&
             field->kind != BLITZDB_FIELD_NUMBER)
             return refuse(steps, property->source, "has to be NUMERIC for REDUCE");
@@ -221,8 +222,8 @@ static bool resolve_groups(struct bzs_steps *steps) {
 
 static bool resolve_order(struct bzs_steps *steps, struct bzs_properties *shown) {
     /* Other rows come in no promised order, so a LIMIT in front may as well take those that sort first. */
-    if (steps->limits_first && steps->asking->query->nearest > 0)
-        return lacks(steps, "LIMIT between KNN and SORTBY");
+    if (steps->limits_first && steps->context->parsed->nearest > 0)
+        return unsupported(steps, "LIMIT between KNN and SORTBY");
     int32_t rank = 0;
     for (size_t i = 0; i < steps->order_count; i++) {
         blitzdb_column *column = column_of(steps, shown, bare(steps->order[i]));
@@ -234,26 +235,26 @@ static bool resolve_order(struct bzs_steps *steps, struct bzs_properties *shown)
         i += bzs_arg_is(next, "DESC") || bzs_arg_is(next, "ASC");
     }
     if (steps->sorts && !steps->limits) /* as in Redis, where LIMIT also outranks MAX */
-        steps->asking->question.limit = steps->sorted_max > 0 ? steps->sorted_max : SORTED_ROWS;
+        steps->context->query.limit = steps->sorted_max > 0 ? steps->sorted_max : SORTED_ROWS;
     return true;
 }
 
-static bool fill_in(struct bzs_asking *asking, const struct bzs_properties *shown) {
-    blitzdb_column *columns = bzs_asking_take(asking, shown->count, sizeof *columns);
+static bool fill_in(struct bzs_query_context *context, const struct bzs_properties *shown) {
+    blitzdb_column *columns = bzs_query_alloc(context, shown->count, sizeof *columns);
     for (size_t i = 0; columns != NULL && i < shown->count; i++)
         if (!shown->all[i].is_key)
-            columns[asking->question.column_count++] = shown->all[i].column;
-    asking->question.columns = columns;
+            columns[context->query.column_count++] = shown->all[i].column;
+    context->query.columns = columns;
     return columns != NULL;
 }
 
 struct bzs_properties *bzs_steps_read(struct bzs_steps *steps) {
-    struct bzs_asking *asking = steps->asking;
-    for (asking->at = 3; asking->at < asking->call->argc;)
+    struct bzs_query_context *context = steps->context;
+    for (context->at = 3; context->at < context->call->argc;)
         if (!read_step(steps))
             return NULL;
     struct bzs_properties *shown = steps->groups ? &steps->of_groups : &steps->of_keys;
-    bool is_good = bzs_asking_parse(asking) && resolve_keys(steps) && resolve_groups(steps) &&
-                   resolve_order(steps, shown) && fill_in(asking, shown);
+    bool is_good = bzs_query_parse(context) && resolve_keys(steps) && resolve_groups(steps) &&
+                   resolve_order(steps, shown) && fill_in(context, shown);
     return is_good ? shown : NULL;
 }

@@ -8,7 +8,7 @@
 #ifndef BLITZDB_SERVER_AGGREGATE_STEPS_H
 #define BLITZDB_SERVER_AGGREGATE_STEPS_H
 
-#include "commands/search/asking.h"
+#include "commands/search/query_context.h"
 #include "cursors/cursors.h"
 
 enum { BZS_PROPERTIES_MAX = 128 };
@@ -29,7 +29,7 @@ struct bzs_properties {
 
 /** One FT.AGGREGATE; all zeros at first, but for `asking`. */
 struct bzs_steps {
-    struct bzs_asking *asking;
+    struct bzs_query_context *context;
     struct bzs_properties of_keys, of_groups;
     const struct bzs_slice *order; /**< the words of SORTBY */
     size_t order_count;

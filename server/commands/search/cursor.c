@@ -5,7 +5,7 @@
 #include "commands/long.h"
 #include "session/shared/shared.h"
 
-enum { PIECE_ROWS = 1000 };
+enum { BATCH_ROWS = 1000 };
 
 /** Takes off the line that begins an array or a bulk string, and returns its number. */
 static long take_head(struct bzs_slice *rest) {
@@ -27,7 +27,7 @@ static void reply_fields(struct bzs_reply *reply, struct bzs_slice *rest) {
 }
 
 void bzs_cursor_reply_rows(struct bzs_reply *reply, struct bzs_cursor *rows, uint64_t count) {
-    bzs_asking_reply_head(reply, rows->total, count);
+    bzs_query_reply_head(reply, rows->total, count);
     for (uint64_t i = 0; i < count; i++) {
         if (reply->protocol == 3) {
             bzs_reply_map(reply, 2);
@@ -40,36 +40,36 @@ void bzs_cursor_reply_rows(struct bzs_reply *reply, struct bzs_cursor *rows, uin
     rows->rows_left -= count;
 }
 
-static void reply_piece(struct bzs_reply *reply, struct bzs_cursor *cursor) {
+static void reply_batch(struct bzs_reply *reply, struct bzs_cursor *cursor) {
     bool is_last = cursor->rows_left <= cursor->batch_rows;
     bzs_reply_array(reply, 2);
     bzs_cursor_reply_rows(reply, cursor, is_last ? cursor->rows_left : cursor->batch_rows);
     bzs_reply_integer(reply, is_last ? 0 : (int64_t)cursor->id);
 }
 
-bool bzs_cursor_options(struct bzs_asking *asking, struct bzs_cursor *cursor) {
-    if (asking->call->session->in_exec) /* may be taken back and run again, which would lose rows */
-        return bzs_asking_lacks(asking, bzs_slice_of("A cursor in a transaction or script"));
+bool bzs_cursor_options(struct bzs_query_context *context, struct bzs_cursor *cursor) {
+    if (context->call->session->in_exec) /* may be taken back and run again, which would lose rows */
+        return bzs_query_unsupported(context, bzs_slice_of("A cursor in a transaction or script"));
     for (;;) {
-        uint64_t *number = bzs_asking_accept(asking, "count")     ? &cursor->batch_rows
-                           : bzs_asking_accept(asking, "maxidle") ? &cursor->idle_ms
+        uint64_t *number = bzs_query_accept(context, "count")     ? &cursor->batch_rows
+                           : bzs_query_accept(context, "maxidle") ? &cursor->idle_ms
                                                                   : NULL;
-        if (number == NULL || !bzs_asking_number(asking, INT64_MAX, number))
+        if (number == NULL || !bzs_query_read_number(context, INT64_MAX, number))
             return number == NULL;
     }
 }
 
 /** A cursor belongs to one user, and to the index for which that user's rights have just been checked. */
-static uint64_t owner_of(const struct bzs_asking *asking) {
-    const struct bzs_call *call = asking->call;
-    const char *name = asking->info->index->name;
+static uint64_t owner_of(const struct bzs_query_context *context) {
+    const struct bzs_call *call = context->call;
+    const char *name = context->info->index->name;
     const uint64_t parts[] = {call->session->user->id, call->session->keyspace,
                               bzs_hash(&call->server->hash_key, name, strlen(name))};
     return bzs_hash(&call->server->hash_key, parts, sizeof parts);
 }
 
-struct bzs_cursor_counts bzs_cursor_count(const struct bzs_asking *asking) {
-    return bzs_cursors_count(&asking->call->server->cursors, owner_of(asking));
+struct bzs_cursor_counts bzs_cursor_count(const struct bzs_query_context *context) {
+    return bzs_cursors_count(&context->call->server->cursors, owner_of(context));
 }
 
 static void release(const struct bzs_call *call, struct bzs_cursor *cursor) {
@@ -78,18 +78,18 @@ static void release(const struct bzs_call *call, struct bzs_cursor *cursor) {
     bzs_cursors_release(&call->server->cursors, cursor, bzs_clock_ms(CLOCK_MONOTONIC));
 }
 
-void bzs_cursor_open(struct bzs_asking *asking, struct bzs_cursor *rows) {
-    struct bzs_call *call = asking->call;
-    rows->owner = owner_of(asking);
-    rows->batch_rows = rows->batch_rows > 0 ? rows->batch_rows : PIECE_ROWS;
+void bzs_cursor_open(struct bzs_query_context *context, struct bzs_cursor *rows) {
+    struct bzs_call *call = context->call;
+    rows->owner = owner_of(context);
+    rows->batch_rows = rows->batch_rows > 0 ? rows->batch_rows : BATCH_ROWS;
     if (rows->rows_left <= rows->batch_rows) {
-        reply_piece(call->reply, rows);
+        reply_batch(call->reply, rows);
         return;
     }
     bool is_full;
     struct bzs_cursor *cursor = bzs_cursors_add(&call->server->cursors, rows, &is_full);
     if (cursor != NULL) {
-        reply_piece(call->reply, cursor);
+        reply_batch(call->reply, cursor);
         release(call, cursor);
     } else if (is_full) {
         bzs_refuse(call, "ERR Too many cursors, or too large ones; FT.CURSOR DEL makes room");
@@ -99,16 +99,16 @@ void bzs_cursor_open(struct bzs_asking *asking, struct bzs_cursor *rows) {
 }
 
 /** Reads the arguments and acquires the cursor that they name. */
-static struct bzs_cursor *acquire(struct bzs_asking *asking, const char *if_absent) {
-    struct bzs_call *call = asking->call;
+static struct bzs_cursor *acquire(struct bzs_query_context *context, const char *if_absent) {
+    struct bzs_call *call = context->call;
     struct bzs_cursor condition = {0};
-    if (!bzs_asking_number(asking, INT64_MAX, &condition.id) || !bzs_cursor_options(asking, &condition))
+    if (!bzs_query_read_number(context, INT64_MAX, &condition.id) || !bzs_cursor_options(context, &condition))
         return NULL;
-    if (asking->at < call->argc) {
+    if (context->at < call->argc) {
         bzs_reply_syntax_error(call);
         return NULL;
     }
-    struct bzs_cursor *cursor = bzs_cursors_acquire(&call->server->cursors, condition.id, owner_of(asking));
+    struct bzs_cursor *cursor = bzs_cursors_acquire(&call->server->cursors, condition.id, owner_of(context));
     if (cursor == NULL) {
         bzs_refuse(call, if_absent);
         return NULL;
@@ -118,29 +118,29 @@ static struct bzs_cursor *acquire(struct bzs_asking *asking, const char *if_abse
     return cursor;
 }
 
-static void read_piece(struct bzs_asking *asking) {
-    struct bzs_cursor *cursor = acquire(asking, "Cursor not found");
+static void read_batch(struct bzs_query_context *context) {
+    struct bzs_cursor *cursor = acquire(context, "Cursor not found");
     if (cursor == NULL)
         return;
-    reply_piece(asking->call->reply, cursor);
-    release(asking->call, cursor);
+    reply_batch(context->call->reply, cursor);
+    release(context->call, cursor);
 }
 
-static void forget(struct bzs_asking *asking) {
-    struct bzs_cursor *cursor = acquire(asking, "Cursor does not exist");
+static void delete_cursor(struct bzs_query_context *context) {
+    struct bzs_cursor *cursor = acquire(context, "Cursor does not exist");
     if (cursor == NULL)
         return;
     cursor->rows_left = 0;
-    release(asking->call, cursor);
-    bzs_reply_simple(asking->call->reply, "OK");
+    release(context->call, cursor);
+    bzs_reply_simple(context->call->reply, "OK");
 }
 
 static void run_read(struct bzs_call *call) {
-    bzs_asking_run(call, 2, read_piece);
+    bzs_query_run(call, 2, read_batch);
 }
 
 static void run_del(struct bzs_call *call) {
-    bzs_asking_run(call, 2, forget);
+    bzs_query_run(call, 2, delete_cursor);
 }
 
 static void run_help(struct bzs_call *call) {

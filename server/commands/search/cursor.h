@@ -8,19 +8,19 @@
 #ifndef BLITZDB_SERVER_CURSOR_H
 #define BLITZDB_SERVER_CURSOR_H
 
-#include "commands/search/asking.h"
+#include "commands/search/query_context.h"
 #include "cursors/cursors.h"
 
 /** Takes COUNT and MAXIDLE, and leaves 0 for what is not said. */
-bool bzs_cursor_options(struct bzs_asking *asking, struct bzs_cursor *cursor);
+bool bzs_cursor_options(struct bzs_query_context *context, struct bzs_cursor *cursor);
 
 /** Answers so many rows, and takes them off. */
 void bzs_cursor_reply_rows(struct bzs_reply *reply, struct bzs_cursor *rows, uint64_t count);
 
 /** Answers the first piece, and keeps a copy for FT.CURSOR if there is more. */
-void bzs_cursor_open(struct bzs_asking *asking, struct bzs_cursor *rows);
+void bzs_cursor_open(struct bzs_query_context *context, struct bzs_cursor *rows);
 
 /** Counts the open cursors. The owner is the caller's user on this index. */
-struct bzs_cursor_counts bzs_cursor_count(const struct bzs_asking *asking);
+struct bzs_cursor_counts bzs_cursor_count(const struct bzs_query_context *context);
 
 #endif

@@ -3,220 +3,223 @@
  * @brief FT.CREATE and FT.ALTER: from their arguments to the declaration of an index.
  */
 #include "base/floating.h"
-#include "commands/search/asking.h"
+#include "commands/search/query_context.h"
 #include "session/dispatch/scope.h"
 #include "session/rights.h"
 
 enum { DIMENSIONS_MAX = 32768, STOP_WORDS_SIZE_MAX = 8192 };
 
 /** A declaration while it is read. */
-struct draft {
-    struct bzs_asking *asking;
+struct declaration {
+    struct bzs_query_context *context;
     blitzdb_index index;
     blitzdb_field fields[BLITZDB_INDEX_FIELDS_MAX];
     blitzdb_search_note *note; /**< with room for stop words */
 };
 
 /** There are no scores, but the helpers of clients send the factor 1 unasked. */
-static bool read_factor(struct bzs_asking *asking, const char *lacking) {
+static bool read_factor(struct bzs_query_context *context, const char *unsupported_words) {
     struct bzs_slice text;
     double factor;
-    if (!bzs_asking_text(asking, &text))
+    if (!bzs_query_read_text(context, &text))
         return false;
     if (!bzs_parse_double(text, &factor))
-        return bzs_asking_refuse(asking, "Expected a number");
-    return factor == 1 || bzs_asking_lacks(asking, bzs_slice_of(lacking));
+        return bzs_query_refuse(context, "Expected a number");
+    return factor == 1 || bzs_query_unsupported(context, bzs_slice_of(unsupported_words));
 }
 
 /** Takes the name of a number from 1 to `last`; 0 if none comes. */
-static uint32_t accept_named(struct bzs_asking *asking, const char *(*name_of)(uint32_t), uint32_t last) {
-    while (last > 0 && !bzs_asking_accept(asking, name_of(last)))
+static uint32_t accept_named(struct bzs_query_context *context, const char *(*name_of)(uint32_t),
+                             uint32_t last) {
+    while (last > 0 && !bzs_query_accept(context, name_of(last)))
         last--;
     return last;
 }
 
 /* ---- A field ---- */
 
-static bool read_vector_option(struct bzs_asking *asking, blitzdb_field *field) {
+static bool read_vector_option(struct bzs_query_context *context, blitzdb_field *field) {
     uint64_t dimensions;
-    if (bzs_asking_accept(asking, "type"))
-        return bzs_asking_accept(asking, "float32") ||
-               bzs_asking_unknown(asking, "float64 float16 bfloat16 int8 uint8");
-    if (bzs_asking_accept(asking, "distance_metric")) {
-        field->format = accept_named(asking, bzs_schema_metric_name, BLITZDB_METRIC_COSINE);
-        return field->format != 0 || bzs_asking_refuse(asking, "Expected L2, IP or COSINE");
+    if (bzs_query_accept(context, "type"))
+        return bzs_query_accept(context, "float32") ||
+               bzs_query_unknown(context, "float64 float16 bfloat16 int8 uint8");
+    if (bzs_query_accept(context, "distance_metric")) {
+        field->format = accept_named(context, bzs_schema_metric_name, BLITZDB_METRIC_COSINE);
+        return field->format != 0 || bzs_query_refuse(context, "Expected L2, IP or COSINE");
     }
-    if (bzs_asking_accept(asking, "initial_cap block_size m ef_construction ef_runtime epsilon"))
-        return bzs_asking_several(asking, 1) != NULL;
-    if (!bzs_asking_accept(asking, "dim"))
-        return bzs_asking_unknown(asking, "compression");
-    if (!bzs_asking_number(asking, DIMENSIONS_MAX, &dimensions))
+    if (bzs_query_accept(context, "initial_cap block_size m ef_construction ef_runtime epsilon"))
+        return bzs_query_read_several(context, 1) != NULL;
+    if (!bzs_query_accept(context, "dim"))
+        return bzs_query_unknown(context, "compression");
+    if (!bzs_query_read_number(context, DIMENSIONS_MAX, &dimensions))
         return false;
     field->size = (uint32_t)(dimensions * sizeof(float));
     return true;
 }
 
-static bool read_vector(struct bzs_asking *asking, blitzdb_field *field, uint8_t *marks) {
+static bool read_vector(struct bzs_query_context *context, blitzdb_field *field, uint8_t *marks) {
     uint64_t count;
-    if (bzs_asking_accept(asking, "hnsw"))
+    if (bzs_query_accept(context, "hnsw"))
         *marks |= BZS_SCHEMA_HNSW;
-    else if (!bzs_asking_accept(asking, "flat"))
-        return bzs_asking_unknown(asking, "svs-vamana");
-    if (!bzs_asking_number(asking, BZS_ASKING_LIST_MAX, &count))
+    else if (!bzs_query_accept(context, "flat"))
+        return bzs_query_unknown(context, "svs-vamana");
+    if (!bzs_query_read_number(context, BZS_QUERY_LIST_MAX, &count))
         return false;
     for (uint64_t i = 0; i < count / 2; i++)
-        if (!read_vector_option(asking, field))
+        if (!read_vector_option(context, field))
             return false;
     return (count % 2 == 0 && field->size > 0 && field->format != 0) ||
-           bzs_refuse(asking->call, "Missing mandatory parameter: a vector needs DIM and DISTANCE_METRIC, "
-                                    "counted with their values");
+           bzs_refuse(context->call, "Missing mandatory parameter: a vector needs DIM and DISTANCE_METRIC, "
+                                     "counted with their values");
 }
 
-static bool read_separator(struct bzs_asking *asking, blitzdb_field *field) {
+static bool read_separator(struct bzs_query_context *context, blitzdb_field *field) {
     struct bzs_slice text;
-    if (!bzs_asking_text(asking, &text))
+    if (!bzs_query_read_text(context, &text))
         return false;
     if (text.size != 1)
-        return bzs_asking_refuse(asking, "Expected a single character");
+        return bzs_query_refuse(context, "Expected a single character");
     field->separator = (unsigned char)text.data[0];
     return true;
 }
 
 /** A field may have the name of an option: `weight NUMERIC`. */
-static bool is_at_field(const struct bzs_asking *asking) {
-    const struct bzs_call *call = asking->call;
-    return asking->at + 1 < call->argc &&
-           bzs_slice_is_among(call->argv[asking->at + 1], "as tag numeric text geo vector");
+static bool is_at_field(const struct bzs_query_context *context) {
+    const struct bzs_call *call = context->call;
+    return context->at + 1 < call->argc &&
+           bzs_slice_is_among(call->argv[context->at + 1], "as tag numeric text geo vector");
 }
 
-static bool read_field_options(struct bzs_asking *asking, blitzdb_field *field, uint8_t *marks) {
+static bool read_field_options(struct bzs_query_context *context, blitzdb_field *field, uint8_t *marks) {
     bool is_tag = field->kind == BLITZDB_FIELD_WORD;
     for (bool is_fine = true; is_fine;) {
-        uint32_t mark = accept_named(asking, bzs_schema_mark_name, BZS_SCHEMA_NAMED_MARKS);
+        uint32_t mark = accept_named(context, bzs_schema_mark_name, BZS_SCHEMA_NAMED_MARKS);
         if (mark != 0)
             *marks |= (uint8_t)(1U << (mark - 1));
-        else if (bzs_asking_accept(asking, "noindex"))
+        else if (bzs_query_accept(context, "noindex"))
             field->flags |= BLITZDB_FIELD_UNSORTED;
-        else if (is_tag && bzs_asking_accept(asking, "casesensitive"))
+        else if (is_tag && bzs_query_accept(context, "casesensitive"))
             field->flags &= ~(uint32_t)BLITZDB_FIELD_IGNORE_CASE;
-        else if (is_tag && !is_at_field(asking) && bzs_asking_accept(asking, "separator"))
-            is_fine = read_separator(asking, field);
-        else if (!is_at_field(asking) && bzs_asking_accept(asking, "weight"))
-            is_fine = read_factor(asking, "Scoring by a WEIGHT other than 1");
-        else if (bzs_asking_accept(asking, is_at_field(asking) ? "withsuffixtrie indexempty"
-                                                               : "withsuffixtrie indexempty phonetic"))
-            is_fine = bzs_asking_lacks(asking, asking->call->argv[asking->option_at]);
+        else if (is_tag && !is_at_field(context) && bzs_query_accept(context, "separator"))
+            is_fine = read_separator(context, field);
+        else if (!is_at_field(context) && bzs_query_accept(context, "weight"))
+            is_fine = read_factor(context, "Scoring by a WEIGHT other than 1");
+        else if (bzs_query_accept(context, is_at_field(context) ? "withsuffixtrie indexempty"
+                                                                : "withsuffixtrie indexempty phonetic"))
+            is_fine = bzs_query_unsupported(context, context->call->argv[context->option_at]);
         else
             return true;
     }
     return false;
 }
 
-static bool read_name(struct bzs_asking *asking, const char **name_out) {
+static bool read_name(struct bzs_query_context *context, const char **name_out) {
     struct bzs_slice name;
-    *name_out = bzs_asking_text(asking, &name) ? bzs_asking_name(asking, name) : NULL;
+    *name_out = bzs_query_read_text(context, &name) ? bzs_query_name(context, name) : NULL;
     return *name_out != NULL;
 }
 
-static bool read_names_and_kind(struct draft *draft, blitzdb_field *field) {
-    struct bzs_asking *asking = draft->asking;
-    if (!read_name(asking, &field->source))
+static bool read_names_and_kind(struct declaration *declaration, blitzdb_field *field) {
+    struct bzs_query_context *context = declaration->context;
+    if (!read_name(context, &field->source))
         return false;
     field->name = field->source;
-    if (bzs_asking_accept(asking, "as") && !read_name(asking, &field->name))
+    if (bzs_query_accept(context, "as") && !read_name(context, &field->name))
         return false;
-    if (bzs_asking_accept(asking, "geoshape"))
-        return bzs_asking_lacks(asking, bzs_slice_of("GEOSHAPE"));
-    field->kind = accept_named(asking, bzs_schema_kind_name, BLITZDB_FIELD_VECTOR);
+    if (bzs_query_accept(context, "geoshape"))
+        return bzs_query_unsupported(context, bzs_slice_of("GEOSHAPE"));
+    field->kind = accept_named(context, bzs_schema_kind_name, BLITZDB_FIELD_VECTOR);
     if (field->kind == 0)
-        bzs_reply_error(asking->call->reply, "Invalid field type for field `%.128s`", field->name);
-    else if (bzs_schema_field(&draft->index, bzs_slice_of(field->name)) != NULL)
-        bzs_reply_error(asking->call->reply, "Duplicate field in schema - %.128s", field->name);
+        bzs_reply_error(context->call->reply, "Invalid field type for field `%.128s`", field->name);
+    else if (bzs_schema_field(&declaration->index, bzs_slice_of(field->name)) != NULL)
+        bzs_reply_error(context->call->reply, "Duplicate field in schema - %.128s", field->name);
     else
         return true;
     return false;
 }
 
-static bool read_field(struct draft *draft) {
-    struct bzs_asking *asking = draft->asking;
-    if (draft->index.field_count == BLITZDB_INDEX_FIELDS_MAX) {
-        bzs_reply_error(asking->call->reply, "Schema is limited to %d fields", BLITZDB_INDEX_FIELDS_MAX);
+static bool read_field(struct declaration *declaration) {
+    struct bzs_query_context *context = declaration->context;
+    if (declaration->index.field_count == BLITZDB_INDEX_FIELDS_MAX) {
+        bzs_reply_error(context->call->reply, "Schema is limited to %d fields", BLITZDB_INDEX_FIELDS_MAX);
         return false;
     }
-    blitzdb_field *field = &draft->fields[draft->index.field_count];
-    if (!read_names_and_kind(draft, field))
+    blitzdb_field *field = &declaration->fields[declaration->index.field_count];
+    if (!read_names_and_kind(declaration, field))
         return false;
-    uint8_t *marks = &draft->note->marks[draft->index.field_count++];
+    uint8_t *marks = &declaration->note->marks[declaration->index.field_count++];
     if (field->kind == BLITZDB_FIELD_WORD) {
         field->separator = ',';
         field->flags = BLITZDB_FIELD_IGNORE_CASE;
     }
-    return (field->kind != BLITZDB_FIELD_VECTOR || read_vector(asking, field, marks)) &&
-           read_field_options(asking, field, marks);
+    return (field->kind != BLITZDB_FIELD_VECTOR || read_vector(context, field, marks)) &&
+           read_field_options(context, field, marks);
 }
 
 /* ---- The index ---- */
 
-static bool read_prefixes(struct draft *draft) {
+static bool read_prefixes(struct declaration *declaration) {
     const struct bzs_slice *items;
-    if (!bzs_asking_list(draft->asking, &items, &draft->index.prefix_count))
+    if (!bzs_query_read_list(declaration->context, &items, &declaration->index.prefix_count))
         return false;
-    blitzdb_bytes *prefixes = bzs_asking_take(draft->asking, draft->index.prefix_count, sizeof(*prefixes));
-    for (size_t i = 0; prefixes != NULL && i < draft->index.prefix_count; i++)
+    blitzdb_bytes *prefixes =
+        bzs_query_alloc(declaration->context, declaration->index.prefix_count, sizeof(*prefixes));
+    for (size_t i = 0; prefixes != NULL && i < declaration->index.prefix_count; i++)
         prefixes[i] = (blitzdb_bytes){items[i].data, items[i].size};
-    draft->index.prefixes = prefixes;
+    declaration->index.prefixes = prefixes;
     return prefixes != NULL;
 }
 
-static bool read_stop_words(struct draft *draft) {
+static bool read_stop_words(struct declaration *declaration) {
     const struct bzs_slice *words;
     size_t count;
     size_t size = 0;
-    char *stop_words = (char *)(draft->note + 1);
-    if (!bzs_asking_list(draft->asking, &words, &count))
+    char *stop_words = (char *)(declaration->note + 1);
+    if (!bzs_query_read_list(declaration->context, &words, &count))
         return false;
     for (size_t i = 0; i < count; i++) {
         if (size + words[i].size >= STOP_WORDS_SIZE_MAX)
-            return bzs_asking_refuse(draft->asking, "They are too long");
+            return bzs_query_refuse(declaration->context, "They are too long");
         memcpy(stop_words + size, words[i].data, words[i].size);
         size += words[i].size;
         stop_words[size++] = ' ';
     }
-    draft->note->has_stop_words = 1;
-    draft->index.note.size = sizeof(*draft->note) + size;
+    declaration->note->has_stop_words = 1;
+    declaration->index.note.size = sizeof(*declaration->note) + size;
     return true;
 }
 
-static bool read_index_option(struct draft *draft) {
-    struct bzs_asking *asking = draft->asking;
-    if (asking->at == asking->call->argc)
-        return bzs_refuse(asking->call, "No schema found");
-    if (bzs_asking_accept(asking, "on"))
-        return bzs_asking_accept(asking, "hash") || bzs_asking_unknown(asking, "json");
-    if (bzs_asking_accept(asking, "prefix"))
-        return read_prefixes(draft);
-    if (bzs_asking_accept(asking, "stopwords"))
-        return read_stop_words(draft);
-    if (bzs_asking_accept(asking, "score"))
-        return read_factor(asking, "Scoring by a SCORE other than 1");
-    if (bzs_asking_accept(asking, "language"))
-        return bzs_asking_language(asking);
-    return bzs_asking_accept(asking, "maxtextfields nooffsets nohl nofields nofreqs") ||
-           bzs_asking_unknown(asking,
-                              "filter language_field score_field payload_field temporary skipinitialscan");
+static bool read_index_option(struct declaration *declaration) {
+    struct bzs_query_context *context = declaration->context;
+    if (context->at == context->call->argc)
+        return bzs_refuse(context->call, "No schema found");
+    if (bzs_query_accept(context, "on"))
+        return bzs_query_accept(context, "hash") || bzs_query_unknown(context, "json");
+    if (bzs_query_accept(context, "prefix"))
+        return read_prefixes(declaration);
+    if (bzs_query_accept(context, "stopwords"))
+        return read_stop_words(declaration);
+    if (bzs_query_accept(context, "score"))
+        return read_factor(context, "Scoring by a SCORE other than 1");
+    if (bzs_query_accept(context, "language"))
+        return bzs_query_read_language(context);
+    return bzs_query_accept(context, "maxtextfields nooffsets nohl nofields nofreqs") ||
+           bzs_query_unknown(context,
+                             "filter language_field score_field payload_field temporary skipinitialscan");
 }
 
 /** Begins with a copy of a declaration. */
-static bool begin(struct draft *draft, struct bzs_asking *asking, const blitzdb_index *index) {
-    *draft = (struct draft){.asking = asking, .index = *index};
-    if (bzs_asking_has_all_keys(asking->call))
-        draft->note = bzs_asking_take(asking, index->note.size + STOP_WORDS_SIZE_MAX, 1);
-    if (draft->note == NULL)
+static bool begin(struct declaration *declaration, struct bzs_query_context *context,
+                  const blitzdb_index *index) {
+    *declaration = (struct declaration){.context = context, .index = *index};
+    if (bzs_query_has_all_keys(context->call))
+        declaration->note = bzs_query_alloc(context, index->note.size + STOP_WORDS_SIZE_MAX, 1);
+    if (declaration->note == NULL)
         return false;
     for (size_t i = 0; i < index->field_count; i++)
-        draft->fields[i] = index->fields[i];
-    draft->index.fields = draft->fields;
-    draft->index.note.data = memcpy(draft->note, index->note.data, index->note.size);
+        declaration->fields[i] = index->fields[i];
+    declaration->index.fields = declaration->fields;
+    declaration->index.note.data = memcpy(declaration->note, index->note.data, index->note.size);
     return true;
 }
 
@@ -230,18 +233,18 @@ static bool is_all_empty(blitzdb *db) {
 }
 
 /** Reads the fields, which are the last arguments, and answers. */
-static void declare(struct draft *draft, uint32_t flags) {
-    struct bzs_call *call = draft->asking->call;
+static void declare(struct declaration *declaration, uint32_t flags) {
+    struct bzs_call *call = declaration->context->call;
     blitzdb_error error = {0};
     do {
-        if (!read_field(draft))
+        if (!read_field(declaration))
             return;
-    } while (draft->asking->at < call->argc);
-    draft->index.flags = is_all_empty(call->db) ? flags : flags | BLITZDB_INDEX_BACKGROUND;
-    blitzdb_status status = blitzdb_index_create(call->db, &draft->index, &error);
+    } while (declaration->context->at < call->argc);
+    declaration->index.flags = is_all_empty(call->db) ? flags : flags | BLITZDB_INDEX_BACKGROUND;
+    blitzdb_status status = blitzdb_index_create(call->db, &declaration->index, &error);
     if (status == BLITZDB_CONDITION_FAILED)
         bzs_refuse(call, "Index already exists");
-    else if (bzs_asking_succeeded(call, status, &error))
+    else if (bzs_query_succeeded(call, status, &error))
         bzs_reply_simple(call->reply, "OK");
 }
 
@@ -249,29 +252,29 @@ static void run_create(struct bzs_call *call) {
     static const char note[sizeof(blitzdb_search_note)] = BLITZDB_SEARCH_NOTE_MAGIC;
     const blitzdb_index empty = {
         .struct_size = sizeof(empty), .type = BLITZDB_TYPE_HASH, .note = {note, sizeof(note)}};
-    struct bzs_asking asking = {.call = call, .at = 1};
-    struct draft draft;
-    bool is_fine = begin(&draft, &asking, &empty) && read_name(&asking, &draft.index.name);
-    while (is_fine && !bzs_asking_accept(&asking, "schema"))
-        is_fine = read_index_option(&draft);
-    if (is_fine && !bzs_rights_refuse_index(call, &draft.index))
-        declare(&draft, 0);
-    bzs_pile_deinit(&asking.pile);
+    struct bzs_query_context context = {.call = call, .at = 1};
+    struct declaration declaration;
+    bool is_fine = begin(&declaration, &context, &empty) && read_name(&context, &declaration.index.name);
+    while (is_fine && !bzs_query_accept(&context, "schema"))
+        is_fine = read_index_option(&declaration);
+    if (is_fine && !bzs_rights_refuse_index(call, &declaration.index))
+        declare(&declaration, 0);
+    bzs_arena_deinit(&context.arena);
 }
 
-static void alter(struct bzs_asking *asking) {
-    struct draft draft;
-    if (bzs_schema_note(asking->info->index) == NULL)
-        bzs_asking_lacks(asking, bzs_slice_of("Altering an index that a program has declared"));
-    else if (!bzs_asking_accept(asking, "schema") || !bzs_asking_accept(asking, "add"))
-        bzs_asking_unknown(asking, "skipinitialscan");
-    else if (begin(&draft, asking, asking->info->index))
-        declare(&draft, BLITZDB_INDEX_REPLACE);
+static void alter(struct bzs_query_context *context) {
+    struct declaration declaration;
+    if (bzs_schema_note(context->info->index) == NULL)
+        bzs_query_unsupported(context, bzs_slice_of("Altering an index that a program has declared"));
+    else if (!bzs_query_accept(context, "schema") || !bzs_query_accept(context, "add"))
+        bzs_query_unknown(context, "skipinitialscan");
+    else if (begin(&declaration, context, context->info->index))
+        declare(&declaration, BLITZDB_INDEX_REPLACE);
 }
 
 static blitzdb_status alter_alone(struct bzs_call *call, const void *user) {
     (void)user;
-    bzs_asking_run(call, 1, alter);
+    bzs_query_run(call, 1, alter);
     return BLITZDB_OK;
 }
 

@@ -4,67 +4,67 @@
  */
 #include "commands/data.h"
 #include "commands/long.h"
-#include "commands/search/asking.h"
+#include "commands/search/query_context.h"
 #include "session/changes.h"
 
 struct deletion {
-    struct bzs_asking *asking;
+    struct bzs_query_context *context;
     bool has_begun, is_answered;
 };
 
 /** Checks the rights again until the first key is deleted, because the index may have been replaced. */
 static int is_refused(void *user) {
     struct deletion *deletion = user;
-    deletion->is_answered = !deletion->has_begun && !bzs_asking_is_still_allowed(deletion->asking);
+    deletion->is_answered = !deletion->has_begun && !bzs_query_is_still_allowed(deletion->context);
     return deletion->is_answered;
 }
 
 static int note_deleted(void *user, const blitzdb_row *row) {
     struct deletion *deletion = user;
     deletion->has_begun = true;
-    bzs_call_changed(deletion->asking->call, BZS_EVENTS_GENERIC, "del", bzs_slice_of_bytes(row->key));
+    bzs_call_changed(deletion->context->call, BZS_EVENTS_GENERIC, "del", bzs_slice_of_bytes(row->key));
     return 0;
 }
 
-static bool delete_keys(struct bzs_asking *asking) {
-    struct deletion deletion = {.asking = asking};
-    blitzdb_query query = asking->question;
+static bool delete_keys(struct bzs_query_context *context) {
+    struct deletion deletion = {.context = context};
+    blitzdb_query query = context->query;
     query.cancel = is_refused;
     query.cancel_user = &deletion;
-    if (!bzs_asking_has_all_keys(asking->call))
+    if (!bzs_query_has_all_keys(context->call))
         return false;
-    blitzdb_status status = blitzdb_query_del(asking->call->db, &query, note_deleted, &deletion, NULL);
-    return !deletion.is_answered && bzs_asking_succeeded(asking->call, status, NULL);
+    blitzdb_status status = blitzdb_query_del(context->call->db, &query, note_deleted, &deletion, NULL);
+    return !deletion.is_answered && bzs_query_succeeded(context->call, status, NULL);
 }
 
 /** The index goes last, so that a command that has failed half-way can be sent again. */
-static void drop(struct bzs_asking *asking, bool with_keys) {
-    struct bzs_call *call = asking->call;
+static void drop(struct bzs_query_context *context, bool with_keys) {
+    struct bzs_call *call = context->call;
     if (call->argc == 3 && call->argv[2].size == 0) /* how redis-py leaves the option out */
-        asking->at++;
-    if (asking->at < call->argc)
-        bzs_asking_unknown(asking, "");
-    else if (call->server->is_guest && bzs_schema_note(asking->info->index) == NULL)
+        context->at++;
+    if (context->at < call->argc)
+        bzs_query_unknown(context, "");
+    else if (call->server->is_guest && bzs_schema_note(context->info->index) == NULL)
         bzs_refuse(call, "ERR the index belongs to the program that this server runs in");
-    else if ((!with_keys || delete_keys(asking)) &&
-             bzs_asking_succeeded(call, blitzdb_index_drop(call->db, asking->question.index), NULL))
+    else if ((!with_keys || delete_keys(context)) &&
+             bzs_query_succeeded(call, blitzdb_index_drop(call->db, context->query.index), NULL))
         bzs_reply_simple(call->reply, "OK");
 }
 
-static void drop_index(struct bzs_asking *asking) {
-    drop(asking, bzs_asking_accept(asking, "dd"));
+static void drop_index(struct bzs_query_context *context) {
+    drop(context, bzs_query_accept(context, "dd"));
 }
 
-static void drop_all(struct bzs_asking *asking) {
-    drop(asking, !bzs_asking_accept(asking, "keepdocs"));
+static void drop_all(struct bzs_query_context *context) {
+    drop(context, !bzs_query_accept(context, "keepdocs"));
 }
 
 static void run_dropindex(struct bzs_call *call) {
-    bzs_asking_run(call, 1, drop_index);
+    bzs_query_run(call, 1, drop_index);
 }
 
 static void run_drop(struct bzs_call *call) {
-    bzs_asking_run(call, 1, drop_all);
+    bzs_query_run(call, 1, drop_all);
 }
 
 const struct bzs_command bzs_commands_index_drop[] = {

@@ -32,13 +32,13 @@ static void run_list(struct bzs_call *call) {
 }
 
 static void run_info(struct bzs_call *call) {
-    bzs_asking_run(call, 1, bzs_index_report);
+    bzs_query_run(call, 1, bzs_index_report);
 }
 
 /* ---- FT.TAGVALS ---- */
 
 struct tags {
-    struct bzs_asking *asking;
+    struct bzs_query_context *context;
     struct bzs_reply gathered;
     size_t count;
 };
@@ -47,28 +47,28 @@ static int put_tag(void *user, const blitzdb_row *row) {
     struct tags *tags = user;
     bzs_reply_bulk(&tags->gathered, row->columns->bytes.data, row->columns->bytes.size);
     tags->count++;
-    return bzs_asking_is_full(tags->asking, &tags->gathered);
+    return bzs_query_is_full(tags->context, &tags->gathered);
 }
 
-static void list_tags(struct bzs_asking *asking) {
-    struct tags tags = {.asking = asking};
-    const blitzdb_field *field = bzs_schema_field(asking->info->index, asking->call->argv[2]);
+static void list_tags(struct bzs_query_context *context) {
+    struct tags tags = {.context = context};
+    const blitzdb_field *field = bzs_schema_field(context->info->index, context->call->argv[2]);
     if (field == NULL || field->kind != BLITZDB_FIELD_WORD) {
-        bzs_refuse(asking->call, field == NULL ? "No such field" : "Not a tag field");
+        bzs_refuse(context->call, field == NULL ? "No such field" : "Not a tag field");
         return;
     }
-    asking->question.columns = &(blitzdb_column){.field = field->name, .kind = BLITZDB_COLUMN_TAG};
-    asking->question.column_count = 1;
-    if (bzs_asking_ask(asking, put_tag, &tags) && bzs_asking_fits(asking, &tags.gathered)) {
-        bzs_reply_set(asking->call->reply, tags.count);
-        bzs_reply_take(asking->call->reply, &tags.gathered);
+    context->query.columns = &(blitzdb_column){.field = field->name, .kind = BLITZDB_COLUMN_TAG};
+    context->query.column_count = 1;
+    if (bzs_query_execute(context, put_tag, &tags) && bzs_query_fits(context, &tags.gathered)) {
+        bzs_reply_set(context->call->reply, tags.count);
+        bzs_reply_take(context->call->reply, &tags.gathered);
     }
-    asking->question.columns = NULL;
+    context->query.columns = NULL;
     bzs_reply_deinit(&tags.gathered);
 }
 
 static void run_tagvals(struct bzs_call *call) {
-    bzs_asking_run(call, 1, list_tags);
+    bzs_query_run(call, 1, list_tags);
 }
 
 const struct bzs_command bzs_commands_index_info[] = {

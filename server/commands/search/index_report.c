@@ -190,10 +190,10 @@ static void put_field_statistics(struct bzs_reply *reply, const blitzdb_index *i
     }
 }
 
-void bzs_index_report(struct bzs_asking *asking) {
-    const blitzdb_index *index = asking->info->index;
+void bzs_index_report(struct bzs_query_context *context) {
+    const blitzdb_index *index = context->info->index;
     const blitzdb_search_note *note = bzs_schema_note(index);
-    struct bzs_reply *reply = asking->call->reply;
+    struct bzs_reply *reply = context->call->reply;
     bool has_stop_words = note != NULL && note->has_stop_words;
     bzs_reply_map(reply,
                   DEFINITION_PAIRS + SIZE_PAIRS + INDEXING_PAIRS + OTHER_PAIRS + (size_t)has_stop_words);
@@ -205,10 +205,10 @@ void bzs_index_report(struct bzs_asking *asking) {
     bzs_reply_array(reply, index->field_count);
     for (size_t i = 0; i < index->field_count; i++)
         put_field(reply, &index->fields[i], note != NULL ? note->marks[i] : 0);
-    put_sizes(reply, asking->info);
-    put_indexing(reply, asking->info);
+    put_sizes(reply, context->info);
+    put_indexing(reply, context->info);
     put_gc_stats(reply);
-    put_cursor_stats(reply, bzs_cursor_count(asking));
+    put_cursor_stats(reply, bzs_cursor_count(context));
     if (has_stop_words)
         put_stop_words(reply, index);
     put_dialect_stats(reply);

@@ -8,9 +8,9 @@
 #ifndef BLITZDB_SERVER_INDEX_REPORT_H
 #define BLITZDB_SERVER_INDEX_REPORT_H
 
-#include "commands/search/asking.h"
+#include "commands/search/query_context.h"
 
 /** Replies with the definition and the statistics of the index. */
-void bzs_index_report(struct bzs_asking *asking);
+void bzs_index_report(struct bzs_query_context *context);
 
 #endif

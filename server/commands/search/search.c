@@ -2,8 +2,8 @@
  * @file
  * @brief FT.SEARCH, and FT.EXPLAIN, which takes the same arguments.
  */
-#include "commands/search/asking.h"
 #include "commands/search/explain.h"
+#include "commands/search/query_context.h"
 
 enum { DEFAULT_LIMIT = 10 };
 
@@ -15,8 +15,8 @@ struct label {
 };
 
 struct search {
-    struct bzs_asking *asking;
-    bool is_keys_only, is_falling;
+    struct bzs_query_context *context;
+    bool is_keys_only, is_descending;
     const struct bzs_slice *sort_by, *returns; /**< NULL: not given */
     size_t return_count;
     blitzdb_search_condition *conditions; /**< the one that was read last, and is first in their array */
@@ -30,21 +30,21 @@ struct search {
 
 /* ---- Arguments ---- */
 
-static bool refuse_property(struct bzs_asking *asking, struct bzs_slice name) {
-    bzs_reply_error(asking->call->reply, "Property `%.*s` not loaded nor in schema", bzs_shown_size(name),
+static bool refuse_property(struct bzs_query_context *context, struct bzs_slice name) {
+    bzs_reply_error(context->call->reply, "Property `%.*s` not loaded nor in schema", bzs_shown_size(name),
                     name.data);
     return false;
 }
 
 /** The array is filled from its end, because FT.EXPLAIN shows the last condition first. */
 static bool read_condition(struct search *search, size_t word_count) {
-    struct bzs_asking *asking = search->asking;
-    const struct bzs_slice *words = bzs_asking_several(asking, 1 + word_count);
+    struct bzs_query_context *context = search->context;
+    const struct bzs_slice *words = bzs_query_read_several(context, 1 + word_count);
     if (words == NULL)
         return false;
     if (search->conditions == NULL) {
-        size_t most = asking->call->argc / 4;
-        blitzdb_search_condition *all = bzs_asking_take(asking, most, sizeof(*all));
+        size_t most = context->call->argc / 4;
+        blitzdb_search_condition *all = bzs_query_alloc(context, most, sizeof(*all));
         if (all == NULL)
             return false;
         search->conditions = all + most;
@@ -54,59 +54,59 @@ static bool read_condition(struct search *search, size_t word_count) {
     added->word_count = word_count;
     for (size_t i = 0; i < word_count; i++)
         added->words[i] = bzs_bytes_of_slice(words[1 + i]);
-    asking->options.conditions = added;
-    asking->options.condition_count++;
+    context->options.conditions = added;
+    context->options.condition_count++;
     return true;
 }
 
-static bool read_infields(struct bzs_asking *asking) {
+static bool read_infields(struct bzs_query_context *context) {
     const struct bzs_slice *names;
     size_t count;
-    if (!bzs_asking_list(asking, &names, &count))
+    if (!bzs_query_read_list(context, &names, &count))
         return false;
-    const char **fields = bzs_asking_take(asking, count, sizeof(*fields));
+    const char **fields = bzs_query_alloc(context, count, sizeof(*fields));
     for (size_t i = 0; fields != NULL && i < count; i++) {
-        const blitzdb_field *field = bzs_schema_field(asking->info->index, names[i]);
+        const blitzdb_field *field = bzs_schema_field(context->info->index, names[i]);
         if (field == NULL)
-            return refuse_property(asking, names[i]);
+            return refuse_property(context, names[i]);
         fields[i] = field->name;
     }
-    asking->options.text_fields = fields;
-    asking->options.text_field_count = count;
+    context->options.text_fields = fields;
+    context->options.text_field_count = count;
     return fields != NULL;
 }
 
 static bool read_option(struct search *search) {
-    struct bzs_asking *asking = search->asking;
-    if (bzs_asking_accept(asking, "limit"))
-        return bzs_asking_number(asking, INT64_MAX, &asking->question.offset) &&
-               bzs_asking_number(asking, INT64_MAX, &asking->question.limit);
-    if (bzs_asking_accept(asking, "return"))
-        return bzs_asking_list(asking, &search->returns, &search->return_count);
-    if (bzs_asking_accept(asking, "sortby")) {
-        search->sort_by = bzs_asking_several(asking, 1);
-        search->is_falling = !bzs_asking_accept(asking, "asc") && bzs_asking_accept(asking, "desc");
+    struct bzs_query_context *context = search->context;
+    if (bzs_query_accept(context, "limit"))
+        return bzs_query_read_number(context, INT64_MAX, &context->query.offset) &&
+               bzs_query_read_number(context, INT64_MAX, &context->query.limit);
+    if (bzs_query_accept(context, "return"))
+        return bzs_query_read_list(context, &search->returns, &search->return_count);
+    if (bzs_query_accept(context, "sortby")) {
+        search->sort_by = bzs_query_read_several(context, 1);
+        search->is_descending = !bzs_query_accept(context, "asc") && bzs_query_accept(context, "desc");
         return search->sort_by != NULL;
     }
-    if (bzs_asking_accept(asking, "nocontent")) {
+    if (bzs_query_accept(context, "nocontent")) {
         search->is_keys_only = true;
         return true;
     }
-    if (bzs_asking_accept(asking, "filter"))
+    if (bzs_query_accept(context, "filter"))
         return read_condition(search, 2);
-    if (bzs_asking_accept(asking, "geofilter"))
+    if (bzs_query_accept(context, "geofilter"))
         return read_condition(search, 4);
-    return bzs_asking_accept(asking, "infields") ? read_infields(asking) : bzs_asking_option(asking);
+    return bzs_query_accept(context, "infields") ? read_infields(context) : bzs_query_read_option(context);
 }
 
 static bool read_arguments(struct search *search) {
-    struct bzs_asking *asking = search->asking;
-    asking->question.limit = DEFAULT_LIMIT;
-    for (asking->at = 3; asking->at < asking->call->argc;)
+    struct bzs_query_context *context = search->context;
+    context->query.limit = DEFAULT_LIMIT;
+    for (context->at = 3; context->at < context->call->argc;)
         if (!read_option(search))
             return false;
     search->is_keys_only |= search->returns != NULL && search->return_count == 0;
-    return bzs_asking_parse(asking);
+    return bzs_query_parse(context);
 }
 
 /* ---- Columns ---- */
@@ -124,14 +124,14 @@ static const char *source_of(const blitzdb_index *index, const blitzdb_column *c
 }
 
 static bool show(struct search *search, struct bzs_slice name, struct bzs_slice label) {
-    const blitzdb_index *index = search->asking->info->index;
+    const blitzdb_index *index = search->context->info->index;
     const blitzdb_field *field = bzs_schema_field(index, name);
     blitzdb_column *column = &search->columns[search->label_count];
-    if (!bzs_asking_column(search->asking, name, column))
+    if (!bzs_query_column(search->context, name, column))
         return false;
     const char *source = source_of(index, column);
     if (source != NULL)
-        search->asking->question.flags = BLITZDB_QUERY_WHOLE_HASH;
+        search->context->query.flags = BLITZDB_QUERY_WHOLE_HASH;
     if (field != NULL || index->type == BLITZDB_TYPE_HASH || column->kind == BLITZDB_COLUMN_DISTANCE)
         search->labels[search->label_count++] = (struct label){label, field, source};
     return true;
@@ -149,12 +149,12 @@ static bool show_returned(struct search *search) {
 }
 
 static bool show_all(struct search *search) {
-    struct bzs_asking *asking = search->asking;
-    const blitzdb_index *index = asking->info->index;
-    const char *distance = asking->query->distance_name;
+    struct bzs_query_context *context = search->context;
+    const blitzdb_index *index = context->info->index;
+    const char *distance = context->parsed->distance_name;
     bool is_fine = distance == NULL || show(search, bzs_slice_of(distance), bzs_slice_of(distance));
     if (index->type == BLITZDB_TYPE_HASH)
-        asking->question.flags = BLITZDB_QUERY_WHOLE_HASH;
+        context->query.flags = BLITZDB_QUERY_WHOLE_HASH;
     else
         for (size_t i = 0; is_fine && i < index->field_count; i++)
             is_fine = show(search, bzs_slice_of(index->fields[i].name), bzs_slice_of(index->fields[i].name));
@@ -162,26 +162,26 @@ static bool show_all(struct search *search) {
 }
 
 static bool add_order(struct search *search, struct bzs_slice name) {
-    struct bzs_asking *asking = search->asking;
-    blitzdb_column *column = &search->columns[asking->question.column_count++];
-    if (!bzs_asking_column(asking, name, column))
+    struct bzs_query_context *context = search->context;
+    blitzdb_column *column = &search->columns[context->query.column_count++];
+    if (!bzs_query_column(context, name, column))
         return false;
-    column->order = search->is_falling ? -1 : 1;
-    return bzs_schema_field(asking->info->index, bzs_slice_of(column->field)) != NULL ||
-           refuse_property(asking, name);
+    column->order = search->is_descending ? -1 : 1;
+    return bzs_schema_field(context->info->index, bzs_slice_of(column->field)) != NULL ||
+           refuse_property(context, name);
 }
 
 static bool choose_columns(struct search *search) {
-    struct bzs_asking *asking = search->asking;
-    size_t most = search->return_count + asking->info->index->field_count + 2;
-    search->columns = bzs_asking_take(asking, most, sizeof(*search->columns));
-    search->labels = search->columns != NULL ? bzs_asking_take(asking, most, sizeof(*search->labels)) : NULL;
+    struct bzs_query_context *context = search->context;
+    size_t most = search->return_count + context->info->index->field_count + 2;
+    search->columns = bzs_query_alloc(context, most, sizeof(*search->columns));
+    search->labels = search->columns != NULL ? bzs_query_alloc(context, most, sizeof(*search->labels)) : NULL;
     if (search->labels == NULL)
         return false;
     if (!search->is_keys_only && !(search->returns != NULL ? show_returned(search) : show_all(search)))
         return false;
-    asking->question.columns = search->columns;
-    asking->question.column_count = search->label_count;
+    context->query.columns = search->columns;
+    context->query.column_count = search->label_count;
     return search->sort_by == NULL || add_order(search, without_at(*search->sort_by));
 }
 
@@ -192,7 +192,7 @@ static const blitzdb_datum *content_of(const struct search *search, const blitzd
     const char *source = search->labels[label].source;
     if (row->columns[label].kind != BLITZDB_DATUM_NONE)
         return &row->columns[label];
-    for (size_t i = search->asking->question.column_count; source != NULL && i < row->column_count; i += 2)
+    for (size_t i = search->context->query.column_count; source != NULL && i < row->column_count; i += 2)
         if (bzs_slice_equals(bzs_slice_of_bytes(row->columns[i].bytes), bzs_slice_of(source)))
             return &row->columns[i + 1];
     return NULL;
@@ -200,7 +200,7 @@ static const blitzdb_datum *content_of(const struct search *search, const blitzd
 
 static void put_content(struct search *search, const blitzdb_row *row) {
     struct bzs_reply *rows = &search->rows;
-    size_t asked = search->asking->question.column_count;
+    size_t asked = search->context->query.column_count;
     size_t end = search->returns != NULL ? asked : row->column_count;
     size_t pairs = (end - asked) / 2;
     for (size_t i = 0; i < search->label_count; i++)
@@ -213,10 +213,10 @@ static void put_content(struct search *search, const blitzdb_row *row) {
         if (content == NULL)
             continue;
         bzs_reply_bulk(rows, search->labels[i].name.data, search->labels[i].name.size);
-        bzs_asking_reply_datum(search->asking, rows, search->labels[i].field, content);
+        bzs_query_reply_datum(search->context, rows, search->labels[i].field, content);
     }
     for (size_t i = asked; i < end; i++)
-        bzs_asking_reply_datum(search->asking, rows, NULL, &row->columns[i]);
+        bzs_query_reply_datum(search->context, rows, NULL, &row->columns[i]);
 }
 
 static int put_row(void *user, const blitzdb_row *row) {
@@ -234,45 +234,45 @@ static int put_row(void *user, const blitzdb_row *row) {
         bzs_reply_array(rows, 0);
     }
     search->row_count++;
-    return bzs_asking_is_full(search->asking, rows);
+    return bzs_query_is_full(search->context, rows);
 }
 
-static void search_index(struct bzs_asking *asking) {
-    struct bzs_reply *reply = asking->call->reply;
-    struct search search = {.asking = asking, .rows.protocol = reply->protocol};
-    asking->question.total_out = &search.total;
+static void search_index(struct bzs_query_context *context) {
+    struct bzs_reply *reply = context->call->reply;
+    struct search search = {.context = context, .rows.protocol = reply->protocol};
+    context->query.total_out = &search.total;
     if (read_arguments(&search) && choose_columns(&search) &&
-        bzs_asking_ask(asking, asking->question.limit > 0 ? put_row : NULL, &search) &&
-        bzs_asking_fits(asking, &search.rows)) {
+        bzs_query_execute(context, context->query.limit > 0 ? put_row : NULL, &search) &&
+        bzs_query_fits(context, &search.rows)) {
         bool has_pairs = reply->protocol == 2 && !search.is_keys_only;
-        bzs_asking_reply_head(reply, search.total, has_pairs ? 2 * search.row_count : search.row_count);
+        bzs_query_reply_head(reply, search.total, has_pairs ? 2 * search.row_count : search.row_count);
         bzs_reply_take(reply, &search.rows);
     }
-    asking->question.total_out = NULL;
+    context->query.total_out = NULL;
     bzs_reply_deinit(&search.rows);
 }
 
 static void run_search(struct bzs_call *call) {
-    bzs_asking_run(call, 1, search_index);
+    bzs_query_run(call, 1, search_index);
 }
 
-static void explain(struct bzs_asking *asking) {
+static void explain(struct bzs_query_context *context) {
     struct bzs_reply text = {0};
-    if (!read_arguments(&(struct search){.asking = asking}))
+    if (!read_arguments(&(struct search){.context = context}))
         return;
-    bzs_explain_query(asking->query, asking->info->index, &text);
-    if (bzs_asking_fits(asking, &text))
-        bzs_reply_take_verbatim(asking->call->reply, &text);
+    bzs_explain_query(context->parsed, context->info->index, &text);
+    if (bzs_query_fits(context, &text))
+        bzs_reply_take_verbatim(context->call->reply, &text);
 }
 
 static void run_explain(struct bzs_call *call) {
-    bzs_asking_run(call, 1, explain);
+    bzs_query_run(call, 1, explain);
 }
 
 const struct bzs_command bzs_commands_search[] = {
     {.name = "ft.search",
      .handler = run_search,
-     .is_long = bzs_asking_is_long,
+     .is_long = bzs_query_is_long,
      .arity = -3,
      .flags = BZS_READONLY,
      .family = BZS_FAMILY_SEARCH,
@@ -289,7 +289,7 @@ const struct bzs_command bzs_commands_search[] = {
          "?dialect:integer=DIALECT"},
     {.name = "ft.explain",
      .handler = run_explain,
-     .is_long = bzs_asking_is_long,
+     .is_long = bzs_query_is_long,
      .arity = -3,
      .flags = BZS_READONLY,
      .family = BZS_FAMILY_SEARCH,

@@ -15,7 +15,7 @@ enum { STEP_DEFAULT = 100, STEPS_MAX = 100, TRIMMED_MAX = 1000000 };
 struct options {
     blitzdb_stream_options of_library;
     size_t at; /**< the next argument */
-    bool is_about, has_limit, has_policy;
+    bool is_approximate, has_limit, has_policy;
 };
 
 static bool read_size(struct bzs_call *call, size_t index, const char *error, uint64_t *size_out) {
@@ -32,8 +32,8 @@ static bool read_threshold(struct bzs_call *call, struct options *options, uint3
         return bzs_refuse(call,
                           "ERR syntax error, MAXLEN and MINID options at the same time are not compatible");
     trim->flags |= flag;
-    options->is_about = bzs_stream_option_is(call, ++options->at, "~");
-    options->at += options->is_about || bzs_stream_option_is(call, options->at, "=");
+    options->is_approximate = bzs_stream_option_is(call, ++options->at, "~");
+    options->at += options->is_approximate || bzs_stream_option_is(call, options->at, "=");
     return flag == BLITZDB_STREAM_MIN_ID
                ? bzs_arg_stream_id(call, options->at, &trim->min_id)
                : read_size(call, options->at, "ERR The MAXLEN argument must be >= 0.", &trim->max_length);
@@ -73,7 +73,7 @@ static bool complete_options(struct bzs_call *call, bool adds, struct options *o
                           "ERR syntax error, LIMIT cannot be used without specifying a trimming strategy");
     if ((trim->flags & TRIMS) == 0 && !adds)
         return bzs_refuse(call, "ERR syntax error, XTRIM must be called with a trimming strategy");
-    if (!options->is_about) /* a log of Redis has LIMIT behind `=` */
+    if (!options->is_approximate) /* a log of Redis has LIMIT behind `=` */
         return !options->has_limit || call->session->worker->replay_ms != 0 ||
                bzs_refuse(call, "ERR syntax error, LIMIT cannot be used without the special ~ option");
     int64_t step = call->server->config->stream_step;

@@ -10,7 +10,7 @@ struct removal {
     struct bzs_slice group; /**< that acknowledges; NULL: none */
     size_t first, count;    /**< the arguments that are ids */
     uint32_t flags;
-    bool tells_each; /**< the answer is a result for each id, not their sum */
+    bool replies_per_id; /**< the answer is a result for each id, not their sum */
 };
 
 static blitzdb_status apply(const struct bzs_call *call, const struct removal *removal,
@@ -42,7 +42,7 @@ static void remove_ids(struct bzs_call *call, const struct removal *removal) {
         bzs_reply_status(call, status);
     else if (status == BLITZDB_OK && ids.count < removal->count)
         bzs_refuse(call, BZS_BAD_STREAM_ID);
-    else if (removal->tells_each)
+    else if (removal->replies_per_id)
         reply_each(call->reply, removal->count, status == BLITZDB_OK ? ids.results : NULL);
     else
         bzs_reply_integer(call->reply, (int64_t)(has_group ? outcome.settled : outcome.removed));
@@ -82,13 +82,13 @@ static bool read_removal(struct bzs_call *call, size_t at, struct removal *remov
 }
 
 static void run_xdelex(struct bzs_call *call) {
-    struct removal removal = {.tells_each = true};
+    struct removal removal = {.replies_per_id = true};
     if (bzs_data_may_be(call, BLITZDB_TYPE_STREAM) && read_removal(call, 2, &removal))
         remove_ids(call, &removal);
 }
 
 static void run_xackdel(struct bzs_call *call) {
-    struct removal removal = {.group = call->argv[2], .flags = BLITZDB_STREAM_REMOVE, .tells_each = true};
+    struct removal removal = {.group = call->argv[2], .flags = BLITZDB_STREAM_REMOVE, .replies_per_id = true};
     bzs_elements_read(call, call->argv[1], false);
     if (bzs_data_may_be(call, BLITZDB_TYPE_STREAM) && read_removal(call, 3, &removal))
         remove_ids(call, &removal);

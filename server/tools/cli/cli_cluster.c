@@ -10,7 +10,7 @@
 #include "cli_nodes.h"
 #include "progress_line.h"
 
-enum { SILENCE_MAX_MS = 60000, LOOKS_MAX = 200, NUMBER_SIZE = 24 };
+enum { SILENCE_MAX_MS = 60000, POLLS_MAX = 200, NUMBER_SIZE = 24 };
 
 struct task {
     struct bzt_visit visit;
@@ -20,14 +20,14 @@ struct task {
     uint64_t first, last;                 /**< the slots that are still to move */
 };
 
-static bool order(struct task *task, const char *const words[]) {
+static bool send_request(struct task *task, const char *const words[]) {
     struct bzt_reply *reply = bzt_visit_call(&task->visit, words);
     bool is_done = reply != NULL;
     bzt_reply_destroy(reply);
     return is_done;
 }
 
-static bool look_again(struct task *task) {
+static bool poll_leader(struct task *task) {
     return !bzt_interrupt_wait(BZT_GROUP_PAUSE_MS) && bzt_visit_leader(&task->visit);
 }
 
@@ -43,35 +43,35 @@ static const struct bzt_member *find_member(const struct task *task) {
 
 /** Asks a member itself: its leader cannot tell that it has just ended, or still loads. */
 static const char *state_of(const struct bzt_group *group, const struct bzt_member *member,
-                            struct bzt_visit *aside) {
-    if (!bzt_visit_turn_to(aside, member->address) || !bzt_visit_ask(aside))
+                            struct bzt_visit *direct) {
+    if (!bzt_visit_turn_to(direct, member->address) || !bzt_visit_ask(direct))
         return "unreachable";
-    if (strcmp(aside->group.state, "waiting") != 0 && strcmp(aside->group.id, group->id) != 0)
+    if (strcmp(direct->group.state, "waiting") != 0 && strcmp(direct->group.id, group->id) != 0)
         return "foreign";
-    if (strcmp(aside->group.state, "follower") != 0)
-        return aside->group.state;
+    if (strcmp(direct->group.state, "follower") != 0)
+        return direct->group.state;
     return member->silent_ms > group->lag_max_ms ? "silent" : member->role;
 }
 
 /** Returns how many members neither lead nor follow. */
 static unsigned print_group(const struct bzt_visit *visit) {
     const struct bzt_group *group = &visit->group;
-    unsigned unwell = 0;
+    unsigned unhealthy = 0;
     printf("group %s, term %" PRIu64 "\n", group->id, group->term);
     printf("  %-24s %-11s %12s %12s %11s\n", "member", "state", "position", "lag (bytes)", "heard (ms)");
     for (const struct bzt_member *member = group->members; member < group->members + group->count; member++) {
-        struct bzt_visit aside = {.endpoint = visit->endpoint, .group = *group};
-        const char *state = state_of(group, member, &aside);
-        bzt_client_close(aside.client);
+        struct bzt_visit direct = {.endpoint = visit->endpoint, .group = *group};
+        const char *state = state_of(group, member, &direct);
+        bzt_client_close(direct.client);
         printf("  %-24s %-11s %12" PRIu64 " %12" PRIu64 " %11" PRIu64 "\n", member->address, state,
                member->position, member->lag_bytes, member->silent_ms);
-        unwell += strcmp(state, "leader") != 0 && strcmp(state, "follower") != 0;
+        unhealthy += strcmp(state, "leader") != 0 && strcmp(state, "follower") != 0;
     }
-    return unwell;
+    return unhealthy;
 }
 
 static bool status(struct task *task) {
-    unsigned unwell = print_group(&task->visit);
+    unsigned unhealthy = print_group(&task->visit);
     struct bzt_reply *nodes = bzt_visit_call(&task->visit, (const char *[]){"CLUSTER", "NODES", NULL});
     if (nodes == NULL)
         return false;
@@ -90,16 +90,16 @@ static bool status(struct task *task) {
     bzt_reply_destroy(nodes);
     if (lacks_slots)
         return bzt_error_set(&task->visit.error, "not ready: another group that has slots is silent");
-    return unwell == 0 ||
-           bzt_error_set(&task->visit.error, "not ready: %u of %u members", unwell, task->visit.group.count);
+    return unhealthy == 0 || bzt_error_set(&task->visit.error, "not ready: %u of %u members", unhealthy,
+                                           task->visit.group.count);
 }
 
 static bool add(struct task *task) {
     if (find_member(task) == NULL &&
-        !order(task, (const char *[]){"CLUSTER", "MEMBER", "ADD", task->given, NULL}))
+        !send_request(task, (const char *[]){"CLUSTER", "MEMBER", "ADD", task->given, NULL}))
         return false;
     progress_line_begin(&task->progress, "catching up", false);
-    while (look_again(task)) {
+    while (poll_leader(task)) {
         const struct bzt_member *member = find_member(task);
         if (member == NULL || member->silent_ms > SILENCE_MAX_MS)
             return bzt_error_set(&task->visit.error, "%s %s; see its log, and `cluster status`",
@@ -118,7 +118,7 @@ static bool add(struct task *task) {
 }
 
 static bool hand_over_to(struct task *task, const char *address) {
-    if (!order(task, (const char *[]){"CLUSTER", "HANDOVER", address, NULL}) ||
+    if (!send_request(task, (const char *[]){"CLUSTER", "HANDOVER", address, NULL}) ||
         !bzt_visit_leader(&task->visit))
         return false;
     printf("%s leads, in term %" PRIu64 "\n", task->visit.group.leader, task->visit.group.term);
@@ -135,7 +135,7 @@ static bool remove_member(struct task *task) {
         return bzt_error_set(&task->visit.error, "%s is the only member; a group cannot be empty",
                              task->address);
     if ((leads && !hand_over_to(task, NULL)) ||
-        !order(task, (const char *[]){"CLUSTER", "MEMBER", "REMOVE", task->given, NULL}))
+        !send_request(task, (const char *[]){"CLUSTER", "MEMBER", "REMOVE", task->given, NULL}))
         return false;
     printf("%s is removed and can be stopped; members: %u\n", task->address, task->visit.group.count - 1);
     return true;
@@ -144,22 +144,23 @@ static bool remove_member(struct task *task) {
 /* ---- Slots ---- */
 
 /** Where the next slots stand, by the map of the leader that is visited. */
-struct stretch {
+struct slot_range {
     struct cli_node owner;
     uint64_t last;
     bool knows_target, is_at_target;
 };
 
-static bool read_stretch(struct task *task, struct stretch *stretch) {
+static bool read_slot_range(struct task *task, struct slot_range *slot_range) {
     struct bzt_reply *nodes = bzt_visit_call(&task->visit, (const char *[]){"CLUSTER", "NODES", NULL});
     if (nodes == NULL)
         return false;
     struct cli_node target;
-    *stretch = (struct stretch){.knows_target = cli_nodes_find(nodes->text, task->address, &target)};
-    bool has_owner = cli_nodes_owner(nodes->text, task->first, &stretch->owner, &stretch->last);
+    *slot_range = (struct slot_range){.knows_target = cli_nodes_find(nodes->text, task->address, &target)};
+    bool has_owner = cli_nodes_owner(nodes->text, task->first, &slot_range->owner, &slot_range->last);
     bzt_reply_destroy(nodes);
-    stretch->last = stretch->last < task->last ? stretch->last : task->last;
-    stretch->is_at_target = stretch->knows_target && strcmp(target.leader_id, stretch->owner.leader_id) == 0;
+    slot_range->last = slot_range->last < task->last ? slot_range->last : task->last;
+    slot_range->is_at_target =
+        slot_range->knows_target && strcmp(target.leader_id, slot_range->owner.leader_id) == 0;
     return has_owner ||
            bzt_error_set(&task->visit.error, "no leader is known to have slot %" PRIu64, task->first);
 }
@@ -169,21 +170,22 @@ static bool meet(struct task *task) {
     const char *colon = strrchr(task->address, ':'), *at = strchr(task->given, '@');
     int bracket = task->address[0] == '[';
     snprintf(host, sizeof host, "%.*s", (int)(colon - task->address) - 2 * bracket, task->address + bracket);
-    return order(task,
-                 (const char *[]){"CLUSTER", "MEET", host, colon + 1, at != NULL ? at + 1 : NULL, NULL});
+    return send_request(
+        task, (const char *[]){"CLUSTER", "MEET", host, colon + 1, at != NULL ? at + 1 : NULL, NULL});
 }
 
 /** Goes to the leader that has the next slots and knows the target; maps take a moment to spread. */
-static bool find_stretch(struct task *task, struct stretch *stretch) {
+static bool find_slot_range(struct task *task, struct slot_range *slot_range) {
     bool has_met = false;
-    for (unsigned looks = 0; looks < LOOKS_MAX; looks++) {
-        if (!read_stretch(task, stretch))
+    for (unsigned polls = 0; polls < POLLS_MAX; polls++) {
+        if (!read_slot_range(task, slot_range))
             return false;
-        if (stretch->knows_target && stretch->owner.is_myself)
+        if (slot_range->knows_target && slot_range->owner.is_myself)
             return true;
-        bool is_fine = stretch->owner.is_myself ? has_met || (has_met = meet(task))
-                                                : bzt_visit_turn_to(&task->visit, stretch->owner.address);
-        if (!is_fine || !look_again(task))
+        bool is_fine = slot_range->owner.is_myself
+                           ? has_met || (has_met = meet(task))
+                           : bzt_visit_turn_to(&task->visit, slot_range->owner.address);
+        if (!is_fine || !poll_leader(task))
             return false;
     }
     return bzt_error_set(&task->visit.error,
@@ -194,7 +196,7 @@ static bool find_stretch(struct task *task, struct stretch *stretch) {
 /** Waits until the visited group moves nothing, also through a change of its leader. */
 static bool watch_move(struct task *task, struct bzt_error *reason_out) {
     progress_line_begin(&task->progress, "moving", false);
-    while (look_again(task)) {
+    while (poll_leader(task)) {
         struct bzt_reply *info = bzt_visit_call(&task->visit, (const char *[]){"CLUSTER", "INFO", NULL});
         if (info == NULL && task->visit.client != NULL)
             return false;
@@ -213,25 +215,26 @@ static bool watch_move(struct task *task, struct bzt_error *reason_out) {
     return false;
 }
 
-static bool move_stretch(struct task *task, struct stretch *stretch) {
+static bool move_slot_range(struct task *task, struct slot_range *slot_range) {
     char first[NUMBER_SIZE], last[NUMBER_SIZE];
     struct bzt_error reason = {""};
     snprintf(first, sizeof first, "%" PRIu64, task->first);
-    snprintf(last, sizeof last, "%" PRIu64, stretch->last);
-    if (!order(task, (const char *[]){"CLUSTER", "MOVE", first, last, task->given, NULL}) ||
-        !watch_move(task, &reason) || !read_stretch(task, stretch))
+    snprintf(last, sizeof last, "%" PRIu64, slot_range->last);
+    if (!send_request(task, (const char *[]){"CLUSTER", "MOVE", first, last, task->given, NULL}) ||
+        !watch_move(task, &reason) || !read_slot_range(task, slot_range))
         return false;
     progress_line_clear(&task->progress);
-    return stretch->is_at_target ||
+    return slot_range->is_at_target ||
            bzt_error_set(&task->visit.error, "slots %s-%s stay where they were: %s", first, last,
                          reason.text[0] != '\0' ? reason.text : "the move was given up; try again");
 }
 
 static bool move(struct task *task) {
-    for (struct stretch stretch = {0}; task->first <= task->last; task->first = stretch.last + 1) {
-        if (!find_stretch(task, &stretch) || (!stretch.is_at_target && !move_stretch(task, &stretch)))
+    for (struct slot_range slot_range = {0}; task->first <= task->last; task->first = slot_range.last + 1) {
+        if (!find_slot_range(task, &slot_range) ||
+            (!slot_range.is_at_target && !move_slot_range(task, &slot_range)))
             return false;
-        printf("slots %" PRIu64 "-%" PRIu64 " belong to the group of %s\n", task->first, stretch.last,
+        printf("slots %" PRIu64 "-%" PRIu64 " belong to the group of %s\n", task->first, slot_range.last,
                task->address);
     }
     return true;

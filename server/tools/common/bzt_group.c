@@ -93,8 +93,8 @@ static bool move_on(struct bzt_visit *visit, bool has_answer, unsigned *turn) {
 
 bool bzt_visit_leader(struct bzt_visit *visit) {
     const struct bzt_group *group = &visit->group;
-    unsigned patience_ms = visit->endpoint->connect_timeout_ms;
-    int64_t end_ms = patience_ms > 0 ? bzs_clock_ms(CLOCK_MONOTONIC) + patience_ms : INT64_MAX;
+    unsigned timeout_ms = visit->endpoint->connect_timeout_ms;
+    int64_t end_ms = timeout_ms > 0 ? bzs_clock_ms(CLOCK_MONOTONIC) + timeout_ms : INT64_MAX;
     struct bzt_error reason = {""};
     for (unsigned asked = 0, turn = 0;; asked++) {
         bool has_answer = bzt_visit_ask(visit);

@@ -122,8 +122,8 @@ static int open_tcp(const struct bzt_endpoint *endpoint, struct bzt_error *error
 }
 
 /** The whole handshake has as much time as the connect before it. */
-static bool shake_hands(const struct bzt_endpoint *endpoint, struct bzt_socket *socket,
-                        struct bzt_error *error) {
+static bool handshake(const struct bzt_endpoint *endpoint, struct bzt_socket *socket,
+                      struct bzt_error *error) {
     int64_t end_ms = bzs_clock_ms(CLOCK_MONOTONIC) + endpoint->connect_timeout_ms;
     short events;
     while ((events = bzt_tls_handshake(socket->tls, error)) > 0) {
@@ -142,7 +142,7 @@ static bool begin_tls(const struct bzt_endpoint *endpoint, struct bzt_socket *so
                       struct bzt_error *error) {
     struct bzt_error reason;
     socket->tls = bzt_tls_create(endpoint->tls_context, socket->fd, &reason);
-    if (socket->tls != NULL && shake_hands(endpoint, socket, &reason))
+    if (socket->tls != NULL && handshake(endpoint, socket, &reason))
         return true;
     char name[BZT_ENDPOINT_NAME_SIZE];
     bzt_endpoint_name(endpoint, name);

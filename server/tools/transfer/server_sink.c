@@ -173,11 +173,11 @@ static bool put_small(struct server_sink *self, const struct bzx_entry *entry, s
 
 /* The collection gets its key only when all of it is known to be there. */
 static bool build_and_rename(struct server_sink *self, struct bzx_entry entry, struct owed owed,
-                             struct bzs_slice aside) {
+                             struct bzs_slice temporary) {
     const char *command = self->keeps_existing ? "RENAMENX" : "RENAME";
-    const struct bzs_slice words[] = {{command, strlen(command)}, aside, {entry.key, entry.key_size}};
-    entry.key = aside.data;
-    entry.key_size = aside.size;
+    const struct bzs_slice words[] = {{command, strlen(command)}, temporary, {entry.key, entry.key_size}};
+    entry.key = temporary.data;
+    entry.key_size = temporary.size;
     self->is_piece_late = false;
     if (!bzx_entry_commands(&entry, self->stream, self->stream_version, send_step, self) ||
         !read_until(self, 0))
@@ -186,17 +186,17 @@ static bool build_and_rename(struct server_sink *self, struct bzx_entry entry, s
         count_late(self);
     else if (!send_owed(self, owed, words, 3))
         return false;
-    return send_step(self, (struct bzs_slice[]){{"DEL", 3}, aside}, 2);
+    return send_step(self, (struct bzs_slice[]){{"DEL", 3}, temporary}, 2);
 }
 
 static bool put_large(struct server_sink *self, const struct bzx_entry *entry, struct owed owed) {
-    struct bzx_byte_buffer aside = {NULL, 0, 0};
-    bool is_put =
-        bzx_byte_buffer_append(&aside, entry->key, entry->key_size) &&
-                bzx_byte_buffer_append_text(&aside, ".blitzdb-tmp")
-            ? build_and_rename(self, *entry, owed, (struct bzs_slice){(const char *)aside.data, aside.size})
-            : bzx_fail_memory(self->failure);
-    bzx_byte_buffer_deinit(&aside);
+    struct bzx_byte_buffer temporary = {NULL, 0, 0};
+    bool is_put = bzx_byte_buffer_append(&temporary, entry->key, entry->key_size) &&
+                          bzx_byte_buffer_append_text(&temporary, ".blitzdb-tmp")
+                      ? build_and_rename(self, *entry, owed,
+                                         (struct bzs_slice){(const char *)temporary.data, temporary.size})
+                      : bzx_fail_memory(self->failure);
+    bzx_byte_buffer_deinit(&temporary);
     return is_put;
 }
 
