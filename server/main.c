@@ -68,7 +68,7 @@ static int run(struct bzs_config *config) {
     struct bzs_daemon background = {-1};
     struct bzs_messages messages;
     if (config->daemonize && !config->group.recovers && !bzs_daemon_enter(&background)) {
-        fprintf(stderr, "blitzdb-server: no second process for the background: %s\n", strerror(errno));
+        fprintf(stderr, "blitzdb-server: cannot fork the background process: %s\n", strerror(errno));
         return EXIT_CONFIG;
     }
     if (!bzs_messages_open(&messages, config)) {
@@ -85,7 +85,7 @@ static int run(struct bzs_config *config) {
                                       : run_server(config, &messages, signal_fd, &background);
         close(signal_fd);
     } else {
-        bzs_say(&messages, BZS_WARNING, "the system refused a descriptor for signals: %s", strerror(errno));
+        bzs_say(&messages, BZS_WARNING, "cannot create a descriptor for signals: %s", strerror(errno));
     }
     bzs_messages_close(&messages);
     return code;

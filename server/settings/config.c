@@ -25,7 +25,7 @@ static bool refuse_unknown(const struct bzs_config_place *place, const char *wor
     if (strcasecmp(word, "loadmodule") == 0)
         return bzs_config_refuse(place, "'loadmodule' is not supported: there are no modules");
     if (word[size] != '=' && nearest != NULL)
-        return bzs_config_refuse(place, "unknown setting '%s'; is '%s' meant?", word, nearest);
+        return bzs_config_refuse(place, "unknown setting '%s'; did you mean '%s'?", word, nearest);
     if (secret != NULL) /* the rest of the word may be a password */
         return bzs_config_refuse(place, "'%s' must be followed by a space and its value", secret);
     if (word[size] == '\0' || bzs_setting_find(name) == NULL)

@@ -78,16 +78,16 @@ static bool suits_member(const struct check *check) {
          "must be an address such as 10.0.0.1 or ::1"},
         {config->dir == NULL, "group-address", "needs a directory: set 'dir'"},
         {config->port == 0 && config->tls.port == 0, "port",
-         "of a member must be known to the others: not 0"},
+         "of a member cannot be 0, because the other members must know it"},
         {config->appendonly_was_set && !config->appendonly, "appendonly",
          "cannot be off: a member logs every write; leave it out"},
         {group->members != NULL && group->join != NULL, "group-join",
          "joins a group and 'group' founds one: leave one of them out"},
         {group->recovers && strcmp(recovery_source, check->otherwise->source) != 0, "group-recover",
-         "is for one run: give it on the command line"},
+         "applies to one start only: give it on the command line"},
         {group->recovers && !holds(config->dir, "group"), "group-recover", "needs the 'dir' of a member"},
         {group->secret != NULL && strlen(group->secret) < SECRET_SIZE_MIN, "group-secret",
-         "could be guessed: take 16 random characters or more"},
+         "could be guessed: use 16 random characters or more"},
         {group->speaks_tls && (config->tls.cert_file == NULL || config->tls.key_file == NULL ||
                                (config->tls.ca_file == NULL && config->tls.ca_folder == NULL)),
          "group-tls", "needs 'tls-cert-file', 'tls-key-file' and 'tls-ca-cert-file'"},
@@ -189,7 +189,7 @@ static const char *add_contact(struct bzs_group_settings *group, const char *wor
     if (why != NULL)
         return why;
     if (find_contact(group, address) != NULL)
-        return "it is named twice";
+        return "it is listed twice";
     if (group->contact_count == BZS_CONTACTS_MAX)
         return "a group has 9 members at most";
     group->contacts[group->contact_count] = strdup(address);

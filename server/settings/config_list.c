@@ -101,7 +101,7 @@ static bool set_limit(struct bzs_config *config, const struct bzs_config_place *
     size_t class = find_class(words[0]);
     if (class == BZS_OUTPUT_CLASSES)
         return refuse(place, "Invalid client class specified in buffer limit configuration.",
-                      "'client-output-buffer-limit' knows normal, replica and pubsub", words[0]);
+                      "'client-output-buffer-limit' takes the classes normal, replica and pubsub", words[0]);
     if (!bzs_config_parse_size(words[1], &hard) || !bzs_config_parse_size(words[2], &soft) ||
         !bzs_config_parse_number(words[3], &seconds) || seconds < 0 || seconds > INT64_MAX / 1000)
         return refuse(place, "Error in hard, soft or soft_seconds setting in buffer limit configuration.",

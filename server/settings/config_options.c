@@ -96,11 +96,10 @@ bool bzs_config_read_options(struct bzs_config *config, int argc, char *const ar
         bool is_read =
             is_option(argv[i])
                 ? read_option(config, place, count, argv + i)
-                : bzs_config_refuse(
-                      place,
-                      "'%s' is not an option: each is called --NAME VALUE, such as --port 6379, and "
-                      "a configuration file stands before the first one",
-                      argv[i]);
+                : bzs_config_refuse(place,
+                                    "'%s' is not an option: each is called --NAME VALUE, such as --port "
+                                    "6379, and a configuration file comes before the first option",
+                                    argv[i]);
         if (!is_read && !bzs_config_goes_on(place))
             return false;
     }

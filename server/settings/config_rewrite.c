@@ -182,7 +182,8 @@ static bool put_all(void *user, FILE *out) {
 
 static bool replace(struct rewriting *rewriting, const char *name) {
     if (rewriting->users != NULL && rewriting->file.includes_users)
-        return bzs_config_refuse(rewriting->place, "users have changed, and some stand in an included file");
+        return bzs_config_refuse(rewriting->place,
+                                 "users have changed, and some are defined in an included file");
     int error = bzs_whole_file_replace(name, put_all, rewriting);
     return error == 0 || bzs_config_refuse(rewriting->place, "%s", strerror(error));
 }

@@ -46,7 +46,7 @@ static const char *find_contradiction(const struct bzs_config *config, const cha
     if (config->dir == NULL && always)
         return "'appendfsync always' needs a directory: set 'dir'";
     if (config->appendonly_was_set && !config->appendonly && always)
-        return "'appendfsync always' needs a log: it does not go with 'appendonly no'";
+        return "'appendfsync always' needs a log: it cannot be combined with 'appendonly no'";
     *name_out = "save";
     if (config->dir == NULL && config->save_point_count > 0)
         return "'save' needs a directory: set 'dir'";
@@ -59,7 +59,7 @@ static const char *find_contradiction(const struct bzs_config *config, const cha
         return "'shutdown-on-sigterm' and 'shutdown-on-sigint' need a directory to save in: set 'dir'";
     *name_out = "aclfile";
     if (config->aclfile != NULL && config->user_count > 0)
-        return "users stand in the 'aclfile' or in 'user' lines, not in both";
+        return "users are defined in the 'aclfile' or in 'user' lines, not in both";
     *name_out = "tls-port";
     if (config->tls.port != 0 && config->tls.port == config->port)
         return "'tls-port' and 'port' are the same; 'port 0' leaves only TLS";

@@ -21,7 +21,7 @@ bool bzs_config_split(const struct bzs_config_place *place, char *text, char *en
     if (*cursor == '#')
         return true;
     if (is_continued(cursor, end))
-        return bzs_config_refuse(place, "a line does not go on behind a backslash");
+        return bzs_config_refuse(place, "a backslash does not continue a line");
     while ((result = bzs_words_next(&cursor, end, &word)) == BZS_WORDS_WORD) {
         if (line_out->count == BZS_CONFIG_WORDS_MAX)
             return bzs_config_refuse(place, "too many words in one line");

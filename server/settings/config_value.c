@@ -182,7 +182,7 @@ static bool set_number_set(struct bzs_config *config, const struct bzs_setting *
     for (bool goes_on = word[0] != '\0'; goes_on; goes_on = *word++ == ',') {
         const struct bzs_slice digits = {word, strcspn(word, ",")};
         if (!bzs_parse_integer(digits, &number) || number < 0 || number > setting->maximum)
-            return bzs_config_refuse(place, "'%s' must be numbers from 0 to %lld between commas",
+            return bzs_config_refuse(place, "'%s' must be numbers from 0 to %lld, separated by commas",
                                      setting->name, (long long)setting->maximum);
         bits |= INT64_C(1) << number;
         word += digits.size;

@@ -19,13 +19,13 @@ static void run_cluster_help(struct bzs_call *call) {
                                         NULL};
     static const char *const lines[] = {
         "INFO | NODES | SHARDS | SLOTS | MYID | MYSHARDID | REPLICAS <id>",
-        "    Tell the groups, their members and their slots.",
+        "    Return the groups, their members and their slots.",
         "KEYSLOT <key> | COUNTKEYSINSLOT <slot> | GETKEYSINSLOT <slot> <count>",
-        "    Tell which keys are in which slot.",
+        "    Return the slot of a key, or the keys of a slot.",
         "MEMBER ADD|REMOVE <address>",
         "    Changes the members of this group.",
         "HANDOVER [<address>]",
-        "    Lets another member lead.",
+        "    Transfers leadership to another member.",
         "MEET <host> <port> [<group-port>]",
         "    Makes an empty group a part of this cluster.",
         "MOVE <first> <last> <address>",
@@ -106,7 +106,8 @@ enum {
 #define CLUSTER(subcommand, run, text, ...)                                                                  \
     { .name = "cluster|" subcommand, .handler = (run), .summary = (text), __VA_ARGS__ }
 #define REFUSED(subcommand, ...)                                                                             \
-    CLUSTER(subcommand, refuse, "Refused: groups are steered otherwise.", __VA_ARGS__)
+    CLUSTER(subcommand, refuse, "Not supported: groups are managed with HANDOVER, MEMBER and MOVE.",         \
+            __VA_ARGS__)
 
 static const struct bzs_command cluster_commands[] = {
     REFUSED("addslots", .arity = -3, .flags = ADMIN_FLAGS, .since = "3.0.0", .arguments = "*slot:integer"),
@@ -131,17 +132,17 @@ static const struct bzs_command cluster_commands[] = {
             .traits = BZS_SEES_DATA | BZS_MORE_KEYS, .complexity = "O(N) for N keys of the database",
             .arity = 4, .flags = INFO_FLAGS, .since = "3.0.0", .arguments = "slot:integer count:integer",
             .tips = "nondeterministic_output"),
-    CLUSTER("handover", bzs_run_cluster_handover, "Lets another member lead.", .is_long = is_long,
-            .arity = -2, .flags = ADMIN_FLAGS, .since = "0.1.1", .arguments = "?address"),
+    CLUSTER("handover", bzs_run_cluster_handover, "Transfers leadership to another member.",
+            .is_long = is_long, .arity = -2, .flags = ADMIN_FLAGS, .since = "0.1.1", .arguments = "?address"),
     {.name = "cluster|help",
      .handler = run_cluster_help,
      .arity = 2,
      .flags = BZS_LOADING | BZS_STALE,
      .since = "5.0.0",
      .summary = "Explains the subcommands."},
-    CLUSTER("info", bzs_run_cluster_info, "Tells the state of the cluster and of a move.", .arity = 2,
-            .flags = INFO_FLAGS, .since = "3.0.0", .tips = "nondeterministic_output"),
-    CLUSTER("keyslot", run_keyslot, "Tells the slot of a key.", .arity = 3, .flags = INFO_FLAGS,
+    CLUSTER("info", bzs_run_cluster_info, "Returns the state of the cluster and of a slot migration.",
+            .arity = 2, .flags = INFO_FLAGS, .since = "3.0.0", .tips = "nondeterministic_output"),
+    CLUSTER("keyslot", run_keyslot, "Returns the slot of a key.", .arity = 3, .flags = INFO_FLAGS,
             .since = "3.0.0", .arguments = "key"),
     REFUSED("links", .arity = 2, .flags = INFO_FLAGS, .since = "7.0.0", .tips = "nondeterministic_output"),
     CLUSTER("meet", bzs_run_cluster_meet, "Makes an empty group a part of the cluster.", .is_long = is_long,
@@ -154,11 +155,11 @@ static const struct bzs_command cluster_commands[] = {
     CLUSTER("move", bzs_run_cluster_move, "Begins to move slots to another group.", .is_long = is_long,
             .arity = 5, .flags = ADMIN_FLAGS, .since = "0.1.1",
             .arguments = "first:integer last:integer address"),
-    CLUSTER("myid", bzs_run_cluster_myid, "Tells the id of this member.", .arity = 2, .flags = INFO_FLAGS,
+    CLUSTER("myid", bzs_run_cluster_myid, "Returns the id of this member.", .arity = 2, .flags = INFO_FLAGS,
             .since = "3.0.0"),
-    CLUSTER("myshardid", bzs_run_cluster_myshardid, "Tells the id of this group.", .arity = 2,
+    CLUSTER("myshardid", bzs_run_cluster_myshardid, "Returns the id of this group.", .arity = 2,
             .flags = INFO_FLAGS, .since = "7.2.0", .tips = "nondeterministic_output"),
-    CLUSTER("nodes", bzs_run_cluster_nodes, "Lists all members, a line each.", .arity = 2,
+    CLUSTER("nodes", bzs_run_cluster_nodes, "Lists all members, one per line.", .arity = 2,
             .flags = INFO_FLAGS, .since = "3.0.0", .tips = "nondeterministic_output"),
     CLUSTER("replicas", bzs_run_cluster_replicas, "Lists the followers of a leader.", .arity = 3,
             .flags = BZS_ADMIN | BZS_STALE, .since = "5.0.0", .arguments = "node-id",

@@ -128,6 +128,6 @@ const struct bzs_command bzs_commands_login[] = {
      .summary = "Chooses the protocol and describes the server.",
      .arguments = "?arguments{protover:integer ?username_password=AUTH{username password} "
                   "?clientname:string=SETNAME}",
-     .history = "6.2.0 without a version it only tells"},
+     .history = "6.2.0 the version is optional"},
     {.name = NULL},
 };

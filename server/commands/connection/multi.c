@@ -181,7 +181,7 @@ const struct bzs_command bzs_commands_multi[] = {
      .traits = BZS_NOT_QUEUED,
      .family = BZS_FAMILY_TRANSACTIONS,
      .since = "2.0.0",
-     .summary = "Forgets the queued commands and the watched keys.",
+     .summary = "Drops the queued commands and stops watching keys.",
      .complexity = "O(N) for N queued commands"},
     {.name = "watch",
      .handler = run_watch,
@@ -200,6 +200,6 @@ const struct bzs_command bzs_commands_multi[] = {
      .flags = COMMON | BZS_FAST,
      .family = BZS_FAMILY_TRANSACTIONS,
      .since = "2.2.0",
-     .summary = "Forgets the watched keys."},
+     .summary = "Stops watching all keys."},
     {.name = NULL},
 };

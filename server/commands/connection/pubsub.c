@@ -224,13 +224,13 @@ static void run_numpat(struct bzs_call *call) {
 static void run_help(struct bzs_call *call) {
     static const char *const lines[] = {
         "CHANNELS [<pattern>]",
-        "    The channels that somebody subscribes to.",
+        "    List the channels that have subscribers.",
         "NUMPAT",
-        "    How many patterns somebody subscribes to.",
+        "    Count the patterns that have subscribers.",
         "NUMSUB [<channel> ...]",
         "    How many clients subscribe to each channel; patterns do not count.",
         "SHARDCHANNELS [<pattern>]",
-        "    The shard channels that somebody subscribes to.",
+        "    List the shard channels that have subscribers.",
         "SHARDNUMSUB [<channel> ...]",
         "    How many clients subscribe to each shard channel.",
         NULL};

@@ -183,7 +183,7 @@ static void turn_on(struct bzs_call *call, struct bzs_peer *peer, const struct o
     if (conflict != NULL) {
         bzs_reply_error(call->reply, "ERR %s", conflict);
     } else if ((options->flags & BZS_TRACKING_BCAST) != 0 && bzs_server_follows(call->server)) {
-        bzs_reply_error(call->reply, "ERR only the leader of a group tells which keys change");
+        bzs_reply_error(call->reply, "ERR client-side caching is available only on the leader of a group");
     } else if (peer == NULL) {
         bzs_reply_status(call, BLITZDB_NO_MEMORY);
     } else if (prefixes_fit(call, peer)) {
@@ -200,8 +200,9 @@ void bzs_run_client_tracking(struct bzs_call *call) {
     struct bzs_peer *peer = bzs_session_peer(call->session);
     bool parsed = read_options(call, &options);
     if (parsed && bzs_arg_is(call->argv[2], "on") && call->server->is_guest) {
-        bzs_reply_error(call->reply, "ERR client-side caching is refused: the program that this server runs "
-                                     "in changes keys without telling, so a cache would go stale");
+        bzs_reply_error(call->reply,
+                        "ERR client-side caching is refused: the program that this server runs in changes "
+                        "keys without sending invalidations, so a cache would go stale");
     } else if (parsed && bzs_arg_is(call->argv[2], "on")) {
         turn_on(call, peer, &options);
     } else if (parsed && bzs_arg_is(call->argv[2], "off")) {

@@ -169,7 +169,7 @@ const struct bzs_command bzs_commands_dump[] = {
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
      .family = BZS_FAMILY_GENERIC,
      .since = "2.6.0",
-     .summary = "Packs a value so that RESTORE, here or of Redis, can unpack it.",
+     .summary = "Serializes a value for RESTORE, on this server or on Redis.",
      .complexity = "O(N) for N bytes of the value",
      .arguments = "key:key",
      .tips = "nondeterministic_output"},
@@ -182,7 +182,7 @@ const struct bzs_command bzs_commands_dump[] = {
      .keys = {{BZS_OW | BZS_UPDATE, .first = 1}},
      .family = BZS_FAMILY_GENERIC,
      .since = "2.6.0",
-     .summary = "Unpacks a value that DUMP, here or of Redis, has packed.",
+     .summary = "Creates a key from the output of DUMP, from this server or from Redis.",
      .complexity = "O(N) for N bytes of the value",
      .arguments = "key:key ttl:integer serialized-value ?replace=REPLACE@3.0.0 ?absttl=ABSTTL@5.0.0 "
                   "?seconds:integer=IDLETIME@5.0.0 ?frequency:integer=FREQ@5.0.0",

@@ -178,7 +178,8 @@ const struct bzs_command bzs_commands_sort[] = {
               {BZS_OW | BZS_UPDATE, .is_unknown = true, .adjust = find_destination}},
      .family = BZS_FAMILY_GENERIC,
      .since = "1.0.0",
-     .summary = "Orders a list, set or sorted set, also by other keys, and shows or stores that.",
+     .summary =
+         "Sorts a list, set or sorted set, optionally by other keys, and returns or stores the result.",
      .complexity = "O(N log N) for N elements",
      .arguments = "key:key ?pattern:pattern=BY#1 ?offset_count=LIMIT{offset:integer count:integer} "
                   "?*+pattern:pattern=GET#1 ?order(asc=ASC desc=DESC) ?sorting=ALPHA "

@@ -164,7 +164,7 @@ static void run_function_help(struct bzs_call *call) {
                                         "RESTORE <dump> [FLUSH|APPEND|REPLACE]",
                                         "    Adds the libraries of a payload, all or none.",
                                         "STATS",
-                                        "    Which function runs, and how many there are.",
+                                        "    Show the running function and the number of functions.",
                                         NULL};
     bzs_reply_help(call, lines);
 }
@@ -191,7 +191,7 @@ static const struct bzs_command function_commands[] = {
      .flags = BZS_NOSCRIPT,
      .traits = BZS_SEES_DATA,
      .since = "7.0.0",
-     .summary = "Packs all libraries into a payload.",
+     .summary = "Serializes all libraries into one payload.",
      .complexity = "O(N) for N bytes of code in all libraries"},
     {.name = "function|flush",
      .handler = run_function_flush,
@@ -249,7 +249,7 @@ static const struct bzs_command function_commands[] = {
      .arity = 2,
      .flags = BZS_NOSCRIPT | BZS_ALLOW_BUSY,
      .since = "7.0.0",
-     .summary = "Tells which function is running, and how many there are.",
+     .summary = "Returns the running function and the number of functions.",
      .tips = "nondeterministic_output request_policy:all_shards response_policy:special"},
     {.name = NULL},
 };

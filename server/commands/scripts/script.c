@@ -87,7 +87,7 @@ static void run_script_help(struct bzs_call *call) {
                                         "KILL",
                                         "    Stops the running scripts that have not written.",
                                         "LOAD <script>",
-                                        "    Puts a script into the cache, and answers its name for EVALSHA.",
+                                        "    Adds a script to the cache, and returns its digest for EVALSHA.",
                                         NULL};
     bzs_reply_help(call, lines);
 }
@@ -110,7 +110,7 @@ static const struct bzs_command script_commands[] = {
      .arity = -3,
      .flags = BZS_NOSCRIPT,
      .since = "2.6.0",
-     .summary = "Tells which scripts are in the cache.",
+     .summary = "Checks which scripts are in the cache.",
      .complexity = "O(N) for N digests",
      .arguments = "*sha1",
      .tips = "request_policy:all_shards response_policy:agg_logical_and"},
@@ -182,7 +182,7 @@ const struct bzs_command bzs_commands_script[] = {
      .keys = {{BZS_RW | BZS_ACCESS | BZS_UPDATE, .first = 2, .is_counted = true}},
      .family = BZS_FAMILY_SCRIPTING,
      .since = "2.6.0",
-     .summary = "Runs a script of the cache.",
+     .summary = "Runs a cached script.",
      .complexity = "That of the script",
      .arguments = "sha1 numkeys:integer ?*key:key ?*arg"},
     {.name = "evalsha_ro",
@@ -193,7 +193,7 @@ const struct bzs_command bzs_commands_script[] = {
      .keys = {{BZS_RO | BZS_ACCESS, .first = 2, .is_counted = true}},
      .family = BZS_FAMILY_SCRIPTING,
      .since = "7.0.0",
-     .summary = "Runs a script of the cache that may not write.",
+     .summary = "Runs a cached script that may not write.",
      .complexity = "That of the script",
      .arguments = "sha1 numkeys:integer ?*key:key ?*arg"},
     {.name = "script",

@@ -97,7 +97,7 @@ const struct bzs_command bzs_commands_aggregate[] = {
      .flags = BZS_READONLY,
      .family = BZS_FAMILY_SEARCH,
      .since = "1.1.0",
-     .summary = "Groups, adds up and sorts the keys that a query finds.",
+     .summary = "Groups, aggregates and sorts the keys that match a query.",
      .complexity = "O(N) for N keys looked at, and O(M log M) to sort M rows",
      .arguments = "index query ?verbatim=VERBATIM ?load=LOAD{count ?*field} "
                   "?groupby=GROUPBY{count:integer ?*property ?*+reduce=REDUCE{function count:integer "

@@ -32,7 +32,7 @@ static bool add(struct bzs_steps *steps, struct bzs_slice name, struct bzs_slice
         return (bzs_slice_equals(existing->source, source) && existing->column.kind == kind) ||
                refuse(steps, name, "specified more than once");
     if (to->count == BZS_PROPERTIES_MAX)
-        return refuse(steps, name, "is one too many");
+        return refuse(steps, name, "exceeds the limit on the number of properties");
     to->all[to->count++] = (struct bzs_property){.name = name, .source = source, .column.kind = kind};
     return true;
 }
@@ -53,11 +53,11 @@ static bool read_load(struct bzs_steps *steps) {
         if (i + 1 < count && bzs_arg_is(words[i + 1], "AS")) {
             i += 2;
             if (i == count)
-                return refuse(steps, source, "has no name behind AS");
+                return refuse(steps, source, "has no name after AS");
             name = words[i];
         }
         if (steps->sorts && !bzs_slice_equals(name, source))
-            return unsupported(steps, "LOAD with AS behind SORTBY");
+            return unsupported(steps, "LOAD with AS after SORTBY");
         if (!add(steps, name, source, BLITZDB_COLUMN_FIELD))
             return false;
     }
@@ -101,7 +101,7 @@ static bool read_reducer(struct bzs_steps *steps) {
     if (kind == 0)
         return bzs_query_unsupported(context, function);
     if (count != (kind != BLITZDB_COLUMN_COUNT))
-        return bzs_query_refuse(context, "COUNT takes none, the others one");
+        return bzs_query_refuse(context, "COUNT takes no argument, and the other reducers take one");
     struct bzs_slice source = count > 0 ? bare(words[0]) : bzs_slice_of("");
     return name_reducer(context, function, source, &name) && add(steps, name, source, kind);
 }
@@ -110,7 +110,7 @@ static bool read_group(struct bzs_steps *steps) {
     const struct bzs_slice *words;
     size_t count;
     if (steps->groups || steps->sorts || steps->limits)
-        return unsupported(steps, "GROUPBY behind GROUPBY, SORTBY or LIMIT");
+        return unsupported(steps, "GROUPBY after GROUPBY, SORTBY or LIMIT");
     steps->groups = true;
     bool is_good = bzs_query_read_list(steps->context, &words, &count);
     for (size_t i = 0; is_good && i < count; i++)

@@ -92,7 +92,7 @@ void bzs_cursor_open(struct bzs_query_context *context, struct bzs_cursor *rows)
         reply_batch(call->reply, cursor);
         release(call, cursor);
     } else if (is_full) {
-        bzs_refuse(call, "ERR Too many cursors, or too large ones; FT.CURSOR DEL makes room");
+        bzs_refuse(call, "ERR Too many cursors, or too large ones; delete some with FT.CURSOR DEL");
     } else {
         bzs_reply_status(call, BLITZDB_NO_MEMORY);
     }
@@ -144,9 +144,10 @@ static void run_del(struct bzs_call *call) {
 }
 
 static void run_help(struct bzs_call *call) {
-    static const char *const lines[] = {"READ <index> <cursor> [COUNT <rows>] [MAXIDLE <milliseconds>]",
-                                        "Returns the next rows, and the cursor; it is 0 behind the last.",
-                                        "DEL <index> <cursor>", "Forgets the rest.", NULL};
+    static const char *const lines[] = {
+        "READ <index> <cursor> [COUNT <rows>] [MAXIDLE <milliseconds>]",
+        "Returns the next rows and the cursor, which is 0 after the last row.", "DEL <index> <cursor>",
+        "Deletes the cursor and its remaining rows.", NULL};
     bzs_reply_help(call, lines);
 }
 
@@ -156,7 +157,7 @@ static const struct bzs_command cursor_commands[] = {
      .arity = 4,
      .flags = BZS_READONLY,
      .since = "1.1.0",
-     .summary = "Forgets what is left of an aggregate.",
+     .summary = "Deletes the cursor of an aggregation.",
      .arguments = "index cursor:integer"},
     {.name = "ft.cursor|help",
      .handler = run_help,
@@ -170,7 +171,7 @@ static const struct bzs_command cursor_commands[] = {
      .arity = -4,
      .flags = BZS_READONLY,
      .since = "1.1.0",
-     .summary = "Returns the next rows of an aggregate.",
+     .summary = "Returns the next rows of an aggregation.",
      .complexity = "O(N) for N rows returned",
      .arguments = "index cursor:integer ?rows:integer=COUNT ?milliseconds:integer=MAXIDLE"},
     {.name = NULL},

@@ -179,7 +179,7 @@ static bool read_stop_words(struct declaration *declaration) {
         return false;
     for (size_t i = 0; i < count; i++) {
         if (size + words[i].size >= STOP_WORDS_SIZE_MAX)
-            return bzs_query_refuse(declaration->context, "They are too long");
+            return bzs_query_refuse(declaration->context, "The stop words are too long");
         memcpy(stop_words + size, words[i].data, words[i].size);
         size += words[i].size;
         stop_words[size++] = ' ';
@@ -308,7 +308,7 @@ const struct bzs_command bzs_commands_index_create[] = {
      .flags = BZS_WRITE | BZS_DENYOOM,
      .family = BZS_FAMILY_SEARCH,
      .since = "1.0.0",
-     .summary = "Adds fields to an index, which is built anew.",
+     .summary = "Adds fields to an index and rebuilds it.",
      .complexity = "O(N log N) for N keys, in the background",
      .arguments = "index schema=SCHEMA add=ADD " FIELDS},
     {.name = NULL},

@@ -277,7 +277,7 @@ const struct bzs_command bzs_commands_search[] = {
      .flags = BZS_READONLY,
      .family = BZS_FAMILY_SEARCH,
      .since = "1.0.0",
-     .summary = "Finds the keys of an index that a query describes.",
+     .summary = "Finds the keys of an index that match a query.",
      .complexity = "O(N) for N keys that have to be looked at",
      .arguments =
          "index query ?nocontent=NOCONTENT ?verbatim=VERBATIM ?nostopwords=NOSTOPWORDS "
@@ -294,7 +294,7 @@ const struct bzs_command bzs_commands_search[] = {
      .flags = BZS_READONLY,
      .family = BZS_FAMILY_SEARCH,
      .since = "1.0.0",
-     .summary = "Shows how a query is understood.",
+     .summary = "Shows how a query is parsed.",
      .complexity = "O(N) for N bytes of the query",
      .arguments = "index query ?params=PARAMS{count:integer *pair{name value}} ?dialect:integer=DIALECT"},
     {.name = NULL},

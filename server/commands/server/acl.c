@@ -213,7 +213,8 @@ static void run_genpass(struct bzs_call *call) {
     for (size_t got = 0; got < size;) { /* a signal may interrupt a long one */
         ssize_t more = getrandom(bytes + got, size - got, 0);
         if (more < 0 && errno != EINTR) {
-            bzs_reply_error(call->reply, "ERR the system gives no random numbers: %s", strerror(errno));
+            bzs_reply_error(call->reply, "ERR cannot get random numbers from the system: %s",
+                            strerror(errno));
             return;
         }
         got += more > 0 ? (size_t)more : 0;
@@ -280,15 +281,15 @@ static void run_help(struct bzs_call *call) {
                                         "GENPASS [<bits>]",
                                         "    A random password.",
                                         "GETUSER <user>",
-                                        "    What a user may do.",
+                                        "    Show the permissions of a user.",
                                         "LIST, USERS",
                                         "    All users, with their rules or without.",
                                         "LOAD, SAVE",
                                         "    Reads or writes the aclfile.",
                                         "LOG [<count>|RESET]",
-                                        "    What was denied lately.",
+                                        "    List recent denials.",
                                         "SETUSER <user> [<rule> ...]",
-                                        "    Makes or changes a user.",
+                                        "    Creates or changes a user.",
                                         "WHOAMI",
                                         "    The user of this connection.",
                                         NULL};
@@ -319,14 +320,14 @@ static const struct bzs_command acl_commands[] = {
      .flags = RULES,
      .traits = BZS_PRIVATE,
      .since = "7.0.0",
-     .summary = "Tells whether a user may run a command.",
+     .summary = "Checks whether a user may run a command.",
      .arguments = "username command ?*arg"},
     {.name = "acl|genpass",
      .handler = run_genpass,
      .arity = -2,
      .flags = ABOUT,
      .since = "6.0.0",
-     .summary = "Makes a random password.",
+     .summary = "Generates a random password.",
      .arguments = "?bits:integer"},
     {.name = "acl|getuser",
      .handler = run_getuser,
@@ -334,7 +335,7 @@ static const struct bzs_command acl_commands[] = {
      .arity = 3,
      .flags = RULES,
      .since = "6.0.0",
-     .summary = "Tells what a user may do.",
+     .summary = "Returns the permissions of a user.",
      .arguments = "username",
      .history = "6.2.0 channel patterns|7.0.0 selectors, and rules as text"},
     {.name = "acl|help",
@@ -362,7 +363,7 @@ static const struct bzs_command acl_commands[] = {
      .arity = -2,
      .flags = RULES,
      .since = "6.0.0",
-     .summary = "Lists what was denied lately.",
+     .summary = "Lists recently denied commands and logins.",
      .arguments = "?operation(count:integer reset=RESET)"},
     {.name = "acl|save",
      .handler = run_save,
@@ -379,7 +380,7 @@ static const struct bzs_command acl_commands[] = {
      .flags = RULES,
      .traits = BZS_ADMINISTERS | BZS_PRIVATE,
      .since = "6.0.0",
-     .summary = "Makes a user, or applies more rules to one.",
+     .summary = "Creates a user, or applies more rules to one.",
      .arguments = "username ?*rule",
      .history = "6.2.0 channel patterns|7.0.0 selectors"},
     {.name = "acl|users",
@@ -393,7 +394,7 @@ static const struct bzs_command acl_commands[] = {
      .arity = 2,
      .flags = ABOUT,
      .since = "6.0.0",
-     .summary = "Names the user of the connection."},
+     .summary = "Returns the name of the connection's user."},
     {.name = NULL},
 };
 

@@ -113,8 +113,8 @@ static const char *advice(enum bzs_latency_event event) {
         return "Commands that are quick by themselves had to wait: for the processor, for memory that was "
                "swapped out, or for another thread that holds the same keys.";
     case BZS_LATENCY_SNAPSHOT:
-        return "Only who has sent SAVE waits for a snapshot, but meanwhile it takes its share of a processor "
-               "and of the disk. Look whether others were late at the same time.";
+        return "Only the client that sent SAVE waits for a snapshot, but the snapshot uses processor time "
+               "and the disk. Check whether other commands were slow at the same time.";
     default:
         return "The disk is slow or busy. Replies of writes with appendfsync always wait for it.";
     }
@@ -213,19 +213,20 @@ static void run_histogram(struct bzs_call *call) {
 }
 
 static void run_help(struct bzs_call *call) {
-    static const char *const lines[] = {"DOCTOR",
-                                        "    What was slow, in words, and what may help.",
-                                        "GRAPH <event>",
-                                        "    The samples of an event as bars.",
-                                        "HISTOGRAM [<command> ...]",
-                                        "    How many calls of these commands, or of all, took how long.",
-                                        "HISTORY <event>",
-                                        "    The samples of an event.",
-                                        "LATEST",
-                                        "    For each event the last sample and the longest one.",
-                                        "RESET [<event> ...]",
-                                        "    Forget the samples of these events, or of all.",
-                                        NULL};
+    static const char *const lines[] = {
+        "DOCTOR",
+        "    Explain what was slow and what may help.",
+        "GRAPH <event>",
+        "    The samples of an event as bars.",
+        "HISTOGRAM [<command> ...]",
+        "    Show the distribution of the latency of these commands, or of all.",
+        "HISTORY <event>",
+        "    The samples of an event.",
+        "LATEST",
+        "    For each event the last sample and the longest one.",
+        "RESET [<event> ...]",
+        "    Delete the samples of these events, or of all.",
+        NULL};
     bzs_reply_help(call, lines);
 }
 
@@ -237,7 +238,7 @@ static const struct bzs_command latency_commands[] = {
      .arity = 2,
      .flags = WATCHING,
      .since = "2.8.13",
-     .summary = "Tells in words what was slow.",
+     .summary = "Explains what was slow and what may help.",
      .tips = "nondeterministic_output request_policy:all_nodes response_policy:special"},
     {.name = "latency|graph",
      .handler = run_graph,
@@ -283,7 +284,7 @@ static const struct bzs_command latency_commands[] = {
      .flags = WATCHING,
      .traits = BZS_ADMINISTERS,
      .since = "2.8.13",
-     .summary = "Forgets the samples of events.",
+     .summary = "Deletes the samples of events.",
      .arguments = "?*event",
      .tips = "request_policy:all_nodes response_policy:all_succeeded"},
     {.name = NULL},
@@ -295,6 +296,6 @@ const struct bzs_command bzs_commands_latency[] = {
      .subcommands = latency_commands,
      .family = BZS_FAMILY_SERVER,
      .since = "2.8.13",
-     .summary = "Groups the commands about late events."},
+     .summary = "Groups the commands of the latency monitor."},
     {.name = NULL},
 };

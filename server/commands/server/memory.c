@@ -121,8 +121,9 @@ static void run_doctor(struct bzs_call *call) {
         advise(text, sizeof(text), "There is so little data that nothing can be said about its memory.");
     else if (report.active > 0 && bzs_ratio(report.dataset, report.active) < 0.7)
         advise(text, sizeof(text),
-               "Less than 70 % of the memory held for entries is in use. After deletions it is given back "
-               "bit by bit; if it stays, sizes change in a way that the free places do not fit.");
+               "Less than 70 % of the memory held for entries is in use. After deletions it is released "
+               "gradually. If it stays allocated, the sizes of the values have changed so that they do not "
+               "fit the free blocks.");
     if (limit > 0 && report.used > (uint64_t)limit / 10 * 9)
         advise(text, sizeof(text), "More than 90 % of maxmemory is in use.");
     if (report.clients > report.used && report.clients > SMALL)
@@ -132,7 +133,7 @@ static void run_doctor(struct bzs_call *call) {
     if (report.resident > report.system / 10 * 9)
         advise(text, sizeof(text), "The process takes more than 90 % of the machine's memory.");
     if (text[0] == '\0')
-        advise(text, sizeof(text), "The memory is in good order.");
+        advise(text, sizeof(text), "No memory problem was found.");
     bzs_reply_verbatim(call->reply, text, strlen(text) - 1);
 }
 
@@ -164,13 +165,13 @@ static void run_malloc_stats(struct bzs_call *call) {
 
 static void run_help(struct bzs_call *call) {
     static const char *const lines[] = {"DOCTOR",
-                                        "    What can be said about the memory, in words.",
+                                        "    Explain any problems with the use of memory.",
                                         "MALLOC-STATS",
                                         "    Memory of the entries, the arenas and the heap.",
                                         "PURGE",
                                         "    Give free memory of the heap back to the system.",
                                         "STATS",
-                                        "    The memory of the server in numbers.",
+                                        "    Show the memory statistics of the server.",
                                         "USAGE <key> [SAMPLES <count>]",
                                         "    Bytes that a key and its value take.",
                                         NULL};
@@ -182,7 +183,7 @@ static const struct bzs_command memory_commands[] = {
      .handler = run_doctor,
      .arity = 2,
      .since = "4.0.0",
-     .summary = "Tells in words about the memory.",
+     .summary = "Explains any problems with the use of memory.",
      .tips = "nondeterministic_output request_policy:all_shards response_policy:special"},
     {.name = "memory|help",
      .handler = run_help,
@@ -194,19 +195,19 @@ static const struct bzs_command memory_commands[] = {
      .handler = run_malloc_stats,
      .arity = 2,
      .since = "4.0.0",
-     .summary = "Tells about the memory of entries and heap.",
+     .summary = "Returns the allocator's statistics for entries and the heap.",
      .tips = "nondeterministic_output request_policy:all_shards response_policy:special"},
     {.name = "memory|purge",
      .handler = run_purge,
      .arity = 2,
      .since = "4.0.0",
-     .summary = "Gives free memory back.",
+     .summary = "Returns free memory to the system.",
      .tips = "request_policy:all_shards response_policy:all_succeeded"},
     {.name = "memory|stats",
      .handler = run_stats,
      .arity = 2,
      .since = "4.0.0",
-     .summary = "Returns numbers about the memory.",
+     .summary = "Returns memory statistics.",
      .tips = "nondeterministic_output request_policy:all_shards response_policy:special"},
     {.name = "memory|usage",
      .handler = run_usage,
@@ -214,7 +215,7 @@ static const struct bzs_command memory_commands[] = {
      .flags = BZS_READONLY,
      .keys = {{BZS_RO, .first = 2}},
      .since = "4.0.0",
-     .summary = "Tells how much memory a key takes.",
+     .summary = "Returns how much memory a key takes.",
      .arguments = "key:key ?count:integer=SAMPLES"},
     {.name = NULL},
 };

@@ -24,7 +24,7 @@ static void run_module_list(struct bzs_call *call) {
 }
 
 static void run_module_help(struct bzs_call *call) {
-    static const char *const lines[] = {"LIST", "    Names search, which is built in.",
+    static const char *const lines[] = {"LIST", "    Lists the search module, which is built in.",
                                         "LOAD, LOADEX, UNLOAD", "    Refused.", NULL};
     bzs_reply_help(call, lines);
 }
@@ -43,28 +43,28 @@ static const struct bzs_command module_commands[] = {
      .arity = 2,
      .flags = BZS_ADMIN | BZS_NOSCRIPT,
      .since = "4.0.0",
-     .summary = "Names search, which is built in.",
+     .summary = "Lists the search module, which is built in.",
      .tips = "nondeterministic_output_order"},
     {.name = "module|load",
      .handler = refuse_module,
      .arity = -3,
      .flags = BRINGS_IN,
      .since = "4.0.0",
-     .summary = "Refused: this server has no modules.",
+     .summary = "Not supported: this server has no modules.",
      .arguments = "path ?*arg"},
     {.name = "module|loadex",
      .handler = refuse_module,
      .arity = -3,
      .flags = BRINGS_IN,
      .since = "7.0.0",
-     .summary = "Refused: this server has no modules.",
+     .summary = "Not supported: this server has no modules.",
      .arguments = "path ?*+configs=CONFIG{name value} ?*args=ARGS{arg}"},
     {.name = "module|unload",
      .handler = refuse_module,
      .arity = 3,
      .flags = BRINGS_IN,
      .since = "4.0.0",
-     .summary = "Refused: this server has no modules.",
+     .summary = "Not supported: this server has no modules.",
      .arguments = "name"},
     {.name = NULL},
 };

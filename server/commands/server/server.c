@@ -162,7 +162,7 @@ static void run_shutdown(struct bzs_call *call) {
         bzs_reply_error(call->reply, "ERR Errors trying to SHUTDOWN. Check logs.");
         return;
     }
-    bzs_say(call->server->messages, BZS_NOTICE, "a client asked for the end of the server");
+    bzs_say(call->server->messages, BZS_NOTICE, "a client requested a shutdown");
     call->session->close_when_sent = true;
     call->session->ends_server = true;
     bzs_server_stop(call->server);
@@ -196,7 +196,7 @@ const struct bzs_command bzs_commands_server[] = {
      .categories = BZS_AT_ADMIN | BZS_AT_DANGEROUS,
      .family = BZS_FAMILY_SERVER,
      .since = "1.0.0",
-     .summary = "Tells when the last snapshot was written.",
+     .summary = "Returns when the last snapshot was written.",
      .tips = "nondeterministic_output"},
     {.name = "save",
      .handler = run_save,
@@ -215,7 +215,7 @@ const struct bzs_command bzs_commands_server[] = {
      .traits = BZS_FOR_OWNER,
      .family = BZS_FAMILY_SERVER,
      .since = "1.0.0",
-     .summary = "Ends the server.",
+     .summary = "Shuts the server down.",
      .complexity = "O(N) for N keys if a snapshot is written, else O(1)",
      .arguments = "?nosave_save(nosave=NOSAVE save=SAVE) ?now=NOW@7.0.0 ?force=FORCE@7.0.0 "
                   "?abort=ABORT@7.0.0",
@@ -226,7 +226,7 @@ const struct bzs_command bzs_commands_server[] = {
      .flags = BZS_LOADING | BZS_STALE | BZS_FAST,
      .family = BZS_FAMILY_SERVER,
      .since = "2.6.0",
-     .summary = "Tells the time of the server.",
+     .summary = "Returns the current time of the server's clock.",
      .tips = "nondeterministic_output"},
     {.name = NULL},
 };

@@ -38,7 +38,7 @@ static void run_help(struct bzs_call *call) {
         "LEN",
         "    How many entries there are.",
         "RESET",
-        "    Forget all entries.",
+        "    Delete all entries.",
         NULL};
     bzs_reply_help(call, lines);
 }

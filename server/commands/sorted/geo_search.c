@@ -149,7 +149,7 @@ const struct bzs_command bzs_commands_geo_search[] = {
      .keys = {{BZS_OW | BZS_UPDATE, .first = 1}, {BZS_RO | BZS_ACCESS, .first = 2}},
      .family = BZS_FAMILY_GEO,
      .since = "6.2.0",
-     .summary = "Keeps what GEOSEARCH would list under another key.",
+     .summary = "Stores the result of GEOSEARCH under another key.",
      .complexity = "O(log N + M log M) for M of N members in and near the area",
      .arguments = "destination:key source:key#1 " SEARCH_ARGUMENTS " ?storedist=STOREDIST",
      .history = "7.0.0 units in capitals"},
@@ -163,7 +163,7 @@ const struct bzs_command bzs_commands_geo_search[] = {
               {BZS_OW | BZS_UPDATE, .first = 6, .keyword = "STOREDIST"}},
      .family = BZS_FAMILY_GEO,
      .since = "3.2.0",
-     .summary = "Lists or stores the members around a place.",
+     .summary = "Lists or stores the members near a position.",
      .complexity = "O(log N + M log M) for M of N members in and near the area",
      .arguments = "key:key longitude:double latitude:double radius:double " BZS_GEO_UNIT " " EXTRAS
                   " ?count{count:integer=COUNT ?any=ANY@6.2.0} ?order(asc=ASC desc=DESC) ?key:key=STORE#1 "
@@ -178,7 +178,7 @@ const struct bzs_command bzs_commands_geo_search[] = {
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
      .family = BZS_FAMILY_GEO,
      .since = "3.2.10",
-     .summary = "Lists the members around a place.",
+     .summary = "Lists the members near a position.",
      .complexity = "O(log N + M log M) for M of N members in and near the area",
      .arguments = "key:key longitude:double latitude:double radius:double " BZS_GEO_UNIT " " EXTRAS
                   " ?count{count:integer=COUNT ?any=ANY@6.2.0} ?order(asc=ASC desc=DESC)",
@@ -194,7 +194,7 @@ const struct bzs_command bzs_commands_geo_search[] = {
               {BZS_OW | BZS_UPDATE, .first = 5, .keyword = "STOREDIST"}},
      .family = BZS_FAMILY_GEO,
      .since = "3.2.0",
-     .summary = "Lists or stores the members around one of them.",
+     .summary = "Lists or stores the members near a given member.",
      .complexity = "O(log N + M log M) for M of N members in and near the area",
      .arguments = "key:key member radius:double " BZS_GEO_UNIT " " EXTRAS
                   " ?count{count:integer=COUNT ?any=ANY} ?order(asc=ASC desc=DESC) ?key:key=STORE#1 "
@@ -209,7 +209,7 @@ const struct bzs_command bzs_commands_geo_search[] = {
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
      .family = BZS_FAMILY_GEO,
      .since = "3.2.10",
-     .summary = "Lists the members around one of them.",
+     .summary = "Lists the members near a given member.",
      .complexity = "O(log N + M log M) for M of N members in and near the area",
      .arguments = "key:key member radius:double " BZS_GEO_UNIT " " EXTRAS
                   " ?count{count:integer=COUNT ?any=ANY} ?order(asc=ASC desc=DESC)",

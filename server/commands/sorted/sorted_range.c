@@ -282,7 +282,7 @@ const struct bzs_command bzs_commands_sorted_range[] = {
      .keys = {{BZS_OW | BZS_UPDATE, .first = 1}, {BZS_RO | BZS_ACCESS, .first = 2}},
      .family = BZS_FAMILY_SORTED_SET,
      .since = "6.2.0",
-     .summary = "Keeps what ZRANGE would list under another key.",
+     .summary = "Stores the result of ZRANGE under another key.",
      .complexity = "O(M log N) for M of N members",
      .arguments = "dst:key src:key#1 min max ?sortby(byscore=BYSCORE bylex=BYLEX) ?rev=REV "
                   "?offset_count=LIMIT{offset:integer count:integer}"},
@@ -324,7 +324,7 @@ const struct bzs_command bzs_commands_sorted_range[] = {
      .complexity = "O(log N + M) for M of N members",
      .arguments = "key:key max:double min:double ?withscores=WITHSCORES ?offset_count=LIMIT{offset:integer "
                   "count:integer}",
-     .history = "2.1.6 ends that are left out",
+     .history = "2.1.6 exclusive bounds",
      .replaced = "6.2.0 ZRANGE with BYSCORE and REV"},
     {.name = "zrangebylex",
      .handler = run_zrangebylex,

@@ -152,7 +152,7 @@ const struct bzs_command bzs_commands_stream_claim[] = {
      .keys = {{BZS_RW | BZS_UPDATE, .first = 1}},
      .family = BZS_FAMILY_STREAM,
      .since = "5.0.0",
-     .summary = "Gives a consumer the named pending entries that have been idle for long.",
+     .summary = "Assigns the named pending entries to a consumer if they have been idle long enough.",
      .complexity = "O(M log N) for M of N entries",
      .arguments =
          "key:key group consumer min-idle-time *id ?ms:integer=IDLE ?unix-time-milliseconds:unix-time=TIME "
@@ -167,7 +167,7 @@ const struct bzs_command bzs_commands_stream_claim[] = {
      .keys = {{BZS_RW | BZS_DELETE, .first = 1}},
      .family = BZS_FAMILY_STREAM,
      .since = "6.2.0",
-     .summary = "Searches for pending entries that have been idle for long, and gives them to a consumer.",
+     .summary = "Finds pending entries that have been idle long enough, and assigns them to a consumer.",
      .complexity = "O(M log N) for M of N entries",
      .arguments = "key:key group consumer min-idle-time start ?count:integer=COUNT ?justid=JUSTID",
      .history = "7.0.0 The ids of removed entries",

@@ -118,15 +118,15 @@ static void run_delconsumer(struct bzs_call *call) {
 static void run_help(struct bzs_call *call) {
     static const char *const lines[] = {
         "CREATE <key> <group> <id|$> [MKSTREAM] [ENTRIESREAD <count>]",
-        "    Makes a group that reads behind this id; with MKSTREAM the stream too.",
+        "    Creates a group that reads after this id. MKSTREAM also creates the stream.",
         "CREATECONSUMER <key> <group> <consumer>",
-        "    Makes a consumer, as its first read would.",
+        "    Creates a consumer, as its first read would.",
         "DELCONSUMER <key> <group> <consumer>",
-        "    Removes a consumer; what it had is no longer pending.",
+        "    Removes a consumer. Its entries are no longer pending.",
         "DESTROY <key> <group>",
         "    Removes a group with its consumers.",
         "SETID <key> <group> <id|$> [ENTRIESREAD <count>]",
-        "    Lets a group read on behind this id.",
+        "    Makes a group continue reading after this id.",
         NULL};
     bzs_reply_help(call, lines);
 }
@@ -138,7 +138,7 @@ static const struct bzs_command xgroup_commands[] = {
      .flags = BZS_WRITE | BZS_DENYOOM,
      .keys = {{BZS_RW | BZS_INSERT, .first = 2}},
      .since = "5.0.0",
-     .summary = "Makes a group that reads a stream behind an id.",
+     .summary = "Creates a group that reads a stream after an id.",
      .complexity = "O(log N) for N entries",
      .arguments =
          "key:key group id-selector(id new-id=$) ?mkstream=MKSTREAM ?entriesread:integer=ENTRIESREAD",
@@ -158,7 +158,7 @@ static const struct bzs_command xgroup_commands[] = {
      .flags = BZS_WRITE,
      .keys = {{BZS_RW | BZS_DELETE, .first = 2}},
      .since = "5.0.0",
-     .summary = "Removes a consumer; what it had is no longer pending.",
+     .summary = "Removes a consumer, whose entries are then no longer pending.",
      .complexity = "O(M log N) for M of N entries",
      .arguments = "key:key group consumer"},
     {.name = "xgroup|destroy",
@@ -182,7 +182,7 @@ static const struct bzs_command xgroup_commands[] = {
      .flags = BZS_WRITE,
      .keys = {{BZS_RW | BZS_UPDATE, .first = 2}},
      .since = "5.0.0",
-     .summary = "Lets a group read on behind an id.",
+     .summary = "Makes a group continue reading after an id.",
      .complexity = "O(log N) for N entries",
      .arguments = "key:key group id-selector(id new-id=$) ?entriesread:integer=ENTRIESREAD",
      .history = "7.0.0 ENTRIESREAD"},
@@ -195,6 +195,6 @@ const struct bzs_command bzs_commands_stream_group[] = {
      .subcommands = xgroup_commands,
      .family = BZS_FAMILY_STREAM,
      .since = "5.0.0",
-     .summary = "Makes and removes the groups of a stream and their consumers."},
+     .summary = "Creates and removes the groups of a stream and their consumers."},
     {.name = NULL},
 };

@@ -275,11 +275,11 @@ static bool is_long_info(const struct bzs_call *call) {
 static void run_help(struct bzs_call *call) {
     static const char *const lines[] = {
         "CONSUMERS <key> <group>",
-        "    What each consumer has pending, and how long it has been silent.",
+        "    Show the pending count and the idle time of each consumer.",
         "GROUPS <key>",
         "    How far each group has read.",
         "STREAM <key> [FULL [COUNT <count>]]",
-        "    Length, ids and both ends; with FULL entries, groups and consumers.",
+        "    Show the length, ids, and first and last entry. FULL adds entries, groups and consumers.",
         NULL};
     bzs_reply_help(call, lines);
 }
@@ -376,7 +376,7 @@ static const struct bzs_command xinfo_commands[] = {
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 2}},
      .since = "5.0.0",
-     .summary = "Tells what each consumer has pending, and how long it has been silent.",
+     .summary = "Returns the pending count and the idle time of each consumer.",
      .complexity = "O(C log N) for C consumers and N entries",
      .arguments = "key:key group",
      .history = "7.2.0 The field inactive",
@@ -387,7 +387,7 @@ static const struct bzs_command xinfo_commands[] = {
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 2}},
      .since = "5.0.0",
-     .summary = "Tells how far each group has read.",
+     .summary = "Returns how far each group has read.",
      .complexity = "O(G log N) for G groups and N entries",
      .arguments = "key:key",
      .history = "7.0.0 The fields entries-read and lag"},
@@ -404,7 +404,7 @@ static const struct bzs_command xinfo_commands[] = {
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 2}},
      .since = "5.0.0",
-     .summary = "Tells the length, ids and ends of a stream, or all about it.",
+     .summary = "Returns a summary of a stream, or its full state.",
      .complexity = "O(log N + M) for M of N entries",
      .arguments = "key:key ?full-block{full=FULL ?count:integer=COUNT}",
      .history = "6.0.0 FULL|7.0.0 Counters of what was added and read|7.2.0 The field active-time"},
@@ -417,7 +417,7 @@ const struct bzs_command bzs_commands_stream_info[] = {
      .subcommands = xinfo_commands,
      .family = BZS_FAMILY_STREAM,
      .since = "5.0.0",
-     .summary = "Tells about a stream, its groups and their consumers."},
+     .summary = "Describes a stream, its groups and their consumers."},
     {.name = "xpending",
      .handler = run_xpending,
      .is_long = is_long_pending,
@@ -426,11 +426,11 @@ const struct bzs_command bzs_commands_stream_info[] = {
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
      .family = BZS_FAMILY_STREAM,
      .since = "5.0.0",
-     .summary = "Sums up or lists what a group has yet to acknowledge.",
+     .summary = "Summarizes or lists the entries that a group has not acknowledged.",
      .complexity = "O(M log N) for M of N entries",
      .arguments =
          "key:key group ?filters{?min-idle-time:integer=IDLE@6.2.0 start end count:integer ?consumer}",
-     .history = "6.2.0 IDLE, and ends that are not in the range",
+     .history = "6.2.0 IDLE, and exclusive bounds",
      .tips = "nondeterministic_output"},
     {.name = NULL},
 };

@@ -80,7 +80,7 @@ const struct bzs_command bzs_commands_stream_range[] = {
      .summary = "Gets the entries between two ids, the oldest first.",
      .complexity = "O(log N + M) for M of N entries",
      .arguments = "key:key start end ?count:integer=COUNT",
-     .history = "6.2.0 Ends that are not in the range"},
+     .history = "6.2.0 Exclusive bounds"},
     {.name = "xrevrange",
      .handler = run_xrevrange,
      .is_long = is_long,
@@ -92,6 +92,6 @@ const struct bzs_command bzs_commands_stream_range[] = {
      .summary = "Gets the entries between two ids, the newest first.",
      .complexity = "O(log N + M) for M of N entries",
      .arguments = "key:key end start ?count:integer=COUNT",
-     .history = "6.2.0 Ends that are not in the range"},
+     .history = "6.2.0 Exclusive bounds"},
     {.name = NULL},
 };

@@ -343,7 +343,7 @@ const struct bzs_command bzs_commands_stream_read[] = {
                .adjust = find_keys}},
      .family = BZS_FAMILY_STREAM,
      .since = "5.0.0",
-     .summary = "Gets what streams have behind some ids, or waits for that.",
+     .summary = "Reads the entries after the given ids from streams, and can block until there are some.",
      .complexity = "O(log N + M) for M of N entries of each stream",
      .arguments = "?count:integer=COUNT ?milliseconds:integer=BLOCK streams=STREAMS{*key:key *id}"},
     {.name = "xreadgroup",
@@ -356,7 +356,8 @@ const struct bzs_command bzs_commands_stream_read[] = {
                .adjust = find_keys}},
      .family = BZS_FAMILY_STREAM,
      .since = "5.0.0",
-     .summary = "Gives a consumer what is new to its group, or waits for that; or what it has pending.",
+     .summary = "Delivers new entries to a consumer of a group, optionally blocking, or rereads its pending "
+                "entries.",
      .complexity = "O(M log N) for M of N entries of each stream",
      .arguments = "group-block=GROUP{group consumer} ?count:integer=COUNT ?milliseconds:integer=BLOCK "
                   "?noack=NOACK streams=STREAMS{*key:key *id}"},

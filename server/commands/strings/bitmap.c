@@ -195,7 +195,7 @@ const struct bzs_command bzs_commands_bitmap[] = {
      .keys = {{BZS_OW | BZS_UPDATE, .first = 2}, {BZS_RO | BZS_ACCESS, .first = 3, .last = -1}},
      .family = BZS_FAMILY_BITMAP,
      .since = "2.6.0",
-     .summary = "Combines values bit by bit and keeps the result under another key.",
+     .summary = "Combines values bit by bit and stores the result under another key.",
      .complexity = "O(N) for N bytes of the longest value",
      .arguments = "operation(and=AND or=OR xor=XOR not=NOT diff=DIFF diff1=DIFF1 andor=ANDOR one=ONE) "
                   "destkey:key *key:key#1"},

@@ -165,7 +165,7 @@ const struct bzs_command bzs_commands_compare[] = {
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},
      .family = BZS_FAMILY_STRING,
      .since = "8.4.0",
-     .summary = "Gets 16 characters that stand for a value in IFDEQ and IFDNE.",
+     .summary = "Returns a 16-character digest of a value, for IFDEQ and IFDNE.",
      .complexity = "O(N) for N bytes",
      .arguments = "key:key"},
     {.name = "delex",
@@ -175,7 +175,7 @@ const struct bzs_command bzs_commands_compare[] = {
      .keys = {{BZS_RW | BZS_DELETE | BZS_VARIABLE, .first = 1, .adjust = look_for_comparison}},
      .family = BZS_FAMILY_STRING,
      .since = "8.4.0",
-     .summary = "Deletes a key if it has a certain value, or if it has another one.",
+     .summary = "Deletes a key depending on a comparison with its value.",
      .complexity = "O(N) for N bytes compared",
      .arguments = "key:key ?condition(ifeq-value:string=IFEQ ifne-value:string=IFNE "
                   "ifdeq-digest:integer=IFDEQ ifdne-digest:integer=IFDNE)"},

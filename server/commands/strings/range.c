@@ -133,7 +133,7 @@ const struct bzs_command bzs_commands_range[] = {
      .keys = {{BZS_RO, .first = 1}},
      .family = BZS_FAMILY_STRING,
      .since = "2.2.0",
-     .summary = "Tells the size of a value in bytes.",
+     .summary = "Returns the size of a value in bytes.",
      .arguments = "key:key"},
     {.name = "getrange",
      .handler = run_getrange,

@@ -298,8 +298,8 @@ const struct bzs_command bzs_commands_string[] = {
      .keys = {{BZS_RW | BZS_ACCESS | BZS_UPDATE | BZS_VARIABLE, .first = 1, .adjust = look_at_options}},
      .family = BZS_FAMILY_STRING,
      .since = "1.0.0",
-     .summary = "Sets a key to a value, if wanted with a condition, an expiry or the old value as the "
-                "answer.",
+     .summary =
+         "Sets a key to a value, optionally with a condition or an expiry, and can return the old value.",
      .arguments = "key:key value ?condition@2.6.12(nx=NX xx=XX ifeq-value:string=IFEQ@8.4.0 "
                   "ifne-value:string=IFNE@8.4.0 ifdeq-digest:integer=IFDEQ@8.4.0 "
                   "ifdne-digest:integer=IFDNE@8.4.0) ?get=GET@6.2.0 "
@@ -383,7 +383,7 @@ const struct bzs_command bzs_commands_string[] = {
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1, .last = -1}},
      .family = BZS_FAMILY_STRING,
      .since = "1.0.0",
-     .summary = "Gets the values of many keys at one moment.",
+     .summary = "Gets the values of many keys atomically.",
      .complexity = "O(N) for N keys",
      .arguments = "*key:key",
      .tips = "request_policy:multi_shard"},

@@ -56,7 +56,7 @@ int main(int argc, char **argv) {
     else if (parsed == SETTINGS_FINE)
         status = run(&settings);
     else
-        fprintf(stderr, "blitzdb-benchmark: %s; --help says more\n", error.text);
+        fprintf(stderr, "blitzdb-benchmark: %s; see --help\n", error.text);
     settings_deinit(&settings);
     return status;
 }

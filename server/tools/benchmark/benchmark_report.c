@@ -168,7 +168,7 @@ static void print_work(const struct settings *settings, const struct run_result 
     if (settings->rate > 0)
         printf("schedule    %" PRIu64 " commands were due, %" PRIu64 " of them were never sent%s\n",
                result->scheduled, result->totals.unsent,
-               result->totals.unsent > 0 ? ": the server cannot keep the rate" : "");
+               result->totals.unsent > 0 ? ": the server cannot keep up with the rate" : "");
     if (result->counts.misses > 0)
         printf("misses      %" PRIu64 "\n", result->counts.misses);
     if (result->counts.errors > 0)

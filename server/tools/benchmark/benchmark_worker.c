@@ -173,14 +173,14 @@ static uint64_t take_replies(struct worker *worker, struct link *link, const cha
     while (size > 0) {
         uint64_t replies = link->reader.replies;
         if (link->awaited == 0) {
-            fail(worker, "the server answered what nobody asked");
+            fail(worker, "the server sent a reply without a request");
             break;
         }
         size_t taken = reply_reader_take(&link->reader, data, size);
         data += taken;
         size -= taken;
         if (link->reader.broken) {
-            fail(worker, "the server's answer is of another protocol (%.40s); --protocol names it",
+            fail(worker, "the server's reply is in another protocol (%.40s); choose it with --protocol",
                  link->reader.line);
             break;
         }

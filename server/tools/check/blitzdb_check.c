@@ -33,7 +33,7 @@ static bool parse(int argc, char *argv[], struct bzk_check *check, struct bzt_er
     for (; arguments.index < argc; arguments.index++) {
         const char *word = argv[arguments.index];
         if (word[0] != '-' && check->dir != NULL)
-            return bzt_error_set(error, "one directory is enough, not also '%s'", word);
+            return bzt_error_set(error, "only one directory can be checked; unexpected '%s'", word);
         if (word[0] != '-')
             check->dir = word;
         else if (!bzt_option_read(rows, sizeof rows / sizeof rows[0], NULL, &arguments, error))
@@ -52,6 +52,6 @@ int main(int argc, char *argv[]) {
     struct bzt_error error;
     if (parse(argc, argv, &check, &error))
         return bzk_check_directory(&check);
-    (void)fprintf(stderr, "blitzdb-check: %s; --help says more\n", error.text);
+    (void)fprintf(stderr, "blitzdb-check: %s; see --help\n", error.text);
     return BZK_CHECK_TROUBLE;
 }

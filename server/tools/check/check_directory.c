@@ -63,10 +63,11 @@ static void print_summary(const struct request *request, const blitzdb_check_res
     else
         print_damage(result);
     if (request->out != NULL)
-        (void)printf("%s: %llu keys written%s\n", request->out, (unsigned long long)result->keys,
-                     result->damages == 0 ? ""
-                                          : "; some may be missing, have older values or have been deleted, "
-                                            "as said above");
+        (void)printf(
+            "%s: %llu keys written%s\n", request->out, (unsigned long long)result->keys,
+            result->damages == 0
+                ? ""
+                : "; some may be missing, have older values or have been deleted, as reported above");
 }
 
 /* Whether the directory was read and the findings are all there is to say. */
@@ -81,8 +82,8 @@ static void print_trouble(const struct request *request, blitzdb_status status, 
     const char *what = error->text[0] != '\0' ? error->text : request->dir;
     if (status == BLITZDB_LOCKED)
         (void)fprintf(stderr,
-                      "%s: %s; stop the process that has it and wait for its end, or look at the files: "
-                      "blitzdb-cli info --files %s\n",
+                      "%s: %s; stop the process that has it open and wait for it to exit, or inspect the "
+                      "files: blitzdb-cli info --files %s\n",
                       request->program, what, request->dir);
     else if (error->text[0] != '\0' && (status != BLITZDB_NO_MEMORY || error->system_errno != 0))
         (void)fprintf(stderr, "%s: %s\n", request->program, what);
@@ -104,8 +105,8 @@ static bool may_read(const struct request *request) {
             errno == EACCES)
             refused = file->d_name;
     if (refused != NULL)
-        (void)fprintf(stderr, "%s: %s/%s: %s; call it as the user that the files belong to\n",
-                      request->program, request->dir, refused, strerror(EACCES));
+        (void)fprintf(stderr, "%s: %s/%s: %s; run this as the user that owns the files\n", request->program,
+                      request->dir, refused, strerror(EACCES));
     if (dir != NULL)
         (void)closedir(dir);
     return refused == NULL;
@@ -153,8 +154,8 @@ static void print_member(const char *dir, const struct bzs_audit *audit) {
 
 static int check_member(const struct bzk_check *check) {
     struct bzs_audit audit;
-    blitzdb_error error = {.text =
-                               "a member of a group is not salvaged: emptied, it is refilled by the others"};
+    blitzdb_error error = {.text = "a member of a group is not salvaged: empty its directory, and the other "
+                                   "members will restore it"};
     bool is_sound = check->out == NULL && bzs_audit(blitzdb_env_default(), check->dir, &audit, &error);
     if (!is_sound && error.status != BLITZDB_CORRUPT) {
         (void)fprintf(stderr, "%s: %s\n", check->program, error.text);

@@ -226,7 +226,7 @@ static bool move_slot_range(struct task *task, struct slot_range *slot_range) {
     progress_line_clear(&task->progress);
     return slot_range->is_at_target ||
            bzt_error_set(&task->visit.error, "slots %s-%s stay where they were: %s", first, last,
-                         reason.text[0] != '\0' ? reason.text : "the move was given up; try again");
+                         reason.text[0] != '\0' ? reason.text : "the migration was aborted; try again");
 }
 
 static bool move(struct task *task) {
@@ -264,7 +264,7 @@ static bool run(struct task *task, enum cli_task kind) {
         return false;
     }
     if (visit->group.state[0] == '\0')
-        return bzt_error_set(&visit->error, "%s is no member of a BlitzDB group",
+        return bzt_error_set(&visit->error, "%s is not a member of a BlitzDB group",
                              bzt_client_name(visit->client));
     if (task->given != NULL)
         complete_address(task);

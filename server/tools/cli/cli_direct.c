@@ -19,7 +19,7 @@ static void explain(blitzdb_status status, const char *dir, const char *reason, 
     if (status == BLITZDB_NOT_FOUND)
         bzt_error_set(error,
                       "cannot open %.150s: %s; `blitzdb-server --dir DIR`, `blitzdb-cli restore` and "
-                      "`blitzdb-cli import` make one",
+                      "`blitzdb-cli import` create a database",
                       dir, reason);
     else if (status == BLITZDB_CORRUPT)
         bzt_error_set(error,

@@ -166,7 +166,7 @@ static void print(const struct survey *survey, bool is_whole, FILE *out) {
     if (survey->unknown > 0)
         fprintf(out,
                 "  %" PRIu64
-                " keys were gone when they were measured, may not be read, or are of a type of their own\n",
+                " keys were deleted before they were measured, may not be read, or have an unknown type\n",
                 survey->unknown);
     fflush(out);
 }

@@ -64,7 +64,7 @@ static int run(struct cli_settings *settings) {
     if (warning != NULL)
         fprintf(stderr, "%s\n", warning);
     if (!bzt_interrupt_catch(BZT_INTERRUPT_EACH)) {
-        fputs("blitzdb-cli: the system refused a descriptor\n", stderr);
+        fputs("blitzdb-cli: cannot create a file descriptor\n", stderr);
         return CLI_EXIT_FAILED;
     }
     int status;
@@ -82,7 +82,7 @@ static int finish(int status, bool was_terminal) {
     bool is_written = fflush(stdout) == 0 && !ferror(stdout);
     if (is_written || status != CLI_EXIT_OK || was_terminal)
         return status;
-    fputs("Error: standard output takes no more\n", stderr);
+    fputs("Error: cannot write to standard output\n", stderr);
     return CLI_EXIT_FAILED;
 }
 
@@ -97,7 +97,7 @@ int main(int argc, char **argv) {
     if (argc > 1 && bzx_transfer_knows(argv[1]))
         return bzx_transfer(argc - 1, argv + 1);
     if (!cli_settings_read(&settings, argc, argv, &error)) {
-        fprintf(stderr, "blitzdb-cli: %s; --help says more\n", error.text);
+        fprintf(stderr, "blitzdb-cli: %s; see --help\n", error.text);
         status = CLI_EXIT_USAGE;
     } else if (settings.mode == CLI_MODE_HELP) {
         cli_settings_print_help(stdout);

@@ -97,7 +97,7 @@ static bool take_operands(struct cli_settings *settings, const char **repeat, st
     }
     if (settings->mode < CLI_MODE_CLUSTER || settings->dir != NULL || settings->form == CLI_FORM_JSON ||
         *repeat != NULL)
-        return bzt_error_set(error, "cluster goes with the options that name a server");
+        return bzt_error_set(error, "cluster accepts only the options that name a server");
     return settings->mode != CLI_MODE_CLUSTER || (count >= least && count <= most) ||
            bzt_error_set(error, "cluster %s takes %s", tasks[settings->task].name,
                          tasks[settings->task].usage);
@@ -109,7 +109,7 @@ static bool check(const struct cli_settings *settings, struct bzt_error *error) 
     if (settings->dir != NULL && settings->endpoint.is_named)
         wrong = "--dir opens a directory, -h, -p, -s, -u and the options of TLS name a server: choose one";
     else if (settings->writes && settings->dir == NULL)
-        wrong = "--write goes with --dir";
+        wrong = "--write needs --dir";
     else if (settings->mode == CLI_MODE_PIPE && settings->dir != NULL && !settings->writes)
         wrong = "--pipe into a directory needs --write";
     else if (settings->mode != CLI_MODE_COMMANDS && settings->mode != CLI_MODE_LATENCY &&
@@ -122,7 +122,7 @@ static bool check(const struct cli_settings *settings, struct bzt_error *error) 
     else if (settings->last_from_input && settings->argc == 0 && settings->script == NULL)
         wrong = "-x needs a command, whose last argument it reads";
     else if (settings->shows_tables && (settings->form == CLI_FORM_JSON || settings->endpoint.protocol == 2))
-        wrong = "--table goes neither with --json nor with -2";
+        wrong = "--table cannot be combined with --json or -2";
     if (wrong != NULL)
         bzt_error_set(error, "%s", wrong);
     return wrong == NULL;

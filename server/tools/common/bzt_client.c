@@ -154,7 +154,7 @@ static bool wait_to_send(struct bzt_client *client, struct bzt_error *error) {
     case BZT_WAIT_READY:
         return receive(client, error);
     case BZT_WAIT_TIMEOUT:
-        return lose(client, "send to", "it takes no more within --read-timeout", error);
+        return lose(client, "send to", "it accepted no more data within --read-timeout", error);
     case BZT_WAIT_INTERRUPTED:
         return lose(client, "send to", "interrupted", error);
     default:
@@ -186,7 +186,7 @@ bool bzt_client_flush(struct bzt_client *client, struct bzt_error *error) {
         return false;
     }
     return bzt_client_unsent(client) == 0 ||
-           lose(client, "send to", "it sends more than was asked for, and takes nothing", error);
+           lose(client, "send to", "it sends unrequested data and does not read", error);
 }
 
 void bzt_client_end_sending(struct bzt_client *client) {

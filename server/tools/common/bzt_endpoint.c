@@ -272,7 +272,7 @@ bool bzt_endpoint_turn_to(struct bzt_endpoint *endpoint, const char *address, st
     uint64_t port;
     if (colon == NULL || (size_t)(colon - address) >= sizeof host ||
         !bzt_number_read("", colon + 1, 1, UINT16_MAX, &port, NULL))
-        return bzt_error_set(error, "'%s' is no address; one looks like HOST:PORT", address);
+        return bzt_error_set(error, "'%s' is not an address; write HOST:PORT", address);
     int bracket = address[0] == '[' && colon[-1] == ']';
     (void)snprintf(host, sizeof host, "%.*s", (int)(colon - address) - 2 * bracket, address + bracket);
     free(endpoint->socket);

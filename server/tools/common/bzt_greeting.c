@@ -10,7 +10,7 @@ static bool refuse(const struct bzt_client *client, const struct bzt_endpoint *e
                                                                 : "";
     bzt_error_set(error, "%s refuses %s%s%s: %s", bzt_client_name(client), what, advice,
                   *advice != '\0' ? endpoint->password_options : "",
-                  reply->type == BZT_ERROR ? reply->text : "an answer of another kind");
+                  reply->type == BZT_ERROR ? reply->text : "an unexpected kind of reply");
     bzt_reply_destroy(reply);
     return false;
 }
@@ -69,7 +69,7 @@ static bool agree(struct bzt_client *client, const struct bzt_endpoint *endpoint
         return true;
     }
     if (bzt_reply_is_error(reply, "NOAUTH"))
-        return refuse(client, endpoint, "to go on without a login", reply, error);
+        return refuse(client, endpoint, "to continue without a login", reply, error);
     if (endpoint->protocol == 3)
         return refuse(client, endpoint, "RESP3 (-3)", reply, error);
     bzt_reply_destroy(reply);

@@ -58,7 +58,7 @@ struct bzt_reply *bzt_visit_call(struct bzt_visit *visit, const char *const word
     if (reply->type != BZT_ERROR && bzt_type_has_text(reply->type))
         return reply;
     bzt_error_set(&visit->error, "%s: %s: %s", bzt_client_name(visit->client), all[0],
-                  reply->type == BZT_ERROR ? reply->text : "the answer is no text");
+                  reply->type == BZT_ERROR ? reply->text : "the reply is not text");
     bzt_reply_destroy(reply);
     return NULL;
 }
@@ -104,7 +104,8 @@ bool bzt_visit_leader(struct bzt_visit *visit) {
             bzt_error_set(&reason, " (%s)", visit->error.text);
         if (asked > 0 && (bzs_clock_ms(CLOCK_MONOTONIC) >= end_ms || bzt_interrupt_wait(BZT_GROUP_PAUSE_MS)))
             return bzt_error_set(&visit->error,
-                                 "no leader was found: a group needs most of its members, a new one all%s",
+                                 "no leader was found: a group needs a majority of its members, and a new "
+                                 "group needs all of them%s",
                                  reason.text);
         if (!move_on(visit, has_answer, &turn))
             return false;

@@ -195,9 +195,12 @@ static void explain_distrust(const struct bzt_tls *tls, struct bzt_error *error)
     else if ((status & GNUTLS_CERT_NOT_ACTIVATED) != 0)
         bzt_error_add(error, "is not valid yet; is the clock here right?");
     else if ((status & GNUTLS_CERT_UNEXPECTED_OWNER) != 0)
-        bzt_error_add(error, "is made out to another name; give that as the host, or with %ssni", prefix);
+        bzt_error_add(error, "was issued for another name; give that name as the host, or with %ssni",
+                      prefix);
     else
-        bzt_error_add(error, "is too weak, not meant for a server, or signed by one who may not; replace it");
+        bzt_error_add(
+            error,
+            "is too weak, not meant for a server, or signed by an issuer that may not sign; replace it");
 }
 
 bool bzt_tls_advise(const struct bzt_tls *tls, struct bzt_error *error) {

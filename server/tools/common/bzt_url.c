@@ -118,9 +118,7 @@ bool bzt_url_read(const char *url, struct bzt_endpoint *endpoint, struct bzt_err
     else if (strncasecmp(url, local, sizeof local - 1) == 0)
         fine = read_unix(url + sizeof local - 1, endpoint);
     if (!fine)
-        bzt_error_set(
-            error,
-            "this is no address; it looks like redis://user:password@host:port/database (rediss:// for TLS) "
-            "or unix:///path?db=database");
+        bzt_error_set(error, "this is not a valid URI; write redis://user:password@host:port/database "
+                             "(rediss:// for TLS) or unix:///path?db=database");
     return fine;
 }

@@ -83,7 +83,7 @@ static bool take_option(struct campaign_settings *settings, struct bzt_arguments
     struct bzt_error error;
     if (bzt_option_read(rows, sizeof rows / sizeof rows[0], NULL, arguments, &error))
         return true;
-    fprintf(stderr, "blitzdb-crashtest: %s; --help says more\n", error.text);
+    fprintf(stderr, "blitzdb-crashtest: %s; see --help\n", error.text);
     return false;
 }
 
@@ -118,7 +118,8 @@ static bool server_takes(const struct campaign_settings *settings) {
     bool is_fine =
         child > 0 && waitpid(child, &status, 0) == child && WIFEXITED(status) && WEXITSTATUS(status) == 0;
     if (!is_fine)
-        fprintf(stderr, "blitzdb-crashtest: the server %s does not start like that\n", settings->server);
+        fprintf(stderr, "blitzdb-crashtest: the server %s does not start with these options\n",
+                settings->server);
     return is_fine;
 }
 

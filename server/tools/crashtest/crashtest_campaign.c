@@ -56,7 +56,7 @@ static bool fail(struct campaign *campaign, const char *what) {
     fprintf(stderr, "round %" PRIu64 " (%s, after %s): %s\n", campaign->rounds, kind_names[campaign->kind],
             kind_names[campaign->last_kind], what);
     if (campaign->process.said[0] != '\0')
-        fprintf(stderr, "the server said last:\n%s\n", campaign->process.said);
+        fprintf(stderr, "the server's last output:\n%s\n", campaign->process.said);
     return false;
 }
 
@@ -97,8 +97,7 @@ static bool start(struct campaign *campaign) {
     arguments[count++] = saves[bzt_random_below(&campaign->random, 4)];
     for (unsigned i = 0; i < campaign->settings->more_count; i++)
         arguments[count++] = campaign->settings->more[i];
-    return process_start(&campaign->process, arguments) ||
-           fail(campaign, "the system refused to start the server");
+    return process_start(&campaign->process, arguments) || fail(campaign, "cannot start the server");
 }
 
 /** Waits for the end of the server. It must come by the kill, or cleanly where a shutdown was asked for. */
@@ -167,7 +166,7 @@ static bool verify(struct campaign *campaign, enum verify_extent extent) {
         return true;
     process_signal(&campaign->process, SIGKILL);
     (void)process_end(&campaign->process);
-    return fail(campaign, "what was acknowledged is not what is there");
+    return fail(campaign, "the data does not match the acknowledged writes");
 }
 
 /** Sends a command that needs no answer from the ledger. */
@@ -230,7 +229,7 @@ static bool start_writers(struct campaign *campaign) {
     for (unsigned i = 0; i < WRITERS; i++) {
         campaign->writers[i].writes_large = campaign->kind == ROUND_ROTATION;
         if (!writer_start(&campaign->writers[i]))
-            return fail(campaign, "the system refused a thread");
+            return fail(campaign, "cannot create a thread");
     }
     return true;
 }

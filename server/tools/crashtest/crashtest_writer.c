@@ -188,7 +188,7 @@ static bool take_reply(struct writer *writer, const struct wanted *wanted, const
     else if (wanted->kind == WANTED_OK)
         complain(writer, "a write was refused", reply);
     else
-        complain(writer, "a write found something that cannot be there", reply);
+        complain(writer, "a write found an impossible value", reply);
     return right;
 }
 
@@ -217,7 +217,7 @@ static bool increment_shared(struct writer *writer, struct wire *wire) {
     if (reply == NULL)
         return false;
     if (reply->type != BZT_INTEGER || (uint64_t)reply->integer <= writer->ledger.shared_values) {
-        complain(writer, "the shared counter went back", reply);
+        complain(writer, "the shared counter decreased", reply);
         return false;
     }
     writer->ledger.shared_values = (uint64_t)reply->integer;

@@ -30,7 +30,7 @@ static int run(struct top_options *options) {
     struct top_wake wake;
     setlocale(LC_CTYPE, "");
     if (!options->is_batch && (!isatty(STDIN_FILENO) || !isatty(STDOUT_FILENO))) {
-        fputs("blitzdb-top: this is no terminal; -b writes plain text\n", stderr);
+        fputs("blitzdb-top: the output is not a terminal; -b writes plain text\n", stderr);
         return TOP_EXIT_USAGE;
     }
     if (!top_wake_init(&wake, !options->is_batch))

@@ -70,7 +70,7 @@ static void draw_foot(const struct top_picture *picture, struct top_frame *frame
     struct top_pen pen = {.frame = frame, .row = frame->height - 1};
     char text[96];
     if (view->is_prompting) {
-        snprintf(text, sizeof(text), "seconds between looks (%.1f): %s_", (double)view->interval_ms / 1000,
+        snprintf(text, sizeof(text), "seconds between updates (%.1f): %s_", (double)view->interval_ms / 1000,
                  view->typed);
         put_piece(&pen, TOP_TITLE, text);
         if (view->is_refused)
@@ -93,18 +93,18 @@ static void draw_help(const struct top_area *area) {
         "q        quit",
         "1-4 tab  another panel",
         "p        pause, go on",
-        "space    look at the server now",
-        "s        type the seconds between looks",
-        "+ -      twice, half as many seconds",
+        "space    update now",
+        "s        type the seconds between updates",
+        "+ -      double or halve the interval",
         "< >      sort by another column",
-        "r        sort the other way round",
+        "r        reverse the sort order",
         "up down  scroll, also by pages",
         "Ctrl-L   draw the screen again",
-        "h ?      this help; any key leads back",
+        "h ?      this help; any key closes it",
         "",
-        "Rates are those of the last interval. '-' is what the server does not tell.",
+        "Rates are for the last interval. '-' means that the server does not report it.",
         "Latency is what the server itself takes for a command, without the network.",
-        "The log: what a power failure could take, and what the next start has to read.",
+        "The log: what a power failure could lose, and what the next start has to read.",
     };
     struct top_pen pen = {.frame = area->frame, .row = area->row};
     for (size_t i = 0; i < sizeof(lines) / sizeof(lines[0]) && i < area->rows; i++, pen.row++, pen.column = 0)
@@ -139,9 +139,10 @@ static const char *reason_for_nothing(const struct top_picture *picture) {
     case TOP_COMMANDS_PANEL:
         return "no command ran";
     case TOP_CLIENTS_PANEL:
-        return picture->sample->has_clients ? "no clients" : "the server does not tell (CLIENT LIST)";
+        return picture->sample->has_clients ? "no clients" : "the server does not report this (CLIENT LIST)";
     case TOP_SLOW_PANEL:
-        return picture->sample->has_slow ? "nothing was slow" : "the server does not tell (SLOWLOG GET)";
+        return picture->sample->has_slow ? "nothing was slow"
+                                         : "the server does not report this (SLOWLOG GET)";
     default:
         return "";
     }

@@ -76,7 +76,7 @@ enum top_intent top_options_read(int argc, char **argv, struct top_options *opti
     }
     options_out->endpoint.read_timeout_ms = ANSWER_MS; /* a stopped server lets connect, and says nothing */
     if (!read_all(options_out, argc, argv, &error)) {
-        fprintf(stderr, "blitzdb-top: %s; --help says more\n", error.text);
+        fprintf(stderr, "blitzdb-top: %s; see --help\n", error.text);
         return TOP_END_USAGE;
     }
     const char *warning = bzt_endpoint_warning(&options_out->endpoint);

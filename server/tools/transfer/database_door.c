@@ -67,7 +67,7 @@ static bool next_keyspace(struct database_source *self, struct bzx_failure *fail
     blitzdb_status status = blitzdb_keyspace(self->db, self->keyspace, &self->handle);
     if (status == BLITZDB_OK)
         status = blitzdb_iterator_create(self->handle, self->pattern, pattern_size, &self->iterator);
-    return status == BLITZDB_OK || fail_status("cannot walk over the keys", status, failure);
+    return status == BLITZDB_OK || fail_status("cannot iterate over the keys", status, failure);
 }
 
 static blitzdb_status take_stream(struct database_source *self, struct bzx_entry *entry) {
@@ -233,8 +233,8 @@ static enum bzx_stored store_entry(const struct bzx_store *store, const struct b
         return BZX_STORED;
     if (entry->keyspace >= BLITZDB_KEYSPACES_MAX)
         (void)bzx_fail(failure, BZX_EXIT_FAILED,
-                       "%s: an entry is of keyspace %u, and a database has keyspaces 0 to %d", store->name,
-                       entry->keyspace, BLITZDB_KEYSPACES_MAX - 1);
+                       "%s: an entry belongs to keyspace %u, and a database has keyspaces 0 to %d",
+                       store->name, entry->keyspace, BLITZDB_KEYSPACES_MAX - 1);
     else if (status == BLITZDB_CONDITION_FAILED)
         store->tally->existing++;
     else if (status == BLITZDB_INVALID && is_library)

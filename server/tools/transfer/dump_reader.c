@@ -47,7 +47,7 @@ bool bzx_dump_reader_begin(struct bzx_dump_reader *reader, struct bzx_file_in *i
     if (got < BZX_DUMP_HEADER_SIZE)
         return fail_damaged(reader, in->offset, "the dump is cut off in its header", failure);
     if (bzs_load_u32(header + 8) == 0 || bzs_load_u32(header + 12) != blitzdb_crc32c(0, header + 16, 16))
-        return fail_damaged(reader, 0, "the checksum of the header does not fit", failure);
+        return fail_damaged(reader, 0, "the checksum of the header does not match", failure);
     memcpy(reader->id, header + 16, sizeof reader->id);
     reader->started_ms = (int64_t)bzs_load_u64(header + 24);
     reader->payload.size = 0;
@@ -96,7 +96,7 @@ static bool is_entries(const struct bzx_dump_reader *reader, uint32_t count) {
 /* The end block is right, and nothing follows. */
 static bool check_end(struct bzx_dump_reader *reader, uint64_t offset, struct bzx_failure *failure) {
     if (reader->payload.size != BZX_DUMP_END_SIZE || bzs_load_u64(reader->payload.data) != reader->entries)
-        return fail_damaged(reader, offset, "the number of entries at the end is another one", failure);
+        return fail_damaged(reader, offset, "the number of entries at the end does not match", failure);
     uint64_t end = reader->in->offset;
     size_t got = 0;
     if (!bzx_file_in_read(reader->in, 1, &reader->payload, &got, failure))
@@ -120,15 +120,15 @@ static bool append_block(struct bzx_dump_reader *reader, uint32_t *count_out, st
     uint32_t size = bzs_load_u32(header + 8);
     uint32_t count = bzs_load_u32(header + 16);
     if (bzs_load_u32(header) != blitzdb_crc32c(seed, header + 4, sizeof header - 4))
-        return fail_damaged(reader, offset, "the checksum of a block's header does not fit", failure);
+        return fail_damaged(reader, offset, "the checksum of a block's header does not match", failure);
     if (bzs_load_u32(header + 12) != reader->block)
-        return fail_damaged(reader, offset, "a block is missing or stands in the wrong place", failure);
+        return fail_damaged(reader, offset, "a block is missing or out of order", failure);
     if (size > BZX_DUMP_PAYLOAD_MAX || (size > BZX_DUMP_BLOCK_MAX && count != 1))
         return fail_damaged(reader, offset, "a block is too large", failure);
     if (!read_exactly(reader, size, failure))
         return false;
     if (bzs_load_u32(header + 4) != blitzdb_crc32c(0, reader->payload.data + before, size))
-        return fail_damaged(reader, offset, "the checksum of a block does not fit", failure);
+        return fail_damaged(reader, offset, "the checksum of a block does not match", failure);
     reader->block++;
     *count_out = count;
     return true;

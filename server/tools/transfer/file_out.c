@@ -55,7 +55,7 @@ static bool open_temporary(struct bzx_file_out *file, struct bzx_failure *failur
         if (file->fd < 0)
             return fail_on(file, "cannot create", failure);
         if (!is_ours)
-            return bzx_fail(failure, BZX_EXIT_FAILED, "%s is in the way, and not left by blitzdb-cli",
+            return bzx_fail(failure, BZX_EXIT_FAILED, "%s is in the way, and was not created by blitzdb-cli",
                             file->temporary);
         if (flock(file->fd, LOCK_EX | LOCK_NB) != 0)
             return bzx_fail(failure, BZX_EXIT_FAILED, "%s: another process is writing it", file->name);

@@ -268,7 +268,7 @@ static bool read_part_member(struct decoder *decoder, struct stream *stream) {
         bool is_base64 = (i == GROUP || i == CONSUMER) && is_name(name, names[i], "_base64");
         if (is_base64 || is_name(name, names[i], ""))
             return read_part_value(decoder, stream, i, is_base64) ||
-                   refuse(decoder, "wrong value of, or a second,", name.data, size);
+                   refuse(decoder, "invalid or repeated", name.data, size);
     }
     return refuse(decoder, "unknown member", name.data, size);
 }
@@ -362,7 +362,7 @@ static bool read_member(struct decoder *decoder, struct object *object) {
     if ((label.member & object->allowed) == 0)
         return refuse(decoder, "unknown member", label.text.data, size);
     if ((label.member & object->seen) != 0 || !read_value(decoder, label, object))
-        return refuse(decoder, "wrong value of, or a second,", label.text.data, size);
+        return refuse(decoder, "invalid or repeated", label.text.data, size);
     object->seen |= label.member;
     return true;
 }
@@ -465,8 +465,8 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
     if (self->elements.has_failed)
         (void)bzx_fail_memory(failure);
     (void)bzx_fail(failure, BZX_EXIT_DAMAGED,
-                   "%s: line %" PRIu64 " is no entry as `export --format jsonl` writes it: %s", self->in.name,
-                   self->number, reason);
+                   "%s: line %" PRIu64 " is not an entry as `export --format jsonl` writes it: %s",
+                   self->in.name, self->number, reason);
     return BZX_STEP_FAILED;
 }
 

@@ -12,11 +12,10 @@ const char *bzx_put_mode_name(enum bzx_put_mode mode) {
 bool bzx_put_rule_admits(const struct bzx_put_rule *rule, const char *target, uint64_t keys,
                          struct bzx_failure *failure) {
     if (rule->is_continued)
-        return keys > 0 ||
-               bzx_fail(failure, BZX_EXIT_FAILED,
-                        "%.200s: holds none of the keys that an earlier run has put there; to begin "
-                        "anew, remove the state file",
-                        target);
+        return keys > 0 || bzx_fail(failure, BZX_EXIT_FAILED,
+                                    "%.200s: holds none of the keys that an earlier run has put there; to "
+                                    "start over, remove the state file",
+                                    target);
     return keys == 0 || rule->mode != BZX_PUT_INTO_EMPTY ||
            bzx_fail(failure, BZX_EXIT_FAILED,
                     "%.200s: holds %" PRIu64 " keys already; choose --replace or --skip-existing", target,

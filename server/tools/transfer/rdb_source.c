@@ -13,9 +13,9 @@ static size_t offset_of(const struct bzx_rdb_reader *reader) {
 /* Whether all is good so far; else says what is not. */
 static bool is_good(const struct bzx_rdb_reader *reader, struct bzx_failure *failure) {
     static const char *const reasons[] = {
-        [BZS_RDB_BAD_CHECKSUM] = "the checksum of the RDB does not fit",
+        [BZS_RDB_BAD_CHECKSUM] = "the checksum of the RDB does not match",
         [BZS_RDB_BAD_DATA] = "not well-formed RDB",
-        [BZS_RDB_TRUNCATED] = "the RDB is cut off behind this place",
+        [BZS_RDB_TRUNCATED] = "the RDB is cut off after this offset",
         [BZS_RDB_UNKNOWN] = "an unknown version or record of RDB; if a server loads it, use import --from",
     };
     enum bzs_rdb_result result = reader->file.cursor.result;

@@ -66,7 +66,7 @@ static bool read_fields(const char *path, char *text, size_t size, const char *v
             memcmp(line.text, field_names[i], name_size) != 0 || line.text[name_size] != ' ')
             return bzx_fail(failure, BZX_EXIT_DAMAGED,
                             "%s:%zu: the line must start with \"%s\", so the file is damaged or of another "
-                            "version; remove it to begin anew",
+                            "version; remove it to start over",
                             path, i + 1, field_names[i]);
         if (i != CHECK)
             checksum = blitzdb_crc32c(blitzdb_crc32c(checksum, line.text, line.size), "\n", 1);
@@ -75,7 +75,7 @@ static bool read_fields(const char *path, char *text, size_t size, const char *v
     }
     return strtoul(values_out[CHECK], NULL, 16) == checksum ||
            bzx_fail(failure, BZX_EXIT_DAMAGED,
-                    "%s:%d: the checksum does not match, so the file is damaged; remove it to begin anew",
+                    "%s:%d: the checksum does not match, so the file is damaged; remove it to start over",
                     path, CHECK + 1);
 }
 
@@ -89,7 +89,7 @@ static bool parse(struct bzx_resume_state *state, char *text, size_t size, struc
     const char *position = values[POSITION];
     if (strcmp(values[VERSION], "3") != 0 || strlen(position) >= sizeof state->position ||
         strlen(to_run) >= sizeof state->to_run)
-        return bzx_fail(failure, BZX_EXIT_DAMAGED, "%s: not of this version; remove it to begin anew",
+        return bzx_fail(failure, BZX_EXIT_DAMAGED, "%s: not of this version; remove it to start over",
                         state->path);
     if (strcmp(from, state->from) != 0 || strcmp(to, state->to) != 0)
         return bzx_fail(
@@ -117,11 +117,10 @@ static bool can_save(const struct bzx_resume_state *state, struct bzx_failure *f
     struct bzx_file_out out;
     bool is_open = bzx_file_out_open(&out, state->path, &reason);
     bzx_file_out_close(&out);
-    return is_open ||
-           bzx_fail(failure, BZX_EXIT_FAILED,
-                    "%.300s; it would note how far the work has come: --state FILE names another file, "
-                    "--no-state does without",
-                    reason.text);
+    return is_open || bzx_fail(failure, BZX_EXIT_FAILED,
+                               "%.300s; this file records the progress: --state FILE names another file, and "
+                               "--no-state records none",
+                               reason.text);
 }
 
 void bzx_resume_state_forget(struct bzx_resume_state *state) {
@@ -138,7 +137,7 @@ bool bzx_resume_state_load(struct bzx_resume_state *state, struct bzx_failure *f
     struct stat status;
     bool is_there = stat(state->path, &status) == 0;
     if (is_there && !S_ISREG(status.st_mode))
-        return bzx_fail(failure, BZX_EXIT_USAGE, "%s is no regular file; --no-state keeps no state",
+        return bzx_fail(failure, BZX_EXIT_USAGE, "%s is not a regular file; --no-state keeps no state",
                         state->path);
     if (!can_save(state, failure))
         return false;

@@ -59,8 +59,8 @@ static const struct bzt_reply *batch_keys(const struct server_source *self) {
 }
 
 static bool fail_answer(struct server_source *self, const char *what, struct bzx_failure *failure) {
-    return bzx_fail(failure, BZX_EXIT_FAILED, "%.200s: an answer to %s that makes no sense",
-                    bzt_client_name(self->client), what);
+    return bzx_fail(failure, BZX_EXIT_FAILED, "%.200s: unexpected reply to %s", bzt_client_name(self->client),
+                    what);
 }
 
 /* Reads an answer that need only not be an error. */
@@ -361,7 +361,7 @@ static bool take_entry(struct server_source *self, struct bzx_entry *entry_out, 
         return false;
     }
     if (bzt_reply_is_error(value, "WRONGTYPE")) {
-        bzx_tally_skip(self->source.tally, "key that is no string any more", 1);
+        bzx_tally_skip(self->source.tally, "key that is no longer a string", 1);
         return false;
     }
     if (value->type != BZT_BULK || expiry->type != BZT_INTEGER)

@@ -48,8 +48,7 @@ blitzdb_status bzx_stream_read(const struct bzx_entry *entry, blitzdb *db, blitz
 }
 
 bool bzx_fail_stream(struct bzx_failure *failure) {
-    return bzx_fail(failure, BZX_EXIT_DAMAGED,
-                    "the ids, groups or consumers of a stream do not fit together");
+    return bzx_fail(failure, BZX_EXIT_DAMAGED, "the ids, groups or consumers of a stream are inconsistent");
 }
 
 blitzdb_value *bzx_stream_load(const struct bzx_entry *entry, struct bzx_failure *failure) {

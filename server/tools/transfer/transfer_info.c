@@ -168,7 +168,7 @@ static bool show_directory(struct bzx_work *work, const char *dir) {
                    read_head(dir, "MANIFEST", MANIFEST_MAX, &text, &work->failure);
     if (is_read && !bzx_manifest_text_read((const char *)text.data, &manifest))
         is_read = bzx_fail(&work->failure, BZX_EXIT_DAMAGED,
-                           "%.150s: its MANIFEST cannot be read; `blitzdb-check %.150s` tells more, and "
+                           "%.150s: its MANIFEST cannot be read; `blitzdb-check %.150s` gives details, and "
                            "with --salvage OUT saves what is sound",
                            dir, dir);
     bzx_byte_buffer_deinit(&text);
@@ -230,7 +230,7 @@ static bool show_server(struct bzx_work *work) {
         (void)printf("%-26s %s\n", "server", bzt_client_name(client));
         print_info(reply->text);
     } else
-        (void)bzx_fail(&work->failure, BZX_EXIT_FAILED, "the server's answer to INFO is no text");
+        (void)bzx_fail(&work->failure, BZX_EXIT_FAILED, "the server's reply to INFO is not text");
     bzt_reply_destroy(reply);
     bzt_client_close(client);
     return is_text;

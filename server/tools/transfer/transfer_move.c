@@ -68,7 +68,7 @@ static bool open_aof(struct bzx_work *work) {
     if (!work->options.is_quiet)
         (void)fprintf(stderr, "replayed %llu commands\n", (unsigned long long)outcome.commands);
     if (outcome.truncated_bytes > 0) {
-        (void)fprintf(stderr, "%s: cut off: its last %llu bytes are no whole command or transaction\n",
+        (void)fprintf(stderr, "%s: cut off: its last %llu bytes are not a whole command or transaction\n",
                       work->options.aof, (unsigned long long)outcome.truncated_bytes);
         bzx_tally_skip(&work->tally, "unfinished command at the end", 1);
     }

@@ -70,8 +70,10 @@ static bool take_word(struct bzx_options *options, unsigned set, const char *wor
                          : (set & BZX_OPTION_FILE) != 0 ? &options->input
                                                         : NULL;
     if (place == NULL || *place != NULL)
-        return fail_usage(
-            failure, place == NULL ? "only options are taken, no word" : "one is enough, not also", word);
+        return fail_usage(failure,
+                          place == NULL ? "only options are accepted; unexpected"
+                                        : "only one path is accepted; unexpected",
+                          word);
     *place = word;
     return true;
 }

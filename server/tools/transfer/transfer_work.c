@@ -105,10 +105,10 @@ static bool admit_server(struct bzx_work *work, struct bzx_put_rule *rule, struc
         return bzx_fail(&work->failure, BZX_EXIT_USAGE, "source and target are the same server, %.200s",
                         bzt_client_name(client));
     if (target.is_shard)
-        return bzx_fail(
-            &work->failure, BZX_EXIT_FAILED,
-            "%.200s is of one group among several; put the data into a group that is alone, then move slots",
-            bzt_client_name(client));
+        return bzx_fail(&work->failure, BZX_EXIT_FAILED,
+                        "%.200s belongs to a cluster of several groups; import the data into a single group, "
+                        "then move slots",
+                        bzt_client_name(client));
     bool is_another_run = state->position[0] != '\0' && strcmp(state->to_run, target.run_id) != 0;
     if (is_another_run && !begin_anew(work, rule, target.keys))
         return false;
@@ -156,8 +156,9 @@ bool bzx_work_open_state(struct bzx_work *work, const char *path, const char *fr
 bool bzx_work_check_output(struct bzx_work *work) {
     const char *output = work->options.output;
     bool is_terminal = (output == NULL || strcmp(output, "-") == 0) && isatty(STDOUT_FILENO) == 1;
-    return !is_terminal || bzx_fail(&work->failure, BZX_EXIT_USAGE,
-                                    "a dump is no text for a terminal; name a file with -o, or a pipe");
+    return !is_terminal ||
+           bzx_fail(&work->failure, BZX_EXIT_USAGE,
+                    "a dump is binary and is not written to a terminal; name a file with -o, or use a pipe");
 }
 
 bool bzx_work_move(struct bzx_work *work, const char *verb) {
@@ -183,14 +184,14 @@ static void print_rest(const struct bzx_work *work, const char *done) {
     (void)fprintf(stderr, "blitzdb-cli %s: %s %" PRIu64 " keys, then failed", work->name, done,
                   work->tally.entries);
     if (state->path != NULL && state->position[0] != '\0')
-        (void)fprintf(stderr, "; the same command goes on from there, with %s\n", state->path);
+        (void)fprintf(stderr, "; the same command continues from there, with %s\n", state->path);
     else if (work->options.output != NULL && strcmp(work->options.output, "-") != 0)
         (void)fprintf(stderr, "; %s was not written\n", work->options.output);
     else if (work->options.output == NULL && strcmp(work->name, "dump") != 0 &&
              strcmp(work->name, "export") != 0)
-        (void)fprintf(stderr, "%s\n", work->tally.entries > 0 ? "; to begin anew, add --replace" : "");
+        (void)fprintf(stderr, "%s\n", work->tally.entries > 0 ? "; to start over, add --replace" : "");
     else
-        (void)fprintf(stderr, "; what was written lacks the rest\n");
+        (void)fprintf(stderr, "; the output is incomplete\n");
 }
 
 int bzx_work_close(struct bzx_work *work) {

@@ -150,7 +150,7 @@ def case_check_config(program):
         expect(
             lines
             == [
-                files.path("a.conf") + ":2: unknown setting 'maxmemroy'; is 'maxmemory' meant?",
+                files.path("a.conf") + ":2: unknown setting 'maxmemroy'; did you mean 'maxmemory'?",
                 files.path("b.conf") + ":2: 'timeout' must be a number, not 'soon'",
             ],
             "what is said: %r" % lines,

@@ -101,7 +101,7 @@ def check_no_reader(cli, server):
 
         wait_until(has_ended, "%s ends" % mode)
         said = program.stderr.read()
-        expect(program.returncode == FAILED and b"takes no more" in said, "%s: %d %r" % (mode, program.returncode, said))
+        expect(program.returncode == FAILED and b"cannot write to standard output" in said, "%s: %d %r" % (mode, program.returncode, said))
 
 
 def check_full(cli):
@@ -113,7 +113,7 @@ def check_full(cli):
                 timeout=TIMEOUT_S, check=False, env=cli.environment
             )
         expect(done.returncode == FAILED, "%r into a full disk: %d %r" % (arguments, done.returncode, done.stderr))
-        expect(b"takes no more" in done.stderr, "why: %r" % done.stderr)
+        expect(b"cannot write to standard output" in done.stderr, "why: %r" % done.stderr)
 
 
 def check_input(cli):

@@ -135,7 +135,7 @@ def case_mistakes(program, top):
     expect("usage: blitzdb-top" in run(top, 0, "--help")[0] and "  -n COUNT" in run(top, 0, "--help")[0], "--help")
     expect("DATABASE" not in run(top, 0, "--help")[0], "-n is no database here")
     expect(run(top, 0, "--version")[0].startswith("blitzdb-top "), "--version")
-    expect("no terminal" in run(top, 2)[1], "no terminal")
+    expect("not a terminal" in run(top, 2)[1], "no terminal")
     _, error = run(top, 1, "-b", "-s", "/nonexistent/socket")
     expect("cannot connect to /nonexistent/socket" in error, error)
     with stopped_at_end(ServerProcess(program, "--requirepass", "right")) as server:

@@ -163,7 +163,7 @@ def strange_times(place):
     for number, (pttl, seconds, what) in enumerate(((huge, 1764157000, "PTTL"), (5, huge, "EXEC"), (5, -huge, "EXEC"))):
         StrangeServer(place.path("strange%d" % number), pttl, seconds)
         place.run(1, "dump", "-s", "strange%d" % number, "-o", "x")
-        expect("an answer to %s that makes no sense" % what in place.said, place.said)
+        expect("unexpected reply to %s" % what in place.said, place.said)
     StrangeServer(place.path("right"), 5000, int(time.time()))
     place.run(0, "dump", "-s", "right", "-o", "x")
 

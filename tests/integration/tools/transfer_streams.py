@@ -139,7 +139,7 @@ def odd_streams(place):
         same(body, client.ask("RESTORE", "k", 0, payload_of(b"\x0f" + body), "REPLACE"), "ERR Bad data format")
     for target in (("-s", server.socket), ("--dir", "target")):
         place.run(4, "import", "--rdb", "-", "--no-state", "--replace", *target, stdin=None, input=b"REDIS0004\x0f\1k" + body + b"\xff")
-        expect("do not fit together" in place.said, place.said)
+        expect("are inconsistent" in place.said, place.said)
     same("the key", client.ask("XRANGE", "k", "-", "+"), [[b"0-1", [b"7", b"8"]]])
 
 

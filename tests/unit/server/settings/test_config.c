@@ -161,8 +161,8 @@ Test(config, encodings) {
 
 /* A backslash at the end is part of a word, but none that stands alone: elsewhere it continues the line. */
 Test(config, continued_lines) {
-    refused("requirepass \\\r\nsecret", "test.conf:1: a line does not go on behind a backslash");
-    refused("bind 127.0.0.1 \\ \n  ::1", "test.conf:1: a line does not go on behind a backslash");
+    refused("requirepass \\\r\nsecret", "test.conf:1: a backslash does not continue a line");
+    refused("bind 127.0.0.1 \\ \n  ::1", "test.conf:1: a backslash does not continue a line");
     cr_assert(parse("requirepass secret\\\n"), "%s", error.text);
     cr_assert(requirepass_is(&config, "secret\\", 7));
 }
@@ -275,8 +275,9 @@ Test(config, syncs_need_log) {
     cr_assert_eq(
         READ(ARG("--dir"), ARG("data"), ARG("--appendonly"), ARG("no"), ARG("--appendfsync"), ARG("always")),
         BZS_CONFIG_FAILED);
-    cr_assert_str_eq(error.text,
-                     "command line: 'appendfsync always' needs a log: it does not go with 'appendonly no'");
+    cr_assert_str_eq(
+        error.text,
+        "command line: 'appendfsync always' needs a log: it cannot be combined with 'appendonly no'");
 }
 
 /* An empty directory, as a script with a variable that is not set gives it, would keep nothing. */
@@ -339,7 +340,7 @@ Test(config, users_or_aclfile) {
     cr_assert(parse("user alice on nopass"), "%s", error.text);
     cr_assert_eq(READ(ARG("--aclfile"), ARG("users.acl")), BZS_CONFIG_FAILED);
     cr_assert_str_eq(error.text,
-                     "command line: users stand in the 'aclfile' or in 'user' lines, not in both");
+                     "command line: users are defined in the 'aclfile' or in 'user' lines, not in both");
 }
 
 /* Letters of events and limits of output, as Redis shows them. */
@@ -464,7 +465,7 @@ Test(config, wrong_words) {
     cr_assert_str_eq(
         error.text,
         "command line: '-p' is not an option: each is called --NAME VALUE, such as --port 6379, and "
-        "a configuration file stands before the first one");
+        "a configuration file comes before the first option");
     cr_assert_eq(READ(ARG("--port"), ARG("1"), ARG("a.conf")), BZS_CONFIG_FAILED);
     cr_assert_not_null(strstr(error.text, first));
     cr_assert_eq(READ(ARG("--check-config"), ARG("a.conf")), BZS_CONFIG_FAILED);

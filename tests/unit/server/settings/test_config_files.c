@@ -274,7 +274,7 @@ Test(config_files, check_passes) {
 /* Who mistypes a name is told the right one. */
 Test(config_files, nearest_name) {
     cr_assert_eq(read_main("maxmemroy 1mb\n", NULL, NULL), BZS_CONFIG_FAILED);
-    cr_assert_str_eq(message(), "main.conf:1: unknown setting 'maxmemroy'; is 'maxmemory' meant?");
+    cr_assert_str_eq(message(), "main.conf:1: unknown setting 'maxmemroy'; did you mean 'maxmemory'?");
 }
 
 /* Every value of an address and every folder of a file is looked for, and nothing is made. */

@@ -72,7 +72,7 @@ Test(config_group, refuses_contradictions) {
         {LOCAL "group 127.0.0.1,192.0.2.1", "'group-secret'"},
         {MEMBER "bind *\ngroup-address 127.example.org", "'group-secret'"},
         {LOCAL "group 127.0.0.2", "not in 'group'"},
-        {LOCAL "group 127.0.0.1,127.0.0.1:7001@5", "named twice"},
+        {LOCAL "group 127.0.0.1,127.0.0.1:7001@5", "listed twice"},
         {LOCAL "group-join 127.0.0.1", "that is this server"},
         {LOCAL "port 60000", "set 'group-port'"},
         {LOCAL "group-join 127.0.0.1:60000", "65535"},

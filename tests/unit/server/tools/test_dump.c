@@ -262,11 +262,11 @@ Test(dump, misplaced_blocks) {
 
     memcpy(bytes, image.bytes, end);
     memcpy(bytes + end, image.bytes + BZX_DUMP_HEADER_SIZE, image.size - BZX_DUMP_HEADER_SIZE);
-    refuse(bytes, end + image.size - BZX_DUMP_HEADER_SIZE, "a block is missing or stands in the wrong place");
+    refuse(bytes, end + image.size - BZX_DUMP_HEADER_SIZE, "a block is missing or out of order");
 
     memcpy(bytes, image.bytes, BZX_DUMP_HEADER_SIZE);
     memcpy(bytes + BZX_DUMP_HEADER_SIZE, image.bytes + end, image.size - end);
-    refuse(bytes, BZX_DUMP_HEADER_SIZE + image.size - end, "a block is missing or stands in the wrong place");
+    refuse(bytes, BZX_DUMP_HEADER_SIZE + image.size - end, "a block is missing or out of order");
 
     memcpy(bytes, image.bytes, image.size);
     bytes[image.size] = '\n';
@@ -275,7 +275,7 @@ Test(dump, misplaced_blocks) {
     memcpy(bytes, image.bytes, image.size);
     bytes[16] ^= 1; /* another dump's id, with a header that is sound */
     bzd_put_u32(bytes + 12, bzd_crc32c(0, bytes + 16, 16));
-    refuse(bytes, image.size, "the checksum of a block's header does not fit");
+    refuse(bytes, image.size, "the checksum of a block's header does not match");
 
     free(image.bytes);
 }
@@ -287,7 +287,7 @@ Test(dump, wrong_number) {
     end[BZX_DUMP_BLOCK_HEADER_SIZE] = 3;
     bzd_put_u32(end + 4, bzd_crc32c(0, end + BZX_DUMP_BLOCK_HEADER_SIZE, BZX_DUMP_END_SIZE));
     bzd_put_u32(end, bzd_crc32c(bzd_crc32c(0, id, 8), end + 4, 16));
-    refuse(image.bytes, image.size, "the number of entries at the end is another one");
+    refuse(image.bytes, image.size, "the number of entries at the end does not match");
     free(image.bytes);
 }
 

@@ -182,7 +182,7 @@ Test(top_layout, nothing_known) {
     expect_row("memory ", "- used");
     view.panel = TOP_CLIENTS_PANEL;
     draw(80, 24);
-    expect_row("the server does not tell", "CLIENT LIST");
+    expect_row("the server does not report", "CLIENT LIST");
 }
 
 /** A server that loads says how far it is. */
@@ -257,7 +257,7 @@ Test(top_layout, foot) {
     view.is_prompting = view.is_refused = true;
     strcpy(view.typed, "99999");
     draw(80, 10);
-    cr_assert_str_eq(row_text(9), "seconds between looks (1.0): 99999_  0.1 to 3600, please");
+    cr_assert_str_eq(row_text(9), "seconds between updates (1.0): 99999_  0.1 to 3600, please");
 
     view.is_prompting = false;
     view.paused = true;

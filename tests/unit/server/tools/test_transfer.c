@@ -132,7 +132,7 @@ Test(transfer, json_lines_reasons) {
         {"{\"key\":\"k\"}", "there is no \"value\""},
         {"{\"value\":\"k\"}", "there is no \"key\""},
         {"{\"key\":\"k\",\"t\\u001bl\":1}", "unknown member \"t?l\""},
-        {"{\"key\":1}", "wrong value of, or a second, \"key\""},
+        {"{\"key\":1}", "invalid or repeated \"key\""},
         {"[]", "not one JSON object"},
     };
     for (size_t i = 0; i < sizeof pairs / sizeof pairs[0]; i++) {
