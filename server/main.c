@@ -30,7 +30,7 @@ static int run_server(struct bzs_config *config, struct bzs_messages *messages, 
                       struct bzs_daemon *background) {
     struct bzs_instance instance;
     if (config->tls.port != 0 || bzs_group_is_guarded(&config->group))
-        bzs_password_protect(); /* a private key is as secret */
+        bzs_password_protect(); /* A private key needs the same protection as a password. */
     enum bzs_instance_result result = bzs_instance_open(&instance, config, messages);
     if (result != BZS_INSTANCE_OK)
         return result == BZS_INSTANCE_BIND_FAILED ? EXIT_BIND : EXIT_CONFIG;

@@ -24,7 +24,7 @@ size_t bzs_format_integer(int64_t number, char buffer_out[BZS_DECIMAL_SIZE]);
 static inline int bzs_hex_value(char digit) {
     if (digit >= '0' && digit <= '9')
         return digit - '0';
-    digit |= 0x20; /* a small letter */
+    digit |= 0x20; /* converts to lower case */
     return digit >= 'a' && digit <= 'f' ? digit - 'a' + 10 : -1;
 }
 

@@ -94,7 +94,7 @@ static uint64_t multiply(uint64_t a, uint64_t b) {
     return (a >> 32) * (b >> 32) + (one >> 32) + (other >> 32) + ((middle + (1U << 31)) >> 32);
 }
 
-/** The numbers that read back as one double, in units of 2^-point * 10^exponent. */
+/** The interval of the numbers that parse as the same double, in units of 2^-point * 10^exponent. */
 struct interval {
     uint64_t top;
     uint64_t width;

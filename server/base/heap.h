@@ -14,7 +14,7 @@
  * attack, would then stay with the process forever.
  */
 void bzs_heap_keep_nothing_large(void);
-/** Gives free memory back to the system now. */
+/** Returns free memory to the system now. */
 void bzs_heap_trim(void);
 /**
  * Reports the bytes in use, and the bytes obtained from the system. Returns false if the allocator cannot

@@ -35,9 +35,9 @@ static inline size_t bzs_input_free_size(const struct bzs_input *input) {
 }
 
 /**
- * Makes room for `extra` bytes behind those that wait; false if memory ran out. Bytes are moved only if at
- * least as many have been consumed or at least as much room is won: a long queue must not be moved for every
- * piece that arrives.
+ * Makes room for `extra` bytes after the queued ones. Returns false if memory ran out. Queued bytes are moved
+ * only if at least as many have been consumed or at least as much room is gained, because a long queue must
+ * not be moved for every piece that arrives.
  */
 bool bzs_input_reserve(struct bzs_input *input, size_t extra);
 

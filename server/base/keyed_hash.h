@@ -1,8 +1,8 @@
 /**
  * @file
- * @brief Hash of bytes that others choose, with a secret key: nobody can make them collide on purpose.
+ * @brief A keyed hash for untrusted input. Its secret key prevents deliberate collisions.
  *
- * SipHash-1-3, that of the library (blitzdb_siphash()). Pure; any thread.
+ * It is the library's SipHash-1-3 (blitzdb_siphash()). The function is pure, and any thread may call it.
  */
 #ifndef BLITZDB_SERVER_KEYED_HASH_H
 #define BLITZDB_SERVER_KEYED_HASH_H

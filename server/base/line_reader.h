@@ -33,7 +33,7 @@ struct bzs_line_reader {
 struct bzs_line {
     char *text; /**< without byte order mark and line ending; the caller may change it */
     size_t size;
-    struct bzs_slice raw; /**< with both */
+    struct bzs_slice raw; /**< with byte order mark and line ending */
 };
 
 /** The result of reading a line. */

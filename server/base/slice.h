@@ -39,7 +39,7 @@ static inline bool bzs_slice_equals(struct bzs_slice one, struct bzs_slice other
     return one.size == other.size && memcmp(one.data, other.data, one.size) == 0;
 }
 
-/** Takes off the first line, and returns it without its newline. */
+/** Removes the first line from `rest`, and returns it without its newline. */
 struct bzs_slice bzs_slice_next_line(struct bzs_slice *rest);
 
 /**

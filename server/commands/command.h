@@ -1,12 +1,12 @@
 /**
  * @file
- * @brief What handlers of commands share.
+ * @brief The helpers that all command handlers share.
  *
- * A handler decodes its arguments, calls the public API of BlitzDB and writes one reply. Whether there is
- * memory, and whether the log can be written, the library checks: bzs_reply_status() puts its answer into the
- * words of Redis. Handlers are a few lines; they stand beside their declarations (see catalog/declaration.h),
- * by family, in the folders next to this file, and what those about data share in data.h. How a command gets
- * to its handler stands in session/dispatch/run.h.
+ * A handler parses its arguments, calls the public API of BlitzDB and writes one reply. The library checks
+ * whether there is memory and whether the log can be written, and bzs_reply_status() translates its status
+ * into the error text of Redis. Handlers are short. Each is next to its declaration (see
+ * catalog/declaration.h), in the folder of its family. data.h has the helpers for commands on data, and
+ * session/dispatch/run.h explains how a command reaches its handler.
  */
 #ifndef BLITZDB_SERVER_COMMAND_H
 #define BLITZDB_SERVER_COMMAND_H
@@ -16,7 +16,7 @@
 #include "session/call.h"
 #include "session/status.h"
 
-/* Helpers shared by the handlers (args.c). Those that answer false have written the error reply. */
+/* Helpers shared by the handlers (args.c). A helper that returns false has written the error reply. */
 
 /** True if the argument is this word, case-insensitively. */
 static inline bool bzs_arg_is(struct bzs_slice argument, const char *word) {
@@ -24,14 +24,14 @@ static inline bool bzs_arg_is(struct bzs_slice argument, const char *word) {
 }
 /** As bzs_parse_integer(), with `-ERR value is not an integer or out of range` on failure. */
 bool bzs_arg_integer(struct bzs_call *call, size_t index, int64_t *number_out);
-/** The same for one that may be negated: the least of all is refused. */
+/** Parses an integer that may be negated, so INT64_MIN is refused. */
 bool bzs_arg_negatable(struct bzs_call *call, size_t index, int64_t *number_out);
-/** Reads an integer that is `least` or more; anything else is answered by `error`. */
+/** Parses an integer of at least `least`, and replies with `error` to anything else. */
 bool bzs_arg_at_least(struct bzs_call *call, size_t index, int64_t least, const char *error,
                       int64_t *number_out);
-/** What a bad count of a pop is told. */
+/** The error for an invalid count in a pop. */
 #define BZS_NOT_POSITIVE "ERR value is out of range, must be positive"
-/** Writes this error reply and answers false. */
+/** Writes this error reply and returns false. */
 static inline bool bzs_refuse(struct bzs_call *call, const char *error) {
     bzs_reply_error(call->reply, "%s", error);
     return false;
@@ -39,7 +39,7 @@ static inline bool bzs_refuse(struct bzs_call *call, const char *error) {
 /** Reads the number of a keyspace; false: the error reply, `-ERR DB index is out of range` or so, is written.
  */
 bool bzs_arg_keyspace(struct bzs_call *call, size_t index, unsigned *keyspace_out);
-/** For a command about other keyspaces, which several groups do not have. */
+/** Refuses a command on other keyspaces if the cluster is sharded, because it then has only one keyspace. */
 bool bzs_call_has_keyspaces(struct bzs_call *call, const char *name);
 /** `-ERR wrong number of arguments for '...' command`, for what the arity in the table cannot say. */
 void bzs_reply_arity_error(struct bzs_call *call);

@@ -153,7 +153,8 @@ static bool to_milliseconds(const struct bzs_call *call, unsigned how, int64_t *
     if (*time > latest) {
         if (call->session->worker->replay_ms == 0)
             return false;
-        call->session->worker->replay_clamps++; /* a refusal would lose a key that Redis has accepted */
+        /* Refusing the time would lose a key that Redis has accepted. */
+        call->session->worker->replay_clamps++;
         *time = latest;
     }
     *time += replay;

@@ -18,7 +18,7 @@ enum bzs_data_time_flags {
     BZS_TIME_SECONDS = 1,  /**< seconds, otherwise milliseconds */
     BZS_TIME_RELATIVE = 2, /**< from now, otherwise from 1970 */
     BZS_TIME_POSITIVE = 4, /**< zero and less are refused */
-    BZS_TIME_OF_FIELD = 8, /**< less than zero is refused, and what Redis cannot keep for a field */
+    BZS_TIME_OF_FIELD = 8, /**< refuses negative times, and those too late for a field in Redis */
 };
 
 /** True if the status is ::BLITZDB_OK; otherwise the error reply has been written. */
@@ -27,10 +27,10 @@ bool bzs_data_succeeded(struct bzs_call *call, blitzdb_status status);
 /** Number of the keyspace the client has selected. */
 unsigned bzs_data_keyspace(const struct bzs_call *call);
 
-/** The ::blitzdb_type of a key; none if that cannot be told. */
+/** Returns the ::blitzdb_type of a key, or ::BLITZDB_TYPE_NONE if it cannot be determined. */
 uint32_t bzs_data_type(const struct bzs_call *call, struct bzs_slice key);
 
-/** An argument as a key of the selected keyspace. */
+/** Returns an argument as a key of the selected keyspace. */
 blitzdb_key bzs_data_key(const struct bzs_call *call, size_t index);
 
 /** Several arguments as keys. */
@@ -39,14 +39,14 @@ struct bzs_data_keys {
     blitzdb_key few[BZS_DATA_KEYS_INLINE];
 };
 
-/** Takes `count` arguments from `first` on; false: the error reply has been written. */
+/** Converts `count` arguments, starting at `first`, into keys. Returns false after an error reply. */
 bool bzs_data_keys_init(struct bzs_data_keys *keys, struct bzs_call *call, size_t first, size_t count);
 void bzs_data_keys_deinit(struct bzs_data_keys *keys);
 
 /** Shows the values of the keys in arguments 1 to `count`, all at one moment; see blitzdb_view(). */
 blitzdb_status bzs_data_view(struct bzs_call *call, size_t count, blitzdb_view_fn view, void *user);
 
-/** True if the key is there and holds something else than a string. */
+/** Returns true if the key exists and does not hold a string. */
 static inline bool bzs_data_is_no_string(const blitzdb_view_entry *entry) {
     return entry->value == NULL && entry->type != BLITZDB_TYPE_NONE;
 }
@@ -54,10 +54,13 @@ static inline bool bzs_data_is_no_string(const blitzdb_view_entry *entry) {
 /** Counts a look-up for reading as a hit or a miss. */
 void bzs_data_looked_up(const struct bzs_call *call, struct bzs_slice key, bool is_there);
 
-/** Has `view` answer for the string in argument 1, or for its absence; counts that, and answers errors. */
+/**
+ * Calls `view` to reply with the string in argument 1, or with its absence. Counts the hit or miss, and
+ * replies to errors.
+ */
 void bzs_data_view_string(struct bzs_call *call, blitzdb_view_fn view, void *user);
 
-/** True unless argument 1 holds another ::blitzdb_type; then the error reply has been written. */
+/** Returns false after an error reply if the key in argument 1 holds a different ::blitzdb_type. */
 bool bzs_data_may_be(struct bzs_call *call, uint32_t type);
 
 /** Begins a transaction over the keys in arguments 1 to `count`; false: the error reply has been written. */
@@ -66,7 +69,7 @@ bool bzs_data_begin(struct bzs_call *call, size_t count, blitzdb_txn **txn_out);
 /** The same over `count` keys from the argument `first` on. */
 bool bzs_data_begin_at(struct bzs_call *call, size_t first, size_t count, blitzdb_txn **txn_out);
 
-/** The same over the collection in argument 1, which is reached through `handle_out`. */
+/** Begins a transaction over the collection in argument 1, which the caller accesses through `handle_out`. */
 bool bzs_data_begin_collection(struct bzs_call *call, blitzdb_txn **txn_out, blitzdb **handle_out);
 
 /** Commits if everything was staged well, else drops the transaction. Answers the first failure. */
@@ -85,7 +88,10 @@ bool bzs_data_deadline(struct bzs_call *call, size_t index, unsigned how, int64_
 /** The same for a SET. */
 bool bzs_data_set_expiry(struct bzs_call *call, size_t index, unsigned how, blitzdb_set_options *options);
 
-/** What a time from now counts from: the clock, as the command may have waited; in a script, its begin. */
+/**
+ * Returns the base of relative times. This is the current time, because the command may have waited, or in a
+ * script the time at which the script began.
+ */
 int64_t bzs_data_now_ms(const struct bzs_call *call);
 
 #endif

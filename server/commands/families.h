@@ -1,9 +1,9 @@
 /**
  * @file
- * @brief The families of commands: a line each, in the order in which COMMAND tells them.
+ * @brief The list of command families, in the order in which COMMAND reports them.
  *
- * FAMILY(x) stands for the table bzs_commands_x, which ends with a row without name, in the file of that
- * family.
+ * FAMILY(x) refers to the table bzs_commands_x in the file of that family. A table ends with a row that has
+ * no name.
  */
 #ifndef BLITZDB_SERVER_FAMILIES_H
 #define BLITZDB_SERVER_FAMILIES_H
@@ -76,7 +76,7 @@
 BZS_FAMILIES(BZS_DECLARE_FAMILY)
 #undef BZS_DECLARE_FAMILY
 
-/** Makes all of them known to the look-up; the first call counts. Before any thread runs commands. */
+/** Registers all families for lookup. Call it before any thread runs commands. Later calls have no effect. */
 void bzs_families_declare(void);
 
 #endif

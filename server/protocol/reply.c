@@ -234,7 +234,7 @@ __attribute__((noinline)) static void put_bulk(struct bzs_reply *reply, const vo
  */
 enum { SHORT_MAX = 32 };
 
-/** Copies the first and the last `part` bytes, which overlap or meet. */
+/** Copies the first and the last `part` bytes, which together cover all bytes and may overlap. */
 static inline void copy_ends(char *to, const char *from, size_t size, size_t part) {
     memcpy(to, from, part);
     memcpy(to + size - part, from + size - part, part);

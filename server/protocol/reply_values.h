@@ -32,8 +32,10 @@ struct bzs_reply_values {
 /** Appends a value. Returns false if memory ran out. */
 bool bzs_reply_values_add(struct bzs_reply_values **list, const struct bzs_reply_value *value);
 
-/** Notes that so many bytes were sent from this point of the stream on, of the buffer and of values in turn;
- * how many were the buffer's. */
+/**
+ * Records that `size` bytes were sent, starting at offset `at` of the stream, in which buffered bytes and
+ * values alternate. Returns how many of them came from the buffer.
+ */
 size_t bzs_reply_values_consume(struct bzs_reply_values **list, uint64_t at, size_t size);
 
 /** Releases the values from this point of the stream on of which nothing was sent; all of them, if it is 0.

@@ -42,8 +42,8 @@ struct bzs_resp_batch {
 void bzs_resp_batch_read(struct bzs_resp_batch *batch, const char *data, size_t size, size_t bulk_size_max);
 
 /**
- * Finds the second argument of the command that these bytes begin with, which usually is a key; false if it
- * has none, or is not plain.
+ * Finds the second argument, usually a key, of the command at the start of these bytes. Returns false if the
+ * command has none or is not in the plain form.
  */
 bool bzs_resp_peek_key(const char *data, size_t size, struct bzs_slice *key_out);
 

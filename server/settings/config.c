@@ -68,7 +68,7 @@ struct bzs_config_place bzs_config_place_of(const struct bzs_config *config, con
                            : (struct bzs_config_place){.source = said_at, .error = otherwise->error};
 }
 
-/** Keeps a `user` for when the commands are known that its rules name. */
+/** Stores a `user` line until the commands that its rules name have been registered. */
 static bool keep_user(struct bzs_config *config, const struct bzs_config_place *place,
                       const struct bzs_config_line *line) {
     struct bzs_user_line *users = realloc(config->users, (config->user_count + 1) * sizeof(*users));

@@ -51,7 +51,10 @@
 /** Most `threads`, and so most loops; a multiple of 64. */
 #define BZS_THREADS_MAX 256
 
-/** Most seconds that Linux takes for `tcp-keepalive`; of more it takes none, and probes after two hours. */
+/**
+ * The largest `tcp-keepalive` in seconds that Linux accepts. It ignores a larger value and probes after two
+ * hours.
+ */
 #define BZS_KEEPALIVE_MAX 32767
 
 /** Room for any value as text. */
@@ -60,7 +63,7 @@
 /** Room for the names of all settings of Redis that are accepted without effect. */
 #define BZS_CONFIG_INERT_MAX 256
 
-/** Room for the settings of the table. */
+/** The capacity for settings in the table. */
 #define BZS_CONFIG_OWN_MAX 128
 
 /** When a write is answered; values of `appendfsync`. */
@@ -95,10 +98,10 @@ struct bzs_output_limit {
     _Atomic int64_t seconds; /**< ... so long above it */
 };
 
-/** Up to where Redis would keep a collection in one block. */
+/** The limits up to which Redis would keep a collection in one listpack. */
 struct bzs_packed_limit {
     _Atomic int64_t length_max; /**< elements */
-    _Atomic int64_t size_max;   /**< bytes of each */
+    _Atomic int64_t size_max;   /**< the size of each element in bytes */
 };
 
 /** Whether clients have to show a certificate; values of `tls-auth-clients`. */
@@ -107,34 +110,37 @@ enum bzs_auth_clients { BZS_AUTH_CLIENTS_NO = 0, BZS_AUTH_CLIENTS_YES = 1, BZS_A
 /** The field of a client's certificate that names its user; values of `tls-auth-clients-user`. */
 enum bzs_user_field { BZS_USER_FIELD_OFF = 0, BZS_USER_FIELD_CN = 1, BZS_USER_FIELD_URI = 2 };
 
-/** The settings `tls-*`. Who reads the texts holds `mutex`, or keeps CONFIG SET out. */
+/** The settings `tls-*`. A reader of the texts must hold `mutex` or otherwise exclude CONFIG SET. */
 struct bzs_tls_settings {
     _Atomic int64_t port; /**< 0: no TLS */
     _Atomic int64_t auth_clients, prefers_own_ciphers, caches_sessions, cache_size, cache_timeout_s;
     _Atomic int64_t user_field;        /**< ::bzs_user_field */
     _Atomic int64_t reload_interval_s; /**< 0: the files are not checked for changes */
     char *cert_file, *key_file, *key_password, *ca_file, *ca_folder, *protocols, *ciphers, *ciphersuites;
-    bool owns_process; /**< no setting: this is blitzdb-server, see transport/tls/signer.h */
+    bool owns_process; /**< not a setting; true in blitzdb-server, see transport/tls/signer.h */
 };
 
-/** Most addresses in `group` or `group-join`. */
+/** The limit on the addresses in `group` or `group-join`. */
 #define BZS_CONTACTS_MAX 9
 
 /** The settings `group*`. */
 struct bzs_group_settings {
-    char *address; /**< in full, see member_address.h; NULL: the server is in no group */
+    char *address; /**< the complete address (member_address.h), or NULL on a standalone server */
     char *members, *join, *secret;
     _Atomic int64_t port, speaks_tls, election_ms, reads_locally, lag_max_ms, journal_bytes, recovers;
-    char *contacts[BZS_CONTACTS_MAX]; /**< those of `members` or `join`, in full */
+    char *contacts[BZS_CONTACTS_MAX]; /**< the complete addresses of `members` or `join` */
     unsigned contact_count;
 };
 
-/** True if members have to prove that they are. */
+/** Returns true if members must authenticate to each other. */
 static inline bool bzs_group_is_guarded(const struct bzs_group_settings *group) {
     return group->secret != NULL || group->speaks_tls;
 }
 
-/** bzs_member_address_complete() for somebody whom these settings allow to talk to. */
+/**
+ * Works like bzs_member_address_complete(), but refuses an address that these settings do not allow
+ * connections to.
+ */
 const char *bzs_group_complete_address(const struct bzs_group_settings *group, const char *text,
                                        char text_out[BZS_ADDRESS_TEXT_SIZE]);
 
@@ -152,8 +158,8 @@ struct bzs_user_line {
 
 /** How a setting without effect was last set; see config_inert.h. */
 struct bzs_inert_use {
-    char *said_at; /**< "FILE:LINE" or another source; NULL: it was not set */
-    char *value;   /**< its first word; NULL: the default, or a password */
+    char *said_at; /**< "FILE:LINE" or another source, or NULL if it was not set */
+    char *value;   /**< its first word, or NULL for the default or a password */
 };
 
 /** The settings. Numbers, sizes in bytes, yes/no (1/0) and choices are integers, the rest is text or NULL. */
@@ -169,7 +175,7 @@ struct bzs_config {
     _Atomic int64_t has_password;          /**< requirepass is set */
     _Atomic int64_t opens_channels;        /**< acl-pubsub-default */
     _Atomic int64_t denials_max;           /**< acllog-max-len */
-    _Atomic int64_t ordered_databases;     /**< a bit for each */
+    _Atomic int64_t ordered_databases;     /**< one bit for each database */
     _Atomic int64_t notify_events;         /**< ::bzs_events */
     _Atomic int64_t slowlog_us;            /**< -1: off, 0: every command */
     _Atomic int64_t slowlog_max;           /**< entries */
@@ -202,20 +208,21 @@ struct bzs_config {
     struct bzs_group_settings group;
     uint32_t open_flags; /**< ::blitzdb_open_flags beside those that settings stand for; see embedded.h */
     struct blitzdb
-        *host_db;      /**< the server is a guest in the program that has opened this; see config_guest.h */
-    bool is_read_only; /**< the clients of a guest change nothing */
+        *host_db;      /**< the database of the host program if the server is embedded; see config_guest.h */
+    bool is_read_only; /**< the clients of an embedded server may not write */
     bool appendonly_was_set, save_was_set;
     bool save_adds_up; /**< the source being read has named save points already */
     char *file;        /**< path of the configuration file, NULL: none */
     struct bzs_inert_use inert[BZS_CONFIG_INERT_MAX]; /**< by index, see config_inert.h */
-    char *said_at[BZS_CONFIG_OWN_MAX];   /**< by row: "FILE:LINE" or another source; NULL: by nobody */
+    /** For each row "FILE:LINE" or another source, or NULL if it was not set. */
+    char *said_at[BZS_CONFIG_OWN_MAX];
     struct bzs_renamed_command *renamed; /**< renamed_count of them */
     size_t renamed_count;
     char *aclfile;
     struct bzs_user_line *users; /**< user_count of them */
     size_t user_count;
     unsigned files_read;      /**< `include` counts, too */
-    bool includes_users;      /**< some of them stand in an included file */
+    bool includes_users;      /**< some users are defined in an included file */
     bool password_in_file;    /**< or its hash ... */
     bool password_is_exposed; /**< ... which others than its owner may read */
     char warnings[2048];      /**< lines for the log, which is not open yet while settings are read */

@@ -12,7 +12,9 @@ static void swap_texts(char **one, char **other) {
     *other = text;
 }
 
-/** Copies the value of a changeable setting; a text is moved. Only kinds that a change can have need a case.
+/**
+ * Copies the value of a changeable setting, or moves it if it is a text. Only the kinds that can change need
+ * a case.
  */
 static void copy_value(struct bzs_config *to, struct bzs_config *from, const struct bzs_setting *setting) {
     switch (setting->kind) {

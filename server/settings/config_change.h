@@ -41,7 +41,9 @@ enum bzs_change_result bzs_config_change_begin(struct bzs_config_change *change,
 /** True if the setting is part of the change. */
 bool bzs_config_change_has(const struct bzs_config_change *change, const char *name);
 
-/** The settings for TLS as they will be, with borrowed texts; returns the name of one in the change, or NULL.
+/**
+ * Fills in the TLS settings as they will be after the change, with borrowed texts. Returns the name of a TLS
+ * setting in the change, or NULL.
  */
 const char *bzs_config_change_tls(struct bzs_config_change *change, struct bzs_tls_settings *settings_out);
 

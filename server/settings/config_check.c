@@ -9,13 +9,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/** What is checked, and who is blamed for what nobody has said. */
+/** The configuration to check, and the place to report for a setting that was not given. */
 struct check {
     const struct bzs_config *config;
     const struct bzs_config_place *otherwise;
 };
 
-/** Refuses what a setting names, at the place where it was said. */
+/** Refuses the value of a setting, and reports the place where it was given. */
 static void refuse(const struct check *check, const char *setting, const char *kind, const char *name,
                    const char *why) {
     const struct bzs_config_place place = bzs_config_place_of(check->config, setting, check->otherwise);

@@ -7,9 +7,11 @@
 
 #include "settings/config_place.h"
 
-/** Looks for the addresses of `bind` and `http-bind`, and for the folders of `logfile`, `unixsocket` and
- * `dir`; what is not there is refused where it was said, and counted in the error. Nothing is made or
- * listened on. */
+/**
+ * Checks that the addresses of `bind` and `http-bind` and the folders of `logfile`, `unixsocket` and `dir`
+ * exist. Each missing one is reported at the place where it was set, and counted in the error. It creates
+ * nothing and does not listen.
+ */
 void bzs_config_check(const struct bzs_config *config, const struct bzs_config_place *otherwise);
 
 #endif

@@ -11,12 +11,15 @@
 
 enum { NAME_SIZE = 128 };
 
-/** A letter of a name as it is in a variable: in upper case, and a dash as an underscore. */
+/**
+ * Converts a character of a setting's name for a variable: letters to upper case, and a dash to an
+ * underscore.
+ */
 static char in_variable(char c) {
     return c == '-' ? '_' : c >= 'a' && c <= 'z' ? (char)(c - 'a' + 'A') : c;
 }
 
-/** Writes the variable that stands for a setting. */
+/** Writes the name of the environment variable for a setting. */
 static void name_variable(const char *setting, char *out, size_t size) {
     snprintf(out, size, PREFIX "%s", setting);
     for (char *c = out + strlen(PREFIX); *c != '\0'; c++)
@@ -24,8 +27,8 @@ static void name_variable(const char *setting, char *out, size_t size) {
 }
 
 /**
- * True if the first `size` bytes of a variable name a link of Docker: then there is one for DB that says
- * DB_NAME=/CONTAINER/db, and DB_ENV_... are the variables of the other container.
+ * Returns true if the first `size` bytes of a variable name a Docker link. For a link DB, Docker sets
+ * DB_NAME=/CONTAINER/db, and DB_ENV_... for the variables of the other container.
  */
 static bool is_linked(const char *variable, size_t size) {
     static const char behind[] = "_NAME=/";
@@ -42,8 +45,8 @@ static bool is_linked(const char *variable, size_t size) {
 }
 
 /**
- * Kubernetes tells each pod about every service, and Docker about linked containers. One that is called after
- * this server, such as "blitzdb-http", has variables that begin like settings.
+ * Kubernetes sets variables for every service, and Docker for linked containers. A service that is named
+ * after this server, such as "blitzdb-http", has variables that begin like settings.
  */
 static bool is_service_link(const char *variable) {
     static const char forms[] =
@@ -60,7 +63,7 @@ static bool is_service_link(const char *variable) {
            (foreign != NULL && is_linked(variable, (size_t)(foreign - variable)));
 }
 
-/** The bindings read one; such variables are no settings. */
+/** Returns true for a variable that is not a setting but belongs to other software, such as the bindings. */
 static bool is_of_others(const char *variable) {
     return strncmp(variable, PREFIX "LIBRARY=", strlen(PREFIX "LIBRARY=")) == 0 || is_service_link(variable);
 }
@@ -87,7 +90,8 @@ static bool read_variable(struct bzs_config *config, char *variable, const char 
     char name[NAME_SIZE], *value = strchr(variable, '=') + 1;
     name_variable(setting, name, sizeof(name));
     const struct bzs_config_place place = {.source = name, .error = error};
-    if (strpbrk(value, "\r\n") != NULL) /* from a file of variables with CRLF, or a secret made by echo */
+    /* This happens with a file of variables that has CRLF, or a secret that was written by echo. */
+    if (strpbrk(value, "\r\n") != NULL)
         bzs_config_warn(config, "%s contains a line break, which counts as part of its value", name);
     bool is_applied = bzs_config_apply_text(config, &place, setting, value);
     bzs_config_wipe_secret(setting, value);

@@ -1,4 +1,4 @@
-/** The settings `group*`: what goes together, and their addresses in full. */
+/** Validates the combination of the settings `group*`, and completes their addresses. */
 #include <dirent.h>
 #include <fnmatch.h>
 #include <stdlib.h>
@@ -10,7 +10,7 @@
 
 enum { PORT_DISTANCE = 10000, SECRET_SIZE_MIN = 16 };
 
-/** The settings, and who is blamed for what nobody has said. */
+/** The configuration to check, and the place to report for a setting that was not given. */
 struct check {
     struct bzs_config *config;
     const struct bzs_config_place *otherwise;
@@ -23,7 +23,7 @@ static bool refuse(const struct check *check, const char *setting, const char *v
                          : bzs_config_refuse(&place, "'%s' %s", setting, why);
 }
 
-/* ---- What goes together ---- */
+/* ---- Valid combinations ---- */
 
 static bool holds(const char *path, const char *pattern) {
     DIR *folder = path != NULL ? opendir(path) : NULL;
@@ -107,7 +107,10 @@ static bool suits_member(const struct check *check) {
 
 /* ---- Addresses ---- */
 
-/** False only where it is certain without asking what a name stands for. */
+/**
+ * Returns true if a word of `bind` may cover the host. It returns false only if that is certain without
+ * resolving a name.
+ */
 static bool covers(const char *word, const char *host) {
     int family = bzs_host_family(host);
     if (strcmp(word, "*") == 0 || strcmp(word, "0.0.0.0") == 0)
@@ -129,7 +132,7 @@ static bool is_bound(const struct bzs_config *config, const char *host) {
     return false;
 }
 
-/** The port for members that the list, `group-port` or the default gives the own address. */
+/** Returns this server's port for members, from the list of members, from `group-port` or by default. */
 static int find_group_port(const struct bzs_group_settings *group, const struct bzs_member_address *own) {
     char words[BZS_CONFIG_VALUE_SIZE], *rest = NULL;
     struct bzs_member_address listed;
@@ -150,7 +153,10 @@ const char *bzs_group_complete_address(const struct bzs_group_settings *group, c
     return bzs_member_address_complete(text, group->address, text_out);
 }
 
-/** An address that names both ports is believed: they may be forwarded to this server. */
+/**
+ * Completes this server's address. An address with both ports is not checked, because they may be forwarded
+ * to this server.
+ */
 static const char *complete_own(struct bzs_config *config, char text_out[BZS_ADDRESS_TEXT_SIZE]) {
     struct bzs_group_settings *group = &config->group;
     struct bzs_member_address own;
@@ -175,7 +181,7 @@ static const char *complete_own(struct bzs_config *config, char text_out[BZS_ADD
     return bzs_group_complete_address(group, text_out, text_out);
 }
 
-/** The contact that clients would reach at this address; NULL: none. */
+/** Returns the contact that has the same address for clients, or NULL. */
 static const char *find_contact(const struct bzs_group_settings *group, const char *address) {
     for (unsigned i = 0; i < group->contact_count; i++)
         if (strncmp(group->contacts[i], address, strcspn(address, "@") + 1) == 0)

@@ -85,7 +85,7 @@ static bool suits_guest(const struct bzs_config *config, const struct bzs_config
            bzs_config_refuse(place, "'rename-command' would hold for all servers of the process; use 'user'");
 }
 
-/** Who names a socket, or a port with TLS, gets no plain port that he has not asked for. */
+/** A host that configures a Unix socket or a TLS port gets no plain port unless it asks for one. */
 static bool close_unnamed_port(struct bzs_config *config, const struct bzs_config_place *place) {
     if (bzs_config_guest_names(config, "port"))
         return true;

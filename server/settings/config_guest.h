@@ -1,9 +1,10 @@
 /**
  * @file
- * @brief The settings of a guest: a server inside a program, its host, which owns process and database.
+ * @brief The settings of a guest, which is a server embedded in a host program. The host owns the process and
+ * the database.
  *
- * Settings of the process are refused. Those of the database show what the host has chosen; one that the
- * host's text names is the server's instead, and so its clients' too.
+ * Settings of the process are refused. Settings of the database show what the host has chosen. If the host's
+ * text names such a setting, the server controls it instead, and its clients can change it.
  */
 #ifndef BLITZDB_SERVER_CONFIG_GUEST_H
 #define BLITZDB_SERVER_CONFIG_GUEST_H
@@ -18,10 +19,10 @@ bool bzs_config_guest_read(struct bzs_config *config, const char *text, struct b
 /** Returns true if the host's text names this setting. */
 bool bzs_config_guest_names(const struct bzs_config *config, const char *name);
 
-/** True if the server is a guest and has to leave this setting alone. */
+/** Returns true if the server is a guest and may not change this setting. */
 bool bzs_config_guest_leaves(const struct bzs_config *config, const char *name);
 
-/** Shows the memory limit that the host's database has now. */
+/** Updates the configuration with the current memory limit of the host's database. */
 void bzs_config_guest_follow(struct bzs_config *config);
 
 #endif

@@ -1,11 +1,11 @@
 /**
  * @file
- * @brief Settings of Redis and Valkey that have no meaning in this server: files may contain them, CONFIG GET
- *        shows their default there, and the log names those that were set.
+ * @brief The settings of Redis and Valkey that have no effect in this server. Files may contain them, CONFIG
+ * GET shows their defaults, and the log lists those that were set.
  *
- * Most are about things that are not here: replicas, clusters, defragmentation. Some would change what is
- * allowed or who is believed, such as `tls-cluster`: these are refused unless they have their default.
- * Others are harmless only with certain values; config_inert_rules.c checks those.
+ * Most concern features that do not exist here, such as replicas, clusters and defragmentation. Some would
+ * change what is allowed or who is trusted, such as `tls-cluster`, and are refused unless they have their
+ * default. Others are harmless only with certain values, which config_inert_rules.c checks.
  */
 #ifndef BLITZDB_SERVER_CONFIG_INERT_H
 #define BLITZDB_SERVER_CONFIG_INERT_H
@@ -15,11 +15,11 @@
 
 #include "settings/config_line.h"
 
-/** What is done with another value than the default. */
+/** How a value other than the default is handled. */
 enum bzs_inert_kind {
     BZS_INERT = 0,        /**< accepted, and named in the log */
     BZS_INERT_REFUSED,    /**< refused: something would be less safe than it seems */
-    BZS_INERT_OF_CLUSTER, /**< the same, and the settings of a group are named instead */
+    BZS_INERT_OF_CLUSTER, /**< the same, and the error points to the settings of a group */
     BZS_INERT_PROTECTED,  /**< as BZS_INERT in a file; protected from CONFIG SET */
 };
 
@@ -38,7 +38,7 @@ extern const size_t bzs_inert_count;
 /** Finds one by name, case-insensitively; NULL if there is none. */
 const struct bzs_inert *bzs_inert_find(const char *name);
 
-/** What CONFIG GET shows, on a server alone or on a member of a group. */
+/** Returns the value that CONFIG GET shows, which may differ on a member of a group. */
 const char *bzs_inert_value(const struct bzs_inert *setting, bool is_member);
 
 /** True if a line sets the default. */

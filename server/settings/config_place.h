@@ -60,7 +60,10 @@ bool bzs_config_is_path_in_dir(const struct bzs_config *config, const char *name
 /** Moves into `dir` each relative path that is found there and not in the working directory. */
 bool bzs_config_resolve_paths(struct bzs_config *config, const struct bzs_config_place *place);
 
-/** Where a setting was said last; `otherwise` if nobody has. For what shows only once all is read. */
+/**
+ * Returns the place where a setting was last given, or `otherwise` if it was not. Checks use it after all
+ * sources are read.
+ */
 struct bzs_config_place bzs_config_place_of(const struct bzs_config *config, const char *name,
                                             const struct bzs_config_place *otherwise);
 
@@ -70,8 +73,10 @@ bool bzs_config_read_file(struct bzs_config *config, const char *path, const str
 /** Reads a whole stream, with one byte to spare behind it; NULL: errno says why, EFBIG above 16 MiB. */
 char *bzs_config_read_stream(FILE *stream, size_t *size_out);
 
-/** Splits a text into words, which are zero-terminated where they stand; all behind `user` is one. False:
- * refused. */
+/**
+ * Splits a text into words, which are zero-terminated in place. Everything after `user` is one word. Returns
+ * false if the text is refused.
+ */
 bool bzs_config_split(const struct bzs_config_place *place, char *text, char *end,
                       struct bzs_config_line *line_out);
 
@@ -82,10 +87,10 @@ bool bzs_config_split_text(const struct bzs_config_place *place, char *text,
 /** Checks what no single setting can know, and fills in the defaults that depend on others. */
 bool bzs_config_complete(struct bzs_config *config, const struct bzs_config_place *place);
 
-/** Its part for the settings `group*`. */
+/** Completes and validates the settings `group*`. */
 bool bzs_config_complete_group(struct bzs_config *config, const struct bzs_config_place *place);
 
-/** Its part for the settings without effect. It needs the completed `group-address` and `appendonly`. */
+/** Validates the settings without effect. It needs the completed `group-address` and `appendonly`. */
 bool bzs_config_check_inert(const struct bzs_config *config, const struct bzs_config_place *otherwise);
 
 /** Sets what a line says. */
@@ -104,7 +109,7 @@ bool bzs_config_apply_text(struct bzs_config *config, const struct bzs_config_pl
 bool bzs_config_apply_setting(struct bzs_config *config, const struct bzs_setting *setting,
                               const struct bzs_config_place *place, const struct bzs_config_line *line);
 
-/** Does so with one that has a list of values: BZS_SAVE, BZS_LIMITS, BZS_PERCENTILES, BZS_SHUTDOWN. */
+/** Applies a setting that has a list of values: BZS_SAVE, BZS_LIMITS, BZS_PERCENTILES or BZS_SHUTDOWN. */
 bool bzs_config_apply_list(struct bzs_config *config, const struct bzs_setting *setting,
                            const struct bzs_config_place *place, const struct bzs_config_line *line);
 

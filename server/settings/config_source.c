@@ -36,7 +36,10 @@ void bzs_config_wipe_secret(const char *name, char *value) {
         memset(value, 'x', strlen(value));
 }
 
-/** What does not go together; NULL: all does. `name_out` is the setting that asks for too much. */
+/**
+ * Returns the error for settings that contradict each other, or NULL. `name_out` receives the setting to
+ * blame.
+ */
 static const char *find_contradiction(const struct bzs_config *config, const char **name_out) {
     bool always = config->appendfsync == BZS_APPENDFSYNC_ALWAYS;
     *name_out = "appendonly";

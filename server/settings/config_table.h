@@ -17,7 +17,7 @@ enum bzs_setting_kind {
     BZS_WORDS,       /**< any number of words */
     BZS_SAVE,        /**< pairs of seconds and changes */
     BZS_EVENTS,      /**< letters, see config_events.h */
-    BZS_NUMBER_SET,  /**< numbers up to maximum between commas, kept as bits */
+    BZS_NUMBER_SET,  /**< comma-separated numbers up to the maximum, stored as bits */
     BZS_LIMITS,      /**< client-output-buffer-limit */
     BZS_PERCENTILES, /**< latency-tracking-info-percentiles */
     BZS_SHUTDOWN,    /**< any of the choices, kept as bits by their index; the first one sets no bit */
@@ -30,7 +30,7 @@ enum bzs_setting_change {
     BZS_CHANGES = 0, /**< CONFIG SET */
     BZS_FIXED,       /**< nobody: Redis calls that immutable */
     BZS_PROTECTED,   /**< nobody: Redis calls it protected */
-    BZS_RELOADS,     /**< nobody; CONFIG SET to the path that it is reads the file again */
+    BZS_RELOADS,     /**< cannot change, but CONFIG SET with the current path rereads the file */
 };
 
 /** One row of the table. */
@@ -52,7 +52,7 @@ extern const struct bzs_setting bzs_settings[];
 /** Their number. */
 extern const size_t bzs_setting_count;
 
-/** What Valkey, or an older Redis, calls a setting of the table. */
+/** The name that Valkey or an older Redis uses for a setting of the table. */
 struct bzs_synonym {
     const char *other, *own;
 };

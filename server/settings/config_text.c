@@ -5,7 +5,7 @@
 #include "base/words.h"
 #include "settings/config_place.h"
 
-/** True if a text ends with a backslash that stands alone, which elsewhere continues the line. */
+/** Returns true if a text ends with a separate backslash, which in other formats continues the line. */
 static bool is_continued(const char *text, const char *end) {
     while (end > text && strchr(" \t\r", end[-1]) != NULL)
         end--;
@@ -32,7 +32,7 @@ bool bzs_config_split(const struct bzs_config_place *place, char *text, char *en
             cursor++;
         start[word.size] = '\0';
         line_out->words[line_out->count++] = start;
-        if (line_out->count == 1 && bzs_slice_is(word, "user")) { /* its rules may be any number */
+        if (line_out->count == 1 && bzs_slice_is(word, "user")) { /* A user may have any number of rules. */
             *end = '\0';
             line_out->words[line_out->count++] = cursor;
             return true;

@@ -143,7 +143,7 @@ static bool set_text(struct bzs_config *config, const struct bzs_setting *settin
         return bzs_config_refuse(place, "'%s' must be a version such as 7.4.0, not '%s'", setting->name,
                                  word);
     if (setting->change == BZS_CHANGES &&
-        strlen(word) >= BZS_CONFIG_VALUE_SIZE) /* CONFIG REWRITE would cut it */
+        strlen(word) >= BZS_CONFIG_VALUE_SIZE) /* CONFIG REWRITE would truncate the value. */
         return bzs_config_refuse(place, "'%s' is too long", setting->name);
     return bzs_config_set_text(place, bzs_setting_text(config, setting), word);
 }

@@ -24,7 +24,10 @@ static bool settle_ipv6(char *host) {
            inet_ntop(AF_INET6, &bytes, host, INET6_ADDRSTRLEN) != NULL;
 }
 
-/** The resolver would take "7001" and "10.1" for numbers. */
+/**
+ * Normalizes a name or an IPv4 address. "7001" and "10.1" are refused, because the resolver would read them
+ * as addresses.
+ */
 static bool settle_name_or_ipv4(char *host) {
     for (char *c = host; *c != '\0'; c++)
         *c = *c >= 'A' && *c <= 'Z' ? (char)(*c - 'A' + 'a') : *c;
@@ -33,7 +36,10 @@ static bool settle_name_or_ipv4(char *host) {
     return host[strspn(host, "abcdefghijklmnopqrstuvwxyz0123456789.-_")] == '\0';
 }
 
-/** Returns what follows the sign and its port; the text itself if it begins with something else. */
+/**
+ * Parses `sign` followed by a port, and returns the rest. Returns the text itself if it does not begin that
+ * way.
+ */
 static const char *read_port(const char *text, char sign, int *port_out) {
     char *end = NULL;
     long port = text[0] == sign && text[1] >= '1' && text[1] <= '9' ? strtol(text + 1, &end, 10) : 0;

@@ -8,7 +8,7 @@
 _Static_assert(BZS_HASH_SIZE == crypto_auth_hmacsha256_BYTES, "the hash fits");
 _Static_assert(BZS_SALT_SIZE == crypto_pwhash_argon2id_SALTBYTES, "the salt fits");
 
-/* Stored hashes depend on the costs: others need another prefix. */
+/* Stored hashes depend on these costs, so different costs need a new prefix. */
 enum { SLOW_PASSES = 2, SLOW_BYTES = 19 * 1024 * 1024 };
 enum { SALT_DIGITS = 2 * BZS_SALT_SIZE, HASH_DIGITS = 2 * BZS_HASH_SIZE };
 static const char usual_prefix[] = "argon2id:", direct_prefix[] = "argon2id-direct:";

@@ -47,11 +47,11 @@ static bool take_mode(int fd, const char *path) {
     if (stat(path, &status) != 0)
         return errno == ENOENT;
     if (fchown(fd, status.st_uid, status.st_gid) != 0)
-        errno = 0; /* only root may give files away; the mode decides who reads it */
+        errno = 0; /* Only root may change the owner of a file. The mode still decides who can read it. */
     return fchmod(fd, status.st_mode & 0777) == 0;
 }
 
-/** Fills the new file for a path and closes it; 0, or an errno. */
+/** Writes and closes the new file for a path. Returns 0 or an errno. */
 static int fill(int fd, const char *path, bzs_file_writer *writer, void *user) {
     char buffer[BUFSIZ];
     int error = 0;

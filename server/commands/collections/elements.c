@@ -6,9 +6,9 @@
 #include "commands/keys/scan.h"
 
 static const struct {
-    int64_t events;   /**< the class of its keyspace events */
-    unsigned whole;   /**< the shape that shows all of an element */
-    const char *with; /**< the option that asks for that */
+    int64_t events;   /**< the class of the type's keyspace events */
+    unsigned whole;   /**< the reply shape that includes values or scores */
+    const char *with; /**< the option that selects that shape */
 } types[] = {
     [BLITZDB_TYPE_HASH] = {BZS_EVENTS_HASH, BZS_WITH_VALUES, "withvalues"},
     [BLITZDB_TYPE_SET] = {BZS_EVENTS_SET, BZS_ASCENDING, NULL},
@@ -133,7 +133,7 @@ static int add_match(void *user, const blitzdb_element *element) {
     return 0;
 }
 
-/** Gathers in a writer that speaks RESP2: the scores of a scan are strings in both protocols. */
+/** Collects the matches in a RESP2 buffer, because the scores of a scan are strings in both protocols. */
 static blitzdb_status gather(struct bzs_call call, uint32_t type, uint64_t length, struct bzs_scan *scan) {
     struct bzs_slice key = call.argv[1];
     struct matches matches;
@@ -165,7 +165,7 @@ void bzs_elements_scan(struct bzs_call *call, uint32_t type) {
     blitzdb_status status = blitzdb_collection_length(call->db, key.data, key.size, type, &length);
 
     bzs_elements_read(call, key, length > 0);
-    if (length == 0) { /* Redis does not look at the options then */
+    if (length == 0) { /* Redis ignores the options if the key is absent. */
         scan.cursor = 0;
         bzs_scan_end(&scan, call, status);
     } else if (bzs_scan_options(&scan, call, type)) {

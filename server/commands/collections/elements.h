@@ -1,8 +1,8 @@
 /**
  * @file
- * @brief What the commands of hashes, sets, sorted sets and lists share.
+ * @brief Code that the commands on hashes, sets, sorted sets and lists share.
  *
- * `type` is a ::blitzdb_type and `shape` a ::bzs_shape. Functions that answer false have written the error
+ * `type` is a ::blitzdb_type and `shape` a ::bzs_shape. A function that returns false has written the error
  * reply.
  */
 #ifndef BLITZDB_SERVER_ELEMENTS_H
@@ -11,67 +11,70 @@
 #include "commands/collections/listing.h"
 #include "session/changes.h"
 
-/** Elements of one command that fit the stack. */
+/** Up to this many elements of a command are kept on the stack. */
 enum { BZS_ELEMENTS_INLINE = 64 };
 
-/** Arguments as the library takes them; few need no allocation. */
+/** Arguments converted to the library's elements. A small number of them needs no allocation. */
 struct bzs_elements {
     blitzdb_element *list;
     size_t count;
     blitzdb_element few[BZS_ELEMENTS_INLINE];
 };
 
-/** Names every `step`th argument, from `first` to the last one; all other parts are zero. */
+/** Makes an element of every `step`th argument from `first` on. Values and scores are left zero. */
 bool bzs_elements_init(struct bzs_elements *elements, struct bzs_call *call, size_t first, size_t step);
 void bzs_elements_deinit(struct bzs_elements *elements);
 
-/** Makes every second argument, from this one on, the value of a field. */
+/** Sets the values of the fields from every second argument, starting at `values`. */
 void bzs_elements_give_values(struct bzs_elements *fields, const struct bzs_slice *values);
 
-/** Tells that a key has changed: the event, in the class of its type, and `del` if `length` is 0. */
+/** Reports a changed key: sends the event in the class of its type, and also `del` if `length` is 0. */
 void bzs_elements_changed(const struct bzs_call *call, uint32_t type, const char *event, struct bzs_slice key,
                           uint64_t length);
 
-/** Answers the length of what blitzdb_derive() has stored, and tells the event, or `del`. */
+/**
+ * Replies with the length of a stored result, and sends the event, or `del` if an empty result deleted the
+ * key.
+ */
 void bzs_elements_stored(struct bzs_call *call, uint32_t type, const char *event, struct bzs_slice key,
                          const blitzdb_outcome *outcome);
 
-/** Counts a read as a hit or a miss; if it has `found` nothing, looks whether the key is there. */
+/** Counts a read as a hit or a miss. If the read `found` nothing, this checks whether the key exists. */
 void bzs_elements_read(const struct bzs_call *call, struct bzs_slice key, bool found);
 
-/* Whole commands, with their reply, hits, misses and events. The key is argument 1. */
+/* The next functions run whole commands, including reply, statistics and events. The key is argument 1. */
 
-/** HLEN, SCARD, ZCARD, LLEN. */
+/** Runs HLEN, SCARD, ZCARD or LLEN. */
 void bzs_elements_length(struct bzs_call *call, uint32_t type);
 
-/** HGETALL, SMEMBERS, ZRANGE, LRANGE and the like; `range` NULL: all. */
+/** Runs HGETALL, SMEMBERS, ZRANGE, LRANGE and similar commands. A NULL `range` selects all elements. */
 void bzs_elements_range(struct bzs_call *call, uint32_t type, const blitzdb_range *range, unsigned shape);
 
-/** HGET, HMGET, SISMEMBER, ZSCORE and the like: the arguments behind the key are looked for. */
+/** Runs HGET, HMGET, SISMEMBER, ZSCORE and similar commands, which look up the arguments after the key. */
 void bzs_elements_find(struct bzs_call *call, uint32_t type, unsigned shape);
 
-/** HDEL, SREM, ZREM; the event has the name of the command. */
+/** Runs HDEL, SREM or ZREM. The event has the name of the command. */
 void bzs_elements_remove(struct bzs_call *call, uint32_t type);
 
-/** HSCAN, SSCAN, ZSCAN. */
+/** Runs HSCAN, SSCAN or ZSCAN. */
 void bzs_elements_scan(struct bzs_call *call, uint32_t type);
 
-/** HRANDFIELD, SRANDMEMBER, ZRANDMEMBER. */
+/** Runs HRANDFIELD, SRANDMEMBER or ZRANDMEMBER. */
 void bzs_elements_random(struct bzs_call *call, uint32_t type);
 
-/** What becomes of a union, intersection or difference. */
+/** What a command does with a union, intersection or difference. */
 enum bzs_combined {
     BZS_COMBINED_SHOWN,
     BZS_COMBINED_COUNTED,
-    BZS_COMBINED_STORED, /**< under argument 1; the event has the name of the command */
+    BZS_COMBINED_STORED, /**< stores it under argument 1, with an event named after the command */
 };
 
-/** What SUNION, ZINTERSTORE, SINTERCARD and the like ask for. */
+/** The parsed arguments of SUNION, ZINTERSTORE, SINTERCARD and similar commands. */
 struct bzs_combination {
-    size_t first, count;             /**< the arguments that are its sources */
-    blitzdb_combine_options options; /**< with the `type`; `struct_size` and `target` are filled in */
+    size_t first, count;             /**< the range of the arguments that are source keys */
+    blitzdb_combine_options options; /**< the caller sets `type`, but not `struct_size` and `target` */
     enum bzs_combined result;
-    unsigned shape; /**< of what is shown */
+    unsigned shape; /**< the shape of the reply */
 };
 void bzs_elements_combine(struct bzs_call *call, const struct bzs_combination *combination);
 

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief HSET, HGET and their relatives: the fields of a hash and their values.
+ * @brief HSET, HGET and the other commands on the fields and values of a hash.
  */
 #include <ctype.h>
 #include <errno.h>

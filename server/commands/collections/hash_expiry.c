@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief HEXPIRE, HTTL, HGETEX, HSETEX and their relatives: when the fields of a hash go away.
+ * @brief HEXPIRE, HTTL, HGETEX, HSETEX and the other commands on the expiry of hash fields.
  */
 #include <stdlib.h>
 
@@ -19,7 +19,7 @@ static void note_expiry(const struct bzs_call *call, const struct bzs_fields *fi
         bzs_call_changed(call, BZS_EVENTS_HASH, fields->time != 0 ? "hexpire" : "hpersist", call->argv[1]);
 }
 
-/** Gives the fields their expiry, answers what became of each, and releases them. */
+/** Sets the expiry of the fields, replies with the result for each, and releases the fields. */
 static void change_expiry(struct bzs_call *call, struct bzs_fields *fields) {
     struct bzs_slice key = call->argv[1];
     int32_t few[BZS_ELEMENTS_INLINE];
@@ -71,7 +71,7 @@ static void run_hpersist(struct bzs_call *call) {
         change_expiry(call, &fields);
 }
 
-/** How times are told. */
+/** The format of the times in a reply. */
 struct time_format {
     struct bzs_reply *reply;
     int64_t unit_ms;
@@ -88,7 +88,7 @@ static int reply_time(void *user, const blitzdb_element *field) {
 
     int64_t time_ms = field->expire_at_ms - (time_format->is_relative ? bzs_clock_ms(CLOCK_REALTIME) : 0);
 
-    /* Rounded up. A field may outlive its time in a transaction, where nothing expires. */
+    /* The time is rounded up. A field may outlive its expiry in a transaction, where nothing expires. */
     bzs_reply_integer(time_format->reply, time_ms > 0 ? (time_ms - 1) / time_format->unit_ms + 1 : 1);
     return 0;
 }
@@ -187,7 +187,7 @@ static void set_and_expire(struct bzs_call *call, const struct bzs_fields *field
 
     if (status == BLITZDB_OK) {
         bzs_call_changed(call, BZS_EVENTS_HASH, "hset", key);
-        if (outcome.added + outcome.updated == 0) /* The time was past. */
+        if (outcome.added + outcome.updated == 0) /* The expiry was in the past. */
             bzs_elements_changed(call, BLITZDB_TYPE_HASH, "hdel", key, outcome.length);
         else if (fields->time != 0)
             bzs_call_changed(call, BZS_EVENTS_HASH, "hexpire", key);

@@ -1,6 +1,6 @@
 #include "commands/collections/hash_fields.h"
 
-/** An option and what it stands for; a table of them ends with NULL. */
+/** An option and its value. A table of options ends with a NULL text. */
 struct word {
     const char *text;
     unsigned meaning;
@@ -41,7 +41,10 @@ static bool read_time(struct bzs_fields *fields, struct bzs_call *call, size_t i
     return true;
 }
 
-/** Reads what follows the word FIELDS, `step` arguments for each field; `index` moves on to the last one. */
+/**
+ * Parses what follows the word FIELDS, with `step` arguments for each field. Advances `index` to the last of
+ * them.
+ */
 static bool read_fields(struct bzs_fields *fields, struct bzs_call *call, size_t *index, size_t step,
                         const char *bad_count) {
     int64_t count = 0;

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Lists: pushing, reading and changing in place. What takes from their ends stands in list_pop.c.
+ * @brief The list commands that push, read and change elements in place. The pops are in list_pop.c.
  */
 #include <stdlib.h>
 
@@ -57,7 +57,10 @@ static void run_lrange(struct bzs_call *call) {
         bzs_elements_range(call, BLITZDB_TYPE_LIST, &range, 0);
 }
 
-/** Redis looks at the key first: only for a list is a bad index an error. Else it is one that no list has. */
+/**
+ * Redis checks the key first, so an invalid index is an error only if the key holds a list. Otherwise this
+ * returns an index that no list has.
+ */
 static bool read_index(struct bzs_call *call, int64_t *index_out) {
     if (bzs_parse_integer(call->argv[2], index_out))
         return true;
@@ -140,11 +143,11 @@ static void run_lrem(struct bzs_call *call) {
         changed(call, "lrem", outcome.length);
 }
 
-/** What LPOS asks for, and how far it is. */
+/** The options and the progress of an LPOS. */
 struct search {
-    int64_t rank;       /**< the match to begin with; below 0: from the tail */
-    int64_t count;      /**< 0: all; -1: one, and not as an array */
-    int64_t passed_max; /**< 0: all */
+    int64_t rank;       /**< the first match to return; a negative rank counts from the tail */
+    int64_t count;      /**< 0 returns all matches; -1 returns one, not in an array */
+    int64_t passed_max; /**< MAXLEN; 0 means no limit */
     int64_t found;
     struct bzs_reply indexes;
 };

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Lists: taking elements from their ends and moving them, at once or when there are some.
+ * @brief The list commands that pop or move elements, and their blocking variants.
  */
 #include "commands/blocking.h"
 #include "commands/collections/elements.h"
@@ -49,7 +49,7 @@ static bool may_block(const struct bzs_call *call) {
     return (call->command->flags & BZS_BLOCKING) != 0;
 }
 
-/** And BLMPOP. */
+/** Runs LMPOP and BLMPOP. */
 static void run_lmpop(struct bzs_call *call) {
     struct bzs_pop pop = {.type = BLITZDB_TYPE_LIST, .parts = 2};
     struct bzs_block block = {.type = BLITZDB_TYPE_LIST, .take = bzs_pop_take, .user = &pop};
@@ -63,7 +63,7 @@ static void run_lmpop(struct bzs_call *call) {
 
 /* ---- From one list to another ---- */
 
-/** The two ends. */
+/** The end of the source and the end of the target of a move. */
 struct move {
     unsigned from, to;
 };
@@ -99,7 +99,7 @@ static void move_or_wait(struct bzs_call *call, struct move *move) {
         bzs_reply_null(call->reply);
 }
 
-/** And BLMOVE. */
+/** Runs LMOVE and BLMOVE. */
 static void run_lmove(struct bzs_call *call) {
     struct move move;
 
@@ -107,7 +107,7 @@ static void run_lmove(struct bzs_call *call) {
         move_or_wait(call, &move);
 }
 
-/** And BRPOPLPUSH. */
+/** Runs RPOPLPUSH and BRPOPLPUSH. */
 static void run_rpoplpush(struct bzs_call *call) {
     move_or_wait(call, &(struct move){BLITZDB_LIST_TAIL, BLITZDB_LIST_HEAD});
 }

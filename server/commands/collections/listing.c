@@ -28,7 +28,8 @@ void bzs_listing_begin(struct bzs_listing *listing, struct bzs_call *call, unsig
 
 static void announce(struct bzs_reply *reply, unsigned shape, uint64_t count) {
     if (count >
-        BZS_REPLY_SIZE_MAX / (sizeof "$0\r\n\r\n" - 1)) /* no need to fill the memory to find that out */
+        /* The reply is certain to be too large, so it is not built. */
+        BZS_REPLY_SIZE_MAX / (sizeof "$0\r\n\r\n" - 1))
         reply->failed = true;
     else if ((shape & BZS_AS_MAP) != 0)
         bzs_reply_map(reply, count);
@@ -84,7 +85,7 @@ static bool parse_name(const blitzdb_element *element, int64_t *number_out) {
     return bzs_parse_integer((struct bzs_slice){element->data, element->size}, number_out);
 }
 
-/** Keeps an integer back; false if this element ends the sorting. */
+/** Holds an integer back for sorting. Returns false if this element ends the sorting. */
 static bool hold(struct bzs_listing *listing, const blitzdb_element *element) {
     int64_t number;
     bool is_integer = parse_name(element, &number);

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief SADD, SMEMBERS, SINTER and their relatives: sets.
+ * @brief SADD, SMEMBERS, SINTER and the other commands on sets.
  */
 #include "commands/collections/elements.h"
 #include "commands/keys/scan.h"

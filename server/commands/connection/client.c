@@ -129,7 +129,7 @@ static void run_client_no_touch(struct bzs_call *call) {
     }
 }
 
-/** CLIENT REPLY: what is to be muted bzs_modes_conclude() takes back. */
+/** Runs CLIENT REPLY. bzs_modes_conclude() later discards the replies that are muted. */
 static void run_client_reply(struct bzs_call *call) {
     struct bzs_session *session = call->session;
     if (bzs_arg_is(call->argv[2], "on")) {

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief What the files behind CLIENT share: client.c has the table and what is about the own
- *        connection, client_others.c what is about others, tracking.c what is about caches.
+ * @brief The handlers of CLIENT. client.c has the table and the subcommands on the caller's connection,
+ * client_others.c those on other connections, and tracking.c those for client-side caching.
  */
 #ifndef BLITZDB_SERVER_CLIENT_HANDLERS_H
 #define BLITZDB_SERVER_CLIENT_HANDLERS_H

@@ -19,7 +19,7 @@ struct filter {
     uint64_t id;      /* 0: any */
     const char *type; /* of class_of(), NULL: any */
     struct bzs_slice user, address, local_address;
-    int64_t created_by_ms; /* on the clock of the loops; 0: any time */
+    int64_t created_by_ms; /* on the clock of the event loops; 0 matches any time */
     bool skips_own;
 };
 
@@ -178,7 +178,7 @@ static bool read_id(struct bzs_call *call, struct bzs_slice text, uint64_t *id_o
     return true;
 }
 
-/** Reads an age in seconds, and notes when the connections that have it were made. */
+/** Parses an age in seconds, and stores the latest creation time of a connection of that age. */
 static bool read_age(struct bzs_call *call, struct bzs_slice text, struct filter *filter) {
     int64_t tick_ms = call->session->worker->tick_ms;
     int64_t age_s;
@@ -190,7 +190,8 @@ static bool read_age(struct bzs_call *call, struct bzs_slice text, struct filter
         bzs_reply_error(call->reply, "ERR maxage should be greater than 0");
         return false;
     }
-    filter->created_by_ms = age_s < tick_ms / 1000 ? tick_ms - age_s * 1000 : -1; /* older than the clock */
+    /* The age may exceed the time since the clock started. */
+    filter->created_by_ms = age_s < tick_ms / 1000 ? tick_ms - age_s * 1000 : -1;
     return true;
 }
 

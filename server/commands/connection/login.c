@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief AUTH and HELLO: how a session logs in and chooses its protocol.
+ * @brief AUTH and HELLO, with which a session logs in and chooses its protocol.
  */
 #include "session/dispatch/login.h"
 #include "commands/command.h"
@@ -32,7 +32,7 @@ static void run_auth(struct bzs_call *call) {
 
 /** What HELLO asks for beside the protocol. */
 struct hello_options {
-    size_t login_at; /**< the argument with the user; 0: none */
+    size_t login_at; /**< the index of the user name's argument, or 0 */
     bool has_name;
     struct bzs_slice name;
 };

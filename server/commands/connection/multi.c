@@ -100,7 +100,8 @@ static void run_queued(struct bzs_call *exec, const struct bzs_queued *queued, b
         bzs_account_rejected(&call, output);
     else
         bzs_command_execute(&call);
-    if ((call.command->flags & BZS_ADMIN) != 0) /* otherwise no change of rights cuts a transaction in two */
+    /* Only the transaction's own commands may change its permissions midway. */
+    if ((call.command->flags & BZS_ADMIN) != 0)
         bzs_session_renew_user(session);
 }
 

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief DUMP and RESTORE: values as Redis packs them.
+ * @brief DUMP and RESTORE, which serialize values in the format of Redis.
  */
 #include <stdlib.h>
 
@@ -107,7 +107,7 @@ static bool parse_expiry(struct bzs_call *call, const struct options *options, b
         return false;
     }
 
-    /* While a log is played back, bzs_data_time() makes every time absolute. */
+    /* During the replay of a log, bzs_data_time() makes every time absolute. */
     bool is_absolute = options->is_absolute || call->session->worker->replay_ms != 0;
 
     return time == 0 || bzs_data_time(call, 2, options->is_absolute ? 0 : BZS_TIME_RELATIVE,

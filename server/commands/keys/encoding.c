@@ -14,10 +14,10 @@ static bool is_integer(struct bzs_call *call, struct bzs_slice key) {
     return status == BLITZDB_OK && bzs_parse_integer((struct bzs_slice){value, size}, &number);
 }
 
-/** What Redis chooses the form of a collection by. */
+/** The properties of a collection by which Redis chooses its encoding. */
 struct value_stats {
-    int64_t size_max; /**< of any field, value or member */
-    int64_t bytes;    /**< that a list would take in one block, roughly */
+    int64_t size_max; /**< the size of the largest field, value or member */
+    int64_t bytes;    /**< the approximate size of a list as one listpack */
     bool has_expiry;
 };
 

@@ -108,7 +108,9 @@ static void note_rename(const struct bzs_call *call) {
 
 static void run_rename(struct bzs_call *call) {
     const struct bzs_slice key = call->argv[1], new_key = call->argv[2];
-    /* Events say whether the target was replaced, which only an attempt without replacing can tell. */
+    /*
+     * The events depend on whether the target was replaced, which only an attempt without replacing reveals.
+     */
     blitzdb_status status =
         bzs_events_are_wanted(call)
             ? blitzdb_rename_if_absent(call->db, key.data, key.size, new_key.data, new_key.size)

@@ -22,7 +22,7 @@ struct dropping {
     blitzdb_status status;
 };
 
-/** A program relies on the indexes that it has declared. */
+/** Drops an index that a client created. The host program relies on the indexes that it declared. */
 static void drop_if_of_client(void *user, const blitzdb_index_info *info) {
     struct dropping *dropping = user;
     if (bzs_schema_note(info->index) == NULL)

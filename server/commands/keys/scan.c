@@ -15,18 +15,18 @@
 /** Entries that KEYS looks at in one step; nothing stays locked between the steps. */
 #define KEYS_STEP 1024
 
-enum { KEYS_AT_ONCE = 256 }; /* for which writers may have to wait */
+enum { KEYS_AT_ONCE = 256 }; /* Writers may have to wait while this many keys are read. */
 
-/** Over the keys in order that begin as a pattern does. */
+/** An ordered scan of the keys that have the literal prefix of a pattern. */
 struct walk {
     struct bzs_slice pattern;
     blitzdb_scan_fn show;
     void *user;
-    size_t left;           /**< of the keys asked for at once */
-    struct bzs_reply last; /**< of them */
+    size_t left;           /**< the keys that remain of the current batch */
+    struct bzs_reply last; /**< the last key of the batch */
 };
 
-/** Copies what every match begins with, as far as there is room. */
+/** Copies as much as fits of the prefix that all matches share, and returns its size. */
 static size_t read_prefix(struct bzs_slice pattern, char prefix_out[BZS_SCAN_CURSOR_KEY_MAX]) {
     size_t size = 0;
 
@@ -54,7 +54,7 @@ static void see_key(void *user, const blitzdb_scan_entry *entry) {
     }
 }
 
-/** Afterwards `left` is 0 if there may be more keys. */
+/** Scans up to `count` keys in batches. Afterwards `left` is 0 if there may be more keys. */
 static bool walk_range(struct walk *walk, blitzdb *db, blitzdb_key_range *range, size_t count) {
     for (; count > 0 && walk->left == 0; count -= range->limit) {
         walk->left = range->limit = count < KEYS_AT_ONCE ? count : KEYS_AT_ONCE;
@@ -66,8 +66,11 @@ static bool walk_range(struct walk *walk, blitzdb *db, blitzdb_key_range *range,
     return true;
 }
 
-/** Shows the matches among the next `count` keys, and moves the cursor. False: the tables have to be walked
- * from the cursor, which is one of theirs now; some keys may have been shown. */
+/**
+ * Passes the matches among the next `count` keys to `show`, and advances the cursor. Returns false if the
+ * caller must scan the hash tables instead. The cursor is then a table cursor, and some keys may have been
+ * passed already.
+ */
 static bool walk_in_order(struct bzs_scan *scan, const struct bzs_call *call, size_t count,
                           blitzdb_scan_fn show, void *user) {
     char bytes[BZS_SCAN_CURSOR_KEY_MAX], after[BZS_SCAN_CURSOR_KEY_MAX];
@@ -84,7 +87,8 @@ static bool walk_in_order(struct bzs_scan *scan, const struct bzs_call *call, si
         range.after_size = bzs_scan_cursors_get(scan_cursors, scan->cursor, prefix, after);
         range.after = after;
         is_in_order = range.after_size > 0;
-        scan->cursor = 0; /* a walk that cannot go on begins anew, and stays with the tables to its end */
+        /* An ordered scan that cannot continue restarts on the hash tables and stays with them. */
+        scan->cursor = 0;
     }
     is_in_order = is_in_order && walk_range(&walk, call->db, &range, count);
     if (is_in_order && walk.left == 0)
@@ -121,8 +125,10 @@ static void add_candidate(void *candidates, const blitzdb_scan_entry *entry) {
     bzs_reply_raw(candidates, entry->key, entry->key_size);
 }
 
-/** Types cannot be asked for while the scan holds its lock, so the keys are noted first, each behind its
- * size. */
+/**
+ * Types cannot be looked up while the scan holds its lock, so the keys are collected first, each after its
+ * size.
+ */
 static blitzdb_status find_keys_of_type(const struct bzs_call *call, struct bzs_scan *scan) {
     struct bzs_reply candidates = {0};
     struct bzs_slice key = {NULL, 0};

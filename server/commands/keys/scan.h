@@ -1,8 +1,9 @@
 /**
  * @file
- * @brief What SCAN shares with the scans of collections: cursor, options and reply.
+ * @brief The cursor, options and reply that SCAN shares with the scans of collections.
  *
- * Functions that answer false have written the error reply. A scan owns nothing until it has found something.
+ * A function that returns false has written the error reply. A scan owns no memory until it has found
+ * something.
  */
 #ifndef BLITZDB_SERVER_SCAN_H
 #define BLITZDB_SERVER_SCAN_H
@@ -11,26 +12,26 @@
 
 /** One step of a scan. */
 struct bzs_scan {
-    const struct bzs_cluster *cluster; /**< which may hide keys */
+    const struct bzs_cluster *cluster; /**< keys in the slots of other shards are hidden */
     uint64_t cursor;
     size_t count;
-    struct bzs_slice pattern; /**< data NULL: everything */
+    struct bzs_slice pattern; /**< NULL data matches everything */
     struct bzs_slice type;    /**< likewise */
     bool without_values;
-    struct bzs_reply found; /**< a reply of its own: their number must be announced before they can be sent */
+    struct bzs_reply found; /**< a separate buffer, because the count must be sent before the results */
     size_t found_count;
 };
 
 /** Reads the cursor in this argument. */
 bool bzs_scan_begin(struct bzs_scan *scan, struct bzs_call *call, size_t index);
 
-/** Reads the options of the scan of this ::blitzdb_type; ::BLITZDB_TYPE_NONE: those of SCAN. */
+/** Parses the options of the scan of this ::blitzdb_type, or those of SCAN for ::BLITZDB_TYPE_NONE. */
 bool bzs_scan_options(struct bzs_scan *scan, struct bzs_call *call, uint32_t type);
 
-/** Answers the cursor and what was found, or the error. */
+/** Replies with the cursor and the results, or with the error. */
 void bzs_scan_end(struct bzs_scan *scan, struct bzs_call *call, blitzdb_status status);
 
-/** `is_long` of the scan of a collection: its COUNT is large, and so is the collection. */
+/** The `is_long` of the scan of a collection. Returns true if both the COUNT and the collection are large. */
 bool bzs_scan_is_long(const struct bzs_call *call);
 
 #endif

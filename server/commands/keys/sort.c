@@ -32,7 +32,7 @@ static bool parse_limit(struct sort *sort, size_t index) {
     return true;
 }
 
-/** Takes STORE, BY or GET with the argument behind it; false if it is none of them. */
+/** Parses STORE, BY or GET and the argument after it. Returns false if the word is none of these. */
 static bool take_pair(struct sort *sort, size_t index) {
     struct bzs_slice word = sort->call->argv[index], pattern = sort->call->argv[index + 1];
     bool has_star = memchr(pattern.data, '*', pattern.size) != NULL;
@@ -51,7 +51,9 @@ static bool take_pair(struct sort *sort, size_t index) {
     return true;
 }
 
-/** Looks at the BY or GET that was just taken; false: the error reply has been written. */
+/**
+ * Checks that the user may read the keys that a BY or GET pattern names. Returns false after an error reply.
+ */
 static bool may_follow_pattern(struct sort *sort, struct bzs_slice word) {
     const struct bzs_call *call = sort->call;
     if (bzs_check_unknown_keys(call->session->user, call->command, call->argv, call->argc))
@@ -61,7 +63,10 @@ static bool may_follow_pattern(struct sort *sort, struct bzs_slice word) {
     return false;
 }
 
-/** The same for the slot of the keys that its pattern, in this argument, names. */
+/**
+ * Checks that the keys of the pattern in this argument are in the slot of the sorted key. Returns false after
+ * an error reply.
+ */
 static bool stays_in_slot(struct bzs_call *call, size_t index) {
     struct bzs_slice word = call->argv[index - 1], pattern = call->argv[index];
     if (!bzs_router_is_sharded(call->server->cluster) || bzs_arg_is(word, "store"))
@@ -77,7 +82,7 @@ static bool stays_in_slot(struct bzs_call *call, size_t index) {
     return false;
 }
 
-/** Reads the words behind the key; false: the error reply has been written. */
+/** Parses the options after the key. Returns false after an error reply. */
 static bool parse_options(struct bzs_call *call, struct sort *sort) {
     bool is_checked = false;
 
@@ -153,7 +158,7 @@ static void run_sort(struct bzs_call *call) {
     free(sort.gets);
 }
 
-/** The key behind STORE, of several the last; patterns may have the same words. */
+/** Finds the key after the last STORE. Patterns are skipped, because they may look like options. */
 static void find_destination(const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range) {
     for (size_t i = 2; i + 1 < argc; i++) {
         bool is_store = bzs_arg_is(argv[i], "store");

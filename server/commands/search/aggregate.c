@@ -1,4 +1,4 @@
-/* FT.AGGREGATE: puts the question that its steps come to, and gathers the rows. */
+/* FT.AGGREGATE: executes the query that its steps describe, and collects the rows. */
 #include "commands/search/aggregate_steps.h"
 #include "commands/search/cursor.h"
 
@@ -23,7 +23,10 @@ static void put_value(struct gathering *self, const blitzdb_column *column, cons
         bzs_query_reply_datum(context, &self->out, field, datum);
 }
 
-/** Returns how many properties a row has: a key leaves out those that it lacks, a group has them all. */
+/**
+ * Writes the properties of a row and returns their number. The row of a key omits missing properties, but the
+ * row of a group has all of them.
+ */
 static size_t put_properties(struct gathering *self, const blitzdb_row *row, bool only_counts) {
     size_t count = 0, at = 0;
     for (size_t i = 0; i < self->shown->count; i++) {
@@ -42,7 +45,7 @@ static size_t put_properties(struct gathering *self, const blitzdb_row *row, boo
     return count;
 }
 
-/** The same for the other fields of the hash, which LOAD * brings. */
+/** Does the same for the other fields of the hash, which LOAD * adds. */
 static size_t put_others(struct gathering *self, const blitzdb_row *row, bool only_counts) {
     size_t count = 0;
     for (size_t at = self->steps.context->query.column_count; at < row->column_count; at += 2) {

@@ -24,7 +24,7 @@ struct bzs_property *bzs_properties_find(struct bzs_properties *properties, stru
     return NULL;
 }
 
-/** Adds a property unless just this one is there. */
+/** Adds a property unless an identical one exists. */
 static bool add(struct bzs_steps *steps, struct bzs_slice name, struct bzs_slice source, uint32_t kind) {
     struct bzs_properties *to = kind >= BLITZDB_COLUMN_GROUP ? &steps->of_groups : &steps->of_keys;
     const struct bzs_property *existing = bzs_properties_find(to, name);
@@ -64,7 +64,7 @@ static bool read_load(struct bzs_steps *steps) {
     return true;
 }
 
-/** 0: there is no such reducer. */
+/** Returns the column kind of a reducer, or 0 if there is no such reducer. */
 static uint32_t kind_of(struct bzs_slice function) {
     static const char *const names[] = {[BLITZDB_COLUMN_COUNT] = "COUNT",
                                         [BLITZDB_COLUMN_SUM] = "SUM",
@@ -150,7 +150,8 @@ static bool read_step(struct bzs_steps *steps) {
         return read_sort(steps);
     if (bzs_query_accept(context, "limit"))
         return read_limit(steps);
-    if (bzs_query_accept(context, "scorer")) /* redis-py always says it; only ADDSCORES would use it */
+    /* Redis-py always sends this option, but only ADDSCORES would use it. */
+    if (bzs_query_accept(context, "scorer"))
         return bzs_query_read_several(context, 1) != NULL;
     if (bzs_query_accept(context, "apply filter withschema"))
         return bzs_query_unsupported(context, context->call->argv[context->option_at]);
@@ -160,7 +161,7 @@ static bool read_step(struct bzs_steps *steps) {
     return bzs_cursor_options(context, &steps->rows);
 }
 
-/* ---- What the names mean, once the query is known ---- */
+/* ---- Resolving names after the query is parsed ---- */
 
 static bool resolve(struct bzs_steps *steps, struct bzs_property *property) {
     property->is_key = bzs_slice_equals(property->source, bzs_slice_of("__key"));
@@ -186,7 +187,7 @@ static bool resolve_keys(struct bzs_steps *steps) {
     return is_good && (distance == NULL || load(steps, bzs_slice_of(distance)));
 }
 
-/** The column that a step names; a field of the index needs no LOAD. */
+/** Returns the column that a step names. A field of the index needs no LOAD. */
 static blitzdb_column *column_of(struct bzs_steps *steps, struct bzs_properties *among,
                                  struct bzs_slice name) {
     bool is_at_hand = steps->loads_all || bzs_schema_field(steps->context->info->index, name) != NULL;
@@ -221,7 +222,10 @@ static bool resolve_groups(struct bzs_steps *steps) {
 }
 
 static bool resolve_order(struct bzs_steps *steps, struct bzs_properties *shown) {
-    /* Other rows come in no promised order, so a LIMIT in front may as well take those that sort first. */
+    /*
+     * Without KNN the rows have no guaranteed order, so an earlier LIMIT may as well select those that sort
+     * first.
+     */
     if (steps->limits_first && steps->context->parsed->nearest > 0)
         return unsupported(steps, "LIMIT between KNN and SORTBY");
     int32_t rank = 0;
@@ -234,7 +238,7 @@ static bool resolve_order(struct bzs_steps *steps, struct bzs_properties *shown)
             column->order = ++rank * (bzs_arg_is(next, "DESC") ? -1 : 1);
         i += bzs_arg_is(next, "DESC") || bzs_arg_is(next, "ASC");
     }
-    if (steps->sorts && !steps->limits) /* as in Redis, where LIMIT also outranks MAX */
+    if (steps->sorts && !steps->limits) /* As in Redis, LIMIT takes precedence over MAX. */
         steps->context->query.limit = steps->sorted_max > 0 ? steps->sorted_max : SORTED_ROWS;
     return true;
 }

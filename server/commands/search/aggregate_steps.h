@@ -1,9 +1,9 @@
 /**
  * @file
- * @brief Makes one question of the steps of FT.AGGREGATE.
+ * @brief Translates the steps of FT.AGGREGATE into one query.
  *
- * A question loads, groups, sorts and limits, once each and in this order. Steps that mean something else are
- * refused.
+ * A query loads, groups, sorts and limits, at most once each and in this order. Steps that cannot be
+ * expressed in this way are refused.
  */
 #ifndef BLITZDB_SERVER_AGGREGATE_STEPS_H
 #define BLITZDB_SERVER_AGGREGATE_STEPS_H
@@ -13,21 +13,21 @@
 
 enum { BZS_PROPERTIES_MAX = 128 };
 
-/** What a row has under one name. */
+/** A named value in a row. */
 struct bzs_property {
     struct bzs_slice name;
-    struct bzs_slice source; /**< what the command makes it of, without `@` */
+    struct bzs_slice source; /**< the field that it is computed from, without `@` */
     blitzdb_column column;
-    bool is_key; /**< then the question has no column for it */
+    bool is_key; /**< it is the key itself, so the query has no column for it */
 };
 
-/** Those of a row, in their order. */
+/** The properties of a row, in order. */
 struct bzs_properties {
     struct bzs_property all[BZS_PROPERTIES_MAX];
     size_t count;
 };
 
-/** One FT.AGGREGATE; all zeros at first, but for `asking`. */
+/** The parsed steps of one FT.AGGREGATE. The caller sets `context` and zeroes the rest. */
 struct bzs_steps {
     struct bzs_query_context *context;
     struct bzs_properties of_keys, of_groups;
@@ -38,10 +38,13 @@ struct bzs_steps {
     struct bzs_cursor rows;
 };
 
-/** Reads the arguments and fills in the question. Returns what its rows have; NULL: the error is answered. */
+/**
+ * Parses the arguments and fills in the query. Returns the properties of its rows, or NULL after an error
+ * reply.
+ */
 struct bzs_properties *bzs_steps_read(struct bzs_steps *steps);
 
-/** NULL: none has this name. */
+/** Returns the property with this name, or NULL. */
 struct bzs_property *bzs_properties_find(struct bzs_properties *properties, struct bzs_slice name);
 
 #endif

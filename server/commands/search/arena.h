@@ -1,24 +1,24 @@
 /**
  * @file
- * @brief A pile: memory that is taken piece by piece and given back at once. All zeros is an empty one.
+ * @brief An arena: many allocations that are freed together. A zeroed arena is empty.
  */
 #ifndef BLITZDB_SERVER_ARENA_H
 #define BLITZDB_SERVER_ARENA_H
 
 #include "base/slice.h"
 
-/** The pieces of one command. */
+/** The allocations of one command. */
 struct bzs_arena {
     struct bzs_arena_block *top;
 };
 
-/** An array of zeros, aligned for anything; NULL: no memory. */
+/** Returns a zeroed array that is aligned for any type, or NULL if memory runs out. */
 void *bzs_arena_alloc(struct bzs_arena *arena, size_t count, size_t item_size);
 
-/** A copy with a zero behind it; NULL: no memory. */
+/** Returns a zero-terminated copy, or NULL if memory runs out. */
 char *bzs_arena_copy(struct bzs_arena *arena, struct bzs_slice text);
 
-/** Gives everything back. */
+/** Frees all allocations. */
 void bzs_arena_deinit(struct bzs_arena *arena);
 
 #endif

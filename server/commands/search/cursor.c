@@ -7,7 +7,7 @@
 
 enum { BATCH_ROWS = 1000 };
 
-/** Takes off the line that begins an array or a bulk string, and returns its number. */
+/** Consumes the header line of an array or a bulk string, and returns its number. */
 static long take_head(struct bzs_slice *rest) {
     return strtol(bzs_slice_next_line(rest).data + 1, NULL, 10);
 }
@@ -48,7 +48,7 @@ static void reply_batch(struct bzs_reply *reply, struct bzs_cursor *cursor) {
 }
 
 bool bzs_cursor_options(struct bzs_query_context *context, struct bzs_cursor *cursor) {
-    if (context->call->session->in_exec) /* may be taken back and run again, which would lose rows */
+    if (context->call->session->in_exec) /* A rollback and retry would lose rows. */
         return bzs_query_unsupported(context, bzs_slice_of("A cursor in a transaction or script"));
     for (;;) {
         uint64_t *number = bzs_query_accept(context, "count")     ? &cursor->batch_rows

@@ -1,9 +1,10 @@
 /**
  * @file
- * @brief Answers the rows of an aggregate, at once or piece by piece.
+ * @brief Sends the rows of an aggregation, all at once or in batches.
  *
- * Rows are gathered in RESP2, each an array of bulk strings and nulls, as the connection that reads a cursor
- * may speak another protocol than the one that made it. Functions that answer false have written the error.
+ * Rows are stored in RESP2, each as an array of bulk strings and nulls, because the connection that reads a
+ * cursor may use a different protocol from the one that created it. A function that returns false has written
+ * the error reply.
  */
 #ifndef BLITZDB_SERVER_CURSOR_H
 #define BLITZDB_SERVER_CURSOR_H
@@ -11,13 +12,13 @@
 #include "commands/search/query_context.h"
 #include "cursors/cursors.h"
 
-/** Takes COUNT and MAXIDLE, and leaves 0 for what is not said. */
+/** Parses COUNT and MAXIDLE. An option that is not given stays 0. */
 bool bzs_cursor_options(struct bzs_query_context *context, struct bzs_cursor *cursor);
 
-/** Answers so many rows, and takes them off. */
+/** Replies with `count` rows, and removes them from `rows`. */
 void bzs_cursor_reply_rows(struct bzs_reply *reply, struct bzs_cursor *rows, uint64_t count);
 
-/** Answers the first piece, and keeps a copy for FT.CURSOR if there is more. */
+/** Replies with the first batch, and keeps a copy of any remaining rows for FT.CURSOR. */
 void bzs_cursor_open(struct bzs_query_context *context, struct bzs_cursor *rows);
 
 /** Counts the open cursors. The owner is the caller's user on this index. */

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief A query as it was understood, for people.
+ * @brief Formats a parsed query as readable text.
  */
 #ifndef BLITZDB_SERVER_EXPLAIN_H
 #define BLITZDB_SERVER_EXPLAIN_H
@@ -10,13 +10,13 @@
 #include "base/floating.h"
 #include "protocol/reply.h"
 
-/** Appends plain text, a line a test. */
+/** Appends the query as plain text, with one condition on each line. */
 void bzs_explain_query(const blitzdb_search *query, const blitzdb_index *index, struct bzs_reply *text);
 
-/** Room for a number, or for a point. */
+/** The size of a buffer for a number or a point. */
 enum { BZS_EXPLAIN_DATUM_SIZE = 2 * BZS_DOUBLE_SIZE + 1 };
 
-/** A datum as text, which may lie in the buffer. A point is two doubles. */
+/** Returns a datum as text, which may point into the buffer. A point is two doubles. */
 struct bzs_slice bzs_explain_datum(const blitzdb_datum *datum, bool is_point,
                                    char buffer[BZS_EXPLAIN_DATUM_SIZE]);
 

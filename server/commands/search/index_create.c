@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief FT.CREATE and FT.ALTER: from their arguments to the declaration of an index.
+ * @brief FT.CREATE and FT.ALTER, which parse their arguments into the declaration of an index.
  */
 #include "base/floating.h"
 #include "commands/search/query_context.h"
@@ -9,7 +9,7 @@
 
 enum { DIMENSIONS_MAX = 32768, STOP_WORDS_SIZE_MAX = 8192 };
 
-/** A declaration while it is read. */
+/** A declaration that is being parsed. */
 struct declaration {
     struct bzs_query_context *context;
     blitzdb_index index;
@@ -17,7 +17,7 @@ struct declaration {
     blitzdb_search_note *note; /**< with room for stop words */
 };
 
-/** There are no scores, but the helpers of clients send the factor 1 unasked. */
+/** Scoring is not supported, but client libraries send the factor 1 by default, so that value is accepted. */
 static bool read_factor(struct bzs_query_context *context, const char *unsupported_words) {
     struct bzs_slice text;
     double factor;
@@ -28,7 +28,10 @@ static bool read_factor(struct bzs_query_context *context, const char *unsupport
     return factor == 1 || bzs_query_unsupported(context, bzs_slice_of(unsupported_words));
 }
 
-/** Takes the name of a number from 1 to `last`; 0 if none comes. */
+/**
+ * Consumes the name of one of the numbers from 1 to `last`, and returns the number. Returns 0 if no name
+ * matches.
+ */
 static uint32_t accept_named(struct bzs_query_context *context, const char *(*name_of)(uint32_t),
                              uint32_t last) {
     while (last > 0 && !bzs_query_accept(context, name_of(last)))
@@ -83,7 +86,10 @@ static bool read_separator(struct bzs_query_context *context, blitzdb_field *fie
     return true;
 }
 
-/** A field may have the name of an option: `weight NUMERIC`. */
+/**
+ * Returns true if the next argument begins a field. A field may have the name of an option, as in `weight
+ * NUMERIC`.
+ */
 static bool is_at_field(const struct bzs_query_context *context) {
     const struct bzs_call *call = context->call;
     return context->at + 1 < call->argc &&
@@ -208,7 +214,7 @@ static bool read_index_option(struct declaration *declaration) {
                              "filter language_field score_field payload_field temporary skipinitialscan");
 }
 
-/** Begins with a copy of a declaration. */
+/** Starts from a copy of an existing declaration. */
 static bool begin(struct declaration *declaration, struct bzs_query_context *context,
                   const blitzdb_index *index) {
     *declaration = (struct declaration){.context = context, .index = *index};
@@ -223,7 +229,10 @@ static bool begin(struct declaration *declaration, struct bzs_query_context *con
     return true;
 }
 
-/** Then nothing is to be built, and programs expect FT.INFO to count their next writes at once. */
+/**
+ * An empty database needs no background build, and programs expect FT.INFO to count their next writes at
+ * once.
+ */
 static bool is_all_empty(blitzdb *db) {
     uint64_t keys = 0;
     for (unsigned i = 0; keys == 0 && i < blitzdb_keyspace_count(db); i++)
@@ -232,7 +241,7 @@ static bool is_all_empty(blitzdb *db) {
     return keys == 0;
 }
 
-/** Reads the fields, which are the last arguments, and answers. */
+/** Parses the fields, which are the last arguments, creates the index and replies. */
 static void declare(struct declaration *declaration, uint32_t flags) {
     struct bzs_call *call = declaration->context->call;
     blitzdb_error error = {0};
@@ -278,7 +287,7 @@ static blitzdb_status alter_alone(struct bzs_call *call, const void *user) {
     return BLITZDB_OK;
 }
 
-/** Nobody else may alter or drop the index between the reading of its fields and its replacement. */
+/** No other client may alter or drop the index between the reading of its fields and its replacement. */
 static void run_alter(struct bzs_call *call) {
     uint64_t reply_start = bzs_reply_stream_end(call->reply);
     blitzdb_status status = bzs_scope_run_alone(call, true, alter_alone, NULL);

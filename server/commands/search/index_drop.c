@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief FT.DROPINDEX, and the older FT.DROP, which deletes the keys unless it is told not to.
+ * @brief FT.DROPINDEX, and the older FT.DROP, which deletes the keys by default.
  */
 #include "commands/data.h"
 #include "commands/long.h"
@@ -37,10 +37,11 @@ static bool delete_keys(struct bzs_query_context *context) {
     return !deletion.is_answered && bzs_query_succeeded(context->call, status, NULL);
 }
 
-/** The index goes last, so that a command that has failed half-way can be sent again. */
+/** The index is dropped last, so that a command that failed halfway can be sent again. */
 static void drop(struct bzs_query_context *context, bool with_keys) {
     struct bzs_call *call = context->call;
-    if (call->argc == 3 && call->argv[2].size == 0) /* how redis-py leaves the option out */
+    /* Redis-py omits the option by sending an empty argument. */
+    if (call->argc == 3 && call->argv[2].size == 0)
         context->at++;
     if (context->at < call->argc)
         bzs_query_unknown(context, "");

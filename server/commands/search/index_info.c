@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief FT._LIST, FT.INFO and FT.TAGVALS: which indexes there are, and what is in one.
+ * @brief FT._LIST, FT.INFO and FT.TAGVALS, which list the indexes and describe their contents.
  */
 #include "acl/check.h"
 #include "commands/data.h"

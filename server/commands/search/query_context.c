@@ -8,7 +8,10 @@
 #include "session/shared/shared.h"
 #include "sharding/router.h"
 
-/** What a question may cost in the loop. One that needs more begins again in a side thread. */
+/**
+ * The limits for a query that runs inline in the event loop. A query that exceeds them restarts in the job
+ * pool.
+ */
 enum {
     INLINE_KEYS = 2048,
     INLINE_MS = 2,
@@ -17,7 +20,10 @@ enum {
     INLINE_ARGUMENTS = 256
 };
 
-/** So long a question may take although the server stops, or its client has closed its side. */
+/**
+ * A query may run this long even if the server is stopping or its client has closed its side of the
+ * connection.
+ */
 enum { GRACE_MS = 1000 };
 
 /* ---- The index ---- */
@@ -211,7 +217,7 @@ const char *bzs_query_name(struct bzs_query_context *context, struct bzs_slice n
     return NULL;
 }
 
-/* ---- The question ---- */
+/* ---- The query ---- */
 
 static bool refuse_query(struct bzs_call *call, const blitzdb_error *error) {
     if (error->status == BLITZDB_INVALID)
@@ -237,7 +243,7 @@ bool bzs_query_parse(struct bzs_query_context *context) {
     return true;
 }
 
-/** By its name, or else by that in the hash. */
+/** Finds a field by its name in the index, or else by its name in the hash. */
 static const blitzdb_field *field_called(const blitzdb_index *index, struct bzs_slice name) {
     const blitzdb_field *field = bzs_schema_field(index, name);
     for (size_t i = 0; field == NULL && i < index->field_count; i++)
@@ -280,7 +286,10 @@ bool bzs_query_is_still_allowed(struct bzs_query_context *context) {
     return allowed != NULL && bzs_query_succeeded(allowed, status, NULL) && bzs_query_has_all_keys(allowed);
 }
 
-/** What ends a question that is no trial. Its time includes the wait for a side thread. */
+/**
+ * The state of the cancel callback of a query that is not inline. The timeout includes the wait for a pool
+ * thread.
+ */
 struct cancellation {
     const struct bzs_server *server;
     const struct bzs_background *background; /**< NULL in a transaction or a script */

@@ -1,9 +1,10 @@
 /**
  * @file
- * @brief What the commands on an index share: finding it, reading their arguments, putting the question.
+ * @brief The context that the FT commands share. It finds the index, parses arguments and executes the query.
  *
- * Functions that answer false or NULL have written the error reply, or have handed the command to a side
- * thread, where its handler begins again: a question is first tried in the loop, with little effort.
+ * A query is first tried inline in the event loop, with a small budget. A function that returns false or NULL
+ * has either written the error reply or offloaded the command to the job pool, where its handler starts
+ * again.
  */
 #ifndef BLITZDB_SERVER_QUERY_CONTEXT_H
 #define BLITZDB_SERVER_QUERY_CONTEXT_H
@@ -16,95 +17,104 @@ static inline blitzdb_bytes bzs_bytes_of_slice(struct bzs_slice slice) {
     return (blitzdb_bytes){slice.data, slice.size};
 }
 
-/** Most items of a counted list, and bytes of a name. */
+/** The limits on the items of a counted list and on the bytes of a name. */
 enum { BZS_QUERY_LIST_MAX = 1024, BZS_QUERY_NAME_MAX = 1024 };
 
-/** One command on an index. */
+/** The state of one command on an index. */
 struct bzs_query_context {
     struct bzs_call *call;
     const blitzdb_index_info *info;
-    size_t at;        /**< the next argument; at first the one behind the name of the index */
+    size_t at;        /**< the next argument; initially the one after the name of the index */
     size_t option_at; /**< the word that was accepted last */
     size_t reply_size_max;
-    bool is_inline;         /**< it runs in the loop, and could run aside */
-    struct bzs_arena arena; /**< given back when the command ends */
+    bool is_inline;         /**< the command runs in the event loop and can still be offloaded */
+    struct bzs_arena arena; /**< freed when the command ends */
     blitzdb_search_options options;
-    blitzdb_search *parsed; /**< is set by bzs_asking_parse() */
-    blitzdb_query query;    /**< columns, offset, limit, flags and total are the command's to fill in */
+    blitzdb_search *parsed; /**< set by bzs_query_parse() */
+    blitzdb_query query;    /**< the command fills in columns, offset, limit, flags and total */
 };
 
-/** Finds the index that an argument names and, if the user may read all its keys, has `work` answer. */
+/** Finds the index that an argument names. If the user may read all its keys, calls `work`, which replies. */
 void bzs_query_run(struct bzs_call *call, size_t name_at, void (*work)(struct bzs_query_context *context));
 
-/** False with several groups. */
+/** Returns false after an error reply if the cluster is sharded. */
 bool bzs_query_has_all_keys(struct bzs_call *call);
 
-/** For the status of a call on an index; `error` may be NULL. */
+/** Checks the status of a call on an index, and replies to a failure. `error` may be NULL. */
 bool bzs_query_succeeded(struct bzs_call *call, blitzdb_status status, const blitzdb_error *error);
 
-/** Takes the next argument if it is one of these words between blanks; answers nothing. */
+/** Consumes the next argument if it is one of these blank-separated words. Never replies. */
 bool bzs_query_accept(struct bzs_query_context *context, const char *words);
 
-/** Says what is wrong with the arguments of that word. */
+/** Replies that the arguments of the last accepted option are invalid, and why. */
 bool bzs_query_refuse(struct bzs_query_context *context, const char *why);
 
-/** Refuses the next argument: as one of these words, which the server does not have, or as unknown. */
+/** Refuses the next argument: as unsupported if it is one of these words, and otherwise as unknown. */
 bool bzs_query_unknown(struct bzs_query_context *context, const char *unsupported_words);
 
-/** Takes so many arguments. */
+/** Consumes `count` arguments and returns the first. */
 const struct bzs_slice *bzs_query_read_several(struct bzs_query_context *context, uint64_t count);
 
-/** Takes the argument of LANGUAGE, which has to be the default. */
+/** Consumes the argument of LANGUAGE, which must be the default language. */
 bool bzs_query_read_language(struct bzs_query_context *context);
 
-/** Takes the next argument. */
+/** Consumes the next argument. */
 bool bzs_query_read_text(struct bzs_query_context *context, struct bzs_slice *text_out);
 
-/** Takes an integer from 0 to `most`. */
+/** Consumes an integer from 0 to `most`. */
 bool bzs_query_read_number(struct bzs_query_context *context, uint64_t most, uint64_t *number_out);
 
-/** Takes a count and that many arguments. */
+/** Consumes a count and that many arguments. */
 bool bzs_query_read_list(struct bzs_query_context *context, const struct bzs_slice **items_out,
                          size_t *count_out);
 
-/** Takes PARAMS, DIALECT, TIMEOUT, VERBATIM or the like, and refuses anything else: the last `else`. */
+/**
+ * Consumes a common option such as PARAMS, DIALECT, TIMEOUT or VERBATIM. It refuses anything else, so call it
+ * last.
+ */
 bool bzs_query_read_option(struct bzs_query_context *context);
 
-/** Says that the server does not have this. */
+/** Replies that this server does not support `what`. */
 bool bzs_query_unsupported(struct bzs_query_context *context, struct bzs_slice what);
 
-/** An array of zeros from the pile. */
+/** Allocates a zeroed array from the arena. */
 void *bzs_query_alloc(struct bzs_query_context *context, size_t count, size_t item_size);
 
-/** A name as the library wants it. */
+/** Returns a zero-terminated copy of a name for the library. */
 const char *bzs_query_name(struct bzs_query_context *context, struct bzs_slice name);
 
-/** Reads the query in argument 2, once the options are known, and puts it into the question. */
+/** Parses the query text in argument 2 into `parsed` and `query`. The options must have been read. */
 bool bzs_query_parse(struct bzs_query_context *context);
 
-/** The column that a name without `@` means, once the query is read: its distance, or a field. */
+/** Resolves a name without `@` to the distance column or to a field. The query must have been parsed. */
 bool bzs_query_column(struct bzs_query_context *context, struct bzs_slice name, blitzdb_column *column_out);
 
-/** Once a question has begun: another index may have taken the name before, or another group some keys. */
+/**
+ * Repeats the checks after a query has begun, because another index may have taken the name, or another shard
+ * some keys.
+ */
 bool bzs_query_is_still_allowed(struct bzs_query_context *context);
 
-/** Puts the question. `fn` gathers in a writer of its own. */
+/** Executes the query. `fn` must collect the rows in a separate buffer. */
 bool bzs_query_execute(struct bzs_query_context *context, blitzdb_row_fn fn, void *user);
 
-/** Whether what was gathered may be answered; if not, it is released. */
+/** Returns true if the collected rows may be sent. Otherwise it frees them. */
 bool bzs_query_fits(struct bzs_query_context *context, struct bzs_reply *gathered);
 
-/** True if gathering has to end, because bzs_asking_fits() will refuse. */
+/** Returns true if collecting should stop, because bzs_query_fits() will refuse the rows. */
 bool bzs_query_is_full(const struct bzs_query_context *context, const struct bzs_reply *gathered);
 
-/** Writes a column as a bulk string, or as null. `field` is the index's of that name, or NULL. */
+/** Writes a column as a bulk string or as null. `field` is the index's field of that name, or NULL. */
 void bzs_query_reply_datum(struct bzs_query_context *context, struct bzs_reply *reply,
                            const blitzdb_field *field, const blitzdb_datum *datum);
 
-/** Writes all of an answer but the `count` replies that end it. */
+/** Writes the start of a reply. The caller then writes its `count` items. */
 void bzs_query_reply_head(struct bzs_reply *reply, uint64_t total, size_t count);
 
-/** For `is_long` of a command whose argument 2 is a query: even reading the arguments is too much. */
+/**
+ * The `is_long` of a command with a query in argument 2. Returns true if even parsing is too slow for the
+ * event loop.
+ */
 bool bzs_query_is_long(const struct bzs_call *call);
 
 #endif

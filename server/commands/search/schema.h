@@ -1,8 +1,9 @@
 /**
  * @file
- * @brief The declaration of an index as the wire sees it.
+ * @brief The declaration of an index in the terms of the FT commands.
  *
- * The options of FT.CREATE that are no part of a declaration are stored in its note, a ::blitzdb_search_note.
+ * The options of FT.CREATE that are not part of a declaration are stored in its note, a
+ * ::blitzdb_search_note.
  */
 #ifndef BLITZDB_SERVER_SCHEMA_H
 #define BLITZDB_SERVER_SCHEMA_H
@@ -11,7 +12,7 @@
 
 #include "base/slice.h"
 
-/** What FT.INFO tells about a field, and nothing else depends on. */
+/** The options of a field that FT.INFO reports but that have no other effect. */
 enum bzs_schema_marks {
     BZS_SCHEMA_SORTABLE = 1,
     BZS_SCHEMA_UNF = 2,
@@ -20,26 +21,26 @@ enum bzs_schema_marks {
     BZS_SCHEMA_HNSW = 128,
 };
 
-/** So many of the lowest marks are options of a field. */
+/** The number of the lowest marks that have a keyword in FT.CREATE. */
 enum { BZS_SCHEMA_NAMED_MARKS = 4 };
 
 static inline struct bzs_slice bzs_slice_of_bytes(blitzdb_bytes bytes) {
     return (struct bzs_slice){bytes.size > 0 ? bytes.data : "", bytes.size};
 }
 
-/** NULL: a program has declared the index. */
+/** Returns the note of an index, or NULL if the host program declared the index. */
 const blitzdb_search_note *bzs_schema_note(const blitzdb_index *index);
 
-/** NULL: none has this name. */
+/** Returns the field with this name, or NULL. */
 const blitzdb_field *bzs_schema_field(const blitzdb_index *index, struct bzs_slice name);
 
-/** "TAG" and so on, for a ::blitzdb_field_kind. */
+/** Returns the name of a ::blitzdb_field_kind, such as "TAG". */
 const char *bzs_schema_kind_name(uint32_t kind);
 
-/** "L2" and so on, for a ::blitzdb_metric. */
+/** Returns the name of a ::blitzdb_metric, such as "L2". */
 const char *bzs_schema_metric_name(uint32_t metric);
 
-/** "SORTABLE" and so on, from 1 to ::BZS_SCHEMA_NAMED_MARKS. */
+/** Returns the name of a mark from 1 to ::BZS_SCHEMA_NAMED_MARKS, such as "SORTABLE". */
 const char *bzs_schema_mark_name(uint32_t number);
 
 #endif

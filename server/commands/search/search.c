@@ -7,20 +7,20 @@
 
 enum { DEFAULT_LIMIT = 10 };
 
-/** How a column stands in the reply. */
+/** How a column appears in the reply. */
 struct label {
     struct bzs_slice name;
     const blitzdb_field *field;
-    const char *source; /**< in the hash, of a number or point: its column is empty if it is malformed */
+    const char *source; /**< the hash field of a number or point, whose column is empty if it is malformed */
 };
 
 struct search {
     struct bzs_query_context *context;
     bool is_keys_only, is_descending;
-    const struct bzs_slice *sort_by, *returns; /**< NULL: not given */
+    const struct bzs_slice *sort_by, *returns; /**< NULL if not given */
     size_t return_count;
-    blitzdb_search_condition *conditions; /**< the one that was read last, and is first in their array */
-    blitzdb_column *columns;              /**< those with a label, then the one to sort by */
+    blitzdb_search_condition *conditions; /**< the last one parsed, which is the first of the array */
+    blitzdb_column *columns;              /**< the labelled columns, then the sort column */
     struct label *labels;
     size_t label_count;
     struct bzs_reply rows;
@@ -187,7 +187,7 @@ static bool choose_columns(struct search *search) {
 
 /* ---- The reply ---- */
 
-/** What stands behind a label; NULL: nothing. */
+/** Returns the value for a label, or NULL if the row has none. */
 static const blitzdb_datum *content_of(const struct search *search, const blitzdb_row *row, size_t label) {
     const char *source = search->labels[label].source;
     if (row->columns[label].kind != BLITZDB_DATUM_NONE)

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief ACL: shows, changes, loads and saves the users; see acl/access.h.
+ * @brief The ACL command, which shows, changes, loads and saves users. See acl/access.h.
  */
 #include <errno.h>
 #include <stdio.h>
@@ -188,7 +188,7 @@ static void run_deluser(struct bzs_call *call) {
     for (size_t i = 2; i < call->argc; i++)
         count += bzs_access_delete(&call->server->access, call->argv[i]);
     bzs_rights_disconnect_deleted_users(call);
-    bzs_server_refresh_sessions(call->server); /* for who has logged in at this moment */
+    bzs_server_refresh_sessions(call->server); /* This catches a client that has just logged in. */
     bzs_reply_integer(call->reply, count);
 }
 

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief COMMAND: what the server tells about its own commands, in the shapes of Redis 7.0.
+ * @brief COMMAND, which describes the server's commands in the reply formats of Redis 7.0.
  */
 #include <string.h>
 
@@ -159,7 +159,7 @@ static void run_docs(struct bzs_call *call) {
 
 /* ---- GETKEYS ---- */
 
-/** Writes keys, with what happens to them if wanted; how many there are. */
+/** Writes the keys of a range, optionally with their access flags, and returns their number. */
 static size_t write_keys(const struct bzs_slice *argv, const struct bzs_key_range *range, bool with_flags,
                          struct bzs_reply *reply) {
     size_t count = 0;
@@ -174,7 +174,7 @@ static size_t write_keys(const struct bzs_slice *argv, const struct bzs_key_rang
     return count;
 }
 
-/** False: the error reply has been written. */
+/** Returns false after an error reply. */
 static bool has_keys(struct bzs_call *call, const struct bzs_command *command) {
     if (command == NULL)
         return bzs_refuse(call, "ERR Invalid command specified");
@@ -186,7 +186,7 @@ static bool has_keys(struct bzs_call *call, const struct bzs_command *command) {
            bzs_refuse(call, "ERR Invalid arguments specified for command");
 }
 
-/** Answers with the keys of the command that the arguments from the third on are. */
+/** Replies with the keys of the command that begins at the third argument. */
 static void reply_keys(struct bzs_call *call, bool with_flags) {
     const struct bzs_slice *argv = call->argv + 2;
     size_t argc = call->argc - 2;

@@ -12,7 +12,7 @@ struct argument {
     char opening; /* '(' or '{' if it has parts, else 0 */
 };
 
-/** Reads up to the next mark; `=` itself is a token of some commands. */
+/** Reads up to the next punctuation mark. `=` itself is a token of some commands. */
 static struct bzs_slice read_word(const char **text) {
     size_t size = **text == '=' ? 1 : strcspn(*text, " :=@!#(){}");
     struct bzs_slice word = {*text, size};
@@ -216,6 +216,6 @@ void bzs_document_write(const struct bzs_command *command, bool has_children, st
     if (command->arguments != NULL) {
         bzs_reply_text(reply, "arguments");
         if (!bzs_document_write_arguments(command->arguments, reply))
-            bzs_reply_array(reply, 0); /* a mistake in our declaration, which a test finds */
+            bzs_reply_array(reply, 0); /* Our declaration is malformed, which a test detects. */
     }
 }

@@ -38,8 +38,10 @@ static void put_scripts(struct bzs_reply *text, struct bzs_script_stats scripts)
     bzs_info_put_number(text, "number_of_cached_scripts", scripts.cached);
 }
 
-/** Nothing of it is here: no replicas, no cluster, no defragmentation in the background. A hash table grows
- * bucket by bucket, so there is no second table for rehashing. */
+/**
+ * Writes the fields of features that do not exist here, such as replicas, the cluster and background
+ * defragmentation. A hash table grows bucket by bucket, so there is no second table for rehashing.
+ */
 static void put_absent(struct bzs_reply *text) {
     static const char *const numbers[] = {
         "used_memory_functions",

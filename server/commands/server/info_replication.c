@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief INFO replication: the fields of Redis, whose master is the leader, and those of the group.
+ * @brief INFO replication. It has the fields of Redis, where the leader is the master, and those of the Raft
+ * group.
  */
 #include <inttypes.h>
 #include <string.h>
@@ -20,7 +21,7 @@ static void put_followers(const struct bzs_group_view *view, struct bzs_reply *t
     }
 }
 
-/** -1 if it has never been up to date. */
+/** Returns the lag of this member, or -1 if it has never been up to date. */
 static int64_t lag_ms(const struct bzs_group_view *view) {
     return view->current_ms != 0 ? bzs_clock_ms(BZS_LEASE_CLOCK) - view->current_ms : -1;
 }
@@ -51,7 +52,7 @@ static const char *state_of(const struct bzs_group_view *view, int role) {
     return role >= BZS_ROLE_LEADER ? "leader" : role == BZS_ROLE_FOLLOWER ? "follower" : "loading";
 }
 
-/** Of the part of an address that is for clients. */
+/** Returns the size of the part of an address that clients use. */
 static int client_size(const char *address) {
     return (int)strcspn(address, "@");
 }

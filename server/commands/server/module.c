@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief MODULE: none can be loaded.
+ * @brief The MODULE command. This server cannot load modules.
  */
 #include "commands/command.h"
 

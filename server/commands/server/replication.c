@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The commands of Redis about replication, in a group and on a server alone.
+ * @brief The replication commands of Redis, for a member of a Raft group and for a standalone server.
  */
 #include "session/shared/replication.h"
 #include "commands/command.h"
@@ -10,7 +10,7 @@ static bool is_member(const struct bzs_call *call) {
     return call->server->raft_status != NULL;
 }
 
-/** Slots change their group at one moment, so nobody is ever told -ASK. */
+/** Slots change their owner atomically, so no client is ever redirected with -ASK. */
 static void run_asking(struct bzs_call *call) {
     if (is_member(call))
         bzs_reply_simple(call->reply, "OK");
@@ -34,7 +34,7 @@ static void refuse_replication(struct bzs_call *call) {
                                     : "for replication start the servers with the setting 'group'");
 }
 
-/** Takes only what `redis-cli --functions-rdb` says before its SYNC. */
+/** Accepts only the options that `redis-cli --functions-rdb` sends before its SYNC. */
 static void run_replconf(struct bzs_call *call) {
     struct bzs_slice option = call->argc == 3 ? call->argv[1] : (struct bzs_slice){"", 0};
     bool wants_functions = bzs_arg_is(option, "rdb-filter-only") && bzs_arg_is(call->argv[2], "functions");

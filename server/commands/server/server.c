@@ -144,7 +144,7 @@ static bool parse_shutdown(const struct bzs_call *call, struct shutdown_options 
     return words == call->argc - 1 && !(options->save && options->no_save) && (!options->abort || words == 1);
 }
 
-/** Has no reply if it succeeds: the end of the connection is the answer, and comes behind all others. */
+/** A successful SHUTDOWN has no reply. The connection closes after all earlier replies have been sent. */
 static void run_shutdown(struct bzs_call *call) {
     struct shutdown_options options = {0};
     if (!parse_shutdown(call, &options)) {

@@ -13,9 +13,9 @@
 struct bzs_server;
 
 /**
- * Makes the server follow a change that is about to be committed. False, with the reason in `change->error`
- * and the setting's name in `name_out`, if it cannot.
- * An empty reason means that memory ran out.
+ * Applies a change that is about to be committed to the running server. If it cannot, it returns false with
+ * the reason in `change->error` and the setting's name in `name_out`. An empty reason means that memory ran
+ * out.
  */
 bool bzs_setting_effects(struct bzs_server *server, struct bzs_config_change *change, const char **name_out);
 

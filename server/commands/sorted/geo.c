@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief GEOADD, GEOPOS, GEOHASH and GEODIST: members of a sorted set as places.
+ * @brief GEOADD, GEOPOS, GEOHASH and GEODIST, which treat the members of a sorted set as positions.
  */
 #include "commands/sorted/geo.h"
 
@@ -50,7 +50,7 @@ void bzs_geo_reply_distance(struct bzs_reply *reply, double distance) {
     size_t point = bzs_format_integer(scaled / 10000, text);
     size_t size = point + bzs_format_integer(10000 + scaled % 10000, text + point);
 
-    text[point] = '.'; /* in place of the 1 that has kept the zeros behind it */
+    text[point] = '.'; /* The point replaces the 1 that preserved the leading zeros of the fraction. */
     bzs_reply_bulk(reply, text, size);
 }
 

@@ -7,7 +7,9 @@
 /** With the C library's functions, STOREDIST stores the same bits as Redis does on this machine. */
 static const blitzdb_geo_math libm = {sin, cos, asin};
 
-/** A query being read. Each part takes its arguments from `next` on; false: the error reply has been written.
+/**
+ * The state of parsing a query. Each function below consumes arguments from `next` on, and returns false
+ * after an error reply.
  */
 struct parser {
     struct bzs_call *call;
@@ -19,13 +21,13 @@ struct parser {
     bool has_member, has_point; /**< how the centre was given */
 };
 
-/** Returns the first of the next arguments, and goes on behind them. */
+/** Consumes `count` arguments, and returns the index of the first. */
 static size_t take(struct parser *parser, size_t count) {
     parser->next += count;
     return parser->next - count;
 }
 
-/** Takes the next argument if it is this word, and so many more follow. */
+/** Consumes the next argument if it is this word and at least `following` arguments come after it. */
 static bool takes_word(struct parser *parser, const char *word, size_t following) {
     bool is_there =
         parser->next + following < parser->call->argc && bzs_arg_is(parser->call->argv[parser->next], word);
@@ -73,8 +75,10 @@ static bool parse_circle(struct parser *parser) {
     return parse_unit(parser);
 }
 
-/** Redis does not check the radius and the unit if the key is absent. They count if the key appears
- * meanwhile. */
+/**
+ * Redis does not check the radius and the unit if the key is absent. They are used if the key appears
+ * meanwhile.
+ */
 static bool parse_circle_without_errors(struct parser *parser) {
     const struct bzs_slice *words = &parser->call->argv[take(parser, 2)];
     blitzdb_geo_query *search = &parser->query->search;
@@ -106,7 +110,7 @@ static bool parse_count(struct parser *parser) {
     return count > 0 || bzs_refuse(parser->call, "ERR COUNT must be > 0");
 }
 
-/** An option that only GEOSEARCH and GEOSEARCHSTORE have. */
+/** Parses an option that only GEOSEARCH and GEOSEARCHSTORE have. */
 static bool parse_search_option(struct parser *parser) {
     struct bzs_geo_query *query = parser->query;
     bool is_box = (query->search.flags & BLITZDB_GEO_BOX) != 0;
@@ -159,7 +163,7 @@ static bool parse_option(struct parser *parser, enum bzs_geo_form form) {
     return true;
 }
 
-/** What stands between the key and the options. */
+/** Parses the arguments between the key and the options. */
 static bool parse_head(struct parser *parser, enum bzs_geo_form form) {
     if (form == BZS_GEO_AROUND_POINT)
         return parse_point(parser) && parse_circle(parser);

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief What GEOSEARCH, GEORADIUS and their relatives ask for.
+ * @brief Parses the arguments of GEOSEARCH, GEORADIUS and their variants.
  */
 #ifndef BLITZDB_SERVER_GEO_QUERY_H
 #define BLITZDB_SERVER_GEO_QUERY_H
@@ -9,7 +9,7 @@
 
 #define BZS_GEO_NO_MEMBER "ERR could not decode requested zset member"
 
-/** How a command tells its area. Whether it may store follows from ::BZS_WRITE. */
+/** How a command specifies its area. A command may store its result if it has ::BZS_WRITE. */
 enum bzs_geo_form {
     BZS_GEO_BY_OPTIONS,    /**< GEOSEARCH */
     BZS_GEO_AROUND_POINT,  /**< GEORADIUS */
@@ -17,18 +17,18 @@ enum bzs_geo_form {
 };
 
 struct bzs_geo_query {
-    size_t target;            /**< the argument that is the key of the result; 0: nothing is stored */
-    uint64_t length;          /**< of the sorted set that is searched */
-    blitzdb_geo_query search; /**< its `unit_m` is 0 if the area was given no size */
+    size_t target;            /**< the index of the result key's argument, or 0 if nothing is stored */
+    uint64_t length;          /**< the length of the sorted set that is searched */
+    blitzdb_geo_query search; /**< its `unit_m` is 0 if no radius or box was given */
     bool with_distance, with_hash, with_point;
 };
 
-/** The argument that is the key to be searched. */
+/** Returns the index of the argument that names the key to search. */
 size_t bzs_geo_query_source(const struct bzs_call *call, enum bzs_geo_form form);
 
 /**
- * Reads the arguments; false: the error reply has been written. `source` is the handle of a frozen value: the
- * centre may be a member of it, and which error is told depends on it.
+ * Parses the arguments. Returns false after an error reply. `source` is the handle of a read view of the key.
+ * It is needed because the centre may be a member, and because it decides which error is reported.
  */
 bool bzs_geo_query_parse(struct bzs_geo_query *query, struct bzs_call *call, enum bzs_geo_form form,
                          blitzdb *source);

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief GEOSEARCH, GEORADIUS and their relatives: the members in an area, all from one frozen view.
+ * @brief GEOSEARCH, GEORADIUS and their variants, which find the members in an area from one read view.
  */
 #include "commands/collections/elements.h"
 #include "commands/long.h"
@@ -10,7 +10,7 @@ struct search {
     struct bzs_call *call;
     enum bzs_geo_form form;
     struct bzs_geo_query query;
-    uint64_t count, written; /**< of the results */
+    uint64_t count, written; /**< the results in all, and those written so far */
 };
 
 static int reply_member(void *user, const blitzdb_geo_member *member) {
@@ -55,8 +55,10 @@ static void store_members(const struct search *search) {
         bzs_elements_stored(call, BLITZDB_TYPE_SORTED_SET, event, call->argv[search->query.target], &outcome);
 }
 
-/** Freezes the source, which the caller destroys, and reads the query; false: the error reply has been
- * written. */
+/**
+ * Takes a read view of the source, which the caller destroys, and parses the query. Returns false after an
+ * error reply.
+ */
 static bool prepare(struct search *search, blitzdb_value **source_out) {
     struct bzs_call *call = search->call;
     struct bzs_slice key = call->argv[bzs_geo_query_source(call, search->form)];
@@ -79,7 +81,9 @@ static void search_area(struct bzs_call *call, enum bzs_geo_form form) {
     blitzdb_value_destroy(source);
 }
 
-/** Most searches of a large set look at few members, so those in the cells are counted. */
+/**
+ * Most searches of a large set examine few members, so this counts only the members in the searched cells.
+ */
 static bool is_long(const struct bzs_call *call, enum bzs_geo_form form) {
     struct bzs_reply unheard = {.protocol = 2};
     struct bzs_call trial = *call;

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief ZUNION, ZINTER, ZDIFF and their forms that store or count.
+ * @brief ZUNION, ZINTER, ZDIFF and their variants that store or count.
  */
 #include <stdlib.h>
 
@@ -42,7 +42,7 @@ static bool parse_aggregate(struct bzs_slice word, uint32_t *aggregate_out) {
     return false;
 }
 
-/** Returns the error, or NULL. `weights` has room for those of all sources. */
+/** Parses the options, and returns the error or NULL. `weights` has room for one weight for each source. */
 static const char *parse_options(const struct bzs_call *call, struct bzs_combination *combination,
                                  double *weights) {
     blitzdb_combine_options *options = &combination->options;
@@ -74,7 +74,7 @@ static const char *parse_options(const struct bzs_call *call, struct bzs_combina
     return NULL;
 }
 
-/** A source of a wrong type is told rather than a bad option. */
+/** A source of the wrong type is reported in preference to an invalid option. */
 static void refuse_options(struct bzs_call *call, const struct bzs_combination *combination,
                            const char *error) {
     for (size_t i = 0; i < combination->count; i++) {

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief ZPOPMIN, ZPOPMAX, ZMPOP and their forms that wait: members leave a sorted set at one of its ends.
+ * @brief ZPOPMIN, ZPOPMAX, ZMPOP and their blocking variants, which pop from either end of a sorted set.
  */
 #include "commands/blocking.h"
 #include "commands/collections/elements.h"

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief ZRANGE and its relatives: stretches of a sorted set are shown, stored, counted or removed.
+ * @brief ZRANGE and the other commands that return, store, count or remove a range of a sorted set.
  */
 #include "base/floating.h"
 #include "commands/collections/elements.h"
@@ -8,7 +8,7 @@
 
 static const char not_an_integer[] = "ERR value is not an integer or out of range";
 
-/** What the name of a command says: a ::blitzdb_range_kind, and flags. */
+/** What the name of a command implies: a ::blitzdb_range_kind combined with these flags. */
 enum form {
     BY_OPTIONS = BLITZDB_RANGE_ALL,
     BY_RANK = BLITZDB_RANGE_RANK,
@@ -16,15 +16,15 @@ enum form {
     BY_BYTES = BLITZDB_RANGE_BYTES,
     KIND_MASK = 3,
     REVERSED = 4,
-    STORED = 8, /**< the target stands before the key */
+    STORED = 8, /**< a target key precedes the source key */
 };
 
-/** What the arguments ask for. Those that parse them write no reply: they return the error, or NULL. */
+/** The parsed arguments. The parsing functions write no reply, and return the error or NULL. */
 struct request {
     struct bzs_slice key;
     blitzdb_range range;
     unsigned shape;
-    int64_t offset, limit; /**< a negative limit is none */
+    int64_t offset, limit; /**< a negative limit means no limit */
 };
 
 static const char *parse_options(const struct bzs_call *call, size_t first, unsigned form,
@@ -100,7 +100,7 @@ static const char *parse_bounds(const struct bzs_slice ends[2], struct request *
     }
     range->flags |= begins_with(min, '(') ? BLITZDB_RANGE_WITHOUT_MIN : 0;
     range->flags |= begins_with(max, '(') ? BLITZDB_RANGE_WITHOUT_MAX : 0;
-    /* A range without members is still asked for: the key may be of another type. */
+    /* An empty range is still passed to the library, because the key may have the wrong type. */
     range->offset = request->offset < 0 || request->limit == 0 ? INT64_MAX : (uint64_t)request->offset;
     range->limit = request->limit < 0 ? 0 : (uint64_t)request->limit;
     return NULL;
@@ -119,7 +119,7 @@ static const char *parse(const struct bzs_call *call, unsigned form, struct requ
     return error != NULL ? error : (has_bounds ? parse_bounds : parse_ranks)(call->argv + key + 1, request);
 }
 
-/** False: the error reply has been written. */
+/** Returns false after an error reply. */
 static bool read_request(struct bzs_call *call, unsigned form, struct request *request_out) {
     const char *error = parse(call, form, request_out);
 
@@ -132,7 +132,7 @@ static blitzdb_status measure(const struct bzs_call *call, const struct request 
                                     &request->range, NULL, NULL, count_out);
 }
 
-/** Looks at the key only if the arguments do not tell. */
+/** Looks up the key only if the arguments do not decide the question. */
 static bool is_long(const struct bzs_call *call, unsigned form) {
     struct request request;
     const blitzdb_range *range = &request.range;

@@ -7,12 +7,12 @@
 
 #include "commands/collections/elements.h"
 
-/** Options beside the conditions of ::blitzdb_element_flags. */
+/** Options in addition to the conditions of ::blitzdb_element_flags. */
 enum { BZS_ADD_COUNTS_CHANGED = 1 << 8, BZS_ADD_INCREMENTS = 1 << 9 };
 
 #define BZS_NOT_A_FLOAT "ERR value is not a valid float"
 
-/** Reads the options behind the key, as far as they are `allowed`; returns the argument behind them. */
+/** Parses the `allowed` options after the key, and returns the index of the next argument. */
 size_t bzs_sorted_set_options(const struct bzs_call *call, unsigned allowed, unsigned *options_out);
 
 /** Writes the reply and sends the event after members were added to the key in argument 1. */

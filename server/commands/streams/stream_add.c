@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Streams: adding entries at one end, trimming the other, and setting the last id.
+ * @brief XADD, XTRIM and XSETID, which append to a stream, trim it and set its last id.
  */
 #include <string.h>
 
@@ -8,10 +8,13 @@
 
 enum { TRIMS = BLITZDB_STREAM_MAX_LENGTH | BLITZDB_STREAM_MIN_ID };
 
-/* With `~`: the step if both settings are 0, and the most steps and entries without LIMIT. */
+/*
+ * For trimming with `~`: the step if both settings are 0, and the limits on steps and entries if LIMIT is not
+ * given.
+ */
 enum { STEP_DEFAULT = 100, STEPS_MAX = 100, TRIMMED_MAX = 1000000 };
 
-/** The options of XADD and XTRIM, while they are read. */
+/** The options of XADD and XTRIM during parsing. */
 struct options {
     blitzdb_stream_options of_library;
     size_t at; /**< the next argument */
@@ -43,7 +46,7 @@ static bool is_star(struct bzs_slice word) {
     return word.size == 1 && word.data[0] == '*';
 }
 
-/** Reads up to the first argument that is no option. */
+/** Parses up to the first argument that is not an option. */
 static bool read_options(struct bzs_call *call, bool adds, struct options *options) {
     blitzdb_stream_options *trim = &options->of_library;
     bool is_valid = true;
@@ -65,7 +68,7 @@ static bool read_options(struct bzs_call *call, bool adds, struct options *optio
     return is_valid;
 }
 
-/** Checks that the options go together, and works out what `~` means. */
+/** Checks that the options are compatible, and computes the step and the limit for `~`. */
 static bool complete_options(struct bzs_call *call, bool adds, struct options *options) {
     blitzdb_stream_options *trim = &options->of_library;
     if ((trim->flags & TRIMS) == 0 && trim->limit > 0)
@@ -73,7 +76,7 @@ static bool complete_options(struct bzs_call *call, bool adds, struct options *o
                           "ERR syntax error, LIMIT cannot be used without specifying a trimming strategy");
     if ((trim->flags & TRIMS) == 0 && !adds)
         return bzs_refuse(call, "ERR syntax error, XTRIM must be called with a trimming strategy");
-    if (!options->is_approximate) /* a log of Redis has LIMIT behind `=` */
+    if (!options->is_approximate) /* An append-only file of Redis may have LIMIT after `=`. */
         return !options->has_limit || call->session->worker->replay_ms != 0 ||
                bzs_refuse(call, "ERR syntax error, LIMIT cannot be used without the special ~ option");
     int64_t step = call->server->config->stream_step;

@@ -1,21 +1,23 @@
 /**
  * @file
- * @brief Streams: a consumer takes over what others have pending.
+ * @brief XCLAIM and XAUTOCLAIM, with which a consumer takes over the pending entries of others.
  */
 #include "commands/long.h"
 #include "commands/streams/stream.h"
 
-/** What XCLAIM or XAUTOCLAIM asks for, and its reply. */
+/** The parsed arguments and the reply of XCLAIM or XAUTOCLAIM. */
 struct claim {
     blitzdb_stream_delivery delivery;
-    const blitzdb_stream_id *ids; /**< NULL: it searches */
+    const blitzdb_stream_id *ids; /**< NULL for XAUTOCLAIM, which searches */
     size_t count;
     blitzdb_stream_outcome outcome;
     struct bzs_listing listing;
 };
 
-/** Writes what stands before the next entry. A search answers its cursor, the entries, and the ids of removed
- * ones. */
+/**
+ * Writes the headers that precede the next entry. XAUTOCLAIM replies with its cursor, the entries, and the
+ * ids of removed entries.
+ */
 static void announce(const struct claim *claim) {
     struct bzs_reply *reply = claim->listing.call->reply;
     if (claim->ids == NULL && claim->listing.shown == 0) {
@@ -115,7 +117,7 @@ static void run_xclaim(struct bzs_call *call) {
 }
 
 static bool read_search(struct bzs_call *call, blitzdb_stream_delivery *delivery) {
-    static const int64_t count_max = INT64_MAX / 16; /* what Redis takes */
+    static const int64_t count_max = INT64_MAX / 16; /* the limit of Redis */
     int64_t count = 100;
     if (!read_number(call, 4, "min-idle-time", &delivery->min_idle_ms) ||
         !bzs_arg_stream_bound(call, 5, false, &delivery->start))

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Streams: XGROUP, which makes and removes groups and consumers.
+ * @brief XGROUP, which creates and removes consumer groups and their consumers.
  */
 #include "commands/streams/stream.h"
 
@@ -15,7 +15,7 @@ static void tell(const struct bzs_call *call, const char *event) {
     bzs_call_event(call, BZS_EVENTS_STREAM, event, call->argv[2]);
 }
 
-/** Where CREATE and SETID put a group. */
+/** The position that CREATE and SETID give a group. */
 struct position {
     blitzdb_stream_group group;
     unsigned flags;
@@ -81,7 +81,7 @@ static void run_setid(struct bzs_call *call) {
     }
 }
 
-/** Answers `number` for what was done, and 0 if there was nothing to do. */
+/** Replies with `number` if something was done, and with 0 if there was nothing to do. */
 static void reply_done(struct bzs_call *call, blitzdb_status status, const char *event, uint64_t number) {
     if (status == BLITZDB_CONDITION_FAILED) {
         bzs_reply_integer(call->reply, 0);

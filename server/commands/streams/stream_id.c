@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/** Redis takes blanks, a plus and zeros in front, unlike for other numbers. */
+/** Redis accepts leading blanks, a plus sign and zeros in an id, although not in other numbers. */
 bool bzs_stream_id_parse_part(struct bzs_slice text, uint64_t *part_out) {
     size_t at = 0;
     uint64_t part = 0;
@@ -59,7 +59,7 @@ bool bzs_arg_stream_span(struct bzs_call *call, size_t first, size_t last, blitz
            bzs_arg_stream_bound(call, last, true, &span->max);
 }
 
-/** Writes digits in front of `end`; where they begin. */
+/** Writes the digits of a number just before `end`, and returns their start. */
 static char *prepend(char *end, uint64_t number) {
     do
         *--end = (char)('0' + number % 10);

@@ -1,22 +1,22 @@
 /**
  * @file
- * @brief Streams: XINFO and XPENDING, which tell how far groups and consumers have come.
+ * @brief XINFO and XPENDING, which report the progress of groups and consumers.
  *
- * An answer takes many reads, so they go to a frozen value.
+ * A reply takes many reads, so all of them use one read view.
  */
 #include "commands/streams/stream.h"
 
-/** A frozen stream that is being told about. */
+/** A report on a read view of a stream. */
 struct report {
     struct bzs_call *call;
     struct bzs_reply *reply;
     blitzdb_value *value;
     blitzdb *db;
     blitzdb_stream_info info;
-    blitzdb_stream_reader reader; /**< the group at hand, and perhaps a consumer */
-    blitzdb_stream_span span;     /**< of entries and of pending ones */
+    blitzdb_stream_reader reader; /**< the current group, and perhaps a consumer */
+    blitzdb_stream_span span;     /**< the range of the entries and of the pending entries */
     int64_t now_ms;
-    uint64_t start;        /**< of the reply */
+    uint64_t start;        /**< the offset of the reply in the output stream */
     blitzdb_status status; /**< the first failure */
 };
 
@@ -27,7 +27,7 @@ struct list {
     uint64_t count;
 };
 
-/** False: there is no such stream. end() follows in any case. */
+/** Returns false if the stream cannot be read. The caller must call end() in either case. */
 static bool begin(struct report *report, struct bzs_call *call, struct bzs_slice key) {
     *report = (struct report){.call = call,
                               .reply = call->reply,
@@ -42,7 +42,7 @@ static bool begin(struct report *report, struct bzs_call *call, struct bzs_slice
     return report->status == BLITZDB_OK;
 }
 
-/** After a failure nothing is left of the reply. */
+/** Frees the read view. After a failure it discards the partial reply. */
 static blitzdb_status end(const struct report *report) {
     blitzdb_value_destroy(report->value);
     if (report->status != BLITZDB_OK)
@@ -220,7 +220,9 @@ static int show_full_group(void *list, const blitzdb_stream_group *group) {
     return report->reply->failed;
 }
 
-/** There is no radix tree, but clients need its two fields: they count hundreds of entries. */
+/**
+ * There is no radix tree, but clients need its two fields, so they report the number of entries in hundreds.
+ */
 static void begin_stream(const struct report *report, size_t fields) {
     const blitzdb_stream_info *info = &report->info;
     int64_t hundreds = (int64_t)(info->length + 99) / 100;
@@ -328,7 +330,7 @@ static int show_idle(void *list, const blitzdb_stream_pending *pending) {
     return put_pending(report->reply, pending, true, since(report, pending->delivered_ms));
 }
 
-/** Where `start end count [consumer]` stand. */
+/** Returns the index of the arguments `start end count [consumer]`. */
 static size_t filter_index(const struct bzs_call *call) {
     return bzs_arg_is(call->argv[3], "idle") ? 5 : 3;
 }

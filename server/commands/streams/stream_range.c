@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Streams: their length, and the entries between two ids.
+ * @brief XLEN, XRANGE and XREVRANGE, which return the length of a stream and the entries between two ids.
  */
 #include "commands/long.h"
 #include "commands/streams/stream.h"

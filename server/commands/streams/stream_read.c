@@ -1,9 +1,9 @@
 /**
  * @file
- * @brief Streams: reading what is new, alone or in a group, at once or when there is some.
+ * @brief XREAD and XREADGROUP, which read new entries and may block.
  *
- * One that waits is run again when any of its keys has something for it (blocking/wake.h), and
- * then reads all of them. What `$` stood for is kept in its places in the queues.
+ * A blocked command runs again when any of its keys has entries for it (blocking/wake.h), and then reads all
+ * its keys. The ids that `$` resolved to are stored with its entries in the queues of blocked clients.
  */
 #include <stdlib.h>
 
@@ -14,7 +14,7 @@
 #include "commands/streams/stream.h"
 #include "session/proxy_session.h"
 
-/** What XREAD or XREADGROUP asks for. */
+/** The parsed arguments of XREAD or XREADGROUP. */
 struct reading {
     struct bzs_wake_condition condition; /**< the ids come after its keys */
     uint64_t limit;
@@ -34,7 +34,7 @@ static bool needs_group(struct bzs_call *call, const char *option) {
     return is_in_group(call);
 }
 
-/** Reads one option and goes to its last argument. */
+/** Parses one option, and advances `at` to its last argument. */
 static bool read_option(struct bzs_call *call, size_t *at, struct reading *reading) {
     if (bzs_stream_option_is(call, *at, "block"))
         return bzs_arg_timeout_ms(call, ++*at, &reading->condition.until_ms);
@@ -70,13 +70,13 @@ static bool read_options(struct bzs_call *call, struct reading *reading) {
            bzs_refuse(call, "ERR Missing GROUP option for XREADGROUP");
 }
 
-/* ---- Where each stream is read ---- */
+/* ---- The read position of each stream ---- */
 
 static size_t id_index(const struct bzs_wake_condition *condition, size_t i) {
     return condition->first + condition->count + i;
 }
 
-/** The id that was given for a key, if it is one character; else 0. */
+/** Returns the id that was given for a key if it is a single character, and otherwise 0. */
 static char sign_of(const struct bzs_call *call, const struct bzs_wake_condition *condition, size_t i) {
     struct bzs_slice id = call->argv[id_index(condition, i)];
     return id.size == 1 ? id.data[0] : '\0';
@@ -142,13 +142,13 @@ static void refuse_id(struct bzs_call *call, const struct bzs_wake_condition *co
 
 /* ---- The reply ---- */
 
-/** The keys of a reply while the library shows their entries. */
+/** The state of a reply while the library iterates over the entries of its keys. */
 struct key_listing {
-    struct bzs_call *call; /**< its reply gets the keys */
+    struct bzs_call *call; /**< the keys are written to its reply */
     const blitzdb_stream_cursor *cursors;
     size_t passed;              /**< cursors that were written or left out */
     size_t shown;               /**< cursors that were written */
-    struct bzs_listing entries; /**< of the last one that was written */
+    struct bzs_listing entries; /**< the entries of the last key that was written */
 };
 
 static void begin_key(struct key_listing *keys, const blitzdb_stream_cursor *cursor) {
@@ -280,7 +280,7 @@ static void answer_or_wait(struct bzs_call *call, struct reading *reading) {
         await_entries(call, reading);
 }
 
-/** And XREADGROUP. */
+/** Runs XREAD and XREADGROUP. */
 static void run_xread(struct bzs_call *call) {
     blitzdb_stream_cursor few[BZS_STREAM_IDS_INLINE];
     struct reading reading;
@@ -299,7 +299,7 @@ static void run_xread(struct bzs_call *call) {
 
 /* ---- For the declarations ---- */
 
-/** Entries behind the id that was given, or behind that of the group. */
+/** Counts the entries after the given id, or after the group's last id. */
 static uint64_t count_new(const struct bzs_call *call, const struct bzs_wake_condition *condition, size_t i) {
     struct bzs_slice key = call->argv[condition->first + i];
     blitzdb_stream_id after;
@@ -309,7 +309,10 @@ static uint64_t count_new(const struct bzs_call *call, const struct bzs_wake_con
     return is_known ? bzs_stream_count_after(call->db, key, after) : 0;
 }
 
-/** Never with BLOCK: a side thread could not wait if the entries were gone by then. */
+/**
+ * A call with BLOCK is never offloaded, because a pool thread could not block if the entries were gone by
+ * then.
+ */
 static bool is_long(const struct bzs_call *call) {
     struct bzs_reply nowhere = {.failed = true};
     struct bzs_call trial = *call;
@@ -324,7 +327,7 @@ static bool is_long(const struct bzs_call *call) {
     return count >= BZS_LONG_ELEMENTS;
 }
 
-/** A group, a consumer and a key may be called STREAMS, too. */
+/** Finds the keys. A group, a consumer or a key may itself be named STREAMS. */
 static void find_keys(const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range) {
     size_t at = 1;
     while (at < argc && !bzs_arg_is(argv[at], "streams"))

@@ -1,22 +1,22 @@
 /**
  * @file
- * @brief Streams: removing and acknowledging entries by their ids.
+ * @brief The commands that remove and acknowledge stream entries by their ids.
  */
 #include "commands/long.h"
 #include "commands/streams/stream.h"
 
-/** What one of these commands asks for. */
+/** The parsed arguments of one of these commands. */
 struct removal {
-    struct bzs_slice group; /**< that acknowledges; NULL: none */
+    struct bzs_slice group; /**< the group that acknowledges, or NULL */
     size_t first, count;    /**< the arguments that are ids */
     uint32_t flags;
-    bool replies_per_id; /**< the answer is a result for each id, not their sum */
+    bool replies_per_id; /**< the reply has a result for each id instead of a count */
 };
 
 static blitzdb_status apply(const struct bzs_call *call, const struct removal *removal,
                             const struct bzs_stream_ids *ids, blitzdb_stream_outcome *outcome_out) {
     struct bzs_slice key = call->argv[1], group = removal->group;
-    if (ids->count < removal->count) /* a wrong key counts before a wrong id */
+    if (ids->count < removal->count) /* An error in the key takes precedence over an invalid id. */
         return bzs_stream_find(call, key, group);
     if (group.data == NULL)
         return blitzdb_stream_remove(call->db, key.data, key.size, ids->count, ids->list, removal->flags,
@@ -60,7 +60,7 @@ static void run_xack(struct bzs_call *call) {
     remove_ids(call, &(struct removal){.group = call->argv[2], .first = 3, .count = call->argc - 3});
 }
 
-/** Reads a policy and `IDS count id...`, in any order; false: the error reply has been written. */
+/** Parses a policy and `IDS count id...`, in any order. Returns false after an error reply. */
 static bool read_removal(struct bzs_call *call, size_t at, struct removal *removal) {
     for (bool has_policy = false; at < call->argc; at++) {
         int64_t count;

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief BITFIELD and BITFIELD_RO: integers of any width at any bit of a value.
+ * @brief BITFIELD and BITFIELD_RO, which access integers of any width at any bit offset of a value.
  */
 #include <stdlib.h>
 
@@ -146,7 +146,7 @@ static void run_bitfield_ro(struct bzs_call *call) {
     run_program(call, false);
 }
 
-/** Without an operation that writes the value is only read. */
+/** If no operation writes, the command only reads its key. */
 static void look_for_writes(const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range) {
     range->flags = BZS_RO | BZS_ACCESS;
     for (size_t i = 2; i < argc; i++)

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief SETBIT, GETBIT, BITCOUNT, BITPOS and BITOP: strings as arrays of bits.
+ * @brief SETBIT, GETBIT, BITCOUNT, BITPOS and BITOP, which treat strings as arrays of bits.
  */
 #include "commands/strings/bitmap.h"
 

@@ -40,7 +40,8 @@ static void run_pfadd(struct bzs_call *call) {
 
 /** Returns true if the client may write the key, so that PFCOUNT may cache its estimate there. */
 static bool may_add(const struct bzs_call *call) {
-    const struct bzs_command *pfadd = bzs_command_find(bzs_slice_of("pfadd")); /* NULL: renamed */
+    /* NULL if the command was renamed. */
+    const struct bzs_command *pfadd = bzs_command_find(bzs_slice_of("pfadd"));
     return !call->server->is_read_only && pfadd != NULL &&
            bzs_check_call(call->session->user, pfadd, call->argv, call->argc).denied == BZS_DENIED_NOTHING;
 }
@@ -97,7 +98,7 @@ static void run_pfmerge(struct bzs_call *call) {
     }
 }
 
-/** So many dense ones take about a millisecond. */
+/** Merging this many dense HyperLogLogs takes about a millisecond. */
 static bool has_many_keys(const struct bzs_call *call) {
     return call->argc > 64;
 }

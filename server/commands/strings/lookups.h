@@ -14,7 +14,7 @@ bool bzs_lookup_succeeded(struct bzs_call *call, blitzdb_status status);
 /** The keys from one argument to the last, with room for the status of each. */
 struct bzs_lookups {
     size_t first, count;
-    blitzdb_txn *txn; /**< of a write; otherwise NULL */
+    blitzdb_txn *txn; /**< NULL unless the command writes */
     blitzdb *db;      /**< the handle to call the library with */
     struct bzs_data_keys keys;
     blitzdb_status *statuses;

@@ -74,7 +74,7 @@ static void run_msetnx(struct bzs_call *call) {
         reply_whether_set(call, set_pairs(call, &pairs));
 }
 
-/** Reads the arguments of MSETEX; false: the error reply has been written. */
+/** Parses the arguments of MSETEX. Returns false after an error reply. */
 static bool parse_counted(struct bzs_call *call, struct pairs *pairs) {
     struct bzs_string_options options;
     int64_t count = 0;

@@ -1,12 +1,12 @@
 /**
  * @file
- * @brief SET, GET and their relatives: whole values.
+ * @brief SET, GET and the other commands on whole string values.
  */
 #include "commands/strings/compare.h"
 #include "commands/strings/lookups.h"
 #include "session/changes.h"
 
-/** Answers a read that has failed; one that found another type is a hit all the same. */
+/** Replies to a failed read. A key of another type still counts as a hit. */
 static void refuse_read(struct bzs_call *call, blitzdb_status status) {
     if (status == BLITZDB_WRONG_TYPE)
         bzs_call_hit(call);
@@ -21,7 +21,7 @@ static void set_and_get(struct bzs_call *call, struct bzs_slice value, blitzdb_s
     blitzdb_txn *txn = NULL;
     blitzdb *db = call->db;
 
-    /* With IFNE the commit waits, so that the event keymiss comes before the event new. */
+    /* With IFNE the commit is delayed, so that the event `keymiss` precedes the event `new`. */
     if (how->condition == BLITZDB_IF_NOT_EQUAL && !bzs_data_begin_collection(call, &txn, &db))
         return;
     how->old_value_out = &old;
@@ -91,7 +91,7 @@ static void run_set(struct bzs_call *call) {
     }
 }
 
-/** Without GET or a comparison the old value is not looked at. */
+/** Without GET or a comparison the command does not read the old value. */
 static void look_at_options(const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range) {
     unsigned given = 0;
 
@@ -259,7 +259,7 @@ static bool parse_getex_time(struct bzs_call *call, const struct bzs_string_opti
     return false;
 }
 
-/** GETEX with an option. */
+/** Runs a GETEX that has an option. */
 static void get_and_expire(struct bzs_call *call, const struct bzs_string_options *options) {
     const struct bzs_slice key = call->argv[1];
     const unsigned flags = (options->time & BZS_TIME_RELATIVE) != 0 ? BLITZDB_EXPIRE_FROM_NOW : 0;

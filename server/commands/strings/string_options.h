@@ -1,13 +1,13 @@
 /**
  * @file
- * @brief The conditions and times behind SET, MSETEX, GETEX and DELEX.
+ * @brief Parses the conditions and expiry options of SET, MSETEX, GETEX and DELEX.
  */
 #ifndef BLITZDB_SERVER_STRING_OPTIONS_H
 #define BLITZDB_SERVER_STRING_OPTIONS_H
 
 #include "commands/data.h"
 
-/** The words that may follow. */
+/** The options, as flags. */
 enum bzs_string_option {
     BZS_OPTION_NX = 1,
     BZS_OPTION_XX = 2,
@@ -38,10 +38,10 @@ struct bzs_string_options {
     unsigned given;            /**< ::bzs_string_option */
     unsigned time;             /**< ::bzs_data_time_flags of the time, if one was given */
     size_t time_index;         /**< its argument, 0: none was given */
-    struct bzs_slice compared; /**< the value or digest behind a comparison */
+    struct bzs_slice compared; /**< the value or digest to compare with */
 };
 
-/** The ::bzs_string_option that an argument names; 0: none. */
+/** Returns the ::bzs_string_option that an argument names, or 0. */
 unsigned bzs_string_options_find(struct bzs_slice argument);
 
 /** Reads the options from the argument `index` on; false: the error reply has been written. */
@@ -51,11 +51,11 @@ bool bzs_string_options_parse(struct bzs_call *call, size_t index, unsigned allo
 /** Returns the ::blitzdb_condition for NX, XX, IFEQ or IFNE among the given options. */
 uint32_t bzs_string_options_condition(unsigned given);
 
-/** Gives `how` the expiry that they ask for; false: the error reply has been written. */
+/** Stores the expiry of the options in `how`. Returns false after an error reply. */
 bool bzs_string_options_expiry(struct bzs_call *call, const struct bzs_string_options *options,
                                blitzdb_set_options *how);
 
-/** Tells that a key was set in this way; a deadline that has passed has removed it. */
+/** Sends the events for a key that was set with these options. An expiry in the past has deleted the key. */
 void bzs_string_options_note(const struct bzs_call *call, struct bzs_slice key,
                              const blitzdb_set_options *how);
 
