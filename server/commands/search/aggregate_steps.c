@@ -150,7 +150,7 @@ static bool read_step(struct bzs_steps *steps) {
         return read_sort(steps);
     if (bzs_query_accept(context, "limit"))
         return read_limit(steps);
-    /* Redis-py always sends this option, but only ADDSCORES would use it. */
+    /* redis-py always sends this option, but only ADDSCORES would use it. */
     if (bzs_query_accept(context, "scorer"))
         return bzs_query_read_several(context, 1) != NULL;
     if (bzs_query_accept(context, "apply filter withschema"))

@@ -40,7 +40,7 @@ static bool delete_keys(struct bzs_query_context *context) {
 /** The index is dropped last, so that a command that failed halfway can be sent again. */
 static void drop(struct bzs_query_context *context, bool with_keys) {
     struct bzs_call *call = context->call;
-    /* Redis-py omits the option by sending an empty argument. */
+    /* redis-py omits the option by sending an empty argument. */
     if (call->argc == 3 && call->argv[2].size == 0)
         context->at++;
     if (context->at < call->argc)

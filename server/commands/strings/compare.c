@@ -14,7 +14,7 @@
 
 enum { DIGEST_SIZE = 16 };
 
-/** XXH3 in hexadecimal, which clients compute as well; false: the error reply has been written. */
+/** Writes the XXH3 in hexadecimal, which clients compute as well. Returns false after an error reply. */
 static bool make_digest(struct bzs_call *call, struct bzs_slice value, char digest_out[DIGEST_SIZE + 1]) {
 #if BZS_HAS_XXHASH
     (void)call;

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief MSET, MSETNX and MSETEX: many keys with their values, in one step.
+ * @brief MSET, MSETNX and MSETEX, which set many keys atomically.
  */
 #include <stdlib.h>
 
@@ -9,7 +9,7 @@
 enum { PAIRS_INLINE = 32 };
 
 struct pairs {
-    size_t first, end; /**< arguments */
+    size_t first, end; /**< the range of their arguments */
     blitzdb_set_options how;
 };
 

@@ -37,7 +37,10 @@ struct link {
     bool value_wrong;    /**< the value that is being read */
 };
 
-/** Takes over the socket; `slot_keys` 0 means that keys need not be remembered. False without memory. */
+/**
+ * Takes ownership of the socket. If `slot_keys` is 0, keys are not remembered. Returns false if memory runs
+ * out.
+ */
 bool link_init(struct link *link, struct bzt_socket socket, size_t slot_count, size_t command_size_max,
                size_t slot_keys);
 void link_deinit(struct link *link);

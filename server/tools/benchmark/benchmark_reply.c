@@ -73,7 +73,8 @@ static size_t take_value(struct reply_reader *reader, const char *data, size_t s
 
 static void end_resp_line(struct reply_reader *reader, const char *text, size_t size) {
     struct bzt_line line = bzt_line_read(text, size);
-    bool is_before = *text == '|' || *text == '>'; /* not a part of what was asked for */
+    /* Attributes and pushes are not part of the requested reply. */
+    bool is_before = *text == '|' || *text == '>';
     reader->is_error = line.type == BZT_ERROR;
     if (line.form == BZT_LINE_BYTES) {
         begin_value(reader, line.count);
@@ -125,7 +126,7 @@ static void end_memcached_line(struct reply_reader *reader) {
         end_element(reader);
 }
 
-/** Keeps a part of a line, as much as fits. */
+/** Stores as much of a partial line as fits. */
 static void keep(struct reply_reader *reader, const char *data, size_t size) {
     size_t room = sizeof reader->line - 1 - reader->line_size;
     size_t kept = size < room ? size : room;
@@ -134,7 +135,7 @@ static void keep(struct reply_reader *reader, const char *data, size_t size) {
     reader->line[reader->line_size] = '\0';
 }
 
-/** Takes a line or a part of one. A line that came as a whole is read where it lies. */
+/** Consumes a line or a part of one. A line that arrived complete is parsed in place. */
 static size_t take_line(struct reply_reader *reader, const char *data, size_t size) {
     const char *newline = memchr(data, '\n', size);
     size_t part = newline != NULL ? (size_t)(newline - data) : size;

@@ -55,7 +55,7 @@ static const char status_text[] = "\n"
                                   "Exit status: 0 success, 1 no connection or no reply, 2 usage error,\n"
                                   "3 the server returned errors or wrong values.\n";
 
-/** Decimal digits and nothing else. */
+/** Parses a number that has only decimal digits. */
 static bool parse_number(const char *text, uint64_t *number_out) {
     return bzt_number_read("", text, 0, UINT64_MAX, number_out, NULL);
 }
@@ -127,7 +127,7 @@ static bool set_distribution(struct settings *settings, const char *text, struct
     return true;
 }
 
-/** Options whose values stand for more than themselves, as they were given. */
+/** The raw values of the options that need further parsing. */
 struct raw {
     const char *data_size, *ratio, *distribution;
     double duration_s, warm_up_s;
@@ -185,7 +185,8 @@ static bool read_raw(struct settings *settings, const struct raw *raw, struct bz
            (raw->distribution == NULL || set_distribution(settings, raw->distribution, error));
 }
 
-/** Completes where the server is. A password that only the environment has is none of memcached's business.
+/**
+ * Completes the server's address. A password that comes only from the environment is ignored for memcached.
  */
 static bool complete_endpoint(struct settings *settings, struct bzt_error *error) {
     struct bzt_endpoint *endpoint = &settings->endpoint;
@@ -265,7 +266,7 @@ static bool set_defaults(struct settings *settings) {
     if (!bzt_endpoint_init(&settings->endpoint))
         return false;
     free(settings->endpoint.port);
-    settings->endpoint.port = NULL; /* the default is the protocol's */
+    settings->endpoint.port = NULL; /* The default port depends on the protocol. */
     settings->endpoint.read_timeout_ms = ANSWER_MS;
     return true;
 }

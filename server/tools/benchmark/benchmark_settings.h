@@ -16,9 +16,11 @@ enum format { FORMAT_TEXT, FORMAT_CSV, FORMAT_JSON };
 
 enum { KEY_SIZE_MAX = 200 };
 
-/** Texts are those of the command line or constants, but for those of the endpoint. */
+/**
+ * The settings of a run. Texts point into the command line or are constants, except those of the endpoint.
+ */
 struct settings {
-    struct bzt_endpoint endpoint; /**< where the server is */
+    struct bzt_endpoint endpoint; /**< the server's address */
     enum protocol protocol;
 
     uint64_t threads, connections, pipeline, idle;
@@ -50,8 +52,10 @@ struct settings {
 
 enum settings_result { SETTINGS_FINE, SETTINGS_SHOWN, SETTINGS_WRONG };
 
-/** Reads the command line. SETTINGS_SHOWN: help or version was printed; SETTINGS_WRONG: `error` says what is
- * wrong. Release with settings_deinit() in any case. */
+/**
+ * Parses the command line. SETTINGS_SHOWN means that the help or the version was printed, and SETTINGS_WRONG
+ * that `error` has the reason. Call settings_deinit() in every case.
+ */
 enum settings_result settings_parse(struct settings *settings, int argc, char **argv,
                                     struct bzt_error *error);
 

@@ -17,13 +17,13 @@ static bool tells_version(struct bzt_socket *socket, unsigned timeout_ms) {
         return false;
     while (bzt_socket_wait(socket->fd, POLLIN, -1, timeout_ms) == BZT_WAIT_READY) {
         ssize_t size = bzt_socket_receive(socket, answer, sizeof answer);
-        if (size >= 0 || errno != EAGAIN) /* else it was a message of TLS itself */
+        if (size >= 0 || errno != EAGAIN) /* Otherwise only a TLS control message arrived. */
             return size > 0;
     }
     return false;
 }
 
-/** A connection to memcached; with `prove` it has answered something. */
+/** Connects to memcached. With `prove` it also waits for a reply. */
 static bool open_memcached(const struct bzt_endpoint *endpoint, bool prove, struct bzt_socket *socket_out,
                            struct bzt_error *error) {
     if (!bzt_socket_open(endpoint, socket_out, error))
@@ -34,7 +34,7 @@ static bool open_memcached(const struct bzt_endpoint *endpoint, bool prove, stru
     return bzt_error_set(error, "memcached does not answer");
 }
 
-/** Whether the server answers; one that has too many clients says so in the place of an answer. */
+/** Returns true if the server replies. A server that has too many clients sends an error instead. */
 static bool is_accepted(struct bzt_client *client, struct bzt_error *error) {
     struct bzt_reply *reply = bzt_client_call(client, error, "PING", NULL);
     bool is_fine = reply != NULL && reply->type != BZT_ERROR;
@@ -44,7 +44,10 @@ static bool is_accepted(struct bzt_client *client, struct bzt_error *error) {
     return is_fine;
 }
 
-/** The same for the Redis protocol, after AUTH, HELLO and SELECT. */
+/**
+ * Connects to a server of the Redis protocol, and sends AUTH, HELLO and SELECT. With `prove` it also waits
+ * for a reply.
+ */
 static bool open_resp(const struct bzt_endpoint *endpoint, bool prove, struct bzt_socket *socket_out,
                       struct bzt_error *error) {
     struct bzt_client *client = bzt_client_open(endpoint, error);

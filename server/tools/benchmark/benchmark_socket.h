@@ -11,9 +11,9 @@
 #include "bzt_socket.h"
 
 /**
- * Connects, and sends AUTH, HELLO and SELECT as the settings ask. With `prove` it also waits for the answer
- * to a PING, so that the server surely has accepted the connection. False
- * with an error that says which address and what to do.
+ * Connects, and sends AUTH, HELLO and SELECT as the settings require. With `prove` it also waits for the
+ * reply to a PING, to be sure that the server has accepted the connection. On failure it returns false with
+ * an error that gives the address and advice.
  */
 bool socket_open(const struct settings *settings, bool prove, struct bzt_socket *socket_out,
                  struct bzt_error *error);

@@ -45,7 +45,7 @@ static void fail(struct worker *worker, const char *format, ...) {
     atomic_store(worker->stop, true);
 }
 
-/** Fails because a connection has ended. @param reason an `errno`, or 0 */
+/** Fails the run because a connection has ended. `reason` is an `errno` or 0. */
 static void lose(const struct link *link, const char *what, int reason) {
     struct bzt_error error;
     bzt_error_set(&error, "%s%s%s", what, reason != 0 ? ": " : "", reason != 0 ? strerror(reason) : "");

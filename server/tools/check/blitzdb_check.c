@@ -22,7 +22,7 @@ static const char usage[] =
     "Exit status: 0 no damage, 1 damage found (--salvage still writes OUT), 2 usage error,\n"
     "the database is missing, in use or unreadable, or OUT could not be written.\n";
 
-/* Takes the command line apart; false with an error. */
+/* Parses the command line. Returns false with an error. */
 static bool parse(int argc, char *argv[], struct bzk_check *check, struct bzt_error *error) {
     const struct bzt_option_row rows[] = {
         {"--quiet", NULL, BZT_OPTION_FLAG, .target = &check->is_quiet},

@@ -22,7 +22,9 @@ struct bzk_check {
 /** Returns the exit status; findings go to standard output, trouble and progress to standard error. */
 int bzk_check_directory(const struct bzk_check *check);
 
-/** Why a directory must not be opened as a database, to follow its name; NULL unless it is that of a member.
+/**
+ * Returns NULL unless the directory belongs to a member of a group. Then it returns why the directory must
+ * not be opened as a database, as a text that follows its name.
  */
 const char *bzk_member_refusal(const char *dir);
 

@@ -35,7 +35,7 @@ static int status_of(const struct cli_session *session, enum cli_result result) 
     return failed ? CLI_EXIT_FAILED : CLI_EXIT_OK;
 }
 
-/** NULL: no memory, or it cannot be read. */
+/** Reads a whole file. Returns NULL if it cannot be read or memory runs out. */
 static char *read_all(FILE *file, size_t *size_out) {
     char *data = NULL;
     char piece[16 * 1024];
@@ -69,7 +69,7 @@ static enum cli_result help(struct cli_session *session, const struct cli_words 
     return fine ? CLI_RAN : CLI_FAILED;
 }
 
-/** The arguments of the program are keys up to a comma. */
+/** Appends the program's arguments. Those before a comma are keys. */
 static bool add_operands(struct cli_words *command, const struct cli_words *words, size_t argc,
                          char count[BZS_DECIMAL_SIZE]) {
     size_t keys = 0;

@@ -7,7 +7,7 @@
 
 #include "cli_session.h"
 
-/** Runs the command of the arguments, or the script, as often as asked; the exit status. */
+/** Runs the command in the arguments, or the script, as often as requested. Returns the exit status. */
 int cli_batch_arguments(struct cli_session *session);
 
 /** Runs each line of standard input as often as asked; the exit status. */

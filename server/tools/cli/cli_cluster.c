@@ -1,5 +1,7 @@
-/* cluster status, add, remove, hand-over and move: each gives its order to the right leader and sees it
- * through. */
+/*
+ * The subcommands cluster status, add, remove, hand-over and move. Each sends its request to the right leader
+ * and waits for it to complete.
+ */
 #include <inttypes.h>
 #include <string.h>
 
@@ -16,7 +18,7 @@ struct task {
     struct bzt_visit visit;
     struct progress_line progress;
     const char *given;                    /**< the address among the operands, or NULL */
-    char address[BZT_ENDPOINT_NAME_SIZE]; /**< the same as the group lists it */
+    char address[BZT_ENDPOINT_NAME_SIZE]; /**< the same address as the group lists it */
     uint64_t first, last;                 /**< the slots that are still to move */
 };
 
@@ -41,7 +43,10 @@ static const struct bzt_member *find_member(const struct task *task) {
 
 /* ---- Members ---- */
 
-/** Asks a member itself: its leader cannot tell that it has just ended, or still loads. */
+/**
+ * Asks a member for its own state, because its leader cannot know that it has just stopped or is still
+ * loading.
+ */
 static const char *state_of(const struct bzt_group *group, const struct bzt_member *member,
                             struct bzt_visit *direct) {
     if (!bzt_visit_turn_to(direct, member->address) || !bzt_visit_ask(direct))
@@ -53,7 +58,7 @@ static const char *state_of(const struct bzt_group *group, const struct bzt_memb
     return member->silent_ms > group->lag_max_ms ? "silent" : member->role;
 }
 
-/** Returns how many members neither lead nor follow. */
+/** Prints the members, and returns how many are neither leader nor follower. */
 static unsigned print_group(const struct bzt_visit *visit) {
     const struct bzt_group *group = &visit->group;
     unsigned unhealthy = 0;
@@ -143,7 +148,7 @@ static bool remove_member(struct task *task) {
 
 /* ---- Slots ---- */
 
-/** Where the next slots stand, by the map of the leader that is visited. */
+/** The next range of slots and its owner, according to the slot map of the connected leader. */
 struct slot_range {
     struct cli_node owner;
     uint64_t last;
@@ -174,7 +179,10 @@ static bool meet(struct task *task) {
         task, (const char *[]){"CLUSTER", "MEET", host, colon + 1, at != NULL ? at + 1 : NULL, NULL});
 }
 
-/** Goes to the leader that has the next slots and knows the target; maps take a moment to spread. */
+/**
+ * Connects to the leader that owns the next slots, once it knows the target. Slot maps take a moment to
+ * spread.
+ */
 static bool find_slot_range(struct task *task, struct slot_range *slot_range) {
     bool has_met = false;
     for (unsigned polls = 0; polls < POLLS_MAX; polls++) {
@@ -193,7 +201,7 @@ static bool find_slot_range(struct task *task, struct slot_range *slot_range) {
                          task->address);
 }
 
-/** Waits until the visited group moves nothing, also through a change of its leader. */
+/** Waits until the connected group has no migration in progress, even if its leader changes. */
 static bool watch_move(struct task *task, struct bzt_error *reason_out) {
     progress_line_begin(&task->progress, "moving", false);
     while (poll_leader(task)) {
@@ -242,7 +250,7 @@ static bool move(struct task *task) {
 
 /* ---- All tasks ---- */
 
-/** As for the server, an address without a port has that of the leader. */
+/** As in the server, an address without a port gets the port of the leader. */
 static void complete_address(struct task *task) {
     const char *colon = strrchr(task->given, ':'), *port = strrchr(task->visit.group.leader, ':');
     if (colon != NULL && strchr(colon, ']') == NULL)

@@ -1,4 +1,4 @@
-/* --indexes: a line about each index of the database. */
+/* --indexes prints one line for each index of the database. */
 #include "base/floating.h"
 #include "cli_modes.h"
 #include "cli_size.h"
@@ -7,7 +7,7 @@
 
 enum { NAME_WIDTH_MAX = 200 };
 
-/** 0 if it is not told. */
+/** Returns a number from FT.INFO, or 0 if the reply does not have it. */
 static double figure_of(const struct bzt_reply *info, const char *name) {
     const struct bzt_reply *value = bzt_reply_find(info, name);
     double number;

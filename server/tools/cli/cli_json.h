@@ -1,9 +1,9 @@
 /**
  * @file
- * @brief Writes a reply as JSON, from which any program can get the same bytes again.
+ * @brief Writes a reply as JSON, from which any program can recover the original bytes.
  *
- * Maps are objects, sets and pushes arrays, integers and big numbers numbers, errors {"error": text}; doubles
- * that JSON has no number for are texts ("inf", "-inf", "nan").
+ * Maps become objects, sets and pushes become arrays, integers and big numbers become numbers, and errors
+ * become {"error": text}. Doubles that JSON cannot represent become strings ("inf", "-inf", "nan").
  */
 #ifndef BLITZDB_CLI_JSON_H
 #define BLITZDB_CLI_JSON_H

@@ -51,7 +51,10 @@ static const char *unit_of(const struct survey *survey, const struct kind *kind)
     return survey->by_memory ? "bytes" : kind->unit;
 }
 
-/** NULL, with an error, also after a refusal that is not about one key. */
+/**
+ * Returns the next reply, or NULL with an error. An error reply is also a failure unless it concerns only one
+ * key.
+ */
 static struct bzt_reply *next_reply(struct survey *survey) {
     struct bzt_reply *reply = bzt_client_read(survey->session->client, &survey->error);
     if (reply == NULL || reply->type != BZT_ERROR || bzt_reply_is_error(reply, "WRONGTYPE") ||
@@ -63,7 +66,7 @@ static struct bzt_reply *next_reply(struct survey *survey) {
     return NULL;
 }
 
-/** Asks for the type of each key; false if that failed. */
+/** Requests the type of each key. Returns false on failure. */
 static bool ask_types(struct survey *survey, const struct bzt_reply *keys, struct kind **kinds_out) {
     for (size_t i = 0; i < keys->count; i++)
         if (!cli_walk_ask(survey->session, "TYPE", NULL, &keys->elements[i]))

@@ -16,11 +16,11 @@ int cli_stat(struct cli_session *session);
 int cli_scan(struct cli_session *session);
 /** --bigkeys and --memkeys: the largest keys of each type. */
 int cli_keys(struct cli_session *session);
-/** --indexes: lists them. */
+/** Runs --indexes, which lists the indexes. */
 int cli_indexes(struct cli_session *session);
 /** --latency and --latency-history. */
 int cli_latency(struct cli_session *session);
-/** cluster status, add, remove, move and hand-over. */
+/** Runs cluster status, add, remove, move or hand-over. */
 int cli_cluster(struct cli_session *session);
 
 /** Ends a mode that failed: what was being done, and the exit status. */

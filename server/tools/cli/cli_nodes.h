@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Takes the answer to CLUSTER NODES apart: who is there, and who has which slots.
+ * @brief Parses the reply to CLUSTER NODES, which lists the nodes and their slots.
  */
 #ifndef BLITZDB_CLI_NODES_H
 #define BLITZDB_CLI_NODES_H
@@ -10,18 +10,18 @@
 /** Number of slots. */
 enum { CLI_SLOTS = 16384 };
 
-/** One line. */
+/** One line of the reply. */
 struct cli_node {
     char address[BZT_ENDPOINT_NAME_SIZE];
-    char leader_id[48]; /**< the same for all of a group */
+    char leader_id[48]; /**< the same for all members of a group */
     bool is_leader, is_myself, has_failed;
-    const char *slots; /**< in the answer, up to the end of the line; each range has a blank before it */
+    const char *slots; /**< points into the reply, up to the end of the line; a blank precedes each range */
 };
 
-/** Whether two addresses are the same but for case and brackets. */
+/** Returns true if two addresses are equal, ignoring case and brackets. */
 bool cli_address_is(const char *address, const char *other);
 
-/** Reads the next line and moves `rest` behind it; false: there is none. */
+/** Parses the next line and advances `rest` past it. Returns false if there is none. */
 bool cli_nodes_next(const char **rest, struct cli_node *node_out);
 /** Finds a node by its address. */
 bool cli_nodes_find(const char *nodes, const char *address, struct cli_node *node_out);

@@ -99,7 +99,7 @@ static void follow(struct unfinished *command, const char *data, size_t size) {
     }
 }
 
-/** Reads at least `wanted` bytes, fewer only at the end; -1 with an error. */
+/** Reads at least `wanted` bytes, or fewer at the end of the input. Returns -1 with an error. */
 static ssize_t read_input(char piece[PIECE_SIZE], size_t wanted, struct bzt_error *error) {
     size_t size = 0;
     while (size < wanted) {
@@ -115,12 +115,13 @@ static ssize_t read_input(char piece[PIECE_SIZE], size_t wanted, struct bzt_erro
     return (ssize_t)size;
 }
 
-/** Sends standard input to its end, without the mark that programs on Windows put before a text. */
+/** Sends all of standard input, without the byte order mark that programs on Windows write. */
 static bool send_all(struct transfer *transfer, struct bzt_error *error) {
     static char piece[PIECE_SIZE];
     struct bzt_client *client = transfer->session->client;
     for (;;) {
-        ssize_t size = read_input(piece, transfer->sent == 0 ? 3 : 1, error); /* no command is shorter */
+        /* No command is shorter than a byte order mark. */
+        ssize_t size = read_input(piece, transfer->sent == 0 ? 3 : 1, error);
         if (size <= 0)
             return size == 0;
         char reason[BZS_LINE_REASON_SIZE];

@@ -191,7 +191,10 @@ static enum cli_result fail(struct cli_session *session, const struct bzt_error 
     return CLI_FAILED;
 }
 
-/** With -c, takes a reply that says where the command, which has not run, belongs. A transaction stays. */
+/**
+ * With -c, handles a MOVED or ASK reply by turning to the server that it names. A transaction is never
+ * redirected.
+ */
 static bool take_redirection(struct cli_session *session, struct bzt_reply *reply) {
     bool is_ask = bzt_reply_is_error(reply, "ASK");
     if (!session->settings->follows_moves || session->in_multi || session->is_watching ||
@@ -282,7 +285,10 @@ static enum cli_result take_reply(struct cli_session *session, const struct cli_
     return result;
 }
 
-/** CLIENT REPLY: what will not be answered must not be waited for. In a transaction it is refused. */
+/**
+ * Returns false if CLIENT REPLY suppresses the reply to this command. Inside a transaction the server refuses
+ * CLIENT REPLY.
+ */
 static bool expects_reply(struct cli_session *session, const struct cli_words *words) {
     bool was_skipped = session->skips_next;
     session->skips_next = false;

@@ -29,8 +29,8 @@ struct cli_session {
     unsigned selected;     /**< and its database, valid when EXEC did it */
     bool is_silent;        /**< CLIENT REPLY OFF */
     bool skips_next;       /**< CLIENT REPLY SKIP */
-    unsigned redirections; /**< of the current command, with -c */
-    bool must_ask;         /**< the last of them was ASK */
+    unsigned redirections; /**< how often the current command was redirected, with -c */
+    bool must_ask;         /**< the last redirection was ASK */
     FILE *out;
     enum cli_form form;
 };

@@ -42,7 +42,7 @@ static bool take_option(struct cli_settings *settings, const char **repeat, stru
     return bzt_option_read(rows, sizeof rows / sizeof rows[0], &settings->endpoint, arguments, error);
 }
 
-/** Takes the value of -r: a number, or -1 for ever. */
+/** Parses the value of -r, which is a number, or -1 to repeat forever. */
 static bool read_repeat(struct cli_settings *settings, const char *text, struct bzt_error *error) {
     uint64_t number;
     settings->has_repeat = text != NULL;
@@ -68,7 +68,7 @@ static const struct {
     [CLI_TASK_MOVE] = {"move", "FIRST-SLOT LAST-SLOT ADDRESS", 3, 3},
 };
 
-/** Takes `cluster` and a task; other words behind `cluster` make a command for the server. */
+/** Parses `cluster` and a task. Any other word after `cluster` makes a command for the server. */
 static void take_task(struct cli_settings *settings, struct bzt_arguments *arguments) {
     char **words = arguments->argv + arguments->index;
     if (settings->mode != CLI_MODE_COMMANDS || settings->script != NULL ||
@@ -84,7 +84,7 @@ static void take_task(struct cli_settings *settings, struct bzt_arguments *argum
         }
 }
 
-/** Takes all behind a task, options too. */
+/** Parses everything after a task, including options. */
 static bool take_operands(struct cli_settings *settings, const char **repeat, struct bzt_arguments *arguments,
                           struct bzt_error *error) {
     size_t count = 0, least = tasks[settings->task].operands_min, most = tasks[settings->task].operands_max;

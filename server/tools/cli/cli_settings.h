@@ -24,7 +24,7 @@ enum cli_mode {
     CLI_MODE_VERSION,
 };
 
-/** The word behind `cluster`. */
+/** The word after `cluster`. */
 enum cli_task {
     CLI_TASK_STATUS,
     CLI_TASK_ADD,
@@ -57,9 +57,9 @@ struct cli_settings {
     double duration_s;          /**< --duration; 0: no limit */
 
     enum cli_task task;
-    const char *operands[3]; /**< of the task; NULL: left out */
+    const char *operands[3]; /**< the operands of the task, or NULL where omitted */
 
-    const char *script; /**< --eval: a file; the command is its keys, a comma and its arguments */
+    const char *script; /**< the file of --eval; the command then holds its keys, a comma and its arguments */
     int argc;           /**< the command */
     char **argv;
 };

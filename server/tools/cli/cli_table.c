@@ -6,7 +6,7 @@
 enum { COLUMNS_MAX = 32, CELL_WIDTH_MAX = 48, KEY_WIDTH_MAX = 200, GAP = 2 };
 
 struct column {
-    const struct bzt_reply *name; /**< NULL: the key */
+    const struct bzt_reply *name; /**< NULL for the column of the key */
     int width;
 };
 
@@ -15,7 +15,7 @@ struct table {
     size_t count;
 };
 
-/** Takes as many characters as fit off the text. */
+/** Writes as many characters as fit, and removes them from the text. */
 static int put_characters(FILE *out, struct bzs_slice *text, int width_max) {
     int width = 0;
     while (text->size > 0) {
@@ -52,7 +52,7 @@ static bool is_same(const struct bzt_reply *name, const struct bzt_reply *other)
     return (name == NULL) == (other == NULL) && bzs_slice_equals(cli_table_text(name), cli_table_text(other));
 }
 
-/** Without a row, the head of the column. */
+/** Returns the text of a cell, or the heading of the column if there is no row. */
 static struct bzs_slice text_at(const struct bzt_reply *row, const struct bzt_reply *name) {
     if (name == NULL)
         return row == NULL ? bzs_slice_of("key") : cli_table_text(bzt_reply_find(row, "id"));
@@ -85,7 +85,7 @@ static bool make_room(struct table *table, const struct bzt_reply *row, const st
     return true;
 }
 
-/** False if the row has more than a table would show. */
+/** Returns false if the row has more than a table can show. */
 static bool measure_row(struct table *table, const struct bzt_reply *row) {
     const struct bzt_reply *key = bzt_reply_find(row, "id"),
                            *fields = bzt_reply_find(row, "extra_attributes");

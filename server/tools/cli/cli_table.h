@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Tables for people, and the answers of an index as such.
+ * @brief Prints readable tables, in particular of the replies to index queries.
  */
 #ifndef BLITZDB_CLI_TABLE_H
 #define BLITZDB_CLI_TABLE_H
@@ -11,15 +11,18 @@
 #include "bzt_reply.h"
 
 /**
- * Writes bytes in so many columns of a terminal at most, and returns how many they take. What the locale
- * cannot print becomes \xNN. Without `out` it only measures.
+ * Writes bytes in at most `width_max` terminal columns, and returns how many they take. A byte that the
+ * locale cannot print becomes \xNN. If `out` is NULL, it only measures.
  */
 int cli_table_cell(FILE *out, struct bzs_slice text, int width_max);
 
-/** The text of a reply; empty if it has none, or is NULL. */
+/** Returns the text of a reply. The result is empty if the reply has no text or is NULL. */
 struct bzs_slice cli_table_text(const struct bzt_reply *reply);
 
-/** Writes what FT.SEARCH, FT.AGGREGATE or FT.CURSOR READ answer in RESP3; false: it is no plain table. */
+/**
+ * Prints the RESP3 reply of FT.SEARCH, FT.AGGREGATE or FT.CURSOR READ. Returns false if it is not a plain
+ * table.
+ */
 bool cli_table_answer(FILE *out, const struct bzt_reply *reply);
 
 #endif

@@ -20,7 +20,7 @@ enum cli_walked {
 /** Walks; waits for the interval of the settings between steps. */
 enum cli_walked cli_walk(struct cli_session *session, cli_walk_fn *take, void *user, struct bzt_error *error);
 
-/** Connects so that a follower of a group answers about keys and indexes, too. */
+/** Connects in such a way that a follower in a group also answers reads of keys and indexes. */
 bool cli_walk_connect(struct cli_session *session, struct bzt_error *error);
 
 /** Appends a command of a text and a key to what is to be sent. */

@@ -41,14 +41,14 @@ enum bzt_outcome {
 };
 
 /**
- * Connects, logs in (HELLO 3 if allowed, else AUTH) and selects the database; NULL with an error. The
- * endpoint has to outlive a client that speaks TLS.
+ * Connects, logs in (with HELLO 3 if allowed, otherwise AUTH) and selects the database. Returns NULL with an
+ * error. The endpoint must outlive a client that uses TLS.
  */
 struct bzt_client *bzt_client_open(const struct bzt_endpoint *endpoint, struct bzt_error *error);
 
 void bzt_client_close(struct bzt_client *client);
 
-/** Ends the client and leaves its socket, non-blocking, to the caller. No reply may be owed. */
+/** Frees the client and returns its non-blocking socket to the caller. No reply may be outstanding. */
 struct bzt_socket bzt_client_detach(struct bzt_client *client);
 
 /** Appends a command to what is to be sent; false: no memory, and nothing was appended. */
@@ -58,8 +58,10 @@ bool bzt_client_append_words(struct bzt_client *client, ...) __attribute__((sent
 /** Appends bytes as they are. */
 bool bzt_client_append_raw(struct bzt_client *client, const void *data, size_t size);
 
-/** Sends what was appended; false with an error, and bzt_client_read() still hands out what had been
- * answered. */
+/**
+ * Sends the appended commands. Returns false with an error, but bzt_client_read() still returns the replies
+ * that have arrived.
+ */
 bool bzt_client_flush(struct bzt_client *client, struct bzt_error *error);
 
 /** Tells the server that no more will be sent; its replies can still be read. */
@@ -85,7 +87,7 @@ enum bzt_outcome bzt_client_next(struct bzt_client *client, int timeout_ms, stru
 /** From now on a reply may be as large as memory allows. */
 void bzt_client_take_any_size(struct bzt_client *client);
 
-/** Replaces the read timeout of the endpoint; 0: no limit. */
+/** Replaces the read timeout of the endpoint. 0 means no limit. */
 void bzt_client_set_timeout(struct bzt_client *client, unsigned timeout_ms);
 
 /** 2 or 3. */

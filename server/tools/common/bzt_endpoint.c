@@ -164,7 +164,8 @@ enum bzt_option bzt_endpoint_tls_option(struct bzt_endpoint *endpoint, struct bz
     }
     enum bzt_option taken = bzt_options_take(rows, ROW_COUNT, arguments, error);
     if (taken ==
-        BZT_OPTION_TAKEN) /* who forgets --tls beside --cacert must not send a password in the clear */
+        /* A user who gives --cacert but forgets --tls must not send a password in the clear. */
+        BZT_OPTION_TAKEN)
         tls->is_on = endpoint->is_named = true;
     return taken;
 }
@@ -262,7 +263,10 @@ bool bzt_endpoint_prepare(struct bzt_endpoint *endpoint, struct bzt_error *error
     }
     if (endpoint->asks_password)
         return ask_password(endpoint, error);
-    /* Without a login the default user would do the work. One with `nopass` takes the empty password. */
+    /*
+     * Without a login the commands would run as the default user. A user with `nopass` accepts the empty
+     * password.
+     */
     return endpoint->user == NULL || endpoint->password != NULL || set_text(&endpoint->password, "", error);
 }
 

@@ -60,14 +60,16 @@ void bzt_endpoint_deinit(struct bzt_endpoint *endpoint);
 enum bzt_option bzt_endpoint_option(struct bzt_endpoint *endpoint, struct bzt_arguments *arguments,
                                     struct bzt_error *error);
 
-/** The same for tls, cacert, cacertdir, cert, key, sni and insecure behind `tls.prefix`; each turns TLS on.
+/**
+ * Does the same for the options tls, cacert, cacertdir, cert, key, sni and insecure, each after `tls.prefix`.
+ * Each of them turns TLS on.
  */
 enum bzt_option bzt_endpoint_tls_option(struct bzt_endpoint *endpoint, struct bzt_arguments *arguments,
                                         struct bzt_error *error);
 
 /**
- * Takes the argument at the index as an option: of the program's table, else one of these. False with an
- * error that names it. Without an endpoint only the table counts.
+ * Parses the argument at the index as an option of the program's table, or else of the endpoint. Returns
+ * false with an error that names the option. Without an endpoint only the table is used.
  */
 bool bzt_option_read(const struct bzt_option_row rows[], size_t count, struct bzt_endpoint *endpoint,
                      struct bzt_arguments *arguments, struct bzt_error *error);
@@ -80,12 +82,17 @@ const char *bzt_endpoint_help_database(void);
 /** A warning for standard error, or NULL: the password stood among the arguments. */
 const char *bzt_endpoint_warning(const struct bzt_endpoint *endpoint);
 
-/** Reads the files of TLS and asks for the password of --askpass; false with an error. Call it when all
- * options are read, before connecting. */
+/**
+ * Reads the TLS files and prompts for the password of --askpass. Returns false with an error. Call it after
+ * all options are parsed and before connecting.
+ */
 bool bzt_endpoint_prepare(struct bzt_endpoint *endpoint, struct bzt_error *error);
 
-/** Names another server, with the same login and TLS: "host:port" as MOVED says it, or with brackets around
- * the host. An empty host is the present one. False with an error. */
+/**
+ * Points the endpoint at another server, with the same login and TLS settings. The address is "host:port" as
+ * in MOVED, optionally with brackets around the host. An empty host means the current one. Returns false with
+ * an error.
+ */
 bool bzt_endpoint_turn_to(struct bzt_endpoint *endpoint, const char *address, struct bzt_error *error);
 
 /** "127.0.0.1:6379", "[::1]:6379" or the path of the socket. */

@@ -14,10 +14,13 @@ struct bzt_error {
     char text[512];
 };
 
-/** Fills in an error; what does not fit is cut off. Always false, so that who fails can return it. */
+/**
+ * Sets the text of an error, truncated if necessary. Always returns false, so that a failing caller can
+ * return its result.
+ */
 bool bzt_error_set(struct bzt_error *error, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
-/** Appends to an error that is filled in. */
+/** Appends to the text of an error that has been set. */
 void bzt_error_add(struct bzt_error *error, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 #endif

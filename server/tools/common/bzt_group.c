@@ -83,7 +83,7 @@ bool bzt_visit_ask(struct bzt_visit *visit) {
     return true;
 }
 
-/** Chooses whom to ask next: the leader if one was named, else the members in turn. */
+/** Chooses the next server to ask: the leader if one was named, and otherwise each member in turn. */
 static bool move_on(struct bzt_visit *visit, bool has_answer, unsigned *turn) {
     const struct bzt_group *group = &visit->group;
     if (has_answer && group->leader[0] != '\0')

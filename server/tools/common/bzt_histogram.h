@@ -1,8 +1,8 @@
 /**
  * @file
- * @brief Latencies that a tool measures.
+ * @brief A histogram of the latencies that a tool measures.
  *
- * Every power of two has 64 buckets (buckets.h), so that a percentile is at most 1.6 % above the truth,
+ * Every power of two has 64 buckets (buckets.h), so that a percentile is at most 1.6 % above the true value,
  * whatever the range. Minimum, maximum and mean are exact. Adding is a few instructions and never allocates.
  * A histogram belongs to one thread; merge it when that thread is done.
  */

@@ -25,9 +25,9 @@ bool bzt_info_next(const char **rest, struct bzt_info_line *line_out);
 /** True if the figure has this name. */
 bool bzt_info_is(const struct bzt_info_line *line, const char *name);
 
-/** Copies the value of a figure, as far as it fits; empty if the answer has none of this name. */
+/** Copies as much of the value of a field as fits. The result is empty if the reply has no such field. */
 void bzt_info_text(const char *info, const char *name, char *text_out, size_t size);
-/** The same as a number, or 0. */
+/** Returns the value of a field as a number, or 0. */
 uint64_t bzt_info_number(const char *info, const char *name);
 
 /** True if the figure is about a keyspace, "db0:keys=3,expires=1,...", and then its number and its keys. */

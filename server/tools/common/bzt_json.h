@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Texts in JSON, from which any program can get the same bytes again.
+ * @brief Writes JSON strings, from which any program can recover the original bytes.
  */
 #ifndef BLITZDB_TOOLS_JSON_H
 #define BLITZDB_TOOLS_JSON_H
@@ -8,8 +8,8 @@
 #include <stdio.h>
 
 /**
- * Writes a text with its quotes, in UTF-8. A byte that is no part of UTF-8, say 0xFF, becomes the lone
- * surrogate \udcff, as in Python's "surrogateescape"; so no two texts look alike.
+ * Writes a quoted string in UTF-8. A byte that is not valid UTF-8, such as 0xFF, becomes the lone surrogate
+ * \udcff, as in Python's "surrogateescape", so different inputs never give the same output.
  */
 void bzt_json_text(FILE *out, const char *text, size_t size);
 

@@ -1,6 +1,6 @@
 #include "bzt_line.h"
 
-/** What a line is by its first character; all others are wrong. */
+/** The kinds of line, by first character. Any other character is invalid. */
 static const struct {
     enum bzt_line_form form;
     enum bzt_type type;

@@ -1,14 +1,14 @@
 /**
  * @file
- * @brief What the first line of a reply says: the grammar of RESP2 and RESP3, without memory of its own.
+ * @brief Parses the first line of a RESP2 or RESP3 reply, without allocating.
  *
  *     +OK          a whole reply
  *     $5           five bytes and the end of a line follow
  *     %2           four elements follow, each of them a reply
  *     $-1, *-1, _  null
  *
- * The text of a whole reply is not looked at. RESP3's strings and aggregates without a length (`$?`, `*?`),
- * which no server sends, are wrong here.
+ * The text of a whole reply is not examined. RESP3's strings and aggregates without a length (`$?`, `*?`),
+ * which no server sends, are refused.
  *
  * Specification: the Redis serialization protocol, RESP2 and RESP3.
  */
@@ -25,14 +25,14 @@ enum bzt_line_form {
     BZT_LINE_ELEMENTS,
 };
 
-/** A line that was understood. */
+/** A parsed line. */
 struct bzt_line {
     enum bzt_line_form form;
     enum bzt_type type;
-    uint64_t count; /**< of bytes or elements; a map has two for each pair */
+    uint64_t count; /**< the number of bytes or elements; a map has two for each pair */
 };
 
-/** Reads a line without its end. */
+/** Parses a line, given without its line ending. */
 struct bzt_line bzt_line_read(const char *line, size_t size);
 
 #endif

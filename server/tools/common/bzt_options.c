@@ -20,7 +20,8 @@ bool bzt_number_read(const char *name, const char *text, uint64_t least, uint64_
 
 bool bzt_decimal_read(const char *text, double least, double most, double *number_out) {
     char *end;
-    double number = strtod(text, &end); /* which alone would take blanks, signs, "inf" and "nan" */
+    /* On its own, strtod() would also accept blanks, signs, "inf" and "nan". */
+    double number = strtod(text, &end);
     if (strchr("0123456789.", *text) == NULL || end == text || *end != '\0' || number < least ||
         number > most)
         return false;
@@ -36,7 +37,7 @@ bool bzt_seconds_read(const char *name, const char *text, uint64_t least_ms, uin
                          least, most, text);
 }
 
-/** Finds the word's place; false with an error that lists them all. */
+/** Stores the index of the word among the choices. Returns false with an error that lists them all. */
 static bool read_word(const struct bzt_option_row *row, const char *text, struct bzt_error *error) {
     char all[200] = "";
     for (unsigned i = 0; row->words[i] != NULL; i++) {
@@ -73,7 +74,7 @@ static bool set(const struct bzt_option_row *row, const char *text, struct bzt_e
     }
 }
 
-/** Whether a word is this option. @param value_out behind '=', or NULL */
+/** Returns true if a word is this option. `value_out` receives the text after '=', or NULL. */
 static bool is_option(const struct bzt_option_row *row, const char *word, const char **value_out) {
     size_t size = strlen(row->name);
     bool is_short = row->short_name != NULL && strcmp(word, row->short_name) == 0;

@@ -1,14 +1,14 @@
 /**
  * @file
- * @brief The options of a program as rows of a table: what each is called, and where its value goes.
+ * @brief Parses the options of a program from a table, which gives the names and the target of each.
  *
  *     const struct bzt_option_row rows[] = {
  *         {"--keys", "-r", BZT_OPTION_NUMBER, &keys, .least = 1, .most = UINT32_MAX},
  *         {"--quiet", "-q", BZT_OPTION_FLAG, .target = &is_quiet},
  *     };
  *
- * The value is the next word, or stands behind the long name: --keys=5. The last one counts. Where a server
- * is say the options of bzt_endpoint.h.
+ * The value is the next word, or follows the long name, as in --keys=5. If an option is repeated, the last
+ * value wins. The connection options are in bzt_endpoint.h.
  */
 #ifndef BLITZDB_TOOLS_OPTIONS_H
 #define BLITZDB_TOOLS_OPTIONS_H
@@ -19,15 +19,15 @@
 
 #include "bzt_error.h"
 
-/** What kind of value an option has, and of what type its target is. */
+/** The kind of an option's value, and the type of its target. */
 enum bzt_option_kind {
-    BZT_OPTION_FLAG,    /**< none; a bool becomes true */
-    BZT_OPTION_CHOICE,  /**< none; an enumeration becomes `least` */
+    BZT_OPTION_FLAG,    /**< no value; sets a bool to true */
+    BZT_OPTION_CHOICE,  /**< no value; sets an enumeration to `least` */
     BZT_OPTION_TEXT,    /**< const char *: the argument itself */
-    BZT_OPTION_ONCE,    /**< the same, NULL before; a second one is refused */
+    BZT_OPTION_ONCE,    /**< the same, initially NULL; a repetition is refused */
     BZT_OPTION_NUMBER,  /**< uint64_t, from `least` to `most` */
     BZT_OPTION_SECONDS, /**< double, from `least` to `most` milliseconds */
-    BZT_OPTION_WORD,    /**< an enumeration: the place of the word in `words` */
+    BZT_OPTION_WORD,    /**< an enumeration: the index of the word in `words` */
 };
 
 struct bzt_option_row {
@@ -56,14 +56,14 @@ enum bzt_option {
 enum bzt_option bzt_options_take(const struct bzt_option_row rows[], size_t count,
                                  struct bzt_arguments *arguments, struct bzt_error *error);
 
-/** Reads a number in decimal digits; false with an error that names the option. */
+/** Parses a decimal integer. Returns false with an error that names the option. */
 bool bzt_number_read(const char *name, const char *text, uint64_t least, uint64_t most, uint64_t *number_out,
                      struct bzt_error *error);
 
-/** Reads a decimal number, such as 2 or 0.5; false: it is none, or out of the range. */
+/** Parses a decimal number, such as 2 or 0.5. Returns false if it is invalid or out of range. */
 bool bzt_decimal_read(const char *text, double least, double most, double *number_out);
 
-/** Reads seconds; false with an error that names the option. */
+/** Parses a number of seconds. Returns false with an error that names the option. */
 bool bzt_seconds_read(const char *name, const char *text, uint64_t least_ms, uint64_t most_ms,
                       double *seconds_out, struct bzt_error *error);
 

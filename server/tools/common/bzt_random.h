@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Repeatable choices: splitmix64 (Steele, Lea and Flood, 2014).
+ * @brief Repeatable pseudo-random numbers from splitmix64 (Steele, Lea and Flood, 2014).
  */
 #ifndef BLITZDB_TOOLS_RANDOM_H
 #define BLITZDB_TOOLS_RANDOM_H

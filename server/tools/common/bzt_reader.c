@@ -222,7 +222,7 @@ static void read_text_line(struct bzt_reader *reader, enum bzt_type type) {
     complete(reader, reply);
 }
 
-/** A reply that is one line; but for simple strings and errors it holds no zero byte. */
+/** Parses a reply that is one line. Only simple strings and errors may contain a zero byte. */
 static void read_whole(struct bzt_reader *reader, enum bzt_type type) {
     bool may_hold_all = type == BZT_SIMPLE || type == BZT_ERROR;
     if (!may_hold_all && strlen(reader->bytes) != reader->bytes_size)

@@ -1,10 +1,10 @@
 /**
  * @file
- * @brief RESP2 and RESP3 reply parser: bytes in, trees of replies out; no socket.
+ * @brief Parses bytes into trees of RESP2 and RESP3 replies. It does no I/O.
  *
  * Bytes may come in any portions and are kept until their reply is complete. Nothing is allocated because a
- * length was announced: memory grows with the bytes that came. Depth and memory of a reply have limits. What
- * a line means stands in bzt_line.h.
+ * length was announced: memory grows with the bytes that came. Depth and memory of a reply have limits.
+ * bzt_line.h parses the single lines.
  */
 #ifndef BLITZDB_TOOLS_READER_H
 #define BLITZDB_TOOLS_READER_H

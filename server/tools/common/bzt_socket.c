@@ -12,7 +12,7 @@
 
 #include "base/clock.h"
 
-enum { TLS_ALERT = 21 }; /* the first byte of such a record, and of no reply */
+enum { TLS_ALERT = 21 }; /* The first byte of a TLS alert record. No reply begins with it. */
 
 enum bzt_wait bzt_socket_wait(int fd, short events, int interrupt_fd, int64_t timeout_ms) {
     int64_t end_ms = bzs_clock_ms(CLOCK_MONOTONIC) + timeout_ms;
@@ -121,7 +121,7 @@ static int open_tcp(const struct bzt_endpoint *endpoint, struct bzt_error *error
     return fd;
 }
 
-/** The whole handshake has as much time as the connect before it. */
+/** Runs the TLS handshake, which as a whole gets the same timeout as the connect. */
 static bool handshake(const struct bzt_endpoint *endpoint, struct bzt_socket *socket,
                       struct bzt_error *error) {
     int64_t end_ms = bzs_clock_ms(CLOCK_MONOTONIC) + endpoint->connect_timeout_ms;
@@ -175,7 +175,7 @@ ssize_t bzt_socket_receive(struct bzt_socket *socket, void *data, size_t size) {
         socket->tls != NULL ? bzt_tls_receive(socket->tls, data, size) : recv(socket->fd, data, size, 0);
     if (received <= 0 || socket->has_answered)
         return received;
-    /* A TLS port takes leave of a plain client with an alert or an error: neither counts as an answer. */
+    /* A TLS port rejects a plain client with an alert or an error. Neither counts as a reply. */
     char first = *(const char *)data;
     if (first == TLS_ALERT)
         return 0;
@@ -192,7 +192,7 @@ void bzt_socket_end_sending(struct bzt_socket *socket) {
 bool bzt_socket_advise(const struct bzt_socket *socket, struct bzt_error *error) {
     if (socket->has_answered)
         return false;
-    if (socket->tls != NULL) /* in TLS 1.3 a client hears only behind its handshake that it is refused */
+    if (socket->tls != NULL) /* In TLS 1.3 a client learns only after its handshake that it was refused. */
         bzt_tls_advise(socket->tls, error);
     else if (!socket->is_local && socket->tls_prefix != NULL)
         bzt_error_add(error, "; if this is its tls-port, use %stls or rediss://", socket->tls_prefix);

@@ -9,12 +9,12 @@
 
 #include "bzt_endpoint.h"
 
-/** A connection; it may be moved. */
+/** A connection. The structure may be moved. */
 struct bzt_socket {
     int fd;
     bool has_answered;
     bool is_local;          /**< a Unix socket */
-    struct bzt_tls *tls;    /**< NULL: plain */
+    struct bzt_tls *tls;    /**< NULL without TLS */
     const char *tls_prefix; /**< see bzt_tls_settings */
 };
 
@@ -33,19 +33,19 @@ enum bzt_wait {
  */
 enum bzt_wait bzt_socket_wait(int fd, short events, int interrupt_fd, int64_t timeout_ms);
 
-/** Connects, with the handshake of TLS if the endpoint asks for it; false with an error. */
+/** Connects, and runs the TLS handshake if the endpoint uses TLS. Returns false with an error. */
 bool bzt_socket_open(const struct bzt_endpoint *endpoint, struct bzt_socket *socket_out,
                      struct bzt_error *error);
 void bzt_socket_close(struct bzt_socket *socket);
 
-/** As send(), without SIGPIPE. After EAGAIN the next call has to begin with the same bytes. */
+/** Works like send(), without SIGPIPE. After EAGAIN the next call must begin with the same bytes. */
 ssize_t bzt_socket_send(struct bzt_socket *socket, const void *data, size_t size);
-/** As recv(). Who waits for the descriptor afterwards gives room for 16 KiB or more. */
+/** Works like recv(). A caller that polls the descriptor afterwards must provide room for at least 16 KiB. */
 ssize_t bzt_socket_receive(struct bzt_socket *socket, void *data, size_t size);
 /** Tells the server that no more will be sent. */
 void bzt_socket_end_sending(struct bzt_socket *socket);
 
-/** Adds to the error about a connection that the server has ended what may help. Always false. */
+/** Appends advice to the error about a connection that the server has closed. Always returns false. */
 bool bzt_socket_advise(const struct bzt_socket *socket, struct bzt_error *error);
 
 #endif

@@ -20,20 +20,20 @@ struct bzt_tls_context {
     struct bzt_tls_settings settings;
     gnutls_certificate_credentials_t credentials;
     gnutls_priority_t priority;
-    gnutls_typed_vdata_st expected[2]; /**< of the server's certificate: name and purpose */
+    gnutls_typed_vdata_st expected[2]; /**< the expected name and purpose of the server's certificate */
     char name[NAME_ROOM];
 };
 
 struct bzt_tls {
     gnutls_session_t session;
     const struct bzt_tls_settings *settings;
-    bool is_open;    /**< from the handshake until a failure or the farewell */
+    bool is_open;    /**< true from the handshake until a failure or close_notify */
     bool has_unsent; /**< the library holds a record that the socket did not take */
 };
 
 /* -- The context ---------------------------------------------------------------------------------- */
 
-/** The library does not say why it cannot read a file. */
+/** Returns why a file cannot be read, which GnuTLS does not report. */
 static const char *file_reason(const char *path, int result) {
     if (access(path, R_OK) != 0)
         return strerror(errno);
@@ -44,7 +44,7 @@ static bool load_authorities(struct bzt_tls_context *context, struct bzt_error *
     const char *prefix = context->settings.prefix, *file = context->settings.ca_file,
                *dir = context->settings.ca_dir;
     gnutls_certificate_credentials_t credentials = context->credentials;
-    /* If the system has none, the handshake asks for --cacert. */
+    /* If the system has no trusted authorities, the handshake fails with the advice to use --cacert. */
     if (file == NULL && dir == NULL && !context->settings.is_insecure)
         (void)gnutls_certificate_set_x509_system_trust(credentials);
     const char *why = file != NULL ? bzs_authorities_load(credentials, file) : NULL;
@@ -152,13 +152,14 @@ static bool is_address(const char *name) {
 
 static int configure(gnutls_session_t session, struct bzt_tls_context *context, int fd) {
     gnutls_transport_set_int(session, fd);
-    gnutls_handshake_set_timeout(session, 0); /* the caller keeps the time */
+    gnutls_handshake_set_timeout(session, 0); /* The caller enforces the timeout. */
     if (!context->settings.is_insecure)
         gnutls_session_set_verify_cert2(session, context->expected, 2, 0);
     int result = gnutls_priority_set(session, context->priority);
     if (result >= 0)
         result = gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, context->credentials);
-    if (result >= 0 && !is_address(context->name)) /* an address is verified, but may not be sent */
+    /* An IP address is verified, but must not be sent as SNI. */
+    if (result >= 0 && !is_address(context->name))
         result = gnutls_server_name_set(session, GNUTLS_NAME_DNS, context->name, strlen(context->name));
     return result;
 }
@@ -245,7 +246,9 @@ short bzt_tls_handshake(struct bzt_tls *tls, struct bzt_error *error) {
     return -1;
 }
 
-/** The result of a read or write in the terms of a socket. A wish to negotiate again is passed over. */
+/**
+ * Translates the result of a read or write into that of a socket call. A request to renegotiate is ignored.
+ */
 static ssize_t as_socket(struct bzt_tls *tls, ssize_t result) {
     if (result >= 0)
         return result;
@@ -258,7 +261,7 @@ static ssize_t as_socket(struct bzt_tls *tls, ssize_t result) {
         result == GNUTLS_E_INVALID_SESSION)
         errno = ECONNRESET;
     else if (result != GNUTLS_E_PULL_ERROR &&
-             result != GNUTLS_E_PUSH_ERROR) /* these leave the socket's own */
+             result != GNUTLS_E_PUSH_ERROR) /* These two keep the socket's errno. */
         errno = EPROTO;
     return -1;
 }

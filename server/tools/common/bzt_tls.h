@@ -1,9 +1,10 @@
 /**
  * @file
- * @brief The client's side of TLS, on a descriptor that does not block.
+ * @brief The client side of TLS on a non-blocking descriptor.
  *
- * A context holds what was read from the files and serves all connections to one server; it outlives them.
- * Nothing here waits. Tools use it through bzt_socket.h. In a build without TLS no context can be made.
+ * A context holds the certificates and keys for all connections to one server, and must outlive them. No
+ * function here blocks. The tools use this module through bzt_socket.h. In a build without TLS no context can
+ * be created.
  */
 #ifndef BLITZDB_TOOLS_TLS_H
 #define BLITZDB_TOOLS_TLS_H
@@ -13,12 +14,12 @@
 
 #include "bzt_error.h"
 
-/** What the options say. Texts are borrowed, and NULL unless given. */
+/** The TLS options. Texts are borrowed, and are NULL unless given. */
 struct bzt_tls_settings {
-    const char *prefix;           /**< how the names of these options begin: "--" */
-    const char *ca_file, *ca_dir; /**< whom to trust; without both, whom the system trusts */
+    const char *prefix;           /**< the prefix of the option names, such as "--" */
+    const char *ca_file, *ca_dir; /**< the trusted authorities; those of the system if both are NULL */
     const char *cert_file, *key_file;
-    const char *server_name; /**< asked for and verified in the place of the host */
+    const char *server_name; /**< the name to request and verify instead of the host */
     bool is_on;
     bool is_insecure; /**< nothing is verified */
 };
@@ -29,31 +30,42 @@ struct bzt_tls_settings {
 struct bzt_tls_context;
 struct bzt_tls;
 
-/** Reads the files, and asks on the terminal for the pass phrase of a key that has one; NULL with an error.
+/**
+ * Reads the files, and prompts on the terminal for the pass phrase of an encrypted key. Returns NULL with an
+ * error.
  */
 struct bzt_tls_context *bzt_tls_context_create(const struct bzt_tls_settings *settings, const char *host,
                                                struct bzt_error *error);
 void bzt_tls_context_destroy(struct bzt_tls_context *context);
-/** Serves another server from now on; false with an error. */
+/** Switches the context to another server. Returns false with an error. */
 bool bzt_tls_context_expect(struct bzt_tls_context *context, const char *host, struct bzt_error *error);
 
-/** One connection; NULL with an error. */
+/** Creates the TLS state of one connection. Returns NULL with an error. */
 struct bzt_tls *bzt_tls_create(struct bzt_tls_context *context, int fd, struct bzt_error *error);
-/** Leaves the descriptor open. */
+/** Frees the TLS state, but leaves the descriptor open. */
 void bzt_tls_destroy(struct bzt_tls *tls);
 
-/** Goes on with the handshake. 0: done; -1 with an error; else the event of poll() to wait for. */
+/**
+ * Continues the handshake. Returns 0 when it is done, -1 with an error, or else the poll() event to wait for.
+ */
 short bzt_tls_handshake(struct bzt_tls *tls, struct bzt_error *error);
 
-/** As send(). After EAGAIN the next call has to begin with the same bytes, at whatever address. */
+/**
+ * Works like send(). After EAGAIN the next call must begin with the same bytes, although their address may
+ * differ.
+ */
 ssize_t bzt_tls_send(struct bzt_tls *tls, const void *data, size_t size);
-/** As recv(). With room for a record, 16 KiB, nothing stays behind that poll()
- * would not tell of. */
+/**
+ * Works like recv(). If there is room for a whole record (16 KiB), no data stays buffered where poll() cannot
+ * see it.
+ */
 ssize_t bzt_tls_receive(struct bzt_tls *tls, void *data, size_t size);
 /** Tells the server that no more will be sent, if that is possible at once. */
 void bzt_tls_end_sending(struct bzt_tls *tls);
 
-/** Adds to an error what may help if the server ended the connection before its first answer; false: nothing.
+/**
+ * Appends advice to an error if the server closed the connection before its first reply. Returns false if it
+ * has no advice.
  */
 bool bzt_tls_advise(const struct bzt_tls *tls, struct bzt_error *error);
 

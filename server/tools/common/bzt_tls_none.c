@@ -1,5 +1,7 @@
-/* bzt_tls.h in a build without TLS: there is no context, and so no connection that the rest could be called
- * for. */
+/*
+ * Stubs for bzt_tls.h in a build without TLS. No context can be created, so the other functions are never
+ * called.
+ */
 #include "bzt_tls.h"
 
 #pragma GCC diagnostic ignored "-Wunused-parameter"

@@ -70,7 +70,7 @@ static bool take_more(struct campaign_settings *settings, int count, char *const
     return true;
 }
 
-/** Takes an option; false, after saying why: it makes no sense. */
+/** Parses an option. Returns false after printing why it is invalid. */
 static bool take_option(struct campaign_settings *settings, struct bzt_arguments *arguments) {
     const struct bzt_option_row rows[] = {
         {"--seconds", NULL, BZT_OPTION_NUMBER, &settings->seconds, .least = 1, .most = UINT32_MAX},

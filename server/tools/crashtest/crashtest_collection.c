@@ -56,13 +56,13 @@ uint64_t collection_version(unsigned client, uint32_t key, const struct bzt_repl
     for (size_t i = 0; i < reply->count; i++) {
         const struct bzt_reply *element = &reply->elements[i];
         while (type_of(key) == STREAM && element->type == BZT_ARRAY && element->count == 2)
-            element = &element->elements[1]; /* behind the id, and behind the field */
+            element = &element->elements[1]; /* Skips the id and the field name. */
         uint64_t number;
         if (element->type != BZT_BULK || !value_check(element->text, element->size, client,
                                                       LEDGER_FIRST_COLLECTION + type_of(key), &number))
             return LEDGER_DAMAGED;
         if ((seen >> number % 64 & 1) != 0 || (type_of(key) >= SORTED_SET && number < newest))
-            return LEDGER_DAMAGED; /* twice, or out of order */
+            return LEDGER_DAMAGED; /* The element is a duplicate or out of order. */
         seen |= UINT64_C(1) << number % 64;
         oldest = number < oldest ? number : oldest;
         newest = number > newest ? number : newest;

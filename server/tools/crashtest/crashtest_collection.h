@@ -1,11 +1,11 @@
 /**
  * @file
- * @brief The collections of blitzdb-crashtest: a hash, a set, a sorted set, a list and a stream a client, and
- * a copy of each.
+ * @brief The collections of blitzdb-crashtest. Each client has a hash, a set, a sorted set, a list and a
+ * stream, and a copy of each.
  *
- * Their elements are values (crashtest_value.h) numbered from 1. A write adds the next one or, once there are
- * enough for a large collection, removes the oldest. The version is the number of writes, and tells all that
- * must be there.
+ * Their elements are values (crashtest_value.h) numbered from 1. A write adds the next one or, once the
+ * collection is large, removes the oldest. The version is the number of writes, and determines the whole
+ * content.
  */
 #ifndef BLITZDB_CRASHTEST_COLLECTION_H
 #define BLITZDB_CRASHTEST_COLLECTION_H
@@ -13,14 +13,17 @@
 #include "bzt_client.h"
 #include "crashtest_ledger.h"
 
-/** Appends the write that leads to a version; its reply must be `reply_out`, or that id. False: no memory. */
+/**
+ * Appends the write that produces a version. Its reply must be `reply_out`, or that id. Returns false if
+ * memory runs out.
+ */
 bool collection_append_write(struct bzt_client *to, unsigned client, struct ledger_effect effect,
                              uint64_t *reply_out);
 
-/** Appends the command that reads all elements. False: no memory. */
+/** Appends the command that reads all elements. Returns false if memory runs out. */
 bool collection_append_read(struct bzt_client *to, uint32_t key);
 
-/** The version that its reply stands for, or LEDGER_DAMAGED. */
+/** Returns the version that the reply to that command shows, or LEDGER_DAMAGED. */
 uint64_t collection_version(unsigned client, uint32_t key, const struct bzt_reply *reply);
 
 #endif

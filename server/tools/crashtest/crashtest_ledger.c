@@ -5,7 +5,7 @@
 
 #include "base/grow.h"
 
-/** Makes room for one more; ends the program without memory. */
+/** Makes room for one more item. Exits the program if memory runs out. */
 static void *grow(void *array, uint32_t count, size_t *capacity, size_t size) {
     array = bzs_grow(array, count, capacity, size);
     if (array != NULL)

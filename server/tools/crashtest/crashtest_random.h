@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Choices of blitzdb-crashtest.
+ * @brief The random choices of blitzdb-crashtest.
  */
 #ifndef BLITZDB_CRASHTEST_RANDOM_H
 #define BLITZDB_CRASHTEST_RANDOM_H

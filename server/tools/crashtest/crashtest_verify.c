@@ -25,7 +25,7 @@ static bool is_collection(uint32_t key) {
     return key >= LEDGER_FIRST_COLLECTION && key < LEDGER_FIRST_KEY;
 }
 
-/** The version that the reply to a read stands for. */
+/** Returns the version that the reply to a read shows. */
 static uint64_t version_of(const struct ledger *ledger, uint32_t key, const struct bzt_reply *reply) {
     uint64_t version;
     if (is_collection(key))
@@ -171,7 +171,7 @@ static bool compare_others(struct comparison *comparison, enum verify_extent ext
     return true;
 }
 
-/** A number the server must answer with; what is not there is 0. */
+/** Runs a command that must reply with a number. An absent value counts as 0. */
 static bool ask_number(struct wire *wire, const char *command, const char *argument, uint64_t *number_out) {
     const struct bzt_reply *reply = wire_ask(wire, command, argument);
     int64_t number = 0;

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief One connection of blitzdb-crashtest to the server, on a Unix socket: the client of all tools
- * (bzt_client.h), which keeps the last reply.
+ * @brief One Unix socket connection of blitzdb-crashtest to the server. It wraps the tools' client
+ * (bzt_client.h) and keeps the last reply.
  *
  * A connection belongs to one thread.
  */
@@ -10,18 +10,20 @@
 
 #include "bzt_client.h"
 
-/** A connection; zeroed is none. */
+/** A connection. A zeroed one is closed. */
 struct wire {
     struct bzt_client *client;
-    struct bzt_reply *reply; /**< the last one */
+    struct bzt_reply *reply; /**< the last reply */
 };
 
 /** Connects; false if nobody listens there. */
 bool wire_open(struct wire *wire, const char *socket_path);
 void wire_close(struct wire *wire);
 
-/** Sends what was appended; false if the connection broke. Any part of it may have arrived then, and what was
- * answered can be read. */
+/**
+ * Sends the appended commands. Returns false if the connection broke. Any part of them may have arrived then,
+ * and the replies so far can still be read.
+ */
 bool wire_send(struct wire *wire);
 
 /** Reads one reply, which is valid until the next one is read; NULL if the connection broke or was silent for
@@ -31,7 +33,7 @@ const struct bzt_reply *wire_read(struct wire *wire);
 /** Sends a command of one or two words and reads its reply. */
 const struct bzt_reply *wire_ask(struct wire *wire, const char *command, const char *argument);
 
-/** Chooses a keyspace; false if the connection broke. */
+/** Selects a keyspace. Returns false if the connection broke. */
 bool wire_select(struct wire *wire, unsigned keyspace);
 
 #endif

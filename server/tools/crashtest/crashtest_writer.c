@@ -15,7 +15,7 @@ struct wanted {
     uint64_t number;
 };
 
-/** This program has nothing to fall back on without memory. */
+/** Exits if an allocation has failed, because this program cannot continue without memory. */
 static void need_memory(bool was_there) {
     if (was_there)
         return;
@@ -82,13 +82,15 @@ static struct wanted add_set(struct writer *writer, struct ledger_operation *ope
     return (struct wanted){WANTED_OK, 0};
 }
 
-/** The second key is not declared. Some runs take so long that they are taken back, and pause when run again.
+/**
+ * The second key is not declared. Some runs take so long that they are rolled back, and pause when they run
+ * again.
  */
 static const char script[] = "redis.call('SET', KEYS[1], ARGV[1]) "
                              "for i = 1, #ARGV[1] % 32 == 0 and 500000 or 0 do end "
                              "return redis.call('SET', ARGV[2], ARGV[3])";
 
-/** Two keys that change together or not at all, by MSET or by a script. */
+/** Writes two keys atomically, with MSET or a script. */
 static struct wanted add_mset(struct writer *writer, struct ledger_operation *operation) {
     uint64_t version = ledger_new_version(&writer->ledger);
     uint32_t first = any_key(writer);
@@ -137,7 +139,7 @@ static struct wanted add_copy(struct writer *writer, struct ledger_operation *op
     return (struct wanted){WANTED_NUMBER, 1};
 }
 
-/** The next write to a collection, or a copy of one that has changed. */
+/** Adds the next write to a collection, or the copy of a collection that has changed. */
 static struct wanted add_collection(struct writer *writer, struct ledger_operation *operation) {
     uint32_t key = LEDGER_FIRST_COLLECTION + (uint32_t)bzt_random_below(&writer->random, LEDGER_TYPES);
     uint64_t version = writer->ledger.keys[key].sent;

@@ -21,7 +21,7 @@ struct writer {
     uint64_t random;
     const char *socket_path;
     uint64_t bytes;    /**< of values that were sent, ever */
-    bool has_scripts;  /**< the server has */
+    bool has_scripts;  /**< the server supports scripts */
     bool writes_large; /**< values of up to 1 MiB, so that the log gets to its next file */
     bool is_refused;   /**< a reply was not the one that had to come; see `complaint` */
     char complaint[256];

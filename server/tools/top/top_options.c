@@ -28,7 +28,7 @@ static void print_help(void) {
     fputs("\nThe terminal's colours are used unless NO_COLOR is set.\n", stdout);
 }
 
-/** Takes an option; false with an error. */
+/** Parses an option. Returns false with an error. */
 static bool read_option(struct top_options *options, double *interval_s, struct bzt_arguments *arguments,
                         struct bzt_error *error) {
     const struct bzt_option_row rows[] = {

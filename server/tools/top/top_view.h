@@ -54,7 +54,7 @@ void top_view_init(struct top_view *view, unsigned interval_ms);
 /** Does what a key is there for. `items` is the number of items in the panel's table. */
 void top_view_key(struct top_view *view, int key, size_t items);
 
-/** What the panels are called; ends with NULL. */
+/** The names of the panels, terminated by NULL. */
 extern const char *const top_view_panel_names[];
 
 /** The table of a panel; NULL for the overview. */

@@ -82,15 +82,17 @@ size_t bzx_aof_drop_producer(struct bzs_slice *argv, size_t argc) {
         }
         bool is_threshold = i > 2 && bzs_slice_is_among(argv[i - 1], "MINID = ~");
         if (!is_threshold && memchr(argv[i].data, '-', argv[i].size) != NULL)
-            break; /* this is the id, and fields follow */
+            break; /* This is the id, and the fields follow. */
     }
     return argc;
 }
 
 #define COMPARISONS "IFEQ IFNE IFDEQ IFDNE"
 
-/* SET with the key and value that stand at `key`, and the options from `option` on, but for those that only
- * decide whether it takes effect. */
+/*
+ * Builds a SET from the key and value at index `key` and the options from `option` on. It drops the options
+ * that only decide whether the command takes effect.
+ */
 static size_t translate_set(struct bzx_aof_command command, size_t key, size_t option,
                             struct bzs_slice words[BZX_AOF_WORDS_MAX]) {
     size_t count = 0;

@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Tells which keys a command in a log of Redis used, also if this server cannot run the command.
+ * @brief Finds the keys that a command in an append-only file used, even if this server cannot run the
+ * command.
  *
  * A command is in a log only if it took effect, so any condition in it was met. Commands are as Redis 8.8 and
  * Valkey 9.1 log them.
@@ -35,14 +36,15 @@ size_t bzx_aof_find_keys(struct bzx_aof_command command,
 /** Removes the options IDMP and IDMPAUTO from an XADD, and returns the new number of arguments. */
 size_t bzx_aof_drop_producer(struct bzs_slice *argv, size_t argc);
 
-/** Most words of a translated command. */
+/** The limit on the words of a translated command. */
 enum { BZX_AOF_WORDS_MAX = 8 };
 
 /**
- * Says the same in commands that this server knows, if only newer servers have the command or its condition.
- * @param[in] part which of these commands, from 0
- * @param[out] words_out its words, valid as long as the arguments
- * @return their number; 0: there is no such part. Without part 0 the command is to be taken as it stands.
+ * Translates a command or condition that only newer servers have into commands that this server knows.
+ *
+ * `part` selects one of the resulting commands, starting at 0. `words_out` receives its words, which are
+ * valid as long as the arguments. Returns their number, or 0 if there is no such part. A command that has no
+ * part 0 needs no translation.
  */
 size_t bzx_aof_translate(struct bzx_aof_command command, size_t part,
                          struct bzs_slice words_out[BZX_AOF_WORDS_MAX]);

@@ -142,7 +142,8 @@ bool bzx_damage_admit(struct bzx_damage *damage, struct bzx_aof_command command)
         return true;
     struct key first = key_at(damage, command, 1);
     if (is_transfer(damage, command, &target)) {
-        if (get_state(damage, first) != BZX_KEY_WHOLE) /* the source existed, or the log would not say so */
+        /* The source existed, or the command would not be in the log. */
+        if (get_state(damage, first) != BZX_KEY_WHOLE)
             return false;
         remove_marker(damage, target);
         return true;

@@ -26,7 +26,8 @@ struct bzx_damage {
     unsigned keyspace; /**< of the last SELECT */
     bool has_gaps;     /**< something was left out; until then no command needs to be examined */
     bool has_failed;   /**< memory ran out, so a damaged key may lack its marker */
-    char marker[sizeof(struct bzs_hash_key) + 1]; /**< of a damaged key; a suspect lacks the last byte */
+    /** The marker of a damaged key; that of a suspect lacks the last byte. */
+    char marker[sizeof(struct bzs_hash_key) + 1];
 };
 
 void bzx_damage_init(struct bzx_damage *damage, blitzdb *db);

@@ -1,12 +1,12 @@
 /**
  * @file
- * @brief Reads the commands of one append-only file of Redis, as they stand in it.
+ * @brief Reads the commands of one append-only file of Redis, without interpreting them.
  *
- * Such a file is a row of commands in the protocol (`*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n...`), with lines
- * `#TS:...` between them if Redis was told to write times. A preamble of RDB is read before, by
- * rdb_source.h. What MULTI and EXEC bracket counts only with its EXEC, as Redis sees it.
+ * Such a file is a sequence of commands in the protocol (`*2\r\n$6\r\nSELECT\r\n$1\r\n0\r\n...`), with
+ * `#TS:...` lines between them if Redis was configured to write timestamps. rdb_source.h reads any RDB
+ * preamble first. As in Redis, the commands after a MULTI count only once its EXEC has been read.
  *
- * What is read is foreign: memory grows with the bytes that arrive.
+ * The input is untrusted, so memory grows only with the bytes that arrive.
  */
 #ifndef BLITZDB_TRANSFER_AOF_READER_H
 #define BLITZDB_TRANSFER_AOF_READER_H

@@ -1,10 +1,10 @@
 /**
  * @file
- * @brief The outcome of an append-only log of Redis as a source.
+ * @brief A source of the entries that result from an append-only log of Redis.
  *
- * The whole log is replayed into a database in memory first (playback.h), then that database's entries
- * are given out. So a log that is damaged is refused before anything is changed in the target, the target
- * gets final values only, and doing it twice does no harm.
+ * The whole log is first replayed into a database in memory (process/replay.h), and then the entries of that
+ * database are returned. A damaged log is therefore refused before the target is changed, the target gets
+ * only final values, and repeating the import does no harm.
  */
 #ifndef BLITZDB_TRANSFER_AOF_SOURCE_H
 #define BLITZDB_TRANSFER_AOF_SOURCE_H

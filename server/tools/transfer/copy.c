@@ -66,7 +66,7 @@ static bool move_all(struct bzx_copy *copy, struct bzx_failure *failure) {
     }
 }
 
-/* Indexes are not moved, and who relies on the copy has to know. */
+/* Reports the indexes as left out. They are not copied, and a user who relies on the copy must know that. */
 static bool name_indexes(struct bzx_copy *copy, struct bzx_failure *failure) {
     if (!copy->names_indexes || copy->source->name_indexes == NULL)
         return true;

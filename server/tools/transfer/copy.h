@@ -20,7 +20,7 @@ struct bzx_copy {
     int64_t save_period_ms;         /**< so much work at most is done again after a kill */
     int keyspace;                   /**< only entries of this one; negative: all */
     const char *pattern;            /**< only entries whose keys match this pattern; NULL: all */
-    bool names_indexes;             /**< as left out */
+    bool names_indexes;             /**< reports the indexes as left out */
 };
 
 /**

@@ -56,7 +56,7 @@ struct database_source {
     blitzdb *handle;            /**< of the current keyspace */
     blitzdb_iterator *iterator; /**< likewise */
     struct bzx_packing elements;
-    struct bzs_rdb_libraries libraries; /**< follow the keys */
+    struct bzs_rdb_libraries libraries; /**< returned after the keys */
     const char *pattern;
     unsigned keyspace; /**< the current one */
     unsigned end;      /**< behind the last one */
@@ -84,7 +84,7 @@ static blitzdb_status take_stream(struct database_source *self, struct bzx_entry
     return status;
 }
 
-/* The next key of the keyspace; one that expires just now is empty. */
+/* Reads the next key of the keyspace. The entry of a key that expires at this moment is empty. */
 static blitzdb_status take_entry(struct database_source *self, struct bzx_entry *entry) {
     blitzdb_scan_entry found;
     blitzdb_status status = blitzdb_iterator_next(self->iterator, &found);

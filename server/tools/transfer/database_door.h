@@ -19,7 +19,7 @@ enum bzx_database_use {
     BZX_DATABASE_WRITE, /**< it is created if absent */
 };
 
-/** False with a failure for the directory of a member of a group. */
+/** Returns false with a failure if the directory belongs to a member of a group. */
 bool bzx_database_is_single(const char *dir, struct bzx_failure *failure);
 
 /** Opens the database of a directory; NULL with a failure. */
@@ -38,10 +38,10 @@ enum bzx_database_owner {
 struct bzx_source *bzx_database_source(blitzdb *db, enum bzx_database_owner owner, int keyspace,
                                        const char *pattern, struct bzx_failure *failure);
 
-/** What became of an entry. */
+/** The result of storing an entry. */
 enum bzx_stored {
     BZX_STORED,
-    BZX_STORED_NOT, /**< the tally says why */
+    BZX_STORED_NOT, /**< the reason is counted in the tally */
     BZX_STORED_FAILED,
 };
 
@@ -53,7 +53,7 @@ struct bzx_store {
     struct bzx_tally *tally;
 };
 
-/** Gives a key its whole value at one moment. Expiries beyond the limit are clamped and counted. */
+/** Sets the whole value of a key atomically. Expiries beyond the limit are clamped and counted. */
 enum bzx_stored bzx_database_store(const struct bzx_store *store, const struct bzx_entry *entry,
                                    struct bzx_failure *failure);
 

@@ -24,8 +24,8 @@
  *     4        4     CRC-32C of the payload
  *     8        4     payload size in bytes
  *     12       4     block number, from 0
- *     16       4     number of entries; 0: the payload goes on in the next block; 0xFFFFFFFF: the end
- *     20       ..    the entries, one behind the other
+ *     16       4     number of entries; 0: the payload continues in the next block; 0xFFFFFFFF: the end
+ *     20       ..    the entries, one after the other
  *
  * Entry:
  *
@@ -38,8 +38,8 @@
  *
  * The value of a collection is one element or more, each of them:
  *
- *     varint   size, at most 2^29, and so many bytes: the field, member or element
- *     varint   hash only: size, at most 2^29, and so many bytes: the field's value
+ *     varint   size, at most 2^29, and that many bytes: the field, member or element
+ *     varint   hash only: size, at most 2^29, and that many bytes: the field's value
  *     varint   hash only: the field's expiry
  *     8        sorted set only: the score, IEEE 754, no NaN
  *
@@ -52,17 +52,17 @@
  * Version 1 has strings only, and a larger entry in one block. Version 2 has no streams and libraries. There
  * is no version 3: one flipped bit would make it an earlier one.
  *
- * **Valid** is a dump in which every checksum fits, the blocks are numbered without a gap, every payload is
+ * A dump is **valid** if every checksum matches, the blocks are numbered without a gap, every payload is
  * just its entries, the end block is there, its number is right, and no byte follows. The dump id in the
  * checksums keeps a block of another dump from being taken for one of this.
  *
- * **Cut off** is one that ends before its end block is complete. The whole blocks before are sound, but the
- * dump lacks something; there is no other mark for it.
+ * A dump is **cut off** if it ends before its end block is complete. The whole blocks before are sound, but
+ * the dump lacks something; there is no other mark for it.
  *
  * **Weaknesses.** Nothing in a dump says when a key was read: a dump of a database that is written to shows
- * each key as it was at some moment during the dump, and a key may stand in it twice; the later one counts.
- * The order of the entries means nothing else. Checksums are made against accidents. Nothing is compressed or
- * encrypted: pipe it through a program that does.
+ * each key as it was at some moment during the dump, and a key may appear in it twice; the later one counts.
+ * The order of the entries means nothing else. The checksums detect only accidental damage. Nothing is
+ * compressed or encrypted: pipe it through a program that does.
  */
 #ifndef BLITZDB_TRANSFER_DUMP_FORMAT_H
 #define BLITZDB_TRANSFER_DUMP_FORMAT_H
@@ -79,7 +79,7 @@ enum {
     BZX_DUMP_END_SIZE = 8,
     BZX_DUMP_KEYSPACE_MAX = 65535,
     BZX_DUMP_TYPE_SHIFT = 16,
-    BZX_DUMP_TEXT_MAX = 1 << 29, /**< of a key */
+    BZX_DUMP_TEXT_MAX = 1 << 29, /**< the limit on the size of a key */
     BZX_DUMP_PAYLOAD_MAX = (1 << 30) + 64,
 };
 

@@ -18,7 +18,7 @@ static bool fail_damaged(const struct bzx_dump_reader *reader, uint64_t offset, 
     return bzx_fail(failure, BZX_EXIT_DAMAGED, "%s: offset %" PRIu64 ": %s", reader->in->name, offset, what);
 }
 
-/* Appends just so many bytes to the payload buffer. */
+/* Appends exactly `size` bytes to the payload buffer. */
 static bool read_exactly(struct bzx_dump_reader *reader, size_t size, struct bzx_failure *failure) {
     size_t got = 0;
     if (!bzx_file_in_read(reader->in, size, &reader->payload, &got, failure))
@@ -54,7 +54,7 @@ bool bzx_dump_reader_begin(struct bzx_dump_reader *reader, struct bzx_file_in *i
     return true;
 }
 
-/* Takes an entry out of a payload; false: these are not the bytes of one. */
+/* Parses an entry of a payload. Returns false if the bytes are not a valid entry. */
 static bool parse_entry(struct bzx_cursor *from, struct bzx_entry *entry_out) {
     uint64_t first = bzx_cursor_varint(from);
     uint64_t type = BLITZDB_TYPE_STRING + (first >> BZX_DUMP_TYPE_SHIFT);
@@ -78,12 +78,12 @@ static bool parse_entry(struct bzx_cursor *from, struct bzx_entry *entry_out) {
     return !from->failed;
 }
 
-/* What is left of the payload. */
+/* Returns a cursor over the rest of the payload. */
 static struct bzx_cursor rest_of(const struct bzx_dump_reader *reader) {
     return (struct bzx_cursor){reader->payload.data + reader->at, reader->payload.size - reader->at, false};
 }
 
-/* Whether the payload is just so many entries. */
+/* Returns true if the payload is exactly `count` entries. */
 static bool is_entries(const struct bzx_dump_reader *reader, uint32_t count) {
     struct bzx_cursor from = rest_of(reader);
     struct bzx_entry entry;
@@ -107,7 +107,7 @@ static bool check_end(struct bzx_dump_reader *reader, uint64_t offset, struct bz
     return true;
 }
 
-/* Appends the payload of the next block, if its checksums fit. */
+/* Appends the payload of the next block, if its checksums match. */
 static bool append_block(struct bzx_dump_reader *reader, uint32_t *count_out, struct bzx_failure *failure) {
     size_t before = reader->payload.size;
     uint64_t offset = reader->in->offset;
@@ -134,7 +134,7 @@ static bool append_block(struct bzx_dump_reader *reader, uint32_t *count_out, st
     return true;
 }
 
-/* Reads the next block, with those in which it goes on, and checks all of it. */
+/* Reads the next block with its continuation blocks, and validates all of them. */
 static bool read_block(struct bzx_dump_reader *reader, struct bzx_failure *failure) {
     uint64_t offset = reader->in->offset;
     uint32_t count = 0;

@@ -16,7 +16,7 @@ struct bzx_dump_reader {
     struct bzx_file_in *in; /**< borrowed */
     uint8_t id[8];
     int64_t started_ms;             /**< when the dump was begun */
-    struct bzx_byte_buffer payload; /**< of the current block, and of those that go on in it */
+    struct bzx_byte_buffer payload; /**< the payload of the current block and of its continuation blocks */
     uint32_t first_block;           /**< of these */
     size_t at;                      /**< the next entry in it */
     uint32_t block;                 /**< number of the next block */

@@ -25,7 +25,7 @@ bool bzx_dump_writer_begin(struct bzx_dump_writer *writer, struct bzx_file_out *
     return bzx_file_out_write(out, header, sizeof header, failure);
 }
 
-/* Writes one block; `entries` is what stands in its header. */
+/* Writes one block. `entries` is the count for its header. */
 static bool write_piece(struct bzx_dump_writer *writer, const uint8_t *payload, size_t size, uint32_t entries,
                         struct bzx_failure *failure) {
     uint8_t header[BZX_DUMP_BLOCK_HEADER_SIZE];

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief One key on its way, with its whole value.
+ * @brief An entry is one key that is being transferred, with its whole value.
  *
  * The value of a collection is its elements, at least one, packed as in a dump (dump_format.h). For streams
  * see stream_entry.h.
@@ -14,7 +14,7 @@
 #include "byte_buffer.h"
 #include "protocol/rdb/cursor.h"
 
-/** The type of an entry that is no key but a library of functions; its value is the code. */
+/** The type of an entry that is a function library instead of a key. Its value is the code. */
 enum { BZX_TYPE_LIBRARY = 16 };
 
 /** One key with all that belongs to it; the bytes are borrowed. */
@@ -28,7 +28,7 @@ struct bzx_entry {
     uint32_t type; /**< ::blitzdb_type */
 };
 
-/** Which keys the user wants. Libraries go along only with all of them. */
+/** The keys that the user has selected. Libraries are transferred only if all keys are. */
 struct bzx_choice {
     int keyspace;        /**< negative: all */
     const char *pattern; /**< NULL: all */
@@ -36,37 +36,40 @@ struct bzx_choice {
 
 bool bzx_choice_has(struct bzx_choice choice, const struct bzx_entry *entry);
 
-/** What a pass over the value tells. */
+/** The result of a pass over the value. */
 struct bzx_measure {
-    size_t count; /**< of the elements of a hash, set, sorted set or list */
+    size_t count; /**< the number of elements of a hash, set, sorted set or list */
     bool has_expiring_fields;
-    size_t bytes;       /**< of the key, and of the string or the elements' names and values */
-    int64_t gone_at_ms; /**< when the key expires, or its last field does; 0: never */
+    size_t bytes;       /**< the size of the key plus the string or the elements' names and values */
+    int64_t gone_at_ms; /**< when the key or its last field expires, or 0 for never */
     bool is_valid;      /**< the value is well-formed */
 };
 
 struct bzx_measure bzx_entry_measure(const struct bzx_entry *entry);
 
-/** The element of a collection at `*offset`, 0 at first, which is moved on; false: there is none. */
+/**
+ * Reads the element of a collection at `*offset`, which starts at 0, and advances the offset. Returns false
+ * at the end.
+ */
 bool bzx_entry_next(const struct bzx_entry *entry, size_t *offset, blitzdb_element *element_out);
 
-/** Where a source puts a value together. Zeroed is empty. */
+/** A buffer in which a source assembles a value. A zeroed buffer is empty. */
 struct bzx_packing {
     struct bzx_byte_buffer bytes;
     uint32_t type;
-    bool has_failed; /**< for want of memory */
+    bool has_failed; /**< memory ran out */
 };
 
-/** Begins another value in the place of the last. */
+/** Begins a new value, which replaces the previous one. */
 void bzx_packing_begin(struct bzx_packing *packing, uint32_t type);
 
-/** Appends an element, or the string; a ::blitzdb_element_fn. */
+/** Appends an element, or the string. It is a ::blitzdb_element_fn. */
 int bzx_packing_add(void *packing, const blitzdb_element *element);
 
-/** Lends the value to an entry; false: memory was refused. */
+/** Lends the value to an entry. Returns false if memory ran out. */
 bool bzx_packing_end(const struct bzx_packing *packing, struct bzx_entry *entry);
 
-/** Does all three for the value at the cursor. Returns false if the cursor has failed. */
+/** Begins, fills and ends a value from the RDB at the cursor. Returns false if the cursor has failed. */
 bool bzx_packing_of_rdb(struct bzx_packing *packing, struct bzs_rdb_cursor *from, unsigned encoding,
                         unsigned version, struct bzx_entry *entry);
 
@@ -83,7 +86,7 @@ bool bzx_entry_clamp_key(struct bzx_entry *entry);
  */
 bool bzx_entry_clamp_fields(struct bzx_entry *entry, struct bzx_packing *packing, uint64_t *count);
 
-/** Whether it is a collection without an element, which is no entry. */
+/** Returns true for a collection without elements, which is not a valid entry. */
 static inline bool bzx_entry_is_empty(const struct bzx_entry *entry) {
     return entry->type != BLITZDB_TYPE_STRING && entry->value_size == 0;
 }

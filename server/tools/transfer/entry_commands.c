@@ -8,7 +8,7 @@
 
 enum { ELEMENTS_MAX = BZX_COMMAND_WORDS_MAX / 2 - 1, BYTES_MAX = 1 << 20 };
 
-/* One command that adds elements from `*offset` on. */
+/* Emits one command that adds elements from `*offset` on. */
 static bool add_some(const struct bzx_entry *entry, size_t *offset, bzx_command_fn take, void *user) {
     static const char *const names[] = {[BLITZDB_TYPE_HASH] = "HSET",
                                         [BLITZDB_TYPE_SET] = "SADD",

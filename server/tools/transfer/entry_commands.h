@@ -1,24 +1,26 @@
 /**
  * @file
- * @brief The commands that build a collection under its key, in the place of whatever is there.
+ * @brief Generates the commands that build a collection under its key, replacing any existing value.
  *
- * DEL; HSET, SADD, ZADD or RPUSH, of some hundred elements or a megabyte each; HPEXPIREAT for each field that
- * expires; PEXPIREAT. A stream gets its groups by RESTORE, as no other command tells all about them, and then
- * XADD and XSETID.
+ * They are DEL, then HSET, SADD, ZADD or RPUSH with up to a few hundred elements or a megabyte each, then
+ * HPEXPIREAT for each field that expires, and PEXPIREAT. A stream gets its groups from RESTORE, because no
+ * other command can set all their state, followed by XADD and XSETID.
  */
 #ifndef BLITZDB_TRANSFER_ENTRY_COMMANDS_H
 #define BLITZDB_TRANSFER_ENTRY_COMMANDS_H
 
 #include "entry.h"
 
-/** Only XADD may have more. */
+/** The limit on the words of a command. Only XADD may exceed it. */
 enum { BZX_COMMAND_WORDS_MAX = 512 };
 
-/** Takes a command, whose first word is a static text; false ends the work. */
+/** Receives a command, whose first word is a static text. Returning false stops the work. */
 typedef bool (*bzx_command_fn)(void *user, const struct bzs_slice words[], size_t count);
 
-/** `stream` is the entry, loaded, if it is one; `version` the latest of RDB that may be used for it. False if
- * `take` was, or without memory. */
+/**
+ * Passes the commands for an entry to `take`. For a stream, `stream` is the loaded entry and `version` the
+ * latest RDB version that may be used. Returns false if `take` does or if memory runs out.
+ */
 bool bzx_entry_commands(const struct bzx_entry *entry, blitzdb *stream, unsigned version, bzx_command_fn take,
                         void *user);
 

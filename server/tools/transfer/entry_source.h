@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Entries on their way: where they come from, and where they go.
+ * @brief The interfaces of the sources and sinks of entries.
  *
  * Every subcommand that moves data is one source and one sink:
  *
@@ -8,7 +8,7 @@
  *                                       source --> bzx_copy() --> sink        JSON lines, CSV, commands
  *
  * A source or sink is created by its module, used through these functions by one thread, and closed once.
- * Functions that fail fill the failure and are not called again, but for close.
+ * Functions that fail fill the failure and are not called again, except close.
  */
 #ifndef BLITZDB_TRANSFER_ENTRY_SOURCE_H
 #define BLITZDB_TRANSFER_ENTRY_SOURCE_H
@@ -39,7 +39,10 @@ struct bzx_source {
     void (*position)(const struct bzx_source *source, char text_out[BZX_POSITION_SIZE]);
     /** Goes on at a position, before the first entry. */
     bool (*seek)(struct bzx_source *source, const char *position, struct bzx_failure *failure);
-    /** Behind the last entry, names the indexes of a keyspace; END: others have none either. May be NULL. */
+    /**
+     * Reports the indexes of a keyspace, after the last entry. END means that no other keyspace has any
+     * either. May be NULL.
+     */
     enum bzx_step (*name_indexes)(struct bzx_source *source, unsigned keyspace, struct bzx_tally *tally,
                                   struct bzx_failure *failure);
     void (*close)(struct bzx_source *source);

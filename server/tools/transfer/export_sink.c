@@ -18,7 +18,7 @@ struct export_sink {
     struct bzx_file_out out;
     enum bzx_export_format format;
     struct bzx_byte_buffer line; /**< one entry as it will stand in the file */
-    blitzdb *stream;             /**< the entry, loaded, if it is one */
+    blitzdb *stream;             /**< the loaded entry if it is a stream */
     bool has_keyspace;
     unsigned keyspace; /**< of the commands */
 };
@@ -98,7 +98,7 @@ static bool add_csv_field(struct bzx_byte_buffer *line, const void *data, size_t
     return bzx_print(line, ",") && bzx_base64_encode(line, data, size) && bzx_print(line, ",base64");
 }
 
-/* A collection is its elements in JSON, and its type stands for the encoding. */
+/* A collection is written as its elements in JSON, with its type in the column of the encoding. */
 static bool add_csv_value(struct bzx_byte_buffer *line, const struct bzx_entry *entry, blitzdb *stream) {
     if (entry->type == BLITZDB_TYPE_STRING)
         return add_csv_field(line, entry->value, entry->value_size);
@@ -150,7 +150,7 @@ static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx
     enum { KEEP_MAX = 1 << 20 };
     struct export_sink *self = (struct export_sink *)sink;
     if (entry->type == BZX_TYPE_LIBRARY && writers[self->format] != write_command)
-        return true; /* a table of keys has no place for it */
+        return true; /* A table of keys has no place for a library. */
     bzx_byte_buffer_clear(&self->line, KEEP_MAX);
     blitzdb_value *stream = NULL;
     if (entry->type == BLITZDB_TYPE_STREAM && (stream = bzx_stream_load(entry, failure)) == NULL)

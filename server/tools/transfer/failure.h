@@ -33,7 +33,7 @@ bool bzx_fail(struct bzx_failure *failure, enum bzx_exit exit, const char *forma
 /** The same for refused memory. */
 bool bzx_fail_memory(struct bzx_failure *failure);
 
-/** The same for a collection in which a name comes twice. */
+/** Fails because a collection has the same name twice. */
 bool bzx_fail_duplicate(struct bzx_failure *failure);
 
 /** The same for work that ends because the user wants it to. */

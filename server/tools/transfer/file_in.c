@@ -135,7 +135,7 @@ bool bzx_file_in_peek(struct bzx_file_in *file, int *byte_out, struct bzx_failur
     return true;
 }
 
-/* Standard input is not mapped: it need not begin where its file does. */
+/* Maps the rest of a file. Standard input is not mapped, because it may begin in the middle of its file. */
 static bool map_rest(struct bzx_file_in *file) {
     if (file->fd == STDIN_FILENO || file->size <= file->offset)
         return false;

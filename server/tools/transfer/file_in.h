@@ -15,13 +15,13 @@
 /** What is read from. */
 struct bzx_file_in {
     const char *name;      /**< for messages; borrowed */
-    int fd;                /**< -1: none */
+    int fd;                /**< -1 if there is none */
     uint64_t offset;       /**< of the next byte in the file */
     uint64_t size;         /**< of a regular file, else 0 */
     const uint8_t *window; /**< bytes that were read ahead; also all of a file in memory */
     size_t window_size;    /**< their number */
     uint8_t *room;         /**< where the window lies, if it was read from a descriptor */
-    bool is_whole;         /**< the window reaches to the end */
+    bool is_whole;         /**< the window extends to the end of the file */
     void *mapped;          /**< `size` bytes, or NULL */
 };
 
@@ -45,13 +45,16 @@ bool bzx_file_in_read(struct bzx_file_in *file, size_t size, struct bzx_byte_buf
 bool bzx_file_in_line(struct bzx_file_in *file, size_t size_max, struct bzx_byte_buffer *buffer,
                       struct bzx_failure *failure);
 
-/** Makes all that is left the window: a regular file is mapped, anything else is read into memory. */
+/**
+ * Extends the window to the rest of the file. A regular file is mapped, and anything else is read into
+ * memory.
+ */
 bool bzx_file_in_whole(struct bzx_file_in *file, struct bzx_failure *failure);
 
-/** Passes over bytes of the window. */
+/** Skips bytes of the window. */
 void bzx_file_in_pass(struct bzx_file_in *file, size_t size);
 
-/** Copies up to `size` bytes of the window, passes over them and returns their number. */
+/** Copies and skips up to `size` bytes of the window, and returns their number. */
 size_t bzx_file_in_copy(struct bzx_file_in *file, void *bytes_out, size_t size);
 
 /** Looks at the next byte without passing over it; -1: the file ends here. */

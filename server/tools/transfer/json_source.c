@@ -15,7 +15,7 @@
 #include "stream_entry.h"
 #include "text_encoding.h"
 
-/* Where the decoder stands. */
+/* The state of the decoder. */
 struct decoder {
     uint8_t *at;
     uint8_t *end;
@@ -59,7 +59,7 @@ static bool read_bytes(struct decoder *decoder, bool is_base64, const void **dat
     return !is_base64 || bzx_base64_decode(text, *size_out, size_out);
 }
 
-/* Takes digits behind those of `*number`, and says how many; false: too many. */
+/* Appends the next digits to `*number`, and reports their count. Returns false if there are too many. */
 static bool read_digits(struct decoder *decoder, int64_t *number, int *count_out) {
     const uint8_t *begin = decoder->at;
     for (; decoder->at < decoder->end && *decoder->at >= '0' && *decoder->at <= '9'; decoder->at++) {
@@ -72,7 +72,7 @@ static bool read_digits(struct decoder *decoder, int64_t *number, int *count_out
     return *count_out > 0;
 }
 
-/* The exponent of a number, if there is one. */
+/* Parses the exponent of a number, if there is one. */
 static bool read_exponent(struct decoder *decoder, int *exponent_out) {
     int64_t number = 0;
     int digits = 0;
@@ -88,8 +88,10 @@ static bool read_exponent(struct decoder *decoder, int *exponent_out) {
     return true;
 }
 
-/* A whole number from 0 on in any form that JSON has for it: 12, 12.0, 1.2e1. Many programs keep all numbers
- * as such with a fraction, and some write them as texts. */
+/*
+ * Parses a non-negative integer in any JSON form, such as 12, 12.0 or 1.2e1. Many programs store all numbers
+ * as floating point, and some write them as strings.
+ */
 static bool read_number(struct decoder *decoder, int64_t *number_out) {
     bool is_text = decoder->at < decoder->end && *decoder->at == '"';
     decoder->at += is_text;
@@ -112,15 +114,14 @@ static bool read_number(struct decoder *decoder, int64_t *number_out) {
     return scale == 0 && (!is_text || (decoder->at < decoder->end && *decoder->at++ == '"'));
 }
 
-/* Passes over null, which stands for a member that is not there: programs that keep tables write all columns.
- */
+/* Skips null, which means an absent member, because programs that work with tables write every column. */
 static bool pass_null(struct decoder *decoder) {
     bool is_null = decoder->end - decoder->at >= 4 && memcmp(decoder->at, "null", 4) == 0;
     decoder->at += is_null ? 4 : 0;
     return is_null;
 }
 
-/* A number, or a text that is one, as "inf" is. */
+/* Parses a number, or a string that holds one, such as "inf". */
 static bool read_score(struct decoder *decoder, double *score_out) {
     bool is_text = pass(decoder, '"');
     struct bzs_slice text = {(const char *)decoder->at, 0};
@@ -129,7 +130,10 @@ static bool read_score(struct decoder *decoder, double *score_out) {
     return bzs_parse_double(text, score_out) && (!is_text || pass(decoder, '"'));
 }
 
-/* Says what is wrong with a member, whose name may hold anything, unless that was said; always false. */
+/*
+ * Records what is wrong with a member, unless an error is already recorded. The name may contain any bytes.
+ * Always returns false.
+ */
 static bool refuse(struct decoder *decoder, const char *what, const char *name, size_t size) {
     enum { SHOWN_MAX = 32 };
     char shown[SHOWN_MAX + 1];
@@ -147,17 +151,17 @@ enum member { NAME = 1, VALUE = 2, EXPIRY = 4, SCORE = 8, KEYSPACE = 16 };
 
 /* An entry or an element that is being read. */
 struct object {
-    const char *name; /* what its NAME is called */
+    const char *name; /* the JSON name of its NAME member */
     unsigned allowed, seen;
     blitzdb_element parts;
     int64_t keyspace;
-    uint32_t type; /* of the VALUE */
+    uint32_t type; /* the type of the VALUE */
 };
 
 /* The name of a member in a line. */
 struct label {
     struct bzs_slice text;
-    enum member member; /* 0: unknown */
+    enum member member; /* 0 for an unknown name */
     bool is_base64;
     uint32_t type;
 };
@@ -185,7 +189,7 @@ static struct label label_of(const struct object *object, struct bzs_slice text)
 
 static bool read_object(struct decoder *decoder, struct object *object);
 
-/* An element has no elements, so this is entered once at a time. */
+/* An element contains no elements, so this function is never entered recursively. */
 static bool read_elements(struct decoder *decoder, uint32_t type) {
     unsigned more = type == BLITZDB_TYPE_HASH ? VALUE | EXPIRY : type == BLITZDB_TYPE_SORTED_SET ? SCORE : 0;
     bzx_packing_begin(decoder->elements, type);
@@ -202,7 +206,7 @@ static bool read_elements(struct decoder *decoder, uint32_t type) {
 /* The members that the parts of a stream have: ids, bytes, numbers, and the fields of an entry. */
 enum { ID, LAST_ID, REMOVED_ID, GROUP, CONSUMER, ADDED, READ, SEEN, ACTIVE, DELIVERED, DELIVERIES, FIELDS };
 
-/* A stream that is being read. The members are those of the current part, but for GROUP, which stays. */
+/* A stream that is being read. The members belong to the current part, except GROUP, which carries over. */
 struct stream {
     blitzdb *handle;
     unsigned seen;
@@ -214,7 +218,9 @@ struct stream {
     } of[FIELDS];
 };
 
-/* They are kept as an array of elements where other types have theirs packed. */
+/*
+ * The fields are stored as an array of elements, in the buffer where other types store their packed elements.
+ */
 static bool read_fields(struct decoder *decoder) {
     struct bzx_packing *fields = decoder->elements;
     bzx_packing_begin(fields, BLITZDB_TYPE_STREAM);
@@ -229,7 +235,7 @@ static bool read_fields(struct decoder *decoder) {
     return pass(decoder, ']');
 }
 
-/* Only what bzx_stream_id_text() makes. */
+/* Accepts only the form that bzx_stream_id_text() writes. */
 static bool parse_id(struct bzs_slice text, blitzdb_stream_id *id_out) {
     char again[BZX_STREAM_ID_SIZE];
     uint64_t *part = &id_out->ms;
@@ -273,7 +279,7 @@ static bool read_part_member(struct decoder *decoder, struct stream *stream) {
     return refuse(decoder, "unknown member", name.data, size);
 }
 
-/* What a part is shows in the members that it has. */
+/* The kind of a part follows from the members that it has. */
 static blitzdb_status add_part(const struct stream *part, const struct bzx_byte_buffer *fields) {
     const blitzdb_stream_options entry = {sizeof entry, BLITZDB_STREAM_GIVEN_ID, .id = part->of[ID].id};
     const blitzdb_stream_info info = {.added = (uint64_t)part->of[ADDED].number,
@@ -406,13 +412,13 @@ struct json_source {
     struct bzx_file_in in;
     struct bzs_line_reader lines;
     struct bzs_line line;
-    struct bzx_failure *failure; /* of the call that is reading */
+    struct bzx_failure *failure; /* the failure of the current call */
     struct bzx_packing elements;
     uint64_t number;       /* of the line that was read last */
     uint32_t before, read; /* checksum of all bytes before that line, and of it, too */
 };
 
-/* Of a line that does not begin as `export` begins one; a collection has no limit. */
+/* The size limit for a line that does not begin like those of `export`. A collection has no limit. */
 static const size_t line_max = (size_t)4 << 30;
 
 static ssize_t read_input(void *user, char *buffer, size_t size) {

@@ -21,7 +21,9 @@ enum bzx_step bzx_library_next(struct bzs_rdb_libraries *libraries, struct bzx_e
     return BZX_STEP_FAILED;
 }
 
-/* The name as a text, which is empty if there is none, for free(). NULL: no memory. */
+/*
+ * Returns the library's name, which is empty if it has none, or NULL if memory runs out. The caller frees it.
+ */
 static char *name_of(struct bzs_slice code) {
     char *room = malloc(bzs_library_head_size(code) + 1);
     if (room == NULL)

@@ -10,7 +10,7 @@ static size_t offset_of(const struct bzx_rdb_reader *reader) {
     return (size_t)(reader->file.cursor.at - reader->file.begin);
 }
 
-/* Whether all is good so far; else says what is not. */
+/* Returns true if nothing has failed so far, and otherwise fills in the failure. */
 static bool is_good(const struct bzx_rdb_reader *reader, struct bzx_failure *failure) {
     static const char *const reasons[] = {
         [BZS_RDB_BAD_CHECKSUM] = "the checksum of the RDB does not match",
@@ -89,7 +89,7 @@ struct rdb_source {
     struct bzx_source source;
     struct bzx_file_in in;
     struct bzx_rdb_reader reader;
-    uint64_t crc; /* tells whether a later run reads the same */
+    uint64_t crc; /* identifies the file for a run that resumes */
 };
 
 static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out,
@@ -97,14 +97,14 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
     return bzx_rdb_reader_next(&((struct rdb_source *)source)->reader, entry_out, failure);
 }
 
-/* The current record is to be read again. */
+/* A run that resumes reads the current record again. */
 static void position(const struct bzx_source *source, char text_out[BZX_POSITION_SIZE]) {
     const struct rdb_source *self = (const struct rdb_source *)source;
     (void)snprintf(text_out, BZX_POSITION_SIZE, "rdb %016" PRIx64 " record %" PRIu64, self->crc,
                    self->reader.records > 0 ? self->reader.records - 1 : 0);
 }
 
-/* Passes over records, checking them. */
+/* Skips records, but still validates them. */
 static bool skip_to(struct bzx_rdb_reader *reader, uint64_t record, struct bzx_failure *failure) {
     for (; reader->records < record && bzs_rdb_file_next(&reader->file); reader->records++)
         if (bzt_interrupted())
@@ -130,7 +130,10 @@ static void close_source(struct bzx_source *source) {
     free(self);
 }
 
-/* Other bytes than commands may follow: `redis-cli --rdb -` leaves the end mark of its transfer there. */
+/*
+ * Validates the whole file first. Bytes other than commands may follow it, because `redis-cli --rdb -` leaves
+ * the end mark of its transfer there.
+ */
 static bool check_first(struct rdb_source *self, struct bzx_failure *failure) {
     struct bzx_rdb_reader *reader = &self->reader;
     if (!bzx_rdb_reader_begin(reader, failure) || !skip_to(reader, UINT64_MAX, failure))

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief A dump.rdb of Redis or Valkey as a source. Arrays, functions and what belongs to modules
- * are passed over and counted.
+ * @brief A source that reads a dump.rdb of Redis or Valkey. Arrays and the data of modules are skipped and
+ * counted.
  */
 #ifndef BLITZDB_TRANSFER_RDB_SOURCE_H
 #define BLITZDB_TRANSFER_RDB_SOURCE_H
@@ -10,14 +10,16 @@
 #include "file_in.h"
 #include "protocol/rdb/rdb_file.h"
 
-/** The RDB at the beginning of a file. The caller sets the first three members and zeroes the rest. */
+/**
+ * A reader of the RDB at the start of a file. The caller sets the first three members and zeroes the rest.
+ */
 struct bzx_rdb_reader {
     struct bzx_file_in *in;
     struct bzx_tally *tally;
-    struct bzx_choice choice; /**< other keys are neither given out nor missed */
+    struct bzx_choice choice; /**< other keys are neither returned nor counted as left out */
     struct bzs_rdb_file file;
     struct bzx_packing value;
-    uint64_t records;             /**< keys and foreign things so far */
+    uint64_t records;             /**< the keys and unsupported records so far */
     struct bzs_slice placeholder; /**< if set, a key of an unknown type is returned as this string */
     bool has_placed;              /**< the placeholder was used */
 };
@@ -27,16 +29,16 @@ static inline bool bzx_rdb_may_begin_with(int byte) {
     return byte == 'R' || byte == 'V';
 }
 
-/** Nothing of the file may have been read. */
+/** Reads the header. Nothing may have been read from the file yet. */
 bool bzx_rdb_reader_begin(struct bzx_rdb_reader *reader, struct bzx_failure *failure);
 
-/** The next entry. At the end the checksum has been compared, and the file stands behind it. */
+/** Returns the next entry. At the end the checksum has been verified, and the file is positioned after it. */
 enum bzx_step bzx_rdb_reader_next(struct bzx_rdb_reader *reader, struct bzx_entry *entry_out,
                                   struct bzx_failure *failure);
 
 void bzx_rdb_reader_deinit(struct bzx_rdb_reader *reader);
 
-/** A source that reads a path or "-", which is checked as a whole before the first entry is given out. */
+/** Opens a source for a path or "-". The whole file is validated before the first entry is returned. */
 struct bzx_source *bzx_rdb_source_open(const char *path, struct bzx_choice choice, struct bzx_tally *tally,
                                        struct bzx_failure *failure);
 

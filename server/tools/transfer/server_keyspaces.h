@@ -21,7 +21,7 @@ struct bzx_keyspace {
 /** What INFO says. */
 struct bzx_server_keyspaces {
     char run_id[BZX_RUN_ID_SIZE]; /**< "-" if the server does not tell */
-    bool is_shard;                /**< it is of one group among several */
+    bool is_shard;                /**< the server belongs to a sharded cluster */
     unsigned count;
     struct bzx_keyspace list[BZX_KEYSPACES_MAX];
     uint64_t keys; /**< of all together */

@@ -11,14 +11,14 @@
 
 enum { WINDOW = 1024, BYTES_MAX = 1 << 20, SMALL_MAX = 1 << 18 };
 
-/* How the server wants fields that expire. */
+/* The format in which the server expects fields that expire. */
 enum dialect { DIALECT_NOT_ASKED, DIALECT_REDIS, DIALECT_VALKEY, DIALECT_NONE };
 
-/* A connection, and the commands whose answers are owed: a ring. */
+/* A connection, with a ring of the commands that await their replies. */
 struct server_sink {
     struct bzx_sink sink;
     struct bzt_client *client;
-    struct bzx_failure *failure; /* of the current call */
+    struct bzx_failure *failure; /* the failure of the current call */
     bool keeps_existing;
     bool has_keyspace;
     bool is_blitzdb;    /* known together with the dialect */
@@ -26,12 +26,12 @@ struct server_sink {
     bool is_piece_late; /* an expiry in the large collection was refused */
     unsigned keyspace, highest_keyspace;
     enum dialect dialect;
-    unsigned stream_version;    /* the latest of RDB in which it takes streams */
-    blitzdb *stream;            /* the current entry, loaded, if it is one */
+    unsigned stream_version;    /* the latest RDB version in which the server accepts streams */
+    blitzdb *stream;            /* the loaded entry if it is a stream */
     struct bzx_packing clamped; /* the current entry, if expiries of its fields were lowered */
     struct owed {
         const char *command;
-        bool is_entry; /* it gives a key its value */
+        bool is_entry; /* the command sets the value of a key */
         bool expires;
         size_t bytes;
     } owed[WINDOW];
@@ -42,12 +42,12 @@ static bool says(const struct bzt_reply *reply, const char *words) {
     return reply->type == BZT_ERROR && strstr(reply->text, words) != NULL;
 }
 
-/* Servers differ in the latest expiry they know. */
+/* Counts an expiry that the server refused. Servers differ in the latest expiry that they accept. */
 static void count_late(struct server_sink *self) {
     bzx_tally_skip(self->sink.tally, "expiry that the server refuses", 1);
 }
 
-/* Counts what an answer says; false: it is an error that ends the work. */
+/* Counts the outcome of a reply. Returns false for an error that ends the transfer. */
 static bool count_answer(struct server_sink *self, struct owed owed, const struct bzt_reply *reply) {
     struct bzx_tally *tally = self->sink.tally;
     bool is_late = says(reply, "invalid expire");
@@ -57,7 +57,7 @@ static bool count_answer(struct server_sink *self, struct owed owed, const struc
     }
     if (is_late)
         count_late(self);
-    else if (says(reply, "no such key")) /* to rename */
+    else if (says(reply, "no such key")) /* The temporary key expired before its rename. */
         tally->expired++;
     else if (reply->type == BZT_NULL || says(reply, "BUSYKEY") ||
              (reply->type == BZT_INTEGER && reply->integer == 0))
@@ -103,12 +103,15 @@ static bool send_owed(struct server_sink *self, struct owed owed, const struct b
     return true;
 }
 
-/* A command that need only not fail; a ::bzx_command_fn. */
+/* Sends a command whose reply only needs to be checked for an error. It is a ::bzx_command_fn. */
 static bool send_step(void *self, const struct bzs_slice words[], size_t count) {
     return send_owed(self, (struct owed){.is_entry = false}, words, count);
 }
 
-/* Waits unless the answer is known: behind a SELECT that is refused, keys would go to the wrong place. */
+/*
+ * Selects a keyspace, and waits for the reply unless it is certain. After a refused SELECT, keys would go to
+ * the wrong keyspace.
+ */
 static bool choose_keyspace(struct server_sink *self, unsigned keyspace) {
     char number[BZS_DECIMAL_SIZE];
     if (self->has_keyspace && self->keyspace == keyspace)
@@ -171,7 +174,7 @@ static bool put_small(struct server_sink *self, const struct bzx_entry *entry, s
     return is_sent;
 }
 
-/* The collection gets its key only when all of it is known to be there. */
+/* Builds a collection under a temporary key, and renames it only when all of it is known to have arrived. */
 static bool build_and_rename(struct server_sink *self, struct bzx_entry entry, struct owed owed,
                              struct bzs_slice temporary) {
     const char *command = self->keeps_existing ? "RENAMENX" : "RENAME";
@@ -212,7 +215,7 @@ static unsigned stream_version_of(const char *info) {
                             : BLITZDB_RDB_REDIS_5;
 }
 
-/* Asks whether the server knows fields that expire, and which one it is. */
+/* Finds out which server this is, and whether it supports fields that expire. */
 static bool ask_dialect(struct server_sink *self, const struct bzx_entry *entry) {
     const struct bzs_slice probe[] = {
         {"HPTTL", 5}, {entry->key, entry->key_size}, {"FIELDS", 6}, {"1", 1}, {"", 0}};
@@ -259,10 +262,14 @@ static bool check_names(const struct bzx_entry *entry, size_t count, struct bzx_
     return distinct == count || bzx_fail_duplicate(failure);
 }
 
-/* Whether every server takes it as one payload. The entry may be in LZF, so its size alone does not tell. */
+/*
+ * Returns true if every server accepts the stream as one payload. The entry may be compressed with LZF, so
+ * its size alone does not decide that.
+ */
 static bool is_small_stream(const struct server_sink *self, const struct bzx_entry *entry) {
-    /* The least size of a field that Redis up to 8.6 encodes in one way, and later ones and Valkey in
-     * another. */
+    /*
+     * The smallest size of a field that Redis up to 8.6 encodes differently from later versions and Valkey.
+     */
     enum { DISPUTED_SIZE = 16378 };
     void *payload = NULL;
     size_t size = 0;
@@ -271,7 +278,7 @@ static bool is_small_stream(const struct server_sink *self, const struct bzx_ent
     return is_packed && size - BLITZDB_RDB_FOOTER_SIZE < DISPUTED_SIZE;
 }
 
-/* It is packed anew, so it is checked and in an encoding that the server knows. */
+/* The stream is serialized again, which validates it and gives it an encoding that the server knows. */
 static bool put_stream(struct server_sink *self, const struct bzx_entry *entry, struct owed owed) {
     if (self->dialect == DIALECT_NOT_ASKED && !ask_dialect(self, entry))
         return false;

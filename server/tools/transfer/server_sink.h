@@ -1,12 +1,13 @@
 /**
  * @file
- * @brief A server of the Redis protocol as a sink: every key gets its whole value at one moment.
+ * @brief A sink that writes to a server of the Redis protocol. Each key gets its whole value atomically.
  *
- * A string is a SET, a small collection a RESTORE. A large one is built piece by piece under its key with
- * `.blitzdb-tmp` behind it, and then renamed: so no argument is too large and no command long.
+ * A string is written with SET, and a small collection with RESTORE. A large collection is built in pieces
+ * under its key with the suffix `.blitzdb-tmp` and then renamed, so no argument is too large and no command
+ * runs long.
  *
- * Some thousand commands or a megabyte are under way at a time. What was put is there when its answer has
- * come: settle waits for all answers. How durable it is then, the server's settings say.
+ * About a thousand commands or a megabyte are in flight at a time. An entry is stored once its reply has
+ * arrived, and `settle` waits for all replies. The server's settings decide how durable it is then.
  */
 #ifndef BLITZDB_TRANSFER_SERVER_SINK_H
 #define BLITZDB_TRANSFER_SERVER_SINK_H

@@ -14,15 +14,15 @@ enum {
     SCAN_COUNT = 512,
     GROUP_KEYS_MAX = 256,
     GROUP_BYTES_MAX = 4 << 20,
-    LARGE_BYTES = 256 << 10,  /* of a collection that is a group of its own */
-    GUESSED_BYTES = 64 << 10, /* of one whose size is not told */
+    LARGE_BYTES = 256 << 10,  /* a collection of this size is fetched alone */
+    GUESSED_BYTES = 64 << 10, /* assumed if the server reports no size */
     NUMBER_SIZE = 24,
 };
 
 /* What is known of a key before it is fetched. */
 struct probe {
     enum { KEY_STRING, KEY_COLLECTION, KEY_LEFT_OUT } kind;
-    size_t size; /* about; SIZE_MAX: a large collection */
+    size_t size; /* an estimate; SIZE_MAX for a large collection */
 };
 
 /* One SCAN answer at a time, and of its keys one group at a time. */
@@ -38,19 +38,20 @@ struct server_source {
     uint64_t cursor, next_cursor; /* that brought the current batch, and that brings the next */
 
     struct bzt_reply *batch; /* answer to SCAN: cursor and keys */
-    struct probe *probes;    /* of its keys */
+    struct probe *probes;    /* one for each key of the batch */
     size_t at;               /* the first key behind the group */
     size_t group[GROUP_KEYS_MAX];
     size_t group_size, group_at;
-    size_t owed;                     /* transactions of one key each: a shard takes none of several slots */
-    struct bzt_reply *values;        /* answer to EXEC: expiry and value in turns; or to a DUMP alone */
-    const struct bzt_reply *answers; /* the next two of these, in `values` or `alone` */
+    size_t owed; /* outstanding transactions of one key each, because a shard refuses one that spans slots */
+    /* The reply to EXEC, with alternating expiries and values, or to a single DUMP. */
+    struct bzt_reply *values;
+    const struct bzt_reply *answers; /* the next expiry and value, in `values` or `alone` */
     struct bzt_reply alone[2];       /* borrows from `values` */
     struct bzx_packing elements;
     int64_t now_ms; /* of the server, without PEXPIRETIME */
 
-    bool wants_libraries;        /* which follow the keys */
-    struct bzt_reply *functions; /* answer to FUNCTION DUMP */
+    bool wants_libraries;        /* they are returned after the keys */
+    struct bzt_reply *functions; /* the reply to FUNCTION DUMP */
     struct bzs_rdb_libraries libraries;
 };
 
@@ -159,7 +160,7 @@ static bool read_type_and_size(struct server_source *self, struct probe *probe, 
     return is_read;
 }
 
-/* Asks for type and size of every key that is no string. */
+/* Requests the type and size of every key that is not a string. */
 static bool measure_others(struct server_source *self, struct bzx_failure *failure) {
     const struct bzt_reply *keys = batch_keys(self);
     for (size_t i = 0; i < keys->count; i++) {
@@ -295,7 +296,9 @@ static bool read_expiry(struct server_source *self, int64_t *time_out, struct bz
     return is_read || fail_answer(self, "PEXPIRETIME", failure);
 }
 
-/* In a transaction a large collection would keep others waiting; that is needed only if its expiry changes.
+/*
+ * Fetches a large collection outside a transaction, in which it would block other clients. A transaction is
+ * needed only if its expiry changes meanwhile.
  */
 static bool fetch_alone(struct server_source *self, struct bzx_failure *failure) {
     const struct bzt_reply *key = &batch_keys(self)->elements[self->at];
@@ -329,7 +332,7 @@ static bool fetch(struct server_source *self, struct bzx_failure *failure) {
                                                             : fetch_group(self, failure);
 }
 
-/* Replaces the answer to DUMP in an entry by what it stands for; false: by nothing. */
+/* Replaces the DUMP payload in an entry with the decoded value. Returns false if no entry results. */
 static bool unpack(struct server_source *self, struct bzx_entry *entry, struct bzx_failure *failure) {
     blitzdb_rdb_value value;
     if (blitzdb_rdb_verify(entry->value, entry->value_size, &value) != BLITZDB_OK)
@@ -414,7 +417,7 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
     }
 }
 
-/* A server that refuses has no indexes, or none for this user. */
+/* If the server refuses, it has no indexes, or none that this user may see. */
 static enum bzx_step name_indexes(struct bzx_source *source, unsigned keyspace, struct bzx_tally *tally,
                                   struct bzx_failure *failure) {
     struct bzt_client *client = ((struct server_source *)source)->client;

@@ -1,17 +1,17 @@
 /**
  * @file
- * @brief The keys of a server of the Redis protocol as a source: SCAN, then value and expiry of each key.
+ * @brief A source that scans a server of the Redis protocol, and fetches the value and expiry of each key.
  *
  *     SCAN --> keys --> sizes of all --> MULTI, (PEXPIRETIME, GET or DUMP) of some 4 MiB, EXEC --> entries
  *
- * Value and expiry of a key belong together because of the transaction. STRLEN, and for what is no string
- * TYPE and MEMORY USAGE, tell how much would come, so that neither side needs memory for more than a group or
- * one key. Unknown types are counted as left out. A server without PEXPIRETIME (Redis before 7.0) is asked
- * for PTTL and TIME, which gives the expiry to about a millisecond.
+ * The transaction keeps the value and the expiry of a key consistent. STRLEN, or TYPE and MEMORY USAGE for
+ * other types, give the sizes in advance, so that neither side needs memory for more than a group or one key.
+ * Unknown types are counted as left out. A server without PEXPIRETIME (Redis before 7.0) is asked for PTTL
+ * and TIME, which gives the expiry to about a millisecond.
  *
- * What SCAN promises holds: a key that is there all the time is seen; one may be seen twice; one that comes
- * or goes meanwhile may be seen or not. The position is the run of the server, the keyspace and the cursor:
- * cursors mean nothing to another run, so then the keyspace begins anew.
+ * The guarantees are those of SCAN. A key that exists throughout is returned, perhaps twice, and a key that
+ * is added or deleted meanwhile may be missed. The position is the server's run id, the keyspace and the
+ * cursor. A cursor is not valid after a restart of the server, so the scan then starts over.
  */
 #ifndef BLITZDB_TRANSFER_SERVER_SOURCE_H
 #define BLITZDB_TRANSFER_SERVER_SOURCE_H

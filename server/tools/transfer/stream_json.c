@@ -10,7 +10,7 @@ struct writer {
     bool has_failed;
 };
 
-/* Answers as a callback does. */
+/* Records a failure, and returns what a callback of the library must return. */
 static int note(struct writer *writer, bool is_done) {
     return writer->has_failed |= !is_done;
 }

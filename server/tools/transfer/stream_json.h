@@ -8,7 +8,7 @@
 
 #include "stream_entry.h"
 
-/** Appends the stream of a value's handle; false: no memory. */
+/** Appends the stream of a value's handle. Returns false if memory runs out. */
 bool bzx_stream_json_encode(struct bzx_byte_buffer *out, blitzdb *stream);
 
 #endif

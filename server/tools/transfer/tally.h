@@ -27,7 +27,7 @@ struct bzx_tally {
     uint64_t existing;  /**< not put: the key was there and --skip-existing was given */
     uint64_t gone;      /**< deleted or expired between being listed and being read */
     uint64_t clamped;   /**< expiries of keys and fields that were lowered to the limit of the target */
-    uint64_t libraries; /**< of functions, put beside the entries */
+    uint64_t libraries; /**< function libraries, which are not counted as entries */
     struct bzx_skipped
         skipped[BZX_TALLY_KINDS]; /**< by name; the last is for all others if they are too many */
     unsigned kinds;
@@ -39,7 +39,10 @@ void bzx_tally_count(struct bzx_tally *tally, size_t bytes, bool expires);
 /** Counts things that could not be moved: "key of type array", "command VADD". */
 void bzx_tally_skip(struct bzx_tally *tally, const char *name, uint64_t count);
 
-/** Counts an index as left out. A name counts once: a server may show the same in all its keyspaces. */
+/**
+ * Counts an index as left out. Each name counts once, because a server may show the same index in all its
+ * keyspaces.
+ */
 void bzx_tally_skip_index(struct bzx_tally *tally, const char *index);
 
 /** How many could not be moved. */

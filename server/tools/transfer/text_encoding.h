@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Any bytes as text and back: UTF-8, base64, and the inside of a JSON string; and commands of them.
+ * @brief Encodes bytes as text and decodes them: UTF-8, base64 and the contents of a JSON string. Also
+ * encodes commands.
  */
 #ifndef BLITZDB_TRANSFER_TEXT_ENCODING_H
 #define BLITZDB_TRANSFER_TEXT_ENCODING_H
@@ -36,13 +37,16 @@ bool bzx_json_string_encode(struct bzx_byte_buffer *out, const void *text, size_
  */
 bool bzx_json_string_decode(uint8_t *text, size_t size, size_t *taken_out, size_t *size_out);
 
-/** Appends formatted text of up to 127 bytes; false: no memory. */
+/** Appends formatted text of up to 127 bytes. Returns false if memory runs out. */
 bool bzx_print(struct bzx_byte_buffer *out, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
-/** Appends a member of a JSON object: under its name if it is UTF-8, else in base64. False: no memory. */
+/**
+ * Appends a member of a JSON object, under its name if it is UTF-8, and otherwise in base64. Returns false if
+ * memory runs out.
+ */
 bool bzx_json_member_encode(struct bzx_byte_buffer *out, const char *name, const void *data, size_t size);
 
-/** Appends a command of these words in the Redis protocol; false: no memory. */
+/** Appends a command of these words in the Redis protocol. Returns false if memory runs out. */
 bool bzx_command_encode(struct bzx_byte_buffer *out, const struct bzs_slice words[], size_t count);
 
 #endif

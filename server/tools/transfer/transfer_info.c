@@ -67,7 +67,7 @@ static void print_snapshot_time(const char *dir, const char *name) {
     bzx_byte_buffer_deinit(&head);
 }
 
-/* The format that a log file or snapshot names in its header; 0 for other files. */
+/* Returns the format version in the header of a log file or snapshot, or 0 for other files. */
 static uint32_t version_of(const char *dir, const char *name) {
     struct bzx_failure ignored = {BZX_EXIT_OK, ""};
     struct bzx_byte_buffer head = {NULL, 0, 0};

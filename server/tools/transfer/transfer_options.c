@@ -10,7 +10,7 @@ static bool fail_usage(struct bzx_failure *failure, const char *what, const char
                     word != NULL ? word : "");
 }
 
-/* What has to be looked at, or interpreted, when all options are read. */
+/* The values that are validated or interpreted after all options are parsed. */
 struct raw {
     uint64_t keyspace, save_period_ms;
     const char *from, *from_user, *to;
@@ -23,7 +23,7 @@ struct row {
     struct bzt_option_row option;
 };
 
-/* The options that these subcommands have; answers how many. */
+/* Selects the options that these subcommands have, and returns their number. */
 static size_t choose_rows(const struct row *rows, size_t count, unsigned set,
                           struct bzt_option_row *chosen_out) {
     size_t chosen = 0;
@@ -37,7 +37,7 @@ static size_t choose_rows(const struct row *rows, size_t count, unsigned set,
 static bool read_url(const char *url, struct bzt_endpoint *endpoint, struct bzx_failure *failure) {
     struct bzt_error error = {""};
     char option[] = "-u";
-    char *words[] = {option, (char *)(uintptr_t)url}; /* an argument, which is no constant */
+    char *words[] = {option, (char *)(uintptr_t)url}; /* The URL is a program argument, so it is writable. */
     struct bzt_arguments arguments = {2, words, 0};
     return bzt_endpoint_option(endpoint, &arguments, &error) == BZT_OPTION_TAKEN ||
            bzx_fail(failure, BZX_EXIT_USAGE, "%s", error.text);
@@ -61,7 +61,7 @@ static bool read_raw(struct bzx_options *options, const struct raw *raw, struct 
            (raw->to == NULL || read_url(raw->to, &options->server, failure));
 }
 
-/* Takes a word that is no option: the directory or the file, where there is one. */
+/* Parses a word that is not an option as the directory or the file, if the subcommand takes one. */
 static bool take_word(struct bzx_options *options, unsigned set, const char *word,
                       struct bzx_failure *failure) {
     if (word[0] == '-' && word[1] != '\0')

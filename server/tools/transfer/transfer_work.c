@@ -211,7 +211,8 @@ int bzx_work_end(struct bzx_work *work, const char *done) {
         print_rest(work, done);
     else if (!work->options.is_quiet || is_incomplete)
         bzx_tally_print(&work->tally, stderr, done, progress_line_seconds(&work->progress.line));
-    if (work->sink != NULL) /* also after a failure: a run that continues does not count them again */
+    /* This is done even after a failure, because a run that resumes does not count them again. */
+    if (work->sink != NULL)
         bzx_tally_print_notice(&work->tally, stderr);
     int status = bzx_work_close(work);
     return status == BZX_EXIT_OK && is_incomplete ? BZX_EXIT_INCOMPLETE : status;

@@ -1,4 +1,4 @@
-/* Doubles between text and machine. */
+/* Tests the conversion of doubles to and from text. */
 #include "base/floating.h"
 
 #include <criterion/criterion.h>
@@ -10,7 +10,7 @@ static struct bzs_slice slice_of(const char *text) {
     return (struct bzs_slice){text, strlen(text)};
 }
 
-/* What Redis answers, on both sides of each change of form; all of it reads back. */
+/* Numbers on both sides of each change of format are written as Redis writes them, and parse back. */
 Test(floating, forms) {
     static const struct {
         double number;
@@ -54,7 +54,7 @@ static bool reads_back(double number) {
            again == number;
 }
 
-/* Every power of two, the double below it, and some up to the next one. */
+/* Every power of two, the double below it, and some doubles up to the next power survive a round trip. */
 Test(floating, round_trip) {
     uint64_t random = 1;
     for (int exponent = -1074; exponent <= 1023; exponent++) {
@@ -67,7 +67,7 @@ Test(floating, round_trip) {
     }
 }
 
-/* Which texts are a score, and which the end of a range. */
+/* Checks which texts are valid as a score, and which as the bound of a range. */
 Test(floating, strict_and_lenient) {
     static const struct {
         const char *text;

@@ -7,7 +7,7 @@ TestSuite(function, .init = open_worker, .fini = close_worker);
 #define LOAD(result)                                                                                         \
     "FUNCTION LOAD REPLACE #!lua\tname=a\nredis.register_function('f',function()return(" result ")end)"
 
-/* Until a command has all its memory it answers an error, and the library stays as it was. */
+/* A command replies with an error until all its allocations succeed, and leaves the library unchanged. */
 Test(function, refused_allocations) {
     static const char *const steps[][2] = {
         {LOAD("2"), ":2\r\n"},

@@ -1,10 +1,13 @@
-/* SCAN over keys in order, where memory is refused. */
+/* Tests the ordered SCAN while allocations fail. */
 #include "refuse_allocations.h"
 #include "session_fixture.h"
 
 TestSuite(scan_order, .init = open_worker, .fini = close_worker);
 
-/** Whether a walk of one key a step ends, and has both keys; its first step gets so many allocations. */
+/**
+ * Returns true if a scan of one key per step ends and finds both keys. Its first step gets only this many
+ * allocations.
+ */
 static bool walk_is_complete(struct talk *talk, int allocations) {
     char cursor[24] = "0", command[80];
     bool has_first = false, has_second = false;

@@ -259,7 +259,7 @@ Test(decimal, parse) {
     }
 }
 
-/* Bulk strings on both sides of every size at which they are copied in another way. */
+/* Writes bulk strings on both sides of every size at which the method of copying changes. */
 Test(reply, short_bulks) {
     static const char letters[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
     for (int size = 40; size >= 0; size--) {

@@ -143,7 +143,7 @@ Test(resp_batch, agrees_with_the_parser) {
     cr_assert_gt(commands, 40000);
 }
 
-/* The key is found as soon as it is there, whatever is behind it; who has none is not misread. */
+/* The key is found as soon as it has arrived, whatever follows it. A command without a key is not misread. */
 Test(resp_batch, peeks_at_the_key) {
     static const char set[] = SET_BC;
     struct bzs_slice key;

@@ -103,7 +103,9 @@ Test(config, dialect) {
     cr_assert_eq(config.timeout_s, 5);
 }
 
-/* Lines end as on Linux, Windows and old Macs; else a comment would go on and swallow the password. */
+/*
+ * Lines may end as on Linux, Windows and old Macs. Otherwise a comment would continue and hide the password.
+ */
 Test(config, line_ends) {
     cr_assert(parse("# a comment\rport 7\r\rrequirepass secret\r"), "%s", error.text);
     cr_assert_eq(config.port, 7);
@@ -121,7 +123,9 @@ static void refused_for(const char *text, const char *character) {
     cr_assert_not_null(strstr(error.text, character), "%s: %s", text, error.text);
 }
 
-/* What a word processor or a web page made of quotes, dashes and blanks never becomes part of a value ... */
+/*
+ * The quotes, dashes and blanks that a word processor or a web page substitutes never become part of a value.
+ */
 Test(config, look_alikes) {
     refused("requirepass \u201Csecret\u201D",
             "test.conf:1: the character U+201C in column 13 looks like a quote but is not one; "
@@ -135,7 +139,7 @@ Test(config, look_alikes) {
     cr_assert_eq(config.has_password, 0);
 }
 
-/* ... unless it is quoted; letters of any language need no quotes, nor does what stands within a word. */
+/* Such characters are accepted in quotes and inside a word. Letters of any language need no quotes. */
 Test(config, characters_that_are_meant) {
     cr_assert(parse("#\u00A0\u201Ccomment\u201D\nrequirepass \"\\\"\u201Ca\u00A0b\u201D\""), "%s",
               error.text);
@@ -146,7 +150,10 @@ Test(config, characters_that_are_meant) {
     cr_assert(parse("requirepass gr\xFC\xDF"), "%s", error.text);
 }
 
-/* UTF-16 has a zero in nearly every character. A mark of UTF-8 may stand in the middle of joined files. */
+/*
+ * UTF-16 has a zero in nearly every character. A UTF-8 byte order mark may appear in the middle of joined
+ * files.
+ */
 Test(config, encodings) {
     char with_mark[] = "\xFF\xFE#\0 \0\n\0";
     char without_mark[] = "#\0 \0\n\0";
@@ -159,7 +166,10 @@ Test(config, encodings) {
     cr_assert_eq(config.port, 7);
 }
 
-/* A backslash at the end is part of a word, but none that stands alone: elsewhere it continues the line. */
+/*
+ * A final backslash is part of a word. A separate one is refused, because in other formats it continues the
+ * line.
+ */
 Test(config, continued_lines) {
     refused("requirepass \\\r\nsecret", "test.conf:1: a backslash does not continue a line");
     refused("bind 127.0.0.1 \\ \n  ::1", "test.conf:1: a backslash does not continue a line");
@@ -312,7 +322,10 @@ Test(config, without_effect) {
     cr_assert_leq(bzs_inert_count, BZS_CONFIG_INERT_MAX);
 }
 
-/* Lines of the stock files of Redis 7.2 to 8 and of Valkey 8 and 9, and what Valkey calls otherwise. */
+/*
+ * Accepts the lines of the stock files of Redis 7.2 to 8 and of Valkey 8 and 9, and Valkey's names for
+ * settings.
+ */
 Test(config, newer_stock_files) {
     cr_assert(
         parse("locale-collate \"\"\nset-max-listpack-entries 128\nset-max-listpack-value 64\n"
@@ -326,7 +339,7 @@ Test(config, newer_stock_files) {
     refused("unixsocketgroup redis", "test.conf:1: 'unixsocketgroup' is not supported; leave it out");
 }
 
-/* What CONFIG REWRITE of Redis 7 and of Valkey 9 leaves in a file, whoever wrote it first. */
+/* Accepts what CONFIG REWRITE of Redis 7 and of Valkey 9 leaves in a file. */
 Test(config, rewritten_files) {
     cr_assert(parse("user default on nopass ~* &* +@all\nlog-format legacy\n"
                     "user default on nopass sanitize-payload ~* &* alldbs +@all\n"),
@@ -335,7 +348,7 @@ Test(config, rewritten_files) {
     refused("log-format logfmt", "test.conf:1: 'log-format' must be one of text, json, legacy, not 'logfmt'");
 }
 
-/* Users have one home. */
+/* Users are defined either in `user` lines or in the aclfile. */
 Test(config, users_or_aclfile) {
     cr_assert(parse("user alice on nopass"), "%s", error.text);
     cr_assert_eq(READ(ARG("--aclfile"), ARG("users.acl")), BZS_CONFIG_FAILED);

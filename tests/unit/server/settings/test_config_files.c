@@ -147,7 +147,10 @@ Test(config_files, save_points) {
     cr_assert_str_eq(shown("save"), "60 5");
 }
 
-/* What Kubernetes says about services is no setting, however they are called, nor what bindings read. */
+/*
+ * The variables that Kubernetes sets for services, whatever their names, and those of the bindings are not
+ * settings.
+ */
 Test(config_files, variables_of_others) {
     static const char *const services[] = {"BLITZDB", "BLITZDB_SERVER", "BLITZDB_HTTP", "BLITZDB_MY_SERVICE"};
     static const char *const variables[][2] = {
@@ -204,7 +207,7 @@ Test(config_files, environment_errors) {
         "environment: BLITZDB_TIEMOUT is not a setting; use BLITZDB_TIMEOUT, or remove the variable");
 }
 
-/* Warnings that do not fit are dropped, and the start goes on. */
+/* Warnings that do not fit are dropped, and the server still starts. */
 Test(config_files, many_unknown_variables) {
     for (int i = 0; i < 100; i++) {
         char name[32];
@@ -233,7 +236,10 @@ Test(config_files, reload_inside_dir) {
     cr_assert_str_eq(shown("tls-cert-file"), text);
 }
 
-/* What shows only when all is read is blamed on the line that said it, in whatever file. */
+/*
+ * A contradiction that appears only after all sources are read is reported at the line that caused it, in any
+ * file.
+ */
 Test(config_files, contradictions) {
     write_file("more.conf", "\nappendonly yes\n");
     cr_assert_eq(read_main("include more.conf\n", NULL, NULL), BZS_CONFIG_FAILED);
@@ -391,7 +397,7 @@ Test(config_files, rewrite_values) {
                      "\nmaxmemory 2147483648\nslowlog-max-len 7\n");
 }
 
-/* A file of an old Mac has lines, too. */
+/* The rewrite handles a file whose lines end with CR. */
 Test(config_files, rewrite_carriage_returns) {
     cr_assert_eq(read_main("# head\rtimeout 3\rhz 10\r", NULL, NULL), BZS_CONFIG_OK, "%s", error.text);
     change("timeout", "9");

@@ -1,4 +1,7 @@
-/* The settings of a member; what depends on its directory is in integration/replication/group_links.py. */
+/*
+ * Tests the settings of a member. Those that depend on its directory are tested in
+ * integration/replication/group_links.py.
+ */
 #include <criterion/criterion.h>
 #include <string.h>
 
@@ -22,7 +25,7 @@ char *__wrap_strdup(const char *text) {
     return copies_left-- == 0 ? NULL : __real_strdup(text);
 }
 
-/** The own address, the port and the contacts; or the refusal. */
+/** Returns this server's address, port and contacts as text, or the error. */
 static const char *outcome_of(const char *file) {
     static char text[1024];
     const struct bzs_config_place place = {.source = "command line", .error = &error};
@@ -39,7 +42,7 @@ static const char *outcome_of(const char *file) {
     return is_taken ? text : error.text;
 }
 
-/* What an address leaves out is as on this server. */
+/* The missing parts of an address are taken from this server's address. */
 Test(config_group, completes_addresses) {
     static const char *const cases[][2] = {
         {LOCAL "group 127.0.0.1,127.0.0.1:7002",
@@ -90,7 +93,7 @@ Test(config_group, refuses_contradictions) {
     }
 }
 
-/* Nothing is taken for an address that the resolver would make something else of. */
+/* An address is refused if the resolver would interpret it differently. */
 Test(config_group, refuses_what_is_no_address) {
     static const char *const texts[] = {"",
                                         ":1",
@@ -114,7 +117,7 @@ Test(config_group, refuses_what_is_no_address) {
         cr_expect_not(bzs_member_address_parse(texts[i], &address), "%s", texts[i]);
 }
 
-/* Whichever copy is refused, that is said. */
+/* Each failed allocation is reported. */
 Test(config_group, ends_without_memory) {
     for (int copies = 0; copies_left < 0; copies++) {
         copies_left = copies;
@@ -123,7 +126,7 @@ Test(config_group, ends_without_memory) {
     }
 }
 
-/* A program that serves its own database is no member. */
+/* An embedded server cannot be a member. */
 Test(config_group, is_not_for_guests) {
     cr_assert(bzs_config_init(&config));
     cr_assert_eq(blitzdb_open(NULL, NULL, &config.host_db), BLITZDB_OK);

@@ -64,7 +64,7 @@ Test(bzt_endpoint, wrong_options) {
     }
 }
 
-/** Takes all words as options of a table with one row of each kind that others do not test. */
+/** Parses the words with a table that has one row of each kind that other tests do not cover. */
 static bool read_table(const char *first, const char *second) {
     const char *once = NULL;
     uint64_t number = 0;
@@ -85,7 +85,10 @@ static bool read_table(const char *first, const char *second) {
     return true;
 }
 
-/** A program's own options take a value in the next word or the same; those of the endpoint go on behind. */
+/**
+ * A program's own options take a value in the next word or in the same one. The endpoint's options may
+ * follow.
+ */
 Test(bzt_endpoint, options_of_a_program) {
     cr_assert(read_table("-f", "x") && read_table("--file=x", "--quiet") && read_table("--number=7", "-3"));
     cr_assert_eq(endpoint.protocol, 3);

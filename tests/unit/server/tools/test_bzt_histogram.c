@@ -1,4 +1,7 @@
-/* The latencies of the tools: buckets without gaps, percentiles within their promise. */
+/*
+ * Tests the tools' latency histogram: its buckets have no gaps, and its percentiles are within the stated
+ * error.
+ */
 #include <criterion/criterion.h>
 #include <stdlib.h>
 

@@ -1,5 +1,7 @@
-/* The dump of blitzdb-cli: its bytes as documented, and that nothing but a whole one is taken for one.
- * Also the reader of dump.rdb, without memory. */
+/*
+ * Tests that the dump of blitzdb-cli has the documented bytes, and that only a complete dump is accepted.
+ * Also tests the reader of dump.rdb while allocations fail.
+ */
 #include <criterion/criterion.h>
 #include <stdlib.h>
 #include <string.h>
@@ -227,7 +229,7 @@ Test(dump, first_version) {
     free(image.bytes);
 }
 
-/* A hash with f = v until 5, as the documentation has it. */
+/* A hash whose field f has the value v and expires at 5 has the documented bytes. */
 Test(dump, documented_collection) {
     struct bzx_failure failure = {BZX_EXIT_OK, ""};
     struct bzx_entry entry = entry_of(1, "h", "", 0);
@@ -355,7 +357,7 @@ Test(dump, no_memory) {
 /** Ten letters in LZF, for which the reader needs memory. */
 #define LZF "\xc3\5\x0a\0x\xe0\0\0"
 
-/** The number of entries until the end or a failure. */
+/** Returns the number of entries before the end or a failure. */
 static int read_rdb(struct bzx_failure *failure) {
     /* clang-format off */
     static const char rdb[] = "REDIS0004"
@@ -379,7 +381,7 @@ static int read_rdb(struct bzx_failure *failure) {
     return count;
 }
 
-/* No refused allocation is taken for damage, or for the end of the file. */
+/* A failed allocation is never mistaken for damage or for the end of the file. */
 Test(dump, rdb_without_memory) {
     enum { KEYS = 4, LZF_STRINGS = 12 };
     int allowed = 0;

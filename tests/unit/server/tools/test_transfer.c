@@ -99,8 +99,10 @@ Test(transfer, json_lines) {
     cr_assert(entry.keyspace == 0 && entry.expire_at_ms == 0 && entry.key_size == 0 && entry.value_size == 0);
 }
 
-/* As programs write entries that keep them as tables: a mark before the text, numbers with a fraction or as
- * texts, and null for what is not there. */
+/*
+ * Accepts the lines that table-based programs write: a byte order mark, numbers with a fraction or as
+ * strings, and null for absent members.
+ */
 Test(transfer, json_lines_of_tables) {
     static const char *const times[] = {"4000000000000",       "4000000000000.0",   "4e12",    "4.0E+12",
                                         "4000000000000000e-3", "\"4000000000000\"", "40.00e11"};
