@@ -43,7 +43,7 @@ static bool read_load(struct bzs_steps *steps) {
     const struct bzs_slice *words;
     size_t count = 0;
     if (steps->groups)
-        return unsupported(steps, "LOAD behind GROUPBY");
+        return unsupported(steps, "LOAD after GROUPBY");
     if (bzs_query_accept(steps->context, "*"))
         steps->loads_all = true;
     else if (!bzs_query_read_list(steps->context, &words, &count))

@@ -161,7 +161,7 @@ def case_forms(_, client):
     for steps, text in (
         ("APPLY @m*2 AS x", "APPLY"), ("FILTER @m>1", "FILTER"), ("GROUPBY 0 REDUCE TOLIST 1 @m", "TOLIST"),
         ("GROUPBY 1 @m GROUPBY 1 @m", "GROUPBY after"), ("LIMIT 0 1 GROUPBY 1 @m", "GROUPBY behind"),
-        ("SORTBY 1 @m GROUPBY 1 @m", "GROUPBY after"), ("GROUPBY 1 @m LOAD *", "LOAD behind"), ("GROUPBY 0", "without REDUCE"),
+        ("SORTBY 1 @m GROUPBY 1 @m", "GROUPBY after"), ("GROUPBY 1 @m LOAD *", "LOAD after"), ("GROUPBY 0", "without REDUCE"),
         ("SORTBY 1 @m SORTBY 1 @d", "second SORTBY"), ("LIMIT 0 2 LIMIT 1 1", "second LIMIT"),
         ("LIMIT 0 1 SORTBY 1 @m", "LIMIT between"), ("SORTBY 1 @m LOAD 3 odd AS m", "AS after"),
         ("LOAD 1 @__key SORTBY 1 @__key", "@__key"), ("GROUPBY 0 REDUCE MIN 1 @d", "distance"),

@@ -101,7 +101,8 @@ def check_no_reader(cli, server):
 
         wait_until(has_ended, "%s ends" % mode)
         said = program.stderr.read()
-        expect(program.returncode == FAILED and b"cannot write to standard output" in said, "%s: %d %r" % (mode, program.returncode, said))
+        expect(program.returncode == FAILED and b"cannot write to standard output" in said,
+               "%s: %d %r" % (mode, program.returncode, said))
 
 
 def check_full(cli):
