@@ -106,8 +106,7 @@ enum {
 #define CLUSTER(subcommand, run, text, ...)                                                                  \
     { .name = "cluster|" subcommand, .handler = (run), .summary = (text), __VA_ARGS__ }
 #define REFUSED(subcommand, ...)                                                                             \
-    CLUSTER(subcommand, refuse, "Not supported: groups are managed with HANDOVER, MEMBER and MOVE.",         \
-            __VA_ARGS__)
+    CLUSTER(subcommand, refuse, "Refused: groups are managed with HANDOVER, MEMBER and MOVE.", __VA_ARGS__)
 
 static const struct bzs_command cluster_commands[] = {
     REFUSED("addslots", .arity = -3, .flags = ADMIN_FLAGS, .since = "3.0.0", .arguments = "*slot:integer"),

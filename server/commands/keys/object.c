@@ -76,7 +76,7 @@ static void run_help(struct bzs_call *call) {
                                         "FREQ <key>",
                                         "    0 to 3: how much the key is used, with an LFU maxmemory-policy.",
                                         "IDLETIME <key>",
-                                        "    Not supported: access times are not recorded.",
+                                        "    Refused: access times are not recorded.",
                                         "REFCOUNT <key>",
                                         "    Always 1: values are not shared.",
                                         NULL};
@@ -114,7 +114,7 @@ static const struct bzs_command object_commands[] = {
      .flags = BZS_READONLY,
      .keys = {{BZS_RO, .first = 2}},
      .since = "2.2.3",
-     .summary = "Not supported: access times are not recorded.",
+     .summary = "Refused: access times are not recorded.",
      .arguments = "key:key",
      .tips = "nondeterministic_output"},
     {.name = "object|refcount",
