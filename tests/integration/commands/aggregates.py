@@ -160,14 +160,14 @@ def case_forms(_, client):
         same(ask(query, steps), [total, *(row.encode().split() for row in rows)], steps)
     for steps, text in (
         ("APPLY @m*2 AS x", "APPLY"), ("FILTER @m>1", "FILTER"), ("GROUPBY 0 REDUCE TOLIST 1 @m", "TOLIST"),
-        ("GROUPBY 1 @m GROUPBY 1 @m", "GROUPBY after"), ("LIMIT 0 1 GROUPBY 1 @m", "GROUPBY behind"),
+        ("GROUPBY 1 @m GROUPBY 1 @m", "GROUPBY after"), ("LIMIT 0 1 GROUPBY 1 @m", "GROUPBY after"),
         ("SORTBY 1 @m GROUPBY 1 @m", "GROUPBY after"), ("GROUPBY 1 @m LOAD *", "LOAD after"), ("GROUPBY 0", "without REDUCE"),
         ("SORTBY 1 @m SORTBY 1 @d", "second SORTBY"), ("LIMIT 0 2 LIMIT 1 1", "second LIMIT"),
         ("LIMIT 0 1 SORTBY 1 @m", "LIMIT between"), ("SORTBY 1 @m LOAD 3 odd AS m", "AS after"),
         ("LOAD 1 @__key SORTBY 1 @__key", "@__key"), ("GROUPBY 0 REDUCE MIN 1 @d", "distance"),
         ("SORTBY 1 @typo", "`typo` not loaded"), ("GROUPBY 1 @odd SORTBY 1 @m", "`m` not loaded"),
         ("GROUPBY 1 @m REDUCE COUNT 0 AS m", "more than once"), ("GROUPBY 0 REDUCE SUM 0", "Bad arguments"),
-        ("LOAD 2 @m AS", "no name"), ("LOAD 200 " + " ".join(map(str, range(200))), "too many"),
+        ("LOAD 2 @m AS", "no name"), ("LOAD 200 " + " ".join(map(str, range(200))), "exceeds the limit"),
         ("GROUPBY 0 REDUCE MIN 1 @odd", "NUMERIC"), ("SCORER BM25 ADDSCORES", "ADDSCORES"),
         ("LIMIT -1 1", ""), ("LOAD 99 @m", ""), ("WITHCURSOR COUNT x", ""), ("REDUCE COUNT 0", "REDUCE"),
     ):

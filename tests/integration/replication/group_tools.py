@@ -51,7 +51,7 @@ def case_usage(tools):
     with stopped_at_end(server):
         for words in ("add", "status x", "remove a b", "move 1 2", "move 2 1 a", "move 0 16384 a", "status --json"):
             tools.cluster(server, *words.split(), status=2)
-        tools.cluster(server, "status", status=1, says="no member")
+        tools.cluster(server, "status", status=1, says="not a member")
         tools.run("cluster", "--help", says="hand-over")
 
 
@@ -160,7 +160,7 @@ def case_directory(tools):
         member.kill()
         before = {path: path.is_file() and path.read_bytes() for path in Path(member.data).rglob("*")}
         tools.run(member.data, program="blitzdb-check", says="a member of group " + group_id)
-        tools.run("check", member.data, "--salvage", member.folder + "/out", status=2, says="refilled")
+        tools.run("check", member.data, "--salvage", member.folder + "/out", status=2, says="will restore it")
         for words in ((), ("--write",), ("info",), ("export",), ("restore", dump)):
             tools.run(*words, "--dir", member.data, status=1, says="member of a group")
         after = {path: path.is_file() and path.read_bytes() for path in Path(member.data).rglob("*")}

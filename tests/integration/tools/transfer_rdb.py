@@ -244,12 +244,12 @@ def collections_as_text(place):
         same("CSV", json.loads(row[3]), json.loads(line)[row[4]])
     expect(b"4 keys, 1 with an expiry, 4 bytes of keys, 7 of values" in place.run(0, "info", "data"), "info counts")
     for value, reason in (
-        ('"set":[]', 'second, "set"'),
-        ('"value":"","set":[{"member":"a"}]', 'second, "set"'),
+        ('"set":[]', 'repeated "set"'),
+        ('"value":"","set":[{"member":"a"}]', 'repeated "set"'),
         ('"set":[{"member":"a"},{"member":"a"}]', "twice"),
         ('"hash":[{"field":"a","list":[]}]', 'unknown member "list"'),
         ('"zset":[{"member":"a"}]', 'there is no "score"'),
-        ('"zset":[{"member":"a","score":"nan"}]', 'second, "score"'),
+        ('"zset":[{"member":"a","score":"nan"}]', 'repeated "score"'),
     ):
         place.run(4, *from_input, "bad", stdin=None, input=b'{"key":"k",%s}' % value.encode())
         expect(reason in place.said, place.said)

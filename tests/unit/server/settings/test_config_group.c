@@ -64,7 +64,7 @@ Test(config_group, refuses_contradictions) {
         {MEMBER "group 127.0.0.1", "set 'group-address'"},
         {GUARDED, "set 'group-address'"},
         {"group-address 127.0.0.1", "set 'dir'"},
-        {LOCAL "port 0", "not 0"},
+        {LOCAL "port 0", "cannot be 0"},
         {LOCAL "appendonly no", "file:4: 'appendonly'"},
         {LOCAL "group 127.0.0.1\ngroup-join 127.0.0.2", "leave one of them out"},
         {LOCAL "group-recover yes", "on the command line"},
