@@ -20,7 +20,7 @@ enum blitzdb_key_event {
     BLITZDB_KEY_EXPIRED = 2, /**< an expired key was removed: by the upkeep, or because a write replaced it */
     BLITZDB_KEY_EVICTED = 3, /**< a key was removed for the memory limit */
     BLITZDB_KEY_FIELDS_EXPIRED = 4, /**< maintenance or a write removed expired fields of a hash */
-    BLITZDB_KEY_EMPTIED = 5,        /**< those were the last fields, so the key was removed */
+    BLITZDB_KEY_EMPTIED = 5,        /**< the last fields of a hash expired, so the key was removed */
 };
 
 /**

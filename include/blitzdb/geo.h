@@ -40,7 +40,9 @@ typedef struct blitzdb_geo_member {
     double score;            /**< its score in the sorted set */
 } blitzdb_geo_member;
 
-/** Receives one member, which is valid until it returns. A result other than 0 stops the listing. */
+/**
+ * Receives one member, which is valid until the callback returns. A result other than 0 stops the listing.
+ */
 typedef int (*blitzdb_geo_member_fn)(void *user, const blitzdb_geo_member *member);
 
 /**

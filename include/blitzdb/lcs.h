@@ -24,7 +24,7 @@ typedef struct blitzdb_lcs_options {
 /** Consecutive bytes of the subsequence that are also consecutive in both strings. */
 typedef struct blitzdb_lcs_match {
     size_t first_offset;  /**< where the match begins in the first string */
-    size_t second_offset; /**< where it begins in the second string */
+    size_t second_offset; /**< where the match begins in the second string */
     size_t size;          /**< its length in bytes */
 } blitzdb_lcs_match;
 

@@ -12,8 +12,8 @@
  * - ::BLITZDB_FORKED: the handle belongs to the parent process. Open the database again.
  * - ::BLITZDB_NO_MEMORY: the system refused memory, or a descriptor for a log file. Try again later.
  * - ::BLITZDB_MEMORY_LIMIT: delete something, allow eviction or raise the limit.
- * - ::BLITZDB_NO_SPACE and ::BLITZDB_IO: the log could not be written. After the first, writing works again
- *   when the disk has room.
+ * - ::BLITZDB_NO_SPACE and ::BLITZDB_IO: the log could not be written. After ::BLITZDB_NO_SPACE, writing
+ *   works again when the disk has room.
  * - ::BLITZDB_LOG_FAILED: the log could not be written earlier. Reads go on. Writes are refused until the
  *   database is reopened, or until a snapshot (automatic or by blitzdb_snapshot()) has put all data into new
  *   files.

@@ -7,7 +7,7 @@
 
 #include "write/core.h"
 
-/** Checks the handle for such a call. After BLITZDB_OK, every shard is locked. */
+/** Checks that the handle allows a call on whole keyspaces. After BLITZDB_OK, every shard is locked. */
 blitzdb_status bzd_lock_all(const blitzdb *db);
 /** Logs and applies an ATTACH record. */
 blitzdb_status bzd_attach(const blitzdb *db, const struct bzd_record *record, uint64_t *position_out);

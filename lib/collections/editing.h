@@ -55,8 +55,8 @@ const blitzdb_element *bzd_editing_find(struct bzd_editing *editing, struct bzd_
 int bzd_editing_keep(void *editing, const blitzdb_element *element);
 
 /**
- * Applies an edit, as the `apply` of type.h does. `is_last` promises that nothing follows that edits or can
- * fail.
+ * Applies an edit, as the `apply` of type.h does. With `is_last`, the caller promises that no further edit
+ * follows, and that nothing after this edit can fail.
  */
 blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_edit *edit,
                                  struct bzd_found *found, bool is_last);

@@ -29,7 +29,7 @@ struct bzd_request {
     blitzdb_status (*move_directly)(struct bzd_editing *from, int64_t number, struct bzd_editing *to,
                                     int64_t to_number);
     unsigned type;   /**< a ::blitzdb_type, or NONE for any collection */
-    bool grows;      /**< It may add its elements, so it is refused at the memory limit. */
+    bool grows;      /**< The request may add its elements, so it is refused at the memory limit. */
     bool has_values; /**< The elements have values as well as names. */
     size_t count;
     const blitzdb_element *elements;

@@ -21,11 +21,15 @@
 
 enum bzd_rdb_encoding {
     BZD_RDB_STRING = 0,
-    BZD_RDB_LIST = 1,        /**< n times a string */
-    BZD_RDB_SET = 2,         /**< n times a string */
-    BZD_RDB_SORTED_TEXT = 3, /**< n times: member, a byte of size (253: NaN, 254, 255: infinite), score */
-    BZD_RDB_HASH = 4,        /**< n times: field, value */
-    BZD_RDB_SORTED = 5,      /**< n times: member, a double */
+    BZD_RDB_LIST = 1, /**< n times a string */
+    BZD_RDB_SET = 2,  /**< n times a string */
+    /**
+     * n times: a member, one byte with the size of the score, and the score as text. The sizes 253, 254 and
+     * 255 mean NaN, +inf and -inf, and no text follows them.
+     */
+    BZD_RDB_SORTED_TEXT = 3,
+    BZD_RDB_HASH = 4,   /**< n times: field, value */
+    BZD_RDB_SORTED = 5, /**< n times: member, a double */
     BZD_RDB_MODULE = 7,
     BZD_RDB_HASH_ZIPMAP = 9,
     BZD_RDB_LIST_ZIPLIST = 10,

@@ -35,7 +35,7 @@ bool bzd_geohash_is_valid(blitzdb_geo_point point);
 double bzd_geohash_encode(blitzdb_geo_point point);
 /** Returns the middle of a score's cell. Any score gives a valid position. */
 blitzdb_geo_point bzd_geohash_decode(double score);
-/** Writes the standard geohash, whose map reaches the poles. */
+/** Writes the standard geohash string. Unlike a score, it covers latitudes from -90 to 90 degrees. */
 void bzd_geohash_text(blitzdb_geo_point point, char text_out[BLITZDB_GEO_HASH_SIZE]);
 
 /** Returns an area without a size around a valid position. `math` may be NULL. */

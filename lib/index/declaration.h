@@ -18,7 +18,7 @@
 
 #include "types/record.h"
 
-/** A declaration. It is one block of memory, including everything it points to. */
+/** The declaration of an index. It is a single allocation, which includes everything it points to. */
 struct bzd_declaration {
     blitzdb_index index;
     unsigned keyspace;        /**< the stored number of the keyspace */

@@ -19,7 +19,10 @@
 
 #define BZD_CODE_SIGN ((uint64_t)1 << 63)
 
-/** An index has one tree for each field, one for the remaining keys and one for the expiry times. */
+/**
+ * An index has one tree for each field, one that lists the keys which no field's tree lists, and one for the
+ * expiry times.
+ */
 enum { BZD_INDEX_TREES_MAX = BLITZDB_INDEX_FIELDS_MAX + 2 };
 
 struct bzd_field {
@@ -77,7 +80,7 @@ static inline bool bzd_field_is_same(struct bzd_slice a, struct bzd_slice b) {
     return a.data != NULL && b.data != NULL ? bzd_slice_equal(a, b) : a.data == b.data;
 }
 
-/** The case of bzd_field_bytes() for a struct. */
+/** Implements bzd_field_bytes() for a field that is a member of a struct. */
 static inline struct bzd_slice bzd_field_member(const struct bzd_field *field, const uint8_t *entry) {
     struct bzd_slice value = bzd_entry_value(entry);
     if (value.size < (size_t)field->is.offset + field->is.size)

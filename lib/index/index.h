@@ -26,9 +26,9 @@
 #include "write/core.h"
 
 enum bzd_index_state {
-    BZD_INDEX_HIDDEN, /**< its creator is building it, and declares it if the build succeeds */
+    BZD_INDEX_HIDDEN, /**< the index's creator is building it, and declares it if the build succeeds */
     BZD_INDEX_DECLARED,
-    BZD_INDEX_DROPPED, /**< it is empty, but still protects its entries for the remaining views */
+    BZD_INDEX_DROPPED, /**< the index is empty, but still protects its entries for the remaining views */
 };
 
 struct bzd_index {

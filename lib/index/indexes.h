@@ -13,8 +13,10 @@
 blitzdb_status bzd_indexes_open(struct bzd_core *core);
 void bzd_indexes_close(struct bzd_core *core);
 
-/** Adds a hidden index, which takes ownership of the declaration. Without memory, it frees the declaration
- * and returns NULL. */
+/**
+ * Adds an index that is hidden from queries until it is declared. The index takes ownership of the
+ * declaration. If memory runs out, the function frees the declaration and returns NULL.
+ */
 struct bzd_index *bzd_indexes_add(struct bzd_core *core, struct bzd_declaration *declaration);
 /** Declares a hidden index, which replaces any index of the same name. */
 void bzd_indexes_declare(struct bzd_index *index);

@@ -70,8 +70,10 @@ struct bzd_pair_memory {
     uint64_t bytes; /**< the growth through changes; copies of shared nodes are not counted */
 };
 
-/** Adds or removes a pair, unless the tree is already in that state. Without memory it returns false, and the
- * set of pairs is unchanged. */
+/**
+ * Adds or removes a pair, unless the tree is already in that state. If memory runs out, it returns false, and
+ * the set of pairs is unchanged.
+ */
 bool bzd_pairs_change(struct bzd_pairs **root, struct bzd_pair_memory *memory,
                       const struct bzd_pair_path *path, bool adds);
 

@@ -37,8 +37,8 @@ void bzd_consensus_log_move(struct bzd_log *log, uint64_t position);
 blitzdb_status bzd_consensus_log_refresh(struct bzd_log *log);
 
 /**
- * Moves the next WAL group, if there is one, into a proposal that was read completely. It may return
- * NO_MEMORY.
+ * Moves the next WAL group, if there is one, into `proposal`. The caller must have read all of the proposal's
+ * previous frame. Returns NO_MEMORY if an allocation fails.
  */
 blitzdb_status bzd_consensus_log_take(struct bzd_log *log, struct bzd_proposal *proposal);
 /**

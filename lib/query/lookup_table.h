@@ -37,7 +37,10 @@ static inline struct bzd_lookup_slot *bzd_lookup_table_next(const struct bzd_loo
     }
 }
 
-/** Makes room for one more item for each of `keys`. Returns false if the query has failed. */
+/**
+ * Makes room for one more item for each bit that is set in the mask `keys`. Returns false if the query has
+ * failed.
+ */
 bool bzd_lookup_table_reserve(struct bzd_lookup_table *table, struct bzd_execution *execution, uint64_t keys);
 
 /** Adds `keys` to the table, and returns those that were not in it yet. */

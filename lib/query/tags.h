@@ -14,7 +14,10 @@ struct bzd_tags {
     struct bzd_lookup_table table; /**< Each item is a blitzdb_datum with a case-folded word. */
 };
 
-/** Adds the words of some keys. It is a ::bzd_key_batch_fn whose `user` is the set. */
+/**
+ * Adds the words of the keys of a batch that the mask `keys` selects. It is a ::bzd_key_batch_fn whose `user`
+ * is the set.
+ */
 bool bzd_tags_take(void *user, struct bzd_key_batch *batch, uint64_t keys);
 
 /** Adds the words of all keys by reading at most one key for each code in the field's tree. Returns false,

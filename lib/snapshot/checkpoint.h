@@ -36,9 +36,15 @@ enum bzd_checkpoint_state {
 
 /** How a record that is appended now relates to the snapshot that is being written. */
 enum bzd_window {
-    BZD_WINDOW_CLOSED,  /**< Whenever the record is replayed, all keys are as they are now. */
-    BZD_WINDOW_OPENING, /**< A replay may begin right before the record. */
-    BZD_WINDOW_OPEN,    /**< A replay begins where the window opened, and keys may be in a later state. */
+    /** No snapshot is being written. A replay of the record will find every key in its current state. */
+    BZD_WINDOW_CLOSED,
+    /** A snapshot is starting. Recovery from it may begin its replay right before the record. */
+    BZD_WINDOW_OPENING,
+    /**
+     * The scan is running. Recovery replays the log from the start of the scan, and the snapshot may hold
+     * keys in a state that is newer than the record.
+     */
+    BZD_WINDOW_OPEN,
 };
 
 /** How far the running snapshot has come; the totals are estimates. */

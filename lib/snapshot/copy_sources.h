@@ -49,7 +49,7 @@ blitzdb_status bzd_copy_sources_add(struct bzd_copy_sources *sources, struct bzd
 
 /** Notes that the snapshot has passed a shard, which is not locked, and hands out its sources as a list. */
 struct bzd_copy_source *bzd_copy_sources_take(struct bzd_copy_sources *sources, struct bzd_shard *shard);
-/** Releases the first source of such a list, and returns the next one. */
+/** Releases the first source of a list from bzd_copy_sources_take(), and returns the next source. */
 struct bzd_copy_source *bzd_copy_sources_release(struct bzd_copy_sources *sources,
                                                  const struct bzd_shard *shard,
                                                  struct bzd_copy_source *source);

@@ -20,7 +20,7 @@ struct bzd_compaction {
     _Atomic bool has_more; /**< the last result of bzd_compact() */
     bool is_passing;
     bool moves_entries; /**< The pass also moves entries out of evacuated runs. */
-    bool skips_values;  /**< It leaves collections and large strings where they are. */
+    bool skips_values;  /**< The pass leaves collections and large strings where they are. */
     unsigned arena;     /**< the arena of entries whose runs are being emptied */
     bzd_ref run;        /**< the run of that arena that was emptied last, or 0 */
     uint32_t shard;
@@ -45,8 +45,10 @@ bool bzd_compact(struct bzd_compaction *compaction, struct bzd_store *store, boo
 /** Does one piece of a pass that the caller has begun. Returns true if the pass is complete. No lock is held.
  */
 bool bzd_compact_piece(struct bzd_compaction *at, struct bzd_store *store);
-/** Estimates the number of pieces, at least 1, of a pass that frees so many bytes in the arenas of entries
- * and in the heap. */
+/**
+ * Estimates the number of pieces, at least 1, of a pass that frees the given numbers of bytes in the arenas
+ * of entries and in the heap.
+ */
 uint64_t bzd_compact_pieces(const struct bzd_store *store, uint64_t entry_bytes, uint64_t value_bytes);
 
 #endif

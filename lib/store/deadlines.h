@@ -65,7 +65,10 @@ void bzd_deadlines_add(struct bzd_deadlines *index, const blitzdb_env *env, uint
 /** Replaces the time of a range, after the caller has looked at all its entries. */
 void bzd_deadlines_set(struct bzd_deadlines *index, uint32_t range, int64_t earliest_ms);
 
-/** Returns the first range from `from` on whose time is at most `until_ms`, or `range_count` if none is. */
+/**
+ * Returns the first range from `from` on whose time is at most `until_ms`, or `range_count` if there is no
+ * such range.
+ */
 uint32_t bzd_deadlines_find(const struct bzd_deadlines *index, uint32_t from, int64_t until_ms);
 /** Returns the range with the earliest time. */
 uint32_t bzd_deadlines_find_earliest(const struct bzd_deadlines *index);

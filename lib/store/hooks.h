@@ -49,8 +49,9 @@ struct bzd_observer {
 /** What the store must do with an entry that is being replaced or removed. */
 enum bzd_disposal {
     BZD_DISPOSAL_FREE,
-    BZD_DISPOSAL_RETIRE,    /**< A query may be reading it, so it must be retired. */
-    BZD_DISPOSAL_EXCHANGED, /**< It stays in the table, and has exchanged its bytes with the new entry. */
+    BZD_DISPOSAL_RETIRE, /**< A query may be reading the old entry, so it must be retired. */
+    /** The old entry stays in the table, and has exchanged its bytes with the new entry. */
+    BZD_DISPOSAL_EXCHANGED,
 };
 
 /**

@@ -18,7 +18,7 @@
 #include "store/deadlines.h"
 #include "table/table.h"
 
-/** The deadlines of keys and of elements are indexed apart, because eviction asks only for the first. */
+/** The deadlines of keys and of elements have separate indexes, because eviction needs only those of keys. */
 enum bzd_deadline_kind { BZD_KEY_DEADLINES, BZD_ELEMENT_DEADLINES, BZD_DEADLINE_KINDS };
 
 /** What the memory of a partition depends on, as of the last time that it was noted. */
@@ -50,10 +50,11 @@ struct bzd_partition {
     struct bzd_table table; /**< This comes first, so that it follows the lock in keyspace 0. */
     /* written under the lock, read without */
     _Atomic uint64_t totals[BZD_TOTALS];
-    _Atomic uint64_t expiry_sum;        /**< see bzd_shard_ttl_sum_ms() */
-    _Atomic uint64_t with_deadlines;    /**< collections that have expiring elements */
-    _Atomic bool is_used;               /**< It has been written since its last flush. */
-    struct bzd_partition *_Atomic next; /**< the next in the list of its shard, whose order never changes */
+    _Atomic uint64_t expiry_sum;     /**< see bzd_shard_ttl_sum_ms() */
+    _Atomic uint64_t with_deadlines; /**< collections that have expiring elements */
+    _Atomic bool is_used;            /**< The partition has been written since its last flush. */
+    /** the shard's next partition; the order of this list never changes */
+    struct bzd_partition *_Atomic next;
     /* constant */
     /** The sums over all partitions of the shard but the first; NULL in the first. */
     _Atomic uint64_t *shard_totals;

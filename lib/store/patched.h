@@ -16,7 +16,7 @@ static inline size_t bzd_patched_capacity(size_t old_size, size_t size) {
 /** Patches the private blob of an entry in the table, which has the capacity for it. Returns false and does
  * nothing if an index needs the old bytes. */
 bool bzd_patched_write(struct bzd_shard *shard, bzd_ref ref, struct bzd_patch patch);
-/** Reverts such a patch. */
+/** Reverts a patch that bzd_patched_write() has applied. */
 void bzd_patched_revert(struct bzd_shard *shard, bzd_ref ref, const struct bzd_undo *undo);
 
 /** As bzd_shard_make_entry(), with a patched copy of the entry's string that has room for `capacity` bytes.

@@ -60,7 +60,8 @@ struct bzd_shard {
     blitzdb_key_fn key_fn;             /**< told about keys that come and go by themselves; NULL: nobody is */
     void *key_user;                    /**< handed to it */
     struct bzd_rwlock_waiters waiters; /**< the threads that wait for `lock` */
-    uint64_t expiry_epoch;             /**< constant: the time of its creation, in the unit of `expiry_sum` */
+    /** The time at which the shard was created, in the unit of `expiry_sum`. It never changes. */
+    uint64_t expiry_epoch;
     /* written under `lock`, read without */
     _Atomic uint64_t other_totals[BZD_TOTALS]; /**< the sums over all partitions but the first */
     _Atomic int64_t due_ms;                    /**< the earliest time in `schedule` */

@@ -59,7 +59,9 @@ struct bzd_victims {
  */
 void bzd_victim_search(struct bzd_victims *search, struct bzd_shard *shard);
 
-/** Returns the `wanted` for so many bytes, judging by the average size of the entries in a shard. */
+/**
+ * Returns how many victims are needed to free `bytes`, judging by the average size of the entries in a shard.
+ */
 size_t bzd_victim_count_for(const struct bzd_shard *shard, uint64_t bytes);
 /** Returns how many keys of a shard the policy may evict. It needs no lock. */
 uint64_t bzd_victim_count_candidates(const struct bzd_shard *shard, uint32_t eviction);

@@ -17,7 +17,7 @@ struct bzd_stream_update;
 /** The parameters of a write, except its byte strings and ids. */
 struct bzd_stream_operation {
     blitzdb_status (*run)(struct bzd_stream_update *update);
-    bool grows; /**< It is refused at the memory limit. */
+    bool grows; /**< The operation is refused at the memory limit. */
     /** The consumer group is looked up before `run`, and the call returns NOT_FOUND if it is absent. */
     bool needs_group;
     unsigned flags;

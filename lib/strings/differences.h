@@ -31,8 +31,10 @@ static inline blitzdb_status bzd_txn_key_string_status(const struct bzd_txn_key 
 blitzdb_status bzd_differences_find(struct bzd_buffer *patches, struct bzd_slice stored,
                                     struct bzd_patch wanted, size_t gap);
 
-/** Stages such an array, which is in ascending order, in the `run` of a call. If a patch fails after another
- * was staged, the transaction can no longer commit. */
+/**
+ * Stages an array of patches from bzd_differences_find(), which is in ascending order. It is called from the
+ * `run` function of a call. If a patch fails after another was staged, the transaction can no longer commit.
+ */
 blitzdb_status bzd_differences_stage(const struct bzd_buffer *patches, const blitzdb *inside,
                                      struct bzd_txn_key *txn_key);
 

@@ -29,14 +29,14 @@ enum { BZD_HLL_HEAD_SIZE = 16 };
 struct bzd_hll {
     const uint8_t *bytes;
     size_t size;
-    size_t sparse_size_max; /**< it becomes dense instead of growing beyond this size */
+    size_t sparse_size_max; /**< the HyperLogLog becomes dense instead of growing beyond this size */
     uint8_t own[BZD_HLL_HEAD_SIZE + 2 * BLITZDB_HYPERLOGLOG_REGISTERS];
 };
 
 /** The union of several HyperLogLogs. It starts with all bytes zero. */
 struct bzd_hll_union {
     uint8_t registers[BLITZDB_HYPERLOGLOG_REGISTERS];
-    bool has_dense; /**< one of them was dense */
+    bool has_dense; /**< at least one of the inputs was dense */
 };
 
 /** Checks any bytes. Returns OK, NOT_A_HYPERLOGLOG or DAMAGED_VALUE. */

@@ -72,7 +72,7 @@ uint64_t bzd_places_bytes_ahead(const struct bzd_places *places, uint32_t used, 
 /** What `bytes` must be if so many places are in use. */
 uint64_t bzd_places_count_bytes(const struct bzd_places *places, uint32_t used);
 
-/** Returns the shelf of a place. */
+/** Returns the number of the segment (shelf) that holds the element at `index`. */
 static inline uint32_t bzd_places_shelf_of(uint32_t index) {
     if (index >= BZD_PLACES_LARGE)
         return BZD_PLACES_SHIFT + (index >> BZD_PLACES_SHIFT);

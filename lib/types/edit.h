@@ -61,7 +61,7 @@ static inline struct bzd_slice bzd_element_name(const blitzdb_element *element) 
     return bzd_slice_of(element->data, element->size);
 }
 
-/** Returns the edit that gives an existing element of this name the expiry of `element`. */
+/** Returns an edit that copies the expiry of `element` to the existing element with the same name. */
 static inline struct bzd_edit bzd_edit_of_expiry(const blitzdb_element *element) {
     return (struct bzd_edit){
         .kind = BZD_EDIT_EXPIRE,

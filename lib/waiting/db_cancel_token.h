@@ -24,7 +24,7 @@ struct bzd_subscription {
 /* These functions accept NULL as a token that is never canceled. */
 bool bzd_cancel_token_is_canceled(const blitzdb_cancel_token *token);
 void bzd_cancel_token_subscribe(blitzdb_cancel_token *token, struct bzd_subscription *subscription);
-/** After this call no cancel uses the subscription or its event. */
+/** Removes a subscription. After this call, no canceling thread uses the subscription or its event. */
 void bzd_cancel_token_unsubscribe(blitzdb_cancel_token *token, struct bzd_subscription *subscription);
 
 #endif

@@ -42,7 +42,8 @@ struct blitzdb {
     unsigned keyspace;           /**< as selected, not as stored */
     unsigned durability;         /**< of writes that do not say; default: the database's */
     struct bzd_section *section; /**< that calls through it are part of; NULL: none. See section.h. */
-    const struct bzd_fast_path *_Atomic fast_path; /**< closed in the handles of sections and scopes */
+    /** The handles of sections and scopes have a fast path that is always refused (fast_path.h). */
+    const struct bzd_fast_path *_Atomic fast_path;
     const struct bzd_scope *scope; /**< the transaction, batch or value of this handle, or NULL */
     /** Receives the text for blitzdb_handle_error(). It is NULL in a handle that threads may share. */
     const char **refusal;
@@ -166,9 +167,9 @@ struct bzd_core {
 void bzd_core_choose_fast_paths(struct bzd_core *core);
 
 /**
- * Makes the database a replica or a primary, under the same condition as the function above. The fast path of
- * a write skips admission, but is not taken if `logging` differs from `has_log`. So it needs no check for
- * replicas.
+ * Makes the database a replica or a primary. The caller has locked every shard for writing, or no other
+ * thread uses the database yet. The fast path of a write is taken only if `logging` equals `has_log`. A
+ * replica makes them differ, so the fast path needs no separate check for replicas.
  */
 static inline void bzd_core_set_replica(struct bzd_core *core, bool is_replica) {
     core->logging = core->has_log != is_replica;

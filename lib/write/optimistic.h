@@ -27,12 +27,14 @@ struct bzd_optimistic {
     bool is_working;
     bool has_seen_all;
     bool has_changes;
-    bool needs_window;   /**< Its records are valid only if no snapshot begins or ends before the commit. */
+    /** The transaction's records are valid only if no snapshot begins or ends before the commit. */
+    bool needs_window;
     int64_t resumed_ms;  /**< when it last resumed, or 0 if it has never paused */
     size_t absent_bytes; /**< the memory for tracking absent keys that were first added after a pause */
     /* The following fields validate the transaction after a pause. */
-    _Atomic bool has_conflict; /**< Its watches set this flag when another writer changes one of its keys. */
-    int64_t due_ms;            /**< None of its keys expires before this time. */
+    /** The transaction's watches set this flag when another writer changes one of its keys. */
+    _Atomic bool has_conflict;
+    int64_t due_ms; /**< None of its keys expires before this time. */
     uint64_t map_version, window, writes;
     uint32_t unique_indexes_made;
 };

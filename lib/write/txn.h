@@ -70,7 +70,7 @@ void bzd_txn_stage(struct bzd_txn_key *txn_key, bzd_ref ref, enum bzd_change cha
 /** Allocates a block for the key with the value and the expiry of `entry`, and stages it. */
 blitzdb_status bzd_txn_stage_entry(struct bzd_txn_key *txn_key, struct bzd_entry entry,
                                    enum bzd_change change);
-/** Notes that the records of the transaction need a format. */
+/** Notes that the records of the transaction need at least this version of the log format. */
 void bzd_txn_need_format(struct bzd_txn *txn, uint32_t format);
 /** Stages a value, which may overlap the key's current value. An expiry in the past stages a deletion. */
 blitzdb_status bzd_txn_set(struct bzd_txn *txn, struct bzd_txn_key *txn_key, struct bzd_slice value,

@@ -35,8 +35,8 @@ blitzdb_status bzd_txn_log_promise(const blitzdb *db, size_t size, uint32_t coun
 blitzdb_status bzd_txn_log_append_begin(const blitzdb *db, size_t size, uint32_t count, size_t promised,
                                         uint8_t **to_out);
 /**
- * Ends an append, and sets `position_out` to the log position after the change. A section leaves it
- * unchanged.
+ * Ends an append, and sets `*position_out` to the log position after the change. If `db` belongs to a
+ * section, `*position_out` is not set.
  */
 void bzd_txn_log_append_end(const blitzdb *db, size_t size, uint32_t count, uint64_t *position_out);
 
@@ -46,7 +46,7 @@ blitzdb_status bzd_txn_log_need_format(const blitzdb *db, uint32_t format);
 /** Appends a single record in one step, if logging is on. */
 blitzdb_status bzd_txn_log_append(const blitzdb *db, const struct bzd_record *record, uint64_t *position_out);
 
-/** Appends the DEL record for an entry that the database removes by itself. */
+/** Appends the DEL record for an entry that is being evicted or has expired. */
 blitzdb_status bzd_txn_log_append_removal(struct bzd_core *core, const struct bzd_entry *entry);
 
 /**
@@ -63,8 +63,8 @@ blitzdb_status bzd_txn_log_append_section(struct bzd_section *section, uint64_t 
 blitzdb_status bzd_txn_log_settle(struct bzd_core *core, uint64_t position, unsigned durability);
 
 /**
- * Returns true if a write through this handle need not settle, because the background thread syncs it in
- * time.
+ * Returns true if a write through this handle need not wait for the log, because the background thread syncs
+ * it in time.
  */
 static inline bool bzd_txn_log_is_settled(const blitzdb *db, uint64_t position) {
     const struct bzd_core *core = db->core;

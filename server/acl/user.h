@@ -59,8 +59,9 @@ bool bzs_user_apply(struct bzs_user *user, struct bzs_user_change *change);
 bool bzs_user_set_password(struct bzs_user *user, const struct bzs_password *password);
 
 /**
- * Checks a login password. The result is ::BZS_MATCH_UNKNOWN if no unsealed password matches and the user has
- * sealed ones. With `may_be_slow`, the sealed passwords have then been tried as well, without a match.
+ * Checks a login password. A password of which only the slow hash is known (a sealed one) is tried only with
+ * `may_be_slow`. If no password that was tried matches and the user has sealed ones, the result is
+ * ::BZS_MATCH_UNKNOWN, even with `may_be_slow`.
  */
 enum bzs_match bzs_user_check_password(const struct bzs_user *user, struct bzs_slice password,
                                        bool may_be_slow);

@@ -30,7 +30,10 @@ struct bzs_keeper_context {
     void *user;
 };
 
-/** The purpose of a snapshot, as flags. Redis reports the two separately, and clients poll one of them. */
+/**
+ * The purpose of a snapshot, as flags. Redis reports saves and AOF rewrites separately in INFO, and a client
+ * polls the kind that it asked for.
+ */
 enum bzs_save_kind {
     BZS_SAVE_SNAPSHOT = 1, /**< SAVE, BGSAVE, a save point, FLUSHALL or SHUTDOWN */
     BZS_SAVE_REWRITE = 2,  /**< BGREWRITEAOF */

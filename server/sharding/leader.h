@@ -12,8 +12,8 @@
 #include "sharding/cluster_state.h"
 
 /**
- * How many election timeouts the leader waits for a response or a long command: while clients are paused, and
- * otherwise.
+ * How many election timeouts the leader waits for a response or a long command. The shorter limit applies
+ * while clients are paused.
  */
 enum { BZS_PAUSED_WAIT_TIMEOUTS = 2, BZS_NORMAL_WAIT_TIMEOUTS = 20 };
 

@@ -20,7 +20,7 @@
 struct bzs_tls;
 struct bzs_transport;
 
-/** The smallest buffer that may be passed to `receive` while a stream has a fragment. */
+/** The smallest buffer that may be passed to `receive` while a stream holds undecoded input. */
 #define BZS_STREAM_ROOM_MIN ((size_t)32 * 1024)
 
 /** A bidirectional stream of bytes. */
@@ -54,7 +54,10 @@ struct bzs_transport {
      * These functions are for callers that do the socket I/O themselves. They are NULL for the plain
      * transport. An error is returned as a negative errno.
      */
-    /** Decodes received bytes in place and returns the decoded size. The stream must have no fragment. */
+    /**
+     * Decodes received bytes in place and returns the decoded size. The stream must hold no undecoded input
+     * (`has_fragment`).
+     */
     ssize_t (*decode)(struct bzs_stream *stream, char *bytes, size_t size);
     /** Encodes these parts, and returns the bytes to write to the socket. */
     struct iovec (*encode)(struct bzs_stream *stream, const struct iovec *parts, size_t count);
