@@ -200,6 +200,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_query_execute(blitzdb *db, 
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
  * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Durability
+ * that of the handle, for each deletion.
  * @par Complexity
  * that of the query, and one deletion for each row.
  * @since 0.1.2

@@ -20,6 +20,7 @@ target_sources(
             db_batch.c
             db_txn.c
             db_value.c
+            db_query_del.c
             db_rename.c
             db_derive.c
             db_combine.c

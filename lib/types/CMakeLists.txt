@@ -10,6 +10,7 @@ target_sources(
             type_sorted_set.c
             type_stream.c
             value.c
+            load.c
             value_load.c
             record.c
             string.c)

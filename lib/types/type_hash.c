@@ -9,7 +9,7 @@
  */
 #include "types/type_hash.h"
 
-#include "types/value_load.h"
+#include "types/load.h"
 
 enum { EXPIRES = 0x80, LONG_FIELD = BZD_HASH_LONG_FIELD };
 
@@ -146,7 +146,7 @@ static struct bzd_item item_at(const void *user, size_t index, uint8_t scratch[B
 }
 
 static blitzdb_status load_all(struct bzd_tree *tree, struct bzd_load *load) {
-    return bzd_value_load_hashed(tree, BLITZDB_TYPE_HASH, load, item_at);
+    return bzd_load_hashed(tree, BLITZDB_TYPE_HASH, load, item_at);
 }
 
 const struct bzd_type bzd_type_hash = {

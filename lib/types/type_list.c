@@ -1,5 +1,5 @@
 /** A list is a tree whose items are the bytes of its elements, in the order of their indexes. */
-#include "types/value_load.h"
+#include "types/load.h"
 
 static void decode(struct bzd_slice item, struct bzd_decoded *out) {
     out->element = (blitzdb_element){.data = item.data, .size = item.size};

@@ -4,7 +4,7 @@
  *     0xFE   an integer follows, in up to 8 bytes, lowest first, with its sign in the lowest bit
  *     0xFF   a member follows that begins with one of these two
  */
-#include "types/value_load.h"
+#include "types/load.h"
 
 enum { MARK_NUMBER = 0xFE, MARK_ESCAPE = 0xFF };
 
@@ -92,7 +92,7 @@ static struct bzd_item item_at(const void *user, size_t index, uint8_t scratch[B
 }
 
 static blitzdb_status load_all(struct bzd_tree *tree, struct bzd_load *load) {
-    return bzd_value_load_hashed(tree, BLITZDB_TYPE_SET, load, item_at);
+    return bzd_load_hashed(tree, BLITZDB_TYPE_SET, load, item_at);
 }
 
 const struct bzd_type bzd_type_set = {

@@ -11,7 +11,7 @@
  */
 #include <stdlib.h>
 
-#include "types/value_load.h"
+#include "types/load.h"
 
 enum { MEMBERS, NAME_INDEX }; /* the indexes of the two trees */
 enum { HASH_SIZE = 4, NAME_AT = HASH_SIZE + 9, UNINDEXED_MAX = 128 };

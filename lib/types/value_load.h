@@ -11,38 +11,8 @@
 #define BZD_VALUE_LOAD_H
 
 #include "base/alloc.h"
-#include "pages/tree_load.h"
+#include "types/load.h"
 #include "types/value.h"
-
-/** One load. The caller sets the first three fields and zeroes the rest. */
-struct bzd_load {
-    const blitzdb_element *elements; /**< Only the parts that the type uses are looked at. */
-    size_t count;
-    bool is_reversed; /**< A list takes the last element first. */
-    size_t taken;     /**< the number of elements that are loaded */
-    /* These exist for a type that has `find`, and are one allocation. The first two list the taken elements.
-     */
-    const blitzdb_element **by_hash; /**< in the order of their hashes */
-    const blitzdb_element **order;   /**< in the order in which they came; `load` may change that */
-    /* The others have a place for each of `elements`. */
-    uint32_t *hashes; /**< the hashes of the names */
-    uint32_t *marks;  /**< free for `load` to use */
-    bool *is_repeat;
-};
-
-/** Returns true if the load has put the element with this index into the collection. */
-static inline bool bzd_load_has_taken(const struct bzd_load *load, size_t index) {
-    return load->taken > 0 && (load->is_repeat == NULL || !load->is_repeat[index]);
-}
-
-static inline size_t bzd_load_index(const struct bzd_load *load, const blitzdb_element *element) {
-    return (size_t)(element - load->elements);
-}
-
-/** Returns the element with an index, counted from the end if the load is reversed. */
-static inline const blitzdb_element *bzd_load_element(const struct bzd_load *load, size_t index) {
-    return &load->elements[load->is_reversed ? load->count - 1 - index : index];
-}
 
 /** Fills an empty value, which then owns its trees. It takes no element if they are few, a score is NaN or an
  * element expires. After NO_MEMORY the value is still empty. bzd_value_load_end() follows in any case. */
@@ -52,10 +22,5 @@ static inline void bzd_value_load_end(const struct bzd_value *value, struct bzd_
     if (load->by_hash != NULL)
         bzd_free(value->trees->home.heap->arenas->env, load->by_hash);
 }
-
-/** Loads the tree of a hash or of a set, given the function that returns the item of `load->order[index]`. */
-blitzdb_status bzd_value_load_hashed(struct bzd_tree *tree, unsigned type, struct bzd_load *load,
-                                     struct bzd_item (*item_at)(const void *load, size_t index,
-                                                                uint8_t scratch[BZD_ITEM_SCRATCH]));
 
 #endif

@@ -7,6 +7,7 @@
 #include "session/proxy_session.h"
 #include "session/rights.h"
 #include "session/routing.h"
+#include "session/suspend.h"
 
 static void reply_timeout(const struct bzs_suspension *wait, const struct bzs_wait_state *state,
                           struct bzs_reply *reply) {

@@ -7,6 +7,7 @@
 #include "session/multi.h"
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
+#include "session/suspend.h"
 
 /* A connection with held replies pauses when it has more output than this. */
 enum { HELD_OUTPUT_MAX = 1024 * 1024 };
@@ -59,6 +60,7 @@ struct bzs_connection *bzs_connection_create_as(struct bzs_worker *worker, struc
 void bzs_connection_destroy(struct bzs_connection *connection) {
     if (connection == NULL)
         return;
+    bzs_session_cancel_suspension(&connection->session);
     bzs_session_deinit(&connection->session);
     connection->stream.transport->close(&connection->stream);
     bzs_link_remove(&connection->active);

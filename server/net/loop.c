@@ -8,6 +8,7 @@
 #include "session/background.h"
 #include "session/dispatch/accounting.h"
 #include "session/shared/shared.h"
+#include "session/suspend.h"
 
 bool bzs_loop_watch(const struct bzs_loop *loop, int fd, uint32_t events, void *owner) {
     struct epoll_event event = {.events = events, .data.ptr = owner};
@@ -44,7 +45,7 @@ void bzs_loop_deinit(struct bzs_loop *loop) {
         bzs_connection_destroy(bzs_connection_of(session));
     }
     /* This frees the background commands, because their sessions are gone. */
-    (void)bzs_background_collect(&loop->worker);
+    (void)bzs_session_collect_background(&loop->worker);
     if (loop->epoll_fd >= 0)
         close(loop->epoll_fd);
     if (loop->wake_fd >= 0)

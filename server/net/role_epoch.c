@@ -8,6 +8,7 @@
 #include "session/background.h"
 #include "session/shared/deferred.h"
 #include "session/shared/shared.h"
+#include "session/suspend.h"
 #include "sharding/router.h"
 
 /** The state of a search through the subscriptions of a session. */

@@ -2,6 +2,7 @@
 
 #include "blocking/wake.h"
 #include "session/background.h"
+#include "session/suspend.h"
 
 /** Schedules the connection of a session that has just been woken. */
 static void schedule(struct bzs_loop *loop, struct bzs_session *session) {
@@ -32,7 +33,8 @@ void bzs_suspended_poll(struct bzs_loop *loop, uint64_t durable, bool failed) {
 }
 
 void bzs_suspended_collect(struct bzs_loop *loop) {
-    for (struct bzs_background *done = bzs_background_collect(&loop->worker); done != NULL; done = done->next)
+    for (struct bzs_background *done = bzs_session_collect_background(&loop->worker); done != NULL;
+         done = done->next)
         schedule(loop, done->session);
 }
 

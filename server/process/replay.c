@@ -17,6 +17,7 @@
 #include "session/dispatch/run.h"
 #include "session/shared/server.h"
 #include "session/shared/worker.h"
+#include "session/suspend.h"
 
 /* The fixed time of a replay. It is not 0, because 0 means that there is no time. */
 enum { STILL_MS = 1 };
@@ -185,6 +186,7 @@ void bzs_replay_destroy(struct bzs_replay *replay) {
     if (replay == NULL)
         return;
     if (replay->has_session) {
+        bzs_session_cancel_suspension(&replay->session);
         bzs_session_deinit(&replay->session);
         bzs_reply_deinit(&replay->reply);
         bzs_worker_deinit(&replay->worker);

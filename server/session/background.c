@@ -58,22 +58,6 @@ struct bzs_background *bzs_background_create(const struct bzs_call *call) {
     return background;
 }
 
-bool bzs_background_submit(const struct bzs_call *call, struct bzs_background *background,
-                           enum bzs_job_class job_class) {
-    if (!bzs_job_pool_submit(&call->server->jobs, job_class, &background->job)) {
-        bzs_background_destroy(background);
-        return false;
-    }
-    bzs_background_await(call, background);
-    return true;
-}
-
-void bzs_background_await(const struct bzs_call *call, struct bzs_background *background) {
-    call->session->background = background;
-    bzs_session_suspend(
-        call, (struct bzs_suspension){.reason = &bzs_suspend_for_background, .until_ms = INT64_MAX});
-}
-
 static void release(struct bzs_job *job) {
     struct bzs_background *background = BZS_LINK_OWNER(job, struct bzs_background, job);
     bzs_reply_deinit(&background->reply);
@@ -102,24 +86,6 @@ void bzs_background_complete(struct bzs_background *background) {
         background->next = first;
     while (!atomic_compare_exchange_weak(&worker->completed, &first, background));
     bzs_worker_notify(worker, BZS_WORKER_BACKGROUND);
-}
-
-struct bzs_background *bzs_background_collect(struct bzs_worker *worker) {
-    struct bzs_background *awaited = NULL;
-    struct bzs_background *next;
-    for (struct bzs_background *background = atomic_exchange(&worker->completed, NULL); background != NULL;
-         background = next) {
-        next = background->next;
-        background->next = awaited;
-        if (background->session == NULL) {
-            bzs_background_destroy(background);
-            continue;
-        }
-        assert(background->session->background == background);
-        (void)bzs_session_wake(background->session);
-        awaited = background;
-    }
-    return awaited;
 }
 
 static void keep_bytes(void *background) {

@@ -4,7 +4,7 @@
  *
  *     the session's worker      bzs_background_create()
  *     another thread            runs the command, then calls bzs_background_complete()
- *     the session's worker      bzs_background_collect(), bzs_background_append_reply()
+ *     the session's worker      bzs_session_collect_background(), bzs_background_append_reply()
  *
  * The other thread is a pool thread for a long command, and the writer of the key for a blocked command. It
  * runs the command in a proxy session (session/proxy_session.h). A background command owns its arguments and
@@ -71,24 +71,11 @@ struct bzs_background {
 /** Copies a call, or leaves huge arguments where they are (see `wants_input`). NULL means no memory. */
 struct bzs_background *bzs_background_create(const struct bzs_call *call);
 
-/** Submits the `job` and awaits it. If the pool has no thread, it destroys the command and returns false. */
-bool bzs_background_submit(const struct bzs_call *call, struct bzs_background *background,
-                           enum bzs_job_class job_class);
-
-/** Suspends the session of the call until another thread has completed its background command. */
-void bzs_background_await(const struct bzs_call *call, struct bzs_background *background);
-
 /** Frees a background command. A large one is freed in a pool thread. */
 void bzs_background_destroy(struct bzs_background *background);
 
 /** Returns a command that has run to its worker. Any thread may call it. */
 void bzs_background_complete(struct bzs_background *background);
-
-/**
- * Takes the worker's completed commands and wakes their sessions. Returns the commands, linked by `next`.
- * Those whose session has been canceled are destroyed instead.
- */
-struct bzs_background *bzs_background_collect(struct bzs_worker *worker);
 
 /** Appends the command's reply, without copying a large one, and takes ownership of the command. */
 void bzs_background_append_reply(struct bzs_background *background, struct bzs_reply *reply);

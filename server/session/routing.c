@@ -6,6 +6,7 @@
 #include "pubsub/peer.h"
 #include "session/multi.h"
 #include "session/shared/replication.h"
+#include "session/suspend.h"
 #include "sharding/router.h"
 
 enum {

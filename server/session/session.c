@@ -1,5 +1,6 @@
 #include "session/session.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 #include "acl/check.h"
@@ -97,8 +98,8 @@ void bzs_session_init(struct bzs_session *session, struct bzs_worker *worker, st
 
 void bzs_session_deinit(struct bzs_session *session) {
     struct bzs_peer *peer = atomic_load(&session->peer);
+    assert(session->suspension.reason == NULL);
     bzs_session_leave(session);
-    bzs_session_cancel_suspension(session);
     if (peer != NULL)
         bzs_peer_retire(peer);
     bzs_multi_destroy(session->multi);

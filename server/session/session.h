@@ -23,7 +23,7 @@
 
 #include "base/link.h"
 #include "protocol/reply.h"
-#include "session/suspend.h"
+#include "session/suspension.h"
 
 struct bzs_command;
 struct bzs_background;
@@ -120,7 +120,7 @@ struct bzs_session {
 void bzs_session_init(struct bzs_session *session, struct bzs_worker *worker, struct bzs_reply *reply,
                       const char *address);
 
-/** Removes the session from all lists except `all`, and frees everything that it owns. */
+/** Removes the session from all lists except `all`, and frees what it owns. It must not be suspended. */
 void bzs_session_deinit(struct bzs_session *session);
 
 /** Ends subscriptions, tracking, monitoring and muted replies, for RESET and for the end of the session. */

@@ -2,8 +2,6 @@
 
 #include <assert.h>
 
-#include "session/background.h"
-#include "session/call.h"
 #include "session/shared/shared.h"
 
 const struct bzs_suspend_reason bzs_suspend_for_background = {.resumption = BZS_RESUME_BACKGROUND,
@@ -59,7 +57,7 @@ static bool withdraw(struct bzs_session *session) {
 void bzs_session_cancel_suspension(struct bzs_session *session) {
     struct bzs_suspension *suspension = &session->suspension;
     if (session->background != NULL && suspension->is_waiting && !withdraw(session))
-        session->background->session = NULL; /* bzs_background_collect() destroys it. */
+        session->background->session = NULL; /* bzs_session_collect_background() destroys it. */
     else if (session->background != NULL)
         bzs_background_destroy(session->background);
     if (suspension->is_waiting)
@@ -111,4 +109,38 @@ bool bzs_session_poll(struct bzs_session *session, const struct bzs_wait_state *
         suspension->reason = NULL;
     }
     return true;
+}
+
+bool bzs_session_submit_background(const struct bzs_call *call, struct bzs_background *background,
+                                   enum bzs_job_class job_class) {
+    if (!bzs_job_pool_submit(&call->server->jobs, job_class, &background->job)) {
+        bzs_background_destroy(background);
+        return false;
+    }
+    bzs_session_await_background(call, background);
+    return true;
+}
+
+void bzs_session_await_background(const struct bzs_call *call, struct bzs_background *background) {
+    call->session->background = background;
+    bzs_session_suspend(
+        call, (struct bzs_suspension){.reason = &bzs_suspend_for_background, .until_ms = INT64_MAX});
+}
+
+struct bzs_background *bzs_session_collect_background(struct bzs_worker *worker) {
+    struct bzs_background *awaited = NULL;
+    struct bzs_background *next;
+    for (struct bzs_background *background = atomic_exchange(&worker->completed, NULL); background != NULL;
+         background = next) {
+        next = background->next;
+        background->next = awaited;
+        if (background->session == NULL) {
+            bzs_background_destroy(background);
+            continue;
+        }
+        assert(background->session->background == background);
+        (void)bzs_session_wake(background->session);
+        awaited = background;
+    }
+    return awaited;
 }

@@ -27,9 +27,6 @@ void bzs_cluster_notify(struct bzs_cluster *cluster, bool is_progress_only);
 /** Queues a received message of the kind ::BZS_BUS_SLOTS for the cluster thread. */
 void bzs_cluster_receive(struct bzs_cluster *cluster, struct bzs_slice message);
 
-/** Sends a message to all members of all other shards. */
-void bzs_cluster_broadcast(struct bzs_cluster *cluster, enum bzs_bus_kind kind, struct bzs_slice message);
-
 /**
  * Passes an operator's request to the cluster thread, and waits until it is done or the migration has begun.
  * On failure it returns false and fills the request's `error`. A worker thread must not call it.

@@ -96,6 +96,9 @@ void bzs_cluster_refresh(struct bzs_cluster *cluster);
 /** Wakes the cluster thread. */
 void bzs_cluster_wake(struct bzs_cluster *cluster);
 
+/** Sends a message to all members of all other shards. */
+void bzs_cluster_broadcast(struct bzs_cluster *cluster, enum bzs_bus_kind kind, struct bzs_slice message);
+
 /* Only the cluster thread calls the remaining functions. */
 
 /** Sleeps until bzs_cluster_wake() is called or the time has passed. */

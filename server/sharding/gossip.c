@@ -5,7 +5,6 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
-#include "sharding/cluster.h"
 #include "sharding/migration.h"
 #include "telemetry/messages.h"
 
@@ -14,23 +13,6 @@ enum {
     WARNING_MS = 60000,
     BYTES_PER_MS = 4096, /* The rate at which a large request is assumed to be transferred and committed. */
 };
-
-static bool copy_shard(struct bzs_cluster *cluster, unsigned index, struct bzs_shard *shard_out) {
-    pthread_mutex_lock(&cluster->mutex);
-    bool exists = index < cluster->map->count;
-    shard_out->count = 0;
-    if (exists && bzs_slot_map_is_active(cluster->map, index))
-        *shard_out = cluster->map->shards[index];
-    pthread_mutex_unlock(&cluster->mutex);
-    return exists;
-}
-
-void bzs_cluster_broadcast(struct bzs_cluster *cluster, enum bzs_bus_kind kind, struct bzs_slice message) {
-    struct bzs_shard shard;
-    for (unsigned index = 1; cluster->is_sharded && copy_shard(cluster, index, &shard); index++)
-        for (unsigned i = 0; i < shard.count; i++)
-            bzs_group_send_bus(cluster->group, shard.members[i].address, kind, message);
-}
 
 /**
  * Sends to one address, or to all other shards if it is NULL. If memory runs out the message is lost, which

@@ -15,6 +15,7 @@
 #include "session/dispatch/run.h"
 #include "session/shared/server.h"
 #include "session/shared/worker.h"
+#include "session/suspend.h"
 
 static struct bzs_config config;
 static struct bzs_messages messages;
@@ -59,6 +60,7 @@ static inline void begin_talk(struct talk *talk) {
 }
 
 static inline void end_talk(struct talk *talk) {
+    bzs_session_cancel_suspension(&talk->session);
     bzs_session_deinit(&talk->session);
     bzs_reply_deinit(&talk->reply);
 }

@@ -3,6 +3,7 @@
 #include "session/session.h"
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
+#include "session/suspend.h"
 
 /**
  * Reads milliseconds to wait, 0 being forever; false: the error reply is written. The end is rounded up, and

@@ -11,6 +11,7 @@
 #include "session/rights.h"
 #include "session/routing.h"
 #include "session/shared/deferred.h"
+#include "session/shared/offloaded_scripts.h"
 #include "session/status.h"
 
 enum { WRITE_BYTES = 64 }; /* the memory charged for a write, in addition to its arguments */

@@ -7,6 +7,8 @@
 #include "session/dispatch/accounting.h"
 #include "session/dispatch/execution_retry.h"
 #include "session/proxy_session.h"
+#include "session/shared/offloaded_scripts.h"
+#include "session/suspend.h"
 #include "sharding/router.h"
 
 /** An offloaded execution. It keeps what it needs of the session, which may end at any time. */
@@ -96,7 +98,7 @@ static bool offload(const struct bzs_execution *execution) {
     }
     if (execution->queue != NULL)
         session->multi = NULL;
-    bzs_background_await(execution->call, background);
+    bzs_session_await_background(execution->call, background);
     return true;
 }
 

@@ -7,6 +7,7 @@
 #include "session/rights.h"
 #include "session/shared/deferred.h"
 #include "session/shared/events.h"
+#include "session/shared/offloaded_scripts.h"
 #include "session/status.h"
 
 /** Empties a buffer, and releases it if it has grown large. */

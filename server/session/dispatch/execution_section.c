@@ -1,6 +1,7 @@
 #include "session/dispatch/execution_section.h"
 
 #include "session/shared/deferred.h"
+#include "session/shared/offloaded_scripts.h"
 
 enum {
     SHORT_NS = 2000000,  /* how long a run may take before it first yields */

@@ -9,6 +9,7 @@
 
 #include "session/dispatch/scope.h"
 #include "session/shared/deferred.h"
+#include "session/shared/offloaded_scripts.h"
 #include "session/shared/shared.h"
 
 /** What is known about a script before it runs. */

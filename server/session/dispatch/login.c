@@ -4,6 +4,7 @@
 #include "session/background.h"
 #include "session/rights.h"
 #include "session/shared/shared.h"
+#include "session/suspend.h"
 
 /**
  * Returns true if the session's address may not try another password yet. An unrestricted session is never
@@ -78,7 +79,7 @@ static bool submit_hash(struct bzs_call *call, struct bzs_user *user, size_t pas
     background->user = &background->queued->argv[password_at];
     background->login_permit = permit;
     background->job.run = run_hash_job;
-    return bzs_background_submit(call, background, BZS_JOB_PASSWORD);
+    return bzs_session_submit_background(call, background, BZS_JOB_PASSWORD);
 }
 
 /** Suspends the session for the slow hash. Returns false if this thread has to compute the hash. */

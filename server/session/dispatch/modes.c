@@ -12,6 +12,7 @@
 #include "session/routing.h"
 #include "session/shared/offloaded_scripts.h"
 #include "session/shared/worker.h"
+#include "session/suspend.h"
 
 /* ---- May it run? ---- */
 

@@ -2,6 +2,7 @@
 
 #include "blocking/wake.h"
 #include "session/proxy_session.h"
+#include "session/suspend.h"
 #include "sharding/router.h"
 
 /**
@@ -31,7 +32,7 @@ bool bzs_offload(struct bzs_call *call) {
         return false;
     background->job.run = run;
     uint64_t ticket = background->ticket = bzs_router_take_ticket(call->server->cluster, call->command);
-    if (bzs_background_submit(call, background, BZS_JOB_COMMAND))
+    if (bzs_session_submit_background(call, background, BZS_JOB_COMMAND))
         return true;
     bzs_router_return_ticket(call->server->cluster, ticket);
     return false;

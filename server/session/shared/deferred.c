@@ -4,8 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "session/shared/shared.h"
-
 /** A script's queue takes no diagnostic actions once it is larger than this. */
 enum { DIAGNOSTIC_BYTES_MAX = 32 * 1024 * 1024 };
 

@@ -24,8 +24,7 @@
 
 #include "base/link.h"
 #include "base/slice.h"
-
-struct bzs_server;
+#include "session/shared/shared.h"
 
 /** A function and its arguments. The parts are copied if the action has to wait. */
 struct bzs_action {
@@ -36,13 +35,6 @@ struct bzs_action {
     bool after_unlock;  /**< The action must not run while a script holds the locks of keys. */
     bool after_commit;  /**< On a Raft leader, the action waits until the changes before it are committed. */
     bool is_diagnostic; /**< The action only informs an operator, so a long queue may drop it. */
-};
-
-/** Actions that wait, oldest first. A zeroed queue is ready after bzs_link_init() of `entries`. */
-struct bzs_deferred_queue {
-    struct bzs_link entries;
-    _Atomic size_t size_bytes;
-    bool failed; /**< A script's action did not fit into memory. The queue takes no more. */
 };
 
 /** Runs an action now or queues it. Returns false if the action is lost because memory ran out. */

@@ -3,7 +3,6 @@
 #include <stdlib.h>
 
 #include "base/timed_wait.h"
-#include "session/shared/shared.h"
 #include "session/shared/worker.h"
 
 enum { USED_KEYS_MAX = 1024 * 1024 }; /* A script that uses more keys is treated as using all keys. */

@@ -17,16 +17,7 @@
 #include "base/link.h"
 #include "base/map.h"
 #include "base/slice.h"
-
-struct bzs_server;
-
-/** The offloaded scripts of a server. */
-struct bzs_offloaded_scripts {
-    pthread_mutex_t mutex; /**< No other lock is taken while it is held. */
-    pthread_cond_t removed;
-    struct bzs_link all;       /**< oldest first */
-    _Atomic uint64_t releases; /**< the number of claims released so far */
-};
+#include "session/shared/shared.h"
 
 /** Says which clients a script keeps waiting. */
 enum bzs_claim {

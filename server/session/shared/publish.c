@@ -5,9 +5,10 @@
 
 #include "pubsub/pubsub.h"
 #include "raft/group/group.h"
+#include "session/shared/deferred.h"
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
-#include "sharding/cluster.h"
+#include "sharding/cluster_state.h"
 
 /* A bus message is the kind (1 byte), the channel's size (4 bytes, little endian), channel and payload. */
 enum { HEAD_SIZE = 5 };

@@ -10,7 +10,9 @@
 
 #include "acl/user_file.h"
 #include "base/clock.h"
+#include "session/shared/deferred.h"
 #include "session/shared/events.h"
+#include "session/shared/offloaded_scripts.h"
 #include "session/shared/replication.h"
 #include "session/shared/totals.h"
 #include "session/shared/worker.h"

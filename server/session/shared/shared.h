@@ -34,8 +34,6 @@
 #include "jobs/syncer.h"
 #include "pubsub/hub.h"
 #include "raft/consensus/raft_status.h"
-#include "session/shared/deferred.h"
-#include "session/shared/offloaded_scripts.h"
 #include "settings/config.h"
 #include "telemetry/counters.h"
 #include "telemetry/messages.h"
@@ -46,6 +44,22 @@ struct bzs_group_thread;
 struct bzs_scripts;
 struct bzs_worker;
 struct bzs_telemetry;
+
+/** Actions that wait (deferred.h), oldest first. A zeroed queue is ready after bzs_link_init() of `entries`.
+ */
+struct bzs_deferred_queue {
+    struct bzs_link entries;
+    _Atomic size_t size_bytes;
+    bool failed; /**< A script's action did not fit into memory. The queue takes no more. */
+};
+
+/** The offloaded scripts of a server (offloaded_scripts.h). */
+struct bzs_offloaded_scripts {
+    pthread_mutex_t mutex; /**< No other lock is taken while it is held. */
+    pthread_cond_t removed;
+    struct bzs_link all;       /**< oldest first */
+    _Atomic uint64_t releases; /**< the number of claims released so far */
+};
 
 /** The server. */
 struct bzs_server {

@@ -8,6 +8,7 @@
 #include "refuse_allocations.h"
 #include "session/background.h"
 #include "session/dispatch/login.h"
+#include "session/suspend.h"
 #include "session_fixture.h"
 #include "settings/whole_file.h"
 #include "tmpdir.h"
@@ -252,7 +253,7 @@ static void seal(void) {
 /** Waits for the background command. Its reply arrives together with that of the next command. */
 static void await(struct talk *talk) {
     cr_assert_not_null(talk->session.background);
-    while (bzs_background_collect(&worker) == NULL)
+    while (bzs_session_collect_background(&worker) == NULL)
         sem_wait(&is_back);
     bzs_session_resume(&talk->session);
 }

@@ -4,6 +4,7 @@
 #include "net/durability.h"
 #include "refuse_allocations.h"
 #include "server_fixture.h"
+#include "session/shared/deferred.h"
 #include "session/shared/publish.h"
 #include "session/shared/replication.h"
 #include "sharding/cluster.h"

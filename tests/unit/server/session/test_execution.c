@@ -7,6 +7,7 @@
 #include "refuse_allocations.h"
 #include "session/background.h"
 #include "session/dispatch/execution.h"
+#include "session/suspend.h"
 #include "session_fixture.h"
 
 static sem_t is_back;
@@ -43,7 +44,7 @@ static bool run_with(struct talk *talk, const char *name, int allocations) {
     bzs_session_run(&talk->session, &argv, 1);
     if (talk->session.background != NULL) {
         sem_wait(&is_back);
-        (void)bzs_background_collect(&worker);
+        (void)bzs_session_collect_background(&worker);
         bzs_session_resume(&talk->session);
     }
     bool suffices = allocations_left > 0;

@@ -1,5 +1,6 @@
 /* Tests logins, immediate and delayed, in sessions without a socket. */
 #include "session/address.h"
+#include "session/suspend.h"
 #include "session_fixture.h"
 
 static void open_locked_worker(void) {

@@ -1,0 +1,21 @@
+#include "types/load.h"
+
+static bool is_compact(const struct bzd_heap *heap, unsigned type, const struct bzd_load *load) {
+    const struct bzd_compact_limit *limit = type == BLITZDB_TYPE_HASH ? &heap->hash_limit : &heap->set_limit;
+    const size_t size_max = limit->size_max;
+    bool fits = load->taken <= limit->length_max;
+    for (size_t i = 0; i < load->taken && fits; i++)
+        fits = load->order[i]->size <= size_max &&
+               (type != BLITZDB_TYPE_HASH || load->order[i]->value_size <= size_max);
+    return fits;
+}
+
+blitzdb_status bzd_load_hashed(struct bzd_tree *tree, unsigned type, struct bzd_load *load,
+                               struct bzd_item (*item_at)(const void *load, size_t index,
+                                                          uint8_t scratch[BZD_ITEM_SCRATCH])) {
+    const struct bzd_item_source source = {load->taken, is_compact(tree->home.heap, type, load), item_at,
+                                           load};
+    if (!source.is_compact && !bzd_tree_load_fits_page(tree, &source))
+        load->order = load->by_hash;
+    return bzd_tree_load(tree, &source);
+}
