@@ -76,6 +76,7 @@ static blitzdb_status open_files(struct bzd_core *core, const blitzdb_options *o
         bzd_wal_writer_close(&writer);
         return bzd_error_set(options->error, status, 0, "making the log");
     }
+    bzd_log_follow_memory_limit(&core->log, options->memory_limit_bytes);
     core->has_log = (options->flags & BLITZDB_OPEN_NO_LOG) == 0;
     return BLITZDB_OK;
 }
@@ -86,7 +87,10 @@ static blitzdb_status init_log_in_memory(struct bzd_core *core, const blitzdb_op
     struct bzd_wal_writer writer;
     bzd_wal_writer_init(&writer, &core->env, NULL, no_id, options->log_segment_bytes);
     blitzdb_status status = bzd_log_init(&core->log, &writer, options->log_buffer_bytes, &core->logger);
-    return status == BLITZDB_OK ? status : bzd_error_set(options->error, status, 0, "making the log");
+    if (status != BLITZDB_OK)
+        return bzd_error_set(options->error, status, 0, "making the log");
+    bzd_log_follow_memory_limit(&core->log, options->memory_limit_bytes);
+    return BLITZDB_OK;
 }
 
 /** Keeps the absolute form of the path: the program may change its working directory later. */

@@ -32,6 +32,7 @@ blitzdb_status bzd_log_init(struct bzd_log *log, const struct bzd_wal_writer *wr
     log->taken = writer->position;
     atomic_init(&log->position, writer->position);
     atomic_init(&log->format, 1);
+    atomic_init(&log->keep_max, BZD_LOG_KEPT_BYTES);
     atomic_init(&log->written, writer->position);
     atomic_init(&log->durable, writer->durable);
     atomic_init(&log->last_sync_ns, log->env->monotonic_ns(log->env->user));
@@ -145,8 +146,8 @@ static void take_group(struct bzd_log *log) {
     log->taken = load(&log->position);
 }
 
-static size_t kept_capacity(const struct bzd_buffer *buffer) {
-    return buffer->capacity <= BZD_LOG_KEPT_BYTES ? buffer->capacity : 0;
+static size_t kept_capacity(const struct bzd_log *log, const struct bzd_buffer *buffer) {
+    return buffer->capacity <= log->keep_max ? buffer->capacity : 0;
 }
 
 /** Hands the group to the file. The mutex is held at call and return, not during the work. */
@@ -164,10 +165,10 @@ static blitzdb_status write_group(struct bzd_log *log, blitzdb_error *error) {
     blitzdb_status status =
         bzd_wal_writer_write(&log->writer, log->group.data, log->group.size, log->group_records, error);
     if (status == BLITZDB_OK)
-        bzd_buffer_clear(&log->group, BZD_LOG_KEPT_BYTES);
+        bzd_buffer_clear(&log->group, log->keep_max);
     bzd_mutex_acquire(&log->mutex);
     log->rotating = false;
-    log->kept_bytes = kept_capacity(&log->collecting) + kept_capacity(&log->group);
+    log->kept_bytes = kept_capacity(log, &log->collecting) + kept_capacity(log, &log->group);
     note_result(log, status);
     return status;
 }
@@ -486,6 +487,16 @@ void bzd_log_stop(struct bzd_log *log) {
     halt(log);
     settle_at(log, log->taken);
     bzd_mutex_release(&log->mutex);
+}
+
+void bzd_log_follow_memory_limit(struct bzd_log *log, uint64_t limit_bytes) {
+    /* The buffers grow after a write has been admitted, so together they must fit into the limit's tolerance.
+     */
+    enum { LIMIT_SHARE = 128, KEEP_MIN = 128 * 1024 };
+    uint64_t share = limit_bytes / LIMIT_SHARE;
+    if (limit_bytes == 0 || share > BZD_LOG_KEPT_BYTES)
+        share = BZD_LOG_KEPT_BYTES;
+    log->keep_max = share < KEEP_MIN ? KEEP_MIN : (size_t)share;
 }
 
 uint64_t bzd_log_buffer_bytes(struct bzd_log *log) {

@@ -68,6 +68,7 @@ struct bzd_log {
     _Atomic int told; /**< the failure that the caller's logger knows of; OK again after a write that works */
     _Atomic uint32_t format;     /**< see bzd_log_need_format() */
     _Atomic uint64_t kept_bytes; /**< the capacity that the two buffers keep between writes */
+    _Atomic size_t keep_max;     /**< A buffer with a larger capacity is freed when it is emptied. */
     _Atomic uint64_t syncs;
     _Atomic uint64_t last_sync_ns; /**< monotonic time of the last sync */
     /* These fields are guarded by `mutex`, and serve replication. */
@@ -79,7 +80,7 @@ struct bzd_log {
 /** Largest record, a batch with all it holds included. */
 #define BZD_LOG_RECORD_MAX ((size_t)2 << 30)
 
-/** The capacity that a buffer keeps when it is emptied. */
+/** The capacity that a buffer keeps when it is emptied, unless the memory limit is small. */
 enum { BZD_LOG_KEPT_BYTES = 1024 * 1024 };
 
 /** The largest position. Consensus mode uses the bits above it; see consensus_log.h. */
@@ -211,6 +212,9 @@ void bzd_log_clear(struct bzd_log *log);
 /** Drops what was not written, frees the buffers and closes the file; nothing waits any more. The switch is
  * off. */
 void bzd_log_stop(struct bzd_log *log);
+
+/** Keeps the idle buffers small in proportion to a memory limit. 0 means that there is no limit. */
+void bzd_log_follow_memory_limit(struct bzd_log *log, uint64_t limit_bytes);
 
 /** Bytes of the buffers. */
 uint64_t bzd_log_buffer_bytes(struct bzd_log *log);

@@ -233,6 +233,7 @@ blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth) {
 
 void bzd_evict_set_limit(struct bzd_core *core, uint64_t limit_bytes, uint32_t eviction) {
     bzd_heap_limit_spares(&core->store.heap, limit_bytes);
+    bzd_log_follow_memory_limit(&core->log, limit_bytes);
     atomic_store(&core->eviction, eviction);
     atomic_store(&core->tracks_use, limit_bytes > 0 && bzd_eviction_tracks_use(eviction));
     if (atomic_exchange(&core->memory_limit, limit_bytes) != limit_bytes)

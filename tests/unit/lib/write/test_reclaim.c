@@ -110,8 +110,24 @@ Test(reclaim, with_a_log_and_expiring_keys) {
         write_values(write_expiring, i < 64 ? 1000 : 8000, 0, LIMIT / 64);
         cr_assert_eq(blitzdb_write_out(db), BLITZDB_OK);
     }
-    cr_assert_gt(stats_now().log_buffer_bytes, LIMIT / 64);
+    cr_assert_leq(stats_now().log_buffer_bytes, LIMIT / 64);
     expect_data_share(88);
+}
+
+/* A large record makes the log's buffers grow after its write was admitted, so they must not stay that large.
+ */
+Test(reclaim, with_a_log_and_large_values) {
+    open_with("db", BLITZDB_EVICTION_ALLKEYS_LRU);
+    for (unsigned i = 0; i < 1200; i++) {
+        write_values(write_string, 1000, 0, LIMIT / 1024);
+        cr_assert_eq(blitzdb_write_out(db), BLITZDB_OK);
+    }
+    static const uint8_t large[500000];
+    for (unsigned i = 0; i < 16; i++, next_key++) {
+        cr_assert_eq(blitzdb_set(db, &next_key, sizeof next_key, large, sizeof large), BLITZDB_OK);
+        cr_assert_eq(blitzdb_write_out(db), BLITZDB_OK);
+        cr_assert_leq(stats_now().memory_bytes, HIGHEST);
+    }
 }
 
 /* Many different sizes leave many runs partly filled. */
