@@ -71,9 +71,9 @@ void bzs_input_received(struct bzs_input *input, size_t size) {
 }
 
 /**
- * Returns true if so few bytes are buffered that copying them to a smaller block is worthwhile. The beginning
- * of another large value keeps a block that bzs_input_room() might have made for it, because it would have to
- * be copied back.
+ * Returns true if so few bytes are buffered that copying them to a smaller block is worthwhile. If the bytes
+ * may be the start of another large value, a block of the size that bzs_input_room() would allocate for that
+ * value is kept, because the bytes would soon have to be copied back.
  */
 static bool should_shrink(const struct bzs_input *input) {
     size_t waiting = bzs_input_size(input);

@@ -45,9 +45,9 @@ bool bzs_input_reserve(struct bzs_input *input, size_t extra);
 bool bzs_input_append(struct bzs_input *input, const char *data, size_t size);
 
 /**
- * Returns room for bzs_input_received(), of at most `size_max` bytes, or NULL if memory ran out. Bytes that
- * wait may move. The buffer grows for all `missing` bytes of a value at once, because each step copies it,
- * but by no more than 32 times what has arrived and 4 MiB. A buffer larger than that doubles.
+ * Returns room for bzs_input_received(), of at most `size_max` bytes, or NULL if memory ran out. The buffered
+ * bytes may move. Because growing copies the buffer, it grows by all `missing` bytes of a value at once, but
+ * by at most 32 times the buffered bytes and at most 4 MiB. A buffer larger than 4 MiB doubles.
  */
 char *bzs_input_room(struct bzs_input *input, size_t missing, size_t size_max, size_t *size_out);
 

@@ -132,7 +132,10 @@ static bool is_inside_non_ascii(struct bzs_slice line, struct character characte
            next < line.size && (unsigned char)line.data[next] >= 0x80;
 }
 
-/** Judges a character outside of quotes. Inside of a word, quotes and dashes are ordinary punctuation. */
+/**
+ * Returns true if this character is refused outside of quotes. Inside of a word, quotes and dashes are
+ * ordinary punctuation.
+ */
 static bool is_refused(struct bzs_slice line, struct character character, enum bzs_line_syntax syntax,
                        bool starts_value) {
     bool is_data = syntax == BZS_SYNTAX_COMMANDS;

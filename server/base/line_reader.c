@@ -27,7 +27,7 @@ void bzs_line_reader_deinit(struct bzs_line_reader *reader) {
     bzs_input_deinit(&reader->buffer);
 }
 
-/** Appends what the source has to the unread bytes. */
+/** Reads more bytes from the source and appends them to the unread bytes. */
 static enum bzs_line_result fill(struct bzs_line_reader *reader) {
     struct bzs_input *buffer = &reader->buffer;
     size_t returned = bzs_input_size(buffer) - reader->unread_size;

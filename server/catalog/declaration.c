@@ -58,7 +58,7 @@ void bzs_declaration_complete(struct bzs_command *command, const struct bzs_comm
     }
     if ((command->flags & (BZS_FAST | BZS_PUBSUB)) == BZS_FAST && !has_many_keys)
         command->traits |= BZS_QUICK;
-    /* The arguments of a command that is timed in a batch may be shown with those of the batch. */
+    /* A command that is timed in a batch may have its arguments shown, so a private one is timed alone. */
     if ((command->traits & BZS_PRIVATE) != 0)
         command->traits &= ~(unsigned)BZS_QUICK;
     if (command->family == BZS_FAMILY_SEARCH)

@@ -56,9 +56,10 @@ enum bzs_command_flags {
 /** Internal properties of a command, which clients do not see. */
 enum bzs_command_traits {
     BZS_NOT_QUEUED = 1 << 0, /**< The command runs at once even after MULTI. */
-    BZS_RUNS_QUEUE = 1 << 1, /**< The command is checked like the commands in its transaction's queue. */
-    BZS_SELECTS = 1 << 2,    /**< Argument 1 is the keyspace for the commands after it. */
-    BZS_MORE_KEYS = 1 << 3,  /**< The command uses keys that `keys` does not describe, or another keyspace. */
+    /** The command runs the queued commands of a transaction, and is checked as they would be. */
+    BZS_RUNS_QUEUE = 1 << 1,
+    BZS_SELECTS = 1 << 2,   /**< Argument 1 is the keyspace for the commands after it. */
+    BZS_MORE_KEYS = 1 << 3, /**< The command uses keys that `keys` does not describe, or another keyspace. */
     /** The command returns the value of its only argument, so several calls can run as one batch. */
     BZS_GETS = 1 << 4,
     /**

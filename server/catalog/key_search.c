@@ -74,7 +74,7 @@ bool bzs_keys_are_declared(const struct bzs_command *command) {
     return command->keys[0].flags != 0 && (command->keys[0].flags & BZS_NOT_KEY) == 0;
 }
 
-/** Adjacent ranges are joined. Of separate ranges, only the first can be reported. */
+/** Summarizes the keys as one range. Adjacent ranges are joined, and otherwise only the first is reported. */
 struct bzs_key_summary bzs_keys_summary(const struct bzs_command *command) {
     struct bzs_key_summary all = {0, 0, 0};
     for (size_t i = 0; i < BZS_KEY_SPECS_MAX; i++) {

@@ -6,7 +6,9 @@
 
 #include "catalog/lookup.h"
 
-/* Half full at most, so that probes stay short; with 400 commands it is a fifth. */
+/*
+ * The hash table is at most half full, so that probe sequences stay short. 400 commands fill a fifth of it.
+ */
 enum { SLOT_BITS = 11, SLOT_COUNT = 1 << SLOT_BITS, COMMANDS_MAX = SLOT_COUNT / 2 };
 /* The longest name that rename-command may give, and the longest that is compared as one integer. */
 enum { RENAMED_SIZE_MAX = 128, WORD_SIZE = 8 };
@@ -14,14 +16,14 @@ enum { RENAMED_SIZE_MAX = 128, WORD_SIZE = 8 };
 /** A command and what its name is compared by. */
 struct slot {
     const struct bzs_command *command; /**< NULL: the slot is empty */
-    const char *name;                  /**< Its own name, or the one from rename-command. */
+    const char *name;                  /**< The declared name, or the name from rename-command. */
     uint64_t word;                     /**< see word_of() */
     uint32_t size;                     /**< of the name */
     /** `word` and `size` identify the name without a string comparison. */
     bool is_exact;
 };
 
-/** Filled once, read-only from then on. */
+/** The command table. It is filled once, and is read-only from then on. */
 static struct {
     struct slot slots[SLOT_COUNT];
     const struct bzs_command *list[COMMANDS_MAX];

@@ -82,7 +82,10 @@ bool bzs_block(struct bzs_call *call, const struct bzs_block *block) {
         return true;
     }
     bool may_wait = block->until_ms != 0 && bzs_call_may_suspend(call);
-    /* Only the keys before the first one for which other clients are waiting are tried now. */
+    /*
+     * If the client may block, only the keys before the first key that has other waiting clients are tried
+     * now.
+     */
     size_t count = may_wait ? 0 : block->count;
     while (count < block->count &&
            !bzs_blocked_clients_may_wait_for(&call->server->blocked_clients, keys[count]))
@@ -96,7 +99,9 @@ bool bzs_block(struct bzs_call *call, const struct bzs_block *block) {
     return may_wait;
 }
 
-/** Both the timeout and the clock are rounded up, so that no client times out too early. */
+/**
+ * Converts a timeout to a deadline. The timeout and the clock are rounded up, so no client times out early.
+ */
 static bool to_deadline(struct bzs_call *call, double timeout_ms, int64_t *until_ms_out) {
     if (timeout_ms <= -1)
         return bzs_refuse(call, "ERR timeout is negative");

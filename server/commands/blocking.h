@@ -32,7 +32,7 @@ bool bzs_block(struct bzs_call *call, const struct bzs_block *block);
  */
 bool bzs_arg_timeout(struct bzs_call *call, size_t index, int64_t *until_ms_out);
 
-/** Does the same for a timeout in whole milliseconds. */
+/** Like bzs_arg_timeout(), but for a timeout in whole milliseconds. */
 bool bzs_arg_timeout_ms(struct bzs_call *call, size_t index, int64_t *until_ms_out);
 
 /** Finds out which of two words an argument is, as 0 or 1. Returns false after an error reply. */

@@ -14,19 +14,26 @@
 /** A call is long from this many elements on. Sorting them takes about a millisecond. */
 enum { BZS_LONG_ELEMENTS = 4096 };
 
-/** Returns true if the keys that the call reads hold that many elements, or strings that are as much work. */
+/**
+ * Returns true if the keys that the call reads hold ::BZS_LONG_ELEMENTS elements, or strings that are as much
+ * work.
+ */
 bool bzs_long_keys(const struct bzs_call *call);
 
-/** Returns true if the ranks in arguments 2 and 3 span that many elements of the key in argument 1. */
+/**
+ * Returns true if the ranks in arguments 2 and 3 span ::BZS_LONG_ELEMENTS elements of the key in argument 1.
+ */
 bool bzs_long_ranks(const struct bzs_call *call);
 
 /**
- * Returns true if the count asks for that many elements, and either the keys have them or a negative count
- * allows repeats. The count is argument 2, or the last argument if it follows the word COUNT.
+ * Returns true if the count asks for ::BZS_LONG_ELEMENTS elements, and either the keys have that many or a
+ * negative count allows repeats. The count is argument 2, or the last argument if it follows the word COUNT.
  */
 bool bzs_long_count(const struct bzs_call *call);
 
-/** Returns true if the call has that many arguments, or as many bytes as that many small elements. */
+/**
+ * Returns true if the call has ::BZS_LONG_ELEMENTS arguments, or as many bytes as that many small elements.
+ */
 bool bzs_long_arguments(const struct bzs_call *call);
 
 /** Returns true except during loading, when the placeholder database could be closed under a pool thread. */

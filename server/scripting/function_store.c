@@ -31,7 +31,8 @@ uint64_t bzs_function_store_version(struct bzs_server *server) {
 }
 
 /**
- * Stores the function libraries in the database. `call->db` is the handle of a section that holds all locks.
+ * Stores the function libraries in the database. `call->db` is the handle of a transaction that holds all
+ * locks.
  */
 static blitzdb_status put(struct bzs_call *call, const void *user) {
     const struct bzs_function_update *update = user;

@@ -17,7 +17,7 @@ struct bzs_functions_change {
     struct bzs_slice argument; /**< The code, the payload or the library's name. */
     bool replaces;             /**< Libraries with the same names are replaced. */
     bool flushes;              /**< All existing libraries are deleted. */
-    /** The database's error. Only if it is set, the caller has to write the reply. */
+    /** The database's error. The caller has to write the reply only if this is set. */
     blitzdb_status status;
 };
 

@@ -203,7 +203,10 @@ struct bzs_interpreter *bzs_interpreter_acquire(struct bzs_call *call) {
     return interpreter;
 }
 
-/** Updates the total only after a large change, because all threads share it. */
+/**
+ * Adds this interpreter's change in memory use to the total. Small changes are held back, because all threads
+ * share the total.
+ */
 static void report(struct bzs_interpreter *interpreter, struct bzs_scripts *scripts) {
     size_t used = interpreter->used, reported = interpreter->reported;
     if (used > reported + reported / 4 || used < reported / 2) {

@@ -94,7 +94,8 @@ bool bzs_script_cache_add(struct bzs_script_cache *cache, const char *digest, st
     pthread_mutex_lock(&cache->mutex);
     struct script *script = find(cache, digest);
     if (script == NULL) {
-        script = insert(cache, digest, text); /* It is in no LRU list yet, so it cannot be evicted below. */
+        /* The new script is in no LRU list yet, so begin_epoch() cannot evict it. */
+        script = insert(cache, digest, text);
         if (cache->added_bytes > epoch_bytes || cache->bytes > bytes_max)
             cache->evicted += begin_epoch(cache, bytes_max - epoch_bytes);
     }

@@ -16,7 +16,7 @@
 
 struct bzs_interpreter;
 
-/** The most idle interpreters per worker. Pool threads share those of the first worker. */
+/** The maximum number of idle interpreters per worker. Pool threads share those of the first worker. */
 enum { BZS_IDLE_MAX = 3 };
 
 /** The scripting state of a server, which is created for its first script. */

@@ -26,7 +26,10 @@ bool bzs_lua_push_field(lua_State *lua, int table, const char *name, int type) {
     return false;
 }
 
-/** Uses the C library, which rounds a tie to the even digit as Redis does. LuaJIT rounds it up. */
+/**
+ * Pushes a number as text. It uses the C library, which rounds a tie to the even digit as Redis does. LuaJIT
+ * rounds a tie up.
+ */
 static void push_number_text(lua_State *lua, lua_Number number) {
     char text[BZS_DOUBLE_SIZE];
     int64_t whole = bzs_lua_truncate(number);
@@ -223,7 +226,8 @@ static void write_array(struct writer *writer, int table) {
 }
 
 /**
- * Returns false if the table is short and has only numeric keys. That is faster than looking up each name.
+ * Returns false if the table is short and has only numeric keys. This test is faster than looking up each
+ * field name that marks a special reply, such as `err`.
  */
 static bool may_have_names(lua_State *lua, int table) {
     enum { PROBES_MAX = 8 };

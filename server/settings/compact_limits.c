@@ -4,7 +4,10 @@
 
 #include "settings/config_guest.h"
 
-/** The library takes 0 for its default, so 1 is the lowest limit. OBJECT ENCODING applies the setting too. */
+/**
+ * Converts a setting to a limit for the library, where 0 means the default, so 1 is the lowest limit. OBJECT
+ * ENCODING applies the setting too.
+ */
 static uint32_t to_limit(int64_t setting) {
     return setting < 1 ? 1 : setting < UINT32_MAX ? (uint32_t)setting : UINT32_MAX;
 }

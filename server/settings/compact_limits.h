@@ -15,7 +15,10 @@ void bzs_compact_limits_fill(const struct bzs_config *config, blitzdb_options *o
 /** Sets the limits of an open database for ::BLITZDB_TYPE_HASH or ::BLITZDB_TYPE_SET. */
 blitzdb_status bzs_compact_limits_set(blitzdb *db, uint32_t type, int64_t length_max, int64_t size_max);
 
-/** Sets all limits of an open database. A host program keeps its own unless it has named the settings. */
+/**
+ * Sets all limits of an open database. A host program's database keeps its own limits unless the host has
+ * given these settings.
+ */
 blitzdb_status bzs_compact_limits_apply(const struct bzs_config *config, blitzdb *db);
 
 #endif

@@ -45,8 +45,8 @@ static bool is_linked(const char *variable, size_t size) {
 }
 
 /**
- * Kubernetes sets variables for every service, and Docker for linked containers. A service that is named
- * after this server, such as "blitzdb-http", has variables that begin like settings.
+ * Returns true if Kubernetes set this variable for a service, or Docker for a linked container. A service
+ * that is named after this server, such as "blitzdb-http", has variables that begin like settings.
  */
 static bool is_service_link(const char *variable) {
     static const char forms[] =
@@ -108,7 +108,9 @@ bool bzs_config_read_environment(struct bzs_config *config, struct bzs_config_er
     return true;
 }
 
-/** Returns the setting that a name is a misspelling of, or NULL. Short names are too alike for two mistakes.
+/**
+ * Returns the setting that a name is a misspelling of, or NULL. A short name may have only one mistake,
+ * because short names are too alike.
  */
 static const char *misspelt_setting(const char *name) {
     enum { TWO_MISTAKES_FROM = 10 };
@@ -120,8 +122,9 @@ static const char *misspelt_setting(const char *name) {
 }
 
 /**
- * Many container images read a secret from the file that NAME_FILE names. Returns the setting if nothing else
- * has set it, because the server would then start without the intended password.
+ * Returns the secret setting that a variable NAME_FILE refers to if that setting is unset, and otherwise
+ * NULL. Many container images read a secret from such a file, but this server would start without the
+ * intended password.
  */
 static const char *unread_secret(const struct bzs_config *config, const char *name) {
     const char *secret = bzs_config_secret_at_start(name);

@@ -16,7 +16,7 @@ struct check {
     const struct bzs_config_place *otherwise;
 };
 
-/** `value` is the part of the setting that is at fault, or NULL. */
+/** Refuses a setting. `value` is the part of the setting that is at fault, or NULL. */
 static bool refuse(const struct check *check, const char *setting, const char *value, const char *why) {
     const struct bzs_config_place place = bzs_config_place_of(check->config, setting, check->otherwise);
     return value != NULL ? bzs_config_refuse(&place, "'%s' %.200s: %s", setting, value, why)

@@ -3,9 +3,10 @@
  * @brief The settings of Redis and Valkey that have no effect in this server. Files may contain them, CONFIG
  * GET shows their defaults, and the log lists those that were set.
  *
- * Most concern features that do not exist here, such as replicas, clusters and defragmentation. Some would
- * change what is allowed or who is trusted, such as `tls-cluster`, and are refused unless they have their
- * default. Others are harmless only with certain values, which config_inert_rules.c checks.
+ * Most concern mechanisms that do not exist here, such as Redis's replication protocol, its cluster bus and
+ * defragmentation. Some would change what is allowed or who is trusted, such as `tls-cluster`, and are
+ * refused unless they have their default. Others are harmless only with certain values, which
+ * config_inert_rules.c checks.
  */
 #ifndef BLITZDB_SERVER_CONFIG_INERT_H
 #define BLITZDB_SERVER_CONFIG_INERT_H
@@ -19,7 +20,7 @@
 enum bzs_inert_kind {
     BZS_INERT = 0,        /**< accepted, and named in the log */
     BZS_INERT_REFUSED,    /**< refused: something would be less safe than it seems */
-    BZS_INERT_OF_CLUSTER, /**< the same, and the error points to the settings of a group */
+    BZS_INERT_OF_CLUSTER, /**< refused, and the error points to the settings `group*` */
     BZS_INERT_PROTECTED,  /**< as BZS_INERT in a file; protected from CONFIG SET */
 };
 

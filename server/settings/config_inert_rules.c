@@ -120,8 +120,10 @@ static const char *check_endpoint_type(const struct context *context, const char
     return !context->is_member || (prefers_hostname(context) && is_name) ? NULL : use_group_address;
 }
 
-/** `group-address` has only one port for clients. If that is the other kind of port, this kind is not
- * forwarded. */
+/**
+ * Checks an announced plain or TLS port. `group-address` has only one port for clients. If that port is of
+ * the other kind, the announced port must be the one that the server listens on.
+ */
 static const char *check_client_port(const struct context *context, const char *value, int64_t this_kind,
                                      int64_t other_kind) {
     int64_t expected = context->own.port == other_kind ? this_kind : context->own.port;

@@ -55,7 +55,10 @@ static bool apply_line(struct bzs_config *config, const struct bzs_config_place 
                : bzs_config_apply_directive(config, place, line);
 }
 
-/** An option that holds its value, as in '--maxmemory 700mb', is split like a line of a file. */
+/**
+ * Applies one option. An option that includes its value, as in '--maxmemory 700mb', is split like a line of a
+ * file.
+ */
 static bool apply_option(struct bzs_config *config, const struct bzs_config_place *place, char *option,
                          int value_count, char *const values[]) {
     struct bzs_config_line line = {1, {option}};

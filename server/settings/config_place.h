@@ -27,14 +27,16 @@ bool bzs_config_goes_on(const struct bzs_config_place *place);
 void bzs_config_warn(struct bzs_config *config, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 
-/** Returns the known name that the fewest typing mistakes lead to, or NULL if all need more than the limit.
+/**
+ * Returns the known name that is closest to the word, or NULL if every name differs by more than
+ * `mistakes_max` typing mistakes.
  */
 const char *bzs_config_nearest_name(const char *word, size_t mistakes_max);
 
 /** Returns the setting with a secret value whose name the word starts with, or NULL. */
 const char *bzs_config_secret_at_start(const char *word);
 
-/** Overwrites the value of such a setting or of `user`, so that the process list does not show it. */
+/** Overwrites the value of a secret setting or of `user`, so that the process list does not show it. */
 void bzs_config_wipe_secret(const char *name, char *value);
 
 /** Applies the BLITZDB_ variables that name a setting. */
@@ -54,10 +56,10 @@ bool bzs_config_read_options(struct bzs_config *config, int argc, char *const ar
 bool bzs_config_path_in_dir(const struct bzs_config *config, const char *name,
                             char path_out[BZS_CONFIG_VALUE_SIZE]);
 
-/** Returns true if `path`, which may be NULL, is that place for this name. */
+/** Returns true if `path`, which may be NULL, is what bzs_config_path_in_dir() writes for this name. */
 bool bzs_config_is_path_in_dir(const struct bzs_config *config, const char *name, const char *path);
 
-/** Moves into `dir` each relative path that is found there and not in the working directory. */
+/** Prefixes `dir` to each relative path that is found in `dir` but not in the working directory. */
 bool bzs_config_resolve_paths(struct bzs_config *config, const struct bzs_config_place *place);
 
 /**

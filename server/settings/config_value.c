@@ -119,7 +119,7 @@ static bool is_address(const char *word) {
     return inet_pton(AF_INET, word, bytes) == 1 || inet_pton(AF_INET6, word, bytes) == 1;
 }
 
-/** Clients compare the three numbers. */
+/** Returns true for three numbers separated by dots, which is the form that clients compare. */
 static bool is_version(const char *word) {
     int dots = 0;
     for (const char *c = word; *c != '\0'; c++) {

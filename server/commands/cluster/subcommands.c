@@ -74,7 +74,10 @@ static void run_countkeysinslot(struct bzs_call *call) {
         bzs_reply_integer(call->reply, (int64_t)count);
 }
 
-/** The scan ends as soon as it has found as many keys as are wanted, or as the slot has. */
+/**
+ * Runs CLUSTER GETKEYSINSLOT. The scan ends once it has found the requested number of keys, or all keys of
+ * the slot.
+ */
 static void run_getkeysinslot(struct bzs_call *call) {
     int64_t slot = 0, limit = 0;
     uint64_t count = 0;

@@ -9,7 +9,7 @@
 
 #include "commands/collections/elements.h"
 
-/** The parsed arguments of such a command. */
+/** The parsed arguments of a command with FIELDS. */
 struct bzs_fields {
     struct bzs_elements elements;
     size_t first, count; /**< the index of the first field's argument, and the number of fields */

@@ -58,8 +58,8 @@ static void run_lrange(struct bzs_call *call) {
 }
 
 /**
- * Redis checks the key first, so an invalid index is an error only if the key holds a list. Otherwise this
- * returns an index that no list has.
+ * Parses the index in argument 2. Redis checks the key first, so an invalid index is an error only if the key
+ * holds a list. For any other key, `index_out` receives an index that no list has.
  */
 static bool read_index(struct bzs_call *call, int64_t *index_out) {
     if (bzs_parse_integer(call->argv[2], index_out))

@@ -60,7 +60,7 @@ static void write_held(struct bzs_listing *listing, bool sorts) {
     listing->shape &= ~(unsigned)BZS_ASCENDING;
 }
 
-/** Makes room for one more integer. Returns false if an intset has no more, or if memory runs out. */
+/** Makes room for one more integer. Returns false at the size limit of an intset, or if memory runs out. */
 static bool reserve_integer(struct bzs_listing *listing) {
     if ((int64_t)listing->held >= listing->call->server->config->intset_length_max)
         return false;

@@ -60,7 +60,10 @@ void bzs_listing_begin(struct bzs_listing *listing, struct bzs_call *call, unsig
 /** A ::blitzdb_element_fn; `user` is the listing. */
 int bzs_listing_add(void *user, const blitzdb_element *element);
 
-/** Notes an element that is left out of the reply, so that the others keep their order. */
+/**
+ * Notes an element that is left out of the reply. Like any other element, it can end the sorting of
+ * ::BZS_ASCENDING.
+ */
 void bzs_listing_skip(struct bzs_listing *listing, const blitzdb_element *element);
 
 /**

@@ -54,7 +54,10 @@ static void note_mode(struct bzs_session *session, const struct bzs_peer *peer) 
     bzs_session_set_mode(session, BZS_MODE_SUBSCRIBED, bzs_peer_is_subscriber(peer));
 }
 
-/** Each name gets its own confirmation, but EXEC has announced one reply for each command. */
+/**
+ * Refuses several names inside a transaction, and returns true if it did. Each name gets its own
+ * confirmation, but EXEC has announced one reply for each command.
+ */
 static bool refuses_names(struct bzs_call *call, size_t names) {
     bool refuses = call->session->in_exec && names > 1;
     if (refuses)

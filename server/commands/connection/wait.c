@@ -38,7 +38,10 @@ static struct bzs_commit_progress progress_of(const struct bzs_suspension *wait,
     return bzs_raft_status_progress(worker->server->raft_status, worker->role_epoch.number, wait->value);
 }
 
-/** A shutdown ends the wait for replicas, but not the wait for a sync, which does not take long. */
+/**
+ * Returns true if the wait has ended. A shutdown ends the wait for replicas, but not the wait for a sync,
+ * which does not take long.
+ */
 static bool is_over(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
     struct bzs_commit_progress progress = progress_of(wait, state);
     if ((wait->needs_sync && state->failed) || progress.is_over)

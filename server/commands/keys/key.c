@@ -95,7 +95,7 @@ static bool same_key(struct bzs_slice a, struct bzs_slice b) {
     return a.size == b.size && (a.size == 0 || memcmp(a.data, b.data, a.size) == 0);
 }
 
-/** Redis deletes a target before it replaces it, so argument 2 counts as a new key. */
+/** Sends the event `new` for the key in argument 2, because Redis deletes a target before it replaces it. */
 static void note_replacement(struct bzs_call *call, unsigned keyspace) {
     bzs_call_event_in(call, &(struct bzs_event){keyspace, BZS_EVENTS_NEW, "new", call->argv[2]});
 }

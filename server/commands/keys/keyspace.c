@@ -69,7 +69,9 @@ static bool flush(struct bzs_call *call, uint32_t flags) {
     return true;
 }
 
-/** Freeing many keys would keep the other clients of this thread waiting. */
+/**
+ * Returns true if FLUSHDB would free so many keys that the other clients of this thread would have to wait.
+ */
 static bool flushdb_is_long(const struct bzs_call *call) {
     uint64_t keys = 0;
     return !is_async(call) && blitzdb_count(call->db, &keys, NULL) == BLITZDB_OK && keys >= BZS_LONG_ELEMENTS;
@@ -79,7 +81,10 @@ static void run_flushdb(struct bzs_call *call) {
     (void)flush(call, 0);
 }
 
-/** Without a log the keys would return after a crash, so FLUSHALL writes a snapshot, as in Redis. */
+/**
+ * Returns true if FLUSHALL must write a snapshot, as in Redis. Without a WAL, a crash would bring the keys
+ * back.
+ */
 static bool flushall_saves(const struct bzs_call *call) {
     return !call->server->is_guest && bzs_server_relies_on_snapshots(call->server);
 }

@@ -126,8 +126,8 @@ static void add_candidate(void *candidates, const blitzdb_scan_entry *entry) {
 }
 
 /**
- * Types cannot be looked up while the scan holds its lock, so the keys are collected first, each after its
- * size.
+ * Finds the keys that have the requested type. Types cannot be looked up while the scan holds its lock, so
+ * the keys are first collected in a buffer, each preceded by its size.
  */
 static blitzdb_status find_keys_of_type(const struct bzs_call *call, struct bzs_scan *scan) {
     struct bzs_reply candidates = {0};

@@ -16,7 +16,7 @@ struct bzs_scan {
     uint64_t cursor;
     size_t count;
     struct bzs_slice pattern; /**< NULL data matches everything */
-    struct bzs_slice type;    /**< likewise */
+    struct bzs_slice type;    /**< NULL data matches every type */
     bool without_values;
     struct bzs_reply found; /**< a separate buffer, because the count must be sent before the results */
     size_t found_count;

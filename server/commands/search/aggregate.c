@@ -45,7 +45,7 @@ static size_t put_properties(struct gathering *self, const blitzdb_row *row, boo
     return count;
 }
 
-/** Does the same for the other fields of the hash, which LOAD * adds. */
+/** Writes the other fields of the hash, which LOAD * adds, and returns their number. */
 static size_t put_others(struct gathering *self, const blitzdb_row *row, bool only_counts) {
     size_t count = 0;
     for (size_t at = self->steps.context->query.column_count; at < row->column_count; at += 2) {

@@ -223,8 +223,8 @@ static bool resolve_groups(struct bzs_steps *steps) {
 
 static bool resolve_order(struct bzs_steps *steps, struct bzs_properties *shown) {
     /*
-     * Without KNN the rows have no guaranteed order, so an earlier LIMIT may as well select those that sort
-     * first.
+     * Without KNN the rows have no guaranteed order, so a LIMIT before SORTBY may be applied after the
+     * sorting.
      */
     if (steps->limits_first && steps->context->parsed->nearest > 0)
         return unsupported(steps, "LIMIT between KNN and SORTBY");

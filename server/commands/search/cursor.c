@@ -59,7 +59,10 @@ bool bzs_cursor_options(struct bzs_query_context *context, struct bzs_cursor *cu
     }
 }
 
-/** A cursor belongs to one user, and to the index for which that user's rights have just been checked. */
+/**
+ * Returns the owner id for a cursor. A cursor belongs to one user, and to the index for which that user's
+ * rights have just been checked.
+ */
 static uint64_t owner_of(const struct bzs_query_context *context) {
     const struct bzs_call *call = context->call;
     const char *name = context->info->index->name;

@@ -17,7 +17,10 @@ struct declaration {
     blitzdb_search_note *note; /**< with room for stop words */
 };
 
-/** Scoring is not supported, but client libraries send the factor 1 by default, so that value is accepted. */
+/**
+ * Parses a scoring factor. Scoring is not supported, so only 1 is accepted, which client libraries send by
+ * default.
+ */
 static bool read_factor(struct bzs_query_context *context, const char *unsupported_words) {
     struct bzs_slice text;
     double factor;
@@ -230,8 +233,8 @@ static bool begin(struct declaration *declaration, struct bzs_query_context *con
 }
 
 /**
- * An empty database needs no background build, and programs expect FT.INFO to count their next writes at
- * once.
+ * Returns true if all keyspaces are empty. An index then needs no background build, and programs expect
+ * FT.INFO to count their next writes at once.
  */
 static bool is_all_empty(blitzdb *db) {
     uint64_t keys = 0;

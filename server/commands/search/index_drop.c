@@ -37,7 +37,10 @@ static bool delete_keys(struct bzs_query_context *context) {
     return !deletion.is_answered && bzs_query_succeeded(context->call, status, NULL);
 }
 
-/** The index is dropped last, so that a command that failed halfway can be sent again. */
+/**
+ * Drops the index, and its keys if requested. The index is dropped last, so that a command that failed
+ * halfway can be sent again.
+ */
 static void drop(struct bzs_query_context *context, bool with_keys) {
     struct bzs_call *call = context->call;
     /* redis-py omits the option by sending an empty argument. */

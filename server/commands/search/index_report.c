@@ -112,7 +112,10 @@ static double ratio(uint64_t dividend, uint64_t divisor) {
     return divisor > 0 ? (double)dividend / (double)divisor : 0;
 }
 
-/** Vectors and sortable values are read from the hashes, so the inverted index is all of the memory. */
+/**
+ * Writes the size statistics. Vectors and sortable values are read from the hashes, so only the inverted
+ * index uses memory.
+ */
 static void put_sizes(struct bzs_reply *reply, const blitzdb_index_info *info) {
     double memory_mb = ratio(info->memory_bytes, 1 << 20);
     put_integer(reply, "num_docs", info->keys);

@@ -90,8 +90,8 @@ bool bzs_query_parse(struct bzs_query_context *context);
 bool bzs_query_column(struct bzs_query_context *context, struct bzs_slice name, blitzdb_column *column_out);
 
 /**
- * Repeats the checks after a query has begun, because another index may have taken the name, or another shard
- * some keys.
+ * Checks the user's rights and the sharding again after a query has begun, because the index may have been
+ * replaced, or some keys may have moved to another shard.
  */
 bool bzs_query_is_still_allowed(struct bzs_query_context *context);
 

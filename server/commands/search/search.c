@@ -11,7 +11,8 @@ enum { DEFAULT_LIMIT = 10 };
 struct label {
     struct bzs_slice name;
     const blitzdb_field *field;
-    const char *source; /**< the hash field of a number or point, whose column is empty if it is malformed */
+    /** For a number or point, its field in the hash, because a malformed value leaves the column empty. */
+    const char *source;
 };
 
 struct search {
@@ -36,7 +37,10 @@ static bool refuse_property(struct bzs_query_context *context, struct bzs_slice 
     return false;
 }
 
-/** The array is filled from its end, because FT.EXPLAIN shows the last condition first. */
+/**
+ * Parses a condition into the array, which is filled from its end because FT.EXPLAIN shows the last condition
+ * first.
+ */
 static bool read_condition(struct search *search, size_t word_count) {
     struct bzs_query_context *context = search->context;
     const struct bzs_slice *words = bzs_query_read_several(context, 1 + word_count);

@@ -188,7 +188,8 @@ static void run_deluser(struct bzs_call *call) {
     for (size_t i = 2; i < call->argc; i++)
         count += bzs_access_delete(&call->server->access, call->argv[i]);
     bzs_rights_disconnect_deleted_users(call);
-    bzs_server_refresh_sessions(call->server); /* This catches a client that has just logged in. */
+    /* This also covers a client that has just logged in as a deleted user. */
+    bzs_server_refresh_sessions(call->server);
     bzs_reply_integer(call->reply, count);
 }
 

@@ -77,7 +77,8 @@ static void put_clients(struct report *report) {
     put_number(report, "maxclients", report->server->clients_max);
     struct bzs_session *own = report->call->session;
     struct bzs_clients_report clients;
-    own->worker->owner->measure(own); /* A WATCH may have run earlier in this iteration of the event loop. */
+    /* Updates this connection's statistics, because it may have just run WATCH. */
+    own->worker->owner->measure(own);
     bzs_clients_report(report->server, &clients);
     put_number(report, "client_recent_max_input_buffer", clients.largest_input);
     put_number(report, "client_recent_max_output_buffer", clients.largest_output);

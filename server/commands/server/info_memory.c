@@ -27,7 +27,9 @@ static void put_growth(struct bzs_reply *text, const char *name, uint64_t larger
                  (long long)larger - (long long)smaller);
 }
 
-/** Functions run in the interpreters of scripts. */
+/**
+ * Writes the memory of scripts. Functions run in the same interpreters, so they are not counted separately.
+ */
 static void put_scripts(struct bzs_reply *text, struct bzs_script_stats scripts) {
     put_size(text, "used_memory_lua", scripts.interpreter_bytes);
     put_size(text, "used_memory_vm_total", scripts.interpreter_bytes);
@@ -39,8 +41,9 @@ static void put_scripts(struct bzs_reply *text, struct bzs_script_stats scripts)
 }
 
 /**
- * Writes the fields of features that do not exist here, such as replicas, the cluster and background
- * defragmentation. A hash table grows bucket by bucket, so there is no second table for rehashing.
+ * Writes the fields of mechanisms that do not exist here, such as Redis's replication backlog, its cluster
+ * bus and background defragmentation. A hash table grows bucket by bucket, so there is no second table for
+ * rehashing.
  */
 static void put_absent(struct bzs_reply *text) {
     static const char *const numbers[] = {

@@ -9,7 +9,10 @@ static void refuse_module(struct bzs_call *call) {
                     call->command->name);
 }
 
-/** Libraries such as RedisVL and LangChain send no FT command unless they find this name and version. */
+/**
+ * Reports a search module, because libraries such as RedisVL and LangChain send no FT command unless they
+ * find this name and version.
+ */
 static void run_module_list(struct bzs_call *call) {
     bzs_reply_array(call->reply, 1);
     bzs_reply_map(call->reply, 4);

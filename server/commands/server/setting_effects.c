@@ -37,7 +37,7 @@ static bool change_clients_max(struct bzs_server *server, struct bzs_config_chan
     return true;
 }
 
-/** At startup a value above the limit is lowered with a warning, but CONFIG SET refuses it. */
+/** Refuses a `tcp-keepalive` above the limit. At startup such a value is lowered with a warning instead. */
 static bool change_keepalive(struct bzs_server *server, struct bzs_config_change *change) {
     (void)server;
     const struct bzs_config_place place = {.error = &change->error};
@@ -50,7 +50,10 @@ static bool change_log_level(struct bzs_server *server, struct bzs_config_change
     return true;
 }
 
-/** This is the only change that can fail after the limits have been applied, so it restores them. */
+/**
+ * Applies `requirepass`. Only this change can fail after the client and memory limits have been applied, so
+ * on failure it restores those limits.
+ */
 static bool change_password(struct bzs_server *server, struct bzs_config_change *change) {
     const struct bzs_config *config = server->config;
     if (bzs_access_set_requirepass(&server->access,

@@ -212,7 +212,8 @@ bool bzs_geo_query_parse(struct bzs_geo_query *query, struct bzs_call *call, enu
         if (!parse_option(&parser, form))
             return false;
     query->search.flags |= parser.order | (parser.stores_distance ? BLITZDB_GEO_STORE_DISTANCE : 0);
-    if (query->target == 0) { /* The search reads `source`, in which the member was found already. */
+    /* The member's position was already read from `source`, which the search reads too. */
+    if (query->target == 0) {
         query->search.member = NULL;
         query->search.member_size = 0;
     }

@@ -82,7 +82,8 @@ static void search_area(struct bzs_call *call, enum bzs_geo_form form) {
 }
 
 /**
- * Most searches of a large set examine few members, so this counts only the members in the searched cells.
+ * Returns true if the searched cells hold many members. The size of the set does not decide, because most
+ * searches of a large set examine few members.
  */
 static bool is_long(const struct bzs_call *call, enum bzs_geo_form form) {
     struct bzs_reply unheard = {.protocol = 2};

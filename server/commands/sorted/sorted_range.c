@@ -132,7 +132,9 @@ static blitzdb_status measure(const struct bzs_call *call, const struct request 
                                     &request->range, NULL, NULL, count_out);
 }
 
-/** Looks up the key only if the arguments alone do not decide. */
+/**
+ * Returns true if the range has many elements. It looks up the key only if the arguments alone do not decide.
+ */
 static bool is_long(const struct bzs_call *call, unsigned form) {
     struct request request;
     const blitzdb_range *range = &request.range;

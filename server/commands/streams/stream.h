@@ -37,8 +37,8 @@ bool bzs_stream_found(struct bzs_call *call, blitzdb_status status, struct bzs_s
                       struct bzs_slice group);
 
 /**
- * Does the same for subcommands, which have key and group in arguments 2 and 3. The error says which of them
- * is absent.
+ * Like bzs_stream_found(), but for subcommands, which have key and group in arguments 2 and 3. The error says
+ * which of the two is absent.
  */
 bool bzs_stream_found_which(struct bzs_call *call, blitzdb_status status, const char *no_key_error);
 

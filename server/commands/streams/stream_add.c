@@ -9,8 +9,8 @@
 enum { TRIMS = BLITZDB_STREAM_MAX_LENGTH | BLITZDB_STREAM_MIN_ID };
 
 /*
- * For trimming with `~`: the step if both settings are 0, and the limits on steps and entries if LIMIT is not
- * given.
+ * For trimming with `~`: the entries per step if both `stream-node-max-*` settings are 0, and the limits on
+ * steps and entries if LIMIT is not given.
  */
 enum { STEP_DEFAULT = 100, STEPS_MAX = 100, TRIMMED_MAX = 1000000 };
 

@@ -221,7 +221,8 @@ static int show_full_group(void *list, const blitzdb_stream_group *group) {
 }
 
 /**
- * There is no radix tree, but clients need its two fields, so they report the number of entries in hundreds.
+ * Writes the first fields of XINFO STREAM. There is no radix tree, but clients need its two fields, which
+ * therefore report the number of entries in hundreds.
  */
 static void begin_stream(const struct report *report, size_t fields) {
     const blitzdb_stream_info *info = &report->info;

@@ -202,7 +202,10 @@ static void announce(struct bzs_reply *reply, size_t keys) {
         bzs_reply_map(reply, keys);
 }
 
-/** The reply begins with the number of keys, so several keys are gathered first. */
+/**
+ * Reads the streams and replies. The reply begins with the number of keys, so with several keys it is first
+ * built in a separate buffer.
+ */
 static blitzdb_status show_keys(struct bzs_call *call, const struct reading *reading) {
     struct bzs_reply gathered = {.protocol = call->reply->protocol};
     struct bzs_call gathering = *call;
@@ -229,7 +232,10 @@ static void refuse_read(struct bzs_call *call, const struct reading *reading, bl
             account_key(call, &reading->condition, i, reading->cursors[i].status);
 }
 
-/** Redis looks every key up twice, and its statistics and events show that. */
+/**
+ * Counts each key twice as a hit or a miss, because Redis looks every key up twice. It also sends the events
+ * for new consumers.
+ */
 static void account_read(const struct bzs_call *call, const struct reading *reading) {
     const struct bzs_slice *keys = &call->argv[reading->condition.first];
     for (size_t i = 0; i < reading->condition.count; i++)
@@ -310,8 +316,8 @@ static uint64_t count_new(const struct bzs_call *call, const struct bzs_wake_con
 }
 
 /**
- * A call with BLOCK is never offloaded, because a pool thread could not block if the entries were gone by
- * then.
+ * Returns true if the call would read many entries. A call with BLOCK is never offloaded, because a pool
+ * thread could not block if the entries were gone by then.
  */
 static bool is_long(const struct bzs_call *call) {
     struct bzs_reply nowhere = {.failed = true};

@@ -146,7 +146,7 @@ static void run_bitfield_ro(struct bzs_call *call) {
     run_program(call, false);
 }
 
-/** If no operation writes, the command only reads its key. */
+/** Adjusts the key's flags: if no operation writes, the command only reads its key. */
 static void look_for_writes(const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range) {
     range->flags = BZS_RO | BZS_ACCESS;
     for (size_t i = 2; i < argc; i++)

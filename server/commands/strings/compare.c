@@ -150,7 +150,7 @@ static void run_delex(struct bzs_call *call) {
         bzs_reply_arity_error(call);
 }
 
-/** Without a comparison the command does not read the value. */
+/** Adjusts the key's flags: without a comparison, the command does not read the value. */
 static void look_for_comparison(const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range) {
     bool compares = argc > 2 && (bzs_string_options_find(argv[2]) & BZS_OPTIONS_COMPARISON) != 0;
 

@@ -84,7 +84,7 @@ static void run_pfcount(struct bzs_call *call) {
 
 static void run_pfmerge(struct bzs_call *call) {
     const blitzdb_hyperloglog_options options = options_of(call);
-    struct bzs_lookups sources; /* the target is the first of them, because its lookup counts too */
+    struct bzs_lookups sources; /* the target is the first source, because its lookup counts too */
 
     if (!bzs_lookups_begin_write(&sources, call, 1, 1))
         return;

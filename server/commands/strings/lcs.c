@@ -72,7 +72,7 @@ static void run_lcs(struct bzs_call *call) {
     const blitzdb_lcs_options options = {
         .struct_size = sizeof(options),
         .match_size_min = request.match_length_min > 0 ? (size_t)request.match_length_min : 0,
-        .work_max = error != NULL ? 1 : (uint64_t)memory_max / 4}; /* Redis takes four bytes for a cell */
+        .work_max = error != NULL ? 1 : (uint64_t)memory_max / 4}; /* Redis uses 4 bytes per table cell */
     blitzdb_status statuses[2] = {BLITZDB_CANCELED, BLITZDB_CANCELED};
     blitzdb_lcs_result *result = NULL;
     blitzdb_status status =

@@ -13,7 +13,7 @@ struct pairs {
     blitzdb_set_options how;
 };
 
-/** `keys` and `values` have room for all pairs. */
+/** Sets all pairs and sends their events. `keys` and `values` must have room for all pairs. */
 static blitzdb_status set_through(const struct bzs_call *call, const struct pairs *pairs, blitzdb_key keys[],
                                   blitzdb_element values[]) {
     const unsigned keyspace = bzs_data_keyspace(call);

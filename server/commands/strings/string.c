@@ -91,7 +91,7 @@ static void run_set(struct bzs_call *call) {
     }
 }
 
-/** Without GET or a comparison the command does not read the old value. */
+/** Adjusts the key's flags: without GET or a comparison, the command does not read the old value. */
 static void look_at_options(const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range) {
     unsigned given = 0;
 
@@ -231,8 +231,10 @@ static void run_getdel(struct bzs_call *call) {
         bzs_call_changed(call, BZS_EVENTS_GENERIC, "del", key);
 }
 
-/** Reads the time of GETEX, and returns false after replying. Redis reports a bad time only if there is a
- * string. */
+/**
+ * Parses the time of GETEX. Returns false after a reply. As in Redis, an invalid time is reported only if the
+ * key holds a string.
+ */
 static bool parse_getex_time(struct bzs_call *call, const struct bzs_string_options *options,
                              int64_t *time_ms_out) {
     struct bzs_reply error;

@@ -30,7 +30,7 @@ struct bzs_rdb_file {
     struct bzs_slice key;
     int64_t expire_at_ms; /**< 0 if the key does not expire. */
     unsigned encoding;    /**< The encoding of the value. */
-    const char *value_at; /**< The value is unread as long as the cursor is here. */
+    const char *value_at; /**< The start of the value, which is unread while the cursor is here. */
     struct bzs_rdb_scratch key_scratch, spare_scratch;
 };
 

@@ -12,7 +12,7 @@ void bzs_lua_buffer_init(struct bzs_lua_buffer *out, lua_State *lua) {
     out->slot = lua_gettop(lua);
 }
 
-/* Lua refuses strings and blocks of 2 GiB, so that the sum cannot overflow. */
+/* The new capacity cannot overflow, because Lua refuses strings and blocks of 2 GiB. */
 void bzs_lua_buffer_grow(struct bzs_lua_buffer *out, size_t more) {
     bzs_lua_count_work(out->lua, out->size / 8);
     out->capacity += more > out->capacity ? more : out->capacity;

@@ -28,7 +28,7 @@ enum bzs_json_setting {
     BZS_JSON_SETTINGS
 };
 
-/** The values of an on/off setting. */
+/** The values of a setting that takes the words "off", "on" or "null". */
 enum { BZS_JSON_OFF, BZS_JSON_ON, BZS_JSON_NULL };
 
 /** A table whose metatable has this field is an array, even if it is empty. */

@@ -249,7 +249,10 @@ static void add_integer(luaL_Buffer *result, struct bzs_slice options, char lett
         add_printed(result, options, (char[]){'l', 'l', letter, '\0'}, (long long)whole);
 }
 
-/** As in Lua 5.1, a short string is cut at a zero byte, but a long one is not. */
+/**
+ * Appends the argument of `%s`. As in Lua 5.1, it is cut at a zero byte, unless it is long and has no
+ * precision.
+ */
 static void add_text(luaL_Buffer *result, struct bzs_slice options, int index) {
     enum { LONG_SIZE = 100 };
     if (lua_type(result->L, index) == LUA_TNUMBER) {

@@ -90,7 +90,7 @@ static enum cli_result eval(struct cli_session *session, const struct cli_words 
     enum cli_result result = CLI_FAILED;
     FILE *file = fopen(settings->script, "rb");
     char *script = file != NULL ? read_all(file, &size) : NULL;
-    /* After a byte order mark, the server would not see the first line with the script's flags. */
+    /* A byte order mark is skipped, because it would hide the first line with the script's flags. */
     size_t mark = script != NULL ? bzs_utf8_mark(script, size) : 0;
     if (script != NULL && !bzs_line_check_encoding((struct bzs_slice){script, size}, reason))
         fprintf(stderr, "Error: %s:1: %s\n", settings->script, reason);
@@ -131,7 +131,10 @@ int cli_batch_arguments(struct cli_session *session) {
     return status_of(session, result);
 }
 
-/** Fails after Ctrl-C, which may come in the middle of a line: half a command must not run. */
+/**
+ * Reads standard input. It fails after Ctrl-C, which may come in the middle of a line, because half a command
+ * must not run.
+ */
 static ssize_t read_input(void *user, char *buffer, size_t size) {
     ssize_t got;
     (void)user;

@@ -180,8 +180,8 @@ static bool meet(struct task *task) {
 }
 
 /**
- * Connects to the leader that owns the next slots, once it knows the target. Slot maps take a moment to
- * spread.
+ * Connects to the leader that owns the next slots, and waits until it knows the target group. Slot maps take
+ * a moment to spread.
  */
 static bool find_slot_range(struct task *task, struct slot_range *slot_range) {
     bool has_met = false;

@@ -85,7 +85,7 @@ static bool make_room(struct table *table, const struct bzt_reply *row, const st
     return true;
 }
 
-/** Returns false if the row has more than a table can show. */
+/** Widens the columns to fit a row. Returns false if the row holds something that a table cannot show. */
 static bool measure_row(struct table *table, const struct bzt_reply *row) {
     const struct bzt_reply *key = bzt_reply_find(row, "id"),
                            *fields = bzt_reply_find(row, "extra_attributes");

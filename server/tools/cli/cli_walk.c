@@ -12,7 +12,7 @@ bool cli_walk_connect(struct cli_session *session, struct bzt_error *error) {
     const struct bzt_reply *mode = reply != NULL ? bzt_reply_find(reply, "mode") : NULL;
     if (mode != NULL && bzt_type_has_text(mode->type) && strcmp(mode->text, "cluster") == 0) {
         bzt_reply_destroy(reply);
-        /* A refusal is ignored, because a leader serves reads without it. */
+        /* A refusal is ignored, because a leader serves reads without READONLY. */
         reply = bzt_client_call(session->client, error, "READONLY", NULL);
     }
     bool has_reply = reply != NULL;

@@ -61,8 +61,8 @@ enum bzt_option bzt_endpoint_option(struct bzt_endpoint *endpoint, struct bzt_ar
                                     struct bzt_error *error);
 
 /**
- * Does the same for the options tls, cacert, cacertdir, cert, key, sni and insecure, each after `tls.prefix`.
- * Each of them turns TLS on.
+ * Like bzt_endpoint_option(), but for the options tls, cacert, cacertdir, cert, key, sni and insecure, each
+ * after `tls.prefix`. Each of them turns TLS on.
  */
 enum bzt_option bzt_endpoint_tls_option(struct bzt_endpoint *endpoint, struct bzt_arguments *arguments,
                                         struct bzt_error *error);

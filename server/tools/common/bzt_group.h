@@ -43,7 +43,7 @@ bool bzt_visit_turn_to(struct bzt_visit *visit, const char *address);
  */
 struct bzt_reply *bzt_visit_call(struct bzt_visit *visit, const char *const words[]);
 
-/** Refreshes `group`. If the group has other members, a short timeout applies to a member that hangs. */
+/** Refreshes `group`. If the group has other members, a short timeout applies, in case this member hangs. */
 bool bzt_visit_ask(struct bzt_visit *visit);
 
 /**

@@ -261,7 +261,7 @@ static ssize_t as_socket(struct bzt_tls *tls, ssize_t result) {
         result == GNUTLS_E_INVALID_SESSION)
         errno = ECONNRESET;
     else if (result != GNUTLS_E_PULL_ERROR &&
-             result != GNUTLS_E_PUSH_ERROR) /* These two keep the socket's errno. */
+             result != GNUTLS_E_PUSH_ERROR) /* Pull and push errors keep the socket's errno. */
         errno = EPROTO;
     return -1;
 }

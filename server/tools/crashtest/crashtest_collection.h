@@ -14,8 +14,8 @@
 #include "crashtest_ledger.h"
 
 /**
- * Appends the write that produces a version. Its reply must be `reply_out`, or that id. Returns false if
- * memory runs out.
+ * Appends the write that produces a version. `reply_out` receives the expected reply: an integer, or the
+ * first part of the id for XADD. Returns false if memory runs out.
  */
 bool collection_append_write(struct bzt_client *to, unsigned client, struct ledger_effect effect,
                              uint64_t *reply_out);
@@ -23,7 +23,7 @@ bool collection_append_write(struct bzt_client *to, unsigned client, struct ledg
 /** Appends the command that reads all elements. Returns false if memory runs out. */
 bool collection_append_read(struct bzt_client *to, uint32_t key);
 
-/** Returns the version that the reply to that command shows, or LEDGER_DAMAGED. */
+/** Returns the version that the reply to collection_append_read() shows, or LEDGER_DAMAGED. */
 uint64_t collection_version(unsigned client, uint32_t key, const struct bzt_reply *reply);
 
 #endif

@@ -26,8 +26,10 @@ void wire_close(struct wire *wire);
  */
 bool wire_send(struct wire *wire);
 
-/** Reads one reply, which is valid until the next one is read; NULL if the connection broke or was silent for
- * too long. */
+/**
+ * Reads one reply, which is valid until the next one is read. Returns NULL if the connection broke or was
+ * silent for too long.
+ */
 const struct bzt_reply *wire_read(struct wire *wire);
 
 /** Sends a command of one or two words and reads its reply. */

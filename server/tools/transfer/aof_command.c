@@ -21,7 +21,7 @@ unsigned bzx_aof_number_at(struct bzx_aof_command command, size_t index) {
 
 /** The keys of commands that this server lacks. The first row that matches counts. */
 static const struct foreign {
-    const char *names; /* or the part of a name before its dot */
+    const char *names; /* whole names, or the part of a name before its dot */
     size_t first, last, step;
 } foreign_commands[] = {
     {"JSON.MSET TS.MADD", 1, SIZE_MAX, 3},

@@ -1,6 +1,6 @@
 #include "aof_damage.h"
 
-/** A longer argument is taken for a value, unless a key has this name. */
+/** A longer argument is assumed to be a value, unless a key has this name. */
 enum { SUSPECT_SIZE_MAX = 1024 };
 
 /** A key of any keyspace. */
@@ -62,7 +62,10 @@ static struct key key_at(const struct bzx_damage *damage, struct bzx_aof_command
     return (struct key){damage->keyspace, command.argv[index]};
 }
 
-/** Returns true for a command that takes the whole value of its first argument to `*target_out`. */
+/**
+ * Returns true for a command that moves or copies the key in its first argument. `target_out` receives the
+ * destination.
+ */
 static bool is_transfer(const struct bzx_damage *damage, struct bzx_aof_command command,
                         struct key *target_out) {
     if (command.argc < 3 || !bzx_aof_is(command, "RENAME RENAMENX COPY MOVE"))

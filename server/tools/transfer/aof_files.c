@@ -103,7 +103,7 @@ static bool read_rows(struct rows *rows, const char *path, struct bzs_line_reade
     return true;
 }
 
-/* The base comes first, then the increments by number. */
+/* Orders the base file first, and then the incremental files by sequence number. */
 static int compare_rows(const void *left, const void *right) {
     const struct row *one = left, *other = right;
     if (one->type != other->type)

@@ -52,7 +52,7 @@ static bool run(struct replay *replay, struct bzx_aof_command command, struct bz
     replay->outcome->commands++;
     if (result == BZS_REPLAY_NO_MEMORY)
         return bzx_fail_memory(failure);
-    /* Without one of these commands, keys would end up in the wrong keyspace or come back. */
+    /* If one of these commands were left out, keys would end up in the wrong keyspace or would reappear. */
     if (result == BZS_REPLAY_REFUSED && bzx_aof_is(command, "SELECT SWAPDB FLUSHDB FLUSHALL"))
         return bzx_fail(failure, BZX_EXIT_FAILED, "%s: offset %" PRIu64 ": command %.*s: %s",
                         replay->reader.in->name, replay->reader.begin, (int)command.argv[0].size,
@@ -177,7 +177,10 @@ struct aof_source {
     struct bzx_progress *progress;
 };
 
-/* Names a damaged key on standard error, in the notation of JSON lines. Its cause has been counted. */
+/*
+ * Names a damaged key on standard error, in the notation of JSON lines. The command that damaged it has
+ * already been counted.
+ */
 static bool report_damaged(struct aof_source *self, const struct bzx_entry *entry,
                            struct bzx_failure *failure) {
     struct bzx_byte_buffer key = {NULL, 0, 0};

@@ -54,7 +54,7 @@ struct database_source {
     blitzdb *db;
     enum bzx_database_owner owner;
     blitzdb *handle;            /**< of the current keyspace */
-    blitzdb_iterator *iterator; /**< likewise */
+    blitzdb_iterator *iterator; /**< over the current keyspace */
     struct bzx_packing elements;
     struct bzs_rdb_libraries libraries; /**< returned after the keys */
     const char *pattern;

@@ -189,7 +189,10 @@ static struct label label_of(const struct object *object, struct bzs_slice text)
 
 static bool read_object(struct decoder *decoder, struct object *object);
 
-/* An element contains no elements, so this function is never entered recursively. */
+/*
+ * Parses the elements of a collection. An element contains no elements, so this function is never entered
+ * recursively.
+ */
 static bool read_elements(struct decoder *decoder, uint32_t type) {
     unsigned more = type == BLITZDB_TYPE_HASH ? VALUE | EXPIRY : type == BLITZDB_TYPE_SORTED_SET ? SCORE : 0;
     bzx_packing_begin(decoder->elements, type);
@@ -279,7 +282,7 @@ static bool read_part_member(struct decoder *decoder, struct stream *stream) {
     return refuse(decoder, "unknown member", name.data, size);
 }
 
-/* The kind of a part follows from the members that it has. */
+/* Adds one part to the stream. The JSON members that the part has determine its kind. */
 static blitzdb_status add_part(const struct stream *part, const struct bzx_byte_buffer *fields) {
     const blitzdb_stream_options entry = {sizeof entry, BLITZDB_STREAM_GIVEN_ID, .id = part->of[ID].id};
     const blitzdb_stream_info info = {.added = (uint64_t)part->of[ADDED].number,

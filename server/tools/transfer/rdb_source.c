@@ -97,7 +97,7 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
     return bzx_rdb_reader_next(&((struct rdb_source *)source)->reader, entry_out, failure);
 }
 
-/* A run that resumes reads the current record again. */
+/* Writes the position for resuming. A run that resumes reads the current record again. */
 static void position(const struct bzx_source *source, char text_out[BZX_POSITION_SIZE]) {
     const struct rdb_source *self = (const struct rdb_source *)source;
     (void)snprintf(text_out, BZX_POSITION_SIZE, "rdb %016" PRIx64 " record %" PRIu64, self->crc,

@@ -109,8 +109,8 @@ static bool send_step(void *self, const struct bzs_slice words[], size_t count) 
 }
 
 /*
- * Selects a keyspace, and waits for the reply unless it is certain. After a refused SELECT, keys would go to
- * the wrong keyspace.
+ * Selects a keyspace. It waits for the reply unless the keyspace is known to exist, because after a refused
+ * SELECT keys would go to the wrong keyspace.
  */
 static bool choose_keyspace(struct server_sink *self, unsigned keyspace) {
     char number[BZS_DECIMAL_SIZE];
@@ -246,7 +246,10 @@ static int compare_names(const void *left, const void *right) {
     return memcmp(one->data, other->data, one->size);
 }
 
-/* Redis trusts a payload, and would keep a hash that has a field twice. */
+/*
+ * Fails if a collection has the same name twice. Redis trusts a payload, and would keep a hash with a
+ * duplicate field.
+ */
 static bool check_names(const struct bzx_entry *entry, size_t count, struct bzx_failure *failure) {
     struct bzs_slice *names = calloc(count, sizeof *names);
     blitzdb_element element;
@@ -278,7 +281,10 @@ static bool is_small_stream(const struct server_sink *self, const struct bzx_ent
     return is_packed && size - BLITZDB_RDB_FOOTER_SIZE < DISPUTED_SIZE;
 }
 
-/* The stream is serialized again, which validates it and gives it an encoding that the server knows. */
+/*
+ * Writes a stream to the server. The stream is serialized again, which validates it and gives it an encoding
+ * that the server knows.
+ */
 static bool put_stream(struct server_sink *self, const struct bzx_entry *entry, struct owed owed) {
     if (self->dialect == DIALECT_NOT_ASKED && !ask_dialect(self, entry))
         return false;

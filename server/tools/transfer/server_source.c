@@ -42,7 +42,8 @@ struct server_source {
     size_t at;               /* the first key behind the group */
     size_t group[GROUP_KEYS_MAX];
     size_t group_size, group_at;
-    size_t owed; /* outstanding transactions of one key each, because a shard refuses one that spans slots */
+    /* Transactions that await a reply; each has one key, because a shard refuses several slots. */
+    size_t owed;
     /* The reply to EXEC, with alternating expiries and values, or to a single DUMP. */
     struct bzt_reply *values;
     const struct bzt_reply *answers; /* the next expiry and value, in `values` or `alone` */
@@ -417,7 +418,10 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
     }
 }
 
-/* If the server refuses, it has no indexes, or none that this user may see. */
+/*
+ * Reports the indexes of a keyspace as left out. If the server refuses, it has no indexes, or none that this
+ * user may see.
+ */
 static enum bzx_step name_indexes(struct bzx_source *source, unsigned keyspace, struct bzx_tally *tally,
                                   struct bzx_failure *failure) {
     struct bzt_client *client = ((struct server_source *)source)->client;

@@ -14,7 +14,7 @@ struct bzs_slice bzx_stream_id_text(blitzdb_stream_id id, char text_out[BZX_STRE
 static blitzdb *scratch_db(void) {
     static blitzdb *db; /* It is reused, because opening one costs more than most streams do. */
     const blitzdb_options options = {.struct_size = sizeof options, .shard_count = 1};
-    /* The pump releases what large values have left. */
+    /* blitzdb_pump() frees the memory that earlier large values have left behind. */
     blitzdb_status status = db == NULL ? blitzdb_open(NULL, &options, &db) : blitzdb_pump(db, NULL);
     return status == BLITZDB_OK ? db : NULL;
 }

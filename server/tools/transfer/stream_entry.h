@@ -28,12 +28,12 @@ bool bzx_stream_is_well_formed(const struct bzx_entry *entry);
 /** Loads the stream into a new value of a database. Returns ::BLITZDB_CORRUPT if the entry is no stream. */
 blitzdb_status bzx_stream_read(const struct bzx_entry *entry, blitzdb *db, blitzdb_value **value_out);
 
-/** The same in the database of bzx_stream_create(). Returns NULL after a failure. */
+/** Like bzx_stream_read(), but uses the database of bzx_stream_create(). Returns NULL after a failure. */
 blitzdb_value *bzx_stream_load(const struct bzx_entry *entry, struct bzx_failure *failure);
 
 /**
- * Serializes a value of that database as DUMP does. The caller frees the payload. Returns false if memory
- * runs out.
+ * Serializes a value of the scratch database as DUMP does. The caller frees the payload. Returns false if
+ * memory runs out.
  */
 bool bzx_stream_dump(blitzdb *stream, blitzdb_dump_options options, void **payload_out, size_t *size_out);
 

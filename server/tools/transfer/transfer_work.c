@@ -31,7 +31,10 @@ struct bzt_client *bzx_work_connect(struct bzx_work *work, struct bzt_endpoint *
     return client;
 }
 
-/* The data of a group are read and written at its leader. */
+/*
+ * Connects to the server, or to the leader if it is in a Raft group, because the leader reads and writes the
+ * data.
+ */
 static struct bzt_client *connect_to_data(struct bzx_work *work, struct bzt_endpoint *endpoint,
                                           bool is_interruptible) {
     struct bzt_visit visit = {.endpoint = endpoint,
@@ -211,7 +214,10 @@ int bzx_work_end(struct bzx_work *work, const char *done) {
         print_rest(work, done);
     else if (!work->options.is_quiet || is_incomplete)
         bzx_tally_print(&work->tally, stderr, done, progress_line_seconds(&work->progress.line));
-    /* This is done even after a failure, because a run that resumes does not count them again. */
+    /*
+     * Clamped expiries are reported even after a failure, because a run that resumes does not count them
+     * again.
+     */
     if (work->sink != NULL)
         bzx_tally_print_notice(&work->tally, stderr);
     int status = bzx_work_close(work);
