@@ -86,7 +86,8 @@ static inline __attribute__((always_inline)) void bzd_copy_short(uint8_t *to, co
 }
 
 /**
- * Copies as much of a value as fits into the caller's buffer, and reports the full size if it is asked for.
+ * Copies as much of a value as fits into the caller's buffer, and reports the full size if the caller wants
+ * it.
  */
 static inline blitzdb_status bzd_copy_value(struct bzd_slice value, void *buffer, size_t buffer_size,
                                             size_t *value_size_out) {

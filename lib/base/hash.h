@@ -31,7 +31,7 @@
 
 enum {
     BZD_HASH_ROUND_KEYS = 10,
-    /* Keys from the first of these sizes to the second are hashed inline. */
+    /* Keys of ::BZD_HASH_NAME_MIN to ::BZD_HASH_NAME_MAX bytes are hashed inline. */
     BZD_HASH_NAME_MIN = 8,
     BZD_HASH_NAME_MAX = 16,
 };

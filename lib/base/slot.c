@@ -2,7 +2,7 @@
 
 #include <blitzdb/types.h>
 
-/** Returns what is between the first "{" and the next "}", or the whole key if that is nothing. */
+/** Returns the bytes between the first "{" and the next "}", or the whole key if there are none. */
 static struct bzd_slice hashed_part(struct bzd_slice key) {
     const char *begin = key.data;
     const char *open = key.size > 0 ? memchr(begin, '{', key.size) : NULL;

@@ -58,7 +58,10 @@ static const double arcsine_terms[] = {0.075,
 static const struct wide one_sixth = {0.16666666666666666, 9.25185853854297e-18};
 static const struct wide half_pi = {1.5707963267948966, 6.123233995736766e-17};
 
-/** Below this, the first term of a series is so much larger than the others that doubles are enough. */
+/**
+ * Below this angle, the first term of a series is so much larger than the others that doubles are precise
+ * enough.
+ */
 static const double small_angle = 0.125;
 
 /** Keeps the leading 26 bits, so that the product of two such numbers is exact. */
@@ -94,14 +97,16 @@ static inline double sine_excess(double x) {
     return (square * rest - one_sixth.high) * x * square;
 }
 
-/** Returns cos(x) - 1 for an angle of at most half a step. */
+/** Returns cos(x) - 1 for an x of at most half the step between two known angles. */
 static inline double cosine_excess(double x) {
     const double square = x * x;
     return square * (square * (1.0 / 24 - square * (1.0 / 720 - square * (1.0 / 40320))) - 0.5);
 }
 
-/** Returns the sine or cosine of 0 to pi / 4, from the nearest known angle by the formula for a sum of
- * angles. */
+/**
+ * Returns the sine or cosine of an angle from 0 to pi / 4. It starts from the nearest known angle, and uses
+ * the formula for a sum of angles.
+ */
 static inline double from_known_angle(double angle, double angle_low, bool is_cosine) {
     const int step = (int)(angle * STEPS_PER_RADIAN + 0.5);
     const double offset = angle - (double)step / STEPS_PER_RADIAN, sign = is_cosine ? -1 : 1;

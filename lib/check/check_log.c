@@ -381,7 +381,7 @@ static blitzdb_status walk_log(struct bzd_check *check, const struct bzd_check_p
 blitzdb_status bzd_check_log(struct bzd_check *check, const struct bzd_check_plan *plan,
                              const struct bzd_listing *segments) {
     const uint64_t earlier_damages =
-        check->result.damages; /* After such damage the snapshot's end may be unknown. */
+        check->result.damages; /* After earlier damage, the snapshot's end position may be unknown. */
     check->log_taken = check->log_whole_to = plan->log_start;
     check->log_gaps = check->begins_with_gap;
     blitzdb_status status = walk_log(check, plan, segments);

@@ -11,7 +11,7 @@
 /** The snapshot of a new database. */
 enum { FIRST_SERIAL = 1 };
 
-enum { SHARDS = 16 }; /* one thread uses the stores */
+enum { SHARDS = 16 }; /* Few shards are enough, because only one thread uses the stores. */
 
 blitzdb_status bzd_salvage_init(struct bzd_salvage *salvage, const struct bzd_check *check) {
     salvage->check = check;

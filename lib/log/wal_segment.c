@@ -49,7 +49,7 @@ static blitzdb_status read_header(struct bzd_wal_segment *segment, const char **
         *fault_out = "the segment's header is cut off";
         return BLITZDB_OK;
     }
-    /* It is copied without reading ahead, because a feed may not want the bytes that follow. */
+    /* The header is copied without reading ahead, because a feed may not want the bytes that follow. */
     uint8_t header[BZD_WAL_SEGMENT_HEADER_SIZE];
     blitzdb_status status = bzd_file_reader_read(&segment->file, 0, header, sizeof header, error);
     if (status != BLITZDB_OK)

@@ -338,7 +338,7 @@ static blitzdb_status raise_format(struct bzd_wal_writer *writer, blitzdb_error 
  * see wal_writer.h. Returns an errno. That there is no room is none: only speed is lost.
  */
 static int prepare_space(struct bzd_wal_writer *writer, uint64_t end) {
-    /* It is never written. As a constant it would take room in the library's file. */
+    /* This array is never written. It is not const, because it would then take room in the library's file. */
     static uint8_t zeros[ZEROS_BYTES];
     if (end <= writer->file_size)
         return 0;

@@ -122,8 +122,11 @@ static inline uint32_t take_block(struct bzd_arena *arena, struct bzd_region *re
     return unit;
 }
 
-/** Returns a class with room whose blocks are at most an eighth larger, or else `class_index` itself. With
- * many different sizes, a run for each of them would leave much of a small limit unused. */
+/**
+ * Returns a size class that has room and whose blocks are at most an eighth larger, or else `class_index`
+ * itself. If every size had a run of its own, the partly filled runs would waste much of a small memory
+ * limit.
+ */
 static unsigned find_similar_class(const struct bzd_arena *arena, unsigned class_index) {
     size_t size_max = bzd_class_size(class_index) + bzd_class_size(class_index) / 8;
     for (unsigned other = class_index + 1; other < BZD_ARENA_CLASSES && bzd_class_size(other) <= size_max;

@@ -63,7 +63,10 @@ enum bzd_scarcity {
 struct bzd_arena {
     /* constant after init */
     const blitzdb_env *env;
-    /** The arena that lends the shelves of its tables. It is this arena, unless the owner sets another. */
+    /**
+     * The arena from which this arena's hash tables borrow their large segments (table/table_places.h). It is
+     * this arena, unless the owner sets another.
+     */
     struct bzd_arena *lender;
     bool keeps_spare_runs; /**< See bzd_arena_release_spare_runs(). It is false unless the owner sets it. */
     uint32_t page_parts;   /**< the number of 4 KiB pages in a page of the system: 1, 4 or 16 */
@@ -94,7 +97,7 @@ struct bzd_arena {
     uint32_t drain_wanted;       /**< regions it set out to empty */
     uint32_t drain_pause;        /**< calls to begin a drain that will not */
     uint32_t drain_last_pause;   /**< what it was after the last drain, if that gained little */
-    /** The next regions, which are already touched but in no table yet. */
+    /** The ready regions: mapped and touched in advance, but not yet entered in `regions`. */
     struct bzd_region *ready[BZD_REGION_USES];
     uint32_t ready_count;
     bool ready_was_useless;     /**< A ready region was given back since the last region was taken. */
@@ -170,19 +173,24 @@ bool bzd_arena_begin_drain(struct bzd_arena *arena);
 void bzd_arena_end_drain(struct bzd_arena *arena, uint32_t number);
 
 /**
- * Chooses runs whose blocks fit into the free blocks of other runs, and runs that are mostly empty. Returns
- * the bytes that moving their blocks will free. Nothing new is put there, and bzd_arena_should_move() names
- * their blocks. This is finer than a drain and needs no extra memory, but it frees single pages instead of
- * regions. It ends a drain, and none begins until the evacuation has ended. Only one thread at a time may
- * begin or end an evacuation.
+ * Begins an evacuation, and returns the bytes that it will free. It chooses runs whose blocks fit into the
+ * free blocks of other runs, and runs that are mostly empty. No new block is put into these runs, and
+ * bzd_arena_should_move() returns true for their blocks. An evacuation is finer than a drain and needs no
+ * extra memory, but it frees single pages instead of regions. It ends a running drain, and no drain begins
+ * until the evacuation has ended. Only one thread at a time may begin or end an evacuation.
  */
 uint64_t bzd_arena_begin_evacuation(struct bzd_arena *arena);
-/** Lets new blocks use the chosen runs that are still there. */
+/** Ends the evacuation, so that new blocks may use the evacuated runs that still exist. */
 void bzd_arena_end_evacuation(struct bzd_arena *arena);
-/** Returns true if a block is in a chosen run. It reads no byte of the block and takes no lock. */
+/**
+ * Returns true if a block is in a run that is being evacuated. It reads no byte of the block and takes no
+ * lock.
+ */
 bool bzd_arena_is_evacuated(const struct bzd_arena *arena, bzd_ref ref);
-/** Returns the first block, used or not, of the first chosen run that begins after `ref`. Zero stands for the
- * start of the arena in `ref`, and for its end in the result. */
+/**
+ * Returns the first block, used or not, of the first run that is being evacuated and begins after `ref`, or 0
+ * if there is no such run. A `ref` of 0 stands for the start of the arena.
+ */
 bzd_ref bzd_arena_next_evacuated(struct bzd_arena *arena, bzd_ref ref);
 /**
  * Calls `visit`, under the mutex, for the blocks in use in one part of the run that contains `ref`. Parts
@@ -191,8 +199,10 @@ bzd_ref bzd_arena_next_evacuated(struct bzd_arena *arena, bzd_ref ref);
  */
 bool bzd_arena_visit_run(struct bzd_arena *arena, bzd_ref ref, unsigned part,
                          void (*visit)(void *user, bzd_ref ref), void *user);
-/** Gives about `wanted` bytes of idle pages back, even those that the arena would rather keep. Returns the
- * bytes. */
+/**
+ * Gives about `wanted` bytes of idle pages back to the system, even pages that the arena would otherwise
+ * keep. Returns the number of bytes given back.
+ */
 uint64_t bzd_arena_discard_idle(struct bzd_arena *arena, uint64_t wanted);
 
 static inline void bzd_arena_set_scarcity(struct bzd_arena *arena, enum bzd_scarcity scarcity) {
@@ -233,7 +243,7 @@ bool bzd_arena_should_move(struct bzd_arena *arena, bzd_ref ref, size_t size);
  * touched yet; the borrower accounts them, not the arena. BLITZDB_NO_MEMORY changes nothing.
  */
 blitzdb_status bzd_arena_lend(struct bzd_arena *arena, size_t size, bzd_ref *ref_out);
-/** Takes back what was lent; before a deinit everything must be. */
+/** Takes back memory that was lent. All lent memory must be taken back before bzd_arena_deinit(). */
 void bzd_arena_take_back(struct bzd_arena *arena, bzd_ref ref, size_t size);
 
 /** Bytes a block of this size really takes. */

@@ -143,8 +143,8 @@ static bool begin(struct bzd_arena *arena) {
     arena->drain_wanted = surplus;
     drain_emptiest(arena, &census, surplus);
     /*
-     * The drained regions may have held all free room, and the next run should not have to wait for a new
-     * region.
+     * The drained regions may have held all of the free room, and the next run should not have to wait for a
+     * new region.
      */
     if (bzd_arena_wants_huge_pages(arena) && arena->empty_region_count + arena->ready_count == 0)
         atomic_store_explicit(&arena->wants_region, true, memory_order_relaxed);

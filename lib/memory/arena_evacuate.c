@@ -80,9 +80,11 @@ static void count_run(struct bzd_arena *arena, struct bzd_region *region, struct
     sums->free += capacity_of(region, run) - run->used_count;
 }
 
-/** Returns the bytes that emptying a run would free, or 0 if it should stay. A run goes if it is no fuller
- * than the average and the others have room for its blocks, or if a new run would need only three quarters of
- * its pages. */
+/**
+ * Returns the bytes that emptying a run would free, or 0 if the run should stay. A run is emptied if it is no
+ * fuller than the average and the other runs have room for its blocks, or if a new run would need at most
+ * three quarters of its pages.
+ */
 static size_t gain_of(const struct bzd_region *region, const struct bzd_run *run, struct class_census *sums) {
     size_t capacity = capacity_of(region, run), held = held_bytes_of(region, run);
     if (capacity <= sums->free && run->used_count * sums->runs < sums->used + sums->runs) {

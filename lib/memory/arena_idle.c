@@ -3,13 +3,20 @@
 
 enum {
     IDLE_MIN = 64 * 1024, /* idle bytes that are always kept, so that a run that comes and goes is cheap */
-    IDLE_HUGE_SHIFT = 3,  /* replaces BZD_IDLE_SHIFT (1/8) before huge pages are broken up */
-    TRIM_REGIONS = 4,     /* regions looked at for idle pages in one call */
-    SWEEP_REGIONS = 64,   /* the same for a sweep, until so many bytes were given back: */
+    /* Trimming breaks up a large arena's huge pages only if idle bytes exceed 1/8 of those in use. */
+    IDLE_HUGE_SHIFT = 3,
+    TRIM_REGIONS = 4,   /* regions looked at for idle pages in one call */
+    SWEEP_REGIONS = 64, /* the same for a sweep, until so many bytes were given back: */
     SWEEP_BYTES = 256 * 1024,
-    READY_TRIMS = 10, /* A ready region is given back after this many calls without a new run, which is about
-                         a second. */
-    /* Fewer idle bytes than this part (1/1024) of those in use are not worth a search through the regions. */
+    /*
+     * A ready region is given back after this many calls of bzd_arena_trim() without a new run, which is
+     * about a second.
+     */
+    READY_TRIMS = 10,
+    /*
+     * A search through the regions is worthwhile only if the idle bytes exceed this part (1/1024) of the
+     * bytes in use.
+     */
     SEARCH_SHIFT = 10,
 };
 
@@ -49,7 +56,7 @@ static void trim_region(struct bzd_arena *arena, struct bzd_region *region) {
     }
 }
 
-/** Returns the region whose turn it is, or NULL if that has no spans. */
+/** Returns the next region in round-robin order, or NULL if that index is unused or holds one large block. */
 static struct bzd_region *next_region(struct bzd_arena *arena) {
     arena->trim_index = arena->trim_index + 1 < arena->index_end ? arena->trim_index + 1 : 1;
     struct bzd_region *region = bzd_region_find(arena, arena->trim_index);

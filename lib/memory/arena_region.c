@@ -153,8 +153,8 @@ static bool enter_mapped(struct bzd_arena *arena, struct bzd_region *region) {
 }
 
 /**
- * Takes a ready region, if there is one. From now on none of it counts as touched, as for any other huge page
- * that the system holds in full.
+ * Takes a ready region, or returns NULL if there is none. From now on its pages count only once they are
+ * used, as in any other region with huge pages, although the system already holds all of them.
  */
 static struct bzd_region *take_ready(struct bzd_arena *arena) {
     if (arena->ready_count == 0)
@@ -358,7 +358,7 @@ static struct bzd_region *region_with_room(struct bzd_arena *arena, enum bzd_reg
 
 /* -- The next region ------------------------------------------------------------------------------- */
 
-/** Returns true if the regions of a use are filling up, and a new region would have huge pages. */
+/** Returns true if the regions that serve `use` are filling up, and a new region would have huge pages. */
 static bool is_filling_up(const struct bzd_arena *arena, enum bzd_region_use use) {
     if (!bzd_arena_wants_huge_pages(arena) || arena->empty_region_count > 0)
         return false;
@@ -369,7 +369,9 @@ static bool is_filling_up(const struct bzd_arena *arena, enum bzd_region_use use
     return true;
 }
 
-/** Requests the next region in time, one for each use that is filling up. */
+/**
+ * Asks for a region to be made ready in advance, one for each ::bzd_region_use whose regions are filling up.
+ */
 static void look_ahead(struct bzd_arena *arena, enum bzd_region_use use) {
     uint32_t bit = UINT32_C(1) << use;
     arena->ready_trims = 0;

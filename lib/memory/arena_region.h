@@ -83,7 +83,7 @@ _Static_assert(sizeof(struct bzd_run) == 24, "what a region is described by stay
 struct bzd_region *bzd_region_find(const struct bzd_arena *arena, uint32_t index);
 /** Bytes of memory that describe a region. */
 size_t bzd_region_header_size(bool is_large, bool is_huge);
-/** Returns the bytes that a ready region counts as held. */
+/** Returns the bytes that a ready region adds to `held_bytes`. */
 size_t bzd_region_ready_size(void);
 /** Returns the bytes of table k of the regions; see arena.h. */
 size_t bzd_region_table_size(unsigned table);

@@ -35,8 +35,8 @@ blitzdb_status bzd_key_tree_add(struct bzd_key_tree *tree, struct bzd_slice key)
 /** Removes a key if it is there. */
 void bzd_key_tree_remove(struct bzd_key_tree *tree, struct bzd_slice key);
 /**
- * Frees up to this many leaves, and at least one. If the root is not 0 afterwards, the rest can only be
- * freed.
+ * Frees at most `leaves` leaves, but at least one. If the root is not 0 afterwards, the tree may only be
+ * passed to this function again.
  */
 void bzd_key_tree_free(struct bzd_key_tree *tree, size_t leaves);
 void bzd_key_tree_walk(const struct bzd_key_tree *tree, struct bzd_key_walk *walk);

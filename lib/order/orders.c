@@ -123,7 +123,7 @@ static void order_entry(void *user, bzd_ref ref) {
         ordering->status = bzd_key_tree_add(ordering->tree, entry.key);
 }
 
-/** Moves the work to the beginning of the next unsorted tree, unless its present one is still unsorted. */
+/** Moves the scan to the beginning of the next unsorted tree, unless the current tree is still unsorted. */
 static void find_unsorted(struct bzd_orders *orders) {
     while (orders->unsorted_count > 0 && !orders->is_unsorted[orders->sorted_keyspace]) {
         orders->sorted_keyspace = (orders->sorted_keyspace + 1) % BLITZDB_KEYSPACES_MAX;

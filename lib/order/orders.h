@@ -36,7 +36,7 @@ static inline void bzd_orders_deinit(struct bzd_orders *orders) {
     bzd_rwlock_deinit(&orders->lock.lock);
 }
 
-/** Returns true if a stored keyspace has a tree. That changes under the lock of the trees. */
+/** Returns true if a stored keyspace has a tree. The result changes only under the lock of the trees. */
 static inline bool bzd_orders_has_tree(const struct bzd_orders *orders, unsigned keyspace) {
     return orders->lock.store->observers.is_ordered[keyspace];
 }

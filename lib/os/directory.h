@@ -20,7 +20,8 @@ blitzdb_status bzd_directory_make(const blitzdb_env *env, const char *dir, bool 
                                   blitzdb_error *error);
 /**
  * Makes the directory's own name durable by syncing its parent. A failure is ignored unless the directory is
- * new, because an older name is probably durable, and the user may have no access to the parent.
+ * new, because the name of an older directory is probably durable already, and the user may have no access to
+ * the parent.
  */
 blitzdb_status bzd_directory_keep(const blitzdb_env *env, const char *dir, bool is_new, blitzdb_error *error);
 /** Makes creations, renames and removals in the directory durable. Returns 0 or an errno. */

@@ -26,7 +26,7 @@ enum bzd_event_result {
 /** Wakes the waiting thread, which may free the event at once. It is safe in a signal handler. */
 void bzd_event_set(struct bzd_event *event);
 
-/** Waits until the event is set, and clears it. This is no cancellation point. */
+/** Waits until the event is set, and clears it. This is not a cancellation point. */
 enum bzd_event_result bzd_event_wait(struct bzd_event *event, uint64_t timeout_ns);
 
 #endif

@@ -2,7 +2,8 @@
 
 #include <blitzdb/types.h>
 
-enum { BLOCKS_AT_ONCE = 48 }; /* One call also frees all blobs of its last page. */
+/* The most blocks that one call frees, plus all blobs of the last page that it frees. */
+enum { BLOCKS_AT_ONCE = 48 };
 enum { LARGE_BLOCK_MIN = 4096 };
 
 /** What one call has freed. */
@@ -110,7 +111,10 @@ static void drop(struct freeing *freeing, bzd_ref ref) {
     freeing->is_new_tree = false;
 }
 
-/** Nodes do not know their tree, so the pending trees count as freed when the last dropped node is. */
+/**
+ * Counts a dropped node as freed. Nodes do not know their tree, so all pending trees count as freed once no
+ * dropped node is left.
+ */
 static void count_collected(struct bzd_heap *heap) {
     bzd_mutex_acquire(&heap->mutex);
     if (--heap->dropped_count == 0) {

@@ -38,8 +38,8 @@ struct bzd_heap {
     /* changed under `mutex` */
     _Atomic bzd_ref dropped;
     uint64_t dropped_count;         /**< the nodes that are in the list `dropped` or are being freed */
-    _Atomic uint64_t pending_trees; /**< trees that have dropped nodes since `dropped_count` was last 0 */
-    _Atomic uint64_t freed_trees;   /**< trees that were pending before */
+    _Atomic uint64_t pending_trees; /**< trees that have had nodes dropped since `dropped_count` was last 0 */
+    _Atomic uint64_t freed_trees;   /**< trees that were pending earlier and are now completely freed */
     struct bzd_spare spares[BZD_HEAP_SPARES];
     _Atomic uint64_t spare_bytes;
     _Atomic uint64_t spare_bytes_max;
@@ -110,7 +110,7 @@ bool bzd_heap_take_spare(struct bzd_heap *heap, struct bzd_spare *block);
 void bzd_heap_keep_spare(struct bzd_heap *heap, struct bzd_spare block);
 /** Frees all spares, or ages them by one round of maintenance and frees the old ones. */
 void bzd_heap_free_spares(struct bzd_heap *heap, bool only_old);
-/** Limits the spares to a small share of the memory limit, which is 0 if there is none. */
+/** Limits the spares to a small share of `memory_limit`, which is 0 if memory is not limited. */
 static inline void bzd_heap_limit_spares(struct bzd_heap *heap, uint64_t memory_limit) {
     const uint64_t most = 64 << 20, part = memory_limit / 64;
     heap->spare_bytes_max = memory_limit != 0 && part < most ? part : most;

@@ -34,7 +34,7 @@ bool bzd_heap_take_spare(struct bzd_heap *heap, struct bzd_spare *block) {
     return slot < BZD_HEAP_SPARES;
 }
 
-/** Returns an empty slot, or else the one that has waited longest. The mutex is held. */
+/** Returns an empty slot, or else the slot of the oldest spare. The mutex is held. */
 static unsigned choose_slot(struct bzd_heap *heap) {
     unsigned oldest = 0;
     for (unsigned slot = 0; slot < BZD_HEAP_SPARES; slot++) {

@@ -72,7 +72,7 @@ static inline const uint8_t *bzd_blob_rest(const uint8_t *item) {
     return item;
 }
 
-/** Returns the blob of an alias, and 0 for a blob. */
+/** Returns the blob that an alias owns, or 0 if the block is itself a blob. */
 static inline bzd_ref bzd_alias_blob(const struct bzd_head *head) {
     return (head->flags & BZD_IS_ALIAS) != 0 ? bzd_load_u48(((const struct bzd_alias *)head)->blob_ref) : 0;
 }

@@ -157,7 +157,7 @@ static void move_around(struct bzd_page *to, const struct bzd_page *from, const 
         moves[i + 1].from = gaps[i].at + gaps[i].old_size;
         moves[i + 1].size = (i + 1 < GAPS ? gaps[i + 1].at : from->head.size) - moves[i + 1].from;
     }
-    bool grows = moves[GAPS].to > moves[GAPS].from; /* If so, the last part has to move first. */
+    bool grows = moves[GAPS].to > moves[GAPS].from; /* If the page grows, the last part has to move first. */
     for (unsigned step = 0; step <= GAPS; step++) {
         unsigned i = grows ? GAPS - step : step;
         if (to != from || moves[i].to != moves[i].from)
@@ -166,8 +166,9 @@ static void move_around(struct bzd_page *to, const struct bzd_page *from, const 
 }
 
 /**
- * Returns the block for a page that changes its size, or NULL if there is no memory. The page keeps its block
- * if it fits there and grows, or leaves little unused, or if no smaller block is available.
+ * Returns the block for a page that changes its size, or NULL if there is no memory. A page that still fits
+ * keeps its block if the page grows, if it leaves little of the block unused, or if no smaller block is
+ * available.
  */
 static struct bzd_page *block_for(struct bzd_home home, bzd_ref *ref, size_t size) {
     struct bzd_page *page = bzd_heap_at(home.heap, *ref);
@@ -178,7 +179,7 @@ static struct bzd_page *block_for(struct bzd_home home, bzd_ref *ref, size_t siz
     return other == NULL && fits ? page : other;
 }
 
-/** Removes some items, and puts one or none in their place. Returns false if there is no memory. */
+/** Removes some items, and puts at most one new item in their place. Returns false if there is no memory. */
 static bool exchange(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned removed,
                      const struct bzd_cell *cell) {
     const bzd_ref old_ref = *ref;

@@ -57,7 +57,7 @@ uint64_t bzd_page_shared_bytes(const struct bzd_heap *heap, const struct bzd_pag
 /** Lists the items of a page, and returns their number. */
 unsigned bzd_page_cells(const struct bzd_page *page, struct bzd_cell *cells_out);
 
-/** Creates a page from items of other pages, which keep theirs. Returns 0 if there is no memory. */
+/** Creates a page from copies of items of other pages. Returns 0 if there is no memory. */
 bzd_ref bzd_page_create(struct bzd_home home, unsigned flags, const struct bzd_cell *cells, unsigned count);
 /** Creates a page with one new item. It may return NO_MEMORY. */
 blitzdb_status bzd_page_create_with(struct bzd_home home, unsigned flags, const struct bzd_item *item,

@@ -60,7 +60,8 @@ uint64_t bzd_tree_count(const struct bzd_heap *heap, bzd_ref root);
 uint64_t bzd_tree_bytes(const struct bzd_heap *heap, bzd_ref root);
 int64_t bzd_tree_due_ms(const struct bzd_heap *heap, bzd_ref root);
 /**
- * Returns the memory that is shared with other trees. The root's own owners count only if it `may_be_shared`.
+ * Returns the memory that is shared with other trees. Other owners of the root itself count only if
+ * `may_be_shared` is true.
  */
 uint64_t bzd_tree_shared_bytes(const struct bzd_heap *heap, bzd_ref root, bool may_be_shared);
 /** Returns the first item of a tree that is not empty. */

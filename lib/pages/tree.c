@@ -43,7 +43,10 @@ static bool has_deadline(struct bzd_tree *tree, const struct bzd_place *place) {
                                                 bzd_page_sizes(page)[place->index])) != 0;
 }
 
-/** Called after an owned page has lost a deadline, so that the root tells exactly whether any is left. */
+/**
+ * Clears the deadline in the nodes above an unshared page if the page has lost its last deadline, so that the
+ * root shows exactly whether any deadline is left.
+ */
 static void note_lost_deadline(struct bzd_tree *tree, const struct bzd_place *place) {
     if (bzd_tree_clear_deadline_flag(tree, *bzd_tree_link(tree, place, place->depth)))
         renew_due(place, BZD_NEVER);
@@ -157,7 +160,8 @@ static blitzdb_status insert_copy(struct bzd_tree *tree, struct bzd_slice bytes)
 
 void bzd_tree_rehash(struct bzd_tree *tree) {
     struct bzd_head *root = bzd_heap_head(tree->home.heap, tree->root);
-    if ((root->flags & BZD_IS_NODE) == 0 && !bzd_head_is_shared(root)) { /* one page is valid in both forms */
+    /* A single page is valid as a compact tree and as a hashed tree. */
+    if ((root->flags & BZD_IS_NODE) == 0 && !bzd_head_is_shared(root)) {
         root->flags &= (uint8_t)~BZD_IS_COMPACT;
         return;
     }
@@ -178,8 +182,8 @@ void bzd_tree_rehash(struct bzd_tree *tree) {
 /* -- Removing ---------------------------------------------------------------------------------------- */
 
 /**
- * Removes the largest subtree that begins with the page of a place and has at most `count` items. Returns how
- * many it had.
+ * Removes the largest subtree that begins with the page of a place and has at most `count` items. Returns the
+ * number of items removed.
  */
 static uint64_t remove_branch(struct bzd_tree *tree, const struct bzd_place *place, uint64_t count) {
     unsigned level = place->depth;

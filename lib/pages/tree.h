@@ -35,12 +35,13 @@ blitzdb_status bzd_tree_replace(struct bzd_tree *tree, struct bzd_place *place, 
 blitzdb_status bzd_tree_change_deadline(struct bzd_tree *tree, struct bzd_place *place, size_t old_front_size,
                                         struct bzd_slice front, int64_t deadline_ms);
 /**
- * Removes an item. It may return NO_MEMORY, unless bzd_tree_own() was called for its path, even with inserts
- * since.
+ * Removes an item. It may return NO_MEMORY, but not if bzd_tree_own() was called for the item's path, even if
+ * items were inserted since then.
  */
 blitzdb_status bzd_tree_remove(struct bzd_tree *tree, struct bzd_place *place);
 /**
- * Removes items from a rank on, whole subtrees at once. After NO_MEMORY, some of several items may be gone.
+ * Removes `count` items from a rank on, whole subtrees at once. After NO_MEMORY some of the items may be
+ * gone, unless `count` is 1.
  */
 blitzdb_status bzd_tree_cut(struct bzd_tree *tree, uint64_t rank, uint64_t count);
 /** Turns a compact tree into an ordinary hashed one. If memory runs out, the tree stays compact. */
@@ -59,8 +60,9 @@ int bzd_tree_show_common(const struct bzd_tree *tree, const struct bzd_tree *oth
 /** One call stops moving the blobs of a page once it has moved this many bytes. */
 enum { BZD_TIDY_BYTES = 128 * 1024 };
 /**
- * Moves the page at a rank that exists, its blobs and the nodes above it, if they are not shared and
- * bzd_arena_should_move() says so. Returns the bytes moved, and advances `rank` to the next page.
+ * Moves the page that holds the item at `*rank`, which must exist, with its blobs and the nodes above it. A
+ * block moves only if it is not shared and bzd_arena_should_move() says so. Returns the bytes moved, and
+ * advances `*rank` to the next page.
  */
 size_t bzd_tree_tidy(struct bzd_tree *tree, uint64_t *rank);
 

@@ -2,7 +2,7 @@
 
 enum {
     PAGE_BYTES = 2048, /* An insert moves at most this many bytes. A node spends 36 bytes on each page. */
-    /* The limit if items are not searched for, or if a split would create the first node. */
+    /* The size limit of a page if items have no keys, or if a split would create the first node. */
     ROW_PAGE_BYTES = 4000,
     /*
      * A hashed tree keeps its insertion order while it is a single page, and programs are used to that order.

@@ -34,7 +34,10 @@ void bzd_node_take_out(struct bzd_node *node, unsigned slot);
 size_t bzd_tree_page_bytes(const struct bzd_shape *shape, bool is_root, bool is_compact);
 /** Returns true if the page of a place has to be split before it takes another item. */
 bool bzd_tree_page_is_full(const struct bzd_tree *tree, const struct bzd_place *place);
-/** Splits that page, or the highest node that has to be split first. Returns false if there is no memory. */
+/**
+ * Splits the page of a place, or the highest node that has to be split first. Returns false if there is no
+ * memory.
+ */
 bool bzd_tree_split(struct bzd_tree *tree, struct bzd_place *place);
 /**
  * Merges the block at a level with a neighbour if both are small, and continues upwards. Lack of memory is

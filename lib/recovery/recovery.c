@@ -75,7 +75,10 @@ static blitzdb_status create(const struct bzd_recovery_request *request, struct 
     const blitzdb_env *env = request->env;
     bool logged = (request->flags & BLITZDB_OPEN_NO_LOG) == 0;
     blitzdb_status status = check_is_empty(request);
-    /* This comes before the MANIFEST, because later opens assume that a directory with one is durable. */
+    /*
+     * The directory's name is synced before the MANIFEST is written, because later opens assume that a
+     * directory with a MANIFEST is durable.
+     */
     if (status == BLITZDB_OK)
         status = bzd_directory_keep(env, request->dir, request->is_new, request->error);
     if (status != BLITZDB_OK)

@@ -98,8 +98,8 @@ struct bzd_checkpoint_request {
     void (*pause)(void *user); /**< called between two short pieces of work, without a lock; NULL: none */
     void *user;
     /**
-     * If set, this gets the snapshot and the log of its window instead of a directory. The database must have
-     * a log.
+     * If set, this feed receives the snapshot and the log of its window, and no directory is written. The
+     * database must have a log.
      */
     struct bzd_feed *feed;
     /*

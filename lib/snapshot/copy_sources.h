@@ -33,7 +33,7 @@ struct bzd_copy_sources {
 
 /** Prepares for a snapshot. The structure is zeroed, or bzd_copy_sources_end() was called on it. */
 void bzd_copy_sources_begin(struct bzd_copy_sources *sources, struct bzd_store *store);
-/** Releases what a snapshot that failed has left. No copy is being made. */
+/** Releases the sources that a failed snapshot has left. No key may be copied during this call. */
 void bzd_copy_sources_end(struct bzd_copy_sources *sources);
 
 /** Returns false while the saved values take too much memory. It needs no lock. */

@@ -5,7 +5,7 @@
 
 /* Work is measured in bytes that could be moved in the same time. */
 enum { COST_BUCKET = 16, COST_ENTRY = 256, COST_PAGE = 1024 };
-enum { RUNS_PER_PIECE = 4 }; /* Of evacuated entries, a piece moves this many runs. */
+enum { RUNS_PER_PIECE = 4 }; /* the number of evacuated runs of entries that one piece of a pass empties */
 enum { COLLECTS_MAX = 2, SLACK_MIN = 512 * 1024 };
 /*
  * A pass reads every key, and writers keep creating slack. So while there are writes, compaction rests for
@@ -37,7 +37,7 @@ static bool tidy_string(struct piece *piece, uint8_t *block) {
     return true;
 }
 
-/** Continues in a collection or a large string, and returns true if that value is finished. */
+/** Continues to compact a collection or a large string, and returns true if that value is finished. */
 static bool tidy_value(struct piece *piece, bzd_ref ref) {
     struct bzd_compaction *at = piece->at;
     struct bzd_value value;
@@ -90,8 +90,10 @@ static bool reads_values_of(const struct bzd_compaction *at, uint32_t bucket) {
     return bucket < at->partition->table.bucket_count && bzd_partition_may_have_anchor(at->partition, bucket);
 }
 
-/** Continues in the current bucket. Entries are read only where a collection or a large string may be, so a
- * few of those among many small strings make a short pass. */
+/**
+ * Continues to compact the current bucket. It reads the entries only if the bucket may hold a collection or a
+ * large string, so a pass is short if most keys are small strings.
+ */
 static void tidy_bucket(struct piece *piece, const struct bzd_table *table) {
     struct bzd_compaction *at = piece->at;
     piece->entries_seen = 0;
@@ -106,7 +108,7 @@ static void tidy_bucket(struct piece *piece, const struct bzd_table *table) {
     }
 }
 
-/** Continues in a shard, and returns true if the shard is finished. */
+/** Continues to compact a shard, and returns true if the shard is finished. */
 static bool tidy_shard(struct piece *piece) {
     struct bzd_compaction *at = piece->at;
     struct bzd_shard *shard = piece->shard;

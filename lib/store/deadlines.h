@@ -78,12 +78,18 @@ uint32_t bzd_deadlines_find_earliest(const struct bzd_deadlines *index);
  */
 bool bzd_deadlines_take_unchecked(struct bzd_deadlines *index, uint32_t *range_out);
 
-/** Follows a table that has grown or shrunk, and frees the nodes of an empty index when that is worth it. */
+/**
+ * Resizes the index for a table that has grown or shrunk, and frees the nodes of an empty index when that is
+ * worthwhile.
+ */
 void bzd_deadlines_fit(struct bzd_deadlines *index, const blitzdb_env *env, uint32_t bucket_count);
 
 /** Returns the memory that the index holds. */
 uint64_t bzd_deadlines_bytes(const struct bzd_deadlines *index);
-/** Returns at least that much. The result grows with each bucket, whereas the memory doubles at once. */
+/**
+ * Returns the memory to count against the limit, which is at least bzd_deadlines_bytes(). The result grows
+ * with each bucket, whereas the real memory doubles at once.
+ */
 uint64_t bzd_deadlines_bytes_claimed(const struct bzd_deadlines *index, uint32_t bucket_count);
 
 #endif

@@ -236,7 +236,7 @@ void bzd_flush_free_all(struct bzd_store *store) {
         bzd_arena_begin_sweep(&store->arenas[i]);
     while (bzd_flush_is_pending(store))
         if (bzd_flush_free_piece(store) == 0)
-            bzd_thread_yield(); /* Other threads are in the middle of a piece of the last tables. */
+            bzd_thread_yield(); /* Other threads are still freeing the last tables. */
     for (unsigned i = 0; i < BZD_ENTRY_ARENAS; i++) {
         bzd_arena_end_sweep(&store->arenas[i]);
         while (bzd_arena_trim(&store->arenas[i]))

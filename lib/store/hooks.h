@@ -67,8 +67,10 @@ struct bzd_guard {
     /** Reports that one entry replaces another. One of the two references may be 0. */
     enum bzd_disposal (*change)(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref old_ref,
                                 bzd_ref new_ref, bool may_exchange);
-    /** Does bzd_string_blob_rewrite() on the private blob of a covered entry. Unless it `must`, it returns
-     * false and does nothing if a query may be reading the entry, or if a unique field would change. */
+    /**
+     * Calls bzd_string_blob_rewrite() for the private blob of a covered entry. Unless `must` is true, it
+     * returns false and does nothing if a query may be reading the entry, or if a unique field would change.
+     */
     bool (*rewrite)(struct bzd_guard *guard, struct bzd_shard *shard, const uint8_t *entry,
                     const struct bzd_patch *patch, size_t size, bool must);
     /** Takes over an entry that has left its table, and frees it when no query reads it any more. */
@@ -95,7 +97,7 @@ struct bzd_guard {
 struct bzd_observers {
     struct bzd_observer *order;
     struct bzd_guard *guard;
-    /* For each stored keyspace, these flags say whether it concerns the observer. */
+    /* For each stored keyspace, these flags say whether `order` and `guard` observe it. */
     _Atomic bool
         is_ordered[BLITZDB_KEYSPACES_MAX]; /**< It may change at any time, before the shards are scanned. */
     bool is_guarded[BLITZDB_KEYSPACES_MAX];

@@ -38,11 +38,11 @@ struct bzd_keyspace *bzd_keyspaces_create(struct bzd_keyspaces *keyspaces, unsig
 
 /** A map that was read from a record. */
 struct decoded_map {
-    unsigned end;                              /**< From here on, every number means itself. */
+    unsigned end;                              /**< Keyspaces from this number on map to themselves. */
     uint16_t to_stored[BLITZDB_KEYSPACES_MAX]; /**< as in struct bzd_keyspaces */
 };
 
-/** Returns false if a pair is not valid. */
+/** Decodes the map of a MAP or WIDE_MAP record. Returns false if a pair is not valid. */
 static bool decode_map(const struct bzd_record *record, struct decoded_map *map) {
     *map = (struct decoded_map){.end = BZD_NARROW_KEYSPACES};
     for (unsigned i = 0; record->type == BZD_RECORD_MAP && i < BZD_NARROW_KEYSPACES; i++)

@@ -33,7 +33,7 @@ struct bzd_keyspaces {
     struct bzd_partition none;
     /* changed under all write locks */
     _Atomic uint64_t version;
-    unsigned map_end; /**< From here on, every number means itself. */
+    unsigned map_end; /**< Keyspaces from this number on map to themselves. */
     /* Each element is the mapped number XOR its own index, so that all zeros are the identity map. */
     _Atomic uint16_t to_stored[BLITZDB_KEYSPACES_MAX];
     uint16_t to_selected[BLITZDB_KEYSPACES_MAX];
@@ -54,7 +54,7 @@ void bzd_keyspaces_init(struct bzd_keyspaces *keyspaces, const blitzdb_env *env,
 /** Frees the keyspaces, but not their partitions, which belong to the shards. */
 void bzd_keyspaces_deinit(struct bzd_keyspaces *keyspaces);
 
-/** Returns the stored keyspace of a selected one. That holds while any shard is locked. */
+/** Returns the stored keyspace of a selected one. The result stays valid while any shard is locked. */
 static inline unsigned bzd_keyspaces_stored(const struct bzd_keyspaces *keyspaces, unsigned selected) {
     return selected ^ atomic_load_explicit(&keyspaces->to_stored[selected], memory_order_relaxed);
 }
@@ -73,7 +73,10 @@ static inline struct bzd_keyspace *bzd_keyspaces_find(const struct bzd_keyspaces
 /** Returns a stored keyspace and creates it if need be, or NULL if there is no memory. It needs no lock. */
 struct bzd_keyspace *bzd_keyspaces_create(struct bzd_keyspaces *keyspaces, unsigned stored);
 
-/** Returns the partition of a keyspace, which may be NULL, in a shard, or NULL. It needs no lock. */
+/**
+ * Returns the partition of a keyspace in a shard, or NULL if there is none or `keyspace` is NULL. It needs no
+ * lock.
+ */
 static inline struct bzd_partition *bzd_keyspace_partition(const struct bzd_keyspace *keyspace,
                                                            uint32_t shard_index) {
     return keyspace != NULL ? atomic_load_explicit(&keyspace->partitions[shard_index], memory_order_acquire)

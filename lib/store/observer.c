@@ -8,7 +8,10 @@ void bzd_observer_acquire_for(struct bzd_observer_lock *lock, const struct bzd_s
                           memory_order_relaxed);
 }
 
-/** Forgets the touched shards that no writer holds. Returns the lock of one that a writer holds, or NULL. */
+/**
+ * Clears the `touched` bits of shards that are not locked for writing. Returns the lock of the first touched
+ * shard that is locked for writing, or NULL if there is none.
+ */
 static struct bzd_rwlock *find_unsettled(struct bzd_observer_lock *lock) {
     for (uint32_t word = 0; word * 64 < lock->store->shard_count; word++)
         for (uint64_t bits = atomic_load(&lock->touched[word]); bits != 0;) {

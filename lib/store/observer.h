@@ -36,7 +36,7 @@ void bzd_observer_acquire_for(struct bzd_observer_lock *lock, const struct bzd_s
  */
 void bzd_observer_acquire_settled(struct bzd_observer_lock *lock, bool shares);
 
-/** Lets the shards know that `store->followers` has changed. Every shard is locked for writing. */
+/** Lets the shards know that `store->observers` has changed. Every shard is locked for writing. */
 void bzd_observers_announce(struct bzd_store *store);
 
 /**

@@ -47,7 +47,8 @@ enum bzd_total {
 enum { BZD_GROUP_KEYSPACES = 16, BZD_GROUP_TOTALS = BZD_TOTAL_EXPIRING + 1 };
 
 struct bzd_partition {
-    struct bzd_table table; /**< This comes first, so that it follows the lock in keyspace 0. */
+    /** This comes first, so that the table of keyspace 0 is close to the shard's lock. */
+    struct bzd_table table;
     /* written under the lock, read without */
     _Atomic uint64_t totals[BZD_TOTALS];
     _Atomic uint64_t expiry_sum;     /**< see bzd_shard_ttl_sum_ms() */
@@ -69,7 +70,11 @@ struct bzd_partition {
     uint64_t claimed_bytes; /**< this partition's part of `*table_claim` */
     struct bzd_noted_table noted;
     struct bzd_deadlines deadlines[BZD_DEADLINE_KINDS];
-    uint8_t anchors[BZD_ANCHOR_RANGES]; /**< A count that reaches UINT8_MAX stays there until all are gone. */
+    /**
+     * The entries with an anchor in each range. A count that reaches UINT8_MAX stays there until the
+     * partition has no such entry left.
+     */
+    uint8_t anchors[BZD_ANCHOR_RANGES];
 };
 
 /** Makes an empty partition, which holds no memory. It must not be copied afterwards. */
@@ -107,7 +112,9 @@ static inline void bzd_partition_add(struct bzd_partition *partition, enum bzd_t
         partition->group_totals[total] += (uint32_t)difference;
 }
 
-/** Counts an entry with an anchor in (`sign` 1) or out (`sign` -1, in unsigned arithmetic). */
+/**
+ * Adds an entry with an anchor to the counts (`sign` 1) or subtracts it (`sign` -1, in unsigned arithmetic).
+ */
 void bzd_partition_count_anchor(struct bzd_partition *partition, uint64_t hash, uint64_t sign);
 
 /** Returns false if a bucket certainly has no entry with an anchor. It reads no entry. */

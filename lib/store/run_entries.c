@@ -13,7 +13,10 @@ struct part {
     } entries[BZD_RUN_PART_BLOCKS];
 };
 
-/** Runs under the arena's mutex, because flushed and retired entries are freed without a shard's lock. */
+/**
+ * Hashes the key of a block and adds the block to the part. This runs under the arena's mutex, because
+ * flushed and retired entries are freed without a shard's lock.
+ */
 static void add_block(void *user, bzd_ref ref) {
     struct part *part = user;
     const uint8_t *block = bzd_arena_at(part->arena, ref);

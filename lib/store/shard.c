@@ -488,8 +488,10 @@ bool bzd_shard_maintain(struct bzd_shard *shard, unsigned keyspace) {
     return has_more;
 }
 
-/** Returns true for the only watch of a caller on its key. The watches of optimistic transactions have
- * alarms. */
+/**
+ * Returns true if this is the only watch on its key that a user has created. Watches with an alarm belong to
+ * optimistic transactions, and do not count.
+ */
 static bool is_only_watch(const struct bzd_shard *shard, const struct bzd_watch *watch) {
     if (watch->alarm != NULL)
         return false;

@@ -94,7 +94,7 @@ static inline struct bzd_partition *bzd_shard_partition(const struct bzd_shard *
     return partition != NULL ? partition : &shard->keyspaces->none;
 }
 
-/** Returns the table of that partition. */
+/** Returns the table of the partition that bzd_shard_partition() returns. */
 static inline struct bzd_table *bzd_shard_table(const struct bzd_shard *shard, unsigned keyspace) {
     return &bzd_shard_partition(shard, keyspace)->table;
 }
@@ -150,7 +150,10 @@ bool bzd_shard_has_expired(const struct bzd_shard *shard, const uint8_t *block, 
 blitzdb_status bzd_shard_watch(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_watch *watch);
 void bzd_shard_unwatch(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_watch *watch);
 
-/** Returns false for most keys while few are watched, so that the processor predicts the branch. */
+/**
+ * Returns false if the key is certainly not watched. While few keys are watched that is the usual result, so
+ * the processor predicts the branch.
+ */
 static inline bool bzd_shard_may_be_watched(const struct bzd_shard *shard, uint64_t hash) {
     return (shard->watched >> hash % 64 & 1) != 0;
 }

@@ -41,8 +41,9 @@ void bzd_shard_recheck_bucket(struct bzd_shard *shard, struct bzd_partition *par
 /** Remembers an expired key that a read has met. Returns false if it was remembered already. A read lock is
  * enough. */
 bool bzd_shard_report_expired(struct bzd_shard *shard, unsigned keyspace, uint64_t hash);
-/** Takes the key that is remembered in one of the places, and returns its partition, or NULL if there is
- * none. */
+/**
+ * Takes the expired key from one slot of `reported`, and returns its partition, or NULL if the slot is free.
+ */
 struct bzd_partition *bzd_shard_take_report(struct bzd_shard *shard, unsigned place, uint32_t *hash_out);
 
 /** Returns the partition that is due first, or NULL if none is due. */

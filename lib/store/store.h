@@ -75,7 +75,7 @@ static inline uint64_t bzd_store_map_version(const struct bzd_store *store) {
     return atomic_load_explicit(&store->keyspaces.version, memory_order_acquire);
 }
 
-/** Returns the stored keyspace of a selected one. That holds while any shard is locked. */
+/** Returns the stored keyspace of a selected one. The result stays valid while any shard is locked. */
 static inline unsigned bzd_store_keyspace(const struct bzd_store *store, unsigned selected) {
     return bzd_keyspaces_stored(&store->keyspaces, selected);
 }
@@ -90,7 +90,7 @@ static inline uint32_t bzd_shard_bits(uint64_t hash) {
     return (uint32_t)(hash >> 54);
 }
 
-/** Returns how many of these bits the store needs to tell its shards apart. */
+/** Returns how many bits of bzd_shard_bits() the store needs to tell its shards apart. */
 static inline unsigned bzd_store_shard_bits(const struct bzd_store *store) {
     return (unsigned)__builtin_ctz(store->shard_count);
 }

@@ -197,8 +197,8 @@ static void exchange(struct bzd_tracked_key *tracked) {
 }
 
 /**
- * Frees the leftovers and resizes the table. That must wait for all exchanges, because it may use reserved
- * room.
+ * Frees what an exchange has left over, and resizes the table. This must wait until all keys are exchanged,
+ * because resizing may use up reserved room.
  */
 static void clear_up(struct bzd_tracked_key *tracked) {
     struct bzd_shard *shard = tracked->spot.shard;

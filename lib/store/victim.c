@@ -59,7 +59,7 @@ struct looking {
     unsigned sample_end; /* The sample of this partition is complete at this number of entries. */
     bzd_ref weakest;     /* of those that would have been kept; 0: none */
     unsigned weakest_rank;
-    /* The buckets until the search has gone round the table. No entry may be chosen twice. */
+    /* The buckets that are left until the search has gone round the table. No entry may be chosen twice. */
     uint32_t buckets_left;
     bool has_expiring; /* the bucket that was read last has a key with an expiry */
     unsigned sampled;  /* entries with an expiry that were looked at */
@@ -126,7 +126,9 @@ static bool find_bucket(struct looking *looking, uint32_t *bucket) {
     return false;
 }
 
-/** Moves the hand to the end of the next bucket that is worth reading; false ends the search. */
+/**
+ * Moves the hand to the end of the next bucket that is worth reading. Returns false at the end of the search.
+ */
 static bool move_hand(struct looking *looking, bzd_table_clock_fn decide) {
     struct bzd_table *table = &looking->partition->table;
     uint32_t before = table->hand_bucket;
@@ -261,7 +263,10 @@ size_t bzd_victim_count_for(const struct bzd_shard *shard, uint64_t bytes) {
     return count < BZD_VICTIMS_MAX ? (size_t)count : BZD_VICTIMS_MAX;
 }
 
-/** Returns the partition of a candidate, which is counted in the order of the keyspaces. */
+/**
+ * Returns the partition that holds the candidate at `rank`, counting candidates in the order of their
+ * keyspaces.
+ */
 static struct bzd_partition *partition_at(struct bzd_shard *shard, enum bzd_total total, uint64_t rank) {
     if (rank < bzd_partition_total(&shard->first, total))
         return &shard->first;

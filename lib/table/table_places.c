@@ -31,8 +31,8 @@ static bool is_lent(size_t size) {
 }
 
 /**
- * Returns true if the pages of a shelf count one by one as they are entered, which requires that they lie
- * wholly in it.
+ * Returns true if the pages of a shelf count as memory one by one, as they come into use. That requires that
+ * the shelf consists of whole pages.
  */
 static bool is_paged(const struct bzd_places *places, size_t size) {
     return is_lent(size) && places->page_size <= BZD_LEND_MIN;
@@ -46,7 +46,7 @@ static bool is_mapped(const struct bzd_places *places, size_t size) {
     return !is_lent(size) && size >= places->page_size;
 }
 
-/** Returns the bytes that a shelf counts as soon as it exists. */
+/** Returns the bytes of a shelf that count as memory as soon as the shelf exists. */
 static size_t counted_size(const struct bzd_places *places, size_t size) {
     if (is_paged(places, size))
         return 0;

@@ -68,7 +68,10 @@ static inline struct bzd_edit bzd_edit_of_expiry(const blitzdb_element *element)
         .element = {.data = element->data, .size = element->size, .expire_at_ms = element->expire_at_ms}};
 }
 
-/** Returns a copy of an element in which all but the name and these ::bzd_element_parts is zero. */
+/**
+ * Returns a copy of an element that keeps the name and the given ::bzd_element_parts. All other fields are
+ * zero.
+ */
 static inline blitzdb_element bzd_element_with_parts(const blitzdb_element *given, unsigned parts) {
     blitzdb_element element = {.data = given->data, .size = given->size};
     if ((parts & BZD_PART_VALUE) != 0) {

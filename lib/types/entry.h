@@ -39,7 +39,8 @@ enum {
     BZD_ENTRY_WIDTH_SHIFT = 5,
     BZD_ENTRY_WIDTH_MASK = 0x03,
     BZD_ENTRY_TYPE_SHIFT = 7,
-    BZD_ENTRY_HAS_DEADLINES = 0x80, /**< in the type byte: the shard counts it as having expiring elements */
+    /** in the type byte: the shard counts the entry as having expiring elements */
+    BZD_ENTRY_HAS_DEADLINES = 0x80,
     BZD_ENTRY_EXPIRY_SIZE = 6,
     /** The header of a string without an expiry whose sizes take one byte each. */
     BZD_ENTRY_SMALL_HEADER = 3,
@@ -60,7 +61,7 @@ static inline unsigned bzd_entry_type(const struct bzd_entry *entry) {
     return entry->collection != 0 ? entry->collection : BLITZDB_TYPE_STRING;
 }
 
-/** Returns what the flags say of a keyspace. */
+/** Returns the bits that represent a keyspace in the flags of an entry. */
 static inline unsigned bzd_entry_keyspace_bits(unsigned keyspace) {
     return keyspace < BZD_ENTRY_KEYSPACE_MASK ? keyspace : BZD_ENTRY_KEYSPACE_MASK;
 }

@@ -14,11 +14,13 @@ struct bzd_load {
     size_t count;
     bool is_reversed; /**< A list takes the last element first. */
     size_t taken;     /**< the number of elements that are loaded */
-    /* These exist for a type that has `find`, and are one allocation. The first two list the taken elements.
+    /*
+     * The arrays exist only for a type that has `find`, and share one allocation. The first two list the
+     * loaded elements.
      */
     const blitzdb_element **by_hash; /**< in the order of their hashes */
     const blitzdb_element **order;   /**< in the order in which they came; `load` may change that */
-    /* The others have a place for each of `elements`. */
+    /* The remaining arrays have one slot for each of `elements`. */
     uint32_t *hashes; /**< the hashes of the names */
     uint32_t *marks;  /**< free for `load` to use */
     bool *is_repeat;

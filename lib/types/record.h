@@ -88,7 +88,8 @@ enum bzd_record_type {
 
 enum {
     BZD_NARROW_KEYSPACES = 16, /**< the number of keyspaces that the formats before 7 can name */
-    BZD_FLUSH_ALL = (1 << BZD_NARROW_KEYSPACES) - 1, /**< the number of a FLUSH of every keyspace */
+    /** the bit set of a FLUSH that empties every keyspace */
+    BZD_FLUSH_ALL = (1 << BZD_NARROW_KEYSPACES) - 1,
 };
 
 /** A record taken apart; the slices are borrowed. */
@@ -127,7 +128,10 @@ static inline bool bzd_record_is_map(enum bzd_record_type type) {
     return type == BZD_RECORD_MAP || type == BZD_RECORD_WIDE_MAP;
 }
 
-/** Returns the oldest format that has a record, with its keyspaces and its type of collection. */
+/**
+ * Returns the oldest format that can hold this record, given its type, its keyspaces and its type of
+ * collection.
+ */
 static inline uint32_t bzd_record_format_of(const struct bzd_record *record) {
     if (record->keyspace >= BZD_NARROW_KEYSPACES ||
         (bzd_record_is_copy(record->type) && record->number >= BZD_NARROW_KEYSPACES))

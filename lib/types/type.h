@@ -86,8 +86,10 @@ static inline bool bzd_type_hides_elements(const struct bzd_type *type) {
     return type != NULL && type->length != NULL;
 }
 
-/** Returns true if the tree of a hash or set is compact, but is over its limit with this element in it and
- * `added` more elements than it has now. */
+/**
+ * Returns true if a hash or set is compact, but would exceed the compact limit if it held this element and
+ * had `added` more elements than now.
+ */
 static inline bool bzd_outgrows_compact(const struct bzd_tree *tree, unsigned type, unsigned added,
                                         const blitzdb_element *element) {
     const struct bzd_heap *heap = tree->home.heap;

@@ -88,7 +88,7 @@ static uint32_t room_for(const blitzdb_element fields[], size_t count) {
     return (uint32_t)room;
 }
 
-/** Writes what an item has before its field. */
+/** Writes the header of an item, which precedes the field's name. */
 static inline struct bzd_slice front_of(const blitzdb_element *element, bool has_expiry,
                                         uint8_t front[BZD_FRONT_SIZE]) {
     front[0] = element->size < LONG_FIELD ? (uint8_t)element->size : LONG_FIELD;

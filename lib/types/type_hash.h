@@ -61,8 +61,8 @@ static inline struct bzd_slice bzd_type_hash_guess(const struct bzd_heap *heap, 
 }
 
 /**
- * Returns true if an item consists of a size byte, this name and a value. A field with an expiry or a long
- * name does not.
+ * Returns true if an item consists of a size byte, this name and a value. That is not so for a field with an
+ * expiry or a long name.
  */
 static inline bool bzd_type_hash_is_plain(struct bzd_slice item, struct bzd_slice name) {
     const uint8_t *bytes = item.data, *wanted = name.data;

@@ -65,7 +65,10 @@ blitzdb_stream_id bzd_row_id(struct bzd_slice item, size_t offset) {
 }
 
 struct bzd_row_name bzd_row_owner(uint64_t group, uint64_t consumer) {
-    /* Such numbers share one byte, which looks like the first byte of a pending row. */
+    /*
+     * A group and a consumer below these numbers share one byte, which looks like the first byte of a pending
+     * row.
+     */
     enum { FEW_GROUPS = 13, FEW_CONSUMERS = 15 };
     bool is_short = group < FEW_GROUPS && consumer < FEW_CONSUMERS;
     struct bzd_row_name name = {0};

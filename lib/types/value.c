@@ -107,7 +107,8 @@ void bzd_value_at(const struct bzd_value *value, uint64_t rank, struct bzd_decod
 }
 
 /**
- * Returns true if the name or the ranks of an edit exist, as far as it needs them. It searches for the name.
+ * Returns true if the name or the ranks that an edit needs exist. The result of the search for the name is
+ * written to `found_out`.
  */
 static bool is_possible(const struct bzd_value *value, const struct bzd_edit *edit,
                         struct bzd_found *found_out) {

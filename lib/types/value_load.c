@@ -2,7 +2,9 @@
 
 #include <math.h>
 
-/* Fewer elements are added faster one by one. More could not be counted by a tree. */
+/*
+ * Below the minimum, adding the elements one by one is faster. A tree could not count more than the maximum.
+ */
 enum { LOAD_COUNT_MIN = 8, LOAD_COUNT_MAX = INT32_MAX };
 
 static bool can_load(const struct bzd_type *type, const struct bzd_load *load) {

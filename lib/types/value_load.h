@@ -14,8 +14,11 @@
 #include "types/load.h"
 #include "types/value.h"
 
-/** Fills an empty value, which then owns its trees. It takes no element if they are few, a score is NaN or an
- * element expires. After NO_MEMORY the value is still empty. bzd_value_load_end() follows in any case. */
+/**
+ * Fills an empty value, which then owns its trees. It loads nothing if there are few elements, a score is NaN
+ * or an element expires. After NO_MEMORY the value is still empty. The caller must call bzd_value_load_end()
+ * in any case.
+ */
 blitzdb_status bzd_value_load(struct bzd_value *value, struct bzd_load *load);
 
 static inline void bzd_value_load_end(const struct bzd_value *value, struct bzd_load *load) {

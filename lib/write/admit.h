@@ -17,8 +17,10 @@ blitzdb_status bzd_admit(const blitzdb *db, size_t growth);
 /** Makes room behind a write that may have passed the limit; in a section its end does that. */
 void bzd_admit_after_write(const blitzdb *db);
 
-/** Makes room after a write that set an expiry, because the first one in a shard allocates its index of
- * deadlines unannounced. `claim_before` is the store's `table_claim` before the write. */
+/**
+ * Makes room after a write that set an expiry, because the first expiry in a shard allocates an index of
+ * deadlines for which no room was made. `claim_before` is the store's `table_claim` before the write.
+ */
 void bzd_admit_after_expiry(const blitzdb *db, uint64_t claim_before);
 
 /** Makes room, unless the handle is a section's, and returns true if a write may add memory. This is for a

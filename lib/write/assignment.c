@@ -41,7 +41,7 @@ static blitzdb_status append_part_outside(struct bzd_core *core, const struct bz
     bzd_log_relieve(&core->log);
     /*
      * Other threads can write during this sync, but would have to wait for the sync that ends a segment.
-     * Syncing here keeps that one short.
+     * Syncing here keeps that later sync short.
      */
     uint64_t durable = atomic_load(&core->log.durable), written = atomic_load(&core->log.written);
     return status == BLITZDB_OK && written > durable + UNSYNCED_MAX ? bzd_log_sync(&core->log, written)

@@ -73,10 +73,11 @@ struct bzd_replica {
 
 /** The calls of blitzdb/wait.h that were given a timeout. */
 struct bzd_waits {
-    _Atomic uint64_t calls;         /**< see waiting/closing.c */
-    _Atomic uint64_t queued;        /**< calls that are in the queues of their keys */
-    _Atomic uint64_t tickets;       /**< calls that have ever joined queues */
-    struct bzd_event last_has_left; /**< blitzdb_close() waits for it */
+    _Atomic uint64_t calls;   /**< see waiting/closing.c */
+    _Atomic uint64_t queued;  /**< calls that are in the queues of their keys */
+    _Atomic uint64_t tickets; /**< calls that have ever joined queues */
+    /** blitzdb_close() waits for this event until the last call has returned */
+    struct bzd_event last_has_left;
 };
 
 /** The state of reclaim.h. It is zeroed at first. */
@@ -91,7 +92,7 @@ struct bzd_reclaim {
     uint64_t last_bytes;    /**< the footprint after the last write that helped */
     uint64_t planned_claim; /**< the claimed bytes when runs were last chosen */
     uint64_t piece_credit;  /**< what one piece of the pass adds to the threshold */
-    uint64_t credit_left;   /**< what the rest of the pass may add to it */
+    uint64_t credit_left;   /**< what the rest of the pass may add to the threshold */
     bool has_passed;        /**< A pass has ended, and the footprint has not outgrown its gain yet. */
     unsigned next_arena;    /**< the arena that gives idle pages back next */
     struct bzd_compaction pass;
@@ -231,7 +232,8 @@ static inline void bzd_touch(struct bzd_core *core, struct bzd_shard *shard, uns
 }
 
 /**
- * Asks maintenance to remove an expired key that a call has met, ahead of other keys. Its shard is locked.
+ * Asks maintenance to remove an expired key that a call has met, ahead of other keys. The key's shard is
+ * locked.
  */
 void bzd_core_report_expired(struct bzd_core *core, struct bzd_shard *shard, unsigned keyspace,
                              uint64_t hash);

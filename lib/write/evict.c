@@ -11,7 +11,7 @@
 enum {
     /* Entries that one write evicts beyond those that make room for it, while the data is above the limit. */
     EVICTIONS_MAX = 64,
-    /* So many shards in a row may keep their few keys because all of them are in use. */
+    /* This many searches in a row may spare a shard with few keys that are all in use. */
     SPARING_SEARCHES = 2,
     /* A write that fits leaves so much unused, or a sixteenth of the limit if that is less: for small steps
      * of a table, which it does not announce, and for several threads that take them at once. */
@@ -95,10 +95,11 @@ static bool evict_counted(struct hunt *hunt, struct bzd_shard *shard, bzd_ref re
 }
 
 /**
- * Returns true if a victim stays and adds its size to the debt. Small victims are scattered over all runs, so
- * a large value could use their memory only after most other entries had been moved. Instead, whenever the
- * debt reaches the size of a run, the eligible entries of one victim's run are evicted. Small strings thus
- * lose as many bytes as the search asks for, and keys of other sizes and types keep their share.
+ * Returns true if a victim is kept for now, and then adds its size to the debt. Small victims are scattered
+ * over all runs, so a large value could use their memory only after most other entries had been moved.
+ * Instead, whenever the debt reaches the size of a run, the eligible entries of one victim's run are evicted.
+ * Small strings thus lose as many bytes as the search asks for, and keys of other sizes and types keep their
+ * share.
  */
 static bool defer_victim(struct hunt *hunt, const struct bzd_shard *shard, bzd_ref ref, uint64_t size) {
     if (hunt->debt_bytes >= DEBT_MAX || bzd_entry_has_anchor(bzd_arena_at(shard->arena, ref)))
@@ -150,7 +151,10 @@ static void evict_from(struct hunt *hunt, struct bzd_shard *shard) {
  */
 static blitzdb_status evict_some(struct hunt *hunt) {
     struct bzd_core *core = hunt->core;
-    /* The index is local, or other threads could take the turn of the only shard with candidates. */
+    /*
+     * The index is a local copy, because other threads could otherwise take the turn of the only shard with
+     * candidates.
+     */
     uint32_t index = atomic_fetch_add(&core->evict_shard, 1);
     for (uint32_t skipped = 0, searches = 0; skipped < core->store.shard_count; index++) {
         struct bzd_shard *shard = &core->store.shards[index % core->store.shard_count];

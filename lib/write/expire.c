@@ -29,7 +29,8 @@ struct piece {
     struct bzd_shard *shard;
     struct bzd_partition *partition; /**< the partition that is being visited, or NULL */
     int64_t now_ms;
-    uint64_t mappings; /**< The arena's count of mapped and unmapped regions when it was last charged. */
+    /** The arena's count of mapped and unmapped regions when their cost was last added to `cost`. */
+    uint64_t mappings;
     uint32_t cost;
     uint32_t removed; /**< the number of keys removed from `partition` */
     bool has_failed;  /**< Memory or the log refused a removal, so trying again at once would not help. */

@@ -23,7 +23,8 @@ struct bzd_optimistic {
     struct bzd_tracked_key *in_use; /**< the keys that it has used since the last pause */
     struct bzd_watchers *names;     /**< a hash table of all its keys */
     struct bzd_shard_set shards;    /**< the shards of all its keys */
-    uint32_t locked_end;            /**< Waiting for a shard from this index on keeps the lock order. */
+    /** The transaction may wait for shards from this index on without breaking the lock order. */
+    uint32_t locked_end;
     bool is_working;
     bool has_seen_all;
     bool has_changes;

@@ -5,12 +5,15 @@
 #include "write/evict.h"
 #include "write/optimistic.h"
 
-/** With so few bytes around a patch, a SET record is no longer, and keeps the log in an older format. */
+/**
+ * If a patch leaves at most this many bytes unchanged, a SET record is no longer than a PATCH record, and
+ * keeps the log in an older format.
+ */
 enum { UNCHANGED_BYTES_MAX = 4 };
 
 /* -- In place ---------------------------------------------------------------------------------------- */
 
-/** The owners of the blob that a transaction key shows, as far as they belong to that key. */
+/** Those owners of a transaction key's current blob that belong to the key itself. */
 struct owners {
     bool has_table;                  /**< The entry in the table owns the blob. */
     struct bzd_tracked_key *tracked; /**< the tracked key whose rollback state owns the blob, or NULL */
@@ -191,9 +194,11 @@ blitzdb_status bzd_patch_stage(struct bzd_txn *txn, struct bzd_txn_key *txn_key,
     return BLITZDB_OK;
 }
 
-/** Returns true if a copy is better logged with the key of its source, and up to 2 bytes for the keyspace,
- * than with its value. That record needs format 7, which older programs refuse, so a small saving does not
- * raise the format of the log. */
+/**
+ * Returns true if a copy should be logged with the name of its source (the key, and up to 2 bytes for the
+ * keyspace) instead of with its value. Such a record needs format 7, which older programs refuse, so the
+ * format of the log is not raised for a small saving.
+ */
 static bool is_worth_naming(const struct bzd_txn *txn, const struct bzd_txn_key *source) {
     enum { KEYSPACE_SIZE_MAX = 2, SAVING_FOR_NEW_FORMAT = 256 };
     const bool has_format =

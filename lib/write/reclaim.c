@@ -3,9 +3,14 @@
 #include "write/core.h"
 
 enum {
-    /* Under a limit of this size or less, a few partly filled pages would be a large share of it. */
+    /*
+     * A limit of this size or less is not applied to the footprint, because a few partly filled pages would
+     * be a large share of it.
+     */
     LIMIT_MIN = 4 * 1024 * 1024,
-    /* Work begins one and a half tolerances above the limit, and the footprint may grow by one during a pass.
+    /*
+     * The tolerance is this part (1/144) of the limit. Work begins one and a half tolerances above the limit,
+     * and the footprint may grow by one more tolerance during a pass.
      */
     TOLERANCE_SHARE = 144,
     TOLERANCE_MIN = 128 * 1024,
@@ -122,8 +127,11 @@ static void free_spares(struct bzd_core *core) {
         continue;
 }
 
-/** Returns by how much the footprint may grow during a pass. What it already is above the ceiling counts
- * against that. Otherwise a series of passes that gain little would raise it by one tolerance each. */
+/**
+ * Returns by how much the footprint may grow during a pass. Any amount by which it already exceeds the
+ * ceiling is deducted. Otherwise each of a series of passes that gain little would raise the footprint by one
+ * tolerance.
+ */
 static uint64_t credit_of(const struct bzd_core *core, uint64_t scale) {
     uint64_t excess = minus(footprint_of(core), ceiling_of(core->reclaim.limit_bytes));
     return larger(minus(tolerance_of(scale), excess), step_of(scale) / 2);
@@ -175,8 +183,10 @@ static void continue_pass(struct bzd_core *core) {
         end_pass(core);
 }
 
-/** Follows a change of the limit, and tells the arenas how scarce memory is. Returns false if there is no
- * limit that concerns the footprint. */
+/**
+ * Resets the state if the limit has changed, and tells the arenas how scarce memory is. Returns false if
+ * there is no limit, or if it is too small to apply to the footprint.
+ */
 static bool follow_limit(struct bzd_core *core) {
     struct bzd_reclaim *reclaim = &core->reclaim;
     uint64_t limit = core->memory_limit, footprint = footprint_of(core);

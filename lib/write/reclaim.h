@@ -27,7 +27,7 @@ void bzd_reclaim_reset(struct bzd_reclaim *reclaim);
 /** Returns true if a write that allocates `demand` bytes must call bzd_reclaim_for_write(). It takes no lock.
  */
 bool bzd_reclaim_is_due(const struct bzd_core *core, uint64_t demand);
-/** Does the share of the work that falls to such a write. The caller holds no lock. */
+/** Does the share of the work that falls to a write of `demand` bytes. The caller holds no lock. */
 void bzd_reclaim_for_write(struct bzd_core *core, uint64_t demand);
 /** Does one piece of the work for maintenance, and returns true if there is more. The caller holds no lock.
  */

@@ -9,7 +9,7 @@
 #include "store/key_events.h"
 #include "write/txn_key.h"
 
-/** Returns false for most keys, which then need no call of bzd_txn_events_report(). */
+/** Returns true if a key may have events for bzd_txn_events_report(). Most keys have none. */
 static inline bool bzd_txn_events_are_possible(const struct bzd_txn_key *txn_key) {
     return txn_key->had_expired || txn_key->expired_fields > 0 || bzd_key_events_wanted(txn_key->shard);
 }
