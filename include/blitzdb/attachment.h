@@ -25,8 +25,8 @@ extern "C" {
 /**
  * @brief Creates or replaces an attachment. An empty value removes it.
  *
- * @param[in] db any handle of the database. A section must be `whole`; an optimistic transaction becomes an
- * ordinary section.
+ * @param[in] db any handle of the database. A section needs the option `whole`; an optimistic transaction
+ * becomes an ordinary section.
  * @param[in] name the name; copied.
  * @param[in] value,value_size 0 to 512 MiB; copied. NULL only with 0.
  * @retval BLITZDB_OK success.

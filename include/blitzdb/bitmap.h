@@ -10,7 +10,8 @@
  * Every call is atomic, and any thread may call it. A write is as durable as its handle. The calls also take
  * the handle of a section or of a transaction. The writes also take the handle of a batch: they then run at
  * the commit and set no outputs. The outputs of a call that failed have no meaning, unless it says otherwise.
- * In a transaction, a write that runs out of memory between two of its ranges also makes the commit fail.
+ * In a transaction, a write that runs out of memory after staging a part of its bytes also makes the commit
+ * fail.
  */
 #ifndef BLITZDB_BITMAP_H
 #define BLITZDB_BITMAP_H
@@ -190,7 +191,7 @@ typedef struct blitzdb_bitfield {
     uint32_t operation; /**< ::blitzdb_bitfield_operation */
     uint32_t overflow;  /**< ::blitzdb_bitfield_overflow */
     uint32_t width;     /**< the width in bits: 1 to 64 if the field is signed, otherwise 1 to 63 */
-    uint32_t is_signed; /**< non-zero: the field is in two's complement */
+    uint32_t is_signed; /**< non-zero if the field is in two's complement */
     uint64_t offset;    /**< the position of the field's first bit, less than 2^32 */
     /** the number to store or to add; a negative number overflows an unsigned field when stored */
     int64_t value;

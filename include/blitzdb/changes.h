@@ -103,7 +103,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_changes_read(blitzdb *db, u
  * @retval BLITZDB_CORRUPT the bytes are damaged.
  * @retval BLITZDB_VERSION the bytes have a newer format.
  * @retval BLITZDB_NO_MEMORY an allocation failed.
- * @retval BLITZDB_LOG_FAILED a consensus follower has emptied itself. No other status means that it has.
+ * @retval BLITZDB_LOG_FAILED a consensus follower has emptied itself. Only this status reports that.
  * @retval BLITZDB_UNSUPPORTED the database is not a replica.
  * @retval BLITZDB_BUSY another thread is applying changes or promoting the replica; no byte was consumed or
  * discarded. Or a frame must wait until blitzdb_consensus_snapshot() ends; the bytes of this call were not

@@ -41,8 +41,10 @@ typedef struct blitzdb_dump_options {
     /** The newest version, 9 to 14, in which a stream is written; what needs a newer one is omitted.
      * Default: 14, which omits nothing. */
     uint32_t stream_version;
-    /** Replaces the times of a stream's consumers that are exactly 1, which is what a database with a stopped
-     * clock records while it replays a log. Default: they are kept. */
+    /**
+     * The time to write for each time of a stream's consumer that is exactly 1. A database with a stopped
+     * clock records 1 while it replays a log. By default such times are kept.
+     */
     int64_t replayed_ms;
 } blitzdb_dump_options;
 

@@ -3,14 +3,15 @@
  * @brief Estimates the number of distinct elements in 12 KiB, with a standard error of 0.81 %.
  *
  * A HyperLogLog is a string in the format of Redis, so blitzdb_get() and blitzdb_set() can move it between
- * the two. It starts in a sparse encoding of a few bytes, and changes to the dense encoding when it grows. An
- * absent key counts as an empty HyperLogLog. A write keeps the expiry and logs only the bytes that it
- * changes.
+ * BlitzDB and Redis. It starts in a sparse encoding of a few bytes, and changes to the dense encoding when it
+ * grows. An absent key counts as an empty HyperLogLog. A write keeps the expiry and logs only the bytes that
+ * it changes.
  *
  * Every call is atomic, and any thread may call it. A write is as durable as its handle. The calls also take
  * the handle of a section or of a transaction. The writes also take the handle of a batch: they then run at
  * the commit and set no outputs. The outputs of a call that failed have no meaning, unless it says otherwise.
- * In a transaction, a write that runs out of memory between two of its ranges also makes the commit fail.
+ * In a transaction, a write that runs out of memory after staging a part of its bytes also makes the commit
+ * fail.
  */
 #ifndef BLITZDB_HYPERLOGLOG_H
 #define BLITZDB_HYPERLOGLOG_H
@@ -31,8 +32,9 @@ extern "C" {
 /** Options of the calls that write a HyperLogLog. */
 typedef struct blitzdb_hyperloglog_options {
     size_t struct_size;     /**< sizeof(blitzdb_hyperloglog_options) */
-    size_t sparse_size_max; /**< bytes up to which the sparse encoding may grow; default 3000; 1 means that it
-                               never grows. It saves memory, but the dense encoding is faster. */
+    size_t sparse_size_max; /**< The size in bytes up to which the sparse encoding may grow. The default is
+                               3000, and with 1 it never grows. The sparse encoding saves memory, but the
+                               dense encoding is faster. */
 } blitzdb_hyperloglog_options;
 
 /**
@@ -51,7 +53,8 @@ typedef struct blitzdb_hyperloglog_options {
  * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * O(key_size + bytes of the elements); in the sparse encoding each element also costs its size.
+ * O(key_size + bytes of the elements); in the sparse encoding each element also costs a pass over the
+ * encoding.
  * @since 0.1.2
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_hyperloglog_add(
@@ -128,7 +131,7 @@ blitzdb_hyperloglog_merge(blitzdb *db, size_t count, const blitzdb_key sources[]
 /**
  * @brief Works like blitzdb_hyperloglog_count(), and caches the estimate in the string for later calls.
  *
- * Storing is a write of at most 8 bytes, which watchers and replicas see. If the handle cannot write, or the
+ * Caching is a write of at most 8 bytes, which watchers and replicas see. If the handle cannot write, or the
  * write fails, the call still returns the estimate.
  *
  * @param[in] db the database handle.

@@ -130,10 +130,10 @@ typedef void (*blitzdb_index_fn)(void *user, const blitzdb_index_info *info);
  * @brief Creates an index in the handle's keyspace, and builds it without blocking readers or writers.
  *
  * The index becomes visible, and replaces an older one, only when it is complete. With
- * ::BLITZDB_INDEX_BACKGROUND both happen at once.
+ * ::BLITZDB_INDEX_BACKGROUND both happen immediately, before the index is built.
  *
- * @param[in] db any handle of the database. A section must be `whole`; an optimistic transaction becomes an
- * ordinary section.
+ * @param[in] db any handle of the database. A section needs the option `whole`; an optimistic transaction
+ * becomes an ordinary section.
  * @param[in] index the declaration. It is copied with everything it points to.
  * @param[out] error receives the reason for a failure, and the field concerned; may be NULL.
  * @retval BLITZDB_OK success.
@@ -153,8 +153,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_index_create(blitzdb *db, c
 /**
  * @brief Drops an index. Its keys remain, and queries that have already begun run to completion.
  *
- * @param[in] db any handle of the database. A section must be `whole`; an optimistic transaction becomes an
- * ordinary section.
+ * @param[in] db any handle of the database. A section needs the option `whole`; an optimistic transaction
+ * becomes an ordinary section.
  * @param[in] name the name of the index; used during the call only.
  * @retval BLITZDB_OK dropped.
  * @retval BLITZDB_NOT_FOUND the keyspace has no index of this name.

@@ -72,7 +72,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_list_pop(blitzdb *db, const
  * @param[in] db,key,key_size the handle and the key.
  * @param[in] end a ::blitzdb_list_end.
  * @param[in] count,elements what is added; copied.
- * @param[in] flags 0, or ::BLITZDB_ONLY_EXISTING: nothing is added to an absent key.
+ * @param[in] flags 0, or ::BLITZDB_ONLY_EXISTING to add nothing to an absent key.
  * @param[out] outcome_out receives a summary of the changes; may be NULL.
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.

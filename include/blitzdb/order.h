@@ -73,7 +73,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_order_set(blitzdb *db, uint
 /**
  * @brief Visits the keys of a range in order, atomically.
  *
- * @param[in] db the database handle. A section must be `whole`.
+ * @param[in] db the database handle. A section needs the option `whole`.
  * @param[in] range the range, or NULL for all keys.
  * @param[in] scan called for each key. It may change `*range`, and change or free the bytes of `after`.
  * @param[in] user the argument of `scan`.

@@ -159,12 +159,12 @@ typedef int (*blitzdb_row_fn)(void *user, const blitzdb_row *row);
  * GROUP columns, in ascending order. Without sort keys, the order of the rows is unspecified. `*total_out` is
  * set before the first row. If the index is still being built, the calling thread first helps to finish it.
  *
- * @param[in] db a handle of the index's keyspace. A section must be `whole`.
+ * @param[in] db a handle of the index's keyspace. A section needs the option `whole`.
  * @param[in] query the query. It and everything it points to are borrowed until the call returns.
  * @param[in] fn called for each row. With NULL, the query is only validated and its rows are counted.
  * @param[in] user the argument of `fn`.
  * @retval BLITZDB_OK success, even if there was no row or `fn` stopped the query.
- * @retval BLITZDB_NOT_FOUND there is no such index
+ * @retval BLITZDB_NOT_FOUND there is no such index.
  * @retval BLITZDB_TOO_LARGE the query needs more than `effort`, or `effort` is set while the index is being
  * built; no row was returned. Or it needs more than `max_memory_bytes`; some rows may have been returned.
  * @retval BLITZDB_CANCELED the timeout has passed, or `cancel` ended the query; some rows may have been
@@ -187,8 +187,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_query_execute(blitzdb *db, 
  * has changed since, unless it now holds another type. Use a section to make the whole call atomic. The
  * query's `cancel` is called at least once after the view is opened and before the first key is deleted.
  *
- * @param[in] db a handle of the index's keyspace. A section must be `whole`. The handles of transactions and
- * batches are refused, because the keys are not known in advance.
+ * @param[in] db a handle of the index's keyspace. A section needs the option `whole`. The handles of
+ * transactions and batches are refused, because the keys are not known in advance.
  * @param[in] query the query, as for blitzdb_query_execute(). It must not be an aggregate query.
  * @param[in] fn called with the row of each key after that key is deleted; may be NULL.
  * @param[in] user the argument of `fn`.

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The parts of dump.h, for programs that read RDB files or convert payloads without storing them.
+ * @brief The building blocks of dump.h, to read RDB files or to convert payloads without storing them.
  *
  * A payload consists of one byte for the encoding, the value, 2 bytes of version and 8 bytes of CRC-64. An
  * RDB file has the key between the encoding and the value. Keys and other strings in such a file are decoded
@@ -25,7 +25,7 @@ extern "C" {
 /** One serialized value. */
 typedef struct blitzdb_rdb_value {
     const void *data;  /**< where it begins */
-    size_t size;       /**< the bytes that are available there */
+    size_t size;       /**< the number of bytes available at `data` */
     uint32_t encoding; /**< the byte that gives its type and layout */
     uint32_t version;  /**< the RDB version of the payload or the file */
 } blitzdb_rdb_value;

@@ -187,7 +187,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_get_pinned(blitzdb *db, con
  *
  * @param[in] db the handle through which the view was made; not that of a section or a transaction.
  * @param[in] entry as the callback has received it. Its `value` stays valid until blitzdb_unpin().
- * @param[out] pinned_out what keeps the value; release it with blitzdb_unpin() before the database is closed.
+ * @param[out] pinned_out the pin; release it with blitzdb_unpin() before the database is closed.
  * @retval BLITZDB_OK pinned.
  * @retval BLITZDB_CONDITION_FAILED the entry has no string of more than 512 KiB: copy the value instead.
  * @retval BLITZDB_NO_MEMORY an allocation failed.

@@ -74,11 +74,11 @@ typedef struct blitzdb_search {
  * has to pass both that filter and the text. A column whose field is the name that the text gives to a
  * distance, `score` in `*=>[KNN 3 @v $vector AS score]`, holds that distance.
  *
- * @param[in] db a handle of the index's keyspace. A section must be `whole`.
+ * @param[in] db a handle of the index's keyspace. A section needs the option `whole`.
  * @param[in] query the query; borrowed for the call. Its `error` also receives the errors in the text.
  * @param[in] text,text_size the query text.
  * @param[in] options the options, or NULL for the defaults.
- * @param[in] fn,user called for each row; NULL: the rows are only counted.
+ * @param[in] fn,user called for each row; with NULL the rows are only counted.
  * @retval BLITZDB_OK the query was run, also if there was no row.
  * @retval BLITZDB_INVALID the text has a syntax error, or an unknown field or parameter; or an argument is
  * NULL or out of range.
@@ -150,7 +150,7 @@ BLITZDB_API void blitzdb_search_destroy(blitzdb_search *search);
  * with a space after each. The server treats every index with such a note as one of FT.CREATE. */
 typedef struct blitzdb_search_note {
     char magic[4];                           /**< ::BLITZDB_SEARCH_NOTE_MAGIC */
-    uint8_t has_stop_words;                  /**< 0: the index has the default stop words */
+    uint8_t has_stop_words;                  /**< 0 if the index has the default stop words */
     uint8_t marks[BLITZDB_INDEX_FIELDS_MAX]; /**< options of each field that only FT.INFO reports */
 } blitzdb_search_note;
 

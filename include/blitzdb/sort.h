@@ -23,7 +23,9 @@ enum blitzdb_sort_flags {
     BLITZDB_SORT_DESCENDING = 1, /**< the greatest weight comes first */
     BLITZDB_SORT_ALPHA = 2,      /**< weights are compared as bytes, not as numbers; the locale is not used */
     BLITZDB_SORT_NOSORT = 4,     /**< the collection's own order is kept, and `by` is ignored */
-    /** With ::BLITZDB_SORT_NOSORT, a set is sorted by its bytes, as it has no order. A `target` implies it.
+    /**
+     * With ::BLITZDB_SORT_NOSORT, a set is sorted by its bytes, because it has no order of its own. A
+     * `target` implies this flag.
      */
     BLITZDB_SORT_REPEATABLE = 8,
 };
@@ -36,8 +38,10 @@ typedef struct blitzdb_sort_options {
     size_t struct_size; /**< sizeof(blitzdb_sort_options) */
     uint32_t flags;     /**< ::blitzdb_sort_flags; default: ascending numbers */
     uint32_t reserved;  /**< must be zero */
-    /** The pattern of the weights; default: each element is its own weight. A missing weight counts as 0, or
-     * with ::BLITZDB_SORT_ALPHA as the least. A pattern without `*` means ::BLITZDB_SORT_NOSORT. */
+    /**
+     * The pattern of the weights; default: each element is its own weight. A missing weight counts as 0, or
+     * with ::BLITZDB_SORT_ALPHA as the smallest weight. A pattern without `*` means ::BLITZDB_SORT_NOSORT.
+     */
     const void *by;
     size_t by_size; /**< its size in bytes */
     /** The patterns (`data` and `size`) of what is returned for each element; default: the element. */
@@ -49,7 +53,7 @@ typedef struct blitzdb_sort_options {
     /** With ::BLITZDB_SORT_NOSORT, a set of at most this many members that are all integers is returned in
      * ascending order, like an intset in Redis; default: no set is. */
     uint64_t intset_length_max;
-    blitzdb_sort_key_fn key_read; /**< is called with the `user` of the call; default: none */
+    blitzdb_sort_key_fn key_read; /**< receives each key that a pattern names, and `user`; may be NULL */
 } blitzdb_sort_options;
 
 /** Initializer for blitzdb_sort_options: all elements, as ascending numbers. */

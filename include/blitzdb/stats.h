@@ -57,7 +57,7 @@ typedef struct blitzdb_stats_info {
     uint64_t expired_fields;     /**< fields of hashes that were reclaimed after their expiry */
     uint64_t watched_keys;       /**< distinct keys that have a watch of blitzdb_watch_create() */
     uint64_t lazy_free_pending;  /**< flushed keys and removed large collections that are still being freed */
-    uint64_t lazy_free_finished; /**< such keys and collections that have been freed */
+    uint64_t lazy_free_finished; /**< flushed keys and removed large collections that have been freed */
 } blitzdb_stats_info;
 
 /** Initializer for blitzdb_stats_info. */
@@ -102,7 +102,7 @@ typedef struct blitzdb_settings_info {
     const char *path;            /**< the directory, or NULL; valid until the database is closed */
     uint64_t memory_limit_bytes; /**< the memory limit; 0 means none */
     uint32_t eviction;           /**< ::blitzdb_eviction */
-    uint32_t durability; /**< ::blitzdb_durability of writes through this handle; 0: there is no log */
+    uint32_t durability;         /**< ::blitzdb_durability of writes through this handle; 0 without a log */
 } blitzdb_settings_info;
 
 /** Initializer for blitzdb_settings_info. */

@@ -8,7 +8,7 @@
  * A stream still exists after its last entry is removed. Every call is atomic, and accepts the handles of
  * sections, transactions, batches (for writes only) and values. In collection.h, only
  * blitzdb_collection_length() accepts a stream. Callbacks have the restrictions of ::blitzdb_element_fn, and
- * those of writes run after the write. Unless a function says otherwise, any thread may call it.
+ * the callback of a write runs after the write. Unless a function says otherwise, any thread may call it.
  * A write is as durable as its handle (see durability.h), and status.h describes the state after a failed
  * write.
  */
@@ -150,9 +150,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_describe(blitzdb *db
  *
  * @param[in] db,key,key_size the handle and the key.
  * @param[in] info the new values; only `last_id`, `added` and `max_removed_id` are read.
- * @param[in] flags ::BLITZDB_STREAM_EXISTING and ::BLITZDB_STREAM_KEEP_COUNTERS. With the second, an `added`
- * of UINT64_MAX and a `max_removed_id` of 0-0 keep their current values, and removed entries count as entries
- * for the check of `last_id`.
+ * @param[in] flags ::BLITZDB_STREAM_EXISTING and ::BLITZDB_STREAM_KEEP_COUNTERS. With KEEP_COUNTERS, an
+ * `added` of UINT64_MAX and a `max_removed_id` of 0-0 keep their current values, and removed entries count as
+ * entries for the check of `last_id`.
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_NOT_FOUND the key does not exist, and ::BLITZDB_STREAM_EXISTING is set.
  * @retval BLITZDB_CONDITION_FAILED an entry has a greater id than `last_id`.

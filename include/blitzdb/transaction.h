@@ -181,8 +181,9 @@ BLITZDB_API void blitzdb_txn_abort(blitzdb_txn *txn);
  * reason until this function has returned it. So call it directly after each ::BLITZDB_INVALID.
  *
  * @param[in] handle any handle, or NULL.
- * @return a static English sentence without a full stop. NULL if the handle has refused nothing since the
- * last time: then an argument was wrong. Always NULL for the handle of a database or of a value.
+ * @return a static English sentence without a full stop. NULL if the handle has refused nothing since this
+ *   function last ran; in that case an argument was wrong. Always NULL for the handle of a database or of a
+ *   value.
  * @par Threads
  * that of the transaction, the batch or the section.
  * @par Complexity

@@ -2,9 +2,9 @@
  * @file
  * @brief Blocking pops and stream reads: wait for elements with a timeout, and cancel the wait.
  *
- * A waiting thread sleeps and holds no lock. Every write that gives one of its keys something to take wakes
- * it. Calls that wait for the same key are served in the order of their arrival. A new call that finds an
- * element takes it at once, even if a waiting call has just been woken for it.
+ * A waiting thread sleeps and holds no lock. It wakes when a write gives one of its keys something to take.
+ * Calls that wait for the same key are served in the order of their arrival. A new call that finds an element
+ * takes it at once, even if a waiting call has just been woken for it.
  *
  * Through the handle of a section or a transaction a call never waits. It returns ::BLITZDB_TIMED_OUT at once
  * if there is nothing to take, as a blocking command does inside MULTI.
@@ -27,7 +27,7 @@
 extern "C" {
 #endif
 
-/** Ends the calls that wait with it, from another thread or from a signal handler; opaque. */
+/** An opaque token with which another thread or a signal handler ends waiting calls. */
 typedef struct blitzdb_cancel_token blitzdb_cancel_token;
 
 /** The timeout of a call that waits without a limit. */
@@ -42,7 +42,7 @@ enum blitzdb_wait_flags {
 /** How long a call waits, and what ends it early. A call that is given NULL instead does not wait. */
 typedef struct blitzdb_wait {
     size_t struct_size;          /**< sizeof(blitzdb_wait) */
-    uint64_t timeout_ms;         /**< on the monotonic clock, or ::BLITZDB_WAIT_FOREVER; 0: do not wait */
+    uint64_t timeout_ms;         /**< on the monotonic clock, or ::BLITZDB_WAIT_FOREVER; 0 does not wait */
     blitzdb_cancel_token *token; /**< may be NULL; many calls may share a token */
     uint32_t flags;              /**< ::blitzdb_wait_flags */
     uint32_t reserved;           /**< must be zero */

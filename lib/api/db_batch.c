@@ -193,7 +193,10 @@ blitzdb_status blitzdb_batch_check_absent(blitzdb_batch *batch, const void *key,
     return add(batch, &operation, bzd_slice_of(key, key_size), bzd_slice_of(NULL, 0));
 }
 
-/** Adds an operation that takes ownership of `kept`. That is a copy, or NULL if it could not be allocated. */
+/**
+ * Adds an operation that takes ownership of `kept`. `kept` is a copy of a request or call, or NULL if the
+ * copy could not be allocated.
+ */
 static blitzdb_status add_kept(blitzdb_batch *batch, enum operation_kind kind, struct bzd_slice key,
                                void *kept) {
     struct operation operation = {.kind = kind, .kept = kept};

@@ -24,8 +24,8 @@ struct combining {
     const struct source *walked;
     size_t known; /**< this many of the first sources are known to have the current member */
     struct bzd_value *result;
-    bool is_row; /**< the result is only passed on, in order and without duplicates, so it needs no pages */
-    struct bzd_buffer row; /**< in that case, its members as PUT edits */
+    bool is_row; /**< the result only goes to the caller, ordered and distinct, so it needs no tree */
+    struct bzd_buffer row; /**< if `is_row` is set, the members of the result as PUT edits */
     uint64_t length;
 };
 
@@ -70,7 +70,10 @@ static int unite(void *user, const blitzdb_element *element) {
     return add(job, bzd_element_name(element), or_zero(score_in(job, job->walked, element)));
 }
 
-/** Keeps a member of the first source if all others have it or, for a difference, none has. */
+/**
+ * Keeps a member of the first source if all other sources have it or, for a difference, if none of them has
+ * it.
+ */
 static int sift(void *user, const blitzdb_element *element) {
     struct combining *job = user;
     double score = or_zero(score_in(job, job->sources, element));
@@ -120,7 +123,10 @@ static int sift_item(void *job, struct bzd_slice item) {
     return sift(job, &decoded.element);
 }
 
-/** Returns true unless a set has several pages that are in insertion order. */
+/**
+ * Returns true if a set can be read in the order of its hashes. That fails only for a compact set of several
+ * pages, which is in insertion order.
+ */
 static bool has_hash_order(const struct bzd_value *set) {
     return !bzd_tree_is_compact(set->trees) || bzd_node_at(set->trees->home.heap, set->trees->root) == NULL;
 }

@@ -23,7 +23,7 @@ static void change_role(struct bzd_core *core, bool follows) {
     struct bzd_replica *replica = &core->replica;
     bzd_checkpoint_cancel(&core->checkpoint);
     bzd_store_write_acquire_all(&core->store);
-    core->checkpoint.windows++; /* This invalidates the value parts that were logged so far. */
+    core->checkpoint.windows++; /* This invalidates the parts of large values logged so far. */
     core->is_replica = follows;
     replica->reach = replica->complete_to = replica->position = bzd_log_position(&core->log);
     bzd_store_drop_all_parts(&core->store);
@@ -98,8 +98,11 @@ struct window {
     uint64_t begin;
 };
 
-/** Begins the snapshot window. A frame that is being applied will be replayed from its start, which is safe
- * only for records that depend on no other key. */
+/**
+ * Begins the snapshot window, which is the part of the log that must be replayed after the snapshot. A frame
+ * that is being applied will be replayed from its start, which is safe only for records that depend on no
+ * other key.
+ */
 static blitzdb_status open_window(void *user, uint64_t *position_out) {
     struct window *window = user;
     struct bzd_core *core = window->core;

@@ -25,8 +25,10 @@ static blitzdb_status run(const struct bzd_call *call, blitzdb *inside) {
     return BLITZDB_OK;
 }
 
-/** Deletes in a transaction of its own. That finds the keys by their index, whereas a bzd_call would hash
- * each key twice. */
+/**
+ * Deletes in a transaction of its own. The transaction finds the keys by their index, whereas a bzd_call
+ * would hash each key twice.
+ */
 static blitzdb_status delete_alone(blitzdb *db, size_t count, const blitzdb_key keys[],
                                    struct deletion_results *results) {
     blitzdb_txn *txn;

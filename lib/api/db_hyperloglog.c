@@ -209,7 +209,7 @@ blitzdb_status blitzdb_hyperloglog_count(blitzdb *db, const void *key, size_t ke
 }
 
 static blitzdb_status cache_estimate(struct hll_write *write) {
-    /* A batch has already refused this read. */
+    /* `results` is not NULL, because the handle of a batch has already refused this read. */
     const struct hll_write_results *results = write->call->results;
     blitzdb_status status = load_target(write);
     if (status != BLITZDB_OK)

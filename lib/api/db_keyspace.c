@@ -265,8 +265,10 @@ static bool has_keys(const struct bzd_keyspace *keyspace, uint32_t shard_index) 
     return partition != NULL && bzd_partition_total(partition, BZD_TOTAL_KEYS) > 0;
 }
 
-/** Returns one of the shards in which the keyspace has keys, each with the same chance, or the number of
- * shards. */
+/**
+ * Returns one of the shards in which the keyspace has keys, each with the same chance. Returns the number of
+ * shards if the keyspace is empty.
+ */
 static uint32_t draw_shard(const blitzdb *db) {
     const struct bzd_store *store = &db->core->store;
     const struct bzd_keyspace *keyspace =

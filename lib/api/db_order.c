@@ -140,8 +140,10 @@ static bool has_sorted_tree(const struct bzd_orders *orders, unsigned keyspace) 
     return bzd_orders_has_tree(orders, keyspace) && !orders->is_unsorted[keyspace];
 }
 
-/** Walks the order tree without reading entries, and returns false if that is not enough. A swap of keyspaces
- * does not lock the tree, so the lock of the first shard excludes it. */
+/**
+ * Walks the order tree without reading entries, and returns false if that is not enough. A swap of keyspaces
+ * does not lock the tree, so the lock of the first shard is taken to exclude a swap.
+ */
 static bool walk_tree_alone(const blitzdb *db, struct bzd_key_walk *walk) {
     struct bzd_store *store = &db->core->store;
     struct bzd_orders *orders = &db->core->orders;

@@ -45,7 +45,7 @@ static inline __attribute__((always_inline)) void read_end(struct reading *readi
     bzd_spot_unlock(reading->db, reading->shard, bzd_rwlock_read_release);
 }
 
-/** A key being read through any handle, for the calls that need no short path. */
+/** A key being read through any handle, for the calls that need no fast path. */
 struct found {
     struct reading reading; /**< `db` is NULL in a transaction, which holds the lock itself */
     struct bzd_entry entry;

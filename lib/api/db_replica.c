@@ -92,8 +92,10 @@ static bool lacks_key(const struct bzd_store *store, const struct bzd_record *re
     return ref == 0 || (record->collection == BLITZDB_TYPE_HASH && lacks_field(shard, ref, record));
 }
 
-/** Gives the running snapshot a read view of the source key of a COPY record, or else cancels the
- * snapshot. */
+/**
+ * Gives the running snapshot a read view of the source key of a COPY record. If that fails, it cancels the
+ * snapshot.
+ */
 static void freeze_source(struct bzd_core *core, const struct bzd_record *record) {
     struct bzd_copy_sources *sources = &core->checkpoint.copy_sources;
     struct bzd_shard *shard;
@@ -204,7 +206,7 @@ static blitzdb_status take_frame(struct bzd_core *core, const struct bzd_frame *
     return bzd_frame_end(frame) <= replica->complete_to ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
 }
 
-/* -- Frames of a consensus database. LOG_FAILED means that it has emptied itself. -- */
+/* -- Frames of a consensus database. LOG_FAILED means that the database has emptied itself. -- */
 
 /** The locks and keys that the records of a WAL group need. */
 struct needs {
@@ -381,8 +383,10 @@ static blitzdb_status enter_replica(const blitzdb *db) {
     return BLITZDB_UNSUPPORTED;
 }
 
-/** Warns once for each higher keyspace that has keys, but that no handle can select. It needs no lock,
- * because only the caller changes the map. */
+/**
+ * Warns once about the highest keyspace that has keys but that no handle can select. It needs no lock,
+ * because only the caller changes the map.
+ */
 static void warn_of_hidden_keys(struct bzd_core *core) {
     const struct bzd_store *store = &core->store;
     const unsigned stored_end = store->keyspaces.end, map_end = store->keyspaces.map_end;

@@ -76,7 +76,7 @@ BZD_WITH_AES static INLINE uint8_t *find(const struct look *look, unsigned keysp
     const struct bzd_bucket *bucket = bucket_of(table, (uint32_t)bzd_block_low(look->hash));
     uint64_t match = bzd_block_matches(bzd_block_spread_tag(look->hash), bucket) & 0x1FFu;
     if (!LIKELY(match != 0)) {
-        if (bucket->overflow != 0) /* The general path will look there. */
+        if (bucket->overflow != 0) /* The general path will search the overflow bucket. */
             __builtin_prefetch(bzd_overflow_at(table, bucket->overflow));
         return NULL;
     }

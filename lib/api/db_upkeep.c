@@ -128,7 +128,7 @@ blitzdb_status blitzdb_set_compact_limit(blitzdb *db, uint32_t type, uint32_t le
 
 /** Adds up what the shards and arenas know. */
 static void fill_store_stats(const struct bzd_store *store, blitzdb_stats_info *stats) {
-    /* This is read before the memory, which is therefore up to date when nothing is pending. */
+    /* The pending count is read first, so that the memory figures are up to date when it is 0. */
     stats->lazy_free_pending = store->heap.pending_trees + store->detached.keys;
     stats->lazy_free_finished = store->heap.freed_trees + store->detached.freed_keys;
     stats->keys = bzd_store_count_all(store, &stats->keys_with_expiry);

@@ -121,7 +121,7 @@ static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_txn_key *from, 
         return BLITZDB_OK;
     bzd_ref logged_root = assignment->value.trees->root;
     bzd_txn_key_value(from, &assignment->value);
-    /* A read view shares the root, so any change has copied it. */
+    /* The logged read view shares the root page, so any change since then has made a new root. */
     if (assignment->value.trees->root != logged_root)
         assignment->number = 0;
     assignment->source = from;

@@ -137,7 +137,9 @@ static blitzdb_status put_at(blitzdb *db, const struct bzd_spot *spot, bzd_ref o
     return BLITZDB_OK;
 }
 
-/** Returns true if replacing an entry, or none, must be reported or counted, which only a transaction does.
+/**
+ * Returns true if a write must report a key event or count an expired entry. Only a transaction does that.
+ * `ref` is 0 for a new key.
  */
 static inline bool has_events(const blitzdb *db, const struct bzd_shard *shard, bzd_ref ref,
                               const uint8_t *block) {
@@ -201,7 +203,7 @@ static blitzdb_status set_inside(blitzdb *db, struct bzd_slice key, struct bzd_s
         status = bzd_optimistic_save(db->section, &spot, key);
     if (status != BLITZDB_OK)
         return status;
-    /* The rollback state shares a large string, so a value of the same size replaces it. */
+    /* The rollback state shares a large string, so even a value of the same size gets a new entry. */
     const uint8_t *block;
     bool replaces = bzd_is_optimistic(db) && value.size > BZD_INLINE_STRING_MAX &&
                     bzd_spot_find(db, &spot, key, &block) != 0 && bzd_entry_can_take(block, value.size);

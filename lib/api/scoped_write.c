@@ -81,7 +81,9 @@ static blitzdb_status run(const struct bzd_call *call, blitzdb *inside) {
     }
 }
 
-/** Copies the result, which has `result_size` bytes, unless `result_out` is NULL or a batch keeps the call.
+/**
+ * Submits a write. Copies its result, which has `result_size` bytes, to `result_out`, unless `result_out` is
+ * NULL or a batch keeps the call.
  */
 static blitzdb_status submit(blitzdb *db, struct bzd_slice key, struct key_write write,
                              struct bzd_slice bytes, void *result_out, size_t result_size) {

@@ -38,7 +38,7 @@ blitzdb_status blitzdb_collection_length(blitzdb *db, const void *key, size_t ke
 static blitzdb_status find_ranks(struct bzd_reading *reading, const blitzdb_range *range,
                                  struct bzd_rank_range *ranks_out) {
     const struct bzd_tree *tree = reading->value.trees;
-    /* Expired elements have to be counted. */
+    /* Counting the expired elements may read the whole collection. */
     if (bzd_tree_due_ms(tree->home.heap, tree->root) <= reading->now_ms)
         bzd_reading_expect(reading, bzd_value_count(&reading->value));
     return bzd_rank_range_find(&reading->value, range, reading->now_ms, ranks_out);
@@ -152,7 +152,7 @@ static uint64_t walk_on(struct walk *walk, uint64_t cursor, size_t count) {
     for (unsigned i = 0; i < BZD_TREES_MAX; i++)
         if (value->trees[i].root != 0 && value->trees[i].shape->is_hashed)
             return walk_by_hash(walk, &value->trees[i], cursor, count);
-    /* A collection whose names are too few to have an index is returned all at once. */
+    /* A collection with too few fields or members to have an index is returned all at once. */
     bool has_names = value->type != NULL && value->type->find != NULL;
     return has_names ? walk_by_rank(walk, 0, SIZE_MAX) : walk_by_rank(walk, cursor, count);
 }

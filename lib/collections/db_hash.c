@@ -99,7 +99,10 @@ static int32_t judge(struct bzd_editing *editing, const blitzdb_element *old, in
     return at_ms > bzd_editing_now_ms(editing) ? BLITZDB_FIELD_CHANGED : BLITZDB_FIELD_REMOVED;
 }
 
-/** Returns true if the expiry of a field is changed by an edit that does not repeat its value. */
+/**
+ * Returns true if a change of the field's expiry should use an edit that omits the value. That is so for a
+ * large value, if the log format allows it.
+ */
 static bool leaves_value(const struct bzd_editing *editing, const blitzdb_element *field) {
     const struct bzd_txn *txn = editing->subject.txn;
     return field->value_size >= BZD_HASH_LARGE_VALUE && (txn == NULL || !txn->core->logs_whole_values);
@@ -114,7 +117,10 @@ static blitzdb_status put_expiry(struct bzd_editing *editing, const blitzdb_elem
     return bzd_editing_apply(editing, &edit, found, is_last);
 }
 
-/** Passes each field to the `see` of the request. Without one, its `user` is the array of results. */
+/**
+ * Changes the expiry of fields, and passes each field to the request's `see`. If `see` is NULL, the request's
+ * `user` is the array of results.
+ */
 static blitzdb_status run_expire_at(struct bzd_editing *editing, const struct bzd_request *request) {
     const blitzdb_element_fn see = request->results.see;
     int32_t *results = see == NULL ? request->results.user : NULL;

@@ -57,8 +57,8 @@ static uint64_t length_of(struct bzd_editing *editing) {
 }
 
 /**
- * Returns true if the only edit of a call is atomic, does not remove the key, and will not have to be rolled
- * back.
+ * Returns true if the only edit of a call can be applied in place: the edit is atomic, does not remove the
+ * key, and will not have to be rolled back.
  */
 static bool fits_in_place(struct bzd_editing *editing, const struct bzd_edit *edit) {
     const struct bzd_subject *subject = &editing->subject;

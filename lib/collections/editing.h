@@ -60,7 +60,7 @@ int bzd_editing_keep(void *editing, const blitzdb_element *element);
  */
 blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_edit *edit,
                                  struct bzd_found *found, bool is_last);
-/** Makes a PUT of each element that bzd_value_load() takes. The collection is empty. */
+/** Fills an empty collection with the elements that bzd_value_load() takes, as one PUT for each. */
 blitzdb_status bzd_editing_load(struct bzd_editing *editing, struct bzd_load *load);
 /**
  * Queues an edit to be applied right after the next one, and borrows its bytes. The next edit must not change

@@ -23,7 +23,9 @@ blitzdb_status bzd_reading_begin_any(struct bzd_reading *reading, const blitzdb 
 /** Begins to read a collection of a ::blitzdb_type, or of any type for NONE. */
 blitzdb_status bzd_reading_begin_collection(struct bzd_reading *reading, const blitzdb *db,
                                             struct bzd_slice key, unsigned type);
-/** Works like bzd_reading_begin_collection(), but refuses a type that hides its elements. */
+/**
+ * Works like bzd_reading_begin_collection(), but refuses a type that hides its elements, such as a stream.
+ */
 blitzdb_status bzd_reading_begin(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
                                  unsigned type);
 /**

@@ -189,8 +189,8 @@ blitzdb_status bzd_request_submit(const struct bzd_request *request, blitzdb *db
 }
 
 /**
- * Adds the element that was taken. If the target is the source, it keeps its expiry even if that was its only
- * element.
+ * Adds the element that was taken. If the target is the source, the key keeps its expiry, even if it had no
+ * other element.
  */
 static blitzdb_status put_taken(struct bzd_request put, struct bzd_editing *taking, struct bzd_txn_key *to,
                                 int64_t expire_at_ms) {

@@ -23,8 +23,8 @@ struct bzd_results {
 struct bzd_request {
     blitzdb_status (*run)(struct bzd_editing *editing, const struct bzd_request *request);
     /**
-     * In the first half of a move, this does both halves in place. If it is NULL or returns CONDITION_FAILED,
-     * they are staged.
+     * Does both halves of a move in place; it is set in the request that takes the element. If it is NULL or
+     * returns CONDITION_FAILED, both halves are staged.
      */
     blitzdb_status (*move_directly)(struct bzd_editing *from, int64_t number, struct bzd_editing *to,
                                     int64_t to_number);

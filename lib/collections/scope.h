@@ -29,7 +29,7 @@ struct bzd_scope {
 
 struct blitzdb_value {
     struct bzd_value value; /**< retained */
-    int64_t now_ms;         /**< the fixed time by which its elements expire */
+    int64_t now_ms;         /**< the fixed time against which expiries are checked */
     struct bzd_scope scope;
     struct blitzdb handle;
 };

@@ -254,9 +254,9 @@ void bzd_rdb_stream_read(struct bzd_rdb_cursor *from, unsigned encoding, blitzdb
     take_entries_and_ids(&reader);
     (void)take_each(&reader, take_group);
     if (encoding >= BZD_RDB_STREAM_4) {
-        (void)take_id(from); /* two limits */
+        (void)take_id(from); /* two limits, stored like an id */
         (void)take_each(&reader, pass_producer);
-        (void)take_id(from); /* two counters */
+        (void)take_id(from); /* two counters, stored like an id */
     }
     bzd_free(from->env, reader.fields);
     bzd_free(from->env, reader.room.unpacked);

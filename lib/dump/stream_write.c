@@ -284,7 +284,7 @@ blitzdb_status bzd_rdb_stream_write(struct bzd_rdb_payload *payload, blitzdb *st
                                                       [BLITZDB_RDB_REDIS_7] = BZD_RDB_STREAM_2,
                                                       [BLITZDB_RDB_REDIS_7_2] = BZD_RDB_STREAM_3,
                                                       [BLITZDB_RDB_REDIS_8_8] = BZD_RDB_STREAM_5};
-    /* It begins with Redis's default limits. */
+    /* The section on idempotent producers: Redis's default limits, no producers, and counters of 0. */
     static const uint8_t no_producers[] = {0x40, 100, 0x40, 100, 0, 0, 0};
     struct rdb_writer writer = {payload, stream, *options, .version = BLITZDB_RDB_REDIS_5};
     blitzdb_stream_info info = {0};

@@ -9,7 +9,7 @@
 static const struct {
     uint32_t type;
     enum bzd_rdb_form form;
-    bool is_counted; /* it begins with the number of its elements or packed strings */
+    bool is_counted; /* the value begins with the number of its elements or packed strings */
 } encodings[] = {
     [BZD_RDB_STRING] = {BLITZDB_TYPE_STRING, BZD_RDB_PLAIN, false},
     [BZD_RDB_LIST] = {BLITZDB_TYPE_LIST, BZD_RDB_PLAIN, true},
@@ -148,7 +148,7 @@ static void take_rest_of_field(struct bzd_rdb_unpack *unpack, blitzdb_element *f
         bzd_rdb_require(&unpack->from, bzd_parse_integer(time, &field->expire_at_ms));
     } else if (unpack->encoding == BZD_RDB_HASH_VALKEY) {
         int64_t time_ms = bzd_rdb_take_signed(&unpack->from, 8);
-        /* -1 is never, 0 is long ago. */
+        /* Valkey writes -1 for never and 0 for long ago. The library uses 0 and 1. */
         field->expire_at_ms = time_ms == -1 || time_ms == 0 ? time_ms + 1 : time_ms;
     }
 }

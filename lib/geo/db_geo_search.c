@@ -115,7 +115,7 @@ static blitzdb_status visit_key(struct geo_search *search, const blitzdb *db, st
     blitzdb_status status = bzd_reading_begin(&reading, db, key, BLITZDB_TYPE_SORTED_SET);
     if (status != BLITZDB_OK)
         return status;
-    if (!only_counts) /* A search computes too much for each member to hold the key's lock. */
+    if (!only_counts) /* A search does too much work per member to run under the key's lock. */
         bzd_reading_expect(&reading, BZD_FEW_ELEMENTS + 1);
     if (bzd_value_count(&reading.value) > 0)
         status = place_area(search, &reading.value) ? visit_ranges(search, &reading, only_counts)

@@ -15,7 +15,7 @@
 
 enum { BZD_GEOHASH_RANGES_MAX = 9 };
 
-/** A circle or a box. A distance alone is measured from an area without a size. */
+/** A circle or a box. An area without a size serves only to measure distances from its center. */
 struct bzd_area {
     blitzdb_geo_math math;
     blitzdb_geo_point center;

@@ -166,7 +166,7 @@ bool bzd_field_next(const struct bzd_field *field, struct bzd_codes *codes) {
 }
 
 struct bzd_slice bzd_field_word(const struct bzd_field *field, const uint8_t *entry, uint64_t code) {
-    enum { SEARCHED_MAX = 256 }; /* The size in bytes is limited, because the search runs for each word. */
+    enum { SEARCHED_MAX = 256 }; /* Longer fields are not searched, because this runs for each word. */
     struct bzd_codes codes = {.bytes = bzd_field_stored(field, entry)};
     struct bzd_slice word = {NULL, 0};
     if (field->is.separator == 0)

@@ -14,7 +14,10 @@ static bool covers(const struct bzd_guard *guard, unsigned keyspace, struct bzd_
     return index != NULL;
 }
 
-/** Decides whether the new entry takes the old address. If it does, unchanged fields keep their pairs. */
+/**
+ * Decides whether the new entry takes the address of the old entry. If it does, unchanged fields keep their
+ * pairs.
+ */
 static enum bzd_disposal fate_of(const uint8_t *before, const uint8_t *after) {
     if (before == NULL || after == NULL)
         return BZD_DISPOSAL_FREE;
@@ -91,8 +94,10 @@ static void update_range(struct bzd_indexes *all, const uint8_t *entry, size_t b
     bzd_index_apply_pending(all);
 }
 
-/** Patches a struct in place if that is safe, or if it `must`. No view opens before the writer has released
- * the shard, so no view sees a patch that is reverted later. */
+/**
+ * Patches a struct in place if that is safe, or if `must` is set. Returns true if it has done so. No view
+ * opens before the writer has released the shard, so no view sees a patch that is reverted later.
+ */
 static bool rewrite(struct bzd_guard *guard, struct bzd_shard *shard, const uint8_t *entry,
                     const struct bzd_patch *patch, size_t size, bool must) {
     struct bzd_indexes *all = (struct bzd_indexes *)guard;
@@ -153,7 +158,7 @@ static blitzdb_status admit(struct bzd_guard *guard, struct bzd_txn *txn) {
     if (section != NULL && section->whole) {
         bzd_guard_build_unique(all, true);
     } else if (section != NULL && section->optimistic != NULL) {
-        return BLITZDB_INVALID; /* The section would be whole if it had added the key. */
+        return BLITZDB_INVALID; /* Adding the key would have made the section lock all keys. */
     } else if (*held == NULL) {
         bzd_mutex_acquire(&all->unique_mutex);
         *held = guard;

@@ -115,7 +115,7 @@ static blitzdb_status declare_attached(struct bzd_core *core, const struct bzd_r
     set_state(index, BZD_INDEX_DECLARED);
     if (sorts)
         bzd_build_by_sorting(index);
-    bzd_guard_build_unique(index->all, true); /* A replica can be promoted at any time. */
+    bzd_guard_build_unique(index->all, true); /* Build now: a replica may be promoted at any time. */
     return BLITZDB_OK;
 }
 

@@ -209,7 +209,7 @@ static void move_slots(struct bzd_pairs *to, unsigned at, const struct bzd_pairs
     memmove(to->below->counts + at, from->below->counts + begin, count * sizeof(uint64_t));
 }
 
-/** Moves the slots from `begin` on to `at`, which opens or closes a gap. */
+/** Moves the slots from `begin` onward so that they start at `at`, which opens or closes a gap. */
 static void shift(struct bzd_pairs *node, unsigned begin, unsigned at) {
     move_slots(node, at, node, begin, node->count - begin);
     node->count = (uint16_t)(node->count + at - begin);

@@ -106,8 +106,10 @@ bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry) {
     return !view->has_expired || bzd_index_is_live(view->index, entry, view->now_ms);
 }
 
-/** Returns true if a view of the index contains an entry that is still in its table. If any view contains it,
- * the newest one does. */
+/**
+ * Returns true if a view of the index contains `entry`, which is still in its table. If any view contains it,
+ * the newest one does.
+ */
 static bool is_known(const struct bzd_index *index, const uint8_t *entry) {
     const struct bzd_view *view = index->all->newest_view;
     while (view->index != index)
@@ -163,7 +165,7 @@ __attribute__((cold)) bool bzd_view_keeps(struct bzd_indexes *all, const struct 
     if (shared <= inherited)
         return false;
     if (bzd_head_is_shared(bzd_heap_head(heap, root)))
-        /* The other owner may not be a retired entry, and could free the bytes that would be credited. */
+        /* The other owner might not be a retired entry, and could free the bytes that would be credited. */
         return true;
     all->newest_view->left_bytes += shared - inherited;
     all->lock.store->retired_bytes += shared - inherited;

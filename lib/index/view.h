@@ -49,7 +49,10 @@ static inline bool bzd_view_has_one_word(const struct bzd_view *view, const stru
 /** Returns true if the key of an entry has not expired at the time of the view. */
 bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry);
 
-/** Returns true if an open view has an entry that is still in its table. The caller holds the lock. */
+/**
+ * Returns true if an open view contains `entry`, which is still in its table. The caller holds the index
+ * lock.
+ */
 bool bzd_view_may_read(const struct bzd_indexes *all, const uint8_t *entry);
 
 /** Returns true if an entry that leaves its table must be retired for a view. If not, the blocks that it

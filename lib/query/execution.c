@@ -77,7 +77,7 @@ blitzdb_status bzd_execution_end(struct bzd_execution *execution) {
 }
 
 static bool add_chunk(struct bzd_execution *execution, size_t words) {
-    if (words >= execution->allowed_words) /* One more word is needed for the link. */
+    if (words >= execution->allowed_words) /* One more word is needed to link the chunk. */
         return bzd_execution_fail(
             execution, BLITZDB_TOO_LARGE, NULL,
             "the result needs more than max_memory_bytes; ask for fewer rows or groups");

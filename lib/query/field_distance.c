@@ -5,7 +5,7 @@
 enum {
     LEAD_BYTES = 8192, /* how far the prefetching runs ahead of the summing */
     LEAD_MAX = 16,     /* the limit of that lead, in vectors */
-    ANCHOR_END = 32,   /* the offset at which the anchor ends in the entry of a hash with a typical key */
+    ANCHOR_END = 32,   /* the offset at which a hash's reference to its pages ends, given a typical key */
 };
 
 /** Sets the vector or point from which to measure. Returns an error text, or NULL on success. */
@@ -46,8 +46,10 @@ double bzd_field_distance_of(const struct bzd_field_distance *measure, struct bz
                                                          : (double)NAN;
 }
 
-/** Returns where the vector of a key probably is, without reading that memory. It is in the entry of a
- * struct, or in an item of a hash. */
+/**
+ * Returns where the vector of a key probably is, without reading that memory. The vector is in the entry of a
+ * struct, or in an item of a hash.
+ */
 static struct bzd_slice block_of(const struct bzd_field *field, const uint8_t *entry) {
     if (field->source.data == NULL)
         return bzd_slice_of(entry, 0);

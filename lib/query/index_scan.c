@@ -147,8 +147,10 @@ static __attribute__((noinline)) const struct bzd_plan *test_of(const struct bzd
 
 bool bzd_index_scan_has_order(const struct bzd_index_scan *scan, const struct bzd_field *field,
                               uint64_t wanted) {
-    /* The estimate assumes that the candidates are spread evenly over the order. The margin allows for the
-     * case that they are all at its end. */
+    /*
+     * The estimate assumes that the candidates are spread evenly over the order. The margin allows for the
+     * case that they are all at the end of the order.
+     */
     enum { MARGIN = 4 };
     if (!bzd_has_one_pair(field) || field->is.kind == BLITZDB_FIELD_POINT)
         return false;

@@ -19,8 +19,10 @@ static void pass_none(struct bzd_plan *test) {
     test->high = 0;
 }
 
-/** Returns true if all candidates for a long word contain it. That is known if they all have the same word
- * and the first one matches. */
+/**
+ * Returns true if all candidates for a long word contain that word. That is known if all candidates have the
+ * same word and the first one matches.
+ */
 static bool all_have_word(const struct bzd_execution *execution, const struct bzd_plan *test) {
     if (test->cost == 0 || test->field->is.kind != BLITZDB_FIELD_WORD ||
         test->filter->test != BLITZDB_TEST_EQUAL ||
@@ -56,8 +58,10 @@ static void locate(const struct bzd_execution *execution, struct bzd_plan *test)
     }
 }
 
-/** Returns true if a bound is open. A datum with a value but without a kind is a caller's mistake, and does
- * not count. */
+/**
+ * Returns true if a bound is open. A datum with a value but without a kind is a caller's mistake, and is not
+ * treated as open.
+ */
 static bool is_open(const blitzdb_datum *end) {
     return end->kind == BLITZDB_DATUM_NONE && end->integer == 0 && end->real == 0 && end->bytes.size == 0;
 }

@@ -23,7 +23,9 @@ struct bzd_top_n {
     const struct bzd_sort_key *sort_keys;
     size_t sort_key_count;
     uint64_t wanted; /**< n, which is not 0 */
-    /** Reusable rows follow `count`, and the scratch space of the merge follows `capacity`. */
+    /**
+     * The slots from `count` on hold reusable rows. Those from `capacity` on are scratch space for the merge.
+     */
     struct bzd_top_n_row **rows;
     size_t count;
     size_t capacity;

@@ -118,7 +118,7 @@ static void push_within(struct bzd_reader *reader, const blitzdb_field *field, b
                                              .upper = {.kind = BLITZDB_DATUM_REAL, .real = radius}});
 }
 
-/** Returns 0 for an unknown unit. */
+/** Returns the length of a unit in metres, or 0 for an unknown unit. */
 static double metres_of_unit(struct bzd_token name) {
     static const struct {
         char name[3];

@@ -7,7 +7,7 @@
 
 #include "query_text/query_reader.h"
 
-/** Reads `a | b*}`. */
+/** Reads the tags that follow `{`, such as `a | b*}`. */
 void bzd_operand_tags(struct bzd_reader *reader, const blitzdb_field *field);
 
 /** Reads what follows `[`, in the form that the kind of the field requires. */

@@ -13,7 +13,7 @@
 struct sort_item {
     size_t offset; /**< The offset in `bytes`. A weight that is compared as bytes follows the element. */
     uint32_t size;
-    int32_t weight_size; /**< -1 if there is no such weight */
+    int32_t weight_size; /**< -1 if the item has no weight that is compared as bytes */
     double score;
 };
 
@@ -75,7 +75,10 @@ static blitzdb_status read_field(const struct sorter *sorter, const blitzdb_elem
     return needs_type ? blitzdb_type_of(sorter->db, key->data, key->size, &lookup->type) : BLITZDB_OK;
 }
 
-/** Reads the string, or with `->field` that field, of the key that has the name in place of the star. */
+/**
+ * Reads the key whose name is `pattern` with `name` in place of the star. It reads the key's string, or the
+ * hash field if the pattern has `->field`.
+ */
 static blitzdb_status read_key(struct sorter *sorter, struct bzd_slice pattern, const char *star,
                                struct bzd_slice name, struct sort_lookup *lookup) {
     struct bzd_buffer *key = &sorter->key;

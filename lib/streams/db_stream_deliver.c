@@ -1,6 +1,6 @@
 /**
- * The calls of stream.h that deliver entries to a consumer. They work even at the memory limit, so that a
- * queue can drain.
+ * The calls of stream_group.h that deliver entries to a consumer. They work even at the memory limit, so that
+ * a queue can drain.
  */
 #include "streams/stream_update.h"
 

@@ -1,4 +1,4 @@
-/** The calls of stream.h that create, set and remove consumer groups, consumers and pending entries. */
+/** The calls of stream_group.h that create, set and remove consumer groups, consumers and pending entries. */
 #include "streams/stream_update.h"
 
 static blitzdb_status run_set_group(struct bzd_stream_update *update) {

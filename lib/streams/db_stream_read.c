@@ -1,4 +1,4 @@
-/** The reading calls of stream.h. */
+/** The reading calls of stream.h and stream_group.h. */
 #include "collections/reading.h"
 #include "streams/rows.h"
 #include "write/spot.h"
@@ -28,7 +28,9 @@ static bool take_span(const blitzdb_stream_span *given, blitzdb_stream_span *spa
     return (span_out->flags & ~(unsigned)(BLITZDB_STREAM_REVERSE | BLITZDB_STREAM_UP_TO)) == 0;
 }
 
-/** Sets the direction of `rows` from a span, and returns how many rows the span takes. */
+/**
+ * Sets the direction of `rows` from a span, and returns the number of rows to read, at most the span's limit.
+ */
 static uint64_t follow_span(struct bzd_rows *rows, const blitzdb_stream_span *span) {
     rows->is_backwards = (span->flags & BLITZDB_STREAM_REVERSE) != 0;
     return bzd_rows_left(rows) < span->limit ? bzd_rows_left(rows) : span->limit;

@@ -1,4 +1,4 @@
-/** The calls of stream.h that remove entries, or acknowledge them. */
+/** The calls of stream.h and stream_group.h that remove entries, or acknowledge them. */
 #include "streams/db_stream_remove.h"
 
 enum {

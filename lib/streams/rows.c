@@ -1,6 +1,8 @@
 #include "streams/rows.h"
 
-/** This mask keeps a group's number from leading into another section, whatever a file contains. */
+/**
+ * This mask keeps a group's number from forming the name of another kind of row, whatever a file contains.
+ */
 #define GROUP_MASK (UINT64_MAX >> 1)
 
 /* -- Names ------------------------------------------------------------------------------------------- */

@@ -45,7 +45,7 @@ struct bzd_stream_call {
     size_t count;
     const blitzdb_stream_id *ids;
     int32_t *results;
-    struct bzd_buffer *shown; /**< for `run` to fill */
+    struct bzd_buffer *shown; /**< `run` saves the entries for the caller here */
 };
 
 /** What the write does after its next edit. */
@@ -97,7 +97,10 @@ void bzd_stream_update_put_consumer(struct bzd_stream_update *update,
                                     const struct bzd_stream_consumer *consumer);
 void bzd_stream_update_put_pending(struct bzd_stream_update *update,
                                    const struct bzd_stream_pending *pending);
-/** Finds the call's consumer, or gives it a number. bzd_stream_update_put_consumer() must follow. */
+/**
+ * Finds the call's consumer, or assigns a number to a new consumer. bzd_stream_update_put_consumer() must
+ * follow.
+ */
 struct bzd_stream_consumer bzd_stream_update_find_or_add_consumer(struct bzd_stream_update *update);
 
 #endif

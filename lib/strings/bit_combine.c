@@ -1,4 +1,7 @@
-/** Combines strings bit by bit. One chunk of the result passes all sources while it is in the cache. */
+/**
+ * Combines strings bit by bit. Each chunk of the result is combined with all sources while that chunk is in
+ * the cache.
+ */
 #include "strings/bits.h"
 #include "strings/simd.h"
 
@@ -23,7 +26,7 @@ static BZD_FOR_EACH_TARGET void apply_one(uint32_t operation, uint8_t *to, const
     }
 }
 
-/** Passes the operation as a constant, so that each gets a loop of its own. */
+/** Calls apply_one() with the operation as a constant, so that each operation gets a loop of its own. */
 static BZD_FOR_EACH_TARGET void apply_any(uint32_t operation, uint8_t *to, const uint8_t *left,
                                           const uint8_t *right, size_t size) {
     if (operation == BLITZDB_BITMAP_AND || operation == BLITZDB_BITMAP_ANDOR)
@@ -69,7 +72,10 @@ static const uint8_t *read_chunk(const struct bit_chunk *chunk, struct bzd_slice
     return buffer;
 }
 
-/** Goes from the last source to the first, so that the first meets the union of the others. */
+/**
+ * Computes one chunk of the result. It goes from the last source to the first, so that DIFF, DIFF1 and ANDOR
+ * can combine the first source with the union of the others.
+ */
 static void combine_chunk(const struct bit_chunk *chunk, uint32_t operation, const struct bzd_slice *sources,
                           size_t count) {
     uint8_t padded[COMBINE_CHUNK], both[COMBINE_CHUNK], twice[COMBINE_CHUNK];

@@ -40,7 +40,7 @@ static inline blitzdb_hyperloglog_run run_at(const uint8_t *at) {
     unsigned first = at[0];
     if (run_size(at[0]) == 2)
         return (blitzdb_hyperloglog_run){0, ((first & 63) << 8 | at[1]) + 1, 2};
-    unsigned has_value = first >> 7; /* a branch on it would often be mispredicted */
+    unsigned has_value = first >> 7; /* a branch on this bit would often be mispredicted */
     return (blitzdb_hyperloglog_run){has_value * ((first >> 2 & 31) + 1),
                                      (first & (63U >> 4 * has_value)) + 1, 1};
 }
@@ -189,7 +189,7 @@ static struct run_position seek(const uint8_t *bytes, struct run_position *from,
     }
 }
 
-/** Returns true if the register was less than the value. */
+/** Raises a register to `value`. Returns true if the register was less than that. */
 static bool raise_register(struct bzd_hll *hll, struct run_position *from, unsigned index, unsigned value) {
     if (bzd_hll_is_sparse(hll->bytes) && value <= HLL_RUN_VALUE_MAX) {
         struct run_position place = seek(hll->bytes, from, index);

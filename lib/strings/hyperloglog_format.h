@@ -56,9 +56,9 @@ void bzd_hll_union_add(struct bzd_hll_union *all, const uint8_t *bytes);
 void bzd_hll_init(struct bzd_hll *hll, size_t sparse_size_max);
 /** Does bzd_hll_check(), and borrows the bytes if they are valid. */
 blitzdb_status bzd_hll_decode(struct bzd_hll *hll, const uint8_t *bytes, size_t size);
-/** Returns true if the element has changed a register. */
+/** Adds an element. Returns true if that has changed a register. */
 bool bzd_hll_add(struct bzd_hll *hll, struct bzd_slice element);
-/** Adds the HyperLogLog to the union, and then gives it the registers of the union. */
+/** Adds the HyperLogLog to the union, and then copies the registers of the union into the HyperLogLog. */
 void bzd_hll_merge(struct bzd_hll *hll, struct bzd_hll_union *all);
 void bzd_hll_make_dense(struct bzd_hll *hll);
 void bzd_hll_cache(struct bzd_hll *hll, int64_t estimate);

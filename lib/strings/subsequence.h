@@ -9,7 +9,7 @@
 
 #include "base/bytes.h"
 
-/** Returns the result in one block from `env`, or NULL if there is no memory. */
+/** Computes the subsequence. Returns it in one block from `env`, or NULL if there is no memory. */
 blitzdb_lcs_result *bzd_subsequence_find(const blitzdb_env *env, struct bzd_slice first,
                                          struct bzd_slice second, size_t match_size_min);
 

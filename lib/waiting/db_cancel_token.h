@@ -17,7 +17,7 @@
 /** One call in the list of a token. The call owns it. */
 struct bzd_subscription {
     struct bzd_subscription *_Atomic next;
-    struct bzd_subscription *_Atomic *link; /**< the pointer that leads to it */
+    struct bzd_subscription *_Atomic *link; /**< the pointer that points to this subscription */
     struct bzd_event *event;                /**< is set by a cancel */
 };
 

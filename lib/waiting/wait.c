@@ -57,7 +57,9 @@ static blitzdb_status attempt_ready_keys(struct waiting_call *call) {
     return BLITZDB_TIMED_OUT;
 }
 
-/** Returns OK if the call has to look at its keys again. */
+/**
+ * Sleeps until the call is woken or its deadline passes. Returns OK if the call has to check its keys again.
+ */
 static blitzdb_status sleep_once(struct waiting_call *call) {
     uint64_t start_ns = now_ns(call->core);
     /* A close does not wake a waiter whose watch has fired already, and the poll has just reset the watch. */

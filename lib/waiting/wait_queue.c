@@ -43,7 +43,7 @@ static struct bzd_wait_queue *create(const blitzdb *db, const struct bzd_spot *s
     queue->watch.selected = db->keyspace;
     queue->watch.notify = wake_first;
     queue->watch.user = queue;
-    /* With these two fields the watch also hears that the key is removed. */
+    /* With these two fields the watch also fires when the key is removed. */
     queue->watch.alarm = &queue->watch.changed;
     queue->watch.was_present = true;
     if (bzd_shard_watch(spot->shard, env, &queue->watch) == BLITZDB_OK)
@@ -83,7 +83,10 @@ enum key_state {
     KEY_HAS_MOVED, /**< keyspaces were exchanged, so the watch is in the wrong place */
 };
 
-/** Looks at the key for the first waiter, and lets the next write wake that waiter. The shard is locked. */
+/**
+ * Checks whether the key is ready for the first waiter, and resets the watch so that the next write wakes
+ * that waiter. The caller has locked the shard.
+ */
 static enum key_state examine(struct bzd_wait_queue *queue) {
     const struct bzd_waiter *waiter = queue->first;
     const struct bzd_store *store = &waiter->db->core->store;
