@@ -58,7 +58,10 @@ static void activate(struct bzs_access *access, struct bzs_user *user, const str
 
 enum outcome { DONE, FAILED, CONFLICT };
 
-/** Activates `user` if it is ready and `before` is still the current version. It releases both references. */
+/**
+ * Activates `user` if `is_ready` is true and `before` is still the current version. It releases the
+ * references to both users.
+ */
 static enum outcome install(struct bzs_access *access, struct bzs_user *before, struct bzs_user *user,
                             bool is_ready) {
     enum outcome outcome = FAILED;

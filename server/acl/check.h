@@ -20,13 +20,19 @@ enum bzs_denied {
     BZS_DENIED_KINDS
 };
 
-/** The result of a check. If several selectors deny the call, it is the denial at the latest argument. */
+/**
+ * The result of a check. If several selectors deny the call, the result is the denial with the highest
+ * argument index.
+ */
 struct bzs_decision {
     enum bzs_denied denied;
     size_t argument; /**< The index of the denied key or channel. */
 };
 
-/** Checks a call that has a valid number of arguments, or only the command's name. */
+/**
+ * Checks a call. `argv` must have a valid number of arguments for the command, or hold only the command's
+ * name.
+ */
 struct bzs_decision bzs_check_call(const struct bzs_user *user, const struct bzs_command *command,
                                    const struct bzs_slice *argv, size_t argc);
 

@@ -66,7 +66,7 @@ struct bzs_login_address {
     int64_t free_failures;
     int64_t counted_ms; /**< up to when the refill was counted; 0: the place is free */
     int64_t said_ms;    /**< when the log heard of it; 0: never */
-    struct bzs_login_guess guesses[BZS_LOGIN_GUESSES_MAX]; /**< the most recent different ones */
+    struct bzs_login_guess guesses[BZS_LOGIN_GUESSES_MAX]; /**< the most recent distinct guesses */
 };
 
 /** All addresses. */
@@ -75,7 +75,8 @@ struct bzs_login_limit {
     struct bzs_hash_key hash_key; /**< constant; for the hashes of guesses */
     pthread_mutex_t mutex;
     struct bzs_login_address addresses[BZS_LOGIN_ADDRESSES]; /**< guarded by mutex */
-    struct bzs_login_permit permits[BZS_LOGIN_PERMITS];      /**< They are taken under the mutex. */
+    /** A permit is taken while the mutex is held. */
+    struct bzs_login_permit permits[BZS_LOGIN_PERMITS];
 };
 
 void bzs_login_limit_init(struct bzs_login_limit *limit);

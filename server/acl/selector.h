@@ -55,7 +55,7 @@ bool bzs_selector_has_command(const struct bzs_selector *selector, const struct 
                               const struct bzs_slice *argv, size_t argc);
 
 /**
- * Returns true if a pattern that grants all these rights matches the name. With `literally`, the pattern must
+ * Returns true if one pattern grants all of `rights` and matches the name. With `literally`, the pattern must
  * equal the name.
  */
 bool bzs_rules_match(const struct bzs_rules *rules, struct bzs_slice name, unsigned rights, bool literally);

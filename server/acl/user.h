@@ -20,13 +20,15 @@ struct bzs_user {
     _Atomic bool is_unrestricted; /**< The user is active and may do everything, so no check is needed. */
     _Atomic bool is_outdated;     /**< The user was replaced or deleted. */
     bool is_on, needs_no_password;
-    const char *payload_flag; /**< It is only displayed, because RESTORE always validates. It may be NULL. */
-    uint64_t id;              /**< It is the same in all versions, until the user is deleted. */
-    struct bzs_slice name;    /**< It is zero-terminated. */
+    /** The payload sanitizing flag, or NULL. It is only displayed, because RESTORE always validates. */
+    const char *payload_flag;
+    uint64_t id;           /**< The id stays the same across versions until the user is deleted. */
+    struct bzs_slice name; /**< It is zero-terminated. */
     struct bzs_password *passwords;
     struct bzs_selector *selectors; /**< The first selector holds the rules outside parentheses. */
     size_t password_count, selector_count;
-    _Atomic size_t ref_count; /**< It is last, a cache line away from the fields that every command reads. */
+    /** This field is last, a cache line away from the fields that every command reads. */
+    _Atomic size_t ref_count;
 };
 
 /** The rules to apply, and the error if applying them fails. */
@@ -34,8 +36,9 @@ struct bzs_user_change {
     const struct bzs_slice *rules;
     size_t count;
     bool opens_channels; /**< The setting acl-pubsub-default is `allchannels`. */
-    size_t first, last;  /**< The indexes of the refused rule. A selector may span several. */
-    const char *why;     /**< The error. After a failure, NULL means an unclosed parenthesis. */
+    /** The first and last index of the refused rule. A selector may span several arguments. */
+    size_t first, last;
+    const char *why; /**< The error. After a failure, NULL means an unclosed parenthesis. */
 };
 
 /** Returns NULL if this is a valid user name, and otherwise the error. */
@@ -50,12 +53,15 @@ struct bzs_user *bzs_user_retain(struct bzs_user *user);
 void bzs_user_release(struct bzs_user *user);
 
 /**
- * Applies rules. It is slow if they name passwords and the user has sealed ones. If it returns false, the
+ * Applies rules. It is slow if they name passwords and bzs_user_is_sealed() is true. If it returns false, the
  * user may be partly changed.
  */
 bool bzs_user_apply(struct bzs_user *user, struct bzs_user_change *change);
 
-/** Makes this the user's only password. NULL means that none is needed. Returns false if memory ran out. */
+/**
+ * Makes `password` the user's only password. NULL means that the user needs no password. Returns false if
+ * memory ran out.
+ */
 bool bzs_user_set_password(struct bzs_user *user, const struct bzs_password *password);
 
 /**

@@ -150,7 +150,7 @@ static bool read_config_line(struct parser *parser, const struct bzs_user_line *
 
 /**
  * Creates the default user unless a line has defined it. The user gets the password of `requirepass`, unless
- * there is an `aclfile` in which it is not `nopass`.
+ * there is an `aclfile` in which the default user is not `nopass`.
  */
 static bool complete_default(struct parser *parser) {
     const struct bzs_config *config = parser->config;
@@ -213,8 +213,8 @@ bool bzs_user_file_save(struct bzs_access *access, struct bzs_config *config,
 }
 
 /**
- * Keeps `requirepass` consistent with the default user. It would override the `user` line at the next start,
- * so it is removed if the two disagree.
+ * Keeps `requirepass` consistent with the default user. The setting would override the `user` line at the
+ * next start, so it is removed if it differs from the user's password.
  */
 static void align_requirepass(struct bzs_access *access, struct bzs_config *config, bool writes_users) {
     struct bzs_user *user = bzs_access_find(access, BZS_DEFAULT_USER);

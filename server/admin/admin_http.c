@@ -15,10 +15,13 @@
 #include "session/shared/server.h"
 
 enum {
-    /* The additional connections have been shut down, and libmicrohttpd is about to close them. */
+    /*
+     * The 8 extra places are for connections that have been shut down and that libmicrohttpd is about to
+     * close.
+     */
     CONNECTIONS_MAX = BZS_HTTP_CONNECTIONS_MAX + 8,
     SILENCE_S = 10,
-    /* Browsers send the cookies of all ports of a host, and the library keeps two copies of them. */
+    /* Browsers send the cookies of all ports of a host, and libmicrohttpd keeps two copies of them. */
     REQUEST_MEMORY = 512 * 1024,
 };
 
@@ -145,7 +148,9 @@ static void defer_accept(struct MHD_Daemon *daemon) {
 
 /** Sets `daemon`, which stays NULL if the port cannot be opened. */
 static void start_daemon(struct bzs_admin_http *http, union address *address, uint16_t port) {
-    /* This selects epoll. With poll() the library would parse every unfinished request again in each round.
+    /*
+     * This selects epoll. With poll(), libmicrohttpd would parse every unfinished request again in each
+     * round.
      */
     unsigned flags = MHD_USE_AUTO | MHD_USE_INTERNAL_POLLING_THREAD |
                      (address->any.sa_family == AF_INET6 ? (unsigned)MHD_USE_IPv6 : 0);

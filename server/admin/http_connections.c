@@ -15,7 +15,7 @@ static void release(struct bzs_http_connections *connections, int fd) {
 
 static void acquire(struct bzs_http_connections *connections, int fd) {
     if (connections->count == BZS_HTTP_CONNECTIONS_MAX) {
-        /* The library owns the descriptor. It sees the end of the stream and closes the connection. */
+        /* libmicrohttpd owns the descriptor. It sees the end of the stream and closes the connection. */
         (void)shutdown(connections->fds[0], SHUT_RDWR);
         release(connections, connections->fds[0]);
     }

@@ -47,7 +47,10 @@ static struct bzs_background *background_at(struct bzs_link *entry) {
                           struct bzs_background, client);
 }
 
-/** Checks the connection now. Its worker may not have noticed the end yet, and an element would be lost. */
+/**
+ * Returns true if a blocked client has disconnected. It checks the connection itself, because the worker may
+ * not have noticed yet, and an element given to that client would be lost.
+ */
 static bool is_disconnected(struct bzs_background *background) {
     if (!background->is_disconnected)
         background->is_disconnected =
@@ -100,7 +103,10 @@ static struct bzs_background *claim_next(struct bzs_key_queue *queue,
     return NULL;
 }
 
-/** Runs a blocked command. Its permissions and its slot may have changed while it waited. */
+/**
+ * Runs a blocked command after checking its permissions and its slot again, because they may have changed
+ * while it waited.
+ */
 static void run_if_permitted(struct bzs_call *call) {
     struct bzs_session *proxy = call->session;
     struct bzs_background *background = proxy->background;

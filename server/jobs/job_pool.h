@@ -6,9 +6,9 @@
  * jobs that run at the same time. The jobs of a class start in the order in which they were submitted.
  *
  * A class borrows an idle thread of its priority, or starts a new one, when it has more jobs than threads.
- * It returns the thread when its queue is empty. A job is accepted only if its class has a thread, so no job
- * ever waits for a job of another class. Work that must never be refused has a reserved class, which keeps
- * one thread from bzs_job_pool_reserve() until it is stopped.
+ * It gives the thread back when its queue is empty. A job is accepted only if its class has a thread, so no
+ * job ever waits for a job of another class. Work that must never be refused has a reserved class, which
+ * keeps one thread from bzs_job_pool_reserve() until it is stopped.
  *
  * Any thread may call these functions. No other lock is taken while the pool's mutex is held.
  */

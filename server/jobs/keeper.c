@@ -20,7 +20,10 @@ static void schedule(struct bzs_keeper *keeper, int64_t delay_ms) {
     (void)bzs_job_pool_schedule(keeper->context.jobs, BZS_JOB_MAINTENANCE, &keeper->job, delay_ms);
 }
 
-/* The share of a busy processor that a snapshot gets, in percent. It is whole if a client waits. */
+/*
+ * The share of a busy processor that a snapshot gets, in percent. A snapshot that a client waits for gets all
+ * of it.
+ */
 enum { WHOLE_SHARE = 100, DEFAULT_SHARE = 0 };
 
 /** Sets the snapshot's processor share, unless the database belongs to a host program. */
@@ -29,7 +32,7 @@ static blitzdb_status set_share(const struct bzs_keeper *keeper, unsigned percen
     return is_guest ? BLITZDB_OK : blitzdb_set_snapshot_share(*keeper->context.db, percent);
 }
 
-/** Writes a snapshot. The server is writing no other one. */
+/** Writes a snapshot. The server must not be writing another one. */
 static blitzdb_status write_snapshot(struct bzs_keeper *keeper, unsigned share_percent) {
     blitzdb *db = *keeper->context.db;
     blitzdb_status set = set_share(keeper, share_percent);
@@ -55,7 +58,9 @@ static void begin_saving(struct bzs_keeper *keeper, unsigned kinds) {
     keeper->last_snapshot_before_ms = stats.last_snapshot_ms;
 }
 
-/** Writes a snapshot. The caller holds the mutex, which is released meanwhile, and no other one is running.
+/**
+ * Writes a snapshot while no other snapshot is running. The caller holds the mutex, which is released during
+ * the writing.
  */
 static blitzdb_status save(struct bzs_keeper *keeper, unsigned kinds, unsigned share_percent) {
     begin_saving(keeper, kinds);
@@ -105,7 +110,10 @@ blitzdb_status bzs_keeper_snapshot_next(struct bzs_keeper *keeper) {
     blitzdb_status status;
     pthread_mutex_lock(&keeper->force_mutex);
     pthread_mutex_lock(&keeper->mutex);
-    /* This snapshot takes over the others, so a client that polls sees them in progress until it is done. */
+    /*
+     * This snapshot replaces the requested and running ones, so a client that polls sees those kinds in
+     * progress until it is done.
+     */
     keeper->forced = kinds_in_progress(keeper) | BZS_SAVE_SNAPSHOT;
     keeper->requested = 0;
     do {

@@ -25,7 +25,7 @@ struct bzs_keeper_context {
     struct bzs_config *config;
     const struct bzs_messages *messages;
     struct bzs_telemetry *telemetry; /**< records how long each snapshot took */
-    _Atomic(blitzdb *) *db;          /**< the server's database, which changes after the loading */
+    _Atomic(blitzdb *) *db;          /**< the server's database, which is replaced when loading ends */
     void (*tick)(void *user, const blitzdb_stats_info *stats); /**< called every second */
     void *user;
 };
@@ -52,8 +52,8 @@ enum bzs_save_verdict {
 struct bzs_save_status {
     blitzdb_stats_info stats; /**< `snapshot_running` is 1 from the request until the file is complete */
     bool rewrite_in_progress, rewrite_scheduled;
-    uint64_t rewrites;             /**< completed; with a log, every snapshot is a rewrite */
-    uint64_t consecutive_failures; /**< of rewrites */
+    uint64_t rewrites;             /**< completed rewrites; with a WAL, every snapshot is one */
+    uint64_t consecutive_failures; /**< failed rewrites in a row */
 };
 
 /** The keeper. */
@@ -66,11 +66,12 @@ struct bzs_keeper {
     pthread_cond_t saved; /**< signaled when a snapshot has ended */
 
     /* Guarded by mutex. The first three are sets of ::bzs_save_kind. */
-    unsigned requested; /**< waits for the keeper's job */
-    unsigned running;   /**< a thread of the server is writing it */
-    unsigned forced;    /**< bzs_keeper_snapshot_next() is writing it, or is about to */
+    unsigned requested; /**< the kinds that wait for the keeper's job */
+    unsigned running;   /**< the kinds that a thread of the server is writing */
+    unsigned forced;    /**< the kinds that bzs_keeper_snapshot_next() is writing, or is about to */
     uint64_t snapshots_before, rewrites, rewrite_failures;
-    int64_t last_snapshot_before_ms; /**< with `snapshots_before`: the statistics when `running` was set */
+    /** This field and `snapshots_before` are the library's statistics from when `running` was set. */
+    int64_t last_snapshot_before_ms;
     bool stopping;
 
     /* Only the job uses these fields. */

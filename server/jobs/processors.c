@@ -90,7 +90,7 @@ static unsigned granted_by_cgroups(const char *root) {
 unsigned bzs_processors(const char *root) {
     cpu_set_t allowed;
     bool is_known =
-        sched_getaffinity(0, sizeof(allowed), &allowed) == 0; /* It fails above 1024 processors. */
+        sched_getaffinity(0, sizeof(allowed), &allowed) == 0; /* This call fails above 1024 processors. */
     long count = is_known ? CPU_COUNT(&allowed) : sysconf(_SC_NPROCESSORS_ONLN);
     unsigned granted = granted_by_cgroups(root);
     return count < 1 ? 1 : (unsigned long)count < granted ? (unsigned)count : granted;

@@ -2,9 +2,10 @@
  * @file
  * @brief The job that syncs the WAL for held replies and for WAITAOF.
  *
- * An event loop requests a sync and continues with its other clients. A sync begins after every request, so
- * it covers everything written before that request. Requests that arrive during a sync share the next one. A
- * loop that finds the syncer busy need not make a request yet, because it will be woken and can make it then.
+ * An event loop requests a sync and continues with its other clients. Every request is followed by the start
+ * of a sync, which covers everything written before that request. Requests that arrive during a sync share
+ * the next one. A loop that finds the syncer busy need not make a request yet, because it will be woken and
+ * can make it then.
  *
  * After each sync the job calls `synced`, which wakes the loops. They compare blitzdb_durable_position() with
  * the positions of their held replies. Other syncs, such as a snapshot's, also advance that position, so the

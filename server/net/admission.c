@@ -65,7 +65,10 @@ void bzs_admission_retry(struct bzs_loop *loop) {
 /** Refuses a client that has no session yet. The socket is new, so the text fits into its send buffer. */
 static void refuse(struct bzs_server *server, struct bzs_stream *stream, const char *text) {
     const struct iovec part = {(char *)text, strlen(text)};
-    if (stream->is_handshaking) { /* A reply would need the handshake that the limits are meant to avoid. */
+    /*
+     * A TLS client gets no reply, because that would need the handshake that the limits are meant to avoid.
+     */
+    if (stream->is_handshaking) {
         char why[sizeof(protected_mode)];
         snprintf(why, sizeof(why), "%.*s", (int)strcspn(text + 1, "\r"), text + 1);
         bzs_stream_note_failure(stream, &server->tls, why);

@@ -9,7 +9,8 @@
 
 /**
  * Runs once, after the handshake and before the first command. If the certificate names no enabled user, the
- * session stays as it is and ACL LOG gets an entry. If it cannot be read, the connection is closed.
+ * session stays as it is and ACL LOG gets an entry. If the certificate cannot be read, the connection is
+ * closed.
  */
 void bzs_certificate_login(struct bzs_connection *connection);
 

@@ -112,16 +112,16 @@ void bzs_connection_discard_replies(struct bzs_connection *connection);
 bool bzs_connection_is_paused(const struct bzs_connection *connection);
 
 /**
- * Returns true if the loop should read from the connection. A paused connection with held replies is not
- * read. A client with many unread replies is still read, up to its input limit, because it may send a whole
- * pipeline before it reads the first reply.
+ * Returns true if the loop should read from the connection. The loop does not read from a paused connection
+ * with held replies. It still reads from a client with many unread replies, up to its input limit, because it
+ * may send a whole pipeline before it reads the first reply.
  */
 bool bzs_connection_wants_input(const struct bzs_connection *connection);
 
 /** Updates the statistics that CLIENT LIST shows. Sizes above 4 GiB are shown as 4 GiB. */
 void bzs_connection_update_stats(struct bzs_connection *connection);
 
-/** Updates only the output statistics. This is enough after a send, which changes no others. */
+/** Updates only the output statistics. This is enough after a send, which changes no other statistics. */
 void bzs_connection_update_output_stats(struct bzs_connection *connection);
 
 #endif

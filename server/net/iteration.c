@@ -118,7 +118,7 @@ static void iterate(struct bzs_loop *loop) {
     struct bzs_worker *worker = &loop->worker;
     struct bzs_server *server = worker->server;
     struct epoll_event events[EVENTS_MAX];
-    bzs_worker_wake_others(worker); /* The end of the previous iteration may have notified them. */
+    bzs_worker_wake_others(worker); /* The end of the previous iteration may have notified other workers. */
     int count = epoll_wait(loop->epoll_fd, events, EVENTS_MAX, wait_ms(loop));
     bzs_counter_add(&worker->counters.iterations, 1);
     bzs_worker_read_clocks(worker);

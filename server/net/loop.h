@@ -58,9 +58,13 @@ struct bzs_loop {
     struct bzs_resp_batch batch;   /**< the commands being run */
     struct bzs_reply_pool buffers; /**< The output buffers of connections that have no output. */
     unsigned settings_seen;        /**< The server's `settings_epoch` that the sessions have applied. */
-    int64_t iteration_ms; /**< `tick_ms` at the start of the iteration, which receives all earlier input. */
-    int64_t swept_ms;     /**< when idle clients were last looked for */
-    int64_t stop_by_ms;   /**< when a stopping loop gives up on clients that do not read; 0: not stopping */
+    /**
+     * `tick_ms` at the start of the iteration. Input that arrived before this time is received in this
+     * iteration.
+     */
+    int64_t iteration_ms;
+    int64_t swept_ms;   /**< when idle clients were last looked for */
+    int64_t stop_by_ms; /**< when a stopping loop gives up on clients that do not read; 0: not stopping */
     int64_t listen_again_ms;      /**< when to accept again after descriptors ran out; 0: accepting */
     int64_t exhaustion_logged_ms; /**< when the log was last told that descriptors ran out */
     struct bzs_link active;       /**< The connections to finish in this iteration. */

@@ -87,7 +87,10 @@ static void enqueue(struct bzs_loop *loop, struct bzs_connection *connection) {
         bzs_receive_flush(loop);
 }
 
-/** Prefetches the key of each connection's first command, if it uses the same keyspace as the first one. */
+/**
+ * Prefetches the key of each connection's first command, if the connection uses the same keyspace as the
+ * first connection of the batch.
+ */
 static void prefetch_keys(const struct bzs_receive_batch *receive_batch) {
     const void *keys[BZS_TRANSFERS_MAX];
     size_t sizes[BZS_TRANSFERS_MAX];

@@ -43,7 +43,8 @@ static bool listens_to_keys(const struct bzs_session *session) {
 
 /**
  * Invalidates the watches of a session. If the session needs more work, it is added to the loop's active
- * connections, because the blocked clients must not be locked while the list of sessions is locked.
+ * connections, because the mutex of the blocked clients must not be taken while the list of sessions is
+ * locked.
  */
 static void invalidate_watches_and_schedule(struct bzs_loop *loop, struct bzs_session *session) {
     if (session->multi != NULL)

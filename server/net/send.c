@@ -16,8 +16,9 @@ enum {
 };
 
 /**
- * Sends `sendable` bytes of the output buffer and the large values that belong between them, but at most
- * SEND_SIZE. Without this limit, a fast reader of a huge reply would keep the loop from serving others.
+ * Sends `sendable` bytes of the output buffer, with the large values that the buffer only refers to, but at
+ * most SEND_SIZE bytes. Without this limit, a fast reader of a huge reply would keep the loop from serving
+ * others.
  */
 static ssize_t send_parts(struct bzs_connection *connection, size_t sendable) {
     const struct bzs_reply *reply = &connection->reply;
@@ -98,7 +99,7 @@ static void linger(const struct bzs_loop *loop, struct bzs_stream *stream, bool 
  * socket close can then open the directory at once.
  */
 static void keep_until_shutdown(const struct bzs_loop *loop, struct bzs_stream *stream) {
-    /* Its events would refer to a freed connection. */
+    /* The socket's epoll events would refer to a freed connection. */
     epoll_ctl(loop->epoll_fd, EPOLL_CTL_DEL, stream->fd, NULL);
     /* The socket that was kept before, or -1. */
     stream->fd = atomic_exchange(&loop->acceptor->last_fd, stream->fd);

@@ -12,7 +12,10 @@
  * where the database shall be. */
 void bzs_config_say_oddities(const struct bzs_config *config, const struct bzs_messages *messages);
 
-/** Lowers what is more than the system takes, which it may not tell, and says so. */
+/**
+ * Lowers `tcp-keepalive` and `tcp-backlog` to the system's limits and logs each change, because the system
+ * might apply a limit silently.
+ */
 void bzs_config_fit_system(struct bzs_config *config, const struct bzs_messages *messages);
 
 #endif

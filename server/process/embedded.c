@@ -146,7 +146,7 @@ blitzdb_status bzs_embedded_close(struct bzs_embedded *embedded) {
     blitzdb_status status = BLITZDB_OK;
     if (embedded == NULL)
         return status;
-    status = bzs_instance_close(&embedded->instance); /* It writes no final snapshot. */
+    status = bzs_instance_close(&embedded->instance); /* This writes no final snapshot. */
     if (embedded->has_messages)
         bzs_messages_close(&embedded->messages);
     if (embedded->has_config)

@@ -70,7 +70,8 @@ bool bzs_instance_wait(struct bzs_instance *instance) {
 blitzdb_status bzs_instance_close(struct bzs_instance *instance) {
     if (instance->server == NULL)
         return BLITZDB_OK;
-    bzs_admin_http_stop(instance->http); /* Its handlers read all the other parts. */
+    /* The HTTP port stops first, because its handlers read all the other parts. */
+    bzs_admin_http_stop(instance->http);
     bzs_server_stop(instance->server);
     bzs_network_join(&instance->network);
     bzs_server_end_threads(instance->server);

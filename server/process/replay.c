@@ -60,7 +60,7 @@ static bool create_database(struct bzs_replay *replay) {
     options.keyspaces = BLITZDB_KEYSPACES_MAX;
     if (blitzdb_open(NULL, &options, &db) != BLITZDB_OK)
         return false;
-    replay->server->loader.db = db; /* The server closes it. */
+    replay->server->loader.db = db; /* The server closes the database. */
     replay->server->db = db;
     return true;
 }

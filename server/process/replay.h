@@ -3,7 +3,7 @@
  * @brief Replays Redis write commands on an in-memory database, without a network or threads. Every command
  * has the same meaning as in the server.
  *
- * The clock stands at the beginning of 1970, because no key may expire during a replay: a later command may
+ * The clock is fixed at the beginning of 1970, because no key may expire during a replay: a later command may
  * have extended its lifetime. Only relative times (EXPIRE, SET with EX) use the real time at which the replay
  * began. An expiry time beyond the limit is clamped, not refused. Only one thread may use a replay.
  */

@@ -55,8 +55,9 @@ int bzs_supervisor_catch_signals(void) {
 }
 
 /**
- * Stops the server, unless it would lose data by that: then it goes on. The service manager hears that it
- * stops once that is certain, because it kills a service that has said so and is there after a while.
+ * Stops the server, unless that would lose data, in which case the server keeps running. The service manager
+ * is told of the stop only once it is certain, because the manager kills a service that announces a stop and
+ * then keeps running.
  */
 static void stop_by_signal(struct supervisor *supervisor, unsigned number) {
     struct bzs_server *server = supervisor->server;

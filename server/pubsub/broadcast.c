@@ -36,7 +36,10 @@ static bool has_prefix(struct bzs_slice key, struct bzs_slice prefix) {
     return prefix.size <= key.size && (prefix.size == 0 || memcmp(prefix.data, key.data, prefix.size) == 0);
 }
 
-/** Fills `keys` with the distinct keys of the prefix that a client other than `ignored_writer` changed. */
+/**
+ * Fills `keys` with the distinct keys that have the prefix and were not changed by `ignored_writer` alone.
+ * Returns their number.
+ */
 static size_t select_keys(struct sending *sending, uint64_t ignored_writer) {
     size_t count = 0;
     for (size_t i = 0; i < sending->count; i++) {

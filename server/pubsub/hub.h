@@ -53,7 +53,10 @@ void bzs_hub_deinit(struct bzs_hub *hub);
 /** Makes `watching` true again after the tables, the pause or, with this flag, the events have changed. */
 void bzs_hub_refresh(struct bzs_hub *hub);
 void bzs_hub_watch_events(struct bzs_hub *hub, bool on);
-/** Counts a claim (session/shared/offloaded_scripts.h) that begins (1) or ends (-1). */
+/**
+ * Counts an offloaded script's claim on keys (session/shared/offloaded_scripts.h). `change` is 1 when the
+ * claim begins and -1 when it ends.
+ */
 void bzs_hub_count_claims(struct bzs_hub *hub, int change);
 
 /** Starts MONITOR for a client, in the thread of its worker. Returns false if memory ran out. */

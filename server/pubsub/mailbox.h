@@ -65,7 +65,10 @@ struct bzs_envelope {
 
 /** The box of one loop. */
 struct bzs_mailbox {
-    /** The thread that has put an envelope in calls this constant function, without the mutex of the box. */
+    /**
+     * A thread calls this function after it has posted an envelope, without the mutex of the box. The pointer
+     * never changes.
+     */
     void (*ring)(struct bzs_mailbox *box);
     pthread_mutex_t mutex;
     struct bzs_envelope *envelopes; /**< guarded by mutex, as the rest */

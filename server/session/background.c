@@ -29,7 +29,10 @@ struct bzs_background *bzs_background_create(const struct bzs_call *call) {
     struct bzs_session *session = call->session;
     struct bzs_worker *worker = session->worker;
     size_t size;
-    /* Private arguments are wiped from the input while the background command is still running. */
+    /*
+     * Private arguments are always copied, because they are wiped from the input while the background command
+     * is still running.
+     */
     bool wants_input =
         (call->command->traits & BZS_PRIVATE) == 0 && fills_input(worker, call->argv, call->argc);
     struct bzs_background *background = malloc(sizeof(*background));

@@ -36,8 +36,8 @@ struct bzs_background {
     struct bzs_login_permit *login_permit;
 
     /**
-     * The session, or NULL once it has been canceled. Only its worker may dereference it, except that a
-     * thread that holds the mutex of the blocked clients may do so while the command is in their queues.
+     * The session, or NULL once it has been canceled. The session's worker may dereference it. Another thread
+     * may do so only while it holds the mutex of the blocked clients and the command is in their queues.
      */
     struct bzs_session *_Atomic session;
     /** The client has disconnected, or has only stopped sending. TCP does not tell which. */
@@ -59,7 +59,7 @@ struct bzs_background {
     struct bzs_reply reply;
     uint64_t log_begin; /**< The end of the WAL before the command ran. */
     uint64_t hits, misses;
-    uint16_t keyspace;      /**< A transaction may select another one. */
+    uint16_t keyspace;      /**< The keyspace, which a transaction may change. */
     uint8_t login_stage;    /**< See session/dispatch/login.h. */
     bool wrote;             /**< A script has written. */
     struct bzs_reply tally; /**< The statistics of a script's commands (dispatch/accounting.h). */
@@ -68,13 +68,15 @@ struct bzs_background {
     struct bzs_background *next; /**< The next completed command. */
 };
 
-/** Copies a call, or leaves huge arguments where they are (see `wants_input`). NULL means no memory. */
+/**
+ * Copies a call, or leaves huge arguments where they are (see `wants_input`). Returns NULL if memory ran out.
+ */
 struct bzs_background *bzs_background_create(const struct bzs_call *call);
 
 /** Frees a background command. A large one is freed in a pool thread. */
 void bzs_background_destroy(struct bzs_background *background);
 
-/** Returns a command that has run to its worker. Any thread may call it. */
+/** Hands a finished command back to its worker. Any thread may call it. */
 void bzs_background_complete(struct bzs_background *background);
 
 /** Appends the command's reply, without copying a large one, and takes ownership of the command. */

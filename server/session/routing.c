@@ -11,8 +11,12 @@
 
 enum {
     LEADER_WAIT_TIMEOUTS = 3,
-    ROOM_POLL_MS = 100,               /* The commit queue can drain without a notification. */
-    UNCOMMITTED_BYTES_MAX = 16 << 20, /* Each thread may exceed it by one command. */
+    /*
+     * A command that waits for room polls this often, because the commit queue can drain without a
+     * notification.
+     */
+    ROOM_POLL_MS = 100,
+    UNCOMMITTED_BYTES_MAX = 16 << 20, /* Each thread may exceed this limit by one command. */
 };
 
 /** What a command requires of the member. Each value includes those before it. */
@@ -74,7 +78,10 @@ static const struct bzs_slice *key_of(const struct bzs_call *call) {
     return key;
 }
 
-/** Returns true if the member has this role in the worker's role epoch, and is fresh for long enough. */
+/**
+ * Returns true if the member has this role in the worker's role epoch, and its lease or its lag limit will
+ * hold for a short margin beyond now.
+ */
 static bool has_fresh_role(const struct bzs_worker *worker, enum bzs_role role) {
     const struct bzs_raft_status *raft_status = worker->server->raft_status;
     const struct bzs_group_settings *group = &worker->server->config->group;
@@ -242,7 +249,9 @@ static bool passes_router(struct bzs_call *call) {
     return verdict == BZS_ROUTER_ADMITTED;
 }
 
-/** A script may have written already, so it must get no error that makes a client send it again. */
+/**
+ * A script may have written already, so it must not get an error that makes the client send the script again.
+ */
 bool bzs_routing_admit_nested(struct bzs_call *call, bool is_of_script) {
     char error[BZS_ROUTER_ERROR_SIZE];
     struct bzs_router_call routed = router_call_of(call, error);

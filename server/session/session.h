@@ -72,7 +72,10 @@ struct bzs_session {
     uint64_t wrote_up_to;             /**< end of the log after the last turn that wrote */
     int64_t unauthenticated_since_ms; /**< when the session became unauthenticated, by `tick_ms` */
     struct bzs_suspension suspension;
-    /** The background command that the suspension waits for, or NULL. A proxy session has the one it runs. */
+    /**
+     * The background command that the suspension waits for, or NULL. In a proxy session, it is the command
+     * being run.
+     */
     struct bzs_background *background;
     int fd;                   /**< the socket that CLIENT LIST shows, or -1 */
     uint8_t durability;       /**< ::bzs_durability */
@@ -102,8 +105,10 @@ struct bzs_session {
     struct bzs_link all;                         /**< in the worker's list of all sessions */
     struct bzs_user *user;                       /**< retained, and changed under the mutex; see rights.h */
     char *name, *library_name, *library_version; /**< changed under the mutex; NULL: none */
-    /** How other threads reach the session (peer.h). Another thread may create it, so every load must
-     * acquire. */
+    /**
+     * How other threads reach the session (peer.h). Another thread may create the peer, so every load needs
+     * acquire ordering.
+     */
     _Atomic(struct bzs_peer *) peer;
     _Atomic(const struct bzs_command *) command; /**< the last one run, NULL before the first */
     _Atomic int64_t last_ms;                     /**< when the last bytes came or went, on the same clock */
@@ -136,15 +141,18 @@ bool bzs_session_select(struct bzs_session *session, unsigned keyspace);
 void bzs_session_set_durability(struct bzs_session *session, enum bzs_durability durability);
 
 /**
- * Updates the session after the database has been loaded, or `appendfsync` or its user has changed. The
- * caller holds the worker's `sessions_mutex`.
+ * Updates the session after the database has been loaded, or after `appendfsync` or the session's user has
+ * changed. The caller holds the worker's `sessions_mutex`.
  */
 void bzs_session_follow(struct bzs_session *session);
 
 /** Returns a WAL position at or after the end of the session's last write. */
 uint64_t bzs_session_log_position(const struct bzs_session *session);
 
-/** Logs the session in, and takes over the caller's reference to the user. NULL means as a new session. */
+/**
+ * Logs the session in, and takes over the caller's reference to the user. With NULL, the session gets the
+ * user and login state of a new session.
+ */
 void bzs_session_set_user(struct bzs_session *session, struct bzs_user *user);
 
 /**
@@ -153,9 +161,11 @@ void bzs_session_set_user(struct bzs_session *session, struct bzs_user *user);
  */
 void bzs_session_renew_user(struct bzs_session *session);
 
-/** Makes a FLUSHALL of the session durable if `must_save` is set. Inside a transaction or script it does
- * nothing, because a snapshot needs the locks that these hold. A failure is reported like that of any other
- * snapshot: in the log, in INFO and by refusing writes. */
+/**
+ * Makes a FLUSHALL of the session durable if `must_save` is set. Inside a transaction or script it does
+ * nothing, because a snapshot needs the locks that the transaction or script holds. A failure is reported
+ * like that of any other snapshot: in the log, in INFO and by refusing writes.
+ */
 void bzs_session_save_flush(struct bzs_session *session);
 
 /** Counts the session as authenticated or not. This grants no permissions. */

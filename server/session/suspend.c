@@ -57,7 +57,7 @@ static bool withdraw(struct bzs_session *session) {
 void bzs_session_cancel_suspension(struct bzs_session *session) {
     struct bzs_suspension *suspension = &session->suspension;
     if (session->background != NULL && suspension->is_waiting && !withdraw(session))
-        session->background->session = NULL; /* bzs_session_collect_background() destroys it. */
+        session->background->session = NULL; /* bzs_session_collect_background() destroys the command. */
     else if (session->background != NULL)
         bzs_background_destroy(session->background);
     if (suspension->is_waiting)
@@ -88,7 +88,7 @@ bool bzs_session_poll(struct bzs_session *session, const struct bzs_wait_state *
     struct bzs_background *background = session->background;
     if (!is_over(session, state))
         return false;
-    if (background != NULL && !withdraw(session)) { /* It was served at the last moment. */
+    if (background != NULL && !withdraw(session)) { /* The client was served at the last moment. */
         suspension->reason = &bzs_suspend_for_background;
         suspension->until_ms = INT64_MAX;
         return false;

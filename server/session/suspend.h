@@ -44,7 +44,10 @@ void bzs_session_cancel_suspension(struct bzs_session *session);
  */
 enum bzs_session_blocked bzs_session_unblock(struct bzs_session *session);
 
-/** Submits the `job` and awaits it. If the pool has no thread, it destroys the command and returns false. */
+/**
+ * Submits a background command to the job pool, and suspends the session until the command is complete. If
+ * the pool has no thread, it destroys the command and returns false.
+ */
 bool bzs_session_submit_background(const struct bzs_call *call, struct bzs_background *background,
                                    enum bzs_job_class job_class);
 

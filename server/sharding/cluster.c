@@ -7,7 +7,7 @@
 #include "sharding/gossip.h"
 #include "sharding/migration.h"
 
-enum { INBOX_BYTES_MAX = 16 << 20 }; /* Further messages are dropped. */
+enum { INBOX_BYTES_MAX = 16 << 20 }; /* Received messages beyond this total size are dropped. */
 
 /* ---- Operator requests ---- */
 

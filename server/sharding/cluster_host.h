@@ -20,8 +20,8 @@ struct bzs_cluster_host {
      */
     void (*on_routing_changed)(void *user, bool has_lost_slots);
     /**
-     * A barrier across the worker threads, which a call with `begins` starts. Returns true once every worker
-     * has been between two commands since then.
+     * A barrier across the worker threads. A call with `begins` set starts the barrier. Returns true once
+     * every worker has been between two commands since then.
      */
     bool (*worker_barrier)(void *user, bool begins);
     /** Reports that the stored function libraries were replaced. */

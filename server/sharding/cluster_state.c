@@ -51,8 +51,8 @@ static struct bzs_slot_map *swap_map(struct bzs_cluster *cluster, uint64_t role_
 }
 
 /**
- * Takes ownership of a map, which is NULL if it could not be read. It replaces an older map of the same role
- * epoch only if `may_replace` is true.
+ * Makes `map` the current slot map, and takes ownership of it. It is NULL if it could not be read. An older
+ * map of the same role epoch is replaced only if `may_replace` is true.
  */
 static void install(struct bzs_cluster *cluster, uint64_t role_epoch, struct bzs_slot_map *map,
                     bool may_replace) {

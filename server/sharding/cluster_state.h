@@ -72,7 +72,7 @@ struct bzs_cluster {
     bool is_woken;
     struct bzs_slot_map *map;
     struct bzs_key_set dirty_keys;
-    uint64_t ticket; /**< The ticket number that is being issued. */
+    uint64_t ticket; /**< The number that new tickets get; see router.h. */
     /** The outstanding tickets with that number, and with earlier numbers. */
     size_t new_tickets, old_tickets;
     struct bzs_link inbox;

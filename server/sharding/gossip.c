@@ -59,10 +59,7 @@ static bool reannounce(struct bzs_leader *leader) {
     return bzs_leader_commit_map(leader);
 }
 
-/**
- * Takes over the name of a failed shard, and with it the slots, if this group has one of that shard's
- * addresses.
- */
+/** Takes over the name and the slots of a failed shard, if this group has one of that shard's addresses. */
 static bool replace_failed_shard(struct bzs_leader *leader) {
     struct bzs_shard *own = &leader->map.shards[BZS_OWN_SHARD];
     for (unsigned i = 0; i < own->count; i++) {

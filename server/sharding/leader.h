@@ -1,7 +1,7 @@
 /**
  * @file
  * @brief The cluster thread's context during one role epoch as leader, and its operations on its own shard.
- * Gossip and both sides of a migration use it.
+ * Gossip and both sides of a migration use this context.
  *
  * Nothing is written after that role epoch has ended, and nothing is sent to another shard before it is
  * committed. A function that fails returns false and leaves the reason in `error`.

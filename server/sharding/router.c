@@ -88,7 +88,10 @@ static enum bzs_router_verdict route_keyless_write(struct bzs_cluster *cluster,
     return BZS_ROUTER_ADMITTED;
 }
 
-/** Reads the fence before the slot's state, because the fence is cleared after the new map is installed. */
+/**
+ * Routes a command by the slot of its keys. It reads the fence before the slot's state, because the fence is
+ * cleared after the new map is installed.
+ */
 static enum bzs_router_verdict route(struct bzs_cluster *cluster, struct bzs_router_call *call,
                                      int pausing_fence) {
     struct keys keys;

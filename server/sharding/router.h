@@ -58,7 +58,7 @@ uint64_t bzs_router_loss_count(struct bzs_cluster *cluster);
  * for example if `cluster` is NULL.
  */
 uint64_t bzs_router_take_ticket(struct bzs_cluster *cluster, const struct bzs_command *command);
-/** Returns the ticket after its command has run and has served the blocked clients. It accepts 0. */
+/** Gives a ticket back after its command has run and has served the blocked clients. It accepts 0. */
 void bzs_router_return_ticket(struct bzs_cluster *cluster, uint64_t ticket);
 
 /* These functions accept a NULL cluster, and may be called under locks of the library. */

@@ -34,7 +34,10 @@ struct bzs_shard {
     uint64_t id;
     /** Set by CLUSTER FORGET and never cleared. It has no effect while the shard owns slots. */
     bool is_forgotten;
-    /** No recent message has come from this shard. Other shards do not adopt this opinion. */
+    /**
+     * No recent message has come from this shard. Each shard decides this for itself; a merge does not copy
+     * it.
+     */
     bool is_failed;
     unsigned count;
     struct bzs_shard_node members[BZS_MEMBERS_MAX]; /**< The leader is first. */

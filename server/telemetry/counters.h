@@ -11,7 +11,7 @@
 /** The counters that every worker keeps. */
 #define BZS_COUNTERS(X)                                                                                      \
     X(iterations)   /* event loop iterations; the watchdog checks that they advance */                       \
-    X(iteration_ns) /* the time that they took, without the wait for events */                               \
+    X(iteration_ns) /* the time that iterations took, without the wait for events */                         \
     X(command_ns)   /* the part of that time that commands took */                                           \
     X(commands)     /* commands run */                                                                       \
     X(hits)         /* keys found by reading commands */                                                     \

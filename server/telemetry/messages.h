@@ -26,7 +26,8 @@ enum bzs_message_level {
 /** Where the messages go. */
 struct bzs_messages {
     /* Constant */
-    int fd; /**< It keeps its number when reopened. It is -1 in a host program without a log file. */
+    /** The descriptor keeps its number when reopened. It is -1 in a host program without a log file. */
+    int fd;
     const char *path; /**< borrowed from the configuration; NULL: standard output */
     bool is_json, to_syslog;
     /** If it is not NULL, this receives every message, and nothing is written to standard error. */

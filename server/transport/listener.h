@@ -31,7 +31,7 @@ struct bzs_socket {
 struct bzs_listener {
     struct bzs_socket sockets[BZS_LISTENER_SOCKETS_MAX];
     size_t count;
-    int port;              /**< the plain TCP port in use, 0: none */
+    int port;              /**< the plain TCP port in use, or 0 if there is none */
     const char *option;    /**< The command-line option that sets the port, for error messages. */
     const char *unix_path; /**< borrowed from the configuration; removed when closed */
     dev_t unix_device;     /**< with the inode: which file `unix_path` was when it was made */

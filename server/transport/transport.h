@@ -55,11 +55,11 @@ struct bzs_transport {
      * transport. An error is returned as a negative errno.
      */
     /**
-     * Decodes received bytes in place and returns the decoded size. The stream must hold no undecoded input
-     * (`has_fragment`).
+     * Decodes received bytes in place and returns the decoded size. The stream's `has_fragment` must be
+     * false.
      */
     ssize_t (*decode)(struct bzs_stream *stream, char *bytes, size_t size);
-    /** Encodes these parts, and returns the bytes to write to the socket. */
+    /** Encodes the given buffers, and returns the bytes to write to the socket. */
     struct iovec (*encode)(struct bzs_stream *stream, const struct iovec *parts, size_t count);
     /**
      * Reports that `size` encoded bytes were written. Returns how many bytes of the parts now count as sent.

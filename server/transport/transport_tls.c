@@ -34,7 +34,7 @@ void bzs_stream_note_failure(const struct bzs_stream *stream, struct bzs_tls *tl
 
 /* RFC 5246, 6.2: a record begins with its type, two bytes of version and two of length. */
 enum { HEAD_SIZE = 5, RECORD_SIZE_MAX = HEAD_SIZE + 16384 + 2048, ALERT_TYPE = 21, HANDSHAKE_TYPE = 22 };
-enum { ENCRYPTED_MAX = 64 * 1024 }; /* The most bytes of the caller that are encrypted at a time. */
+enum { ENCRYPTED_MAX = 64 * 1024 }; /* The maximum number of plaintext bytes that are encrypted at a time. */
 
 _Static_assert(BZS_STREAM_ROOM_MIN > RECORD_SIZE_MAX, "a fragment can be completed");
 
@@ -52,7 +52,8 @@ struct channel {
     bool lacks_memory;
     bool is_closed;   /**< The channel has failed or has sent close_notify, and processes no more records. */
     bool is_canceled; /**< The peer has sent user_canceled and reads no more, so output is discarded. */
-    char address[ADDRESS_SIZE]; /**< It is saved because a socket that was reset no longer reports it. */
+    /** The peer's address, saved because a socket that was reset no longer reports it. */
+    char address[ADDRESS_SIZE];
 };
 
 static struct channel *channel_of(const struct bzs_stream *stream) {
@@ -83,7 +84,10 @@ static ssize_t push(void *user, const void *data, size_t size) {
     return with_errno(channel->lacks_memory ? -ENOMEM : (ssize_t)size);
 }
 
-/** Marks the stream as ended instead of broken, so that the pending alert still reaches the peer. */
+/**
+ * Logs a TLS failure and closes the channel. The stream is marked as ended instead of broken, so that the
+ * pending alert still reaches the peer.
+ */
 static void fail(struct bzs_stream *stream, const char *why) {
     bzs_tls_note_failure(channel_of(stream)->tls, channel_of(stream)->address, why);
     channel_of(stream)->is_closed = true;

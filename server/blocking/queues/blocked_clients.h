@@ -67,7 +67,7 @@ struct bzs_blocked_clients {
     _Atomic unsigned counters[BZS_BLOCKED_CLIENTS_COUNTERS];
 };
 
-/** These two are called without the mutex. No client may be blocked at the end. */
+/** These two functions are called without the mutex. No client may still be blocked at the deinit. */
 void bzs_blocked_clients_init(struct bzs_blocked_clients *clients);
 void bzs_blocked_clients_deinit(struct bzs_blocked_clients *clients);
 

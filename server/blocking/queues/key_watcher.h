@@ -21,7 +21,7 @@
 
 /** The state that all watched keys share. */
 struct bzs_key_watcher {
-    blitzdb *db; /**< It is NULL if there is no host. Nothing is watched then. */
+    blitzdb *db; /**< The host program's database, or NULL if there is no host. Nothing is watched then. */
     void (*notify)(void *user);
     void *user;
     pthread_mutex_t mutex;   /**< No other lock is taken under it. */

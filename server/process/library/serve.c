@@ -47,8 +47,8 @@ static void hear(void *user, enum bzs_message_level level, const char *text) {
 }
 
 /**
- * Errors in settings and users have only a text, so the text decides between invalid input and a lack of
- * resources.
+ * Returns the status for a failed start. Errors in settings and users have only a text, so the text decides
+ * between invalid input and a lack of resources.
  */
 static blitzdb_status status_of(const struct bzs_config_error *error) {
     bool lacks = error->text[0] == '\0' || strcasestr(error->text, "out of memory") != NULL ||
@@ -84,7 +84,8 @@ static void wait_for(sem_t *event) {
 
 static void *run(void *argument) {
     blitzdb_server *server = argument;
-    (void)pthread_setname_np(pthread_self(), "blitzdb-serve"); /* The other threads inherit it. */
+    /* The server's other threads inherit this name. */
+    (void)pthread_setname_np(pthread_self(), "blitzdb-serve");
     bzs_locale_use_plain();
     last_warning = &server->error;
     server->status = start(server);

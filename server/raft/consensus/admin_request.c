@@ -29,7 +29,10 @@ static bool has_timed_out(const struct bzs_member *member) {
     return !bzs_member_is_within(member, member->request.since_ms, STAGE_HEARTBEATS);
 }
 
-/** Invites the empty server until it sends a join request (see membership.c) and the change is committed. */
+/**
+ * Advances a request to add a member. It invites the empty server until that server sends a join request (see
+ * membership.c) and the change is committed.
+ */
 static void add_member(struct bzs_member *member, bool is_heartbeat) {
     bool is_listed = bzs_membership_find(member, member->request.address) != NULL;
     if (is_listed && bzs_membership_may_change(member))

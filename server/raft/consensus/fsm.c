@@ -79,8 +79,8 @@ void bzs_fsm_lead(struct bzs_member *member) {
 }
 
 /**
- * Checks that the database has reached `position`, unless that is 0. After a failure the role epoch ends, so
- * that nobody reads the partly applied data.
+ * Checks that `status` is OK and that the database is at `position`, unless `position` is 0. After a failure
+ * the role epoch ends, so that nobody reads the partly applied data.
  */
 static bool check_data(struct bzs_member *member, const char *doing, blitzdb_status status,
                        uint64_t position) {
@@ -108,7 +108,7 @@ static void load_chunk(struct bzs_member *member) {
 
 /**
  * Applies one entry. Returns false if it has to be tried again later, or if the member has failed. A barrier
- * discards a frame that an earlier leader left unfinished.
+ * (a new leader's no-op entry) discards a frame of changes that an earlier leader left unfinished.
  */
 static bool apply(struct bzs_member *member, uint64_t index, struct bzs_raft_entry entry) {
     if (entry.kind == BZS_ENTRY_CONFIGURATION)

@@ -3,8 +3,8 @@
  * @brief The replicated state machine (FSM), which is the member's database.
  *
  * The database is loaded from the snapshot, and committed entries are then applied to it. On the leader it
- * accepts writes before they are committed. These cannot be rolled back, so a former leader whose writes are
- * not committed reloads its data.
+ * accepts writes before they are committed. Those writes cannot be rolled back, so a former leader whose
+ * writes are not committed reloads its data.
  */
 #ifndef BLITZDB_SERVER_FSM_H
 #define BLITZDB_SERVER_FSM_H

@@ -36,7 +36,10 @@ struct bzs_member_host {
      * leader, configuration or lease may have changed, and not only the commit progress.
      */
     void (*notify)(void *user, bool is_progress_only);
-    /** Asks the host to call bzs_member_work() once on a second thread. The previous call has ended. */
+    /**
+     * Asks the host to call bzs_member_work() once on a second thread. It is called only after the previous
+     * bzs_member_work() has returned.
+     */
     void (*begin_work)(void *user);
     /** Returns true to delay the next proposal; the host then ticks again soon. May be NULL. */
     bool (*lingers)(void *user);
@@ -67,7 +70,7 @@ struct bzs_member_setup {
     bool skips_lease;     /**< The leader serves reads without a lease. */
     bool recovers;        /**< Starts a new group of this member alone, and keeps its whole log. */
     uint32_t chunk_bytes; /**< The largest entry or snapshot chunk. 0 means the maximum, 1 MiB. */
-    /** A snapshot is taken when the log is larger than this and than the last snapshot. */
+    /** A snapshot is taken when the log is larger than both this size and the last snapshot. */
     uint64_t log_bytes;
 };
 

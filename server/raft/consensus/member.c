@@ -63,11 +63,11 @@ static bool has_its_address(struct bzs_member *member) {
 }
 
 /**
- * Restores the promise not to vote after a restart. A follower promises its leader not to vote for one
- * election timeout, and the leader's lease depends on that (thesis, sections 4.2.3 and 6.4.1). The timeout
- * may have been longer before the restart, so its length is kept on disk. A longer timeout is recorded here,
- * before the first promise that uses it. A shorter one is recorded by on_heartbeat() after the old promise
- * has ended, because the member may restart again before then.
+ * After a restart, restores the member's promise not to vote. A follower promises its leader not to vote for
+ * one election timeout, and the leader's lease depends on that (thesis, sections 4.2.3 and 6.4.1). The
+ * timeout may have been longer before the restart, so its length is kept on disk. A longer timeout is
+ * recorded here, before the first promise that uses it. A shorter one is recorded by on_heartbeat() after the
+ * old promise has ended, because the member may restart again before then.
  */
 static void resume_promise(struct bzs_member *member) {
     uint32_t promise_ms = bzs_raft_log_promise_ms(member->log);
@@ -182,13 +182,13 @@ static int64_t election_due_ms(struct bzs_member *member) {
     bool may_campaign =
         bzs_member_is_healthy(member) && !bzs_member_is_elected(member) && !member->fsm.is_loading;
     int64_t due_ms = may_campaign ? (int64_t)raft_timeout(&member->raft) : INT64_MAX;
-    /* A candidate votes for itself, which an old promise also forbids. */
+    /* A candidate votes for itself, which a promise from before the restart also forbids. */
     return due_ms > member->old_promise_end_ms ? due_ms : member->old_promise_end_ms;
 }
 
 /**
- * Only one frame of changes is uncommitted at a time. The writes that arrive meanwhile are batched into the
- * next frame and share its syncs (thesis, section 10.2.2).
+ * Only one frame (one batch of database changes) is uncommitted at a time. The writes that arrive meanwhile
+ * are batched into the next frame and share its syncs (thesis, section 10.2.2).
  */
 bool bzs_member_may_propose(const struct bzs_member *member) {
     uint64_t last = bzs_raft_log_last_index(member->log);

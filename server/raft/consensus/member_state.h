@@ -29,11 +29,12 @@ struct bzs_peer_state {
     int64_t matched_ms;    /**< When the peer's match index last advanced. */
     int64_t promised_ms;   /**< The peer will not vote for another candidate before this time. */
     uint64_t position;     /**< On a follower: the peer's position, as reported by the leader. */
-    uint32_t silent_ms;    /**< On a follower: the peer's silence, as reported by the leader. */
+    uint32_t silent_ms;    /**< On a follower: the time since the leader last heard from the peer. */
     enum bzs_peer_version version;
     bool is_ready;
     /**
-     * This peer is the leader and has removed this member, which hears from it only in reply to RequestVote.
+     * This peer is the leader and has removed this member from the group. The member now hears from the
+     * leader only in reply to RequestVote.
      */
     bool has_removed;
 };
@@ -108,11 +109,11 @@ struct bzs_member {
     uint64_t origin_ms; /**< A random offset for timestamps, because the clock may restart after a reboot. */
     unsigned heartbeats;
     bool wants_snapshot;
-    bool allows_partial_writes; /**< The format limit of the database; see upgrade.h. */
+    bool allows_partial_writes; /**< The database may log format 7; see upgrade.h. */
 
-    /* These fields are used while the member is empty. */
+    /* These fields are used while the member is empty, which means that it has not joined a group yet. */
     uint64_t empty_ids[BZS_MEMBERS_MAX]; /**< The ids of the contacts. */
-    /** One bit for each contact that was empty when it knew this member's id. */
+    /** One bit for each contact that was still empty when it addressed this member by its current id. */
     unsigned empty_contacts;
     char inviter[BZS_MEMBER_ADDRESS_SIZE];
     uint64_t inviter_timestamp_ms;
@@ -195,8 +196,8 @@ struct bzs_peer_state *bzs_member_peer(struct bzs_member *member, uint64_t id);
 uint64_t bzs_member_match_index(const struct bzs_member *member, uint64_t id);
 
 /**
- * Returns the local time at which this member sent the timestamp that a message echoes. Returns 0 if it has
- * not sent that timestamp since it started.
+ * Returns the local time at which this member sent the timestamp that a message echoes. Returns 0 if the
+ * member has not sent that timestamp since it started.
  */
 int64_t bzs_member_echoed_ms(const struct bzs_member *member, const struct bzs_raft_message *message);
 /** Fills in the sender's fields and sends a message. Its body must be in `member->body`. */

@@ -51,8 +51,8 @@ void bzs_membership_join_or_bootstrap(struct bzs_member *member) {
             report_missing(member, setup->contacts[i]);
     }
     /*
-     * A lone founder listens first, because it may have lost the directory of a group that others have
-     * joined.
+     * A lone founder waits for messages before it bootstraps, because it may have lost the directory of a
+     * group that others have joined.
      */
     if (bootstraps &&
         (setup->contact_count > 1 || !bzs_member_is_within(member, member->opened_ms, LISTEN_HEARTBEATS)))
@@ -79,8 +79,8 @@ bool bzs_membership_receive_as_empty(struct bzs_member *member, const struct bzs
 /* ---- On the leader ---- */
 
 /**
- * Returns true if any configuration had this many voters. Members may have been removed since then, so every
- * configuration is checked. Before the first write they are all still in the log.
+ * Returns true if any configuration had at least `count` voters. Members may have been removed since then, so
+ * every configuration is checked. Before the first write, all configurations are still in the log.
  */
 static bool has_had_voters(struct bzs_member *member, unsigned count) {
     for (uint64_t index = bzs_raft_log_last_index(member->log); index > 0; index--)
@@ -163,8 +163,9 @@ bool bzs_membership_remove(struct bzs_member *member, uint64_t id) {
 }
 
 /**
- * Removes the member whose address an empty server now uses. A join request proves that the member is gone
- * only if it was sent after the member was last heard. Otherwise the sender gets a new timestamp to echo.
+ * Removes the member whose address an empty server now uses. A join request proves that the old member is
+ * gone only if the request was sent after the member was last heard. Otherwise the sender gets a new
+ * timestamp to echo.
  */
 static void remove_predecessor(struct bzs_member *member, uint64_t id, const struct bzs_raft_message *join) {
     if (id == member->raft.id)

@@ -105,8 +105,8 @@ static uint64_t bytes_between(const struct bzs_member *member, uint64_t first, u
 }
 
 /**
- * Returns how many entries up to `index` stay in the log after the snapshot. They spare an InstallSnapshot
- * for members that are briefly away or are catching up.
+ * Returns how many entries up to `index` stay in the log after the snapshot. With these entries, a member
+ * that is briefly away or is catching up needs no InstallSnapshot.
  */
 static unsigned trailing(struct bzs_member *member, uint64_t index) {
     const struct raft_configuration *members = &member->raft.configuration;
@@ -175,7 +175,8 @@ static bool add_entry(struct bzs_member *member, uint64_t index) {
 /**
  * Appends the entries that were made while the snapshot was written. Writers are not stopped for a snapshot,
  * and there is no copy-on-write as in the thesis (section 5.1.1). A leader's snapshot may also contain
- * uncommitted changes, so it is published only when these are committed. Returns true if work remains.
+ * uncommitted changes, so it is published only when those changes are committed. Returns true if work
+ * remains.
  */
 static bool complete(struct bzs_member *member) {
     struct bzs_pending_snapshot *pending = &member->pending;

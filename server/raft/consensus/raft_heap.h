@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief An allocator for libraft that never fails, because libraft frees memory twice after a failed
+ * @brief An allocator for libraft that never fails, because libraft does a double free after a failed
  * allocation.
  *
  * libraft's allocations are few and small. When malloc() fails, they come from a static reserve that is never

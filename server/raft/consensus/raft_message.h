@@ -31,7 +31,7 @@ enum bzs_raft_message_kind {
     BZS_RAFT_TIMEOUT_NOW, /**< TimeoutNow: the receiver starts an election if its log ends at `index`. */
     BZS_RAFT_FETCH_CHUNK, /**< Requests the chunk at `offset` of the snapshot at `index`. */
     BZS_RAFT_SNAPSHOT_CHUNK,
-    BZS_RAFT_TERM,    /**< Tells only that the group exists, and its current term. */
+    BZS_RAFT_TERM,    /**< Announces that the group exists and gives its current term, and nothing else. */
     BZS_RAFT_JOIN,    /**< An empty member asks to join. */
     BZS_RAFT_REMOVED, /**< The receiver is not in the leader's configuration. */
     /** The member `about` has reached `position` and was last heard `silent_ms` ago. */

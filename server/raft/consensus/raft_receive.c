@@ -69,7 +69,10 @@ static void receive_append_entries(struct bzs_member *member, const struct bzs_r
     if (message->index < snapshot->index) /* libraft would reject an index that the snapshot covers. */
         append = (struct raft_append_entries){
             0, message->term, snapshot->index, snapshot->term, message->commit_index, NULL, 0};
-    /* A leader makes no configuration change before the previous one is committed. */
+    /*
+     * A new configuration entry proves that the previous one is committed, because a leader waits for that
+     * commit.
+     */
     else if (entry.kind == BZS_ENTRY_CONFIGURATION &&
              bzs_member_entry(member, message->index).term == message->index_term)
         bzs_raft_commit_configuration(member, message->index);
@@ -130,7 +133,7 @@ static void receive_append_entries_result(struct bzs_member *member, const struc
     if (is_below_match && echo_ms > follower->matched_ms) {
         bzs_member_say(member, true, "%s has lost entries that it had synced: check its disk",
                        message->address);
-        /* libraft never resends acknowledged entries within a term. */
+        /* A new term is needed, because libraft never resends acknowledged entries within a term. */
         bzs_raft_enter_term(member, message->term + 1);
         return;
     }
@@ -150,10 +153,10 @@ static void receive_append_entries_result(struct bzs_member *member, const struc
 /* ---- Elections ---- */
 
 /**
- * Returns true if this member must ignore a RequestVote or pre-vote, because it is the leader or has heard
- * from one within the election timeout (thesis, section 4.2.3). The leader's lease depends on this rule. A
- * member that has just started may have given the promise before its restart. A leadership transfer is
- * exempt, because the old leader has given up its lease.
+ * Returns true if this member must ignore a RequestVote or pre-vote, because this member is the leader or has
+ * heard from a leader within the election timeout (thesis, section 4.2.3). The leader's lease depends on this
+ * rule. A member that has just started may have given the promise before its restart. A leadership transfer
+ * is exempt, because the old leader has given up its lease.
  */
 static bool has_promised_not_to_vote(struct bzs_member *member, const struct bzs_raft_message *vote_request) {
     return (vote_request->flags & BZS_RAFT_TRANSFER) == 0 &&

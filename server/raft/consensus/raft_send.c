@@ -8,8 +8,8 @@ enum {
      * with every heartbeat.
      */
     SILENT_HEARTBEATS = 3,
-    PROMISE_PERCENT =
-        80 /* The part of the election timeout that a follower promises. The rest allows for clock drift. */
+    /* A follower promises not to vote for this part of the election timeout. The rest is for clock drift. */
+    PROMISE_PERCENT = 80
 };
 
 /**
@@ -104,8 +104,8 @@ static struct bzs_raft_message make_message(struct bzs_member *member, const str
 
 /**
  * Returns true if a member is in the committed configuration. An empty member stops asking to join when it
- * gets its first AppendEntries. So it is sent none while the configuration change that adds it could still be
- * discarded.
+ * gets its first AppendEntries. So the leader sends it no AppendEntries while the configuration change that
+ * adds it could still be discarded.
  */
 static bool is_in_committed_configuration(const struct bzs_member *member, uint64_t id) {
     return bzs_configuration_find(&member->raft.configuration_committed, id) != NULL;

@@ -9,7 +9,9 @@
 
 /** Sends one message that libraft has produced. */
 void bzs_raft_send(struct bzs_member *member, const struct raft_message *rpc);
-/** On the leader: sends the position and silence of every member to every follower. */
+/**
+ * On the leader: tells every follower each member's position and the time since that member was last heard.
+ */
 void bzs_raft_send_peer_status(struct bzs_member *member);
 
 #endif

@@ -86,7 +86,7 @@ struct bzs_raft_status {
     /** Guards the fields below. No other lock is taken while it is held. */
     pthread_mutex_t mutex;
     uint64_t leader_epoch, committed; /**< The last role epoch as leader, and the position committed in it. */
-    /** A client waits for more replicas, so their progress notifies the host. */
+    /** A client waits for more replicas, so the host is notified when a follower advances. */
     bool counts_replicas;
     /** A client has requested a snapshot, and the member does not know yet. */
     bool save_is_requested;

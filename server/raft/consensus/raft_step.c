@@ -114,8 +114,8 @@ void bzs_raft_persist(struct bzs_member *member) {
 }
 
 /*
- * libraft has no event for this. A RequestVote from a candidate with an empty log has the same effect, and
- * that candidate gets no vote.
+ * libraft has no event for entering a term. A RequestVote from a candidate with an empty log has the same
+ * effect, and that candidate gets no vote.
  */
 void bzs_raft_enter_term(struct bzs_member *member, uint64_t term) {
     struct raft_message rpc = {.type = RAFT_REQUEST_VOTE,

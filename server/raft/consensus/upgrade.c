@@ -2,7 +2,7 @@
 
 #include <blitzdb/format.h>
 
-/* After this silence a member may be down, and may come back as an older version. */
+/* A member that is silent for this many heartbeats may be down, and may come back as an older version. */
 enum { SILENT_HEARTBEATS = 5 };
 
 static bool is_upgraded(const struct bzs_raft_message *message) {
@@ -62,7 +62,8 @@ bool bzs_upgrade_admit(struct bzs_member *member, const struct bzs_raft_message 
     if (is_upgraded(join))
         return true;
     if (!bzs_raft_log_is_raised(member->log)) {
-        allow_format(member, false); /* This comes first, so that no write can slip in after the check. */
+        /* Format 7 is forbidden first, so that no write can use it after the check. */
+        allow_format(member, false);
         bzs_upgrade_note_writes(member);
     }
     if (!bzs_raft_log_is_raised(member->log))

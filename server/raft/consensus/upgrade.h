@@ -14,9 +14,15 @@
 
 /** On the leader: allows or forbids format 7 according to what the members have said. */
 void bzs_upgrade_choose_format(struct bzs_member *member);
-/** On the leader: raises the group if its database has logged format 7. Call before submitting an entry. */
+/**
+ * On the leader: marks the group as raised if its database has logged format 7. Call before submitting an
+ * entry.
+ */
 void bzs_upgrade_note_writes(struct bzs_member *member);
-/** On the leader: returns true if the sender of a join request may be added, and prepares for that. */
+/**
+ * On the leader: returns true if the sender of a join request may be added. Before it admits a 0.1.1 member,
+ * it forbids format 7.
+ */
 bool bzs_upgrade_admit(struct bzs_member *member, const struct bzs_raft_message *join);
 /** On the leader: notes the version of a follower. */
 void bzs_upgrade_hear_follower(struct bzs_member *member, const struct bzs_raft_message *message);

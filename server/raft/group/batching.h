@@ -4,8 +4,9 @@
  *
  * Clients that get their replies together send their next commands together. A leader that proposes directly
  * after each commit splits them into two alternating halves. Each client then waits for two rounds, and all
- * members sync twice as often. So the leader lingers until as many clients have arrived as it has just
- * replied to, for at most one millisecond. Ongaro's thesis discusses batching in section 10.2.2.
+ * members sync twice as often. So the leader delays the proposal (it lingers) until as many clients have
+ * arrived as it has just replied to, for at most one millisecond. Ongaro's thesis discusses batching in
+ * section 10.2.2.
  */
 #ifndef BLITZDB_SERVER_BATCHING_H
 #define BLITZDB_SERVER_BATCHING_H
@@ -14,7 +15,7 @@
 #include <stdint.h>
 
 enum {
-    /** With fewer clients than this, answered and waiting together, the leader does not linger. */
+    /** The leader does not linger if the answered and the waiting clients add up to fewer than this. */
     BZS_BATCHING_MIN = 16,
     BZS_BATCHING_LINGER_MS = 1 /**< The leader lingers for at most this long. */
 };

@@ -24,7 +24,8 @@ struct bzs_targets {
 
 /**
  * Starts resolving a host name, in a detached thread. Returns a descriptor from which a ::bzs_targets can be
- * read when it is done, and which may be closed at any time. Returns -1 and sets errno on failure.
+ * read when the lookup is done. The descriptor may be closed at any time. Returns -1 and sets errno on
+ * failure.
  */
 int bzs_dial_resolve(const struct bzs_member_address *address);
 

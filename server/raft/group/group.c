@@ -147,14 +147,15 @@ static void drain_mailbox(struct bzs_group_thread *group) {
     if (mailbox.wants_snapshot)
         bzs_member_save(group->member);
     if (mailbox.request != NULL) {
-        /* The original is gone as soon as the request is complete. */
+        /* The request is copied, because the original is gone as soon as the request is complete. */
         const struct request request = *mailbox.request;
         bzs_member_admin_request(group->member, request.op, request.address);
     }
 }
 
 /**
- * While the member waits for its followers, writers need not wake it, because the followers' replies will.
+ * Returns true if the member's thread may sleep. While the member waits for its followers, writers need not
+ * wake it, because the followers' replies will.
  */
 static bool may_sleep(struct bzs_group_thread *group) {
     return !bzs_member_may_propose(group->member) || atomic_exchange(&group->wake_state, ASLEEP) != NOTIFIED;

@@ -20,8 +20,13 @@ enum {
      * timeout.
      */
     TIMEOUT_MIN_MS = 2000,
-    IDLE_MS = 60000,   /* The accepting side waits twice as long, so it never cuts off a message. */
-    WARNING_MS = 5000, /* The shortest time between two warnings about callers or lost messages. */
+    /*
+     * An idle link is closed after this time. The accepting side waits twice as long, so it never cuts off a
+     * message.
+     */
+    IDLE_MS = 60000,
+    /* The shortest time between two warnings about incoming connections or lost messages. */
+    WARNING_MS = 5000,
     UNAUTHENTICATED_MAX = 32,
     ACCEPTS_MAX = 8,
     EVENTS_MAX = 64,
@@ -76,7 +81,7 @@ static struct link *add_link(struct bzs_links *links, enum purpose purpose) {
     return link;
 }
 
-/** Limits the rate of warnings. The messages in between are logged as verbose. */
+/** Returns the log level for a problem: warning at most once per WARNING_MS, and otherwise verbose. */
 static enum bzs_message_level choose_level(struct bzs_links *links) {
     if (links->now_ms < links->warning_ms)
         return BZS_VERBOSE;
@@ -236,7 +241,10 @@ void bzs_links_send(struct bzs_links *links, struct bzs_send_item *item) {
 
 /* ---- Incoming connections ---- */
 
-/** Closes the oldest unauthenticated connections, so that silent callers cannot lock a member out. */
+/**
+ * Closes the oldest unauthenticated connections, so that peers that connect and send nothing cannot lock a
+ * member out.
+ */
 static void limit_unauthenticated(struct bzs_links *links) {
     unsigned count = 0;
     for (struct link *link = links->newest; link != NULL; link = link->next)
@@ -267,7 +275,7 @@ static void accept_links(struct bzs_links *links, struct bzs_socket *socket) {
         begin_handshake(links, link);
         limit_unauthenticated(links);
     }
-    /* Rearming the port reports the remaining callers again. */
+    /* Rearming the port reports the remaining incoming connections again. */
     (void)watch_port(links, EPOLL_CTL_MOD, socket);
 }
 
@@ -339,7 +347,10 @@ void bzs_links_wait(struct bzs_links *links, int timeout_ms) {
     if (links->due_ms - links->now_ms < timeout_ms)
         timeout_ms = (int)(links->due_ms - links->now_ms);
     links->event_count = epoll_wait(links->epoll_fd, links->events, EVENTS_MAX, timeout_ms);
-    /* The process was suspended. It reads waiting messages before it treats a peer as silent. */
+    /*
+     * The wait was interrupted, as after the process was suspended. Waiting messages must be read before a
+     * peer is treated as silent.
+     */
     if (links->event_count < 0)
         links->event_count = epoll_wait(links->epoll_fd, links->events, EVENTS_MAX, 0);
 }

@@ -27,8 +27,8 @@ struct bzs_send_item *bzs_send_item_create(const char *address, uint8_t kind, st
 }
 
 /**
- * Returns what an item counts towards the limit. This is its size, capped so that one huge bus message for
- * each member still leaves room for later messages.
+ * Returns what an item counts towards the limit. This is the item's size, capped so that one huge bus message
+ * for each member still leaves room for later messages.
  */
 static size_t weigh(const struct bzs_send_item *item) {
     size_t most = BUS_WEIGHT_MAX / BZS_MEMBERS_MAX;

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief The wire protocol between two members: a handshake, followed by frames from the caller. It does no
- * I/O.
+ * @brief The wire protocol between two members: a handshake, followed by frames from the caller, which is the
+ * side that connected. It does no I/O.
  *
  *     caller   hello -->           proof -->           frame, frame, ... -->
  *     called             <-- hello           <-- proof

@@ -27,7 +27,7 @@ struct bzs_hard_state_file {
     blitzdb_file *file;
     unsigned older_copy; /**< This copy may be stale or damaged, so it is written first. */
     struct bzs_hard_state hard_state;
-    uint64_t salt;  /**< Seeds the record checksums, so that no stored value can pass for a record. */
+    uint64_t salt;  /**< Seeds the record checksums, so that no stored value can be mistaken for a record. */
     uint64_t first; /**< The index of the first entry of the log. */
     /**
      * `begin` is the LSN of the oldest segment, and `limit` is the LSN of the newest segment plus 1. They are

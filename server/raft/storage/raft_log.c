@@ -105,7 +105,10 @@ int bzs_raft_log_read(struct bzs_raft_log *log, uint64_t index, void *bytes_out)
 
 int bzs_raft_log_index_record(struct bzs_raft_log *log, const struct bzs_record *record) {
     struct slot slot = {record->entry, log->end};
-    /* If this drops a slot, there is room for the new one. So a failure below changes nothing. */
+    /*
+     * If this truncation drops a slot, the push below cannot fail. So a failed push leaves the slots
+     * unchanged.
+     */
     log->slots.size = (size_t)(record->index - log->state_file.first) * sizeof slot;
     int failure = bzs_fifo_push(log->env, &log->slots, &slot, sizeof slot);
     if (failure == 0)
@@ -156,8 +159,8 @@ void bzs_raft_log_compact(struct bzs_raft_log *log, uint64_t index) {
     while (lsn_of(log, first) < begin)
         first++;
     /*
-     * The hard state is flushed before the entries. Even if a crash follows, it must name the entry with
-     * which the remaining segments begin.
+     * The hard state is flushed before the entries. Even if a crash comes between the two, the hard state
+     * must name the entry with which the remaining segments begin.
      */
     if (log->has_replaced && lsn_of(log, first) >= log->flushed)
         return;

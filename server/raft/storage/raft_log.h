@@ -2,9 +2,9 @@
  * @file
  * @brief The Raft log of a member on disk, together with its hard state.
  *
- * Changes are visible at once, and become durable with bzs_raft_log_flush(). It first stores the hard state,
- * a reset and any compaction in one atomic step, and then the entries in order. A crash keeps everything that
- * was flushed and a prefix of the rest.
+ * Changes are visible at once, and become durable with bzs_raft_log_flush(). A flush first stores the hard
+ * state, a reset and any compaction in one atomic step, and then the entries in order. A crash keeps
+ * everything that was flushed and a prefix of the rest.
  *
  * One thread at a time may use a log. The functions return 0 or an errno, which is EBADMSG for a damaged
  * file.
@@ -42,12 +42,17 @@ void bzs_raft_log_set_hard_state(struct bzs_raft_log *log, struct bzs_hard_state
  * It is 0 if nothing was recorded, as in a directory of version 0.1.1.
  */
 uint32_t bzs_raft_log_promise_ms(const struct bzs_raft_log *log);
-/** Replaces that time with one above 0. It becomes durable together with the hard state. */
+/**
+ * Sets the value of bzs_raft_log_promise_ms(), which must be above 0. It becomes durable together with the
+ * hard state.
+ */
 void bzs_raft_log_set_promise_ms(struct bzs_raft_log *log, uint32_t promise_ms);
 
 /** Returns true if the member may hold changes in format 7. Version 0.1.1 refuses such a directory. */
 bool bzs_raft_log_is_raised(const struct bzs_raft_log *log);
-/** Marks the directory as raised, permanently. The mark becomes durable together with the hard state. */
+/**
+ * Makes bzs_raft_log_is_raised() true, permanently. The mark becomes durable together with the hard state.
+ */
 void bzs_raft_log_raise(struct bzs_raft_log *log);
 
 /** Returns the index of the first entry, which is 1 in a new directory. */

@@ -114,8 +114,8 @@ static int rewrite(struct bzs_raft_log *log, uint64_t lsn) {
 }
 
 /**
- * Prepares the newest segment for appending. A torn tail may contain intact records, which new records could
- * join up with. So the tail is durably truncated before anything is appended.
+ * Prepares the newest segment for appending. A torn tail may contain intact records, which could later be
+ * mistaken for the successors of new records. So the tail is durably truncated before anything is appended.
  */
 static int resume_newest(struct bzs_raft_log *log, uint64_t durable_lsn) {
     const blitzdb_env *env = log->env;

@@ -78,19 +78,19 @@ void bzs_segment_remove_orphans(struct bzs_raft_log *log);
 /** Opens a segment in the read window. The caller sets the window's limit. */
 int bzs_segment_select(struct bzs_raft_log *log, uint64_t segment);
 /**
- * Returns a pointer to bytes of that segment, which is valid until the next call. Returns ENODATA if the
- * bytes extend past the limit.
+ * Returns a pointer to bytes of the selected segment. The pointer is valid until the next call. Returns
+ * ENODATA if the bytes extend past the limit.
  */
 int bzs_segment_peek(struct bzs_raft_log *log, uint64_t lsn, size_t size, const uint8_t **bytes_out);
 /**
- * Reads the record at an LSN, and returns a pointer to its payload in the same way. Returns ENODATA if there
- * is no valid record.
+ * Reads the record at an LSN, and returns a pointer to its payload that is valid until the next call. Returns
+ * ENODATA if there is no valid record.
  */
 int bzs_segment_read(struct bzs_raft_log *log, uint64_t lsn, struct bzs_record *record_out,
                      const uint8_t **bytes_out);
 /**
- * Tells a torn tail at `lsn` from damage. Returns EBADMSG if a later header proves that the record at `lsn`
- * had been synced.
+ * Decides whether the invalid record at `lsn` is a torn tail or damage. Returns EBADMSG if a later header
+ * proves that the record at `lsn` had been synced.
  */
 int bzs_segment_check_torn(struct bzs_raft_log *log, uint64_t lsn);
 /** Encodes the record that will be stored at an LSN. */

@@ -94,8 +94,9 @@ bool bzs_account_error(const struct bzs_session *session, uint64_t output);
 bool bzs_account_error_in(struct bzs_server *server, const struct bzs_reply *reply, uint64_t output);
 
 /**
- * Adds a script's call to a tally, which is discarded if the script is restarted (execution.h), and defers an
- * entry in the slow log if the call was slow. Any thread may call it.
+ * Adds a script's call to a tally, which holds the statistics of one run and is discarded if the script is
+ * restarted (execution.h). If the call was slow, it also defers an entry in the slow log. Any thread may call
+ * it.
  */
 void bzs_account_tally(struct bzs_reply *tally, const struct bzs_call *call,
                        const struct bzs_command_sum *sum);

@@ -33,7 +33,8 @@ void bzs_execution_run_script(struct bzs_execution *execution, struct bzs_call *
     if (session->keyspace != keyspace)
         bzs_session_select(session, keyspace);
     if (call->reply->errors != errors && script->error_end == execution->run.actions.size_bytes)
-        bzs_deferred_truncate(&execution->run.actions, script->error_begin); /* The script counts it. */
+        /* The error is counted as the script's own, so the command's count is dropped. */
+        bzs_deferred_truncate(&execution->run.actions, script->error_begin);
     if (script->is_aborted) {
         bzs_reply_truncate(call->reply, output);
         bzs_reply_error(call->reply, "ERR Script stopped: it kept everybody waiting beyond lua-time-limit");
@@ -101,7 +102,7 @@ void bzs_execution_log(struct bzs_execution *execution, int level, struct bzs_sl
                   &(struct bzs_action){say, {level}, &text, 1, .after_unlock = true, .is_diagnostic = true});
 }
 
-/* ---- A command of a script, or of the queue around it ---- */
+/* ---- A command of a script, or of the EXEC around it ---- */
 
 static void serve(struct bzs_server *server, const struct bzs_action *action) {
     static const struct bzs_command one_write = {.flags = BZS_WRITE, .keys = {{BZS_RW, .first = 1}}};
@@ -238,7 +239,10 @@ static bool admit(struct bzs_execution *execution, struct bzs_call *call) {
     return false;
 }
 
-/** As in Redis, neither SCRIPT KILL nor `maxmemory` stops a script once it has written. */
+/**
+ * Records that the script has written. As in Redis, neither SCRIPT KILL nor `maxmemory` stops a script once
+ * it has written.
+ */
 static void note_first_write(struct bzs_execution *execution) {
     execution->script.wrote = true;
     if (execution->offloaded != NULL)

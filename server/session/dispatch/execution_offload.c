@@ -86,7 +86,10 @@ static bool submit(const struct bzs_execution *execution, struct bzs_background 
     return false;
 }
 
-/** Submits the call and its queue to the job pool and suspends the session. Returns false on failure. */
+/**
+ * Submits the call, with the queued commands of an EXEC, to the job pool and suspends the session. Returns
+ * false on failure.
+ */
 static bool offload(const struct bzs_execution *execution) {
     struct bzs_session *session = execution->call->session;
     struct bzs_background *background = bzs_background_create(execution->call);

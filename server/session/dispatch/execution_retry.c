@@ -63,7 +63,10 @@ void bzs_execution_serve_all_blocked(struct bzs_server *server) {
         bzs_wake_after_command(server, &any_write, NULL, 0);
 }
 
-/** Messages are published under the locks, so messages about a key keep the order of its changes. */
+/**
+ * Commits a run and performs its deferred actions. Messages are published under the locks, so messages about
+ * a key keep the order of its changes.
+ */
 static blitzdb_status commit(struct bzs_execution *execution) {
     struct bzs_server *server = execution->call->server;
     struct bzs_counters *counters = &execution->call->session->worker->counters;

@@ -217,7 +217,8 @@ static void wait_for_unpause(struct bzs_execution *execution) {
     while (waits)
         waits = execution->call->server->hub.pause_until_ms > execution->run.now_ns / 1000000 &&
                 wait_briefly(execution);
-    if (execution->run.outcome == BZS_RUN_KILLED) /* The handler has returned, so it cannot report this. */
+    /* The handler has returned, so it cannot report the kill. */
+    if (execution->run.outcome == BZS_RUN_KILLED)
         refuse(execution, BLITZDB_OK, killed);
 }
 

@@ -63,7 +63,7 @@ static size_t count_alike(const struct bzs_resp_batch *batch, size_t from) {
 
 /**
  * Returns true if the reads are admitted together with the preceding command. A leader that owns all slots
- * may do that, because it checks its lease for all of them at once afterwards.
+ * may do that, because afterwards it checks its lease once for all these commands.
  */
 static bool is_admitted_along(const struct bzs_call *call) {
     const struct bzs_role_epoch *role_epoch = &call->session->worker->role_epoch;

@@ -33,7 +33,10 @@ static inline void bzs_scope_deinit(struct bzs_scope *scope) {
         free(scope->keys);
 }
 
-/** Returns the options of a section for a scope. `multi`, unless NULL, supplies the watches and the kind. */
+/**
+ * Returns the options of a section for a scope. `multi`, unless NULL, supplies the watches and says whether
+ * the section writes.
+ */
 blitzdb_section_options bzs_scope_options(const struct bzs_scope *scope, const struct bzs_multi *multi);
 
 /** Runs a step of a keyless write with all locks held, in the section of its transaction or in a new one. */

@@ -60,7 +60,9 @@ void bzs_deferred_release(struct bzs_server *server, const struct bzs_deferred_q
 /** Sets the leader's role epoch in which this thread runs commands, or 0 for none. Returns the old value. */
 uint64_t bzs_deferred_set_epoch(uint64_t role_epoch);
 
-/** Gives the current log position to the actions that this thread has queued for the changes it has logged.
+/**
+ * Assigns the current log position to the actions that this thread has queued. The thread's changes must be
+ * in the log by now.
  */
 void bzs_deferred_assign_position(struct bzs_server *server);
 

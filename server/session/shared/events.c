@@ -76,7 +76,7 @@ void bzs_events_changed(struct bzs_server *server, uint64_t writer, const struct
 }
 
 void bzs_events_flushed(struct bzs_server *server) {
-    /* The table keeps the keys of clients that have gone, even if no client tracks any more. */
+    /* The tracking table keeps the keys of clients that have gone, even if no client tracks any more. */
     if (tracks(server) || atomic_load(&server->hub.cached_keys.topic_count) > 0)
         bzs_defer(server, &(struct bzs_action){.run = invalidate});
 }

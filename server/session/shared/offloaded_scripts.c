@@ -58,7 +58,10 @@ static uint64_t hash_of(const struct bzs_server *server, const blitzdb_key *key)
     return bzs_hash(&server->hash_key, key->data, key->size) + key->keyspace;
 }
 
-/** Takes ownership of the node. If it is NULL, the script is treated as using all keys. */
+/**
+ * Adds a key to those that a script uses, and takes ownership of the node. If the node is NULL, the script is
+ * treated as using all keys.
+ */
 static void add(struct bzs_server *server, struct bzs_offloaded_script *script, struct bzs_node *node,
                 uint64_t hash) {
     pthread_mutex_lock(&server->offloaded_scripts.mutex);

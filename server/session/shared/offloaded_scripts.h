@@ -41,16 +41,20 @@ struct bzs_offloaded_script {
 
 /** An access that a client or a script is about to make. */
 struct bzs_intended_access {
-    const struct bzs_offloaded_script *of; /**< A script yields only to older ones. NULL yields to all. */
+    /**
+     * The script that makes the access, which waits only for older scripts. NULL means a client, which waits
+     * for all scripts.
+     */
+    const struct bzs_offloaded_script *of;
     bool writes;
     const blitzdb_key *keys;
-    size_t count; /**< 0 means all keys */
+    size_t count; /**< the number of keys, or 0 for all keys */
 };
 
 /** A claim that blocks an intended access. */
 struct bzs_blocking_claim {
     int64_t until_ms; /**< when the wait ends with an error */
-    const char *busy; /**< that error, or NULL if there is no such claim */
+    const char *busy; /**< the error text, or NULL if no claim blocks the access */
 };
 
 void bzs_offloaded_scripts_init(struct bzs_offloaded_scripts *scripts);
@@ -80,7 +84,8 @@ struct bzs_blocking_claim bzs_offloaded_scripts_find_claim(struct bzs_server *se
 int64_t bzs_script_deadline_ms(const struct bzs_server *server, int64_t since_ms);
 
 /**
- * Kills the oldest script and all that have exceeded the limit. Returns an error if none was killed, or NULL.
+ * Kills the oldest script and all that have exceeded `lua-time-limit`. Returns an error if none was killed,
+ * or NULL.
  */
 const char *bzs_offloaded_scripts_kill(struct bzs_server *server, bool is_function);
 

@@ -84,7 +84,7 @@ size_t bzs_publish_post(struct bzs_server *server, enum bzs_publish_kind kind, s
     const struct bzs_action action = {publish, {kind}, parts, 2, .after_commit = true};
     if (kind != BZS_PUBLISH_EVENT)
         return bzs_defer(server, &action) ? count : 0;
-    if (count > 0) /* This is a member, because events.c posts no event while a script runs. */
+    if (count > 0) /* Only a Raft member gets here, because events.c posts no event while a script runs. */
         defer_event(server, &action);
     return count;
 }

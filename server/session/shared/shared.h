@@ -70,7 +70,7 @@ struct bzs_server {
     bool is_read_only;                   /**< The directory must not change, or the host forbids writes. */
     bool is_guest;                       /**< The process and the database belong to a host program. */
     int64_t started_ms;                  /**< Unix time */
-    int64_t started_tick_ms;             /**< the same on the monotonic clock */
+    int64_t started_tick_ms;             /**< the start time on the monotonic clock */
     char run_id[41];                     /**< 40 hexadecimal digits, new with every start */
     struct bzs_hash_key hash_key;        /**< for hashing names that clients choose */
     int stopped_fd;                      /**< eventfd: readable once every worker has ended */

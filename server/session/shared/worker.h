@@ -37,7 +37,8 @@ enum bzs_worker_events {
     BZS_WORKER_WAITS = 4,      /**< The wait of a session may be over. */
     BZS_WORKER_BACKGROUND = 8, /**< Background commands have completed. */
     BZS_WORKER_KEYS = 16,      /**< Keys with blocked clients were written, possibly by the host. */
-    BZS_WORKER_BARRIER = 32,   /**< The worker only clears this, between two commands. */
+    /** The worker just clears this flag between two commands, which shows that it has passed a barrier. */
+    BZS_WORKER_BARRIER = 32,
 };
 
 /** The services that the owner of a worker provides. */
@@ -99,11 +100,11 @@ struct bzs_worker {
     int64_t replay_ms;          /**< the Unix time at which a replay began, or 0 */
     uint64_t replay_clamps;     /**< the expiry times that the replay has lowered to the limit */
     struct bzs_link waiting;    /**< the suspended sessions */
-    int64_t wait_until_ms;      /**< when the first of them is due, or INT64_MAX */
+    int64_t wait_until_ms;      /**< the earliest deadline in `waiting`, or INT64_MAX */
     /** The size of the current input buffer if a background command may take it over, or 0. */
     size_t input_size;
     bool has_wakeups;                       /**< Other workers must be woken at the end of this iteration. */
-    uint64_t to_wake[BZS_THREADS_MAX / 64]; /**< a bit for each of them */
+    uint64_t to_wake[BZS_THREADS_MAX / 64]; /**< a bit for each worker to wake */
     struct bzs_script_buffers script_buffers;
     struct bzs_role_epoch role_epoch;
 

@@ -16,7 +16,7 @@
 /** The files of a certificate chain and its private key. */
 struct bzs_key_pair_files {
     const char *certificate_path, *key_path;
-    const char *password; /**< NULL: none */
+    const char *password; /**< the password of the key, or NULL */
     bool owns_process;    /**< libcrypto may be loaded; see libcrypto.h */
 };
 

@@ -61,7 +61,9 @@ static bool fill_in(struct bzs_tls_context *context, const struct bzs_tls_settin
                        : settings->auth_clients == BZS_AUTH_CLIENTS_OPTIONAL ? GNUTLS_CERT_REQUEST
                                                                              : GNUTLS_CERT_REQUIRE;
     context->user_field = (enum bzs_user_field)settings->user_field;
-    /* This comes first, so that a file that changes while it is being read is read again later. */
+    /*
+     * The fingerprint is taken first, so that a file that changes while it is being read is read again later.
+     */
     context->fingerprint = bzs_tls_fingerprint(settings);
     if (settings->caches_sessions && settings->cache_timeout_s > 0) {
         context->resumption = bzs_resumption_create(settings);

@@ -12,8 +12,8 @@
 enum { RSA_BITS_MIN = 2048 };
 
 /**
- * Checks a file first, because GnuTLS does not say which file it cannot read or why, and would block on a
- * pipe.
+ * Checks that a file can be read before GnuTLS opens it, because GnuTLS does not say which file it cannot
+ * read or why, and would block on a pipe.
  */
 static bool check_file(const char *setting, const char *path, const struct bzs_config_place *place) {
     struct stat status;

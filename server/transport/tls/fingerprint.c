@@ -17,7 +17,7 @@ static void hash_contents(crypto_generichash_state *state, int fd) {
     explicit_bzero(buffer, sizeof(buffer));
 }
 
-/** Hashes the path too, so that two files that trade their contents count as changed. */
+/** Hashes a file's contents and its path, so that two files that swap contents count as changed. */
 static uint64_t hash_file(int folder_fd, const char *path) {
     crypto_generichash_state state;
     uint64_t hash[crypto_generichash_BYTES_MIN / sizeof(uint64_t)];

@@ -128,7 +128,10 @@ static EVP_PKEY *decrypt(const struct bzs_encoded_key *encoded) {
     return key;
 }
 
-/** Returns `failure`, the status of the attempt before, if libcrypto cannot read the key either. */
+/**
+ * Decodes a key with libcrypto. Returns `failure`, the status of the previous attempt, if libcrypto cannot
+ * read the key either.
+ */
 static int decode_by_libcrypto(const struct bzs_encoded_key *encoded, int failure,
                                gnutls_x509_privkey_t *key_out) {
     struct bzs_encoded_key plain = {.format = GNUTLS_X509_FMT_DER, .certificate = encoded->certificate};

@@ -18,7 +18,7 @@
 struct bzs_encoded_key {
     gnutls_datum_t bytes;
     gnutls_x509_crt_fmt_t format;
-    const char *password; /**< NULL: none */
+    const char *password; /**< the password of the key, or NULL */
     gnutls_x509_crt_t certificate;
     bool owns_process; /**< libcrypto may be loaded; see libcrypto.h */
 };

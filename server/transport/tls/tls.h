@@ -25,7 +25,8 @@ struct bzs_tls {
     _Atomic unsigned handshaking; /**< The number of connections whose handshake is not complete. */
     _Atomic uint64_t handshakes, resumed, failures, reload_failures;
     _Atomic int64_t expires_s; /**< The Unix time at which the certificate expires. */
-    _Atomic int64_t quiet_ms;  /**< Rate limiter: the time at which earlier warnings stop counting. */
+    /** Limits the rate of warnings. Each warning moves this time one second further into the future. */
+    _Atomic int64_t quiet_ms;
 };
 
 void bzs_tls_init(struct bzs_tls *tls, const struct bzs_messages *messages);
