@@ -42,7 +42,7 @@ struct decoded_map {
     uint16_t to_stored[BLITZDB_KEYSPACES_MAX]; /**< as in struct bzd_keyspaces */
 };
 
-/** Decodes the map of a MAP or WIDE_MAP record. Returns false if a pair is not valid. */
+/** Decodes the keyspace map of a MAP or WIDE_MAP record. Returns false if a pair is not valid. */
 static bool decode_map(const struct bzd_record *record, struct decoded_map *map) {
     *map = (struct decoded_map){.end = BZD_NARROW_KEYSPACES};
     for (unsigned i = 0; record->type == BZD_RECORD_MAP && i < BZD_NARROW_KEYSPACES; i++)
