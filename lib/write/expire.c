@@ -205,7 +205,11 @@ static void visit_reported(struct piece *piece) {
     switch_partition(piece, NULL);
 }
 
-/** Visits the earliest range if it is due, or else an unchecked one. Returns false if there is neither. */
+/**
+ * Expires what is due in one range of hash buckets. It picks the range with the earliest deadline if that is
+ * due, or else a range whose time was inherited when the deadline index was resized. Returns false if there
+ * is neither.
+ */
 static bool visit_next(struct piece *piece, enum bzd_deadline_kind kind) {
     struct bzd_deadlines *index = &piece->partition->deadlines[kind];
     uint32_t range;

@@ -250,7 +250,8 @@ static bool passes_router(struct bzs_call *call) {
 }
 
 /**
- * A script may have written already, so it must not get an error that makes the client send the script again.
+ * Checks that this node can serve the call's slot. A script gets a plain error instead of a redirection,
+ * because it may have written already and the client must not send it again.
  */
 bool bzs_routing_admit_nested(struct bzs_call *call, bool is_of_script) {
     char error[BZS_ROUTER_ERROR_SIZE];

@@ -148,7 +148,10 @@ static void put_indexing(struct bzs_reply *reply, const blitzdb_index_info *info
     put_integer(reply, "cleaning", 0);
 }
 
-/** A write removes its old entries from the index at once, so there is no garbage collector. */
+/**
+ * Adds placeholder `gc_stats` to the reply. A write removes its old entries from the index at once, so there
+ * is no garbage collector.
+ */
 static void put_gc_stats(struct bzs_reply *reply) {
     static const char *const names[] = {
         "bytes_collected",       "total_ms_run",     "total_cycles",
@@ -175,7 +178,10 @@ static void put_dialect_stats(struct bzs_reply *reply) {
         put_integer(reply, names[i], 0);
 }
 
-/** A hash with a malformed field is indexed without that field, so indexing never fails. */
+/**
+ * Reports that there were no indexing errors. A hash with a malformed field is indexed without that field, so
+ * indexing never fails.
+ */
 static void put_errors(struct bzs_reply *reply) {
     put_map(reply, "Index Errors", 3);
     put_integer(reply, "indexing failures", 0);

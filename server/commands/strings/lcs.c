@@ -62,7 +62,9 @@ static void reply_result(struct bzs_reply *reply, const struct lcs_request *requ
         bzs_reply_bulk(reply, result->text, result->size);
 }
 
-/** Redis checks the keys before the options, so they are looked up even after an error, with no work allowed.
+/**
+ * Runs LCS. Redis checks the keys before the options, so they are looked up even after an error, with no work
+ * allowed.
  */
 static void run_lcs(struct bzs_call *call) {
     const struct bzs_slice first = call->argv[1], second = call->argv[2];

@@ -268,7 +268,10 @@ static void add_text(luaL_Buffer *result, struct bzs_slice options, int index) {
         add_printed(result, options, "s", text.data);
 }
 
-/** Redis converts the argument of `%c` straight to an int, so a number beyond 32 bits gives a zero byte. */
+/**
+ * Returns the character code that `%c` prints for a number. Redis converts the argument of `%c` straight to
+ * an int, so a number beyond 32 bits gives a zero byte.
+ */
 static int character_of(lua_Number number) {
     return fabs(number) < 0x1p31 ? (int)number : 0;
 }

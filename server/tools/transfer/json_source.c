@@ -155,7 +155,7 @@ struct object {
     unsigned allowed, seen;
     blitzdb_element parts;
     int64_t keyspace;
-    uint32_t type; /* the type of the VALUE */
+    uint32_t type; /* the ::blitzdb_type of the object's VALUE member */
 };
 
 /* The name of a member in a line. */
