@@ -269,4 +269,4 @@ class Keys(Sorting, Dumping):
 
     def _keys_of(self, keys: Iterable[Bytes]) -> tuple[int, Any]:
         rows = [(key, len(key), self._number) for key in map(to_bytes, keys)]
-        return len(rows), (lib.Key * len(rows))(*rows)
+        return len(rows), (lib.Key * len(rows))(*(lib.Key(*row) for row in rows))
