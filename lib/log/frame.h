@@ -21,7 +21,7 @@ enum { BZD_FRAME_HEADER_SIZE = 64 };
 enum { BZD_LINK_FRESH = 1 };
 
 enum bzd_frame_kind {
-    BZD_FRAME_BEGIN = 1, /**< begins a snapshot, and holds its MAP */
+    BZD_FRAME_BEGIN = 1, /**< begins a snapshot, and holds its map of keyspace numbers */
     BZD_FRAME_BLOCK,     /**< records of a snapshot */
     BZD_FRAME_WAL_GROUP, /**< records of the log; only this kind advances the position */
     BZD_FRAME_END,       /**< ends a snapshot */

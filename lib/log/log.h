@@ -74,7 +74,7 @@ struct bzd_log {
     /* These fields are guarded by `mutex`, and serve replication. */
     struct bzd_log_mark mark; /**< the mark that waits to become durable */
     int64_t durable_ms;       /**< the time of the last mark that became durable */
-    bool is_fresh; /**< In consensus mode, `collecting` needs no PART record that was logged before it. */
+    bool is_fresh; /**< In consensus mode, the collected records do not continue an earlier record. */
 };
 
 /** Largest record, a batch with all it holds included. */
