@@ -15,10 +15,11 @@ TICKS = os.sysconf("SC_CLK_TCK")
 
 
 def memory(server):
-    """Memory of the server process alone, in bytes: what it does not share with files."""
+    """Returns the server's anonymous memory in bytes. Its private memory would not do: that grows by the pages of the
+    program and its libraries when the last other process that maps them exits."""
     with open("/proc/%d/smaps_rollup" % server.process.pid) as rollup:
         fields = dict(line.split(":", 1) for line in rollup if ":" in line)
-    return 1024 * sum(int(fields[name].split()[0]) for name in ("Private_Dirty", "Private_Clean"))
+    return 1024 * int(fields["Anonymous"].split()[0])
 
 
 def descriptors(server):
