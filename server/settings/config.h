@@ -123,11 +123,15 @@ struct bzs_tls_settings {
 /** The limit on the addresses in `group` or `group-join`. */
 #define BZS_CONTACTS_MAX 9
 
+/** The values of `group-replicate-users-and-scripts`. */
+enum bzs_replicate_users { BZS_REPLICATE_NO, BZS_REPLICATE_YES, BZS_REPLICATE_RESET };
+
 /** The settings `group*`. */
 struct bzs_group_settings {
     char *address; /**< the complete address (member_address.h), or NULL on a standalone server */
     char *members, *join, *secret;
     _Atomic int64_t port, speaks_tls, election_ms, reads_locally, lag_max_ms, journal_bytes, recovers;
+    _Atomic int64_t replicates_users; /**< ::bzs_replicate_users */
     char *contacts[BZS_CONTACTS_MAX]; /**< the complete addresses of `members` or `join` */
     unsigned contact_count;
 };

@@ -15,6 +15,7 @@ static const char *const shutdown_names[] = {"default", "save", "nosave",   "now
 static const char *const debug_names[] = {"no", "yes", "local", NULL};
 static const char *const fsync_names[] = {"always", "everysec", "no", NULL};
 static const char *const reads_names[] = {"lease", "local", NULL};
+static const char *const replicate_names[] = {"no", "yes", "reset", NULL};
 static const char *const level_names[] = {"debug", "verbose", "notice", "warning", NULL};
 static const char *const format_names[] = {"text", "json", "legacy", NULL};
 static const char *const facility_names[] = {"user",   "local0", "local1", "local2", "local3",
@@ -189,6 +190,12 @@ const struct bzs_setting bzs_settings[] = {
      BZS_FIXED},
     {"group-max-lag", BZS_NUMBER, AT(group.lag_max_ms), 1, INT32_MAX, NULL, "2000", NULL, "MILLISECONDS",
      "How far a follower may lag and still serve reads after READONLY.", BZS_FIXED},
+    {"group-replicate-users-and-scripts", BZS_CHOICE, AT(group.replicates_users), 0, 0, replicate_names, "no",
+     NULL, "yes|no|reset",
+     "Keep one set of ACL users and cached scripts for the whole group. With reset, this member uses the "
+     "users "
+     "of its own files, and replaces the group's users by them when it becomes the leader.",
+     BZS_FIXED},
     {"group-journal-size", BZS_SIZE, AT(group.journal_bytes), 1024, INT64_MAX, NULL, "256mb", NULL, "SIZE",
      "Size of the Raft log at which a member writes a snapshot.", BZS_FIXED},
     {"group-recover", BZS_CHOICE, AT(group.recovers), 0, 0, yes_no, "no", NULL, "yes|no",
