@@ -20,7 +20,7 @@ RUNS_MAX = 50000
 MISTAKES = {
     "acknowledge_before_majority": (
         "raft/consensus/status_update.c", "bzs_member_entry(member, member->fsm.applied)",
-        "bzs_member_entry(member, member->raft.last_stored)"),
+        "bzs_member_entry(member, bzs_libraft_last_stored(&member->raft))"),
     "read_without_lease": ("raft/consensus/status_update.c", "INT64_MAX : lease_end_ms(member)", "INT64_MAX : INT64_MAX"),
     "lease_outlasts_promise": ("raft/consensus/raft_send.c", "* PROMISE_PERCENT / 100", "* 4"),
     "vote_despite_promise": (

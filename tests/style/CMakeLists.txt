@@ -1,7 +1,7 @@
 # These tests check the tree's own rules. They run only in builds without a sanitizer, because once is enough.
 if(sanitizer_at EQUAL -1 AND BLITZDB_PYTHON)
     set(style ${BLITZDB_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/check_style.py ${PROJECT_SOURCE_DIR})
-    foreach(rule IN ITEMS layers headers handles registered words sizes format)
+    foreach(rule IN ITEMS layers headers handles registered words sizes format libraft)
         blitzdb_add_script(style 120 ${rule} ${style} ${rule})
     endforeach()
     if(CMAKE_BUILD_TYPE STREQUAL "Debug" AND CMAKE_EXPORT_COMPILE_COMMANDS)

@@ -12,6 +12,7 @@ sizes       lines, functions and files stay readable
 format      clang-format would change nothing
 symbols     the static library calls the C library's I/O and allocator from *_posix.c only
 private     the objects of the server and its tools, separated by colons, need no private symbol of the library
+libraft     only libraft_fields.h uses the private fields of libraft
 exports     the shared library exports exactly tests/package/symbols.txt
 
 Prints every violation as file:line: text. Exit status 1 if there is one, 77 if a tool is missing.
@@ -358,6 +359,14 @@ def check_private(check, objects):
         check.report(Path(Path(file).name), 1, f"needs {name}, which is private to the library")
 
 
+def check_libraft(check):
+    for path in sorted([*(check.root / "server/raft").rglob("*.[ch]"), *(check.root / "tests/simulation").glob("*.[ch]")]):
+        lines = [] if path.name == "libraft_fields.h" else path.read_text(encoding="utf-8").splitlines()
+        for number, line in enumerate(lines, 1):
+            if re.search(r"(->|\.)raft\.\w|\braft\)?->", line):
+                check.report(path, number, "uses a private field of libraft; add a function to libraft_fields.h")
+
+
 def check_exports(check, library):
     wanted_file = check.root / "tests/package/symbols.txt"
     wanted = set(wanted_file.read_text(encoding="utf-8").split())
@@ -383,6 +392,7 @@ RULES = {
     "format": check_format,
     "symbols": check_symbols,
     "private": check_private,
+    "libraft": check_libraft,
     "exports": check_exports,
 }
 

@@ -37,7 +37,7 @@ static void add_member(struct bzs_member *member, bool is_heartbeat) {
     bool is_listed = bzs_membership_find(member, member->request.address) != NULL;
     if (is_listed && bzs_membership_may_change(member))
         complete_request(member, NULL);
-    else if (!is_listed && member->raft.configuration.n == BZS_MEMBERS_MAX)
+    else if (!is_listed && bzs_member_configuration(member)->n == BZS_MEMBERS_MAX)
         complete_request(member, "a group has nine members at most");
     else if (has_timed_out(member))
         complete_request(member,
@@ -58,7 +58,7 @@ static void remove_member(struct bzs_member *member) {
         complete_request(member, NULL);
     else if (may_change && server == NULL)
         complete_request(member, "no member has this address");
-    else if (may_change && server->id == member->raft.id)
+    else if (may_change && server->id == bzs_member_id(member))
         complete_request(member, "that is the leader: hand over first");
     else if (has_timed_out(member))
         complete_request(member, "too few of the other members answer");
@@ -71,7 +71,7 @@ static void remove_member(struct bzs_member *member) {
  * NULL, only that member is considered.
  */
 static uint64_t choose_target(struct bzs_member *member, const struct raft_server *wanted) {
-    const struct raft_configuration *members = &member->raft.configuration;
+    const struct raft_configuration *members = bzs_member_configuration(member);
     const struct bzs_peer_state *best = NULL;
     for (const struct raft_server *server = members->servers; server < members->servers + members->n;
          server++) {
@@ -110,9 +110,9 @@ static void transfer_leadership(struct bzs_member *member) {
     uint64_t target = choose_target(member, wanted);
     if (wanted == NULL && member->request.address[0] != '\0')
         complete_request(member, "no member has this address");
-    else if (wanted != NULL && wanted->id == member->raft.id)
+    else if (wanted != NULL && wanted->id == bzs_member_id(member))
         complete_request(member, NULL);
-    else if (bzs_configuration_voters(&member->raft.configuration) == 1 ||
+    else if (bzs_configuration_voters(bzs_member_configuration(member)) == 1 ||
              !bzs_member_is_within(member, member->request.since_ms, BZS_ELECTION_HEARTBEATS))
         complete_request(member, "no such member votes, answers and is up to date");
     else if (target != 0)

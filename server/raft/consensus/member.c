@@ -55,7 +55,8 @@ static bool assign_id_if_empty(struct bzs_member *member) {
 }
 
 static bool has_its_address(struct bzs_member *member) {
-    const struct raft_server *listed = bzs_configuration_find(&member->raft.configuration, member->raft.id);
+    const struct raft_server *listed =
+        bzs_configuration_find(bzs_member_configuration(member), bzs_member_id(member));
     return listed == NULL || strcmp(listed->address, member->setup.address) == 0 ||
            bzs_member_fail(member,
                            "the files belong to another member; correct 'dir', or set 'group-address' to",
@@ -162,7 +163,7 @@ static void send_heartbeats(struct bzs_member *member) {
  * instead of resuming (as it would in the thesis, section 3.10), because it has given up its lease.
  */
 static void on_heartbeat(struct bzs_member *member) {
-    bzs_raft_log_compact(member->log, member->raft.trail.offset + 1);
+    bzs_raft_log_compact(member->log, bzs_libraft_first_index(&member->raft));
     if (member->now_ms >= member->old_promise_end_ms)
         bzs_raft_log_set_promise_ms(member->log, member->setup.election_ms);
     if (bzs_raft_log_hard_state(member->log).group_id == 0)

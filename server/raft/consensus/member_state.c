@@ -82,7 +82,7 @@ bool bzs_member_flush(struct bzs_member *member) {
     return !lacks_space;
 }
 
-struct raft_server *bzs_configuration_find(const struct raft_configuration *members, uint64_t id) {
+const struct raft_server *bzs_configuration_find(const struct raft_configuration *members, uint64_t id) {
     for (unsigned i = 0; i < members->n; i++)
         if (members->servers[i].id == id)
             return &members->servers[i];
@@ -101,7 +101,7 @@ struct bzs_peer_state *bzs_member_peer(struct bzs_member *member, uint64_t id) {
         if (member->peers[i].id == id)
             return &member->peers[i];
     struct bzs_peer_state *unused = member->peers;
-    while (unused->id != 0 && bzs_configuration_find(&member->raft.configuration, unused->id) != NULL)
+    while (unused->id != 0 && bzs_configuration_find(bzs_member_configuration(member), unused->id) != NULL)
         unused++;
     *unused = (struct bzs_peer_state){.id = id, .heard_ms = member->now_ms};
     return unused;

@@ -11,9 +11,8 @@
 #ifndef BLITZDB_SERVER_MEMBER_STATE_H
 #define BLITZDB_SERVER_MEMBER_STATE_H
 
-#include <raft.h>
-
 #include "raft/consensus/host.h"
+#include "raft/consensus/libraft_fields.h"
 #include "raft/consensus/raft_message.h"
 #include "raft/storage/raft_log.h"
 #include "raft/storage/raft_snapshot.h"
@@ -130,6 +129,16 @@ struct bzs_member {
     char room[];
 };
 
+/** Returns the id of this member. */
+static inline uint64_t bzs_member_id(const struct bzs_member *member) {
+    return bzs_raft_log_hard_state(member->log).id;
+}
+
+/** Returns the latest configuration, which may be uncommitted. */
+static inline const struct raft_configuration *bzs_member_configuration(const struct bzs_member *member) {
+    return bzs_libraft_configuration(&member->raft);
+}
+
 /** Returns the heartbeat interval, which is a tenth of the election timeout. */
 static inline int64_t bzs_member_heartbeat_ms(const struct bzs_member *member) {
     return (member->setup.election_ms + 9) / 10;
@@ -187,7 +196,7 @@ bool bzs_member_read_entry(struct bzs_member *member, uint64_t index, void *byte
 bool bzs_member_flush(struct bzs_member *member);
 
 /** Returns the member with this id in a configuration, or NULL. */
-struct raft_server *bzs_configuration_find(const struct raft_configuration *members, uint64_t id);
+const struct raft_server *bzs_configuration_find(const struct raft_configuration *members, uint64_t id);
 /** Returns the number of voters in a configuration. */
 unsigned bzs_configuration_voters(const struct raft_configuration *members);
 /** Returns the state of a peer, and creates it on first use. The peer must be in the configuration. */

@@ -103,7 +103,7 @@ bool bzs_membership_is_bootstrapped(struct bzs_member *member) {
 }
 
 const struct raft_server *bzs_membership_find(const struct bzs_member *member, const char *address) {
-    const struct raft_configuration *members = &member->raft.configuration;
+    const struct raft_configuration *members = bzs_member_configuration(member);
     for (unsigned i = 0; i < members->n; i++)
         if (is_same_address(members->servers[i].address, address))
             return &members->servers[i];
@@ -116,7 +116,7 @@ const struct raft_server *bzs_membership_find(const struct bzs_member *member, c
  */
 bool bzs_membership_may_change(struct bzs_member *member) {
     return bzs_member_is_healthy(member) && member->barrier != 0 && member->commit_index >= member->barrier &&
-           member->raft.configuration_uncommitted_index == 0;
+           bzs_libraft_uncommitted_configuration_index(&member->raft) == 0;
 }
 
 /**
@@ -124,9 +124,9 @@ bool bzs_membership_may_change(struct bzs_member *member) {
  * no address. The other members keep their order, because libraft relies on it.
  */
 static void change_configuration(struct bzs_member *member, struct raft_server changed) {
-    assert(member->raft.configuration_uncommitted_index == 0);
+    assert(bzs_libraft_uncommitted_configuration_index(&member->raft) == 0);
     assert(member->commit_index >= member->barrier);
-    const struct raft_configuration *old = &member->raft.configuration;
+    const struct raft_configuration *old = bzs_member_configuration(member);
     struct raft_server servers[BZS_MEMBERS_MAX];
     struct raft_configuration members = {servers, 0};
     struct raft_buffer bytes;
@@ -145,12 +145,12 @@ static void change_configuration(struct bzs_member *member, struct raft_server c
 }
 
 static bool is_responsive(struct bzs_member *member, uint64_t id) {
-    return id == member->raft.id || bzs_member_peer(member, id)->promised_ms > member->now_ms;
+    return id == bzs_member_id(member) || bzs_member_peer(member, id)->promised_ms > member->now_ms;
 }
 
 bool bzs_membership_remove(struct bzs_member *member, uint64_t id) {
-    const struct raft_configuration *members = &member->raft.configuration;
-    assert(id != member->raft.id);
+    const struct raft_configuration *members = bzs_member_configuration(member);
+    assert(id != bzs_member_id(member));
     int surplus = 0;
     for (unsigned i = 0; i < members->n; i++)
         if (members->servers[i].id != id && members->servers[i].role == RAFT_VOTER)
@@ -168,7 +168,7 @@ bool bzs_membership_remove(struct bzs_member *member, uint64_t id) {
  * timestamp to echo.
  */
 static void remove_predecessor(struct bzs_member *member, uint64_t id, const struct bzs_raft_message *join) {
-    if (id == member->raft.id)
+    if (id == bzs_member_id(member))
         return;
     if (bzs_member_echoed_ms(member, join) > bzs_member_peer(member, id)->heard_ms)
         (void)bzs_membership_remove(member, id);
@@ -181,7 +181,7 @@ static void admit(struct bzs_member *member, const struct bzs_raft_message *join
     char address[BZS_MEMBER_ADDRESS_SIZE];
     if (former != NULL) {
         remove_predecessor(member, former->id, join);
-    } else if (member->raft.configuration.n < BZS_MEMBERS_MAX && bzs_upgrade_admit(member, join)) {
+    } else if (bzs_member_configuration(member)->n < BZS_MEMBERS_MAX && bzs_upgrade_admit(member, join)) {
         snprintf(address, sizeof(address), "%s", join->address);
         bzs_member_say(member, false, "adding %s", address);
         change_configuration(member, (struct raft_server){join->from, address, RAFT_STANDBY});
@@ -193,7 +193,7 @@ void bzs_membership_receive_join(struct bzs_member *member, const struct bzs_raf
                                          .flags = BZS_RAFT_FORWARDED | (join->flags & BZS_RAFT_UPGRADED),
                                          .from = join->from,
                                          .address = join->address};
-    if (bzs_configuration_find(&member->raft.configuration, join->from) != NULL)
+    if (bzs_configuration_find(bzs_member_configuration(member), join->from) != NULL)
         return;
     if (bzs_membership_may_change(member))
         admit(member, join);
@@ -204,7 +204,7 @@ void bzs_membership_receive_join(struct bzs_member *member, const struct bzs_raf
 static bool has_caught_up(struct bzs_member *member, uint64_t id) {
     uint64_t match = bzs_member_match_index(member, id);
     return is_responsive(member, id) && bzs_member_peer(member, id)->is_ready &&
-           match >= member->raft.configuration_committed_index &&
+           match >= bzs_libraft_committed_configuration_index(&member->raft) &&
            match + CAUGHT_UP_ENTRIES >= member->commit_index;
 }
 
@@ -218,8 +218,8 @@ static bool may_promote(struct bzs_member *member, const char *address) {
 }
 
 void bzs_membership_promote(struct bzs_member *member) {
-    for (unsigned i = 0; i < member->raft.configuration.n && bzs_membership_may_change(member); i++) {
-        struct raft_server server = member->raft.configuration.servers[i];
+    for (unsigned i = 0; i < bzs_member_configuration(member)->n && bzs_membership_may_change(member); i++) {
+        struct raft_server server = bzs_member_configuration(member)->servers[i];
         if (server.role == RAFT_VOTER || !has_caught_up(member, server.id) ||
             !may_promote(member, server.address))
             continue;

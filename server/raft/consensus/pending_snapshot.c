@@ -109,7 +109,7 @@ static uint64_t bytes_between(const struct bzs_member *member, uint64_t first, u
  * that is briefly away or is catching up needs no InstallSnapshot.
  */
 static unsigned trailing(struct bzs_member *member, uint64_t index) {
-    const struct raft_configuration *members = &member->raft.configuration;
+    const struct raft_configuration *members = bzs_member_configuration(member);
     uint64_t oldest = member->snapshot.metadata.index, first = index;
     while (first > oldest && bytes_between(member, first, index) < member->setup.log_bytes / 4)
         first--;

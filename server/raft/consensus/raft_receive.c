@@ -81,7 +81,7 @@ static void receive_append_entries(struct bzs_member *member, const struct bzs_r
 }
 
 static void receive_peer_status(struct bzs_member *member, const struct bzs_raft_message *message) {
-    if (bzs_configuration_find(&member->raft.configuration, message->about) == NULL)
+    if (bzs_configuration_find(bzs_member_configuration(member), message->about) == NULL)
         return;
     struct bzs_peer_state *other = bzs_member_peer(member, message->about);
     other->position = message->position;
@@ -177,14 +177,12 @@ static void receive_request_vote(struct bzs_member *member, const struct bzs_raf
     struct raft_request_vote vote_request = {VOTE_VERSION,   message->term + is_pre_vote, message->from,
                                              message->index, message->index_term,         true,
                                              is_pre_vote};
-    struct raft_server *itself = bzs_configuration_find(&member->raft.configuration, member->raft.id);
-    if (itself == NULL)
+    if (bzs_configuration_find(bzs_member_configuration(member), bzs_member_id(member)) == NULL)
         return;
-    int role = itself->role;
-    itself->role = RAFT_VOTER;
+    int role = bzs_libraft_exchange_own_role(&member->raft, RAFT_VOTER);
     step(member, message, (struct raft_message){.type = RAFT_REQUEST_VOTE, .request_vote = vote_request},
          NULL);
-    itself->role = role;
+    (void)bzs_libraft_exchange_own_role(&member->raft, role);
 }
 
 /** Passes a vote to libraft, which makes this member the leader once a quorum has granted it. */
@@ -218,7 +216,7 @@ static void receive_in_term(struct bzs_member *member, const struct bzs_raft_mes
 static void receive_in_group(struct bzs_member *member, const struct bzs_raft_message *message) {
     bool is_vote_request = message->kind == BZS_RAFT_REQUEST_VOTE;
     if (bzs_member_is_elected(member) &&
-        bzs_configuration_find(&member->raft.configuration, message->from) == NULL) {
+        bzs_configuration_find(bzs_member_configuration(member), message->from) == NULL) {
         if (is_vote_request && bzs_membership_may_change(member))
             reply(member, message, BZS_RAFT_REMOVED);
         return;

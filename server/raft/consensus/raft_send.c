@@ -108,14 +108,14 @@ static struct bzs_raft_message make_message(struct bzs_member *member, const str
  * adds it could still be discarded.
  */
 static bool is_in_committed_configuration(const struct bzs_member *member, uint64_t id) {
-    return bzs_configuration_find(&member->raft.configuration_committed, id) != NULL;
+    return bzs_configuration_find(bzs_libraft_committed_configuration(&member->raft), id) != NULL;
 }
 
 void bzs_raft_send(struct bzs_member *member, const struct raft_message *rpc) {
     if (rpc->type == RAFT_APPEND_ENTRIES) {
         if (is_in_committed_configuration(member, rpc->server_id))
             send_append_entries(member, rpc);
-    } else if (rpc->server_id != member->raft.id) {
+    } else if (rpc->server_id != bzs_member_id(member)) {
         struct bzs_raft_message message = make_message(member, rpc);
         message.to = rpc->server_id;
         bzs_member_send(member, rpc->server_address, message);
@@ -125,7 +125,7 @@ void bzs_raft_send(struct bzs_member *member, const struct raft_message *rpc) {
 void bzs_raft_send_peer_status(struct bzs_member *member) {
     const struct bzs_raft_peer *all = member->view.peers, *end = all + member->view.count;
     for (const struct bzs_raft_peer *to = all; to < end; to++)
-        for (const struct bzs_raft_peer *about = all; about < end && to->id != member->raft.id; about++)
+        for (const struct bzs_raft_peer *about = all; about < end && to->id != bzs_member_id(member); about++)
             bzs_member_send(member, to->address,
                             (struct bzs_raft_message){.kind = BZS_RAFT_PEER_STATUS,
                                                       .to = to->id,

@@ -55,7 +55,7 @@ bool bzs_raft_start(struct bzs_member *member) {
     member->has_raft = raft_init(raft, NULL, NULL, hard_state.id, member->setup.address) == 0;
     if (!member->has_raft)
         return bzs_member_check(member, "starting", ENOMEM);
-    raft->tracer = NULL; /* Otherwise libraft formats trace lines that nobody reads. */
+    bzs_libraft_disable_tracing(raft);
     raft_seed(raft, (unsigned)bzs_member_random(member));
     raft_set_election_timeout(raft, member->setup.election_ms);
     raft_set_heartbeat_timeout(raft, (unsigned)bzs_member_heartbeat_ms(member));

@@ -75,7 +75,7 @@ static void handle_update(struct bzs_member *member, const struct raft_update *u
      * has sent.
      */
     if (entry != NULL && bzs_member_is_elected(member) &&
-        (bzs_configuration_voters(&member->raft.configuration) == 1 ||
+        (bzs_configuration_voters(bzs_member_configuration(member)) == 1 ||
          entry->kind == BZS_ENTRY_CONFIGURATION))
         (void)bzs_member_flush(member);
     /*
@@ -108,7 +108,7 @@ void bzs_raft_submit(struct bzs_member *member, struct bzs_raft_entry entry, con
 void bzs_raft_persist(struct bzs_member *member) {
     struct raft_event event = {.type = RAFT_PERSISTED_ENTRIES,
                                .persisted_entries.index = bzs_raft_log_last_index(member->log)};
-    if (bzs_member_flush(member) && event.persisted_entries.index > member->raft.last_stored)
+    if (bzs_member_flush(member) && event.persisted_entries.index > bzs_libraft_last_stored(&member->raft))
         (void)bzs_raft_step(member, &event, NULL);
     bzs_raft_commit_configuration(member, member->commit_index);
 }
@@ -119,7 +119,7 @@ void bzs_raft_persist(struct bzs_member *member) {
  */
 void bzs_raft_enter_term(struct bzs_member *member, uint64_t term) {
     struct raft_message rpc = {.type = RAFT_REQUEST_VOTE,
-                               .server_id = member->raft.id,
+                               .server_id = bzs_member_id(member),
                                .server_address = "",
                                .request_vote = {.term = term, .disrupt_leader = true}};
     (void)bzs_raft_step(member, &(struct raft_event){.type = RAFT_RECEIVE, .receive = {&rpc}}, NULL);
@@ -140,7 +140,7 @@ static bool read_configuration(struct bzs_member *member, uint64_t index,
 }
 
 void bzs_raft_commit_configuration(struct bzs_member *member, uint64_t index) {
-    uint64_t uncommitted = member->raft.configuration_uncommitted_index;
+    uint64_t uncommitted = bzs_libraft_uncommitted_configuration_index(&member->raft);
     struct raft_event event = {.type = RAFT_CONFIGURATION, .configuration.index = uncommitted};
     if (uncommitted != 0 && uncommitted <= index &&
         read_configuration(member, uncommitted, &event.configuration.conf))

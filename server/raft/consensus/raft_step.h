@@ -3,7 +3,7 @@
  * @brief The interface to libraft: passes an event to raft_step() and carries out the resulting update.
  *
  * libraft runs the elections and advances the commit index. It keeps only the terms of the entries; storage
- * and transport are ours. Where it has no accessor, we read the fields of `struct raft` directly.
+ * and transport are ours. Only libraft_fields.h uses the private fields of `struct raft`.
  */
 #ifndef BLITZDB_SERVER_RAFT_STEP_H
 #define BLITZDB_SERVER_RAFT_STEP_H

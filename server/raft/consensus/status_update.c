@@ -9,7 +9,7 @@ enum { MISSED_HEARTBEATS = 4 };
 static int64_t promise_of(struct bzs_member *member, const struct raft_server *server) {
     if (server->role != RAFT_VOTER)
         return 0;
-    return server->id == member->raft.id ? INT64_MAX : bzs_member_peer(member, server->id)->promised_ms;
+    return server->id == bzs_member_id(member) ? INT64_MAX : bzs_member_peer(member, server->id)->promised_ms;
 }
 
 /**
@@ -17,7 +17,7 @@ static int64_t promise_of(struct bzs_member *member, const struct raft_server *s
  * (a majority of the voters) has promised not to elect another leader.
  */
 static int64_t lease_end_ms(struct bzs_member *member) {
-    const struct raft_configuration *members = &member->raft.configuration;
+    const struct raft_configuration *members = bzs_member_configuration(member);
     int64_t promises[BZS_MEMBERS_MAX] = {0}; /* The array is sorted with the latest first. */
     for (unsigned i = 0; i < members->n; i++) {
         int64_t promise = promise_of(member, &members->servers[i]);
@@ -41,8 +41,8 @@ static void describe_progress(struct bzs_member *member, struct bzs_raft_peer *p
     const struct bzs_peer_state *peer_state = bzs_member_peer(member, peer->id);
     int64_t silent_ms = peer_state->silent_ms;
     peer->position = peer_state->position;
-    if (peer->id == member->raft.id) {
-        peer->position = bzs_member_entry(member, member->raft.last_stored).position;
+    if (peer->id == bzs_member_id(member)) {
+        peer->position = bzs_member_entry(member, bzs_libraft_last_stored(&member->raft)).position;
         silent_ms = 0;
     } else if (bzs_member_is_elected(member)) {
         peer->position = bzs_member_entry(member, bzs_member_match_index(member, peer->id)).position;
@@ -57,7 +57,7 @@ static void describe_progress(struct bzs_member *member, struct bzs_raft_peer *p
 enum { PROGRESS = 1, OTHER = 2 };
 
 static unsigned describe_peers(struct bzs_member *member) {
-    const struct raft_configuration *members = &member->raft.configuration;
+    const struct raft_configuration *members = bzs_member_configuration(member);
     unsigned changes = member->view.count != members->n ? OTHER : 0;
     member->view.count = members->n;
     for (unsigned i = 0; i < members->n; i++) {
@@ -70,7 +70,7 @@ static unsigned describe_peers(struct bzs_member *member) {
         }
         uint64_t before = peer->position;
         describe_progress(member, peer);
-        if (peer->position != before && peer->id != member->raft.id &&
+        if (peer->position != before && peer->id != bzs_member_id(member) &&
             member->setup.raft_status->counts_replicas)
             changes |= PROGRESS;
     }
@@ -82,8 +82,8 @@ static unsigned describe_peers(struct bzs_member *member) {
  */
 static uint64_t leader_of(const struct bzs_member *member) {
     if (bzs_member_leads(member))
-        return member->raft.id;
-    bool is_listed = bzs_configuration_find(&member->raft.configuration, member->leader.id) != NULL;
+        return bzs_member_id(member);
+    bool is_listed = bzs_configuration_find(bzs_member_configuration(member), member->leader.id) != NULL;
     int heartbeats = member->leader.has_removed ? 3 * BZS_ELECTION_HEARTBEATS : MISSED_HEARTBEATS;
     return is_listed && bzs_member_is_within(member, member->leader.heard_ms, heartbeats) ? member->leader.id
                                                                                           : 0;

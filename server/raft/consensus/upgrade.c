@@ -37,11 +37,12 @@ static bool can_apply(struct bzs_member *member, uint64_t id) {
 }
 
 void bzs_upgrade_choose_format(struct bzs_member *member) {
-    const struct raft_configuration *members = &member->raft.configuration;
+    const struct raft_configuration *members = bzs_member_configuration(member);
     /* A member whose removal is not committed may return to the configuration. */
-    bool allows = member->raft.configuration_uncommitted_index == 0 || bzs_raft_log_is_raised(member->log);
+    bool allows = bzs_libraft_uncommitted_configuration_index(&member->raft) == 0 ||
+                  bzs_raft_log_is_raised(member->log);
     for (unsigned i = 0; i < members->n && allows; i++)
-        allows = members->servers[i].id == member->raft.id || can_apply(member, members->servers[i].id);
+        allows = members->servers[i].id == bzs_member_id(member) || can_apply(member, members->servers[i].id);
     allow_format(member, allows);
 }
 
