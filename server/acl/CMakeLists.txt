@@ -9,5 +9,6 @@ target_sources(
             users.c
             user_file.c
             denials.c
+            fingerprint.c
             login_limit.c
             access.c)

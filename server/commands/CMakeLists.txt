@@ -81,6 +81,7 @@ target_sources(
             server/server.c
             server/setting_effects.c
             server/info.c
+            server/info_announcements.c
             server/info_commands.c
             server/info_memory.c
             server/info_process.c

@@ -54,6 +54,7 @@ struct bzs_connection *bzs_connection_create_as(struct bzs_worker *worker, struc
     bzs_link_init(&connection->held);
     bzs_session_init(&connection->session, worker, &connection->reply, connection->addresses);
     connection->session.fd = stream.fd;
+    connection->session.speaks_tls = stream.is_handshaking;
     return connection;
 }
 

@@ -48,6 +48,7 @@ struct bzs_background *bzs_background_create(const struct bzs_call *call) {
         .leader_epoch = worker->role_epoch.leads ? worker->role_epoch.number : 0,
         .session = session,
         .wants_input = wants_input,
+        .speaks_tls = session->speaks_tls,
         .keyspace = session->keyspace};
     if (background->queued == NULL) {
         free(background);

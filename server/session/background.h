@@ -61,6 +61,7 @@ struct bzs_background {
     uint64_t hits, misses;
     uint16_t keyspace;      /**< The keyspace, which a transaction may change. */
     uint8_t login_stage;    /**< See session/dispatch/login.h. */
+    bool speaks_tls;        /**< The client uses TLS. */
     bool wrote;             /**< A script has written. */
     struct bzs_reply tally; /**< The statistics of a script's commands (dispatch/accounting.h). */
     int64_t taken_ns;

@@ -12,6 +12,7 @@ void bzs_proxy_session_run_with(struct bzs_background *background, bzs_handler h
                                   .id = background->session_id,
                                   .user = background->caller,
                                   .fd = -1,
+                                  .speaks_tls = background->speaks_tls,
                                   .multi_commands = -1,
                                   .command = background->queued->command,
                                   .db = background->db,

@@ -4,6 +4,7 @@
 
 #include "catalog/key_search.h"
 #include "pubsub/peer.h"
+#include "session/endpoint.h"
 #include "session/multi.h"
 #include "session/shared/replication.h"
 #include "session/suspend.h"
@@ -98,7 +99,7 @@ static bool has_room(const struct bzs_worker *worker) {
            worker->role_epoch.committed + UNCOMMITTED_BYTES_MAX;
 }
 
-static bool find_other_leader(const struct bzs_worker *worker, struct bzs_member_address *address_out) {
+static bool find_other_leader(const struct bzs_worker *worker, char address_out[BZS_MEMBER_ADDRESS_SIZE]) {
     struct bzs_group_view view;
     bzs_raft_status_view(worker->server->raft_status, &view);
     return !worker->role_epoch.leads && view.leader_id != view.id &&
@@ -106,8 +107,8 @@ static bool find_other_leader(const struct bzs_worker *worker, struct bzs_member
 }
 
 bool bzs_routing_has_leader(const struct bzs_worker *worker) {
-    struct bzs_member_address leader;
-    return has_fresh_role(worker, BZS_ROLE_LEADER) || find_other_leader(worker, &leader);
+    char leader[BZS_MEMBER_ADDRESS_SIZE];
+    return has_fresh_role(worker, BZS_ROLE_LEADER) || find_other_leader(worker, leader);
 }
 
 static bool has_status_changed(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
@@ -167,14 +168,15 @@ static void await_leader(struct bzs_call *call) {
 }
 
 /**
- * Redirects the client to `address` with MOVED. A command without a key gets ASK, because after MOVED
+ * Redirects the client to a member with MOVED. A command without a key gets ASK, because after MOVED
  * redis-py needs a key to choose the server.
  */
-static void redirect(struct bzs_call *call, const struct bzs_slice *key,
-                     const struct bzs_member_address *address) {
+static void redirect(struct bzs_call *call, const struct bzs_slice *key, const char *address) {
     char error[BZS_ADDRESS_TEXT_SIZE + 32];
+    struct bzs_endpoint endpoint;
+    bzs_session_endpoint(call->session, address, &endpoint);
     snprintf(error, sizeof(error), "%s %d %s:%d", key != NULL ? "MOVED" : "ASK",
-             key != NULL ? bzs_slot_of(*key) : 0, address->host, address->port);
+             key != NULL ? bzs_slot_of(*key) : 0, endpoint.preferred, endpoint.port);
     refuse(call, error);
 }
 
@@ -187,16 +189,16 @@ static bool reads_unnamed_keys(const struct bzs_call *call) {
 static bool admit_as_non_leader(struct bzs_call *call, enum need need, bool follows) {
     const struct bzs_session *session = call->session;
     const struct bzs_slice *key = key_of(call);
-    struct bzs_member_address leader;
+    char leader[BZS_MEMBER_ADDRESS_SIZE];
     if (need == FRESH_DATA && follows &&
         ((key == NULL && !reads_unnamed_keys(call)) ||
          (session->accepts_lag && !may_block(call) && !is_tracked(session))))
         return true;
-    if (!find_other_leader(session->worker, &leader))
+    if (!find_other_leader(session->worker, leader))
         await_leader(call);
     else if (key != NULL || (call->command->traits & BZS_ON_INDEX) != 0 ||
              (need == FRESH_DATA && reads_unnamed_keys(call)))
-        redirect(call, key, &leader);
+        redirect(call, key, leader);
     else if (need == FRESH_DATA)
         refuse(call, "LOADING This member is catching up with its leader");
     else
@@ -212,8 +214,13 @@ static bool admit_as_leader(struct bzs_call *call, enum need need) {
 }
 
 static struct bzs_router_call router_call_of(const struct bzs_call *call, char *error) {
-    return (struct bzs_router_call){call->command,           call->argv,  call->argc,
-                                    call->session->keyspace, BZS_NO_SLOT, error};
+    return (struct bzs_router_call){call->command,
+                                    call->argv,
+                                    call->argc,
+                                    call->session->keyspace,
+                                    BZS_NO_SLOT,
+                                    error,
+                                    call->session->speaks_tls};
 }
 
 /**

@@ -88,6 +88,7 @@ struct bzs_session {
     bool close_now;           /**< close at once and drop the output */
     bool accepts_lag : 1;     /**< READONLY was called, so a follower may answer reads */
     bool is_on_data : 1;      /**< in a Raft group, the last command touched data */
+    bool speaks_tls : 1;      /**< the client uses TLS, so it is sent to the TLS ports of other members */
     bool syncs_functions : 1; /**< REPLCONF has asked for an RDB of the functions alone */
     bool must_save : 1;       /**< the transaction or script ran FLUSHALL, and saves when it ends */
     bool in_script : 1;       /**< the running command was called by a script */

@@ -14,6 +14,7 @@ target_sources(
             config_read.c
             config_check.c
             member_address.c
+            endpoint.c
             config_group.c
             config_spelling.c
             config_environment.c

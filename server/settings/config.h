@@ -27,7 +27,7 @@
  *
  * Threads: one thread fills the configuration. From then on numbers are atomic, and read without a lock
  * wherever they are needed; save points, percentiles and password are guarded by `mutex`; the texts are
- * constant, but for those in `tls`.
+ * constant, but for those in `tls` and `announce`.
  */
 #ifndef BLITZDB_SERVER_CONFIG_H
 #define BLITZDB_SERVER_CONFIG_H
@@ -136,6 +136,12 @@ struct bzs_group_settings {
     unsigned contact_count;
 };
 
+/** The settings `cluster-announce-*` and `cluster-preferred-endpoint-type`; see endpoint.h. */
+struct bzs_announce_settings {
+    char *ip, *hostname; /**< A reader must hold `mutex`. */
+    _Atomic int64_t port, tls_port, endpoint_type;
+};
+
 /** Returns true if members must authenticate to each other. */
 static inline bool bzs_group_is_guarded(const struct bzs_group_settings *group) {
     return group->secret != NULL || group->speaks_tls;
@@ -205,6 +211,7 @@ struct bzs_config {
     double percentiles[BZS_PERCENTILES_MAX]; /**< latency-tracking-info-percentiles */
     size_t percentile_count;
     struct bzs_tls_settings tls;
+    struct bzs_announce_settings announce;
 
     /* Constant after the start */
     char *bind, *unixsocket, *dir, *logfile, *pidfile, *http_bind, *syslog_ident, *reported_version;

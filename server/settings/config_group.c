@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 
 #include "settings/config_place.h"
+#include "settings/endpoint.h"
 #include "settings/member_address.h"
 
 enum { PORT_DISTANCE = 10000, SECRET_SIZE_MIN = 16 };
@@ -76,6 +77,10 @@ static bool suits_member(const struct check *check) {
          "cannot be set: this program was built without GnuTLS (libgnutls28-dev)"},
         {config->bind_source != NULL && bzs_host_family(config->bind_source) == AF_UNSPEC, "bind-source-addr",
          "must be an address such as 10.0.0.1 or ::1"},
+        {config->announce.ip != NULL && !bzs_endpoint_is_host(config->announce.ip), "cluster-announce-ip",
+         BZS_ENDPOINT_HOST_RULE},
+        {config->announce.hostname != NULL && !bzs_endpoint_is_host(config->announce.hostname),
+         "cluster-announce-hostname", BZS_ENDPOINT_HOST_RULE},
         {config->dir == NULL, "group-address", "needs a directory: set 'dir'"},
         {config->port == 0 && config->tls.port == 0, "port",
          "of a member cannot be 0, because the other members must know it"},

@@ -8,17 +8,18 @@
  * sources have been read. Every rule accepts the default.
  */
 #include <string.h>
-#include <strings.h>
 #include <sys/socket.h>
 
 #include "settings/config_inert.h"
 #include "settings/config_place.h"
+#include "settings/endpoint.h"
 
-/** The configuration, and the own address in its parts if the server is a member of a group. */
+/** The configuration, and the own address and endpoint if the server is a member of a group. */
 struct context {
     const struct bzs_config *config;
     bool is_member;
     struct bzs_member_address own;
+    struct bzs_endpoint endpoint;
 };
 
 /** Returns NULL if ignoring the value is harmless. Otherwise it returns the reason and the fix. */
@@ -85,63 +86,43 @@ static const char *check_bus_listener(const struct context *context, const char 
 
 /* ---- Where clients are sent ---- */
 
-static const char use_group_address[] =
-    "clients and members are sent to 'group-address', which is different; leave it out, and write "
-    "'group-address HOST:PORT@GROUP-PORT' with the host and the ports that they should use";
-
-static bool is_own_host(const struct context *context, const char *value) {
-    struct bzs_member_address address;
-    char bracketed[BZS_ADDRESS_TEXT_SIZE];
-    snprintf(bracketed, sizeof(bracketed), bzs_host_family(value) == AF_INET6 ? "[%s]" : "%s", value);
-    return bzs_member_address_parse(bracketed, &address) && strcmp(address.host, context->own.host) == 0;
-}
-
-static bool prefers_hostname(const struct context *context) {
-    const char *type = bzs_config_inert_value(context->config, "cluster-preferred-endpoint-type");
-    return type != NULL && strcasecmp(type, "hostname") == 0;
-}
+static const char use_announce[] =
+    "clients are sent to another endpoint; leave it out, and set 'cluster-announce-ip', "
+    "'cluster-announce-port' or 'cluster-announce-tls-port'";
 
 static const char *check_ip(const struct context *context, const char *value) {
-    return !context->is_member || prefers_hostname(context) || is_own_host(context, value)
+    struct bzs_member_address address;
+    char bracketed[BZS_ADDRESS_TEXT_SIZE];
+    if (!context->is_member || context->config->announce.endpoint_type == BZS_ENDPOINT_HOSTNAME)
+        return NULL;
+    snprintf(bracketed, sizeof(bracketed), bzs_host_family(value) == AF_INET6 ? "[%s]" : "%s", value);
+    return bzs_member_address_parse(bracketed, &address) && strcmp(address.host, context->endpoint.ip) == 0
                ? NULL
-               : use_group_address;
+               : use_announce;
 }
 
-/** Unless it is the preferred endpoint, Redis shows the host name only as additional information. */
-static const char *check_hostname(const struct context *context, const char *value) {
-    return !context->is_member || !prefers_hostname(context) || is_own_host(context, value)
+/** Checks a port against the one that clients of its kind are sent to. That is 0 if the port is not open. */
+static const char *check_client_port(const struct context *context, const char *value, int announced) {
+    return !context->is_member || is_number(value, announced != 0 ? announced : context->endpoint.port)
                ? NULL
-               : use_group_address;
-}
-
-static const char *check_endpoint_type(const struct context *context, const char *value) {
-    (void)value;
-    bool is_name = bzs_host_family(context->own.host) == AF_UNSPEC;
-    return !context->is_member || (prefers_hostname(context) && is_name) ? NULL : use_group_address;
-}
-
-/**
- * Checks an announced plain or TLS port. `group-address` has only one port for clients. If that port is of
- * the other kind, the announced port must be the one that the server listens on.
- */
-static const char *check_client_port(const struct context *context, const char *value, int64_t this_kind,
-                                     int64_t other_kind) {
-    int64_t expected = context->own.port == other_kind ? this_kind : context->own.port;
-    return !context->is_member || is_number(value, expected) ? NULL : use_group_address;
+               : use_announce;
 }
 
 static const char *check_plain_port(const struct context *context, const char *value) {
-    if (is_number(value, context->own.port)) /* Redis 6 announces its TLS port under this name too */
+    if (is_number(value, context->endpoint.tls_port)) /* Redis 6 announces its TLS port under this name too */
         return NULL;
-    return check_client_port(context, value, context->config->port, context->config->tls.port);
+    return check_client_port(context, value, context->endpoint.plain_port);
 }
 
 static const char *check_tls_port(const struct context *context, const char *value) {
-    return check_client_port(context, value, context->config->tls.port, context->config->port);
+    return check_client_port(context, value, context->endpoint.tls_port);
 }
 
 static const char *check_bus_port(const struct context *context, const char *value) {
-    return !context->is_member || is_number(value, context->own.group_port) ? NULL : use_group_address;
+    return !context->is_member || is_number(value, context->own.group_port)
+               ? NULL
+               : "members are sent to 'group-address', which is different; leave it out, and write "
+                 "'group-address HOST:PORT@GROUP-PORT' with the host and the ports that they should use";
 }
 
 static const char *check_no_failover(const struct context *context, const char *value) {
@@ -168,12 +149,7 @@ static const struct {
     {"cluster-announce-client-ipv6", check_ip},
     {"cluster-announce-client-port", check_plain_port},
     {"cluster-announce-client-tls-port", check_tls_port},
-    {"cluster-announce-hostname", check_hostname},
-    {"cluster-announce-ip", check_ip},
-    {"cluster-announce-port", check_plain_port},
-    {"cluster-announce-tls-port", check_tls_port},
     {"cluster-port", check_bus_listener},
-    {"cluster-preferred-endpoint-type", check_endpoint_type},
     {"cluster-replica-no-failover", check_no_failover},
     {"cluster-slave-no-failover", check_no_failover},
     {"import-mode", check_import_mode},
@@ -188,10 +164,14 @@ static const struct {
     {"socket-mark-id", check_socket_mark},
 };
 
-bool bzs_config_check_inert(const struct bzs_config *config, const struct bzs_config_place *otherwise) {
+bool bzs_config_check_inert(struct bzs_config *config, const struct bzs_config_place *otherwise) {
     struct context context = {config, .is_member = config->group.address != NULL};
-    if (context.is_member)
+    if (context.is_member) {
+        struct bzs_announced announced;
         (void)bzs_member_address_parse(config->group.address, &context.own);
+        bzs_endpoint_announced(config, &announced);
+        bzs_endpoint_choose(config->group.address, &announced, BZS_ENDPOINT_IP, false, &context.endpoint);
+    }
     for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++) {
         const struct bzs_inert *setting = bzs_inert_find(rules[i].name);
         const struct bzs_inert_use *use = &config->inert[setting - bzs_inert_settings];

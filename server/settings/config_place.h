@@ -93,7 +93,7 @@ bool bzs_config_complete(struct bzs_config *config, const struct bzs_config_plac
 bool bzs_config_complete_group(struct bzs_config *config, const struct bzs_config_place *place);
 
 /** Validates the settings without effect. It needs the completed `group-address` and `appendonly`. */
-bool bzs_config_check_inert(const struct bzs_config *config, const struct bzs_config_place *otherwise);
+bool bzs_config_check_inert(struct bzs_config *config, const struct bzs_config_place *otherwise);
 
 /** Sets what a line says. */
 bool bzs_config_apply(struct bzs_config *config, const struct bzs_config_place *place,

@@ -16,6 +16,7 @@ static const char *const debug_names[] = {"no", "yes", "local", NULL};
 static const char *const fsync_names[] = {"always", "everysec", "no", NULL};
 static const char *const reads_names[] = {"lease", "local", NULL};
 static const char *const replicate_names[] = {"no", "yes", "reset", NULL};
+static const char *const endpoint_names[] = {"ip", "hostname", "unknown-endpoint", NULL};
 static const char *const level_names[] = {"debug", "verbose", "notice", "warning", NULL};
 static const char *const format_names[] = {"text", "json", "legacy", NULL};
 static const char *const facility_names[] = {"user",   "local0", "local1", "local2", "local3",
@@ -202,6 +203,18 @@ const struct bzs_setting bzs_settings[] = {
      "Turn this member into a group of one, and exit. Use it only on the command line, after a majority is "
      "permanently lost. Writes that had not reached this member are lost.",
      BZS_FIXED},
+    {"cluster-announce-ip", BZS_TEXT, AT(announce.ip), 0, 0, NULL, NULL, NULL, "ADDRESS",
+     "Address that clients are sent to. (default: the host of `group-address`)", BZS_CHANGES},
+    {"cluster-announce-hostname", BZS_TEXT, AT(announce.hostname), 0, 0, NULL, NULL, NULL, "NAME",
+     "Host name that clients are told.", BZS_CHANGES},
+    {"cluster-announce-port", BZS_NUMBER, AT(announce.port), 0, 65535, NULL, "0", NULL, "PORT",
+     "Port that plain clients are sent to. 0 means the member's own.", BZS_CHANGES},
+    {"cluster-announce-tls-port", BZS_NUMBER, AT(announce.tls_port), 0, 65535, NULL, "0", NULL, "PORT",
+     "Port that TLS clients are sent to. 0 means the member's own.", BZS_CHANGES},
+    {"cluster-preferred-endpoint-type", BZS_CHOICE, AT(announce.endpoint_type), 0, 0, endpoint_names, "ip",
+     NULL, "TYPE",
+     "How this member names others to clients: ip, hostname, or unknown-endpoint for only a port.",
+     BZS_CHANGES},
     /* Section: Memory and keys */
     {"maxmemory", BZS_SIZE, AT(memory_limit), 0, INT64_MAX, NULL, "0", NULL, "SIZE",
      "Memory limit for the data. 0 means no limit.", BZS_CHANGES},

@@ -7,6 +7,7 @@
 #include "base/decimal.h"
 #include "settings/config_events.h"
 #include "settings/config_place.h"
+#include "settings/endpoint.h"
 
 #define KIBIBYTE 1024LL
 
@@ -142,6 +143,12 @@ static bool set_text(struct bzs_config *config, const struct bzs_setting *settin
     if (setting->offset == offsetof(struct bzs_config, reported_version) && !is_version(word))
         return bzs_config_refuse(place, "'%s' must be a version such as 7.4.0, not '%s'", setting->name,
                                  word);
+    bool is_announced = setting->offset == offsetof(struct bzs_config, announce.ip) ||
+                        setting->offset == offsetof(struct bzs_config, announce.hostname);
+    /* This is for CONFIG SET. At the start only a member checks these, because a single server ignores them.
+     */
+    if (is_announced && place->source == NULL && word[0] != '\0' && !bzs_endpoint_is_host(word))
+        return bzs_config_refuse(place, "'%s' " BZS_ENDPOINT_HOST_RULE, setting->name);
     if (setting->change == BZS_CHANGES &&
         strlen(word) >= BZS_CONFIG_VALUE_SIZE) /* CONFIG REWRITE would truncate the value. */
         return bzs_config_refuse(place, "'%s' is too long", setting->name);

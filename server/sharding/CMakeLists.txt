@@ -4,6 +4,8 @@ target_sources(
     PRIVATE slot.c
             slot_map.c
             cluster_message.c
+            announcement.c
+            directory.c
             key_set.c
             cluster_state.c
             router.c

@@ -106,6 +106,7 @@ static void *run(void *argument) {
             cluster->host.on_routing_changed(cluster->host.user, loss_count != notified_loss_count);
         notified_serial = serial;
         notified_loss_count = loss_count;
+        bzs_gossip_announce(cluster);
         lead(cluster);
         bzs_gossip_forward_to_leader(cluster);
         bzs_cluster_complete_request(cluster, bzs_cluster_next_request(cluster), "this member does not lead");

@@ -8,6 +8,8 @@
 #include "raft/group/group.h"
 #include "sharding/slot_map.h"
 
+struct bzs_directory;
+
 /** The resources and callbacks that the server provides. All pointers are borrowed. */
 struct bzs_cluster_host {
     struct bzs_config *config;
@@ -27,6 +29,7 @@ struct bzs_cluster_host {
     /** Reports that the stored function libraries were replaced. */
     void (*on_functions_changed)(void *user);
     void *user;
+    struct bzs_directory *directory; /**< Without it, nothing is announced. */
 };
 
 enum { BZS_CLUSTER_ERROR_SIZE = 160 };

@@ -51,6 +51,11 @@ struct bzs_cluster {
     pthread_t thread;
     bool has_thread;
 
+    /* Only the cluster thread uses these fields. They describe its last announcement. */
+    int64_t announce_due_ms;
+    uint64_t announced_serial;
+    unsigned announced_count;
+
     /* Atomic values that are derived from the slot map and are written together with it. */
     _Atomic uint64_t role_epoch; /**< The role epoch in which the map was read, or 0 if reading it failed. */
     _Atomic uint64_t serial, loss_count;

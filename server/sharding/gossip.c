@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "base/clock.h"
+#include "sharding/directory.h"
 #include "sharding/migration.h"
 #include "telemetry/messages.h"
 
@@ -207,6 +208,29 @@ static void send_gossip(struct bzs_leader *leader) {
     send_message(leader, NULL, &(struct bzs_cluster_message){.kind = BZS_MESSAGE_GOSSIP});
 }
 
+void bzs_gossip_announce(struct bzs_cluster *cluster) {
+    struct bzs_group_view view;
+    struct bzs_reply text = {0};
+    int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    bzs_raft_status_view(cluster->host.raft_status, &view);
+    if (cluster->host.directory == NULL ||
+        (now_ms < cluster->announce_due_ms && view.count == cluster->announced_count &&
+         cluster->serial == cluster->announced_serial))
+        return;
+    cluster->announce_due_ms = now_ms + cluster->election_ms;
+    cluster->announced_count = view.count;
+    cluster->announced_serial = cluster->serial;
+    bzs_directory_announce(cluster->host.directory, &text);
+    if (!text.failed) {
+        const struct bzs_slice message = {text.data, text.size};
+        for (unsigned i = 0; i < view.count; i++)
+            if (view.peers[i].id != view.id)
+                bzs_group_send_bus(cluster->group, view.peers[i].address, BZS_BUS_ANNOUNCEMENT, message);
+        bzs_cluster_broadcast(cluster, BZS_BUS_ANNOUNCEMENT, message);
+    }
+    bzs_reply_deinit(&text);
+}
+
 void bzs_gossip_tick(struct bzs_leader *leader) {
     struct bzs_inbox_entry *received;
     if (leader->map.migration.stage == BZS_MIGRATION_IMPORTING &&
@@ -221,6 +245,7 @@ void bzs_gossip_tick(struct bzs_leader *leader) {
             handle_message(leader, &message);
         free(received);
     }
+    bzs_gossip_announce(leader->cluster);
     send_gossip(leader);
 }
 

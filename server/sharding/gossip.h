@@ -14,6 +14,12 @@
 /** The cluster thread runs at least this many times per election timeout. */
 enum { BZS_GOSSIP_TICKS = 5 };
 
+/**
+ * Sends this member's announcement (directory.h) to all other members of all shards, once per election
+ * timeout and whenever there may be new members. Followers do this too.
+ */
+void bzs_gossip_announce(struct bzs_cluster *cluster);
+
 /** Handles the received messages, detects failed shards, and sends gossip if it is due. */
 void bzs_gossip_tick(struct bzs_leader *leader);
 

@@ -4,8 +4,8 @@
 #include <stdio.h>
 
 #include "catalog/key_search.h"
-#include "settings/member_address.h"
 #include "sharding/cluster_state.h"
+#include "sharding/directory.h"
 
 static bool has_current_map(const struct bzs_cluster *cluster) {
     return cluster->role_epoch == cluster->host.raft_status->role_epoch;
@@ -25,13 +25,20 @@ static enum bzs_router_verdict refuse(struct bzs_router_call *call, const char *
     return BZS_ROUTER_REFUSED;
 }
 
-static enum bzs_router_verdict redirect(struct bzs_cluster *cluster, struct bzs_router_call *call) {
-    struct bzs_member_address owner = {.port = 0};
+/** Just after a start, a command that may wait does so until the owner has announced its endpoint. */
+static enum bzs_router_verdict redirect(struct bzs_cluster *cluster, struct bzs_router_call *call,
+                                        bool may_wait) {
+    char address[BZS_MEMBER_ADDRESS_SIZE];
+    struct bzs_endpoint owner;
     pthread_mutex_lock(&cluster->mutex);
     const struct bzs_slot_map *map = cluster->map;
-    (void)bzs_member_address_parse(map->shards[map->owners[call->slot]].members[0].address, &owner);
+    memcpy(address, map->shards[map->owners[call->slot]].members[0].address, sizeof(address));
     pthread_mutex_unlock(&cluster->mutex);
-    snprintf(call->error, BZS_ROUTER_ERROR_SIZE, "MOVED %d %s:%d", call->slot, owner.host, owner.port);
+    if (may_wait && bzs_directory_awaits(cluster->host.directory, address))
+        return BZS_ROUTER_WAIT;
+    bzs_directory_endpoint(cluster->host.directory, address, call->speaks_tls, &owner);
+    snprintf(call->error, BZS_ROUTER_ERROR_SIZE, "MOVED %d %s:%hu", call->slot, owner.preferred,
+             (uint16_t)owner.port);
     return BZS_ROUTER_REFUSED;
 }
 
@@ -109,7 +116,7 @@ static enum bzs_router_verdict route(struct bzs_cluster *cluster, struct bzs_rou
         fence = BZS_FENCE_NONE;
     int state = cluster->slot_states[call->slot];
     if (state == BZS_SLOT_FOREIGN)
-        return redirect(cluster, call);
+        return redirect(cluster, call, pausing_fence == BZS_FENCE_PAUSE_SLOTS);
     if (state != BZS_SLOT_OWN || fence >= pausing_fence)
         return wait_unless(state == BZS_SLOT_IN_DOUBT, call);
     if (fence != BZS_FENCE_NONE && writes)

@@ -31,7 +31,8 @@ struct bzs_router_call {
     unsigned keyspace;
     /** Initially ::BZS_NO_SLOT. In a sharded cluster it becomes the slot of the keys seen so far. */
     int slot;
-    char *error; /**< A buffer of ::BZS_ROUTER_ERROR_SIZE bytes. */
+    char *error;     /**< A buffer of ::BZS_ROUTER_ERROR_SIZE bytes. */
+    bool speaks_tls; /**< The client uses TLS, so a redirection names the TLS port. */
 };
 
 enum { BZS_ROUTER_ERROR_SIZE = BZS_MEMBER_ADDRESS_SIZE + 16 };

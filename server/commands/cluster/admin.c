@@ -6,21 +6,21 @@
 #include <stdio.h>
 
 #include "commands/cluster/handlers.h"
-#include "session/shared/replication.h"
+#include "session/endpoint.h"
 
 /**
  * Returns true if this member is the leader and the command may wait. Otherwise it writes the error reply.
  */
 static bool check_is_leader(struct bzs_call *call) {
     struct bzs_group_view view;
-    struct bzs_member_address leader;
+    struct bzs_endpoint leader;
     if (!bzs_call_has_cluster(call))
         return false;
     if (call->session->in_exec || call->session->background == NULL)
         return bzs_refuse(
             call, "ERR this command waits for other servers, so it cannot run in a transaction or script");
     bzs_raft_status_view(call->server->raft_status, &view);
-    if (!bzs_replication_leader(&view, &leader))
+    if (!bzs_session_leader_endpoint(call->session, &view, &leader))
         return bzs_refuse(call, "CLUSTERDOWN The cluster is down");
     if (view.leader_id != view.id)
         bzs_reply_error(call->reply, "ERR this member does not lead: ask %s:%d", leader.host, leader.port);

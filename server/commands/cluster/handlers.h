@@ -16,6 +16,7 @@ static inline bool bzs_call_has_cluster(struct bzs_call *call) {
 }
 
 /* Subcommands that report the topology (topology.c) */
+void bzs_run_cluster_addresses(struct bzs_call *call);
 void bzs_run_cluster_info(struct bzs_call *call);
 void bzs_run_cluster_myid(struct bzs_call *call);
 void bzs_run_cluster_myshardid(struct bzs_call *call);

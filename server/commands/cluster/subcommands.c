@@ -20,6 +20,8 @@ static void run_cluster_help(struct bzs_call *call) {
     static const char *const lines[] = {
         "INFO | NODES | SHARDS | SLOTS | MYID | MYSHARDID | REPLICAS <id>",
         "    Return the groups, their members and their slots.",
+        "ADDRESSES",
+        "    Returns the address of each member, and its endpoint for clients.",
         "KEYSLOT <key> | COUNTKEYSINSLOT <slot> | GETKEYSINSLOT <slot> <count>",
         "    Return the slot of a key, or the keys of a slot.",
         "MEMBER ADD|REMOVE <address>",
@@ -112,6 +114,8 @@ enum {
     CLUSTER(subcommand, refuse, "Refused: groups are managed with HANDOVER, MEMBER and MOVE.", __VA_ARGS__)
 
 static const struct bzs_command cluster_commands[] = {
+    CLUSTER("addresses", bzs_run_cluster_addresses, "Lists the address and the endpoint of each member.",
+            .arity = 2, .flags = INFO_FLAGS, .since = "0.1.2", .tips = "nondeterministic_output"),
     REFUSED("addslots", .arity = -3, .flags = ADMIN_FLAGS, .since = "3.0.0", .arguments = "*slot:integer"),
     REFUSED("addslotsrange", .arity = -4, .flags = ADMIN_FLAGS, .since = "7.0.0",
             .arguments = "*start-slot_end-slot{start-slot:integer end-slot:integer}"),

@@ -9,6 +9,8 @@
 #include <stdlib.h>
 
 #include "commands/cluster/handlers.h"
+#include "commands/server/info_commands.h"
+#include "session/endpoint.h"
 
 enum { ID_SIZE = 41 };
 
@@ -33,10 +35,10 @@ static const struct bzs_shard_node *member_of(struct node node) {
     return &node.topology->map.shards[node.shard].members[node.index];
 }
 
-static struct bzs_member_address address_of(struct node node) {
-    struct bzs_member_address address = {.port = 0};
-    (void)bzs_member_address_parse(member_of(node)->address, &address);
-    return address;
+static struct bzs_endpoint endpoint_of(const struct bzs_call *call, struct node node) {
+    struct bzs_endpoint endpoint;
+    bzs_session_endpoint(call->session, member_of(node)->address, &endpoint);
+    return endpoint;
 }
 
 static enum bzs_health health_of(struct node node) {
@@ -103,10 +105,35 @@ __attribute__((format(printf, 2, 3))) static void print(struct bzs_reply *text, 
     bzs_reply_raw(text, piece, strlen(piece));
 }
 
+static void reply_field(struct bzs_reply *reply, const char *name, const char *value) {
+    bzs_reply_text(reply, name);
+    bzs_reply_text(reply, value);
+}
+
 /* ---- SLOTS ---- */
 
-static void reply_range(struct bzs_reply *reply, const struct bzs_topology *topology,
-                        struct bzs_slot_range range) {
+/** Writes a member's preferred endpoint, followed by the other ways to name its host. */
+static void reply_owner(const struct bzs_call *call, struct bzs_reply *reply, struct node node) {
+    struct bzs_endpoint endpoint = endpoint_of(call, node);
+    int64_t type = call->server->config->announce.endpoint_type;
+    bool adds_ip = type != BZS_ENDPOINT_IP;
+    bool adds_hostname = type != BZS_ENDPOINT_HOSTNAME && endpoint.hostname[0] != '\0';
+    bzs_reply_array(reply, 4);
+    if (endpoint.preferred[0] != '\0')
+        bzs_reply_text(reply, endpoint.preferred);
+    else
+        bzs_reply_null(reply);
+    bzs_reply_integer(reply, endpoint.port);
+    bzs_reply_text(reply, id_of(member_of(node)->id).text);
+    bzs_reply_map(reply, (size_t)adds_ip + adds_hostname);
+    if (adds_ip)
+        reply_field(reply, "ip", endpoint.ip);
+    if (adds_hostname)
+        reply_field(reply, "hostname", endpoint.hostname);
+}
+
+static void reply_range(const struct bzs_call *call, struct bzs_reply *reply,
+                        const struct bzs_topology *topology, struct bzs_slot_range range) {
     struct bzs_reply parts = {.protocol = reply->protocol};
     size_t count = 2;
     bzs_reply_integer(&parts, range.first);
@@ -115,12 +142,7 @@ static void reply_range(struct bzs_reply *reply, const struct bzs_topology *topo
          node.index < size_of(topology, node.shard); node.index++) {
         if (node.index > 0 && health_of(node) != BZS_HEALTH_ONLINE)
             continue;
-        struct bzs_member_address address = address_of(node);
-        bzs_reply_array(&parts, 4);
-        bzs_reply_text(&parts, address.host);
-        bzs_reply_integer(&parts, address.port);
-        bzs_reply_text(&parts, id_of(member_of(node)->id).text);
-        bzs_reply_map(&parts, 0);
+        reply_owner(call, &parts, node);
         count++;
     }
     reply_gathered(reply, count, &parts);
@@ -132,7 +154,7 @@ static void reply_slots(struct bzs_call *call, const struct bzs_topology *topolo
     for (struct bzs_slot_range range = {0, 0}; range.first < BZS_SLOTS;
          range.first = range.last + 1, count++) {
         range.last = bzs_slot_map_range_end(&topology->map, range.first);
-        reply_range(&ranges, topology, range);
+        reply_range(call, &ranges, topology, range);
     }
     reply_gathered(call->reply, count, &ranges);
 }
@@ -152,27 +174,33 @@ static uint64_t position_of(struct node node) {
     return 0;
 }
 
-static void reply_field(struct bzs_reply *reply, const char *name, const char *value) {
+static void reply_number(struct bzs_reply *reply, const char *name, int64_t value) {
     bzs_reply_text(reply, name);
-    bzs_reply_text(reply, value);
+    bzs_reply_integer(reply, value);
 }
 
-static void reply_node(struct bzs_reply *reply, struct node node) {
+/** Unlike Redis, this reports `port` for a member that has only TLS, as version 0.1.1 did. */
+static void reply_node(struct bzs_call *call, struct node node) {
     static const char *const healths[] = {"online", "loading", "fail"};
-    struct bzs_member_address address = address_of(node);
-    bzs_reply_map(reply, 7);
+    struct bzs_reply *reply = call->reply;
+    struct bzs_endpoint endpoint = endpoint_of(call, node);
+    bool has_hostname = endpoint.hostname[0] != '\0';
+    bzs_reply_map(reply, 7U + (endpoint.tls_port != 0) + has_hostname);
     reply_field(reply, "id", id_of(member_of(node)->id).text);
-    bzs_reply_text(reply, "port");
-    bzs_reply_integer(reply, address.port);
-    reply_field(reply, "ip", address.host);
-    reply_field(reply, "endpoint", address.host);
+    reply_number(reply, "port", endpoint.plain_port != 0 ? endpoint.plain_port : endpoint.tls_port);
+    if (endpoint.tls_port != 0)
+        reply_number(reply, "tls-port", endpoint.tls_port);
+    reply_field(reply, "ip", endpoint.ip);
+    reply_field(reply, "endpoint", endpoint.preferred);
+    if (has_hostname)
+        reply_field(reply, "hostname", endpoint.hostname);
     reply_field(reply, "role", node.index == 0 ? "master" : "replica");
-    bzs_reply_text(reply, "replication-offset");
-    bzs_reply_integer(reply, (int64_t)position_of(node));
+    reply_number(reply, "replication-offset", (int64_t)position_of(node));
     reply_field(reply, "health", healths[health_of(node)]);
 }
 
-static void reply_shard(struct bzs_reply *reply, const struct bzs_topology *topology, unsigned shard) {
+static void reply_shard(struct bzs_call *call, const struct bzs_topology *topology, unsigned shard) {
+    struct bzs_reply *reply = call->reply;
     struct bzs_reply ends = {.protocol = reply->protocol};
     size_t count = 0;
     for (struct bzs_slot_range range = {.last = -1}; next_range(&topology->map, shard, &range); count += 2) {
@@ -185,7 +213,7 @@ static void reply_shard(struct bzs_reply *reply, const struct bzs_topology *topo
     bzs_reply_text(reply, "nodes");
     bzs_reply_array(reply, size_of(topology, shard));
     for (unsigned i = 0; i < size_of(topology, shard); i++)
-        reply_node(reply, (struct node){topology, shard, i});
+        reply_node(call, (struct node){topology, shard, i});
 }
 
 static void reply_shards(struct bzs_call *call, const struct bzs_topology *topology) {
@@ -195,7 +223,7 @@ static void reply_shards(struct bzs_call *call, const struct bzs_topology *topol
     bzs_reply_array(call->reply, count);
     for (unsigned shard = 0; shard < topology->map.count; shard++)
         if (size_of(topology, shard) > 0)
-            reply_shard(call->reply, topology, shard);
+            reply_shard(call, topology, shard);
 }
 
 void bzs_run_cluster_shards(struct bzs_call *call) {
@@ -213,13 +241,14 @@ static uint32_t epoch_of(const struct bzs_slot_map *map, unsigned shard) {
     return epoch;
 }
 
-static void print_node(struct bzs_reply *text, struct node node) {
+static void print_node(const struct bzs_call *call, struct bzs_reply *text, struct node node) {
     const struct bzs_slot_map *map = &node.topology->map;
-    struct bzs_member_address address = address_of(node);
+    struct bzs_endpoint endpoint = endpoint_of(call, node);
     struct id leader = id_of(map->shards[node.shard].members[0].id);
     bool has_failed = health_of(node) == BZS_HEALTH_FAILED;
-    print(text, "%s %s:%d@%d ", id_of(member_of(node)->id).text, address.host, address.port,
-          address.group_port);
+    print(text, "%s %s:%d", id_of(member_of(node)->id).text, endpoint.ip, endpoint.port);
+    print(text, "%s%s%s ", member_of(node)->address + strcspn(member_of(node)->address, "@"),
+          endpoint.hostname[0] != '\0' ? "," : "", endpoint.hostname);
     print(text, "%s%s%s ", member_of(node)->id == node.topology->view.id ? "myself," : "",
           node.index == 0 ? "master" : "slave", has_failed ? ",fail" : "");
     print(text, "%s 0 0 %" PRIu32 " %s", node.index == 0 ? "-" : leader.text, epoch_of(map, node.shard),
@@ -236,7 +265,7 @@ static void reply_nodes(struct bzs_call *call, const struct bzs_topology *topolo
     struct bzs_reply text = {0};
     for (unsigned shard = 0; shard < topology->map.count; shard++)
         for (unsigned i = 0; i < size_of(topology, shard); i++) {
-            print_node(&text, (struct node){topology, shard, i});
+            print_node(call, &text, (struct node){topology, shard, i});
             print(&text, "\n");
         }
     bzs_reply_take_verbatim(call->reply, &text);
@@ -257,7 +286,7 @@ static void reply_replicas(struct bzs_call *call, const struct bzs_topology *top
     bzs_reply_array(call->reply, size_of(topology, node.shard) - 1);
     while (++node.index < size_of(topology, node.shard)) {
         struct bzs_reply line = {0};
-        print_node(&line, node);
+        print_node(call, &line, node);
         bzs_reply_bulk(call->reply, line.data, line.size);
         call->reply->failed |= line.failed;
         bzs_reply_deinit(&line);
@@ -266,6 +295,22 @@ static void reply_replicas(struct bzs_call *call, const struct bzs_topology *top
 
 void bzs_run_cluster_replicas(struct bzs_call *call) {
     reply_with(call, reply_replicas);
+}
+
+/* ---- ADDRESSES ---- */
+
+static void reply_addresses(struct bzs_call *call, const struct bzs_topology *topology) {
+    struct bzs_reply text = {0};
+    for (struct node node = {topology, 0, 0}; node.shard < topology->map.count; node.shard++)
+        for (node.index = 0; node.index < size_of(topology, node.shard); node.index++) {
+            print(&text, "%s:", id_of(member_of(node)->id).text);
+            bzs_info_put_endpoint(call->session, member_of(node)->address, &text);
+        }
+    bzs_reply_take_verbatim(call->reply, &text);
+}
+
+void bzs_run_cluster_addresses(struct bzs_call *call) {
+    reply_with(call, reply_addresses);
 }
 
 /* ---- INFO and the ids ---- */

@@ -241,7 +241,7 @@ static void put_stats(struct report *report) {
 }
 
 static void put_replication(struct report *report) {
-    bzs_info_put_replication(report->server, &report->text);
+    bzs_info_put_replication(report->call->session, &report->text);
 }
 
 static void put_cpu(struct report *report) {

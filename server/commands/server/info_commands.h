@@ -12,6 +12,7 @@
 #include "protocol/reply.h"
 
 struct bzs_server;
+struct bzs_session;
 
 /** Adds a formatted piece of at most 1 KiB. */
 void bzs_info_put(struct bzs_reply *text, const char *format, ...) __attribute__((format(printf, 2, 3)));
@@ -36,7 +37,12 @@ void bzs_info_put_memory(struct bzs_server *server, const blitzdb_stats_info *st
 /** What the section Stats has for parts that are not here. */
 void bzs_info_put_absent_stats(struct bzs_reply *text);
 /** The section Replication. */
-void bzs_info_put_replication(const struct bzs_server *server, struct bzs_reply *text);
+void bzs_info_put_replication(const struct bzs_session *session, struct bzs_reply *text);
+/** The end of that section on a member: the endpoints of the members, and the settings that differ. */
+void bzs_info_put_announcements(const struct bzs_session *session, struct bzs_reply *text);
+/** Ends a line with a member's address, its announced endpoint, and its endpoint without the announced parts.
+ */
+void bzs_info_put_endpoint(const struct bzs_session *session, const char *address, struct bzs_reply *text);
 /** The section CPU. */
 void bzs_info_put_cpu(struct bzs_reply *text);
 

@@ -7,17 +7,18 @@
 #include <string.h>
 
 #include "commands/server/info_commands.h"
-#include "session/shared/replication.h"
+#include "session/endpoint.h"
 
-static void put_followers(const struct bzs_group_view *view, struct bzs_reply *text) {
+static void put_followers(const struct bzs_session *session, const struct bzs_group_view *view,
+                          struct bzs_reply *text) {
     bzs_info_put(text, "role:master\r\nconnected_slaves:%u\r\n", view->count);
     for (unsigned i = 0; i < view->count; i++) {
         const struct bzs_raft_peer *peer = &view->peers[i];
-        struct bzs_member_address address;
-        if (bzs_member_address_parse(peer->address, &address))
-            bzs_info_put(text, "slave%u:ip=%s,port=%d,state=%s,offset=%" PRIu64 ",lag=%u\r\n", i,
-                         address.host, address.port, peer->votes ? "online" : "send_bulk", peer->position,
-                         peer->silent_ms / 1000);
+        struct bzs_endpoint endpoint;
+        bzs_session_endpoint(session, peer->address, &endpoint);
+        bzs_info_put(text, "slave%u:ip=%s,port=%d,state=%s,offset=%" PRIu64 ",lag=%u\r\n", i, endpoint.host,
+                     endpoint.port, peer->votes ? "online" : "send_bulk", peer->position,
+                     peer->silent_ms / 1000);
     }
 }
 
@@ -26,9 +27,10 @@ static int64_t lag_ms(const struct bzs_group_view *view) {
     return view->current_ms != 0 ? bzs_clock_ms(BZS_LEASE_CLOCK) - view->current_ms : -1;
 }
 
-static void put_leader(const struct bzs_group_view *view, bool follows, struct bzs_reply *text) {
-    struct bzs_member_address leader = {.host = "?"};
-    bool is_up = bzs_replication_leader(view, &leader) && follows;
+static void put_leader(const struct bzs_session *session, const struct bzs_group_view *view, bool follows,
+                       struct bzs_reply *text) {
+    struct bzs_endpoint leader = {.host = "?"};
+    bool is_up = bzs_session_leader_endpoint(session, view, &leader) && follows;
     bzs_info_put(text, "role:slave\r\nmaster_host:%s\r\nmaster_port:%d\r\n", leader.host, leader.port);
     bzs_info_put(text, "master_link_status:%s\r\nmaster_last_io_seconds_ago:%d\r\n", is_up ? "up" : "down",
                  is_up ? 0 : -1);
@@ -87,14 +89,15 @@ static void put_group(const struct bzs_server *server, int role, struct bzs_repl
     bzs_info_put_number(text, "group_journal_bytes", view.log_bytes);
 }
 
-void bzs_info_put_replication(const struct bzs_server *server, struct bzs_reply *text) {
+void bzs_info_put_replication(const struct bzs_session *session, struct bzs_reply *text) {
+    const struct bzs_server *server = session->worker->server;
     struct bzs_group_view view;
     int role = server->raft_status != NULL ? server->raft_status->role : BZS_ROLE_LEADER;
     bzs_replication_view_others(server, &view);
     if (role >= BZS_ROLE_LEADER)
-        put_followers(&view, text);
+        put_followers(session, &view, text);
     else
-        put_leader(&view, role == BZS_ROLE_FOLLOWER, text);
+        put_leader(session, &view, role == BZS_ROLE_FOLLOWER, text);
     bzs_info_put(text, "master_failover_state:%s\r\n",
                  role == BZS_ROLE_TRANSFERRING ? "failover-in-progress" : "no-failover");
     if (server->raft_status != NULL)
@@ -104,6 +107,8 @@ void bzs_info_put_replication(const struct bzs_server *server, struct bzs_reply 
     bzs_info_put(text, "master_replid2:%040d\r\nmaster_repl_offset:%" PRIu64 "\r\n", 0, view.applied);
     bzs_info_put(text, "second_repl_offset:-1\r\nrepl_backlog_active:0\r\nrepl_backlog_size:1048576\r\n"
                        "repl_backlog_first_byte_offset:0\r\nrepl_backlog_histlen:0\r\n");
-    if (server->raft_status != NULL)
+    if (server->raft_status != NULL) {
         put_group(server, role, text);
+        bzs_info_put_announcements(session, text);
+    }
 }

@@ -5,6 +5,7 @@
 #include "session/shared/replication.h"
 #include "commands/command.h"
 #include "commands/scripts/function.h"
+#include "session/endpoint.h"
 
 static bool is_member(const struct bzs_call *call) {
     return call->server->raft_status != NULL;
@@ -59,24 +60,26 @@ static void reply_digits(struct bzs_reply *reply, int64_t number) {
     bzs_reply_bulk(reply, digits, bzs_format_integer(number, digits));
 }
 
-static void reply_as_leader(struct bzs_reply *reply, const struct bzs_group_view *view) {
+static void reply_as_leader(const struct bzs_call *call, const struct bzs_group_view *view) {
+    struct bzs_reply *reply = call->reply;
     bzs_reply_array(reply, 3);
     bzs_reply_text(reply, "master");
     bzs_reply_integer(reply, (int64_t)view->applied);
     bzs_reply_array(reply, view->count);
     for (unsigned i = 0; i < view->count; i++) {
-        struct bzs_member_address address = {.host = "?"};
-        (void)bzs_member_address_parse(view->peers[i].address, &address);
+        struct bzs_endpoint endpoint;
+        bzs_session_endpoint(call->session, view->peers[i].address, &endpoint);
         bzs_reply_array(reply, 3);
-        bzs_reply_text(reply, address.host);
-        reply_digits(reply, address.port);
+        bzs_reply_text(reply, endpoint.host);
+        reply_digits(reply, endpoint.port);
         reply_digits(reply, (int64_t)view->peers[i].position);
     }
 }
 
-static void reply_as_follower(struct bzs_reply *reply, const struct bzs_group_view *view) {
-    struct bzs_member_address leader = {.host = "?"};
-    bool has_leader = bzs_replication_leader(view, &leader);
+static void reply_as_follower(const struct bzs_call *call, const struct bzs_group_view *view) {
+    struct bzs_reply *reply = call->reply;
+    struct bzs_endpoint leader = {.host = "?"};
+    bool has_leader = bzs_session_leader_endpoint(call->session, view, &leader);
     bzs_reply_array(reply, 5);
     bzs_reply_text(reply, "slave");
     bzs_reply_text(reply, leader.host);
@@ -88,7 +91,7 @@ static void reply_as_follower(struct bzs_reply *reply, const struct bzs_group_vi
 static void run_role(struct bzs_call *call) {
     struct bzs_group_view view;
     bzs_replication_view_others(call->server, &view);
-    (bzs_server_follows(call->server) ? reply_as_follower : reply_as_leader)(call->reply, &view);
+    (bzs_server_follows(call->server) ? reply_as_follower : reply_as_leader)(call, &view);
 }
 
 /** REPLICAOF NO ONE is what the server does anyway. */

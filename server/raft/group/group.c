@@ -11,6 +11,7 @@
 
 #include "base/clock.h"
 #include "jobs/job_pool.h"
+#include "protocol/reply.h"
 #include "raft/group/batching.h"
 #include "raft/group/links.h"
 #include "raft/storage/files.h"
@@ -132,8 +133,19 @@ static void receive_message(void *user, const char *from, uint8_t kind, struct b
     const struct bzs_group_thread *group = user;
     if (kind == BZS_SEND_RAFT)
         bzs_member_receive(group->member, message.data, message.size);
-    else if (kind <= BZS_BUS_SLOTS)
+    else if (kind <= BZS_BUS_ANNOUNCEMENT)
         group->context.receive_bus(group->context.user, from, (enum bzs_bus_kind)kind, message);
+}
+
+static struct bzs_send_item *greet(void *user, const char *address) {
+    const struct bzs_group_thread *group = user;
+    struct bzs_reply text = {0};
+    group->context.greet(group->context.user, &text);
+    const struct bzs_slice message = {text.data, text.size};
+    struct bzs_send_item *item =
+        text.failed ? NULL : bzs_send_item_create(address, BZS_BUS_ANNOUNCEMENT, message);
+    bzs_reply_deinit(&text);
+    return item;
 }
 
 static void drain_mailbox(struct bzs_group_thread *group) {
@@ -328,8 +340,8 @@ static bool open_member(struct bzs_group_thread *group, blitzdb_error *error) {
 
 static bool open_links(struct bzs_group_thread *group, blitzdb_error *error) {
     const struct bzs_group_context *context = &group->context;
-    group->links = bzs_links_open(
-        &(struct bzs_peer_context){context->config, context->messages, context->tls, receive_message, group});
+    group->links = bzs_links_open(&(struct bzs_peer_context){context->config, context->messages, context->tls,
+                                                             receive_message, group, greet});
     if (group->links == NULL)
         succeeds(errno, "'group-port'", error);
     return group->links != NULL;

@@ -15,10 +15,11 @@
 struct bzs_config;
 struct bzs_job_pool;
 struct bzs_messages;
+struct bzs_reply;
 struct bzs_tls;
 
-/** The kinds of bus message. Servers exchange these outside Raft, for pub/sub and for the slot map. */
-enum bzs_bus_kind { BZS_BUS_PUBLISH = 1, BZS_BUS_SLOTS };
+/** The kinds of bus message. Servers exchange these outside Raft, for pub/sub, the slot map and endpoints. */
+enum bzs_bus_kind { BZS_BUS_PUBLISH = 1, BZS_BUS_SLOTS, BZS_BUS_ANNOUNCEMENT };
 
 /**
  * What the group's thread needs; all of it is borrowed. The callbacks run on that thread and must not block.
@@ -31,6 +32,8 @@ struct bzs_group_context {
     struct bzs_raft_status *raft_status;
     void (*notify)(void *user, bool is_progress_only); /**< See ::bzs_member_host. */
     void (*receive_bus)(void *user, const char *from, enum bzs_bus_kind kind, struct bzs_slice message);
+    /** Writes the ::BZS_BUS_ANNOUNCEMENT with which each outgoing link begins. */
+    void (*greet)(void *user, struct bzs_reply *message);
     void (*fail_server)(void *user); /**< The member has failed, so the server must stop. */
     void *user;
 };

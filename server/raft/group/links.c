@@ -147,6 +147,9 @@ static void flush_link(struct bzs_links *links, struct link *link, const char *f
 }
 
 static void begin_handshake(struct bzs_links *links, struct link *link) {
+    if (link->purpose != INBOUND && links->context.greet != NULL)
+        bzs_send_queue_push_front(&link->queue,
+                                  links->context.greet(links->context.user, link->connection.address));
     enter(links, link, CONNECTED, links->io_timeout_ms);
     flush_link(links, link,
                bzs_peer_connection_begin(&link->connection, &links->context, link->purpose != INBOUND));

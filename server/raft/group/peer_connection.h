@@ -21,6 +21,8 @@ struct bzs_peer_context {
     /** Receives a complete message. The callback may send messages. */
     void (*receive)(void *user, const char *from, uint8_t kind, struct bzs_slice message);
     void *user;
+    /** Returns the first message of a new outgoing link, or NULL. The callback is optional. */
+    struct bzs_send_item *(*greet)(void *user, const char *address);
 };
 
 /**

@@ -47,6 +47,17 @@ bool bzs_send_queue_push(struct bzs_send_queue *queue, struct bzs_send_item *ite
     return true;
 }
 
+void bzs_send_queue_push_front(struct bzs_send_queue *queue, struct bzs_send_item *item) {
+    if (item == NULL)
+        return;
+    assert(queue->first == NULL || queue->first->sent == 0);
+    if (queue->first == NULL)
+        queue->last = item;
+    item->next = queue->first;
+    queue->first = item;
+    queue->weight += weigh(item);
+}
+
 struct bzs_send_item *bzs_send_queue_pop(struct bzs_send_queue *queue) {
     struct bzs_send_item *item = queue->first;
     if (item != NULL) {

@@ -36,6 +36,9 @@ struct bzs_send_item *bzs_send_item_create(const char *address, uint8_t kind, st
 /** Takes ownership of an item and queues it. If the queue is full, it frees the item and returns false. */
 bool bzs_send_queue_push(struct bzs_send_queue *queue, struct bzs_send_item *item);
 
+/** Takes ownership of an item, which may be NULL, and puts it first. No item may be partly sent. */
+void bzs_send_queue_push_front(struct bzs_send_queue *queue, struct bzs_send_item *item);
+
 /** Removes and returns the first item, or returns NULL if the queue is empty. */
 struct bzs_send_item *bzs_send_queue_pop(struct bzs_send_queue *queue);
 

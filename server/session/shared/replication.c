@@ -1,12 +1,16 @@
 #include "session/shared/replication.h"
 
+#include <inttypes.h>
 #include <stdio.h>
+#include <string.h>
 
+#include "acl/fingerprint.h"
 #include "raft/group/group.h"
 #include "session/shared/events.h"
 #include "session/shared/publish.h"
 #include "session/shared/worker.h"
 #include "sharding/cluster.h"
+#include "sharding/directory.h"
 
 void bzs_replication_wake_workers(struct bzs_server *server) {
     server->raft_status_changes++;
@@ -25,11 +29,26 @@ static void notify(void *user, bool is_progress_only) {
 
 static void receive_bus(void *user, const char *from, enum bzs_bus_kind kind, struct bzs_slice message) {
     struct bzs_server *server = user;
-    (void)from;
     if (kind == BZS_BUS_PUBLISH)
         bzs_publish_receive(server, message);
     else if (kind == BZS_BUS_SLOTS)
         bzs_cluster_receive(server->cluster, message);
+    else if (kind == BZS_BUS_ANNOUNCEMENT && bzs_directory_receive(server->directory, from, message))
+        bzs_replication_wake_workers(server); /* A redirection may be waiting for this endpoint. */
+}
+
+static void greet(void *user, struct bzs_reply *message) {
+    const struct bzs_server *server = user;
+    bzs_directory_greet(server->directory, message);
+}
+
+static void describe_users(void *user, char text_out[BZS_ANNOUNCED_VALUE_SIZE]) {
+    struct bzs_server *server = user;
+    uint64_t hash;
+    text_out[0] = '\0';
+    if (server->config->group.replicates_users == BZS_REPLICATE_NO &&
+        bzs_fingerprint_users(&server->access, &hash))
+        snprintf(text_out, BZS_ANNOUNCED_VALUE_SIZE, "#%08" PRIx32, (uint32_t)hash);
 }
 
 static void fail_server(void *user) {
@@ -64,6 +83,7 @@ static void invalidate_functions(void *user) {
 
 static bool start_threads(struct bzs_server *server, const struct bzs_group_context *context,
                           blitzdb_error *error) {
+    server->directory = bzs_directory_create(server->config, describe_users, server);
     server->cluster =
         bzs_cluster_create(&(struct bzs_cluster_host){.config = server->config,
                                                       .messages = server->messages,
@@ -72,8 +92,9 @@ static bool start_threads(struct bzs_server *server, const struct bzs_group_cont
                                                       .on_routing_changed = on_slots_changed,
                                                       .worker_barrier = poll_worker_barrier,
                                                       .on_functions_changed = invalidate_functions,
-                                                      .user = server});
-    if (server->cluster != NULL) {
+                                                      .user = server,
+                                                      .directory = server->directory});
+    if (server->directory != NULL && server->cluster != NULL) {
         server->group = bzs_group_start(context, server->loader.db, error);
         if (server->group == NULL)
             return false;
@@ -93,6 +114,7 @@ bool bzs_replication_start(struct bzs_server *server) {
                                               .raft_status = server->raft_status,
                                               .notify = notify,
                                               .receive_bus = receive_bus,
+                                              .greet = greet,
                                               .fail_server = fail_server,
                                               .user = server};
     blitzdb_error *error = &server->loader.error;
@@ -132,10 +154,13 @@ void bzs_replication_view_others(const struct bzs_server *server, struct bzs_gro
     view_out->count = count;
 }
 
-bool bzs_replication_leader(const struct bzs_group_view *view, struct bzs_member_address *address_out) {
-    for (unsigned i = 0; i < view->count; i++)
-        if (view->peers[i].id == view->leader_id)
-            return bzs_member_address_parse(view->peers[i].address, address_out);
+bool bzs_replication_leader(const struct bzs_group_view *view, char address_out[BZS_MEMBER_ADDRESS_SIZE]) {
+    for (unsigned i = 0; i < view->count; i++) {
+        if (view->peers[i].id == view->leader_id) {
+            memcpy(address_out, view->peers[i].address, BZS_MEMBER_ADDRESS_SIZE);
+            return true;
+        }
+    }
     return false;
 }
 

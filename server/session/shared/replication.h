@@ -32,8 +32,8 @@ void bzs_replication_wake_workers(struct bzs_server *server);
  */
 void bzs_replication_view_others(const struct bzs_server *server, struct bzs_group_view *view_out);
 
-/** Gets the leader's address. Returns false if there is no leader. */
-bool bzs_replication_leader(const struct bzs_group_view *view, struct bzs_member_address *address_out);
+/** Gets the leader's member address. Returns false if there is no leader. */
+bool bzs_replication_leader(const struct bzs_group_view *view, char address_out[BZS_MEMBER_ADDRESS_SIZE]);
 
 /** Works like bzs_keeper_status(), but on a member it reports the Raft snapshots and the Raft log. */
 blitzdb_status bzs_replication_stats(struct bzs_server *server, blitzdb *db,

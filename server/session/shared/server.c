@@ -19,6 +19,7 @@
 #include "settings/compact_limits.h"
 #include "settings/config_guest.h"
 #include "sharding/cluster.h"
+#include "sharding/directory.h"
 #include "telemetry/telemetry.h"
 
 /* The descriptors that the server itself needs: for the WAL, listeners, epoll sets and standard streams. */
@@ -330,6 +331,7 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
     bzs_blocked_clients_deinit(&server->blocked_clients);
     bzs_key_watcher_deinit(&server->blocked_clients.watcher);
     bzs_cluster_destroy(server->cluster);
+    bzs_directory_destroy(server->directory);
     bzs_deferred_truncate(&server->commit_queue, 0);
     pthread_mutex_destroy(&server->commit_queue_mutex);
     bzs_cursors_deinit(&server->cursors);

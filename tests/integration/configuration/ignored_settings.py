@@ -86,23 +86,18 @@ REFUSED = {
 # The same on a member only. The second value is accepted there, because it agrees with MEMBER.
 REFUSED_ON_MEMBER = {
     "cluster-announce-bus-port 17001": ("'group-address", "17000"),
-    "cluster-announce-client-ipv4 127.0.0.9": ("'group-address", "127.0.0.1"),
-    "cluster-announce-client-ipv6 ::1": ("'group-address", '""'),
-    "cluster-announce-client-port 6379": ("'group-address", "7000"),
-    "cluster-announce-client-tls-port 6379": ("'group-address", "7000"),
-    "cluster-announce-hostname db.test\ncluster-preferred-endpoint-type hostname": ("'group-address", "db.test"),
-    "cluster-announce-ip 127.0.0.9": ("'group-address", "127.0.0.1"),
-    "cluster-announce-port 6379": ("'group-address", "7000"),
-    "cluster-announce-tls-port 7001": ("'group-address", "7000"),
+    "cluster-announce-client-ipv4 127.0.0.9": ("'cluster-announce-ip'", "127.0.0.1"),
+    "cluster-announce-client-ipv6 ::1": ("'cluster-announce-ip'", '""'),
+    "cluster-announce-client-port 6379": ("'cluster-announce-ip'", "7000"),
+    "cluster-announce-client-tls-port 6379": ("'cluster-announce-ip'", "7000"),
     "cluster-port 17001": ("'group-port'", "17000"),
-    "cluster-preferred-endpoint-type unknown-endpoint": ("'group-address", "ip"),
     "cluster-replica-no-failover yes": ("out of the group", "no"),
     "cluster-slave-no-failover yes": ("out of the group", "no"),
-    "replica-announce-ip 127.0.0.9": ("'group-address", "127.0.0.1"),
-    "replica-announce-port 7001": ("'group-address", "7000"),
+    "replica-announce-ip 127.0.0.9": ("'cluster-announce-ip'", "127.0.0.1"),
+    "replica-announce-port 7001": ("'cluster-announce-ip'", "7000"),
     "replica-priority 0": ("out of the group", "10"),
-    "slave-announce-ip 127.0.0.9": ("'group-address", "127.0.0.1"),
-    "slave-announce-port 7001": ("'group-address", "7000"),
+    "slave-announce-ip 127.0.0.9": ("'cluster-announce-ip'", "127.0.0.1"),
+    "slave-announce-port 7001": ("'cluster-announce-ip'", "7000"),
     "slave-priority 0": ("out of the group", "10"),
 }
 
@@ -155,8 +150,12 @@ def case_conditions(options):
     if options.groups:
         accepts(options, MEMBER + "min-replicas-to-write 1")
         accepts(options, "group-address localhost\ncluster-announce-hostname LocalHost\ncluster-announce-ip 127.0.0.1\n"
-                         "cluster-preferred-endpoint-type hostname")
-        accepts(options, "group-address [::1]:7000@17000\ncluster-announce-ip 0::1")
+                             accepts(options, "group-address [::1]:7000@17000\ncluster-announce-ip 0::1")
+        accepts(options, MEMBER + "cluster-announce-ip 192.0.2.1\nreplica-announce-ip 192.0.2.1")
+        refuses(options, "replica-announce-port 7000", "'cluster-announce-port'", MEMBER + "cluster-announce-port 1")
+        for line in ("cluster-announce-ip 0.0.0.0", "cluster-announce-hostname db.test:6379"):
+            refuses(options, line, "without a port", MEMBER)
+            accepts(options, line)
         refuses(options, "bind-source-addr db.test", "must be an address", MEMBER)
 
 

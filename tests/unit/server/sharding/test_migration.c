@@ -50,7 +50,7 @@ static enum bzs_router_verdict admit(struct shard *shard, const struct bzs_comma
     char error[BZS_ROUTER_ERROR_SIZE];
     const struct bzs_slice argv[] = {{"", 0}, bzs_slice_of(key)};
     return bzs_router_admit(shard->cluster,
-                            &(struct bzs_router_call){command, argv, 2, 0, BZS_NO_SLOT, error});
+                            &(struct bzs_router_call){command, argv, 2, 0, BZS_NO_SLOT, error, false});
 }
 
 /** If the shard admits a write, a client checks that it reads its last value, and writes the next one. */
