@@ -290,6 +290,14 @@ static void put_group(const struct bzs_server *server, struct bzs_reply *text) {
         {"blitzdb_group_disk_full", GAUGE, "1 while the Raft log has no room", view.lacks_space},
         {"blitzdb_group_images_total", COUNTER, "Raft snapshots written", view.snapshots},
         {"blitzdb_group_reloads_total", COUNTER, "Times that the data were loaded anew", view.reloads},
+        {"blitzdb_group_forwarded_clients", GAUGE, "Clients that this member forwards to the leader",
+         server->forwarding.clients_out},
+        {"blitzdb_group_tunneled_clients", GAUGE, "Clients that other members forward to this one",
+         server->forwarding.clients_in},
+        {"blitzdb_group_forwarded_commands_total", COUNTER, "Commands forwarded to the leader",
+         server->forwarding.commands},
+        {"blitzdb_group_forward_failures_total", COUNTER,
+         "Commands that the leader could not take from this member", server->forwarding.failures},
     };
     for (size_t i = 0; i < sizeof(metrics) / sizeof(metrics[0]); i++)
         bzs_metrics_put(text, metrics[i].name, metrics[i].type, metrics[i].help, (double)metrics[i].value);

@@ -89,6 +89,13 @@ enum bzs_command_traits {
     BZS_SEES_DATA = 1 << 17, /**< The command reads the database, although its flags do not say so. */
     /** The command uses the keys of an index. This is derived from its family. */
     BZS_ON_INDEX = 1 << 18,
+    /** The command's client finds the leader by itself, so it is not forwarded (session/forwarding.h). */
+    BZS_FINDS_LEADER = 1 << 24,
+    /** The command uses no data, but a follower that forwards must run it in the client's session on the
+       leader. */
+    BZS_NEEDS_LEADERS_SESSION = 1 << 25,
+    BZS_FOLLOWS_SESSION = 1 << 26, /**< The command is administrative, but a client's tunnel carries it. */
+    BZS_KILLS_CLIENTS = 1 << 27,   /**< The command may name a client of another member after the word ID. */
 };
 
 /** The ACL categories, such as "@read". */

@@ -14,6 +14,12 @@ target_sources(
             send.c
             receive.c
             sweep.c
+            tunnel_state.c
+            tunnel_link.c
+            tunnel.c
+            tunnel_leader.c
+            tunnel_follower.c
+            forwarding.c
             loop.c
             iteration.c)
 

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "net/tunnel.h"
 #include "session/address.h"
 #include "session/multi.h"
 #include "session/shared/shared.h"
@@ -20,11 +21,7 @@ enum { PENDING_OUTPUT_MAX = 256 * 1024 };
 static const struct bzs_held nothing_held = {UINT64_MAX, 0};
 
 /** Allocates a connection with exactly the space that its addresses need, because there may be many. */
-static struct bzs_connection *allocate(int fd) {
-    char remote[BZS_ADDRESS_SIZE];
-    char local[BZS_ADDRESS_SIZE];
-    bzs_stream_describe(fd, true, remote, sizeof(remote));
-    bzs_stream_describe(fd, false, local, sizeof(local));
+static struct bzs_connection *allocate(const char *remote, const char *local) {
     size_t remote_size = strlen(remote) + 1;
     size_t local_size = strlen(local) + 1;
     size_t size = offsetof(struct bzs_connection, addresses) + remote_size + local_size;
@@ -42,7 +39,16 @@ struct bzs_connection *bzs_connection_create(struct bzs_worker *worker, struct b
 
 struct bzs_connection *bzs_connection_create_as(struct bzs_worker *worker, struct bzs_stream stream,
                                                 int address_fd) {
-    struct bzs_connection *connection = allocate(address_fd);
+    char remote[BZS_ADDRESS_SIZE];
+    char local[BZS_ADDRESS_SIZE];
+    bzs_stream_describe(address_fd, true, remote, sizeof(remote));
+    bzs_stream_describe(address_fd, false, local, sizeof(local));
+    return bzs_connection_create_named(worker, stream, remote, local);
+}
+
+struct bzs_connection *bzs_connection_create_named(struct bzs_worker *worker, struct bzs_stream stream,
+                                                   const char *remote, const char *local) {
+    struct bzs_connection *connection = allocate(remote, local);
     if (connection == NULL)
         return NULL;
     connection->stream = stream;
@@ -64,6 +70,7 @@ void bzs_connection_destroy(struct bzs_connection *connection) {
     bzs_session_cancel_suspension(&connection->session);
     bzs_session_deinit(&connection->session);
     connection->stream.transport->close(&connection->stream);
+    bzs_tunnel_destroy(connection->tunnel);
     bzs_link_remove(&connection->active);
     bzs_link_remove(&connection->held);
     bzs_resp_deinit(&connection->parser);
@@ -91,9 +98,14 @@ static bool may_run_into_limit(const struct bzs_connection *connection, size_t p
     return (int64_t)pending <= most;
 }
 
+static bool waits_for_tunnel(const struct bzs_connection *connection) {
+    return connection->session.has_tunnel &&
+           (connection->tunnel->closes_at_pause || bzs_tunnel_is_full(connection->tunnel));
+}
+
 bool bzs_connection_is_paused(const struct bzs_connection *connection) {
     size_t pending = bzs_reply_pending(&connection->reply);
-    if (bzs_session_is_waiting(&connection->session))
+    if (bzs_session_is_waiting(&connection->session) || waits_for_tunnel(connection))
         return true;
     if (bzs_connection_is_held(connection))
         return pending > HELD_OUTPUT_MAX;
@@ -103,6 +115,7 @@ bool bzs_connection_is_paused(const struct bzs_connection *connection) {
 bool bzs_connection_wants_input(const struct bzs_connection *connection) {
     return !connection->stream.has_ended && !connection->session.close_when_sent &&
            !connection->session.close_now && !bzs_session_awaits_hash(&connection->session) &&
+           !waits_for_tunnel(connection) &&
            !(bzs_connection_is_held(connection) && bzs_connection_is_paused(connection));
 }
 

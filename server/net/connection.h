@@ -30,6 +30,7 @@
 #include "transport/transport.h"
 
 struct bzs_resp_batch;
+struct bzs_tunnel;
 
 /** The output from `output_begin` on must not be sent before the log is durable up to `log_position`. */
 struct bzs_held {
@@ -44,11 +45,12 @@ struct bzs_connection {
     struct bzs_resp parser;
     struct bzs_reply reply;
     struct bzs_held held_first, held_last;
-    uint64_t iteration_begin; /**< The stream offset at which the output of this iteration begins. */
-    struct bzs_link active;   /**< The link in the loop's list `active` or `runnable`. */
-    struct bzs_link held;     /**< The link in the loop's list `held`. */
-    bool commands_left;       /**< `input` may hold a complete command, which can run without new input. */
-    char addresses[];         /**< The remote and the local address, as two strings. */
+    uint64_t iteration_begin;  /**< The stream offset at which the output of this iteration begins. */
+    struct bzs_link active;    /**< The link in the loop's list `active` or `runnable`. */
+    struct bzs_link held;      /**< The link in the loop's list `held`. */
+    struct bzs_tunnel *tunnel; /**< This end of the tunnel of a forwarded client, or NULL. */
+    bool commands_left;        /**< `input` may hold a complete command, which can run without new input. */
+    char addresses[];          /**< The remote and the local address, as two strings. */
 };
 
 /** Returns the connection of a session. The session must belong to a connection. */
@@ -65,6 +67,10 @@ struct bzs_connection *bzs_connection_create(struct bzs_worker *worker, struct b
 /** Like bzs_connection_create(), but takes the addresses from the socket `address_fd`, for a relay. */
 struct bzs_connection *bzs_connection_create_as(struct bzs_worker *worker, struct bzs_stream stream,
                                                 int address_fd);
+
+/** Like bzs_connection_create(), but with the given addresses, which are copied. */
+struct bzs_connection *bzs_connection_create_named(struct bzs_worker *worker, struct bzs_stream stream,
+                                                   const char *remote, const char *local);
 
 /**
  * Closes the stream and frees the connection, which may be NULL. The caller must have removed its session
@@ -106,8 +112,8 @@ bool bzs_connection_is_held(const struct bzs_connection *connection);
 void bzs_connection_discard_replies(struct bzs_connection *connection);
 
 /**
- * Returns true while no further command may run, because too much output is held or unread, or because the
- * session is waiting.
+ * Returns true while no further command may run, because too much output is held or unread, because the
+ * session is waiting, or because its tunnel takes no more.
  */
 bool bzs_connection_is_paused(const struct bzs_connection *connection);
 

@@ -3,6 +3,7 @@
  * @brief Parses the input of a connection and runs its commands.
  */
 #include "net/connection.h"
+#include "net/tunnel_follower.h"
 #include "session/background.h"
 #include "session/dispatch/accounting.h"
 #include "session/dispatch/get_run.h"
@@ -42,7 +43,7 @@ static size_t run_batch(struct bzs_connection *connection, struct bzs_resp_batch
         bzs_resp_batch_read(batch, data, size, (size_t)session->worker->server->config->bulk_size_max);
     for (size_t i = 0; i < batch->count && !bzs_session_is_over(session) && session->authenticated &&
                        !must_yield(connection, *commands);) {
-        size_t ran = batch->count > 1 ? bzs_get_run(session, batch, i) : 0;
+        size_t ran = batch->count > 1 && !session->has_tunnel ? bzs_get_run(session, batch, i) : 0;
         if (ran == 0) {
             bzs_session_run(session, batch->commands[i].argv, batch->commands[i].argc);
             ran = 1;
@@ -59,6 +60,10 @@ static void reply_malformed(struct bzs_connection *connection) {
     uint64_t output = bzs_reply_stream_end(&connection->reply);
     char text[BZS_RESP_ERROR_SIZE];
     bzs_resp_error_text(&connection->parser, text);
+    if (connection->session.has_tunnel) {
+        bzs_tunnel_follower_end(connection->tunnel, text);
+        return;
+    }
     bzs_reply_error(&connection->reply, "ERR %s", text);
     bzs_account_error(&connection->session, output);
     connection->session.close_when_sent = true;

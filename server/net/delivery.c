@@ -142,7 +142,8 @@ static void deliver(struct bzs_loop *loop, const struct bzs_envelope *envelope) 
         report_broken(envelope->via, peer->id);
     if (session != NULL)
         bzs_session_renew_user(session);
-    if (session == NULL || bzs_session_is_over(session))
+    /* A push from this member could land in the middle of a reply from the leader. */
+    if (session == NULL || bzs_session_is_over(session) || session->has_tunnel)
         return;
     if (envelope->message == NULL) {
         drop(session);

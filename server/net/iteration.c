@@ -9,8 +9,10 @@
 #include "net/admission.h"
 #include "net/delivery.h"
 #include "net/durability.h"
+#include "net/forwarding.h"
 #include "net/loop.h"
 #include "net/receive.h"
+#include "net/role_epoch.h"
 #include "net/send.h"
 #include "net/sweep.h"
 #include "pubsub/broadcast.h"
@@ -33,7 +35,7 @@ static void handle(struct bzs_loop *loop, const struct epoll_event *event) {
         (void)eventfd_read(loop->wake_fd, &count); /* it may have been read before */
     } else if (bzs_listener_has(&loop->acceptor->listener, event->data.ptr)) {
         bzs_admission_accept(loop, event->data.ptr);
-    } else {
+    } else if (!bzs_forwarding_note_events(loop, event->data.ptr, event->events)) {
         bzs_receive_event(loop, event->data.ptr, event->events);
     }
 }
@@ -73,6 +75,9 @@ static int wait_ms(const struct bzs_loop *loop) {
         wait = sooner(loop, wait, worker->wait_until_ms);
     if (loop->stop_by_ms != 0)
         wait = sooner(loop, wait, loop->stop_by_ms);
+    if (loop->close_writers_ms != 0)
+        wait = sooner(loop, wait, loop->close_writers_ms);
+    wait = sooner(loop, wait, bzs_forwarding_due_ms(loop));
     return wait == INT_MAX ? -1 : wait > 0 ? (int)wait : 0;
 }
 
@@ -101,6 +106,7 @@ static void run_ready(struct bzs_loop *loop, const struct epoll_event *events, i
     for (int i = 0; i < count; i++)
         handle(loop, &events[i]);
     bzs_receive_flush(loop);
+    bzs_forwarding_serve(loop);
 }
 
 /** Writes the log, and then sends or holds the replies of the iteration. */
@@ -112,6 +118,7 @@ static void finish(struct bzs_loop *loop, bool is_drained) {
     bzs_delivery_answer_calls(loop); /* This delivers the pushes of this iteration's commands. */
     bzs_delivery_finish_too(loop);
     bzs_send_replies(loop);
+    bzs_forwarding_flush(loop);
 }
 
 static void iterate(struct bzs_loop *loop) {
@@ -132,6 +139,7 @@ static void iterate(struct bzs_loop *loop) {
     run_ready(loop, events, count);
     bzs_tracking_evict(&server->hub, TRACKING_EVICTIONS_MAX);
     bzs_sweep(loop);
+    bzs_role_epoch_close_writers(loop);
     if (loop->stop_by_ms == 0 && atomic_load(&server->stopping))
         begin_stop(loop);
     finish(loop, count == 0);

@@ -28,6 +28,7 @@ bool bzs_loop_init(struct bzs_loop *loop, struct bzs_server *server, struct bzs_
     bzs_link_init(&loop->runnable);
     bzs_link_init(&loop->held);
     bzs_link_init(&loop->mailed);
+    bzs_link_init(&loop->forwarding.links);
     loop->iteration_ms = loop->worker.tick_ms;
     loop->read_buffer = malloc(BZS_READ_SIZE + BZS_TRANSFERS_MAX * BZS_SHORT_READ_SIZE);
     loop->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
@@ -73,7 +74,8 @@ static bool join(struct bzs_loop *loop, struct bzs_connection *connection) {
         bzs_session_follow(&connection->session); /* The loop may have just updated its other sessions. */
         bzs_link_append(&worker->sessions, &connection->session.all);
         atomic_fetch_add(&worker->session_count, 1);
-        joined = bzs_loop_watch(loop, connection->stream.fd, connection->stream.interest, connection);
+        joined = connection->session.is_forwarded ||
+                 bzs_loop_watch(loop, connection->stream.fd, connection->stream.interest, connection);
         if (!joined) {
             bzs_link_remove(&connection->session.all);
             atomic_fetch_sub(&worker->session_count, 1);
@@ -83,19 +85,23 @@ static bool join(struct bzs_loop *loop, struct bzs_connection *connection) {
     return joined;
 }
 
+bool bzs_loop_add_connection(struct bzs_loop *loop, struct bzs_connection *connection) {
+    struct bzs_session *session = &connection->session;
+    session->created_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    session->last_ms = session->created_ms;
+    session->unauthenticated_since_ms = session->created_ms;
+    connection->stream.interest = EPOLLIN;
+    return join(loop, connection);
+}
+
 bool bzs_loop_add(struct bzs_loop *loop, struct bzs_stream stream, int address_fd) {
     struct bzs_connection *connection = bzs_connection_create_as(&loop->worker, stream, address_fd);
     if (connection == NULL) {
         stream.transport->close(&stream);
         return false;
     }
-    struct bzs_session *session = &connection->session;
-    session->created_ms = bzs_clock_ms(CLOCK_MONOTONIC);
-    session->last_ms = session->created_ms;
-    session->unauthenticated_since_ms = session->created_ms;
-    connection->stream.interest = EPOLLIN;
-    bool is_unauthenticated = !session->authenticated || stream.is_handshaking;
-    if (!join(loop, connection)) {
+    bool is_unauthenticated = !connection->session.authenticated || stream.is_handshaking;
+    if (!bzs_loop_add_connection(loop, connection)) {
         bzs_connection_destroy(connection);
         return false;
     }

@@ -25,6 +25,7 @@
 #include "session/shared/worker.h"
 
 struct bzs_acceptor;
+struct bzs_tunnel_link;
 
 /** The most bytes received from one connection in one iteration. */
 #define BZS_READ_SIZE ((size_t)64 * 1024)
@@ -38,6 +39,15 @@ struct bzs_acceptor;
 struct bzs_receive_batch {
     size_t count;
     struct bzs_transfer transfers[BZS_TRANSFERS_MAX];
+};
+
+/** The tunnel links of a loop (net/forwarding.h). */
+struct bzs_forwarding_state {
+    _Atomic(struct bzs_tunnel_link *) arrivals; /**< The links that the Raft thread has passed to the loop. */
+    struct bzs_link links;
+    uint64_t status_changes_seen; /**< The server's `raft_status_changes` at the last review of the links. */
+    uint64_t old_leaders_term;    /**< A term whose leader is too old for tunnels, or 0. */
+    int64_t review_ms, next_connect_ms, next_warning_ms;
 };
 
 /** One loop. */
@@ -80,6 +90,8 @@ struct bzs_loop {
     uint64_t durable_seen;        /**< what waits for this position or less has been let go */
     uint64_t advances_seen;       /**< The last value seen of the server's `raft_notifications`. */
     uint64_t failures_seen;       /**< failures of the syncer already dealt with */
+    int64_t close_writers_ms;     /**< When the clients that wrote to this former leader are closed, or 0. */
+    struct bzs_forwarding_state forwarding;
 };
 
 /** Returns the loop of a worker. The worker must belong to a loop. */
@@ -111,5 +123,8 @@ bool bzs_loop_watch(const struct bzs_loop *loop, int fd, uint32_t events, void *
  * `address_fd`. On failure, closes the stream and returns false.
  */
 bool bzs_loop_add(struct bzs_loop *loop, struct bzs_stream stream, int address_fd);
+
+/** Gives a new connection to the loop. On failure, the caller keeps it. */
+bool bzs_loop_add_connection(struct bzs_loop *loop, struct bzs_connection *connection);
 
 #endif

@@ -1,10 +1,13 @@
 #include "net/network.h"
 
 #include <poll.h>
+#include <sodium.h>
 #include <stdlib.h>
 
 #include "jobs/processors.h"
 #include "net/delivery.h"
+#include "net/forwarding.h"
+#include "net/tunnel.h"
 #include "session/shared/server.h"
 
 static unsigned wanted_loops(const struct bzs_config *config) {
@@ -21,6 +24,8 @@ static void measure(struct bzs_session *session) {
 }
 
 static bool has_gone(const struct bzs_session *session) {
+    if (session->is_forwarded)
+        return BZS_LINK_OWNER(session, const struct bzs_connection, session)->tunnel->has_hung_up;
     struct pollfd end = {.fd = session->fd, .events = POLLRDHUP};
     return poll(&end, 1, 0) > 0;
 }
@@ -30,7 +35,8 @@ static const struct bzs_worker_owner loop_owner = {.session_bytes = sizeof(struc
                                                    .wake = bzs_loop_wake,
                                                    .take_mail = take_mail,
                                                    .measure = measure,
-                                                   .has_gone = has_gone};
+                                                   .has_gone = has_gone,
+                                                   .forwarder = &bzs_loop_forwarder};
 
 static bool create_loops(struct bzs_network *network, unsigned count) {
     network->acceptor.loops = aligned_alloc(_Alignof(struct bzs_loop), count * sizeof(struct bzs_loop));
@@ -47,10 +53,24 @@ static bool create_loops(struct bzs_network *network, unsigned count) {
     return true;
 }
 
+/**
+ * A forwarded client has the same id on the leader. So each member that forwards numbers its clients from a
+ * random start, which is low enough for clients that read numbers as doubles.
+ */
+static void prepare_forwarding(struct bzs_server *server) {
+    enum { STARTS = 1 << 20, START_SHIFT = 32 };
+    server->forwarding.adopt_link = bzs_forwarding_adopt_link;
+    if (server->raft_status == NULL || !server->config->group.forwards || sodium_init() < 0)
+        return;
+    server->forwarding.first_client_id = (uint64_t)(1 + randombytes_uniform(STARTS)) << START_SHIFT;
+    server->next_client_id = server->forwarding.first_client_id;
+}
+
 enum bzs_network_result bzs_network_open(struct bzs_network *network, struct bzs_server *server) {
     unsigned loop_count = wanted_loops(server->config);
     *network = (struct bzs_network){.server = server, .acceptor.last_fd = -1};
     bzs_server_limit_clients(server, loop_count);
+    prepare_forwarding(server);
     bool speaks_tls = server->config->tls.port != 0 || server->config->group.speaks_tls;
     if (speaks_tls && !bzs_tls_load(&server->tls, &server->config->tls))
         return BZS_NETWORK_FAILED;
@@ -80,8 +100,10 @@ void bzs_network_join(struct bzs_network *network) {
 
 int bzs_network_close(struct bzs_network *network) {
     int last_fd = network->acceptor.last_fd;
-    for (unsigned i = 0; i < network->acceptor.loop_count; i++)
+    for (unsigned i = 0; i < network->acceptor.loop_count; i++) {
+        bzs_forwarding_close(&network->acceptor.loops[i]);
         bzs_loop_deinit(&network->acceptor.loops[i]);
+    }
     free(network->acceptor.loops);
     network->server->worker_count = 0;
     bzs_listener_close(&network->acceptor.listener);

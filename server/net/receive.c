@@ -76,7 +76,7 @@ static void receive_now(struct bzs_loop *loop, struct bzs_connection *connection
 static void enqueue(struct bzs_loop *loop, struct bzs_connection *connection) {
     struct bzs_receive_batch *receive_batch = &loop->receive_batch;
     struct bzs_stream *stream = &connection->stream;
-    if (stream->sends_much || stream->has_fragment) {
+    if (stream->sends_much || stream->has_fragment || connection->session.is_forwarded) {
         receive_now(loop, connection);
         return;
     }

@@ -6,10 +6,16 @@
 #include "pubsub/peer.h"
 #include "scripting/function_store.h"
 #include "session/background.h"
+#include "session/forwarding.h"
 #include "session/shared/deferred.h"
 #include "session/shared/shared.h"
 #include "session/suspend.h"
 #include "sharding/router.h"
+
+enum {
+    IDLE_MIN_MS = 250,       /* A client that has been silent for this long is idle. */
+    WRITERS_GRACE_MS = 1000, /* The time after which a former leader closes the writers that were busy. */
+};
 
 /** The state of a search through the subscriptions of a session. */
 struct search {
@@ -53,10 +59,47 @@ static void invalidate_watches_and_schedule(struct bzs_loop *loop, struct bzs_se
         bzs_link_append(&loop->active, &bzs_connection_of(session)->active);
 }
 
+static bool is_between_commands(struct bzs_session *session) {
+    return session->suspension.reason == NULL && bzs_input_size(&bzs_connection_of(session)->input) == 0;
+}
+
+/** Decides what happens to a client of a member that has just stopped leading. */
+static void step_down(struct bzs_loop *loop, struct bzs_session *session) {
+    /* The subscriber returns through a tunnel, so that the new leader's PUBLISH counts it. */
+    bool must_move = (session->modes & BZS_MODE_SUBSCRIBED) != 0 && bzs_forwarding_applies_to(session);
+    session->close_when_sent |= session->is_forwarded || must_move || listens_to_keys(session);
+    if (session->wrote_up_to == 0 || session->finds_leader || session->accepts_lag)
+        return;
+    session->close_when_sent |=
+        is_between_commands(session) && loop->worker.tick_ms - session->last_ms >= IDLE_MIN_MS;
+    session->wrote_as_leader = true;
+    loop->close_writers_ms = loop->worker.tick_ms + WRITERS_GRACE_MS;
+}
+
+static void close_if_writer(void *user, struct bzs_session *session) {
+    struct bzs_loop *loop = user;
+    session->wrote_as_leader &=
+        !loop->worker.role_epoch.leads && !session->finds_leader && !session->accepts_lag;
+    if (session->wrote_as_leader && is_between_commands(session)) {
+        session->close_when_sent = true;
+        bzs_link_append(&loop->active, &bzs_connection_of(session)->active);
+    } else if (session->wrote_as_leader) {
+        loop->close_writers_ms = loop->worker.tick_ms + WRITERS_GRACE_MS;
+    }
+}
+
+void bzs_role_epoch_close_writers(struct bzs_loop *loop) {
+    if (loop->close_writers_ms == 0 || loop->worker.tick_ms < loop->close_writers_ms)
+        return;
+    loop->close_writers_ms = 0;
+    bzs_sessions_of_worker(&loop->worker, close_if_writer, loop);
+}
+
 static void review_session(void *user, struct bzs_session *session) {
     struct bzs_loop *loop = user;
+    if (loop->worker.role_epoch.leads)
+        step_down(loop, session);
     session->wrote_up_to = 0;
-    session->close_when_sent |= loop->worker.role_epoch.leads && listens_to_keys(session);
     invalidate_watches_and_schedule(loop, session);
 }
 

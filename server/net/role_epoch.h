@@ -5,7 +5,11 @@
  *
  * The command of a blocked client is dispatched again, which redirects it to the leader. A connection is
  * closed if its command is running on another thread, or if it listens to key events or invalidations, which
- * only a leader sends.
+ * only a leader sends. Forwarded clients are closed too.
+ *
+ * A former leader also closes the clients that have written through it, because an ordinary client looks for
+ * the new leader only when it reconnects. A busy client is closed a second later, so that a cluster client
+ * can follow its redirection first.
  */
 #ifndef BLITZDB_SERVER_ROLE_EPOCH_H
 #define BLITZDB_SERVER_ROLE_EPOCH_H
@@ -20,5 +24,8 @@ void bzs_role_epoch_renew(struct bzs_loop *loop);
  * those slots are redirected, and subscribers of their shard channels are disconnected.
  */
 void bzs_role_epoch_follow_slots(struct bzs_loop *loop);
+
+/** Closes the remaining clients that wrote to this member while it led, once their time is up. */
+void bzs_role_epoch_close_writers(struct bzs_loop *loop);
 
 #endif

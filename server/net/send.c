@@ -5,6 +5,8 @@
 
 #include "net/admission.h"
 #include "net/delivery.h"
+#include "net/tunnel_follower.h"
+#include "net/tunnel_leader.h"
 #include "session/background.h"
 #include "session/shared/shared.h"
 
@@ -70,7 +72,8 @@ static void send_output(struct bzs_loop *loop, struct bzs_connection *const *con
         size_t sendable = bzs_connection_sendable(connection);
         if ((sendable == 0 && !connection->stream.has_unsent) || connection->session.close_now)
             continue;
-        if (reply->values == NULL && sendable > 0 && sendable <= SEND_SIZE)
+        if (reply->values == NULL && sendable > 0 && sendable <= SEND_SIZE &&
+            !connection->session.is_forwarded)
             transfers[together++] =
                 (struct bzs_transfer){&connection->stream, {reply->data + reply->sent, sendable}, 0};
         else
@@ -115,6 +118,10 @@ static void close_connection(struct bzs_loop *loop, struct bzs_connection *conne
     /* This removes the client from the count of unauthenticated clients. */
     bzs_session_set_authenticated(&connection->session, true);
     atomic_fetch_sub(&worker->server->client_count, 1);
+    if (connection->session.has_tunnel)
+        worker->server->forwarding.clients_out--;
+    if (connection->session.is_forwarded)
+        worker->server->forwarding.clients_in--;
     pthread_mutex_lock(&worker->sessions_mutex);
     bzs_link_remove(&connection->session.all);
     pthread_mutex_unlock(&worker->sessions_mutex);
@@ -150,9 +157,11 @@ static void conclude(struct bzs_loop *loop, struct bzs_connection *connection) {
     if (connection->stream.has_ended && session->background != NULL)
         session->background->has_input_ended = true;
     bool is_done = !connection->commands_left && !bzs_session_is_waiting(session);
-    session->close_when_sent |=
-        connection->stream.has_ended && (is_done || bzs_session_wait_is_open_ended(session));
-    if (!session->close_now)
+    session->close_when_sent |= connection->stream.has_ended && !session->has_tunnel &&
+                                (is_done || bzs_session_wait_is_open_ended(session));
+    if (!session->close_now && connection->tunnel != NULL)
+        (session->is_forwarded ? bzs_tunnel_leader_finish : bzs_tunnel_follower_finish)(connection->tunnel);
+    if (!session->close_now && !session->is_forwarded)
         update_interest(loop, connection);
     if (session->close_now || (session->close_when_sent && bzs_reply_pending(&connection->reply) == 0)) {
         close_connection(loop, connection);

@@ -37,6 +37,11 @@ void bzs_suspended_collect(struct bzs_loop *loop) {
         schedule(loop, done->session);
 }
 
+void bzs_suspended_wake(struct bzs_loop *loop, struct bzs_session *session) {
+    (void)bzs_session_wake(session);
+    schedule(loop, session);
+}
+
 bool bzs_suspended_retry(struct bzs_loop *loop, struct bzs_session *session) {
     if (!bzs_wake_to_retry(session))
         return false;

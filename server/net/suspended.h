@@ -22,4 +22,7 @@ void bzs_suspended_collect(struct bzs_loop *loop);
  */
 bool bzs_suspended_retry(struct bzs_loop *loop, struct bzs_session *session);
 
+/** Ends the wait of a session whose command will be dispatched again, and schedules its connection. */
+void bzs_suspended_wake(struct bzs_loop *loop, struct bzs_session *session);
+
 #endif

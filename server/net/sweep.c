@@ -24,7 +24,8 @@ static bool is_overdue(const struct bzs_loop *loop, const struct bzs_session *se
 static bool is_idle(const struct bzs_loop *loop, const struct bzs_session *session) {
     int64_t timeout_ms = session->worker->server->config->timeout_s * 1000;
     bool listens = (session->modes & (BZS_MODE_SUBSCRIBED | BZS_MODE_MONITOR)) != 0;
-    return timeout_ms > 0 && !listens && !bzs_session_is_waiting(session) &&
+    /* The leader times a forwarded client out, because only the leader knows whether it is blocked. */
+    return timeout_ms > 0 && !listens && !session->has_tunnel && !bzs_session_is_waiting(session) &&
            loop->iteration_ms - session->last_ms > timeout_ms;
 }
 

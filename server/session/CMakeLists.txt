@@ -6,7 +6,7 @@ target_sources(
             status.c
             background.c
             proxy_session.c
-            routing.c
+            forwarding.c routing.c
             session.c
             session_line.c
             rights.c

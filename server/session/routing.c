@@ -3,8 +3,10 @@
 #include <stdio.h>
 
 #include "catalog/key_search.h"
+#include "catalog/lookup.h"
 #include "pubsub/peer.h"
 #include "session/endpoint.h"
+#include "session/forwarding.h"
 #include "session/multi.h"
 #include "session/shared/replication.h"
 #include "session/suspend.h"
@@ -143,7 +145,10 @@ static void refuse(struct bzs_call *call, const char *error) {
 
 static void postpone(struct bzs_call *call, const struct bzs_suspend_reason *reason, int64_t until_ms) {
     uint64_t changes = call->session->worker->role_epoch.status_changes_seen;
-    if (call->server->stopping)
+    if (call->server->stopping && (call->session->is_forwarded || bzs_forwarding_applies_to(call->session)))
+        call->session->close_when_sent =
+            true; /* An ordinary client reconnects, but gives up after an error. */
+    else if (call->server->stopping)
         refuse(call, "CLUSTERDOWN This member is stopping");
     else
         bzs_session_suspend(
@@ -278,10 +283,55 @@ bool bzs_routing_admit_nested(struct bzs_call *call, bool is_of_script) {
     return false;
 }
 
+static enum bzs_place place_of(const struct bzs_call *call, enum need need) {
+    return bzs_forwarding_place_of(call, need != NOTHING, need >= LEADER);
+}
+
+bool bzs_routing_forward(struct bzs_call *call) {
+    const struct bzs_command *command = bzs_command_find(call->argv[0]);
+    if (command != NULL && command->subcommands != NULL && call->argc > 1)
+        command = bzs_command_find_child(command, call->argv[1]);
+    call->command = command;
+    bool is_valid = command != NULL && bzs_command_fits_arity(command, call->argc);
+    return bzs_forwarding_pass(call, is_valid ? place_of(call, need_of(call)) : BZS_PLACE_SESSION);
+}
+
+/** Returns true if the command now waits for a tunnel or a leader, or has been refused for lack of a leader.
+ */
+static bool begins_forwarding(struct bzs_call *call, enum need need) {
+    struct bzs_group_view view;
+    char leader[BZS_MEMBER_ADDRESS_SIZE];
+    if (!bzs_forwarding_applies_to(call->session) || place_of(call, need) != BZS_PLACE_LEADER)
+        return false;
+    bzs_raft_status_view(call->server->raft_status, &view);
+    if (view.leader_id != view.id && bzs_replication_leader(&view, leader) && !call->server->stopping)
+        return bzs_forwarding_open(call, &view);
+    await_leader(call);
+    return true;
+}
+
+/** Checks a command that another member has forwarded. Such a client is never sent to another member. */
+static bool admit_forwarded(struct bzs_call *call, enum need need) {
+    if (!call->session->worker->role_epoch.leads) {
+        call->session->close_when_sent = true;
+        return false;
+    }
+    if (!bzs_forwarding_forbids(call) || place_of(call, need) != BZS_PLACE_MEMBER)
+        return true;
+    bzs_reply_error(call->reply,
+                    "ERR '%s' would run on the leader instead of this member; send it outside a transaction",
+                    call->command->name);
+    return false;
+}
+
 bool bzs_routing_admit(struct bzs_call *call) {
     struct bzs_worker *worker = call->session->worker;
     enum need need = need_of(call);
     call->session->is_on_data = need != NOTHING;
+    bzs_forwarding_note_call(call);
+    if (call->session->is_forwarded ? !admit_forwarded(call, need)
+                                    : !worker->role_epoch.leads && begins_forwarding(call, need))
+        return false;
     bool leads = has_fresh_role(worker, BZS_ROLE_LEADER);
     bool follows = !leads && has_fresh_role(worker, BZS_ROLE_FOLLOWER);
     if ((leads || follows) && !passes_router(call))

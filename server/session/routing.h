@@ -3,9 +3,9 @@
  * @brief Decides whether a member of a Raft group runs a command. This is the first step that
  *        raft/consensus/raft_status.h describes.
  *
- * A command that does not touch data runs on any member. Any other command runs here, is redirected to the
- * leader, or is postponed. It is postponed for up to three election timeouts while no leader has a lease, and
- * for as long as too many writes are uncommitted.
+ * A command that does not touch data runs on any member. Any other command runs here, is redirected or
+ * forwarded to the leader, or is postponed. It is postponed for up to three election timeouts while no leader
+ * has a lease, and for as long as too many writes are uncommitted.
  */
 #ifndef BLITZDB_SERVER_ROUTING_H
 #define BLITZDB_SERVER_ROUTING_H
@@ -14,6 +14,12 @@
 
 /** Returns false if the command must not run now. It has then been answered or postponed. */
 bool bzs_routing_admit(struct bzs_call *call);
+
+/**
+ * Handles a command of a client that has a tunnel to the leader (forwarding.h), before the command has been
+ * looked up. Returns false if it must run on this member.
+ */
+bool bzs_routing_forward(struct bzs_call *call);
 
 /** Checks the slot of a script's call, or of a woken blocked command. Returns false after an error reply. */
 bool bzs_routing_admit_nested(struct bzs_call *call, bool is_of_script);

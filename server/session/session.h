@@ -94,6 +94,10 @@ struct bzs_session {
     bool in_script : 1;       /**< the running command was called by a script */
     /** the client called SHUTDOWN, and its socket stays open until the database is closed */
     bool ends_server : 1;
+    bool has_tunnel : 1;      /**< this member forwards the client to the leader (forwarding.h) */
+    bool is_forwarded : 1;    /**< another member forwards the client to this one */
+    bool finds_leader : 1;    /**< the client looks for the leader by itself, and is never forwarded */
+    bool wrote_as_leader : 1; /**< the client wrote while this member led, and has to be closed */
 
     /* Shown by CLIENT LIST: written by the worker's thread, read by others under its sessions' mutex */
     _Atomic uint8_t protocol;

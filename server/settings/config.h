@@ -131,6 +131,7 @@ struct bzs_group_settings {
     char *address; /**< the complete address (member_address.h), or NULL on a standalone server */
     char *members, *join, *secret;
     _Atomic int64_t port, speaks_tls, election_ms, reads_locally, lag_max_ms, journal_bytes, recovers;
+    _Atomic int64_t forwards;
     _Atomic int64_t replicates_users; /**< ::bzs_replicate_users */
     char *contacts[BZS_CONTACTS_MAX]; /**< the complete addresses of `members` or `join` */
     unsigned contact_count;

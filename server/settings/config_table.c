@@ -181,6 +181,11 @@ const struct bzs_setting bzs_settings[] = {
      BZS_FIXED},
     {"group-tls", BZS_CHOICE, AT(group.speaks_tls), 0, 0, yes_no, "no", NULL, "yes|no",
      "Use TLS between members, which then verify each other's certificates.", BZS_FIXED},
+    {"group-forward", BZS_CHOICE, AT(group.forwards), 0, 0, yes_no, "no", NULL, "yes|no",
+     "Whether a follower passes the commands of ordinary clients to the leader, instead of replying MOVED. "
+     "It "
+     "has no effect on a single server.",
+     BZS_FIXED},
     {"group-election-timeout", BZS_NUMBER, AT(group.election_ms), 50, 60000, NULL, "500", NULL,
      "MILLISECONDS",
      "Time without a message from the leader before an election starts. Use the same value on all members.",

@@ -154,7 +154,11 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             blitzdb_add_script(
                 integration 600 upgrade ${run} replication/upgrade.py ${server}
                 --old ${PROJECT_SOURCE_DIR}/build/released-0.1.1/bin/blitzdb-server)
+            set(old_leader --old ${PROJECT_SOURCE_DIR}/build/released-0.1.1/bin/blitzdb-server)
         endif()
+        blitzdb_add_script(
+            integration 600 forwarding ${run} replication/forwarding.py ${server}
+            --scripts $<BOOL:${BLITZDB_HAS_LUA}> --tls $<BOOL:${BLITZDB_HAS_TLS}> ${old_leader})
         # A sanitizer sees each kind of fault once.
         blitzdb_add_script(
             integration 900 failover ${run} replication/failover.py ${server}

@@ -123,6 +123,7 @@ const struct bzs_command bzs_commands_replication[] = {
      .handler = run_asking,
      .arity = 1,
      .flags = BZS_FAST,
+     .traits = BZS_FINDS_LEADER,
      .categories = BZS_AT_CONNECTION,
      .family = BZS_FAMILY_CLUSTER,
      .since = "3.0.0",

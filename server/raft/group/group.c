@@ -148,6 +148,12 @@ static struct bzs_send_item *greet(void *user, const char *address) {
     return item;
 }
 
+static void adopt_link(void *user, struct bzs_peer_connection *connection) {
+    const struct bzs_group_thread *group = user;
+    if (group->context.adopt_link != NULL)
+        group->context.adopt_link(group->context.user, connection);
+}
+
 static void drain_mailbox(struct bzs_group_thread *group) {
     pthread_mutex_lock(&group->mutex);
     struct mailbox mailbox = group->mailbox;
@@ -341,7 +347,7 @@ static bool open_member(struct bzs_group_thread *group, blitzdb_error *error) {
 static bool open_links(struct bzs_group_thread *group, blitzdb_error *error) {
     const struct bzs_group_context *context = &group->context;
     group->links = bzs_links_open(&(struct bzs_peer_context){context->config, context->messages, context->tls,
-                                                             receive_message, group, greet});
+                                                             receive_message, group, greet, adopt_link});
     if (group->links == NULL)
         succeeds(errno, "'group-port'", error);
     return group->links != NULL;

@@ -16,6 +16,7 @@ struct bzs_config;
 struct bzs_job_pool;
 struct bzs_messages;
 struct bzs_reply;
+struct bzs_peer_connection;
 struct bzs_tls;
 
 /** The kinds of bus message. Servers exchange these outside Raft, for pub/sub, the slot map and endpoints. */
@@ -34,6 +35,8 @@ struct bzs_group_context {
     void (*receive_bus)(void *user, const char *from, enum bzs_bus_kind kind, struct bzs_slice message);
     /** Writes the ::BZS_BUS_ANNOUNCEMENT with which each outgoing link begins. */
     void (*greet)(void *user, struct bzs_reply *message);
+    /** Takes over the connection of a follower that forwards clients. It may be NULL. */
+    void (*adopt_link)(void *user, struct bzs_peer_connection *connection);
     void (*fail_server)(void *user); /**< The member has failed, so the server must stop. */
     void *user;
 };

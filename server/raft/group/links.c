@@ -321,9 +321,26 @@ static void expire_links(struct bzs_links *links) {
     }
 }
 
+/** Passes a tunnel link on, because the clients' traffic must not delay Raft messages. */
+static void release_link(struct bzs_links *links, struct link *link) {
+    if (links->context.adopt != NULL &&
+        watch(links, EPOLL_CTL_DEL, link->connection.stream.fd, (struct epoll_event){0}))
+        links->context.adopt(links->context.user, &link->connection);
+    bzs_peer_connection_end(&link->connection);
+    enter(links, link, UNUSED, 0);
+}
+
+static void serve_connection(struct bzs_links *links, struct link *link, uint32_t events) {
+    const char *failure = events != EPOLLOUT ? bzs_peer_connection_receive(&link->connection) : NULL;
+    if (failure == NULL && link->connection.carries_tunnels)
+        release_link(links, link);
+    else
+        flush_link(links, link, failure);
+}
+
 static void serve_link(struct bzs_links *links, struct link *link, uint32_t events) {
     if (link->stage == CONNECTED)
-        flush_link(links, link, events != EPOLLOUT ? bzs_peer_connection_receive(&link->connection) : NULL);
+        serve_connection(links, link, events);
     else if (link->stage == CONNECTING)
         finish_dialing(links, link);
     else if (link->stage == RESOLVING)

@@ -80,11 +80,18 @@ static const char *receive_frame(struct bzs_peer_connection *connection, char *b
                                  size_t *used_out) {
     struct bzs_wire_frame frame;
     struct bzs_input *message = &connection->message;
-    int used = connection->wire.is_caller ? -1 : bzs_wire_decode(&connection->wire, bytes, size, &frame);
+    bool is_expected = !connection->wire.is_caller || connection->carries_tunnels;
+    int used = is_expected ? bzs_wire_decode(&connection->wire, bytes, size, &frame) : -1;
     if (used <= 0)
         return used < 0 ? "a message is damaged" : NULL;
     *used_out = (size_t)used;
-    if (bzs_input_size(message) + frame.content.size > bzs_send_item_size_max(frame.kind))
+    if (frame.kind == BZS_SEND_TUNNEL && connection->wire.frames_received == 1 &&
+        !connection->carries_tunnels) {
+        connection->carries_tunnels = true;
+        return size == (size_t)used ? NULL : "it did not wait for its tunnel link to be accepted";
+    }
+    if ((connection->carries_tunnels && frame.has_more) ||
+        bzs_input_size(message) + frame.content.size > bzs_send_item_size_max(frame.kind))
         return "a message is too large";
     if (frame.has_more || bzs_input_size(message) > 0) {
         const char *why = put(message, frame.content.data, frame.content.size);

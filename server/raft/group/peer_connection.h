@@ -13,6 +13,8 @@
 #include "raft/group/wire.h"
 #include "transport/transport.h"
 
+struct bzs_peer_connection;
+
 /** What all peer connections of a server share; all of it is borrowed. */
 struct bzs_peer_context {
     const struct bzs_config *config;
@@ -23,6 +25,8 @@ struct bzs_peer_context {
     void *user;
     /** Returns the first message of a new outgoing link, or NULL. The callback is optional. */
     struct bzs_send_item *(*greet)(void *user, const char *address);
+    /** Takes over an incoming connection that carries tunnels, or leaves it to be closed. It may be NULL. */
+    void (*adopt)(void *user, struct bzs_peer_connection *connection);
 };
 
 /**
@@ -34,6 +38,7 @@ struct bzs_peer_connection {
     char address[BZS_ADDRESS_TEXT_SIZE]; /**< The peer's address. */
     bool has_hello;                      /**< The peer's hello has arrived. */
     bool is_open;                        /**< The peer's proof has been verified. */
+    bool carries_tunnels;                /**< It is a tunnel link, on which both sides send frames. */
     struct bzs_wire wire;
     struct bzs_input input, output;
     struct bzs_input message; /**< The frames received so far of an incomplete message. */

@@ -6,10 +6,11 @@
 
 #include "base/byte_order.h"
 
-enum { VERSION = 1, HEAD_SIZE = 4, HAS_MORE = 0x80 };
+enum { OLDEST_VERSION = 1, TUNNEL_VERSION = 2, VERSION = 2 };
+enum { HEAD_SIZE = 4, HAS_MORE = 0x80 };
 enum purpose { CALLERS_PROOF = 1, CALLEDS_PROOF, FRAME_KEY };
 
-static const struct bzs_hello model = {.magic = "BlitzDB", .oldest = VERSION, .newest = VERSION};
+static const struct bzs_hello model = {.magic = "BlitzDB", .oldest = OLDEST_VERSION, .newest = VERSION};
 
 _Static_assert(sizeof(model) == 315, "a hello never changes");
 
@@ -36,13 +37,14 @@ static void derive(const struct bzs_hello hellos[2], const char *secret, enum pu
 
 const char *bzs_wire_receive_hello(struct bzs_wire *wire, const struct bzs_hello *other, const char *secret) {
     struct bzs_member_address parts;
-    if (other->oldest > VERSION || other->newest < VERSION)
+    if (other->oldest > VERSION || other->newest < OLDEST_VERSION)
         return "its version of BlitzDB is incompatible with this one";
     if (other->address[sizeof(other->address) - 1] != '\0' ||
         !bzs_member_address_parse(other->address, &parts))
         return "its handshake has no address";
     if (other->has_secret != wire->hello.has_secret)
         return "only one of the two members has a 'group-secret'";
+    wire->peer_has_tunnels = other->newest >= TUNNEL_VERSION;
     bool calls = wire->is_caller;
     const struct bzs_hello hellos[2] = {calls ? wire->hello : *other, calls ? *other : wire->hello};
     derive(hellos, secret, CALLERS_PROOF, calls ? wire->proof : wire->expected_proof);
@@ -69,7 +71,7 @@ bool bzs_wire_encode(struct bzs_wire *wire, const struct bzs_wire_frame *frame, 
     uint8_t *head = (uint8_t *)output->data + output->end;
     uint8_t *content = bzs_put_u32(head, (uint32_t)size);
     head[3] = (uint8_t)(frame->kind | (frame->has_more ? HAS_MORE : 0));
-    bzs_put_u64(nonce, wire->frames++);
+    *bzs_put_u64(nonce, wire->frames_sent++) = !wire->is_caller;
     if (wire->hello.has_secret)
         crypto_aead_chacha20poly1305_ietf_encrypt(content, NULL, (const uint8_t *)frame->content.data, size,
                                                   head, HEAD_SIZE, NULL, nonce, wire->key);
@@ -89,7 +91,7 @@ int bzs_wire_decode(struct bzs_wire *wire, void *bytes, size_t size, struct bzs_
         return -1;
     if (size < whole)
         return 0;
-    bzs_put_u64(nonce, wire->frames++);
+    *bzs_put_u64(nonce, wire->frames_received++) = wire->is_caller;
     if (wire->hello.has_secret &&
         crypto_aead_chacha20poly1305_ietf_decrypt(content, NULL, NULL, content, whole - HEAD_SIZE, head,
                                                   HEAD_SIZE, nonce, wire->key) != 0)

@@ -16,6 +16,9 @@
  * encrypted and followed by a tag. The cipher is ChaCha20-Poly1305 (RFC 8439), with the 4 header bytes as
  * additional data and the frame number as the nonce.
  *
+ * Version 2 adds tunnel links (net/tunnel_link.h), on which the called side sends frames too. It numbers them
+ * separately, and the ninth byte of their nonce is 1.
+ *
  * There is no forward secrecy: anyone who learns the secret can decrypt traffic that was recorded earlier.
  */
 #ifndef BLITZDB_SERVER_WIRE_H
@@ -40,9 +43,10 @@ struct bzs_hello {
 /** The protocol state of one side of a connection. */
 struct bzs_wire {
     bool is_caller;
+    bool peer_has_tunnels;  /**< The peer supports version 2. */
     struct bzs_hello hello; /**< This side's hello. */
     uint8_t proof[BZS_PROOF_SIZE], expected_proof[BZS_PROOF_SIZE], key[BZS_PROOF_SIZE];
-    uint64_t frames; /**< The number of frames sent or received so far. */
+    uint64_t frames_sent, frames_received;
 };
 
 /** One frame of a message. */

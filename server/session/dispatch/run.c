@@ -15,6 +15,7 @@
 #include "session/dispatch/write_stop.h"
 #include "session/dispatch/wrong_protocol.h"
 #include "session/rights.h"
+#include "session/routing.h"
 #include "session/session.h"
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
@@ -159,7 +160,8 @@ void bzs_session_run(struct bzs_session *session, const struct bzs_slice *argv, 
                             .argc = argc,
                             .argv = argv,
                             .reply = session->reply};
-    run(&call);
+    if (!session->has_tunnel || !bzs_routing_forward(&call))
+        run(&call);
 }
 
 static void account_for_background(const struct bzs_call *call, const struct bzs_background *background) {

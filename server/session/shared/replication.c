@@ -51,6 +51,12 @@ static void describe_users(void *user, char text_out[BZS_ANNOUNCED_VALUE_SIZE]) 
         snprintf(text_out, BZS_ANNOUNCED_VALUE_SIZE, "#%08" PRIx32, (uint32_t)hash);
 }
 
+static void adopt_link(void *user, struct bzs_peer_connection *connection) {
+    struct bzs_server *server = user;
+    if (server->forwarding.adopt_link != NULL)
+        server->forwarding.adopt_link(server, connection);
+}
+
 static void fail_server(void *user) {
     struct bzs_server *server = user;
     server->group_status = BLITZDB_IO;
@@ -115,6 +121,7 @@ bool bzs_replication_start(struct bzs_server *server) {
                                               .notify = notify,
                                               .receive_bus = receive_bus,
                                               .greet = greet,
+                                              .adopt_link = adopt_link,
                                               .fail_server = fail_server,
                                               .user = server};
     blitzdb_error *error = &server->loader.error;

@@ -42,7 +42,9 @@
 struct bzs_cluster;
 struct bzs_directory;
 struct bzs_group_thread;
+struct bzs_peer_connection;
 struct bzs_scripts;
+struct bzs_server;
 struct bzs_worker;
 struct bzs_telemetry;
 
@@ -60,6 +62,18 @@ struct bzs_offloaded_scripts {
     pthread_cond_t removed;
     struct bzs_link all;       /**< oldest first */
     _Atomic uint64_t releases; /**< the number of claims released so far */
+};
+
+/** What the workers share about forwarded clients (net/forwarding.h). */
+struct bzs_forwarding {
+    /** Takes over a follower's tunnel link, or leaves it to be closed. The Raft thread calls this. */
+    void (*adopt_link)(struct bzs_server *server, struct bzs_peer_connection *connection);
+    uint64_t first_client_id; /**< The ids of this server's own clients are above this constant. */
+    _Atomic unsigned links_adopted, links_in;
+    _Atomic unsigned clients_out; /**< The clients that this member forwards. */
+    _Atomic unsigned clients_in;  /**< The clients that other members forward to this one. */
+    _Atomic uint64_t commands;    /**< The commands that this member has forwarded. */
+    _Atomic uint64_t failures;    /**< How often a known leader could not take a client. */
 };
 
 /** The server. */
@@ -101,6 +115,7 @@ struct bzs_server {
     pthread_mutex_t commit_queue_mutex;     /**< Taken after the locks of keys and before those of topics. */
     struct bzs_deferred_queue commit_queue; /**< The actions that wait for a Raft commit. */
     struct bzs_cursors cursors;
+    struct bzs_forwarding forwarding;
     struct bzs_baseline baseline;
     struct bzs_rates rates;
     struct bzs_tls tls;

@@ -26,6 +26,7 @@
 
 struct bzs_account;
 struct bzs_background;
+struct bzs_forwarder;
 struct bzs_server;
 struct bzs_session;
 struct bzs_worker;
@@ -55,6 +56,7 @@ struct bzs_worker_owner {
      * NULL, the owner cannot resume sessions, so no command blocks or is offloaded.
      */
     bool (*has_gone)(const struct bzs_session *session);
+    const struct bzs_forwarder *forwarder; /**< NULL if the owner cannot forward clients to the leader. */
 };
 
 /** The owner of a worker that runs on the caller's thread. It wakes nothing and delivers no mail. */

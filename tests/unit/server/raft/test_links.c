@@ -267,7 +267,7 @@ Test(links, refuse_bad_hellos) {
     expect_end(connect_and_say("PING\r\n", 6), "not a group member");
     memset(wire.hello.address, 'a', sizeof(wire.hello.address));
     expect_end(connect_and_say(&wire.hello, sizeof(wire.hello)), "no address");
-    wire.hello.oldest = wire.hello.newest = 2;
+    wire.hello.oldest = wire.hello.newest = 3;
     expect_end(connect_and_say(&wire.hello, sizeof(wire.hello)), "version");
 }
 

@@ -1,0 +1,106 @@
+#include "session/forwarding.h"
+
+#include "base/decimal.h"
+#include "pubsub/peer.h"
+#include "session/shared/shared.h"
+#include "session/suspend.h"
+
+/** The owner of the worker wakes the session, or sets its deadline. */
+static const struct bzs_suspend_reason for_tunnel = {.resumption = BZS_RESUME_DISPATCH,
+                                                     .at_shutdown = BZS_SHUTDOWN_WAITS};
+
+static void suspend(const struct bzs_call *call, int64_t until_ms) {
+    bzs_session_suspend(call, (struct bzs_suspension){.reason = &for_tunnel, .until_ms = until_ms});
+}
+
+/** Returns the id in CLIENT KILL ID, or 0 if the call is another one. */
+static uint64_t killed_id(const struct bzs_call *call) {
+    int64_t id;
+    bool is_by_id = (call->command->traits & BZS_KILLS_CLIENTS) != 0 && call->argc == 4 &&
+                    bzs_slice_is(call->argv[2], "id");
+    return is_by_id && bzs_parse_integer(call->argv[3], &id) && id > 0 ? (uint64_t)id : 0;
+}
+
+/** Returns true if the id is not that of a client which has connected to this member. */
+static bool is_foreign_id(const struct bzs_server *server, uint64_t id) {
+    return id != 0 && (id <= server->forwarding.first_client_id || id > server->next_client_id);
+}
+
+enum bzs_place bzs_forwarding_place_of(const struct bzs_call *call, bool uses_data, bool needs_leader) {
+    const struct bzs_command *command = call->command;
+    enum bzs_command_family family = command->family;
+    if (needs_leader || (command->traits & BZS_NEEDS_LEADERS_SESSION) != 0 ||
+        is_foreign_id(call->server, killed_id(call)))
+        return BZS_PLACE_LEADER;
+    if ((command->traits & BZS_FOLLOWS_SESSION) != 0)
+        return BZS_PLACE_SESSION;
+    /* Logins are private, and run here so that no password travels to the leader. */
+    if ((command->flags & BZS_ADMIN) != 0 || (command->traits & BZS_PRIVATE) != 0)
+        return BZS_PLACE_MEMBER;
+    if (uses_data || family == BZS_FAMILY_PUBSUB || family == BZS_FAMILY_SCRIPTING ||
+        family == BZS_FAMILY_GENERIC)
+        return BZS_PLACE_LEADER;
+    return family == BZS_FAMILY_CONNECTION || family == BZS_FAMILY_TRANSACTIONS ? BZS_PLACE_SESSION
+                                                                                : BZS_PLACE_MEMBER;
+}
+
+/** A Sentinel client must stay connected while the leader changes, because it waits for that very news. */
+static bool awaits_failover(const struct bzs_call *call) {
+    for (size_t i = 1; call->command->channels == BZS_CHANNEL_NAMES && i < call->argc; i++)
+        if (bzs_slice_is(call->argv[i], "+switch-master"))
+            return true;
+    return false;
+}
+
+void bzs_forwarding_note_call(const struct bzs_call *call) {
+    if ((call->command->traits & BZS_FINDS_LEADER) != 0 || awaits_failover(call))
+        call->session->finds_leader = true;
+}
+
+bool bzs_forwarding_applies_to(const struct bzs_session *session) {
+    return session->worker->server->config->group.forwards && session->worker->owner->forwarder != NULL &&
+           !session->finds_leader && !session->accepts_lag && !session->has_tunnel &&
+           !session->is_forwarded && (session->modes & BZS_MODE_MONITOR) == 0;
+}
+
+/** Returns true if the client gets pushes from this member, which cannot be mixed with the leader's output.
+ */
+static bool listens_here(const struct bzs_session *session) {
+    const struct bzs_peer *peer = session->peer;
+    return (session->modes & BZS_MODE_SUBSCRIBED) != 0 ||
+           (peer != NULL && (peer->tracking & BZS_TRACKING_ON) != 0);
+}
+
+bool bzs_forwarding_open(struct bzs_call *call, const struct bzs_group_view *view) {
+    struct bzs_session *session = call->session;
+    enum bzs_forwarding_start start = BZS_FORWARDING_REFUSED;
+    for (unsigned i = 0; i < view->count && !listens_here(session); i++)
+        if (view->peers[i].id == view->leader_id)
+            start = session->worker->owner->forwarder->open(session, view->peers[i].address, view->term);
+    if (start != BZS_FORWARDING_REFUSED)
+        suspend(call, start == BZS_FORWARDING_LATER ? session->worker->tick_ms + BZS_FORWARDING_RETRY_MS
+                                                    : INT64_MAX);
+    return start != BZS_FORWARDING_REFUSED;
+}
+
+bool bzs_forwarding_pass(struct bzs_call *call, enum bzs_place place) {
+    struct bzs_session *session = call->session;
+    const struct bzs_forwarder *forwarder = session->worker->owner->forwarder;
+    enum bzs_forwarding_turn turn =
+        place == BZS_PLACE_MEMBER ? forwarder->pause(session) : BZS_FORWARDING_SEND;
+    if (turn == BZS_FORWARDING_RUN_HERE)
+        return false;
+    if (turn == BZS_FORWARDING_WAIT)
+        suspend(call, INT64_MAX);
+    else
+        forwarder->send(call);
+    if (call->command != NULL) {
+        atomic_store_explicit(&session->command, call->command, memory_order_relaxed);
+        bzs_command_wipe(call->command, call->argv, call->argc);
+    }
+    return true;
+}
+
+bool bzs_forwarding_forbids(const struct bzs_call *call) {
+    return (call->command->flags & BZS_ADMIN) != 0 && killed_id(call) == 0;
+}

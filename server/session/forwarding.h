@@ -1,0 +1,71 @@
+/**
+ * @file
+ * @brief Decides which commands a follower forwards to the leader if `group-forward` is on.
+ *
+ * A client's first command that needs the leader opens a tunnel (net/forwarding.h), and the client then has a
+ * second session on the leader. From then on the follower forwards all its commands, except those that are
+ * about the member to which the client has connected. The leader refuses to be administered through a tunnel.
+ */
+#ifndef BLITZDB_SERVER_FORWARDING_H
+#define BLITZDB_SERVER_FORWARDING_H
+
+#include "session/call.h"
+
+struct bzs_group_view;
+
+/** The pause between two attempts to open a tunnel. */
+enum { BZS_FORWARDING_RETRY_MS = 25 };
+
+/** Where a command of a client that can be forwarded runs. */
+enum bzs_place {
+    BZS_PLACE_MEMBER,  /**< It always runs on the member to which the client has connected. */
+    BZS_PLACE_SESSION, /**< It runs on the leader if the client has a tunnel, but does not open one. */
+    BZS_PLACE_LEADER,
+};
+
+/** The result of the attempt to open a tunnel. */
+enum bzs_forwarding_start {
+    BZS_FORWARDING_OPENING, /**< The session must suspend. It is woken when the attempt has ended. */
+    BZS_FORWARDING_LATER,   /**< The session should try again soon. */
+    BZS_FORWARDING_REFUSED, /**< The command is routed as without `group-forward`. */
+};
+
+/** What to do with a command of ::BZS_PLACE_MEMBER from a client that has a tunnel. */
+enum bzs_forwarding_turn {
+    BZS_FORWARDING_RUN_HERE,
+    BZS_FORWARDING_WAIT, /**< The session must suspend. It is woken when all earlier commands are answered. */
+    BZS_FORWARDING_SEND, /**< The command belongs to a transaction on the leader. */
+};
+
+/** The tunnels that the owner of a worker provides. */
+struct bzs_forwarder {
+    /** Tries to open a tunnel to the member with the address `leader`, which leads in `term`. */
+    enum bzs_forwarding_start (*open)(struct bzs_session *session, const char *leader, uint64_t term);
+    /** Sends a command through the session's tunnel. */
+    void (*send)(const struct bzs_call *call);
+    /** Pauses the session's tunnel, so that this member can write a reply. */
+    enum bzs_forwarding_turn (*pause)(struct bzs_session *session);
+};
+
+/** Returns the place of a call with valid arity. The flags tell what routing knows about the call. */
+enum bzs_place bzs_forwarding_place_of(const struct bzs_call *call, bool uses_data, bool needs_leader);
+
+/** Notes if the call shows that its client finds the leader by itself, as a cluster client does. */
+void bzs_forwarding_note_call(const struct bzs_call *call);
+
+/** Returns true if this member forwards the client when it is not the leader. */
+bool bzs_forwarding_applies_to(const struct bzs_session *session);
+
+/**
+ * Suspends the call until a tunnel to the leader in `view` is open. Returns false if that leader does not
+ * take the client.
+ */
+bool bzs_forwarding_open(struct bzs_call *call, const struct bzs_group_view *view);
+
+/** Forwards or suspends a call of a client that has a tunnel. Returns false if the call must run here. */
+bool bzs_forwarding_pass(struct bzs_call *call, enum bzs_place place);
+
+/** On the leader: returns true if a forwarded client may not make this call of ::BZS_PLACE_MEMBER. */
+bool bzs_forwarding_forbids(const struct bzs_call *call);
+
+#endif
