@@ -52,12 +52,22 @@ static const struct bzs_multi *queue_of(const struct bzs_call *call) {
     return runs ? multi : NULL;
 }
 
+/**
+ * Returns true if only scripts could make the call write, and its client lets a follower try them. A
+ * transaction that cannot be rolled back is left to the leader.
+ */
+static bool tries_scripts_here(const struct bzs_call *call, const struct bzs_multi *queue) {
+    return call->session->accepts_lag && !call->session->worker->role_epoch.leads &&
+           ((queue != NULL ? queue->flags : call->command->flags) & BZS_WRITE) == 0 &&
+           (queue == NULL || !queue->runs_once);
+}
+
 static enum need need_of(const struct bzs_call *call) {
     const struct bzs_multi *queue = queue_of(call);
     unsigned flags = queue != NULL ? queue->flags : call->command->flags;
     unsigned traits = queue != NULL ? queue->traits : call->command->traits;
     if (queue != NULL ? queue->may_write : bzs_command_may_write(call->command))
-        return ROOM;
+        return tries_scripts_here(call, queue) ? FRESH_DATA : ROOM;
     if ((traits & BZS_PUBLISHES) != 0 && call->session->worker->role_epoch.leads)
         return ROOM;
     if ((traits & BZS_SEES_DATA) != 0 && bzs_keys_are_declared(call->command)) /* The command is WATCH. */
@@ -73,8 +83,7 @@ static const struct bzs_slice *first_key(const struct bzs_command *command, cons
 }
 
 /** Returns the first key of the call or of its transaction, or NULL if there is none. */
-static const struct bzs_slice *key_of(const struct bzs_call *call) {
-    const struct bzs_multi *queue = queue_of(call);
+static const struct bzs_slice *key_of(const struct bzs_call *call, const struct bzs_multi *queue) {
     const struct bzs_slice *key = first_key(call->command, call->argv, call->argc);
     for (size_t i = 0; key == NULL && queue != NULL && i < queue->command_count; i++)
         key = first_key(queue->commands[i]->command, queue->commands[i]->argv, queue->commands[i]->argc);
@@ -172,17 +181,31 @@ static void await_leader(struct bzs_call *call) {
         refuse(call, "CLUSTERDOWN The cluster is down");
 }
 
+enum { REDIRECTION_SIZE = BZS_ADDRESS_TEXT_SIZE + 32 };
+
 /**
- * Redirects the client to a member with MOVED. A command without a key gets ASK, because after MOVED
- * redis-py needs a key to choose the server.
+ * Writes the MOVED error that sends the client to a member. A command without a key gets ASK, because after
+ * MOVED redis-py needs a key to choose the server.
  */
-static void redirect(struct bzs_call *call, const struct bzs_slice *key, const char *address) {
-    char error[BZS_ADDRESS_TEXT_SIZE + 32];
+static void format_redirection(const struct bzs_call *call, const struct bzs_slice *key, const char *address,
+                               char error_out[REDIRECTION_SIZE]) {
     struct bzs_endpoint endpoint;
     bzs_session_endpoint(call->session, address, &endpoint);
-    snprintf(error, sizeof(error), "%s %d %s:%d", key != NULL ? "MOVED" : "ASK",
+    snprintf(error_out, REDIRECTION_SIZE, "%s %d %s:%d", key != NULL ? "MOVED" : "ASK",
              key != NULL ? bzs_slot_of(*key) : 0, endpoint.preferred, endpoint.port);
+}
+
+static void redirect(struct bzs_call *call, const struct bzs_slice *key, const char *address) {
+    char error[REDIRECTION_SIZE];
+    format_redirection(call, key, address, error);
     refuse(call, error);
+}
+
+void bzs_routing_redirect_script(const struct bzs_call *call, const struct bzs_multi *queue) {
+    char leader[BZS_MEMBER_ADDRESS_SIZE], error[REDIRECTION_SIZE] = "CLUSTERDOWN The cluster is down";
+    if (find_other_leader(call->session->worker, leader))
+        format_redirection(call, key_of(call, queue), leader, error);
+    bzs_reply_error(call->reply, "%s", error);
 }
 
 /** Scripts and index queries read keys that they do not declare. */
@@ -193,7 +216,7 @@ static bool reads_unnamed_keys(const struct bzs_call *call) {
 
 static bool admit_as_non_leader(struct bzs_call *call, enum need need, bool follows) {
     const struct bzs_session *session = call->session;
-    const struct bzs_slice *key = key_of(call);
+    const struct bzs_slice *key = key_of(call, queue_of(call));
     char leader[BZS_MEMBER_ADDRESS_SIZE];
     if (need == FRESH_DATA && follows &&
         ((key == NULL && !reads_unnamed_keys(call)) ||

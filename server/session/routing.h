@@ -12,6 +12,8 @@
 
 #include "session/call.h"
 
+struct bzs_multi;
+
 /** Returns false if the command must not run now. It has then been answered or postponed. */
 bool bzs_routing_admit(struct bzs_call *call);
 
@@ -23,6 +25,12 @@ bool bzs_routing_forward(struct bzs_call *call);
 
 /** Checks the slot of a script's call, or of a woken blocked command. Returns false after an error reply. */
 bool bzs_routing_admit_nested(struct bzs_call *call, bool is_of_script);
+
+/**
+ * Replies to a script that has tried to write on a follower and was rolled back. `queue` is the transaction
+ * if the call is EXEC, and otherwise NULL. It may run on any thread, so it does not wait for an election.
+ */
+void bzs_routing_redirect_script(const struct bzs_call *call, const struct bzs_multi *queue);
 
 /** Returns true if this member is the leader and has a lease, or knows which other member leads. */
 bool bzs_routing_has_leader(const struct bzs_worker *worker);

@@ -138,6 +138,8 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         blitzdb_add_script(
             integration 600 group ${run} replication/group.py ${server}
             --scripts $<BOOL:${BLITZDB_HAS_LUA}> --http $<BOOL:${BLITZDB_MICROHTTPD}>)
+        blitzdb_add_script(
+            integration 300 follower_reads ${run} replication/follower_reads.py ${server} --scripts $<BOOL:${BLITZDB_HAS_LUA}>)
         blitzdb_add_script(integration 300 databases ${run} commands/databases.py ${server})
         blitzdb_add_script(
             integration 300 group_leases ${run} replication/group_leases.py ${server}

@@ -235,6 +235,9 @@ static bool admit(struct bzs_execution *execution, struct bzs_call *call) {
         return true;
     if (execution->run.log_status == BLITZDB_OK)
         return !bzs_write_stop_refuses(call);
+    /* The rollback ends the script, so that pcall() cannot turn the refusal into a result. */
+    if (execution->run.log_status == BLITZDB_UNSUPPORTED)
+        bzs_execution_roll_back(execution, BZS_RUN_NEEDS_LEADER);
     bzs_reply_status(call, execution->run.log_status);
     return false;
 }

@@ -5,6 +5,7 @@
 #include "session/dispatch/execution.h"
 #include "session/dispatch/transaction.h"
 #include "session/rights.h"
+#include "session/routing.h"
 #include "session/shared/deferred.h"
 #include "session/shared/events.h"
 #include "session/shared/offloaded_scripts.h"
@@ -121,6 +122,8 @@ static void run(struct bzs_execution *execution) {
         bzs_reply_status(&call, status);
     else if (outcome == BZS_RUN_REFUSED)
         reply_refusal(execution, &call);
+    else if (outcome == BZS_RUN_NEEDS_LEADER)
+        bzs_routing_redirect_script(execution->call, execution->queue);
 }
 
 bool bzs_execution_run_with_retries(struct bzs_execution *execution) {

@@ -38,7 +38,8 @@ enum bzs_run_outcome {
     BZS_RUN_CONFLICT,
     BZS_RUN_OFFLOAD, /**< The script must start again in the job pool. */
     BZS_RUN_KILLED,
-    BZS_RUN_REFUSED, /**< The reason is `error` or, if that is NULL, `status`. */
+    BZS_RUN_NEEDS_LEADER, /**< The script has tried to write on a follower. */
+    BZS_RUN_REFUSED,      /**< The reason is `error` or, if that is NULL, `status`. */
 };
 
 /** One execution. It is on the stack of the thread that runs it. */
@@ -62,7 +63,7 @@ struct bzs_execution {
         enum bzs_run_outcome outcome;
         const char *error;
         blitzdb_status status;
-        blitzdb_status log_status; /**< the WAL failure that forbids writes */
+        blitzdb_status log_status; /**< the WAL failure that forbids writes, or UNSUPPORTED on a follower */
         int64_t begin_ns, now_ns;  /**< the first and the latest reading of the clock */
         int64_t due_ns;            /**< when the run must next yield */
         int64_t pausing_ns;        /**< the processor time that the last pause took */
