@@ -24,7 +24,7 @@ static void measure(struct bzs_session *session) {
 }
 
 static bool has_gone(const struct bzs_session *session) {
-    if (session->is_forwarded)
+    if (session->fd < 0) /* The client is forwarded. Other threads must not read the flag that says so. */
         return BZS_LINK_OWNER(session, const struct bzs_connection, session)->tunnel->has_hung_up;
     struct pollfd end = {.fd = session->fd, .events = POLLRDHUP};
     return poll(&end, 1, 0) > 0;

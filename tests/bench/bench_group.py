@@ -1,12 +1,14 @@
 #!/usr/bin/python3
 """Compares a Raft group of three with etcd and Redis: 100-byte writes, and the time from kill -9 to the next write.
 
-    bench_group.py --bin build/bench/bin --redis PROGRAM [--parts writes,failover] [--peers etcd,Redis]
+    bench_group.py --bin build/bench/bin --redis PROGRAM [--parts writes,failover,forwarding] [--peers etcd,Redis]
 
 BlitzDB and etcd have three members, their default settings, and sync. Redis has one replica and no disk, and WAIT 1
 follows each SET; three Sentinels wait a second before they fail over, as etcd does. etcd is written through gRPC by
 h2load, which can send only one key; the others get 100,000 keys from bench_writers. Processor time is that of all
 servers. They take turns; figures are medians of the rounds, and so are ratios, each taken within its round.
+
+The part `forwarding` has its own table. It compares 50 clients of a follower that forwards with 50 of its leader.
 """
 
 import argparse
@@ -16,6 +18,7 @@ import http.client
 import json
 import os
 import random
+import re
 import statistics
 import struct
 import subprocess
@@ -33,6 +36,8 @@ GOALS = {
     "writes/s, 50 clients": {"etcd": ">= 4", "Redis": ">= 0.6"},
     "writes/s, 500 clients": {"etcd": ">= 6", "Redis": ">= 1"},
     "processor µs a write, 500 clients": {"Redis": "<= 0.8"},
+    "SET/s, 50 clients": {"direct": ">= 0.6"},
+    "GET/s, 50 clients": {"direct": ">= 0.6"},
     "failover, s": {"etcd": "<= 0.85", "Redis": "<= 0.5"},
 }
 
@@ -193,10 +198,10 @@ def running(options):
         yield contestants
 
 
-def print_row(options, title, rounds):
+def print_row(peers, title, rounds):
     """Prints one row of the table. Each round holds one figure for each contestant."""
     cells = [f"{figure:,.{0 if figure >= 100 else 2}f}" for figure in map(statistics.median, zip(*rounds))]
-    for index, peer in enumerate(options.peers, 1):
+    for index, peer in enumerate(peers, 1):
         ratios = [figures[0] / figures[index] for figures in rounds]
         goal = GOALS.get(title, {}).get(peer)
         cells.append(f"{statistics.median(ratios):.2f} ({min(ratios):.2f} to {max(ratios):.2f})")
@@ -223,7 +228,7 @@ def writes(options):
             rounds = [[measure_writes(each, clients, options.seconds) for each in contestants] for _ in range(options.rounds)]
             for name in rounds[0][0]:
                 title = f"{name}, {clients} client{'s' * (clients != '1')}"
-                print_row(options, title, [[figures[name] for figures in turns] for turns in rounds])
+                print_row(options.peers, title, [[figures[name] for figures in turns] for turns in rounds])
 
 
 def measure_failover(contestant):
@@ -242,25 +247,44 @@ def failover(options):
     for _ in range(options.rounds):
         with running(options) as contestants:
             rounds.append([measure_failover(contestant) for contestant in contestants])
-    print_row(options, "failover, s", rounds)
+    print_row(options.peers, "failover, s", rounds)
+
+
+def measure_commands(options, member, command):
+    """Returns the commands per second of 50 clients."""
+    words = [options.bin / "blitzdb-benchmark", "-p", member.port, "-c", 50, "-d", 100, "-r", 100000, "-q"]
+    words += ["--ratio", "1:0" if command == "SET" else "0:1", "--warm-up", 0.2, "--duration", options.seconds]
+    report = subprocess.run(list(map(str, words)), capture_output=True, text=True, check=True).stdout
+    return float(re.search(r"(\d+) per second", report)[1])
+
+
+def forwarding(options):
+    print("\n| | forwarded | direct | ratio |\n|---|---|---|---|")
+    settings = "--group-forward", "yes", "--group-secret", "for-the-benchmark-only", *options.settings.split()
+    with Group(options.bin / "blitzdb-server", *settings) as group:
+        members = group.followers()[0], group.leader()
+        for command in ("SET", "GET"):
+            rounds = [[measure_commands(options, member, command) for member in members] for _ in range(options.rounds)]
+            print_row(["direct"], f"{command}/s, 50 clients", rounds)
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--bin", type=Path, required=True, help="has blitzdb-server and bench_writers")
+    parser.add_argument("--bin", type=Path, required=True, help="has blitzdb-server, blitzdb-benchmark and bench_writers")
     parser.add_argument("--redis", default="redis-server")
     parser.add_argument("--dir", type=os.path.abspath, help="on the disk that is to be measured")
     parser.add_argument("--settings", default="", help="more options for blitzdb-server")
-    for name, default in (("--parts", "writes,failover"), ("--peers", "etcd,Redis"), ("--clients", "1,50,500")):
+    for name, default in (("--parts", "writes,failover,forwarding"), ("--peers", "etcd,Redis"), ("--clients", "1,50,500")):
         parser.add_argument(name, default=default, type=lambda text: text.replace(",", " ").split())
     parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--seconds", type=float, default=2, help="of writes, for each in each round")
     options = parser.parse_args()
     tempfile.tempdir = options.dir
     heads = ["BlitzDB", *options.peers, *("to " + peer for peer in options.peers)]
-    print(f"| | {' | '.join(heads)} |\n|---|{'---|' * len(heads)}")
+    if options.parts != ["forwarding"]:
+        print(f"| | {' | '.join(heads)} |\n|---|{'---|' * len(heads)}")
     for part in options.parts:
-        {"writes": writes, "failover": failover}[part](options)
+        {"writes": writes, "failover": failover, "forwarding": forwarding}[part](options)
 
 
 if __name__ == "__main__":

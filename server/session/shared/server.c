@@ -36,7 +36,8 @@ static void make_run_id(char run_id[41]) {
 /** Returns the number of descriptors that clients must leave to the server. */
 static unsigned reserved_descriptors(const struct bzs_config *config, unsigned worker_count) {
     unsigned http = BZS_HTTP_DESCRIPTORS + (config->http_console ? BZS_CONSOLE_DESCRIPTORS : 0);
-    return OWN_DESCRIPTORS + 3 * worker_count + (config->http_port != 0 ? http : 0);
+    unsigned tunnel_links = config->group.address != NULL && config->group.forwards ? BZS_MEMBERS_MAX : 0;
+    return OWN_DESCRIPTORS + (3 + tunnel_links) * worker_count + (config->http_port != 0 ? http : 0);
 }
 
 unsigned bzs_server_allow_clients(const struct bzs_server *server, unsigned wanted, unsigned worker_count) {

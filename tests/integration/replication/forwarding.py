@@ -15,7 +15,7 @@ import sys
 
 sys.dont_write_bytecode = True
 from certificates import Certificates  # noqa: E402
-from group_process import LINK_OFFSET, Group, ask_all, until  # noqa: E402
+from group_process import LINK_OFFSET, Group, ask_all, reserve_port, until  # noqa: E402
 from server_process import TIMEOUT_S  # noqa: E402
 from wire import Client, Failure, connect, encode, expect, receive, receive_rest  # noqa: E402
 
@@ -323,17 +323,25 @@ def failovers(options):
         leader = group.leader()
         reader, subscriber, sentinel = Client(leader), Client(leader), Client(group.followers()[1])
         same(reader.ask("GET", "a"), None)
+        queueing, watching = Client(leader), Client(leader)
+        ask_all(queueing, [("MULTI",), ("INCR", "queued")])
+        ask_all(watching, [("WATCH", "queued"), ("MULTI",), ("INCR", "queued")])
         subscriber.ask("SUBSCRIBE", "news")
         sentinel.ask("SUBSCRIBE", "+switch-master")
         count_through(group, "hand-over", hand_over)
         same(reader.ask("SET", "a", 1), OK)
+        same([watching.ask("EXEC"), queueing.ask("EXEC")], [None, [1]])
         expect_closed(subscriber)
         send(sentinel, ("PING",))
         until(lambda: sentinel.read() == [b"pong", b""], "a Sentinel client stays connected")
 
         leader = group.settle()
-        client = tunneled(group.followers()[0])
-        same(client.ask("CLUSTER", "MYID"), group.followers()[0].ask("CLUSTER", "MYID"))
+        follower = group.followers()[0]
+        client = Client(follower)
+        client_id = block(leader, client, "BLPOP", "jobs", 0)
+        follower.kill()
+        until(lambda: not describe(leader, client_id), "the leader drops the clients of a dead follower")
+        follower.start()
         count_through(group, "pause", lambda leader, _: leader.pause()).resume()
 
         def kill(leader, follower):
@@ -460,8 +468,14 @@ def invalid_links(options):
 def tls(options):
     with Certificates() as certificates:
         arguments = certificates.server_arguments(0, auth_clients="no")
-        with Group(options.server, *FORWARD, "--group-tls", "yes", *arguments, size=2) as group:
-            client, value = tunneled(group.followers()[0]), os.urandom(1 << 20)
+        group = Group(options.server, *FORWARD, "--group-tls", "yes", *arguments, size=2)
+        ports = {member: reserve_port() for member in group.members}
+        for member, (port, _) in ports.items():
+            member.arguments += ["--tls-port", port]
+        with group:
+            follower, value = group.followers()[0], os.urandom(1 << 20)
+            connection = socket.create_connection((follower.host, ports[follower][0]), TIMEOUT_S)
+            client = Client(follower, connection=certificates.context().wrap_socket(connection, server_hostname="localhost"))
             same(ask_all(client, [("SET", "a", value), ("GET", "a"), ("GET", "a")]), [OK, value, value])
 
 

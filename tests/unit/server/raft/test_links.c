@@ -40,8 +40,8 @@ static void take(void *user, const char *from, uint8_t kind, struct bzs_slice me
 static bool reopen(struct side *side) {
     static struct bzs_messages messages = {.fd = -1, .hear = hear};
     bzs_links_close(side->links);
-    side->links =
-        bzs_links_open(&(struct bzs_peer_context){&side->config, &messages, NULL, take, NULL, NULL});
+    side->links = bzs_links_open(
+        &(struct bzs_peer_context){.config = &side->config, .messages = &messages, .receive = take});
     if (side->links != NULL)
         bzs_links_serve(side->links, now_ms);
     return side->links != NULL;
