@@ -96,6 +96,8 @@ enum bzs_command_traits {
     BZS_NEEDS_LEADERS_SESSION = 1 << 25,
     BZS_FOLLOWS_SESSION = 1 << 26, /**< The command is administrative, but a client's tunnel carries it. */
     BZS_KILLS_CLIENTS = 1 << 27,   /**< The command may name a client of another member after the word ID. */
+    /** The command is served on `sentinel-port`; see session/dispatch/sentinel_port.h. */
+    BZS_ON_SENTINEL_PORT = 1 << 28,
 };
 
 /** The ACL categories, such as "@read". */

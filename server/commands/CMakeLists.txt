@@ -76,6 +76,8 @@ target_sources(
             cluster/topology.c
             cluster/admin.c
             cluster/subcommands.c
+            sentinel/report.c
+            sentinel/subcommands.c
             scripts/script.c
             scripts/function.c
             server/server.c

@@ -35,6 +35,7 @@
     FAMILY(function)                                                                                         \
     FAMILY(module)                                                                                           \
     FAMILY(cluster)                                                                                          \
+    FAMILY(sentinel)                                                                                         \
     FAMILY(replication)                                                                                      \
     FAMILY(acl)                                                                                              \
     FAMILY(debug)                                                                                            \

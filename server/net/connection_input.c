@@ -8,6 +8,7 @@
 #include "session/dispatch/accounting.h"
 #include "session/dispatch/get_run.h"
 #include "session/dispatch/run.h"
+#include "session/dispatch/sentinel_port.h"
 #include "session/dispatch/wrong_protocol.h"
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
@@ -73,8 +74,9 @@ static void reply_malformed(struct bzs_connection *connection) {
 static size_t run_single(struct bzs_connection *connection, char *data, size_t size, unsigned *commands) {
     struct bzs_session *session = &connection->session;
     struct bzs_resp *parser = &connection->parser;
+    /* A Sentinel client may subscribe to many channels at once without a login. input_max() still applies. */
     struct bzs_resp_limits limits = {(size_t)session->worker->server->config->bulk_size_max,
-                                     session->authenticated};
+                                     session->authenticated || bzs_sentinel_port_is_open(session)};
     size_t consumed;
     if (bzs_wrong_protocol_is_tls(data, size) && parser->missing == 0) {
         bzs_wrong_protocol_refuse(session, "TLS");

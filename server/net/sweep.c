@@ -2,6 +2,7 @@
 
 #include "blocking/wake.h"
 #include "net/delivery.h"
+#include "session/dispatch/sentinel_port.h"
 #include "session/shared/shared.h"
 
 static bool may_be_late(const struct bzs_server *server) {
@@ -17,6 +18,7 @@ bool bzs_sweep_is_due(const struct bzs_loop *loop) {
 static bool is_overdue(const struct bzs_loop *loop, const struct bzs_session *session) {
     struct bzs_config *config = session->worker->server->config;
     return !session->authenticated && !session->worker->server->access.is_open &&
+           !bzs_sentinel_port_is_open(session) &&
            loop->iteration_ms - session->unauthenticated_since_ms > config->login_timeout_s * 1000;
 }
 

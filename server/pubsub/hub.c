@@ -6,6 +6,8 @@ void bzs_hub_init(struct bzs_hub *hub, struct bzs_config *config) {
     bzs_topics_init(&hub->channels, BZS_STRIPES_MAX);
     bzs_topics_init(&hub->shard_channels, BZS_STRIPES_MAX);
     bzs_topics_init(&hub->patterns, 1);
+    bzs_topics_init(&hub->sentinel_channels, 1);
+    bzs_topics_init(&hub->sentinel_patterns, 1);
     bzs_topics_init(&hub->cached_keys, BZS_STRIPES_MAX);
     bzs_topics_init(&hub->prefixes, 1);
     bzs_topics_init(&hub->trackers, 1);
@@ -16,6 +18,8 @@ void bzs_hub_deinit(struct bzs_hub *hub) {
     bzs_topics_deinit(&hub->channels);
     bzs_topics_deinit(&hub->shard_channels);
     bzs_topics_deinit(&hub->patterns);
+    bzs_topics_deinit(&hub->sentinel_channels);
+    bzs_topics_deinit(&hub->sentinel_patterns);
     bzs_topics_deinit(&hub->cached_keys);
     bzs_topics_deinit(&hub->prefixes);
     bzs_topics_deinit(&hub->trackers);

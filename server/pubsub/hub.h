@@ -34,6 +34,7 @@ struct bzs_hub {
     bool tells_events;         /**< guarded by mutex */
     int claim_count;           /**< guarded by mutex */
     struct bzs_topics channels, shard_channels, patterns;
+    struct bzs_topics sentinel_channels, sentinel_patterns; /**< of the clients of `sentinel-port` */
     struct bzs_topics cached_keys; /**< keys that clients may have in a cache of their own */
     struct bzs_topics prefixes;    /**< of CLIENT TRACKING BCAST */
     struct bzs_topics trackers;    /**< one name: all clients with CLIENT TRACKING */

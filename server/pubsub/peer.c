@@ -24,10 +24,11 @@ struct bzs_peer *bzs_peer_create(struct bzs_hub *hub, struct bzs_mailbox *box, u
 
 void bzs_peer_leave_all(struct bzs_peer *peer) {
     struct bzs_hub *hub = peer->hub;
-    struct bzs_topics *const tables[] = {[BZS_SUBSCRIPTION_CHANNEL] = &hub->channels,
-                                         [BZS_SUBSCRIPTION_PATTERN] = &hub->patterns,
-                                         [BZS_SUBSCRIPTION_SHARD] = &hub->shard_channels,
-                                         [BZS_SUBSCRIPTION_PREFIX] = &hub->prefixes};
+    struct bzs_topics *const tables[] = {
+        [BZS_SUBSCRIPTION_CHANNEL] = peer->is_sentinel ? &hub->sentinel_channels : &hub->channels,
+        [BZS_SUBSCRIPTION_PATTERN] = peer->is_sentinel ? &hub->sentinel_patterns : &hub->patterns,
+        [BZS_SUBSCRIPTION_SHARD] = &hub->shard_channels,
+        [BZS_SUBSCRIPTION_PREFIX] = &hub->prefixes};
     struct bzs_slice name;
     for (unsigned i = 0; i < BZS_SUBSCRIPTION_KINDS; i++) {
         while (bzs_topics_first_of(&peer->subscriptions[i], &name))

@@ -51,8 +51,9 @@ struct bzs_peer {
 
     /* Constant */
     struct bzs_hub *hub;
-    struct bzs_mailbox *box; /**< of the worker that has the session */
-    uint64_t id;             /**< of the session */
+    struct bzs_mailbox *box;      /**< of the worker that has the session */
+    uint64_t id;                  /**< of the session */
+    bool is_sentinel, speaks_tls; /**< as in the session */
 
     /* Only for the thread of the worker */
     struct bzs_session *session; /**< NULL once it has gone */

@@ -14,6 +14,7 @@ struct publication {
     const struct bzs_topic *pattern; /* whose members are visited; NULL: those of the channel */
     struct bzs_message *message;
     size_t receivers;
+    bool skips_plain, skips_tls;
 };
 
 static struct bzs_slice slice_of(const char *text) {
@@ -33,6 +34,8 @@ static struct bzs_message *encode(const struct publication *publication) {
 /** Without memory for the message nobody gets it, which PUBLISH may do: it promises nothing. */
 static void send_to(void *user, struct bzs_peer *peer) {
     struct publication *publication = user;
+    if (peer->speaks_tls ? publication->skips_tls : publication->skips_plain)
+        return;
     if (publication->kind == NULL) {
         publication->receivers++;
         return;
@@ -74,6 +77,16 @@ size_t bzs_publish(struct bzs_hub *hub, struct bzs_slice channel, struct bzs_sli
 
 size_t bzs_publish_shard(struct bzs_hub *hub, struct bzs_slice channel, struct bzs_slice payload) {
     return publish(hub, &(struct publication){channel, payload, .kind = "smessage"}, true);
+}
+
+void bzs_publish_sentinel_event(struct bzs_hub *hub, struct bzs_slice channel, struct bzs_slice payload,
+                                bool speaks_tls) {
+    struct publication publication = {channel, payload, .kind = "message", .skips_plain = speaks_tls,
+                                      .skips_tls = !speaks_tls};
+    bzs_topics_visit(&hub->channels, channel, send_to, &publication);
+    bzs_topics_visit(&hub->sentinel_channels, channel, send_to, &publication);
+    bzs_message_release(publication.message);
+    bzs_topics_walk(&hub->sentinel_patterns, send_to_pattern, &publication);
 }
 
 size_t bzs_publish_count(struct bzs_hub *hub, struct bzs_slice channel, bool is_shard) {

@@ -16,6 +16,13 @@ size_t bzs_publish(struct bzs_hub *hub, struct bzs_slice channel, struct bzs_sli
 /** Publishes to a shard channel (SPUBLISH), for which there are no patterns. */
 size_t bzs_publish_shard(struct bzs_hub *hub, struct bzs_slice channel, struct bzs_slice payload);
 
+/**
+ * Publishes a Sentinel event to the clients that use TLS, or to those that do not. Outside `sentinel-port` it
+ * matches no pattern, because an application that subscribes to "*" expects only its own messages.
+ */
+void bzs_publish_sentinel_event(struct bzs_hub *hub, struct bzs_slice channel, struct bzs_slice payload,
+                                bool speaks_tls);
+
 /** Returns the number of clients that bzs_publish() or bzs_publish_shard() would reach now. */
 size_t bzs_publish_count(struct bzs_hub *hub, struct bzs_slice channel, bool is_shard);
 

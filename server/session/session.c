@@ -51,7 +51,7 @@ static void review_one(void *user, struct bzs_slice name) {
 static bool has_lost_channel(const struct bzs_session *session) {
     const struct bzs_peer *peer = session->peer;
     struct review review = {.user = session->user};
-    for (unsigned kind = 0; peer != NULL && kind <= BZS_SUBSCRIPTION_SHARD; kind++) {
+    for (unsigned kind = 0; peer != NULL && !peer->is_sentinel && kind <= BZS_SUBSCRIPTION_SHARD; kind++) {
         review.is_pattern = kind == BZS_SUBSCRIPTION_PATTERN;
         bzs_topics_of(&peer->subscriptions[kind], review_one, &review);
     }
@@ -215,6 +215,8 @@ struct bzs_peer *bzs_session_peer(struct bzs_session *session) {
         bzs_peer_create(&session->worker->server->hub, &session->worker->mailbox, session->id, session);
     if (made == NULL)
         return NULL;
+    made->is_sentinel = session->is_sentinel;
+    made->speaks_tls = session->speaks_tls;
     if (atomic_compare_exchange_strong(&session->peer, &peer, made))
         return made;
     bzs_peer_release(made);

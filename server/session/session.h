@@ -90,6 +90,7 @@ struct bzs_session {
     bool is_on_data : 1;      /**< in a Raft group, the last command touched data */
     bool speaks_tls : 1;      /**< the client uses TLS, so it is sent to the TLS ports of other members */
     bool syncs_functions : 1; /**< REPLCONF has asked for an RDB of the functions alone */
+    bool is_sentinel : 1;     /**< the client has connected to `sentinel-port` */
     bool must_save : 1;       /**< the transaction or script ran FLUSHALL, and saves when it ends */
     bool in_script : 1;       /**< the running command was called by a script */
     /** the client called SHUTDOWN, and its socket stays open until the database is closed */

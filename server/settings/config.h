@@ -155,6 +155,15 @@ static inline bool bzs_group_is_guarded(const struct bzs_group_settings *group) 
 const char *bzs_group_complete_address(const struct bzs_group_settings *group, const char *text,
                                        char text_out[BZS_ADDRESS_TEXT_SIZE]);
 
+/** The maximum size of `sentinel-master-name`. */
+#define BZS_SENTINEL_NAME_MAX 128
+
+/** The settings `sentinel-*`. */
+struct bzs_sentinel_settings {
+    _Atomic int64_t port, needs_login;
+    char *master_name, *user;
+};
+
 /** A command that answers to another name, from the setting `rename-command`. */
 struct bzs_renamed_command {
     char *from, *to; /**< in lower case; an empty `to` removes the command */
@@ -218,6 +227,7 @@ struct bzs_config {
     char *bind, *unixsocket, *dir, *logfile, *pidfile, *http_bind, *syslog_ident, *reported_version;
     char *bind_source;
     struct bzs_group_settings group;
+    struct bzs_sentinel_settings sentinel;
     uint32_t open_flags; /**< ::blitzdb_open_flags beside those that settings stand for; see embedded.h */
     struct blitzdb
         *host_db;      /**< the database of the host program if the server is embedded; see config_guest.h */

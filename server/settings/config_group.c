@@ -44,13 +44,14 @@ static bool holds_database(const char *path) {
 static bool suits_single_server(const struct check *check) {
     const struct bzs_config *config = check->config;
     const struct bzs_group_settings *group = &config->group;
-    const char *said = group->members != NULL  ? "group"
-                       : group->join != NULL   ? "group-join"
-                       : group->secret != NULL ? "group-secret"
-                       : group->port != 0      ? "group-port"
-                       : group->speaks_tls     ? "group-tls"
-                       : group->recovers       ? "group-recover"
-                                               : NULL;
+    const char *said = group->members != NULL       ? "group"
+                       : group->join != NULL        ? "group-join"
+                       : group->secret != NULL      ? "group-secret"
+                       : group->port != 0           ? "group-port"
+                       : group->speaks_tls          ? "group-tls"
+                       : group->recovers            ? "group-recover"
+                       : config->sentinel.port != 0 ? "sentinel-port"
+                                                    : NULL;
     if (said != NULL)
         return refuse(check, said, NULL,
                       "needs the address at which others reach this server: set 'group-address'");
@@ -107,6 +108,28 @@ static bool suits_member(const struct check *check) {
     for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++)
         if (rules[i].is_broken)
             return refuse(check, rules[i].setting, NULL, rules[i].why);
+    return true;
+}
+
+/** Returns true if the name fits into the space-separated `+switch-master` and the comma-separated INFO. */
+static bool is_master_name(const char *name) {
+    size_t size = name != NULL ? strlen(name) : 0;
+    for (size_t i = 0; i < size; i++)
+        if ((unsigned char)name[i] <= ' ' || name[i] == ',')
+            return false;
+    return size > 0 && size <= BZS_SENTINEL_NAME_MAX;
+}
+
+static bool suits_sentinel(const struct check *check) {
+    const struct bzs_config *config = check->config;
+    int64_t port = config->sentinel.port;
+    if (!is_master_name(config->sentinel.master_name))
+        return refuse(check, "sentinel-master-name", NULL,
+                      "must have 1 to 128 characters, without spaces or commas");
+    if (port != 0 && (port == config->port || port == config->tls.port || port == config->group.port))
+        return refuse(
+            check, "sentinel-port", NULL,
+            "must differ from 'port', 'tls-port' and 'group-port': choose another, or leave it out");
     return true;
 }
 
@@ -240,6 +263,7 @@ static bool complete_addresses(const struct check *check) {
 
 bool bzs_config_complete_group(struct bzs_config *config, const struct bzs_config_place *place) {
     const struct check check = {config, place};
-    return config->group.address == NULL ? suits_single_server(&check)
-                                         : suits_member(&check) && complete_addresses(&check);
+    return config->group.address == NULL
+               ? suits_single_server(&check)
+               : suits_member(&check) && complete_addresses(&check) && suits_sentinel(&check);
 }

@@ -220,6 +220,18 @@ const struct bzs_setting bzs_settings[] = {
      NULL, "TYPE",
      "How this member names others to clients: ip, hostname, or unknown-endpoint for only a port.",
      BZS_CHANGES},
+    {"sentinel-master-name", BZS_TEXT, AT(sentinel.master_name), 0, 0, NULL, "mymaster", NULL, "NAME",
+     "Name under which Sentinel clients ask for the leader. Use the same name on all members.", BZS_FIXED},
+    {"sentinel-port", BZS_NUMBER, AT(sentinel.port), 0, 65535, NULL, "0", NULL, "PORT",
+     "TCP port that serves only Sentinel clients, usually 26379. It uses TLS if the server has no plain "
+     "port. "
+     "0 turns it off.",
+     BZS_FIXED},
+    {"sentinel-auth", BZS_CHOICE, AT(sentinel.needs_login), 0, 0, yes_no, "yes", NULL, "yes|no",
+     "With no, clients of `sentinel-port` learn the members' addresses without logging in.", BZS_FIXED},
+    {"sentinel-user", BZS_TEXT, AT(sentinel.user), 0, 0, NULL, NULL, NULL, "NAME",
+     "ACL user that replaces `default` in logins on `sentinel-port`, which gives that port its own password.",
+     BZS_FIXED},
     /* Section: Memory and keys */
     {"maxmemory", BZS_SIZE, AT(memory_limit), 0, INT64_MAX, NULL, "0", NULL, "SIZE",
      "Memory limit for the data. 0 means no limit.", BZS_CHANGES},

@@ -50,7 +50,7 @@ static const char *advice_for(int reason) {
 }
 
 /** Binds one word of the setting `bind`; a minus in front makes a missing address no failure. */
-static bool open_address(struct bzs_listener *listener, const char *word, bool speaks_tls,
+static bool open_address(struct bzs_listener *listener, const char *word, struct bzs_socket kind,
                          const struct bzs_config *config, const struct bzs_messages *messages) {
     bool optional = word[0] == '-';
     const char *host = word + (optional ? 1 : 0);
@@ -58,7 +58,10 @@ static bool open_address(struct bzs_listener *listener, const char *word, bool s
     struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE};
     struct addrinfo *found = NULL;
     char port[16];
-    snprintf(port, sizeof(port), "%d", speaks_tls ? (int)config->tls.port : listener->port);
+    snprintf(port, sizeof(port), "%d",
+             kind.is_sentinel  ? (int)config->sentinel.port
+             : kind.speaks_tls ? (int)config->tls.port
+                               : listener->port);
     int resolved = getaddrinfo(node, port, &hints, &found);
     if (resolved != 0) {
         bzs_say(messages, BZS_WARNING, "cannot bind %s: %s", host, gai_strerror(resolved));
@@ -72,28 +75,37 @@ static bool open_address(struct bzs_listener *listener, const char *word, bool s
     if (fd < 0) {
         const char *advice = advice_for(listen_errno);
         bzs_say(messages, BZS_WARNING, "cannot listen on %s port %s: %s%s%s", host, port,
-                strerror(listen_errno), advice, advice[0] != '\0' ? listener->option : "");
+                strerror(listen_errno), advice,
+                advice[0] == '\0'  ? ""
+                : kind.is_sentinel ? "--sentinel-port"
+                                   : listener->option);
         return optional && (listen_errno == EADDRNOTAVAIL || listen_errno == EAFNOSUPPORT);
     }
-    listener->sockets[listener->count++] = (struct bzs_socket){.fd = fd, .speaks_tls = speaks_tls};
-    if (!speaks_tls)
+    kind.fd = fd;
+    listener->sockets[listener->count++] = kind;
+    if (!kind.speaks_tls && !kind.is_sentinel)
         listener->port = port_of(fd);
     return true;
 }
 
-static bool open_addresses(struct bzs_listener *listener, const char *hosts, bool has_tls,
+static bool open_addresses(struct bzs_listener *listener, const char *hosts, bool is_for_clients,
                            const struct bzs_config *config, const struct bzs_messages *messages) {
+    bool has_tls = is_for_clients && config->tls.port != 0;
     bool has_plain = config->port != 0 || !has_tls;
+    bool has_sentinel = is_for_clients && config->sentinel.port != 0;
+    const struct bzs_socket plain = {0}, tls = {.speaks_tls = true},
+                            sentinel = {.speaks_tls = !has_plain, .is_sentinel = true};
     char words[1024];
     snprintf(words, sizeof(words), "%s", hosts != NULL ? hosts : "");
     char *rest = NULL;
     for (char *word = strtok_r(words, " \t", &rest); word != NULL; word = strtok_r(NULL, " \t", &rest)) {
-        if (listener->count + 2 >= BZS_LISTENER_SOCKETS_MAX) {
+        if (listener->count + 3 >= BZS_LISTENER_SOCKETS_MAX) {
             bzs_say(messages, BZS_WARNING, "too many addresses in 'bind'");
             return false;
         }
-        if ((has_plain && !open_address(listener, word, false, config, messages)) ||
-            (has_tls && !open_address(listener, word, true, config, messages)))
+        if ((has_plain && !open_address(listener, word, plain, config, messages)) ||
+            (has_tls && !open_address(listener, word, tls, config, messages)) ||
+            (has_sentinel && !open_address(listener, word, sentinel, config, messages)))
             return false;
     }
     return true;
@@ -181,7 +193,7 @@ static bool finish_opening(struct bzs_listener *listener, bool opened, const str
 bool bzs_listener_open(struct bzs_listener *listener, const struct bzs_config *config,
                        const struct bzs_messages *messages) {
     *listener = (struct bzs_listener){.port = (int)config->port, .option = "--port"};
-    bool opened = open_addresses(listener, config->bind, config->tls.port != 0, config, messages) &&
+    bool opened = open_addresses(listener, config->bind, true, config, messages) &&
                   (config->unixsocket == NULL || open_unix(listener, config, messages));
     return finish_opening(listener, opened, messages);
 }
@@ -234,6 +246,7 @@ enum bzs_accept_result bzs_listener_accept(const struct bzs_socket *socket, cons
     }
     if (!socket->is_local)
         tune(fd, config);
-    *stream_out = (struct bzs_stream){.transport = &bzs_transport_plain, .fd = fd};
+    *stream_out =
+        (struct bzs_stream){.transport = &bzs_transport_plain, .fd = fd, .is_sentinel = socket->is_sentinel};
     return BZS_ACCEPT_DONE;
 }

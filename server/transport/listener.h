@@ -17,14 +17,15 @@
 #include "telemetry/messages.h"
 #include "transport/transport.h"
 
-/** The maximum number of sockets: 15 addresses with two ports each, and one Unix socket. */
-#define BZS_LISTENER_SOCKETS_MAX 31
+/** The maximum number of sockets: 15 addresses with three ports each, and one Unix socket. */
+#define BZS_LISTENER_SOCKETS_MAX 46
 
 /** One listening socket. */
 struct bzs_socket {
     int fd;
     bool is_local; /**< a socket in the file system */
     bool speaks_tls;
+    bool is_sentinel; /**< It listens on `sentinel-port`. */
 };
 
 /** All of them. */

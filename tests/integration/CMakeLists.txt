@@ -140,6 +140,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             --scripts $<BOOL:${BLITZDB_HAS_LUA}> --http $<BOOL:${BLITZDB_MICROHTTPD}>)
         blitzdb_add_script(
             integration 300 follower_reads ${run} replication/follower_reads.py ${server} --scripts $<BOOL:${BLITZDB_HAS_LUA}>)
+        blitzdb_add_script(
+            integration 600 sentinel ${run} replication/sentinel.py ${server} --tls $<BOOL:${BLITZDB_HAS_TLS}>
+            --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server)
         blitzdb_add_script(integration 300 databases ${run} commands/databases.py ${server})
         blitzdb_add_script(
             integration 300 group_leases ${run} replication/group_leases.py ${server}

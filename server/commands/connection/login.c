@@ -4,12 +4,14 @@
  */
 #include "session/dispatch/login.h"
 #include "commands/command.h"
+#include "session/dispatch/sentinel_port.h"
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
 
-static bool default_needs_password(struct bzs_server *server) {
-    struct bzs_user *user = bzs_access_find(&server->access, BZS_DEFAULT_USER);
-    bool needs_one = !user->needs_no_password;
+static bool default_needs_password(const struct bzs_call *call) {
+    struct bzs_user *user =
+        bzs_access_find(&call->server->access, bzs_sentinel_port_user(call->session, BZS_DEFAULT_USER));
+    bool needs_one = user == NULL || !user->needs_no_password;
     bzs_user_release(user);
     return needs_one;
 }
@@ -19,7 +21,7 @@ static void run_auth(struct bzs_call *call) {
         bzs_reply_syntax_error(call);
         return;
     }
-    if (call->argc == 2 && !default_needs_password(call->server)) {
+    if (call->argc == 2 && !default_needs_password(call)) {
         bzs_reply_error(call->reply,
                         "ERR AUTH <password> called without any password configured for the default "
                         "user. Are you sure your configuration is correct?");
@@ -58,7 +60,7 @@ static bool parse_hello(struct bzs_call *call, struct hello_options *options) {
 
 static void reply_hello(struct bzs_session *session) {
     struct bzs_reply *reply = session->reply;
-    bzs_reply_map(reply, 7);
+    bzs_reply_map(reply, session->is_sentinel ? 6 : 7);
     bzs_reply_text(reply, "server");
     bzs_reply_text(reply, "redis");
     bzs_reply_text(reply, "version");
@@ -68,9 +70,13 @@ static void reply_hello(struct bzs_session *session) {
     bzs_reply_text(reply, "id");
     bzs_reply_integer(reply, (int64_t)session->id);
     bzs_reply_text(reply, "mode");
-    bzs_reply_text(reply, session->worker->server->raft_status != NULL ? "cluster" : "standalone");
-    bzs_reply_text(reply, "role");
-    bzs_reply_text(reply, bzs_server_follows(session->worker->server) ? "replica" : "master");
+    if (session->is_sentinel) {
+        bzs_reply_text(reply, "sentinel");
+    } else {
+        bzs_reply_text(reply, session->worker->server->raft_status != NULL ? "cluster" : "standalone");
+        bzs_reply_text(reply, "role");
+        bzs_reply_text(reply, bzs_server_follows(session->worker->server) ? "replica" : "master");
+    }
     bzs_reply_text(reply, "modules");
     bzs_reply_array(reply, 0);
 }
@@ -90,7 +96,7 @@ static void run_hello(struct bzs_call *call) {
         return;
     if (options.login_at != 0 && !bzs_login(call, call->argv[options.login_at], options.login_at + 1))
         return;
-    if (!call->session->authenticated) {
+    if (!call->session->authenticated && !bzs_sentinel_port_is_open(call->session)) {
         bzs_reply_error(
             call->reply,
             "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO "
@@ -111,7 +117,7 @@ const struct bzs_command bzs_commands_login[] = {
      .handler = run_auth,
      .arity = -2,
      .flags = LOGIN,
-     .traits = BZS_PRIVATE,
+     .traits = BZS_PRIVATE | BZS_ON_SENTINEL_PORT,
      .family = BZS_FAMILY_CONNECTION,
      .since = "1.0.0",
      .summary = "Logs the connection in.",
@@ -122,7 +128,7 @@ const struct bzs_command bzs_commands_login[] = {
      .handler = run_hello,
      .arity = -1,
      .flags = LOGIN,
-     .traits = BZS_PRIVATE | BZS_PRIVATE_AFTER_AUTH,
+     .traits = BZS_PRIVATE | BZS_PRIVATE_AFTER_AUTH | BZS_ON_SENTINEL_PORT,
      .family = BZS_FAMILY_CONNECTION,
      .since = "6.0.0",
      .summary = "Chooses the protocol and describes the server.",

@@ -26,6 +26,8 @@ static const struct way by_shard = {BZS_SUBSCRIPTION_SHARD, "ssubscribe", "sunsu
 
 static struct bzs_topics *table_of(const struct bzs_call *call, const struct way *way) {
     struct bzs_hub *hub = &call->server->hub;
+    if (call->session->is_sentinel)
+        return way->kind == BZS_SUBSCRIPTION_CHANNEL ? &hub->sentinel_channels : &hub->sentinel_patterns;
     return way->kind == BZS_SUBSCRIPTION_CHANNEL   ? &hub->channels
            : way->kind == BZS_SUBSCRIPTION_PATTERN ? &hub->patterns
                                                    : &hub->shard_channels;
@@ -300,7 +302,7 @@ const struct bzs_command bzs_commands_pubsub[] = {
      .handler = run_subscribe,
      .arity = -2,
      .flags = LISTENING,
-     .traits = BZS_FOR_SUBSCRIBERS | BZS_PUSHES,
+     .traits = BZS_FOR_SUBSCRIBERS | BZS_PUSHES | BZS_ON_SENTINEL_PORT,
      .channels = BZS_CHANNEL_NAMES,
      .family = BZS_FAMILY_PUBSUB,
      .since = "2.0.0",
@@ -311,7 +313,7 @@ const struct bzs_command bzs_commands_pubsub[] = {
      .handler = run_unsubscribe,
      .arity = -1,
      .flags = LISTENING,
-     .traits = BZS_FOR_SUBSCRIBERS | BZS_PUSHES,
+     .traits = BZS_FOR_SUBSCRIBERS | BZS_PUSHES | BZS_ON_SENTINEL_PORT,
      .family = BZS_FAMILY_PUBSUB,
      .since = "2.0.0",
      .summary = "Ends subscriptions to channels, or to all of them.",
@@ -321,7 +323,7 @@ const struct bzs_command bzs_commands_pubsub[] = {
      .handler = run_psubscribe,
      .arity = -2,
      .flags = LISTENING,
-     .traits = BZS_FOR_SUBSCRIBERS | BZS_PUSHES,
+     .traits = BZS_FOR_SUBSCRIBERS | BZS_PUSHES | BZS_ON_SENTINEL_PORT,
      .channels = BZS_CHANNEL_PATTERNS,
      .family = BZS_FAMILY_PUBSUB,
      .since = "2.0.0",
@@ -332,7 +334,7 @@ const struct bzs_command bzs_commands_pubsub[] = {
      .handler = run_punsubscribe,
      .arity = -1,
      .flags = LISTENING,
-     .traits = BZS_FOR_SUBSCRIBERS | BZS_PUSHES,
+     .traits = BZS_FOR_SUBSCRIBERS | BZS_PUSHES | BZS_ON_SENTINEL_PORT,
      .family = BZS_FAMILY_PUBSUB,
      .since = "2.0.0",
      .summary = "Ends subscriptions to patterns, or to all of them.",

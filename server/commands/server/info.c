@@ -7,6 +7,7 @@
 
 #include "commands/command.h"
 #include "commands/scripts/function.h"
+#include "commands/sentinel/report.h"
 #include "commands/server/info_commands.h"
 #include "commands/server/memory_report.h"
 #include "scripting/scripts.h"
@@ -41,6 +42,7 @@ static void put_server(struct report *report) {
     bzs_info_put(&report->text, "redis_mode:%s\r\nos:%s %s %s\r\n",
                  report->server->raft_status != NULL ? "cluster" : "standalone", system.sysname,
                  system.release, system.machine);
+    bzs_info_put(&report->text, "blitzdb_hostname:%s\r\n", system.nodename);
     put_number(report, "arch_bits", sizeof(void *) * 8);
     bzs_info_put_process(report->server, bzs_call_now_ms(report->call), &report->text);
 }
@@ -328,6 +330,10 @@ static bool is_asked_for(const struct bzs_call *call, const struct section *sect
 }
 
 static void run_info(struct bzs_call *call) {
+    if (call->session->is_sentinel) {
+        bzs_sentinel_report_info(call);
+        return;
+    }
     struct report report = {.call = call, .server = call->server};
     blitzdb_status status = bzs_replication_stats(call->server, call->db, &report.saves);
     if (status != BLITZDB_OK) {
@@ -350,6 +356,7 @@ const struct bzs_command bzs_commands_info[] = {
      .handler = run_info,
      .arity = -1,
      .flags = BZS_LOADING | BZS_STALE,
+     .traits = BZS_ON_SENTINEL_PORT,
      .categories = BZS_AT_DANGEROUS,
      .family = BZS_FAMILY_SERVER,
      .since = "1.0.0",

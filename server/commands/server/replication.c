@@ -5,6 +5,7 @@
 #include "session/shared/replication.h"
 #include "commands/command.h"
 #include "commands/scripts/function.h"
+#include "commands/sentinel/report.h"
 #include "session/endpoint.h"
 
 static bool is_member(const struct bzs_call *call) {
@@ -89,6 +90,10 @@ static void reply_as_follower(const struct bzs_call *call, const struct bzs_grou
 }
 
 static void run_role(struct bzs_call *call) {
+    if (call->session->is_sentinel) {
+        bzs_sentinel_report_role(call);
+        return;
+    }
     struct bzs_group_view view;
     bzs_replication_view_others(call->server, &view);
     (bzs_server_follows(call->server) ? reply_as_follower : reply_as_leader)(call, &view);
@@ -179,6 +184,7 @@ const struct bzs_command bzs_commands_replication[] = {
      .handler = run_role,
      .arity = 1,
      .flags = BZS_FAST | BZS_NOSCRIPT | BZS_LOADING | BZS_STALE,
+     .traits = BZS_ON_SENTINEL_PORT,
      .categories = BZS_AT_ADMIN | BZS_AT_DANGEROUS,
      .family = BZS_FAMILY_SERVER,
      .since = "2.8.12",

@@ -133,7 +133,7 @@ static void receive_message(void *user, const char *from, uint8_t kind, struct b
     const struct bzs_group_thread *group = user;
     if (kind == BZS_SEND_RAFT)
         bzs_member_receive(group->member, message.data, message.size);
-    else if (kind <= BZS_BUS_ANNOUNCEMENT)
+    else if (kind <= BZS_BUS_ANNOUNCEMENT || kind == BZS_BUS_FAILOVER)
         group->context.receive_bus(group->context.user, from, (enum bzs_bus_kind)kind, message);
 }
 

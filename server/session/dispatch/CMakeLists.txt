@@ -6,6 +6,7 @@ target_sources(
             monitor.c
             transaction.c
             write_stop.c
+            sentinel_port.c
             login.c
             scope.c
             execution_section.c

@@ -77,7 +77,8 @@ static bool is_plain(struct bzs_call *call) {
     call->command = bzs_command_find(call->argv[0]);
     return call->command != NULL && (call->command->traits & BZS_GETS) != 0 &&
            (!bzs_modes_matter(call) || is_admitted_along(call)) && session->multi == NULL &&
-           !session->worker->loading && bzs_timing_batch_accepts(&session->worker->account->batch, call);
+           !session->is_sentinel && !session->worker->loading &&
+           bzs_timing_batch_accepts(&session->worker->account->batch, call);
 }
 
 /** Returns how many of the first GETs the user may run. The next one is refused when it runs by itself. */

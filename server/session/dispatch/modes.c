@@ -141,6 +141,8 @@ static bool waits_for_claim(struct bzs_call *call) {
 }
 
 bool bzs_modes_admit(struct bzs_call *call) {
+    if (call->session->is_sentinel) /* Its commands depend neither on the data nor on the member's role. */
+        return !refuses_mode(call);
     return !refuses_mode(call) && !postpones(call) && !waits_for_claim(call) &&
            (call->server->raft_status == NULL || bzs_routing_admit(call));
 }

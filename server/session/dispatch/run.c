@@ -11,6 +11,7 @@
 #include "session/dispatch/login.h"
 #include "session/dispatch/modes.h"
 #include "session/dispatch/offload.h"
+#include "session/dispatch/sentinel_port.h"
 #include "session/dispatch/transaction.h"
 #include "session/dispatch/write_stop.h"
 #include "session/dispatch/wrong_protocol.h"
@@ -96,6 +97,8 @@ static bool may_run(struct bzs_call *call) {
         bzs_transaction_refuse(call, "ERR wrong number of arguments for '%s' command", call->command->name);
         return false;
     }
+    if (call->session->is_sentinel)
+        return bzs_sentinel_port_admit(call) && bzs_modes_admit(call);
     if (!bzs_rights_are_all(call->session) && !is_permitted(call))
         return false;
     if (bzs_write_stop_refuses(call))

@@ -5,6 +5,7 @@ target_sources(
             deferred.c
             publish.c
             replication.c
+            sentinel.c
             events.c
             worker.c
             totals.c

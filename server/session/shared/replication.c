@@ -8,6 +8,7 @@
 #include "raft/group/group.h"
 #include "session/shared/events.h"
 #include "session/shared/publish.h"
+#include "session/shared/sentinel.h"
 #include "session/shared/worker.h"
 #include "sharding/cluster.h"
 #include "sharding/directory.h"
@@ -19,6 +20,8 @@ void bzs_replication_wake_workers(struct bzs_server *server) {
 
 static void notify(void *user, bool is_progress_only) {
     struct bzs_server *server = user;
+    if (!is_progress_only)
+        bzs_sentinel_follow_status(server);
     server->raft_notifications++;
     bzs_cluster_notify(server->cluster, is_progress_only);
     if (is_progress_only)
@@ -31,6 +34,8 @@ static void receive_bus(void *user, const char *from, enum bzs_bus_kind kind, st
     struct bzs_server *server = user;
     if (kind == BZS_BUS_PUBLISH)
         bzs_publish_receive(server, message);
+    else if (kind == BZS_BUS_FAILOVER)
+        bzs_sentinel_receive_failover(server, message);
     else if (kind == BZS_BUS_SLOTS)
         bzs_cluster_receive(server->cluster, message);
     else if (kind == BZS_BUS_ANNOUNCEMENT && bzs_directory_receive(server->directory, from, message))

@@ -14,6 +14,7 @@
 #include "session/shared/events.h"
 #include "session/shared/offloaded_scripts.h"
 #include "session/shared/replication.h"
+#include "session/shared/sentinel.h"
 #include "session/shared/totals.h"
 #include "session/shared/worker.h"
 #include "settings/compact_limits.h"
@@ -140,6 +141,7 @@ static void init_parts(struct bzs_server *server) {
     pthread_mutex_init(&server->commit_queue_mutex, NULL);
     bzs_link_init(&server->commit_queue.entries);
     bzs_cursors_init(&server->cursors);
+    bzs_sentinel_init(&server->sentinel);
     bzs_hub_init(&server->hub, server->config);
     bzs_hub_watch_events(&server->hub, server->config->notify_events != 0);
 }
@@ -336,6 +338,7 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
     bzs_deferred_truncate(&server->commit_queue, 0);
     pthread_mutex_destroy(&server->commit_queue_mutex);
     bzs_cursors_deinit(&server->cursors);
+    bzs_sentinel_deinit(&server->sentinel);
     if (server->raft_status != NULL)
         bzs_raft_status_deinit(server->raft_status);
     free(server->raft_status);

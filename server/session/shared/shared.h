@@ -76,6 +76,23 @@ struct bzs_forwarding {
     _Atomic uint64_t failures;    /**< How often a known leader could not take a client. */
 };
 
+/** The leader, as Sentinel clients are told about it. */
+struct bzs_sentinel_master {
+    uint64_t id; /**< the last known leader, or 0 if there was none since the start */
+    char address[BZS_MEMBER_ADDRESS_SIZE];
+    bool is_up;       /**< That member is still the leader. */
+    int64_t since_ms; /**< when `id` or `is_up` last changed, on the monotonic clock */
+};
+
+/** The state of a member as a Sentinel (sentinel.h). */
+struct bzs_sentinel {
+    /** Guards `master`. It is taken before the Raft status and the topics are locked. */
+    pthread_mutex_t mutex;
+    struct bzs_sentinel_master master;
+    struct bzs_job failover_job;
+    _Atomic uint64_t failover_term; /**< the term that the job is to end, or 0 if the job is idle */
+};
+
 /** The server. */
 struct bzs_server {
     /* These fields are constant after creation. */
@@ -116,6 +133,7 @@ struct bzs_server {
     struct bzs_deferred_queue commit_queue; /**< The actions that wait for a Raft commit. */
     struct bzs_cursors cursors;
     struct bzs_forwarding forwarding;
+    struct bzs_sentinel sentinel;
     struct bzs_baseline baseline;
     struct bzs_rates rates;
     struct bzs_tls tls;

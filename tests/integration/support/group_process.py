@@ -220,6 +220,18 @@ class Member:
         shutil.rmtree(self.folder, ignore_errors=True)
 
 
+class SentinelMember(Member):
+    """A member that also has a Sentinel port."""
+
+    def __init__(self, program, *arguments):
+        self.sentinel_port, self.sentinel_claim = reserve_port()
+        super().__init__(program, "--sentinel-port", self.sentinel_port, *arguments)
+
+    def discard(self):
+        super().discard()
+        self.sentinel_claim.close()
+
+
 class Group:
     """A Raft group that runs within its `with` block, which begins when all members have joined. A failure prints their
     logs.

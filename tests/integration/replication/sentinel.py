@@ -1,0 +1,317 @@
+#!/usr/bin/python3
+"""Members as Sentinels: sentinel.py --server PROGRAM --redis REDIS-SERVER [--tls 1] [CASE...]"""
+
+import argparse
+import contextlib
+import os
+import socket
+import subprocess
+import tempfile
+
+from certificates import Certificates
+from group_process import Group, SentinelMember, reserve_port, until
+from server_process import TIMEOUT_S, ServerProcess, stopped_at_end
+from wire import Client, Failure, client_of, connect, encode, expect
+
+NAME = "mymaster"
+SECRET = ("--group-secret", "sixteen letters!")
+EVENT = b"+switch-master"
+
+
+class PushClient(Client):
+    """Also reads the pushes of RESP3."""
+
+    def read(self):
+        if self.reader.peek(1)[:1] != b">":
+            return super().read()
+        return [self.read() for _ in range(int(self.reader.readline()[1:]))]
+
+
+def at(port, protocol=2, wrap=lambda plain: plain):
+    return PushClient(None, protocol, wrap(socket.create_connection(("127.0.0.1", port), TIMEOUT_S)))
+
+
+def same(got, wanted):
+    expect(got == wanted, "got %r instead of %r" % (got, wanted))
+
+
+def fails(reply, text):
+    expect(isinstance(reply, Failure) and text in reply, "got %r instead of an error with %r" % (reply, text))
+
+
+def address_of(member):
+    return [b"127.0.0.1", b"%d" % member.port]
+
+
+def listed(client, what):
+    """Returns the fields of the replicas or the Sentinels, by port."""
+    return {int(fields[b"port"]): fields for fields in map(client.as_map, client.ask("SENTINEL", what, NAME))}
+
+
+def await_switch(subscriber, old_port, new_port):
+    """Reads up to this event. An earlier one can only be about the first leader."""
+    wanted = b"mymaster 127.0.0.1 %d 127.0.0.1 %d" % (old_port, new_port)
+    while (message := subscriber.read())[-1] != wanted:
+        same(message[-2:], [EVENT, b"mymaster 127.0.0.1 %d 127.0.0.1 %d" % (old_port, old_port)])
+
+
+def subscribed(client, command="SUBSCRIBE", name=EVENT):
+    same(client.ask(command, name), [command.lower().encode(), name, 1])
+    return client
+
+
+@contextlib.contextmanager
+def real_sentinel(program):
+    """Yields the port of a Redis Sentinel that knows a master, a replica and another Sentinel."""
+    with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as stack:
+        ports, claims = zip(*(reserve_port() for _ in range(4)))
+        watch = "sentinel monitor %s 127.0.0.1 %d 2\n" % (NAME, ports[0])
+        watch += "sentinel known-replica %s 127.0.0.1 %d\n" % (NAME, ports[1])
+        watch += "sentinel known-sentinel %s 127.0.0.1 %d %s\n" % (NAME, ports[2], "a" * 40)
+        path = os.path.join(folder, "sentinel.conf")
+        with open(path, "w") as file:
+            file.write("bind 127.0.0.1\nport %d\n%s" % (ports[3], watch))
+        for port, claim in zip(ports, claims):
+            stack.enter_context(claim)
+            if port != ports[3]:  # The servers that it watches are sockets that never reply.
+                stack.enter_context(socket.create_server(("127.0.0.1", port)))
+        process = stack.enter_context(subprocess.Popen([program, path, "--sentinel"], cwd=folder, stdout=subprocess.PIPE))
+        stack.callback(process.kill)
+        expect(any(b"+monitor" in line for line in process.stdout), "Redis Sentinel starts")
+        yield ports[3]
+
+
+def shape(reply):
+    """Returns a reply without its values. The names of fields remain."""
+    if isinstance(reply, dict):
+        return [(name, type(value)) for name, value in reply.items()]
+    if isinstance(reply, list) and reply and not isinstance(reply[0], bytes):
+        return [shape(reply[0])]
+    if isinstance(reply, list):
+        return reply[::2] if len(reply) > 2 else [type(item) for item in reply]
+    return reply if isinstance(reply, Failure) else type(reply)
+
+
+def check_like_redis(member, program):
+    commands = ["ROLE", "HELLO", "PING", "CLIENT SETINFO lib-name a", "CLIENT SETNAME a", "SENTINEL", "SENTINEL masters"]
+    commands += ["SENTINEL myid", "SENTINEL nothing", "SENTINEL master", "SENTINEL failover other"]
+    for name in ("master", "replicas", "slaves", "sentinels", "get-master-addr-by-name", "ckquorum"):
+        commands += ["SENTINEL %s %s" % (name, master) for master in (NAME, NAME.upper())]
+    with real_sentinel(program) as port:
+        for protocol in (2, 3):
+            ours, theirs = at(member.sentinel_port, protocol), at(port, protocol)
+            for command in commands:
+                same((command, shape(ours.ask(*command.split()))), (command, shape(theirs.ask(*command.split()))))
+
+
+def check_topology(group):
+    leader = group.leader()
+    for member in group.members:
+        others = [other for other in group.members if other is not member]
+        for port in ("port", "sentinel_port"):
+            client = at(getattr(member, port))
+            same(client.ask("SENTINEL", "get-master-addr-by-name", NAME), address_of(leader))
+            until(lambda: set(listed(client, "sentinels")) == {getattr(other, port) for other in others}, "it knows the others")
+            same(set(listed(client, "replicas")), {follower.port for follower in group.followers()})
+            master = client.ask_map("SENTINEL", "master", NAME)
+            same([master[name] for name in b"flags num-slaves num-other-sentinels quorum".split()], [b"master", *[b"2"] * 3])
+            same(master[b"runid"], leader.ask("CLUSTER", "MYID"))
+        same(client.ask("ROLE"), [b"sentinel", [NAME.encode()]])
+        same(client.ask_map("HELLO")[b"mode"], b"sentinel")
+        same(client.info()["master0"], "name=mymaster,status=ok,address=%s,slaves=2,sentinels=3" % leader)
+        expect(b"MASTERS" in client.ask("SENTINEL", "HELP"), "there is help")
+
+
+def check_isolation(group):
+    """The Sentinel port reaches neither data nor the channels of applications."""
+    leader = group.leader()
+    leader.ask("SET", "secret", "data")
+    client = at(leader.sentinel_port)
+    allowed = {"auth", "hello", "ping", "quit", "info", "role", "subscribe", "psubscribe", "unsubscribe", "punsubscribe"}
+    allowed |= {"client|id", "client|getname", "client|setname", "client|setinfo"}
+    for name in map(bytes.decode, leader.ask("COMMAND", "LIST")):
+        if name not in allowed and not name.startswith("sentinel"):
+            arity = leader.ask("COMMAND", "INFO", name)[0][1]
+            words = name.split("|")
+            fails(client.ask(*words, *["1"] * (abs(arity) - len(words))), "ERR unknown")
+    client.connection.sendall(encode("GET", "secret") * 20)
+    for _ in range(20):
+        fails(client.read(), "on the Sentinel port")
+    expect("db0" not in client.info("everything"), "INFO does not describe the data")
+    listeners = [subscribed(at(leader.sentinel_port), *how) for how in (("SUBSCRIBE", EVENT), ("PSUBSCRIBE", b"*"))]
+    same([leader.ask("PUBLISH", channel, "mymaster a 1 b 2") for channel in (EVENT, "news")], [0, 0])
+    for listener in listeners:
+        same(listener.ask("PING"), [b"pong", b""])
+    fails(client.ask("SUBSCRIBE", *range(65)), "64 subscriptions")
+    fails(client.ask("PSUBSCRIBE", "*" * 129), "128 bytes")
+
+
+def check_failover_command(group):
+    for asks_leader in (True, False):
+        old = group.settle()
+        subscribers = [subscribed(at(port)) for member in group.members for port in (member.port, member.sentinel_port)]
+        subscribers.append(subscribed(at(old.sentinel_port, 3), "PSUBSCRIBE", b"*"))
+        application = subscribed(old.client(), "PSUBSCRIBE", b"*")
+        client = at((old if asks_leader else group.followers()[0]).sentinel_port)
+        same(client.ask("SENTINEL", "FAILOVER", NAME), b"OK")
+        new = group.leader(but=old)
+        same(client.ask("SENTINEL", "get-master-addr-by-name", NAME), address_of(new))
+        for subscriber in subscribers:
+            await_switch(subscriber, old.port, new.port)
+        same(application.ask("PING"), [b"pong", b""])
+
+
+def check_failures(group):
+    old = group.settle()
+    clients = [at(port) for member in group.followers() for port in (member.port, member.sentinel_port)]
+    subscribers = [subscribed(at(port)) for member in group.followers() for port in (member.port, member.sentinel_port)]
+    old.kill()
+    new = group.leader()
+    for client, subscriber in zip(clients, subscribers):
+        await_switch(subscriber, old.port, new.port)
+        same(client.ask("SENTINEL", "get-master-addr-by-name", NAME), address_of(new))
+    [last] = group.followers()
+    client = at(last.sentinel_port)
+    until(lambda: listed(client, "replicas")[old.port][b"flags"] == b"s_down,slave,disconnected", "the old leader is down")
+    same(listed(client, "sentinels")[old.sentinel_port][b"flags"], b"s_down,sentinel,disconnected")
+    expect(client.ask("SENTINEL", "CKQUORUM", NAME).startswith(b"OK 2 usable"), "two members are a quorum")
+    new.kill()
+    until(lambda: client.ask("SENTINEL", "get-master-addr-by-name", NAME) is None, "a lone member names no master")
+    same(client.ask_map("SENTINEL", "master", NAME)[b"flags"], b"s_down,o_down,master,disconnected")
+    until(lambda: isinstance(client.ask("SENTINEL", "CKQUORUM", NAME), Failure), "the quorum is lost")
+    fails(client.ask("SENTINEL", "CKQUORUM", NAME), "NOQUORUM 1 usable")
+    fails(client.ask("SENTINEL", "FAILOVER", NAME), "NOGOODSLAVE")
+
+
+def case_group(options):
+    with Group(options.server, election_ms=1000, member=SentinelMember) as group:
+        check_topology(group)
+        check_like_redis(group.leader(), options.redis)
+        check_isolation(group)
+        check_failover_command(group)
+        check_failures(group)
+
+
+class GuardedMember(SentinelMember):
+    login = ("data-word",)
+
+
+def guarded(options, *arguments):
+    return Group(options.server, "--requirepass", "data-word", *SECRET, *arguments, size=1, member=GuardedMember)
+
+
+def case_forwarding(options):
+    """A follower that forwards its other clients still answers as a Sentinel, also while the leader dies."""
+    with Group(options.server, "--group-forward", "yes", election_ms=1000, member=SentinelMember) as group:
+        follower = group.followers()[0]
+        client = at(follower.port)
+        same(client.ask("SET", "a", 1), b"OK")
+        same(client.ask("SENTINEL", "MYID"), follower.ask("CLUSTER", "MYID"))
+        fails(at(follower.sentinel_port).ask("GET", "a"), "on the Sentinel port")
+        check_failures(group)
+
+
+def case_passwords(options):
+    with guarded(options, "--sentinel-master-name", "jobs") as group:
+        member = group.leader()
+        client = at(member.sentinel_port)
+        for command in ("SENTINEL masters", "SUBSCRIBE a", "INFO", "ROLE", "HELLO 3"):
+            fails(client.ask(*command.split()), "NOAUTH")
+        same(client.ask("AUTH", "data-word"), b"OK")
+        same([client.ask("SENTINEL", "get-master-addr-by-name", name) for name in ("jobs", NAME)], [address_of(member), None])
+        fails(client.ask("GET", "a"), "on the Sentinel port")
+
+        member.arguments += ["--sentinel-user", "finder"]
+        member.restart()
+        client, on_data = at(member.sentinel_port), at(member.port)
+        fails(client.ask("AUTH", "data-word"), "WRONGPASS")  # The user does not exist yet.
+        same(group.leader().ask("ACL", "SETUSER", "finder", "on", ">own-word"), b"OK")
+        fails(on_data.ask("AUTH", "own-word"), "WRONGPASS")
+        same(client.ask("AUTH", "own-word"), b"OK")
+        same(client.ask_map("HELLO", 2, "AUTH", "default", "own-word")[b"mode"], b"sentinel")
+        same(client.ask("SENTINEL", "get-master-addr-by-name", "jobs"), address_of(member))
+        fails(client.ask("SENTINEL", "FAILOVER", "jobs"), "NOPERM")
+        subscribed(client)
+        member.ask("ACL", "SETUSER", "finder", "+ping")
+        same(client.ask("PING"), [b"pong", b""])
+
+
+def case_no_password(options):
+    with guarded(options, "--sentinel-auth", "no") as group:
+        member = group.leader()
+        client, subscriber = at(member.sentinel_port, 3), at(member.sentinel_port)
+        subscriber.connection.sendall(encode("SUBSCRIBE", *range(14)))  # as many channels as Lettuce names
+        same([subscriber.read()[2] for _ in range(14)], list(range(1, 15)))
+        fails(at(member.port).ask("SENTINEL", "masters"), "NOAUTH")
+        fails(client.ask("SENTINEL", "FAILOVER", NAME), "NOAUTH")
+        admin = member.client()
+        admin.ask("CONFIG", "SET", "login-timeout", 1)
+        same(connect(member).recv(1), b"")  # This client is younger than the others, and is closed for not logging in.
+        admin.ask("CONFIG", "SET", "login-timeout", 60)
+        same(client.ask("SENTINEL", "get-master-addr-by-name", NAME), address_of(member))
+        same(subscriber.ask("PING"), [b"pong", b""])
+
+
+def case_tls(options):
+    """Each client learns the kind of port that it uses. The Sentinel port uses TLS if there is no plain port."""
+    with Certificates() as certificates:
+
+        def secure(plain):
+            return certificates.context().wrap_socket(plain, server_hostname="localhost")
+
+        class TlsMember(SentinelMember):
+            def __init__(self, *arguments):
+                super().__init__(*arguments)
+                self.tls_port, self.tls_claim = reserve_port()
+                self.arguments += certificates.server_arguments(self.tls_port, "no")
+
+        with Group(options.server, size=2, member=TlsMember) as group:
+            old, [new] = group.leader(), group.followers()
+            client = at(new.tls_port, wrap=secure)
+            until(lambda: client.ask("SENTINEL", "get-master-addr-by-name", NAME)[1] == b"%d" % old.tls_port, "TLS is named")
+            until(lambda: list(listed(at(old.tls_port, wrap=secure), "replicas")) == [new.tls_port], "both ports are known")
+            plain, encrypted = subscribed(at(new.sentinel_port)), subscribed(at(new.tls_port, wrap=secure))
+            same(client.ask("SENTINEL", "FAILOVER", NAME), b"OK")
+            await_switch(plain, old.port, new.port)
+            await_switch(encrypted, old.tls_port, new.tls_port)
+
+        class OnlyTlsMember(SentinelMember):
+            def command(self):
+                return [*super().command(), "--port", "0", *map(str, certificates.server_arguments(self.port, "no"))]
+
+        with Group(options.server, size=1, member=OnlyTlsMember) as group:
+            client = at(group.leader().sentinel_port, wrap=secure)
+            same(client.ask("SENTINEL", "get-master-addr-by-name", NAME), address_of(group.leader()))
+            fails(client.ask("GET", "a"), "on the Sentinel port")
+
+
+def case_refusals(options):
+    with stopped_at_end(ServerProcess(options.server)) as server:
+        for command in ("masters", "get-master-addr-by-name mymaster", "failover mymaster", "myid"):
+            fails(client_of(server).ask("SENTINEL", *command.split()), "not a member of a Raft group")
+    with contextlib.ExitStack() as stack:
+        member = SentinelMember(options.server)
+        stack.callback(member.discard)
+        for command, text in (
+            ([options.server, "--sentinel-port", member.sentinel_port], "set 'group-address'"),
+            ([*member.command(), "--sentinel-port", member.port], "must differ"),
+            ([*member.command(), "--sentinel-master-name", "a,b"], "without spaces or commas"),
+        ):
+            outcome = subprocess.run([*map(str, command), "--check-config"], capture_output=True, text=True)
+            expect(outcome.returncode != 0 and text in outcome.stderr, "%r is refused: %s" % (command, outcome.stderr))
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--server", required=True)
+    parser.add_argument("--redis", default="build/redis-8.8/bin/redis-server", type=os.path.abspath)
+    parser.add_argument("--tls", type=int, default=1)
+    parser.add_argument("cases", nargs="*")
+    options = parser.parse_args()
+    for name in options.cases or ["group", "forwarding", "passwords", "no_password", "refusals", *["tls"] * options.tls]:
+        print(name, flush=True)
+        globals()["case_" + name](options)
+
+
+if __name__ == "__main__":
+    main()
