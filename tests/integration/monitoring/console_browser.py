@@ -7,6 +7,7 @@ import math
 import os
 import random
 import shutil
+import socket
 import sys
 import threading
 import time
@@ -22,6 +23,7 @@ try:
     from selenium.webdriver.chrome.service import Service
     from selenium.webdriver.common.by import By
     from selenium.webdriver.common.keys import Keys
+    from selenium.webdriver.support.expected_conditions import alert_is_present
     from selenium.webdriver.support.wait import WebDriverWait
 except ImportError:
     print("python3-selenium is not on this machine")
@@ -120,6 +122,11 @@ def case_login(page, _):
     page.sees("#login-note", "WRONGPASS")
     page.press("#password", "secret" + Keys.ENTER)
     page.sees("#who", "default")
+
+
+def case_header(page, client):
+    page.sees("#server-name", "%s:%s" % (socket.gethostname(), client.info("server")["tcp_port"]))
+    page.sees("#role", "standalone")
 
 
 def case_curves(page, client):
@@ -232,6 +239,27 @@ def case_command_line(page, client):
     page.sees("#output", "PONG")
 
 
+def case_flush_is_confirmed(page, client):
+    def question_about(command):
+        page.run("document.getElementById('command').value = arguments[0]", command)
+        page.press("#command")
+        question = WebDriverWait(page.browser, TIMEOUT_S).until(alert_is_present())
+        expect(socket.gethostname() in question.text, "the question names the server")
+        return question
+
+    page.submit(command="SELECT 9")
+    page.submit(command="SET doomed 1")
+    page.until(lambda: "db9" in client.info("keyspace"), "database 9 has a key")
+    for command in ("flushall", "'FLUSHALL' ASYNC", "FlushDB"):
+        question_about(command).dismiss()
+    page.submit(command="ECHO dismissed")
+    page.sees("#output pre:not(.typed)", "dismissed")
+    expect({"db0", "db9"} <= set(client.info("keyspace")), "nothing is deleted without consent")
+    question_about("FLUSHDB").accept()
+    page.until(lambda: "db9" not in client.info("keyspace"), "the database is flushed")
+    page.submit(command="SELECT 0")
+
+
 def case_limits(page, client):
     client.ask("SETRANGE", "long", 8100000, "y")
     page.submit(command="GET long")
@@ -255,6 +283,7 @@ def case_few_rights(page, client):
     page.sees("#login", "Log in")
     page.submit(user="reader", password="word")
     page.sees("#who", "reader")
+    page.sees("#server-name", page.url.split("/")[2])  # This user may not call INFO.
     for panel in ("overview", "slow", "clients"):
         page.go(panel)
         page.sees("#%s-panel" % panel, DENIED)
@@ -311,8 +340,9 @@ def take_screenshots(page, client, folder):
     page.browser.save_screenshot(os.path.join(folder, "console-indexes.png"))
 
 
-CASES = (case_login, case_curves, case_types, case_pages, case_indexes, case_markup_stays_text, case_command_line,
-         case_limits, case_phone, case_few_rights, case_no_complaints, case_other_origin)
+CASES = (case_login, case_header, case_curves, case_types, case_pages, case_indexes, case_markup_stays_text,
+         case_command_line, case_flush_is_confirmed, case_limits, case_phone, case_few_rights, case_no_complaints,
+         case_other_origin)
 
 
 def check_group(browser, program):
@@ -329,12 +359,15 @@ def check_group(browser, program):
         page.submit(password="")
         page.sees("#overview-panel tr", "%s\tleader" % group.leader())
         page.sees("#overview-panel dt", "Term")
+        page.sees("#role", "follower")
         page.go("keys")
         page.open_key("pet")
         page.sees("#value", "tortoise")
         page.go("indexes")
         page.open_index("pets")
         page.sees("#answer td", "tortoise")
+        group.leader().ask("CLUSTER", "HANDOVER")
+        page.sees("#role", "leader")
 
 
 def main():

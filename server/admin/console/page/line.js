@@ -11,6 +11,17 @@ const STRING_MAX = 64 * 1024;
 /** Matches the beginning of a line if the rest of the line may contain a password. */
 const BEFORE_SECRET = /^(auth|(hello|migrate)\s.*?\bauth2?|acl\s+setuser|config\s+set\s.*?pass)\s/i;
 
+/**
+ * Asks before a command that deletes every key of a database. Returns true if the command may be sent.
+ * @param {string} command
+ */
+function isConfirmed(command) {
+    const name = command.toUpperCase();
+    if (name !== "FLUSHALL" && name !== "FLUSHDB") return true;
+    const databases = name === "FLUSHALL" ? "all databases" : "the selected database";
+    return confirm(`${name} deletes every key in ${databases} of ${byId("server-name").textContent}. Run it?`);
+}
+
 /** @param {any} reply @returns {string} */
 function formatReply(reply) {
     if (reply === null) return "(nil)";
@@ -53,6 +64,7 @@ export function startLine(login) {
         const line = input.value.trim();
         if (!line) return;
         const words = splitWords(line);
+        if (!isConfirmed(words[0])) return;
         const visiblePart = BEFORE_SECRET.exec(line)?.[0];
         if (!visiblePart) history.splice(1, 0, line);
         [input.value, recalled] = ["", 0];

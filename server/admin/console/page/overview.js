@@ -123,6 +123,18 @@ function curves(format, measure) {
 }
 
 /**
+ * Names the server and its role in the page's header. The URL alone may name only a tunnel.
+ * @param {Promise<Info>} info
+ */
+const showServer = (info) => info.then((now) => {
+    byId("server-name").textContent = `${now.blitzdb_hostname}:${now.tcp_port}`;
+    byId("role").textContent = now.group_state ?? "standalone";
+}, () => {
+    byId("server-name").textContent ||= location.host;
+    byId("role").textContent = "";
+});
+
+/**
  * Builds the panel. Returns the function that refreshes it.
  * @param {import("./main.js").Requester} request
  */
@@ -130,6 +142,7 @@ export function startOverview(request) {
     const showOperations = card("Operations per second", curves(count, operations));
     const showLatency = card("Latency", curves(microseconds, latency));
     const ofInfo = [
+        showServer,
         showOperations,
         card("Memory", curves(size, memory)),
         card("Hit ratio", curves(percent, hitRatio)),
