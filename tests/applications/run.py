@@ -76,6 +76,15 @@ def install_from_debian(packages):
     return version.split("+")[0]
 
 
+def read_header(path):
+    """Returns the title, the source, the packages and the workload that the first line of a program names."""
+    return re.match(r".*?(?://|#) (.+) \((npm|Debian): (.+?)\): (.+)", path.read_text()).groups()
+
+
+def install(source, packages):
+    return (install_from_npm if source == "npm" else install_from_debian)(packages.split())
+
+
 def execute(path, port):
     """Runs a copy of the program in a folder from which node finds the modules. Returns its output if it fails."""
     MODULES.mkdir(parents=True, exist_ok=True)
@@ -136,8 +145,8 @@ def running(options):
 
 def try_program(path, options):
     """Runs a program, and returns the cells of its row in the table."""
-    title, source, packages, job = re.match(r".*?(?://|#) (.+) \((npm|Debian): (.+?)\): (.+)", path.read_text()).groups()
-    version = (install_from_npm if source == "npm" else install_from_debian)(packages.split())
+    title, source, packages, job = read_header(path)
+    version = install(source, packages)
     with running(options) as server:
         failure = execute(path, server.port)
         with contextlib.closing(client_of(server)) as client:

@@ -1,0 +1,194 @@
+#!/usr/bin/python3
+"""Programs of others, with their default options, work through a hand-over, a rolling restart and kill -9 of the leader.
+
+    failover.py --server build/release/bin/blitzdb-server [--way follower|sentinel|both]... [NAME...]
+
+All programs run at once against one group of three, each in its own database. There is one round for each way:
+
+    follower    The programs know the address of one member only, and the group has `group-forward yes`.
+    sentinel    The programs know the three Sentinel ports, and nothing is forwarded.
+    both        The programs know the Sentinel ports, and the group has `group-forward yes`.
+
+A file of failover/ has the same first line as those of programs/. It gets $DB, and either $PORT or $SENTINELS. It submits
+numbered jobs for ever, and prints "sent N" when a job is acknowledged and "done N" when a worker has run it. For a plain
+client, a job is a key that is written and then read. Like a web application, the program survives an error of one request.
+Nothing restarts its workers.
+
+The exit status is 1 if a program stops working or an acknowledged job is never done. The table shows the longest time
+without a finished job during each fault, which is only reported.
+"""
+
+import argparse
+import contextlib
+import os
+import re
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+from run import HERE, INTERPRETERS, MODULES, install, read_header  # noqa: E402
+from group_process import Group, SentinelMember, until  # noqa: E402
+
+WAYS = {"follower": "yes", "sentinel": "no", "both": "yes"}  # the value of group-forward
+ELECTION_MS = 500  # the server's default
+GOAL_S = 3
+START_S = 120
+RESUME_S = 40
+DRAIN_S = 70  # BullMQ takes up to a minute to notice a job whose reply to the worker was lost.
+STEADY_JOBS = 10
+
+
+class Program:
+    """A running program, and what it has printed."""
+
+    def __init__(self, path, folder, environment):
+        self.name = path.stem
+        self.sent, self.done, self.messages, self.pauses = {}, [], [], {}
+        self.failure = None
+        work = Path(folder, self.name)
+        work.mkdir()
+        command = [*INTERPRETERS[path.suffix], shutil.copy(path, work / ("program" + path.suffix))]
+        streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
+        self.process = subprocess.Popen(command, cwd=work, env=environment, start_new_session=True, **streams)
+        threading.Thread(target=self.listen, daemon=True).start()
+
+    def listen(self):
+        for line in self.process.stdout:
+            text = line.decode(errors="replace").rstrip()
+            event = re.fullmatch(r"(sent|done) (\d+)", text)
+            if not event:
+                self.messages.append(text)
+            elif event[1] == "sent":
+                self.sent[int(event[2])] = time.monotonic()
+            else:
+                self.done.append((time.monotonic(), int(event[2])))
+
+    def is_steady(self, since):
+        """Returns true once several jobs that were acknowledged after that time are done."""
+        return sum(self.sent.get(number, 0) > since for _, number in self.done[:]) >= STEADY_JOBS
+
+    def note_pause(self, fault, begin):
+        times = [begin, *(at for at, _ in self.done[:] if at > begin)]
+        longest = max((later - earlier for earlier, later in zip(times, times[1:])), default=0)
+        self.pauses[fault] = max(longest, self.pauses.get(fault, 0))
+
+    def missing(self, before):
+        """Returns the jobs that were acknowledged before that time and are not done."""
+        return sorted({number for number, at in self.sent.copy().items() if at < before} - {number for _, number in self.done[:]})
+
+    def close(self):
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(self.process.pid, signal.SIGKILL)  # with the workers that it has started
+        self.process.wait()
+
+
+def await_all(programs, is_ready, timeout_s, explain):
+    """Waits for the programs that have not failed yet. Those that are not ready in time have failed."""
+    working = [program for program in programs if not program.failure]
+    with contextlib.suppress(AssertionError):
+        until(lambda: all(is_ready(each) or each.process.poll() is not None for each in working), "", timeout_s)
+    for program in working:
+        if not is_ready(program):
+            program.failure = explain(program)
+
+
+def await_work(programs, fault, timeout_s=RESUME_S):
+    now = time.monotonic()
+    await_all(programs, lambda program: program.is_steady(now), timeout_s, lambda _: "no work after the " + fault)
+
+
+def hand_over(group, member):
+    until(lambda: group.settle() is member or group.leader().ask("CLUSTER", "HANDOVER", member.address) is None, "it leads")
+
+
+def faults(group, home):
+    """Yields the name and the action of each fault. `home` is a follower whenever another member is hit."""
+    first, second = (member for member in group.members if member is not home)
+    yield "hand-over", lambda: hand_over(group, second)
+    for member in (home, first, second):  # The leader is the last.
+        yield "rolling restart", member.restart
+    if group.leader() is home:
+        yield "hand-over", lambda: hand_over(group, first)
+    yield "kill -9", group.leader().kill
+
+
+@contextlib.contextmanager
+def started(paths, place):
+    MODULES.mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=MODULES) as folder, contextlib.ExitStack() as stack:
+        for helper in HERE.glob("failover/support/*.*"):
+            shutil.copy(helper, folder)
+        environment = {name: value for name, value in os.environ.items() if name not in ("PORT", "SENTINELS")}
+        environment.update(place, PYTHONPATH=folder)
+        yield [
+            stack.enter_context(contextlib.closing(Program(path, folder, {**environment, "DB": str(database)})))
+            for database, path in enumerate(paths)
+        ]
+
+
+def run_round(server, way, paths):
+    with Group(server, "--threads", 2, "--group-forward", WAYS[way], election_ms=ELECTION_MS, member=SentinelMember) as group:
+        home = group.members[0]
+        hand_over(group, group.members[1])
+        sentinels = ",".join(str(member.sentinel_port) for member in group.members)
+        with started(paths, {"PORT": str(home.port)} if way == "follower" else {"SENTINELS": sentinels}) as programs:
+            await_work(programs, "start", START_S)
+            for fault, act in faults(group, home):
+                begin = time.monotonic()
+                act()
+                group.settle()
+                await_work(programs, fault)
+                for program in programs:
+                    if not program.failure:
+                        program.note_pause(fault, begin)
+            end = time.monotonic()
+            await_all(programs, lambda each: not each.missing(end), DRAIN_S, lambda each: "lost %s" % each.missing(end))
+    return programs
+
+
+def report(way, programs, is_verbose):
+    columns = ("hand-over", "rolling restart", "kill -9")
+    print("\n| %s | %s | jobs | done twice | result |\n|---|---|---|---|---|---|---|" % (way, " | ".join(columns)))
+    for program in programs:
+        pauses = ["%.1f s" % program.pauses[fault] if fault in program.pauses else "-" for fault in columns]
+        twice = len(program.done) - len({number for _, number in program.done})
+        result = program.failure or "none lost" + (", above %d s" % GOAL_S if max(program.pauses.values()) > GOAL_S else "")
+        print("| %s | %s | %d | %d | %s |" % (program.name, " | ".join(pauses), len(program.sent), twice, result), flush=True)
+    for program in programs:
+        if program.failure or is_verbose:
+            print("\n%s said:\n%s" % (program.name, "\n".join(program.messages[None if is_verbose else -40:])), flush=True)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--server", required=True)
+    parser.add_argument("--way", action="append", choices=WAYS, help="the default is follower and sentinel")
+    parser.add_argument("--python", help="another interpreter, which has its own versions of the packages")
+    parser.add_argument("--verbose", action="store_true", help="shows the messages of all programs")
+    parser.add_argument("names", nargs="*", help="of files in failover/, without the ending")
+    options = parser.parse_args()
+    known = {path.stem: path for path in sorted(HERE.glob("failover/*.*"))}
+    if not set(options.names) <= set(known):
+        parser.error("the programs are " + ", ".join(known))
+    paths = [known[name] for name in options.names or known]
+    for title, source, packages, _ in map(read_header, paths):
+        print(title, install(source, packages), flush=True)
+    if options.python:
+        INTERPRETERS[".py"][0] = options.python
+        print("The Python programs use the packages of %s instead." % options.python)
+    has_failed = False
+    for way in options.way or ("follower", "sentinel"):
+        programs = run_round(options.server, way, paths)
+        report(way, programs, options.verbose)
+        has_failed |= any(program.failure for program in programs)
+    return int(has_failed)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
