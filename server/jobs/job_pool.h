@@ -28,7 +28,11 @@ enum bzs_job_class {
     /* Reserved, with normal priority */
     BZS_JOB_SYNC,          /**< syncs the WAL */
     BZS_JOB_MAINTENANCE,   /**< writes background snapshots and does the periodic work */
+    BZS_JOB_RAFT_LOG,      /**< writes and syncs the Raft log */
+    BZS_JOB_RAFT_DATA,     /**< applies Raft entries */
     BZS_JOB_RAFT_SNAPSHOT, /**< writes and closes Raft snapshots */
+    BZS_JOB_RAFT_READ,     /**< reads old Raft entries and snapshot chunks for a follower */
+    BZS_JOB_BUS,           /**< delivers large messages from other servers */
     /* On demand, with normal priority */
     BZS_JOB_LOAD,    /**< opens the database */
     BZS_JOB_CONSOLE, /**< closes idle console sessions */

@@ -7,7 +7,7 @@
 
 #include "expect.h"
 #include "mem_env.h"
-#include "raft/storage/raft_log.h"
+#include "raft/storage/raft_log_range.h"
 #include "rng.h"
 
 enum { SEGMENT_BYTES = 2048, INDEX_MAX = 512, STEPS_MAX = 250, ENTRY_MAX = 700, FILES_MAX = 4 };

@@ -5,7 +5,7 @@ add_library(
 target_include_directories(blitzdb_simulation PUBLIC .)
 target_link_libraries(blitzdb_simulation PUBLIC blitzdb_consensus blitzdb_test_support PRIVATE blitzdb_warnings)
 set(wrapped blitzdb_consensus_lead blitzdb_consensus_follow blitzdb_consensus_clear blitzdb_consensus_snapshot blitzdb_changes_apply
-         bzd_pace_step bzs_raft_log_reset)
+         blitzdb_format_limit blitzdb_stats bzd_pace_step bzs_raft_log_reset)
 list(TRANSFORM wrapped PREPEND -Wl,--wrap=)
 target_link_options(blitzdb_simulation INTERFACE ${wrapped})
 

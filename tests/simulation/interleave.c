@@ -4,6 +4,8 @@
  * --wrap.
  */
 #include <blitzdb/consensus.h>
+#include <blitzdb/format.h>
+#include <blitzdb/stats.h>
 
 #include "machine.h"
 #include "raft/storage/raft_log.h"
@@ -16,10 +18,30 @@ WRAPPED(blitzdb_consensus_follow);
 WRAPPED(blitzdb_consensus_clear);
 WRAPPED(blitzdb_consensus_snapshot);
 WRAPPED(blitzdb_changes_apply);
+WRAPPED(blitzdb_format_limit);
+WRAPPED(blitzdb_stats);
 WRAPPED(bzd_pace_step);
 WRAPPED(bzs_raft_log_reset);
 
+/** Fails if the thread that steps Raft makes a call that takes shard locks. */
+static void check_may_block(void) {
+    for (unsigned i = 0; i < machine_count; i++)
+        if (machine_is_stepping(&machines[i]) && machine_is_up(&machines[i]))
+            fail("m%u waits for its database while it steps Raft", i);
+}
+
+blitzdb_status __wrap_blitzdb_format_limit(blitzdb *db, uint32_t format) {
+    check_may_block();
+    return __real_blitzdb_format_limit(db, format);
+}
+
+blitzdb_status __wrap_blitzdb_stats(blitzdb *db, blitzdb_stats_info *stats) {
+    check_may_block();
+    return __real_blitzdb_stats(db, stats);
+}
+
 static blitzdb_status interleave(blitzdb_status (*call)(blitzdb *), blitzdb *db) {
+    check_may_block();
     linger(TIMEOUT / 8);
     blitzdb_status status = call(db);
     linger(TIMEOUT / 8);
@@ -47,6 +69,7 @@ blitzdb_status __wrap_blitzdb_consensus_snapshot(blitzdb *db, blitzdb_changes_fn
 }
 
 blitzdb_status __wrap_blitzdb_changes_apply(blitzdb *db, const void *bytes, size_t size) {
+    check_may_block();
     blitzdb_status status = __real_blitzdb_changes_apply(db, bytes, size);
     if (status == BLITZDB_OK || status == BLITZDB_BUSY)
         machine_preempt();

@@ -41,6 +41,8 @@ static void check_lease(struct machine *old, const struct machine *successor) {
 void invariants_check_tick(struct machine *machine) {
     if (!leads(machine) || machine->faults.gets_forged_messages)
         return;
+    const struct bzs_member *member = machine->process.member;
+    counts.commits_without_leader += member->commit_index > bzs_raft_log_synced_index(member->log);
     counts.elections += machine->led_term != machine->process.raft_status.view.term;
     machine->led_term = machine->process.raft_status.view.term;
     for (struct machine *other = machines; other < machines + machine_count; other++) {

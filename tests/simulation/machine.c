@@ -28,12 +28,24 @@ static void notify(void *user, bool is_progress_only) {
     machine_preempt();
 }
 
-static void begin_work(void *user) {
+/** Returns how long work waits for its thread. For a flush, this also stands for a sync that takes long. */
+static int64_t delay_of(const struct machine *machine, enum bzs_work kind) {
+    if (kind == BZS_WORK_SNAPSHOT)
+        return up_to(TIMEOUT / 10);
+    if (kind == BZS_WORK_LOG && world.now < machine->faults.slow_until) {
+        counts.slow_syncs++;
+        return up_to(3 * TIMEOUT);
+    }
+    int64_t span = !world.is_calm && one_in(32) ? TIMEOUT : MS;
+    return (kind == BZS_WORK_LOG ? machine->sync_span : 0) + up_to(span);
+}
+
+static void begin_work(void *user, enum bzs_work kind) {
     struct machine *machine = user;
-    if (machine->process.has_work)
+    if (machine->process.has_work[kind])
         fail("m%u begins work before the last has ended", machine->number);
-    machine->process.has_work = true;
-    wake(&machine->work, world.now + up_to(TIMEOUT / 10));
+    machine->process.has_work[kind] = true;
+    wake(&machine->workers[kind].actor, world.now + delay_of(machine, kind));
 }
 
 static void complete_request(void *user, const char *failure) {
@@ -101,8 +113,11 @@ static void close_process(struct machine *machine) {
     struct process *process = &machine->process;
     counts.reloads += process->raft_status.view.reloads;
     counts.snapshots_written += process->raft_status.view.snapshots;
-    if (process->has_work && process->member != NULL)
-        bzs_member_work(process->member);
+    for (unsigned kind = 0; kind < BZS_WORK_KINDS; kind++) {
+        machine->workers[kind].actor.due = NEVER;
+        if (process->has_work[kind] && process->member != NULL)
+            bzs_member_work(process->member, kind);
+    }
     if (process->member != NULL)
         bzs_member_close(process->member);
     if (process->db != NULL && blitzdb_close(process->db) != BLITZDB_OK && !process->may_fail)
@@ -123,7 +138,6 @@ static void clean_up(struct machine *machine) {
     }
     machine->process = (struct process){0};
     bzs_raft_status_init(&machine->process.raft_status);
-    machine->work.due = NEVER;
     wake(&machine->tick, world.now);
 }
 
@@ -135,6 +149,7 @@ static void run_tick(struct machine *machine) {
     if (address != NULL)
         bzs_member_admin_request(process->member, process->op, address);
     counts.ticks++;
+    counts.ticks_during_work += machine_is_working(machine);
     int wait_ms = bzs_member_tick(process->member);
     invariants_check_tick(machine);
     if (wait_ms < 0)
@@ -149,7 +164,7 @@ static void run(void *user) {
     struct machine *machine = user;
     int64_t idle_until = machine_is_up(machine) ? machine->faults.paused_until : machine->faults.down_until;
     if (machine->process.ending != ENDING_NONE) {
-        if (!machine->work.is_acting)
+        if (!machine_is_working(machine))
             clean_up(machine);
     } else if (world.now < idle_until) {
         wake(&machine->tick, idle_until);
@@ -160,25 +175,36 @@ static void run(void *user) {
     }
 }
 
-static bool would_hold_up(const struct machine *worker) {
-    for (unsigned i = 0; i < machine_count; i++)
-        if (machines[i].tick.is_acting || (machines[i].work.is_acting && &machines[i] != worker))
-            return true;
+static bool would_hold_up(const struct worker *worker) {
+    for (const struct machine *machine = machines; machine < machines + machine_count; machine++)
+        for (const struct worker *other = machine->workers; other < machine->workers + BZS_WORK_KINDS;
+             other++)
+            if (machine->tick.is_acting || (other != worker && other->actor.is_acting))
+                return true;
     return false;
 }
 
-/** Work rarely begins inside a tick or other work, because those could not continue until it has ended. */
+/**
+ * Work on a snapshot takes long. It rarely begins inside a tick or other work, because those could not
+ * continue until it has ended.
+ */
 static void work(void *user) {
-    struct machine *machine = user;
-    if (would_hold_up(machine) && !one_in(64)) {
-        wake(&machine->work, world.now + 10 * MS);
+    static const char *const names[BZS_WORK_KINDS] = {"log", "data", "snapshot", "read"};
+    struct worker *worker = user;
+    struct machine *machine = worker->machine;
+    if (worker->kind == BZS_WORK_SNAPSHOT && would_hold_up(worker) && !one_in(64)) {
+        wake(&worker->actor, world.now + 10 * MS);
         return;
     }
-    trace("m%u begins work", machine->number);
-    bzs_member_work(machine->process.member);
-    trace("m%u ends work", machine->number);
-    machine->process.has_work = false;
-    wake(&machine->tick, world.now);
+    if (world.now < machine->faults.stalled_until[worker->kind]) {
+        wake(&worker->actor, world.now + TIMEOUT / 10);
+        return;
+    }
+    trace("m%u begins %s work", machine->number, names[worker->kind]);
+    bzs_member_work(machine->process.member, worker->kind);
+    trace("m%u ends %s work", machine->number, names[worker->kind]);
+    machine->process.has_work[worker->kind] = false;
+    wake(&machine->tick, world.now + (!world.is_calm && one_in(8) ? up_to(TIMEOUT / 10) : 0));
 }
 
 void machine_stop(struct machine *machine, enum ending ending, int64_t down_span) {
@@ -236,7 +262,10 @@ static void set_up(unsigned number, const struct bzs_member_setup *common) {
     machine_init_env(machine);
     bzs_raft_status_init(&machine->process.raft_status);
     world_add(&machine->tick, run, machine);
-    world_add(&machine->work, work, machine);
+    for (unsigned kind = 0; kind < BZS_WORK_KINDS; kind++) {
+        machine->workers[kind] = (struct worker){.machine = machine, .kind = kind};
+        world_add(&machine->workers[kind].actor, work, &machine->workers[kind]);
+    }
 }
 
 void machines_begin(unsigned founders) {

@@ -23,6 +23,8 @@ struct faults {
     int64_t paused_until, slow_until, full_until, down_until;
     /** Clients only read, because a write would block all replies of a partitioned leader. */
     int64_t only_read_until;
+    /** Work of each kind waits until this time, as on a disk that hangs or behind a lock. */
+    int64_t stalled_until[BZS_WORK_KINDS];
     int64_t cut_until[MACHINES_MAX]; /**< Messages to each other machine are dropped until this time. */
     unsigned file_call_ends_in, tick_ends_in, sync_fails_in, memory_fails_in;
     bool gets_forged_messages;
@@ -35,12 +37,19 @@ struct process {
     struct bzs_raft_status raft_status;
     enum ending ending;
     bool may_fail; /**< A fault has been injected that the member need not survive. */
-    bool has_work;
+    bool has_work[BZS_WORK_KINDS];
     long block_count;
     enum bzs_admin_op op;        /**< The admin request, until it is complete. */
     const char *request_address; /**< Its address, until the member has been told. */
     const char *request_failure;
     char last_warning[200];
+};
+
+/** The thread that does one kind of a member's work. */
+struct worker {
+    struct actor actor;
+    struct machine *machine;
+    enum bzs_work kind;
 };
 
 struct machine {
@@ -50,7 +59,9 @@ struct machine {
     struct bzs_member_setup setup;
     int64_t clock_offset, clock_ns_per_us, wall_offset;
     struct faults faults;
-    struct actor tick, work;
+    struct actor tick;
+    struct worker workers[BZS_WORK_KINDS];
+    int64_t sync_span; /**< A scenario makes each flush of the log take this long. */
     struct packet *inbox;
     uint64_t led_term;
     struct bzs_hard_state last_vote;
@@ -87,6 +98,19 @@ void machine_preempt(void);
 /** Returns true if the machine's process is running. */
 static inline bool machine_is_up(const struct machine *machine) {
     return machine->process.member != NULL && machine->process.ending == ENDING_NONE;
+}
+
+/** Returns true if the running code is inside some work of this machine. */
+static inline bool machine_is_working(const struct machine *machine) {
+    for (unsigned kind = 0; kind < BZS_WORK_KINDS; kind++)
+        if (machine->workers[kind].actor.is_acting)
+            return true;
+    return false;
+}
+
+/** Returns true if the running code is the thread that steps Raft on this machine, after the start. */
+static inline bool machine_is_stepping(const struct machine *machine) {
+    return world.running == &machine->tick && machine->process.member != NULL;
 }
 
 /** Counts down to a fault. Returns true once, when the count reaches 0. */

@@ -74,10 +74,10 @@ void machine_preempt(void) {
 }
 
 static void take_time(const struct machine *machine, enum disk_call call) {
-    if (call == DISK_SYNCS && world.now < machine->faults.slow_until) {
+    if (call == DISK_SYNCS && world.now < machine->faults.slow_until && one_in(4)) {
         counts.slow_syncs++;
         linger(3 * TIMEOUT);
-    } else if (machine->work.is_acting && !machine->tick.is_acting) {
+    } else if (world.running == &machine->workers[BZS_WORK_SNAPSHOT].actor && !machine->tick.is_acting) {
         linger(TIMEOUT / 2);
     } else if (call == DISK_SYNCS) {
         linger(4 * MS);
@@ -105,6 +105,10 @@ static int before_file_call(struct disk *disk, enum disk_call call, const char *
     struct machine *machine = (struct machine *)disk;
     if (machine->process.ending != ENDING_NONE)
         return ESRCH;
+    /* A founder creates its group on the thread that steps Raft, before anybody expects heartbeats from it.
+     */
+    if (machine_is_stepping(machine) && machine->process.raft_status.view.group_id != 0)
+        fail("m%u waits for the disk while it steps Raft: %s %s", machine->number, verb, path);
     take_time(machine, call);
     if (call != DISK_READS && count_down(&machine->faults.file_call_ends_in)) {
         counts.ends_at_file_calls++;

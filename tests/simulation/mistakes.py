@@ -28,25 +28,25 @@ MISTAKES = {
     "forget_promise_at_restart": ("raft/consensus/member.c", "member->now_ms + promise_ms;", "0;"),
     "lead_before_barrier": ("raft/consensus/member.c", "member->fsm.applied == last", "true"),
     "follower_lags_without_bound": ("raft/consensus/status_update.c", "+ member->setup.lag_max_ms", "+ INT32_MAX"),
-    "keep_unproposed_changes": ("raft/consensus/fsm.c", "blitzdb_log_position(db) != member->fsm.proposed", "false"),
+    "keep_unproposed_changes": ("raft/consensus/fsm.c", "blitzdb_log_position(member->setup.db) != member->fsm.proposed", "false"),
     "keep_replaced_changes": ("raft/consensus/fsm.c", "is_own && entry.term != fsm->own_term", "false"),
     "follower_shows_own_changes": ("raft/consensus/fsm.c", "fsm->applied >= fsm->own_last", "true"),
     "role_epoch_goes_on": ("raft/consensus/fsm.c", "raft_status->role_epoch++;", ""),
     "commit_of_another_epoch": (
         "raft/consensus/raft_status.c", "role_epoch == raft_status->leader_epoch ? raft_status->committed : 0",
         "raft_status->committed"),
-    "forget_sync_of_log": ("raft/storage/raft_log.c", "bzs_file_sync(log->env, log->newest)", "0"),
-    "forget_sync_of_directory": ("raft/storage/raft_log.c", "bzs_file_sync_dir(env, log->dir)", "0"),
+    "forget_sync_of_log": ("raft/storage/raft_log_flush.c", "bzs_file_sync(log->env, flush->newest)", "0"),
+    "forget_sync_of_directory": ("raft/storage/raft_log_flush.c", "bzs_file_sync_dir(env, log->dir)", "0"),
     "forget_sync_of_hard_state": ("raft/storage/hard_state.c", "bzs_file_sync(env, state_file->file)", "0"),
     "forget_sync_of_snapshot": (
         "raft/storage/raft_snapshot.c", "failure : bzs_file_sync(pending->env, pending->file)", "failure : 0"),
-    "forget_sync_at_start": ("raft/storage/raft_log_open.c", "bzs_file_sync(env, log->newest)", "0"),
+    "forget_sync_at_start": ("raft/storage/raft_log_open.c", "bzs_file_sync(env, log->flush.newest)", "0"),
     "ignore_failed_sync": ("raft/storage/files.c", "return failure == ENOSPC ? EIO : failure;", "return 0;"),
     "forget_vote": ("raft/consensus/raft_step.c", "raft_voted_for(&member->raft)", "0"),
     "vote_for_shorter_log": (
         "raft/consensus/raft_receive.c", "message->index, message->index_term, true,", "INT32_MAX, message->term, true,"),
     "snapshot_lacks_late_changes": (
-        "raft/consensus/pending_snapshot.c", ".position < pending->end;", ".position < pending->begin;"),
+        "raft/consensus/pending_snapshot.c", ".position < pending->end) {", ".position < pending->begin) {"),
 }
 RARE = {"vote_despite_promise", "follower_shows_own_changes", "commit_of_another_epoch"}
 

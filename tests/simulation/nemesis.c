@@ -75,6 +75,15 @@ static void slow_disk(struct machine *machine) {
     machine->faults.slow_until = some_time_ahead(machine, "has a slow disk");
 }
 
+/** Stalls one thread of a member: its disk hangs, or applying takes long. The others keep running. */
+static void stall_work(struct machine *machine) {
+    unsigned kind = one_in(2) ? BZS_WORK_LOG : below(BZS_WORK_KINDS);
+    counts.stalls++;
+    machine->faults.stalled_until[kind] = some_time_ahead(machine, "has a stalled thread");
+    if (one_in(3))
+        machine->faults.tick_ends_in = 1 + below(64);
+}
+
 static void fill_disk(struct machine *machine) {
     machine->faults.full_until = some_time_ahead(machine, "has a full disk");
 }
@@ -154,7 +163,8 @@ static void (*const injectors[])(struct machine *machine) = {
     partition,           partition,        cut_link,       pause_member, crash_at_file_call,
     crash_at_file_call,  crash_after_tick, black_out,      slow_disk,    fill_disk,
     fail_sync,           refuse_memory,    set_wall_clock, save,         transfer_leadership,
-    transfer_leadership, add_member,       remove_member,  wipe,         change_timeout};
+    transfer_leadership, add_member,       remove_member,  wipe,         change_timeout,
+    stall_work,          stall_work};
 
 enum { INJECTORS = sizeof(injectors) / sizeof(*injectors) };
 

@@ -33,8 +33,11 @@ void world_pass(int64_t span) {
         if (actor->due > world.now)
             world.now = actor->due;
         actor->due = NEVER;
+        const struct actor *outer = world.running;
         actor->is_acting = true;
+        world.running = actor;
         actor->act(actor->user);
+        world.running = outer;
         actor->is_acting = false;
     }
     if (end > world.now)

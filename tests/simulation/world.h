@@ -39,6 +39,9 @@
     X(torn_files, 300)                                                                                       \
     X(damaged_tails, 100)                                                                                    \
     X(slow_syncs, 1500)                                                                                      \
+    X(stalls, 500)                                                                                           \
+    X(ticks_during_work, 5000)                                                                               \
+    X(commits_without_leader, 1000)                                                                          \
     X(full_disks, 4000)                                                                                      \
     X(failed_syncs, 300)                                                                                     \
     X(refused_memory, 500)                                                                                   \
@@ -77,7 +80,8 @@ extern struct world {
     bool is_traced;
     bool is_calm; /**< No faults are injected. */
     unsigned actor_count;
-    struct actor *actors[24];
+    struct actor *actors[48];
+    const struct actor *running; /**< The innermost actor that is acting, or NULL. */
 } world;
 
 /** Begins a run without faults and without actors. */

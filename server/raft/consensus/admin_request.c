@@ -22,7 +22,8 @@ static void complete_request(struct bzs_member *member, const char *failure) {
     member->request.op = BZS_ADMIN_NONE;
     if (member->setup.raft_status->role == BZS_ROLE_TRANSFERRING)
         set_role(member, BZS_ROLE_LEADER);
-    member->setup.host->complete_request(member->setup.user, failure);
+    if (!member->request.is_own)
+        member->setup.host->complete_request(member->setup.user, failure);
 }
 
 static bool has_timed_out(const struct bzs_member *member) {

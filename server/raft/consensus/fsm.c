@@ -5,7 +5,13 @@
 
 #include <blitzdb/consensus.h>
 
-enum { CHUNKS_AT_ONCE = 8, ENTRY_COST_BYTES = 256 };
+enum {
+    READY_ENTRIES = 32,
+    /* Under load, a follower wakes its applying thread once in this time, or for this many entries. */
+    APPLY_INTERVAL_MS = 4,
+    APPLY_ENTRIES = READY_ENTRIES / 2,
+    UNAPPLIED_CHUNKS_MAX = 256,
+};
 
 static bool check(struct bzs_member *member, const char *doing, blitzdb_status status) {
     if (status == BLITZDB_CORRUPT)
@@ -40,12 +46,12 @@ void bzs_fsm_cancel_snapshot(struct bzs_member *member) {
 }
 
 void bzs_fsm_reload(struct bzs_member *member) {
+    assert(!bzs_member_is_working(member, BZS_WORK_DATA));
     begin_role_epoch(member, BZS_ROLE_NONE);
     bzs_fsm_cancel_snapshot(member);
     member->view.reloads++;
     member->fsm =
-        (struct bzs_fsm){.is_loading = member->snapshot.size > 0, .applied = member->snapshot.metadata.index};
-    (void)check(member, "clearing the database", blitzdb_consensus_clear(member->setup.db));
+        (struct bzs_fsm){.is_loading = true, .needs_clear = true, .applied = member->snapshot.metadata.index};
 }
 
 static void drop_own_changes(struct bzs_member *member) {
@@ -55,119 +61,232 @@ static void drop_own_changes(struct bzs_member *member) {
 }
 
 void bzs_fsm_step_down(struct bzs_member *member) {
-    blitzdb *db = member->setup.db;
     member->barrier = 0;
+    member->has_stepped_down = true;
+    member->fsm.has_proposal = false;
     if (!bzs_member_leads(member))
         return;
     begin_role_epoch(member, BZS_ROLE_NONE);
     bzs_member_say(member, false, "this member is no longer the leader");
-    if (check(member, "stepping down", blitzdb_consensus_follow(db)) &&
-        blitzdb_log_position(db) != member->fsm.proposed)
+}
+
+/* ---- The end of work ---- */
+
+/** After a failure the role epoch ends, so that nobody reads the partly applied data. */
+static bool check_data(struct bzs_member *member, const char *doing, blitzdb_status status) {
+    if (status != BLITZDB_OK)
+        begin_role_epoch(member, BZS_ROLE_NONE);
+    return check(member, doing, status);
+}
+
+static void end_apply(struct bzs_member *member, const struct bzs_fsm_work *work) {
+    member->fsm.applied += work->applied_count;
+    member->fsm.awaits_snapshot = work->status == BLITZDB_BUSY;
+    if (bzs_member_check(member, "reading the Raft log", work->error) && work->status != BLITZDB_BUSY)
+        (void)check_data(member, "applying changes", work->status);
+}
+
+static void end_load(struct bzs_member *member, const struct bzs_fsm_work *work) {
+    if (!bzs_member_check(member, "reading the Raft snapshot", work->error) ||
+        !check_data(member, "loading the Raft snapshot", work->status))
+        return;
+    member->fsm.loaded += work->chunk.size;
+    member->fsm.is_loading = member->fsm.loaded < member->snapshot.size;
+}
+
+static void end_lead(struct bzs_member *member, blitzdb_status status) {
+    if (!check(member, "becoming the leader", status))
+        return;
+    member->is_db_leader = true;
+    member->fsm.proposed = bzs_member_entry(member, member->fsm.applied).position;
+    if (member->has_stepped_down) {
+        begin_role_epoch(member,
+                         BZS_ROLE_NONE); /* The database may have changed, for example by an expiry. */
+        return;
+    }
+    member->fsm.own_term = raft_current_term(&member->raft);
+    member->heartbeats = 0;
+    member->next_heartbeat_ms = member->now_ms + 1;
+    begin_role_epoch(member, BZS_ROLE_LEADER);
+    bzs_member_say(member, false, "this member is the leader in term %llu", raft_current_term(&member->raft));
+}
+
+static void end_follow(struct bzs_member *member, blitzdb_status status) {
+    member->is_db_leader = false;
+    if (check(member, "stepping down", status) && !member->fsm.needs_clear &&
+        blitzdb_log_position(member->setup.db) != member->fsm.proposed)
         drop_own_changes(member);
+}
+
+void bzs_fsm_collect(struct bzs_member *member) {
+    const struct bzs_fsm_work *work = &member->fsm_work;
+    if (!bzs_member_collect_work(member, BZS_WORK_DATA))
+        return;
+    switch (work->task) {
+    case BZS_FSM_APPLY:
+        end_apply(member, work);
+        break;
+    case BZS_FSM_LOAD:
+        end_load(member, work);
+        break;
+    case BZS_FSM_CLEAR:
+        member->fsm.needs_clear = !check(member, "clearing the database", work->status);
+        member->fsm.is_loading = member->snapshot.size > 0;
+        break;
+    case BZS_FSM_LEAD:
+        end_lead(member, work->status);
+        break;
+    case BZS_FSM_FOLLOW:
+        end_follow(member, work->status);
+        break;
+    case BZS_FSM_ALLOW_PARTIAL_WRITES:
+    case BZS_FSM_FORBID_PARTIAL_WRITES:
+        if (check(member, "choosing the format of the log", work->status))
+            member->allows_partial_writes = work->task == BZS_FSM_ALLOW_PARTIAL_WRITES;
+        break;
+    case BZS_FSM_PROPOSE:
+        member->fsm.has_proposal = !member->has_stepped_down;
+        break;
+    }
+}
+
+/* ---- The begin of work ---- */
+
+static void begin_work(struct bzs_member *member, enum bzs_fsm_task task) {
+    struct bzs_fsm_work *work = &member->fsm_work;
+    work->task = task;
+    work->applied_count = 0;
+    work->error = 0;
+    work->status = BLITZDB_OK;
+    member->has_stepped_down = false;
+    bzs_member_begin_work(member, BZS_WORK_DATA);
+}
+
+/** Begins to change the format if that is needed. Returns true if it has begun. */
+static bool change_format(struct bzs_member *member) {
+    if (member->allows_partial_writes == member->wants_partial_writes)
+        return false;
+    member->allows_partial_writes = true; /* The database may log either format until the work has ended. */
+    begin_work(member,
+               member->wants_partial_writes ? BZS_FSM_ALLOW_PARTIAL_WRITES : BZS_FSM_FORBID_PARTIAL_WRITES);
+    return true;
 }
 
 void bzs_fsm_lead(struct bzs_member *member) {
     assert(bzs_member_is_elected(member));
     assert(!bzs_member_leads(member));
     assert(!member->fsm.is_loading);
-    if (!check(member, "becoming the leader", blitzdb_consensus_lead(member->setup.db)))
-        return;
-    member->fsm.own_term = raft_current_term(&member->raft);
-    member->fsm.proposed = bzs_member_entry(member, member->fsm.applied).position;
-    begin_role_epoch(member, BZS_ROLE_LEADER);
-    bzs_member_say(member, false, "this member is the leader in term %llu", raft_current_term(&member->raft));
+    if (!bzs_member_is_working(member, BZS_WORK_DATA) && !member->is_db_leader && !change_format(member))
+        begin_work(member, BZS_FSM_LEAD);
+}
+
+void bzs_fsm_copy_proposal(struct bzs_member *member) {
+    if (bzs_member_size_chunk(member, &member->fsm_work.chunk, UINT64_MAX))
+        begin_work(member, BZS_FSM_PROPOSE);
+}
+
+static bool is_writing_snapshot(const struct bzs_member *member) {
+    return member->pending.stage == BZS_PENDING_WRITING;
+}
+
+static void begin_load(struct bzs_member *member) {
+    struct bzs_fsm_work *work = &member->fsm_work;
+    assert(member->fsm.loaded < member->snapshot.size);
+    if (is_writing_snapshot(member))
+        return; /* The canceled snapshot has to end first. */
+    work->offset = member->fsm.loaded;
+    if (bzs_member_size_chunk(member, &work->chunk, member->snapshot.size - work->offset))
+        begin_work(member, BZS_FSM_LOAD);
 }
 
 /**
- * Checks that `status` is OK and that the database is at `position`, unless `position` is 0. After a failure
- * the role epoch ends, so that nobody reads the partly applied data.
+ * Counts the committed entries as applied that need no work. The member's own entries are already in the
+ * data. Returns false if another leader has replaced one of them.
  */
-static bool check_data(struct bzs_member *member, const char *doing, blitzdb_status status,
-                       uint64_t position) {
-    if (status == BLITZDB_OK && position != 0 && blitzdb_changes_position(member->setup.db) != position)
-        status = BLITZDB_CORRUPT;
-    if (status != BLITZDB_OK)
-        begin_role_epoch(member, BZS_ROLE_NONE);
-    return check(member, doing, status);
-}
-
-static void load_chunk(struct bzs_member *member) {
+static bool pass_own_entries(struct bzs_member *member) {
     struct bzs_fsm *fsm = &member->fsm;
-    assert(fsm->loaded < member->snapshot.size);
-    uint64_t left = member->snapshot.size - fsm->loaded;
-    size_t size = left < member->setup.chunk_bytes ? left : member->setup.chunk_bytes;
-    if (!bzs_member_check(member, "reading the Raft snapshot",
-                          bzs_raft_snapshot_read(&member->snapshot, fsm->loaded, member->body, size)))
-        return;
-    fsm->loaded += size;
-    fsm->is_loading = size < left;
-    (void)check_data(member, "loading the Raft snapshot",
-                     blitzdb_changes_apply(member->setup.db, member->body, size),
-                     fsm->is_loading ? 0 : member->snapshot.metadata.position);
-}
-
-/**
- * Applies one entry. Returns false if it has to be tried again later, or if the member has failed. A barrier
- * (a new leader's no-op entry) discards a frame of changes that an earlier leader left unfinished.
- */
-static bool apply(struct bzs_member *member, uint64_t index, struct bzs_raft_entry entry) {
-    if (entry.kind == BZS_ENTRY_CONFIGURATION)
-        return true;
-    bool has_bytes = entry.kind != BZS_ENTRY_BARRIER;
-    if (has_bytes && !bzs_member_read_entry(member, index, member->body))
-        return false;
-    blitzdb_status status =
-        blitzdb_changes_apply(member->setup.db, has_bytes ? member->body : NULL, has_bytes ? entry.size : 0);
-    if (status == BLITZDB_BUSY && bzs_member_is_elected(member))
-        bzs_fsm_cancel_snapshot(member);
-    return status != BLITZDB_BUSY && check_data(member, "applying changes", status, entry.position);
-}
-
-/**
- * Applies entries up to the commit index (thesis, section 3.5). The member's own entries are already in the
- * data, unless another leader has replaced them. Returns true if work remains.
- */
-static bool apply_committed(struct bzs_member *member) {
-    struct bzs_fsm *fsm = &member->fsm;
-    for (uint64_t spent = 0; fsm->applied < member->commit_index; fsm->applied++) {
+    for (; fsm->applied < member->commit_index; fsm->applied++) {
         struct bzs_raft_entry entry = bzs_member_entry(member, fsm->applied + 1);
         bool is_own = fsm->applied < fsm->own_last;
-        if (spent >= (uint64_t)CHUNKS_AT_ONCE * member->setup.chunk_bytes)
-            return true;
-        if (is_own && entry.term != fsm->own_term) {
-            drop_own_changes(member);
-            return true;
-        }
-        if (!is_own && !apply(member, fsm->applied + 1, entry))
+        if (is_own && entry.term != fsm->own_term)
             return false;
-        spent += is_own ? 0 : ENTRY_COST_BYTES + entry.size;
+        if (!is_own && entry.kind != BZS_ENTRY_CONFIGURATION)
+            break;
     }
-    return false;
+    return true;
 }
 
-bool bzs_fsm_advance(struct bzs_member *member) {
+/** Begins to apply entries up to the commit index (thesis, section 3.5). Returns when to try again. */
+static int64_t begin_apply(struct bzs_member *member) {
     struct bzs_fsm *fsm = &member->fsm;
-    struct bzs_raft_status *raft_status = member->setup.raft_status;
-    if (fsm->is_loading) {
-        if (member->pending.stage == BZS_PENDING_WRITING)
-            return false; /* The canceled snapshot has to end first. */
-        load_chunk(member);
-        return true;
+    bool is_elected = bzs_member_is_elected(member);
+    if (fsm->awaits_snapshot && is_writing_snapshot(member)) {
+        if (is_elected)
+            bzs_fsm_cancel_snapshot(member);
+        return INT64_MAX;
     }
-    uint64_t before = fsm->applied;
-    bool has_more = apply_committed(member);
+    if (member->now_ms < fsm->next_apply_ms && !is_elected &&
+        member->commit_index - fsm->applied < APPLY_ENTRIES &&
+        bzs_member_bytes_between(member, fsm->applied, member->commit_index) < member->setup.chunk_bytes)
+        return fsm->next_apply_ms;
+    fsm->next_apply_ms = member->now_ms + APPLY_INTERVAL_MS;
+    if (bzs_member_check(member, "reading the Raft log",
+                         bzs_raft_log_range_select(&member->fsm_work.entries, member->log, fsm->applied + 1,
+                                                   member->commit_index, member->setup.chunk_bytes)))
+        begin_work(member, BZS_FSM_APPLY);
+    return INT64_MAX;
+}
+
+static void advance_as_leader(struct bzs_member *member) {
+    uint64_t before = member->fsm.applied;
+    (void)pass_own_entries(member);
+    if (member->fsm.applied > before)
+        (void)check(member, "committing changes",
+                    blitzdb_consensus_commit(member->setup.db,
+                                             bzs_member_entry(member, member->fsm.applied).position));
+    if (!bzs_member_is_working(member, BZS_WORK_DATA) && !member->fsm.has_proposal)
+        (void)change_format(member);
+}
+
+static int64_t advance_as_follower(struct bzs_member *member) {
+    struct bzs_fsm *fsm = &member->fsm;
     if (fsm->applied >= fsm->next_commit_index)
         fsm->current_ms = fsm->next_current_ms;
-    if (bzs_member_leads(member) && fsm->applied > before)
-        (void)check(
-            member, "committing changes",
-            blitzdb_consensus_commit(member->setup.db, bzs_member_entry(member, fsm->applied).position));
-    if (raft_status->role == BZS_ROLE_NONE && !member->has_failed && fsm->current_ms != 0 &&
+    if (member->setup.raft_status->role == BZS_ROLE_NONE && fsm->current_ms != 0 &&
         fsm->applied >= fsm->own_last)
         begin_role_epoch(member, BZS_ROLE_FOLLOWER);
-    return has_more;
+    return fsm->applied < member->commit_index ? begin_apply(member) : INT64_MAX;
+}
+
+int64_t bzs_fsm_advance(struct bzs_member *member) {
+    const struct bzs_fsm *fsm = &member->fsm;
+    if (bzs_member_leads(member)) {
+        advance_as_leader(member);
+        return INT64_MAX;
+    }
+    if (bzs_member_is_working(member, BZS_WORK_DATA))
+        return INT64_MAX;
+    if (!member->is_db_leader && !fsm->is_loading && !pass_own_entries(member))
+        drop_own_changes(member);
+    if (member->is_db_leader)
+        begin_work(member, BZS_FSM_FOLLOW);
+    else if (fsm->needs_clear)
+        begin_work(member, BZS_FSM_CLEAR);
+    else if (fsm->is_loading)
+        begin_load(member);
+    else if (!change_format(member))
+        return advance_as_follower(member);
+    return INT64_MAX;
 }
 
 bool bzs_fsm_is_ready(const struct bzs_member *member) {
-    return !member->fsm.is_loading && member->commit_index - member->fsm.applied <= 4 * CHUNKS_AT_ONCE;
+    return !member->fsm.is_loading && member->commit_index - member->fsm.applied <= READY_ENTRIES;
+}
+
+bool bzs_fsm_is_overloaded(const struct bzs_member *member) {
+    /* The entries that are being applied do not count, so that one huge change holds nothing up. */
+    bool is_applying = bzs_member_is_working(member, BZS_WORK_DATA) && member->fsm_work.task == BZS_FSM_APPLY;
+    uint64_t taken = member->fsm.applied + (is_applying ? member->fsm_work.entries.count : 0);
+    return taken < member->commit_index && bzs_member_bytes_between(member, taken, member->commit_index) >
+                                               (uint64_t)UNAPPLIED_CHUNKS_MAX * member->setup.chunk_bytes;
 }

@@ -5,23 +5,35 @@
  * The database is loaded from the snapshot, and committed entries are then applied to it. On the leader it
  * accepts writes before they are committed. Those writes cannot be rolled back, so a former leader whose
  * writes are not committed reloads its data.
+ *
+ * Every call that takes shard locks runs as ::BZS_WORK_DATA (fsm_work.h). So the data can be ahead of
+ * `fsm.applied`, and the role of the database follows the member's role with a delay.
  */
 #ifndef BLITZDB_SERVER_FSM_H
 #define BLITZDB_SERVER_FSM_H
 
 #include "raft/consensus/member_state.h"
 
-/** Ends the member's role epoch as leader, if it has one, and makes the database read-only. */
+/** Ends the member's role epoch as leader, if it has one. The database becomes read-only soon after. */
 void bzs_fsm_step_down(struct bzs_member *member);
-/** Begins a role epoch as leader. Every entry of the log must have been applied. */
+/**
+ * Makes the database writable unless it is busy, and then begins a role epoch as leader. Every entry of the
+ * log must have been applied.
+ */
 void bzs_fsm_lead(struct bzs_member *member);
-/** Drops the data and starts loading the snapshot. */
+/** Starts dropping the data and loading the snapshot. No ::BZS_WORK_DATA may be running. */
 void bzs_fsm_reload(struct bzs_member *member);
-/** Loads a chunk of the snapshot, or applies a bounded number of entries. Returns true if work remains. */
-bool bzs_fsm_advance(struct bzs_member *member);
+/** Begins to copy the next chunk of the leader's changes. `fsm.has_proposal` is set when that has ended. */
+void bzs_fsm_copy_proposal(struct bzs_member *member);
+/** Handles the end of ::BZS_WORK_DATA. */
+void bzs_fsm_collect(struct bzs_member *member);
+/** Begins the next work that the database needs. Returns when to call it again at the latest. */
+int64_t bzs_fsm_advance(struct bzs_member *member);
 /** Cancels the snapshot that is being written from this database. */
 void bzs_fsm_cancel_snapshot(struct bzs_member *member);
 /** Returns true if a follower has applied so much of the committed log that it could lead at once. */
 bool bzs_fsm_is_ready(const struct bzs_member *member);
+/** Returns true if so many committed entries wait to be applied that the leader should send no more. */
+bool bzs_fsm_is_overloaded(const struct bzs_member *member);
 
 #endif

@@ -25,6 +25,18 @@ enum bzs_admin_op {
     BZS_ADMIN_TRANSFER,
 };
 
+/**
+ * The kinds of work that may wait for the disk or for a lock. Work of one kind must never wait for work of
+ * another kind, so each kind needs its own thread.
+ */
+enum bzs_work {
+    BZS_WORK_LOG,      /**< Writes and syncs the Raft log and the hard state. */
+    BZS_WORK_DATA,     /**< Applies entries, loads the snapshot, and changes the role of the database. */
+    BZS_WORK_SNAPSHOT, /**< Writes, publishes and closes snapshot files. */
+    BZS_WORK_READ,     /**< Reads old entries and snapshot chunks for a follower. */
+    BZS_WORK_KINDS
+};
+
 /** The host's callbacks. They run inside calls of the member, and must not call the member. */
 struct bzs_member_host {
     /**
@@ -37,10 +49,10 @@ struct bzs_member_host {
      */
     void (*notify)(void *user, bool is_progress_only);
     /**
-     * Asks the host to call bzs_member_work() once on a second thread. It is called only after the previous
-     * bzs_member_work() has returned.
+     * Asks the host to call bzs_member_work() once on another thread, and to tick after that. The previous
+     * work of this kind has ended, although its bzs_member_work() may still be about to return.
      */
-    void (*begin_work)(void *user);
+    void (*begin_work)(void *user, enum bzs_work kind);
     /** Returns true to delay the next proposal; the host then ticks again soon. May be NULL. */
     bool (*lingers)(void *user);
     /** Reports the end of an admin request. `failure` is a constant string, or NULL on success. */

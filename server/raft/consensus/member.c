@@ -4,19 +4,24 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include <blitzdb/consensus.h>
-
 #include "raft/consensus/admin_request.h"
 #include "raft/consensus/fsm.h"
+#include "raft/consensus/fsm_work.h"
 #include "raft/consensus/membership.h"
 #include "raft/consensus/pending_snapshot.h"
+#include "raft/consensus/persist.h"
+#include "raft/consensus/propose.h"
 #include "raft/consensus/raft_send.h"
 #include "raft/consensus/raft_start.h"
 #include "raft/consensus/raft_step.h"
+#include "raft/consensus/replicate.h"
+#include "raft/consensus/slow_disk.h"
+#include "raft/consensus/snapshot_fetch.h"
+#include "raft/consensus/snapshot_work.h"
 #include "raft/consensus/status_update.h"
 #include "raft/consensus/upgrade.h"
 
-enum { SEGMENTS = 16, SEGMENT_BYTES_MIN = 1024, SEGMENT_BYTES_MAX = 16 << 20, CHUNKS_IN_FLIGHT = 4 };
+enum { SEGMENTS = 16, SEGMENT_BYTES_MIN = 1024, SEGMENT_BYTES_MAX = 16 << 20 };
 
 /* ---- Opening ---- */
 
@@ -88,7 +93,7 @@ static bool start(struct bzs_member *member) {
         !fit_log_to_snapshot(member) || !assign_id_if_empty(member))
         return false;
     resume_promise(member);
-    (void)bzs_member_flush(member);
+    bzs_persist_now(member);
     return setup->recovers ? bzs_raft_bootstrap(member) : bzs_raft_start(member) && has_its_address(member);
 }
 
@@ -133,7 +138,14 @@ void bzs_member_close(struct bzs_member *member) {
     bzs_raft_snapshot_close(&member->pending.snapshot);
     bzs_raft_snapshot_close(&member->snapshot);
     bzs_raft_log_close(member->log);
-    member->setup.env->free(member->setup.env->user, member);
+    const blitzdb_env *env = member->setup.env;
+    bzs_raft_log_range_deinit(&member->fsm_work.entries, env);
+    bzs_raft_log_range_deinit(&member->read_work.entries, env);
+    bzs_raft_log_range_deinit(&member->pending.entries, env);
+    env->free(env->user, member->fsm_work.chunk.memory);
+    env->free(env->user, member->read_work.chunk.memory);
+    env->free(env->user, member->pending.chunk.memory);
+    env->free(env->user, member);
 }
 
 /* ---- A tick ---- */
@@ -163,7 +175,8 @@ static void send_heartbeats(struct bzs_member *member) {
  * instead of resuming (as it would in the thesis, section 3.10), because it has given up its lease.
  */
 static void on_heartbeat(struct bzs_member *member) {
-    bzs_raft_log_compact(member->log, bzs_libraft_first_index(&member->raft));
+    if (!bzs_member_is_working(member, BZS_WORK_READ)) /* A read may need the oldest segment. */
+        bzs_raft_log_compact(member->log, bzs_libraft_first_index(&member->raft));
     if (member->now_ms >= member->old_promise_end_ms)
         bzs_raft_log_set_promise_ms(member->log, member->setup.election_ms);
     if (bzs_raft_log_hard_state(member->log).group_id == 0)
@@ -180,48 +193,21 @@ static void on_heartbeat(struct bzs_member *member) {
  * data leaves the election to the others.
  */
 static int64_t election_due_ms(struct bzs_member *member) {
-    bool may_campaign =
-        bzs_member_is_healthy(member) && !bzs_member_is_elected(member) && !member->fsm.is_loading;
-    int64_t due_ms = may_campaign ? (int64_t)raft_timeout(&member->raft) : INT64_MAX;
+    if (!bzs_member_is_healthy(member) || bzs_member_is_elected(member) || member->fsm.is_loading ||
+        bzs_member_is_installing(member) || !bzs_raft_log_is_hard_state_synced(member->log))
+        return INT64_MAX;
+    /* An election takes one sync on the candidate and one on a voter. On slow disks it gets time for both. */
+    int64_t syncs_ms = member->leader.id == 0 ? 2 * member->hard_state_sync_ms : 0;
+    int64_t longest_ms = 3 * (int64_t)member->setup.election_ms;
+    int64_t due_ms = (int64_t)raft_timeout(&member->raft) + (syncs_ms < longest_ms ? syncs_ms : longest_ms);
     /* A candidate votes for itself, which a promise from before the restart also forbids. */
     return due_ms > member->old_promise_end_ms ? due_ms : member->old_promise_end_ms;
 }
 
-/**
- * Only one frame (one batch of database changes) is uncommitted at a time. The writes that arrive meanwhile
- * are batched into the next frame and share its syncs (thesis, section 10.2.2).
- */
-bool bzs_member_may_propose(const struct bzs_member *member) {
-    uint64_t last = bzs_raft_log_last_index(member->log);
-    bool is_inside_frame = bzs_member_entry(member, last).kind == BZS_ENTRY_PART;
-    return bzs_member_is_healthy(member) && bzs_member_leads(member) &&
-           last - member->commit_index < (is_inside_frame ? CHUNKS_IN_FLIGHT : 1);
-}
-
-/** Appends the database's new changes to the log, which sends them to the followers. */
-static void propose(struct bzs_member *member) {
-    while (bzs_member_may_propose(member)) {
-        size_t size = 0;
-        uint64_t position = 0;
-        blitzdb_status status = blitzdb_consensus_propose(member->setup.db, member->body,
-                                                          member->setup.chunk_bytes, &size, &position);
-        if (status != BLITZDB_OK && status != BLITZDB_NO_MEMORY)
-            (void)bzs_member_fail(member, "proposing changes", blitzdb_status_text(status));
-        if (size == 0)
-            return;
-        bzs_upgrade_note_writes(member);
-        bzs_raft_submit(member,
-                        (struct bzs_raft_entry){0, position, (uint32_t)size,
-                                                position != 0 ? BZS_ENTRY_CHANGES : BZS_ENTRY_PART},
-                        member->body);
-        member->fsm.own_last = bzs_raft_log_last_index(member->log);
-        member->fsm.proposed = bzs_member_entry(member, member->fsm.own_last).position;
-    }
-}
-
 static bool lingers(const struct bzs_member *member) {
     const struct bzs_member_host *host = member->setup.host;
-    return host->lingers != NULL && bzs_member_may_propose(member) && host->lingers(member->setup.user);
+    return host->lingers != NULL && !member->fsm.has_proposal && bzs_member_may_propose(member) &&
+           host->lingers(member->setup.user);
 }
 
 /**
@@ -238,31 +224,45 @@ static void lead(struct bzs_member *member) {
     } else if (!bzs_member_leads(member) && !member->fsm.is_loading && member->fsm.applied == last &&
                bzs_membership_is_bootstrapped(member)) {
         bzs_fsm_lead(member);
-        member->heartbeats = 0;
-        member->next_heartbeat_ms = member->now_ms + 1;
     }
     bool is_early = lingers(member);
-    /* Updating the status first lets replies go out while this thread waits for the disk. */
+    /* Updating the status first lets replies go out while this thread sends the next entry. */
     bzs_status_update(member);
     bzs_membership_promote(member);
     if (!is_early)
-        propose(member);
-    /* The leader syncs its own log after it has sent the entries (thesis, section 10.2.1). */
-    bzs_raft_persist(member);
+        bzs_propose(member);
 }
 
-/** Runs the timers, applies entries, proposes and advances the snapshot. Returns true if work remains. */
-static bool do_due_work(struct bzs_member *member, bool is_heartbeat) {
-    if (is_heartbeat)
+/**
+ * Runs the timers and advances the snapshot, the database and the proposals. The snapshot comes first,
+ * because it can be replaced only between two pieces of the database's work. Returns when it is due again.
+ */
+static int64_t do_due_work(struct bzs_member *member, bool is_heartbeat) {
+    if (is_heartbeat && bzs_member_is_healthy(member))
         on_heartbeat(member);
     if (member->now_ms >= election_due_ms(member))
         time_out(member);
-    bool has_more = bzs_member_is_healthy(member) && bzs_fsm_advance(member);
-    uint64_t commit_index = member->commit_index;
+    if (bzs_member_is_healthy(member) && !bzs_snapshot_fetch_advance(member))
+        bzs_pending_snapshot_advance(member);
+    if (!bzs_member_is_healthy(member))
+        bzs_fsm_step_down(member);
+    int64_t due_ms = member->has_failed ? INT64_MAX : bzs_fsm_advance(member);
     if (bzs_member_is_healthy(member) && bzs_member_is_elected(member) && member->transfer_ms == 0)
         lead(member);
-    return (bzs_member_is_healthy(member) && bzs_pending_snapshot_advance(member)) || has_more ||
-           member->commit_index != commit_index;
+    return due_ms;
+}
+
+static void advance_requests(struct bzs_member *member, bool is_heartbeat) {
+    if (member->request.op == BZS_ADMIN_NONE && member->next_request.op != BZS_ADMIN_NONE) {
+        member->request = member->next_request;
+        member->request.since_ms = member->now_ms;
+        member->next_request.op = BZS_ADMIN_NONE;
+    }
+    bzs_admin_request_advance(member, is_heartbeat);
+}
+
+static int64_t earlier(int64_t one_ms, int64_t other_ms) {
+    return one_ms < other_ms ? one_ms : other_ms;
 }
 
 int bzs_member_tick(struct bzs_member *member) {
@@ -270,18 +270,22 @@ int bzs_member_tick(struct bzs_member *member) {
     bool is_heartbeat = member->now_ms >= member->next_heartbeat_ms;
     if (is_heartbeat)
         member->next_heartbeat_ms = member->now_ms + bzs_member_heartbeat_ms(member);
-    if (is_heartbeat || bzs_member_is_healthy(member))
-        bzs_raft_persist(member);
-    bool has_more = bzs_member_is_healthy(member) && do_due_work(member, is_heartbeat);
+    bzs_fsm_collect(member);
+    bzs_persist_collect(member);
+    bzs_replicate_collect(member);
+    int64_t due_ms = do_due_work(member, is_heartbeat);
+    bzs_replicate_advance(member);
+    bzs_slow_disk_advance(member);
+    /* A leader syncs its own log after it has sent the entries (thesis, section 10.2.1). */
+    bzs_persist_begin(member, is_heartbeat);
     if (!bzs_member_is_healthy(member))
         bzs_fsm_step_down(member);
     bzs_status_update(member);
-    bzs_admin_request_advance(member, is_heartbeat);
+    advance_requests(member, is_heartbeat);
     if (member->has_failed)
         return -1;
-    int64_t due_ms = election_due_ms(member) < member->next_heartbeat_ms ? election_due_ms(member)
-                                                                         : member->next_heartbeat_ms;
-    if (has_more || due_ms <= member->now_ms)
+    due_ms = earlier(due_ms, earlier(election_due_ms(member), member->next_heartbeat_ms));
+    if (due_ms <= member->now_ms)
         return 0;
     return member->setup.raft_status->role == BZS_ROLE_TRANSFERRING ? 1 : (int)(due_ms - member->now_ms);
 }
@@ -292,13 +296,21 @@ void bzs_member_save(struct bzs_member *member) {
 }
 
 void bzs_member_admin_request(struct bzs_member *member, enum bzs_admin_op op, const char *address) {
-    bzs_member_read_clock(member);
     assert(op != BZS_ADMIN_NONE);
-    assert(member->request.op == BZS_ADMIN_NONE);
-    member->request = (struct bzs_admin_request){.op = op, .since_ms = member->now_ms};
-    snprintf(member->request.address, sizeof(member->request.address), "%s", address);
+    assert(member->request.op == BZS_ADMIN_NONE || member->request.is_own);
+    member->next_request = (struct bzs_admin_request){.op = op};
+    snprintf(member->next_request.address, sizeof(member->next_request.address), "%s", address);
 }
 
-void bzs_member_work(struct bzs_member *member) {
-    bzs_pending_snapshot_work(member);
+void bzs_member_work(struct bzs_member *member, enum bzs_work kind) {
+    assert(member->work_states[kind] == BZS_WORK_RUNNING);
+    if (kind == BZS_WORK_LOG)
+        bzs_raft_log_write_flush(member->log);
+    else if (kind == BZS_WORK_DATA)
+        bzs_fsm_work(member);
+    else if (kind == BZS_WORK_SNAPSHOT)
+        bzs_snapshot_work(member);
+    else
+        bzs_replicate_work(member);
+    member->work_states[kind] = BZS_WORK_DONE;
 }

@@ -7,15 +7,23 @@
  * environment, so the simulation runs exactly the code that a server runs. Its host (host.h) passes it the
  * messages that have arrived and then calls bzs_member_tick().
  *
+ * Neither of those calls waits for the disk or for a shard lock, so heartbeats are always on time. The member
+ * hands such work to the host (::bzs_work). The one exception is the sync with which a founder creates a
+ * group.
+ *
  * "The thesis" in this folder is Diego Ongaro, "Consensus: Bridging Theory and Practice" (Stanford, 2014).
  * Unlike Raft as described there, the leader runs a command before it is committed, and the log holds the
  * resulting changes instead of the command. The thesis compares the two approaches in section 11.6.
  *
  *     raft_send.c, raft_receive.c   AppendEntries, RequestVote, pre-vote, TimeoutNow
- *     raft_step.c                   the calls of libraft; the commit index; persisting term, vote and entries
- *     fsm.c                         applying committed entries to the database
+ *     replicate.c                   sending entries and snapshot chunks to the followers
+ *     raft_step.c                   the calls of libraft; the commit index
+ *     propose.c                     turning the leader's changes into entries
+ *     persist.c, slow_disk.c        syncing term, vote and entries; a leader whose disk is slow
+ *     fsm.c, fsm_work.c             applying committed entries to the database
  *     status_update.c               the leader's lease and its quorum
- *     pending_snapshot.c            log compaction and InstallSnapshot
+ *     pending_snapshot.c            log compaction
+ *     snapshot_fetch.c              InstallSnapshot
  *     membership.c                  bootstrap and configuration changes
  *     admin_request.c               adding and removing members, leadership transfer
  */
@@ -38,7 +46,7 @@ void bzs_member_close(struct bzs_member *member);
 void bzs_member_receive(struct bzs_member *member, const void *bytes, size_t size);
 
 /**
- * Proposes new writes, syncs the log, applies committed entries and runs the timers. Returns the milliseconds
+ * Proposes new writes, runs the timers, and begins and collects work. Returns the milliseconds
  * until the next tick is due; a message or a write makes it due earlier. A negative result means that the
  * member has failed permanently and has logged the reason.
  */
@@ -46,12 +54,15 @@ int bzs_member_tick(struct bzs_member *member);
 
 /**
  * Returns true if the member could propose an entry now. If not, new writes have to wait for a message from a
- * peer anyway, so the host need not schedule a tick for them.
+ * peer or for the end of some work anyway, so the host need not schedule a tick for them.
  */
 bool bzs_member_may_propose(const struct bzs_member *member);
 
-/** Writes or closes a snapshot file, on a second thread. blitzdb_snapshot_cancel() makes it return early. */
-void bzs_member_work(struct bzs_member *member);
+/**
+ * Does the work that the host's `begin_work` has asked for. It may run at the same time as the other calls,
+ * and as work of other kinds. blitzdb_snapshot_cancel() makes ::BZS_WORK_SNAPSHOT return early.
+ */
+void bzs_member_work(struct bzs_member *member, enum bzs_work kind);
 
 /**
  * Starts an admin request. The previous one must be complete. The host's `complete_request` is called within

@@ -5,6 +5,29 @@
 #include <stdarg.h>
 
 enum { WARNING_INTERVAL_MS = 10000, TEXT_SIZE = 1024 };
+enum { ENTRY_BYTES = 64 }; /* The approximate overhead of one entry in the log. */
+
+void bzs_member_begin_work(struct bzs_member *member, enum bzs_work kind) {
+    assert(!bzs_member_is_working(member, kind));
+    member->work_states[kind] = BZS_WORK_RUNNING;
+    member->setup.host->begin_work(member->setup.user, kind);
+}
+
+bool bzs_member_collect_work(struct bzs_member *member, enum bzs_work kind) {
+    if (member->work_states[kind] != BZS_WORK_DONE)
+        return false;
+    member->work_states[kind] = BZS_WORK_IDLE;
+    return true;
+}
+
+bool bzs_member_size_chunk(struct bzs_member *member, struct bzs_fifo *chunk, uint64_t size) {
+    size_t wanted = size < member->setup.chunk_bytes ? (size_t)size : member->setup.chunk_bytes;
+    chunk->size = 0;
+    if (!bzs_member_check(member, "allocating a buffer", bzs_fifo_reserve(member->setup.env, chunk, wanted)))
+        return false;
+    chunk->size = wanted;
+    return true;
+}
 
 void bzs_member_read_clock(struct bzs_member *member) {
     const blitzdb_env *env = member->setup.env;
@@ -61,25 +84,9 @@ struct bzs_raft_entry bzs_member_entry(const struct bzs_member *member, uint64_t
                : (struct bzs_raft_entry){0};
 }
 
-bool bzs_member_read_entry(struct bzs_member *member, uint64_t index, void *bytes_out) {
-    return !member->has_failed &&
-           bzs_member_check(member, "reading the Raft log", bzs_raft_log_read(member->log, index, bytes_out));
-}
-
-bool bzs_member_flush(struct bzs_member *member) {
-    if (member->has_failed)
-        return false;
-    int error = bzs_raft_log_flush(member->log);
-    bool lacks_space = error == ENOSPC;
-    if (!lacks_space && !bzs_member_check(member, "writing the Raft log", error))
-        return false;
-    if (lacks_space != member->view.lacks_space)
-        bzs_member_say(member, true,
-                       lacks_space ? "the disk of %s is full: this member is paused until space is freed"
-                                   : "the disk of %s has free space again",
-                       member->setup.dir);
-    member->view.lacks_space = lacks_space;
-    return !lacks_space;
+uint64_t bzs_member_bytes_between(const struct bzs_member *member, uint64_t first, uint64_t last) {
+    return bzs_member_entry(member, last).position - bzs_member_entry(member, first).position +
+           (last - first) * ENTRY_BYTES;
 }
 
 const struct raft_server *bzs_configuration_find(const struct raft_configuration *members, uint64_t id) {

@@ -5,8 +5,9 @@
  *
  *     snapshot.metadata.index <= fsm.applied <= commit_index <= last index of the log
  *
- * Only the member's thread uses this state. The exception is the pending snapshot, which belongs to the
- * second thread while `is_working` is set.
+ * Only the member's thread uses this state, except for the inputs and results of work. These belong to the
+ * thread that does the work from bzs_member_begin_work() until bzs_member_collect_work(), so no lock is
+ * needed. Work may also read `setup`, and `snapshot`, which is replaced only while no such work runs.
  */
 #ifndef BLITZDB_SERVER_MEMBER_STATE_H
 #define BLITZDB_SERVER_MEMBER_STATE_H
@@ -14,7 +15,7 @@
 #include "raft/consensus/host.h"
 #include "raft/consensus/libraft_fields.h"
 #include "raft/consensus/raft_message.h"
-#include "raft/storage/raft_log.h"
+#include "raft/storage/raft_log_range.h"
 #include "raft/storage/raft_snapshot.h"
 
 /** Whether a follower can apply format 7; see upgrade.h. */
@@ -29,6 +30,10 @@ struct bzs_peer_state {
     int64_t promised_ms;   /**< The peer will not vote for another candidate before this time. */
     uint64_t position;     /**< On a follower: the peer's position, as reported by the leader. */
     uint32_t silent_ms;    /**< On a follower: the time since the leader last heard from the peer. */
+    /** On the leader: the entries from `unsent` to before `unsent_end` wait to be sent to the peer. */
+    uint64_t unsent, unsent_end;
+    /** On the leader: the peer waits for a chunk of the snapshot with this index, unless that is 0. */
+    uint64_t fetched_index, fetched_offset;
     enum bzs_peer_version version;
     bool is_ready;
     /**
@@ -40,8 +45,12 @@ struct bzs_peer_state {
 
 /** How far the log has been applied to the database, which is the replicated state machine. */
 struct bzs_fsm {
-    bool is_loading;
-    uint64_t loaded; /**< The bytes of the snapshot that have been loaded. */
+    bool is_loading; /**< The data has to be cleared, or the snapshot has to be loaded. */
+    bool needs_clear;
+    bool has_proposal;     /**< ::BZS_FSM_PROPOSE has copied a chunk that is not in the log yet. */
+    bool awaits_snapshot;  /**< The next entry cannot be applied while a snapshot is being written. */
+    int64_t next_apply_ms; /**< A few small entries wait until this time, so that more are applied at once. */
+    uint64_t loaded;       /**< The bytes of the snapshot that have been loaded. */
     uint64_t applied;
     /**
      * This member wrote the entries up to `own_last` as the leader of `own_term`. They were in its data
@@ -54,30 +63,93 @@ struct bzs_fsm {
     uint64_t next_commit_index;
 };
 
-/** The stages of a pending snapshot. */
+/** The tasks of ::BZS_WORK_DATA. */
+enum bzs_fsm_task {
+    BZS_FSM_APPLY,
+    BZS_FSM_LOAD,
+    BZS_FSM_CLEAR,
+    BZS_FSM_LEAD,
+    BZS_FSM_FOLLOW,
+    BZS_FSM_ALLOW_PARTIAL_WRITES,
+    BZS_FSM_FORBID_PARTIAL_WRITES,
+    BZS_FSM_PROPOSE, /**< Copies the next chunk of a large frame. */
+};
+
+/** The inputs and results of ::BZS_WORK_DATA. */
+struct bzs_fsm_work {
+    enum bzs_fsm_task task;
+    struct bzs_raft_log_range entries;
+    uint64_t applied_count;
+    struct bzs_fifo
+        chunk; /**< The bytes at `offset` of the snapshot, or a proposal that ends at `position`. */
+    uint64_t offset, position;
+    int error;
+    blitzdb_status status;
+};
+
+/** The inputs and results of ::BZS_WORK_READ. */
+struct bzs_read_work {
+    struct bzs_raft_log_range entries;
+    uint64_t term;     /**< The term in which the entries were read. */
+    uint64_t chunk_to; /**< The follower that wants the chunk at `offset`, or 0 if entries are read. */
+    uint64_t offset;
+    struct bzs_fifo chunk;
+    int error;
+};
+
+/** The stages of a pending snapshot. Each one names what ::BZS_WORK_SNAPSHOT does in it. */
 enum bzs_pending_snapshot_stage {
     BZS_PENDING_NONE,
-    BZS_PENDING_WRITING,    /**< The second thread writes the database to the file. */
+    BZS_PENDING_COUNTING,   /**< The last snapshot is still current, so only the write count is read. */
+    BZS_PENDING_WRITING,    /**< The database is written to the file. */
     BZS_PENDING_COMPLETING, /**< The changes that were made during the writing are appended. */
-    BZS_PENDING_FETCHING,   /**< The leader's snapshot is received in chunks. */
-    BZS_PENDING_CLOSING,    /**< The second thread closes a replaced or discarded file. */
+    BZS_PENDING_FETCHING,   /**< The chunks of the leader's snapshot are appended. */
+    BZS_PENDING_PUBLISHING, /**< The file is sealed and replaces the snapshot on disk. */
+    BZS_PENDING_DISCARDING, /**< The file is removed and closed. */
+    BZS_PENDING_CLOSING,    /**< The replaced snapshot is closed. */
 };
 
 /** The snapshot that is being written or fetched. */
 struct bzs_pending_snapshot {
+    /* These fields are the inputs and results of the work. */
     enum bzs_pending_snapshot_stage stage;
-    _Atomic bool is_working, is_canceled;
     struct bzs_raft_snapshot snapshot;
+    struct bzs_raft_log_range entries;
+    struct bzs_fifo chunk;
     int error;
+    bool is_error_fatal; /**< The error concerns the log or the published snapshot. */
     uint64_t begin, end; /**< The database positions at which the writing began and ended. */
-    uint64_t index;      /**< The index of the last entry that the file contains. */
     uint64_t writes;     /**< The database's write count when the snapshot began. */
+
+    _Atomic bool is_canceled;
+    bool is_fetched; /**< The snapshot comes from the leader. */
+    uint64_t index;  /**< The index of the last entry that the file contains. */
     /** The InstallSnapshot message. Its address and body are no longer valid. */
     struct bzs_raft_message install;
+    char sender_address[BZS_MEMBER_ADDRESS_SIZE];
     /** No local snapshot starts before this time, as the leader is sending one. */
     int64_t install_until_ms;
     int64_t requested_ms; /**< When the next chunk was requested. */
 };
+
+/** The timing of the flushes, compared with that of the commits; see slow_disk.h. */
+struct bzs_disk_timing {
+    int64_t began_ms;                    /**< When the latest flush began. */
+    int64_t commit_sum_ms, commit_count; /**< The commits since then. */
+    uint64_t timed_index;                /**< The entry whose commit is being timed, or 0. */
+    int64_t appended_ms;                 /**< When that entry was appended. */
+    int64_t late_ms;                     /**< The total duration of the consecutive late flushes. */
+    int64_t next_hand_over_ms;
+};
+
+/** A vote or a request for one, which waits until the hard state is synced. */
+struct bzs_held_vote {
+    struct bzs_raft_message message;
+    char address[BZS_MEMBER_ADDRESS_SIZE];
+};
+
+/** The states of one kind of work. */
+enum bzs_work_state { BZS_WORK_IDLE, BZS_WORK_RUNNING, BZS_WORK_DONE };
 
 /** The admin request in progress. */
 struct bzs_admin_request {
@@ -86,6 +158,7 @@ struct bzs_admin_request {
     int64_t since_ms;  /**< When the current stage began. */
     int64_t paused_ms; /**< When commands were paused for a leadership transfer. */
     bool has_acted;    /**< The change has been started, and only its result is awaited. */
+    bool is_own;       /**< The member has made the request itself, so the host is not told the result. */
 };
 
 /** A member of a Raft group. */
@@ -99,6 +172,14 @@ struct bzs_member {
     struct bzs_fsm fsm;
     struct bzs_pending_snapshot pending;
     struct bzs_admin_request request;
+    struct bzs_admin_request next_request; /**< The host's request, while the member's own one is running. */
+    _Atomic int work_states[BZS_WORK_KINDS]; /**< Each is a ::bzs_work_state. */
+    struct bzs_fsm_work fsm_work;
+    struct bzs_read_work read_work;
+    struct bzs_disk_timing disk;
+    struct bzs_held_vote held_votes[BZS_MEMBERS_MAX];
+    unsigned held_vote_count;
+    int64_t hard_state_sync_ms; /**< How long the last sync of a new term or vote took. */
     struct bzs_peer_state peers[BZS_MEMBERS_MAX];
     struct bzs_group_view view; /**< The next status update publishes this view. */
 
@@ -108,7 +189,12 @@ struct bzs_member {
     uint64_t origin_ms; /**< A random offset for timestamps, because the clock may restart after a reboot. */
     unsigned heartbeats;
     bool wants_snapshot;
-    bool allows_partial_writes; /**< The database may log format 7; see upgrade.h. */
+    bool
+        is_db_leader; /**< The database accepts writes. This outlasts the role until ::BZS_FSM_FOLLOW ends. */
+    bool has_stepped_down; /**< The member has stepped down since the latest ::BZS_WORK_DATA began. */
+    /** The database should be allowed to log format 7, and it may be doing so; see upgrade.h. */
+    bool wants_partial_writes, allows_partial_writes;
+    int64_t old_format_until_ms; /**< Format 7 stays forbidden until then, for a member that wants to join. */
 
     /* These fields are used while the member is empty, which means that it has not joined a group yet. */
     uint64_t empty_ids[BZS_MEMBERS_MAX]; /**< The ids of the contacts. */
@@ -124,6 +210,8 @@ struct bzs_member {
     /* These fields are used while the member is the elected leader. */
     uint64_t barrier;    /**< The index of the no-op entry that begins its term, or 0 before there is one. */
     int64_t transfer_ms; /**< The time at which the member started a leadership transfer, or 0. */
+    uint64_t own_configuration_index; /**< The last configuration that it has appended in this term, or 0. */
+    unsigned read_turn; /**< The place in the configuration of the follower that got the last read. */
 
     char *body; /**< Points to ::BZS_ENTRY_SIZE_MAX bytes in `room`, after the space for a message header. */
     char room[];
@@ -170,6 +258,27 @@ static inline bool bzs_member_is_healthy(const struct bzs_member *member) {
     return !member->has_failed && !member->view.lacks_space;
 }
 
+/** Returns true from the begin of some work until its result has been collected. */
+static inline bool bzs_member_is_working(const struct bzs_member *member, enum bzs_work kind) {
+    return member->work_states[kind] != BZS_WORK_IDLE;
+}
+
+/**
+ * Returns true while a fetched snapshot is about to replace the log. The member then accepts no entries and
+ * starts no election.
+ */
+static inline bool bzs_member_is_installing(const struct bzs_member *member) {
+    return member->pending.is_fetched && member->pending.stage == BZS_PENDING_PUBLISHING;
+}
+
+/** Hands work to the host. Its inputs must be filled in. */
+void bzs_member_begin_work(struct bzs_member *member, enum bzs_work kind);
+/** Returns true once after the work has ended. Its inputs and results then belong to the caller again. */
+bool bzs_member_collect_work(struct bzs_member *member, enum bzs_work kind);
+/** Gives a buffer a size of `size` bytes, or of one chunk if that is less. Returns false if the member has
+ * failed. */
+bool bzs_member_size_chunk(struct bzs_member *member, struct bzs_fifo *chunk, uint64_t size);
+
 /** Reads the clock into `now_ms`. */
 void bzs_member_read_clock(struct bzs_member *member);
 /** Returns a random number other than 0. The member fails if the environment cannot supply one. */
@@ -190,10 +299,8 @@ bool bzs_member_check(struct bzs_member *member, const char *doing, int error);
  * index.
  */
 struct bzs_raft_entry bzs_member_entry(const struct bzs_member *member, uint64_t index);
-/** Reads the payload of an entry. Returns false if the member has failed. */
-bool bzs_member_read_entry(struct bzs_member *member, uint64_t index, void *bytes_out);
-/** Makes the log and the hard state durable. Returns false if the member has failed or its disk is full. */
-bool bzs_member_flush(struct bzs_member *member);
+/** Returns about how many bytes the entries after `first` up to `last` take in the log. */
+uint64_t bzs_member_bytes_between(const struct bzs_member *member, uint64_t first, uint64_t last);
 
 /** Returns the member with this id in a configuration, or NULL. */
 const struct raft_server *bzs_configuration_find(const struct raft_configuration *members, uint64_t id);

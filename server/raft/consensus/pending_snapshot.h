@@ -1,25 +1,30 @@
 /**
  * @file
- * @brief Produces a member's next Raft snapshot, by writing its own data or by fetching the leader's
- * snapshot.
+ * @brief Produces a member's next Raft snapshot from its own data, which is log compaction (thesis, section
+ * 5.1). A fetched snapshot (snapshot_fetch.h) shares the last stages.
  *
- * This is log compaction and InstallSnapshot (thesis, section 5.1). In the thesis the leader pushes the
- * chunks. Here InstallSnapshot only announces the snapshot, and the follower requests one chunk at a time.
- * libraft is told about a snapshot only when it is complete.
+ * Each stage that touches the file runs as ::BZS_WORK_SNAPSHOT (snapshot_work.h). libraft is told about a
+ * snapshot only when it is published.
  */
 #ifndef BLITZDB_SERVER_PENDING_SNAPSHOT_H
 #define BLITZDB_SERVER_PENDING_SNAPSHOT_H
 
 #include "raft/consensus/member_state.h"
 
-/** Does a bounded amount of snapshot work. Returns true if more can be done at once. */
-bool bzs_pending_snapshot_advance(struct bzs_member *member);
-/** Does the slow part of the work, on the second thread. */
-void bzs_pending_snapshot_work(struct bzs_member *member);
-/** Handles InstallSnapshot: starts or continues fetching a snapshot whose last entry this log lacks. */
-void bzs_pending_snapshot_receive_install(struct bzs_member *member, const struct bzs_raft_message *install);
-/** Stores a fetched chunk. After the last chunk, the snapshot replaces the log and the data. */
-void bzs_pending_snapshot_receive_chunk(struct bzs_member *member, const struct bzs_raft_message *chunk);
+/** The time for which a member waits for a follower that fetches a snapshot or catches up, or for a chunk. */
+enum { BZS_CATCH_UP_HEARTBEATS = 4 * BZS_ELECTION_HEARTBEATS };
+
+/** Handles the end of the work on a snapshot that is not being fetched, and begins the next stage. */
+void bzs_pending_snapshot_advance(struct bzs_member *member);
+/** Begins the work of a stage. */
+void bzs_pending_snapshot_begin_work(struct bzs_member *member, enum bzs_pending_snapshot_stage stage);
+/**
+ * Returns true if `error` is 0. Otherwise it discards the pending snapshot and postpones the next one. No
+ * work on it may be running.
+ */
+bool bzs_pending_snapshot_check(struct bzs_member *member, int error);
+/** Replaces the member's snapshot with the published one. Returns false if it has to wait or has failed. */
+bool bzs_pending_snapshot_adopt(struct bzs_member *member);
 /** On the leader: replies to a request for a chunk of its snapshot. */
 void bzs_pending_snapshot_send_chunk(struct bzs_member *member, const struct bzs_raft_message *fetch);
 

@@ -70,6 +70,8 @@ static bool is_valid(const struct bzs_raft_message *message) {
         return false;
     if (message->kind == BZS_RAFT_INSTALL_SNAPSHOT && message->index_term == 0)
         return false;
+    if (message->kind == BZS_RAFT_APPEND_ENTRIES && (message->index == 0) != (message->index_term == 0))
+        return false;
     return message->from != 0 && counts <= INT64_MAX / 2 && message->entry_kind <= BZS_ENTRY_PART &&
            message->entry_term <= message->term && message->index_term <= message->term &&
            message->body.size <= BZS_ENTRY_SIZE_MAX &&

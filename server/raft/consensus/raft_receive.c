@@ -6,6 +6,7 @@
 #include "raft/consensus/membership.h"
 #include "raft/consensus/pending_snapshot.h"
 #include "raft/consensus/raft_step.h"
+#include "raft/consensus/snapshot_fetch.h"
 #include "raft/consensus/upgrade.h"
 
 /* From this version of RequestVote on, libraft tells a pre-vote from an election. */
@@ -61,10 +62,14 @@ static void receive_append_entries(struct bzs_member *member, const struct bzs_r
     const struct bzs_raft_snapshot_metadata *snapshot = &member->snapshot.metadata;
     struct bzs_raft_entry entry = {message->entry_term, message->position, (uint32_t)message->body.size,
                                    message->entry_kind};
-    struct raft_entry given = bzs_raft_convert_entry(entry, message->body.data);
-    struct raft_append_entries append = {
-        0,      message->term,  message->index, message->index_term, message->commit_index,
-        &given, entry.kind != 0};
+    struct raft_entry given = bzs_raft_convert_entry(entry, message->body.data, NULL);
+    struct raft_append_entries append = {0,
+                                         message->term,
+                                         message->index,
+                                         message->index_term,
+                                         message->commit_index,
+                                         &given,
+                                         entry.kind != 0 && !bzs_member_is_installing(member)};
     note_leader_contact(member, message);
     if (message->index < snapshot->index) /* libraft would reject an index that the snapshot covers. */
         append = (struct raft_append_entries){
@@ -73,9 +78,10 @@ static void receive_append_entries(struct bzs_member *member, const struct bzs_r
      * A new configuration entry proves that the previous one is committed, because a leader waits for that
      * commit.
      */
-    else if (entry.kind == BZS_ENTRY_CONFIGURATION &&
+    else if (append.n_entries > 0 && entry.kind == BZS_ENTRY_CONFIGURATION &&
              bzs_member_entry(member, message->index).term == message->index_term)
         bzs_raft_commit_configuration(member, message->index);
+    given.batch = append.n_entries > 0 ? raft_malloc(1) : NULL;
     step(member, message, (struct raft_message){.type = RAFT_APPEND_ENTRIES, .append_entries = append},
          &entry);
 }
@@ -105,13 +111,13 @@ static void receive_from_leader(struct bzs_member *member, const struct bzs_raft
         receive_append_entries(member, message);
     else if (message->kind == BZS_RAFT_PEER_STATUS)
         receive_peer_status(member, message);
-    else if (message->kind == BZS_RAFT_TIMEOUT_NOW)
+    else if (message->kind == BZS_RAFT_TIMEOUT_NOW && !bzs_member_is_installing(member))
         step(member, message, (struct raft_message){.type = RAFT_TIMEOUT_NOW, .timeout_now = timeout_now},
              NULL);
     else if (message->kind == BZS_RAFT_INSTALL_SNAPSHOT)
-        bzs_pending_snapshot_receive_install(member, message);
+        bzs_snapshot_fetch_receive_install(member, message);
     else if (message->kind == BZS_RAFT_SNAPSHOT_CHUNK)
-        bzs_pending_snapshot_receive_chunk(member, message);
+        bzs_snapshot_fetch_receive_chunk(member, message);
     else if (message->kind == BZS_RAFT_REMOVED)
         receive_removal(member, message);
 }

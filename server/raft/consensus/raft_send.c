@@ -1,64 +1,28 @@
 #include "raft/consensus/raft_send.h"
 
 #include "raft/consensus/fsm.h"
+#include "raft/consensus/replicate.h"
 
-enum {
-    /*
-     * A follower that is silent for this many heartbeats gets no entries, because libraft would resend them
-     * with every heartbeat.
-     */
-    SILENT_HEARTBEATS = 3,
-    /* A follower promises not to vote for this part of the election timeout. The rest is for clock drift. */
-    PROMISE_PERCENT = 80
-};
-
-/**
- * Sends AppendEntries (thesis, section 3.5). Each entry gets its own message, because libraft records the
- * wrong index for a configuration change that is not the first entry of its message. The follower's timestamp
- * is echoed only while the lease is valid, because the echo tells the follower that the commit index is
- * current.
- */
-static void send_append_entries(struct bzs_member *member, const struct raft_message *rpc) {
-    const struct raft_append_entries *append = &rpc->append_entries;
-    const struct bzs_peer_state *follower = bzs_member_peer(member, rpc->server_id);
-    bool has_lease = bzs_member_leads(member) && member->now_ms < member->setup.raft_status->fresh_until_ms;
-    unsigned count =
-        bzs_member_is_within(member, follower->heard_ms, SILENT_HEARTBEATS) ? append->n_entries : 0;
-    struct bzs_raft_message message = {.kind = BZS_RAFT_APPEND_ENTRIES,
-                                       .to = rpc->server_id,
-                                       .echo_ms = has_lease ? follower->timestamp_ms : 0,
-                                       .index = append->prev_log_index,
-                                       .index_term = append->prev_log_term,
-                                       .commit_index = member->commit_index};
-    if (count == 0)
-        bzs_member_send(member, rpc->server_address, message);
-    for (; count > 0 && bzs_member_read_entry(member, message.index + 1, member->body); count--) {
-        struct bzs_raft_entry entry = bzs_member_entry(member, message.index + 1);
-        message.entry_kind = (uint8_t)entry.kind;
-        message.entry_term = entry.term;
-        message.position = entry.position;
-        message.body.size = entry.size;
-        bzs_member_send(member, rpc->server_address, message);
-        message.index++;
-        message.index_term = entry.term;
-    }
-}
+/* A follower promises not to vote for this part of the election timeout. The rest is for clock drift. */
+enum { PROMISE_PERCENT = 80 };
 
 /**
  * Builds the result of AppendEntries. The result also renews the leader's lease: the follower promises not to
- * vote for `promise_ms`.
+ * vote for `promise_ms`. That promise does not depend on the term, but an acknowledgement does. So nothing is
+ * acknowledged until the term is synced.
  */
 static struct bzs_raft_message make_append_entries_result(const struct bzs_member *member,
                                                           const struct raft_append_entries_result *result) {
+    bool is_early = result->rejected == 0 && !bzs_raft_log_is_hard_state_synced(member->log);
     return (struct bzs_raft_message){.kind = BZS_RAFT_APPEND_ENTRIES_RESULT,
                                      .flags = bzs_fsm_is_ready(member) ? BZS_RAFT_READY : 0,
                                      .echo_ms = member->leader.timestamp_ms,
                                      .promise_ms = member->setup.election_ms * PROMISE_PERCENT / 100,
-                                     .index = result->last_log_index,
+                                     .index = is_early ? 0 : result->last_log_index,
                                      .rejected = result->rejected};
 }
 
-/** Builds InstallSnapshot, which carries only the snapshot's metadata; see pending_snapshot.h. */
+/** Builds InstallSnapshot, which carries only the snapshot's metadata; see snapshot_fetch.h. */
 static struct bzs_raft_message make_install_snapshot(struct bzs_member *member) {
     const struct bzs_raft_snapshot_metadata *metadata = &member->snapshot.metadata;
     memcpy(member->body, metadata->members, metadata->configuration_size);
@@ -111,14 +75,39 @@ static bool is_in_committed_configuration(const struct bzs_member *member, uint6
     return bzs_configuration_find(bzs_libraft_committed_configuration(&member->raft), id) != NULL;
 }
 
+/** Returns true if a message says that this member has voted, for the receiver or for itself. */
+static bool is_vote(const struct bzs_raft_message *message) {
+    return (message->flags & BZS_RAFT_PRE_VOTE) == 0 &&
+           (message->kind == BZS_RAFT_REQUEST_VOTE || (message->flags & BZS_RAFT_GRANTED) != 0);
+}
+
+static void hold_vote(struct bzs_member *member, const char *address, struct bzs_raft_message message) {
+    if (member->held_vote_count == BZS_MEMBERS_MAX)
+        return; /* Only duplicated requests fill the array. */
+    struct bzs_held_vote *held = &member->held_votes[member->held_vote_count++];
+    held->message = message;
+    snprintf(held->address, sizeof(held->address), "%s", address);
+}
+
+void bzs_raft_send_held_votes(struct bzs_member *member) {
+    if (!bzs_raft_log_is_hard_state_synced(member->log))
+        return;
+    for (unsigned i = 0; i < member->held_vote_count; i++)
+        bzs_member_send(member, member->held_votes[i].address, member->held_votes[i].message);
+    member->held_vote_count = 0;
+}
+
 void bzs_raft_send(struct bzs_member *member, const struct raft_message *rpc) {
     if (rpc->type == RAFT_APPEND_ENTRIES) {
         if (is_in_committed_configuration(member, rpc->server_id))
-            send_append_entries(member, rpc);
+            bzs_replicate_append_entries(member, rpc);
     } else if (rpc->server_id != bzs_member_id(member)) {
         struct bzs_raft_message message = make_message(member, rpc);
         message.to = rpc->server_id;
-        bzs_member_send(member, rpc->server_address, message);
+        if (is_vote(&message) && !bzs_raft_log_is_hard_state_synced(member->log))
+            hold_vote(member, rpc->server_address, message);
+        else
+            bzs_member_send(member, rpc->server_address, message);
     }
 }
 

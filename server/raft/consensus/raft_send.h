@@ -7,8 +7,10 @@
 
 #include "raft/consensus/member_state.h"
 
-/** Sends one message that libraft has produced. */
+/** Sends one message that libraft has produced. A vote is held until the hard state is synced. */
 void bzs_raft_send(struct bzs_member *member, const struct raft_message *rpc);
+/** Sends the held votes of the current term, if the hard state is synced. */
+void bzs_raft_send_held_votes(struct bzs_member *member);
 /**
  * On the leader: tells every follower each member's position and the time since that member was last heard.
  */

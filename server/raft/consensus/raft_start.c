@@ -6,15 +6,12 @@
 #include "raft/consensus/raft_heap.h"
 #include "raft/consensus/raft_step.h"
 
-/** Describes an entry for libraft. Only a configuration entry is read from disk, into its own allocation. */
-static bool load_entry(struct bzs_member *member, uint64_t index, struct raft_entry *entry_out) {
+/** Describes an entry for libraft, which reads the payload only of a configuration. */
+static bool load_entry(struct bzs_member *member, uint64_t index, void *batch, struct raft_entry *entry_out) {
     struct bzs_raft_entry entry = bzs_member_entry(member, index);
-    char *bytes = entry.kind == BZS_ENTRY_CONFIGURATION ? raft_malloc(entry.size) : NULL;
-    *entry_out = bzs_raft_convert_entry(entry, bytes);
-    if (entry.kind != BZS_ENTRY_CONFIGURATION)
-        return true;
-    entry_out->batch = bytes;
-    return bzs_member_read_entry(member, index, bytes) &&
+    const char *bytes = entry.kind == BZS_ENTRY_CONFIGURATION ? bzs_raft_log_peek(member->log, index) : NULL;
+    *entry_out = bzs_raft_convert_entry(entry, bytes, batch);
+    return bytes == NULL ||
            bzs_member_check(member, "reading the Raft log",
                             bzs_configuration_is_valid((struct bzs_slice){bytes, entry.size}) ? 0 : EBADMSG);
 }
@@ -23,23 +20,23 @@ static bool step_start(struct bzs_member *member, struct bzs_hard_state hard_sta
     uint64_t first = bzs_raft_log_first_index(member->log);
     unsigned count = (unsigned)(bzs_raft_log_last_index(member->log) + 1 - first);
     /* This array is too large for the reserve of raft_heap.h. */
-    struct raft_entry *entries = calloc(count + 1, sizeof(*entries));
-    if (entries == NULL)
+    struct raft_entry *entries = count > 0 ? calloc(count, sizeof(*entries)) : NULL;
+    if (count > 0 && entries == NULL)
         return bzs_member_check(member, "starting", ENOMEM);
+    void *batch = count > 0 ? raft_malloc(1) : NULL;
     struct raft_snapshot_metadata snapshot;
     struct raft_event event = {.time = (raft_time)member->now_ms,
                                .type = RAFT_START,
                                .start = {hard_state.term, hard_state.vote, NULL, first, entries, count}};
     struct raft_update update; /* The update can be ignored: a lone voter's heartbeats are sent again. */
-    for (unsigned i = 0; i < count && load_entry(member, first + i, &entries[i]); i++)
+    for (unsigned i = 0; i < count && load_entry(member, first + i, batch, &entries[i]); i++)
         continue;
     if (member->snapshot.metadata.index > 0 && bzs_raft_describe_snapshot(member, &snapshot))
         event.start.metadata = &snapshot;
     int result = member->has_failed ? 0 : raft_step(&member->raft, &event, &update);
-    if (result != 0) /* libraft has already freed the entries. */
+    if (result != 0) /* libraft has already freed the entries and their batch. */
         return bzs_member_fail(member, "starting", raft_strerror(result));
-    for (unsigned i = 0; i < count; i++)
-        raft_free(entries[i].batch);
+    raft_free(batch);
     raft_free(entries);
     member->commit_index = raft_commit_index(&member->raft);
     return !member->has_failed;
@@ -89,6 +86,8 @@ static int append_lone_configuration(struct bzs_member *member, struct bzs_hard_
 
 /* The new group id keeps out the members of the previous group, whose logs may differ. */
 bool bzs_raft_bootstrap(struct bzs_member *member) {
+    if (bzs_member_is_working(member, BZS_WORK_LOG))
+        return false; /* The founder tries again at its next heartbeat. */
     struct bzs_hard_state hard_state = bzs_raft_log_hard_state(member->log);
     hard_state =
         (struct bzs_hard_state){hard_state.id, bzs_member_random(member), hard_state.term + 1, hard_state.id};

@@ -68,6 +68,10 @@ struct bzs_group_view {
     int64_t snapshot_unix_ms;    /**< When the last snapshot was written, or 0 if none was since the start. */
     /** A follower has every write that the leader had acknowledged by this time. */
     int64_t current_ms;
+    int64_t sync_ms; /**< The duration of the last sync of the Raft log, or of the running one if that is
+                        longer. */
+    /** As the leader, this member found its disk much slower than its followers', and it is still slow. */
+    bool is_disk_slow;
     bool is_loading, is_saving, has_failed_to_save, lacks_space;
     unsigned count;
     struct bzs_raft_peer peers[BZS_MEMBERS_MAX];

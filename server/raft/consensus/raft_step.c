@@ -9,15 +9,16 @@ static bool check(struct bzs_member *member, int result) {
     return result == 0 || bzs_member_fail(member, "running the Raft protocol", raft_strerror(result));
 }
 
-struct raft_entry bzs_raft_convert_entry(struct bzs_raft_entry entry, const void *bytes) {
-    /* libraft only reads the bytes, and it frees nothing because the entry has no batch. */
+struct raft_entry bzs_raft_convert_entry(struct bzs_raft_entry entry, const void *bytes, void *batch) {
+    /* libraft only reads the bytes. It frees nothing but the batch, so they need not be inside the batch. */
     union {
         const void *given;
         void *taken;
     } base = {bytes};
     return (struct raft_entry){.term = entry.term,
                                .type = entry.kind == BZS_ENTRY_CONFIGURATION ? RAFT_CHANGE : RAFT_COMMAND,
-                               .buf = {base.taken, entry.size}};
+                               .buf = {base.taken, entry.size},
+                               .batch = batch};
 }
 
 /**
@@ -35,32 +36,35 @@ static void store_entry(struct bzs_member *member, const struct raft_update *upd
         (void)bzs_member_check(
             member, "appending to the Raft log",
             bzs_raft_log_append(member->log, index, entry != NULL ? *entry : barrier, accepted->buf.base));
-    if (entry == NULL) {
+    if (entry == NULL)
         member->barrier = index;
-        raft_free(accepted->batch);
-    }
+    else if (entry->kind == BZS_ENTRY_CONFIGURATION && bzs_member_is_elected(member))
+        member->own_configuration_index = index;
+    raft_free(accepted->batch);
 }
 
-/** Persists the current term and the vote (thesis, section 3.8). */
+/** Records the current term and the vote, for the next flush. */
 static void store_hard_state(struct bzs_member *member) {
     struct bzs_hard_state hard_state = bzs_raft_log_hard_state(member->log);
-    if (hard_state.term != raft_current_term(&member->raft))
+    if (hard_state.term != raft_current_term(&member->raft)) {
         member->leader = (struct bzs_peer_state){.heard_ms = member->leader.heard_ms};
+        member->held_vote_count = 0;
+    }
     hard_state.term = raft_current_term(&member->raft);
     hard_state.vote = raft_voted_for(&member->raft);
     bzs_raft_log_set_hard_state(member->log, hard_state);
-    (void)bzs_member_flush(member);
 }
 
 static void on_raft_state_change(struct bzs_member *member) {
     bzs_fsm_step_down(member);
     member->transfer_ms = 0;
+    member->own_configuration_index = 0;
     memset(member->peers, 0, sizeof(member->peers));
 }
 
 /**
  * Carries out what libraft asks for after an event. The order matters: the role epoch ends and the hard state
- * is on disk before a vote is sent.
+ * is recorded before a vote is sent or held.
  */
 static void handle_update(struct bzs_member *member, const struct raft_update *update,
                           const struct bzs_raft_entry *entry) {
@@ -71,14 +75,6 @@ static void handle_update(struct bzs_member *member, const struct raft_update *u
     if ((update->flags & ((RAFT_UPDATE_CURRENT_TERM) | (RAFT_UPDATE_VOTED_FOR))) != 0)
         store_hard_state(member);
     /*
-     * A lone voter elects itself again in the same term after a restart, so it must not lose an entry that it
-     * has sent.
-     */
-    if (entry != NULL && bzs_member_is_elected(member) &&
-        (bzs_configuration_voters(bzs_member_configuration(member)) == 1 ||
-         entry->kind == BZS_ENTRY_CONFIGURATION))
-        (void)bzs_member_flush(member);
-    /*
      * The commit index advances here. On a leader, libraft raises it when a quorum has stored an entry of the
      * current term (thesis, sections 3.5 and 3.6.2). A follower learns it from AppendEntries.
      */
@@ -88,11 +84,24 @@ static void handle_update(struct bzs_member *member, const struct raft_update *u
         bzs_raft_send(member, &update->messages.batch[i]);
 }
 
+/** Returns the batch that libraft leaves to us if it has not accepted the entry of an event, or NULL. */
+static void *unclaimed_batch(const struct raft_event *event, bool has_stepped) {
+    if (event->type == RAFT_SUBMIT)
+        return event->submit.entries->batch;
+    if (has_stepped || event->type != RAFT_RECEIVE || event->receive.message->type != RAFT_APPEND_ENTRIES)
+        return NULL;
+    const struct raft_append_entries *append = &event->receive.message->append_entries;
+    return append->n_entries > 0 ? append->entries->batch : NULL;
+}
+
 bool bzs_raft_step(struct bzs_member *member, struct raft_event *event, const struct bzs_raft_entry *entry) {
     struct raft_update update;
+    bool steps = !member->has_failed;
     event->time = (raft_time)member->now_ms;
-    if (!member->has_failed && check(member, raft_step(&member->raft, event, &update)))
+    if (steps && check(member, raft_step(&member->raft, event, &update)))
         handle_update(member, &update, entry);
+    else
+        raft_free(unclaimed_batch(event, steps));
     return !member->has_failed;
 }
 
@@ -101,16 +110,8 @@ void bzs_raft_submit(struct bzs_member *member, struct bzs_raft_entry entry, con
     entry.term = raft_current_term(&member->raft);
     if (entry.kind != BZS_ENTRY_CHANGES)
         entry.position = bzs_member_entry(member, bzs_raft_log_last_index(member->log)).position;
-    struct raft_entry submitted = bzs_raft_convert_entry(entry, bytes);
+    struct raft_entry submitted = bzs_raft_convert_entry(entry, bytes, raft_malloc(1));
     (void)bzs_raft_step(member, &(struct raft_event){.type = RAFT_SUBMIT, .submit = {&submitted, 1}}, &entry);
-}
-
-void bzs_raft_persist(struct bzs_member *member) {
-    struct raft_event event = {.type = RAFT_PERSISTED_ENTRIES,
-                               .persisted_entries.index = bzs_raft_log_last_index(member->log)};
-    if (bzs_member_flush(member) && event.persisted_entries.index > bzs_libraft_last_stored(&member->raft))
-        (void)bzs_raft_step(member, &event, NULL);
-    bzs_raft_commit_configuration(member, member->commit_index);
 }
 
 /*
@@ -134,9 +135,10 @@ static bool decode_configuration(struct bzs_member *member, struct raft_buffer b
 
 static bool read_configuration(struct bzs_member *member, uint64_t index,
                                struct raft_configuration *members_out) {
-    return bzs_member_read_entry(member, index, member->body) &&
-           decode_configuration(
-               member, (struct raft_buffer){member->body, bzs_member_entry(member, index).size}, members_out);
+    struct bzs_raft_entry entry = bzs_member_entry(member, index);
+    assert(entry.kind == BZS_ENTRY_CONFIGURATION);
+    return decode_configuration(
+        member, bzs_raft_convert_entry(entry, bzs_raft_log_peek(member->log, index), NULL).buf, members_out);
 }
 
 void bzs_raft_commit_configuration(struct bzs_member *member, uint64_t index) {

@@ -15,15 +15,14 @@
  * failed.
  */
 bool bzs_raft_step(struct bzs_member *member, struct raft_event *event, const struct bzs_raft_entry *entry);
-/** Converts an entry to libraft's type. The result borrows `bytes`. */
-struct raft_entry bzs_raft_convert_entry(struct bzs_raft_entry entry, const void *bytes);
+/**
+ * Converts an entry to libraft's type. The result borrows `bytes`. libraft requires a `batch` from
+ * raft_malloc(). It frees the batch of a received entry that it does not need, and bzs_raft_step() frees an
+ * accepted one.
+ */
+struct raft_entry bzs_raft_convert_entry(struct bzs_raft_entry entry, const void *bytes, void *batch);
 /** On the elected member: appends an entry to the log and sends AppendEntries to the followers. */
 void bzs_raft_submit(struct bzs_member *member, struct bzs_raft_entry entry, const void *bytes);
-/**
- * Syncs the log and tells libraft. A follower then acknowledges the entries, and a leader counts itself
- * towards their quorum.
- */
-void bzs_raft_persist(struct bzs_member *member);
 /** Moves to a later term, as a follower without a known leader. */
 void bzs_raft_enter_term(struct bzs_member *member, uint64_t term);
 /** Tells libraft that the uncommitted configuration is committed, if its entry is at or before `index`. */

@@ -99,11 +99,12 @@ static unsigned describe(struct bzs_member *member) {
     view->term = hard_state.term;
     view->leader_id = leader_of(member);
     view->applied = bzs_member_entry(member, member->fsm.applied).position;
+    view->log_bytes = bzs_member_bytes_between(member, member->snapshot.metadata.index, member->commit_index);
     view->snapshot_bytes = member->snapshot.size;
     view->current_ms = member->fsm.current_ms;
-    view->is_loading = member->fsm.is_loading || stage == BZS_PENDING_FETCHING;
-    view->is_saving =
-        member->wants_snapshot || stage == BZS_PENDING_WRITING || stage == BZS_PENDING_COMPLETING;
+    bool is_pending = stage >= BZS_PENDING_COUNTING && stage <= BZS_PENDING_PUBLISHING;
+    view->is_loading = member->fsm.is_loading || (is_pending && member->pending.is_fetched);
+    view->is_saving = member->wants_snapshot || (is_pending && !member->pending.is_fetched);
     return describe_peers(member) | (view->leader_id != leader_before ? OTHER : 0);
 }
 

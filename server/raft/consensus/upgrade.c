@@ -13,19 +13,9 @@ static void raise_directory(struct bzs_member *member) {
     if (bzs_raft_log_is_raised(member->log))
         return;
     bzs_raft_log_raise(member->log);
-    if (bzs_member_flush(member))
-        bzs_member_say(member, false,
-                       "the group now logs partial writes: its members need version 0.1.2 or later");
-}
-
-static void allow_format(struct bzs_member *member, bool allows) {
-    if (member->allows_partial_writes == allows)
-        return;
-    blitzdb_status status = blitzdb_format_limit(member->setup.db, allows ? BLITZDB_FORMAT_PARTIAL_WRITES
-                                                                          : BLITZDB_FORMAT_WHOLE_VALUES);
-    if (status != BLITZDB_OK)
-        (void)bzs_member_fail(member, "choosing the format of the log", blitzdb_status_text(status));
-    member->allows_partial_writes = allows;
+    /* The flush that stores such a record stores the mark first. */
+    bzs_member_say(member, false,
+                   "the group now logs partial writes: its members need version 0.1.2 or later");
 }
 
 static bool can_apply(struct bzs_member *member, uint64_t id) {
@@ -43,7 +33,7 @@ void bzs_upgrade_choose_format(struct bzs_member *member) {
                   bzs_raft_log_is_raised(member->log);
     for (unsigned i = 0; i < members->n && allows; i++)
         allows = members->servers[i].id == bzs_member_id(member) || can_apply(member, members->servers[i].id);
-    allow_format(member, allows);
+    member->wants_partial_writes = allows && member->now_ms >= member->old_format_until_ms;
 }
 
 void bzs_upgrade_note_writes(struct bzs_member *member) {
@@ -63,8 +53,11 @@ bool bzs_upgrade_admit(struct bzs_member *member, const struct bzs_raft_message 
     if (is_upgraded(join))
         return true;
     if (!bzs_raft_log_is_raised(member->log)) {
-        /* Format 7 is forbidden first, so that no write can use it after the check. */
-        allow_format(member, false);
+        /* Format 7 is forbidden first, so that no write can use it after the check. The sender asks again. */
+        member->wants_partial_writes = false;
+        member->old_format_until_ms = member->now_ms + member->setup.election_ms;
+        if (member->allows_partial_writes)
+            return false;
         bzs_upgrade_note_writes(member);
     }
     if (!bzs_raft_log_is_raised(member->log))

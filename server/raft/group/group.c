@@ -44,8 +44,20 @@ struct mailbox {
     bool wants_snapshot;
 };
 
+/** The job that does one kind of the member's work. */
+struct work_job {
+    struct bzs_job job;
+    struct bzs_group_thread *group;
+    enum bzs_work kind;
+};
+
+static const enum bzs_job_class job_classes[BZS_WORK_KINDS] = {[BZS_WORK_LOG] = BZS_JOB_RAFT_LOG,
+                                                               [BZS_WORK_DATA] = BZS_JOB_RAFT_DATA,
+                                                               [BZS_WORK_SNAPSHOT] = BZS_JOB_RAFT_SNAPSHOT,
+                                                               [BZS_WORK_READ] = BZS_JOB_RAFT_READ};
+
 struct bzs_group_thread {
-    /* These fields are constant after the start. Only `thread` and the job use the member and the links. */
+    /* These fields are constant after the start. Only `thread` and the jobs use the member and the links. */
     struct bzs_group_context context;
     blitzdb *db;
     blitzdb_env env; /**< The default environment, but with the lease clock. */
@@ -55,7 +67,7 @@ struct bzs_group_thread {
     pthread_t thread;
     bool has_thread;
 
-    struct bzs_job snapshot_job;
+    struct work_job work_jobs[BZS_WORK_KINDS];
 
     /* `mutex` guards these fields. No other lock is taken while it is held. */
     pthread_mutex_t mutex;
@@ -99,10 +111,10 @@ static bool lingers(void *user) {
     return bzs_batching_lingers(&group->batching, bzs_clock_ns(CLOCK_MONOTONIC));
 }
 
-static void begin_work(void *user) {
+static void begin_work(void *user, enum bzs_work kind) {
     struct bzs_group_thread *group = user;
     if (group->context.jobs != NULL)
-        (void)bzs_job_pool_submit(group->context.jobs, BZS_JOB_RAFT_SNAPSHOT, &group->snapshot_job);
+        (void)bzs_job_pool_submit(group->context.jobs, job_classes[kind], &group->work_jobs[kind].job);
 }
 
 static void complete_request(void *user, const char *failure) {
@@ -126,7 +138,7 @@ static const struct bzs_member_host host = {.send = send_raft_message,
                                             .complete_request = complete_request,
                                             .say = say};
 
-/* ---- The thread and the snapshot job ---- */
+/* ---- The thread and the jobs ---- */
 
 /** Dispatches a received message. Kinds that only a later version knows are ignored. */
 static void receive_message(void *user, const char *from, uint8_t kind, struct bzs_slice message) {
@@ -201,10 +213,10 @@ static void *run(void *argument) {
     return NULL;
 }
 
-static void run_snapshot_job(struct bzs_job *job) {
-    struct bzs_group_thread *group = BZS_LINK_OWNER(job, struct bzs_group_thread, snapshot_job);
-    bzs_member_work(group->member);
-    bzs_links_wake(group->links);
+static void run_work_job(struct bzs_job *job) {
+    const struct work_job *work = BZS_LINK_OWNER(job, struct work_job, job);
+    bzs_member_work(work->group->member, work->kind);
+    bzs_links_wake(work->group->links);
 }
 
 /* ---- Calls from other threads ---- */
@@ -299,7 +311,8 @@ static struct bzs_group_thread *create(const struct bzs_group_context *context, 
         return NULL;
     }
     *group = (struct bzs_group_thread){.context = *context, .db = db, .env = *blitzdb_env_default()};
-    group->snapshot_job.run = run_snapshot_job;
+    for (unsigned kind = 0; kind < BZS_WORK_KINDS; kind++)
+        group->work_jobs[kind] = (struct work_job){.job.run = run_work_job, .group = group, .kind = kind};
     group->env.monotonic_ns = read_lease_clock_ns;
     pthread_mutex_init(&group->mutex, NULL);
     pthread_cond_init(&group->changed, NULL);
@@ -354,7 +367,9 @@ static bool open_links(struct bzs_group_thread *group, blitzdb_error *error) {
 }
 
 static bool start_threads(struct bzs_group_thread *group, blitzdb_error *error) {
-    int failure = bzs_job_pool_reserve(group->context.jobs, BZS_JOB_RAFT_SNAPSHOT) ? 0 : EAGAIN;
+    int failure = 0;
+    for (unsigned kind = 0; kind < BZS_WORK_KINDS && failure == 0; kind++)
+        failure = bzs_job_pool_reserve(group->context.jobs, job_classes[kind]) ? 0 : EAGAIN;
     group->has_thread = succeeds(failure, "threads", error) &&
                         succeeds(pthread_create(&group->thread, NULL, run, group), "threads", error);
     return group->has_thread;
@@ -370,14 +385,15 @@ struct bzs_group_thread *bzs_group_start(const struct bzs_group_context *context
 }
 
 /**
- * Cancels a running snapshot and stops its job. The cancel is repeated, because the snapshot may not have
+ * Cancels a running snapshot and stops the jobs. The cancel is repeated, because the snapshot may not have
  * begun yet.
  */
-static void stop_snapshot_job(struct bzs_group_thread *group) {
+static void stop_jobs(struct bzs_group_thread *group) {
     while (group->has_thread && blitzdb_snapshot_cancel(group->db) == BLITZDB_OK &&
            !bzs_job_pool_wait(group->context.jobs, BZS_JOB_RAFT_SNAPSHOT, CANCEL_MS))
         continue;
-    bzs_job_pool_stop(group->context.jobs, BZS_JOB_RAFT_SNAPSHOT);
+    for (unsigned kind = 0; kind < BZS_WORK_KINDS; kind++)
+        bzs_job_pool_stop(group->context.jobs, job_classes[kind]);
 }
 
 void bzs_group_stop(struct bzs_group_thread *group) {
@@ -389,7 +405,7 @@ void bzs_group_stop(struct bzs_group_thread *group) {
         pthread_join(group->thread, NULL);
     }
     if (group->context.jobs != NULL)
-        stop_snapshot_job(group);
+        stop_jobs(group);
     bzs_member_close(group->member);
     bzs_links_close(group->links);
     bzs_send_queue_clear(&group->mailbox.bus_queue);

@@ -5,6 +5,8 @@ add_library(
     files.c
     hard_state.c
     raft_log.c
+    raft_log_flush.c
+    raft_log_range.c
     raft_log_segment.c
     raft_log_open.c
     raft_snapshot.c

@@ -56,6 +56,10 @@ int bzs_hard_state_open(struct bzs_hard_state_file *state_file, const blitzdb_en
     failure = read_copy(state_file, env, 0);
     if (failure == EBADMSG)
         return read_copy(state_file, env, 1);
+    /* A torn write of a new format number can leave any number, so the format is newer only if both say so.
+     */
+    if (failure == EPROTONOSUPPORT)
+        return read_copy(state_file, env, 1) == 0 ? 0 : failure;
     if (failure != 0 || state_file->promise_ms != 0)
         return failure;
     /* The first copy has no valid trailer, so the second one is used if it has one. */

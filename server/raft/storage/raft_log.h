@@ -6,8 +6,9 @@
  * state, a reset and any compaction in one atomic step, and then the entries in order. A crash keeps
  * everything that was flushed and a prefix of the rest.
  *
- * One thread at a time may use a log. The functions return 0 or an errno, which is EBADMSG for a damaged
- * file.
+ * One thread owns a log. It makes no file call if it leaves bzs_raft_log_write_flush() and the loading of
+ * ranges (raft_log_range.h) to other threads. The functions return 0 or an errno, which is EBADMSG for a
+ * damaged file.
  */
 #ifndef BLITZDB_SERVER_RAFT_LOG_H
 #define BLITZDB_SERVER_RAFT_LOG_H
@@ -61,8 +62,13 @@ uint64_t bzs_raft_log_first_index(const struct bzs_raft_log *log);
 uint64_t bzs_raft_log_last_index(const struct bzs_raft_log *log);
 /** Returns the description of an entry. `index` must be between the first and the last index. */
 struct bzs_raft_entry bzs_raft_log_entry(const struct bzs_raft_log *log, uint64_t index);
-/** Copies the payload of an entry. Recent entries are read from memory. */
-int bzs_raft_log_read(struct bzs_raft_log *log, uint64_t index, void *bytes_out);
+/**
+ * Returns the payload of an entry if it is in memory, and otherwise NULL. Recent entries, unsynced entries
+ * and configurations are in memory. The pointer is valid until the log is changed or a flush ends.
+ */
+const void *bzs_raft_log_peek(const struct bzs_raft_log *log, uint64_t index);
+/** Returns the index up to which the entries are durable. Replacing entries lowers it. */
+uint64_t bzs_raft_log_synced_index(const struct bzs_raft_log *log);
 
 /**
  * Appends an entry, after removing all entries from `index` on. Returns EINVAL if the index is below the
@@ -70,7 +76,7 @@ int bzs_raft_log_read(struct bzs_raft_log *log, uint64_t index, void *bytes_out)
  */
 int bzs_raft_log_append(struct bzs_raft_log *log, uint64_t index, struct bzs_raft_entry entry,
                         const void *bytes);
-/** Discards all entries. The next entry gets this index. */
+/** Discards all entries. The next entry gets this index. No flush may be running. */
 void bzs_raft_log_reset(struct bzs_raft_log *log, uint64_t index);
 /**
  * Lets the next flush delete the oldest segment, if all its entries are before `index` and it is not the only
@@ -83,5 +89,19 @@ void bzs_raft_log_compact(struct bzs_raft_log *log, uint64_t index);
  * retried, even after further changes. After any other failure the log may only be closed.
  */
 int bzs_raft_log_flush(struct bzs_raft_log *log);
+
+/** Begins a flush of the changes so far. A retry covers only the entries of the flush that has failed. */
+void bzs_raft_log_begin_flush(struct bzs_raft_log *log);
+/** Writes and syncs the flush that has begun. Any thread may call it, while the owner keeps using the log. */
+void bzs_raft_log_write_flush(struct bzs_raft_log *log);
+/** Ends a flush that has been written, and returns its result like bzs_raft_log_flush(). */
+int bzs_raft_log_end_flush(struct bzs_raft_log *log);
+
+/** Returns true if the log needs a flush. No flush may be running. */
+bool bzs_raft_log_is_dirty(const struct bzs_raft_log *log);
+/** Returns the size of the records that are not durable yet. */
+uint64_t bzs_raft_log_unsynced_bytes(const struct bzs_raft_log *log);
+/** Returns true if the result of bzs_raft_log_hard_state() is durable. */
+bool bzs_raft_log_is_hard_state_synced(const struct bzs_raft_log *log);
 
 #endif

@@ -33,7 +33,7 @@ static int sync_parent(const struct bzs_raft_log *log) {
 
 static int create_hard_state(struct bzs_raft_log *log) {
     uint64_t lsn;
-    int failure = bzs_segment_find_orphan(log, &lsn);
+    int failure = bzs_segment_find_orphan(log, &log->state_file, &lsn);
     if (failure == EEXIST)
         return EBADMSG;
     if (failure == 0)
@@ -54,7 +54,7 @@ static int index_records(struct opening *opening) {
             log->state_file.first = record.index;
         if (record.index > bzs_raft_log_last_index(log) + 1)
             return EBADMSG;
-        if (bzs_raft_log_index_record(log, &record) != 0)
+        if (bzs_raft_log_index_record(log, &record, bytes) != 0)
             return ENOMEM;
         opening->durable_lsn = record.flushed;
     }
@@ -74,7 +74,7 @@ static int load_segment(struct opening *opening) {
     log->window.limit = segment + size;
     opening->durable_lsn = segment;
     failure = index_records(opening);
-    log->flushed = log->end;
+    log->flushed = log->sealed = log->end;
     snprintf(opening->damage, sizeof opening->damage, "what follows offset %" PRIu64 " of %s",
              log->end - segment, bzs_segment_name(segment).text);
     return failure;
@@ -120,11 +120,11 @@ static int rewrite(struct bzs_raft_log *log, uint64_t lsn) {
 static int resume_newest(struct bzs_raft_log *log, uint64_t durable_lsn) {
     const blitzdb_env *env = log->env;
     int failure = rewrite(log, durable_lsn);
-    log->newest = log->window.file;
+    log->flush.newest = log->window.file;
     log->window.file = NULL;
     if (failure == 0)
-        failure = env->truncate(env->user, log->newest, log->end - log->window.segment);
-    return failure != 0 ? failure : bzs_file_sync(env, log->newest);
+        failure = env->truncate(env->user, log->flush.newest, log->end - log->window.segment);
+    return failure != 0 ? failure : bzs_file_sync(env, log->flush.newest);
 }
 
 static int resume(struct bzs_raft_log *log, uint64_t durable_lsn) {
@@ -149,7 +149,7 @@ static int open_directory(struct opening *opening) {
     failure = bzs_hard_state_open(&log->state_file, env, log->dir, log->mode);
     if (failure == ENOENT)
         return writes ? create_hard_state(log) : EBADMSG;
-    log->flushed = log->end = log->state_file.begin;
+    log->flushed = log->sealed = log->end = log->state_file.begin;
     if (failure == 0 && log->state_file.begin < log->state_file.limit)
         failure = load_segments(opening);
     return failure == 0 && writes ? resume(log, opening->durable_lsn) : failure;
@@ -189,12 +189,14 @@ void bzs_raft_log_close(struct bzs_raft_log *log) {
         return;
     const blitzdb_env *env = log->env;
     bzs_file_close(env, &log->window.file);
-    bzs_file_close(env, &log->newest);
+    bzs_file_close(env, &log->flush.newest);
     bzs_file_close(env, &log->state_file.file);
     if (log->lock != NULL)
         env->unlock(env->user, log->lock);
     env->free(env->user, log->window.bytes.memory);
     env->free(env->user, log->tail.memory);
+    env->free(env->user, log->old_tail);
+    env->free(env->user, log->configurations.memory);
     env->free(env->user, log->segments.memory);
     env->free(env->user, log->slots.memory);
     env->free(env->user, log);

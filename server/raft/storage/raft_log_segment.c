@@ -33,19 +33,19 @@ static int stop_at_orphan(void *caller, const char *name) {
     return is_outside && strcmp(name, bzs_segment_name(search->lsn).text) == 0 ? EEXIST : 0;
 }
 
-int bzs_segment_find_orphan(const struct bzs_raft_log *log, uint64_t *lsn_out) {
-    struct search search = {.state_file = &log->state_file};
+int bzs_segment_find_orphan(const struct bzs_raft_log *log, const struct bzs_hard_state_file *state_file,
+                            uint64_t *lsn_out) {
+    struct search search = {.state_file = state_file};
     int result = log->env->list_dir(log->env->user, log->dir, stop_at_orphan, &search);
     *lsn_out = search.lsn;
     return result;
 }
 
-void bzs_segment_remove_orphans(struct bzs_raft_log *log) {
+void bzs_segment_remove_orphans(const struct bzs_raft_log *log,
+                                const struct bzs_hard_state_file *state_file) {
     const blitzdb_env *env = log->env;
-    log->has_orphans = false;
-    bzs_file_close(env, &log->window.file);
     uint64_t lsn;
-    while (bzs_segment_find_orphan(log, &lsn) == EEXIST)
+    while (bzs_segment_find_orphan(log, state_file, &lsn) == EEXIST)
         if (env->remove(env->user, bzs_file_path(log->dir, bzs_segment_name(lsn).text).text) != 0)
             break;
 }
@@ -109,13 +109,32 @@ void bzs_segment_encode(const struct bzs_raft_log *log, uint64_t lsn, const stru
     bzs_put_u32(to, checksum_of(log, lsn, to));
 }
 
+struct bzs_raft_entry bzs_segment_decode_entry(const uint8_t *header) {
+    return (struct bzs_raft_entry){.size = bzs_load_u32(header + 8),
+                                   .kind = bzs_load_u32(header + 12),
+                                   .term = bzs_load_u64(header + 24),
+                                   .position = bzs_load_u64(header + 32)};
+}
+
+bool bzs_segment_are_intact(const struct bzs_raft_log *log, uint64_t lsn, const uint8_t *bytes, size_t size) {
+    for (size_t at = 0; at < size;) {
+        const uint8_t *header = bytes + at;
+        if (size - at < BZS_RECORD_HEADER_SIZE || bzs_load_u32(header) != checksum_of(log, lsn + at, header))
+            return false;
+        uint32_t payload_size = bzs_segment_decode_entry(header).size;
+        at += BZS_RECORD_HEADER_SIZE;
+        if (payload_size > size - at ||
+            blitzdb_crc32c(0, bytes + at, payload_size) != bzs_load_u32(header + 4))
+            return false;
+        at += payload_size;
+    }
+    return true;
+}
+
 static bool decode(const struct bzs_raft_log *log, uint64_t lsn, const uint8_t *header,
                    struct bzs_record *record) {
-    record->entry.size = bzs_load_u32(header + 8);
-    record->entry.kind = bzs_load_u32(header + 12);
+    record->entry = bzs_segment_decode_entry(header);
     record->index = bzs_load_u64(header + 16);
-    record->entry.term = bzs_load_u64(header + 24);
-    record->entry.position = bzs_load_u64(header + 32);
     record->flushed = bzs_load_u64(header + FLUSHED_OFFSET);
     return record->index > 0 && record->entry.size <= BZS_ENTRY_SIZE_MAX &&
            record->flushed >= log->window.segment && record->flushed <= lsn &&

@@ -7,6 +7,7 @@
 
 #include "mem_env.h"
 #include "raft/storage/audit.h"
+#include "raft/storage/raft_log_range.h"
 #include "raft/storage/raft_snapshot.h"
 #include "raw_file.h"
 
@@ -231,14 +232,36 @@ Test(member_files, damaged_snapshot) {
     cr_assert(!bzs_audit(env, "data", &audit, &error) && error.status == BLITZDB_CORRUPT);
 }
 
-/* A newer format is not reported as damage. */
+/* A newer format is not reported as damage. In one copy of the hard state alone, it is a torn write. */
 Test(member_files, newer_format) {
     store_example();
-    for (int file = HARD_STATE; file <= SNAPSHOT; file++) {
-        flip(file, 8, 5);
-        cr_assert(!bzs_audit(env, "data", &audit, &error) && error.status == BLITZDB_VERSION);
-        flip(file, 8, 5);
-    }
+    flip(SNAPSHOT, 8, 5);
+    cr_assert(!bzs_audit(env, "data", &audit, &error) && error.status == BLITZDB_VERSION);
+    flip(SNAPSHOT, 8, 5);
+
+    flip(HARD_STATE, 8, 5);
+    cr_assert(bzs_audit(env, "data", &audit, &error));
+    flip(HARD_STATE, 4096 + 8, 5);
+    cr_assert(!bzs_audit(env, "data", &audit, &error) && error.status == BLITZDB_VERSION);
+}
+
+/* The log can be changed while a flush is written. The changes belong to the next flush. */
+Test(member_files, changes_during_flush) {
+    static char large[4096], bytes[sizeof large];
+    store_example();
+    cr_assert(reopen(SEGMENT_BYTES));
+    cr_assert_eq(bzs_raft_log_append(raft_log, 6, (struct bzs_raft_entry){.term = 2, .size = 5}, "sixth"), 0);
+    bzs_raft_log_begin_flush(raft_log);
+    bzs_raft_log_set_hard_state(raft_log, (struct bzs_hard_state){.id = 7, .group_id = 8, .term = 3});
+    cr_assert_eq(
+        bzs_raft_log_append(raft_log, 6, (struct bzs_raft_entry){.term = 3, .size = sizeof large}, large), 0);
+    bzs_raft_log_write_flush(raft_log);
+    cr_assert_eq(bzs_raft_log_end_flush(raft_log), 0);
+
+    cr_assert_eq(bzs_raft_log_synced_index(raft_log), 5);
+    cr_assert(bzs_raft_log_is_dirty(raft_log) && !bzs_raft_log_is_hard_state_synced(raft_log));
+    cr_assert(reopen(SEGMENT_BYTES) && bzs_raft_log_read(raft_log, 6, bytes) == 0);
+    cr_assert(memcmp(bytes, "sixth", 5) == 0 && bzs_raft_log_hard_state(raft_log).term == 2);
 }
 
 /* A flush is one write and one sync of a file that does not grow. Recent entries are read from memory. */

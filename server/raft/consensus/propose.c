@@ -1,0 +1,71 @@
+#include "raft/consensus/propose.h"
+
+#include <blitzdb/consensus.h>
+
+#include "raft/consensus/fsm.h"
+#include "raft/consensus/member.h"
+#include "raft/consensus/raft_step.h"
+#include "raft/consensus/upgrade.h"
+
+enum {
+    CHUNKS_IN_FLIGHT = 4,
+    /* The followers can commit without the leader's disk. This limits what it then keeps in memory. */
+    UNSYNCED_CHUNKS_MAX = 64,
+};
+
+/**
+ * Only one frame (one batch of database changes) is uncommitted at a time. The writes that arrive meanwhile
+ * are batched into the next frame and share its syncs (thesis, section 10.2.2).
+ */
+bool bzs_member_may_propose(const struct bzs_member *member) {
+    uint64_t last = bzs_raft_log_last_index(member->log);
+    bool is_inside_frame = bzs_member_entry(member, last).kind == BZS_ENTRY_PART;
+    return bzs_member_is_healthy(member) && bzs_member_leads(member) &&
+           last - member->commit_index < (is_inside_frame ? CHUNKS_IN_FLIGHT : 1) &&
+           !bzs_member_is_working(member, BZS_WORK_DATA) &&
+           bzs_raft_log_unsynced_bytes(member->log) <
+               (uint64_t)UNSYNCED_CHUNKS_MAX * member->setup.chunk_bytes;
+}
+
+/** Submits the result of blitzdb_consensus_propose(). Returns false if there was nothing to submit. */
+static bool submit(struct bzs_member *member, blitzdb_status status, struct bzs_slice chunk,
+                   uint64_t position) {
+    if (status != BLITZDB_OK && status != BLITZDB_NO_MEMORY)
+        return bzs_member_fail(member, "proposing changes", blitzdb_status_text(status));
+    if (chunk.size == 0)
+        return false;
+    bzs_upgrade_note_writes(member);
+    bzs_raft_submit(member,
+                    (struct bzs_raft_entry){0, position, (uint32_t)chunk.size,
+                                            position != 0 ? BZS_ENTRY_CHANGES : BZS_ENTRY_PART},
+                    chunk.data);
+    member->fsm.own_last = bzs_raft_log_last_index(member->log);
+    member->fsm.proposed = bzs_member_entry(member, member->fsm.own_last).position;
+    return true;
+}
+
+static bool submit_copied_chunk(struct bzs_member *member) {
+    const struct bzs_fsm_work *work = &member->fsm_work;
+    member->fsm.has_proposal = false;
+    return submit(member, work->status,
+                  (struct bzs_slice){(const char *)work->chunk.memory, work->chunk.size}, work->position);
+}
+
+static bool propose_chunk(struct bzs_member *member) {
+    size_t size = 0;
+    uint64_t position = 0, unproposed = blitzdb_log_position(member->setup.db) - member->fsm.proposed;
+    if (unproposed > member->setup.chunk_bytes)
+        bzs_fsm_copy_proposal(member);
+    if (unproposed == 0 || unproposed > member->setup.chunk_bytes)
+        return false;
+    blitzdb_status status = blitzdb_consensus_propose(member->setup.db, member->body,
+                                                      member->setup.chunk_bytes, &size, &position);
+    return submit(member, status, (struct bzs_slice){member->body, size}, position);
+}
+
+void bzs_propose(struct bzs_member *member) {
+    if (member->fsm.has_proposal && !submit_copied_chunk(member))
+        return;
+    while (bzs_member_may_propose(member) && propose_chunk(member))
+        continue;
+}

@@ -1,0 +1,185 @@
+#include "raft/consensus/replicate.h"
+
+enum {
+    /*
+     * A follower that is silent for this many heartbeats gets no entries, because libraft would resend them
+     * with every heartbeat.
+     */
+    SILENT_HEARTBEATS = 3,
+    READ_ENTRIES_MAX = 512,
+};
+
+uint64_t bzs_replicate_last_sendable(const struct bzs_member *member) {
+    uint64_t synced = bzs_raft_log_synced_index(member->log);
+    bool may_be_alone = bzs_configuration_voters(bzs_member_configuration(member)) == 1 ||
+                        member->own_configuration_index > synced;
+    return may_be_alone ? synced : bzs_raft_log_last_index(member->log);
+}
+
+/* ---- Entries ---- */
+
+/**
+ * Returns AppendEntries without an entry. The follower's timestamp is echoed only while the lease is valid,
+ * because the echo tells the follower that the commit index is current.
+ */
+static struct bzs_raft_message make_heartbeat(struct bzs_member *member,
+                                              const struct bzs_peer_state *follower) {
+    bool has_lease = bzs_member_leads(member) && member->now_ms < member->setup.raft_status->fresh_until_ms;
+    return (struct bzs_raft_message){.kind = BZS_RAFT_APPEND_ENTRIES,
+                                     .to = follower->id,
+                                     .echo_ms = has_lease ? follower->timestamp_ms : 0,
+                                     .index = follower->unsent - 1,
+                                     .index_term = bzs_member_entry(member, follower->unsent - 1).term,
+                                     .commit_index = member->commit_index};
+}
+
+/** Returns true if entries wait for a follower. It forgets them if they have been compacted meanwhile. */
+static bool has_unsent(const struct bzs_member *member, struct bzs_peer_state *follower) {
+    if (follower->unsent < follower->unsent_end &&
+        (follower->unsent < bzs_raft_log_first_index(member->log) ||
+         (follower->unsent > 1 && bzs_member_entry(member, follower->unsent - 1).term == 0)))
+        follower->unsent = follower->unsent_end;
+    return follower->unsent < follower->unsent_end;
+}
+
+/** Returns the payload of an entry, or NULL if it has to be read first. */
+static const void *find_payload(struct bzs_member *member, uint64_t index) {
+    const struct bzs_read_work *work = &member->read_work;
+    const void *bytes = bzs_raft_log_peek(member->log, index);
+    /* A leader never replaces entries, so what it has read stays valid during its term. */
+    if (bytes != NULL || member->has_failed || bzs_member_is_working(member, BZS_WORK_READ) ||
+        work->term != raft_current_term(&member->raft) || index - work->entries.first >= work->entries.count)
+        return bytes;
+    struct bzs_raft_entry entry;
+    size_t offset = 0;
+    for (uint64_t at = work->entries.first; at <= index; at++)
+        bytes = bzs_raft_log_range_next(&work->entries, &offset, &entry);
+    return bytes;
+}
+
+/**
+ * Sends the waiting entries that are ready, and returns true if there were any. Each entry gets its own
+ * message, because libraft records the wrong index for a configuration change that is not the first entry of
+ * its message.
+ */
+static bool send_entries(struct bzs_member *member, struct bzs_peer_state *follower, const char *address) {
+    if (!has_unsent(member, follower))
+        return false;
+    uint64_t first = follower->unsent, last = bzs_replicate_last_sendable(member);
+    for (; follower->unsent < follower->unsent_end && follower->unsent <= last; follower->unsent++) {
+        const void *bytes = find_payload(member, follower->unsent);
+        if (bytes == NULL)
+            break;
+        struct bzs_raft_entry entry = bzs_member_entry(member, follower->unsent);
+        struct bzs_raft_message message = make_heartbeat(member, follower);
+        message.entry_kind = (uint8_t)entry.kind;
+        message.entry_term = entry.term;
+        message.position = entry.position;
+        message.body.size = entry.size;
+        memcpy(member->body, bytes, entry.size);
+        bzs_member_send(member, address, message);
+    }
+    return follower->unsent > first;
+}
+
+void bzs_replicate_append_entries(struct bzs_member *member, const struct raft_message *rpc) {
+    const struct raft_append_entries *append = &rpc->append_entries;
+    struct bzs_peer_state *follower = bzs_member_peer(member, rpc->server_id);
+    uint64_t first = append->prev_log_index + 1;
+    bool is_silent = !bzs_member_is_within(member, follower->heard_ms, SILENT_HEARTBEATS);
+    if (!has_unsent(member, follower) || first != follower->unsent_end)
+        follower->unsent = first;
+    follower->unsent_end = first + (is_silent ? 0 : append->n_entries);
+    if (!send_entries(member, follower, rpc->server_address))
+        bzs_member_send(member, rpc->server_address, make_heartbeat(member, follower));
+}
+
+static void read_entries(struct bzs_member *member, uint64_t first) {
+    struct bzs_read_work *work = &member->read_work;
+    uint64_t last = bzs_raft_log_last_index(member->log);
+    work->term = raft_current_term(&member->raft);
+    work->chunk_to = 0;
+    if (bzs_member_check(
+            member, "reading the Raft log",
+            bzs_raft_log_range_select(&work->entries, member->log, first,
+                                      last - first < READ_ENTRIES_MAX ? last : first + READ_ENTRIES_MAX,
+                                      member->setup.chunk_bytes)))
+        bzs_member_begin_work(member, BZS_WORK_READ);
+}
+
+/* ---- Snapshot chunks ---- */
+
+bool bzs_replicate_request_chunk(struct bzs_member *member, const struct bzs_raft_message *fetch) {
+    if (fetch->index != member->snapshot.metadata.index || fetch->offset >= member->snapshot.size)
+        return false;
+    struct bzs_peer_state *follower = bzs_member_peer(member, fetch->from);
+    follower->fetched_index = fetch->index;
+    follower->fetched_offset = fetch->offset;
+    return true;
+}
+
+static void read_chunk(struct bzs_member *member, struct bzs_peer_state *follower) {
+    struct bzs_read_work *work = &member->read_work;
+    follower->fetched_index = 0;
+    work->chunk_to = follower->id;
+    work->offset = follower->fetched_offset;
+    if (bzs_member_size_chunk(member, &work->chunk, member->snapshot.size - work->offset))
+        bzs_member_begin_work(member, BZS_WORK_READ);
+}
+
+static void send_chunk(struct bzs_member *member) {
+    const struct bzs_read_work *work = &member->read_work;
+    const struct raft_server *server =
+        bzs_configuration_find(bzs_member_configuration(member), work->chunk_to);
+    if (server == NULL || !bzs_member_is_elected(member))
+        return;
+    memcpy(member->body, work->chunk.memory, work->chunk.size);
+    bzs_member_send(member, server->address,
+                    (struct bzs_raft_message){.kind = BZS_RAFT_SNAPSHOT_CHUNK,
+                                              .to = server->id,
+                                              .index = member->snapshot.metadata.index,
+                                              .offset = work->offset,
+                                              .body.size = work->chunk.size});
+}
+
+/* ---- Reading ---- */
+
+void bzs_replicate_work(struct bzs_member *member) {
+    struct bzs_read_work *work = &member->read_work;
+    work->error = work->chunk_to != 0 ? bzs_raft_snapshot_read(&member->snapshot, work->offset,
+                                                               work->chunk.memory, work->chunk.size)
+                                      : bzs_raft_log_range_load(&work->entries, member->log);
+}
+
+void bzs_replicate_collect(struct bzs_member *member) {
+    const struct bzs_read_work *work = &member->read_work;
+    if (!bzs_member_collect_work(member, BZS_WORK_READ))
+        return;
+    if (work->chunk_to == 0)
+        (void)bzs_member_check(member, "reading the Raft log", work->error);
+    else if (bzs_member_check(member, "reading the Raft snapshot", work->error))
+        send_chunk(member);
+}
+
+/** Begins a read for the next follower that needs one. The followers take turns. */
+static void begin_read(struct bzs_member *member) {
+    const struct raft_configuration *members = bzs_member_configuration(member);
+    for (unsigned i = 0; i < members->n && !bzs_member_is_working(member, BZS_WORK_READ); i++) {
+        member->read_turn = (member->read_turn + 1) % members->n;
+        struct bzs_peer_state *follower = bzs_member_peer(member, members->servers[member->read_turn].id);
+        if (follower->fetched_index != 0 && follower->fetched_index == member->snapshot.metadata.index)
+            read_chunk(member, follower);
+        else if (has_unsent(member, follower) && find_payload(member, follower->unsent) == NULL)
+            read_entries(member, follower->unsent);
+    }
+}
+
+void bzs_replicate_advance(struct bzs_member *member) {
+    const struct raft_configuration *members = bzs_member_configuration(member);
+    if (!bzs_member_is_elected(member) || !bzs_member_is_healthy(member))
+        return;
+    for (unsigned i = 0; i < members->n; i++)
+        (void)send_entries(member, bzs_member_peer(member, members->servers[i].id),
+                           members->servers[i].address);
+    begin_read(member);
+}

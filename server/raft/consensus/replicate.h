@@ -1,0 +1,33 @@
+/**
+ * @file
+ * @brief Sends entries and snapshot chunks from the leader to its followers.
+ *
+ * libraft decides which entries a follower gets. An entry that cannot be sent yet waits here, and the
+ * follower gets a heartbeat instead. This is the case for an old entry until ::BZS_WORK_READ has read it from
+ * its file, and for an entry after bzs_replicate_last_sendable().
+ */
+#ifndef BLITZDB_SERVER_REPLICATE_H
+#define BLITZDB_SERVER_REPLICATE_H
+
+#include "raft/consensus/member_state.h"
+
+/** Carries out an AppendEntries of libraft (thesis, section 3.5). */
+void bzs_replicate_append_entries(struct bzs_member *member, const struct raft_message *rpc);
+/** Notes a follower's request for a chunk of the snapshot. Returns false if there is no such chunk. */
+bool bzs_replicate_request_chunk(struct bzs_member *member, const struct bzs_raft_message *fetch);
+/** Handles the end of a read. */
+void bzs_replicate_collect(struct bzs_member *member);
+/** Sends the entries that have become ready, and begins the next read. */
+void bzs_replicate_advance(struct bzs_member *member);
+/** Performs the read, as ::BZS_WORK_READ. */
+void bzs_replicate_work(struct bzs_member *member);
+
+/**
+ * Returns the last index that the leader may send. It usually sends entries before it has synced them
+ * (thesis, section 10.2.1). But a lone voter elects itself again in the same term after a restart, so it must
+ * not lose an entry that it has sent. Until a new configuration is synced, the one on disk may have a lone
+ * voter.
+ */
+uint64_t bzs_replicate_last_sendable(const struct bzs_member *member);
+
+#endif

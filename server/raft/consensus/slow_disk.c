@@ -1,0 +1,122 @@
+#include "raft/consensus/slow_disk.h"
+
+#include "raft/consensus/raft_step.h"
+#include "raft/consensus/replicate.h"
+
+enum {
+    LATE_HEARTBEATS = 2,
+    LATE_FACTOR = 4,
+    /* These are the total durations of consecutive late flushes after which the leader acts. */
+    REPORT_HEARTBEATS = 2 * BZS_ELECTION_HEARTBEATS,
+    HAND_OVER_HEARTBEATS = 6 * BZS_ELECTION_HEARTBEATS,
+    /* After one flush of this duration, the leader steps down even if it cannot hand over. */
+    HUNG_HEARTBEATS = 12 * BZS_ELECTION_HEARTBEATS,
+};
+
+static bool is_long(const struct bzs_member *member) {
+    return !bzs_member_is_within(member, member->disk.began_ms, LATE_HEARTBEATS);
+}
+
+static bool is_late(struct bzs_member *member) {
+    const struct bzs_disk_timing *disk = &member->disk;
+    return bzs_member_is_elected(member) && is_long(member) && disk->commit_count > 0 &&
+           member->now_ms - disk->began_ms >= LATE_FACTOR * disk->commit_sum_ms / disk->commit_count &&
+           member->commit_index > bzs_raft_log_synced_index(member->log);
+}
+
+/** Times one commit after the other, from the append of an entry until the commit index reaches it. */
+static void time_commits(struct bzs_member *member) {
+    struct bzs_disk_timing *disk = &member->disk;
+    uint64_t last = bzs_raft_log_last_index(member->log);
+    if (!bzs_member_is_elected(member)) {
+        disk->timed_index = 0;
+        disk->late_ms = 0;
+        return;
+    }
+    if (disk->timed_index != 0 && member->commit_index >= disk->timed_index) {
+        disk->commit_sum_ms += member->now_ms - disk->appended_ms;
+        disk->commit_count++;
+        disk->timed_index = 0;
+    }
+    if (disk->timed_index == 0 && member->commit_index < last) {
+        disk->timed_index = last;
+        disk->appended_ms = member->now_ms;
+    }
+}
+
+void bzs_slow_disk_begin_flush(struct bzs_member *member) {
+    member->disk.began_ms = member->now_ms;
+    member->disk.commit_sum_ms = member->disk.commit_count = 0;
+}
+
+void bzs_slow_disk_end_flush(struct bzs_member *member) {
+    struct bzs_disk_timing *disk = &member->disk;
+    member->view.sync_ms = member->now_ms - disk->began_ms;
+    if (is_late(member))
+        disk->late_ms += member->view.sync_ms;
+    else if (!is_long(member) || disk->commit_count > 0)
+        disk->late_ms = 0;
+    if (member->view.is_disk_slow && !is_long(member)) {
+        member->view.is_disk_slow = false;
+        bzs_member_say(member, false, "the disk of %s is fast again", member->setup.dir);
+    }
+}
+
+/** Returns true if a quorum of the other voters replies and has synced everything that it was sent. */
+static bool can_followers_continue(struct bzs_member *member) {
+    const struct raft_configuration *members = bzs_member_configuration(member);
+    unsigned count = 0;
+    for (const struct raft_server *server = members->servers; server < members->servers + members->n;
+         server++)
+        count += server->role == RAFT_VOTER && server->id != bzs_member_id(member) &&
+                 bzs_member_peer(member, server->id)->promised_ms > member->now_ms &&
+                 bzs_member_match_index(member, server->id) >= bzs_replicate_last_sendable(member);
+    return count > bzs_configuration_voters(members) / 2;
+}
+
+static void report(struct bzs_member *member) {
+    if (!member->view.is_disk_slow)
+        bzs_member_say(member, true,
+                       "the disk of %s is much slower than those of the followers: a sync takes %lld ms",
+                       member->setup.dir, (long long)member->view.sync_ms);
+    member->view.is_disk_slow = true;
+}
+
+static void hand_over(struct bzs_member *member) {
+    if (member->request.op != BZS_ADMIN_NONE || !bzs_member_leads(member) ||
+        member->now_ms < member->disk.next_hand_over_ms)
+        return;
+    bzs_member_say(member, true, "handing over the leadership, because the disk stays slow");
+    member->disk.next_hand_over_ms = member->now_ms + HAND_OVER_HEARTBEATS * bzs_member_heartbeat_ms(member);
+    member->request =
+        (struct bzs_admin_request){.op = BZS_ADMIN_TRANSFER, .since_ms = member->now_ms, .is_own = true};
+}
+
+/**
+ * Steps down without a successor. A leadership transfer needs a follower with all changes, but the leader
+ * holds some back when its backlog is full or a configuration is not synced.
+ */
+static void abandon(struct bzs_member *member) {
+    report(member);
+    bzs_member_say(member, true, "stepping down, because the disk hangs");
+    bzs_raft_enter_term(member, raft_current_term(&member->raft) + 1);
+}
+
+void bzs_slow_disk_advance(struct bzs_member *member) {
+    const struct bzs_disk_timing *disk = &member->disk;
+    int64_t running_ms = member->now_ms - disk->began_ms;
+    time_commits(member);
+    if (!bzs_member_is_working(member, BZS_WORK_LOG) || !is_long(member))
+        return;
+    if (running_ms > member->view.sync_ms)
+        member->view.sync_ms = running_ms;
+    int64_t late_since_ms = is_late(member) ? disk->began_ms - disk->late_ms : member->now_ms;
+    if (!bzs_member_is_within(member, late_since_ms, REPORT_HEARTBEATS))
+        report(member);
+    if (!bzs_member_is_within(member, late_since_ms, HAND_OVER_HEARTBEATS))
+        hand_over(member);
+    if (!bzs_member_is_within(member, disk->began_ms, HUNG_HEARTBEATS) && bzs_member_is_elected(member) &&
+        member->request.op != BZS_ADMIN_TRANSFER && bzs_raft_log_unsynced_bytes(member->log) > 0 &&
+        can_followers_continue(member))
+        abandon(member);
+}

@@ -1,0 +1,133 @@
+#include "raft/consensus/snapshot_fetch.h"
+
+#include <errno.h>
+
+#include "raft/consensus/fsm.h"
+#include "raft/consensus/pending_snapshot.h"
+#include "raft/consensus/raft_step.h"
+
+enum { RESEND_HEARTBEATS = 3 };
+
+static bool is_fetching_from(const struct bzs_pending_snapshot *pending,
+                             const struct bzs_raft_message *message) {
+    return pending->stage == BZS_PENDING_FETCHING && pending->install.from == message->from &&
+           pending->install.index == message->index;
+}
+
+static bool lacks_chunk(const struct bzs_member *member) {
+    return !bzs_member_is_working(member, BZS_WORK_SNAPSHOT) &&
+           member->pending.snapshot.size < member->pending.install.size;
+}
+
+static void request_chunk(struct bzs_member *member) {
+    struct bzs_pending_snapshot *pending = &member->pending;
+    pending->requested_ms = member->now_ms;
+    bzs_member_send(member, pending->sender_address,
+                    (struct bzs_raft_message){.kind = BZS_RAFT_FETCH_CHUNK,
+                                              .to = pending->install.from,
+                                              .index = pending->install.index,
+                                              .offset = pending->snapshot.size});
+}
+
+static void begin_fetch(struct bzs_member *member, const struct bzs_raft_message *install) {
+    struct bzs_pending_snapshot *pending = &member->pending;
+    bzs_member_say(member, false, "fetching a Raft snapshot of %.1f MiB from %s",
+                   (double)install->size / (1 << 20), install->address);
+    pending->is_fetched = true;
+    pending->is_canceled = false;
+    pending->install = *install;
+    snprintf(pending->sender_address, sizeof(pending->sender_address), "%s", install->address);
+    pending->snapshot.metadata = (struct bzs_raft_snapshot_metadata){install->index,
+                                                                     install->index_term,
+                                                                     install->position,
+                                                                     install->configuration_index,
+                                                                     (uint32_t)install->body.size,
+                                                                     {0}};
+    memcpy(pending->snapshot.metadata.members, install->body.data, install->body.size);
+    bzs_pending_snapshot_begin_work(member, BZS_PENDING_FETCHING);
+}
+
+void bzs_snapshot_fetch_receive_install(struct bzs_member *member, const struct bzs_raft_message *install) {
+    struct bzs_pending_snapshot *pending = &member->pending;
+    pending->install_until_ms = member->now_ms + member->setup.election_ms;
+    if (is_fetching_from(pending, install)) {
+        if (lacks_chunk(member) && !bzs_member_is_within(member, pending->requested_ms, RESEND_HEARTBEATS))
+            request_chunk(member);
+    } else if (pending->stage != BZS_PENDING_NONE) {
+        bzs_fsm_cancel_snapshot(member);
+    } else if (member->now_ms >= member->next_snapshot_ms) {
+        begin_fetch(member, install);
+    }
+}
+
+void bzs_snapshot_fetch_receive_chunk(struct bzs_member *member, const struct bzs_raft_message *chunk) {
+    struct bzs_pending_snapshot *pending = &member->pending;
+    if (!is_fetching_from(pending, chunk) || !lacks_chunk(member) ||
+        chunk->offset != pending->snapshot.size || chunk->body.size == 0)
+        return;
+    pending->chunk.size = 0;
+    if (bzs_pending_snapshot_check(
+            member, bzs_fifo_push(member->setup.env, &pending->chunk, chunk->body.data, chunk->body.size)))
+        bzs_pending_snapshot_begin_work(member, BZS_PENDING_FETCHING);
+}
+
+/** Returns 0 if the fetch should go on, or the errno with which it ends. */
+static int check_fetch(struct bzs_member *member) {
+    const struct bzs_pending_snapshot *pending = &member->pending;
+    bool is_needed = pending->install.index > member->commit_index &&
+                     bzs_member_entry(member, pending->install.index).term != pending->install.index_term;
+    if (pending->error != 0)
+        return pending->error;
+    if (!is_needed || pending->is_canceled || bzs_member_is_elected(member) ||
+        !bzs_member_is_within(member, pending->requested_ms, BZS_CATCH_UP_HEARTBEATS))
+        return ECANCELED;
+    return lacks_chunk(member) || pending->snapshot.checksum == pending->install.checksum ? 0 : EBADMSG;
+}
+
+static void continue_fetch(struct bzs_member *member, bool has_stored) {
+    if (has_stored)
+        member->pending.requested_ms = member->now_ms;
+    if (!bzs_pending_snapshot_check(member, check_fetch(member)))
+        return;
+    if (lacks_chunk(member) && has_stored)
+        request_chunk(member);
+    /* A candidate could be elected before the log is replaced. The snapshot's term must be on disk first. */
+    if (!lacks_chunk(member) && raft_state(&member->raft) == RAFT_FOLLOWER &&
+        bzs_raft_log_is_hard_state_synced(member->log))
+        bzs_pending_snapshot_begin_work(member, BZS_PENDING_PUBLISHING);
+}
+
+/**
+ * Installs the published snapshot: discards the log, reloads the data, and only then passes InstallSnapshot
+ * to libraft. The snapshot is committed, so it is valid even if the term has changed meanwhile.
+ */
+static void install_snapshot(struct bzs_member *member) {
+    const struct bzs_raft_snapshot_metadata *metadata = &member->snapshot.metadata;
+    if (bzs_member_is_working(member, BZS_WORK_LOG) || !bzs_pending_snapshot_adopt(member))
+        return;
+    struct raft_message rpc = {.type = RAFT_INSTALL_SNAPSHOT,
+                               .server_id = member->pending.install.from,
+                               .server_address = member->pending.sender_address,
+                               .install_snapshot = {.term = raft_current_term(&member->raft),
+                                                    .last_index = metadata->index,
+                                                    .last_term = metadata->term}};
+    struct raft_event done = {.type = RAFT_PERSISTED_SNAPSHOT, .persisted_snapshot.last = true};
+    bzs_raft_log_reset(member->log, metadata->index + 1);
+    bzs_fsm_reload(member);
+    if (bzs_raft_step(member, &(struct raft_event){.type = RAFT_RECEIVE, .receive = {&rpc}}, NULL) &&
+        bzs_raft_describe_snapshot(member, &done.persisted_snapshot.metadata))
+        (void)bzs_raft_step(member, &done, NULL);
+}
+
+bool bzs_snapshot_fetch_advance(struct bzs_member *member) {
+    if (member->pending.stage != BZS_PENDING_FETCHING && !bzs_member_is_installing(member))
+        return false;
+    bool has_stored = bzs_member_collect_work(member, BZS_WORK_SNAPSHOT);
+    if (bzs_member_is_working(member, BZS_WORK_SNAPSHOT))
+        return true;
+    if (member->pending.stage == BZS_PENDING_FETCHING)
+        continue_fetch(member, has_stored);
+    else
+        install_snapshot(member);
+    return true;
+}
