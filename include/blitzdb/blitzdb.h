@@ -81,20 +81,21 @@
 #include <blitzdb/transaction.h>  /* read and change named keys in one step */
 
 /* Running it: disk, memory and what can be seen of both. */
-#include <blitzdb/changes.h>    /* asynchronous replication */
-#include <blitzdb/check.h>      /* verify and salvage a directory */
-#include <blitzdb/checksum.h>   /* CRC-32C and SipHash */
-#include <blitzdb/consensus.h>  /* a state machine for Raft */
-#include <blitzdb/durability.h> /* when a write is safe, sync, pump */
-#include <blitzdb/env.h>        /* your own allocator, clock or files */
-#include <blitzdb/events.h>     /* be told of created, expired and evicted keys */
-#include <blitzdb/eviction.h>   /* the memory limit */
-#include <blitzdb/format.h>     /* the format of the log, for older readers */
-#include <blitzdb/rdb.h>        /* values in RDB files, for tools */
-#include <blitzdb/snapshot.h>   /* snapshots, copies of a running database */
-#include <blitzdb/stats.h>      /* sizes and counters */
-#include <blitzdb/types.h>      /* the handle and the limits */
-#include <blitzdb/version.h>    /* which version this is */
+#include <blitzdb/changes.h>      /* asynchronous replication */
+#include <blitzdb/check.h>        /* verify and salvage a directory */
+#include <blitzdb/checksum.h>     /* CRC-32C and SipHash */
+#include <blitzdb/consensus.h>    /* a state machine for Raft */
+#include <blitzdb/durability.h>   /* when a write is safe, sync, pump */
+#include <blitzdb/env.h>          /* your own allocator, clock or files */
+#include <blitzdb/events.h>       /* be told of created, expired and evicted keys */
+#include <blitzdb/eviction.h>     /* the memory limit */
+#include <blitzdb/format.h>       /* the format of the log, for older readers */
+#include <blitzdb/large_change.h> /* keeping large changes from delaying other writes */
+#include <blitzdb/rdb.h>          /* values in RDB files, for tools */
+#include <blitzdb/snapshot.h>     /* snapshots, copies of a running database */
+#include <blitzdb/stats.h>        /* sizes and counters */
+#include <blitzdb/types.h>        /* the handle and the limits */
+#include <blitzdb/version.h>      /* which version this is */
 
 /* The names of version 0.1.1, which remain as aliases. */
 #include <blitzdb/agreed.h>    /* now consensus.h */

@@ -137,8 +137,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_commit(blitzdb *d
  * @param[out] end_out receives the position to reach. It may be inside a frame, even one that has not been
  * proposed yet.
  * @retval BLITZDB_OK the whole snapshot was delivered.
- * @retval BLITZDB_BUSY try again later. The database is sending or receiving another snapshot, has applied
- * only a part of a change, or has proposed nothing since the last snapshot began.
+ * @retval BLITZDB_BUSY try again later. The database is sending or receiving another snapshot, is in the
+ * middle of a large change, or has proposed nothing since the last snapshot began.
  * @retval BLITZDB_CANCELED `fn`, blitzdb_snapshot_cancel() or a change of role canceled it, or the database
  * was emptied.
  * @retval BLITZDB_NO_MEMORY an allocation failed.

@@ -38,7 +38,9 @@ target_sources(
             db_search.c
             db_upkeep.c
             db_format.c
+            db_large_change.c
             db_changes.c
+            replica_apply.c
             db_replica.c
             db_consensus.c
             db_key_events.c

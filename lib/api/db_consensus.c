@@ -1,5 +1,5 @@
 /** The calls of consensus.h: the leader and follower roles, proposals and snapshots. */
-#include "api/db_replica.h"
+#include "api/replica_apply.h"
 #include "write/section.h"
 
 static blitzdb_status enter_consensus(const blitzdb *db) {
@@ -106,7 +106,10 @@ struct window {
 static blitzdb_status open_window(void *user, uint64_t *position_out) {
     struct window *window = user;
     struct bzd_core *core = window->core;
-    if (core->replica.needs_other_keys || core->store.parts != NULL || is_loading(core))
+    if (core->replica.needs_other_keys || is_loading(core))
+        return BLITZDB_BUSY;
+    core->large_changes.has_delayed_snapshot = !core->is_replica && core->large_changes.delaying > 0;
+    if (core->large_changes.has_delayed_snapshot)
         return BLITZDB_BUSY;
     window->number = core->checkpoint.windows + 1;
     *position_out = window->begin = bzd_log_position(&core->log);

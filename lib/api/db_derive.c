@@ -3,9 +3,9 @@
  *
  *     take read views -> compute and log the result, unlocked -> lock, validate the sources -> store
  *
- * A source is unchanged as long as its key has the same root page as its read view. If a source has changed,
- * or if all are small, the result is computed under the locks. In a transaction it is always computed under
- * the locks, from the staged data.
+ * A source is unchanged as long as its key has the same root page as its read view. If all sources are small,
+ * or one has changed and the program asks for no retry (blitzdb/large_change.h), the result is computed under
+ * the locks. In a transaction it is always computed under the locks, from the staged data.
  */
 #include "collections/reading.h"
 #include "write/assignment.h"
@@ -22,6 +22,7 @@ struct derivation {
     blitzdb_key *keys;
     struct bzd_assignment result;
     bool is_made; /**< the result matches the current read views */
+    bool may_compute_locked;
     blitzdb_outcome outcome;
 };
 
@@ -78,7 +79,7 @@ static blitzdb_status make(struct derivation *job) {
     bzd_value_init(value, value->trees->home, NULL);
     blitzdb_status status = job->derive(job->user, job->count, job->handles, job->handles[job->count]);
     job->result.value = *value;
-    job->result.number = 0;
+    job->result.parts.number = 0;
     job->outcome.length = bzd_value_shown_count(value);
     job->is_made = true;
     return status;
@@ -88,9 +89,9 @@ static blitzdb_status store(struct derivation *job, const blitzdb *inside) {
     const blitzdb_key *target = &job->keys[job->count];
     blitzdb *handle = bzd_section_handle(inside->section, target->keyspace);
     blitzdb_status status = freeze(job, inside);
-    if (status == BLITZDB_OK && !job->is_made)
+    if (status == BLITZDB_OK && !job->is_made && job->may_compute_locked)
         status = make(job);
-    if (status != BLITZDB_OK)
+    if (status != BLITZDB_OK || !job->is_made)
         return status;
     job->outcome.removed = blitzdb_exists(handle, target->data, target->size) == BLITZDB_OK;
     return bzd_assignment_store(&job->result, handle, bzd_slice_of(target->data, target->size), true);
@@ -139,20 +140,35 @@ static blitzdb_status make_and_stage(struct derivation *job, const struct bzd_sc
     return bzd_assignment_stage(&job->result, scope->txn, txn_key);
 }
 
+/** Computes and logs the result without locks. It is stored only if it is still `is_made` afterwards. */
+static blitzdb_status make_unlocked_and_store(struct derivation *job) {
+    blitzdb_status status = make(job);
+    if (status != BLITZDB_OK)
+        return status;
+    if (!bzd_assignment_can_fit(&job->result, job->db->core))
+        return BLITZDB_MEMORY_LIMIT;
+    bzd_assignment_prepare(&job->result, job->db);
+    status = locked(job, BLITZDB_SECTION_WRITES, store);
+    bzd_parts_log_end(&job->result.parts, job->db->core);
+    return status;
+}
+
 static blitzdb_status make_and_store(struct derivation *job) {
     if (job->db->scope != NULL)
         return make_and_stage(job, job->db->scope);
-    if (!is_small(job)) {
-        blitzdb_status status = make(job);
+    for (unsigned attempts = 1; !is_small(job); attempts++) {
+        blitzdb_status status = make_unlocked_and_store(job);
+        if (status != BLITZDB_OK || job->is_made)
+            return status;
+        if (job->db->section != NULL || !bzd_large_change_retries(job->db->core, attempts))
+            break;
+        /* The program holds back other writers only from now on, so the read views are renewed. */
+        status = locked(job, BLITZDB_SECTION_READS, freeze);
         if (status != BLITZDB_OK)
             return status;
-        if (!bzd_assignment_can_fit(&job->result, job->db->core))
-            return BLITZDB_MEMORY_LIMIT;
-        bzd_assignment_prepare(&job->result, job->db);
     }
-    blitzdb_status status = locked(job, BLITZDB_SECTION_WRITES, store);
-    bzd_assignment_forget(&job->result, job->db->core);
-    return status;
+    job->may_compute_locked = true;
+    return locked(job, BLITZDB_SECTION_WRITES, store);
 }
 
 blitzdb_status blitzdb_derive(blitzdb *db, size_t count, const blitzdb_key sources[],

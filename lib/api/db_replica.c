@@ -1,173 +1,13 @@
-/** The replica's side of replication: it receives frames, applies their records while readers run, and can be
- * promoted. */
-#include "api/db_replica.h"
-
-#include "index/indexes.h"
-#include "store/apply.h"
-#include "store/flush.h"
-#include "table/table_lookup.h"
+/** The replica's side of replication: it receives frames, checks their order, and can be promoted. */
+#include "api/replica_apply.h"
 #include "write/section.h"
 
 enum {
-    RECORDS_AT_ONCE = 64,
     FRAME_KEPT_BYTES = 2 << 20,
     /* The expiry sweep lags behind the primary's time by this much. A write reads the clock before it is
      * logged, a section reads it long before, and clocks can be set back. */
     SWEEP_DELAY_MS = 60000,
 };
-
-/** Applies a valid keyspace map, and notifies the handles and watches. The caller has locked every shard. */
-static __attribute__((cold)) void change_map(struct bzd_core *core, const struct bzd_record *record) {
-    uint16_t before[BLITZDB_KEYSPACES_MAX];
-    const unsigned count = core->keyspace_count;
-    for (unsigned i = 0; i < count; i++)
-        before[i] = (uint16_t)bzd_store_keyspace(&core->store, i);
-    bzd_indexes_block_queries(core);
-    bzd_keyspaces_apply_map(&core->store.keyspaces, record);
-    bzd_core_choose_fast_paths(core);
-    for (unsigned i = 0; i < count; i++)
-        if (before[i] != bzd_store_keyspace(&core->store, i))
-            bzd_store_note_exchange(&core->store, i, i);
-}
-
-/** Discards everything that came from the primary. The caller has locked every shard. */
-static __attribute__((cold)) void start_over(struct bzd_core *core) {
-    struct bzd_store *store = &core->store;
-    core->replica.has_begun = false;
-    core->replica.complete_to = 0;
-    core->replica.sweep_ms = 0;
-    bzd_flush_detach(store, BZD_ALL_KEYSPACES);
-    bzd_store_clear_away(store);
-    bzd_indexes_drop_declared(core, NULL);
-    while (store->attachments != NULL)
-        bzd_attachment_drop(store->env, &store->attachments);
-    if (!core->uses_consensus)
-        return;
-    change_map(core, &(struct bzd_record){.type = BZD_RECORD_MAP, .number = BZD_MAP_IDENTITY});
-    bzd_shard_count_write(store->shards);
-    core->checkpoint.windows++;
-    core->replica.reach = core->replica.complete_at = core->replica.position = 0;
-    bzd_consensus_log_move(&core->log, 0);
-}
-
-void bzd_replica_clear(struct bzd_core *core) {
-    bzd_checkpoint_cancel(&core->checkpoint);
-    bzd_store_write_acquire_all(&core->store);
-    start_over(core);
-    bzd_store_write_release_all(&core->store);
-    bzd_core_free_detached(core);
-}
-
-/** Returns true if an edit changes the expiry of a field that the hash lacks. */
-static bool lacks_field(const struct bzd_shard *shard, bzd_ref ref, const struct bzd_record *record) {
-    struct bzd_cursor edits = bzd_cursor_over(record->value);
-    struct bzd_value value;
-    struct bzd_edit edit;
-    struct bzd_found found;
-    bzd_shard_value(shard, ref, &value);
-    while (value.type == &bzd_type_hash && value.version == record->version && bzd_edit_decode(&edits, &edit))
-        if (edit.kind == BZD_EDIT_EXPIRE &&
-            bzd_value_find(&value, bzd_element_name(&edit.element), 0, &found) == NULL)
-            return true;
-    return false;
-}
-
-static bzd_ref find_key(const struct bzd_store *store, unsigned keyspace, struct bzd_slice key,
-                        struct bzd_shard **shard_out) {
-    uint64_t hash = bzd_store_hash(store, keyspace, key);
-    *shard_out = &store->shards[bzd_store_shard_index(store, hash)];
-    return bzd_table_find(bzd_shard_table(*shard_out, keyspace), hash, key);
-}
-
-/** Returns true if a record depends on a key or field that is absent. The expiry sweep has then removed it
- * despite the delay. */
-static bool lacks_key(const struct bzd_store *store, const struct bzd_record *record) {
-    bool copies = bzd_record_is_copy(record->type);
-    if (!copies && record->type != BZD_RECORD_EDIT && record->type != BZD_RECORD_PATCH &&
-        record->type != BZD_RECORD_EXPIRE_AT)
-        return false;
-    unsigned keyspace = copies ? (unsigned)record->number : record->keyspace;
-    struct bzd_shard *shard;
-    bzd_ref ref = find_key(store, keyspace, copies ? record->value : record->key, &shard);
-    return ref == 0 || (record->collection == BLITZDB_TYPE_HASH && lacks_field(shard, ref, record));
-}
-
-/**
- * Gives the running snapshot a read view of the source key of a COPY record. If that fails, it cancels the
- * snapshot.
- */
-static void freeze_source(struct bzd_core *core, const struct bzd_record *record) {
-    struct bzd_copy_sources *sources = &core->checkpoint.copy_sources;
-    struct bzd_shard *shard;
-    bzd_ref ref = find_key(&core->store, (unsigned)record->number, record->value, &shard);
-    if (ref != 0 && !bzd_copy_sources_cover(sources, shard, bzd_arena_at(shard->arena, ref)) &&
-        bzd_copy_sources_add(sources, shard, ref) != BLITZDB_OK)
-        bzd_checkpoint_cancel(&core->checkpoint);
-}
-
-/** Applies one record. The caller has locked the shards that it needs. */
-static blitzdb_status apply_record(struct bzd_core *core, const struct bzd_record *record) {
-    struct bzd_store *store = &core->store;
-    if (bzd_record_is_copy(record->type) && core->checkpoint.window == BZD_WINDOW_OPEN)
-        freeze_source(core, record);
-    if (core->replica.complete_to != 0 && lacks_key(store, record))
-        return BLITZDB_CONDITION_FAILED;
-    if (bzd_record_is_map(record->type) && bzd_map_record_is_valid(record)) {
-        change_map(core, record);
-        return BLITZDB_OK;
-    }
-    blitzdb_status status = bzd_store_apply_locked(store, record);
-    if (record->type == BZD_RECORD_ATTACH && status == BLITZDB_OK)
-        status = bzd_indexes_attach(core, record);
-    return status;
-}
-
-/** Prefetches the entries of the next records. The caller has locked their shards. */
-static void load_ahead(const struct bzd_store *store, struct bzd_cursor records) {
-    struct bzd_probe probes[RECORDS_AT_ONCE];
-    uint32_t count = 0;
-    for (unsigned i = 0; i < RECORDS_AT_ONCE && bzd_cursor_left(&records) > 0; i++) {
-        struct bzd_record record;
-        (void)bzd_record_decode(&records, &record);
-        if (!bzd_record_is_independent(record.type))
-            continue;
-        uint64_t hash = bzd_store_hash(store, record.keyspace, record.key);
-        bzd_probe_begin(&probes[count++], bzd_store_table(store, record.keyspace, hash), hash);
-    }
-    bzd_probe_entries(probes, count);
-}
-
-/** Applies a few complete changes under all locks. A partial change cannot be rolled back, and no reader may
- * see it. */
-static blitzdb_status apply_changes(struct bzd_core *core, struct bzd_cursor *records) {
-    blitzdb_status status = BLITZDB_OK;
-    bzd_store_write_acquire_all(&core->store);
-    load_ahead(&core->store, *records);
-    for (uint64_t left = RECORDS_AT_ONCE; left > 0 && bzd_cursor_left(records) > 0 && status == BLITZDB_OK;
-         left--) {
-        struct bzd_record record;
-        (void)bzd_record_decode(records, &record); /* was found sound */
-        if (record.type == BZD_RECORD_BATCH && record.number >= left)
-            left = record.number + 1;
-        status = apply_record(core, &record);
-    }
-    if (status != BLITZDB_OK)
-        start_over(core);
-    else if (core->uses_consensus) /* This makes paused transactions that use all keys conflict. */
-        bzd_shard_count_write(core->store.shards);
-    bzd_store_write_release_all(&core->store);
-    bzd_heap_collect_bytes(&core->store.heap, UINT64_MAX);
-    bzd_core_free_detached(core);
-    return status;
-}
-
-static blitzdb_status apply_records(struct bzd_core *core, struct bzd_slice payload) {
-    blitzdb_status status = BLITZDB_OK;
-    for (struct bzd_cursor records = bzd_cursor_over(payload);
-         bzd_cursor_left(&records) > 0 && status == BLITZDB_OK;)
-        status = apply_changes(core, &records);
-    return status;
-}
 
 /** Applies the frame that is next in order. */
 static blitzdb_status apply_frame(struct bzd_core *core, const struct bzd_frame *frame) {
@@ -178,7 +18,7 @@ static blitzdb_status apply_frame(struct bzd_core *core, const struct bzd_frame 
             replica->sweep_ms = time_ms - SWEEP_DELAY_MS;
         return BLITZDB_OK;
     }
-    blitzdb_status status = apply_records(core, frame->group.payload);
+    blitzdb_status status = bzd_replica_apply(core, frame->group.payload);
     if (status != BLITZDB_OK)
         return status;
     replica->position = bzd_frame_end(frame);
@@ -208,52 +48,6 @@ static blitzdb_status take_frame(struct bzd_core *core, const struct bzd_frame *
 
 /* -- Frames of a consensus database. LOG_FAILED means that the database has emptied itself. -- */
 
-/** The locks and keys that the records of a WAL group need. */
-struct needs {
-    bool needs_other_keys; /**< a record depends on more than its own key */
-    bool copies;
-    struct bzd_shard *shard; /**< one of `shards`; NULL if the group has too many records */
-    struct bzd_shard_set shards;
-};
-
-static void find_needs(const struct bzd_store *store, const struct bzd_wal_group *group,
-                       struct needs *needs) {
-    for (struct bzd_cursor records = bzd_cursor_over(group->payload); bzd_cursor_left(&records) > 0;) {
-        struct bzd_record record;
-        (void)bzd_record_decode(&records, &record);
-        if (!bzd_record_is_independent(record.type)) {
-            needs->needs_other_keys |= record.type != BZD_RECORD_BATCH;
-            needs->copies |= bzd_record_is_copy(record.type);
-        } else if (group->record_count <= RECORDS_AT_ONCE) {
-            uint32_t index = bzd_store_shard_index(store, bzd_store_hash(store, record.keyspace, record.key));
-            bzd_shard_set_add(&needs->shards, index);
-            needs->shard = &store->shards[index];
-        }
-    }
-}
-
-/** Applies a small WAL group under the locks of its keys. */
-static blitzdb_status apply_few(struct bzd_core *core, struct bzd_slice payload, const struct needs *needs) {
-    blitzdb_status status = BLITZDB_OK;
-    bzd_store_write_acquire(&core->store, &needs->shards);
-    load_ahead(&core->store, bzd_cursor_over(payload));
-    for (struct bzd_cursor records = bzd_cursor_over(payload);
-         bzd_cursor_left(&records) > 0 && status == BLITZDB_OK;) {
-        struct bzd_record record;
-        (void)bzd_record_decode(&records, &record);
-        status = apply_record(core, &record);
-    }
-    if (status != BLITZDB_OK)
-        core->replica.complete_to = 0; /* This must happen before a reader can see the partial change. */
-    bzd_shard_count_write(needs->shard);
-    bzd_store_write_release(&core->store, &needs->shards);
-    if (status != BLITZDB_OK)
-        bzd_replica_clear(core);
-    bzd_heap_collect_bytes(&core->store.heap, UINT64_MAX);
-    bzd_core_free_detached(core);
-    return status;
-}
-
 static void arrive(struct bzd_core *core, uint64_t position) {
     core->replica.position = position;
     if (position >= core->replica.complete_at)
@@ -262,17 +56,14 @@ static void arrive(struct bzd_core *core, uint64_t position) {
 }
 
 static blitzdb_status apply_group(struct bzd_core *core, const struct bzd_frame *frame,
-                                  const struct needs *needs) {
+                                  const struct bzd_replica_needs *needs) {
     atomic_store_explicit(&core->replica.reach, bzd_frame_end(frame), memory_order_release);
     if (frame->previous_link == BZD_LINK_FRESH) {
         bzd_store_write_acquire_all(&core->store);
         bzd_store_drop_all_parts(&core->store);
         bzd_store_write_release_all(&core->store);
     }
-    blitzdb_status status = needs->shard != NULL && !needs->needs_other_keys
-                                ? apply_few(core, frame->group.payload, needs)
-                                : apply_records(core, frame->group.payload);
-    if (status != BLITZDB_OK)
+    if (bzd_replica_apply_group(core, frame->group.payload, needs) != BLITZDB_OK)
         return BLITZDB_LOG_FAILED;
     arrive(core, bzd_frame_end(frame));
     return BLITZDB_OK;
@@ -280,10 +71,10 @@ static blitzdb_status apply_group(struct bzd_core *core, const struct bzd_frame 
 
 static blitzdb_status take_group(struct bzd_core *core, const struct bzd_frame *frame) {
     struct bzd_replica *replica = &core->replica;
-    struct needs needs = {0};
+    struct bzd_replica_needs needs = {0};
     if (frame->group.position != replica->position)
         return bzd_frame_end(frame) <= replica->position ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
-    find_needs(&core->store, &frame->group, &needs);
+    bzd_replica_find_needs(&core->store, &frame->group, &needs);
     /* No snapshot may begin in the middle of a group that needs other keys. A running snapshot takes read
      * views of the source keys of COPY records. */
     replica->needs_other_keys = needs.needs_other_keys;
@@ -299,14 +90,14 @@ static __attribute__((cold)) blitzdb_status take_snapshot_frame(struct bzd_core 
     struct bzd_replica *replica = &core->replica;
     if (frame->kind == BZD_FRAME_BEGIN && replica->complete_to == 0) {
         bzd_store_write_acquire_all(&core->store);
-        start_over(core);
+        bzd_replica_start_over(core);
         replica->complete_at = UINT64_MAX;
         replica->reach = replica->position = frame->group.position;
         bzd_store_write_release_all(&core->store);
     } else if (replica->complete_at != UINT64_MAX || frame->previous_link != replica->link) {
         return BLITZDB_CONDITION_FAILED;
     }
-    if (apply_records(core, frame->group.payload) != BLITZDB_OK)
+    if (bzd_replica_apply(core, frame->group.payload) != BLITZDB_OK)
         return BLITZDB_LOG_FAILED;
     replica->link = frame->link;
     if (frame->kind == BZD_FRAME_END)

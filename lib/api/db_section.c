@@ -2,6 +2,7 @@
 #include "base/struct_size.h"
 #include "write/evict.h"
 #include "write/optimistic.h"
+#include "write/parts_log.h"
 #include "write/spot.h"
 #include "write/txn_log.h"
 
@@ -17,7 +18,8 @@ struct blitzdb_watch {
 struct blitzdb_section {
     struct bzd_optimistic optimistic;
     struct bzd_section section;
-    struct blitzdb handles[]; /**< one for each keyspace */
+    struct bzd_parts_log parts; /**< of blitzdb_section_log_ahead() */
+    struct blitzdb handles[];   /**< one for each keyspace */
 };
 
 /* ---- Watches ---- */
@@ -303,6 +305,35 @@ blitzdb_status blitzdb_section_pause(blitzdb_section *section) {
     return status;
 }
 
+/** Logs the records of a paused transaction in parts, and replaces them with a JOIN. */
+static void log_ahead(struct bzd_section *section, struct bzd_parts_log *parts) {
+    struct bzd_buffer join = {.env = &section->core->env};
+    if (bzd_buffer_reserve(&join, 1 + 2 * BZD_VARINT_MAX) != BLITZDB_OK)
+        return;
+    bzd_parts_log_ahead(parts, section->core,
+                        &(struct bzd_parts_source){.body = {section->records.data, section->records.size}});
+    if (parts->number == 0) {
+        bzd_parts_log_end(parts, section->core);
+        bzd_buffer_deinit(&join);
+        return;
+    }
+    const struct bzd_record record = bzd_parts_log_join(parts);
+    join.size = (size_t)(bzd_record_encode(join.data, &record) - join.data);
+    bzd_buffer_deinit(&section->records);
+    section->records = join;
+    section->record_count = 1;
+    section->optimistic->joined = parts;
+}
+
+blitzdb_status blitzdb_section_log_ahead(blitzdb_section *section) {
+    blitzdb_status status = blitzdb_section_pause(section);
+    if (status == BLITZDB_OK && section->section.records.size >= BLITZDB_LARGE_CHANGE_BYTES &&
+        section->optimistic.joined == NULL && !section->optimistic.has_conflict &&
+        bzd_parts_log_may_join(section->section.core))
+        log_ahead(&section->section, &section->parts);
+    return status;
+}
+
 void blitzdb_section_lift_limit(blitzdb_section *section) {
     if (section != NULL)
         section->section.passes_limit = true;
@@ -354,6 +385,9 @@ blitzdb_status blitzdb_section_end(blitzdb_section *ended, unsigned durability) 
     release(section);
     if (section->held_guard != NULL)
         section->held_guard->release(section->held_guard);
+    if (position != 0)
+        bzd_parts_log_note_use(&ended->parts);
+    bzd_parts_log_end(&ended->parts, core);
     if (section->kind != BLITZDB_SECTION_READS) {
         bzd_core_free_detached(core);
         (void)bzd_evict_make_room(core, 0);

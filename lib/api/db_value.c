@@ -104,7 +104,7 @@ blitzdb_status blitzdb_value_store(blitzdb *db, const void *key, size_t key_size
     bzd_assignment_prepare(&assignment, db);
     status =
         bzd_assignment_store(&assignment, db, bzd_slice_of(key, key_size), flags == BLITZDB_COPY_REPLACE);
-    bzd_assignment_forget(&assignment, db->core);
+    bzd_parts_log_end(&assignment.parts, db->core);
     return status;
 }
 
@@ -123,7 +123,7 @@ static blitzdb_status stage_copy(struct bzd_txn *txn, struct bzd_txn_key *from, 
     bzd_txn_key_value(from, &assignment->value);
     /* The logged read view shares the root page, so any change since then has made a new root. */
     if (assignment->value.trees->root != logged_root)
-        assignment->number = 0;
+        assignment->parts.number = 0;
     assignment->source = from;
     assignment->expire_at_ms = from->now.expire_at_ms;
     blitzdb_status status = bzd_txn_key_is_collection(from) ? bzd_assignment_stage(assignment, txn, to)
@@ -191,7 +191,7 @@ blitzdb_status blitzdb_copy(blitzdb *db, const blitzdb_key *from, const blitzdb_
         status = bzd_txn_end(&txn, status);
         bzd_admit_after_write(db);
     }
-    bzd_assignment_forget(&assignment, db->core);
+    bzd_parts_log_end(&assignment.parts, db->core);
     bzd_value_release(&frozen);
     return status;
 }

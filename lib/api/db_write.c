@@ -7,6 +7,7 @@
 #include "write/admit.h"
 #include "write/change.h"
 #include "write/evict.h"
+#include "write/large_string.h"
 #include "write/optimistic.h"
 #include "write/reclaim.h"
 #include "write/spot.h"
@@ -78,11 +79,46 @@ static void take_back_old(const struct writing *writing, blitzdb_status status,
     *options->old_size_out = 0;
 }
 
+/** Sets a key whose arguments are checked. `large` is NULL unless the value was prepared. */
+static inline blitzdb_status set_checked(blitzdb *db, struct bzd_slice key, struct bzd_slice value,
+                                         const blitzdb_set_options *options, struct bzd_large_string *large) {
+    struct writing writing;
+    blitzdb_status status =
+        write_begin(db, key.data, key.size, key.size + (large == NULL ? value.size : 0), &writing);
+    if (status != BLITZDB_OK)
+        return status;
+    status = hand_out_old(&writing, options);
+    if (status != BLITZDB_OK)
+        return write_end(&writing, status, 0);
+    status = large != NULL ? bzd_large_string_stage(large, &writing.txn, &writing.txn_key, options)
+                           : bzd_change_set(&writing.txn, &writing.txn_key, value, options);
+    status = write_end(&writing, status, options->durability);
+    take_back_old(&writing, status, options);
+    if (large != NULL)
+        large->is_joined &= writing.txn.published;
+    return status;
+}
+
+static __attribute__((cold)) blitzdb_status
+set_large(blitzdb *db, struct bzd_slice key, struct bzd_slice value, const blitzdb_set_options *options) {
+    struct bzd_large_string large = {0};
+    blitzdb_status status = bzd_check_bytes(key.data, key.size);
+    if (status != BLITZDB_OK)
+        return status;
+    const bool is_likely_to_fail =
+        options->condition ==
+        (blitzdb_exists(db, key.data, key.size) == BLITZDB_OK ? BLITZDB_IF_ABSENT : BLITZDB_IF_PRESENT);
+    if (!is_likely_to_fail)
+        bzd_large_string_prepare(&large, db, key, value);
+    status = set_checked(db, key, value, options, large.blob != NULL ? &large : NULL);
+    bzd_large_string_end(&large, db->core);
+    return status;
+}
+
 blitzdb_status blitzdb_set_with(blitzdb *db, const void *key, size_t key_size, const void *value,
                                 size_t value_size, const blitzdb_set_options *given) {
     if (bzd_is_scoped(db))
         return bzd_scoped_set_with(db, key, key_size, value, value_size, given);
-    struct writing writing;
     blitzdb_set_options options;
     blitzdb_status status = bzd_set_options_read(given, &options);
     if (status == BLITZDB_OK && options.old_value_out != NULL) {
@@ -92,16 +128,12 @@ blitzdb_status blitzdb_set_with(blitzdb *db, const void *key, size_t key_size, c
     if (status == BLITZDB_OK)
         status = bzd_check_bytes(value, value_size);
     if (status == BLITZDB_OK)
-        status = write_begin(db, key, key_size, key_size + value_size, &writing);
+        status = bzd_enter(db);
     if (status != BLITZDB_OK)
         return status;
-    status = hand_out_old(&writing, &options);
-    if (status != BLITZDB_OK)
-        return write_end(&writing, status, 0);
-    status = bzd_change_set(&writing.txn, &writing.txn_key, bzd_slice_of(value, value_size), &options);
-    status = write_end(&writing, status, options.durability);
-    take_back_old(&writing, status, &options);
-    return status;
+    const struct bzd_slice name = {key, key_size}, bytes = {value, value_size};
+    return bzd_large_string_applies(db, value_size) ? set_large(db, name, bytes, &options)
+                                                    : set_checked(db, name, bytes, &options, NULL);
 }
 
 /** Appends the record of a SET if writes are logged. `position_out` receives the position after the record,
@@ -220,6 +252,10 @@ static blitzdb_status set_at_limit(blitzdb *db, struct bzd_slice key, struct bzd
 
 /** A SET of any value. */
 static blitzdb_status set_grown(blitzdb *db, struct bzd_slice key, struct bzd_slice value) {
+    if (bzd_large_string_applies(db, value.size)) {
+        blitzdb_status status = blitzdb_set_with(db, key.data, key.size, value.data, value.size, NULL);
+        return status == BLITZDB_MEMORY_LIMIT ? set_at_limit(db, key, value) : status;
+    }
     struct writing writing;
     blitzdb_status status = write_begin(db, key.data, key.size, key.size + value.size, &writing);
     if (status == BLITZDB_MEMORY_LIMIT)
@@ -244,7 +280,7 @@ blitzdb_status bzd_set_any(blitzdb *db, const void *key, size_t key_size, const 
     struct bzd_slice name = bzd_slice_of(key, key_size);
     struct bzd_slice bytes = bzd_slice_of(value, value_size);
     uint64_t position = 0;
-    if (db->section != NULL)
+    if (db->section != NULL || bzd_large_string_applies(db, value_size))
         return set_grown(db, name, bytes);
     status = bzd_txn_log_admit(db->core);
     if (status != BLITZDB_OK)
@@ -262,7 +298,8 @@ blitzdb_status bzd_set_locked(blitzdb *db, const struct bzd_spot *spot, struct b
     uint64_t position = 0;
     blitzdb_status status = bzd_check_bytes(value.data, value.size);
     if (status == BLITZDB_OK)
-        status = set_at(db, spot, key, value, true, &position);
+        status = bzd_large_string_applies(db, value.size) ? BLITZDB_NOT_FOUND
+                                                          : set_at(db, spot, key, value, true, &position);
     bzd_rwlock_write_release(&spot->shard->lock);
     return status == BLITZDB_NOT_FOUND ? set_grown(db, key, value) : settle(db, status, position);
 }

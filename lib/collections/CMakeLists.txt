@@ -8,6 +8,7 @@ target_sources(
             call.c
             db_collection_read.c
             db_collection_write.c
+            db_collection_take.c
             db_hash.c
             db_list.c
             db_set.c

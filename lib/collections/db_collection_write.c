@@ -3,8 +3,6 @@
 
 #include <math.h>
 
-#include "collections/rank_range.h"
-
 bool bzd_conditions_allow(unsigned flags, const blitzdb_element *old, double score) {
     if (old == NULL)
         return (flags & BLITZDB_ONLY_EXISTING) == 0;
@@ -81,13 +79,9 @@ blitzdb_status blitzdb_collection_add(blitzdb *db, const void *key, size_t key_s
     return bzd_request_submit(&request, db, key, key_size);
 }
 
-static bool refuses(const struct bzd_editing *editing, enum bzd_edit_kind kind) {
-    const struct bzd_type *type = editing->value.type;
-    return type != NULL && (!bzd_type_takes(type, kind) || bzd_type_hides_elements(type));
-}
-
 static blitzdb_status run_remove(struct bzd_editing *editing, const struct bzd_request *request) {
-    blitzdb_status status = refuses(editing, BZD_EDIT_REMOVE) ? BLITZDB_WRONG_TYPE : BLITZDB_OK;
+    blitzdb_status status =
+        bzd_type_refuses(editing->value.type, BZD_EDIT_REMOVE) ? BLITZDB_WRONG_TYPE : BLITZDB_OK;
     for (size_t i = 0; i < request->count && status == BLITZDB_OK; i++)
         status =
             bzd_editing_remove(editing, bzd_element_name(&request->elements[i]), i + 1 == request->count);
@@ -107,26 +101,4 @@ blitzdb_status bzd_remove_one(blitzdb *db, struct bzd_slice key, unsigned type, 
     blitzdb_outcome outcome = {.removed = 1}; /* A batch does not write the outcome. */
     blitzdb_status status = blitzdb_collection_remove(db, key.data, key.size, type, 1, &element, &outcome);
     return status == BLITZDB_OK && outcome.removed == 0 ? BLITZDB_NOT_FOUND : status;
-}
-
-static blitzdb_status run_take(struct bzd_editing *editing, const struct bzd_request *request) {
-    struct bzd_rank_range ranks;
-    if (refuses(editing, BZD_EDIT_CUT))
-        return BLITZDB_WRONG_TYPE;
-    blitzdb_status status = bzd_rank_range_find(&editing->value, request->range, 0, &ranks);
-    if (status == BLITZDB_OK && request->results.see != NULL)
-        status = bzd_rank_range_show(&editing->value, &ranks, bzd_editing_keep, editing);
-    return status == BLITZDB_OK ? bzd_editing_cut(editing, ranks.rank, ranks.count, true) : status;
-}
-
-blitzdb_status blitzdb_collection_take(blitzdb *db, const void *key, size_t key_size, uint32_t type,
-                                       const blitzdb_range *given, blitzdb_element_fn see, void *user,
-                                       blitzdb_outcome *outcome_out) {
-    blitzdb_range range;
-    blitzdb_status status = bzd_range_read(given, &range);
-    const struct bzd_request request = {.run = run_take,
-                                        .type = type,
-                                        .range = &range,
-                                        .results = {.outcome = outcome_out, .see = see, .user = user}};
-    return status == BLITZDB_OK ? bzd_request_submit(&request, db, key, key_size) : status;
 }

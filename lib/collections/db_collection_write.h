@@ -25,4 +25,9 @@ blitzdb_status bzd_run_add(struct bzd_editing *editing, const struct bzd_request
  */
 blitzdb_status bzd_remove_one(blitzdb *db, struct bzd_slice key, unsigned type, struct bzd_slice name);
 
+/** Returns true if the calls of collection.h may not make this kind of edit. `type` may be NULL. */
+static inline bool bzd_type_refuses(const struct bzd_type *type, enum bzd_edit_kind kind) {
+    return type != NULL && (!bzd_type_takes(type, kind) || bzd_type_hides_elements(type));
+}
+
 #endif

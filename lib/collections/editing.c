@@ -204,6 +204,19 @@ blitzdb_status bzd_editing_cut(struct bzd_editing *editing, uint64_t rank, uint6
     return count > 0 ? bzd_editing_apply(editing, &edit, NULL, is_last) : BLITZDB_OK;
 }
 
+blitzdb_status bzd_editing_cut_to(struct bzd_editing *editing, uint64_t rank, uint64_t count,
+                                  const struct bzd_value *result) {
+    const struct bzd_edit edit = {.kind = BZD_EDIT_CUT, .rank = rank, .count = count};
+    if (editing->core->logging && log_edits(editing, &edit) != BLITZDB_OK)
+        return BLITZDB_NO_MEMORY;
+    for (unsigned i = 0; i < BZD_TREES_MAX; i++)
+        editing->value.trees[i].root = result->trees[i].root;
+    bzd_value_retain(&editing->value);
+    editing->has_read_view = true;
+    editing->outcome.removed += count;
+    return BLITZDB_OK;
+}
+
 /** Replaces the original collection with the edited copy. */
 static blitzdb_status stage(struct bzd_editing *editing) {
     const struct bzd_subject *subject = &editing->subject;

@@ -77,6 +77,9 @@ bool bzd_editing_piggyback(struct bzd_editing *editing, const struct bzd_edit *e
  */
 blitzdb_status bzd_editing_remove(struct bzd_editing *editing, struct bzd_slice name, bool is_last);
 blitzdb_status bzd_editing_cut(struct bzd_editing *editing, uint64_t rank, uint64_t count, bool is_last);
+/** Makes a CUT the only edit of a key. The caller has already applied it to the copy `result`. */
+blitzdb_status bzd_editing_cut_to(struct bzd_editing *editing, uint64_t rank, uint64_t count,
+                                  const struct bzd_value *result);
 
 /**
  * Stages the edits if `status` is OK. Otherwise it drops them and returns `status`. The caller frees `taken`.

@@ -40,6 +40,7 @@ struct attempt {
     struct bzd_backup *backup; /* NULL: the snapshot goes to the database's own directory */
     const char *dir;           /* where the snapshot goes */
     bool frozen;               /* the log has failed: writes are refused, the data do not change */
+    struct bzd_parts *parts;   /* read views of a follower's parts when the window opened */
     struct bzd_snapshot_info info;
     struct bzd_snapshot_writer writer;
 };
@@ -165,6 +166,8 @@ static blitzdb_status write_snapshot(struct attempt *attempt, blitzdb_error *err
     if (status == BLITZDB_OK)
         status = bzd_collect(writer, attempt->checkpoint->store, &attempt->checkpoint->copy_sources,
                              pause_collecting, attempt, error);
+    if (status == BLITZDB_OK)
+        status = bzd_collect_parts(writer, attempt->parts, pause_collecting, attempt, error);
     blitzdb_status window_status = attempt->request->close_window != NULL
                                        ? end_consensus_window(attempt)
                                        : end_window(attempt, status == BLITZDB_OK ? error : NULL);
@@ -381,12 +384,16 @@ static blitzdb_status make_stream(struct attempt *attempt, blitzdb_error *error)
 static blitzdb_status make_consensus_snapshot(struct attempt *attempt, blitzdb_error *error) {
     const struct bzd_checkpoint_request *request = attempt->request;
     bzd_store_write_acquire_all(attempt->checkpoint->store);
-    blitzdb_status status = request->open_window(request->user, &attempt->info.start_position);
+    blitzdb_status status = bzd_store_view_parts(attempt->checkpoint->store, &attempt->parts);
+    if (status == BLITZDB_OK)
+        status = request->open_window(request->user, &attempt->info.start_position);
     if (status == BLITZDB_OK)
         note_opening(attempt);
     bzd_store_write_release_all(attempt->checkpoint->store);
     if (status == BLITZDB_OK)
         status = write_snapshot(attempt, error);
+    while (attempt->parts != NULL)
+        bzd_store_drop_parts(attempt->checkpoint->store, &attempt->parts);
     if (status == BLITZDB_OK)
         status = pause_between(attempt, error);
     request->feed->position = attempt->info.end_position;

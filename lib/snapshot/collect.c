@@ -93,15 +93,20 @@ static void end_piece(struct walk *walk) {
         walk->status = walk->pause(walk->user, walk->error);
 }
 
+static void add_parts(struct walk *walk, const struct bzd_value *value, uint64_t number) {
+    struct bzd_record part = {.number = number};
+    for (uint64_t rank = 0; walk->status == BLITZDB_OK && rank < bzd_value_count(value);) {
+        walk->status = bzd_record_next_part(value, &rank, &walk->edits, &part);
+        if (walk->status == BLITZDB_OK)
+            walk->status = bzd_snapshot_writer_add(walk->writer, &part);
+        end_piece(walk);
+    }
+}
+
 /** Writes the first waiting collection, unless an error has occurred, and releases it. */
 static void add_frozen(struct walk *walk) {
     struct frozen *frozen = walk->waiting;
-    for (uint64_t rank = 0; walk->status == BLITZDB_OK && rank < bzd_value_count(&frozen->value);) {
-        walk->status = bzd_record_next_part(&frozen->value, &rank, &walk->edits, &frozen->record);
-        if (walk->status == BLITZDB_OK)
-            walk->status = bzd_snapshot_writer_add(walk->writer, &frozen->record);
-        end_piece(walk);
-    }
+    add_parts(walk, &frozen->value, frozen->record.number);
     bzd_record_adoption(&frozen->value, &frozen->record);
     if (walk->status == BLITZDB_OK)
         walk->status = bzd_snapshot_writer_add(walk->writer, &frozen->record);
@@ -167,5 +172,17 @@ blitzdb_status bzd_collect(struct bzd_snapshot_writer *writer, struct bzd_store 
     bzd_buffer_deinit(&walk.edits);
     if (walk.status != BLITZDB_OK)
         return bzd_error_set(error, walk.status, 0, "collecting entries for a snapshot");
+    return BLITZDB_OK;
+}
+
+blitzdb_status bzd_collect_parts(struct bzd_snapshot_writer *writer, const struct bzd_parts *parts,
+                                 bzd_collect_pause_fn pause, void *user, blitzdb_error *error) {
+    struct walk walk = {.writer = writer, .pause = pause, .user = user, .error = error};
+    bzd_buffer_init(&walk.edits, writer->block.env);
+    for (; parts != NULL; parts = parts->next)
+        add_parts(&walk, &parts->value, parts->number);
+    bzd_buffer_deinit(&walk.edits);
+    if (walk.status != BLITZDB_OK)
+        return bzd_error_set(error, walk.status, 0, "collecting the parts of a large change for a snapshot");
     return BLITZDB_OK;
 }

@@ -24,4 +24,11 @@ blitzdb_status bzd_collect(struct bzd_snapshot_writer *writer, struct bzd_store 
                            struct bzd_copy_sources *sources, bzd_collect_pause_fn pause, void *user,
                            blitzdb_error *error);
 
+/**
+ * Adds the parts of the large changes that a follower had partly received when the snapshot began. They come
+ * last, because the snapshot's own parts may have the same numbers.
+ */
+blitzdb_status bzd_collect_parts(struct bzd_snapshot_writer *writer, const struct bzd_parts *parts,
+                                 bzd_collect_pause_fn pause, void *user, blitzdb_error *error);
+
 #endif

@@ -13,7 +13,7 @@ target_sources(
             observer.c
             tracked_key.c
             patched.c
-            apply.c
+            apply.c apply_large.c
             run_entries.c
             compact.c
             key_events.c

@@ -154,34 +154,26 @@ static blitzdb_status remove_key(struct bzd_store *store, const struct bzd_recor
     return apply_to_key(store, &removal, NULL, locks);
 }
 
-/** Returns the link to the parts with this number, or the link at the end of the list. */
-static struct bzd_parts **parts_link(struct bzd_store *store, uint64_t number) {
-    struct bzd_parts **link = &store->parts;
-    while (*link != NULL && (*link)->number != number)
-        link = &(*link)->next;
-    return link;
-}
-
 static blitzdb_status add_part(struct bzd_store *store, const struct bzd_record *record) {
     const struct bzd_type *type = bzd_type_at(record->collection);
     if (record->count == 0) {
         struct bzd_parts *first = bzd_alloc(store->env, sizeof *first);
         if (first == NULL)
             return BLITZDB_NO_MEMORY;
-        bzd_store_drop_parts(store, parts_link(store, record->number));
+        bzd_store_drop_parts(store, bzd_store_parts_link(store, record->number));
         *first = (struct bzd_parts){.next = store->parts, .number = record->number};
         bzd_value_init(&first->value, (struct bzd_home){&store->heap, record->number % BZD_HEAP_ARENAS},
                        type);
         store->parts = first;
     }
-    struct bzd_parts *parts = *parts_link(store, record->number);
+    struct bzd_parts *parts = *bzd_store_parts_link(store, record->number);
     bool follows =
         parts != NULL && parts->value.type == type && bzd_value_count(&parts->value) == record->count;
     return follows ? bzd_value_apply(&parts->value, record->value) : BLITZDB_OK;
 }
 
 static blitzdb_status adopt(struct bzd_store *store, const struct bzd_record *record, bool locks) {
-    struct bzd_parts **link = parts_link(store, record->number);
+    struct bzd_parts **link = bzd_store_parts_link(store, record->number);
     blitzdb_status status;
     if (*link != NULL && bzd_value_count(&(*link)->value) == record->count) {
         uint8_t anchor[BZD_ANCHOR_SIZE_MAX];
@@ -267,13 +259,15 @@ static blitzdb_status apply_any(struct bzd_store *store, const struct bzd_record
     case BZD_RECORD_ADOPT:
         return adopt(store, record, locks);
     case BZD_RECORD_FORGET:
-        bzd_store_drop_parts(store, parts_link(store, record->number));
+        bzd_store_drop_parts(store, bzd_store_parts_link(store, record->number));
         return BLITZDB_OK;
     case BZD_RECORD_COPY:
     case BZD_RECORD_COPY_STRING:
         return copy(store, record, locks);
     case BZD_RECORD_ATTACH:
         return attach(store, record);
+    case BZD_RECORD_JOIN: /* A follower has replaced every valid one with its records (apply_large.h). */
+        return BLITZDB_CORRUPT;
     default:
         return apply_to_key(store, record, NULL, locks);
     }

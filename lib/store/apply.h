@@ -10,7 +10,8 @@
 
 /**
  * Applies a record and takes the locks that it needs. Records that depend on more than their own key must be
- * applied in order, by one thread at a time. Returns NO_MEMORY, or CORRUPT for an invalid keyspace map.
+ * applied in order, by one thread at a time. Returns NO_MEMORY, or CORRUPT for an invalid keyspace map or a
+ * JOIN.
  */
 blitzdb_status bzd_store_apply(struct bzd_store *store, const struct bzd_record *record);
 /**

@@ -127,6 +127,25 @@ void bzd_store_write_release_all(struct bzd_store *store) {
         bzd_rwlock_write_release(&store->shards[i].lock);
 }
 
+struct bzd_parts **bzd_store_parts_link(struct bzd_store *store, uint64_t number) {
+    struct bzd_parts **link = &store->parts;
+    while (*link != NULL && (*link)->number != number)
+        link = &(*link)->next;
+    return link;
+}
+
+blitzdb_status bzd_store_view_parts(const struct bzd_store *store, struct bzd_parts **views) {
+    for (const struct bzd_parts *parts = store->parts; parts != NULL; parts = parts->next) {
+        struct bzd_parts *view = bzd_alloc(store->env, sizeof *view);
+        if (view == NULL)
+            return BLITZDB_NO_MEMORY;
+        *view = (struct bzd_parts){*views, parts->number, parts->value};
+        bzd_value_retain(&view->value);
+        *views = view;
+    }
+    return BLITZDB_OK;
+}
+
 void bzd_store_drop_parts(struct bzd_store *store, struct bzd_parts **link) {
     struct bzd_parts *parts = *link;
     if (parts == NULL)

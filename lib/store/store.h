@@ -21,7 +21,7 @@ enum {
     BZD_ARENAS = BZD_ENTRY_ARENAS + BZD_HEAP_ARENAS,
 };
 
-/** A collection that PART records have built, and that waits for its ADOPT record. */
+/** A collection that PART records have built, and that waits for its ADOPT or JOIN record. */
 struct bzd_parts {
     struct bzd_parts *next;
     uint64_t number;
@@ -143,6 +143,13 @@ void bzd_store_write_release(struct bzd_store *store, const struct bzd_shard_set
 void bzd_store_write_acquire_all(struct bzd_store *store);
 void bzd_store_write_release_all(struct bzd_store *store);
 
+/** Returns the link to the parts with this number, or the link at the end of the list. */
+struct bzd_parts **bzd_store_parts_link(struct bzd_store *store, uint64_t number);
+/**
+ * Adds a read view of all parts to the list `views`, which the caller drops even after NO_MEMORY. Every shard
+ * is locked.
+ */
+blitzdb_status bzd_store_view_parts(const struct bzd_store *store, struct bzd_parts **views);
 /** Removes and frees the parts that a link points to, if there are any. */
 void bzd_store_drop_parts(struct bzd_store *store, struct bzd_parts **link);
 void bzd_store_drop_all_parts(struct bzd_store *store);

@@ -37,6 +37,7 @@ static const uint8_t fields_of[] = {
     [BZD_RECORD_COPY_STRING] = HAS_KEY | HAS_NUMBER | HAS_VALUE | HAS_EXPIRY,
     [BZD_RECORD_WIDE_FLUSH] = HAS_NUMBER,
     [BZD_RECORD_WIDE_MAP] = HAS_VALUE,
+    [BZD_RECORD_JOIN] = HAS_NUMBER | HAS_COUNT,
 };
 
 size_t bzd_record_size(const struct bzd_record *record) {
@@ -87,6 +88,11 @@ uint8_t *bzd_record_encode(uint8_t *to, const struct bzd_record *record) {
     if ((fields & HAS_EXPIRY) != 0)
         to = bzd_put_varint(to, (uint64_t)record->expire_at_ms);
     return (fields & HAS_RANGES) != 0 ? put_ranges(to, record->value) : to;
+}
+
+uint8_t *bzd_record_encode_set_head(uint8_t *to, const struct bzd_record *set) {
+    *to++ = BZD_RECORD_SET;
+    return bzd_put_varint(bzd_put_sized(bzd_put_varint(to, set->keyspace), set->key), set->value.size);
 }
 
 uint8_t *bzd_record_add_range(uint8_t *end, struct bzd_patch patch) {

@@ -32,6 +32,7 @@
  *     17 COPY_STRING  as COPY
  *     18 WIDE_FLUSH   v keyspace to empty
  *     19 WIDE_MAP     v size  pairs of v selected  v stored, for the keyspaces in which the two differ
+ *     20 JOIN         v number  v elements
  *
  *     range:          v size (not 0)  bytes  v offset
  *
@@ -45,6 +46,9 @@
  * contains the edits, or will be replaced by a later record. So replay may begin before a snapshot. PARTs
  * build a collection without a key, and ADOPT assigns it to a key. COPY reads another key, so a snapshot must
  * not have a later state of that key (snapshot/copy_sources.h).
+ *
+ * JOIN occurs only in the frames of consensus mode, as the first record of its change. It stands for the
+ * records that result from concatenating the elements of a list that PARTs have built.
  *
  * Keyspaces in records are the stored ones; MAP says which stored one a user's number means (SWAPDB changes
  * it). A record is valid if the type is known, every size is within the bytes there are and within its limit
@@ -84,6 +88,7 @@ enum bzd_record_type {
     BZD_RECORD_COPY_STRING = 17,
     BZD_RECORD_WIDE_FLUSH = 18,
     BZD_RECORD_WIDE_MAP = 19,
+    BZD_RECORD_JOIN = 20,
 };
 
 enum {
@@ -154,6 +159,8 @@ static inline bool bzd_record_fits_snapshot(enum bzd_record_type type) {
 size_t bzd_record_size(const struct bzd_record *record);
 /** Writes a record; returns the address behind it. */
 uint8_t *bzd_record_encode(uint8_t *to, const struct bzd_record *record);
+/** Writes the bytes of a SET record that precede its value, and returns their end. */
+uint8_t *bzd_record_encode_set_head(uint8_t *to, const struct bzd_record *set);
 /** Reads the next record; false: not valid, the cursor is of no more use. */
 bool bzd_record_decode(struct bzd_cursor *cursor, struct bzd_record *record_out);
 

@@ -17,8 +17,9 @@
 
 enum {
     BZD_ANCHOR_SIZE_MAX = 6 + 6 * BZD_TREES_MAX,
-    BZD_FEW_ELEMENTS = 1024,    /**< This many elements may be read while other threads wait for a lock. */
-    BZD_PART_BYTES = 16 * 1024, /**< A larger collection is written in parts of this size. */
+    BZD_FEW_ELEMENTS = 1024,      /**< This many elements may be read while other threads wait for a lock. */
+    BZD_PART_BYTES = 16 * 1024,   /**< A larger collection is written in parts of this size. */
+    BZD_SLOW_CUT_ELEMENTS = 4096, /**< Removing this many members of a sorted set takes milliseconds. */
 };
 
 #define BZD_VERSION_MAX (((uint64_t)1 << 48) - 1)
@@ -58,6 +59,11 @@ static inline uint64_t bzd_value_count(const struct bzd_value *value) {
 /** Returns the number of elements that users see, which for a stream is the number of its entries. */
 static inline uint64_t bzd_value_shown_count(const struct bzd_value *value) {
     return bzd_type_hides_elements(value->type) ? value->type->length(value->trees) : bzd_value_count(value);
+}
+
+/** Returns true if removing a range of `count` elements is too slow to be done under a lock. */
+static inline bool bzd_value_cuts_slowly(const struct bzd_value *value, uint64_t count) {
+    return count >= BZD_SLOW_CUT_ELEMENTS && value->type == &bzd_type_sorted_set;
 }
 
 /** Returns the memory of the value outside its entry, including blocks that are shared. */

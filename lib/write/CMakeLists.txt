@@ -13,7 +13,9 @@ target_sources(
             txn_events.c
             txn.c
             patch.c
+            parts_log.c
             assignment.c
+            large_string.c
             distinct.c
             change.c
             expire.c sweep.c

@@ -2,9 +2,6 @@
 
 #include "write/evict.h"
 #include "write/optimistic.h"
-#include "write/txn_log.h"
-
-enum { UNSYNCED_MAX = 1024 * 1024 };
 
 bool bzd_assignment_can_fit(const struct bzd_assignment *assignment, const struct bzd_core *core) {
     uint64_t bytes = bzd_value_bytes(&assignment->value);
@@ -15,73 +12,10 @@ static bool is_large(const struct bzd_assignment *assignment) {
     return bzd_value_bytes(&assignment->value) > BZD_PART_BYTES;
 }
 
-/**
- * Appends a part directly to the log, outside any section or batch, because it has no effect without its
- * ADOPT. The caller has locked some shard.
- */
-static blitzdb_status append_part(struct bzd_core *core, const struct bzd_assignment *assignment,
-                                  const struct bzd_record *part) {
-    uint64_t position;
-    if (!core->logging || core->checkpoint.windows != assignment->windows)
-        return BLITZDB_CANCELED;
-    return bzd_txn_log_append(&core->handles[0][0], part, &position);
-}
-
-/** Appends a part for a caller that holds no lock, and so can wait for the log. */
-static blitzdb_status append_part_outside(struct bzd_core *core, const struct bzd_assignment *assignment,
-                                          const struct bzd_record *part) {
-    blitzdb_status status = bzd_txn_log_admit(core);
-    if (status != BLITZDB_OK)
-        return status;
-    bzd_rwlock_read_acquire(&core->store.shards->lock);
-    status = append_part(core, assignment, part);
-    bzd_rwlock_read_release(&core->store.shards->lock);
-    if (core->uses_consensus)
-        return status;
-    bzd_log_relieve(&core->log);
-    /*
-     * Other threads can write during this sync, but would have to wait for the sync that ends a segment.
-     * Syncing here keeps that later sync short.
-     */
-    uint64_t durable = atomic_load(&core->log.durable), written = atomic_load(&core->log.written);
-    return status == BLITZDB_OK && written > durable + UNSYNCED_MAX ? bzd_log_sync(&core->log, written)
-                                                                    : status;
-}
-
-static blitzdb_status log_parts(struct bzd_core *core, struct bzd_assignment *assignment, bool is_locked) {
-    struct bzd_record part = {.number = atomic_fetch_add(&core->values, 1) + 1};
-    struct bzd_buffer edits = {.env = &core->env};
-    blitzdb_status status = BLITZDB_OK;
-    for (uint64_t rank = 0; status == BLITZDB_OK && rank < bzd_value_count(&assignment->value);) {
-        status = bzd_record_next_part(&assignment->value, &rank, &edits, &part);
-        if (status == BLITZDB_OK)
-            status = is_locked ? append_part(core, assignment, &part)
-                               : append_part_outside(core, assignment, &part);
-    }
-    bzd_buffer_deinit(&edits);
-    if (!is_locked)
-        assignment->unused = part.number;
-    assignment->number = status == BLITZDB_OK ? part.number : 0;
-    return status;
-}
-
 void bzd_assignment_prepare(struct bzd_assignment *assignment, const blitzdb *db) {
-    enum { ATTEMPTS = 2 };
-    struct bzd_core *core = db->core;
-    blitzdb_status status = db->section == NULL && is_large(assignment) ? BLITZDB_CANCELED : BLITZDB_OK;
-    for (unsigned i = 0; i < ATTEMPTS && status == BLITZDB_CANCELED; i++) {
-        bzd_rwlock_read_acquire(&core->store.shards->lock);
-        bool is_logging = core->logging;
-        assignment->windows = core->checkpoint.windows;
-        bzd_rwlock_read_release(&core->store.shards->lock);
-        status = is_logging ? log_parts(core, assignment, false) : BLITZDB_OK;
-    }
-}
-
-void bzd_assignment_forget(const struct bzd_assignment *assignment, struct bzd_core *core) {
-    const struct bzd_record end = {.type = BZD_RECORD_FORGET, .number = assignment->unused};
-    if (assignment->unused != 0) /* A failure only costs memory when the database is next opened. */
-        (void)append_part_outside(core, assignment, &end);
+    if (db->section == NULL && is_large(assignment))
+        bzd_parts_log_ahead(&assignment->parts, db->core,
+                            &(struct bzd_parts_source){.value = &assignment->value});
 }
 
 /** Returns false if the table holds a state of the key that a rollback may still undo. */
@@ -126,14 +60,14 @@ static blitzdb_status choose_record(struct bzd_txn *txn, struct bzd_assignment *
     }
     if (assignment->is_one_record || !is_large(assignment) || checkpoint->window == BZD_WINDOW_OPENING)
         return bzd_record_of_collection(&assignment->value, edits, record);
-    if (core->uses_consensus &&
-        bzd_is_optimistic(db)) /* Parts left behind by a rollback would delay the followers' snapshots. */
+    /* After a rollback, the parts would stay in the memory of the followers. */
+    if (core->uses_consensus && bzd_is_optimistic(db))
         return bzd_record_of_collection(&assignment->value, edits, record);
-    bool has_parts = assignment->number != 0 && assignment->windows == checkpoint->windows;
-    assignment->windows = checkpoint->windows;
-    blitzdb_status status = has_parts ? BLITZDB_OK : log_parts(core, assignment, true);
+    blitzdb_status status = bzd_parts_log_is_valid(&assignment->parts, core)
+                                ? BLITZDB_OK
+                                : bzd_parts_log_locked(&assignment->parts, core, &assignment->value);
     bzd_record_adoption(&assignment->value, record);
-    record->number = assignment->number;
+    record->number = assignment->parts.number;
     return status;
 }
 
@@ -150,8 +84,8 @@ blitzdb_status bzd_assignment_stage(struct bzd_assignment *assignment, struct bz
     blitzdb_status status = txn->core->logging ? choose_record(txn, assignment, &edits, &record) : BLITZDB_OK;
     if (status == BLITZDB_OK)
         status = bzd_txn_put(txn, txn_key, &assignment->value, &record);
-    if (status == BLITZDB_OK && record.type == BZD_RECORD_ADOPT && record.number == assignment->unused)
-        assignment->unused = 0;
+    if (status == BLITZDB_OK && record.type == BZD_RECORD_ADOPT)
+        bzd_parts_log_note_use(&assignment->parts);
     bzd_buffer_deinit(&edits);
     return status;
 }

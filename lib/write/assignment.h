@@ -4,13 +4,12 @@
  *
  *     a small one       MAKE, with all its elements
  *     another key's     COPY, which names that key; a running snapshot gets that key as it is now
- *     any other         PART records, if possible before any key is locked, and then ADOPT
- *
- * If a snapshot begins after the first PART, a replay will not see all parts, so they are logged again.
+ *     any other         PART records, if possible before any key is locked, and then ADOPT (parts_log.h)
  */
 #ifndef BZD_ASSIGNMENT_H
 #define BZD_ASSIGNMENT_H
 
+#include "write/parts_log.h"
 #include "write/txn.h"
 
 /** A collection that is being assigned to a key. */
@@ -21,9 +20,7 @@ struct bzd_assignment {
     bool is_one_record;
     /** The key of the same transaction that holds the collection, or NULL. */
     const struct bzd_txn_key *source;
-    uint64_t number;  /**< the number that identifies its parts in the log, or 0 if they are not logged */
-    uint64_t unused;  /**< the number that identifies parts that were logged but not staged, or 0 */
-    uint64_t windows; /**< how many snapshots had begun before the first part was logged */
+    struct bzd_parts_log parts; /**< The caller ends it if it has called bzd_assignment_prepare(). */
 };
 
 /**
@@ -36,9 +33,6 @@ bool bzd_assignment_can_fit(const struct bzd_assignment *assignment, const struc
  * ignored here, because staging tries again.
  */
 void bzd_assignment_prepare(struct bzd_assignment *assignment, const blitzdb *db);
-
-/** Logs a FORGET record for parts that were prepared but not used. No key is locked. */
-void bzd_assignment_forget(const struct bzd_assignment *assignment, struct bzd_core *core);
 
 /** Returns true if a record that is logged now may name `source`, a string or a collection, instead of
  * repeating its value. If a snapshot is being written, this saves the source's current state for it

@@ -51,8 +51,8 @@ static bool condition_holds(const struct bzd_txn_key *txn_key, const blitzdb_set
     }
 }
 
-blitzdb_status bzd_change_set(struct bzd_txn *txn, struct bzd_txn_key *txn_key, struct bzd_slice value,
-                              const blitzdb_set_options *options) {
+blitzdb_status bzd_change_check_set(struct bzd_txn *txn, const struct bzd_txn_key *txn_key,
+                                    const blitzdb_set_options *options, int64_t *expire_at_ms_out) {
     if (options->condition >= BLITZDB_IF_EQUAL && bzd_txn_key_is_collection(txn_key))
         return BLITZDB_WRONG_TYPE;
     if (!condition_holds(txn_key, options))
@@ -62,9 +62,15 @@ blitzdb_status bzd_change_set(struct bzd_txn *txn, struct bzd_txn_key *txn_key, 
         expire_at_ms = bzd_txn_now_ms(txn) + options->ttl_ms;
     else if (options->keep_ttl != 0)
         expire_at_ms = expiry_of(txn_key);
-    if (expire_at_ms > BLITZDB_EXPIRE_MAX_MS)
-        return BLITZDB_OUT_OF_RANGE;
-    return bzd_txn_set(txn, txn_key, value, expire_at_ms);
+    *expire_at_ms_out = expire_at_ms;
+    return expire_at_ms > BLITZDB_EXPIRE_MAX_MS ? BLITZDB_OUT_OF_RANGE : BLITZDB_OK;
+}
+
+blitzdb_status bzd_change_set(struct bzd_txn *txn, struct bzd_txn_key *txn_key, struct bzd_slice value,
+                              const blitzdb_set_options *options) {
+    int64_t expire_at_ms;
+    blitzdb_status status = bzd_change_check_set(txn, txn_key, options, &expire_at_ms);
+    return status == BLITZDB_OK ? bzd_txn_set(txn, txn_key, value, expire_at_ms) : status;
 }
 
 blitzdb_status bzd_change_del(struct bzd_txn_key *txn_key) {

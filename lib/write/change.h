@@ -17,6 +17,9 @@ blitzdb_status bzd_set_options_read(const blitzdb_set_options *given, blitzdb_se
 /** Tells whether flags of EXPIRE allow the change; without an expiry a key counts as living for ever. */
 bool bzd_expiry_is_allowed(int64_t present_ms, int64_t wanted_ms, unsigned flags);
 
+/** Checks the condition of a SET, and finds the expiry that the key gets. */
+blitzdb_status bzd_change_check_set(struct bzd_txn *txn, const struct bzd_txn_key *txn_key,
+                                    const blitzdb_set_options *options, int64_t *expire_at_ms_out);
 /** Sets; the options were read. The old value is not handed out here. */
 blitzdb_status bzd_change_set(struct bzd_txn *txn, struct bzd_txn_key *txn_key, struct bzd_slice value,
                               const blitzdb_set_options *options);

@@ -98,6 +98,16 @@ struct bzd_reclaim {
     struct bzd_compaction pass;
 };
 
+/** The state of blitzdb/large_change.h; see parts_log.h. */
+struct bzd_large_changes {
+    /* guarded by all shards' write locks; read under any of them */
+    blitzdb_large_change_fn fn;
+    void *user;
+    bool has_delayed_snapshot; /**< The last attempt to begin a snapshot was refused because of `delaying`. */
+    /** The number of changes that delay snapshots. It is raised under the lock of a shard. */
+    _Atomic uint32_t delaying;
+};
+
 struct bzd_core {
     /* constant after open */
     blitzdb_env env;
@@ -146,6 +156,7 @@ struct bzd_core {
     _Atomic uint64_t values; /**< a counter that numbers the collections without a key */
     _Atomic uint64_t random; /**< counter behind the choice of random keys */
     struct bzd_waits waits;
+    struct bzd_large_changes large_changes;
     /* guarded by `wake_mutex` */
     struct bzd_mutex wake_mutex;
     struct bzd_condition wake;

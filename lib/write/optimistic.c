@@ -2,6 +2,7 @@
 
 #include "base/alloc.h"
 #include "table/table_lookup.h"
+#include "write/parts_log.h"
 
 /* -- Keys -------------------------------------------------------------------------------------------- */
 
@@ -197,6 +198,9 @@ static bool can_resume(struct bzd_section *section) {
     if (optimistic->has_changes && (optimistic->needs_window || !core->has_log) &&
         optimistic->window != window_of(core))
         return false;
+    if (optimistic->joined != NULL &&
+        (!bzd_parts_log_is_valid(optimistic->joined, core) || core->logs_whole_values))
+        return false;
     return section->record_count == 0 || bzd_section_append_begin(section, 0, &to) == BLITZDB_OK;
 }
 
@@ -343,6 +347,8 @@ blitzdb_status bzd_optimistic_commit(struct bzd_section *section) {
     while (status == BLITZDB_OK && use_all(optimistic) != BLITZDB_OK)
         if (bzd_optimistic_pause(section) == BLITZDB_OK)
             return BLITZDB_NO_MEMORY;
+    if (status == BLITZDB_OK && optimistic->joined != NULL)
+        bzd_log_need_format(&section->core->log, bzd_record_format(BZD_RECORD_JOIN));
     if (status == BLITZDB_OK)
         become_ordinary(section);
     return status;

@@ -18,6 +18,8 @@
 #include "store/tracked_key.h"
 #include "write/section.h"
 
+struct bzd_parts_log;
+
 struct bzd_optimistic {
     struct bzd_tracked_key *keys;   /**< all keys that the transaction has added */
     struct bzd_tracked_key *in_use; /**< the keys that it has used since the last pause */
@@ -30,6 +32,8 @@ struct bzd_optimistic {
     bool has_changes;
     /** The transaction's records are valid only if no snapshot begins or ends before the commit. */
     bool needs_window;
+    /** The parts that its first record joins, or NULL. They must still be valid at the commit. */
+    const struct bzd_parts_log *joined;
     int64_t resumed_ms;  /**< when it last resumed, or 0 if it has never paused */
     size_t absent_bytes; /**< the memory for tracking absent keys that were first added after a pause */
     /* The following fields validate the transaction after a pause. */

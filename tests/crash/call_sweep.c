@@ -143,6 +143,7 @@ static blitzdb_status do_upkeep(struct probe *probe) {
     blitzdb_settings_info in_force = BLITZDB_SETTINGS_INFO_INIT;
     status = status == BLITZDB_OK ? blitzdb_settings(probe->db, &in_force) : status;
     status = status == BLITZDB_OK ? blitzdb_watch_keys(probe->db, NULL, NULL) : status;
+    status = status == BLITZDB_OK ? blitzdb_watch_large_changes(probe->db, NULL, NULL) : status;
     return status == BLITZDB_OK ? blitzdb_set_memory_limit(probe->db, 0, BLITZDB_EVICTION_NONE) : status;
 }
 

@@ -305,13 +305,13 @@ Test(db_consensus, leftover_parts) {
     for (int changes = 0; changes <= 1; changes++) {
         OK(bzd_txn_log_append(leader->db, &part, &(uint64_t){0}));
         compare(one);
-        IS(load(one, two, NULL), BUSY);
+        cr_assert_not_null(one->db->core->store.parts);
         OK(changes ? catch_up(two) : load(leader, two, NULL));
         if (changes)
             hand_over(two);
         OK(blitzdb_set(leader->db, "k", 1, "1", 1));
         compare(one);
-        OK(load(one, changes ? members : two, NULL));
+        cr_assert_null(one->db->core->store.parts);
     }
 }
 

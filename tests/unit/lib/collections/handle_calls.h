@@ -188,6 +188,7 @@ CALL(REFUSED,
      blitzdb_section_begin_optimistic(h, OPTIONS(section_options, .whole = 1), &(blitzdb_section *){0}))
 CALL(REFUSED, blitzdb_watch_create(h, T("text"), &(blitzdb_watch *){NULL}))
 CALL(REFUSED, blitzdb_watch_keys(h, NULL, NULL))
+CALL(REFUSED, blitzdb_watch_large_changes(h, NULL, NULL))
 CALL(REFUSED, blitzdb_count(h, &out.count, NULL))
 CALL(REFUSED, blitzdb_count_slot(h, 0, &out.count))
 CALL(REFUSED, blitzdb_flush(h, 0))

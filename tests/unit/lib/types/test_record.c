@@ -44,6 +44,7 @@ static const struct bzd_record examples[] = {
     {BZD_RECORD_ADOPT, 1, {"z", 1}, .expire_at_ms = 9, .number = 7, .version = 3, .count = UINT32_MAX},
     {BZD_RECORD_COPY, 1, {"to", 2}, {"from", 4}, 9, .number = 15},
     {BZD_RECORD_FORGET, .number = 300},
+    {BZD_RECORD_JOIN, .number = 300, .count = 7},
 };
 
 enum { EXAMPLES = sizeof examples / sizeof examples[0], ROOM = 512 };

@@ -132,7 +132,7 @@ static blitzdb_value *prepare(struct bzd_assignment *assignment_out) {
     cr_assert_eq(blitzdb_value_freeze(db, "l0", 2, BLITZDB_TYPE_LIST, &value), BLITZDB_OK);
     *assignment_out = (struct bzd_assignment){.value = value->value};
     bzd_assignment_prepare(assignment_out, db);
-    cr_assert_neq(assignment_out->number, 0);
+    cr_assert_neq(assignment_out->parts.number, 0);
     return value;
 }
 

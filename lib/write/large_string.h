@@ -1,0 +1,34 @@
+/**
+ * @file
+ * @brief Sets a large string on a leader. The value is copied and logged before its key is locked.
+ */
+#ifndef BZD_LARGE_STRING_H
+#define BZD_LARGE_STRING_H
+
+#include "write/parts_log.h"
+#include "write/txn.h"
+
+/** A large string that is being set. It is zeroed at first, and bzd_large_string_end() must follow. */
+struct bzd_large_string {
+    struct bzd_string_blob *blob;     /**< the copy of the value, or NULL if the value was not prepared */
+    struct bzd_string_blob *replaced; /**< the key's old value, which is freed after the key is unlocked */
+    struct bzd_parts_log parts;       /**< the parts of a SET record without an expiry */
+    unsigned keyspace;                /**< the stored keyspace in that record */
+    bool is_joined; /**< The transaction's record uses the parts. The caller clears it if the commit fails. */
+};
+
+/** Returns true if a value of this size should be prepared. */
+static inline bool bzd_large_string_applies(const blitzdb *db, size_t size) {
+    return size >= BLITZDB_LARGE_CHANGE_BYTES && db->core->uses_consensus && db->section == NULL;
+}
+
+/** Copies and logs the value if that is possible. A failure is ignored, because an ordinary SET follows. */
+void bzd_large_string_prepare(struct bzd_large_string *large, const blitzdb *db, struct bzd_slice key,
+                              struct bzd_slice value);
+/** Works like bzd_change_set() for a prepared value. */
+blitzdb_status bzd_large_string_stage(struct bzd_large_string *large, struct bzd_txn *txn,
+                                      struct bzd_txn_key *txn_key, const blitzdb_set_options *options);
+/** Releases everything after the transaction has ended. */
+void bzd_large_string_end(struct bzd_large_string *large, struct bzd_core *core);
+
+#endif
