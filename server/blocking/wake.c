@@ -131,7 +131,7 @@ static void serve(struct bzs_blocked_clients *clients, const struct bzs_key_queu
     assert(background->session->blocked == BZS_BEING_SERVED);
     assert(background->reply.size == 0);
     background->ready_key = (struct bzs_slice){queue->key, queue->size};
-    bzs_proxy_session_run_with(background, run_if_permitted);
+    bzs_proxy_session_run(background, run_if_permitted);
     if (background->reply.size == 0 && !background->reply.failed) {
         atomic_store(&background->session->blocked, BZS_BLOCKED);
         return;

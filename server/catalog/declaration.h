@@ -98,6 +98,8 @@ enum bzs_command_traits {
     BZS_KILLS_CLIENTS = 1 << 27,   /**< The command may name a client of another member after the word ID. */
     /** The command is served on `sentinel-port`; see session/dispatch/sentinel_port.h. */
     BZS_ON_SENTINEL_PORT = 1 << 28,
+    /** The command stores a whole value, which the library logs in pieces by itself if it is large. */
+    BZS_STORES_VALUE = 1 << 19,
 };
 
 /** The ACL categories, such as "@read". */

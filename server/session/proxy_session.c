@@ -4,7 +4,7 @@
 #include "session/shared/deferred.h"
 #include "session/shared/shared.h"
 
-void bzs_proxy_session_run_with(struct bzs_background *background, bzs_handler handler) {
+void bzs_proxy_session_run(struct bzs_background *background, bzs_handler handler) {
     struct bzs_worker worker = {.server = background->worker->server, .owner = &bzs_worker_owner_none};
     struct bzs_session session = {.worker = &worker,
                                   .reply = &background->reply,

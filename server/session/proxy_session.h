@@ -13,11 +13,6 @@
 #include "session/call.h"
 
 /** Runs a handler for the background command. */
-void bzs_proxy_session_run_with(struct bzs_background *background, bzs_handler handler);
-
-/** Runs the handler that the command declares. */
-static inline void bzs_proxy_session_run(struct bzs_background *background) {
-    bzs_proxy_session_run_with(background, background->queued->command->handler);
-}
+void bzs_proxy_session_run(struct bzs_background *background, bzs_handler handler);
 
 #endif

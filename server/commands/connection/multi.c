@@ -136,6 +136,19 @@ static void execute(struct bzs_call *call, struct bzs_multi *multi) {
     bzs_session_save_flush(call->session);
 }
 
+static void dispatch(struct bzs_call *call, struct bzs_multi *multi) {
+    if (has_scripts(multi) && !multi->runs_once)
+        bzs_execution_dispatch(call);
+    else
+        execute(call, multi);
+}
+
+/** Returns true if the transaction should run in the job pool, where it can be replicated in pieces. */
+static bool is_large_in_group(const struct bzs_call *call, const struct bzs_multi *multi) {
+    return call->server->group != NULL && multi->memory_bytes >= BLITZDB_LARGE_CHANGE_BYTES &&
+           multi->may_write && !multi->runs_once && bzs_call_may_suspend(call);
+}
+
 /** The commands still see themselves in a transaction: CLIENT LIST shows it, UNWATCH does nothing. */
 static void run_exec(struct bzs_call *call) {
     struct bzs_multi *multi = call->session->multi;
@@ -147,10 +160,8 @@ static void run_exec(struct bzs_call *call) {
         bzs_reply_error(call->reply, "EXECABORT Transaction discarded because of previous errors.");
     else if (multi->has_lost_watch)
         bzs_reply_null_array(call->reply);
-    else if (has_scripts(multi) && !multi->runs_once)
-        bzs_execution_dispatch(call);
-    else
-        execute(call, multi);
+    else if (!is_large_in_group(call, multi) || !bzs_execution_offload(call))
+        dispatch(call, multi);
     bzs_multi_destroy(take_out(call->session));
 }
 

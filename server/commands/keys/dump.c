@@ -179,6 +179,7 @@ const struct bzs_command bzs_commands_dump[] = {
      .arity = -4,
      .flags = BZS_WRITE | BZS_DENYOOM,
      .categories = BZS_AT_KEYSPACE | BZS_AT_DANGEROUS,
+     .traits = BZS_STORES_VALUE,
      .keys = {{BZS_OW | BZS_UPDATE, .first = 1}},
      .family = BZS_FAMILY_GENERIC,
      .since = "2.6.0",

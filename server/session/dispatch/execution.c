@@ -181,6 +181,15 @@ void bzs_execution_run_command(struct bzs_execution *execution, struct bzs_call 
     bzs_account_tally(&execution->buffers->tally, call, &sum);
 }
 
+void bzs_execution_run_large_write(struct bzs_execution *execution, struct bzs_call *call) {
+    struct bzs_scope scope;
+    bzs_scope_of_call(&scope, call);
+    const bool is_open = bzs_execution_begin_section(execution, &scope, 0);
+    bzs_scope_deinit(&scope);
+    if (is_open && prepare(execution, call))
+        call->command->handler(call);
+}
+
 /* ---- What a script may call ---- */
 
 /** Returns the error for a call that no script may make, or NULL. */

@@ -8,6 +8,9 @@
  * too long is rolled back and offloaded to the job pool. There it pauses its transaction frequently, so it
  * blocks neither a worker nor the users of its locks.
  *
+ * On a Raft leader, large writes and transactions run in the same way, because a paused transaction can be
+ * replicated in pieces (blitzdb/large_change.h).
+ *
  * The handler of a command with the trait ::BZS_RUNS_SCRIPT may therefore run several times and on any
  * thread, and only the reply of the last run is sent. The handler must do nothing that cannot be repeated,
  * and must not use its session. It looks up its script, calls bzs_execution_begin(), runs the script and
@@ -48,6 +51,8 @@ void bzs_execution_reply_running(struct bzs_call *call);
 
 /** Runs the handler of a script. The call belongs to the execution's proxy session. */
 void bzs_execution_run_script(struct bzs_execution *execution, struct bzs_call *call);
+/** Runs a write that is no script in a transaction of its own. The caller's session counts the command. */
+void bzs_execution_run_large_write(struct bzs_execution *execution, struct bzs_call *call);
 /** Runs any command in the execution's proxy session, and records its statistics. */
 void bzs_execution_run_command(struct bzs_execution *execution, struct bzs_call *call);
 

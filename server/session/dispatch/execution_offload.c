@@ -7,7 +7,7 @@
 #include "session/dispatch/accounting.h"
 #include "session/dispatch/execution_retry.h"
 #include "session/proxy_session.h"
-#include "session/shared/offloaded_scripts.h"
+#include "session/shared/large_change.h"
 #include "session/suspend.h"
 #include "sharding/router.h"
 
@@ -31,7 +31,10 @@ static void execute(struct bzs_call *call) {
     call->session->address = script_job->address;
     call->session->peer = script_job->peer;
     call->session->modes = script_job->modes;
+    struct bzs_large_change change = {.server = call->server};
+    bzs_large_change_begin(&change);
     bzs_execution_run_with_retries(&execution);
+    bzs_large_change_end(&change);
     background->wrote = call->session->wrote;
     background->keyspace = call->session->keyspace;
     background->tally = buffers->tally;
@@ -49,13 +52,15 @@ static void destroy(struct script_job *script_job) {
 static void run(struct bzs_job *job) {
     struct script_job *script_job = BZS_LINK_OWNER(job, struct script_job, job);
     struct bzs_background *background = script_job->background;
-    bzs_proxy_session_run_with(background, execute);
+    bzs_proxy_session_run(background, execute);
     destroy(script_job);
     bzs_background_complete(background);
 }
 
 static struct script_job *create(const struct bzs_execution *execution, struct bzs_background *background) {
     const struct bzs_session *session = execution->call->session;
+    const unsigned traits =
+        execution->queue != NULL ? execution->queue->traits : execution->call->command->traits;
     struct script_job *script_job = malloc(sizeof(*script_job));
     if (script_job == NULL)
         return NULL;
@@ -63,6 +68,7 @@ static struct script_job *create(const struct bzs_execution *execution, struct b
         (struct script_job){.job.run = run,
                             .script = {.since_ms = session->worker->tick_ms,
                                        .is_function = (execution->script.flags & BZS_EXECUTION_FUNCTION) != 0,
+                                       .is_command = (traits & BZS_RUNS_SCRIPT) == 0,
                                        .wrote = execution->script.wrote},
                             .background = background,
                             .queue = execution->queue != NULL ? session->multi : NULL,
@@ -103,6 +109,11 @@ static bool offload(const struct bzs_execution *execution) {
         session->multi = NULL;
     bzs_session_await_background(execution->call, background);
     return true;
+}
+
+bool bzs_execution_offload(struct bzs_call *call) {
+    const bool is_exec = (call->command->traits & BZS_RUNS_QUEUE) != 0;
+    return offload(&(struct bzs_execution){.call = call, .queue = is_exec ? call->session->multi : NULL});
 }
 
 void bzs_execution_dispatch(struct bzs_call *call) {

@@ -10,4 +10,10 @@
 /** Runs a script, or an EXEC whose commands can all be repeated. It replies or suspends the session. */
 void bzs_execution_dispatch(struct bzs_call *call);
 
+/**
+ * Starts a large write in the job pool at once, and suspends the session. The write is a script, an EXEC, or
+ * any command that a script could call. Returns false if it has to run here.
+ */
+bool bzs_execution_offload(struct bzs_call *call);
+
 #endif

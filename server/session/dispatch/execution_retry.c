@@ -107,8 +107,10 @@ static void run(struct bzs_execution *execution) {
     bzs_deferred_capture(&execution->run.actions);
     if (execution->queue != NULL)
         run_queue(execution, &call);
-    else
+    else if ((call.command->traits & BZS_RUNS_SCRIPT) != 0)
         bzs_execution_run_script(execution, &call);
+    else
+        bzs_execution_run_large_write(execution, &call);
     bzs_execution_validate(execution);
     bzs_deferred_capture(NULL);
     enum bzs_run_outcome outcome = execution->run.outcome;

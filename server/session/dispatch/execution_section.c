@@ -224,7 +224,25 @@ static void wait_for_unpause(struct bzs_execution *execution) {
         refuse(execution, BLITZDB_OK, killed);
 }
 
+/**
+ * On a Raft leader, replicates the changes of a large run in pieces before its commit. That pause can cause a
+ * conflict, so a run that has had many conflicts commits in one piece.
+ */
+static void log_ahead(struct bzs_execution *execution) {
+    struct bzs_execution_run *run = &execution->run;
+    if (execution->call->server->group == NULL || execution->conflicts >= BZS_EXECUTION_FREE_RETRIES ||
+        blitzdb_section_overhead(run->section) < BLITZDB_LARGE_CHANGE_BYTES || !run->wrote)
+        return;
+    run->is_long = true;
+    if (execution->offloaded != NULL)
+        run->is_paused |= blitzdb_section_log_ahead(run->section) == BLITZDB_OK;
+    else if (execution->may_offload)
+        bzs_execution_roll_back(execution, BZS_RUN_OFFLOAD);
+}
+
 void bzs_execution_validate(struct bzs_execution *execution) {
+    if (execution->run.section != NULL)
+        log_ahead(execution);
     if (execution->run.section != NULL)
         wait_for_unpause(execution);
     if (execution->run.section == execution->borrowed ||

@@ -1,9 +1,22 @@
 #include "session/dispatch/offload.h"
 
 #include "blocking/wake.h"
+#include "catalog/key_search.h"
+#include "session/dispatch/scope.h"
 #include "session/proxy_session.h"
+#include "session/shared/large_change.h"
 #include "session/suspend.h"
 #include "sharding/router.h"
+
+static void run_handler(struct bzs_call *call) {
+    struct bzs_scope scope;
+    bzs_scope_of_call(&scope, call);
+    struct bzs_large_change change = {.server = call->server, .keys = scope.keys, .key_count = scope.count};
+    bzs_large_change_begin(&change);
+    call->command->handler(call);
+    bzs_large_change_end(&change);
+    bzs_scope_deinit(&scope);
+}
 
 /**
  * Runs an offloaded command in the job pool. A read is skipped if its session has ended or the pool is
@@ -15,7 +28,8 @@ static void run(struct bzs_job *job) {
     const struct bzs_queued *queued = background->queued;
     if ((queued->command->flags & (BZS_WRITE | BZS_ADMIN)) != 0 ||
         (background->session != NULL && !bzs_job_pool_is_stopping(&server->jobs, BZS_JOB_COMMAND)))
-        bzs_proxy_session_run(background);
+        bzs_proxy_session_run(
+            background, (queued->command->flags & BZS_WRITE) != 0 ? run_handler : queued->command->handler);
     if (!bzs_job_pool_is_stopping(&server->jobs, BZS_JOB_COMMAND))
         bzs_wake_after_command(server, queued->command, queued->argv, queued->argc);
     bzs_router_return_ticket(server->cluster, background->ticket);
@@ -36,4 +50,29 @@ bool bzs_offload(struct bzs_call *call) {
         return true;
     bzs_router_return_ticket(call->server->cluster, ticket);
     return false;
+}
+
+static bool has_large_arguments(const struct bzs_call *call) {
+    size_t size = 0;
+    for (size_t i = 1; i < call->argc; i++)
+        size += call->argv[i].size;
+    return size >= BLITZDB_LARGE_CHANGE_BYTES;
+}
+
+/** Offloads a write with large arguments. Returns false if it is not one, or has to run here. */
+static bool offload_large_write(struct bzs_call *call) {
+    const struct bzs_command *command = call->command;
+    if (!bzs_command_may_write(command) || !has_large_arguments(call) || !bzs_call_may_suspend(call))
+        return false;
+    if ((command->traits & BZS_STORES_VALUE) != 0)
+        return bzs_offload(call);
+    const bool is_repeatable =
+        (command->traits & BZS_RUNS_SCRIPT) != 0 ||
+        (bzs_keys_are_declared(command) && (command->flags & (BZS_BLOCKING | BZS_NOSCRIPT)) == 0);
+    return is_repeatable && bzs_execution_offload(call);
+}
+
+void bzs_offload_or_run_in_mode(struct bzs_call *call) {
+    if (call->server->group == NULL || !offload_large_write(call))
+        bzs_offload_or_run(call);
 }

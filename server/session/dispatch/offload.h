@@ -26,4 +26,10 @@ static inline void bzs_offload_or_run(struct bzs_call *call) {
         call->command->handler(call);
 }
 
+/**
+ * Works like bzs_offload_or_run() when bzs_modes_matter(). A member of a Raft group also offloads writes with
+ * large arguments, so that their changes can be replicated in pieces.
+ */
+void bzs_offload_or_run_in_mode(struct bzs_call *call);
+
 #endif

@@ -119,7 +119,7 @@ static inline void execute(struct bzs_call *call, uint64_t errors, uint64_t outp
         bzs_account_close(session);
     atomic_store_explicit(&session->command, call->command, memory_order_relaxed);
     if (bzs_modes_matter(call))
-        bzs_modes_handle(call, bzs_offload_or_run);
+        bzs_modes_handle(call, bzs_offload_or_run_in_mode);
     else
         bzs_offload_or_run(call);
     if (session->background != NULL) /* conclude_background() does the rest. */

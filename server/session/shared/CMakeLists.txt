@@ -2,6 +2,7 @@
 target_sources(
     blitzdb_server_core
     PRIVATE offloaded_scripts.c
+            large_change.c
             deferred.c
             publish.c
             replication.c

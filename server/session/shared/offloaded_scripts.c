@@ -124,8 +124,9 @@ struct bzs_blocking_claim bzs_offloaded_scripts_find_claim(struct bzs_server *se
     for (struct bzs_link *link = scripts->all.next; link != end && claim.busy == NULL; link = link->next) {
         const struct bzs_offloaded_script *script = BZS_LINK_OWNER(link, struct bzs_offloaded_script, link);
         if (!script->is_killed && blocks(server, script, intent))
-            claim = (struct bzs_blocking_claim){bzs_script_deadline_ms(server, script->since_ms),
-                                                busy_error(script)};
+            claim = (struct bzs_blocking_claim){
+                script->is_command ? INT64_MAX : bzs_script_deadline_ms(server, script->since_ms),
+                busy_error(script)};
     }
     pthread_mutex_unlock(&scripts->mutex);
     return claim;
@@ -154,7 +155,8 @@ const char *bzs_offloaded_scripts_kill(struct bzs_server *server, bool is_functi
     pthread_mutex_lock(&scripts->mutex);
     for (struct bzs_link *link = scripts->all.next; link != &scripts->all; link = link->next) {
         struct bzs_offloaded_script *script = BZS_LINK_OWNER(link, struct bzs_offloaded_script, link);
-        if (script->is_killed || (!is_oldest && tick_ms < bzs_script_deadline_ms(server, script->since_ms)))
+        if (script->is_killed || script->is_command ||
+            (!is_oldest && tick_ms < bzs_script_deadline_ms(server, script->since_ms)))
             continue;
         const char *refusal = kill_one(script, is_function);
         if (is_oldest || refusal == NULL)

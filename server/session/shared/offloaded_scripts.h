@@ -26,7 +26,7 @@ enum bzs_claim {
     BZS_CLAIM_SERVER, /**< all clients, because it holds all locks and a worker would block on them */
 };
 
-/** A script, or a transaction that contains scripts. Only its own thread changes it, under the mutex. */
+/** A script, a transaction or a large command. Only its own thread changes it, under the mutex. */
 struct bzs_offloaded_script {
     struct bzs_link link;
     int64_t since_ms; /**< when the script was offloaded, on the monotonic clock */
@@ -34,6 +34,8 @@ struct bzs_offloaded_script {
     struct bzs_map used_keys; /**< the hashes of the keys */
     bool uses_all_keys;
     bool is_function;
+    /** It is a large command or transaction without scripts, which has no time limit and cannot be killed. */
+    bool is_command;
     const struct bzs_slice *argv;
     size_t argc;
     _Atomic bool wrote, is_killed; /**< Any thread may use these without the mutex. */

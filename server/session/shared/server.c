@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "session/shared/deferred.h"
 #include "session/shared/events.h"
+#include "session/shared/large_change.h"
 #include "session/shared/offloaded_scripts.h"
 #include "session/shared/replication.h"
 #include "session/shared/sentinel.h"
@@ -249,6 +250,8 @@ blitzdb_status bzs_server_attach(struct bzs_server *server) {
         status = bzs_compact_limits_apply(config, db);
     if (status == BLITZDB_OK && watches_keys(config))
         status = blitzdb_watch_keys(db, bzs_events_of_library, server);
+    if (status == BLITZDB_OK)
+        status = blitzdb_watch_large_changes(db, bzs_large_change_answer, NULL);
     if (status == BLITZDB_OK)
         server->db = db;
     pthread_mutex_unlock(&server->change_mutex);
