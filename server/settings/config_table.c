@@ -163,7 +163,8 @@ const struct bzs_setting bzs_settings[] = {
      "of them are running.",
      BZS_FIXED},
     {"group-address", BZS_TEXT, AT(group.address), 0, 0, NULL, NULL, NULL, "HOST:PORT",
-     "Address at which clients and members reach this server. Setting it makes the server a member, whose "
+     "Address at which members, and by default clients, reach this server. Setting it makes the server a "
+     "member, whose "
      "`dir` must be empty at first. It must match `bind` and `port`, unless it names both ports, which "
      "allows port forwarding.",
      BZS_FIXED},

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief The address of a member of a Raft group: "host:port@port", with the port for clients and then the
- * port for members.
+ * @brief The address of a member of a Raft group: "host:port@port", with a port for clients (see endpoint.h)
+ * and then the port for members.
  *
  * Members compare addresses as texts, so each has one canonical form: both ports, names in lower case, and
  * IPv6 in its shortest form and in brackets.

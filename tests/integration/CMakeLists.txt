@@ -96,6 +96,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
                 list(APPEND tool_cases tls)
             endif()
             blitzdb_add_script(integration 300 group_tools ${run} replication/group_tools.py ${server} ${tool_cases})
+            blitzdb_add_script(
+                integration 300 group_addresses ${run} replication/group_addresses.py ${server}
+                replies tools differences $<$<BOOL:${BLITZDB_HAS_TLS}>:tls>)
         endif()
         blitzdb_add_script(integration 300 aggregates ${run} commands/aggregates.py ${cli})
         blitzdb_add_script(integration 300 cli_tool ${run} tools/cli_tool.py ${cli})

@@ -181,6 +181,7 @@ if(TARGET blitzdb_server_core)
     endif()
     if(BLITZDB_HAS_GROUP)
         blitzdb_add_unit_test(server/settings/config_group blitzdb_server_core -Wl,--wrap=strdup)
+        blitzdb_add_unit_test(server/sharding/member_directory blitzdb_server_core)
         blitzdb_add_unit_test(server/sharding/migration blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc
                               -Wl,--wrap=clock_gettime,--wrap=bzs_cluster_sleep,--wrap=bzs_group_propose,--wrap=bzs_group_send_bus)
         blitzdb_add_unit_test(server/process/instance blitzdb_server_core blitzdb_group)

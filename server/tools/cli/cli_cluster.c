@@ -41,6 +41,15 @@ static const struct bzt_member *find_member(const struct task *task) {
     return NULL;
 }
 
+/** Looks up a node of the cluster. Version 0.1.1 cannot do that, but its endpoints are the member addresses.
+ */
+static bool find_place(struct task *task, const char *name, struct cli_node_place *node_out) {
+    struct bzt_reply *list = bzt_visit_call(&task->visit, (const char *[]){"CLUSTER", "ADDRESSES", NULL});
+    bool is_found = list != NULL && cli_nodes_find_place(list->text, task->visit.endpoint, name, node_out);
+    bzt_reply_destroy(list);
+    return is_found;
+}
+
 /* ---- Members ---- */
 
 /**
@@ -65,7 +74,8 @@ static unsigned print_group(const struct bzt_visit *visit) {
     printf("group %s, term %" PRIu64 "\n", group->id, group->term);
     printf("  %-24s %-11s %12s %12s %11s\n", "member", "state", "position", "lag (bytes)", "heard (ms)");
     for (const struct bzt_member *member = group->members; member < group->members + group->count; member++) {
-        struct bzt_visit direct = {.endpoint = visit->endpoint, .group = *group};
+        struct bzt_visit direct = {
+            .endpoint = visit->endpoint, .group = *group, .goes_direct = visit->goes_direct};
         const char *state = state_of(group, member, &direct);
         bzt_client_close(direct.client);
         printf("  %-24s %-11s %12" PRIu64 " %12" PRIu64 " %11" PRIu64 "\n", member->address, state,
@@ -73,6 +83,34 @@ static unsigned print_group(const struct bzt_visit *visit) {
         unhealthy += strcmp(state, "leader") != 0 && strcmp(state, "follower") != 0;
     }
     return unhealthy;
+}
+
+/** Prints a `group_difference` field of INFO, such as "setting=databases,a:1=16,b:1=32". */
+static void warn_of_difference(const struct bzt_info_line *line) {
+    const char *end = line->value + line->value_size, *part = line->value + strlen("setting=");
+    int size = (int)strcspn(part, ",\r\n");
+    fprintf(stderr, "warning: the members differ in %.*s", size, part);
+    for (char joint = ':'; (part += size + 1) < end; joint = ',') {
+        int member_size = (int)strcspn(part, "=,\r\n");
+        size = (int)strcspn(part, ",\r\n");
+        if (member_size < size)
+            fprintf(stderr, "%c %.*s has \"%.*s\"", joint, member_size, part, size - member_size - 1,
+                    part + member_size + 1);
+    }
+    fputc('\n', stderr);
+}
+
+/** Differences do not change the exit status, because a rolling change of a setting waits for that. */
+static void warn_of_differences(struct bzt_visit *visit) {
+    static const char prefix[] = "group_difference";
+    struct bzt_reply *info = bzt_visit_call(visit, (const char *[]){"INFO", "replication", NULL});
+    const char *rest = info != NULL ? info->text : "";
+    fflush(stdout);
+    for (struct bzt_info_line line; bzt_info_next(&rest, &line);)
+        if (strncmp(line.name, prefix, sizeof prefix - 1) == 0 &&
+            strncmp(line.value, "setting=", strlen("setting=")) == 0)
+            warn_of_difference(&line);
+    bzt_reply_destroy(info);
 }
 
 static bool status(struct task *task) {
@@ -93,6 +131,7 @@ static bool status(struct task *task) {
         lacks_slots |= node.has_failed && rest != node.slots;
     }
     bzt_reply_destroy(nodes);
+    warn_of_differences(&task->visit);
     if (lacks_slots)
         return bzt_error_set(&task->visit.error, "not ready: another group that has slots is silent");
     return unhealthy == 0 || bzt_error_set(&task->visit.error, "not ready: %u of %u members", unhealthy,
@@ -156,11 +195,13 @@ struct slot_range {
 };
 
 static bool read_slot_range(struct task *task, struct slot_range *slot_range) {
+    struct cli_node_place known;
+    const char *name = find_place(task, task->address, &known) ? known.id : task->address;
     struct bzt_reply *nodes = bzt_visit_call(&task->visit, (const char *[]){"CLUSTER", "NODES", NULL});
     if (nodes == NULL)
         return false;
     struct cli_node target;
-    *slot_range = (struct slot_range){.knows_target = cli_nodes_find(nodes->text, task->address, &target)};
+    *slot_range = (struct slot_range){.knows_target = cli_nodes_find(nodes->text, name, &target)};
     bool has_owner = cli_nodes_owner(nodes->text, task->first, &slot_range->owner, &slot_range->last);
     bzt_reply_destroy(nodes);
     slot_range->last = slot_range->last < task->last ? slot_range->last : task->last;
@@ -179,6 +220,12 @@ static bool meet(struct task *task) {
         task, (const char *[]){"CLUSTER", "MEET", host, colon + 1, at != NULL ? at + 1 : NULL, NULL});
 }
 
+static bool turn_to_node(struct task *task, const struct cli_node *node) {
+    struct cli_node_place known;
+    return find_place(task, node->id, &known) ? bzt_visit_turn_to_place(&task->visit, &known.place)
+                                              : bzt_visit_turn_to(&task->visit, node->address);
+}
+
 /**
  * Connects to the leader that owns the next slots, and waits until it knows the target group. Slot maps take
  * a moment to spread.
@@ -190,9 +237,8 @@ static bool find_slot_range(struct task *task, struct slot_range *slot_range) {
             return false;
         if (slot_range->knows_target && slot_range->owner.is_myself)
             return true;
-        bool is_fine = slot_range->owner.is_myself
-                           ? has_met || (has_met = meet(task))
-                           : bzt_visit_turn_to(&task->visit, slot_range->owner.address);
+        bool is_fine = slot_range->owner.is_myself ? has_met || (has_met = meet(task))
+                                                   : turn_to_node(task, &slot_range->owner);
         if (!is_fine || !poll_leader(task))
             return false;
     }
@@ -259,6 +305,16 @@ static void complete_address(struct task *task) {
              port != NULL ? port : "");
 }
 
+/** An operator may name a member by the endpoint that clients see, but the server needs its member address.
+ */
+static void translate_endpoint(struct task *task) {
+    struct cli_node_place known;
+    if (!find_place(task, task->address, &known) || cli_address_is(known.place.address, task->address))
+        return;
+    memcpy(task->address, known.place.address, sizeof task->address);
+    task->given = task->address;
+}
+
 static bool run(struct task *task, enum cli_task kind) {
     static bool (*const runners[CLI_TASKS])(struct task *) = {[CLI_TASK_STATUS] = status,
                                                               [CLI_TASK_ADD] = add,
@@ -278,6 +334,8 @@ static bool run(struct task *task, enum cli_task kind) {
         complete_address(task);
     if (task->given != NULL && strchr(task->address, ':') == NULL)
         return bzt_error_set(&visit->error, "an address looks like HOST:PORT");
+    if (task->given != NULL && kind != CLI_TASK_ADD)
+        translate_endpoint(task);
     return runners[kind](task);
 }
 

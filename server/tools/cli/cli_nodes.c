@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "bzt_info.h"
+
 bool cli_address_is(const char *address, const char *other) {
     for (;; address++, other++) {
         address += strspn(address, "[]");
@@ -18,25 +20,25 @@ bool cli_address_is(const char *address, const char *other) {
 
 bool cli_nodes_next(const char **rest, struct cli_node *node_out) {
     _Static_assert(sizeof node_out->address == 300 && sizeof node_out->leader_id == 48, "the widths below");
-    char id[48], flags[48];
+    char flags[48];
     int size = 0;
-    if (sscanf(*rest, "%47s %299[^@ ]%*[^ ] %47s %47s %*s %*s %*s %*s%n", id, node_out->address, flags,
-               node_out->leader_id, &size) != 4 ||
+    if (sscanf(*rest, "%47s %299[^@ ]%*[^ ] %47s %47s %*s %*s %*s %*s%n", node_out->id, node_out->address,
+               flags, node_out->leader_id, &size) != 4 ||
         size == 0)
         return false;
     node_out->is_leader = strstr(flags, "master") != NULL;
     node_out->is_myself = strstr(flags, "myself") != NULL;
     node_out->has_failed = strstr(flags, "fail") != NULL;
     if (node_out->is_leader)
-        memcpy(node_out->leader_id, id, sizeof id);
+        memcpy(node_out->leader_id, node_out->id, sizeof node_out->id);
     node_out->slots = *rest + size;
     *rest = node_out->slots + strcspn(node_out->slots, "\n");
     return true;
 }
 
-bool cli_nodes_find(const char *nodes, const char *address, struct cli_node *node_out) {
+bool cli_nodes_find(const char *nodes, const char *name, struct cli_node *node_out) {
     while (cli_nodes_next(&nodes, node_out))
-        if (cli_address_is(node_out->address, address))
+        if (strcmp(node_out->id, name) == 0 || cli_address_is(node_out->address, name))
             return true;
     return false;
 }
@@ -56,4 +58,24 @@ bool cli_nodes_owner(const char *nodes, uint64_t slot, struct cli_node *node_out
         if (has_slot(node_out->slots, slot, last_out))
             return true;
     return false;
+}
+
+bool cli_nodes_find_place(const char *addresses, const struct bzt_endpoint *source, const char *name,
+                          struct cli_node_place *node_out) {
+    unsigned endpoints = 0;
+    struct cli_node_place node;
+    for (struct bzt_info_line line; bzt_info_next(&addresses, &line);) {
+        snprintf(node.id, sizeof node.id, "%.*s", (int)line.name_size, line.name);
+        if (!bzt_place_read(line.value, source, &node.place))
+            continue;
+        if (strcmp(node.id, name) == 0 || cli_address_is(node.place.address, name)) {
+            *node_out = node;
+            return true;
+        }
+        if (cli_address_is(node.place.endpoint, name) || cli_address_is(node.place.direct, name)) {
+            *node_out = node;
+            endpoints++;
+        }
+    }
+    return endpoints == 1;
 }

@@ -1,19 +1,20 @@
 /**
  * @file
- * @brief Parses the reply to CLUSTER NODES, which lists the nodes and their slots.
+ * @brief Parses the replies to CLUSTER NODES and CLUSTER ADDRESSES, which list the nodes of a cluster.
  */
 #ifndef BLITZDB_CLI_NODES_H
 #define BLITZDB_CLI_NODES_H
 
-#include "bzt_endpoint.h"
+#include "bzt_place.h"
 
 /** Number of slots. */
 enum { CLI_SLOTS = 16384 };
 
 /** One line of the reply. */
 struct cli_node {
-    char address[BZT_ENDPOINT_NAME_SIZE];
-    char leader_id[48]; /**< the same for all members of a group */
+    char id[48];
+    char address[BZT_ENDPOINT_NAME_SIZE]; /**< the endpoint for clients */
+    char leader_id[48];                   /**< the same for all members of a group */
     bool is_leader, is_myself, has_failed;
     const char *slots; /**< points into the reply, up to the end of the line; a blank precedes each range */
 };
@@ -23,9 +24,22 @@ bool cli_address_is(const char *address, const char *other);
 
 /** Parses the next line and advances `rest` past it. Returns false if there is none. */
 bool cli_nodes_next(const char **rest, struct cli_node *node_out);
-/** Finds a node by its address. */
-bool cli_nodes_find(const char *nodes, const char *address, struct cli_node *node_out);
+/** Finds a node by its id, or by its endpoint. */
+bool cli_nodes_find(const char *nodes, const char *name, struct cli_node *node_out);
 /** Finds the leader that has a slot, and the last slot of that range. */
 bool cli_nodes_owner(const char *nodes, uint64_t slot, struct cli_node *node_out, uint64_t *last_out);
+
+/** A line of the reply to CLUSTER ADDRESSES. */
+struct cli_node_place {
+    char id[48];
+    struct bzt_place place;
+};
+
+/**
+ * Finds a node in the reply that `source` has given to CLUSTER ADDRESSES. `name` is the node's id, its member
+ * address, or an endpoint that no other node has.
+ */
+bool cli_nodes_find_place(const char *addresses, const struct bzt_endpoint *source, const char *name,
+                          struct cli_node_place *node_out);
 
 #endif

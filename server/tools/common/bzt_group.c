@@ -16,6 +16,7 @@ static bool read_member(const char *text, struct bzt_member *member) {
         text, "address=%299[^,],role=%47[a-z],position=%" SCNu64 ",lag_bytes=%" SCNu64 ",silent_ms=%" SCNu64,
         member->address, member->role, &member->position, &member->lag_bytes, &member->silent_ms);
     member->address[strcspn(member->address, "@")] = '\0';
+    bzt_place_init(&member->place, member->address);
     return found == 5;
 }
 
@@ -33,14 +34,48 @@ static void read_group(const char *info, struct bzt_group *group) {
             group->count++;
 }
 
+static void read_places(const char *info, const struct bzt_endpoint *source, struct bzt_group *group) {
+    static const char prefix[] = "group_endpoint";
+    struct bzt_place place;
+    for (struct bzt_info_line line; bzt_info_next(&info, &line);) {
+        if (strncmp(line.name, prefix, sizeof prefix - 1) != 0 || !bzt_place_read(line.value, source, &place))
+            continue;
+        for (unsigned i = 0; i < group->count; i++)
+            if (strcmp(group->members[i].address, place.address) == 0)
+                group->members[i].place = place;
+    }
+}
+
+static const struct bzt_place *find_place(const struct bzt_group *group, const char *address) {
+    for (unsigned i = 0; i < group->count; i++)
+        if (strcmp(group->members[i].address, address) == 0)
+            return &group->members[i].place;
+    return NULL;
+}
+
 static void leave(struct bzt_visit *visit) {
     bzt_client_close(visit->client);
     visit->client = NULL;
 }
 
-bool bzt_visit_turn_to(struct bzt_visit *visit, const char *address) {
+static bool turn_to_target(struct bzt_visit *visit) {
     leave(visit);
-    return bzt_endpoint_turn_to(visit->endpoint, address, &visit->error);
+    return bzt_endpoint_turn_to(
+        visit->endpoint, visit->goes_direct ? visit->target.direct : visit->target.endpoint, &visit->error);
+}
+
+bool bzt_visit_turn_to_place(struct bzt_visit *visit, const struct bzt_place *place) {
+    visit->target = *place;
+    return turn_to_target(visit);
+}
+
+bool bzt_visit_turn_to(struct bzt_visit *visit, const char *address) {
+    const struct bzt_place *known = find_place(&visit->group, address);
+    if (known != NULL)
+        visit->target = *known;
+    else
+        bzt_place_init(&visit->target, address);
+    return turn_to_target(visit);
 }
 
 struct bzt_reply *bzt_visit_call(struct bzt_visit *visit, const char *const words[]) {
@@ -70,17 +105,61 @@ static void set_timeouts(struct bzt_visit *visit, unsigned connect_ms, unsigned 
         bzt_client_set_timeout(visit->client, read_ms);
 }
 
-bool bzt_visit_ask(struct bzt_visit *visit) {
-    unsigned connect_ms = visit->endpoint->connect_timeout_ms, read_ms = visit->endpoint->read_timeout_ms;
-    if (visit->group.count > 1)
-        set_timeouts(visit, SILENCE_MS, SILENCE_MS);
+/** Returns true if the member has two different addresses to try. */
+static bool has_choice(const struct bzt_place *place) {
+    return strcmp(place->endpoint, place->direct) != 0;
+}
+
+/** A tool that has reached its first member without the announced endpoint runs inside the members' network.
+ */
+static bool is_inside(const struct bzt_visit *visit, const char *address) {
+    char name[BZT_ENDPOINT_NAME_SIZE];
+    const struct bzt_place *place = find_place(&visit->group, address);
+    bzt_endpoint_name(visit->endpoint, name);
+    return place != NULL && has_choice(place) &&
+           (visit->endpoint->socket != NULL || strcmp(name, place->direct) == 0);
+}
+
+static bool ask_once(struct bzt_visit *visit) {
+    char address[BZT_ENDPOINT_NAME_SIZE];
     struct bzt_reply *reply = bzt_visit_call(visit, (const char *[]){"INFO", "replication", NULL});
-    set_timeouts(visit, connect_ms, read_ms);
     if (reply == NULL)
         return false;
-    read_group(reply->text, &visit->group);
+    bzt_info_text(reply->text, "group_address", address, sizeof address);
+    bool is_target = !has_choice(&visit->target) || strcmp(address, visit->target.address) == 0;
+    if (is_target) {
+        read_group(reply->text, &visit->group);
+        read_places(reply->text, visit->endpoint, &visit->group);
+        if (visit->target.address[0] == '\0')
+            visit->goes_direct = is_inside(visit, address);
+    } else {
+        bzt_error_set(&visit->error, "%s is not the member %s", bzt_client_name(visit->client),
+                      visit->target.address);
+        leave(visit);
+    }
     bzt_reply_destroy(reply);
-    return true;
+    return is_target;
+}
+
+/** If the other address fails too, the member is probably down, so the first error and the order are kept. */
+static bool ask_at_other_address(struct bzt_visit *visit) {
+    const struct bzt_error first = visit->error;
+    visit->goes_direct = !visit->goes_direct;
+    if (turn_to_target(visit) && ask_once(visit))
+        return true;
+    visit->goes_direct = !visit->goes_direct;
+    (void)turn_to_target(visit);
+    visit->error = first;
+    return false;
+}
+
+bool bzt_visit_ask(struct bzt_visit *visit) {
+    unsigned connect_ms = visit->endpoint->connect_timeout_ms, read_ms = visit->endpoint->read_timeout_ms;
+    if (visit->group.count > 1 || has_choice(&visit->target))
+        set_timeouts(visit, SILENCE_MS, SILENCE_MS);
+    bool has_answer = ask_once(visit) || (has_choice(&visit->target) && ask_at_other_address(visit));
+    set_timeouts(visit, connect_ms, read_ms);
+    return has_answer;
 }
 
 /** Chooses the next server to ask: the leader if one was named, and otherwise each member in turn. */

@@ -6,14 +6,16 @@
 #define BLITZDB_TOOLS_GROUP_H
 
 #include "bzt_client.h"
+#include "bzt_place.h"
 
 enum { BZT_MEMBERS_MAX = 9, BZT_GROUP_WORD_SIZE = 48, BZT_GROUP_PAUSE_MS = 50 };
 
 /** A member, as INFO describes it. */
 struct bzt_member {
-    char address[BZT_ENDPOINT_NAME_SIZE]; /**< the address for clients */
+    char address[BZT_ENDPOINT_NAME_SIZE]; /**< its `group-address`, without the port for members */
     char role[BZT_GROUP_WORD_SIZE];       /**< leader, follower or joining */
     uint64_t position, lag_bytes, silent_ms;
+    struct bzt_place place;
 };
 
 /** A group, as one member sees it. */
@@ -32,9 +34,13 @@ struct bzt_visit {
     struct bzt_client *client;     /**< NULL: not connected */
     struct bzt_group group;        /**< the most recent view of the group */
     struct bzt_error error;        /**< why a call returned false or NULL */
+    struct bzt_place target;       /**< the member that was turned to; empty at the first server */
+    bool goes_direct;              /**< the members' own hosts are tried before their announced endpoints */
 };
 
-/** Closes the connection. The next call connects to "host:port". */
+/** Closes the connection. The next call, which must be bzt_visit_ask(), connects to this member. */
+bool bzt_visit_turn_to_place(struct bzt_visit *visit, const struct bzt_place *place);
+/** Does the same for the member of `group` that has this address. */
 bool bzt_visit_turn_to(struct bzt_visit *visit, const char *address);
 
 /**
@@ -43,7 +49,10 @@ bool bzt_visit_turn_to(struct bzt_visit *visit, const char *address);
  */
 struct bzt_reply *bzt_visit_call(struct bzt_visit *visit, const char *const words[]);
 
-/** Refreshes `group`. If the group has other members, a short timeout applies, in case this member hangs. */
+/**
+ * Refreshes `group`. If the group has other members, a short timeout applies, in case this member hangs. If
+ * the member does not answer at one of its two addresses, or another server does, the other address is tried.
+ */
 bool bzt_visit_ask(struct bzt_visit *visit);
 
 /**

@@ -150,7 +150,8 @@ def case_conditions(options):
     if options.groups:
         accepts(options, MEMBER + "min-replicas-to-write 1")
         accepts(options, "group-address localhost\ncluster-announce-hostname LocalHost\ncluster-announce-ip 127.0.0.1\n"
-                             accepts(options, "group-address [::1]:7000@17000\ncluster-announce-ip 0::1")
+                         "cluster-preferred-endpoint-type hostname")
+        accepts(options, "group-address [::1]:7000@17000\ncluster-announce-ip 0::1")
         accepts(options, MEMBER + "cluster-announce-ip 192.0.2.1\nreplica-announce-ip 192.0.2.1")
         refuses(options, "replica-announce-port 7000", "'cluster-announce-port'", MEMBER + "cluster-announce-port 1")
         for line in ("cluster-announce-ip 0.0.0.0", "cluster-announce-hostname db.test:6379"):

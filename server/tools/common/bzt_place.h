@@ -1,0 +1,29 @@
+/**
+ * @file
+ * @brief The addresses at which a tool may reach one member of a Raft group.
+ *
+ * An announced endpoint may work only outside the members' network, and a member address only inside it. A
+ * tool can run on either side, so it knows both.
+ */
+#ifndef BLITZDB_TOOLS_PLACE_H
+#define BLITZDB_TOOLS_PLACE_H
+
+#include "bzt_endpoint.h"
+
+/** Each text is "host:port". */
+struct bzt_place {
+    char address[BZT_ENDPOINT_NAME_SIZE];  /**< identifies the member */
+    char endpoint[BZT_ENDPOINT_NAME_SIZE]; /**< what clients are told */
+    char direct[BZT_ENDPOINT_NAME_SIZE];   /**< the host of `address`, with the plain or the TLS port */
+};
+
+/** Fills in the place of a member that has announced nothing. */
+void bzt_place_init(struct bzt_place *place, const char *address);
+
+/**
+ * Parses the value of a `group_endpoint` field of INFO, or of a line of CLUSTER ADDRESSES. An endpoint
+ * without a host gets that of `source`, the server that has sent the text.
+ */
+bool bzt_place_read(const char *text, const struct bzt_endpoint *source, struct bzt_place *place_out);
+
+#endif
