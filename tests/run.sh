@@ -72,6 +72,7 @@ lintian command -v lintian
 abigail-tools command -v abidiff
 logrotate command -v logrotate
 iproute2 command -v ip
+python3-yaml /usr/bin/python3 -c 'import yaml'
 locales test -f /usr/share/i18n/locales/de_DE
 "
 

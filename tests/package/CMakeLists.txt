@@ -18,6 +18,10 @@ endif()
 if(TARGET blitzdb-server AND NOT CMAKE_CROSSCOMPILING)
     blitzdb_add_script(debian 2400 packages sh ${PROJECT_SOURCE_DIR}/server/packaging/check_debian.sh)
 endif()
+if(TARGET blitzdb-server AND BLITZDB_HAS_GROUP AND NOT CMAKE_CROSSCOMPILING)
+    blitzdb_add_script(package 60 container_files ${BLITZDB_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/container_files.py
+                       $<TARGET_FILE:blitzdb-server>)
+endif()
 blitzdb_add_script(package 600 headers sh ${CMAKE_CURRENT_SOURCE_DIR}/check_headers.sh
                    ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} ${CMAKE_COMMAND})
 blitzdb_add_script(

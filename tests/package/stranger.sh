@@ -12,36 +12,8 @@ set -eu
 source=$(cd "$(dirname "$0")/../.." && pwd)
 # shellcheck source=tests/common.sh
 . "$source/tests/common.sh"
-
-# Whether the machine trusts what nobody has signed.
-trusts_all() {
-    grep -rqsiE '^Trusted: *yes|^deb .*\[[^]]*trusted=yes' /etc/apt/sources.list /etc/apt/sources.list.d
-}
-
-make_root() {
-    options=
-    trusts_all && options=--no-check-gpg
-    main=$(sources_of_machine | awk '$2 !~ /-/' | head -n 1)
-    [ -n "$main" ] || { echo "apt has no package source of the machine's own release" && exit 1; }
-    proxy=$(apt-config shell proxy Acquire::http::Proxy | sed "s/^proxy='\(.*\)'$/\1/")
-    [ -z "$proxy" ] || export http_proxy="$proxy"
-    echo "== debootstrap"
-    # shellcheck disable=SC2086 # options are words
-    debootstrap $options --variant=minbase --include=ca-certificates "${main#* }" "$1.new" "${main% *}" >"$1.log" ||
-        { tail -n 20 "$1.log" && exit 1; }
-    configure_apt "$1.new"
-    mv "$1.new" "$1"
-}
-
-# The root's apt takes packages as the machine's does.
-configure_apt() {
-    mark=
-    trusts_all && mark="[trusted=yes] "
-    sources_of_machine | grep -v -e '-backports$' | while read -r uri suite; do
-        echo "deb $mark$uri $suite main"
-    done >"$1/etc/apt/sources.list"
-    apt-config dump | grep -iE '^Acquire::(https?|ftp)::.*Proxy' >"$1/etc/apt/apt.conf.d/90machine" || true
-}
+# shellcheck source=tests/package/debian_root.sh
+. "$source/tests/package/debian_root.sh"
 
 # Prints the text of all sh blocks.
 commands_of() {
