@@ -126,6 +126,24 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_propose(blitzdb *
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_commit(blitzdb *db, uint64_t position);
 
 /**
+ * @brief Returns a log position after the last change that may have affected a key on the leader.
+ *
+ * Call it after you have read the key. Once the position is committed, the read has seen only committed data,
+ * even if changes of other keys are still uncommitted. The position may be later than necessary: a flush, a
+ * swap of keyspaces, a change of an attachment or a change of thousands of keys counts for every key, a name
+ * counts for every keyspace, and the hashes of two keys may collide.
+ *
+ * @param[in] db,key,key_size the handle and the key, which need not exist.
+ * @return a position up to blitzdb_log_position(). It is 0 if nothing has affected the key since
+ * blitzdb_consensus_lead(). It equals blitzdb_log_position() if the database is not a leader, or if an
+ * argument is invalid.
+ * @par Complexity
+ * constant. It takes no lock.
+ * @since 0.1.2
+ */
+BLITZDB_API uint64_t blitzdb_consensus_key_position(blitzdb *db, const void *key, size_t key_size);
+
+/**
  * @brief Streams a snapshot of a leader or a follower, without waiting for a commit.
  *
  * A database that applies these bytes, and then the frames from `*begin_out` up to at least `*end_out`, has

@@ -90,6 +90,13 @@ blitzdb_status blitzdb_consensus_commit(blitzdb *db, uint64_t position) {
     return status == BLITZDB_OK ? bzd_consensus_log_commit(&db->core->log, position) : status;
 }
 
+uint64_t blitzdb_consensus_key_position(blitzdb *db, const void *key, size_t key_size) {
+    if (bzd_enter(db) != BLITZDB_OK || !db->core->uses_consensus || db->core->is_replica ||
+        bzd_check_bytes(key, key_size) != BLITZDB_OK)
+        return blitzdb_log_position(db);
+    return bzd_key_positions_get(db->core->log.key_positions, bzd_slice_of(key, key_size));
+}
+
 /* -- Snapshots. Their window opens and closes while every shard is locked. ------------------------------ */
 
 struct window {

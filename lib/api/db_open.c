@@ -181,13 +181,17 @@ static void init_constants(struct bzd_core *core, const blitzdb_options *options
     }
 }
 
-static void choose_role(struct bzd_core *core, uint32_t flags) {
-    bzd_core_set_replica(core, (flags & BLITZDB_OPEN_REPLICA) != 0);
-    if ((flags & BLITZDB_OPEN_CONSENSUS) == 0)
-        return;
+static blitzdb_status choose_role(struct bzd_core *core, const blitzdb_options *options) {
+    bzd_core_set_replica(core, (options->flags & BLITZDB_OPEN_REPLICA) != 0);
+    if ((options->flags & BLITZDB_OPEN_CONSENSUS) == 0)
+        return BLITZDB_OK;
+    core->log.key_positions = bzd_key_positions_create(&core->env, &core->store.hash_key);
+    if (core->log.key_positions == NULL)
+        return bzd_error_set(options->error, BLITZDB_NO_MEMORY, 0, "making the log");
     core->is_replica = core->uses_consensus = core->has_log = core->logging = true;
     core->logs_whole_values = true;
     bzd_consensus_log_step_down(&core->log);
+    return BLITZDB_OK;
 }
 
 static blitzdb_status init_store(struct bzd_core *core, const blitzdb_options *options) {
@@ -254,9 +258,10 @@ static blitzdb_status open_core(struct bzd_core *core, const char *path, const b
     status = check_keyspaces(core, options);
     if (status == BLITZDB_OK)
         status = bzd_indexes_open(core);
+    if (status == BLITZDB_OK)
+        status = choose_role(core, options);
     if (status != BLITZDB_OK)
         goto err_log;
-    choose_role(core, options->flags);
     bzd_fast_paths_open(core->fast_paths, &core->store);
     bzd_core_choose_fast_paths(core);
     core->checkpoint.window_only = !core->has_log;

@@ -8,4 +8,5 @@ target_sources(
             frame.c
             feed.c
             consensus_log.c
+            key_positions.c
             log.c)

@@ -8,6 +8,7 @@ struct label {
 };
 
 void bzd_consensus_log_lead(struct bzd_log *log) {
+    bzd_key_positions_reset(log->key_positions);
     bzd_consensus_log_move(log, bzd_log_position(log));
     bzd_log_clear(log);
 }

@@ -1,5 +1,7 @@
 #include "log/log.h"
 
+#include "base/alloc.h"
+
 enum {
     GATHER_YIELDS = 16, /* how often a leader gives way before it looks at what was collected */
 };
@@ -46,6 +48,7 @@ blitzdb_status bzd_log_init(struct bzd_log *log, const struct bzd_wal_writer *wr
 }
 
 void bzd_log_deinit(struct bzd_log *log) {
+    bzd_free(log->env, log->key_positions);
     bzd_wal_writer_close(&log->writer);
     bzd_buffer_deinit(&log->collecting);
     bzd_buffer_deinit(&log->group);

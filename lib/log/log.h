@@ -27,6 +27,7 @@
 
 #include "base/bytes.h"
 #include "base/logger.h"
+#include "log/key_positions.h"
 #include "log/wal_writer.h"
 #include "os/lock.h"
 
@@ -42,7 +43,8 @@ struct bzd_log {
     /* constant after init */
     const blitzdb_env *env;
     const struct bzd_logger *logger;
-    uint64_t buffer_limit; /**< unwritten bytes at which writers wait at the door */
+    uint64_t buffer_limit;                   /**< unwritten bytes at which writers wait at the door */
+    struct bzd_key_positions *key_positions; /**< owned; NULL except in consensus mode */
     /* guarded by `mutex` */
     struct bzd_mutex mutex;
     struct bzd_buffer collecting;
@@ -155,6 +157,10 @@ static inline uint64_t bzd_log_append_end(struct bzd_log *log, size_t size, uint
     log->collecting.size += size;
     log->collecting_records += records;
     atomic_store_explicit(&log->position, position, memory_order_release);
+    if (__builtin_expect(log->key_positions != NULL, 0))
+        bzd_key_positions_note(log->key_positions,
+                               bzd_slice_of(log->collecting.data + log->collecting.size - size, size),
+                               records, position & BZD_LOG_POSITION_MAX);
     bzd_mutex_release(&log->mutex);
     return position;
 }

@@ -141,7 +141,7 @@ static bool has_valid_edits(const struct bzd_record *record) {
     return type != NULL && bzd_edits_are_valid(type, record->value, record->type == BZD_RECORD_PART);
 }
 
-bool bzd_record_decode(struct bzd_cursor *cursor, struct bzd_record *record_out) {
+static inline bool decode(struct bzd_cursor *cursor, bool checks_edits, struct bzd_record *record_out) {
     uint8_t type = bzd_cursor_u8(cursor);
     unsigned fields = type < sizeof fields_of ? fields_of[type] : 0;
     if (fields == 0)
@@ -163,10 +163,18 @@ bool bzd_record_decode(struct bzd_cursor *cursor, struct bzd_record *record_out)
     if ((fields & HAS_RANGES) != 0)
         record.value = take_ranges(cursor);
     record.expire_at_ms = (int64_t)take_number(cursor, fields & HAS_EXPIRY, (uint64_t)BLITZDB_EXPIRE_MAX_MS);
-    if (cursor->failed || (has_edits && !has_valid_edits(&record)))
+    if (cursor->failed || (has_edits && checks_edits && !has_valid_edits(&record)))
         return false;
     *record_out = record;
     return true;
+}
+
+bool bzd_record_decode(struct bzd_cursor *cursor, struct bzd_record *record_out) {
+    return decode(cursor, true, record_out);
+}
+
+bool bzd_record_decode_trusted(struct bzd_cursor *cursor, struct bzd_record *record_out) {
+    return decode(cursor, false, record_out);
 }
 
 blitzdb_status bzd_record_of_collection(const struct bzd_value *value, struct bzd_buffer *edits,

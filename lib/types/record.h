@@ -163,6 +163,8 @@ uint8_t *bzd_record_encode(uint8_t *to, const struct bzd_record *record);
 uint8_t *bzd_record_encode_set_head(uint8_t *to, const struct bzd_record *set);
 /** Reads the next record; false: not valid, the cursor is of no more use. */
 bool bzd_record_decode(struct bzd_cursor *cursor, struct bzd_record *record_out);
+/** Reads a record that this process has encoded. It skips the edits without checking them. */
+bool bzd_record_decode_trusted(struct bzd_cursor *cursor, struct bzd_record *record_out);
 
 /** Returns the most bytes that a range adds to a record. */
 static inline size_t bzd_record_range_size_max(struct bzd_patch patch) {

@@ -128,7 +128,9 @@ void bzs_connection_hold(struct bzs_connection *connection, uint64_t log_positio
     }
     if (connection->held_last.output_begin == UINT64_MAX)
         connection->held_last.output_begin = connection->iteration_begin;
-    connection->held_last.log_position = log_position;
+    /* A read may need a lower position than the replies before it. */
+    if (log_position > connection->held_last.log_position)
+        connection->held_last.log_position = log_position;
 }
 
 bool bzs_connection_release(struct bzs_connection *connection, uint64_t durable_position) {

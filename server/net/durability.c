@@ -3,6 +3,7 @@
 #include "net/role_epoch.h"
 #include "net/suspended.h"
 #include "raft/group/group.h"
+#include "session/read_position.h"
 #include "session/routing.h"
 #include "session/shared/deferred.h"
 #include "session/shared/shared.h"
@@ -46,9 +47,10 @@ static void note_data_access(struct bzs_loop *loop, struct bzs_connection *conne
     struct bzs_role_epoch *role_epoch = &loop->worker.role_epoch;
     role_epoch->saw_data = false;
     bzs_deferred_assign_position(server);
-    uint64_t position = blitzdb_log_position(server->db);
+    uint64_t log_end = blitzdb_log_position(server->db);
+    uint64_t position = bzs_read_position_take(&loop->worker, log_end);
     if (connection->session.wrote)
-        connection->session.wrote_up_to = position;
+        connection->session.wrote_up_to = position = log_end;
     bool has_slots = role_epoch->leads || bzs_router_loss_count(server->cluster) == role_epoch->losses;
     if (has_slots && has_lease(&loop->worker)) {
         if (role_epoch->leads && position > role_epoch->committed)

@@ -4,8 +4,9 @@
  *
  * The log records of an iteration are written to the operating system before any of its replies is sent. With
  * `appendfsync always` or CLIENT DURABILITY always, the reply to a write is held until the log is synced. On
- * a Raft leader, the reply to every command that uses data is held until its log position is committed
- * (raft/consensus/raft_status.h). Commands that wait for the log, such as WAITAOF, are polled here too.
+ * a Raft leader, the reply to every command that uses data is held until the changes that it may have seen
+ * are committed (session/read_position.h). Commands that wait for the log, such as WAITAOF, are polled here
+ * too.
  *
  * Only the loop's own thread calls these functions.
  */

@@ -6,7 +6,9 @@ target_sources(
             status.c
             background.c
             proxy_session.c
-            forwarding.c routing.c
+            forwarding.c
+            read_position.c
+            routing.c
             session.c
             session_line.c
             rights.c

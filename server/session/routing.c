@@ -363,5 +363,6 @@ bool bzs_routing_admit(struct bzs_call *call) {
         return true;
     bool runs = leads ? admit_as_leader(call, need) : admit_as_non_leader(call, need, follows);
     worker->role_epoch.saw_data |= runs;
+    worker->role_epoch.whole_log_commands += runs;
     return runs;
 }

@@ -2,6 +2,7 @@
 """Compares a Raft group of three with etcd and Redis: 100-byte writes, and the time from kill -9 to the next write.
 
     bench_group.py --bin build/bench/bin --redis PROGRAM [--parts writes,failover,forwarding] [--peers etcd,Redis]
+    bench_group.py --bin build/bench/bin --parts reads --peers ""
 
 BlitzDB and etcd have three members, their default settings, and sync. Redis has one replica and no disk, and WAIT 1
 follows each SET; three Sentinels wait a second before they fail over, as etcd does. etcd is written through gRPC by
@@ -9,6 +10,7 @@ h2load, which can send only one key; the others get 100,000 keys from bench_writ
 servers. They take turns; figures are medians of the rounds, and so are ratios, each taken within its round.
 
 The part `forwarding` has its own table. It compares 50 clients of a follower that forwards with 50 of its leader.
+The part `reads` needs the target sync_gate. It makes each sync 20 ms slower, and times a GET of a key that nobody writes.
 """
 
 import argparse
@@ -29,6 +31,7 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 sys.path.append(str(Path(__file__).parent.parent / "integration/support"))
+from gated_member import gated_member  # noqa: E402
 from group_process import LINK_OFFSET, Group, Member, until  # noqa: E402
 from wire import expect  # noqa: E402
 
@@ -268,6 +271,41 @@ def forwarding(options):
             print_row(["direct"], f"{command}/s, 50 clients", rounds)
 
 
+def median_get_us(client, seconds):
+    times = []
+    for _ in range(max(1, round(seconds * 200))):
+        time.sleep(random.random() / 200)  # to reach any moment of a sync
+        begin = time.perf_counter()
+        client.ask("GET", "untouched")
+        times.append(time.perf_counter() - begin)
+    return statistics.median(times) * 1e6
+
+
+def measure_reads(options, leader, clients):
+    """Returns the time of a GET on an idle group, and beside writers."""
+    with contextlib.closing(leader.client()) as client:
+        idle = median_get_us(client, options.seconds)
+        words = [options.bin / "bench_writers", leader.port, clients, options.seconds]
+        with subprocess.Popen(list(map(str, words)), stdout=subprocess.DEVNULL) as writers:
+            beside = median_get_us(client, options.seconds)
+        expect(writers.returncode == 0, "the writers have succeeded")
+    return idle, beside
+
+
+def reads(options):
+    member = gated_member(options.bin.parent / "lib/libsync_gate.so")
+    with Group(options.bin / "blitzdb-server", *options.settings.split(), member=member) as group:
+        with contextlib.ExitStack() as stack:
+            for each in group.members:
+                stack.enter_context(each.syncs_delayed(0.02))
+            group.leader().ask("SET", "untouched", "value")
+            for clients in options.clients:
+                rounds = [measure_reads(options, group.leader(), clients) for _ in range(options.rounds)]
+                idle, beside = map(statistics.median, zip(*rounds))
+                title = f"GET µs with 20 ms syncs, {clients} writer{'s' * (clients != '1')} of other keys"
+                print(f"| {title} | {beside:,.0f}, {beside / idle:.2f} of idle, goal <= 2 |", flush=True)
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--bin", type=Path, required=True, help="has blitzdb-server, blitzdb-benchmark and bench_writers")
@@ -284,7 +322,7 @@ def main():
     if options.parts != ["forwarding"]:
         print(f"| | {' | '.join(heads)} |\n|---|{'---|' * len(heads)}")
     for part in options.parts:
-        {"writes": writes, "failover": failover, "forwarding": forwarding}[part](options)
+        {"writes": writes, "failover": failover, "forwarding": forwarding, "reads": reads}[part](options)
 
 
 if __name__ == "__main__":

@@ -165,7 +165,8 @@ static bool refuses_consensus(blitzdb *db) {
     uint8_t byte;
     size_t size;
     uint64_t position;
-    return blitzdb_consensus_lead(db) != BLITZDB_OK && blitzdb_consensus_follow(db) != BLITZDB_OK &&
+    return blitzdb_consensus_key_position(db, "k", 1) == blitzdb_log_position(db) &&
+           blitzdb_consensus_lead(db) != BLITZDB_OK && blitzdb_consensus_follow(db) != BLITZDB_OK &&
            blitzdb_consensus_clear(db) != BLITZDB_OK && blitzdb_consensus_commit(db, 0) != BLITZDB_OK &&
            blitzdb_consensus_propose(db, &byte, 1, &size, &position) != BLITZDB_OK &&
            blitzdb_consensus_snapshot(db, apply_changes, NULL, &position, &position) != BLITZDB_OK;

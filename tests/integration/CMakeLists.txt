@@ -152,6 +152,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         blitzdb_add_script(
             integration 300 group_leases ${run} replication/group_leases.py ${server}
             --suspend $<TARGET_FILE:suspend_clock>)
+        blitzdb_add_script(
+            integration 300 group_reads ${run} replication/group_reads.py ${server} ${gate}
+            --scripts $<BOOL:${BLITZDB_HAS_LUA}>)
         # A source archive or a shallow clone lacks the commit from which tests/run.sh builds the released server.
         execute_process(
             COMMAND git cat-file -e b03ebc2^{commit}

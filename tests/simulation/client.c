@@ -16,7 +16,7 @@ static struct client {
     unsigned starts; /**< The machine's start count when the command began. */
     int64_t began;
     int64_t notice_delay; /**< How late the client notices a notification. */
-    bool is_on_leader, has_written;
+    bool is_on_leader, has_written, reads_one_key;
     uint64_t role_epoch, position;
     struct observation observation;
 } clients[CLIENTS];
@@ -55,7 +55,7 @@ static enum step begin(struct client *client) {
 }
 
 static struct observation look(blitzdb *db) {
-    return (struct observation){data_digest(db), blitzdb_log_position(db)};
+    return (struct observation){data_digest(db), blitzdb_log_position(db), data_key_digest(db)};
 }
 
 static void change(struct client *client) {
@@ -80,6 +80,8 @@ static enum step run(struct client *client) {
     client->observation = look(client->machine->process.db);
     if (client->is_on_leader && world.now >= client->machine->faults.only_read_until && !one_in(3))
         change(client);
+    else
+        client->reads_one_key = client->is_on_leader && client->observation.position % 2 == 0;
     return STEP_POSITION;
 }
 
@@ -87,8 +89,11 @@ static enum step reply(const struct client *client) {
     trace("m%u client %td: is told %016" PRIx64 " at %" PRIu64, client->machine->number, client - clients,
           client->observation.digest, client->observation.position);
     int64_t lag = client->is_on_leader ? 0 : LAG_MAX + LAG_MAX / 16;
-    history_answer(client->observation, client->machine->setup.skips_lease ? 0 : client->began - lag,
-                   client->is_on_leader);
+    int64_t fresh_as_of = client->machine->setup.skips_lease ? 0 : client->began - lag;
+    if (client->reads_one_key)
+        history_answer_key(client->observation, fresh_as_of);
+    else
+        history_answer(client->observation, fresh_as_of, client->is_on_leader);
     counts.writes += client->has_written;
     counts.reads += client->is_on_leader && !client->has_written;
     counts.follower_reads += !client->is_on_leader;
@@ -118,7 +123,8 @@ static enum step go_on(struct client *client) {
     case STEP_RUN:
         return run(client);
     case STEP_POSITION:
-        client->position = blitzdb_log_position(machine->process.db);
+        client->position =
+            (client->reads_one_key ? data_key_position : blitzdb_log_position)(machine->process.db);
         return STEP_CHECK_FRESH;
     case STEP_CHECK_FRESH:
         if (!is_fresh(client))

@@ -119,6 +119,16 @@ uint64_t data_digest(blitzdb *db) {
     return digest_of(db, 6, (const void *const[]){"L", "H", "C", "T", "R", "E"});
 }
 
+uint64_t data_key_digest(blitzdb *db) {
+    uint64_t digest = 0;
+    check_read(blitzdb_view(db, 1, (const void *const[]){"R"}, (const size_t[]){1}, see_key, &digest));
+    return digest;
+}
+
+uint64_t data_key_position(blitzdb *db) {
+    return blitzdb_consensus_key_position(db, "R", 1);
+}
+
 uint64_t data_digest_expiring(blitzdb *db) {
     return digest_of(db, 3, (const void *const[]){"l", "h", "t"});
 }

@@ -14,6 +14,9 @@ blitzdb_status data_write(blitzdb *db);
 blitzdb_status data_write_expiring(blitzdb *db);
 /** Returns a digest of the lasting keys with their values and expiry times, or 0 if there are none. */
 uint64_t data_digest(blitzdb *db);
+/** Returns the digest of one of the lasting keys, and the position of that key's last change. */
+uint64_t data_key_digest(blitzdb *db);
+uint64_t data_key_position(blitzdb *db);
 /** Returns the same digest of the expiring keys. */
 uint64_t data_digest_expiring(blitzdb *db);
 

@@ -66,6 +66,21 @@ void history_answer(struct observation observation, int64_t fresh_as_of, bool is
         state->acknowledged = world.now;
 }
 
+void history_answer_key(struct observation observation, int64_t fresh_as_of) {
+    /* The reply proves only the write that gave the key its value. Later writes may still be discarded. */
+    struct state *state = find(observation.digest);
+    while (state->parent != NULL && state->parent->first.key_digest == observation.key_digest)
+        state = state->parent;
+    settle(state);
+    const struct state *next = state->successor;
+    while (next != NULL && next->first.key_digest == observation.key_digest)
+        next = next->successor;
+    if (next != NULL && next->acknowledged < fresh_as_of)
+        fail("a stale read of a key: it lacks %016" PRIx64, next->first.digest);
+    for (; state->acknowledged == NEVER; state = state->parent)
+        state->acknowledged = world.now;
+}
+
 void history_end(struct observation observation) {
     history_answer(observation, NEVER, true);
     if (find(observation.digest)->successor != NULL)

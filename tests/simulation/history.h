@@ -16,6 +16,7 @@
 /** The digest of a database at one log position. */
 struct observation {
     uint64_t digest, position;
+    uint64_t key_digest; /**< The digest of the one key that clients also read by itself. */
 };
 
 /** Begins a history with the empty database, whose digest is 0. */
@@ -24,6 +25,8 @@ void history_begin(void);
 void history_write(uint64_t before, struct observation after);
 /** Checks a reply. It must include everything that a leader had acknowledged before `fresh_as_of`. */
 void history_answer(struct observation observation, int64_t fresh_as_of, bool is_of_leader);
+/** Checks a leader's reply that shows only that one key. */
+void history_answer_key(struct observation observation, int64_t fresh_as_of);
 /** Checks that the final state includes everything that any client has seen. */
 void history_end(struct observation observation);
 

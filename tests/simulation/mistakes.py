@@ -22,6 +22,10 @@ MISTAKES = {
         "raft/consensus/status_update.c", "bzs_member_entry(member, member->fsm.applied)",
         "bzs_member_entry(member, bzs_libraft_last_stored(&member->raft))"),
     "read_without_lease": ("raft/consensus/status_update.c", "INT64_MAX : lease_end_ms(member)", "INT64_MAX : INT64_MAX"),
+    "read_uncommitted_key": ("../lib/log/key_positions.c", "return of_key > of_all_keys ? of_key", "return false ? of_key"),
+    "read_uncommitted_deletion": (
+        "../lib/log/key_positions.c", "note_key(positions, record.key, position);",
+        "{ if (record.type != BZD_RECORD_DEL) note_key(positions, record.key, position); }"),
     "lease_outlasts_promise": ("raft/consensus/raft_send.c", "* PROMISE_PERCENT / 100", "* 4"),
     "vote_despite_promise": (
         "raft/consensus/raft_receive.c", "is_vote_request && has_promised_not_to_vote(member, message)", "false"),
@@ -48,7 +52,7 @@ MISTAKES = {
     "snapshot_lacks_late_changes": (
         "raft/consensus/pending_snapshot.c", ".position < pending->end) {", ".position < pending->begin) {"),
 }
-RARE = {"vote_despite_promise", "follower_shows_own_changes", "commit_of_another_epoch"}
+RARE = {"read_uncommitted_deletion", "vote_despite_promise", "follower_shows_own_changes", "commit_of_another_epoch"}
 
 
 def build(name, command, folder):

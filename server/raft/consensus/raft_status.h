@@ -8,7 +8,8 @@
  *
  * 1. It reads the role epoch, and runs if the role allows it. On a follower, bzs_raft_status_is_fresh() must
  *    also be true at that time.
- * 2. It reads blitzdb_log_position(), then reads the clock again, and calls bzs_raft_status_is_fresh().
+ * 2. It reads blitzdb_log_position(), or blitzdb_consensus_key_position() if it has only read some keys. Then
+ *    it reads the clock again, and calls bzs_raft_status_is_fresh().
  * 3. On a leader, its reply is held until bzs_raft_status_progress() shows that position as committed.
  *
  * If step 2 fails, or the role epoch ends before step 3, the outcome is unknown, and the connection is closed

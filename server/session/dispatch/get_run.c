@@ -9,6 +9,7 @@
 #include "session/dispatch/accounting.h"
 #include "session/dispatch/modes.h"
 #include "session/multi.h"
+#include "session/read_position.h"
 #include "session/rights.h"
 #include "session/session.h"
 #include "session/shared/worker.h"
@@ -150,6 +151,8 @@ size_t bzs_get_run(struct bzs_session *session, const struct bzs_resp_batch *bat
         return 0;
     if (blitzdb_view_ahead(session->db, run.count, ahead, keys, sizes, answer, &run) != BLITZDB_OK)
         return 0; /* by itself the command is told why */
+    if (session->worker->role_epoch.leads)
+        bzs_read_position_note_keys(session->worker, run.answered, keys, sizes);
     account(&run);
     return run.answered;
 }

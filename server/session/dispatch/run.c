@@ -15,6 +15,7 @@
 #include "session/dispatch/transaction.h"
 #include "session/dispatch/write_stop.h"
 #include "session/dispatch/wrong_protocol.h"
+#include "session/read_position.h"
 #include "session/rights.h"
 #include "session/routing.h"
 #include "session/session.h"
@@ -150,8 +151,11 @@ static void run(struct bzs_call *call) {
         bzs_transaction_spoil(call->session);
         bzs_account_rejected(call, output);
     }
-    if (bzs_modes_matter(call))
+    if (bzs_modes_matter(call)) {
+        if (may)
+            bzs_read_position_note_call(call);
         bzs_modes_conclude(call, output);
+    }
     if (call->command != NULL)
         bzs_command_wipe(call->command, call->argv, call->argc);
 }
@@ -210,6 +214,7 @@ static void conclude_background(struct bzs_session *session) {
     struct bzs_call call = call_of(session, background->queued);
     session->background = NULL;
     session->worker->role_epoch.saw_data |= session->is_on_data;
+    session->worker->role_epoch.whole_log_commands += session->is_on_data;
     bzs_reply_init(&background->invalidations);
     bzs_session_note_write(session, background->wrote || (call.command->flags & BZS_WRITE) != 0);
     bzs_session_select(session, background->keyspace);

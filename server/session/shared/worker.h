@@ -78,6 +78,9 @@ struct bzs_role_epoch {
     uint64_t losses;              /**< the count of slot losses when the sessions were last checked */
     uint64_t status_changes_seen; /**< the last value seen of the server's `raft_status_changes` */
     int64_t down_since_ms;        /**< since when commands have found no leader, or 0 */
+    /* The replies of the current connection depend on these two fields; see session/read_position.h. */
+    uint64_t read_position;      /**< the position of the last change of the keys that were read */
+    unsigned whole_log_commands; /**< the number of commands that depend on the whole log */
     bool leads;
     bool saw_data; /**< A command of the current connection has accessed data. */
     bool in_doubt; /**< Replies were made after the lease expired, and wait for its renewal. */

@@ -381,3 +381,47 @@ Test(db_consensus, no_memory) {
         cr_assert_gt(nth, 3);
     }
 }
+
+/** Checks which of the keys "a", "b" and "h" a change has affected, and commits it. */
+static void expect_affected(const char *affected) {
+    const uint64_t committed = blitzdb_durable_position(leader->db);
+    for (const char *key = "abh"; *key != '\0'; key++) {
+        const uint64_t position = blitzdb_consensus_key_position(leader->db, key, 1);
+        cr_assert(position <= blitzdb_log_position(leader->db));
+        cr_assert((position > committed) == (strchr(affected, *key) != NULL), "%c of %s", *key, affected);
+    }
+    agree();
+}
+
+/* A key's position follows its own changes, including those that no caller makes. */
+Test(db_consensus, a_key_has_the_position_of_its_last_change) {
+    OK(blitzdb_set(leader->db, "a", 1, "1", 1));
+    expect_affected("a");
+    OK(blitzdb_set(leader->db, "a", 1, "2", 1)); /* This takes the fast path. */
+    expect_affected("a");
+    OK(blitzdb_hash_set(leader->db, "h", 1, "f", 1, "v", 1));
+    expect_affected("h");
+    OK(blitzdb_copy(leader->db, &(blitzdb_key){"h", 1, 0}, &(blitzdb_key){"b", 1, 0}, 0));
+    expect_affected("b");
+    OK(blitzdb_expire(leader->db, "a", 1, 10));
+    expect_affected("a");
+    mem_env_advance_ms(leader->env, 1000);
+    OK(blitzdb_pump(leader->db, NULL));
+    expect_affected("a");
+    OK(blitzdb_expire(leader->db, "b", 1, 1000000));
+    expect_affected("b");
+    OK(blitzdb_set_memory_limit(leader->db, 1 << 20, BLITZDB_EVICTION_VOLATILE_TTL));
+    static const char filling[4000];
+    for (unsigned i = 0; i < 1000 && blitzdb_set(leader->db, &i, sizeof i, filling, sizeof filling) == 0; i++)
+        if (blitzdb_exists(leader->db, "b", 1) == BLITZDB_OK)
+            agree();
+    IS(blitzdb_exists(leader->db, "b", 1), NOT_FOUND);
+    expect_affected("b");
+    OK(blitzdb_flush_all(leader->db));
+    expect_affected("abh");
+
+    OK(blitzdb_consensus_follow(leader->db));
+    cr_assert(blitzdb_consensus_key_position(leader->db, "c", 1) == blitzdb_log_position(leader->db));
+    OK(blitzdb_consensus_lead(leader->db));
+    cr_assert(blitzdb_consensus_key_position(leader->db, "a", 1) == 0);
+}
