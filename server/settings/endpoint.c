@@ -3,8 +3,6 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "settings/config_table.h"
-
 static bool parse_host(const char *host, struct bzs_member_address *address_out) {
     char text[BZS_ADDRESS_TEXT_SIZE];
     snprintf(text, sizeof(text), bzs_host_family(host) == AF_INET6 ? "[%s]" : "%s", host);
@@ -33,7 +31,6 @@ static int direct_port(int address_port, int this_kind, int other_kind) {
 }
 
 void bzs_endpoint_announced(struct bzs_config *config, struct bzs_announced *announced_out) {
-    const struct bzs_setting *sentinel_port = bzs_setting_find("sentinel-port");
     struct bzs_member_address own;
     int plain = (int)config->announce.port, tls = (int)config->announce.tls_port;
     (void)bzs_member_address_parse(config->group.address, &own);
@@ -44,10 +41,10 @@ void bzs_endpoint_announced(struct bzs_config *config, struct bzs_announced *ann
         tls = plain;
         plain = 0;
     }
-    *announced_out = (struct bzs_announced){
-        .ports = {plain != 0 ? plain : direct.plain, tls != 0 ? tls : direct.tls},
-        .direct = direct,
-        .sentinel_port = sentinel_port != NULL ? (int)*bzs_setting_number(config, sentinel_port) : 0};
+    *announced_out =
+        (struct bzs_announced){.ports = {plain != 0 ? plain : direct.plain, tls != 0 ? tls : direct.tls},
+                               .direct = direct,
+                               .sentinel_port = (int)config->sentinel.port};
     pthread_mutex_lock(&config->mutex);
     copy_host(config->announce.ip, announced_out->ip);
     copy_host(config->announce.hostname, announced_out->hostname);

@@ -6,7 +6,6 @@
 
 #include "base/decimal.h"
 #include "base/keyed_hash.h"
-#include "settings/config_table.h"
 
 /** If one of these settings differs, clients notice which member leads, or elections go wrong. */
 static const char *const must_agree[] = {
@@ -23,6 +22,8 @@ static const char *const must_agree[] = {
     "group-forward",
     "group-replicate-users-and-scripts",
     "sentinel-master-name",
+    "sentinel-auth",
+    "sentinel-user",
 };
 
 enum { MUST_AGREE_COUNT = sizeof(must_agree) / sizeof(must_agree[0]) };
@@ -68,9 +69,8 @@ void bzs_announcement_init(struct bzs_announcement *announcement, struct bzs_con
     snprintf(announcement->address, sizeof(announcement->address), "%s", config->group.address);
     bzs_endpoint_announced(config, &announcement->endpoint);
     for (size_t i = 0; i < MUST_AGREE_COUNT; i++)
-        if (bzs_setting_find(must_agree[i]) != NULL)
-            add_setting(announcement, bzs_slice_of(must_agree[i]),
-                        bzs_slice_of(bzs_config_value_of(config, must_agree[i], value, sizeof(value))));
+        add_setting(announcement, bzs_slice_of(must_agree[i]),
+                    bzs_slice_of(bzs_config_value_of(config, must_agree[i], value, sizeof(value))));
     if (users[0] != '\0')
         add_setting(announcement, bzs_slice_of("users"), bzs_slice_of(users));
 }
