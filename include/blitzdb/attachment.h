@@ -35,7 +35,7 @@ extern "C" {
  * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * linear in the value and in the number of attachments; every shard is locked meanwhile.
+ * linear in the value, and logarithmic in the number of attachments; every shard is locked meanwhile.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_attachment_set(blitzdb *db, const char *name,
@@ -56,7 +56,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_attachment_set(blitzdb *db,
  * @par Ownership
  * release `*value_out` with blitzdb_free().
  * @par Complexity
- * linear in the value and in the number of attachments.
+ * linear in the value, and logarithmic in the number of attachments.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_attachment_get(blitzdb *db, const char *name,

@@ -11,7 +11,7 @@
 /** Checks that the name is free, or may be replaced. The caller has locked every shard. */
 static blitzdb_status check_name(struct bzd_core *core, const struct bzd_declaration *declaration,
                                  uint32_t flags) {
-    bool is_taken = *bzd_attachment_link(&core->store.attachments, declaration->record.key) != NULL;
+    bool is_taken = bzd_attachment_find(&core->store.attachments, declaration->record.key) != NULL;
     return is_taken && (flags & BLITZDB_INDEX_REPLACE) == 0 ? BLITZDB_CONDITION_FAILED : BLITZDB_OK;
 }
 

@@ -152,7 +152,7 @@ blitzdb_status blitzdb_swap_keyspaces(blitzdb *db, unsigned first, unsigned seco
 /** Removing an absent attachment logs nothing, because the record would raise the format of the directory. */
 blitzdb_status bzd_attach(const blitzdb *db, const struct bzd_record *record, uint64_t *position_out) {
     struct bzd_core *core = db->core;
-    if (record->value.size == 0 && *bzd_attachment_link(&core->store.attachments, record->key) == NULL)
+    if (record->value.size == 0 && bzd_attachment_find(&core->store.attachments, record->key) == NULL)
         return BLITZDB_OK;
     struct bzd_attachment *attachment = bzd_attachment_create(&core->env, record);
     if (attachment == NULL)
@@ -206,7 +206,7 @@ blitzdb_status blitzdb_attachment_get(blitzdb *db, const char *name, void **valu
     if (needs_lock)
         bzd_rwlock_read_acquire(&store->shards->lock);
     const struct bzd_attachment *found =
-        *bzd_attachment_link(&store->attachments, bzd_slice_of(name, strlen(name)));
+        bzd_attachment_find(&store->attachments, bzd_slice_of(name, strlen(name)));
     status = found != NULL ? hand_out(db->core, found->record.value, value_out, value_size_out)
                            : BLITZDB_NOT_FOUND;
     if (needs_lock)

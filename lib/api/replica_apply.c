@@ -30,8 +30,7 @@ __attribute__((cold)) void bzd_replica_start_over(struct bzd_core *core) {
     bzd_flush_detach(store, BZD_ALL_KEYSPACES);
     bzd_store_clear_away(store);
     bzd_indexes_drop_declared(core, NULL);
-    while (store->attachments != NULL)
-        bzd_attachment_drop(store->env, &store->attachments);
+    bzd_attachment_drop_all(store->env, &store->attachments);
     if (!core->uses_consensus)
         return;
     change_map(core, &(struct bzd_record){.type = BZD_RECORD_MAP, .number = BZD_MAP_IDENTITY});

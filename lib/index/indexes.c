@@ -133,7 +133,7 @@ void bzd_indexes_block_queries(struct bzd_core *core) {
 }
 
 blitzdb_status bzd_indexes_open(struct bzd_core *core) {
-    for (const struct bzd_attachment *at = core->store.attachments; at != NULL; at = at->next) {
+    for (const struct bzd_attachment *at = core->store.attachments.first; at != NULL; at = at->next) {
         blitzdb_status status = declare_attached(core, &at->record, true);
         if (status == BLITZDB_NO_MEMORY)
             return status;

@@ -136,7 +136,7 @@ static void add_attachments(struct walk *walk, struct bzd_store *store) {
     const struct bzd_record map = bzd_keyspaces_map_record(&store->keyspaces, 0, 0, room);
     if (map.type == BZD_RECORD_WIDE_MAP)
         walk->status = bzd_snapshot_writer_add(walk->writer, &map);
-    for (const struct bzd_attachment *at = store->attachments; at != NULL && walk->status == BLITZDB_OK;
+    for (const struct bzd_attachment *at = store->attachments.first; at != NULL && walk->status == BLITZDB_OK;
          at = at->next)
         walk->status = bzd_snapshot_writer_add(walk->writer, &at->record);
     bzd_rwlock_read_release(&store->shards->lock);

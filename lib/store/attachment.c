@@ -1,6 +1,7 @@
 #include "store/attachment.h"
 
 #include "base/alloc.h"
+#include "base/crc32c.h"
 
 static struct bzd_slice copied_to(uint8_t *to, struct bzd_slice bytes) {
     if (bytes.size > 0)
@@ -18,25 +19,63 @@ struct bzd_attachment *bzd_attachment_create(const blitzdb_env *env, const struc
     return made;
 }
 
-struct bzd_attachment **bzd_attachment_link(struct bzd_attachment **list, struct bzd_slice name) {
-    while (*list != NULL && !bzd_slice_equal((*list)->record.key, name))
-        list = &(*list)->next;
-    return list;
+/** Returns the link of the tree that points to the attachment with this name, or the empty link for it. */
+static struct bzd_attachment **locate(struct bzd_attachments *all, struct bzd_slice name) {
+    struct bzd_attachment **link = &all->root;
+    for (uint32_t path = bzd_crc32c(0, name.data, name.size);
+         *link != NULL && !bzd_slice_equal((*link)->record.key, name); path >>= 1)
+        link = &(*link)->children[path & 1];
+    return link;
 }
 
-void bzd_attachment_drop(const blitzdb_env *env, struct bzd_attachment **link) {
-    struct bzd_attachment *dropped = *link;
-    if (dropped != NULL)
-        *link = dropped->next;
-    bzd_free(env, dropped);
+const struct bzd_attachment *bzd_attachment_find(struct bzd_attachments *all, struct bzd_slice name) {
+    return *locate(all, name);
 }
 
-void bzd_attachment_put(const blitzdb_env *env, struct bzd_attachment **list,
+/** Removes a node from the tree. Any leaf below the node shares its path, and can therefore take its place.
+ */
+static void remove_from_tree(struct bzd_attachment **link) {
+    struct bzd_attachment *removed = *link, **leaf_link = link;
+    while ((*leaf_link)->children[0] != NULL || (*leaf_link)->children[1] != NULL)
+        leaf_link = &(*leaf_link)->children[(*leaf_link)->children[0] == NULL];
+    struct bzd_attachment *leaf = *leaf_link;
+    *leaf_link = NULL;
+    if (leaf == removed)
+        return;
+    leaf->children[0] = removed->children[0];
+    leaf->children[1] = removed->children[1];
+    *link = leaf;
+}
+
+/** Makes two attachments neighbors in the list. NULL stands for an end of the list. */
+static void join(struct bzd_attachments *all, struct bzd_attachment *previous, struct bzd_attachment *next) {
+    *(previous != NULL ? &previous->next : &all->first) = next;
+    *(next != NULL ? &next->previous : &all->last) = previous;
+}
+
+void bzd_attachment_put(const blitzdb_env *env, struct bzd_attachments *all,
                         struct bzd_attachment *attachment) {
-    struct bzd_attachment **link = bzd_attachment_link(list, attachment->record.key);
-    bzd_attachment_drop(env, link);
-    attachment->next = *link;
-    *link = attachment;
-    if (attachment->record.value.size == 0)
-        bzd_attachment_drop(env, link);
+    struct bzd_attachment **link = locate(all, attachment->record.key), *old = *link;
+    if (attachment->record.value.size > 0) {
+        attachment->children[0] = old != NULL ? old->children[0] : NULL;
+        attachment->children[1] = old != NULL ? old->children[1] : NULL;
+        *link = attachment;
+        join(all, old != NULL ? old->previous : all->last, attachment);
+        join(all, attachment, old != NULL ? old->next : NULL);
+    } else {
+        bzd_free(env, attachment);
+        if (old == NULL)
+            return;
+        remove_from_tree(link);
+        join(all, old->previous, old->next);
+    }
+    bzd_free(env, old);
+}
+
+void bzd_attachment_drop_all(const blitzdb_env *env, struct bzd_attachments *all) {
+    for (struct bzd_attachment *at = all->first, *next; at != NULL; at = next) {
+        next = at->next;
+        bzd_free(env, at);
+    }
+    *all = (struct bzd_attachments){0};
 }

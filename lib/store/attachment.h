@@ -1,8 +1,12 @@
 /**
  * @file
- * @brief The attachments of a store: a short list of named values, each stored as the record that creates it.
+ * @brief The attachments of a store: named values, each stored as the record that creates it.
  *
- * The list changes under the write locks of all shards, and may be read under any lock of any shard.
+ * The attachments form a list in the order of their creation. They also form a digital search tree (Knuth,
+ * volume 3, section 6.3), in which the bits of a name's checksum choose the path. Unlike a hash table, the
+ * tree never has to allocate.
+ *
+ * The attachments change under the write locks of all shards, and may be read under any lock of any shard.
  */
 #ifndef BZD_ATTACHMENT_H
 #define BZD_ATTACHMENT_H
@@ -10,9 +14,14 @@
 #include "types/record.h"
 
 struct bzd_attachment {
-    struct bzd_attachment *next;
+    struct bzd_attachment *next, *previous, *children[2];
     struct bzd_record record; /**< Its key is the name of the attachment. */
     uint8_t bytes[];
+};
+
+/** A zeroed set is empty. */
+struct bzd_attachments {
+    struct bzd_attachment *first, *last, *root;
 };
 
 /**
@@ -21,16 +30,14 @@ struct bzd_attachment {
  */
 struct bzd_attachment *bzd_attachment_create(const blitzdb_env *env, const struct bzd_record *record);
 
-/** Returns the link to the attachment with this name, or the link at the end of the list. */
-struct bzd_attachment **bzd_attachment_link(struct bzd_attachment **list, struct bzd_slice name);
+/** Returns the attachment with this name, or NULL. */
+const struct bzd_attachment *bzd_attachment_find(struct bzd_attachments *all, struct bzd_slice name);
 
-/** Removes and frees the attachment that a link points to, if there is one. */
-void bzd_attachment_drop(const blitzdb_env *env, struct bzd_attachment **link);
-
-/**
- * Adds an attachment to a list, replacing any of the same name. An empty attachment only removes the old one.
- */
-void bzd_attachment_put(const blitzdb_env *env, struct bzd_attachment **list,
+/** Adds an attachment, replacing any of the same name. An empty attachment only removes the old one. */
+void bzd_attachment_put(const blitzdb_env *env, struct bzd_attachments *all,
                         struct bzd_attachment *attachment);
+
+/** Removes and frees all attachments. */
+void bzd_attachment_drop_all(const blitzdb_env *env, struct bzd_attachments *all);
 
 #endif

@@ -78,8 +78,7 @@ blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, u
 void bzd_store_deinit(struct bzd_store *store) {
     BZD_ASSERT(store->detached.table_bytes == 0);
     bzd_store_clear_away(store);
-    while (store->attachments != NULL)
-        bzd_attachment_drop(store->env, &store->attachments);
+    bzd_attachment_drop_all(store->env, &store->attachments);
     for (uint32_t i = 0; i < store->shard_count; i++)
         bzd_shard_deinit(&store->shards[i]);
     bzd_free(store->env, store->shards_memory);

@@ -41,7 +41,7 @@ struct bzd_store {
     struct bzd_heap heap;
     struct bzd_parts *parts; /**< a list that is used while records are applied; see apply.h */
     /* These fields change under the write locks of all shards. */
-    struct bzd_attachment *attachments;
+    struct bzd_attachments attachments;
     struct bzd_observers observers;
     /* atomic; changes when a table grows or shrinks */
     /** The bytes of all tables and observers, plus what the tables are about to allocate. */

@@ -1,5 +1,6 @@
 /* Attachments: what leaves them alone, and what they outlive. */
 #include <errno.h>
+#include <stdio.h>
 
 #include "db_fixture.h"
 
@@ -153,4 +154,29 @@ Test(db_attachment, refused_allocations) {
         cr_assert_eq(blitzdb_close(db), BLITZDB_OK);
     }
     db = NULL;
+}
+
+/* Thousands of attachments that are added, replaced and removed in any order agree with a plain array. */
+Test(db_attachment, many) {
+    enum { COUNT = 2000 };
+    static char texts[COUNT][16];
+    char name[16];
+    uint32_t random = 1;
+    for (unsigned i = 0; i < 10 * COUNT; i++) {
+        random = random * 1664525 + 1013904223;
+        unsigned at = (random >> 8) % COUNT;
+        snprintf(name, sizeof(name), "n%u", at);
+        snprintf(texts[at], sizeof(texts[at]), "%.0u", random >> 30 == 0 ? 0 : i);
+        cr_assert_eq(attach(db, name, texts[at]), BLITZDB_OK);
+    }
+
+    cr_assert_eq(blitzdb_snapshot_to(db, "backup", NULL), BLITZDB_OK);
+    blitzdb *copy = open_on(disk, "backup");
+
+    for (unsigned at = 0; at < COUNT; at++) {
+        const char *text = texts[at][0] != '\0' ? texts[at] : NULL;
+        snprintf(name, sizeof(name), "n%u", at);
+        cr_assert(holds(db, name, text) && holds(copy, name, text), "%s", name);
+    }
+    cr_assert_eq(blitzdb_close(copy), BLITZDB_OK);
 }
