@@ -8,6 +8,9 @@ target_sources(
             check.c
             users.c
             user_file.c
+            user_changes.c
+            user_log.c
+            saved_users.c
             denials.c
             fingerprint.c
             login_limit.c

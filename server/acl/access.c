@@ -47,7 +47,7 @@ static void mark_outdated(struct bzs_user *user) {
 /** Activates a user. `before` is its previous version, or NULL. The caller holds the mutex. */
 static void activate(struct bzs_access *access, struct bzs_user *user, const struct bzs_user *before) {
     const struct bzs_selector *root = user->selectors;
-    user->id = before != NULL ? before->id : ++access->last_id;
+    user->id = before != NULL && !user->ends_logins ? before->id : ++access->last_id;
     user->is_unrestricted =
         root->commands.has_all && root->commands.count == 0 && root->keys.has_all && root->channels.has_all;
     if (bzs_slice_equals(user->name, BZS_DEFAULT_USER))
@@ -103,6 +103,13 @@ bool bzs_access_set_requirepass(struct bzs_access *access, const struct bzs_pass
         struct bzs_user *user = bzs_user_copy(before);
         outcome = install(access, before, user, user != NULL && bzs_user_set_password(user, password));
     }
+    return outcome == DONE;
+}
+
+bool bzs_access_put(struct bzs_access *access, struct bzs_user *user) {
+    enum outcome outcome = CONFLICT;
+    while (outcome == CONFLICT)
+        outcome = install(access, bzs_access_find(access, user->name), bzs_user_retain(user), true);
     return outcome == DONE;
 }
 

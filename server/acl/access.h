@@ -55,6 +55,9 @@ bool bzs_access_change(struct bzs_access *access, struct bzs_slice name, struct 
 /** Applies bzs_user_set_password() to the default user. */
 bool bzs_access_set_requirepass(struct bzs_access *access, const struct bzs_password *password);
 
+/** Activates a new user in place of any user of the same name. Returns false if memory ran out. */
+bool bzs_access_put(struct bzs_access *access, struct bzs_user *user);
+
 /** Deletes a user, which must not be the default user. Returns false if there is no such user. */
 bool bzs_access_delete(struct bzs_access *access, struct bzs_slice name);
 

@@ -20,6 +20,7 @@ struct bzs_user {
     _Atomic bool is_unrestricted; /**< The user is active and may do everything, so no check is needed. */
     _Atomic bool is_outdated;     /**< The user was replaced or deleted. */
     bool is_on, needs_no_password;
+    bool ends_logins; /**< This version gets a new id, as if the previous version had been deleted. */
     /** The payload sanitizing flag, or NULL. It is only displayed, because RESTORE always validates. */
     const char *payload_flag;
     uint64_t id;           /**< The id stays the same across versions until the user is deleted. */

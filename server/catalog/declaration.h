@@ -100,6 +100,10 @@ enum bzs_command_traits {
     BZS_ON_SENTINEL_PORT = 1 << 28,
     /** The command stores a whole value, which the library logs in pieces by itself if it is large. */
     BZS_STORES_VALUE = 1 << 19,
+    /* These traits matter if a Raft group replicates its users and scripts (session/shared/group_users.h). */
+    BZS_CHANGES_USERS = 1 << 21,
+    BZS_CHANGES_SETTINGS = 1 << 22, /**< Every other argument names a setting, which may be `requirepass`. */
+    BZS_CHANGES_SCRIPTS = 1 << 23,  /**< On the leader, the command writes to the stored scripts. */
 };
 
 /** The ACL categories, such as "@read". */

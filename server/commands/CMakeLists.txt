@@ -95,6 +95,7 @@ target_sources(
             server/latency.c
             server/memory.c
             server/acl.c
+            server/acl_group.c
             server/module.c
             server/command.c
             server/document.c

@@ -95,19 +95,25 @@ static bool compile_sent(lua_State *lua, struct bzs_call *call, struct bzs_slice
         return refuse(call, "ERR The script is larger than script-cache-size");
     if (!compile(lua, call, text, digest))
         return false;
-    return bzs_script_cache_add(&call->server->scripts->cache, digest, text, is_loaded, bytes_max) ||
-           refuse(call, BZS_SCRIPT_NO_MEMORY);
+    if (!bzs_script_cache_add(&call->server->scripts->cache, digest, text, is_loaded, bytes_max))
+        return refuse(call, BZS_SCRIPT_NO_MEMORY);
+    return bzs_scripts_replicate(call, digest, text, is_loaded);
 }
 
-/** Compiles and pushes a script from the cache. */
+/** Compiles and pushes a script from the cache, or from the store of a Raft group. */
 static bool compile_cached(lua_State *lua, struct bzs_call *call, struct bzs_slice name) {
     struct bzs_script_cache *cache = &call->server->scripts->cache;
     char digest[BZS_DIGEST_SIZE + 1];
     size_t size = bzs_script_cache_read(cache, name, NULL, 0);
+    bool is_fetched = size == SIZE_MAX && bzs_scripts_fetch(call, name);
+    if (is_fetched)
+        size = bzs_script_cache_read(cache, name, NULL, 0);
     char *text = size != SIZE_MAX ? lua_newuserdata(lua, size) : NULL;
     if (text == NULL || bzs_script_cache_read(cache, name, text, size) != size)
         return refuse(call, BZS_NO_SCRIPT);
-    return compile(lua, call, (struct bzs_slice){text, size}, digest);
+    const struct bzs_slice script = {text, size};
+    return compile(lua, call, script, digest) &&
+           (is_fetched || bzs_scripts_replicate(call, digest, script, false));
 }
 
 static void drop_stale_scripts(lua_State *lua, uint64_t epoch) {

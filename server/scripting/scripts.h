@@ -22,6 +22,8 @@ enum { BZS_IDLE_MAX = 3 };
 /** The scripting state of a server, which is created for its first script. */
 struct bzs_scripts {
     struct bzs_script_cache cache;
+    /** The counts of the group's store (session/shared/script_store.h) that the cache has followed. */
+    _Atomic uint64_t clearings, leaderships;
     /** The approximate memory of all interpreters, as of their last scripts. */
     _Atomic size_t interpreter_bytes;
     /** It is set when an interpreter is created, so that this module needs no Lua. */
@@ -53,6 +55,21 @@ unsigned bzs_script_flag(struct bzs_slice name);
  * without Lua, if scripts are disabled, or if memory ran out.
  */
 bool bzs_scripts_ensure_enabled(struct bzs_call *call);
+
+/** Returns true if EVALSHA would find a script, in the cache or in the store of a Raft group. */
+bool bzs_scripts_exists(const struct bzs_call *call, struct bzs_slice digest);
+
+/** Removes all scripts. Returns false after an error reply. */
+bool bzs_scripts_flush(struct bzs_call *call);
+
+/** Copies a script from the store of a Raft group to the cache. Returns false if there is no such script. */
+bool bzs_scripts_fetch(const struct bzs_call *call, struct bzs_slice digest);
+
+/**
+ * On the leader of a Raft group, passes a script on to the store. The reply of SCRIPT LOAD (`is_loaded`) then
+ * waits for the commit, except inside a transaction. Returns false after an error reply.
+ */
+bool bzs_scripts_replicate(struct bzs_call *call, const char *digest, struct bzs_slice text, bool is_loaded);
 
 /** The statistics for INFO and MEMORY. */
 struct bzs_script_stats {

@@ -8,6 +8,7 @@
 #include "session/endpoint.h"
 #include "session/forwarding.h"
 #include "session/multi.h"
+#include "session/shared/group_users.h"
 #include "session/shared/replication.h"
 #include "session/suspend.h"
 #include "sharding/router.h"
@@ -62,6 +63,11 @@ static bool tries_scripts_here(const struct bzs_call *call, const struct bzs_mul
            (queue == NULL || !queue->runs_once);
 }
 
+static bool changes_users(const struct bzs_call *call) {
+    return (call->command->traits & (BZS_CHANGES_USERS | BZS_CHANGES_SETTINGS)) != 0 &&
+           bzs_group_users_are_changed_by(call->server, call->command, call->argv, call->argc);
+}
+
 static enum need need_of(const struct bzs_call *call) {
     const struct bzs_multi *queue = queue_of(call);
     unsigned flags = queue != NULL ? queue->flags : call->command->flags;
@@ -69,6 +75,9 @@ static enum need need_of(const struct bzs_call *call) {
     if (queue != NULL ? queue->may_write : bzs_command_may_write(call->command))
         return tries_scripts_here(call, queue) ? FRESH_DATA : ROOM;
     if ((traits & BZS_PUBLISHES) != 0 && call->session->worker->role_epoch.leads)
+        return ROOM;
+    if (changes_users(call) || ((traits & BZS_CHANGES_SCRIPTS) != 0 && call->server->group_users != NULL &&
+                                call->session->worker->role_epoch.leads))
         return ROOM;
     if ((traits & BZS_SEES_DATA) != 0 && bzs_keys_are_declared(call->command)) /* The command is WATCH. */
         return LEADER;
@@ -101,7 +110,9 @@ static bool has_fresh_role(const struct bzs_worker *worker, enum bzs_role role) 
         (group->election_ms < group->lag_max_ms ? group->election_ms : group->lag_max_ms) / 10;
     int64_t now_ms = worker->tick_ms + worker->lease_offset_ms;
     return raft_status->role == (int)role &&
-           bzs_raft_status_is_fresh(raft_status, worker->role_epoch.number, now_ms + margin_ms);
+           bzs_raft_status_is_fresh(raft_status, worker->role_epoch.number, now_ms + margin_ms) &&
+           bzs_group_users_are_current(worker->server->group_users, worker->role_epoch.number,
+                                       role == BZS_ROLE_LEADER, now_ms);
 }
 
 static bool has_room(const struct bzs_worker *worker) {
@@ -208,6 +219,15 @@ void bzs_routing_redirect_script(const struct bzs_call *call, const struct bzs_m
     bzs_reply_error(call->reply, "%s", error);
 }
 
+static void refuse_change_of_users(struct bzs_call *call, const char *leader) {
+    struct bzs_endpoint endpoint;
+    bzs_session_endpoint(call->session, leader, &endpoint);
+    bzs_reply_error(call->reply,
+                    "READONLY You can't write against a read only replica. Change users on the "
+                    "leader, %s:%d",
+                    endpoint.preferred, endpoint.port);
+}
+
 /** Scripts and index queries read keys that they do not declare. */
 static bool reads_unnamed_keys(const struct bzs_call *call) {
     const struct bzs_multi *queue = queue_of(call);
@@ -227,6 +247,8 @@ static bool admit_as_non_leader(struct bzs_call *call, enum need need, bool foll
     else if (key != NULL || (call->command->traits & BZS_ON_INDEX) != 0 ||
              (need == FRESH_DATA && reads_unnamed_keys(call)))
         redirect(call, key, leader);
+    else if (changes_users(call))
+        refuse_change_of_users(call, leader);
     else if (need == FRESH_DATA)
         refuse(call, "LOADING This member is catching up with its leader");
     else
@@ -306,6 +328,33 @@ bool bzs_routing_admit_nested(struct bzs_call *call, bool is_of_script) {
     return false;
 }
 
+/** Returns true if a follower's users are recent enough for it to vouch for a login through a tunnel. */
+static bool may_vouch(const struct bzs_worker *worker) {
+    return bzs_group_users_are_current(worker->server->group_users, worker->role_epoch.number, false,
+                                       worker->tick_ms + worker->lease_offset_ms);
+}
+
+/**
+ * Postpones a command that may have been permitted by outdated users, and returns true then. has_fresh_role()
+ * keeps such users from the data. This covers pub/sub, logins that a tunnel would pass on, and a command that
+ * was checked just before the member caught up.
+ */
+static bool awaits_users(struct bzs_call *call, enum need need) {
+    const struct bzs_session *session = call->session;
+    if (call->server->group_users == NULL)
+        return false;
+    bool is_pubsub = (call->command->flags & BZS_PUBSUB) != 0;
+    bool is_login = (call->command->flags & BZS_NOAUTH) != 0 && (call->command->traits & BZS_PRIVATE) != 0;
+    if ((is_pubsub && call->server->group_users->role_epoch == 0) ||
+        (is_login && session->has_tunnel && !may_vouch(session->worker)))
+        await_leader(call);
+    else if ((is_pubsub || need != NOTHING) && session->user->is_outdated)
+        postpone(call, &for_status, session->worker->tick_ms);
+    else
+        return false;
+    return true;
+}
+
 static enum bzs_place place_of(const struct bzs_call *call, enum need need) {
     return bzs_forwarding_place_of(call, need != NOTHING, need >= LEADER);
 }
@@ -327,8 +376,9 @@ static bool begins_forwarding(struct bzs_call *call, enum need need) {
     if (!bzs_forwarding_applies_to(call->session) || place_of(call, need) != BZS_PLACE_LEADER)
         return false;
     bzs_raft_status_view(call->server->raft_status, &view);
-    if (view.leader_id != view.id && bzs_replication_leader(&view, leader) && !call->server->stopping)
-        return bzs_forwarding_open(call, &view);
+    if (view.leader_id != view.id && bzs_replication_leader(&view, leader) && !call->server->stopping &&
+        may_vouch(call->session->worker))
+        return awaits_users(call, LEADER) || bzs_forwarding_open(call, &view);
     await_leader(call);
     return true;
 }
@@ -357,6 +407,8 @@ bool bzs_routing_admit(struct bzs_call *call) {
         return false;
     bool leads = has_fresh_role(worker, BZS_ROLE_LEADER);
     bool follows = !leads && has_fresh_role(worker, BZS_ROLE_FOLLOWER);
+    if (awaits_users(call, need))
+        return false;
     if ((leads || follows) && !passes_router(call))
         return false;
     if (need == NOTHING)

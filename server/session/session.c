@@ -58,12 +58,18 @@ static bool has_lost_channel(const struct bzs_session *session) {
     return review.has_lost;
 }
 
+/** Returns true if the session's command may be deleting its own user, and still has to be answered. */
+static bool awaits_change_of_users(const struct bzs_session *session) {
+    const struct bzs_command *command = session->command;
+    return session->background != NULL && command != NULL && (command->traits & BZS_CHANGES_USERS) != 0;
+}
+
 /** Switches to the user's current version, and logs the session in if no password is needed any more. */
 static void follow_user(struct bzs_session *session) {
     struct bzs_access *access = &session->worker->server->access;
     if (session->user == NULL || (!session->authenticated && access->is_open))
         log_in(session, initial_user(access));
-    if (!session->user->is_outdated)
+    if (!session->user->is_outdated || awaits_change_of_users(session))
         return;
     replace_user(session, bzs_access_current_version(access, session->user));
     if (has_lost_channel(session) || (session->user == access->nobody && !session->close_when_sent))

@@ -155,6 +155,11 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         blitzdb_add_script(
             integration 300 group_reads ${run} replication/group_reads.py ${server} ${gate}
             --scripts $<BOOL:${BLITZDB_HAS_LUA}>)
+        set(group_users ${run} replication/group_users.py ${server})
+        if(TARGET blitzdb-cli)
+            list(APPEND group_users --cli $<TARGET_FILE:blitzdb-cli>)
+        endif()
+        blitzdb_add_script(integration 600 group_users ${group_users} --scripts $<BOOL:${BLITZDB_HAS_LUA}>)
         # A source archive or a shallow clone lacks the commit from which tests/run.sh builds the released server.
         execute_process(
             COMMAND git cat-file -e b03ebc2^{commit}
@@ -168,6 +173,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
                 integration 600 upgrade ${run} replication/upgrade.py ${server}
                 --old ${PROJECT_SOURCE_DIR}/build/released-0.1.1/bin/blitzdb-server)
             set(old_leader --old ${PROJECT_SOURCE_DIR}/build/released-0.1.1/bin/blitzdb-server)
+            blitzdb_add_script(
+                integration 300 upgrade_users ${group_users} --scripts $<BOOL:${BLITZDB_HAS_LUA}>
+                --old ${PROJECT_SOURCE_DIR}/build/released-0.1.1/bin/blitzdb-server)
         endif()
         blitzdb_add_script(
             integration 600 forwarding ${run} replication/forwarding.py ${server}

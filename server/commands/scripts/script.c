@@ -42,12 +42,9 @@ static bool is_long_text(const struct bzs_call *call) {
 }
 
 static void run_script_exists(struct bzs_call *call) {
-    struct bzs_scripts *scripts = call->server->scripts;
     bzs_reply_array(call->reply, call->argc - 2);
     for (size_t i = 2; i < call->argc; i++)
-        bzs_reply_integer(call->reply,
-                          scripts != NULL &&
-                              bzs_script_cache_read(&scripts->cache, call->argv[i], NULL, 0) != SIZE_MAX);
+        bzs_reply_integer(call->reply, bzs_scripts_exists(call, call->argv[i]));
 }
 
 static void run_script_flush(struct bzs_call *call) {
@@ -57,9 +54,8 @@ static void run_script_flush(struct bzs_call *call) {
         bzs_reply_error(call->reply, "ERR SCRIPT FLUSH only support SYNC|ASYNC option");
         return;
     }
-    if (call->server->scripts != NULL)
-        bzs_script_cache_clear(&call->server->scripts->cache);
-    bzs_reply_simple(call->reply, "OK");
+    if (bzs_scripts_flush(call))
+        bzs_reply_simple(call->reply, "OK");
 }
 
 static void run_kill(struct bzs_call *call) {
@@ -118,7 +114,7 @@ static const struct bzs_command script_commands[] = {
      .handler = run_script_flush,
      .arity = -2,
      .flags = BZS_NOSCRIPT,
-     .traits = BZS_ADMINISTERS,
+     .traits = BZS_ADMINISTERS | BZS_CHANGES_SCRIPTS,
      .since = "2.6.0",
      .summary = "Empties the cache of scripts.",
      .arguments = "?async@6.2.0(async=ASYNC sync=SYNC)",
@@ -142,6 +138,7 @@ static const struct bzs_command script_commands[] = {
      .is_long = is_long_text,
      .arity = 3,
      .flags = BZS_NOSCRIPT | BZS_STALE,
+     .traits = BZS_CHANGES_SCRIPTS,
      .since = "2.6.0",
      .summary = "Puts a script into the cache.",
      .arguments = "script",

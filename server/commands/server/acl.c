@@ -13,6 +13,7 @@
 #include "catalog/catalog.h"
 #include "commands/command.h"
 #include "commands/long.h"
+#include "commands/server/acl_group.h"
 #include "session/dispatch/write_stop.h"
 #include "session/rights.h"
 #include "session/shared/server.h"
@@ -85,18 +86,34 @@ static void reply_bad_rule(struct bzs_call *call, const struct bzs_user_change *
         bzs_reply_error(call->reply, "ERR Unmatched parenthesis in acl selector starting at '%s'.", shown);
 }
 
+static bool is_replicated(const struct bzs_call *call) {
+    return call->server->group_users != NULL;
+}
+
+static bool awaits_commit(const struct bzs_call *call) {
+    return is_replicated(call) && bzs_long_once_loaded(call);
+}
+
+/** An offloaded command leaves this to its worker, which knows the calling session. */
+static void disconnect_deleted_users(const struct bzs_call *call) {
+    if (call->session->background == NULL)
+        bzs_rights_disconnect_deleted_users(call);
+}
+
 static void set_user(struct bzs_call *call, struct bzs_slice name) {
     struct bzs_user_change change = {call->argv + 3, call->argc - 3,
                                      .opens_channels = call->server->config->opens_channels != 0};
     const char *why = bzs_user_check_name(name);
+    bool is_refused = true;
     if (why != NULL) {
         bzs_reply_error(call->reply, "ERR %s", why);
-    } else if (bzs_access_change(&call->server->access, name, &change)) {
+    } else if (is_replicated(call) ? bzs_acl_group_change(call, name, &change, &is_refused)
+                                   : bzs_access_change(&call->server->access, name, &change)) {
         bzs_server_refresh_sessions(call->server);
         bzs_reply_simple(call->reply, "OK");
-    } else if (change.why != NULL && strcmp(change.why, BZS_RULE_NO_MEMORY) == 0) {
+    } else if (is_refused && change.why != NULL && strcmp(change.why, BZS_RULE_NO_MEMORY) == 0) {
         bzs_reply_status(call, BLITZDB_NO_MEMORY);
-    } else {
+    } else if (is_refused) {
         reply_bad_rule(call, &change);
     }
 }
@@ -110,11 +127,11 @@ static void run_setuser(struct bzs_call *call) {
     bzs_acl_word_deinit(&name);
 }
 
-static bool may_hash_slowly(const struct bzs_call *call) {
+static bool is_setuser_long(const struct bzs_call *call) {
     struct bzs_user *user = bzs_access_find(&call->server->access, call->argv[2]);
     bool is_sealed = user != NULL && bzs_user_is_sealed(user);
     bzs_user_release(user);
-    return is_sealed && bzs_long_once_loaded(call);
+    return (is_sealed || is_replicated(call)) && bzs_long_once_loaded(call);
 }
 
 static bool has_file(struct bzs_call *call) {
@@ -125,23 +142,36 @@ static bool has_file(struct bzs_call *call) {
                       "a Redis configuration file set) in order to store users in the Redis configuration.");
 }
 
-static void run_load(struct bzs_call *call) {
+static bool read_file(struct bzs_call *call, struct bzs_access *access) {
     struct bzs_server *server = call->server;
     struct bzs_config_error error = {.all_to = NULL};
-    if (!has_file(call))
-        return;
     pthread_mutex_lock(&server->change_mutex);
-    bool is_done = bzs_user_file_load(&server->access, server->config, &error);
+    bool is_done = bzs_user_file_load(access, server->config, &error);
     pthread_mutex_unlock(&server->change_mutex);
-    if (!is_done) {
+    if (!is_done)
         bzs_reply_error(call->reply,
                         "ERR %s. WARNING: ACL errors detected, no change to the previously active ACL rules "
                         "was performed",
                         error.text);
+    return is_done;
+}
+
+static bool load_for_group(struct bzs_call *call) {
+    struct bzs_access loaded;
+    bool is_ready = bzs_access_init(&loaded, call->server->access.protects_memory);
+    if (!is_ready)
+        bzs_reply_status(call, BLITZDB_NO_MEMORY);
+    bool is_done = is_ready && read_file(call, &loaded) && bzs_acl_group_replace(call, &loaded);
+    bzs_access_deinit(&loaded);
+    return is_done;
+}
+
+static void run_load(struct bzs_call *call) {
+    if (!has_file(call) ||
+        !(is_replicated(call) ? load_for_group(call) : read_file(call, &call->server->access)))
         return;
-    }
-    bzs_rights_disconnect_deleted_users(call);
-    bzs_server_refresh_sessions(server);
+    disconnect_deleted_users(call);
+    bzs_server_refresh_sessions(call->server);
     bzs_reply_simple(call->reply, "OK");
 }
 
@@ -185,9 +215,11 @@ static void run_deluser(struct bzs_call *call) {
         }
     }
     int64_t count = 0;
-    for (size_t i = 2; i < call->argc; i++)
+    if (is_replicated(call) && !bzs_acl_group_delete(call, &count))
+        return;
+    for (size_t i = 2; !is_replicated(call) && i < call->argc; i++)
         count += bzs_access_delete(&call->server->access, call->argv[i]);
-    bzs_rights_disconnect_deleted_users(call);
+    disconnect_deleted_users(call);
     /* This also covers a client that has just logged in as a deleted user. */
     bzs_server_refresh_sessions(call->server);
     bzs_reply_integer(call->reply, count);
@@ -309,9 +341,10 @@ static const struct bzs_command acl_commands[] = {
      .arguments = "?categoryname"},
     {.name = "acl|deluser",
      .handler = run_deluser,
+     .is_long = awaits_commit,
      .arity = -3,
      .flags = RULES,
-     .traits = BZS_ADMINISTERS,
+     .traits = BZS_ADMINISTERS | BZS_CHANGES_USERS,
      .since = "6.0.0",
      .summary = "Removes users and ends their connections.",
      .arguments = "*username"},
@@ -354,9 +387,10 @@ static const struct bzs_command acl_commands[] = {
      .summary = "Lists the users and their rights."},
     {.name = "acl|load",
      .handler = run_load,
+     .is_long = awaits_commit,
      .arity = 2,
      .flags = RULES,
-     .traits = BZS_ADMINISTERS,
+     .traits = BZS_ADMINISTERS | BZS_CHANGES_USERS,
      .since = "6.0.0",
      .summary = "Replaces all users by those of the aclfile."},
     {.name = "acl|log",
@@ -376,10 +410,10 @@ static const struct bzs_command acl_commands[] = {
      .summary = "Writes all users to the aclfile."},
     {.name = "acl|setuser",
      .handler = run_setuser,
-     .is_long = may_hash_slowly,
+     .is_long = is_setuser_long,
      .arity = -3,
      .flags = RULES,
-     .traits = BZS_ADMINISTERS | BZS_PRIVATE,
+     .traits = BZS_ADMINISTERS | BZS_CHANGES_USERS | BZS_PRIVATE,
      .since = "6.0.0",
      .summary = "Creates a user, or applies more rules to one.",
      .arguments = "username ?*rule",

@@ -7,8 +7,10 @@
 #include "acl/user_file.h"
 #include "commands/command.h"
 #include "commands/long.h"
+#include "commands/server/acl_group.h"
 #include "commands/server/setting_effects.h"
 #include "session/session.h"
+#include "session/shared/group_users.h"
 #include "session/shared/server.h"
 #include "session/shared/totals.h"
 #include "settings/config_change.h"
@@ -80,6 +82,33 @@ static void commit(struct bzs_call *call, struct bzs_config_change *change) {
     bzs_reply_simple(call->reply, "OK");
 }
 
+static bool changes_group_users(const struct bzs_call *call) {
+    return bzs_group_users_are_changed_by(call->server, call->command, call->argv, call->argc);
+}
+
+static bool is_set_long(const struct bzs_call *call) {
+    return changes_group_users(call) && bzs_long_once_loaded(call);
+}
+
+/** Changes `requirepass` for the whole group. It releases `change_mutex` while it waits for the commit. */
+static void commit_for_group(struct bzs_call *call, struct bzs_config_change *change) {
+    if (change->count > 1) {
+        reply_refusal(call, bzs_slice_of("requirepass"),
+                      "it applies to the whole group: set it with a command of its own");
+        return;
+    }
+    pthread_mutex_unlock(&call->server->change_mutex);
+    bool is_done =
+        bzs_acl_group_set_password(call, change->staged.has_password ? &change->staged.password : NULL);
+    pthread_mutex_lock(&call->server->change_mutex);
+    if (!is_done)
+        return;
+    bzs_config_change_commit(change);
+    bzs_say(call->server->messages, BZS_NOTICE,
+            "a client changed the setting 'requirepass' for the whole group");
+    bzs_reply_simple(call->reply, "OK");
+}
+
 static void run_config_set(struct bzs_call *call) {
     if (call->argc % 2 != 0) {
         bzs_reply_syntax_error(call);
@@ -90,7 +119,9 @@ static void run_config_set(struct bzs_call *call) {
     enum bzs_change_result result =
         bzs_config_change_begin(&change, call->server->config, (call->argc - 2) / 2, &call->argv[2]);
     struct bzs_slice name = call->argv[2 + 2 * change.failed];
-    if (result == BZS_CHANGE_OK)
+    if (result == BZS_CHANGE_OK && changes_group_users(call))
+        commit_for_group(call, &change);
+    else if (result == BZS_CHANGE_OK)
         commit(call, &change);
     else if (result == BZS_CHANGE_UNKNOWN)
         bzs_reply_error(call->reply, "ERR Unknown option or number of arguments for CONFIG SET - '%.*s'",
@@ -177,9 +208,10 @@ static const struct bzs_command config_commands[] = {
      .summary = "Writes the current settings to the configuration file."},
     {.name = "config|set",
      .handler = run_config_set,
+     .is_long = is_set_long,
      .arity = -4,
      .flags = SETTINGS,
-     .traits = BZS_ADMINISTERS | BZS_PRIVATE,
+     .traits = BZS_ADMINISTERS | BZS_PRIVATE | BZS_CHANGES_SETTINGS,
      .since = "2.0.0",
      .summary = "Changes settings.",
      .complexity = "O(N) for N settings",

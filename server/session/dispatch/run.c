@@ -19,7 +19,7 @@
 #include "session/rights.h"
 #include "session/routing.h"
 #include "session/session.h"
-#include "session/shared/shared.h"
+#include "session/shared/server.h"
 #include "session/shared/worker.h"
 
 /** A browser that was tricked into talking to this port sends one of these; Redis closes at once, too. */
@@ -212,6 +212,7 @@ static void conclude_background(struct bzs_session *session) {
     struct bzs_reply invalidations = background->invalidations;
     uint64_t output = bzs_reply_stream_end(session->reply);
     struct bzs_call call = call_of(session, background->queued);
+    bool changes_users = (call.command->traits & BZS_CHANGES_USERS) != 0;
     session->background = NULL;
     session->worker->role_epoch.saw_data |= session->is_on_data;
     session->worker->role_epoch.whole_log_commands += session->is_on_data;
@@ -226,6 +227,10 @@ static void conclude_background(struct bzs_session *session) {
     bzs_account_failed(&call, output);
     bzs_modes_conclude(&call, output);
     bzs_reply_take(session->reply, &invalidations);
+    if (changes_users) { /* The session has kept its old user until now, so that it gets the reply. */
+        bzs_rights_disconnect_deleted_users(&call);
+        bzs_server_refresh_sessions(call.server);
+    }
 }
 
 void bzs_session_resume(struct bzs_session *session) {

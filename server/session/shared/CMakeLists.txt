@@ -5,6 +5,8 @@ target_sources(
             large_change.c
             deferred.c
             publish.c
+            script_store.c
+            group_users.c
             replication.c
             sentinel.c
             events.c

@@ -7,6 +7,7 @@
 #include "acl/fingerprint.h"
 #include "raft/group/group.h"
 #include "session/shared/events.h"
+#include "session/shared/group_users.h"
 #include "session/shared/publish.h"
 #include "session/shared/sentinel.h"
 #include "session/shared/worker.h"
@@ -24,6 +25,7 @@ static void notify(void *user, bool is_progress_only) {
         bzs_sentinel_follow_status(server);
     server->raft_notifications++;
     bzs_cluster_notify(server->cluster, is_progress_only);
+    bzs_group_users_notify(server->group_users, is_progress_only);
     if (is_progress_only)
         bzs_workers_wake_for_sync(server);
     else
@@ -109,7 +111,7 @@ static bool start_threads(struct bzs_server *server, const struct bzs_group_cont
         server->group = bzs_group_start(context, server->loader.db, error);
         if (server->group == NULL)
             return false;
-        if (bzs_cluster_start(server->cluster, server->group))
+        if (bzs_cluster_start(server->cluster, server->group) && bzs_group_users_start(server->group_users))
             return true;
     }
     error->status = BLITZDB_NO_MEMORY;
@@ -134,7 +136,7 @@ bool bzs_replication_start(struct bzs_server *server) {
     bzs_loader_join(&server->loader);
     if (server->loader.db == NULL)
         return false;
-    if (start_threads(server, &context, error))
+    if (bzs_group_users_create(server, error) && start_threads(server, &context, error))
         return true;
     bzs_say(server->messages, BZS_WARNING, "cannot start as a member of the Raft group: %s", error->text);
     server->group_status = error->status;
@@ -150,6 +152,7 @@ void bzs_replication_transfer_leadership(struct bzs_server *server) {
 }
 
 void bzs_replication_stop(struct bzs_server *server) {
+    bzs_job_pool_stop(&server->jobs, BZS_JOB_USERS);
     bzs_group_stop(server->group);
     server->group = NULL;
 }

@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "session/shared/deferred.h"
 #include "session/shared/events.h"
+#include "session/shared/group_users.h"
 #include "session/shared/large_change.h"
 #include "session/shared/offloaded_scripts.h"
 #include "session/shared/replication.h"
@@ -332,6 +333,7 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
     if (server->scripts != NULL)
         server->destroy_scripts(server->scripts);
     bzs_keeper_deinit(&server->keeper);
+    bzs_group_users_destroy(server->group_users);
     bzs_access_deinit(&server->access);
     bzs_offloaded_scripts_deinit(&server->offloaded_scripts);
     bzs_blocked_clients_deinit(&server->blocked_clients);

@@ -43,6 +43,7 @@ struct bzs_cluster;
 struct bzs_directory;
 struct bzs_group_thread;
 struct bzs_peer_connection;
+struct bzs_group_users;
 struct bzs_scripts;
 struct bzs_server;
 struct bzs_worker;
@@ -110,9 +111,10 @@ struct bzs_server {
     struct bzs_raft_status *raft_status; /**< NULL on a standalone server */
 
     /* These fields are constant once the threads run. */
-    struct bzs_group_thread *group;  /**< NULL on a standalone server */
-    struct bzs_cluster *cluster;     /**< the slot map; NULL on a standalone server */
-    struct bzs_directory *directory; /**< the endpoints of the members; NULL on a standalone server */
+    struct bzs_group_thread *group;      /**< NULL on a standalone server */
+    struct bzs_cluster *cluster;         /**< the slot map; NULL on a standalone server */
+    struct bzs_directory *directory;     /**< the endpoints of the members; NULL on a standalone server */
+    struct bzs_group_users *group_users; /**< NULL unless a Raft group replicates users and scripts */
     struct bzs_worker *workers[BZS_THREADS_MAX];
     unsigned worker_count;
     int port; /**< the TCP port, or 0 */
