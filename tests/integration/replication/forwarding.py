@@ -164,6 +164,22 @@ def messages(leader, follower, other):
     leader.ask("CONFIG", "SET", "notify-keyspace-events", "")
 
 
+def local_replies_never_split_a_push(leader, follower, _):
+    client, message = Client(follower, 3), os.urandom(400 << 10)
+    send(client, ("SUBSCRIBE", "large"))
+    read_push(client)
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        publishing = pool.submit(ask_all, leader.client(), [("PUBLISH", "large", message)] * 20)
+        pushes = 0
+        while pushes < 20:
+            send(client, ("CONFIG", "GET", "port"))
+            while client.reader.peek(1).startswith(b">"):
+                same(read_push(client), [b"message", b"large", message])
+                pushes += 1
+            same(client.read(), {b"port": b"%d" % follower.port})
+        same(publishing.result(), [1] * 20)
+
+
 def rights(leader, follower, _):
     before, after = Client(follower), tunneled(follower)
     for client in (before, after):
@@ -175,7 +191,7 @@ def rights(leader, follower, _):
         fails(client.ask("AUTH", "reader", "wrong"), "WRONGPASS")
         same(client.ask("ACL", "WHOAMI"), b"reader")
         address = b"addr=%s:%d " % (b"127.0.0.1", client.connection.getsockname()[1])
-        expect(address in b"".join(each for each in leader.ask("ACL", "LOG", 1)[0] if isinstance(each, bytes)), "the log")
+        expect(address in b"".join(each for each in leader.ask("ACL", "LOG", 1)[0] if isinstance(each, bytes)), "ACL LOG")
     same(ask_all(after, [("RESET",), ("ACL", "WHOAMI"), ("SET", "closed", 1)]), [b"RESET", b"default", OK])
 
     follower.ask("ACL", "SETUSER", "stranger", "on", ">word", "~*", "+@all")
@@ -265,6 +281,7 @@ def commands(options):
             blocking,
             *[scripts] * options.scripts,
             messages,
+            local_replies_never_split_a_push,
             rights,
             administration_stays_on_the_member,
             clients_that_find_the_leader_are_redirected,
@@ -272,7 +289,6 @@ def commands(options):
             large_values_and_slow_clients,
             the_leader_limits_its_clients,
         ):
-            print(" ", case.__name__, flush=True)
             case(group.leader(), *group.followers())
         leader, follower = group.leader(), group.followers()[0]
         client = tunneled(follower)
@@ -392,9 +408,9 @@ def texts(*values):
     return b"".join(struct.pack("<H", len(value)) + value for value in values)
 
 
-def opening(group_id, user=b"default", protocol=2, name=b""):
+def opening(group_id, user=b"default", protocol=2, name=b"", tunnel=7):
     state = struct.pack("<HBBBB", 0, protocol, 0, 0, 1) + texts(user, name, b"", b"")
-    return record(OPEN, struct.pack("<Q", group_id) + texts(b"192.0.2.1:1", b"192.0.2.2:2") + state)
+    return record(OPEN, struct.pack("<Q", group_id) + texts(b"192.0.2.1:1", b"192.0.2.2:2") + state, tunnel)
 
 
 class Link(contextlib.closing):
@@ -423,16 +439,35 @@ class Link(contextlib.closing):
         return receive(self.connection, struct.unpack("<I", receive(self.connection, 4))[0] & 0xFFFFFF)
 
 
+def a_paused_tunnel_is_silent(link, group_id):
+    def receive_until(wanted):
+        received = b""
+        while wanted not in received:
+            received += link.receive()
+        return received
+
+    link.send(opening(group_id) + record(DATA, b"SUBSCRIBE news\r\n") + record(PAUSE))
+    receive_until(record(PAUSED)[:-2])
+    link.send(opening(group_id, tunnel=8) + record(DATA, b"PUBLISH news kept\r\n", tunnel=8))
+    received = receive_until(b":1\r\n")
+    link.send(record(DATA, b"PING\r\n", tunnel=8))
+    expect(b"kept" not in received + receive_until(b"PONG"), "the message waits")
+    link.send(record(RESUME, opening(group_id)[-21:]))
+    receive_until(b"kept")
+
+
 def invalid_links(options):
-    with Group(options.server, *FORWARD, size=2) as group:
+    with Group(options.server, *FORWARD, "--loglevel", "verbose", size=2) as group:
         leader, follower = group.leader(), group.followers()[0]
         group_id, client = int(leader.info()["group_id"], 16), tunneled(follower)
         valid = opening(group_id)
         with Link(leader, follower.port) as link:
             link.send(valid + record(DATA, b"PING\r\n", tunnel=8) + record(DATA, b"SHUTDOWN\r\n"))
             expect(b"would run on the leader" in link.receive(), "the leader cannot be administered through a tunnel")
+        with Link(leader, follower.port) as link:
+            a_paused_tunnel_is_silent(link, group_id)
         with Link(leader, 1) as link:
-            expect(not link.is_accepted and "it is not a member" in until(leader.said, "it logs"), "a stranger")
+            expect(not link.is_accepted and "it is not a member" in leader.said(), "a stranger is refused")
         for refused in (opening(group_id ^ 1), opening(group_id, user=b"unknown")):
             with Link(leader, follower.port) as link:
                 link.send(refused)
@@ -503,10 +538,12 @@ def main():
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
     cases = [commands, failovers, a_former_leader_closes_its_writers, invalid_links]
-    for case in cases + [tls] * options.tls + [an_old_leader_redirects] * bool(options.old):
-        if not options.cases or case.__name__ in options.cases:
-            print(case.__name__, flush=True)
-            case(options)
+    cases += [tls] * options.tls + [an_old_leader_redirects] * bool(options.old)
+    chosen = [case for case in cases if not options.cases or case.__name__ in options.cases]
+    with concurrent.futures.ThreadPoolExecutor(3) as pool:  # The cases mostly wait for elections.
+        for case, outcome in [(case, pool.submit(case, options)) for case in chosen]:
+            outcome.result()
+            print("%s: passed" % case.__name__, flush=True)
 
 
 if __name__ == "__main__":
