@@ -10,6 +10,7 @@
 #include "session/multi.h"
 #include "session/shared/group_users.h"
 #include "session/shared/replication.h"
+#include "session/shared/sentinel.h"
 #include "session/suspend.h"
 #include "sharding/router.h"
 
@@ -163,13 +164,32 @@ static void refuse(struct bzs_call *call, const char *error) {
     }
 }
 
+/**
+ * Closes a client that may have come through Sentinel while this member led, and returns true then. Such
+ * a client does not understand a routing error, but asks Sentinel again when it reconnects. Redis Sentinel
+ * closes the clients of a former master for the same reason.
+ */
+static bool closes_sentinel_client(const struct bzs_call *call) {
+    struct bzs_session *session = call->session;
+    bool closes = !session->finds_leader && !session->accepts_lag &&
+                  bzs_sentinel_may_have_misled(call->server, session->created_ms);
+    session->close_when_sent |= closes;
+    return closes;
+}
+
+/** Refuses a command because this member is not the leader. */
+static void turn_away(struct bzs_call *call, const char *error) {
+    if (!closes_sentinel_client(call))
+        refuse(call, error);
+}
+
 static void postpone(struct bzs_call *call, const struct bzs_suspend_reason *reason, int64_t until_ms) {
     uint64_t changes = call->session->worker->role_epoch.status_changes_seen;
     if (call->server->stopping && (call->session->is_forwarded || bzs_forwarding_applies_to(call->session)))
         call->session->close_when_sent =
             true; /* An ordinary client reconnects, but gives up after an error. */
     else if (call->server->stopping)
-        refuse(call, "CLUSTERDOWN This member is stopping");
+        turn_away(call, "CLUSTERDOWN This member is stopping");
     else
         bzs_session_suspend(
             call, (struct bzs_suspension){.reason = reason, .until_ms = until_ms, .value = changes});
@@ -189,7 +209,7 @@ static void await_leader(struct bzs_call *call) {
     if (worker->tick_ms < until_ms)
         postpone(call, &for_status, until_ms);
     else
-        refuse(call, "CLUSTERDOWN The cluster is down");
+        turn_away(call, "CLUSTERDOWN The cluster is down");
 }
 
 enum { REDIRECTION_SIZE = BZS_ADDRESS_TEXT_SIZE + 32 };
@@ -209,7 +229,7 @@ static void format_redirection(const struct bzs_call *call, const struct bzs_sli
 static void redirect(struct bzs_call *call, const struct bzs_slice *key, const char *address) {
     char error[REDIRECTION_SIZE];
     format_redirection(call, key, address, error);
-    refuse(call, error);
+    turn_away(call, error);
 }
 
 void bzs_routing_redirect_script(const struct bzs_call *call, const struct bzs_multi *queue) {
@@ -250,9 +270,9 @@ static bool admit_as_non_leader(struct bzs_call *call, enum need need, bool foll
     else if (changes_users(call))
         refuse_change_of_users(call, leader);
     else if (need == FRESH_DATA)
-        refuse(call, "LOADING This member is catching up with its leader");
+        turn_away(call, "LOADING This member is catching up with its leader");
     else
-        refuse(call, "READONLY You can't write against a read only replica.");
+        turn_away(call, "READONLY You can't write against a read only replica.");
     return false;
 }
 

@@ -11,6 +11,6 @@ if(BLITZDB_HAS_GROUP)
     blitzdb_add_script(application 600 bullmq_group ${application} --group bullmq)
     blitzdb_add_script(
         application 600 sentinel_clients ${BLITZDB_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/failover.py
-        --server $<TARGET_FILE:blitzdb-server> --way sentinel redis-py ioredis)
+        --server $<TARGET_FILE:blitzdb-server> --way sentinel-only redis-py ioredis)
 endif()
 blitzdb_add_script(example 600 job_queue ${application} ${PROJECT_SOURCE_DIR}/examples/job_queue.mjs)

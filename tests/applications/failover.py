@@ -1,20 +1,23 @@
 #!/usr/bin/python3
 """Programs of others, with their default options, work through a hand-over, a rolling restart and kill -9 of the leader.
 
-    failover.py --server build/release/bin/blitzdb-server [--way follower|sentinel|both]... [NAME...]
+    failover.py --server build/release/bin/blitzdb-server [--way follower|sentinel|sentinel-only]... [NAME...]
 
 All programs run at once against one group of three, each in its own database. There is one round for each way:
 
-    follower    The programs know the address of one member only, and the group has `group-forward yes`.
-    sentinel    The programs know the three Sentinel ports, and nothing is forwarded.
-    both        The programs know the Sentinel ports, and the group has `group-forward yes`.
+    follower       The programs know the address of one member only, and the group has `group-forward yes`.
+    sentinel       The programs know the three Sentinel ports of such a group.
+    sentinel-only  Nothing is forwarded. This cannot work for Django's cache, which reads from replicas.
+
+At the end of a round, the group is without a quorum until it refuses commands.
 
 A file of failover/ has the same first line as those of programs/. It gets $DB, and either $PORT or $SENTINELS. It submits
 numbered jobs for ever, and prints "sent N" when a job is acknowledged and "done N" when a worker has run it. For a plain
 client, a job is a key that is written and then read. Like a web application, the program survives an error of one request.
 Nothing restarts its workers.
 
-The exit status is 1 if a program stops working or an acknowledged job is never done. The table shows the longest time
+The exit status is 1 if a program stops working or an acknowledged job is lost. Celery "defers" a job that it has fetched
+and cannot put back: the job stays in the database, and is delivered again after an hour. The table shows the longest time
 without a finished job during each fault, which is only reported.
 """
 
@@ -34,8 +37,9 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 from run import HERE, INTERPRETERS, MODULES, install, read_header  # noqa: E402
 from group_process import Group, SentinelMember, until  # noqa: E402
+from wire import Failure  # noqa: E402
 
-WAYS = {"follower": "yes", "sentinel": "no", "both": "yes"}  # the value of group-forward
+WAYS = {"follower": "yes", "sentinel": "yes", "sentinel-only": "no"}  # the value of group-forward
 ELECTION_MS = 500  # the server's default
 GOAL_S = 3
 START_S = 120
@@ -48,9 +52,9 @@ class Program:
     """A running program, and what it has printed."""
 
     def __init__(self, path, folder, environment):
-        self.name = path.stem
+        self.name, self.database = path.stem, environment["DB"]
         self.sent, self.done, self.messages, self.pauses = {}, [], [], {}
-        self.failure = None
+        self.failure, self.deferred = None, set()
         work = Path(folder, self.name)
         work.mkdir()
         command = [*INTERPRETERS[path.suffix], shutil.copy(path, work / ("program" + path.suffix))]
@@ -82,6 +86,15 @@ class Program:
         """Returns the jobs that were acknowledged before that time and are not done."""
         return sorted({number for number, at in self.sent.copy().items() if at < before} - {number for _, number in self.done[:]})
 
+    def lost(self, before, leader):
+        """Returns the missing jobs, except for those that Celery keeps for another delivery."""
+        with contextlib.closing(leader.client()) as client:
+            client.ask("SELECT", self.database)
+            kept = client.ask("HVALS", "unacked")
+        missing = set(self.missing(before))
+        self.deferred = missing & {int(number) for number in re.findall(r'"argsrepr": "\((\d+),', repr(kept))}
+        return sorted(missing - self.deferred)
+
     def close(self):
         with contextlib.suppress(ProcessLookupError):
             os.killpg(self.process.pid, signal.SIGKILL)  # with the workers that it has started
@@ -107,6 +120,16 @@ def hand_over(group, member):
     until(lambda: group.settle() is member or group.leader().ask("CLUSTER", "HANDOVER", member.address) is None, "it leads")
 
 
+def lose_quorum(group, killed):
+    """Stops the other survivor until the remaining member has refused a command, and then restores the group."""
+    remaining, other = group.awake()
+    other.kill()
+    until(lambda: isinstance(remaining.attempt(lambda: remaining.ask("SET", "probe", 1)), Failure), "a write is refused")
+    until(lambda: isinstance(remaining.ask("SENTINEL", "CKQUORUM", "mymaster"), Failure), "the quorum is lost")
+    killed.start()
+    other.start()
+
+
 def faults(group, home):
     """Yields the name and the action of each fault. `home` is a follower whenever another member is hit."""
     first, second = (member for member in group.members if member is not home)
@@ -115,7 +138,9 @@ def faults(group, home):
         yield "rolling restart", member.restart
     if group.leader() is home:
         yield "hand-over", lambda: hand_over(group, first)
-    yield "kill -9", group.leader().kill
+    leader = group.leader()
+    yield "kill -9", leader.kill
+    yield "no quorum", lambda: lose_quorum(group, leader)
 
 
 @contextlib.contextmanager
@@ -148,18 +173,22 @@ def run_round(server, way, paths):
                     if not program.failure:
                         program.note_pause(fault, begin)
             end = time.monotonic()
-            await_all(programs, lambda each: not each.missing(end), DRAIN_S, lambda each: "lost %s" % each.missing(end))
+            leader = group.leader()
+            await_all(programs, lambda each: not each.lost(end, leader), DRAIN_S, lambda each: "lost %s" % each.lost(end, leader))
     return programs
 
 
 def report(way, programs, is_verbose):
-    columns = ("hand-over", "rolling restart", "kill -9")
-    print("\n| %s | %s | jobs | done twice | result |\n|---|---|---|---|---|---|---|" % (way, " | ".join(columns)))
+    failovers = ("hand-over", "rolling restart", "kill -9")
+    columns = (way, *failovers, "no quorum", "jobs", "done twice", "deferred", "result")
+    print("\n| %s |\n%s|" % (" | ".join(columns), "|---" * len(columns)))
     for program in programs:
-        pauses = ["%.1f s" % program.pauses[fault] if fault in program.pauses else "-" for fault in columns]
+        pauses = ["%.1f s" % program.pauses[fault] if fault in program.pauses else "-" for fault in (*failovers, "no quorum")]
         twice = len(program.done) - len({number for _, number in program.done})
-        result = program.failure or "none lost" + (", above %d s" % GOAL_S if max(program.pauses.values()) > GOAL_S else "")
-        print("| %s | %s | %d | %d | %s |" % (program.name, " | ".join(pauses), len(program.sent), twice, result), flush=True)
+        is_slow = any(program.pauses.get(fault, 0) > GOAL_S for fault in failovers)
+        result = program.failure or "none lost" + (", above %d s" % GOAL_S if is_slow else "")
+        cells = (program.name, *pauses, len(program.sent), twice, len(program.deferred), result)
+        print("| %s |" % " | ".join(map(str, cells)), flush=True)
     for program in programs:
         if program.failure or is_verbose:
             print("\n%s said:\n%s" % (program.name, "\n".join(program.messages[None if is_verbose else -40:])), flush=True)

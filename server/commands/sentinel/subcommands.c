@@ -35,31 +35,34 @@ static bool begin_named(struct bzs_call *call, struct bzs_sentinel_report *repor
 
 /* ---- Questions ---- */
 
-static bool has_leader(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
+static bool has_master_changed(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
     struct bzs_sentinel_master master;
-    (void)wait;
     bzs_sentinel_master(state->worker->server, &master);
-    return master.is_up;
+    return (uint64_t)master.since_ms != wait->value || (master.is_up && master.doubted_until_ms == 0);
 }
 
+/** The suspension's `value` is the master's `since_ms`. */
 static const struct bzs_suspend_reason for_leader = {.resumption = BZS_RESUME_DISPATCH,
                                                      .at_shutdown = BZS_SHUTDOWN_WAKES,
                                                      .shown_as = BZS_POSTPONED,
-                                                     .is_over = has_leader};
+                                                     .is_over = has_master_changed};
 
 /**
- * Postpones the command during an election, and returns true then. Most clients report an error to their
- * application if no Sentinel knows a master. The deadline counts from the loss of the leader, so a member
- * that is cut off from the others soon replies at once.
+ * Postpones the command during an election or while the leader seems to have crashed, and returns true then.
+ * Most clients report an error or pause for seconds if they get no master or a dead one. The deadline counts
+ * from the loss of the leader, so a member that is cut off from the others soon replies at once.
  */
 static bool awaits_leader(const struct bzs_sentinel_report *report) {
     struct bzs_call *call = report->call;
+    const struct bzs_sentinel_master *master = &report->master;
     int64_t until_ms =
-        report->master.since_ms + LEADER_WAIT_TIMEOUTS * call->server->config->group.election_ms;
-    if (report->master.is_up || call->session->worker->tick_ms >= until_ms || call->server->stopping ||
-        !bzs_call_may_suspend(call))
+        master->is_up ? master->doubted_until_ms
+                      : master->since_ms + LEADER_WAIT_TIMEOUTS * call->server->config->group.election_ms;
+    if (call->session->worker->tick_ms >= until_ms || call->server->stopping || !bzs_call_may_suspend(call))
         return false;
-    bzs_session_suspend(call, (struct bzs_suspension){.reason = &for_leader, .until_ms = until_ms});
+    bzs_session_suspend(call, (struct bzs_suspension){.reason = &for_leader,
+                                                      .until_ms = until_ms,
+                                                      .value = (uint64_t)master->since_ms});
     return true;
 }
 

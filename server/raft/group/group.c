@@ -149,6 +149,12 @@ static void receive_message(void *user, const char *from, uint8_t kind, struct b
         group->context.receive_bus(group->context.user, from, (enum bzs_bus_kind)kind, message);
 }
 
+static void lose_link(void *user, const char *from) {
+    const struct bzs_group_thread *group = user;
+    if (group->context.lose_link != NULL)
+        group->context.lose_link(group->context.user, from);
+}
+
 static struct bzs_send_item *greet(void *user, const char *address) {
     const struct bzs_group_thread *group = user;
     struct bzs_reply text = {0};
@@ -360,7 +366,8 @@ static bool open_member(struct bzs_group_thread *group, blitzdb_error *error) {
 static bool open_links(struct bzs_group_thread *group, blitzdb_error *error) {
     const struct bzs_group_context *context = &group->context;
     group->links = bzs_links_open(&(struct bzs_peer_context){context->config, context->messages, context->tls,
-                                                             receive_message, group, greet, adopt_link});
+                                                             receive_message, group, greet, adopt_link,
+                                                             .lose = lose_link});
     if (group->links == NULL)
         succeeds(errno, "'group-port'", error);
     return group->links != NULL;

@@ -37,7 +37,8 @@ struct bzs_group_context {
     void (*greet)(void *user, struct bzs_reply *message);
     /** Takes over the connection of a follower that forwards clients. It may be NULL. */
     void (*adopt_link)(void *user, struct bzs_peer_connection *connection);
-    void (*fail_server)(void *user); /**< The member has failed, so the server must stop. */
+    void (*lose_link)(void *user, const char *from); /**< An incoming link has ended. It may be NULL. */
+    void (*fail_server)(void *user);                 /**< The member has failed, so the server must stop. */
     void *user;
 };
 

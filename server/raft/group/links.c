@@ -107,6 +107,8 @@ static void report_error(struct bzs_links *links, struct link *link, const char 
  */
 static void fail(struct bzs_links *links, struct link *link, const char *why) {
     report_error(links, link, why);
+    if (link->purpose == INBOUND && link->connection.is_open && links->context.lose != NULL)
+        links->context.lose(links->context.user, link->connection.address);
     bzs_peer_connection_end(&link->connection);
     bzs_send_queue_clear(&link->queue);
     if (link->purpose == INBOUND)

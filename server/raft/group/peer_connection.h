@@ -27,6 +27,8 @@ struct bzs_peer_context {
     struct bzs_send_item *(*greet)(void *user, const char *address);
     /** Takes over an incoming connection that carries tunnels, or leaves it to be closed. It may be NULL. */
     void (*adopt)(void *user, struct bzs_peer_connection *connection);
+    /** Learns that an incoming link of this member has ended. It may be NULL. */
+    void (*lose)(void *user, const char *from);
 };
 
 /**

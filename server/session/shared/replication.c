@@ -64,6 +64,10 @@ static void adopt_link(void *user, struct bzs_peer_connection *connection) {
         server->forwarding.adopt_link(server, connection);
 }
 
+static void lose_link(void *user, const char *from) {
+    bzs_sentinel_note_lost_link(user, from);
+}
+
 static void fail_server(void *user) {
     struct bzs_server *server = user;
     server->group_status = BLITZDB_IO;
@@ -129,6 +133,7 @@ bool bzs_replication_start(struct bzs_server *server) {
                                               .receive_bus = receive_bus,
                                               .greet = greet,
                                               .adopt_link = adopt_link,
+                                              .lose_link = lose_link,
                                               .fail_server = fail_server,
                                               .user = server};
     blitzdb_error *error = &server->loader.error;

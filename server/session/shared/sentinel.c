@@ -52,11 +52,23 @@ void bzs_sentinel_follow_status(struct bzs_server *server) {
     /* A leader that is transferring leadership does not attract new clients. */
     bool is_up =
         address != NULL && (view.leader_id != view.id || server->raft_status->role == BZS_ROLE_LEADER);
-    if (is_up != master->is_up || (is_up && view.leader_id != master->id))
+    if (is_up != master->is_up || (is_up && view.leader_id != master->id)) {
         master->since_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+        master->doubted_until_ms = 0;
+        if (master->is_up && master->id == view.id)
+            master->deposed_ms = master->since_ms;
+    }
     master->is_up = is_up;
     if (is_up)
         set_leader(server, view.leader_id, address);
+    pthread_mutex_unlock(&server->sentinel.mutex);
+}
+
+void bzs_sentinel_note_lost_link(struct bzs_server *server, const char *address) {
+    struct bzs_sentinel_master *master = &server->sentinel.master;
+    pthread_mutex_lock(&server->sentinel.mutex);
+    if (strcmp(master->address, address) == 0)
+        master->doubted_until_ms = bzs_clock_ms(CLOCK_MONOTONIC) + server->config->group.election_ms;
     pthread_mutex_unlock(&server->sentinel.mutex);
 }
 
@@ -64,6 +76,16 @@ void bzs_sentinel_master(struct bzs_server *server, struct bzs_sentinel_master *
     pthread_mutex_lock(&server->sentinel.mutex);
     *master_out = server->sentinel.master;
     pthread_mutex_unlock(&server->sentinel.mutex);
+}
+
+bool bzs_sentinel_may_have_misled(struct bzs_server *server, int64_t connected_ms) {
+    struct bzs_sentinel_master master;
+    if (server->config->sentinel.port == 0)
+        return false;
+    bzs_sentinel_follow_status(server); /* A worker can see a new role before the notification. */
+    bzs_sentinel_master(server, &master);
+    /* The other members learn of a change within an election timeout. */
+    return master.deposed_ms != 0 && connected_ms < master.deposed_ms + server->config->group.election_ms;
 }
 
 /* ---- Failover. The request is the leader's term (8 bytes, little endian). ---- */

@@ -25,8 +25,17 @@ void bzs_sentinel_deinit(struct bzs_sentinel *sentinel);
  */
 void bzs_sentinel_follow_status(struct bzs_server *server);
 
+/** Notes that the member with this address has closed a link, which is the first sign of a crash. */
+void bzs_sentinel_note_lost_link(struct bzs_server *server, const char *address);
+
 /** Copies what this member knows about the leader. */
 void bzs_sentinel_master(struct bzs_server *server, struct bzs_sentinel_master *master_out);
+
+/**
+ * Returns true if a client that connected at this time, on the monotonic clock, may have been sent here by a
+ * Sentinel reply that is now out of date. It is false without `sentinel-port`.
+ */
+bool bzs_sentinel_may_have_misled(struct bzs_server *server, int64_t connected_ms);
 
 /** Returns how long a client waits for a failover. A leadership transfer gives up sooner. */
 static inline int64_t bzs_sentinel_failover_timeout_ms(const struct bzs_server *server) {

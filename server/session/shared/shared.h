@@ -81,8 +81,10 @@ struct bzs_forwarding {
 struct bzs_sentinel_master {
     uint64_t id; /**< the last known leader, or 0 if there was none since the start */
     char address[BZS_MEMBER_ADDRESS_SIZE];
-    bool is_up;       /**< That member is still the leader. */
-    int64_t since_ms; /**< when `id` or `is_up` last changed, on the monotonic clock */
+    bool is_up;               /**< That member is still the leader. */
+    int64_t since_ms;         /**< when `id` or `is_up` last changed, on the monotonic clock */
+    int64_t doubted_until_ms; /**< The leader has closed a link, and may turn out to be dead by this time. */
+    int64_t deposed_ms;       /**< when this member last stopped being the master, or 0 */
 };
 
 /** The state of a member as a Sentinel (sentinel.h). */

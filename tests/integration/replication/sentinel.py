@@ -11,7 +11,7 @@ import tempfile
 from certificates import Certificates
 from group_process import Group, SentinelMember, reserve_port, until
 from server_process import TIMEOUT_S, ServerProcess, stopped_at_end
-from wire import Client, Failure, client_of, connect, encode, expect
+from wire import Client, Failure, client_of, connect, encode, expect, receive_rest
 
 NAME = "mymaster"
 SECRET = ("--group-secret", "sixteen letters!")
@@ -161,6 +161,21 @@ def check_failover_command(group):
         same(application.ask("PING"), [b"pong", b""])
 
 
+def check_former_leader(group):
+    """A former leader closes the clients that Sentinel has sent there, because they do not understand MOVED."""
+    old = group.settle()
+    reader, blocked, cluster_client = (at(old.port) for _ in range(3))
+    same(reader.ask("GET", "nothing"), None)
+    cluster_client.ask("CLUSTER", "SLOTS")
+    blocked.connection.sendall(encode("BLPOP", "nothing", 0))
+    until(lambda: old.info("clients")["blocked_clients"] == "1", "the client is blocked")
+    same(at(old.sentinel_port).ask("SENTINEL", "FAILOVER", NAME), b"OK")
+    reader.connection.sendall(encode("GET", "nothing"))
+    same([receive_rest(client.connection) for client in (reader, blocked)], [b"", b""])
+    fails(cluster_client.ask("GET", "nothing"), "MOVED")
+    fails(until(lambda: old.attempt(lambda: old.ask("GET", "nothing")), "later clients are redirected"), "MOVED")
+
+
 def check_failures(group):
     old = group.settle()
     clients = [at(port) for member in group.followers() for port in (member.port, member.sentinel_port)]
@@ -189,6 +204,7 @@ def case_group(options):
         check_like_redis(group.leader(), options.redis)
         check_isolation(group)
         check_failover_command(group)
+        check_former_leader(group)
         check_failures(group)
 
 

@@ -32,7 +32,7 @@ def write_and_read_for_ever(write, read):
         say("sent", number)
         unread.append(number)
         while len(unread) > 1:
-            if int(read("job:%d" % unread[0]) or -1) == unread[0]:
+            if read("job:%d" % unread[0]) in (unread[0], b"%d" % unread[0]):
                 say("done", unread[0])
             unread.popleft()
 
