@@ -46,7 +46,8 @@ typedef int (*blitzdb_large_change_fn)(void *user, uint32_t event);
  * @brief Sets the callback for large changes. Without one, every event counts as answered with 0.
  *
  * The events come from calls outside sections and transactions that set a large string, store or derive a
- * large collection, or remove a large range of a sorted set, and from blitzdb_section_log_ahead().
+ * large collection, or remove a large range of a sorted set, and from the transactions that use the functions
+ * below.
  *
  * @param[in] db any handle except that of a section.
  * @param[in] fn,user the callback, or NULL for none. A change that has begun may still call the previous one.
@@ -62,6 +63,26 @@ typedef int (*blitzdb_large_change_fn)(void *user, uint32_t event);
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_watch_large_changes(blitzdb *db,
                                                                          blitzdb_large_change_fn fn,
                                                                          void *user);
+
+/**
+ * @brief Lets calls in an optimistic transaction pause it while they derive a large collection, or remove a
+ * large range of a sorted set.
+ *
+ * Such a call then computes without locks, as it does outside a transaction. Its callbacks must not use the
+ * transaction. If the pause causes a conflict, the call returns ::BLITZDB_CONDITION_FAILED. After any such
+ * call, add the keys again with blitzdb_section_add_keys(), which also reports a conflict. A transaction that
+ * has added all keys is never paused in this way.
+ *
+ * @param[in] section an optimistic transaction (optimistic.h). The call does nothing for NULL, or for an
+ * ordinary section.
+ * @param[in] allows nonzero to allow pauses, and 0 to forbid them again.
+ * @par Threads
+ * the thread of the transaction.
+ * @par Complexity
+ * constant.
+ * @since 0.1.2
+ */
+BLITZDB_API void blitzdb_section_allow_pauses(blitzdb_section *section, int allows);
 
 /**
  * @brief Pauses a large optimistic transaction and logs its changes in pieces, so that its commit logs only a

@@ -5,11 +5,12 @@
  *
  * A source is unchanged as long as its key has the same root page as its read view. If all sources are small,
  * or one has changed and the program asks for no retry (blitzdb/large_change.h), the result is computed under
- * the locks. In a transaction it is always computed under the locks, from the staged data.
+ * the locks. In a transaction it is computed under the locks, from the staged data, unless the transaction
+ * may pause.
  */
 #include "collections/reading.h"
 #include "write/assignment.h"
-#include "write/section.h"
+#include "write/optimistic.h"
 
 struct derivation {
     blitzdb *db;
@@ -153,6 +154,33 @@ static blitzdb_status make_unlocked_and_store(struct derivation *job) {
     return status;
 }
 
+/**
+ * Works like make_unlocked_and_store() in an optimistic transaction, which pauses meanwhile. The transaction
+ * takes over the parts, because it may still be rolled back.
+ */
+static blitzdb_status make_paused(struct derivation *job, bool stores) {
+    struct bzd_section *section = job->db->section;
+    struct bzd_parts_log *parts = &job->result.parts;
+    if (bzd_buffer_reserve(&section->adopted, sizeof *parts) != BLITZDB_OK ||
+        bzd_optimistic_pause(section) != BLITZDB_OK)
+        return BLITZDB_NO_MEMORY;
+    blitzdb_status status = make(job);
+    if (status == BLITZDB_OK && stores && !bzd_assignment_can_fit(&job->result, section->core))
+        status = BLITZDB_MEMORY_LIMIT;
+    if (status == BLITZDB_OK && stores)
+        bzd_assignment_prepare(&job->result, job->db);
+    struct bzd_parts_log logged = *parts;
+    const blitzdb_status resumed = bzd_optimistic_add_keys(section, job->keys, job->count + 1);
+    job->may_compute_locked = true;
+    status = resumed != BLITZDB_OK ? resumed : status;
+    if (status == BLITZDB_OK && stores)
+        status = store(job, job->db);
+    if (status != BLITZDB_OK || parts->unused != 0) /* No record of the transaction uses them. */
+        logged.number = 0;
+    (void)bzd_buffer_append(&section->adopted, &logged, sizeof logged);
+    return status;
+}
+
 static blitzdb_status make_and_store(struct derivation *job) {
     if (job->db->scope != NULL)
         return make_and_stage(job, job->db->scope);
@@ -185,7 +213,9 @@ blitzdb_status blitzdb_derive(blitzdb *db, size_t count, const blitzdb_key sourc
     if (status != BLITZDB_OK)
         return status;
     status = locked(&job, BLITZDB_SECTION_READS, freeze);
-    if (status == BLITZDB_OK)
+    if (status == BLITZDB_OK && bzd_optimistic_may_pause(db) && !is_small(&job))
+        status = make_paused(&job, target != NULL);
+    else if (status == BLITZDB_OK)
         status = target != NULL ? make_and_store(&job) : make(&job);
     if (status == BLITZDB_OK && outcome_out != NULL)
         *outcome_out = job.outcome;

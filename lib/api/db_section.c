@@ -222,6 +222,7 @@ static blitzdb_status begin(struct bzd_section *section, const blitzdb *db,
     section->kind = options->kind;
     (void)bzd_section_handle(section, 0);
     bzd_buffer_init(&section->records, &db->core->env);
+    bzd_buffer_init(&section->adopted, &db->core->env);
     blitzdb_status status = admit(section);
     if (status != BLITZDB_OK)
         return status;
@@ -305,6 +306,11 @@ blitzdb_status blitzdb_section_pause(blitzdb_section *section) {
     return status;
 }
 
+void blitzdb_section_allow_pauses(blitzdb_section *section, int allows) {
+    if (section != NULL)
+        section->optimistic.allows_pauses = allows != 0;
+}
+
 /** Logs the records of a paused transaction in parts, and replaces them with a JOIN. */
 static void log_ahead(struct bzd_section *section, struct bzd_parts_log *parts) {
     struct bzd_buffer join = {.env = &section->core->env};
@@ -364,6 +370,20 @@ blitzdb_status blitzdb_section_rollback(blitzdb_section *section) {
     return blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
 }
 
+/** Ends all parts that were logged ahead of the section's records. No lock is held. */
+static __attribute__((cold)) void end_parts(blitzdb_section *ended, bool is_logged) {
+    struct bzd_buffer *adopted = &ended->section.adopted;
+    for (size_t at = 0; at <= adopted->size; at += sizeof ended->parts) {
+        struct bzd_parts_log parts = ended->parts;
+        if (at < adopted->size)
+            memcpy(&parts, adopted->data + at, sizeof parts);
+        if (is_logged)
+            bzd_parts_log_note_use(&parts);
+        bzd_parts_log_end(&parts, ended->section.core);
+    }
+    bzd_buffer_deinit(adopted);
+}
+
 blitzdb_status blitzdb_section_end(blitzdb_section *ended, unsigned durability) {
     if (ended == NULL)
         return BLITZDB_INVALID;
@@ -385,9 +405,8 @@ blitzdb_status blitzdb_section_end(blitzdb_section *ended, unsigned durability) 
     release(section);
     if (section->held_guard != NULL)
         section->held_guard->release(section->held_guard);
-    if (position != 0)
-        bzd_parts_log_note_use(&ended->parts);
-    bzd_parts_log_end(&ended->parts, core);
+    if (ended->parts.number != 0 || section->adopted.data != NULL)
+        end_parts(ended, position != 0);
     if (section->kind != BLITZDB_SECTION_READS) {
         bzd_core_free_detached(core);
         (void)bzd_evict_make_room(core, 0);

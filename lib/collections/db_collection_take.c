@@ -8,6 +8,7 @@
 #include "collections/db_collection_write.h"
 #include "collections/rank_range.h"
 #include "collections/reading.h"
+#include "write/optimistic.h"
 #include "write/parts_log.h"
 
 static blitzdb_status find_ranks(const struct bzd_value *value, const blitzdb_range *range,
@@ -63,7 +64,14 @@ static blitzdb_status remove_and_replace(struct removal *removal, blitzdb *db, s
         return BLITZDB_BUSY;
     const struct bzd_edit cut = {
         .kind = BZD_EDIT_CUT, .rank = removal->ranks.rank, .count = removal->ranks.count};
+    if (db->section != NULL && bzd_optimistic_pause(db->section) != BLITZDB_OK)
+        return BLITZDB_BUSY;
     blitzdb_status status = after->type->apply(after->trees, &cut, NULL);
+    const blitzdb_status resumed =
+        db->section != NULL
+            ? bzd_optimistic_add_keys(db->section, &(blitzdb_key){key.data, key.size, db->keyspace}, 1)
+            : BLITZDB_OK;
+    status = resumed != BLITZDB_OK ? resumed : status;
     return status == BLITZDB_OK ? bzd_request_submit(&removal->request, db, key.data, key.size) : status;
 }
 
@@ -82,14 +90,16 @@ static blitzdb_status take_from_copy(const struct bzd_request *take, blitzdb *db
     const uint64_t bytes = bzd_value_bytes(&removal.before);
     bzd_value_release(&removal.after);
     bzd_value_release(&removal.before);
-    bzd_heap_collect_bytes(&db->core->store.heap, bytes);
+    if (db->section == NULL)
+        bzd_heap_collect_bytes(&db->core->store.heap, bytes);
     return status;
 }
 
 static __attribute__((cold)) blitzdb_status take_many(struct bzd_request take, blitzdb *db,
                                                       struct bzd_slice key) {
     blitzdb_status status = take_from_copy(&take, db, key);
-    for (unsigned attempts = 1; status == BLITZDB_BUSY && bzd_large_change_retries(db->core, attempts);
+    for (unsigned attempts = 1;
+         status == BLITZDB_BUSY && db->section == NULL && bzd_large_change_retries(db->core, attempts);
          attempts++)
         status = take_from_copy(&take, db, key);
     take.run = run_take;
@@ -103,7 +113,8 @@ blitzdb_status blitzdb_collection_take(blitzdb *db, const void *key, size_t key_
     blitzdb_status status = bzd_range_read(given, &range);
     if (status != BLITZDB_OK)
         return status;
-    const bool may_unlock = db != NULL && db->scope == NULL && db->section == NULL;
+    const bool may_unlock =
+        db != NULL && db->scope == NULL && (db->section == NULL || bzd_optimistic_may_pause(db));
     const struct bzd_request request = {.run = may_unlock ? run_take_few : run_take,
                                         .type = type,
                                         .range = &range,

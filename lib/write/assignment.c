@@ -13,7 +13,8 @@ static bool is_large(const struct bzd_assignment *assignment) {
 }
 
 void bzd_assignment_prepare(struct bzd_assignment *assignment, const blitzdb *db) {
-    if (db->section == NULL && is_large(assignment))
+    if (is_large(assignment) &&
+        (db->section == NULL || (bzd_is_optimistic(db) && !db->section->optimistic->is_working)))
         bzd_parts_log_ahead(&assignment->parts, db->core,
                             &(struct bzd_parts_source){.value = &assignment->value});
 }
@@ -60,12 +61,12 @@ static blitzdb_status choose_record(struct bzd_txn *txn, struct bzd_assignment *
     }
     if (assignment->is_one_record || !is_large(assignment) || checkpoint->window == BZD_WINDOW_OPENING)
         return bzd_record_of_collection(&assignment->value, edits, record);
-    /* After a rollback, the parts would stay in the memory of the followers. */
-    if (core->uses_consensus && bzd_is_optimistic(db))
+    const bool has_parts = bzd_parts_log_is_valid(&assignment->parts, core);
+    /* Parts that are logged here get no FORGET after a rollback, and would stay in the followers' memory. */
+    if (!has_parts && core->uses_consensus && bzd_is_optimistic(db))
         return bzd_record_of_collection(&assignment->value, edits, record);
-    blitzdb_status status = bzd_parts_log_is_valid(&assignment->parts, core)
-                                ? BLITZDB_OK
-                                : bzd_parts_log_locked(&assignment->parts, core, &assignment->value);
+    blitzdb_status status =
+        has_parts ? BLITZDB_OK : bzd_parts_log_locked(&assignment->parts, core, &assignment->value);
     bzd_record_adoption(&assignment->value, record);
     record->number = assignment->parts.number;
     return status;

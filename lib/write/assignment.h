@@ -29,8 +29,8 @@ struct bzd_assignment {
 bool bzd_assignment_can_fit(const struct bzd_assignment *assignment, const struct bzd_core *core);
 
 /**
- * Logs the parts of a large collection while no key is locked. It does nothing in a section. A failure is
- * ignored here, because staging tries again.
+ * Logs the parts of a large collection while no key is locked. It does nothing in a section that is not
+ * paused. A failure is ignored here, because staging tries again.
  */
 void bzd_assignment_prepare(struct bzd_assignment *assignment, const blitzdb *db);
 

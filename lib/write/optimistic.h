@@ -28,6 +28,7 @@ struct bzd_optimistic {
     /** The transaction may wait for shards from this index on without breaking the lock order. */
     uint32_t locked_end;
     bool is_working;
+    bool allows_pauses; /**< see blitzdb_section_allow_pauses() */
     bool has_seen_all;
     bool has_changes;
     /** The transaction's records are valid only if no snapshot begins or ends before the commit. */
@@ -58,6 +59,11 @@ void bzd_optimistic_discard(struct bzd_section *section);
 
 static inline bool bzd_is_optimistic(const blitzdb *db) {
     return db->section != NULL && db->section->optimistic != NULL;
+}
+
+/** Returns true if a call through this handle may pause its transaction in order to work without locks. */
+static inline bool bzd_optimistic_may_pause(const blitzdb *db) {
+    return bzd_is_optimistic(db) && db->section->optimistic->allows_pauses && !db->section->whole;
 }
 
 /**

@@ -31,8 +31,10 @@ struct bzd_section {
     struct bzd_shard_set shards;
     struct bzd_buffer records; /**< encoded one behind the other */
     uint32_t record_count;
-    bool is_lost;                      /**< the log has failed since the first of them */
-    size_t promised;                   /**< bytes that the log keeps free for them; 0: nothing was logged */
+    bool is_lost;    /**< the log has failed since the first of them */
+    size_t promised; /**< bytes that the log keeps free for them; 0: nothing was logged */
+    /** An array of the `struct bzd_parts_log` of its ADOPT records, which end with the section. */
+    struct bzd_buffer adopted;
     struct bzd_optimistic *optimistic; /**< NULL unless this is an optimistic transaction (optimistic.h) */
     struct bzd_guard *held_guard;      /**< the guard to release when the section ends, or NULL */
     const char *refusal;               /**< the text for blitzdb_handle_error() */

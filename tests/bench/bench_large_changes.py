@@ -74,12 +74,13 @@ def measure(group, name, *command):
     waits = results.get()
     writer.join()
     row = (name, took_s, len(waits), waits[len(waits) * 999 // 1000] * 1000, waits[-1] * 1000, elections, str(reply)[:30])
-    print("%-18s %6.1f s %8d writes  p99.9 %6.1f ms  longest %7.1f ms  %d elections  %s" % row, flush=True)
+    print("%-20s %6.1f s %8d writes  p99.9 %6.1f ms  longest %7.1f ms  %d elections  %s" % row, flush=True)
 
 
 def sorted_set(group, options):
     fill(group, FILL_SORTED_SET, "source", options.elements)
     measure(group, "ZUNIONSTORE", "ZUNIONSTORE", "result", 1, "source")
+    measure(group, "the same in a script", "EVAL", "return redis.call('ZUNIONSTORE', 'result', 1, 'source')", 0)
     measure(group, "ZREMRANGEBYSCORE", "ZREMRANGEBYSCORE", "source", 0, options.elements * 9 // 10)
 
 

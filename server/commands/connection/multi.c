@@ -143,10 +143,24 @@ static void dispatch(struct bzs_call *call, struct bzs_multi *multi) {
         execute(call, multi);
 }
 
+static bool has_long_write(const struct bzs_call *exec, const struct bzs_multi *multi) {
+    struct bzs_call call = *exec;
+    for (size_t i = 0; i < multi->command_count; i++) {
+        call.command = multi->commands[i]->command;
+        call.argv = multi->commands[i]->argv;
+        call.argc = multi->commands[i]->argc;
+        if (call.command->is_long != NULL && (call.command->flags & BZS_WRITE) != 0 &&
+            call.command->is_long(&call))
+            return true;
+    }
+    return false;
+}
+
 /** Returns true if the transaction should run in the job pool, where it can be replicated in pieces. */
 static bool is_large_in_group(const struct bzs_call *call, const struct bzs_multi *multi) {
-    return call->server->group != NULL && multi->memory_bytes >= BLITZDB_LARGE_CHANGE_BYTES &&
-           multi->may_write && !multi->runs_once && bzs_call_may_suspend(call);
+    return call->server->group != NULL && multi->may_write && !multi->runs_once &&
+           bzs_call_may_suspend(call) &&
+           (multi->memory_bytes >= BLITZDB_LARGE_CHANGE_BYTES || has_long_write(call, multi));
 }
 
 /** The commands still see themselves in a transaction: CLIENT LIST shows it, UNWATCH does nothing. */

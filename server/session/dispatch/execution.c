@@ -144,16 +144,36 @@ static bool prepare(struct bzs_execution *execution, struct bzs_call *call) {
     return status == BLITZDB_OK;
 }
 
+/** Runs a long command that may release the locks while it computes. Adding its keys again finds a conflict.
+ */
+static void handle_with_pauses(struct bzs_execution *execution, struct bzs_call *call) {
+    struct bzs_scope scope;
+    execution->run.is_long = true;
+    blitzdb_section_allow_pauses(execution->run.section, true);
+    call->command->handler(call);
+    blitzdb_section_allow_pauses(execution->run.section, false);
+    bzs_scope_of_call(&scope, call);
+    if (bzs_execution_add_keys(execution, &scope, false) == BLITZDB_NO_MEMORY) {
+        execution->run.status = BLITZDB_NO_MEMORY;
+        bzs_execution_roll_back(execution, BZS_RUN_REFUSED);
+    }
+    bzs_scope_deinit(&scope);
+}
+
 static void handle(struct bzs_execution *execution, struct bzs_call *call) {
     const struct bzs_command *command = call->command;
     if ((command->traits & BZS_RUNS_SCRIPT) != 0) {
         bzs_execution_run_script(execution, call);
         return;
     }
-    bool is_long = command->is_long != NULL && execution->may_offload && command->is_long(call);
-    if (is_long && bzs_execution_roll_back(execution, BZS_RUN_OFFLOAD))
+    const bool is_long = command->is_long != NULL &&
+                         (execution->may_offload || execution->offloaded != NULL) && command->is_long(call);
+    if (is_long && execution->may_offload && bzs_execution_roll_back(execution, BZS_RUN_OFFLOAD))
         return;
-    command->handler(call);
+    if (is_long && execution->offloaded != NULL && execution->conflicts < BZS_EXECUTION_FREE_RETRIES)
+        handle_with_pauses(execution, call);
+    else
+        command->handler(call);
     if (bzs_modes_matter(call)) {
         bzs_modes_track(call);
         bzs_monitor_show(call);

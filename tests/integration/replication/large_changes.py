@@ -36,6 +36,8 @@ def large_writes(options):
     yield [("HSET", "large", "a", half, "b", half)], 2
     yield [("MULTI",), ("RPUSH", "large", half), ("RPUSH", "large", half), ("EXEC",)], [1, 2]
     yield [("ZUNIONSTORE", "large", 1, "members")], MEMBERS
+    yield [("MULTI",), ("ZUNIONSTORE", "large", 1, "members"), ("ZPOPMIN", "large"), ("ZREMRANGEBYRANK", "large", 0, -2),
+           ("EXEC",)], [MEMBERS, [b"0" * 60, b"0"], MEMBERS - 2]
     if options.scripts:
         yield [("EVAL", FILL_SCRIPT, 1, "large")], 60
 
@@ -97,13 +99,22 @@ def refusals_change_nothing(options):
         group.digest()
 
 
-def writers_of_the_same_key_lose_nothing(options):
+def run_all(member, commands, is_transaction):
+    with contextlib.closing(member.client()) as client:
+        return ask_all(client, [("MULTI",), *commands, ("EXEC",)])[-1] if is_transaction else ask_all(client, commands)
+
+
+def writers_beside_a_transaction_lose_nothing(options):
+    writers_of_the_same_key_lose_nothing(options, is_transaction=True)
+
+
+def writers_of_the_same_key_lose_nothing(options, is_transaction=False):
     """A large change is computed again if one of its keys is written meanwhile, and those writers then wait."""
     with Group(options.server) as group, concurrent.futures.ThreadPoolExecutor() as pool:
         leader = settle_format(group)
         add_members(leader, "members")
         commands = [("ZUNIONSTORE", "copy", 1, "members"), ("ZREMRANGEBYSCORE", "members", 10, "+inf")]
-        large = pool.submit(lambda: [leader.ask(*command) for command in commands])
+        large = pool.submit(run_all, leader, commands, is_transaction)
         added = 0
         with contextlib.closing(leader.client()) as client:
             while not large.done():
@@ -133,7 +144,7 @@ def losing_the_quorum_ends_the_change(options):
 
 
 CASES = [each_kind_travels_in_pieces, refusals_change_nothing, writers_of_the_same_key_lose_nothing,
-         losing_the_quorum_ends_the_change]
+         writers_beside_a_transaction_lose_nothing, losing_the_quorum_ends_the_change]
 
 
 def main():

@@ -275,11 +275,11 @@ static int check_next_member(void *next, const blitzdb_element *element) {
     return 0;
 }
 
-static blitzdb_status take_range(unsigned *next) {
+static blitzdb_status take_range(blitzdb *db, unsigned *next) {
     const blitzdb_range range = {
         .struct_size = sizeof range, .kind = BLITZDB_RANGE_SCORE, .min_score = 100, .max_score = 5099};
-    return blitzdb_collection_take(leader->db, "z", 1, BLITZDB_TYPE_SORTED_SET, &range, check_next_member,
-                                   next, NULL);
+    return blitzdb_collection_take(db, "z", 1, BLITZDB_TYPE_SORTED_SET, &range, check_next_member, next,
+                                   NULL);
 }
 
 /* A large range is logged as its ranks. The key keeps its expiry, and later edits still apply to it. */
@@ -290,7 +290,7 @@ Test(db_large_change, range) {
     OK(blitzdb_expire(leader->db, "z", 1, 5000));
     const uint64_t position = blitzdb_log_position(leader->db);
 
-    OK(take_range(&next));
+    OK(take_range(leader->db, &next));
 
     cr_assert(next == 5100 && blitzdb_log_position(leader->db) < position + 100);
     add_members(leader->db, 102);
@@ -326,6 +326,51 @@ Test(db_large_change, derived_result) {
     cr_assert_eq(length_of(follower, "k"), MEMBER_COUNT + 3);
 }
 
+static blitzdb_status make_unlocked(void *user, size_t count, blitzdb *const sources[], blitzdb *result) {
+    (void)user;
+    cr_assert_eq(count, 1);
+    uint64_t length = 0;
+    OK(blitzdb_collection_length(sources[0], "", 0, BLITZDB_TYPE_SORTED_SET, &length));
+    cr_assert_eq(length, 4000);                 /* The transaction sees its own removal. */
+    cr_assert_eq(length_of(leader, "z"), 9000); /* This call would block if the key were locked. */
+    add_members(result, MEMBER_COUNT);
+    return BLITZDB_OK;
+}
+
+static blitzdb_status compute_in_transaction(bool commits) {
+    const blitzdb_key keys[] = {{"z", 1, 0}, {"k", 1, 0}};
+    const blitzdb_section_options options = {.struct_size = sizeof options, .keys = keys, .key_count = 2};
+    blitzdb_section *section;
+    blitzdb *inside;
+    OK(blitzdb_section_begin_optimistic(leader->db, &options, &section));
+    OK(blitzdb_section_handle(section, 0, &inside));
+    blitzdb_section_allow_pauses(section, 1);
+    OK(take_range(inside, &(unsigned){100}));
+    OK(blitzdb_section_add_keys(section, keys, 2));
+    const blitzdb_status status = blitzdb_derive(inside, 1, keys, keys + 1, make_unlocked, NULL, NULL);
+    cr_assert_eq(blitzdb_section_add_keys(section, keys, 2), status);
+    OK(status == BLITZDB_OK && commits ? blitzdb_section_end(section, 0) : blitzdb_section_rollback(section));
+    return status;
+}
+
+/* A transaction that allows pauses computes without locks. A conflict or a rollback leaves nothing behind. */
+Test(db_large_change, computed_in_transaction) {
+    add_members(leader->db, 9000);
+    OK(compute_in_transaction(false));
+    expect_pieces_and_no_parts();
+    IS(blitzdb_exists(follower->db, "k", 1), NOT_FOUND);
+
+    pieces = 2;
+    amid = write_the_key;
+    IS(compute_in_transaction(true), CONDITION_FAILED);
+    expect_pieces_and_no_parts();
+    cr_assert_eq(length_of(follower, "z"), 9000);
+
+    OK(compute_in_transaction(true));
+    expect_pieces_and_no_parts();
+    cr_assert(length_of(follower, "z") == 4000 && length_of(follower, "k") == MEMBER_COUNT);
+}
+
 /* A JOIN whose parts are missing or are no records empties the follower. */
 Test(db_large_change, damaged_join) {
     const struct bzd_record part = {
@@ -353,7 +398,7 @@ static bool survive_refusal(const struct node *victim, unsigned change, uint64_t
     mem_env_fail(victim->env, &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = nth});
     const blitzdb_status status = change == 0   ? blitzdb_set(leader->db, "k", 1, value, sizeof value)
                                   : change == 1 ? write_in_transaction()
-                                                : take_range(&next);
+                                                : take_range(leader->db, &next);
     replicate();
     const bool has_failed = mem_env_faults(victim->env) > 0;
     mem_env_disarm(victim->env);
