@@ -15,7 +15,10 @@ if(NOT sanitizer_at EQUAL -1)
 endif()
 blitzdb_add_program(crash 900 simulate --seed 1 --runs ${runs})
 blitzdb_add_program(crash 300 scenarios)
-target_link_libraries(simulate PRIVATE blitzdb_simulation)
+# The log of users is in a library, so that mistakes.py can replace it.
+add_library(blitzdb_simulated_users STATIC users.c ${PROJECT_SOURCE_DIR}/server/acl/user_log.c)
+target_link_libraries(blitzdb_simulated_users PRIVATE blitzdb_consensus blitzdb_test_support blitzdb_warnings)
+target_link_libraries(simulate PRIVATE blitzdb_simulation blitzdb_simulated_users)
 target_link_libraries(scenarios PRIVATE blitzdb_simulation)
 
 if(CMAKE_CROSSCOMPILING OR NOT BLITZDB_PYTHON OR CMAKE_C_FLAGS MATCHES "-fsanitize=|--coverage")
@@ -27,8 +30,8 @@ blitzdb_add_script(crash 300 simulate_campaign sh ${CMAKE_CURRENT_SOURCE_DIR}/ca
 set(recipe
     $<TARGET_FILE:simulate> ${CMAKE_C_COMPILER} -D_GNU_SOURCE -I${PROJECT_SOURCE_DIR}/lib
     "-I$<JOIN:$<TARGET_PROPERTY:blitzdb_consensus,INCLUDE_DIRECTORIES>,$<SEMICOLON>-I>" ${wrapped} $<TARGET_OBJECTS:simulate>
-    $<TARGET_OBJECTS:blitzdb_simulation> $<TARGET_FILE:blitzdb_consensus> $<TARGET_FILE:blitzdb_raft_storage>
-    $<TARGET_FILE:blitzdb_server_base>
+    $<TARGET_OBJECTS:blitzdb_simulation> $<TARGET_FILE:blitzdb_simulated_users> $<TARGET_FILE:blitzdb_consensus>
+    $<TARGET_FILE:blitzdb_raft_storage> $<TARGET_FILE:blitzdb_server_base>
     $<TARGET_FILE:blitzdb_test_support> $<TARGET_FILE:blitzdb_static> ${BLITZDB_RAFT} -pthread)
 file(GENERATE OUTPUT recipe.txt CONTENT "${recipe}")
 blitzdb_add_script(crash 900 simulate_mistakes ${BLITZDB_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/mistakes.py ${PROJECT_BINARY_DIR})

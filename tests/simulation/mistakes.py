@@ -51,6 +51,8 @@ MISTAKES = {
         "raft/consensus/raft_receive.c", "message->index, message->index_term, true,", "INT32_MAX, message->term, true,"),
     "snapshot_lacks_late_changes": (
         "raft/consensus/pending_snapshot.c", ".position < pending->end) {", ".position < pending->begin) {"),
+    "grant_before_commit": ("acl/user_log.c", "progress.committed >= update->position", "true"),
+    "users_of_member_without_role": ("acl/user_log.c", "role != BZS_ROLE_NONE", "true"),
 }
 RARE = {"read_uncommitted_deletion", "vote_despite_promise", "follower_shows_own_changes", "commit_of_another_epoch"}
 

@@ -12,6 +12,7 @@
 
 #include "client.h"
 #include "nemesis.h"
+#include "users.h"
 
 enum { WATCHDOG_S = 60 };
 
@@ -29,6 +30,7 @@ static void run(uint64_t seed) {
     world_begin(seed);
     machines_begin(one_in(4) ? 5 : 3);
     clients_begin();
+    users_begin();
     if (!one_in(8))
         clients_await_write(); /* Otherwise the faults hit the bootstrap. */
     nemesis_begin();

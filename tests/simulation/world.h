@@ -54,6 +54,7 @@
     X(reloads, 500)                                                                                          \
     X(snapshots_written, 3000)                                                                               \
     X(snapshots_installed, 200)                                                                              \
+    X(user_changes, 2000)                                                                                    \
     X(fuzzy_snapshots, 1000)                                                                                 \
     X(writes, 15000) X(reads, 15000) X(follower_reads, 15000) X(unknown_outcomes, 2000) X(undone_writes, 1000)
 
