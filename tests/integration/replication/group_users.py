@@ -281,6 +281,19 @@ def a_lost_password_can_be_reset(options):
         expect(any("have replaced the group's users" in each.said() for each in followers), "the log reports it")
 
 
+def users_stay_in_their_group(options):
+    with new_group(options, size=1) as one, new_group(options, size=1) as two:
+        source, target = one.leader(), two.leader()
+        ask_all(source.client(), [("ACL", "SETUSER", "app", "on", ">app"), ("SET", "a", 1)])
+        before = await_same_users(two)
+        equal(source.ask("CLUSTER", "MEET", target.host, target.port), b"OK")
+        until(lambda: source.ask("CLUSTER", "MOVE", 0, 16383, target.address) == b"OK", "the slots begin to migrate")
+        until(lambda: str(source.ask("GET", "a")).startswith("MOVED"), "the source has given the slots away")
+        until(lambda: target.ask("GET", "a") == b"1", "the key has migrated")
+        equal(await_same_users(two), before)
+        expect(accepts(source, "app", "app"), "the source keeps its users")
+
+
 def sha(script):
     return hashlib.sha1(script.encode()).hexdigest()
 
@@ -365,6 +378,7 @@ CASES = [
     an_uncommitted_grant_never_applies,
     a_member_never_falls_back_to_its_files,
     a_lost_password_can_be_reset,
+    users_stay_in_their_group,
     a_single_server_ignores_the_setting,
 ]
 
