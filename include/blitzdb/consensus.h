@@ -6,6 +6,10 @@
  * position 0. On the leader a write is visible at once, and becomes durable when you report that it is
  * committed. See docs/library.md.
  *
+ * With ::BLITZDB_OPEN_DETACHED and a path, the follower starts with the data of that directory, at log
+ * position 1. Other nodes need a blitzdb_consensus_snapshot() of it. blitzdb_format_used() returns 7 at first
+ * if that snapshot needs format 7.
+ *
  * The *exclusive calls* must not overlap each other. They are blitzdb_consensus_lead(),
  * blitzdb_consensus_follow(), blitzdb_consensus_clear(), blitzdb_consensus_propose() and
  * blitzdb_changes_apply().

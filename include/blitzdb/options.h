@@ -38,8 +38,8 @@ enum blitzdb_open_flags {
      * ::BLITZDB_CONDITION_FAILED if the directory already has data. It cannot be combined with NO_LOG or
      * DETACHED. Since 0.1.2 */
     BLITZDB_OPEN_REPLICA = 32,
-    /** Opens a database whose log a consensus protocol replicates (consensus.h). It takes no path, and cannot
-     * be combined with NO_LOG, DETACHED or REPLICA. Since 0.1.2 */
+    /** Opens a database whose log a consensus protocol replicates (consensus.h). It takes a path only with
+     * DETACHED, and cannot be combined with NO_LOG or REPLICA. Since 0.1.2 */
     BLITZDB_OPEN_CONSENSUS = 64,
     /** Counts the keys of each hash slot, for blitzdb_count_slot(). That takes 64 KiB for each keyspace in
      * use, and a checksum of each key that is added or removed. Since 0.1.2 */

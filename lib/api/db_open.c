@@ -1,6 +1,8 @@
 /** Opening and closing: directory, recovery, threads, and the order in which they come and go. */
 #include <errno.h>
 
+#include <blitzdb/format.h>
+
 #include "api/db_options.h"
 #include "base/error.h"
 #include "index/indexes.h"
@@ -181,6 +183,24 @@ static void init_constants(struct bzd_core *core, const blitzdb_options *options
     }
 }
 
+/** Returns true if a snapshot of the store would name a keyspace that only format 7 can name. */
+static bool has_wide_keyspaces(const struct bzd_store *store) {
+    bool is_wide = store->keyspaces.map_end > BZD_NARROW_KEYSPACES;
+    for (unsigned stored = BZD_NARROW_KEYSPACES; stored < store->keyspaces.end; stored++)
+        is_wide |= bzd_store_count(store, stored, NULL) > 0;
+    for (const struct bzd_attachment *at = store->attachments.first; at != NULL; at = at->next)
+        is_wide |= at->record.keyspace >= BZD_NARROW_KEYSPACES;
+    return is_wide;
+}
+
+/** Gives the loaded data of a consensus database the log position 1, because position 0 means no data. */
+static void follow_loaded_data(struct bzd_core *core) {
+    core->replica.reach = core->replica.complete_to = core->replica.position = 1;
+    bzd_consensus_log_move(&core->log, 1);
+    if (has_wide_keyspaces(&core->store))
+        core->log.format = BLITZDB_FORMAT_PARTIAL_WRITES;
+}
+
 static blitzdb_status choose_role(struct bzd_core *core, const blitzdb_options *options) {
     bzd_core_set_replica(core, (options->flags & BLITZDB_OPEN_REPLICA) != 0);
     if ((options->flags & BLITZDB_OPEN_CONSENSUS) == 0)
@@ -191,6 +211,8 @@ static blitzdb_status choose_role(struct bzd_core *core, const blitzdb_options *
     core->is_replica = core->uses_consensus = core->has_log = core->logging = true;
     core->logs_whole_values = true;
     bzd_consensus_log_step_down(&core->log);
+    if ((options->flags & BLITZDB_OPEN_DETACHED) != 0)
+        follow_loaded_data(core);
     return BLITZDB_OK;
 }
 
@@ -314,8 +336,10 @@ static blitzdb_status open_given(const char *path, const blitzdb_options *given,
     blitzdb_status status = bzd_options_read(given, &options);
     if (status != BLITZDB_OK)
         return status;
-    if (path != NULL && (options.flags & BLITZDB_OPEN_CONSENSUS) != 0)
-        return bzd_error_set(options.error, BLITZDB_INVALID, 0, "a consensus database has no path");
+    if ((options.flags & BLITZDB_OPEN_CONSENSUS) != 0 &&
+        (path != NULL) != ((options.flags & BLITZDB_OPEN_DETACHED) != 0))
+        return bzd_error_set(options.error, BLITZDB_INVALID, 0,
+                             "a consensus database has a path only if it is DETACHED");
     if (bzd_env_complete(options.env, &env) != BLITZDB_OK)
         return bzd_error_set(options.error, BLITZDB_INVALID, 0,
                              "option env has a struct_size this library does not know");

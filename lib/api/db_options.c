@@ -57,7 +57,7 @@ static blitzdb_status complete_options(blitzdb_options *options) {
     bool contradicts = (options->flags & existing) != 0 && (options->flags & BLITZDB_OPEN_MUST_CREATE) != 0;
     if ((options->flags & BLITZDB_OPEN_REPLICA) != 0)
         flags &= ~(uint32_t)(BLITZDB_OPEN_NO_LOG | BLITZDB_OPEN_DETACHED);
-    if ((options->flags & (BLITZDB_OPEN_NO_LOG | BLITZDB_OPEN_DETACHED | BLITZDB_OPEN_REPLICA)) == 0)
+    if ((options->flags & (BLITZDB_OPEN_NO_LOG | BLITZDB_OPEN_REPLICA)) == 0)
         flags |= BLITZDB_OPEN_CONSENSUS;
     if ((options->flags & ~flags) != 0 || contradicts)
         return invalid(options, "flags has unknown or contradictory bits");

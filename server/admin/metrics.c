@@ -255,7 +255,8 @@ static void put_members(struct bzs_group_view *view, struct bzs_reply *text) {
     static const struct {
         const char *name, *help;
     } metrics[] = {
-        {"blitzdb_group_member_votes", "0 while a new member catches up"},
+        {"blitzdb_group_member_votes", "0 for a read replica, and while a new member catches up"},
+        {"blitzdb_group_member_is_replica", "1 for a read replica, which never votes or leads"},
         {"blitzdb_group_member_lag_bytes", "Committed changes that a member does not have"},
         {"blitzdb_group_member_silent_seconds", "Time since the leader has heard of a member"},
     };
@@ -263,7 +264,8 @@ static void put_members(struct bzs_group_view *view, struct bzs_reply *text) {
         put_head(text, metrics[metric].name, GAUGE, metrics[metric].help);
         for (struct bzs_raft_peer *peer = view->peers; peer < view->peers + view->count; peer++) {
             uint64_t lag = view->applied > peer->position ? view->applied - peer->position : 0;
-            const double values[] = {peer->votes, (double)lag, peer->silent_ms / 1e3};
+            const double values[] = {peer->votes, bzs_raft_peer_is_replica(peer), (double)lag,
+                                     peer->silent_ms / 1e3};
             peer->address[strcspn(peer->address, "@")] = '\0';
             put_labelled(text, metrics[metric].name, "member", peer->address, values[metric]);
         }

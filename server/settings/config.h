@@ -133,6 +133,7 @@ struct bzs_group_settings {
     _Atomic int64_t port, speaks_tls, election_ms, reads_locally, lag_max_ms, journal_bytes, recovers;
     _Atomic int64_t forwards;
     _Atomic int64_t replicates_users; /**< ::bzs_replicate_users */
+    _Atomic int64_t is_replica;
     char *contacts[BZS_CONTACTS_MAX]; /**< the complete addresses of `members` or `join` */
     unsigned contact_count;
 };

@@ -41,6 +41,11 @@ static bool holds_database(const char *path) {
     return holds(path, "MANIFEST") || holds(path, "log-0*") || holds(path, "snapshot-0*");
 }
 
+/** Returns true if a crash has interrupted a conversion after its commit (raft/storage/single_files.h). */
+static bool is_converted(const char *path) {
+    return holds(path, "MANIFEST.converted");
+}
+
 static bool suits_single_server(const struct check *check) {
     const struct bzs_config *config = check->config;
     const struct bzs_group_settings *group = &config->group;
@@ -49,13 +54,15 @@ static bool suits_single_server(const struct check *check) {
                        : group->secret != NULL      ? "group-secret"
                        : group->port != 0           ? "group-port"
                        : group->speaks_tls          ? "group-tls"
+                       : group->is_replica          ? "group-replica"
                        : group->recovers            ? "group-recover"
                        : config->sentinel.port != 0 ? "sentinel-port"
                                                     : NULL;
     if (said != NULL)
         return refuse(check, said, NULL,
                       "needs the address at which others reach this server: set 'group-address'");
-    return config->host_db != NULL || !holds(config->dir, "group") || holds_database(config->dir) ||
+    return config->host_db != NULL || !holds(config->dir, "group") ||
+           (holds_database(config->dir) && !is_converted(config->dir)) ||
            refuse(check, "dir", config->dir,
                   "it belongs to a member of a group: set 'group-address' as it was, or choose another "
                   "directory");
@@ -101,9 +108,8 @@ static bool suits_member(const struct check *check) {
          "would let any client in as a member, while clients have to log in: set the same 'group-secret' on "
          "all "
          "members"},
-        {holds_database(config->dir), "dir",
-         "holds the database of a single server: give the member an empty directory, and import the data "
-         "into the group with blitzdb-cli"},
+        {group->is_replica && group->members != NULL, "group-replica",
+         "cannot found a group: replace 'group' with 'group-join'"},
     };
     for (size_t i = 0; i < sizeof(rules) / sizeof(rules[0]); i++)
         if (rules[i].is_broken)
@@ -131,6 +137,28 @@ static bool suits_sentinel(const struct check *check) {
             check, "sentinel-port", NULL,
             "must differ from 'port', 'tls-port' and 'group-port': choose another, or leave it out");
     return true;
+}
+
+/** Checks that a single server's database in `dir`, if there is one, may become the data of a new group. */
+static bool suits_conversion(const struct check *check) {
+    const struct bzs_config *config = check->config;
+    char folder[BZS_CONFIG_VALUE_SIZE + 8];
+    snprintf(folder, sizeof(folder), "%s/group", config->dir);
+    if (!holds_database(config->dir) || is_converted(config->dir))
+        return true;
+    if (!holds(config->dir, "MANIFEST"))
+        return refuse(check, "dir", NULL,
+                      "holds a single server's files without their MANIFEST: restore a backup, or give the "
+                      "member an empty directory");
+    if (holds(folder, "image") || holds(folder, "*.journal"))
+        return refuse(
+            check, "dir", NULL,
+            "holds both the database of a single server and a member's data in 'group': move one of "
+            "them away");
+    return (config->group.members != NULL && !config->group.recovers) ||
+           refuse(check, "dir", NULL,
+                  "holds the database of a single server, which can only found a new group: set 'group'. To "
+                  "join a group, give the member an empty directory, and import the data with blitzdb-cli");
 }
 
 /* ---- Addresses ---- */
@@ -263,7 +291,7 @@ static bool complete_addresses(const struct check *check) {
 
 bool bzs_config_complete_group(struct bzs_config *config, const struct bzs_config_place *place) {
     const struct check check = {config, place};
-    return config->group.address == NULL
-               ? suits_single_server(&check)
-               : suits_member(&check) && complete_addresses(&check) && suits_sentinel(&check);
+    return config->group.address == NULL ? suits_single_server(&check)
+                                         : suits_member(&check) && suits_conversion(&check) &&
+                                               complete_addresses(&check) && suits_sentinel(&check);
 }

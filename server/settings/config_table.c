@@ -160,12 +160,12 @@ const struct bzs_setting bzs_settings[] = {
     /* Section: Replication */
     {"group", BZS_WORDS, AT(group.members), 0, 0, NULL, NULL, NULL, "ADDRESS,...",
      "Addresses of up to 9 founding members of a Raft group, including this server. The group forms once all "
-     "of them are running.",
+     "of them are running. One of them may start on the `dir` of a single server, whose data the group "
+     "keeps.",
      BZS_FIXED},
     {"group-address", BZS_TEXT, AT(group.address), 0, 0, NULL, NULL, NULL, "HOST:PORT",
      "Address at which members, and by default clients, reach this server. Setting it makes the server a "
-     "member, whose "
-     "`dir` must be empty at first. It must match `bind` and `port`, unless it names both ports, which "
+     "member. It must match `bind` and `port`, unless it names both ports, which "
      "allows port forwarding.",
      BZS_FIXED},
     {"group-port", BZS_NUMBER, AT(group.port), 0, 65535, NULL, "0", NULL, "PORT",
@@ -175,6 +175,9 @@ const struct bzs_setting bzs_settings[] = {
     {"group-join", BZS_WORDS, AT(group.join), 0, 0, NULL, NULL, NULL, "ADDRESS,...",
      "Members of an existing group that this server asks to join. Without this setting or `group`, a member "
      "waits to be added.",
+     BZS_FIXED},
+    {"group-replica", BZS_CHOICE, AT(group.is_replica), 0, 0, yes_no, "no", NULL, "yes|no",
+     "Join as a read replica, which never votes or leads. To change this for a member, empty its `dir`.",
      BZS_FIXED},
     {"group-secret", BZS_TEXT, AT(group.secret), 0, 0, NULL, NULL, NULL, "SECRET",
      "Secret of at least 16 random characters with which members authenticate each other. It is required if "

@@ -142,8 +142,6 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             integration 600 group ${run} replication/group.py ${server}
             --scripts $<BOOL:${BLITZDB_HAS_LUA}> --http $<BOOL:${BLITZDB_MICROHTTPD}>)
         blitzdb_add_script(
-            integration 300 follower_reads ${run} replication/follower_reads.py ${server} --scripts $<BOOL:${BLITZDB_HAS_LUA}>)
-        blitzdb_add_script(
             integration 600 sentinel ${run} replication/sentinel.py ${server} --tls $<BOOL:${BLITZDB_HAS_TLS}>
             --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server)
         blitzdb_add_script(
@@ -166,6 +164,11 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
             RESULT_VARIABLE lacks_release
             OUTPUT_QUIET ERROR_QUIET)
+        set(old_server --old=$<$<NOT:$<BOOL:${lacks_release}>>:${PROJECT_SOURCE_DIR}/build/released-0.1.1/bin/blitzdb-server>)
+        blitzdb_add_script(integration 600 conversion ${run} replication/conversion.py ${server} ${old_server})
+        blitzdb_add_script(
+            integration 300 follower_reads ${run} replication/follower_reads.py ${server} ${old_server}
+            --scripts $<BOOL:${BLITZDB_HAS_LUA}>)
         if(lacks_release)
             message(STATUS "BlitzDB: the history lacks release 0.1.1, so the test integration/upgrade is off")
         else()

@@ -1,7 +1,8 @@
 # The simulation runs Raft groups in one thread, with simulated time, network and disks. Start reading at world.h.
 add_library(
     blitzdb_simulation OBJECT
-    world.c disk.c history.c data.c machine_env.c interleave.c invariants.c machine.c network.c client.c nemesis.c)
+    world.c disk.c history.c data.c machine_env.c interleave.c invariants.c machine.c network.c client.c nemesis.c
+    single.c)
 target_include_directories(blitzdb_simulation PUBLIC .)
 target_link_libraries(blitzdb_simulation PUBLIC blitzdb_consensus blitzdb_test_support PRIVATE blitzdb_warnings)
 set(wrapped blitzdb_consensus_lead blitzdb_consensus_follow blitzdb_consensus_clear blitzdb_consensus_snapshot blitzdb_changes_apply
@@ -15,6 +16,8 @@ if(NOT sanitizer_at EQUAL -1)
 endif()
 blitzdb_add_program(crash 900 simulate --seed 1 --runs ${runs})
 blitzdb_add_program(crash 300 scenarios)
+blitzdb_add_program(crash 300 role_scenarios)
+target_link_libraries(role_scenarios PRIVATE blitzdb_simulation)
 # The log of users is in a library, so that mistakes.py can replace it.
 add_library(blitzdb_simulated_users STATIC users.c ${PROJECT_SOURCE_DIR}/server/acl/user_log.c)
 target_link_libraries(blitzdb_simulated_users PRIVATE blitzdb_consensus blitzdb_test_support blitzdb_warnings)

@@ -94,6 +94,9 @@ static enum step reply(const struct client *client) {
         history_answer_key(client->observation, fresh_as_of);
     else
         history_answer(client->observation, fresh_as_of, client->is_on_leader);
+    if (client->has_written && one_in(2) && /* The client sends WAIT; see invariants.c. */
+        bzs_raft_status_await_applied(&client->machine->process.raft_status, client->position))
+        wake(&client->machine->tick, world.now);
     counts.writes += client->has_written;
     counts.reads += client->is_on_leader && !client->has_written;
     counts.follower_reads += !client->is_on_leader;
@@ -186,8 +189,8 @@ static bool are_answered(void) {
 static bool has_caught_up(const struct bzs_raft_peer *peer, uint64_t position) {
     struct machine *machine = machine_at(peer->address);
     const struct bzs_raft_status *raft_status = &machine->process.raft_status;
-    return machine_is_up(machine) && peer->votes && raft_status->view.id == peer->id &&
-           raft_status->role != BZS_ROLE_NONE &&
+    return machine_is_up(machine) && (peer->votes || machine->setup.is_replica) &&
+           raft_status->view.id == peer->id && raft_status->role != BZS_ROLE_NONE &&
            bzs_raft_status_is_fresh(raft_status, raft_status->role_epoch, machine_clock_ms(machine)) &&
            blitzdb_log_position(machine->process.db) == position;
 }

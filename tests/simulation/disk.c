@@ -81,9 +81,20 @@ static void move(struct disk *disk, struct disk_name *from, struct disk_name *to
     }
 }
 
-static void save_moves(struct disk *disk, unsigned loses_one_in) {
+static bool is_in(const struct disk_name *name, const char *dir) {
+    size_t size = strlen(dir);
+    return strncmp(name->path, dir, size) == 0 && strrchr(name->path, '/') == name->path + size;
+}
+
+/** Makes the changes of one directory durable, or those of all directories if `dir` is NULL. */
+static void save_moves(struct disk *disk, const char *dir, unsigned loses_one_in) {
+    size_t kept = 0;
     for (size_t i = 0; i < disk->move_count; i++) {
         const struct disk_move *saved = &disk->moves[i];
+        if (dir != NULL && !is_in(saved->from != NULL ? saved->from : saved->to, dir)) {
+            disk->moves[kept++] = *saved;
+            continue;
+        }
         if (one_in(loses_one_in))
             continue;
         if (saved->from != NULL)
@@ -91,7 +102,7 @@ static void save_moves(struct disk *disk, unsigned loses_one_in) {
         if (saved->to != NULL)
             saved->to->durable = saved->file;
     }
-    disk->move_count = 0;
+    disk->move_count = kept;
 }
 
 static int ask(struct disk *disk, enum disk_call call, const char *verb, const char *path) {
@@ -199,8 +210,8 @@ static int remove_file(void *user, const char *path) {
 static int sync_dir(void *user, const char *path) {
     struct disk *disk = user;
     int error = ask(disk, DISK_SYNCS, "sync", path);
-    if (error == 0 && strcmp(path, DISK_DIRECTORY) == 0)
-        save_moves(disk, 0);
+    if (error == 0)
+        save_moves(disk, path, 0);
     return error;
 }
 
@@ -212,8 +223,8 @@ static int list_dir(void *user, const char *path, blitzdb_dir_fn fn, void *calle
     struct disk *disk = user;
     int result = ask(disk, DISK_READS, "list", path);
     for (const struct disk_name *name = disk->names; name != NULL && result == 0; name = name->next)
-        if (name->seen != NULL)
-            result = fn(caller, name->path + sizeof(DISK_DIRECTORY));
+        if (name->seen != NULL && is_in(name, path))
+            result = fn(caller, name->path + strlen(path) + 1);
     return result;
 }
 
@@ -261,7 +272,7 @@ static void tear(blitzdb_file *file) {
 }
 
 void disk_lose_power(struct disk *disk) {
-    save_moves(disk, below(4));
+    save_moves(disk, NULL, below(4));
     for (struct disk_name *name = disk->names; name != NULL; name = name->next) {
         blitzdb_file *file = name->seen = name->durable;
         if (file == NULL)

@@ -7,12 +7,21 @@ static bool breaks_vote(const struct machine *machine, struct bzs_hard_state now
     return now.id == then.id && (now.term < then.term || (now.term == then.term && now.vote != then.vote));
 }
 
+/** Version 0.1.1 promotes a member that says it is ready, so a read replica must not even say that. */
+static void check_replica_message(const struct machine *sender, const struct bzs_raft_message *message) {
+    if (message->kind == BZS_RAFT_REQUEST_VOTE || (message->flags & (BZS_RAFT_GRANTED | BZS_RAFT_READY)) != 0)
+        fail("m%u is a read replica, but offers to vote or lead", sender->number);
+}
+
 void invariants_check_message(struct machine *sender, const void *bytes, size_t size) {
     struct bzs_raft_message message;
     if (sender->faults.gets_forged_messages)
         return;
     if (!bzs_raft_message_decode((struct bzs_slice){bytes, size}, &message))
         fail("m%u sends what no member reads", sender->number);
+    counts.applied_reports += message.kind == BZS_RAFT_APPLIED;
+    if (sender->setup.is_replica)
+        check_replica_message(sender, &message);
     if (message.kind != BZS_RAFT_REQUEST_VOTE_RESULT ||
         (message.flags & (BZS_RAFT_GRANTED | BZS_RAFT_PRE_VOTE)) != BZS_RAFT_GRANTED)
         return;
@@ -38,11 +47,28 @@ static void check_lease(struct machine *old, const struct machine *successor) {
         fail("m%u has a lease, though m%u has led since", old->number, successor->number);
 }
 
+/** Checks that a read replica has no vote, and that a member that WAIT would count serves no older data. */
+static void check_peer(const struct bzs_raft_peer *peer) {
+    struct machine *machine = machine_at(peer->address);
+    if (machine == NULL || !machine_is_up(machine) || machine->process.raft_status.view.id != peer->id)
+        return;
+    const struct bzs_raft_status *raft_status = &machine->process.raft_status;
+    counts.ticks_with_replica += machine->setup.is_replica;
+    if (machine->setup.is_replica && peer->votes)
+        fail("m%u is a read replica, but votes", machine->number);
+    if (raft_status->role == BZS_ROLE_FOLLOWER &&
+        bzs_raft_status_is_fresh(raft_status, raft_status->role_epoch, machine_clock_ms(machine)) &&
+        blitzdb_log_position(machine->process.db) < peer->applied)
+        fail("WAIT counts m%u, which serves data without the write", machine->number);
+}
+
 void invariants_check_tick(struct machine *machine) {
     if (!leads(machine) || machine->faults.gets_forged_messages)
         return;
     const struct bzs_member *member = machine->process.member;
     counts.commits_without_leader += member->commit_index > bzs_raft_log_synced_index(member->log);
+    for (unsigned i = 0; i < machine->process.raft_status.view.count; i++)
+        check_peer(&machine->process.raft_status.view.peers[i]);
     counts.elections += machine->led_term != machine->process.raft_status.view.term;
     machine->led_term = machine->process.raft_status.view.term;
     for (struct machine *other = machines; other < machines + machine_count; other++) {

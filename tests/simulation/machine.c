@@ -7,6 +7,7 @@
 #include "client.h"
 #include "invariants.h"
 #include "network.h"
+#include "single.h"
 
 struct machine machines[MACHINES_MAX];
 unsigned machine_count;
@@ -95,6 +96,7 @@ static void start(struct machine *machine) {
                                .error = &error};
     trace("m%u starts", machine->number);
     machine->starts++;
+    single_check(machine);
     network_deliver(machine, world.now);
     if (blitzdb_open(NULL, &options, &process->db) == BLITZDB_OK) {
         machine->setup.db = process->db;

@@ -58,6 +58,7 @@ struct machine {
     blitzdb_env env;
     struct bzs_member_setup setup;
     int64_t clock_offset, clock_ns_per_us, wall_offset;
+    int64_t distance; /**< Messages from and to this machine take this much longer. */
     struct faults faults;
     struct actor tick;
     struct worker workers[BZS_WORK_KINDS];

@@ -46,6 +46,19 @@ MISTAKES = {
         "raft/storage/raft_snapshot.c", "failure : bzs_file_sync(pending->env, pending->file)", "failure : 0"),
     "forget_sync_at_start": ("raft/storage/raft_log_open.c", "bzs_file_sync(env, log->flush.newest)", "0"),
     "ignore_failed_sync": ("raft/storage/files.c", "return failure == ENOSPC ? EIO : failure;", "return 0;"),
+    "promote_read_replica": (
+        "raft/consensus/membership.c", "bzs_is_read_replica(&server) || !has_caught_up(member, server.id)",
+        "!(bzs_is_read_replica(&server) || has_caught_up(member, server.id))"),
+    "read_replica_reports_ready": ("raft/consensus/raft_send.c", "&& !member->setup.is_replica", ""),
+    "wait_counts_unapplied_writes": (
+        "raft/consensus/applied.c", "follower->applied < position_on_disk ?", "false ?"),
+    "report_committed_as_applied": ("raft/consensus/applied.c", "member->fsm.applied", "member->commit_index"),
+    "converting_founder_joins_as_empty": (
+        "raft/consensus/conversion.c", "member->conversion = conversion; return true;",
+        "setup->env->unlock(setup->env->user, conversion->lock); setup->env->free(setup->env->user, conversion); return true;"),
+    "leave_conversion_unfinished": ("raft/consensus/conversion.c", "!is_committed || finish(member)", "true"),
+    "publish_conversion_before_term": (
+        "raft/consensus/conversion.c", "int failure = bzs_raft_log_flush(member->log);", "int failure = 0;"),
     "forget_vote": ("raft/consensus/raft_step.c", "raft_voted_for(&member->raft)", "0"),
     "vote_for_shorter_log": (
         "raft/consensus/raft_receive.c", "message->index, message->index_term, true,", "INT32_MAX, message->term, true,"),

@@ -147,13 +147,14 @@ static void remove_member(struct machine *machine) {
 
 /**
  * Wipes a disk at most once in a run, and only if the other members are certain to form a quorum: all
- * founders have data, and none has been removed.
+ * founders have data, and none has been removed. After a conversion, a founder has data before it votes.
  */
 static void wipe(struct machine *machine) {
     if (nemesis.wiped != NULL || nemesis.has_removed || machine->number == machine_count - 1)
         return;
     for (unsigned i = 0; i < machine_count - 1; i++)
-        if (!machine_is_up(&machines[i]) || machines[i].process.raft_status.view.applied == 0)
+        if (!machine_is_up(&machines[i]) || machines[i].process.raft_status.view.applied == 0 ||
+            machines[i].setup.single_dir != NULL)
             return;
     nemesis.wiped = machine;
     machine_stop(machine, ENDING_WIPE, up_to(2 * TIMEOUT));

@@ -30,6 +30,7 @@ static void post(unsigned sender, struct machine *to, const void *bytes, size_t 
     struct packet *packet = resize(NULL, sizeof(*packet) + size);
     *packet = (struct packet){.arrival = world.now + MS / 2, .sender = sender, .size = size};
     memcpy(packet->bytes, bytes, size);
+    packet->arrival += machines[sender].distance + to->distance;
     if (!world.is_calm)
         packet->arrival += is_late ? up_to(8 * TIMEOUT) : below((uint64_t)network.latency);
     struct packet **place = &to->inbox;

@@ -12,6 +12,7 @@
 
 #include "client.h"
 #include "nemesis.h"
+#include "single.h"
 #include "users.h"
 
 enum { WATCHDOG_S = 60 };
@@ -31,7 +32,14 @@ static void run(uint64_t seed) {
     machines_begin(one_in(4) ? 5 : 3);
     clients_begin();
     users_begin();
-    if (!one_in(8))
+    machines[machine_count - 1].setup.is_replica = one_in(3);
+    bool converts = one_in(6);
+    if (converts) {
+        struct machine *founder = &machines[below(machine_count - 1)];
+        single_begin(founder);
+        founder->faults.file_call_ends_in = below(48);
+    }
+    if (!one_in(converts ? 2 : 8))
         clients_await_write(); /* Otherwise the faults hit the bootstrap. */
     nemesis_begin();
     world_pass(15 * TIMEOUT);

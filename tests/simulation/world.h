@@ -48,6 +48,9 @@
     X(failed_members, 800)                                                                                   \
     X(wipes, 150)                                                                                            \
     X(additions, 150)                                                                                        \
+    X(conversions, 100)                                                                                      \
+    X(ticks_with_replica, 5000)                                                                              \
+    X(applied_reports, 5000)                                                                                 \
     X(removals, 80)                                                                                          \
     X(transfers, 300)                                                                                        \
     X(elections, 2500)                                                                                       \

@@ -249,8 +249,9 @@ static void print_node(const struct bzs_call *call, struct bzs_reply *text, stru
     print(text, "%s %s:%d", id_of(member_of(node)->id).text, endpoint.ip, endpoint.port);
     print(text, "%s%s%s ", member_of(node)->address + strcspn(member_of(node)->address, "@"),
           endpoint.hostname[0] != '\0' ? "," : "", endpoint.hostname);
-    print(text, "%s%s%s ", member_of(node)->id == node.topology->view.id ? "myself," : "",
-          node.index == 0 ? "master" : "slave", has_failed ? ",fail" : "");
+    print(text, "%s%s%s%s ", member_of(node)->id == node.topology->view.id ? "myself," : "",
+          node.index == 0 ? "master" : "slave", has_failed ? ",fail" : "",
+          (member_of(node)->id & BZS_ID_MAY_VOTE) == 0 ? ",nofailover" : "");
     print(text, "%s 0 0 %" PRIu32 " %s", node.index == 0 ? "-" : leader.text, epoch_of(map, node.shard),
           has_failed ? "disconnected" : "connected");
     for (struct bzs_slot_range range = {.last = -1};

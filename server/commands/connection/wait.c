@@ -1,5 +1,6 @@
 #include "base/clock.h"
 #include "commands/command.h"
+#include "raft/group/group.h"
 #include "session/session.h"
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
@@ -42,7 +43,7 @@ static struct bzs_commit_progress progress_of(const struct bzs_suspension *wait,
  * Returns true if the wait has ended. A shutdown ends the wait for replicas, but not the wait for a sync,
  * which does not take long.
  */
-static bool is_over(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
+static bool is_waitaof_over(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
     struct bzs_commit_progress progress = progress_of(wait, state);
     if ((wait->needs_sync && state->failed) || progress.is_over)
         return true;
@@ -51,9 +52,15 @@ static bool is_over(const struct bzs_suspension *wait, const struct bzs_wait_sta
     return !wait->needs_sync || is_durable(wait, state);
 }
 
+/** WAIT counts a member only once a read there would return the writes. */
+static bool is_wait_over(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
+    struct bzs_commit_progress progress = progress_of(wait, state);
+    return progress.is_over || progress.applied >= wait->replicas || state->stopping;
+}
+
 static void reply_to_wait(const struct bzs_suspension *wait, const struct bzs_wait_state *state,
                           struct bzs_reply *reply) {
-    bzs_reply_integer(reply, progress_of(wait, state).replicas);
+    bzs_reply_integer(reply, progress_of(wait, state).applied);
 }
 
 static void reply_to_waitaof(const struct bzs_suspension *wait, const struct bzs_wait_state *state,
@@ -67,12 +74,20 @@ static void reply_to_waitaof(const struct bzs_suspension *wait, const struct bzs
     bzs_reply_integer(reply, progress_of(wait, state).replicas);
 }
 
-static const struct bzs_suspend_reason for_wait = {
-    .at_shutdown = BZS_SHUTDOWN_WAITS, .shown_as = BZS_BLOCKED, .is_over = is_over, .reply = reply_to_wait};
+static const struct bzs_suspend_reason for_wait = {.at_shutdown = BZS_SHUTDOWN_WAITS,
+                                                   .shown_as = BZS_BLOCKED,
+                                                   .is_over = is_wait_over,
+                                                   .reply = reply_to_wait};
 static const struct bzs_suspend_reason for_waitaof = {.at_shutdown = BZS_SHUTDOWN_WAITS,
                                                       .shown_as = BZS_BLOCKED,
-                                                      .is_over = is_over,
+                                                      .is_over = is_waitaof_over,
                                                       .reply = reply_to_waitaof};
+
+static void suspend(struct bzs_call *call, const struct bzs_suspension *wait) {
+    if (wait->reason == &for_wait && call->server->group != NULL)
+        bzs_group_await_applied(call->server->group, wait->value);
+    bzs_session_suspend(call, *wait);
+}
 
 /** Replies at once if there is nothing to wait for, and otherwise suspends the session. */
 static void wait_or_answer(struct bzs_call *call, struct bzs_suspension *wait, int64_t replicas) {
@@ -85,10 +100,10 @@ static void wait_or_answer(struct bzs_call *call, struct bzs_suspension *wait, i
     if (bzs_server_follows(call->server))
         bzs_reply_error(call->reply, "ERR %s cannot be used with replica instances.",
                         wait->reason == &for_waitaof ? "WAITAOF" : "WAIT");
-    else if (call->session->in_exec || is_over(wait, &state))
+    else if (call->session->in_exec || wait->reason->is_over(wait, &state))
         wait->reason->reply(wait, &state, call->reply);
     else
-        bzs_session_suspend(call, *wait);
+        suspend(call, wait);
 }
 
 static void run_wait(struct bzs_call *call) {

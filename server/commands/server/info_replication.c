@@ -17,8 +17,8 @@ static void put_followers(const struct bzs_session *session, const struct bzs_gr
         struct bzs_endpoint endpoint;
         bzs_session_endpoint(session, peer->address, &endpoint);
         bzs_info_put(text, "slave%u:ip=%s,port=%d,state=%s,offset=%" PRIu64 ",lag=%u\r\n", i, endpoint.host,
-                     endpoint.port, peer->votes ? "online" : "send_bulk", peer->position,
-                     peer->silent_ms / 1000);
+                     endpoint.port, peer->votes || bzs_raft_peer_is_replica(peer) ? "online" : "send_bulk",
+                     peer->position, peer->silent_ms / 1000);
     }
 }
 
@@ -40,8 +40,8 @@ static void put_leader(const struct bzs_session *session, const struct bzs_group
     if (!is_up)
         bzs_info_put(text, "master_link_down_since_seconds:%" PRId64 "\r\n",
                      view->current_ms != 0 ? lag_ms(view) / 1000 : -1);
-    bzs_info_put(text,
-                 "slave_priority:100\r\nslave_read_only:1\r\nreplica_announced:1\r\nconnected_slaves:0\r\n");
+    bzs_info_put_number(text, "slave_priority", (view->id & BZS_ID_MAY_VOTE) != 0 ? 100 : 0);
+    bzs_info_put(text, "slave_read_only:1\r\nreplica_announced:1\r\nconnected_slaves:0\r\n");
 }
 
 static const char *state_of(const struct bzs_group_view *view, int role) {
@@ -69,7 +69,10 @@ static void put_members(const struct bzs_group_view *view, struct bzs_reply *tex
     bzs_info_put(text, "group_leader:%.*s\r\ngroup_members:%u\r\n", client_size(leader), leader, view->count);
     for (unsigned i = 0; i < view->count; i++) {
         const struct bzs_raft_peer *peer = &view->peers[i];
-        const char *role = peer->id == view->leader_id ? "leader" : peer->votes ? "follower" : "joining";
+        const char *role = peer->id == view->leader_id      ? "leader"
+                           : peer->votes                    ? "follower"
+                           : bzs_raft_peer_is_replica(peer) ? "replica"
+                                                            : "joining";
         bzs_info_put(text, "group_member%u:address=%.*s,", i, client_size(peer->address), peer->address);
         bzs_info_put(text, "role=%s,position=%" PRIu64 ",lag_bytes=%" PRIu64 ",silent_ms=%u\r\n", role,
                      peer->position, end - peer->position, peer->silent_ms);
@@ -80,6 +83,7 @@ static void put_group(const struct bzs_server *server, int role, struct bzs_repl
     struct bzs_group_view view;
     bzs_raft_status_view(server->raft_status, &view);
     bzs_info_put(text, "group_id:%016" PRIx64 "\r\ngroup_state:%s\r\n", view.group_id, state_of(&view, role));
+    bzs_info_put_number(text, "group_replica", server->config->group.is_replica != 0);
     bzs_info_put_number(text, "group_term", view.term);
     bzs_info_put(text, "group_lag_ms:%" PRId64 "\r\n", role >= BZS_ROLE_LEADER ? 0 : lag_ms(&view));
     bzs_info_put_number(text, "group_max_lag_ms", (uint64_t)server->config->group.lag_max_ms);

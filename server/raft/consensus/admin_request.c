@@ -5,6 +5,7 @@
 #include "raft/consensus/fsm.h"
 #include "raft/consensus/membership.h"
 #include "raft/consensus/raft_step.h"
+#include "raft/consensus/read_replica.h"
 
 enum {
     STAGE_HEARTBEATS = 4 * BZS_ELECTION_HEARTBEATS,
@@ -113,6 +114,8 @@ static void transfer_leadership(struct bzs_member *member) {
         complete_request(member, "no member has this address");
     else if (wanted != NULL && wanted->id == bzs_member_id(member))
         complete_request(member, NULL);
+    else if (wanted != NULL && bzs_is_read_replica(wanted))
+        complete_request(member, "that member is a read replica, which never leads");
     else if (bzs_configuration_voters(bzs_member_configuration(member)) == 1 ||
              !bzs_member_is_within(member, member->request.since_ms, BZS_ELECTION_HEARTBEATS))
         complete_request(member, "no such member votes, answers and is up to date");

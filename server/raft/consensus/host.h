@@ -65,7 +65,10 @@ struct bzs_member_host {
 struct bzs_member_setup {
     const blitzdb_env *env; /**< Every function must be set. */
     const char *dir;
-    blitzdb *db; /**< Newly opened with ::BLITZDB_OPEN_CONSENSUS. */
+    /** A founder converts a single server's database that it finds here (conversion.h). It may be NULL. */
+    const char *single_dir;
+    blitzdb_options single_options; /**< The tuning with which that database is loaded. */
+    blitzdb *db;                    /**< Newly opened with ::BLITZDB_OPEN_CONSENSUS. */
     struct bzs_raft_status *raft_status;
     const struct bzs_member_host *host;
     void *user;
@@ -80,6 +83,7 @@ struct bzs_member_setup {
     unsigned election_ms;
     unsigned lag_max_ms;  /**< A follower serves reads only while it lags less than this. */
     bool skips_lease;     /**< The leader serves reads without a lease. */
+    bool is_replica;      /**< The member is a read replica; see read_replica.h. */
     bool recovers;        /**< Starts a new group of this member alone, and keeps its whole log. */
     uint32_t chunk_bytes; /**< The largest entry or snapshot chunk. 0 means the maximum, 1 MiB. */
     /** A snapshot is taken when the log is larger than both this size and the last snapshot. */

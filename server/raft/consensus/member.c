@@ -5,6 +5,8 @@
 #include <stdlib.h>
 
 #include "raft/consensus/admin_request.h"
+#include "raft/consensus/applied.h"
+#include "raft/consensus/conversion.h"
 #include "raft/consensus/fsm.h"
 #include "raft/consensus/fsm_work.h"
 #include "raft/consensus/membership.h"
@@ -14,6 +16,7 @@
 #include "raft/consensus/raft_send.h"
 #include "raft/consensus/raft_start.h"
 #include "raft/consensus/raft_step.h"
+#include "raft/consensus/read_replica.h"
 #include "raft/consensus/replicate.h"
 #include "raft/consensus/slow_disk.h"
 #include "raft/consensus/snapshot_fetch.h"
@@ -55,7 +58,7 @@ static bool assign_id_if_empty(struct bzs_member *member) {
             member, "recovering",
             "this member is empty; use blitzdb-check DIR to find the one with the most data");
     bzs_raft_log_set_hard_state(member->log,
-                                (struct bzs_hard_state){.id = id != 0 ? id : bzs_member_random(member)});
+                                (struct bzs_hard_state){.id = bzs_read_replica_choose_id(member, id)});
     return !member->has_failed;
 }
 
@@ -88,13 +91,16 @@ static bool start(struct bzs_member *member) {
     member->opened_ms = member->now_ms;
     member->origin_ms = bzs_member_random(member);
     member->leader.heard_ms = member->now_ms;
-    if (!bzs_member_check(member, "opening the Raft snapshot",
+    if (!bzs_conversion_open(member) ||
+        !bzs_member_check(member, "opening the Raft snapshot",
                           bzs_raft_snapshot_open(&member->snapshot, setup->env, setup->dir)) ||
         !fit_log_to_snapshot(member) || !assign_id_if_empty(member))
         return false;
     resume_promise(member);
     bzs_persist_now(member);
-    return setup->recovers ? bzs_raft_bootstrap(member) : bzs_raft_start(member) && has_its_address(member);
+    return setup->recovers
+               ? bzs_raft_bootstrap(member)
+               : bzs_raft_start(member) && has_its_address(member) && bzs_read_replica_check_setting(member);
 }
 
 static void refuse(blitzdb_error *error, blitzdb_status status, const char *dir) {
@@ -135,6 +141,7 @@ void bzs_member_close(struct bzs_member *member) {
         return;
     if (member->has_raft)
         raft_close(&member->raft, NULL);
+    bzs_conversion_close(member);
     bzs_raft_snapshot_close(&member->pending.snapshot);
     bzs_raft_snapshot_close(&member->snapshot);
     bzs_raft_log_close(member->log);
@@ -242,7 +249,7 @@ static int64_t do_due_work(struct bzs_member *member, bool is_heartbeat) {
         on_heartbeat(member);
     if (member->now_ms >= election_due_ms(member))
         time_out(member);
-    if (bzs_member_is_healthy(member) && !bzs_snapshot_fetch_advance(member))
+    if (bzs_member_is_healthy(member) && member->conversion == NULL && !bzs_snapshot_fetch_advance(member))
         bzs_pending_snapshot_advance(member);
     if (!bzs_member_is_healthy(member))
         bzs_fsm_step_down(member);
@@ -281,6 +288,7 @@ int bzs_member_tick(struct bzs_member *member) {
     if (!bzs_member_is_healthy(member))
         bzs_fsm_step_down(member);
     bzs_status_update(member);
+    bzs_applied_advance(member);
     advance_requests(member, is_heartbeat);
     if (member->has_failed)
         return -1;
@@ -308,9 +316,15 @@ void bzs_member_work(struct bzs_member *member, enum bzs_work kind) {
         bzs_raft_log_write_flush(member->log);
     else if (kind == BZS_WORK_DATA)
         bzs_fsm_work(member);
+    else if (kind == BZS_WORK_SNAPSHOT && member->conversion != NULL)
+        bzs_conversion_work(member);
     else if (kind == BZS_WORK_SNAPSHOT)
         bzs_snapshot_work(member);
     else
         bzs_replicate_work(member);
     member->work_states[kind] = BZS_WORK_DONE;
+}
+
+void bzs_member_cancel_conversion(struct bzs_member *member) {
+    bzs_conversion_cancel(member);
 }

@@ -25,6 +25,9 @@
  *     pending_snapshot.c            log compaction
  *     snapshot_fetch.c              InstallSnapshot
  *     membership.c                  bootstrap and configuration changes
+ *     applied.c                     how far the followers have applied the log, for WAIT
+ *     conversion.c                  founding a group on a single server's database
+ *     read_replica.c                members that never vote
  *     admin_request.c               adding and removing members, leadership transfer
  */
 #ifndef BLITZDB_SERVER_MEMBER_H
@@ -69,6 +72,9 @@ void bzs_member_work(struct bzs_member *member, enum bzs_work kind);
  * ten election timeouts. Only ::BZS_ADMIN_ADD needs the part of the address after '@'.
  */
 void bzs_member_admin_request(struct bzs_member *member, enum bzs_admin_op op, const char *address);
+
+/** Makes bzs_member_work() abandon a conversion (conversion.h). No other call may follow but the close. */
+void bzs_member_cancel_conversion(struct bzs_member *member);
 
 /** Asks the member to write a Raft snapshot soon. */
 void bzs_member_save(struct bzs_member *member);

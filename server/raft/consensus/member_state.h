@@ -34,6 +34,10 @@ struct bzs_peer_state {
     uint64_t unsent, unsent_end;
     /** On the leader: the peer waits for a chunk of the snapshot with this index, unless that is 0. */
     uint64_t fetched_index, fetched_offset;
+    unsigned window; /**< How many entries may be in flight to a read replica; see read_replica.h. */
+    /** The positions that the leader has last announced to a follower, and that it has reported; see
+     * applied.h. */
+    uint64_t announced, applied;
     enum bzs_peer_version version;
     bool is_ready;
     /**
@@ -200,6 +204,10 @@ struct bzs_member {
     uint64_t empty_ids[BZS_MEMBERS_MAX]; /**< The ids of the contacts. */
     /** One bit for each contact that was still empty when it addressed this member by its current id. */
     unsigned empty_contacts;
+    int64_t
+        empty_ms[BZS_MEMBERS_MAX]; /**< When each contact last told a converting member that it is empty. */
+    struct bzs_conversion
+        *conversion; /**< See conversion.h. It is NULL unless a conversion is in progress. */
     char inviter[BZS_MEMBER_ADDRESS_SIZE];
     uint64_t inviter_timestamp_ms;
 

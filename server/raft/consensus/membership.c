@@ -3,8 +3,10 @@
 #include <assert.h>
 #include <errno.h>
 
+#include "raft/consensus/conversion.h"
 #include "raft/consensus/raft_start.h"
 #include "raft/consensus/raft_step.h"
+#include "raft/consensus/read_replica.h"
 #include "raft/consensus/upgrade.h"
 
 enum { CAUGHT_UP_ENTRIES = 32, LISTEN_HEARTBEATS = 3 * BZS_ELECTION_HEARTBEATS };
@@ -30,9 +32,52 @@ static void report_missing(struct bzs_member *member, const char *address) {
             address);
 }
 
+/* ---- On a founder that converts a single server's database ---- */
+
+/**
+ * Asks the other founders whether they are empty, and returns true if all have said so recently. A lone
+ * founder listens for a while instead, because a group may already have a member at its address.
+ */
+static bool are_other_founders_empty(struct bzs_member *member) {
+    const struct bzs_member_setup *setup = &member->setup;
+    unsigned own = contact_at(setup, setup->address);
+    const struct bzs_raft_message question = {.kind = BZS_RAFT_CONVERTING,
+                                              .group_id = bzs_member_id(member),
+                                              .from = bzs_member_id(member),
+                                              .address = setup->address};
+    bool are_empty =
+        setup->contact_count > 1 || !bzs_member_is_within(member, member->opened_ms, LISTEN_HEARTBEATS);
+    for (unsigned i = 0; i < setup->contact_count; i++) {
+        if (i == own)
+            continue;
+        bzs_member_forward(member, setup->contacts[i], &question);
+        if (member->empty_ms[i] == 0 ||
+            !bzs_member_is_within(member, member->empty_ms[i], BZS_ELECTION_HEARTBEATS)) {
+            are_empty = false;
+            report_missing(member, setup->contacts[i]);
+        }
+    }
+    return are_empty;
+}
+
+static void receive_while_converting(struct bzs_member *member, const struct bzs_raft_message *message) {
+    unsigned at = contact_at(&member->setup, message->address);
+    if (message->group_id != 0)
+        bzs_conversion_refuse(member, message);
+    else if (at < member->setup.contact_count && (message->flags & BZS_RAFT_FORWARDED) == 0)
+        member->empty_ms[at] = member->now_ms;
+}
+
 /* ---- On an empty member ---- */
 
-void bzs_membership_join_or_bootstrap(struct bzs_member *member) {
+/** Tells a converting founder that this member is empty, and forgets that the founder was ever empty itself.
+ */
+static void answer_converting(struct bzs_member *member, const struct bzs_raft_message *question) {
+    member->empty_contacts &= ~(1U << contact_at(&member->setup, question->address));
+    bzs_member_send(member, question->address, (struct bzs_raft_message){.kind = BZS_RAFT_JOIN});
+}
+
+static void join_or_bootstrap(struct bzs_member *member) {
     const struct bzs_member_setup *setup = &member->setup;
     unsigned own = contact_at(setup, setup->address);
     bool bootstraps = own < setup->contact_count && member->inviter[0] == '\0';
@@ -59,7 +104,14 @@ void bzs_membership_join_or_bootstrap(struct bzs_member *member) {
         (void)bzs_raft_bootstrap(member);
 }
 
-bool bzs_membership_receive_as_empty(struct bzs_member *member, const struct bzs_raft_message *message) {
+void bzs_membership_join_or_bootstrap(struct bzs_member *member) {
+    if (member->conversion != NULL)
+        bzs_conversion_advance(member, are_other_founders_empty(member));
+    else
+        join_or_bootstrap(member);
+}
+
+static bool receive_as_empty(struct bzs_member *member, const struct bzs_raft_message *message) {
     struct bzs_hard_state hard_state = bzs_raft_log_hard_state(member->log);
     unsigned at = contact_at(&member->setup, message->address);
     if (message->group_id != 0) {
@@ -74,6 +126,16 @@ bool bzs_membership_receive_as_empty(struct bzs_member *member, const struct bzs
     hard_state.group_id = message->group_id;
     bzs_raft_log_set_hard_state(member->log, hard_state);
     return true;
+}
+
+bool bzs_membership_receive_as_empty(struct bzs_member *member, const struct bzs_raft_message *message) {
+    if (member->conversion != NULL)
+        receive_while_converting(member, message);
+    else if (message->kind == BZS_RAFT_CONVERTING)
+        answer_converting(member, message);
+    else
+        return receive_as_empty(member, message);
+    return false;
 }
 
 /* ---- On the leader ---- */
@@ -183,8 +245,10 @@ static void admit(struct bzs_member *member, const struct bzs_raft_message *join
         remove_predecessor(member, former->id, join);
     } else if (bzs_member_configuration(member)->n < BZS_MEMBERS_MAX && bzs_upgrade_admit(member, join)) {
         snprintf(address, sizeof(address), "%s", join->address);
-        bzs_member_say(member, false, "adding %s", address);
-        change_configuration(member, (struct raft_server){join->from, address, RAFT_STANDBY});
+        struct raft_server server = {join->from, address, RAFT_STANDBY};
+        bzs_member_say(member, false, "adding %s%s", address,
+                       bzs_is_read_replica(&server) ? " as a read replica" : "");
+        change_configuration(member, server);
     }
 }
 
@@ -195,7 +259,9 @@ void bzs_membership_receive_join(struct bzs_member *member, const struct bzs_raf
                                          .address = join->address};
     if (bzs_configuration_find(bzs_member_configuration(member), join->from) != NULL)
         return;
-    if (bzs_membership_may_change(member))
+    if (join->kind == BZS_RAFT_CONVERTING)
+        bzs_member_send(member, join->address, (struct bzs_raft_message){.kind = BZS_RAFT_TERM});
+    else if (bzs_membership_may_change(member))
         admit(member, join);
     else if (member->leader.id != 0 && (join->flags & BZS_RAFT_FORWARDED) == 0)
         bzs_member_forward(member, member->leader_address, &forwarded);
@@ -220,7 +286,7 @@ static bool may_promote(struct bzs_member *member, const char *address) {
 void bzs_membership_promote(struct bzs_member *member) {
     for (unsigned i = 0; i < bzs_member_configuration(member)->n && bzs_membership_may_change(member); i++) {
         struct raft_server server = bzs_member_configuration(member)->servers[i];
-        if (server.role == RAFT_VOTER || !has_caught_up(member, server.id) ||
+        if (server.role == RAFT_VOTER || bzs_is_read_replica(&server) || !has_caught_up(member, server.id) ||
             !may_promote(member, server.address))
             continue;
         bzs_member_say(member, false, "%s has caught up and is now a voter", server.address);

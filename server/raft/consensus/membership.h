@@ -16,9 +16,12 @@
 void bzs_membership_join_or_bootstrap(struct bzs_member *member);
 /** Handles a message on an empty member. Returns true if the member has now joined the sender's group. */
 bool bzs_membership_receive_as_empty(struct bzs_member *member, const struct bzs_raft_message *message);
-/** Handles a join request. The leader adds the sender, and a follower forwards the request to the leader. */
+/**
+ * Handles a join request. The leader adds the sender, and a follower forwards the request to the leader. A
+ * sender with data of its own (::BZS_RAFT_CONVERTING) is only told that the group exists.
+ */
 void bzs_membership_receive_join(struct bzs_member *member, const struct bzs_raft_message *join);
-/** On the leader: promotes a non-voter that has caught up. */
+/** On the leader: promotes a learner that has caught up. A read replica is never promoted. */
 void bzs_membership_promote(struct bzs_member *member);
 /**
  * Returns true once all founders have become voters. Until then an acknowledged write would be on too few

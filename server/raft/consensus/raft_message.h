@@ -18,7 +18,8 @@ enum { BZS_RAFT_HEADER_SIZE_MAX = 4 + 13 * 8 + BZS_MEMBER_ADDRESS_SIZE };
 enum bzs_raft_message_kind {
     /** AppendEntries with the one entry after `index`, or with none as a heartbeat. */
     BZS_RAFT_APPEND_ENTRIES = 1,
-    /** The follower has all entries up to `index`, or it lacks the entry `rejected`. */
+    /** The follower has all entries up to `index`, or it lacks the entry `rejected`. It has applied
+       `position`. */
     BZS_RAFT_APPEND_ENTRIES_RESULT,
     /** RequestVote, or a pre-vote request. The candidate's log ends at `index`. */
     BZS_RAFT_REQUEST_VOTE,
@@ -36,6 +37,14 @@ enum bzs_raft_message_kind {
     BZS_RAFT_REMOVED, /**< The receiver is not in the leader's configuration. */
     /** The member `about` has reached `position` and was last heard `silent_ms` ago. */
     BZS_RAFT_PEER_STATUS,
+    /**
+     * The sender wants to found a group on a single server's data (conversion.h). An empty member replies
+     * with a join request, and any other member with its term. `group_id` is not 0, so 0.1.1 sees an
+     * invitation.
+     */
+    BZS_RAFT_CONVERTING = 32,
+    BZS_RAFT_COMMITTED, /**< The entry at `index` is committed, and a client waits until it is applied. */
+    BZS_RAFT_APPLIED,   /**< The follower has applied the log up to `position`; see applied.h. */
 };
 
 /** The flags of a message. */

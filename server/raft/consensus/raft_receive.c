@@ -2,10 +2,12 @@
  * @file
  * @brief Handles incoming Raft messages. libraft sees only those of the member's own group and current term.
  */
+#include "raft/consensus/applied.h"
 #include "raft/consensus/member.h"
 #include "raft/consensus/membership.h"
 #include "raft/consensus/pending_snapshot.h"
 #include "raft/consensus/raft_step.h"
+#include "raft/consensus/read_replica.h"
 #include "raft/consensus/snapshot_fetch.h"
 #include "raft/consensus/upgrade.h"
 
@@ -109,6 +111,8 @@ static void receive_from_leader(struct bzs_member *member, const struct bzs_raft
         return;
     if (message->kind == BZS_RAFT_APPEND_ENTRIES)
         receive_append_entries(member, message);
+    else if (message->kind == BZS_RAFT_COMMITTED && !bzs_member_is_installing(member))
+        bzs_applied_receive_commit(member, message);
     else if (message->kind == BZS_RAFT_PEER_STATUS)
         receive_peer_status(member, message);
     else if (message->kind == BZS_RAFT_TIMEOUT_NOW && !bzs_member_is_installing(member))
@@ -145,6 +149,7 @@ static void receive_append_entries_result(struct bzs_member *member, const struc
     }
     note_heard(member, follower, message);
     bzs_upgrade_hear_follower(member, message);
+    bzs_applied_hear_follower(member, message);
     follower->is_ready = (message->flags & BZS_RAFT_READY) != 0;
     if (echo_ms != 0 && promised_ms > follower->promised_ms)
         follower->promised_ms = promised_ms;
@@ -152,8 +157,10 @@ static void receive_append_entries_result(struct bzs_member *member, const struc
         follower->matched_ms = member->now_ms;
     if (is_below_match)
         return; /* A later result has overtaken this one. */
+    bzs_read_replica_widen_window(member, message);
     step(member, message,
          (struct raft_message){.type = RAFT_APPEND_ENTRIES_RESULT, .append_entries_result = result}, NULL);
+    bzs_read_replica_restore_window(member);
 }
 
 /* ---- Elections ---- */
@@ -214,6 +221,8 @@ static void receive_in_term(struct bzs_member *member, const struct bzs_raft_mes
         receive_from_leader(member, message);
     else if (message->kind == BZS_RAFT_APPEND_ENTRIES_RESULT)
         receive_append_entries_result(member, message);
+    else if (message->kind == BZS_RAFT_APPLIED)
+        bzs_applied_hear_follower(member, message);
     else if (message->kind == BZS_RAFT_FETCH_CHUNK)
         bzs_pending_snapshot_send_chunk(member, message);
 }
@@ -251,7 +260,7 @@ void bzs_member_receive(struct bzs_member *member, const void *bytes, size_t siz
     } else if (hard_state.group_id == 0) {
         if (bzs_membership_receive_as_empty(member, &message))
             receive_in_group(member, &message);
-    } else if (message.kind == BZS_RAFT_JOIN) {
+    } else if (message.kind == BZS_RAFT_JOIN || message.kind == BZS_RAFT_CONVERTING) {
         bzs_membership_receive_join(member, &message);
     } else if (message.group_id != hard_state.group_id) {
         if (bzs_member_may_warn(member))

@@ -1,5 +1,6 @@
 #include "raft/consensus/raft_send.h"
 
+#include "raft/consensus/applied.h"
 #include "raft/consensus/fsm.h"
 #include "raft/consensus/replicate.h"
 
@@ -14,12 +15,14 @@ enum { PROMISE_PERCENT = 80 };
 static struct bzs_raft_message make_append_entries_result(const struct bzs_member *member,
                                                           const struct raft_append_entries_result *result) {
     bool is_early = result->rejected == 0 && !bzs_raft_log_is_hard_state_synced(member->log);
+    bool is_ready = bzs_fsm_is_ready(member) && !member->setup.is_replica; /* See read_replica.h. */
     return (struct bzs_raft_message){.kind = BZS_RAFT_APPEND_ENTRIES_RESULT,
-                                     .flags = bzs_fsm_is_ready(member) ? BZS_RAFT_READY : 0,
+                                     .flags = is_ready ? BZS_RAFT_READY : 0,
                                      .echo_ms = member->leader.timestamp_ms,
                                      .promise_ms = member->setup.election_ms * PROMISE_PERCENT / 100,
                                      .index = is_early ? 0 : result->last_log_index,
-                                     .rejected = result->rejected};
+                                     .rejected = result->rejected,
+                                     .position = bzs_applied_position(member)};
 }
 
 /** Builds InstallSnapshot, which carries only the snapshot's metadata; see snapshot_fetch.h. */

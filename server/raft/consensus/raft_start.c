@@ -89,8 +89,9 @@ bool bzs_raft_bootstrap(struct bzs_member *member) {
     if (bzs_member_is_working(member, BZS_WORK_LOG))
         return false; /* The founder tries again at its next heartbeat. */
     struct bzs_hard_state hard_state = bzs_raft_log_hard_state(member->log);
-    hard_state =
-        (struct bzs_hard_state){hard_state.id, bzs_member_random(member), hard_state.term + 1, hard_state.id};
+    uint64_t id =
+        hard_state.id | BZS_ID_MAY_VOTE; /* A read replica that recovers a group becomes its voter. */
+    hard_state = (struct bzs_hard_state){id, bzs_member_random(member), hard_state.term + 1, id};
     bzs_raft_log_set_hard_state(member->log, hard_state);
     return !member->has_failed &&
            bzs_member_check(member, "bootstrapping the group",

@@ -19,11 +19,24 @@ struct bzs_commit_progress bzs_raft_status_progress(struct bzs_raft_status *raft
     struct bzs_commit_progress progress = {
         .committed = role_epoch == raft_status->leader_epoch ? raft_status->committed : 0,
         .is_over = role_epoch != raft_status->role_epoch};
-    for (unsigned i = 0; i < view->count && role_epoch == raft_status->leader_epoch && !progress.is_over; i++)
+    for (unsigned i = 0; i < view->count && role_epoch == raft_status->leader_epoch && !progress.is_over;
+         i++) {
         progress.replicas += view->peers[i].id != view->id && view->peers[i].position >= position;
-    raft_status->counts_replicas |= progress.replicas + 1 < view->count;
+        progress.applied += view->peers[i].id != view->id && view->peers[i].applied >= position;
+    }
+    raft_status->counts_replicas |= progress.applied + 1 < view->count;
     pthread_mutex_unlock(&raft_status->mutex);
     return progress;
+}
+
+bool bzs_raft_status_await_applied(struct bzs_raft_status *raft_status, uint64_t position) {
+    pthread_mutex_lock(&raft_status->mutex);
+    bool is_new = position > raft_status->awaited_position, is_committed = position <= raft_status->committed;
+    /* The member announces everything that is committed, so the other clients of this commit need no tick. */
+    if (is_new)
+        raft_status->awaited_position = is_committed ? raft_status->committed : position;
+    pthread_mutex_unlock(&raft_status->mutex);
+    return is_new && is_committed;
 }
 
 bool bzs_raft_status_request_save(struct bzs_raft_status *raft_status) {

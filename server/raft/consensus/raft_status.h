@@ -44,14 +44,23 @@ enum bzs_role {
     BZS_ROLE_TRANSFERRING, /**< The leader is about to transfer leadership, so commands wait. */
 };
 
+/** This bit is set in the id of every member except a read replica; see read_replica.h. */
+enum { BZS_ID_MAY_VOTE = 1 };
+
 /** A member as the leader sees it. The leader periodically sends this to the followers. */
 struct bzs_raft_peer {
     uint64_t id;
     uint64_t position;  /**< The member has all changes up to this database position on disk. */
     uint32_t silent_ms; /**< The time since the member was last heard. */
-    bool votes;         /**< False while a new member catches up (a learner). */
+    bool votes;         /**< False for a read replica, and while a new member catches up (a learner). */
     char address[BZS_MEMBER_ADDRESS_SIZE];
+    uint64_t applied; /**< On the leader: the member has these changes on disk, and its reads see them. */
 };
+
+/** Returns true if a member is a read replica, which never votes or leads. */
+static inline bool bzs_raft_peer_is_replica(const struct bzs_raft_peer *peer) {
+    return !peer->votes && (peer->id & BZS_ID_MAY_VOTE) == 0;
+}
 
 /** The Raft group as one member sees it. */
 struct bzs_group_view {
@@ -88,6 +97,8 @@ struct bzs_raft_status {
     /** When the leader's lease ends, or the follower's lag reaches its limit. */
     _Atomic int64_t fresh_until_ms;
     _Atomic(blitzdb *) filled; /**< A follower's database, once changes have been applied to it. */
+    /** The highest position that WAIT has waited for. It is changed only under the mutex. */
+    _Atomic uint64_t awaited_position;
     /** Guards the fields below. No other lock is taken while it is held. */
     pthread_mutex_t mutex;
     uint64_t leader_epoch, committed; /**< The last role epoch as leader, and the position committed in it. */
@@ -102,6 +113,7 @@ struct bzs_raft_status {
 struct bzs_commit_progress {
     uint64_t committed;
     unsigned replicas; /**< The number of other members that have the requested position on disk. */
+    unsigned applied;  /**< The number of those members that have also applied it. */
     bool is_over;      /**< The role epoch has ended, so these numbers will not grow. */
 };
 
@@ -126,6 +138,11 @@ void bzs_raft_status_deinit(struct bzs_raft_status *raft_status);
  */
 struct bzs_commit_progress bzs_raft_status_progress(struct bzs_raft_status *raft_status, uint64_t role_epoch,
                                                     uint64_t position);
+/**
+ * Notes that a client waits until other members have applied a position (applied.h). Returns true if the
+ * member has to be ticked for that, which is not the case while the position still awaits its commit.
+ */
+bool bzs_raft_status_await_applied(struct bzs_raft_status *raft_status, uint64_t position);
 /**
  * Marks a Raft snapshot as in progress until the member receives the request. Returns false if a snapshot is
  * already in progress.

@@ -2,6 +2,8 @@
 
 #include <assert.h>
 
+#include "raft/consensus/applied.h"
+
 /* After this many missed heartbeats, clients are no longer redirected to the leader. */
 enum { MISSED_HEARTBEATS = 4 };
 
@@ -46,6 +48,7 @@ static void describe_progress(struct bzs_member *member, struct bzs_raft_peer *p
         silent_ms = 0;
     } else if (bzs_member_is_elected(member)) {
         peer->position = bzs_member_entry(member, bzs_member_match_index(member, peer->id)).position;
+        peer->applied = bzs_applied_counted_position(peer_state, peer->position);
         silent_ms = member->now_ms - peer_state->heard_ms;
     } else if (peer->id == member->leader.id || member->view.leader_id == 0) {
         silent_ms = member->now_ms - member->leader.heard_ms;
@@ -68,10 +71,10 @@ static unsigned describe_peers(struct bzs_member *member) {
             snprintf(peer->address, sizeof(peer->address), "%s", server->address);
             changes |= OTHER;
         }
-        uint64_t before = peer->position;
+        uint64_t before = peer->position, applied_before = peer->applied;
         describe_progress(member, peer);
-        if (peer->position != before && peer->id != bzs_member_id(member) &&
-            member->setup.raft_status->counts_replicas)
+        if ((peer->position != before || peer->applied != applied_before) &&
+            peer->id != bzs_member_id(member) && member->setup.raft_status->counts_replicas)
             changes |= PROGRESS;
     }
     return changes;

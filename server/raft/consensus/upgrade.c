@@ -2,6 +2,8 @@
 
 #include <blitzdb/format.h>
 
+#include "raft/consensus/read_replica.h"
+
 /* A member that is silent for this many heartbeats may be down, and may come back as an older version. */
 enum { SILENT_HEARTBEATS = 5 };
 
@@ -18,9 +20,10 @@ static void raise_directory(struct bzs_member *member) {
                    "the group now logs partial writes: its members need version 0.1.2 or later");
 }
 
-static bool can_apply(struct bzs_member *member, uint64_t id) {
-    const struct bzs_peer_state *follower = bzs_member_peer(member, id);
-    if (bzs_raft_log_is_raised(member->log))
+/** A read replica has joined as 0.1.2 or later, so the group need not hear from it. */
+static bool can_apply(struct bzs_member *member, const struct raft_server *server) {
+    const struct bzs_peer_state *follower = bzs_member_peer(member, server->id);
+    if (bzs_raft_log_is_raised(member->log) || bzs_is_read_replica(server))
         return follower->version != BZS_PEER_OLD;
     return follower->version == BZS_PEER_UPGRADED &&
            bzs_member_is_within(member, follower->heard_ms, SILENT_HEARTBEATS);
@@ -32,7 +35,7 @@ void bzs_upgrade_choose_format(struct bzs_member *member) {
     bool allows = bzs_libraft_uncommitted_configuration_index(&member->raft) == 0 ||
                   bzs_raft_log_is_raised(member->log);
     for (unsigned i = 0; i < members->n && allows; i++)
-        allows = members->servers[i].id == bzs_member_id(member) || can_apply(member, members->servers[i].id);
+        allows = members->servers[i].id == bzs_member_id(member) || can_apply(member, &members->servers[i]);
     member->wants_partial_writes = allows && member->now_ms >= member->old_format_until_ms;
 }
 

@@ -242,6 +242,11 @@ void bzs_group_propose(struct bzs_group_thread *group, unsigned clients) {
         bzs_links_wake(group->links);
 }
 
+void bzs_group_await_applied(struct bzs_group_thread *group, uint64_t position) {
+    if (bzs_raft_status_await_applied(group->context.raft_status, position))
+        wake_for_mail(group);
+}
+
 void bzs_group_save(struct bzs_group_thread *group) {
     signal_flag(group, &group->mailbox.wants_snapshot);
     wake_for_mail(group);
@@ -345,6 +350,7 @@ static bool open_member(struct bzs_group_thread *group, blitzdb_error *error) {
     struct bzs_member_setup setup = {
         .env = &group->env,
         .dir = group->dir,
+        .single_dir = group->context.config->dir,
         .db = group->db,
         .raft_status = group->context.raft_status,
         .host = &host,
@@ -354,9 +360,11 @@ static bool open_member(struct bzs_group_thread *group, blitzdb_error *error) {
         .election_ms = (unsigned)settings->election_ms,
         .lag_max_ms = (unsigned)settings->lag_max_ms,
         .skips_lease = settings->reads_locally != 0,
+        .is_replica = settings->is_replica != 0,
         .recovers = settings->recovers != 0,
         .log_bytes = (uint64_t)settings->journal_bytes,
     };
+    bzs_compact_limits_fill(group->context.config, &setup.single_options);
     memcpy(setup.contacts, settings->contacts, sizeof(setup.contacts));
     if (succeeds(prepare_dir(group, setup.env), "'dir'", error))
         group->member = bzs_member_open(&setup, error);
@@ -410,6 +418,7 @@ void bzs_group_stop(struct bzs_group_thread *group) {
     if (group->has_thread) {
         bzs_links_wake(group->links);
         pthread_join(group->thread, NULL);
+        bzs_member_cancel_conversion(group->member);
     }
     if (group->context.jobs != NULL)
         stop_jobs(group);

@@ -64,6 +64,10 @@ const char *bzs_group_address(const struct bzs_group_thread *group);
  */
 void bzs_group_propose(struct bzs_group_thread *group, unsigned clients);
 
+/** Makes the member find out at once when the others have applied a position, because a client waits for it.
+ */
+void bzs_group_await_applied(struct bzs_group_thread *group, uint64_t position);
+
 /** Asks the member to write a Raft snapshot soon. */
 void bzs_group_save(struct bzs_group_thread *group);
 

@@ -36,6 +36,10 @@ void bzs_group_propose(struct bzs_group_thread *group, unsigned clients) {
     (void)group;
 }
 
+void bzs_group_await_applied(struct bzs_group_thread *group, uint64_t position) {
+    (void)group, (void)position;
+}
+
 void bzs_group_save(struct bzs_group_thread *group) {
     (void)group;
 }

@@ -10,6 +10,7 @@ add_library(
     raft_log_segment.c
     raft_log_open.c
     raft_snapshot.c
+    single_files.c
     audit.c)
 target_link_libraries(
     blitzdb_raft_storage

@@ -15,7 +15,8 @@ _Static_assert(CONFIGURATION_OFFSET + BZS_CONFIGURATION_SIZE_MAX <= HEADER_SIZE,
 
 enum { FORMAT = 1 };
 
-static const char MAGIC[] = "BLITZIMG", NAME[] = "image", TEMPORARY_NAME[] = "image.draft";
+static const char MAGIC[] = "BLITZIMG", NAME[] = BZS_RAFT_SNAPSHOT_NAME, TEMPORARY_NAME[] = "image.draft",
+                  STAGED_NAME[] = "image.staged";
 
 static int decode_header(struct bzs_raft_snapshot *snapshot, const uint8_t *header) {
     struct bzs_raft_snapshot_metadata *metadata = &snapshot->metadata;
@@ -140,4 +141,22 @@ int bzs_raft_snapshot_publish(struct bzs_raft_snapshot *pending) {
 void bzs_raft_snapshot_discard(struct bzs_raft_snapshot *pending) {
     if (pending->env != NULL)
         (void)pending->env->remove(pending->env->user, bzs_file_path(pending->dir, TEMPORARY_NAME).text);
+}
+
+int bzs_raft_snapshot_stage(struct bzs_raft_snapshot *pending) {
+    return bzs_file_rename(pending->env, pending->dir, TEMPORARY_NAME, STAGED_NAME);
+}
+
+int bzs_raft_snapshot_publish_staged(const blitzdb_env *env, const char *dir) {
+    int failure = bzs_file_rename(env, dir, STAGED_NAME, NAME);
+    if (failure != ENOENT)
+        return failure;
+    blitzdb_file *published = NULL;
+    failure = env->open(env->user, bzs_file_path(dir, NAME).text, BLITZDB_FILE_READ, &published);
+    bzs_file_close(env, &published);
+    return failure != 0 ? failure : bzs_file_sync_dir(env, dir);
+}
+
+void bzs_raft_snapshot_discard_staged(const blitzdb_env *env, const char *dir) {
+    (void)env->remove(env->user, bzs_file_path(dir, STAGED_NAME).text);
 }

@@ -12,6 +12,9 @@
 
 #include <blitzdb/blitzdb.h>
 
+/** The name of the file. */
+#define BZS_RAFT_SNAPSHOT_NAME "image"
+
 /** The largest size of an encoded configuration. */
 enum { BZS_CONFIGURATION_SIZE_MAX = 3072 };
 
@@ -59,5 +62,14 @@ int bzs_raft_snapshot_seal(struct bzs_raft_snapshot *pending);
 int bzs_raft_snapshot_publish(struct bzs_raft_snapshot *pending);
 /** Unlinks a pending snapshot. The caller still has to close it. */
 void bzs_raft_snapshot_discard(struct bzs_raft_snapshot *pending);
+
+/** Durably sets a sealed pending snapshot aside as `image.staged`, which a restart neither uses nor removes.
+ */
+int bzs_raft_snapshot_stage(struct bzs_raft_snapshot *pending);
+/** Durably publishes the staged snapshot, unless that is done. Returns ENOENT if there is no snapshot at all.
+ */
+int bzs_raft_snapshot_publish_staged(const blitzdb_env *env, const char *dir);
+/** Unlinks the staged snapshot, if there is one. */
+void bzs_raft_snapshot_discard_staged(const blitzdb_env *env, const char *dir);
 
 #endif

@@ -67,7 +67,10 @@ static const char *state_of(const struct bzt_group *group, const struct bzt_memb
     return member->silent_ms > group->lag_max_ms ? "silent" : member->role;
 }
 
-/** Prints the members, and returns how many are neither leader nor follower. */
+/**
+ * Prints the members, and returns how many are not ready. A read replica is not counted, because the group
+ * does not depend on it.
+ */
 static unsigned print_group(const struct bzt_visit *visit) {
     const struct bzt_group *group = &visit->group;
     unsigned unhealthy = 0;
@@ -78,9 +81,12 @@ static unsigned print_group(const struct bzt_visit *visit) {
             .endpoint = visit->endpoint, .group = *group, .goes_direct = visit->goes_direct};
         const char *state = state_of(group, member, &direct);
         bzt_client_close(direct.client);
-        printf("  %-24s %-11s %12" PRIu64 " %12" PRIu64 " %11" PRIu64 "\n", member->address, state,
-               member->position, member->lag_bytes, member->silent_ms);
-        unhealthy += strcmp(state, "leader") != 0 && strcmp(state, "follower") != 0;
+        bool is_replica = strcmp(member->role, "replica") == 0;
+        printf("  %-24s %-11s %12" PRIu64 " %12" PRIu64 " %11" PRIu64 "%s\n", member->address, state,
+               member->position, member->lag_bytes, member->silent_ms,
+               is_replica && strcmp(state, "replica") != 0 ? "  (read replica, not needed for a quorum)"
+                                                           : "");
+        unhealthy += !is_replica && strcmp(state, "leader") != 0 && strcmp(state, "follower") != 0;
     }
     return unhealthy;
 }
@@ -149,9 +155,12 @@ static bool add(struct task *task) {
             return bzt_error_set(&task->visit.error, "%s %s; see its log, and `cluster status`",
                                  task->address,
                                  member == NULL ? "is not listed any more" : "is listed, but silent");
-        if (strcmp(member->role, "joining") != 0) {
+        bool is_replica = strcmp(member->role, "replica") == 0;
+        if (is_replica ? member->position > 0 || member->lag_bytes == 0
+                       : strcmp(member->role, "joining") != 0) {
             progress_line_clear(&task->progress);
-            printf("%s votes; members: %u\n", task->address, task->visit.group.count);
+            printf("%s %s; members: %u\n", task->address, is_replica ? "is a read replica" : "votes",
+                   task->visit.group.count);
             return true;
         }
         char detail[64];

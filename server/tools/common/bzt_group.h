@@ -13,7 +13,7 @@ enum { BZT_MEMBERS_MAX = 9, BZT_GROUP_WORD_SIZE = 48, BZT_GROUP_PAUSE_MS = 50 };
 /** A member, as INFO describes it. */
 struct bzt_member {
     char address[BZT_ENDPOINT_NAME_SIZE]; /**< its `group-address`, without the port for members */
-    char role[BZT_GROUP_WORD_SIZE];       /**< leader, follower or joining */
+    char role[BZT_GROUP_WORD_SIZE];       /**< leader, follower, replica or joining */
     uint64_t position, lag_bytes, silent_ms;
     struct bzt_place place;
 };

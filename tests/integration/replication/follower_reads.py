@@ -1,16 +1,19 @@
 #!/usr/bin/python3
-"""Tests what a client can read from a member that does not lead.
+"""Tests what a client can read from a member that does not lead, and the read replicas that exist for this.
 
-    follower_reads.py --server build/dev/bin/blitzdb-server [--scripts 0] [CASE ...]
+    follower_reads.py --server build/dev/bin/blitzdb-server [--old RELEASED-SERVER] [--scripts 0] [CASE ...]
 """
 
 import argparse
 import concurrent.futures
 import contextlib
+import os
+import subprocess
 import sys
 
 sys.dont_write_bytecode = True
 from group_process import Group, ask_all, until  # noqa: E402
+from server_process import TIMEOUT_S  # noqa: E402
 from wire import Failure, expect  # noqa: E402
 
 READ = "return redis.call('get', KEYS[1])"
@@ -68,16 +71,125 @@ def scripts_run_until_they_write(options):
             equal(writer.ask("EVAL", GET_OR_SET, 1, "absent"), b"OK")
 
 
-CASES = []
+def role_of(member, leader):
+    return leader.peers().get(member.address, {}).get("role")
+
+
+def add_replica(options, group):
+    """Starts a read replica, and waits until it serves reads."""
+    replica = group.new_member("--group-join", group.leader().address, "--group-replica", "yes")
+    replica.program = options.server
+    group.members.append(replica)
+    replica.start()
+    until(lambda: replica.state() == "follower", "the read replica follows")
+    return replica
+
+
+def run(*command):
+    done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, timeout=TIMEOUT_S)
+    return done.returncode, done.stdout
+
+
+def members_that_wait_has_counted_return_the_write(options):
+    with Group(options.server) as group, contextlib.ExitStack() as stack:
+        add_replica(options, group)
+        writer = stack.enter_context(contextlib.closing(group.leader().client()))
+        readers = [stack.enter_context(reader_of(member)) for member in group.followers()]
+        for number in range(100):
+            value = b"%d" % number
+            if number % 2:
+                equal(ask_all(writer, [("SET", "k", value), ("WAIT", 3, 0)]), [b"OK", 3])
+            else:
+                equal([writer.ask("SET", "k", value), writer.ask("WAIT", 3, 0)], [b"OK", 3])
+            equal([reader.ask("GET", "k") for reader in readers], [value] * 3)
+        for number in range(10 * options.scripts):
+            library = "#!lua name=lib\nredis.register_function('version', function() return %d end)" % number
+            ask_all(writer, [("FUNCTION", "LOAD", "REPLACE", library), ("WAIT", 3, 0)])
+            equal([reader.ask("FCALL", "version", 0) for reader in readers], [number] * 3)
+
+
+def a_replica_keeps_its_role(options):
+    with Group(options.server, election_ms=1000) as group:
+        group.leader().ask("SET", "k", "kept")
+        replica = add_replica(options, group)
+        first = group.leader()
+        expect("read replica" in first.ask("CLUSTER", "HANDOVER", replica.address), "it takes no hand-over")
+        first.kill()
+        leader = group.leader()
+        first.start()
+        replica.restart()
+        until(lambda: first.state() == replica.state() == "follower", "both follow again")
+        equal(role_of(replica, leader), "replica")
+        equal([replica.info()[field] for field in ("group_replica", "slave_priority")], ["1", "0"])
+        until(lambda: leader.ask("CLUSTER", "NODES").count(b"slave,nofailover ") == 1, "CLUSTER NODES marks it")
+        until(lambda: repr(leader.ask("CLUSTER", "SHARDS")).count("online") == 4, "CLUSTER SHARDS lists it")
+
+        replica.end()
+        replica.arguments += ["--group-replica", "no"]
+        status, said = run(*replica.command())
+        expect(status != 0 and "has joined as a read replica" in said, said)
+        status, said = run(*replica.command(), "--group-replica", "yes", "--group-join", "", "--group", replica.address)
+        expect(status != 0 and "cannot found a group" in said, said)
+        replica.wipe()
+        replica.start()
+        equal(role_of(replica, group.settle()), "follower")
+        group.digest()
+
+
+def the_group_does_not_depend_on_its_replicas(options):
+    cli = os.path.join(os.path.dirname(options.server), "blitzdb-cli")
+    with Group(options.server, size=1, election_ms=500) as group:
+        leader = group.leader()
+        invited = group.newcomer("--group-replica", "yes")
+        if os.path.exists(cli):
+            status, said = run(cli, "-p", str(leader.port), "cluster", "add", invited.address)
+            expect(status == 0 and "is a read replica" in said, said)
+        else:
+            equal(leader.ask("CLUSTER", "MEMBER", "ADD", invited.address), b"OK")
+        paused = add_replica(options, group)
+        invited.kill()
+        paused.pause()
+        term = leader.info()["group_term"]
+        until(lambda: leader.ask("INCR", "k") > 0 and leader.ask("CLUSTER", "NODES").count(b",fail") == 2, "both fail")
+        with contextlib.closing(leader.client()) as writer:
+            equal(ask_all(writer, [("SET", "k", 0), ("WAIT", 1, 10)]), [b"OK", 0])
+            paused.resume()
+            equal(writer.ask("WAIT", 1, 0), 1)
+        equal(leader.info()["group_term"], term)
+        if os.path.exists(cli):
+            status, said = until(lambda: (result := run(cli, "-p", str(leader.port), "cluster", "status"))
+                                 and " replica  " in result[1] and result, "one read replica is ready")
+            expect(status == 0 and "unreachable" in said and "(read replica" in said, said)
+
+
+def an_old_leader_promotes_no_replica(options):
+    with Group(options.old, size=1, election_ms=1000) as group:
+        old = group.leader()
+        replica = add_replica(options, group)
+        voter = group.new_member("--group-join", old.address)
+        voter.program = options.server
+        group.members.append(voter)
+        voter.start()
+        until(lambda: role_of(voter, old) == "follower", "the member that joined later is promoted")
+        equal(role_of(replica, old), "joining")
+        until(lambda: old.ask("CLUSTER", "HANDOVER", voter.address) == b"OK", "the new version leads")
+        equal(role_of(replica, group.leader()), "replica")
+        with contextlib.closing(voter.client()) as writer:
+            equal(ask_all(writer, [("SET", "k", 1), ("WAIT", 2, 0)]), [b"OK", 2])
+
+
+CASES = [members_that_wait_has_counted_return_the_write, a_replica_keeps_its_role,
+         the_group_does_not_depend_on_its_replicas]
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--server", required=True)
+    parser.add_argument("--old", help="the server of release 0.1.1")
     parser.add_argument("--scripts", type=int, default=1)
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
-    cases = CASES + [scripts_run_until_they_write] * options.scripts
+    cases = CASES + [scripts_run_until_they_write] * options.scripts + [an_old_leader_promotes_no_replica] * bool(options.old)
     chosen = [case for case in cases if not options.cases or case.__name__ in options.cases]
     with concurrent.futures.ThreadPoolExecutor() as pool:  # the cases mostly wait for timers
         for case, outcome in [(case, pool.submit(case, options)) for case in chosen]:

@@ -90,6 +90,7 @@ def directories(program):
         member.wipe()
         expect_exit(recovery, 1, "the 'dir' of a member")
         shutil.copytree(pathlib.Path(__file__).parents[2] / "golden/v1/snapshot_and_log", member.data)
+        pathlib.Path(member.data, "MANIFEST").unlink()
         expect_exit(member.command(), 1, "an empty directory")
 
 

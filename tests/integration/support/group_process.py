@@ -169,7 +169,8 @@ class Member:
         found = set()
         with contextlib.closing(self.client()) as client:
             for keyspace in sorted({"db0", *client.info("keyspace")}):
-                ask_all(client, [("READONLY",), ("SELECT", keyspace[2:])])
+                client.ask("READONLY")  # A single server may refuse it.
+                ask_all(client, [("SELECT", keyspace[2:])])
                 cursor = None
                 while cursor != b"0":
                     [(cursor, keys)] = ask_all(client, [("SCAN", cursor or 0, "COUNT", 100)])

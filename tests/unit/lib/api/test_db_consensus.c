@@ -425,3 +425,35 @@ Test(db_consensus, a_key_has_the_position_of_its_last_change) {
     OK(blitzdb_consensus_lead(leader->db));
     cr_assert(blitzdb_consensus_key_position(leader->db, "a", 1) == 0);
 }
+
+/** Opens a directory with one key in this keyspace as a follower, and passes its data on to a member. */
+static void start_from_a_directory(unsigned keyspace, uint32_t format) {
+    struct member first = {mem_env_create(9), NULL};
+    blitzdb_options options = {
+        .struct_size = sizeof options, .keyspaces = 32, .env = mem_env_table(first.env)};
+    blitzdb *selected;
+    uint64_t begin, end, count = 0;
+    OK(blitzdb_open("db", &options, &first.db));
+    OK(blitzdb_keyspace(first.db, keyspace, &selected));
+    OK(blitzdb_set(selected, "k", 1, "1", 1));
+    OK(blitzdb_close(first.db));
+
+    options.flags = BLITZDB_OPEN_CONSENSUS | BLITZDB_OPEN_DETACHED;
+    IS(blitzdb_open(NULL, &options, &first.db), INVALID);
+    OK(blitzdb_open("db", &options, &first.db));
+    cr_assert(blitzdb_format_used(first.db) == format);
+    IS(blitzdb_set(first.db, "k", 1, "2", 1), UNSUPPORTED);
+    OK(blitzdb_consensus_clear(one->db));
+    OK(blitzdb_consensus_snapshot(first.db, deliver, &(struct transfer){.to = one}, &begin, &end));
+    OK(blitzdb_count(one->db, &count, NULL));
+
+    cr_assert(begin == 1 && end == 1 && blitzdb_changes_position(one->db) == 1 && count == (keyspace == 0));
+    OK(blitzdb_close(first.db));
+    mem_env_destroy(first.env);
+}
+
+/* A detached directory is a follower's first state, and only its high keyspaces need format 7. */
+Test(db_consensus, starts_from_a_directory) {
+    start_from_a_directory(0, 1);
+    start_from_a_directory(20, 7);
+}

@@ -1,0 +1,38 @@
+/**
+ * @file
+ * @brief Read replicas: members that receive the log but never vote or lead (non-voting members, thesis,
+ * section 4.2.1).
+ *
+ * To libraft a read replica is a learner, so it counts for no quorum and no lease. What keeps it from being
+ * promoted is its id, in which ::BZS_ID_MAY_VOTE is clear. Version 0.1.1 chooses only ids with that bit. So
+ * the role is part of every configuration, and 0.1.1 members store and pass it on unchanged.
+ *
+ * A 0.1.1 leader does not know the bit. It promotes only a member that reports ::BZS_RAFT_READY, and a read
+ * replica never does.
+ */
+#ifndef BLITZDB_SERVER_READ_REPLICA_H
+#define BLITZDB_SERVER_READ_REPLICA_H
+
+#include "raft/consensus/member_state.h"
+
+/** Returns true if a member of a configuration is a read replica. */
+static inline bool bzs_is_read_replica(const struct raft_server *server) {
+    return server->role != RAFT_VOTER && (server->id & BZS_ID_MAY_VOTE) == 0;
+}
+
+/** Returns the id for an empty member: `old_id` if that is not 0 and fits the setup's role, or else a new
+ * one. */
+uint64_t bzs_read_replica_choose_id(struct bzs_member *member, uint64_t old_id);
+/** Returns true if the setup asks for the role with which the member joined. Otherwise the member fails. */
+bool bzs_read_replica_check_setting(struct bzs_member *member);
+
+/**
+ * On the leader, before libraft gets an AppendEntries result: lets it keep more entries in flight if the
+ * sender is a read replica. A distant replica would otherwise get only 32 entries in a round trip, and would
+ * fall behind a group that commits more in that time.
+ */
+void bzs_read_replica_widen_window(struct bzs_member *member, const struct bzs_raft_message *result);
+/** Undoes bzs_read_replica_widen_window(), because libraft has one limit for all members. */
+void bzs_read_replica_restore_window(struct bzs_member *member);
+
+#endif
