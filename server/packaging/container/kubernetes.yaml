@@ -41,7 +41,7 @@ metadata:
   name: blitzdb
 spec:
   serviceName: blitzdb-members
-  # Changing this number does not change the membership. The manual explains how to add and remove members.
+  # Changing this number does not change the membership, and a server that is not in BLITZDB_GROUP refuses to start.
   replicas: 3
   # The founding members wait for each other, so they must start together. Updates still go one pod at a time.
   podManagementPolicy: Parallel
