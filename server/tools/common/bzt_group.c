@@ -28,10 +28,11 @@ static void read_group(const char *info, struct bzt_group *group) {
     bzt_info_text(info, "group_id", group->id, sizeof group->id);
     bzt_info_text(info, "group_leader", group->leader, sizeof group->leader);
     group->leader[strcspn(group->leader, "@")] = '\0';
-    for (struct bzt_info_line line; group->count < BZT_MEMBERS_MAX && bzt_info_next(&info, &line);)
-        if (strncmp(line.name, prefix, sizeof prefix - 1) == 0 &&
-            read_member(line.value, &group->members[group->count]))
-            group->count++;
+    for (struct bzt_info_line line; group->count < BZT_MEMBERS_MAX && bzt_info_next(&info, &line);) {
+        struct bzt_member member = {.address = ""};
+        if (strncmp(line.name, prefix, sizeof prefix - 1) == 0 && read_member(line.value, &member))
+            group->members[group->count++] = member;
+    }
 }
 
 static void read_places(const char *info, const struct bzt_endpoint *source, struct bzt_group *group) {
