@@ -156,6 +156,7 @@ static unsigned decide_by_use(void *user, bzd_ref ref, unsigned marks) {
     struct bzd_victims *search = looking->search;
     if (search->count == search->wanted)
         return BZD_CLOCK_STOP;
+    search->entries_passed++;
     if (marks == 0) {
         if (may_go(looking, ref)) {
             search->refs[search->count++] = ref;
@@ -171,8 +172,37 @@ static unsigned decide_by_use(void *user, bzd_ref ref, unsigned marks) {
 
 static void search_by_use(struct looking *looking) {
     struct bzd_victims *search = looking->search;
+    const struct bzd_table *table = &looking->partition->table;
+    uint32_t buckets_decided = 0;
     while (search->count < search->wanted && move_hand(looking, decide_by_use))
-        continue;
+        buckets_decided++;
+    /* A volatile policy jumps over buckets without expiring keys, which count with the average load. */
+    const uint32_t buckets_jumped = table->bucket_count - looking->buckets_left - buckets_decided;
+    search->entries_passed += (size_t)(buckets_jumped * table->entry_count / table->bucket_count);
+}
+
+/** Returns nine bits, each of which is set with the chance that the policy forgets a mark. */
+static unsigned draw_forgotten(struct bzd_victims *search) {
+    const unsigned forgetting = policies[search->eviction].forgetting, bits = throw_dice(search, 1u << 27);
+    BZD_ASSERT(forgetting == 1 || forgetting == 2);
+    return bits & bits >> 9 & (forgetting == 1 ? bits >> 18 : 0x1FF);
+}
+
+size_t bzd_victim_skip(struct bzd_victims *search, size_t count) {
+    struct bzd_table *table = &search->skippable->table;
+    if (table->entry_count == 0)
+        return 0;
+    const uint64_t behind = table->hand_place; /* the entries of the first bucket that were passed before */
+    const uint64_t wanted = (count + behind + 1) * table->bucket_count / table->entry_count + 1;
+    uint64_t buckets = 0;
+    for (; buckets < wanted; buckets++) {
+        const uint32_t bucket = table->hand_bucket < table->bucket_count ? table->hand_bucket : 0;
+        if (bzd_partition_may_have_anchor(search->skippable, bucket))
+            break;
+        bzd_table_age(table, draw_forgotten(search));
+    }
+    const uint64_t entries = (buckets * table->entry_count + table->bucket_count / 2) / table->bucket_count;
+    return entries > behind ? (size_t)(entries - behind) : 0;
 }
 
 /* -- By expiry --------------------------------------------------------------------------------------- */
@@ -307,11 +337,16 @@ void bzd_victim_search(struct bzd_victims *search, struct bzd_shard *shard) {
     search->count = 0;
     search->buckets_read = 0;
     search->has_collections = false;
+    search->skippable = NULL;
+    search->entries_passed = 0;
     for (unsigned draws = 1; candidates > 0 && kind != BY_NOTHING && draws <= DRAWS_MAX; draws++) {
         draw_partition(&looking, candidates);
         bool is_alone = candidates_in(looking.partition, looking.policy) == candidates;
         looking.sample_end = is_alone ? TTL_SAMPLE : draws * TTL_SAMPLE / DRAWS_MAX;
         (kind == BY_USE ? search_by_use : kind == BY_EXPIRY ? search_by_expiry : search_by_chance)(&looking);
+        /* Skipping in one of several keyspaces would take more than its share from that keyspace. */
+        if (is_alone && kind == BY_USE && search->count == search->wanted)
+            search->skippable = looking.partition;
         if (is_alone || (search->count > 0 && kind != BY_EXPIRY))
             break;
     }

@@ -47,6 +47,9 @@ struct bzd_victims {
     /** A table that was read has collections or large strings, which take more memory than their entries. */
     bool has_collections;
     uint32_t buckets_read;
+    /** The partition in which bzd_victim_skip() may continue this search, or NULL if it may not. */
+    struct bzd_partition *skippable;
+    size_t entries_passed; /**< about how many entries the hand has passed, if `skippable` is set */
     size_t count;
     bzd_ref refs[BZD_VICTIMS_MAX];
 };
@@ -58,6 +61,13 @@ struct bzd_victims {
  * drawn in proportion to its number of candidates, so that each key has the same chance of being examined.
  */
 void bzd_victim_search(struct bzd_victims *search, struct bzd_shard *shard);
+
+/**
+ * Moves the hand past about `count` more entries and returns an estimate of their number. Their marks age as
+ * in a search, but the entries are not read and none is chosen. The hand stops early before a bucket that may
+ * hold a collection or a large string. The last search has set `skippable`, and its shard is still locked.
+ */
+size_t bzd_victim_skip(struct bzd_victims *search, size_t count);
 
 /**
  * Returns how many victims are needed to free `bytes`, judging by the average size of the entries in a shard.

@@ -131,6 +131,11 @@ typedef unsigned (*bzd_table_clock_fn)(void *user, bzd_ref ref, unsigned marks);
 
 /** Moves the clock hand forward, at most to the end of one bucket's chain. The table must have a bucket. */
 void bzd_table_clock(struct bzd_table *table, bzd_table_clock_fn decide, void *user);
+/**
+ * Moves the hand to the end of one bucket's chain and ages all marks on the way at once. A used entry becomes
+ * proven. Any other entry loses its mark if the bit of its slot is set in `forgotten`, which has nine bits.
+ */
+void bzd_table_age(struct bzd_table *table, unsigned forgotten);
 
 /**
  * bzd_table_bytes_ahead() returns the bytes that one of the next inserts will add to `bytes`. Tables grow by

@@ -51,14 +51,59 @@ static void walk_chain(struct bzd_table *table, struct bzd_bucket *bucket, struc
     }
 }
 
-void bzd_table_clock(struct bzd_table *table, bzd_table_clock_fn decide, void *user) {
+static void wrap_hand(struct bzd_table *table) {
     BZD_ASSERT(table->bucket_count > 0);
     if (table->hand_bucket >= table->bucket_count) { /* behind the last one, or the table has shrunk */
         table->hand_bucket = 0;
         table->hand_place = 0;
     }
+}
+
+void bzd_table_clock(struct bzd_table *table, bzd_table_clock_fn decide, void *user) {
+    wrap_hand(table);
     struct walk walk = {.decide = decide, .user = user, .first = table->hand_place};
     walk_chain(table, bzd_bucket_at(table, table->hand_bucket), &walk);
     table->hand_place = walk.stopped ? walk.place : 0;
     table->hand_bucket += !walk.stopped;
+}
+
+/** Returns the marks of `slots` slots after the hand has passed those from `first` on. */
+static unsigned age_slots(unsigned clock, unsigned slots, uint32_t first, unsigned forgotten) {
+    const unsigned passed = ((1u << slots) - 1) >> first << first;
+    const unsigned proven = (clock | (clock >> slots & ~forgotten)) & passed;
+    return (clock & ~(passed | passed << slots)) | proven << slots;
+}
+
+/** Starts loading the chains that the hand will reach soon. */
+static void prefetch_ahead(const struct bzd_table *table) {
+    enum { NODE_AHEAD = 4, BUCKET_AHEAD = 8 };
+    if (table->hand_bucket + BUCKET_AHEAD >= table->bucket_count)
+        return;
+    __builtin_prefetch(bzd_bucket_at(table, table->hand_bucket + BUCKET_AHEAD));
+    const uint32_t overflow = bzd_bucket_at(table, table->hand_bucket + NODE_AHEAD)->overflow;
+    if (overflow != 0)
+        __builtin_prefetch(bzd_overflow_at(table, overflow));
+}
+
+void bzd_table_age(struct bzd_table *table, unsigned forgotten) {
+    wrap_hand(table);
+    prefetch_ahead(table);
+    struct bzd_bucket *bucket = bzd_bucket_at(table, table->hand_bucket++);
+    uint32_t first = table->hand_place;
+    unsigned clock = atomic_load_explicit(&bucket->clock, memory_order_relaxed);
+    if (clock != 0 && first < BZD_BUCKET_SLOTS)
+        atomic_store_explicit(&bucket->clock, (uint16_t)age_slots(clock, BZD_BUCKET_SLOTS, first, forgotten),
+                              memory_order_relaxed);
+    first -= first < BZD_BUCKET_SLOTS ? first : BZD_BUCKET_SLOTS;
+    for (uint32_t next = bucket->overflow; next != 0;) {
+        struct bzd_overflow *node = bzd_overflow_at(table, next);
+        clock = atomic_load_explicit(&node->clock, memory_order_relaxed);
+        if (clock != 0 && first < BZD_OVERFLOW_SLOTS)
+            atomic_store_explicit(&node->clock,
+                                  (uint8_t)age_slots(clock, BZD_OVERFLOW_SLOTS, first, forgotten),
+                                  memory_order_relaxed);
+        first -= first < BZD_OVERFLOW_SLOTS ? first : BZD_OVERFLOW_SLOTS;
+        next = node->next;
+    }
+    table->hand_place = 0;
 }

@@ -22,6 +22,11 @@ enum {
     RUN_DEMAND_MIN = 2 * BZD_SPAN_SIZE,
     /* At this debt the runs have too few eligible entries, and victims are evicted one by one again. */
     DEBT_MAX = 2 * BZD_SPAN_SIZE,
+    /* At least this part of the entries that the hand passes are searched; see extrapolate_debt(). */
+    SAMPLE_SHARE = 24,
+    /* The hand goes at most this part of a round at once, because longer strides lower the hit rate. */
+    ROUND_SHARE = 5,
+    SAMPLE_VICTIMS = 8, /* A search that serves as a sample looks for this many victims. */
 };
 
 /** What one write evicts. */
@@ -33,8 +38,23 @@ struct hunt {
     size_t evicted;
     blitzdb_status status; /**< the result of the last eviction */
     int64_t debt_bytes;    /**< the bytes of deferred victims, less those that runs have paid */
-    bzd_ref paying_run;    /**< a block of the run that pays the debt after this search, or 0 */
+    bool is_sampling;      /**< The debt has been extrapolated from a search. */
+    bool has_deferred;
+    uint64_t sampled_entries; /**< the entries that the hand has passed in searches */
+    uint64_t deferred_bytes;  /**< the bytes of the victims that they have deferred, except the first */
 };
+
+/** What a hunt finds in one shard while it holds the shard's lock. */
+struct visit {
+    bool has_found;
+    uint64_t enough_bytes;   /**< The visit ends when the hunt has freed more than this. */
+    uint64_t passed_entries; /**< the entries that the hand has searched or skipped */
+    bzd_ref deferred;        /**< the last deferred victim, whose run pays the debt, or 0 */
+};
+
+static uint64_t smaller(uint64_t left, uint64_t right) {
+    return left < right ? left : right;
+}
 
 /** Bytes of blocks and tables that a write of `growth` bytes asks for. */
 static uint64_t demand_of(uint64_t limit, size_t growth) {
@@ -101,12 +121,15 @@ static bool evict_counted(struct hunt *hunt, struct bzd_shard *shard, bzd_ref re
  * Small strings thus lose as many bytes as the search asks for, and keys of other sizes and types keep their
  * share.
  */
-static bool defer_victim(struct hunt *hunt, const struct bzd_shard *shard, bzd_ref ref, uint64_t size) {
+static bool defer_victim(struct hunt *hunt, const struct bzd_shard *shard, struct visit *visit, bzd_ref ref,
+                         uint64_t size) {
     if (hunt->debt_bytes >= DEBT_MAX || bzd_entry_has_anchor(bzd_arena_at(shard->arena, ref)))
         return false;
     hunt->debt_bytes += (int64_t)size;
-    if (hunt->debt_bytes >= BZD_SPAN_SIZE && hunt->paying_run == 0)
-        hunt->paying_run = ref;
+    /* A search ends right after a victim, so counting every victim would overestimate their density. */
+    hunt->deferred_bytes += hunt->has_deferred ? size : 0;
+    hunt->has_deferred = true;
+    visit->deferred = ref;
     return true;
 }
 
@@ -123,26 +146,68 @@ static bool pay_debt(void *user, const struct bzd_spot *spot, bzd_ref ref) {
     return evict_counted(hunt, spot->shard, ref, size) && hunt->wanted_bytes > 0;
 }
 
-/** Evicts or defers what a search in one shard finds. */
-static void evict_from(struct hunt *hunt, struct bzd_shard *shard) {
-    bzd_rwlock_write_acquire(&shard->lock);
+/** Searches a locked shard once, and evicts or defers the victims. */
+static void search_and_evict(struct hunt *hunt, struct bzd_shard *shard, struct visit *visit) {
     hunt->search.wanted = bzd_victim_count_for(shard, hunt->wanted_bytes);
-    hunt->paying_run = 0;
+    if (hunt->is_sampling && hunt->debt_bytes < BZD_SPAN_SIZE)
+        hunt->search.wanted = (size_t)smaller(hunt->search.wanted, SAMPLE_VICTIMS);
     bzd_victim_search(&hunt->search, shard);
+    visit->has_found |= hunt->search.count > 0;
+    visit->passed_entries += hunt->search.entries_passed;
+    hunt->sampled_entries += hunt->search.entries_passed;
     /*
      * The number of victims was estimated from the sizes of entries, which leave out the pages of
      * collections.
      */
-    uint64_t enough = hunt->search.has_collections ? hunt->freed_bytes + hunt->wanted_bytes : UINT64_MAX;
-    for (size_t i = 0; i < hunt->search.count && hunt->freed_bytes <= enough; i++) {
+    if (hunt->search.has_collections && visit->enough_bytes == UINT64_MAX)
+        visit->enough_bytes = hunt->freed_bytes + hunt->wanted_bytes;
+    for (size_t i = 0; i < hunt->search.count && hunt->freed_bytes <= visit->enough_bytes; i++) {
         bzd_ref ref = hunt->search.refs[i];
         uint64_t size = bzd_shard_memory_of(shard, ref);
-        if (!defer_victim(hunt, shard, ref, size) && !evict_counted(hunt, shard, ref, size))
+        if (!defer_victim(hunt, shard, visit, ref, size) && !evict_counted(hunt, shard, ref, size))
             break;
     }
+}
+
+static bool wants_more(const struct hunt *hunt, const struct visit *visit) {
+    return hunt->status == BLITZDB_OK && hunt->freed_bytes <= visit->enough_bytes;
+}
+
+/**
+ * Moves the hand further in a shard whose small victims were deferred. Finding each small victim only to add
+ * its size to the debt would cost as much as evicting it. So the hand skips the buckets that hold only small
+ * strings, and the debt grows as it did for the entries that were searched. All other buckets are searched,
+ * so collections and large strings keep their share of the evictions.
+ */
+static void extrapolate_debt(struct hunt *hunt, struct bzd_shard *shard, struct visit *visit) {
+    const uint64_t end =
+        smaller(visit->passed_entries * SAMPLE_SHARE, bzd_shard_total(shard, BZD_TOTAL_KEYS) / ROUND_SHARE);
+    while (hunt->search.skippable != NULL && hunt->debt_bytes < BZD_SPAN_SIZE && wants_more(hunt, visit) &&
+           visit->passed_entries < end) {
+        const uint64_t missing_bytes = (uint64_t)(BZD_SPAN_SIZE - hunt->debt_bytes);
+        const uint64_t wanted = smaller(missing_bytes * hunt->sampled_entries / hunt->deferred_bytes + 1,
+                                        end - visit->passed_entries);
+        const uint64_t count = bzd_victim_skip(&hunt->search, (size_t)wanted);
+        hunt->debt_bytes += (int64_t)(count * hunt->deferred_bytes / hunt->sampled_entries);
+        hunt->is_sampling = true;
+        visit->passed_entries += count;
+        if (count >= wanted)
+            break;
+        search_and_evict(hunt, shard, visit);
+    }
+}
+
+/** Evicts or defers the victims of one shard. Returns false if it has found none. */
+static bool evict_from(struct hunt *hunt, struct bzd_shard *shard) {
+    struct visit visit = {.enough_bytes = UINT64_MAX};
+    bzd_rwlock_write_acquire(&shard->lock);
+    search_and_evict(hunt, shard, &visit);
+    if (visit.deferred != 0 && hunt->deferred_bytes > 0)
+        extrapolate_debt(hunt, shard, &visit);
     bzd_rwlock_write_release(&shard->lock);
-    if (hunt->paying_run != 0 && hunt->status == BLITZDB_OK && hunt->freed_bytes <= enough)
-        bzd_run_entries_visit(&hunt->core->store, shard->arena, hunt->paying_run, pay_debt, hunt);
+    if (visit.deferred != 0 && hunt->debt_bytes >= BZD_SPAN_SIZE && wants_more(hunt, &visit))
+        bzd_run_entries_visit(&hunt->core->store, shard->arena, visit.deferred, pay_debt, hunt);
+    return visit.has_found;
 }
 
 /**
@@ -166,8 +231,7 @@ static blitzdb_status evict_some(struct hunt *hunt) {
             atomic_store_explicit(&core->evict_shard, index + 1, memory_order_relaxed);
         skipped = 0;
         hunt->search.spares_used = searches++ < SPARING_SEARCHES && core->store.shard_count > 1;
-        evict_from(hunt, shard);
-        if (hunt->search.count > 0)
+        if (evict_from(hunt, shard))
             return hunt->status;
     }
     return BLITZDB_MEMORY_LIMIT;

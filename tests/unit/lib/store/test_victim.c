@@ -265,3 +265,42 @@ Test(victim, keyspaces_are_drawn_by_their_candidates) {
         cr_assert_leq(abs(expiring[keyspaces[i]] - (i == 2 ? 0 : 200 * i)), 100, "keyspace %u", keyspaces[i]);
     }
 }
+
+/** Searches for one victim and then skips `count` entries. Returns how many were skipped. */
+static size_t search_and_skip(unsigned eviction, size_t count) {
+    struct bzd_victims made = search(eviction, 1);
+    cr_assert_not_null(made.skippable);
+    bzd_rwlock_write_acquire(&the_shard()->lock);
+    const size_t skipped = bzd_victim_skip(&made, count);
+    bzd_rwlock_write_release(&the_shard()->lock);
+    return skipped;
+}
+
+/* A round of skipping keeps the used entries, and each further round forgets the policy's share of them. */
+Test(victim, skipping_ages_marks) {
+    enum { USED = 8000, KEYS = 2 * USED };
+    set_keys('a', USED, 0);
+    set_keys('b', USED, 0);
+    read_keys('a', USED);
+
+    cr_assert_geq(search_and_skip(BLITZDB_EVICTION_ALLKEYS_LRU, KEYS), KEYS);
+    const unsigned proven = count_marked();
+    (void)search_and_skip(BLITZDB_EVICTION_ALLKEYS_LRU, KEYS);
+    const unsigned after_lru = count_marked();
+    (void)search_and_skip(BLITZDB_EVICTION_ALLKEYS_LFU, KEYS);
+
+    cr_assert_gt(proven, USED * 85 / 100); /* A few slots of a table have no room for that mark. */
+    cr_assert_float_eq((double)after_lru / proven, 0.75, 0.04);
+    cr_assert_float_eq((double)count_marked() / after_lru, 0.875, 0.04);
+}
+
+/* The hand never skips a bucket with a collection, so the next search can still choose that key. */
+Test(victim, skipping_stops_before_a_collection) {
+    set_keys('a', 4000, 0);
+    cr_assert_eq(blitzdb_hash_set(db, "hash", 4, "field", 5, "value", 5), BLITZDB_OK);
+
+    cr_assert_lt(search_and_skip(BLITZDB_EVICTION_ALLKEYS_LRU, 4000), 1000);
+
+    const struct bzd_table *table = &the_shard()->first.table;
+    cr_assert(bzd_partition_may_have_anchor(&the_shard()->first, table->hand_bucket % table->bucket_count));
+}

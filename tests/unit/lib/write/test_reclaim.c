@@ -332,6 +332,26 @@ Test(reclaim, evicting_runs_is_fair_to_small_keys) {
     cr_assert(lead_percent > -10 && lead_percent < 20, "%d and %d are left", large, small);
 }
 
+/* With few large keys the hand skips most buckets. Those keys must still lose as many as the small ones. */
+Test(reclaim, skipping_is_fair_to_small_keys) {
+    enum { SMALL_PER_LARGE = 400, KEYS = 200000 };
+    open_with(NULL, BLITZDB_EVICTION_ALLKEYS_LRU);
+    cr_assert_eq(blitzdb_set_memory_limit(db, 4 * LIMIT, BLITZDB_EVICTION_ALLKEYS_LRU), BLITZDB_OK);
+    for (; next_key < KEYS; next_key++)
+        if (write_string(next_key, next_key % SMALL_PER_LARGE == 0 ? 5000 : 100) != BLITZDB_OK)
+            cr_assert_fail("a write was refused");
+    reach_limit(write_string, 0, 0, BLITZDB_EVICTION_ALLKEYS_LRU);
+
+    for (unsigned i = 0; i < 150; i++)
+        cr_assert_eq(write_string(next_key++, SIZE_MAX_USED), BLITZDB_OK);
+
+    int large = 0, small = 0;
+    for (uint64_t key = 0; key < KEYS; key++)
+        *(key % SMALL_PER_LARGE == 0 ? &large : &small) += has_key(key);
+    const int lead_percent = small * 100 / KEYS - large * SMALL_PER_LARGE * 100 / KEYS;
+    cr_assert(lead_percent > -10 && lead_percent < 15, "%d and %d are left", large, small);
+}
+
 /* A removal that the log cannot take ends the eviction of a run, and the write fails. */
 Test(reclaim, no_memory_for_the_removals_of_a_run) {
     open_with("db", BLITZDB_EVICTION_ALLKEYS_LRU);
