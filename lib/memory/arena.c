@@ -175,7 +175,7 @@ bool bzd_arena_release_spare_runs(struct bzd_arena *arena) {
     uint64_t mappings = bzd_arena_mappings(arena);
     while (class_index < BZD_ARENA_CLASSES && bzd_arena_mappings(arena) == mappings)
         release_spare_run(arena, class_index++);
-    bzd_mutex_release(&arena->mutex);
+    bzd_arena_unlock(arena);
     return class_index == BZD_ARENA_CLASSES;
 }
 
@@ -256,7 +256,7 @@ blitzdb_status bzd_arena_alloc(struct bzd_arena *arena, size_t size, bzd_ref *re
         bzd_evacuation_cancel(arena);
         status = alloc_any(arena, size, ref_out);
     }
-    bzd_mutex_release(&arena->mutex);
+    bzd_arena_unlock(arena);
     return status;
 }
 
@@ -284,16 +284,25 @@ blitzdb_status bzd_arena_lend(struct bzd_arena *arena, size_t size, bzd_ref *ref
 }
 
 void bzd_arena_take_back(struct bzd_arena *arena, bzd_ref ref, size_t size) {
+    /*
+     * The borrower has touched the pages. They are discarded before the mutex is taken, because a flush
+     * returns thousands of pieces in a row. Only a page that is larger than a span may be shared with another
+     * run.
+     */
+    const bool has_own_pages = arena->page_parts <= BZD_SPAN_PAGES;
+    if (has_own_pages)
+        arena->env->discard(arena->env->user, bzd_arena_at(arena, ref), size);
     bzd_mutex_acquire(&arena->mutex);
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
     struct bzd_run *run = run_of(region, ref);
     BZD_ASSERT(run->class_index == BZD_CLASS_LENT && run->span_count == spans_for(size));
     unsigned span = (unsigned)(run - region->spans);
-    /* The borrower has touched these pages. */
-    bzd_region_touch(arena, region, (size_t)span * BZD_SPAN_SIZE, size);
-    (void)bzd_region_discard(arena, region, span, span + run->span_count);
+    if (!has_own_pages) {
+        bzd_region_touch(arena, region, (size_t)span * BZD_SPAN_SIZE, size);
+        (void)bzd_region_discard(arena, region, span, span + run->span_count);
+    }
     bzd_region_release(arena, region, span);
-    bzd_mutex_release(&arena->mutex);
+    bzd_arena_unlock(arena);
 }
 
 /** Less than four fifths of the run are in use, and it is not the one that the next block comes from. */
@@ -404,7 +413,7 @@ void bzd_arena_free(struct bzd_arena *arena, bzd_ref ref, size_t size) {
         else
             free_small(arena, region, run, ref_unit(ref));
     }
-    bzd_mutex_release(&arena->mutex);
+    bzd_arena_unlock(arena);
 }
 
 struct bzd_region *bzd_arena_pin(struct bzd_arena *arena, bzd_ref ref, size_t size) {
@@ -420,7 +429,7 @@ struct bzd_region *bzd_arena_pin(struct bzd_arena *arena, bzd_ref ref, size_t si
 void bzd_arena_unpin(struct bzd_arena *arena, struct bzd_region *region) {
     bzd_mutex_acquire(&arena->mutex);
     bzd_region_unpin(arena, region);
-    bzd_mutex_release(&arena->mutex);
+    bzd_arena_unlock(arena);
 }
 
 bool bzd_arena_is_pinned(struct bzd_arena *arena, bzd_ref ref, size_t size) {

@@ -100,10 +100,12 @@ struct bzd_arena {
     /** The ready regions: mapped and touched in advance, but not yet entered in `regions`. */
     struct bzd_region *ready[BZD_REGION_USES];
     uint32_t ready_count;
-    bool ready_was_useless;     /**< A ready region was given back since the last region was taken. */
-    uint32_t filling_uses;      /**< a bit for each use whose regions were filling up at the last check */
-    uint32_t ready_trims;       /**< the calls of bzd_arena_trim() since a run was last taken */
-    bool leaves_pages;          /**< The run that was taken last leaves some of its pages untouched. */
+    bool ready_was_useless; /**< A ready region was given back since the last region was taken. */
+    uint32_t filling_uses;  /**< a bit for each use whose regions were filling up at the last check */
+    uint32_t ready_trims;   /**< the calls of bzd_arena_trim() since a run was last taken */
+    bool leaves_pages;      /**< The run that was taken last leaves some of its pages untouched. */
+    /** The regions that bzd_arena_unlock() will unmap. The list is empty while the mutex is free. */
+    struct bzd_region *destroyed;
     struct bzd_condition *call; /**< signalled when a region should be made ready, or NULL */
     /* atomic, for looking without a lock */
     _Atomic uint32_t drain;      /**< number of the present drain, 0: none */

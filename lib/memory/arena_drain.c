@@ -181,5 +181,5 @@ void bzd_arena_end_drain(struct bzd_arena *arena, uint32_t number) {
     bzd_mutex_acquire(&arena->mutex);
     if (bzd_arena_drain(arena) == number)
         bzd_drain_end(arena);
-    bzd_mutex_release(&arena->mutex);
+    bzd_arena_unlock(arena);
 }

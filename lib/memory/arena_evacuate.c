@@ -124,7 +124,7 @@ uint64_t bzd_arena_begin_evacuation(struct bzd_arena *arena) {
     bzd_mutex_acquire(&arena->mutex);
     bzd_drain_end(arena);
     arena->is_evacuating = true;
-    bzd_mutex_release(&arena->mutex);
+    bzd_arena_unlock(arena);
     visit_runs(arena, count_run, &census);
     visit_runs(arena, choose_run, &census);
     return census.gain_bytes;

@@ -206,6 +206,21 @@ size_t bzd_region_ready_size(void) {
     return BZD_REGION_SIZE + bzd_region_header_size(false, true);
 }
 
+static void unmap_later(struct bzd_arena *arena, struct bzd_region *region) {
+    region->next_destroyed = arena->destroyed;
+    arena->destroyed = region;
+}
+
+void bzd_region_unlock_and_unmap(struct bzd_arena *arena) {
+    struct bzd_region *region = arena->destroyed;
+    arena->destroyed = NULL;
+    bzd_mutex_release(&arena->mutex);
+    for (struct bzd_region *next; region != NULL; region = next) {
+        next = region->next_destroyed;
+        unmap_region(arena, region);
+    }
+}
+
 /** The mapping of a pinned region stays, and counts, until nobody reads it any more. */
 static void let_go(struct bzd_arena *arena, struct bzd_region *region) {
     region->is_gone = true;
@@ -220,7 +235,7 @@ void bzd_region_unpin(struct bzd_arena *arena, struct bzd_region *region) {
     arena->gone_bytes -= held;
     bzd_arena_count(&arena->held_bytes, (uint64_t)0 - held);
     bzd_arena_count(&arena->mappings, 1);
-    unmap_region(arena, region);
+    unmap_later(arena, region);
 }
 
 void bzd_region_destroy(struct bzd_arena *arena, struct bzd_region *region) {
@@ -234,7 +249,7 @@ void bzd_region_destroy(struct bzd_arena *arena, struct bzd_region *region) {
     bzd_arena_count(&arena->held_bytes, (uint64_t)0 - held);
     bzd_arena_count(&arena->mappings, 1);
     leave_region(arena, region);
-    unmap_region(arena, region);
+    unmap_later(arena, region);
 }
 
 void bzd_region_destroy_all(struct bzd_arena *arena) {

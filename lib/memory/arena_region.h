@@ -71,6 +71,7 @@ struct bzd_region {
     bool is_drained;     /**< being emptied: in no list by room, its runs in none of theirs */
     bool is_gone;        /**< freed while it was pinned: in no table, unmapped with the last pin */
     uint32_t pin_count;  /**< readers of a large block that keep it, see bzd_arena_pin() */
+    struct bzd_region *next_destroyed; /**< in the arena's list `destroyed` */
     struct bzd_run spans[];
 };
 
@@ -92,8 +93,25 @@ size_t bzd_region_table_size(unsigned table);
 struct bzd_region *bzd_region_create_large(struct bzd_arena *arena, size_t size);
 /** Bytes such a mapping has. */
 size_t bzd_region_large_size(size_t size);
-/** Unmaps a region that nobody uses any more; a pinned one goes with its last pin. */
+/**
+ * Removes a region that nobody uses any more. It is unmapped by bzd_arena_unlock(), after its last pin has
+ * been taken back.
+ */
 void bzd_region_destroy(struct bzd_arena *arena, struct bzd_region *region);
+/** Releases the arena's mutex, and then unmaps the destroyed regions. */
+void bzd_region_unlock_and_unmap(struct bzd_arena *arena);
+
+/**
+ * Releases the arena's mutex after work that may have destroyed regions. They are unmapped only now, because
+ * the last keys of a flush empty all regions at once, and writers must not wait for so many system calls.
+ */
+static inline void bzd_arena_unlock(struct bzd_arena *arena) {
+    if (arena->destroyed == NULL)
+        bzd_mutex_release(&arena->mutex);
+    else
+        bzd_region_unlock_and_unmap(arena);
+}
+
 /** Unmaps all of them, the pinned ones later, and frees the region tables. */
 void bzd_region_destroy_all(struct bzd_arena *arena);
 /** Takes one pin back. */

@@ -384,6 +384,23 @@ static size_t maps;
 static size_t huge_maps;
 static size_t misaligned_maps;
 static size_t discarded_bytes;
+static size_t unmaps;
+static size_t locked_calls; /* the discards and unmaps that ran under the arena's mutex */
+
+static void note_lock(void) {
+    if (pthread_mutex_trylock(&arena.mutex.native) == 0)
+        pthread_mutex_unlock(&arena.mutex.native);
+    else
+        locked_calls++;
+}
+
+static void counting_unmap(void *user, void *memory, size_t size) {
+    const blitzdb_env *system = blitzdb_env_default();
+    unmaps++;
+    note_lock();
+    (void)user;
+    system->unmap(system->user, memory, size);
+}
 
 static void *counting_map(void *user, size_t size, size_t alignment, unsigned flags) {
     const blitzdb_env *system = blitzdb_env_default();
@@ -398,6 +415,7 @@ static void *counting_map(void *user, size_t size, size_t alignment, unsigned fl
 static void counting_discard(void *user, void *memory, size_t size) {
     const blitzdb_env *system = blitzdb_env_default();
     discarded_bytes += size;
+    note_lock();
     (void)user;
     system->discard(system->user, memory, size);
 }
@@ -406,6 +424,7 @@ static void open_counting(void) {
     static blitzdb_env counting;
     counting = *blitzdb_env_default();
     counting.map = counting_map;
+    counting.unmap = counting_unmap;
     counting.discard = counting_discard;
     cr_assert_eq(bzd_arena_init(&arena, &counting), BLITZDB_OK);
 }
@@ -437,6 +456,28 @@ Test(arena_system, discards_what_was_lent) {
     bzd_arena_take_back(&arena, lent, BZD_LEND_MAX);
 
     cr_assert_eq(discarded_bytes, BZD_LEND_MAX);
+}
+
+/* A flush frees all regions and all lent memory within moments, and other writers need the mutex meanwhile.
+ */
+Test(arena_system, gives_memory_back_without_the_mutex) {
+    static bzd_ref blocks[300];
+    bzd_ref lent, large = alloc(3 * MIB);
+    for (size_t i = 0; i < COUNT_OF(blocks); i++)
+        blocks[i] = alloc(30000);
+    cr_assert_eq(bzd_arena_lend(&arena, BZD_LEND_MAX, &lent), BLITZDB_OK);
+    locked_calls = 0;
+
+    bzd_arena_begin_sweep(&arena);
+    bzd_arena_free(&arena, large, 3 * MIB);
+    for (size_t i = 0; i < COUNT_OF(blocks); i++)
+        bzd_arena_free(&arena, blocks[i], 30000);
+    bzd_arena_take_back(&arena, lent, BZD_LEND_MAX);
+    bzd_arena_end_sweep(&arena);
+
+    cr_assert_geq(unmaps, 5);
+    cr_assert_eq(locked_calls, arena.page_parts > 4,
+                 "a page larger than a span is discarded under the mutex");
 }
 
 /* Whatever leaves `held_bytes` while its region stays was really given back. */
