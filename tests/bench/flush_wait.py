@@ -2,9 +2,11 @@
 """Measures the longest wait of another client while a large database is flushed, in BlitzDB and in Redis.
 
     flush_wait.py --server build/release/bin/blitzdb-server --redis build/redis-8.8/bin/redis-server [--keys 10000000]
+                  [--mode SYNC|ASYNC]
 
 The other client sends GET, SET and DEL to database 1, from just before FLUSHDB until the memory is free. The column
 "without a flush" is its longest wait during an equally long time afterwards, which shows the noise of the machine.
+Either server may be left out.
 """
 
 import argparse
@@ -16,10 +18,10 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "integration/support"))
-from expiry_delay import FILL, KEYS_PER_SCRIPT  # noqa: E402
-from redis_process import RedisProcess  # noqa: E402
-from server_process import ServerProcess, stopped_at_end  # noqa: E402
+from expiry_delay import EVERY, add_server_options, fill, servers  # noqa: E402
 from wire import client_of, encode  # noqa: E402
+
+MODES = ("SYNC", "ASYNC")
 
 
 def longest_wait_ms(client, is_over):
@@ -34,8 +36,7 @@ def longest_wait_ms(client, is_over):
 
 def measure(name, server, keys, mode):
     flusher, other = client_of(server), client_of(server)
-    for first in range(0, keys, KEYS_PER_SCRIPT):
-        flusher.ask("EVAL", FILL, 0, first, first + KEYS_PER_SCRIPT - 1, 10)
+    fill(name, flusher, keys, EVERY["tenth"])
     other.ask("SELECT", 1)
 
     def is_freed():
@@ -53,17 +54,14 @@ def measure(name, server, keys, mode):
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
-    parser.add_argument("--server", required=True)
-    parser.add_argument("--redis", required=True)
-    parser.add_argument("--keys", type=int, default=10_000_000)
+    add_server_options(parser)
+    parser.add_argument("--mode", choices=MODES, action="append", help="runs only this case")
     options = parser.parse_args()
     gc.disable()
     print("| server | FLUSHDB | longest wait, ms | without a flush, ms | until all is freed, s |\n|---|---|---|---|---|")
-    for mode in ("SYNC", "ASYNC"):
-        with stopped_at_end(ServerProcess(options.server)) as server:
-            measure("BlitzDB", server, options.keys, mode)
-        with stopped_at_end(RedisProcess(program=str(Path(options.redis).resolve()))) as server:
-            measure("Redis", server, options.keys, mode)
+    for mode in options.mode or MODES:
+        for name, server in servers(options):
+            measure(name, server, options.keys, mode)
 
 
 if __name__ == "__main__":
