@@ -65,6 +65,7 @@
 /* Now and then: more than one key, more than one moment. */
 #include <blitzdb/attachment.h>   /* named bytes outside the keyspaces */
 #include <blitzdb/batch.h>        /* changes done together or not at all */
+#include <blitzdb/buffer.h>       /* store a large string without copying it */
 #include <blitzdb/dump.h>         /* one value in the format of DUMP and RESTORE */
 #include <blitzdb/expiry.h>       /* keys that end by themselves */
 #include <blitzdb/index.h>        /* secondary indexes over structs and hashes */

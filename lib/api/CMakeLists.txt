@@ -8,6 +8,7 @@ target_sources(
             db_read_many.c
             db_read_packed.c
             db_write.c
+            db_buffer.c
             scoped_read.c
             scoped_write.c
             db_string_view.c

@@ -4,6 +4,7 @@
 
 #include "api/scoped.h"
 #include "store/key_events.h"
+#include "types/string_buffer.h"
 #include "write/admit.h"
 #include "write/change.h"
 #include "write/evict.h"
@@ -179,6 +180,13 @@ static inline bool has_events(const blitzdb *db, const struct bzd_shard *shard, 
                                             bzd_shard_has_expired(shard, block, bzd_clock_ms(db)));
 }
 
+/** Returns true if a large string may be copied over the blob of an entry, and sharing is no better. */
+static bool should_overwrite_blob(struct bzd_heap *heap, const uint8_t *block, struct bzd_slice value,
+                                  bool may_grow) {
+    return bzd_string_blob_is_private(heap, bzd_entry_blob(block), 1) &&
+           !(may_grow && bzd_string_buffer_is_listed(heap, value));
+}
+
 /**
  * The fast path of a SET. It overwrites a value of the same size or, if it `may_grow`, stores a new entry,
  * and it logs the write. The caller has locked the shard. Returns NOT_FOUND, without a change, if the general
@@ -197,7 +205,7 @@ static inline __attribute__((always_inline)) blitzdb_status set_at(blitzdb *db, 
         bzd_touch(db->core, shard, spot->keyspace, spot->hash, ref);
     bool fits = ref != 0 && bzd_entry_can_take(block, value.size) &&
                 (value.size <= BZD_INLINE_STRING_MAX ||
-                 bzd_string_blob_is_private(shard->home.heap, bzd_entry_blob(block), 1));
+                 should_overwrite_blob(shard->home.heap, block, value, may_grow));
     if (!fits)
         return may_grow && !has_events(db, shard, ref, block)
                    ? put_at(db, spot, ref, key, value, position_out)

@@ -30,6 +30,8 @@ struct bzd_compact_limit {
     _Atomic uint32_t size_max;   /**< the most bytes of each name and of each value */
 };
 
+struct bzd_string_buffer;
+
 struct bzd_heap {
     /* constant after init */
     struct bzd_arena *arenas; /**< ::BZD_HEAP_ARENAS of them, borrowed */
@@ -41,7 +43,9 @@ struct bzd_heap {
     _Atomic uint64_t pending_trees; /**< trees that have had nodes dropped since `dropped_count` was last 0 */
     _Atomic uint64_t freed_trees;   /**< trees that were pending earlier and are now completely freed */
     struct bzd_spare spares[BZD_HEAP_SPARES];
-    _Atomic uint64_t spare_bytes;
+    struct bzd_string_buffer *buffers; /**< see types/string_buffer.h */
+    _Atomic uint64_t buffer_bytes;
+    _Atomic uint64_t spare_bytes; /**< including `buffer_bytes` */
     _Atomic uint64_t spare_bytes_max;
     /* atomic */
     struct bzd_compact_limit hash_limit, set_limit;
@@ -116,7 +120,12 @@ static inline void bzd_heap_limit_spares(struct bzd_heap *heap, uint64_t memory_
     heap->spare_bytes_max = memory_limit != 0 && part < most ? part : most;
 }
 
-/** Returns the bytes of the spares, which their arenas count as used. */
+/** Returns the bytes of the string buffers that no write has stored yet. */
+static inline uint64_t bzd_heap_buffer_bytes(const struct bzd_heap *heap) {
+    return atomic_load_explicit(&heap->buffer_bytes, memory_order_relaxed);
+}
+
+/** Returns the bytes of the spares and of those buffers, which their arenas count as used. */
 static inline uint64_t bzd_heap_spare_bytes(const struct bzd_heap *heap) {
     return atomic_load_explicit(&heap->spare_bytes, memory_order_relaxed);
 }

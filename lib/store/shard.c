@@ -3,6 +3,7 @@
 #include "base/alloc.h"
 #include "base/invariant.h"
 #include "base/slot.h"
+#include "types/string_buffer.h"
 
 /* Expiry times are added up in this unit, so that the sum does not overflow. They count from the creation of
  * the shard, so that a reader who sees a key in `expiring` but not yet in the sum is only slightly wrong. */
@@ -132,8 +133,10 @@ static inline void free_block(struct bzd_shard *shard, bzd_ref ref, const uint8_
     bzd_arena_free(shard->arena, ref, size);
 }
 
-/** Makes the entry of a large string, which shares its blob or gets a new one. */
+/** Makes the entry of a large string, which shares its blob or that of a string buffer, or gets a new one. */
 static blitzdb_status make_large_string(struct bzd_shard *shard, struct bzd_entry entry, bzd_ref *ref_out) {
+    if (entry.blob == NULL)
+        entry.blob = bzd_string_buffer_take(shard->home.heap, entry.value);
     if (entry.blob != NULL)
         bzd_string_blob_retain(entry.blob);
     else

@@ -3,6 +3,7 @@ target_sources(
     blitzdb_internal
     PRIVATE entry.c
             string_blob.c
+            string_buffer.c
             edit.c
             type_hash.c
             type_list.c

@@ -52,14 +52,14 @@ static uint64_t ceiling_of(uint64_t limit) {
 
 /**
  * Returns the memory footprint. Memory that is kept only for readers is left out, because it is freed when
- * they have finished.
+ * they have finished. So are string buffers, because the write that stores one makes room for it.
  */
 static uint64_t footprint_of(const struct bzd_core *core) {
     const struct bzd_store *store = &core->store;
     uint64_t bytes = load(&store->table_claim) + load(&core->log.kept_bytes);
     for (unsigned i = 0; i < BZD_ARENAS; i++)
         bytes += minus(load(&store->arenas[i].held_bytes), load(&store->arenas[i].gone_bytes));
-    return minus(bytes, load(&store->retired_bytes));
+    return minus(bytes, load(&store->retired_bytes) + bzd_heap_buffer_bytes(&store->heap));
 }
 
 /** Returns the slack without the idle pages, which can be given back at any time. */

@@ -4,6 +4,7 @@ target_sources(
     PRIVATE ring.c
             connection.c
             connection_input.c
+            large_value.c
             network.c
             admission.c
             certificate_login.c

@@ -78,6 +78,7 @@ void bzs_connection_destroy(struct bzs_connection *connection) {
     bzs_resp_deinit(&connection->parser);
     bzs_reply_deinit(&connection->reply);
     bzs_input_deinit(&connection->input);
+    bzs_large_value_destroy(connection->large_value);
     free(connection);
 }
 
@@ -165,8 +166,9 @@ void bzs_connection_update_output_stats(struct bzs_connection *connection) {
 void bzs_connection_update_stats(struct bzs_connection *connection) {
     struct bzs_session *session = &connection->session;
     bool queues = bzs_multi_is_open(session->multi);
-    show(&session->input_bytes, bzs_input_size(&connection->input));
-    show(&session->input_room, connection->input.capacity);
+    const struct bzs_large_value *value = connection->large_value;
+    show(&session->input_bytes, bzs_input_size(&connection->input) + (value != NULL ? value->received : 0));
+    show(&session->input_room, connection->input.capacity + (value != NULL ? value->size : 0));
     bzs_connection_update_output_stats(connection);
     show(&session->multi_bytes, queues ? session->multi->memory_bytes : 0);
     show(&session->watch_count, session->multi != NULL ? session->multi->watch_count : 0);

@@ -24,6 +24,7 @@
 
 #include "base/input.h"
 #include "base/link.h"
+#include "net/large_value.h"
 #include "protocol/reply.h"
 #include "protocol/resp.h"
 #include "session/session.h"
@@ -41,7 +42,8 @@ struct bzs_held {
 struct bzs_connection {
     struct bzs_session session;
     struct bzs_stream stream;
-    struct bzs_input input; /**< The bytes that have not been run yet. */
+    struct bzs_input input;              /**< The bytes that have not been run yet. */
+    struct bzs_large_value *large_value; /**< An argument that is kept apart from `input`, or NULL. */
     struct bzs_resp parser;
     struct bzs_reply reply;
     struct bzs_held held_first, held_last;
@@ -79,11 +81,14 @@ struct bzs_connection *bzs_connection_create_named(struct bzs_worker *worker, st
 void bzs_connection_destroy(struct bzs_connection *connection);
 
 /**
- * Returns the place in `input` where the rest of a long value should be received, which saves a copy, or NULL
- * if no such value is pending. After receiving there, the caller calls bzs_input_received() and then
+ * Returns the place where the rest of a long value should be received, which saves a copy, or NULL
+ * if no such value is pending. After receiving there, the caller calls bzs_connection_received() and then
  * bzs_connection_input() without bytes.
  */
 char *bzs_connection_input_space(struct bzs_connection *connection, size_t *size_out);
+
+/** Notes that `size` bytes were received into the place that bzs_connection_input_space() returned. */
+void bzs_connection_received(struct bzs_connection *connection, size_t size);
 
 /**
  * Runs the buffered commands and then those in `data`, up to the limit of one iteration. `size` may be 0. The

@@ -10,6 +10,7 @@
 #include "session/dispatch/run.h"
 #include "session/dispatch/sentinel_port.h"
 #include "session/dispatch/wrong_protocol.h"
+#include "session/multi.h"
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
 
@@ -70,6 +71,18 @@ static void reply_malformed(struct bzs_connection *connection) {
     connection->session.close_when_sent = true;
 }
 
+static void drop_large_value(struct bzs_connection *connection) {
+    bzs_large_value_destroy(connection->large_value);
+    connection->large_value = NULL;
+}
+
+/** Points the parsed command to its large value. A background command must then copy its arguments. */
+static void insert_large_value(struct bzs_connection *connection) {
+    const struct bzs_large_value *value = connection->large_value;
+    connection->parser.argv[value->index] = (struct bzs_slice){value->data, value->size};
+    connection->session.worker->input_size = 0;
+}
+
 /** Runs one command of any form. Returns the bytes consumed, or 0 if it is incomplete or malformed. */
 static size_t run_single(struct bzs_connection *connection, char *data, size_t size, unsigned *commands) {
     struct bzs_session *session = &connection->session;
@@ -88,8 +101,11 @@ static size_t run_single(struct bzs_connection *connection, char *data, size_t s
     } else if (result == BZS_RESP_NO_MEMORY) {
         session->close_now = true;
     } else if (result == BZS_RESP_COMMAND && parser->argc > 0) {
+        if (connection->large_value != NULL)
+            insert_large_value(connection);
         bzs_session_run(session, parser->argv, parser->argc);
         bzs_account_close(session); /* The arguments are valid only until the next command. */
+        drop_large_value(connection);
         (*commands)++;
     }
     return consumed;
@@ -142,6 +158,8 @@ static void drop_for_input(struct bzs_session *session) {
 static void keep_input(struct bzs_connection *connection, const char *data, size_t size) {
     size_t limit = input_max(&connection->session);
     size_t waiting = bzs_input_size(&connection->input);
+    if (connection->large_value != NULL)
+        waiting += connection->large_value->received;
     if (waiting > limit || size > limit - waiting || !bzs_input_append(&connection->input, data, size))
         drop_for_input(&connection->session);
 }
@@ -171,7 +189,38 @@ static void run_buffered(struct bzs_connection *connection, struct bzs_resp_batc
         bzs_input_consume(input, used);
 }
 
+/**
+ * Moves an incomplete value into a buffer of the library, if the command is likely to store it at once. The
+ * placeholder database of a loading server may be closed at any time. A member of a Raft group may have to
+ * pass its input on unchanged.
+ */
+static void separate_large_value(struct bzs_connection *connection) {
+    const struct bzs_session *session = &connection->session;
+    const struct bzs_server *server = session->worker->server;
+    const struct bzs_resp *parser = &connection->parser;
+    if (session->authenticated && !bzs_multi_is_open(session->multi) && !server->loading &&
+        server->group == NULL && parser->parsed + parser->bulk_size + DIRECT_MAX <= input_max(session))
+        connection->large_value = bzs_large_value_create(server->db, &connection->input, &connection->parser);
+}
+
+/** Returns the place for the next part of a large value. Its last bytes are read with those that follow it.
+ */
+static char *large_value_space(const struct bzs_large_value *value, size_t *size_out) {
+    size_t missing = bzs_large_value_missing(value);
+    *size_out = missing < DIRECT_MAX ? missing : DIRECT_MAX;
+    return missing >= BZS_INPUT_TAIL ? value->data + value->received : NULL;
+}
+
+void bzs_connection_received(struct bzs_connection *connection, size_t size) {
+    if (connection->large_value != NULL)
+        connection->large_value->received += size;
+    else
+        bzs_input_received(&connection->input, size);
+}
+
 char *bzs_connection_input_space(struct bzs_connection *connection, size_t *size_out) {
+    if (connection->large_value != NULL)
+        return large_value_space(connection->large_value, size_out);
     size_t waiting = bzs_input_size(&connection->input);
     size_t missing = bzs_resp_missing(&connection->parser, waiting);
     bool has_room = missing > 0 && bzs_input_free_size(&connection->input) >= BZS_INPUT_TAIL;
@@ -187,6 +236,11 @@ void bzs_connection_input(struct bzs_connection *connection, struct bzs_resp_bat
     uint64_t errors = connection->reply.errors;
     if (bzs_session_is_woken(session) && !bzs_session_is_over(session))
         bzs_session_resume(session);
+    if (connection->large_value != NULL && size > 0) {
+        size_t taken = bzs_large_value_append(connection->large_value, data, size);
+        data += taken;
+        size -= taken;
+    }
     if (bzs_input_size(&connection->input) > 0) {
         keep_input(connection, data, size);
         if (!session->close_now)
@@ -196,8 +250,12 @@ void bzs_connection_input(struct bzs_connection *connection, struct bzs_resp_bat
         if (used < size && !bzs_session_is_over(session))
             keep_input(connection, data + used, size - used);
     }
-    if (bzs_session_is_over(session))
+    if (bzs_session_is_over(session)) {
         bzs_input_deinit(&connection->input);
+        drop_large_value(connection);
+    } else if (connection->parser.in_bulk && connection->large_value == NULL) {
+        separate_large_value(connection);
+    }
     if (connection->reply.failed) {
         bzs_say(session->worker->server->messages, BZS_WARNING,
                 "client %llu at %s dropped: its replies need more than %zu MiB, or memory ran out",

@@ -66,7 +66,7 @@ static void receive_now(struct bzs_loop *loop, struct bzs_connection *connection
     if (!note_received(&loop->worker, &transfer))
         return;
     if (room != NULL) {
-        bzs_input_received(&connection->input, (size_t)transfer.result);
+        bzs_connection_received(connection, (size_t)transfer.result);
         run(loop, connection, NULL, 0);
     } else {
         run(loop, connection, loop->read_buffer, (size_t)transfer.result);

@@ -155,17 +155,27 @@ static enum bzs_resp_result next_argument(struct bzs_resp *resp, const char *dat
     return BZS_RESP_COMMAND;
 }
 
+/** Returns where the first argument's length line begins in a command whose array header has been parsed. */
+static const char *skip_array_header(const struct bzs_resp *resp, const char *data) {
+    return (const char *)memchr(data, '\r', resp->parsed) + 2;
+}
+
+/** Returns the parsed argument whose length line begins at `at`. */
+static struct bzs_slice argument_at(const struct bzs_resp *resp, const char *data, const char *at) {
+    const char *line_end = memchr(at, '\r', resp->parsed - (size_t)(at - data));
+    int64_t size = 0;
+    (void)bzs_parse_integer((struct bzs_slice){at + 1, (size_t)(line_end - at) - 1}, &size);
+    return (struct bzs_slice){line_end + 2, (size_t)size};
+}
+
 /** The whole command is there and sound: finds its arguments, from length to length. */
 static enum bzs_resp_result finish(struct bzs_resp *resp, const char *data, size_t *consumed_out) {
     if (!reserve(resp, resp->count))
         return BZS_RESP_NO_MEMORY;
-    const char *at = (const char *)memchr(data, '\r', resp->parsed) + 2;
+    const char *at = skip_array_header(resp, data);
     for (size_t i = 0; i < resp->count; i++) {
-        const char *line_end = memchr(at, '\r', resp->parsed - (size_t)(at - data));
-        int64_t size = 0;
-        (void)bzs_parse_integer((struct bzs_slice){at + 1, (size_t)(line_end - at) - 1}, &size);
-        resp->argv[i] = (struct bzs_slice){line_end + 2, (size_t)size};
-        at = line_end + 2 + size + 2;
+        resp->argv[i] = argument_at(resp, data, at);
+        at = resp->argv[i].data + resp->argv[i].size + 2;
     }
     resp->argc = resp->count;
     *consumed_out = resp->parsed;
@@ -175,6 +185,21 @@ static enum bzs_resp_result finish(struct bzs_resp *resp, const char *data, size
 size_t bzs_resp_missing(const struct bzs_resp *resp, size_t size) {
     size_t end = resp->parsed + resp->bulk_size + 2;
     return resp->in_bulk && end > size ? end - size : 0;
+}
+
+struct bzs_slice bzs_resp_pending_name(const struct bzs_resp *resp, const char *data) {
+    return argument_at(resp, data, skip_array_header(resp, data));
+}
+
+size_t bzs_resp_empty_pending_argument(struct bzs_resp *resp, char *data) {
+    static const char empty_length[] = {'0', '\r', '\n'};
+    size_t digits = resp->parsed - sizeof(empty_length); /* the last digit of the length */
+    while (data[digits - 1] != '$')
+        digits--;
+    memcpy(data + digits, empty_length, sizeof(empty_length));
+    resp->parsed = digits + sizeof(empty_length);
+    resp->bulk_size = 0;
+    return resp->parsed;
 }
 
 enum bzs_resp_result bzs_resp_next(struct bzs_resp *resp, char *data, size_t size,

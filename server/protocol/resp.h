@@ -74,6 +74,15 @@ void bzs_resp_error_text(const struct bzs_resp *resp, char text_out[BZS_RESP_ERR
 /** Bytes of the argument being received that are not among the `size` bytes of the command shown so far. */
 size_t bzs_resp_missing(const struct bzs_resp *resp, size_t size);
 
+/** Returns the name of the incomplete command that begins at `data`. The name has been parsed. */
+struct bzs_slice bzs_resp_pending_name(const struct bzs_resp *resp, const char *data);
+
+/**
+ * Rewrites the incomplete command at `data` so that the argument being received is empty, and returns the new
+ * size of the command so far. The bytes that follow the original argument must be appended next.
+ */
+size_t bzs_resp_empty_pending_argument(struct bzs_resp *resp, char *data);
+
 /**
  * Parses the next command.
  * @param[in,out] data bytes that begin with the command; inline commands are unquoted in place

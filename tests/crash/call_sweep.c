@@ -458,6 +458,7 @@ static const struct call calls[] = {
     {"get_and_del", do_get_and_del},
     {"get_and_expire", do_get_and_expire},
     {"view_pin", do_view_pin},
+    {"buffer", do_buffer},
     {"rename", do_rename},
     {"rename_if_absent", do_rename_if_absent},
     {"move_key", do_move_key},

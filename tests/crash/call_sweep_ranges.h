@@ -37,6 +37,19 @@ static blitzdb_status do_view_pin(struct probe *probe) {
     return blitzdb_view(probe->db, 1, (const void *[]){"a"}, (size_t[]){1}, try_to_pin, probe);
 }
 
+/** Stores a buffer. A small memory limit leaves no room for buffers, and a small value is stored instead. */
+static blitzdb_status do_buffer(struct probe *probe) {
+    enum { SIZE = 64 * 1024 };
+    blitzdb_buffer *buffer;
+    void *data;
+    blitzdb_status status = blitzdb_buffer_create(probe->db, SIZE, &buffer, &data);
+    if (status != BLITZDB_OK)
+        return status == BLITZDB_MEMORY_LIMIT ? blitzdb_set(probe->db, "a", 1, "b", 1) : status;
+    status = blitzdb_set(probe->db, "a", 1, memset(data, 'b', SIZE), SIZE);
+    blitzdb_buffer_destroy(buffer);
+    return status;
+}
+
 static blitzdb_status do_rename(struct probe *probe) {
     return blitzdb_rename(probe->db, "a", 1, "renamed", 7);
 }

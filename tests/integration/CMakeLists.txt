@@ -124,6 +124,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     blitzdb_add_script(
         integration 300 partial_writes ${run} commands/partial_writes.py ${server}
         --scripts $<BOOL:${BLITZDB_HAS_LUA}>)
+    blitzdb_add_script(integration 300 large_values ${run} commands/large_values.py ${server})
     blitzdb_add_script(integration 600 pushes ${run} commands/pushes.py ${server})
     blitzdb_add_script(integration 600 ordered_scan ${run} commands/ordered_scan.py ${server})
     blitzdb_add_script(

@@ -1,0 +1,143 @@
+#!/usr/bin/python3
+"""A large value that is received into the database's memory is stored intact, or is freed if it is not stored.
+
+    large_values.py --server build/dev/bin/blitzdb-server [CASE ...]
+"""
+
+import argparse
+import random
+import sys
+
+sys.dont_write_bytecode = True
+from group_process import until  # noqa: E402
+from server_process import ServerProcess, stopped_at_end  # noqa: E402
+from wire import Client, Failure, encode, expect  # noqa: E402
+
+SIZE = 1000000
+VALUE = random.Random(1).randbytes(SIZE)
+BEGINNING = 60000  # The server takes a buffer when this much of a value has arrived.
+
+
+def used_memory(client):
+    return int(client.info("memory")["used_memory"])
+
+
+def send_until(sender, observer, request, begin, end):
+    """Sends a part of a request, and waits until the server has read it."""
+    def input_bytes():
+        return int(observer.info("stats")["total_net_input_bytes"])
+
+    question, target, asked = len(encode("INFO", "stats")), input_bytes() + end - begin, 0
+    sender.connection.sendall(request[begin:end])
+
+    def has_arrived():
+        nonlocal asked
+        asked += question
+        return input_bytes() >= target + asked
+
+    until(has_arrived, "the server has read %d bytes" % end)
+
+
+def ask_in_parts(sender, observer, *words):
+    request = encode(*words)
+    send_until(sender, observer, request, 0, BEGINNING)
+    sender.connection.sendall(request[BEGINNING:])
+    return sender.read()
+
+
+def until_freed(observer, before):
+    until(lambda: used_memory(observer) < before + SIZE // 2, "the buffer is freed")
+
+
+def every_command_stores_the_value(client, observer):
+    for words, reply in (
+        (("SET", "k", VALUE), b"OK"),
+        (("set", "k", VALUE[::-1], "GET", "EX", 1000), VALUE),
+        (("SETEX", "k", 1000, VALUE[1:]), b"OK"),
+        (("PSETEX", "k", 1000000, VALUE[2:]), b"OK"),
+        (("GETSET", "k", VALUE[3:]), VALUE[2:]),
+        (("SETNX", "new", VALUE), 1),
+        (("SET", "k", VALUE, "IFEQ", VALUE[3:]), b"OK"),
+        (("SET", VALUE, VALUE[4:]), b"OK"),
+    ):
+        expect(ask_in_parts(client, observer, *words) == reply, "%s has its usual reply" % words[0])
+        stored = words[3 if words[0].endswith("SETEX") else 2]
+        expect(observer.ask("GET", words[1]) == stored, "%s has stored its value" % words[0])
+
+
+def the_request_may_be_cut_anywhere(client, observer):
+    command = encode("SET", "k", VALUE)
+    request = command + encode("APPEND", "k", "!") + encode("SET", "next", VALUE[::-1])
+    for distance in (-40000, -100, -3, -2, -1, 0, 1, 20, BEGINNING):
+        send_until(client, observer, request, 0, BEGINNING)
+        send_until(client, observer, request, BEGINNING, len(command) + distance)
+        client.connection.sendall(request[len(command) + distance:])
+        expect([client.read() for _ in range(3)] == [b"OK", SIZE + 1, b"OK"], "the replies at %d" % distance)
+        expect(observer.ask("MGET", "k", "next") == [VALUE + b"!", VALUE[::-1]], "the values at %d" % distance)
+        observer.ask("FLUSHALL")
+
+
+def a_disconnection_frees_the_buffer(client, observer):
+    before, client_id = used_memory(observer), client.ask("CLIENT", "ID")
+    send_until(client, observer, encode("SET", "k", VALUE), 0, BEGINNING)
+    until(lambda: used_memory(observer) >= before + SIZE, "the buffer counts as used memory")
+
+    def buffered():
+        return int(observer.ask("CLIENT", "LIST", "ID", client_id).split(b" qbuf=")[1].split()[0])
+
+    until(lambda: buffered() > BEGINNING - 100, "CLIENT LIST shows the bytes that have arrived")
+    client.close()
+    until_freed(observer, before)
+    expect(observer.ask("DBSIZE") == 0, "nothing was stored")
+
+
+def a_refusal_frees_the_buffer(client, observer):
+    before, request = used_memory(observer), encode("SET", "k", VALUE)
+    expect(ask_in_parts(client, observer, "SET", "k", VALUE, "XX") is None, "the condition fails")
+    expect(isinstance(ask_in_parts(client, observer, "SET", "k", VALUE, "NONSENSE"), Failure), "a syntax error")
+
+    send_until(client, observer, request, 0, BEGINNING)
+    observer.ask("CONFIG", "SET", "maxmemory", SIZE // 2)
+    client.connection.sendall(request[BEGINNING:])
+    expect(client.read().startswith("OOM"), "the limit refuses the value")
+    observer.ask("CONFIG", "SET", "maxmemory", 0)
+
+    observer.ask("ACL", "SETUSER", "reader", "on", ">secret", "~*", "+@read")
+    client.ask("AUTH", "reader", "secret")
+    expect(ask_in_parts(client, observer, "SET", "k", VALUE).startswith("NOPERM"), "the user may not write")
+    until_freed(observer, before)
+    expect(observer.ask("DBSIZE") == 0, "nothing was stored")
+
+
+def a_delayed_command_keeps_its_value(client, observer):
+    client.ask("MULTI")
+    expect(ask_in_parts(client, observer, "SET", "queued", VALUE) == b"QUEUED", "the command is queued")
+    expect(client.ask("EXEC") == [b"OK"], "the transaction runs")
+
+    observer.ask("CLIENT", "PAUSE", 600000, "WRITE")
+    request = encode("SET", "paused", VALUE)
+    send_until(client, observer, request, 0, BEGINNING)
+    send_until(client, observer, request, BEGINNING, len(request))
+    observer.ask("CLIENT", "UNPAUSE")
+    expect(client.read() == b"OK", "the command runs after the pause")
+    expect(observer.ask("MGET", "queued", "paused") == [VALUE, VALUE], "both values are intact")
+
+
+CASES = [every_command_stores_the_value, the_request_may_be_cut_anywhere, a_disconnection_frees_the_buffer,
+         a_refusal_frees_the_buffer, a_delayed_command_keeps_its_value]
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
+    parser.add_argument("--server", required=True)
+    parser.add_argument("cases", nargs="*")
+    options = parser.parse_args()
+    for case in CASES:
+        if not options.cases or case.__name__ in options.cases:
+            with stopped_at_end(ServerProcess(options.server)) as server:
+                case(Client(server), Client(server))
+            print("%s: passed" % case.__name__, flush=True)
+
+
+if __name__ == "__main__":
+    main()
