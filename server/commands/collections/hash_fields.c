@@ -101,9 +101,9 @@ static bool read_expire_option(struct bzs_fields *fields, struct bzs_call *call,
     return read_fields(fields, call, index, 1, "ERR Parameter `numFields` should be greater than 0");
 }
 
-bool bzs_fields_parse_expire(struct bzs_fields *fields, struct bzs_call *call, unsigned time) {
+static bool read_expire(struct bzs_fields *fields, struct bzs_call *call, unsigned time) {
     *fields = (struct bzs_fields){.has_expiry = true};
-    if (!bzs_data_may_be(call, BLITZDB_TYPE_HASH) || !read_time(fields, call, 2, time | BZS_TIME_OF_FIELD))
+    if (!read_time(fields, call, 2, time | BZS_TIME_OF_FIELD))
         return false;
     for (size_t i = 3; i < call->argc; i++)
         if (!read_expire_option(fields, call, &i))
@@ -111,6 +111,23 @@ bool bzs_fields_parse_expire(struct bzs_fields *fields, struct bzs_call *call, u
     if (fields->first != 0 && __builtin_popcount(fields->condition) > 1)
         return bzs_refuse(call, "ERR Multiple condition flags specified");
     return take_fields(fields, call, 1);
+}
+
+/*
+ * As in Redis, a key of another type is reported before a bad argument. Valid arguments need no extra lookup
+ * for that, because the write itself checks the type.
+ */
+bool bzs_fields_parse_expire(struct bzs_fields *fields, struct bzs_call *call, unsigned time) {
+    struct bzs_reply error;
+    struct bzs_call trial = *call;
+
+    trial.reply = &error;
+    bzs_reply_init(&error);
+
+    bool is_valid = read_expire(fields, &trial, time);
+
+    bzs_reply_deinit(&error);
+    return is_valid || (bzs_data_may_be(call, BLITZDB_TYPE_HASH) && read_expire(fields, call, time));
 }
 
 static bool read_option(struct bzs_fields *fields, struct bzs_call *call, size_t *index, bool sets) {
