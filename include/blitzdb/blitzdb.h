@@ -73,6 +73,7 @@
 #include <blitzdb/optimistic.h>   /* optimistic transactions, with rollback */
 #include <blitzdb/order.h>        /* keys in order: ranges and prefixes */
 #include <blitzdb/packed.h>       /* many keys and values in one piece of memory, for bindings */
+#include <blitzdb/piece.h>        /* a large key, copied to another database in pieces */
 #include <blitzdb/query.h>        /* queries: filters, sorting and aggregates */
 #include <blitzdb/rename.h>       /* give a key another name or keyspace */
 #include <blitzdb/scan.h>         /* walk over the keys, glob patterns */

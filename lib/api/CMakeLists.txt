@@ -21,6 +21,8 @@ target_sources(
             db_batch.c
             db_txn.c
             db_value.c
+            db_piece_apply.c
+            db_piece_reader.c
             db_query_del.c
             db_rename.c
             db_derive.c

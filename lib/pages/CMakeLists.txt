@@ -5,6 +5,7 @@ target_sources(
             heap_spare.c
             page.c
             place.c
+            shared_runs.c
             tree.c
             tree_balance.c
             tree_check.c

@@ -12,6 +12,7 @@ target_sources(
             type_stream.c
             value.c
             load.c
+            value_diff.c
             value_load.c
             record.c
             string.c)

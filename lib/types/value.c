@@ -106,12 +106,8 @@ void bzd_value_at(const struct bzd_value *value, uint64_t rank, struct bzd_decod
     value->type->decode(bzd_place_item(&place), out);
 }
 
-/**
- * Returns true if the name or the ranks that an edit needs exist. The result of the search for the name is
- * written to `found_out`.
- */
-static bool is_possible(const struct bzd_value *value, const struct bzd_edit *edit,
-                        struct bzd_found *found_out) {
+bool bzd_value_can_apply(const struct bzd_value *value, const struct bzd_edit *edit,
+                         struct bzd_found *found_out) {
     uint64_t count = bzd_value_count(value);
     if (bzd_edit_has_rank(edit->kind))
         return edit->rank <= count && edit->count + (edit->kind == BZD_EDIT_REPLACE) <= count - edit->rank;
@@ -127,7 +123,7 @@ blitzdb_status bzd_value_apply(struct bzd_value *value, struct bzd_slice edits) 
     struct bzd_found found;
     blitzdb_status status = BLITZDB_OK;
     while (status == BLITZDB_OK && bzd_edit_decode(&cursor, &edit))
-        if (is_possible(value, &edit, &found))
+        if (bzd_value_can_apply(value, &edit, &found))
             status = value->type->apply(value->trees, &edit, &found);
     return status;
 }

@@ -98,6 +98,12 @@ static inline const blitzdb_element *bzd_value_find(const struct bzd_value *valu
 void bzd_value_at(const struct bzd_value *value, uint64_t rank, struct bzd_decoded *out);
 
 /**
+ * Returns true if the name or the ranks that an edit needs exist. The result of the search for the name is
+ * written to `found_out`.
+ */
+bool bzd_value_can_apply(const struct bzd_value *value, const struct bzd_edit *edit,
+                         struct bzd_found *found_out);
+/**
  * Applies valid edits, and skips those whose name or rank does not exist. After a failure some may have been
  * applied.
  */

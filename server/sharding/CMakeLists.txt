@@ -7,6 +7,7 @@ target_sources(
             announcement.c
             directory.c
             key_set.c
+            large_keys.c
             cluster_state.c
             router.c
             leader.c

@@ -29,11 +29,14 @@ enum bzs_cluster_message_kind {
     BZS_REQUEST_PREPARE,
     BZS_REQUEST_FINISH,
     /* Responses, which repeat the attempt and step of their request. */
-    BZS_RESPONSE_OK,
+    BZS_RESPONSE_OK, /**< The body is a byte of ::bzs_import_abilities. Version 0.1.1 leaves it empty. */
     BZS_RESPONSE_BUSY,
     BZS_RESPONSE_RESTART, /**< This attempt has failed, and the body says why. */
     BZS_RESPONSE_REFUSED, /**< This attempt has failed, and another one would fail too. */
 };
+
+/** The keys that the target of a migration accepts in pieces. */
+enum bzs_import_abilities { BZS_IMPORTS_COLLECTION_PIECES = 1, BZS_IMPORTS_STRING_PIECES = 2 };
 
 /** A cluster message without its sender's slot map. */
 struct bzs_cluster_message {
@@ -60,7 +63,11 @@ uint64_t bzs_cluster_message_peek_serial(struct bzs_slice bytes);
 struct bzs_migrated_key {
     struct bzs_slice key;
     int64_t expire_at_ms;
-    struct bzs_slice payload; /**< The value in the format of DUMP, or empty if the key was deleted. */
+    /**
+     * The value in the format of DUMP, or a piece of it (blitzdb/piece.h), or empty if the key was deleted.
+     * The single byte ::BLITZDB_PIECE_MARK gives a key that came in pieces its expiry.
+     */
+    struct bzs_slice payload;
 };
 
 void bzs_cluster_message_put_key(struct bzs_rdb_payload *body, const struct bzs_migrated_key *record);

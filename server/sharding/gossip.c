@@ -34,9 +34,12 @@ static void respond(struct bzs_leader *leader, const struct bzs_cluster_message 
                     enum bzs_cluster_message_kind kind) {
     if (!bzs_leader_is_current(leader))
         return;
+    const char abilities =
+        BZS_IMPORTS_COLLECTION_PIECES | (leader->needs_whole_strings ? 0 : BZS_IMPORTS_STRING_PIECES);
     const struct bzs_cluster_message message = {
         kind, request->attempt, request->step,
-        bzs_slice_of(kind >= BZS_RESPONSE_RESTART ? leader->error : "")};
+        kind >= BZS_RESPONSE_RESTART ? bzs_slice_of(leader->error)
+                                     : (struct bzs_slice){&abilities, kind == BZS_RESPONSE_OK}};
     bool is_alone = leader->map.cluster_id == 0;
     if (is_alone)
         bzs_leader_bootstrap(leader); /* Even a refusal must carry a valid slot map. */
@@ -93,13 +96,26 @@ static bool has_no_keys(struct bzs_leader *leader) {
     return bzs_leader_is_empty(leader, 0) || bzs_leader_refuse(leader, "it is not empty");
 }
 
+/** Returns true if reannounce() can raise the serial above all member lists of the sender without wrapping.
+ */
+static bool has_plausible_versions(const struct bzs_slot_map *map) {
+    for (unsigned i = 0; i < map->count; i++)
+        if (map->shards[i].members_version > INT64_MAX)
+            return false;
+    return true;
+}
+
 static bool handle_meet(struct bzs_leader *leader, int sender) {
+    if (!has_plausible_versions(&leader->received_map))
+        return bzs_leader_refuse(leader, "it has received a damaged slot map");
     if (leader->map.cluster_id == leader->received_map.cluster_id)
         return sender >= 0
                    ? reannounce(leader)
                    : bzs_leader_refuse(
                          leader, "it knows this group elsewhere; send CLUSTER MEET from that group instead");
-    if (leader->cluster->is_sharded || leader->request.kind == BZS_REQUEST_MEET)
+    /* A migration may still run after all other shards were forgotten, and must keep its fence. */
+    if (leader->cluster->is_sharded || leader->map.migration.stage != BZS_MIGRATION_NONE ||
+        leader->request.kind == BZS_REQUEST_MEET)
         return bzs_leader_refuse(leader, "it is a part of another cluster");
     if (leader->received_map.count == BZS_SHARDS_MAX)
         return bzs_leader_refuse(leader, "the cluster already has the maximum number of groups");
@@ -159,6 +175,8 @@ static void handle_response(struct bzs_leader *leader, unsigned sender,
         return;
     request->kind = message->kind;
     leader->respondent = sender;
+    if (message->kind == BZS_RESPONSE_OK)
+        leader->peer_abilities = message->body.size > 0 ? (uint8_t)message->body.data[0] : 0;
     snprintf(leader->peer_error, sizeof(leader->peer_error), "the other group: %.*s", (int)message->body.size,
              message->body.data);
     leader->peer_error[strcspn(leader->peer_error, "\r\n")] = '\0';

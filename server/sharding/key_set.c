@@ -6,18 +6,22 @@
 
 enum { STEP_KEYS = 256 };
 
-static bool has(const struct bzs_key_set *set, struct bzs_slice key, uint64_t hash) {
+static struct bzs_key_name *find(const struct bzs_key_set *set, struct bzs_slice key, uint64_t hash) {
     for (struct bzs_node *node = bzs_map_first(&set->map, hash); node != NULL; node = bzs_map_next(node)) {
-        const struct bzs_key_name *name = BZS_NODE_OWNER(node, struct bzs_key_name, node);
+        struct bzs_key_name *name = BZS_NODE_OWNER(node, struct bzs_key_name, node);
         if (bzs_slice_equals(key, (struct bzs_slice){name->data, name->size}))
-            return true;
+            return name;
     }
-    return false;
+    return NULL;
+}
+
+struct bzs_key_name *bzs_key_set_find(const struct bzs_key_set *set, struct bzs_slice key) {
+    return find(set, key, bzs_hash(set->secret, key.data, key.size));
 }
 
 void bzs_key_set_add(struct bzs_key_set *set, struct bzs_slice key) {
     uint64_t hash = bzs_hash(set->secret, key.data, key.size);
-    if (has(set, key, hash))
+    if (find(set, key, hash) != NULL)
         return;
     struct bzs_key_name *name = malloc(sizeof(*name) + key.size);
     if (name == NULL || !bzs_map_add(&set->map, &name->node, hash)) {
@@ -26,6 +30,7 @@ void bzs_key_set_add(struct bzs_key_set *set, struct bzs_slice key) {
         return;
     }
     memcpy(name->data, key.data, key.size);
+    name->value = NULL;
     name->size = key.size;
     name->next = set->first;
     set->first = name;

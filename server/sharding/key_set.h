@@ -14,6 +14,7 @@
 struct bzs_key_name {
     struct bzs_node node;
     struct bzs_key_name *next;
+    void *value; /**< NULL at first. It belongs to the owner of the set. */
     size_t size;
     char data[];
 };
@@ -27,6 +28,8 @@ struct bzs_key_set {
 };
 
 void bzs_key_set_add(struct bzs_key_set *set, struct bzs_slice key);
+/** Returns NULL if the key is not in the set. */
+struct bzs_key_name *bzs_key_set_find(const struct bzs_key_set *set, struct bzs_slice key);
 void bzs_key_set_clear(struct bzs_key_set *set);
 
 /** A scan for the keys of some slots. Keys are not indexed by slot, so it visits all other keys too. */

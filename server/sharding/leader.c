@@ -220,6 +220,8 @@ void bzs_leader_clear_fence(struct bzs_leader *leader) {
     if (cluster->is_stopping)
         return;
     cluster->fence = BZS_FENCE_NONE;
+    for (int slot = cluster->fenced_first; slot <= cluster->fenced_last; slot++)
+        atomic_store_explicit(&cluster->is_slot_paused[slot], false, memory_order_relaxed);
     cluster->host.on_routing_changed(cluster->host.user, false);
     struct bzs_key_set dirty_keys = bzs_cluster_take_dirty_keys(cluster);
     bzs_key_set_clear(&dirty_keys);

@@ -28,6 +28,10 @@ struct bzs_leader {
     struct bzs_cluster_message request;
     unsigned respondent;                     /**< The shard that has answered the request. */
     char peer_error[BZS_CLUSTER_ERROR_SIZE]; /**< The error text of the response. */
+    uint8_t peer_abilities;                  /**< The ::bzs_import_abilities in the last OK response. */
+    /** On the target: the group could not log a piece of a string, so the next attempt must send strings
+     * whole. */
+    bool needs_whole_strings;
     /** On the target: the last request of the migration that was executed. */
     uint64_t import_step;
     uint64_t orphan_cursor;

@@ -25,6 +25,11 @@
  *    commands are then redirected with MOVED.
  * 6. The source deletes the keys of the slots in the background (bzs_leader_delete_orphans()).
  *
+ * A large key is sent in pieces (large_keys.h), if the target's response to BEGIN says that it accepts them.
+ * Each piece is an ordinary small write there, and the source waits for the commit of each batch. In steps 3
+ * and 4 only the changes of such a key are sent. If they take more than one piece in step 4, the source lifts
+ * the pause for all slots but that of the key, and returns to step 3.
+ *
  * Before the commit point the source has all the data, so a failure only ends the attempt. So does a write
  * that names no keys, such as FLUSHALL, on either side. The source then starts again at step 1, and gives up
  * after a few attempts or a permanent error. A new leader of the source that finds MIGRATING in the slot map

@@ -9,11 +9,14 @@
 
 #include "protocol/rdb/libraries.h"
 #include "sharding/gossip.h"
+#include "sharding/large_keys.h"
 #include "telemetry/messages.h"
 
 enum {
     ATTEMPTS_MAX = 5,
-    ROUNDS_MAX = 16, /* The most rounds of sending dirty keys. */
+    ROUNDS_MAX = 16,      /* The most rounds of sending dirty keys. */
+    SWITCHES_MAX = 4,     /* The most tries to pause all slots. A large key may call off all but the last. */
+    LATER_ROUNDS_MAX = 4, /* The most rounds before each further try. */
     FINAL_KEYS_MAX = 128,
     BATCH_BYTES = 256 << 10,
     BATCH_BYTES_MAX = 1023 << 20, /* This leaves room for the slot map in the message. */
@@ -24,6 +27,10 @@ struct source {
     struct bzs_leader *leader;
     struct bzs_migration migration;
     struct bzs_rdb_payload batch;
+    uint8_t abilities; /**< The ::bzs_import_abilities of the target. */
+    struct bzs_key_set large_keys;
+    uint64_t extra_pieces; /**< The pieces of this round that were not the first of their key. */
+    enum { COPYING, SWITCHING, SWITCH_CALLED_OFF, SWITCHING_FOR_GOOD } phase;
 };
 
 static bool send_request(struct source *source, enum bzs_cluster_message_kind kind, const void *body,
@@ -40,32 +47,114 @@ static bool send_batch(struct source *source) {
     size_t size = source->batch.size;
     source->batch.size = 0;
     if (size > BATCH_BYTES_MAX)
-        return bzs_leader_refuse(source->leader, "a key is larger than 1 GiB");
+        return bzs_leader_refuse(
+            source->leader,
+            "a key that cannot be sent in pieces is larger than 1 GiB; upgrade the other group");
     return bzs_leader_check_keyless_writes(source->leader) &&
            (size == 0 || send_request(source, BZS_REQUEST_STORE, source->batch.data, size));
 }
 
-static blitzdb_status append_key(struct source *source, struct bzs_slice key) {
+static bool send_batch_if_full(struct source *source) {
+    if (source->batch.data == NULL)
+        return bzs_leader_check(source->leader, BLITZDB_NO_MEMORY);
+    return source->batch.size < BATCH_BYTES || send_batch(source);
+}
+
+static bool send_record(struct source *source, const struct bzs_migrated_key *record) {
+    bzs_cluster_message_put_key(&source->batch, record);
+    return send_batch_if_full(source);
+}
+
+/**
+ * Calls off the switch, because a large key would keep all slots waiting. Writes to that key's slot stay
+ * paused, so the key will not be in the way of the next try.
+ */
+static void pause_only_slot_of(struct source *source, struct bzs_slice key) {
+    struct bzs_cluster *cluster = source->leader->cluster;
+    cluster->is_slot_paused[bzs_slot_of(key)] = true;
+    if (source->phase == SWITCH_CALLED_OFF)
+        return;
+    source->phase = SWITCH_CALLED_OFF;
+    cluster->fence = BZS_FENCE_TRACK_WRITES;
+    cluster->host.on_routing_changed(cluster->host.user, false);
+}
+
+/** Sends a large key, or its changes if it has been sent before. */
+static bool send_pieces(struct source *source, struct bzs_slice key) {
+    struct bzs_leader *leader = source->leader;
+    struct bzs_large_key *large = NULL;
+    struct bzs_migrated_key record = {.key = key};
+    const void *piece;
+    blitzdb_status status = bzs_large_keys_get(&source->large_keys, leader->cluster->host.db, key, &large);
+    if (status == BLITZDB_OK)
+        status = blitzdb_piece_reader_begin(large->reader, &large->expire_at_ms);
+    if (status == BLITZDB_NOT_FOUND)
+        return send_record(source, &record);
+    for (bool is_first = true; status == BLITZDB_OK; is_first = false) {
+        status = blitzdb_piece_reader_next(large->reader, &piece, &record.payload.size);
+        if (status != BLITZDB_OK)
+            break;
+        source->extra_pieces += !is_first;
+        if (!is_first && (source->phase == SWITCHING || source->phase == SWITCH_CALLED_OFF))
+            pause_only_slot_of(source, key);
+        record.payload.data = piece;
+        bzs_gossip_tick(leader);
+        if (!bzs_leader_is_current(leader) || (record.payload.size > 0 && !send_record(source, &record)))
+            return false;
+    }
+    return status == BLITZDB_NOT_FOUND || bzs_leader_check(leader, status);
+}
+
+/** Returns true if a key is large, and the target accepts its type in pieces. */
+static bool needs_pieces(const struct source *source, struct bzs_slice key) {
+    blitzdb *db = source->leader->cluster->host.db;
+    blitzdb_key_info info = {.struct_size = sizeof(info)};
+    size_t size;
+    if (blitzdb_inspect(db, key.data, key.size, &info) != BLITZDB_OK || info.memory_bytes <= BZS_PIECE_BYTES)
+        return false;
+    bool is_string = blitzdb_get_range(db, key.data, key.size, 0, NULL, 0, &size) == BLITZDB_OK;
+    return (source->abilities & (is_string ? BZS_IMPORTS_STRING_PIECES : BZS_IMPORTS_COLLECTION_PIECES)) != 0;
+}
+
+static bool send_key(struct source *source, struct bzs_slice key) {
     struct bzs_cluster *cluster = source->leader->cluster;
     struct bzs_migrated_key record = {.key = key};
     void *payload = NULL;
+    cluster->migrated_keys++;
+    if (needs_pieces(source, key))
+        return send_pieces(source, key);
+    bzs_large_keys_forget(&source->large_keys, key);
     blitzdb_status status = blitzdb_dump(cluster->host.db, key.data, key.size, NULL, &payload,
                                          &record.payload.size, &record.expire_at_ms);
     record.payload.data = payload;
-    bzs_cluster_message_put_key(&source->batch, &record);
+    /* A large value may have replaced the key in the meantime. */
+    bool has_grown = record.payload.size > BZS_PIECE_BYTES && needs_pieces(source, key);
+    if (!has_grown)
+        bzs_cluster_message_put_key(&source->batch, &record);
     blitzdb_free(cluster->host.db, payload);
-    cluster->migrated_keys++;
-    if (source->batch.data == NULL)
-        return BLITZDB_NO_MEMORY;
-    return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
+    return has_grown ? send_pieces(source, key)
+                     : (status == BLITZDB_NOT_FOUND || bzs_leader_check(source->leader, status)) &&
+                           send_batch_if_full(source);
 }
 
 static bool send_keys(struct source *source, const struct bzs_key_set *keys) {
     for (const struct bzs_key_name *key = keys->first; key != NULL; key = key->next)
-        if (!bzs_leader_check(source->leader, append_key(source, (struct bzs_slice){key->data, key->size})) ||
-            (source->batch.size >= BATCH_BYTES && !send_batch(source)))
+        if (!send_key(source, (struct bzs_slice){key->data, key->size}))
             return false;
     return !keys->is_incomplete || bzs_leader_check(source->leader, BLITZDB_NO_MEMORY);
+}
+
+/** The large keys get their expiry last, because later pieces could not build on a copy that has expired. */
+static bool send_expiries(struct source *source) {
+    static const uint8_t mark = BLITZDB_PIECE_MARK;
+    for (const struct bzs_key_name *key = source->large_keys.first; key != NULL; key = key->next) {
+        const struct bzs_large_key *large = key->value;
+        if (large != NULL && large->expire_at_ms != 0 &&
+            !send_record(source, &(struct bzs_migrated_key){
+                                     {key->data, key->size}, large->expire_at_ms, {(const char *)&mark, 1}}))
+            return false;
+    }
+    return true;
 }
 
 static bool is_migrating(const void *user, int slot) {
@@ -88,28 +177,46 @@ static bool send_all(struct source *source) {
 }
 
 /**
- * Sends the dirty keys in rounds until few remain. A key is marked dirty before it is written, so each round
- * waits for the admitted writes before it reads the keys.
+ * Sends the dirty keys in rounds until few remain, and the changes of the large keys are small or no longer
+ * shrink. A key is marked dirty before it is written, so each round waits for the admitted writes before it
+ * reads the keys.
  */
-static bool catch_up(struct source *source) {
-    bool is_ok = true;
-    for (size_t round = 0, count = SIZE_MAX; is_ok && round < ROUNDS_MAX && count > FINAL_KEYS_MAX; round++) {
+static bool catch_up(struct source *source, size_t rounds_max) {
+    bool is_ok = true, is_close = false;
+    source->phase = COPYING;
+    source->extra_pieces = UINT64_MAX;
+    for (size_t round = 0; is_ok && round < rounds_max && !is_close; round++) {
         struct bzs_key_set keys = bzs_cluster_take_dirty_keys(source->leader->cluster);
-        count = keys.map.count;
+        uint64_t pieces_before = source->extra_pieces;
+        source->extra_pieces = 0;
         is_ok = set_fence(source, BZS_FENCE_TRACK_WRITES) && send_keys(source, &keys) && send_batch(source);
+        is_close = keys.map.count <= FINAL_KEYS_MAX &&
+                   (source->extra_pieces == 0 || source->extra_pieces >= pieces_before);
         bzs_key_set_clear(&keys);
     }
     return is_ok;
 }
 
-static bool send_rest(struct source *source) {
+/** Pauses the slots and sends the last dirty keys. Afterwards `phase` says whether the pause still holds. */
+static bool try_switch(struct source *source) {
     if (!set_fence(source, BZS_FENCE_PAUSE_SLOTS) || !set_fence(source, BZS_FENCE_PAUSE_BLOCKED))
         return false;
-    assert(source->leader->cluster->fence == BZS_FENCE_PAUSE_BLOCKED); /* Clients can dirty no more keys. */
     struct bzs_key_set keys = bzs_cluster_take_dirty_keys(source->leader->cluster);
-    bool is_sent = send_keys(source, &keys) && send_batch(source);
+    bool is_sent = send_keys(source, &keys);
     bzs_key_set_clear(&keys);
-    return is_sent && send_request(source, BZS_REQUEST_PREPARE, NULL, 0);
+    return is_sent;
+}
+
+static bool send_rest(struct source *source) {
+    for (int tries = 1; tries == 1 || source->phase == SWITCH_CALLED_OFF; tries++) {
+        if (!catch_up(source, tries == 1 ? ROUNDS_MAX : LATER_ROUNDS_MAX))
+            return false;
+        source->phase = tries < SWITCHES_MAX ? SWITCHING : SWITCHING_FOR_GOOD;
+        if (!try_switch(source))
+            return false;
+    }
+    assert(source->leader->cluster->fence == BZS_FENCE_PAUSE_BLOCKED); /* Clients can dirty no more keys. */
+    return send_expiries(source) && send_batch(source) && send_request(source, BZS_REQUEST_PREPARE, NULL, 0);
 }
 
 static bool send_functions(struct source *source) {
@@ -121,6 +228,7 @@ static bool send_functions(struct source *source) {
                    bzs_leader_await_commit(source->leader) &&
                    send_request(source, BZS_REQUEST_BEGIN, libraries, size);
     blitzdb_free(db, libraries);
+    source->abilities = source->leader->peer_abilities;
     return is_sent;
 }
 
@@ -153,14 +261,18 @@ static bool commit_ownership(struct source *source) {
 }
 
 static bool attempt(struct bzs_leader *leader) {
-    struct source source = {leader, leader->map.migration, bzs_cluster_message_buffer()};
-    bool has_migrated = begin(&source) && send_all(&source) && catch_up(&source) && send_rest(&source) &&
-                        commit_ownership(&source);
+    struct source source = {.leader = leader,
+                            .migration = leader->map.migration,
+                            .batch = bzs_cluster_message_buffer(),
+                            .large_keys = {.secret = &leader->cluster->secret}};
+    bool has_migrated =
+        begin(&source) && send_all(&source) && send_rest(&source) && commit_ownership(&source);
     free(source.batch.data);
     bzs_leader_clear_fence(leader);
     if (has_migrated)
         /* If this request is lost, the target learns the outcome from gossip. */
         (void)send_request(&source, BZS_REQUEST_FINISH, NULL, 0);
+    bzs_large_keys_clear(&source.large_keys);
     return has_migrated;
 }
 

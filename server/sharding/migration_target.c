@@ -67,6 +67,12 @@ static bool import_functions(struct bzs_leader *leader, struct bzs_slice librari
 
 /* ---- Keys ---- */
 
+static bool check_no_key_lost(struct bzs_leader *leader) {
+    return leader->cluster->evicted_imported_key
+               ? bzs_leader_refuse(leader, "it is short of memory and has evicted imported keys")
+               : bzs_leader_check_keyless_writes(leader);
+}
+
 struct key_import {
     struct bzs_migrated_key record;
     blitzdb_value *collection; /**< NULL for a string */
@@ -93,12 +99,47 @@ static blitzdb_status put(blitzdb *db, void *user) {
                            &how, NULL);
 }
 
+static blitzdb_status apply_piece(blitzdb *db, const struct bzs_migrated_key *record) {
+    const struct bzs_slice key = record->key, piece = record->payload;
+    if (piece.size > 1)
+        return blitzdb_piece_apply(db, key.data, key.size, piece.data, piece.size);
+    blitzdb_status status = blitzdb_expire_at(db, key.data, key.size, record->expire_at_ms, 0);
+    return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status; /* All fields of a hash may have expired. */
+}
+
+struct piece_import {
+    const struct bzs_migrated_key *record;
+    blitzdb_status status;
+};
+
+static blitzdb_status try_piece(blitzdb *db, void *user) {
+    struct piece_import *piece_import = user;
+    piece_import->status = apply_piece(db, piece_import->record);
+    return piece_import->status;
+}
+
+static bool store_piece(struct bzs_leader *leader, const struct bzs_migrated_key *record) {
+    struct piece_import piece_import = {record, BLITZDB_OK};
+    if (bzs_leader_write(leader, &record->key, try_piece, &piece_import))
+        return true;
+    if (piece_import.status == BLITZDB_FORMAT_LIMIT) {
+        leader->needs_whole_strings = true;
+        return bzs_leader_fail(leader, "it cannot take a string in pieces until all its members run 0.1.2");
+    }
+    /* A flush or an eviction has removed the earlier pieces, and check_no_key_lost() says which. */
+    if (piece_import.status == BLITZDB_CONDITION_FAILED)
+        (void)check_no_key_lost(leader);
+    return false;
+}
+
 static bool store_next(struct bzs_leader *leader, struct bzs_rdb_cursor *body) {
     struct key_import key_import = {.collection = NULL};
     struct bzs_migrated_key *record = &key_import.record;
     if (!bzs_cluster_message_take_key(body, record) ||
         !bzs_slot_range_contains(leader->map.migration.slots, bzs_slot_of(record->key)))
         return bzs_leader_check(leader, BLITZDB_CORRUPT);
+    if (record->payload.size > 0 && (uint8_t)record->payload.data[0] == BLITZDB_PIECE_MARK)
+        return store_piece(leader, record);
     leader->cluster->migrated_keys++;
     if (record->payload.size == 0)
         return bzs_leader_delete(leader, record->key);
@@ -129,12 +170,6 @@ static bool begin(struct bzs_leader *leader, unsigned sender, const struct bzs_c
     return bzs_leader_commit_map(leader);
 }
 
-static bool check_no_key_lost(struct bzs_leader *leader) {
-    return leader->cluster->evicted_imported_key
-               ? bzs_leader_refuse(leader, "it is short of memory and has evicted imported keys")
-               : bzs_leader_check_keyless_writes(leader);
-}
-
 static bool store(struct bzs_leader *leader, struct bzs_slice records) {
     assert(leader->map.migration.stage == BZS_MIGRATION_IMPORTING); /* Prepared keys never change. */
     for (struct bzs_rdb_cursor body = bzs_rdb_cursor_of(records); body.at != body.end;)
@@ -150,6 +185,7 @@ static bool prepare(struct bzs_leader *leader) {
         bzs_leader_set_fence(leader, BZS_FENCE_PAUSE_KEYLESS, migration->slots) && check_no_key_lost(leader);
     if (is_prepared) {
         migration->stage = BZS_MIGRATION_PREPARED;
+        leader->needs_whole_strings = false;
         is_prepared = bzs_leader_commit_map(leader);
     }
     bzs_leader_clear_fence(leader);

@@ -114,6 +114,9 @@ static enum bzs_router_verdict route(struct bzs_cluster *cluster, struct bzs_rou
     int fence = cluster->fence;
     if (fence != BZS_FENCE_NONE && !is_fenced(cluster, call->slot))
         fence = BZS_FENCE_NONE;
+    if (fence != BZS_FENCE_NONE && fence < BZS_FENCE_PAUSE_SLOTS && cluster->is_slot_paused[call->slot] &&
+        (call->command->flags & BZS_READONLY) == 0)
+        fence = BZS_FENCE_PAUSE_SLOTS;
     int state = cluster->slot_states[call->slot];
     if (state == BZS_SLOT_FOREIGN)
         return redirect(cluster, call, pausing_fence == BZS_FENCE_PAUSE_SLOTS);

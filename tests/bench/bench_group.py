@@ -21,6 +21,7 @@ import json
 import os
 import random
 import re
+import select
 import statistics
 import struct
 import subprocess
@@ -274,7 +275,7 @@ def forwarding(options):
 def median_get_us(client, seconds):
     times = []
     for _ in range(max(1, round(seconds * 200))):
-        time.sleep(random.random() / 200)  # to reach any moment of a sync
+        select.select([client.connection], [], [], random.random() / 200)  # an idle client, up to any moment of a sync
         begin = time.perf_counter()
         client.ask("GET", "untouched")
         times.append(time.perf_counter() - begin)

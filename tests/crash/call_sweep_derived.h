@@ -60,6 +60,31 @@ static blitzdb_status copy_by_payload(blitzdb *db, const char *from, const char 
     return status;
 }
 
+/** The keys are so small that one piece holds them. */
+static blitzdb_status copy_by_piece(blitzdb *db, const char *from, const char *to) {
+    blitzdb_piece_reader *reader = NULL;
+    const void *piece;
+    size_t size;
+    int64_t expire_at_ms;
+    blitzdb_status status = blitzdb_piece_reader_create(db, from, strlen(from), 65536, &reader);
+    if (status == BLITZDB_OK)
+        status = blitzdb_piece_reader_begin(reader, &expire_at_ms);
+    if (status == BLITZDB_OK)
+        status = blitzdb_piece_reader_next(reader, &piece, &size);
+    if (status == BLITZDB_OK)
+        status = blitzdb_piece_apply(db, to, strlen(to), piece, size);
+    blitzdb_piece_reader_destroy(reader);
+    return status;
+}
+
+static blitzdb_status do_piece_of_hash(struct probe *probe) {
+    return copy_by_piece(probe->db, "h0", "h1");
+}
+
+static blitzdb_status do_piece_of_string(struct probe *probe) {
+    return copy_by_piece(probe->db, "a", "new");
+}
+
 static blitzdb_status do_restore_hash(struct probe *probe) {
     return copy_by_payload(probe->db, "h0", "h1");
 }
@@ -165,7 +190,9 @@ static void sweep_derived(void (*sweep)(const struct world *, const struct call 
                                                              do_hash_get_and_del,
                                                              do_set_many,
                                                              do_set_when,
-                                                             do_del_when};
+                                                             do_del_when,
+                                                             do_piece_of_hash,
+                                                             do_piece_of_string};
     swept = (struct operation){0};
     for (unsigned i = 0; i < sizeof runs / sizeof *runs; i++)
         sweep_in_turn(runs[i], 100 + i, sweep);

@@ -176,6 +176,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             blitzdb_add_script(
                 integration 600 upgrade ${run} replication/upgrade.py ${server}
                 --old ${PROJECT_SOURCE_DIR}/build/released-0.1.1/bin/blitzdb-server)
+            blitzdb_add_script(
+                integration 300 sharding_old_target ${run} replication/sharding_large_keys.py ${server}
+                --old ${PROJECT_SOURCE_DIR}/build/released-0.1.1/bin/blitzdb-server)
             set(old_leader --old ${PROJECT_SOURCE_DIR}/build/released-0.1.1/bin/blitzdb-server)
             blitzdb_add_script(
                 integration 300 upgrade_users ${group_users} --scripts $<BOOL:${BLITZDB_HAS_LUA}>
@@ -231,6 +234,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
                        --groups=$<BOOL:${BLITZDB_HAS_GROUP}>)
     if(BLITZDB_HAS_GROUP)
         blitzdb_add_script(integration 600 sharding ${run} replication/sharding.py $<TARGET_FILE:blitzdb-server>)
+        blitzdb_add_script(integration 600 sharding_large_keys ${run} replication/sharding_large_keys.py ${server})
         if(sanitizer_at EQUAL -1)
             blitzdb_add_script(integration 600 sharding_partitions ${run} replication/sharding_partitions.py
                                $<TARGET_FILE:blitzdb-server> --tls=$<BOOL:${BLITZDB_HAS_TLS}>)

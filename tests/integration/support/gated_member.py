@@ -4,7 +4,6 @@ import contextlib
 import os
 import select
 import threading
-import time
 
 from group_process import Member
 
@@ -53,7 +52,7 @@ def gated_member(gate):
                 while not is_over.is_set():
                     if select.select([self.pipes["begun"]], [], [], 0.1)[0]:
                         count = len(os.read(self.pipes["begun"], 16))
-                        time.sleep(seconds)
+                        is_over.wait(seconds)
                         os.write(self.pipes["verdicts"], b"y" * count)
 
             with self.syncs_held():

@@ -161,6 +161,8 @@ CALL(WRITE,
                   NULL, NULL, &out.outcome))
 CALL(READ, keep_allocated(blitzdb_dump(h, T("text"), NULL, &allocated, &out.size, &out.number)))
 CALL(READ, keep_allocated(blitzdb_dump(h, T("hash"), NULL, &allocated, &out.size, &out.number)))
+CALL(WRITE, blitzdb_piece_apply(h, T("list"), "\xFF\1\0\2\2ab\0", 9))
+CALL(WRITE, blitzdb_piece_apply(h, T("set"), "\xFF\3\0\1\1z", 6))
 CALL(WRITE, blitzdb_restore(h, T("new"), payload, payload_size, NULL, &out.outcome))
 
 /* These calls only need to know the database. */
@@ -235,6 +237,7 @@ CALL(REFUSED, blitzdb_changes_read(h, &out.count, 0, drop_changes, NULL))
 CALL(REFUSED, blitzdb_changes_apply(h, T("x")))
 CALL(REFUSED, blitzdb_changes_position(h) == 0 ? BLITZDB_INVALID : BLITZDB_OK)
 CALL(REFUSED, blitzdb_replica_promote(h))
+CALL(REFUSED, blitzdb_piece_reader_create(h, T("text"), 100, &(blitzdb_piece_reader *){NULL}))
 CALL(REFUSED, blitzdb_consensus_lead(h))
 CALL(REFUSED, blitzdb_consensus_follow(h))
 CALL(REFUSED, blitzdb_consensus_clear(h))

@@ -26,20 +26,23 @@ static struct shard {
 
 static struct {
     struct shard *to;
-    char bytes[256];
+    char *bytes;
     size_t size;
 } sent[SENT_MAX];
-static size_t sent_count;
+static size_t sent_count, largest_message;
 
 static const struct bzs_slot_range lower = {0, 8191}; /* It contains the keys "b" and "c", but not "a". */
 static const struct bzs_command write_key = {.flags = BZS_WRITE, .keys = {{BZS_RW, .first = 1}}};
 static const struct bzs_command flush = {.flags = BZS_WRITE};
 
+static const blitzdb_options *target_options; /* NULL, or options for consensus mode */
 static void (*fault)(void);
 static int steps_left;
 static bool drops_message, has_c;
 static uint8_t value_of_b;
 static int64_t skipped_ms;
+/** If this is not 0, "b" is a large string whose last byte counts the writes, as its first byte does. */
+static size_t last_byte_of_b;
 
 static const char *address_of(const struct shard *shard) {
     return shard->raft_status.view.peers[0].address;
@@ -59,9 +62,12 @@ static void work_at(struct shard *shard) {
     size_t size;
     if (admit(shard, &write_key, "b") != BZS_ROUTER_ADMITTED)
         return;
-    cr_assert_eq(blitzdb_get(shard->db, "b", 1, &value, 1, &size), BLITZDB_OK);
-    cr_assert_eq(value, value_of_b++);
-    cr_assert_eq(blitzdb_set(shard->db, "b", 1, &value_of_b, 1), BLITZDB_OK);
+    const uint8_t expected = value_of_b++;
+    for (size_t offset = 0; offset <= last_byte_of_b; offset += last_byte_of_b + (last_byte_of_b == 0)) {
+        cr_assert_eq(blitzdb_get_range(shard->db, "b", 1, offset, &value, 1, &size), BLITZDB_OK);
+        cr_assert(size == 1 && value == expected);
+        cr_assert_eq(blitzdb_set_range(shard->db, "b", 1, offset, &value_of_b, 1, NULL), BLITZDB_OK);
+    }
     cr_assert_eq(blitzdb_exists(shard->db, "c", 1) == BLITZDB_OK, has_c);
 }
 
@@ -113,7 +119,11 @@ void __wrap_bzs_group_send_bus(struct bzs_group_thread *group, const char *addre
     (void)kind;
     cr_assert_lt(sent_count, SENT_MAX);
     sent[sent_count].to = to;
-    cr_assert_leq(message.size, sizeof(sent[0].bytes));
+    static char all_bytes[32 << 20];
+    sent[sent_count].bytes =
+        sent_count > 0 ? sent[sent_count - 1].bytes + sent[sent_count - 1].size : all_bytes;
+    cr_assert_leq(message.size, (size_t)(all_bytes + sizeof(all_bytes) - sent[sent_count].bytes));
+    largest_message = message.size > largest_message ? message.size : largest_message;
     memcpy(sent[sent_count].bytes, message.data, message.size);
     sent[sent_count++].size = message.size;
     pass_step();
@@ -151,7 +161,13 @@ static void open_shard(struct shard *shard, uint64_t id) {
     shard->raft_status.role = BZS_ROLE_LEADER;
     *view = (struct bzs_group_view){id, id, id, .count = 1, .peers = {{id, .votes = true}}};
     snprintf(view->peers[0].address, BZS_MEMBER_ADDRESS_SIZE, "127.0.0.1:%d@9", (int)id);
-    cr_assert_eq(blitzdb_open(NULL, NULL, &shard->db), BLITZDB_OK);
+    const blitzdb_options *options = shard == &target ? target_options : NULL;
+    cr_assert_eq(blitzdb_open(NULL, options, &shard->db), BLITZDB_OK);
+    if (options != NULL) {
+        cr_assert_eq(blitzdb_consensus_lead(shard->db), BLITZDB_OK);
+        shard->raft_status.leader_epoch = shard->raft_status.role_epoch;
+        shard->raft_status.committed = UINT64_MAX;
+    }
     shard->cluster =
         bzs_cluster_create(&(struct bzs_cluster_host){&config, &messages, &shard->raft_status, shard->db,
                                                       on_routing_changed, .worker_barrier = worker_barrier});
@@ -170,6 +186,7 @@ static void set_up(void) {
     open_shard(&target, 2);
     for (const char *key = "abc"; *key != '\0'; key++)
         cr_assert_eq(blitzdb_set(source.db, key, 1, &value_of_b, 1), BLITZDB_OK);
+    cr_assert_eq(blitzdb_set_range(source.db, "b", 1, last_byte_of_b, &value_of_b, 1, NULL), BLITZDB_OK);
     has_c = true;
     bzs_leader_bootstrap(source.leader);
     cr_assert(bzs_leader_commit_map(source.leader));
@@ -302,6 +319,85 @@ Test(migration, brings_back_nothing_that_was_flushed) {
 
 Test(migration, brings_back_nothing_that_was_evicted) {
     sweep(evict);
+}
+
+Test(migration, survives_any_fault_within_a_large_key) {
+    void (*const faults[])(void) = {depose_source, depose_target, lose_message, repeat_messages,
+                                    flush_target};
+    last_byte_of_b = 600000;
+    for (size_t i = 0; i < sizeof(faults) / sizeof(*faults); i++)
+        sweep(faults[i]);
+    cr_assert_lt(largest_message, 300000);
+}
+
+/* Each round reads a large string in several steps, so it cannot catch up while the string is written. */
+static unsigned steps_with_one_slot_paused;
+
+static void count_pauses(void) {
+    steps_left = 0;
+    if (source.leader->map.migration.stage != BZS_MIGRATION_MIGRATING ||
+        !source.cluster->is_slot_paused[bzs_slot_of(bzs_slice_of("b"))])
+        return;
+    cr_assert_eq(admit(&source, &write_key, "b"), BZS_ROUTER_WAIT);
+    if (admit(&source, &write_key, "c") == BZS_ROUTER_ADMITTED)
+        steps_with_one_slot_paused++;
+}
+
+Test(migration, pauses_only_the_slot_of_a_busy_large_key) {
+    last_byte_of_b = 5000000;
+    set_up();
+    run_migration(count_pauses, 0);
+    cr_assert_eq(check_outcome(), &target);
+    cr_assert_gt(steps_with_one_slot_paused, 0);
+    cr_assert_lt((size_t)(sent[sent_count - 1].bytes - sent[0].bytes), last_byte_of_b * 11 / 10);
+    tear_down();
+}
+
+/* The target's log can hold only whole values, as in a group that has a member of version 0.1.1. */
+Test(migration, sends_a_string_whole_if_the_target_needs_that) {
+    const blitzdb_options options = {sizeof(options), .flags = BLITZDB_OPEN_CONSENSUS};
+    last_byte_of_b = 600000;
+    target_options = &options;
+    set_up();
+    run_migration(lose_message, -1);
+    cr_assert_eq(check_outcome(), &target);
+    cr_assert_gt(largest_message, last_byte_of_b);
+    tear_down();
+}
+
+/** Lets the source handle a MEET, and returns the kind of its response. */
+static uint64_t meet_source(const struct bzs_slot_map *map) {
+    const struct bzs_cluster_message request = {.kind = BZS_REQUEST_MEET};
+    struct bzs_rdb_payload bytes = bzs_cluster_message_encode(&request, map);
+    size_t response = sent_count;
+    bzs_cluster_receive(source.cluster, (struct bzs_slice){bytes.data, bytes.size});
+    free(bytes.data);
+    tick(&source);
+    return bzs_cluster_message_peek_kind((struct bzs_slice){sent[response].bytes, sent[response].size});
+}
+
+Test(migration, keeps_its_fence_at_a_meet_from_another_cluster, .init = set_up, .fini = tear_down) {
+    static struct bzs_slot_map other;
+    bzs_slot_map_copy(&other, &target.leader->map);
+    other.cluster_id++;
+    source.leader->map.shards[1].is_forgotten = true;
+    cr_assert(bzs_leader_commit_map(source.leader));
+    cr_assert(bzs_leader_set_fence(source.leader, BZS_FENCE_TRACK_WRITES, lower));
+
+    cr_assert_eq(meet_source(&other), BZS_RESPONSE_REFUSED);
+
+    cr_assert_eq(source.cluster->fence, BZS_FENCE_TRACK_WRITES);
+}
+
+Test(slot_map, keeps_its_serial_from_wrapping, .init = set_up, .fini = tear_down) {
+    static struct bzs_slot_map damaged;
+    bzs_slot_map_copy(&damaged, &target.leader->map);
+    damaged.shards[1].members_version = UINT64_MAX;
+    const uint64_t serial = source.leader->map.serial;
+
+    cr_assert_eq(meet_source(&damaged), BZS_RESPONSE_REFUSED);
+
+    cr_assert_geq(source.leader->map.serial, serial);
 }
 
 Test(migration, ends_one_way_or_the_other_without_memory) {

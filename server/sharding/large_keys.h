@@ -1,0 +1,28 @@
+/**
+ * @file
+ * @brief The large keys that the source of a migration has sent in pieces (blitzdb/piece.h).
+ *
+ * Each key keeps its reader until the attempt ends, so that only its changes are sent when it is dirty again.
+ */
+#ifndef BLITZDB_SERVER_LARGE_KEYS_H
+#define BLITZDB_SERVER_LARGE_KEYS_H
+
+#include "sharding/key_set.h"
+
+/** A key that takes more memory than this is sent in pieces of about this size. */
+enum { BZS_PIECE_BYTES = 256 << 10 };
+
+/** The `value` of a key in the set. */
+struct bzs_large_key {
+    blitzdb_piece_reader *reader;
+    int64_t expire_at_ms; /**< the expiry when the last pass began */
+};
+
+/** Finds or adds a key. It may return NO_MEMORY. */
+blitzdb_status bzs_large_keys_get(struct bzs_key_set *keys, blitzdb *db, struct bzs_slice key,
+                                  struct bzs_large_key **large_out);
+/** Releases the reader of a key, if it has one. Its `value` is NULL afterwards. */
+void bzs_large_keys_forget(struct bzs_key_set *keys, struct bzs_slice key);
+void bzs_large_keys_clear(struct bzs_key_set *keys);
+
+#endif
