@@ -135,6 +135,7 @@ class Contestant(contextlib.ExitStack):
 class BlitzDB(Contestant):
     def start(self):
         group = Group(self.options.bin / "blitzdb-server", *self.options.settings.split(), election_ms=500)
+        self.manner = ("wait",) * self.options.wait
         self.launch(*group.members)
         group.settle()
 
@@ -312,6 +313,7 @@ def main():
     parser.add_argument("--bin", type=Path, required=True, help="has blitzdb-server, blitzdb-benchmark and bench_writers")
     parser.add_argument("--redis", default="redis-server")
     parser.add_argument("--dir", type=os.path.abspath, help="on the disk that is to be measured")
+    parser.add_argument("--wait", action="store_true", help="send WAIT 1 after each SET to BlitzDB too")
     parser.add_argument("--settings", default="", help="more options for blitzdb-server")
     for name, default in (("--parts", "writes,failover,forwarding"), ("--peers", "etcd,Redis"), ("--clients", "1,50,500")):
         parser.add_argument(name, default=default, type=lambda text: text.replace(",", " ").split())
