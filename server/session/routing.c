@@ -208,6 +208,9 @@ static void await_leader(struct bzs_call *call) {
         worker->role_epoch.down_since_ms + LEADER_WAIT_TIMEOUTS * call->server->config->group.election_ms;
     if (worker->tick_ms < until_ms)
         postpone(call, &for_status, until_ms);
+    else if (call->session->is_forwarded || bzs_forwarding_applies_to(call->session))
+        /* Ordinary clients retry after LOADING, whereas CLUSTERDOWN makes a Celery worker exit. */
+        turn_away(call, "LOADING This member is waiting for a leader");
     else
         turn_away(call, "CLUSTERDOWN The cluster is down");
 }

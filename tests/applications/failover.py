@@ -16,9 +16,12 @@ numbered jobs for ever, and prints "sent N" when a job is acknowledged and "done
 client, a job is a key that is written and then read. Like a web application, the program survives an error of one request.
 Nothing restarts its workers.
 
-The exit status is 1 if a program stops working or an acknowledged job is lost. Celery "defers" a job that it has fetched
-and cannot put back: the job stays in the database, and is delivered again after an hour. The table shows the longest time
-without a finished job during each fault, which is only reported.
+The exit status is 1 if a program stops working or an acknowledged job is lost. The table shows the longest time without a
+finished job during each fault, which is only reported.
+
+Celery pops a job and records it in a second step. If the connection closes in between, Celery drops the job, with any
+server. Its worker therefore also prints "fetched N" when a job arrives. The table counts the jobs that Celery has received and
+then dropped, or deferred for an hour. They do not count as lost, because the server has delivered them.
 """
 
 import argparse
@@ -51,13 +54,14 @@ STEADY_JOBS = 10
 class Program:
     """A running program, and what it has printed."""
 
-    def __init__(self, path, folder, environment):
+    def __init__(self, path, interpreter, folder, environment):
         self.name, self.database = path.stem, environment["DB"]
         self.sent, self.done, self.messages, self.pauses = {}, [], [], {}
-        self.failure, self.deferred = None, set()
+        self.fetched, self.deferred, self.dropped = set(), set(), set()
+        self.failure = None
         work = Path(folder, self.name)
         work.mkdir()
-        command = [*INTERPRETERS[path.suffix], shutil.copy(path, work / ("program" + path.suffix))]
+        command = [*interpreter, shutil.copy(path, work / ("program" + path.suffix))]
         streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
         self.process = subprocess.Popen(command, cwd=work, env=environment, start_new_session=True, **streams)
         threading.Thread(target=self.listen, daemon=True).start()
@@ -65,11 +69,13 @@ class Program:
     def listen(self):
         for line in self.process.stdout:
             text = line.decode(errors="replace").rstrip()
-            event = re.fullmatch(r"(sent|done) (\d+)", text)
+            event = re.fullmatch(r"(sent|fetched|done) (\d+)", text)
             if not event:
                 self.messages.append(text)
             elif event[1] == "sent":
                 self.sent[int(event[2])] = time.monotonic()
+            elif event[1] == "fetched":
+                self.fetched.add(int(event[2]))
             else:
                 self.done.append((time.monotonic(), int(event[2])))
 
@@ -87,18 +93,41 @@ class Program:
         return sorted({number for number, at in self.sent.copy().items() if at < before} - {number for _, number in self.done[:]})
 
     def lost(self, before, leader):
-        """Returns the missing jobs, except for those that Celery keeps for another delivery."""
+        """Returns the missing jobs, except for those that Celery has received."""
         with contextlib.closing(leader.client()) as client:
             client.ask("SELECT", self.database)
             kept = client.ask("HVALS", "unacked")
         missing = set(self.missing(before))
         self.deferred = missing & {int(number) for number in re.findall(r'"argsrepr": "\((\d+),', repr(kept))}
-        return sorted(missing - self.deferred)
+        self.dropped = (missing & self.fetched.copy()) - self.deferred
+        return sorted(missing - self.deferred - self.dropped)
 
     def close(self):
         with contextlib.suppress(ProcessLookupError):
             os.killpg(self.process.pid, signal.SIGKILL)  # with the workers that it has started
         self.process.wait()
+
+
+def prepare(path, python):
+    """Installs what a program needs, and returns the command that runs it."""
+    title, source, packages, _ = read_header(path)
+    if path.suffix == ".py" and python:
+        print(title, "of", python, flush=True)
+    elif source == "conda-forge":
+        python = install_from_conda_forge(packages.split(), MODULES.with_name("applications-" + path.stem))
+        print(title, "from", packages, flush=True)
+    else:
+        print(title, install(source, packages), flush=True)
+        return INTERPRETERS[path.suffix]
+    return [python, "-B"]
+
+
+def install_from_conda_forge(packages, folder):
+    """Creates an environment unless it exists, and returns its interpreter."""
+    if not (folder / "bin/python").exists():
+        command = ["micromamba", "create", "-y", "-q", "-p", folder, "-c", "conda-forge", *packages]
+        subprocess.run(command, stdin=subprocess.DEVNULL, check=True)
+    return folder / "bin/python"
 
 
 def await_all(programs, is_ready, timeout_s, explain):
@@ -117,7 +146,11 @@ def await_work(programs, fault, timeout_s=RESUME_S):
 
 
 def hand_over(group, member):
-    until(lambda: group.settle() is member or group.leader().ask("CLUSTER", "HANDOVER", member.address) is None, "it leads")
+    def leads():
+        group.settle().ask("CLUSTER", "HANDOVER", member.address)
+        return group.settle() is member
+
+    until(leads, "%s leads" % member)
 
 
 def lose_quorum(group, killed):
@@ -144,7 +177,7 @@ def faults(group, home):
 
 
 @contextlib.contextmanager
-def started(paths, place):
+def started(interpreters, place):
     MODULES.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=MODULES) as folder, contextlib.ExitStack() as stack:
         for helper in HERE.glob("failover/support/*.*"):
@@ -152,17 +185,17 @@ def started(paths, place):
         environment = {name: value for name, value in os.environ.items() if name not in ("PORT", "SENTINELS")}
         environment.update(place, PYTHONPATH=folder)
         yield [
-            stack.enter_context(contextlib.closing(Program(path, folder, {**environment, "DB": str(database)})))
-            for database, path in enumerate(paths)
+            stack.enter_context(contextlib.closing(Program(path, interpreter, folder, {**environment, "DB": str(database)})))
+            for database, (path, interpreter) in enumerate(interpreters.items())
         ]
 
 
-def run_round(server, way, paths):
+def run_round(server, way, interpreters):
     with Group(server, "--threads", 2, "--group-forward", WAYS[way], election_ms=ELECTION_MS, member=SentinelMember) as group:
         home = group.members[0]
         hand_over(group, group.members[1])
         sentinels = ",".join(str(member.sentinel_port) for member in group.members)
-        with started(paths, {"PORT": str(home.port)} if way == "follower" else {"SENTINELS": sentinels}) as programs:
+        with started(interpreters, {"PORT": str(home.port)} if way == "follower" else {"SENTINELS": sentinels}) as programs:
             await_work(programs, "start", START_S)
             for fault, act in faults(group, home):
                 begin = time.monotonic()
@@ -173,6 +206,7 @@ def run_round(server, way, paths):
                     if not program.failure:
                         program.note_pause(fault, begin)
             end = time.monotonic()
+            await_work(programs, "end")  # A job that is merely under way must not count as dropped.
             leader = group.leader()
             await_all(programs, lambda each: not each.lost(end, leader), DRAIN_S, lambda each: "lost %s" % each.lost(end, leader))
     return programs
@@ -180,14 +214,15 @@ def run_round(server, way, paths):
 
 def report(way, programs, is_verbose):
     failovers = ("hand-over", "rolling restart", "kill -9")
-    columns = (way, *failovers, "no quorum", "jobs", "done twice", "deferred", "result")
+    columns = (way, *failovers, "no quorum", "jobs", "done twice", "deferred", "dropped", "result")
     print("\n| %s |\n%s|" % (" | ".join(columns), "|---" * len(columns)))
     for program in programs:
         pauses = ["%.1f s" % program.pauses[fault] if fault in program.pauses else "-" for fault in (*failovers, "no quorum")]
         twice = len(program.done) - len({number for _, number in program.done})
         is_slow = any(program.pauses.get(fault, 0) > GOAL_S for fault in failovers)
-        result = program.failure or "none lost" + (", above %d s" % GOAL_S if is_slow else "")
-        cells = (program.name, *pauses, len(program.sent), twice, len(program.deferred), result)
+        outcome = "not all run" if program.dropped or program.deferred else "none lost"
+        result = program.failure or outcome + (", above %d s" % GOAL_S if is_slow else "")
+        cells = (program.name, *pauses, len(program.sent), twice, len(program.deferred), len(program.dropped), result)
         print("| %s |" % " | ".join(map(str, cells)), flush=True)
     for program in programs:
         if program.failure or is_verbose:
@@ -198,22 +233,17 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--server", required=True)
     parser.add_argument("--way", action="append", choices=WAYS, help="the default is follower and sentinel")
-    parser.add_argument("--python", help="another interpreter, which has its own versions of the packages")
+    parser.add_argument("--python", type=os.path.abspath, help="an interpreter that has all packages of the Python programs")
     parser.add_argument("--verbose", action="store_true", help="shows the messages of all programs")
     parser.add_argument("names", nargs="*", help="of files in failover/, without the ending")
     options = parser.parse_args()
     known = {path.stem: path for path in sorted(HERE.glob("failover/*.*"))}
     if not set(options.names) <= set(known):
         parser.error("the programs are " + ", ".join(known))
-    paths = [known[name] for name in options.names or known]
-    for title, source, packages, _ in map(read_header, paths):
-        print(title, install(source, packages), flush=True)
-    if options.python:
-        INTERPRETERS[".py"][0] = options.python
-        print("The Python programs use the packages of %s instead." % options.python)
+    interpreters = {known[name]: prepare(known[name], options.python) for name in options.names or known}
     has_failed = False
     for way in options.way or ("follower", "sentinel"):
-        programs = run_round(options.server, way, paths)
+        programs = run_round(options.server, way, interpreters)
         report(way, programs, options.verbose)
         has_failed |= any(program.failure for program in programs)
     return int(has_failed)

@@ -78,7 +78,7 @@ def install_from_debian(packages):
 
 def read_header(path):
     """Returns the title, the source, the packages and the workload that the first line of a program names."""
-    return re.match(r".*?(?://|#) (.+) \((npm|Debian): (.+?)\): (.+)", path.read_text()).groups()
+    return re.match(r".*?(?://|#) (.+) \((npm|Debian|conda-forge): (.+?)\): (.+)", path.read_text()).groups()
 
 
 def install(source, packages):

@@ -364,7 +364,7 @@ def failovers(options):
             leader.kill()
             reply = follower.ask("SET", "waited", 1)
             # On a busy machine, the election may take longer than a client waits.
-            expect(reply == OK or reply.startswith("CLUSTERDOWN"), "a new client waits for a leader: %r" % reply)
+            expect(reply == OK or reply.startswith("LOADING"), "a new client waits for a leader: %r" % reply)
 
         count_through(group, "kill", kill)
         until(lambda: group.leader().info()["group_tunneled_clients"] == "0", "no session is left on the leader")

@@ -7,6 +7,7 @@ import os
 import socket
 import subprocess
 import tempfile
+from concurrent.futures import ThreadPoolExecutor
 
 from certificates import Certificates
 from group_process import Group, SentinelMember, reserve_port, until
@@ -225,6 +226,9 @@ def case_forwarding(options):
         same(client.ask("SENTINEL", "MYID"), follower.ask("CLUSTER", "MYID"))
         fails(at(follower.sentinel_port).ask("GET", "a"), "on the Sentinel port")
         check_failures(group)
+        [last] = group.awake()
+        reply = until(lambda: last.attempt(lambda: last.ask("SET", "a", 2)), "a write is refused")
+        fails(reply, "LOADING This member is waiting for a leader")
 
 
 def case_passwords(options):
@@ -324,9 +328,9 @@ def main():
     parser.add_argument("--tls", type=int, default=1)
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
-    for name in options.cases or ["group", "forwarding", "passwords", "no_password", "refusals", *["tls"] * options.tls]:
-        print(name, flush=True)
-        globals()["case_" + name](options)
+    names = options.cases or ["group", "forwarding", "passwords", "no_password", "refusals", *["tls"] * options.tls]
+    with ThreadPoolExecutor(3) as pool:  # The cases mostly wait for timeouts.
+        list(pool.map(lambda name: globals()["case_" + name](options), names))
 
 
 if __name__ == "__main__":
