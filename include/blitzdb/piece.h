@@ -122,7 +122,7 @@ BLITZDB_API void blitzdb_piece_reader_destroy(blitzdb_piece_reader *reader);
  * @par Durability
  * that of the handle (see durability.h).
  * @par Complexity
- * linear in the piece. The first piece of a string also allocates the whole string and fills it with zeros.
+ * linear in the piece. The first piece of a string allocates the whole string.
  * @since 0.1.2
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_piece_apply(blitzdb *db, const void *key,

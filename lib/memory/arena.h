@@ -124,7 +124,10 @@ struct bzd_arena {
 blitzdb_status bzd_arena_init(struct bzd_arena *arena, const blitzdb_env *env);
 void bzd_arena_deinit(struct bzd_arena *arena);
 
-/** Allocates `size` (1 to 2^31) bytes aligned to 4. BLITZDB_NO_MEMORY changes nothing. */
+/**
+ * Allocates `size` (1 to 2^31) bytes aligned to 4. BLITZDB_NO_MEMORY changes nothing. A block that is larger
+ * than a region is a new mapping, and so consists of zeros.
+ */
 blitzdb_status bzd_arena_alloc(struct bzd_arena *arena, size_t size, bzd_ref *ref_out);
 /** Allocates a block only if a run of its class has room, and returns whether it did. */
 bool bzd_arena_alloc_in_run(struct bzd_arena *arena, size_t size, bzd_ref *ref_out);

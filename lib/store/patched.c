@@ -34,7 +34,8 @@ blitzdb_status bzd_patched_make_entry(struct bzd_shard *shard, const struct bzd_
     if (bzd_patched_size(entry->value.size, patch) <= BZD_INLINE_STRING_MAX)
         return make_inline(shard, *entry, patch, ref_out);
     struct bzd_entry patched = *entry;
-    patched.blob = bzd_string_blob_create(shard->home, entry->value, capacity);
+    const size_t padded_size = patch.offset > entry->value.size ? patch.offset : entry->value.size;
+    patched.blob = bzd_string_blob_create_padded(shard->home, entry->value, padded_size, capacity);
     if (patched.blob == NULL)
         return BLITZDB_NO_MEMORY;
     bzd_string_blob_write(patched.blob, patch);

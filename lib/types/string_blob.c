@@ -2,6 +2,7 @@
 
 #include "base/alloc.h"
 #include "base/invariant.h"
+#include "memory/arena_region.h"
 
 void bzd_patch_write(uint8_t *string, size_t size, struct bzd_patch patch) {
     if (patch.offset > size)
@@ -17,22 +18,32 @@ static struct bzd_arena *arena_of(struct bzd_heap *heap, const struct bzd_string
     return &heap->arenas[bzd_heap_arena_of(ref_of(blob))];
 }
 
-struct bzd_string_blob *bzd_string_blob_create(struct bzd_home home, struct bzd_slice value,
-                                               size_t capacity) {
+struct bzd_string_blob *bzd_string_blob_create_padded(struct bzd_home home, struct bzd_slice value,
+                                                      size_t size, size_t capacity) {
     struct bzd_string_blob *blob;
     struct bzd_spare block = {.size = bzd_arena_block_size(sizeof *blob + capacity)};
-    BZD_ASSERT(value.size <= capacity);
-    if (!bzd_heap_take_spare(home.heap, &block) &&
-        bzd_heap_alloc(home.heap, home.arena, block.size, &block.ref) == NULL)
+    BZD_ASSERT(value.size <= size);
+    BZD_ASSERT(size <= capacity);
+    const bool is_spare = bzd_heap_take_spare(home.heap, &block);
+    if (!is_spare && bzd_heap_alloc(home.heap, home.arena, block.size, &block.ref) == NULL)
         return NULL;
     blob = bzd_heap_at(home.heap, block.ref);
     blob->head = (struct bzd_head){.owners = 1};
-    blob->size = (uint32_t)value.size;
+    blob->size = (uint32_t)size;
     blob->capacity = (uint32_t)(block.size - sizeof *blob);
     (void)bzd_put_u64(blob->ref, block.ref);
     if (value.size > 0)
         memcpy(blob->bytes, value.data, value.size);
+    /* A new mapping is left untouched, because faulting in all its pages would hold the caller's lock for
+     * long. */
+    if (is_spare || block.size <= BZD_REGION_SIZE)
+        memset(blob->bytes + value.size, 0, size - value.size);
     return blob;
+}
+
+struct bzd_string_blob *bzd_string_blob_create(struct bzd_home home, struct bzd_slice value,
+                                               size_t capacity) {
+    return bzd_string_blob_create_padded(home, value, value.size, capacity);
 }
 
 void bzd_string_blob_release(struct bzd_heap *heap, struct bzd_string_blob *blob) {

@@ -45,6 +45,9 @@ void bzd_patch_write(uint8_t *string, size_t size, struct bzd_patch patch);
 
 /** Makes a blob with one owner that holds a copy of `value`. Returns NULL if there is no memory. */
 struct bzd_string_blob *bzd_string_blob_create(struct bzd_home home, struct bzd_slice value, size_t capacity);
+/** Works like bzd_string_blob_create(), but extends the value with zeros to `size` bytes. */
+struct bzd_string_blob *bzd_string_blob_create_padded(struct bzd_home home, struct bzd_slice value,
+                                                      size_t size, size_t capacity);
 
 static inline void bzd_string_blob_retain(struct bzd_string_blob *blob) {
     atomic_fetch_add_explicit(&blob->head.owners, 1, memory_order_relaxed);

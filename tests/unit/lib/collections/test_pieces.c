@@ -295,3 +295,18 @@ Test(pieces, a_string_needs_partial_writes) {
     OK(blitzdb_format_limit(db, BLITZDB_FORMAT_PARTIAL_WRITES));
     OK(blitzdb_piece_apply(db, T("k"), "\xFF\1\0\2\2ab\0", 9));
 }
+
+/* The part that has not arrived yet consists of zeros, whether the string's block is new or is used again. */
+Test(pieces, a_large_string_begins_as_zeros) {
+    enum { SIZE = 3 << 20 };
+    static char bytes[SIZE], zeros[SIZE];
+    size_t size;
+    for (int replaced = 0; replaced < 3; replaced++) {
+        OK(blitzdb_piece_apply(db, T("k"), "\xFF\1\0\x80\x80\xC0\1", 8));
+        OK(blitzdb_get(db, T("k"), bytes, SIZE, &size));
+        cr_assert(size == SIZE && memcmp(bytes, zeros, SIZE) == 0);
+        memset(bytes, 'x', SIZE);
+        OK(blitzdb_set(db, T("k"), bytes, SIZE));
+        OK(blitzdb_set(db, T("k"), bytes, SIZE - 1));
+    }
+}
