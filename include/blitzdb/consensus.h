@@ -90,6 +90,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_consensus_clear(blitzdb *db
  * @brief Copies the next bytes to replicate, at most to the end of one frame. It never waits.
  *
  * A frame contains everything that was logged since the previous frame, including expiries and evictions.
+ * While another thread is logging a large change, the call may copy nothing. Call it again after that write.
  *
  * @param[in] db the database handle.
  * @param[out] buffer,size a buffer of at least one byte.

@@ -29,10 +29,12 @@ void bzd_consensus_log_step_down(struct bzd_log *log) {
 
 void bzd_consensus_log_move(struct bzd_log *log, uint64_t position) {
     bzd_mutex_acquire(&log->mutex);
+    bzd_mutex_acquire(&log->commit_mutex);
     log->taken = position;
     atomic_store_explicit(&log->position, (log->position & ~BZD_LOG_POSITION_MAX) | position,
                           memory_order_release);
     atomic_store_explicit(&log->durable, position, memory_order_release);
+    bzd_mutex_release(&log->commit_mutex);
     bzd_mutex_release(&log->mutex);
 }
 
@@ -86,15 +88,28 @@ static void make_header(const struct bzd_log *log, struct bzd_proposal *proposal
     proposal->given = 0;
 }
 
+/** Acquires the log's mutex. Returns false instead of waiting for the append of a large record. */
+static bool acquire_briefly(struct bzd_log *log) {
+    while (!bzd_mutex_try_acquire(&log->mutex)) {
+        if (log->large_record_at == log->position)
+            return false;
+        bzd_thread_yield();
+    }
+    return true;
+}
+
 blitzdb_status bzd_consensus_log_take(struct bzd_log *log, struct bzd_proposal *proposal) {
     blitzdb_status status = BLITZDB_OK;
-    bzd_mutex_acquire(&log->mutex);
+    if (!acquire_briefly(log))
+        return BLITZDB_OK;
     if (log->group.size > 0)
         exchange(&log->group, &proposal->wal_group);
     else
         status = cut(log, &proposal->wal_group);
+    bzd_mutex_acquire(&log->commit_mutex);
     if (proposal->wal_group.size > 0)
         log->taken = proposal->end = bzd_log_position(log) - log->collecting.size;
+    bzd_mutex_release(&log->commit_mutex);
     bzd_mutex_release(&log->mutex);
     if (proposal->wal_group.size > 0)
         make_header(log, proposal);
@@ -121,19 +136,24 @@ size_t bzd_proposal_read(struct bzd_proposal *proposal, uint8_t *to, size_t size
 }
 
 blitzdb_status bzd_consensus_log_commit(struct bzd_log *log, uint64_t position) {
-    bzd_mutex_acquire(&log->mutex);
-    bool is_taken = position <= log->taken;
-    if (is_taken && position > log->durable) {
-        atomic_store_explicit(&log->durable, position, memory_order_release);
+    bzd_mutex_acquire(&log->commit_mutex);
+    bool is_taken = position <= log->taken, advances = is_taken && position > log->durable;
+    if (advances)
+        log->durable = position;
+    bzd_mutex_release(&log->commit_mutex);
+    /* A waiter counts itself before it reads `durable`, so it sees the new value or is signaled. */
+    if (advances && log->commit_waiters > 0) {
+        bzd_mutex_acquire(&log->mutex);
         bzd_condition_signal_all(&log->changed);
+        bzd_mutex_release(&log->mutex);
     }
-    bzd_mutex_release(&log->mutex);
     return is_taken ? BLITZDB_OK : BLITZDB_INVALID;
 }
 
 blitzdb_status bzd_consensus_log_await(struct bzd_log *log, uint64_t position) {
     bool is_committed = false;
     int cancel = bzd_cancel_disable();
+    log->commit_waiters++;
     bzd_mutex_acquire(&log->mutex);
     while ((log->position ^ position) <= BZD_LOG_POSITION_MAX) {
         is_committed = log->durable >= (position & BZD_LOG_POSITION_MAX);
@@ -142,6 +162,7 @@ blitzdb_status bzd_consensus_log_await(struct bzd_log *log, uint64_t position) {
         bzd_condition_wait(&log->changed, &log->mutex);
     }
     bzd_mutex_release(&log->mutex);
+    log->commit_waiters--;
     bzd_cancel_restore(cancel);
     return is_committed ? BLITZDB_OK : BLITZDB_LOG_FAILED;
 }

@@ -3,6 +3,7 @@
 #include "base/alloc.h"
 
 enum {
+    LARGE_RECORD_BYTES = 256 << 10,
     GATHER_YIELDS = 16, /* how often a leader gives way before it looks at what was collected */
 };
 
@@ -33,6 +34,7 @@ blitzdb_status bzd_log_init(struct bzd_log *log, const struct bzd_wal_writer *wr
     bzd_buffer_init(&log->group, log->env);
     log->taken = writer->position;
     atomic_init(&log->position, writer->position);
+    atomic_init(&log->large_record_at, UINT64_MAX);
     atomic_init(&log->format, 1);
     atomic_init(&log->keep_max, BZD_LOG_KEPT_BYTES);
     atomic_init(&log->written, writer->position);
@@ -41,7 +43,9 @@ blitzdb_status bzd_log_init(struct bzd_log *log, const struct bzd_wal_writer *wr
     blitzdb_status status = bzd_mutex_init(&log->mutex);
     if (status != BLITZDB_OK)
         return status;
-    status = bzd_condition_init(&log->changed);
+    status = bzd_mutex_init(&log->commit_mutex);
+    if (status == BLITZDB_OK && (status = bzd_condition_init(&log->changed)) != BLITZDB_OK)
+        bzd_mutex_deinit(&log->commit_mutex);
     if (status != BLITZDB_OK)
         bzd_mutex_deinit(&log->mutex);
     return status;
@@ -53,6 +57,7 @@ void bzd_log_deinit(struct bzd_log *log) {
     bzd_buffer_deinit(&log->collecting);
     bzd_buffer_deinit(&log->group);
     bzd_condition_deinit(&log->changed);
+    bzd_mutex_deinit(&log->commit_mutex);
     bzd_mutex_deinit(&log->mutex);
 }
 
@@ -91,10 +96,12 @@ blitzdb_status bzd_log_append_begin(struct bzd_log *log, size_t size, uint8_t **
  * Returns where the next record goes, after the header of its WAL group. There is room, and the mutex is
  * held.
  */
-static uint8_t *open_wal_group(struct bzd_log *log) {
+static uint8_t *open_wal_group(struct bzd_log *log, size_t size) {
     size_t header = log->collecting.size == 0 ? BZD_WAL_GROUP_HEADER_SIZE : 0;
     log->collecting.size += header;
     atomic_store_explicit(&log->position, load(&log->position) + header, memory_order_release);
+    if (size > LARGE_RECORD_BYTES)
+        log->large_record_at = load(&log->position);
     return log->collecting.data + log->collecting.size;
 }
 
@@ -104,7 +111,7 @@ blitzdb_status bzd_log_append_promised(struct bzd_log *log, size_t promised, siz
     size_t header = log->collecting.size == 0 ? BZD_WAL_GROUP_HEADER_SIZE : 0;
     blitzdb_status status = size > BZD_LOG_RECORD_MAX ? BLITZDB_TOO_LARGE : make_room(log, header + size);
     if (status == BLITZDB_OK)
-        *to_out = open_wal_group(log);
+        *to_out = open_wal_group(log, size);
     else
         bzd_mutex_release(&log->mutex);
     return status;
@@ -113,7 +120,7 @@ blitzdb_status bzd_log_append_promised(struct bzd_log *log, size_t promised, siz
 uint8_t *bzd_log_append_anyway(struct bzd_log *log, size_t promised) {
     bzd_mutex_acquire(&log->mutex);
     log->promised -= promised;
-    return open_wal_group(log);
+    return open_wal_group(log, promised);
 }
 
 uint64_t bzd_log_group_start(struct bzd_log *log) {

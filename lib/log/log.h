@@ -66,6 +66,14 @@ struct bzd_log {
     _Atomic uint64_t position; /**< end of the newest record */
     _Atomic uint64_t written;
     _Atomic uint64_t durable;
+    /** Equals `position` while a thread holds `mutex` to append a large record. */
+    _Atomic uint64_t large_record_at;
+    /**
+     * In consensus mode, `taken` and `durable` change only under this mutex, so that a commit need not wait
+     * for an append. It may be taken under `mutex`.
+     */
+    struct bzd_mutex commit_mutex;
+    _Atomic uint32_t commit_waiters; /**< the threads in bzd_consensus_log_await() */
     _Atomic int status; /**< OK, NO_SPACE or NO_MEMORY (will be tried again) or LOG_FAILED (final) */
     _Atomic int told; /**< the failure that the caller's logger knows of; OK again after a write that works */
     _Atomic uint32_t format;     /**< see bzd_log_need_format() */

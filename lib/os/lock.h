@@ -24,6 +24,8 @@ struct bzd_mutex {
 blitzdb_status bzd_mutex_init(struct bzd_mutex *mutex);
 void bzd_mutex_deinit(struct bzd_mutex *mutex);
 void bzd_mutex_acquire(struct bzd_mutex *mutex);
+/** Acquires the mutex if it is free. Returns false if it is not. */
+bool bzd_mutex_try_acquire(struct bzd_mutex *mutex);
 void bzd_mutex_release(struct bzd_mutex *mutex);
 
 /** Condition to wait on with a mutex; timed waits use the monotonic clock. */

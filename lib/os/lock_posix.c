@@ -42,6 +42,10 @@ void bzd_mutex_acquire(struct bzd_mutex *mutex) {
     expect_success(pthread_mutex_lock(&mutex->native));
 }
 
+bool bzd_mutex_try_acquire(struct bzd_mutex *mutex) {
+    return pthread_mutex_trylock(&mutex->native) == 0;
+}
+
 void bzd_mutex_release(struct bzd_mutex *mutex) {
     expect_success(pthread_mutex_unlock(&mutex->native));
 }

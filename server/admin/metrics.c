@@ -290,6 +290,8 @@ static void put_group(const struct bzs_server *server, struct bzs_reply *text) {
         {"blitzdb_group_image_failed", GAUGE, "1 if the last Raft snapshot could not be written",
          view.has_failed_to_save},
         {"blitzdb_group_disk_full", GAUGE, "1 while the Raft log has no room", view.lacks_space},
+        {"blitzdb_group_disk_slow", GAUGE, "1 while the disk is much slower than those of the other members",
+         view.is_disk_slow},
         {"blitzdb_group_images_total", COUNTER, "Raft snapshots written", view.snapshots},
         {"blitzdb_group_reloads_total", COUNTER, "Times that the data were loaded anew", view.reloads},
         {"blitzdb_group_forwarded_clients", GAUGE, "Clients that this member forwards to the leader",

@@ -159,6 +159,11 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             list(APPEND group_users --cli $<TARGET_FILE:blitzdb-cli>)
         endif()
         blitzdb_add_script(integration 600 group_users ${group_users} --scripts $<BOOL:${BLITZDB_HAS_LUA}>)
+        set(group_disks ${run} replication/group_disks.py ${server} ${gate})
+        if(TARGET blitzdb-cli)
+            list(APPEND group_disks --cli $<TARGET_FILE:blitzdb-cli>)
+        endif()
+        blitzdb_add_script(integration 300 group_disks ${group_disks})
         # A source archive or a shallow clone lacks the commit from which tests/run.sh builds the released server.
         execute_process(
             COMMAND git cat-file -e b03ebc2^{commit}

@@ -16,6 +16,7 @@ if(NOT sanitizer_at EQUAL -1)
 endif()
 blitzdb_add_program(crash 900 simulate --seed 1 --runs ${runs})
 blitzdb_add_program(crash 300 scenarios)
+blitzdb_add_program(crash 300 slow_members)
 blitzdb_add_program(crash 300 role_scenarios)
 target_link_libraries(role_scenarios PRIVATE blitzdb_simulation)
 # The log of users is in a library, so that mistakes.py can replace it.
@@ -23,6 +24,7 @@ add_library(blitzdb_simulated_users STATIC users.c ${PROJECT_SOURCE_DIR}/server/
 target_link_libraries(blitzdb_simulated_users PRIVATE blitzdb_consensus blitzdb_test_support blitzdb_warnings)
 target_link_libraries(simulate PRIVATE blitzdb_simulation blitzdb_simulated_users)
 target_link_libraries(scenarios PRIVATE blitzdb_simulation)
+target_link_libraries(slow_members PRIVATE blitzdb_simulation)
 
 if(CMAKE_CROSSCOMPILING OR NOT BLITZDB_PYTHON OR CMAKE_C_FLAGS MATCHES "-fsanitize=|--coverage")
     return()

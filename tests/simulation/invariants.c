@@ -1,6 +1,32 @@
 #include "invariants.h"
 
+#include <inttypes.h>
+#include <string.h>
+
+#include <blitzdb/checksum.h>
+
 #include "raft/consensus/member_state.h"
+
+/** The entries of this run that were sent most recently, by index. */
+static struct sent_entry {
+    uint64_t group_id, index, term;
+    uint32_t checksum;
+} sent_entries[256];
+
+void invariants_begin(void) {
+    memset(sent_entries, 0, sizeof(sent_entries));
+}
+
+/** Checks the Log Matching Property (thesis, section 3.5): an index and a term identify one entry. */
+static void check_entry(const struct machine *sender, const struct bzs_raft_message *message) {
+    struct sent_entry now = {message->group_id, message->index + 1, message->entry_term,
+                             blitzdb_crc32c(message->entry_kind, message->body.data, message->body.size)};
+    struct sent_entry *then = &sent_entries[now.index % 256];
+    if (then->group_id == now.group_id && then->index == now.index && then->term == now.term &&
+        then->checksum != now.checksum)
+        fail("m%u sends a second entry %" PRIu64 " of term %" PRIu64, sender->number, now.index, now.term);
+    *then = now;
+}
 
 static bool breaks_vote(const struct machine *machine, struct bzs_hard_state now) {
     struct bzs_hard_state then = machine->last_vote;
@@ -22,6 +48,8 @@ void invariants_check_message(struct machine *sender, const void *bytes, size_t 
     counts.applied_reports += message.kind == BZS_RAFT_APPLIED;
     if (sender->setup.is_replica)
         check_replica_message(sender, &message);
+    if (message.kind == BZS_RAFT_APPEND_ENTRIES && message.entry_kind != 0)
+        check_entry(sender, &message);
     if (message.kind != BZS_RAFT_REQUEST_VOTE_RESULT ||
         (message.flags & (BZS_RAFT_GRANTED | BZS_RAFT_PRE_VOTE)) != BZS_RAFT_GRANTED)
         return;

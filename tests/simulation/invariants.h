@@ -8,6 +8,8 @@
 
 #include "machine.h"
 
+/** Forgets what the previous run has sent. */
+void invariants_begin(void);
 /** Checks an outgoing message: a member votes for at most one candidate in a term. */
 void invariants_check_message(struct machine *sender, const void *bytes, size_t size);
 /** Checks a member that has just started: it remembers its last vote. */

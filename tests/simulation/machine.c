@@ -279,6 +279,7 @@ void machines_begin(unsigned founders) {
     common.log_bytes = 512u << below(6);
     trace("%u founders, chunks of %u bytes, logs of %" PRIu64 ", %s leases", founders, common.chunk_bytes,
           common.log_bytes, common.skips_lease ? "without" : "with");
+    invariants_begin();
     machine_count = founders + 1;
     for (unsigned i = 0; i < machine_count; i++)
         set_up(i, &common);

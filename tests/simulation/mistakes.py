@@ -66,8 +66,29 @@ MISTAKES = {
         "raft/consensus/pending_snapshot.c", ".position < pending->end) {", ".position < pending->begin) {"),
     "grant_before_commit": ("acl/user_log.c", "progress.committed >= update->position", "true"),
     "users_of_member_without_role": ("acl/user_log.c", "role != BZS_ROLE_NONE", "true"),
+    "acknowledge_before_sync": ("raft/consensus/persist.c", "bzs_raft_log_synced_index(", "bzs_raft_log_last_index("),
+    "vote_before_sync": ("raft/consensus/raft_send.c", "is_vote(&message) &&", "false &&"),
+    "lone_voter_sends_before_sync": ("raft/consensus/replicate.c", "may_be_alone ? synced", "false ? synced"),
+    "send_configuration_before_sync": ("raft/consensus/replicate.c", "member->own_configuration_index > synced", "false"),
+    "flush_counts_later_entries": (
+        "raft/storage/raft_log_flush.c", "log->flushed = flush->end;", "log->flushed = log->sealed = log->end;"),
+    "flush_counts_later_vote": (
+        "raft/storage/raft_log_flush.c", "= flush->state_file.hard_state;", "= log->state_file.hard_state;"),
+    "record_claims_unsynced_bytes": ("raft/storage/raft_log.c", "{entry, index, log->sealed}", "{entry, index, log->end}"),
+    "lead_after_step_down": ("raft/consensus/fsm.c", "if (member->has_stepped_down)", "if (false)"),
+    "apply_on_the_raft_thread": (
+        "raft/consensus/fsm.c", "bzs_member_begin_work(member, BZS_WORK_DATA);",
+        "{ void bzs_fsm_work(struct bzs_member *); bzs_fsm_work(member); member->work_states[BZS_WORK_DATA] = 2; }"),
+    "keep_loading_old_snapshot": ("raft/consensus/pending_snapshot.c", "if (member->fsm.applied < index)", "if (false)"),
+    "install_during_flush": ("raft/consensus/snapshot_fetch.c", "bzs_member_is_working(member, BZS_WORK_LOG)", "false"),
+    "accept_entries_while_installing": (
+        "raft/consensus/raft_receive.c", "entry.kind != 0 && !bzs_member_is_installing(member)", "entry.kind != 0"),
 }
-RARE = {"read_uncommitted_deletion", "vote_despite_promise", "follower_shows_own_changes", "commit_of_another_epoch"}
+RARE = {
+    "read_uncommitted_deletion", "vote_despite_promise", "follower_shows_own_changes", "commit_of_another_epoch",
+    "lone_voter_sends_before_sync", "send_configuration_before_sync", "lead_after_step_down", "keep_loading_old_snapshot",
+    "install_during_flush", "accept_entries_while_installing",
+}
 
 
 def build(name, command, folder):

@@ -6,6 +6,8 @@
 #include "raft/consensus/raft_heap.h"
 #include "raft/consensus/raft_step.h"
 
+enum { UNACKNOWLEDGED_ENTRIES_MAX = 4096 };
+
 /** Describes an entry for libraft, which reads the payload only of a configuration. */
 static bool load_entry(struct bzs_member *member, uint64_t index, void *batch, struct raft_entry *entry_out) {
     struct bzs_raft_entry entry = bzs_member_entry(member, index);
@@ -66,6 +68,8 @@ bool bzs_raft_start(struct bzs_member *member) {
      * 9.6).
      */
     raft_set_pre_vote(raft, true);
+    /* A follower with a slow disk keeps up by syncing many entries at once. replicate.c limits their size. */
+    raft_set_max_inflight_entries(raft, UNACKNOWLEDGED_ENTRIES_MAX);
     return step_start(member, hard_state);
 }
 

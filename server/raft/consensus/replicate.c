@@ -6,6 +6,9 @@ enum {
      * with every heartbeat.
      */
     SILENT_HEARTBEATS = 3,
+    /* A follower gets this many entries at once while the leader does not know where their logs match. */
+    PROBE_ENTRIES = 8,
+    UNACKNOWLEDGED_CHUNKS_MAX = 8,
     READ_ENTRIES_MAX = 512,
 };
 
@@ -42,6 +45,21 @@ static bool has_unsent(const struct bzs_member *member, struct bzs_peer_state *f
     return follower->unsent < follower->unsent_end;
 }
 
+/** Returns true if the leader knows a match index of the follower, and still has the entries after it. */
+static bool is_matched(const struct bzs_member *member, uint64_t match) {
+    return match > 0 && match + 1 >= bzs_raft_log_first_index(member->log);
+}
+
+/** Returns true if the follower's next entry may be sent now. This bounds what the follower has to sync. */
+static bool may_send(const struct bzs_member *member, struct bzs_peer_state *follower) {
+    if (!has_unsent(member, follower) || follower->unsent > bzs_replicate_last_sendable(member))
+        return false;
+    uint64_t match = bzs_member_match_index(member, follower->id);
+    return !is_matched(member, match) || follower->unsent <= match + 1 ||
+           bzs_raft_log_distance(member->log, match + 1, follower->unsent) <
+               (uint64_t)UNACKNOWLEDGED_CHUNKS_MAX * member->setup.chunk_bytes;
+}
+
 /** Returns the payload of an entry, or NULL if it has to be read first. */
 static const void *find_payload(struct bzs_member *member, uint64_t index) {
     const struct bzs_read_work *work = &member->read_work;
@@ -63,10 +81,8 @@ static const void *find_payload(struct bzs_member *member, uint64_t index) {
  * its message.
  */
 static bool send_entries(struct bzs_member *member, struct bzs_peer_state *follower, const char *address) {
-    if (!has_unsent(member, follower))
-        return false;
-    uint64_t first = follower->unsent, last = bzs_replicate_last_sendable(member);
-    for (; follower->unsent < follower->unsent_end && follower->unsent <= last; follower->unsent++) {
+    bool has_sent = false;
+    for (; may_send(member, follower); follower->unsent++, has_sent = true) {
         const void *bytes = find_payload(member, follower->unsent);
         if (bytes == NULL)
             break;
@@ -79,17 +95,20 @@ static bool send_entries(struct bzs_member *member, struct bzs_peer_state *follo
         memcpy(member->body, bytes, entry.size);
         bzs_member_send(member, address, message);
     }
-    return follower->unsent > first;
+    return has_sent;
 }
 
 void bzs_replicate_append_entries(struct bzs_member *member, const struct raft_message *rpc) {
     const struct raft_append_entries *append = &rpc->append_entries;
     struct bzs_peer_state *follower = bzs_member_peer(member, rpc->server_id);
     uint64_t first = append->prev_log_index + 1;
-    bool is_silent = !bzs_member_is_within(member, follower->heard_ms, SILENT_HEARTBEATS);
+    uint64_t count =
+        bzs_member_is_within(member, follower->heard_ms, SILENT_HEARTBEATS) ? append->n_entries : 0;
+    if (count > PROBE_ENTRIES && !is_matched(member, bzs_member_match_index(member, follower->id)))
+        count = PROBE_ENTRIES;
     if (!has_unsent(member, follower) || first != follower->unsent_end)
         follower->unsent = first;
-    follower->unsent_end = first + (is_silent ? 0 : append->n_entries);
+    follower->unsent_end = first + count;
     if (!send_entries(member, follower, rpc->server_address))
         bzs_member_send(member, rpc->server_address, make_heartbeat(member, follower));
 }
@@ -169,7 +188,7 @@ static void begin_read(struct bzs_member *member) {
         struct bzs_peer_state *follower = bzs_member_peer(member, members->servers[member->read_turn].id);
         if (follower->fetched_index != 0 && follower->fetched_index == member->snapshot.metadata.index)
             read_chunk(member, follower);
-        else if (has_unsent(member, follower) && find_payload(member, follower->unsent) == NULL)
+        else if (may_send(member, follower) && find_payload(member, follower->unsent) == NULL)
             read_entries(member, follower->unsent);
     }
 }

@@ -3,8 +3,8 @@
  * @brief Sends entries and snapshot chunks from the leader to its followers.
  *
  * libraft decides which entries a follower gets. An entry that cannot be sent yet waits here, and the
- * follower gets a heartbeat instead. This is the case for an old entry until ::BZS_WORK_READ has read it from
- * its file, and for an entry after bzs_replicate_last_sendable().
+ * follower gets a heartbeat instead. An entry waits while ::BZS_WORK_READ reads it from its file, while it is
+ * after bzs_replicate_last_sendable(), and while the follower has several chunks to acknowledge.
  */
 #ifndef BLITZDB_SERVER_REPLICATE_H
 #define BLITZDB_SERVER_REPLICATE_H

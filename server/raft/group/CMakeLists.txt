@@ -2,7 +2,7 @@
 # the tools and libblitzdb-serve take that, and so nothing of libraft.
 target_sources(blitzdb_server_core PRIVATE group_absent.c wire.c send_queue.c dial.c peer_connection.c)
 if(BLITZDB_HAS_GROUP)
-    add_library(blitzdb_group OBJECT batching.c links.c group.c)
+    add_library(blitzdb_group OBJECT batching.c bus_inbox.c links.c group.c)
     target_link_libraries(
         blitzdb_group
         PUBLIC blitzdb_server_core

@@ -13,6 +13,7 @@
 #include "jobs/job_pool.h"
 #include "protocol/reply.h"
 #include "raft/group/batching.h"
+#include "raft/group/bus_inbox.h"
 #include "raft/group/links.h"
 #include "raft/storage/files.h"
 #include "settings/compact_limits.h"
@@ -68,6 +69,7 @@ struct bzs_group_thread {
     bool has_thread;
 
     struct work_job work_jobs[BZS_WORK_KINDS];
+    struct bzs_bus_inbox bus_inbox;
 
     /* `mutex` guards these fields. No other lock is taken while it is held. */
     pthread_mutex_t mutex;
@@ -142,11 +144,17 @@ static const struct bzs_member_host host = {.send = send_raft_message,
 
 /** Dispatches a received message. Kinds that only a later version knows are ignored. */
 static void receive_message(void *user, const char *from, uint8_t kind, struct bzs_slice message) {
-    const struct bzs_group_thread *group = user;
+    struct bzs_group_thread *group = user;
     if (kind == BZS_SEND_RAFT)
         bzs_member_receive(group->member, message.data, message.size);
     else if (kind <= BZS_BUS_ANNOUNCEMENT || kind == BZS_BUS_FAILOVER)
-        group->context.receive_bus(group->context.user, from, (enum bzs_bus_kind)kind, message);
+        bzs_bus_inbox_receive(&group->bus_inbox, from, (enum bzs_bus_kind)kind, message);
+}
+
+static void receive_large(void *user, const char *from, uint8_t kind, struct bzs_input *message) {
+    struct bzs_group_thread *group = user;
+    if (kind <= BZS_BUS_ANNOUNCEMENT || kind == BZS_BUS_FAILOVER)
+        bzs_bus_inbox_take(&group->bus_inbox, from, (enum bzs_bus_kind)kind, message);
 }
 
 static void lose_link(void *user, const char *from) {
@@ -324,6 +332,7 @@ static struct bzs_group_thread *create(const struct bzs_group_context *context, 
     *group = (struct bzs_group_thread){.context = *context, .db = db, .env = *blitzdb_env_default()};
     for (unsigned kind = 0; kind < BZS_WORK_KINDS; kind++)
         group->work_jobs[kind] = (struct work_job){.job.run = run_work_job, .group = group, .kind = kind};
+    bzs_bus_inbox_init(&group->bus_inbox, &group->context);
     group->env.monotonic_ns = read_lease_clock_ns;
     pthread_mutex_init(&group->mutex, NULL);
     pthread_cond_init(&group->changed, NULL);
@@ -373,16 +382,16 @@ static bool open_member(struct bzs_group_thread *group, blitzdb_error *error) {
 
 static bool open_links(struct bzs_group_thread *group, blitzdb_error *error) {
     const struct bzs_group_context *context = &group->context;
-    group->links = bzs_links_open(&(struct bzs_peer_context){context->config, context->messages, context->tls,
-                                                             receive_message, group, greet, adopt_link,
-                                                             .lose = lose_link});
+    group->links = bzs_links_open(
+        &(struct bzs_peer_context){context->config, context->messages, context->tls, receive_message, group,
+                                   greet, adopt_link, .lose = lose_link, .receive_large = receive_large});
     if (group->links == NULL)
         succeeds(errno, "'group-port'", error);
     return group->links != NULL;
 }
 
 static bool start_threads(struct bzs_group_thread *group, blitzdb_error *error) {
-    int failure = 0;
+    int failure = bzs_job_pool_reserve(group->context.jobs, BZS_JOB_BUS) ? 0 : EAGAIN;
     for (unsigned kind = 0; kind < BZS_WORK_KINDS && failure == 0; kind++)
         failure = bzs_job_pool_reserve(group->context.jobs, job_classes[kind]) ? 0 : EAGAIN;
     group->has_thread = succeeds(failure, "threads", error) &&
@@ -409,6 +418,7 @@ static void stop_jobs(struct bzs_group_thread *group) {
         continue;
     for (unsigned kind = 0; kind < BZS_WORK_KINDS; kind++)
         bzs_job_pool_stop(group->context.jobs, job_classes[kind]);
+    bzs_job_pool_stop(group->context.jobs, BZS_JOB_BUS);
 }
 
 void bzs_group_stop(struct bzs_group_thread *group) {

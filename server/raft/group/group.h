@@ -24,6 +24,7 @@ enum bzs_bus_kind { BZS_BUS_PUBLISH = 1, BZS_BUS_SLOTS, BZS_BUS_ANNOUNCEMENT, BZ
 
 /**
  * What the group's thread needs; all of it is borrowed. The callbacks run on that thread and must not block.
+ * Only `receive_bus` may also run in a job, but never twice at the same time.
  */
 struct bzs_group_context {
     struct bzs_config *config;

@@ -99,7 +99,11 @@ static const char *receive_frame(struct bzs_peer_connection *connection, char *b
             return why;
         frame.content = (struct bzs_slice){message->data, bzs_input_size(message)};
     }
-    connection->context->receive(connection->context->user, connection->address, frame.kind, frame.content);
+    const struct bzs_peer_context *context = connection->context;
+    if (bzs_input_size(message) > 0 && frame.kind != BZS_SEND_RAFT && context->receive_large != NULL)
+        context->receive_large(context->user, connection->address, frame.kind, message);
+    else
+        context->receive(context->user, connection->address, frame.kind, frame.content);
     bzs_input_deinit(message);
     return NULL;
 }

@@ -29,6 +29,8 @@ struct bzs_peer_context {
     void (*adopt)(void *user, struct bzs_peer_connection *connection);
     /** Learns that an incoming link of this member has ended. It may be NULL. */
     void (*lose)(void *user, const char *from);
+    /** If set, it receives the bus messages of several frames, and may take over their memory. */
+    void (*receive_large)(void *user, const char *from, uint8_t kind, struct bzs_input *message);
 };
 
 /**

@@ -46,6 +46,10 @@ struct bzs_raft_entry bzs_raft_log_entry(const struct bzs_raft_log *log, uint64_
     return bzs_raft_log_slot(log, index)->entry;
 }
 
+uint64_t bzs_raft_log_distance(const struct bzs_raft_log *log, uint64_t first, uint64_t end) {
+    return bzs_raft_log_slot(log, end)->lsn - bzs_raft_log_slot(log, first)->lsn;
+}
+
 uint64_t bzs_raft_log_synced_index(const struct bzs_raft_log *log) {
     uint64_t low = log->state_file.first - 1, high = bzs_raft_log_last_index(log);
     if (log->flushed == log->end)

@@ -67,6 +67,9 @@ struct bzs_raft_entry bzs_raft_log_entry(const struct bzs_raft_log *log, uint64_
  * and configurations are in memory. The pointer is valid until the log is changed or a flush ends.
  */
 const void *bzs_raft_log_peek(const struct bzs_raft_log *log, uint64_t index);
+/** Returns the size of the records from the entry `first` to before the entry `end`. Both must be in the log.
+ */
+uint64_t bzs_raft_log_distance(const struct bzs_raft_log *log, uint64_t first, uint64_t end);
 /** Returns the index up to which the entries are durable. Replacing entries lowers it. */
 uint64_t bzs_raft_log_synced_index(const struct bzs_raft_log *log);
 

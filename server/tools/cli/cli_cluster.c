@@ -74,12 +74,15 @@ static const char *state_of(const struct bzt_group *group, const struct bzt_memb
 static unsigned print_group(const struct bzt_visit *visit) {
     const struct bzt_group *group = &visit->group;
     unsigned unhealthy = 0;
+    uint64_t slow_sync_ms[BZT_MEMBERS_MAX];
     printf("group %s, term %" PRIu64 "\n", group->id, group->term);
     printf("  %-24s %-11s %12s %12s %11s\n", "member", "state", "position", "lag (bytes)", "heard (ms)");
     for (const struct bzt_member *member = group->members; member < group->members + group->count; member++) {
         struct bzt_visit direct = {
             .endpoint = visit->endpoint, .group = *group, .goes_direct = visit->goes_direct};
+        direct.group.slow_sync_ms = 0;
         const char *state = state_of(group, member, &direct);
+        slow_sync_ms[member - group->members] = direct.group.slow_sync_ms;
         bzt_client_close(direct.client);
         bool is_replica = strcmp(member->role, "replica") == 0;
         printf("  %-24s %-11s %12" PRIu64 " %12" PRIu64 " %11" PRIu64 "%s\n", member->address, state,
@@ -88,6 +91,10 @@ static unsigned print_group(const struct bzt_visit *visit) {
                                                            : "");
         unhealthy += !is_replica && strcmp(state, "leader") != 0 && strcmp(state, "follower") != 0;
     }
+    for (unsigned i = 0; i < group->count; i++)
+        if (slow_sync_ms[i] != 0)
+            printf("warning: the disk of %s is slow: a sync takes %" PRIu64 " ms\n",
+                   group->members[i].address, slow_sync_ms[i]);
     return unhealthy;
 }
 

@@ -24,6 +24,8 @@ static void read_group(const char *info, struct bzt_group *group) {
     static const char prefix[] = "group_member";
     *group = (struct bzt_group){.term = bzt_info_number(info, "group_term"),
                                 .lag_max_ms = bzt_info_number(info, "group_max_lag_ms")};
+    if (bzt_info_number(info, "group_disk_slow") != 0)
+        group->slow_sync_ms = bzt_info_number(info, "group_sync_ms");
     bzt_info_text(info, "group_state", group->state, sizeof group->state);
     bzt_info_text(info, "group_id", group->id, sizeof group->id);
     bzt_info_text(info, "group_leader", group->leader, sizeof group->leader);

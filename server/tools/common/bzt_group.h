@@ -24,6 +24,7 @@ struct bzt_group {
     char id[BZT_GROUP_WORD_SIZE];
     char leader[BZT_ENDPOINT_NAME_SIZE]; /**< empty if it knows no leader */
     uint64_t term, lag_max_ms;
+    uint64_t slow_sync_ms; /**< how long a sync of that member takes if its disk is slow, and otherwise 0 */
     unsigned count;
     struct bzt_member members[BZT_MEMBERS_MAX];
 };

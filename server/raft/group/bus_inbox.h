@@ -1,0 +1,33 @@
+/**
+ * @file
+ * @brief Delivers received bus messages in order, without making the Raft thread copy large ones.
+ *
+ * A small message is delivered at once. A large one goes to a job, and so does every message that arrives
+ * before the job has caught up. Messages are lost if too many wait. Only the Raft thread calls these
+ * functions.
+ */
+#ifndef BLITZDB_SERVER_BUS_INBOX_H
+#define BLITZDB_SERVER_BUS_INBOX_H
+
+#include <stdatomic.h>
+
+#include "base/input.h"
+#include "raft/group/group.h"
+
+/** An inbox. It owns nothing once ::BZS_JOB_BUS has been stopped. */
+struct bzs_bus_inbox {
+    const struct bzs_group_context *context;
+    _Atomic size_t waiting_bytes; /**< The memory of the messages that the job has not delivered yet. */
+    bool is_dropping;
+};
+
+/** Initializes an empty inbox. */
+void bzs_bus_inbox_init(struct bzs_bus_inbox *inbox, const struct bzs_group_context *context);
+/** Delivers a small message, or queues a copy if others are waiting. */
+void bzs_bus_inbox_receive(struct bzs_bus_inbox *inbox, const char *from, enum bzs_bus_kind kind,
+                           struct bzs_slice message);
+/** Queues a message, and takes over its memory unless it is lost. */
+void bzs_bus_inbox_take(struct bzs_bus_inbox *inbox, const char *from, enum bzs_bus_kind kind,
+                        struct bzs_input *message);
+
+#endif

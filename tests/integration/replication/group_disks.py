@@ -1,0 +1,129 @@
+#!/usr/bin/python3
+"""A group keeps its leader while syncs hang on followers, and replaces a leader whose own sync hangs.
+
+    group_disks.py --server build/dev/bin/blitzdb-server --gate build/dev/lib/libsync_gate.so [--cli PROGRAM] [CASE ...]
+"""
+
+import argparse
+import contextlib
+import os
+import select
+import subprocess
+import sys
+
+sys.dont_write_bytecode = True
+from group_process import Group, Member, until  # noqa: E402
+from server_process import TIMEOUT_S  # noqa: E402
+from wire import encode, expect  # noqa: E402
+
+ELECTION_MS = 1000
+
+
+def gated_group(options):
+    class GatedMember(Member):
+        """A member whose syncs wait while its gate is shut; see sync_gate.c."""
+
+        def start(self):
+            self.pipes = {}
+            for name in ("begun", "verdicts"):
+                os.mkfifo(os.path.join(self.folder, name))
+                self.pipes[name] = os.open(os.path.join(self.folder, name), os.O_RDWR)
+            environment = dict(os.environ, LD_PRELOAD=os.path.abspath(options.gate), SYNC_GATE_SOCKET=self.folder)
+            environment["ASAN_OPTIONS"] = os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"
+            super().start(env=environment)
+
+        def shut(self):
+            open(os.path.join(self.folder, "shut"), "wb").close()
+
+        def await_sync(self):
+            expect(select.select([self.pipes["begun"]], [], [], TIMEOUT_S)[0], "a sync begins")
+
+        def open(self):
+            os.unlink(os.path.join(self.folder, "shut"))
+            os.write(self.pipes["verdicts"], b"y" * 16)
+
+    return Group(options.server, election_ms=ELECTION_MS, member=GatedMember)
+
+
+def await_heartbeats(follower, span_ms):
+    """Returns when the follower has been up to date at two moments that are `span_ms` apart, by its own clock."""
+
+    def current_ms():
+        seconds, microseconds = follower.ask("TIME")
+        return int(seconds) * 1000 + int(microseconds) // 1000 - int(follower.info()["group_lag_ms"])
+
+    begin_ms = current_ms()
+    until(lambda: current_ms() - begin_ms > span_ms, "%s keeps exchanging heartbeats" % follower)
+
+
+def followers_answer_heartbeats_during_a_sync(options):
+    with gated_group(options) as group, contextlib.closing(group.leader().client()) as writer:
+        leader, followers = group.leader(), group.followers()
+        expect(writer.ask("SET", "key", "old") == b"OK", "the group takes writes")
+        term = leader.info()["group_term"]
+        for follower in followers:
+            follower.shut()
+        writer.connection.sendall(encode("SET", "key", "new"))
+        for follower in followers:
+            follower.await_sync()
+        await_heartbeats(followers[0], 3 * ELECTION_MS)
+        expect(not select.select([writer.connection], [], [], 0)[0], "a write on one disk is not acknowledged")
+        followers[0].open()
+        expect(writer.read() == b"OK", "the write is acknowledged when a second disk has it")
+        expect(leader.info()["group_term"] == term, "there was no election")
+        followers[1].open()
+        group.digest()
+
+
+def a_leader_whose_sync_hangs_hands_over(options):
+    with gated_group(options) as group:
+        hung = group.leader()
+        hung.ask("SET", "count", 0)
+        hung.shut()
+        for count in range(1, 21):
+            expect(hung.ask("INCR", "count") == count, "the followers commit without the leader's disk")
+        hung.await_sync()
+        successor = group.leader(but=hung)
+        expect(successor.ask("INCR", "count") == 21, "the next leader has every write")
+        expect(hung.info()["group_disk_slow"] == "1", "INFO reports the disk")
+        expect("much slower" in hung.said(), "the log reports the disk")
+        if options.cli:
+            words = [options.cli, "-h", successor.host, "-p", str(successor.port), "cluster", "status"]
+            status = subprocess.run(words, capture_output=True, text=True, timeout=TIMEOUT_S).stdout
+            expect("the disk of %s is slow" % hung in status, "cluster status reports the disk: " + status)
+        hung.open()
+        until(lambda: successor.ask("INCR", "count") and hung.info()["group_disk_slow"] == "0", "the disk is fast again")
+        group.digest()
+
+
+def large_messages_keep_their_order(options):
+    """A job delivers the large messages, and the Raft thread the small ones."""
+    with gated_group(options) as group, contextlib.closing(group.followers()[0].client()) as subscriber:
+        subscriber.ask("SUBSCRIBE", "channel")
+        messages = [b"%d" % index * (1 << 20 if index % 3 == 0 else 1) for index in range(12)]
+        with contextlib.closing(group.leader().client()) as publisher:
+            publisher.connection.sendall(b"".join(encode("PUBLISH", "channel", message) for message in messages))
+            for message in messages:
+                publisher.read()
+        for index, message in enumerate(messages):
+            expect(subscriber.read()[2] == message, "message %d arrives in its place" % index)
+
+
+CASES = [followers_answer_heartbeats_during_a_sync, a_leader_whose_sync_hangs_hands_over, large_messages_keep_their_order]
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
+    parser.add_argument("--server", required=True)
+    parser.add_argument("--gate", required=True)
+    parser.add_argument("--cli")
+    parser.add_argument("cases", nargs="*")
+    options = parser.parse_args()
+    for case in CASES:
+        if not options.cases or case.__name__ in options.cases:
+            case(options)
+            print("%s: passed" % case.__name__, flush=True)
+
+
+if __name__ == "__main__":
+    main()
