@@ -147,11 +147,12 @@ bool bzs_job_pool_schedule(struct bzs_job_pool *pool, enum bzs_job_class job_cla
     int64_t due_ms = delay_ms > 0 ? bzs_clock_ms(CLOCK_MONOTONIC) + delay_ms : 0;
     pthread_mutex_lock(&pool->mutex);
     bool is_queued = !queue->is_stopping && (job->link.next != NULL || enqueue(pool, queue, job));
-    if (is_queued && due_ms < job->due_ms) {
+    bool is_earlier = is_queued && due_ms < job->due_ms;
+    if (is_earlier)
         job->due_ms = due_ms;
-        pthread_cond_signal(&queue->changed);
-    }
     pthread_mutex_unlock(&pool->mutex);
+    if (is_earlier) /* A thread that was woken under the mutex would at once go to sleep on it. */
+        pthread_cond_signal(&queue->changed);
     return is_queued;
 }
 

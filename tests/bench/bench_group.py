@@ -11,6 +11,7 @@ servers. They take turns; figures are medians of the rounds, and so are ratios, 
 
 The part `forwarding` has its own table. It compares 50 clients of a follower that forwards with 50 of its leader.
 The part `reads` needs the target sync_gate. It makes each sync 20 ms slower, and times a GET of a key that nobody writes.
+The part `slow-disk` needs it too. It makes the syncs of one leader 300 ms slower, and counts writes before and after.
 """
 
 import argparse
@@ -39,6 +40,7 @@ from wire import expect  # noqa: E402
 GOALS = {
     "writes/s, 50 clients": {"etcd": ">= 4", "Redis": ">= 0.6"},
     "writes/s, 500 clients": {"etcd": ">= 6", "Redis": ">= 1"},
+    "processor µs a write, 50 clients": {"Redis": "<= 0.8"},
     "processor µs a write, 500 clients": {"Redis": "<= 0.8"},
     "SET/s, 50 clients": {"direct": ">= 0.6"},
     "GET/s, 50 clients": {"direct": ">= 0.6"},
@@ -308,6 +310,38 @@ def reads(options):
                 print(f"| {title} | {beside:,.0f}, {beside / idle:.2f} of idle, goal <= 2 |", flush=True)
 
 
+def count_writes(options, group, clients, seconds):
+    words = [options.bin / "bench_writers", group.leader().port, clients, seconds]
+    with tempfile.TemporaryFile(dir="/dev/shm") as output:
+        subprocess.run(list(map(str, words)), stdout=output, check=True)
+        output.seek(0)
+        return sum(1 for _ in output) / seconds
+
+
+def measure_slow_disk(options, clients):
+    """Returns the writes a second as a part of the usual ones: while the slow member leads, and after 5 seconds."""
+    member = gated_member(options.bin.parent / "lib/libsync_gate.so")
+    with Group(options.bin / "blitzdb-server", *options.settings.split(), election_ms=500, member=member) as group:
+        usual = count_writes(options, group, clients, options.seconds)
+        slow = group.leader()
+        with slow.syncs_delayed(0.3):
+            end = time.monotonic() + 5
+            first = count_writes(options, group, clients, 2)
+            while time.monotonic() < end:  # bench_writers would end at the hand-over
+                leader = group.leader()
+                leader.attempt(lambda: leader.ask("INCR", "writes"))
+            return first / usual, count_writes(options, group, clients, options.seconds) / usual
+
+
+def slow_disk(options):
+    for clients in options.clients:
+        rounds = [measure_slow_disk(options, clients) for _ in range(options.rounds)]
+        first, later = map(statistics.median, zip(*rounds))
+        title = f"writes/s with 300 ms syncs on the leader, {clients} client{'s' * (clients != '1')}"
+        print(f"| {title}, first 2 s | {first:.2f} of usual |")
+        print(f"| {title}, after 5 s | {later:.2f} of usual, goal >= 0.8 |", flush=True)
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--bin", type=Path, required=True, help="has blitzdb-server, blitzdb-benchmark and bench_writers")
@@ -325,7 +359,8 @@ def main():
     if options.parts != ["forwarding"]:
         print(f"| | {' | '.join(heads)} |\n|---|{'---|' * len(heads)}")
     for part in options.parts:
-        {"writes": writes, "failover": failover, "forwarding": forwarding, "reads": reads}[part](options)
+        parts = {"writes": writes, "failover": failover, "forwarding": forwarding, "reads": reads, "slow-disk": slow_disk}
+        parts[part](options)
 
 
 if __name__ == "__main__":

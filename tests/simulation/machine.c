@@ -49,6 +49,11 @@ static void begin_work(void *user, enum bzs_work kind) {
     wake(&machine->workers[kind].actor, world.now + delay_of(machine, kind));
 }
 
+static bool has_many_writers(void *user) {
+    const struct machine *machine = user;
+    return (world.seed + machine->starts) % 2 == 0;
+}
+
 static void complete_request(void *user, const char *failure) {
     struct machine *machine = user;
     struct process *process = &machine->process;
@@ -73,6 +78,7 @@ static void say(void *user, bool is_warning, const char *text) {
 static const struct bzs_member_host host = {.send = network_send,
                                             .notify = notify,
                                             .begin_work = begin_work,
+                                            .has_many_writers = has_many_writers,
                                             .complete_request = complete_request,
                                             .say = say};
 

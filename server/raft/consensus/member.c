@@ -284,7 +284,7 @@ int bzs_member_tick(struct bzs_member *member) {
     bzs_replicate_advance(member);
     bzs_slow_disk_advance(member);
     /* A leader syncs its own log after it has sent the entries (thesis, section 10.2.1). */
-    bzs_persist_begin(member, is_heartbeat);
+    due_ms = earlier(due_ms, bzs_persist_begin(member, is_heartbeat));
     if (!bzs_member_is_healthy(member))
         bzs_fsm_step_down(member);
     bzs_status_update(member);

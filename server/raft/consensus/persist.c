@@ -5,7 +5,15 @@
 #include "raft/consensus/fsm.h"
 #include "raft/consensus/raft_send.h"
 #include "raft/consensus/raft_step.h"
+#include "raft/consensus/replicate.h"
 #include "raft/consensus/slow_disk.h"
+
+enum {
+    DEFER_MS =
+        10, /* The longest time between two flushes of a leader that leaves the quorum to its followers. */
+    STALLED_COMMIT_MS = 3, /* Such a leader flushes when a commit has taken this long without it. */
+    DEFERRED_BYTES_MAX = 256 << 10,
+};
 
 static void note_result(struct bzs_member *member, int error) {
     bool lacks_space = error == ENOSPC;
@@ -45,11 +53,30 @@ void bzs_persist_collect(struct bzs_member *member) {
     bzs_raft_commit_configuration(member, member->commit_index);
 }
 
-void bzs_persist_begin(struct bzs_member *member, bool is_heartbeat) {
+/** Returns the time until which the leader may leave the quorum to its followers, or 0 if it must flush now.
+ */
+static int64_t deferred_until_ms(struct bzs_member *member) {
+    const struct bzs_member_host *host = member->setup.host;
+    if (!bzs_member_leads(member) || host->has_many_writers == NULL ||
+        !host->has_many_writers(member->setup.user) ||
+        bzs_raft_log_unsynced_bytes(member->log) > DEFERRED_BYTES_MAX ||
+        bzs_replicate_last_sendable(member) < bzs_raft_log_last_index(member->log) ||
+        !bzs_replicate_have_followers_quorum(member, member->commit_index))
+        return 0;
+    const struct bzs_disk_timing *disk = &member->disk;
+    int64_t until_ms = disk->began_ms + DEFER_MS, stalled_ms = disk->appended_ms + STALLED_COMMIT_MS;
+    return disk->timed_index != 0 && stalled_ms < until_ms ? stalled_ms : until_ms;
+}
+
+int64_t bzs_persist_begin(struct bzs_member *member, bool is_heartbeat) {
     if (member->has_failed || bzs_member_is_working(member, BZS_WORK_LOG) ||
         !bzs_raft_log_is_dirty(member->log) || (member->view.lacks_space && !is_heartbeat))
-        return;
+        return INT64_MAX;
+    int64_t until_ms = deferred_until_ms(member);
+    if (member->now_ms < until_ms)
+        return until_ms;
     bzs_raft_log_begin_flush(member->log);
     bzs_slow_disk_begin_flush(member);
     bzs_member_begin_work(member, BZS_WORK_LOG);
+    return INT64_MAX;
 }

@@ -9,6 +9,9 @@
  *   count itself towards their quorum.
  * - A vote and a request for votes are sent when the hard state is synced (raft_send.c).
  * - A leader that could elect itself again in the same term sends only synced entries (replicate.h).
+ *
+ * A sync costs more processor time than anything else in a commit. So a leader with many writers syncs only
+ * every few milliseconds, as long as its followers keep up and form a quorum without it.
  */
 #ifndef BLITZDB_SERVER_PERSIST_H
 #define BLITZDB_SERVER_PERSIST_H
@@ -19,7 +22,10 @@
 void bzs_persist_now(struct bzs_member *member);
 /** Handles the end of a flush, and tells libraft which entries are synced. */
 void bzs_persist_collect(struct bzs_member *member);
-/** Begins a flush if one is needed. A member whose disk is full tries only at a heartbeat. */
-void bzs_persist_begin(struct bzs_member *member, bool is_heartbeat);
+/**
+ * Begins a flush if one is needed. A member whose disk is full tries only at a heartbeat. Returns when to
+ * call it again at the latest.
+ */
+int64_t bzs_persist_begin(struct bzs_member *member, bool is_heartbeat);
 
 #endif

@@ -19,6 +19,17 @@ uint64_t bzs_replicate_last_sendable(const struct bzs_member *member) {
     return may_be_alone ? synced : bzs_raft_log_last_index(member->log);
 }
 
+bool bzs_replicate_have_followers_quorum(struct bzs_member *member, uint64_t index) {
+    const struct raft_configuration *members = bzs_member_configuration(member);
+    unsigned count = 0;
+    for (const struct raft_server *server = members->servers; server < members->servers + members->n;
+         server++)
+        count += server->role == RAFT_VOTER && server->id != bzs_member_id(member) &&
+                 bzs_member_peer(member, server->id)->promised_ms > member->now_ms &&
+                 bzs_member_match_index(member, server->id) >= index;
+    return count > bzs_configuration_voters(members) / 2;
+}
+
 /* ---- Entries ---- */
 
 /**

@@ -30,4 +30,7 @@ void bzs_replicate_work(struct bzs_member *member);
  */
 uint64_t bzs_replicate_last_sendable(const struct bzs_member *member);
 
+/** Returns true if the other voters that reply and have synced the entry at `index` form a quorum. */
+bool bzs_replicate_have_followers_quorum(struct bzs_member *member, uint64_t index);
+
 #endif

@@ -62,18 +62,6 @@ void bzs_slow_disk_end_flush(struct bzs_member *member) {
     }
 }
 
-/** Returns true if a quorum of the other voters replies and has synced everything that it was sent. */
-static bool can_followers_continue(struct bzs_member *member) {
-    const struct raft_configuration *members = bzs_member_configuration(member);
-    unsigned count = 0;
-    for (const struct raft_server *server = members->servers; server < members->servers + members->n;
-         server++)
-        count += server->role == RAFT_VOTER && server->id != bzs_member_id(member) &&
-                 bzs_member_peer(member, server->id)->promised_ms > member->now_ms &&
-                 bzs_member_match_index(member, server->id) >= bzs_replicate_last_sendable(member);
-    return count > bzs_configuration_voters(members) / 2;
-}
-
 static void report(struct bzs_member *member) {
     if (!member->view.is_disk_slow)
         bzs_member_say(member, true,
@@ -117,6 +105,6 @@ void bzs_slow_disk_advance(struct bzs_member *member) {
         hand_over(member);
     if (!bzs_member_is_within(member, disk->began_ms, HUNG_HEARTBEATS) && bzs_member_is_elected(member) &&
         member->request.op != BZS_ADMIN_TRANSFER && bzs_raft_log_unsynced_bytes(member->log) > 0 &&
-        can_followers_continue(member))
+        bzs_replicate_have_followers_quorum(member, bzs_replicate_last_sendable(member)))
         abandon(member);
 }

@@ -26,5 +26,7 @@ bool bzs_batching_lingers(struct bzs_batching *batching, int64_t now_ns) {
     batching->awaited = 0;
     batching->in_flight = batching->arrived - batching->proposed;
     batching->proposed += batching->in_flight;
+    if (batching->in_flight > 0)
+        batching->batch_size = batching->in_flight;
     return false;
 }

@@ -26,9 +26,10 @@ struct bzs_batching {
     _Atomic uint64_t awaited; /**< The leader lingers until `arrived` reaches this count. */
 
     /* Only the member's thread uses these fields. */
-    uint64_t proposed;  /**< The value of `arrived` at the last proposal. */
-    uint64_t in_flight; /**< The number of clients in that proposal. */
-    int64_t until_ns;   /**< When the lingering ends, or 0 if the leader is not lingering. */
+    uint64_t proposed;   /**< The value of `arrived` at the last proposal. */
+    uint64_t in_flight;  /**< The number of clients in that proposal. */
+    uint64_t batch_size; /**< The number of clients in the last proposal that had any. */
+    int64_t until_ns;    /**< When the lingering ends, or 0 if the leader is not lingering. */
 };
 
 /** Counts more waiting clients, from any thread. Returns true if the member should be woken. */

@@ -113,6 +113,11 @@ static bool lingers(void *user) {
     return bzs_batching_lingers(&group->batching, bzs_clock_ns(CLOCK_MONOTONIC));
 }
 
+static bool has_many_writers(void *user) {
+    const struct bzs_group_thread *group = user;
+    return group->batching.batch_size >= BZS_BATCHING_MIN / 2;
+}
+
 static void begin_work(void *user, enum bzs_work kind) {
     struct bzs_group_thread *group = user;
     if (group->context.jobs != NULL)
@@ -136,6 +141,7 @@ static void say(void *user, bool is_warning, const char *text) {
 static const struct bzs_member_host host = {.send = send_raft_message,
                                             .notify = notify,
                                             .lingers = lingers,
+                                            .has_many_writers = has_many_writers,
                                             .begin_work = begin_work,
                                             .complete_request = complete_request,
                                             .say = say};

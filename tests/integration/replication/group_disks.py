@@ -6,13 +6,13 @@
 
 import argparse
 import contextlib
-import os
 import select
 import subprocess
 import sys
 
 sys.dont_write_bytecode = True
-from group_process import Group, Member, until  # noqa: E402
+from gated_member import gated_member  # noqa: E402
+from group_process import Group, until  # noqa: E402
 from server_process import TIMEOUT_S  # noqa: E402
 from wire import encode, expect  # noqa: E402
 
@@ -20,29 +20,11 @@ ELECTION_MS = 1000
 
 
 def gated_group(options):
-    class GatedMember(Member):
-        """A member whose syncs wait while its gate is shut; see sync_gate.c."""
+    return Group(options.server, election_ms=ELECTION_MS, member=gated_member(options.gate))
 
-        def start(self):
-            self.pipes = {}
-            for name in ("begun", "verdicts"):
-                os.mkfifo(os.path.join(self.folder, name))
-                self.pipes[name] = os.open(os.path.join(self.folder, name), os.O_RDWR)
-            environment = dict(os.environ, LD_PRELOAD=os.path.abspath(options.gate), SYNC_GATE_SOCKET=self.folder)
-            environment["ASAN_OPTIONS"] = os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"
-            super().start(env=environment)
 
-        def shut(self):
-            open(os.path.join(self.folder, "shut"), "wb").close()
-
-        def await_sync(self):
-            expect(select.select([self.pipes["begun"]], [], [], TIMEOUT_S)[0], "a sync begins")
-
-        def open(self):
-            os.unlink(os.path.join(self.folder, "shut"))
-            os.write(self.pipes["verdicts"], b"y" * 16)
-
-    return Group(options.server, election_ms=ELECTION_MS, member=GatedMember)
+def await_sync(member):
+    expect(select.select([member.pipes["begun"]], [], [], TIMEOUT_S)[0], "a sync begins")
 
 
 def await_heartbeats(follower, span_ms):
@@ -61,17 +43,15 @@ def followers_answer_heartbeats_during_a_sync(options):
         leader, followers = group.leader(), group.followers()
         expect(writer.ask("SET", "key", "old") == b"OK", "the group takes writes")
         term = leader.info()["group_term"]
-        for follower in followers:
-            follower.shut()
-        writer.connection.sendall(encode("SET", "key", "new"))
-        for follower in followers:
-            follower.await_sync()
-        await_heartbeats(followers[0], 3 * ELECTION_MS)
-        expect(not select.select([writer.connection], [], [], 0)[0], "a write on one disk is not acknowledged")
-        followers[0].open()
-        expect(writer.read() == b"OK", "the write is acknowledged when a second disk has it")
+        with followers[1].syncs_held():
+            with followers[0].syncs_held():
+                writer.connection.sendall(encode("SET", "key", "new"))
+                for follower in followers:
+                    await_sync(follower)
+                await_heartbeats(followers[0], 3 * ELECTION_MS)
+                expect(not select.select([writer.connection], [], [], 0)[0], "a write on one disk is not acknowledged")
+            expect(writer.read() == b"OK", "the write is acknowledged when a second disk has it")
         expect(leader.info()["group_term"] == term, "there was no election")
-        followers[1].open()
         group.digest()
 
 
@@ -79,19 +59,18 @@ def a_leader_whose_sync_hangs_hands_over(options):
     with gated_group(options) as group:
         hung = group.leader()
         hung.ask("SET", "count", 0)
-        hung.shut()
-        for count in range(1, 21):
-            expect(hung.ask("INCR", "count") == count, "the followers commit without the leader's disk")
-        hung.await_sync()
-        successor = group.leader(but=hung)
-        expect(successor.ask("INCR", "count") == 21, "the next leader has every write")
-        expect(hung.info()["group_disk_slow"] == "1", "INFO reports the disk")
-        expect("much slower" in hung.said(), "the log reports the disk")
-        if options.cli:
-            words = [options.cli, "-h", successor.host, "-p", str(successor.port), "cluster", "status"]
-            status = subprocess.run(words, capture_output=True, text=True, timeout=TIMEOUT_S).stdout
-            expect("the disk of %s is slow" % hung in status, "cluster status reports the disk: " + status)
-        hung.open()
+        with hung.syncs_held():
+            for count in range(1, 21):
+                expect(hung.ask("INCR", "count") == count, "the followers commit without the leader's disk")
+            await_sync(hung)
+            successor = group.leader(but=hung)
+            expect(successor.ask("INCR", "count") == 21, "the next leader has every write")
+            expect(hung.info()["group_disk_slow"] == "1", "INFO reports the disk")
+            expect("much slower" in hung.said(), "the log reports the disk")
+            if options.cli:
+                words = [options.cli, "-h", successor.host, "-p", str(successor.port), "cluster", "status"]
+                status = subprocess.run(words, capture_output=True, text=True, timeout=TIMEOUT_S).stdout
+                expect("the disk of %s is slow" % hung in status, "cluster status reports the disk: " + status)
         until(lambda: successor.ask("INCR", "count") and hung.info()["group_disk_slow"] == "0", "the disk is fast again")
         group.digest()
 
