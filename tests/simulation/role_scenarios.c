@@ -71,11 +71,12 @@ static void a_replica_takes_no_hand_over(void) {
            "the hand-over is refused");
 }
 
-/** The group commits about 100 entries in the replica's round trip, three times what libraft keeps in flight.
- */
+/** The group commits about 100 entries in the replica's round trip, three times libraft's default limit. */
 static void a_distant_replica_keeps_up(void) {
-    for (unsigned i = 0; i < machine_count; i++)
+    for (unsigned i = 0; i < machine_count; i++) {
         machines[i].setup.log_bytes = 1 << 24;
+        machines[i].setup.chunk_bytes = 0;
+    }
     replica->distance = TIMEOUT / 4;
     struct machine *leader = add_replica();
     uint64_t earlier = 0;

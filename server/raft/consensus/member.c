@@ -281,7 +281,8 @@ int bzs_member_tick(struct bzs_member *member) {
     bzs_persist_collect(member);
     bzs_replicate_collect(member);
     int64_t due_ms = do_due_work(member, is_heartbeat);
-    bzs_replicate_advance(member);
+    if (bzs_replicate_advance(member))
+        due_ms = member->now_ms;
     bzs_slow_disk_advance(member);
     /* A leader syncs its own log after it has sent the entries (thesis, section 10.2.1). */
     due_ms = earlier(due_ms, bzs_persist_begin(member, is_heartbeat));

@@ -34,7 +34,6 @@ struct bzs_peer_state {
     uint64_t unsent, unsent_end;
     /** On the leader: the peer waits for a chunk of the snapshot with this index, unless that is 0. */
     uint64_t fetched_index, fetched_offset;
-    unsigned window; /**< How many entries may be in flight to a read replica; see read_replica.h. */
     /** The positions that the leader has last announced to a follower, and that it has reported; see
      * applied.h. */
     uint64_t announced, applied;

@@ -7,7 +7,6 @@
 #include "raft/consensus/membership.h"
 #include "raft/consensus/pending_snapshot.h"
 #include "raft/consensus/raft_step.h"
-#include "raft/consensus/read_replica.h"
 #include "raft/consensus/snapshot_fetch.h"
 #include "raft/consensus/upgrade.h"
 
@@ -157,10 +156,8 @@ static void receive_append_entries_result(struct bzs_member *member, const struc
         follower->matched_ms = member->now_ms;
     if (is_below_match)
         return; /* A later result has overtaken this one. */
-    bzs_read_replica_widen_window(member, message);
     step(member, message,
          (struct raft_message){.type = RAFT_APPEND_ENTRIES_RESULT, .append_entries_result = result}, NULL);
-    bzs_read_replica_restore_window(member);
 }
 
 /* ---- Elections ---- */

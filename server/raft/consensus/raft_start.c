@@ -68,7 +68,7 @@ bool bzs_raft_start(struct bzs_member *member) {
      * 9.6).
      */
     raft_set_pre_vote(raft, true);
-    /* A follower with a slow disk keeps up by syncing many entries at once. replicate.c limits their size. */
+    /* A slow or distant follower keeps up only with many entries in flight. replicate.c limits their size. */
     raft_set_max_inflight_entries(raft, UNACKNOWLEDGED_ENTRIES_MAX);
     return step_start(member, hard_state);
 }

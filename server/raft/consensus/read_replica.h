@@ -26,13 +26,4 @@ uint64_t bzs_read_replica_choose_id(struct bzs_member *member, uint64_t old_id);
 /** Returns true if the setup asks for the role with which the member joined. Otherwise the member fails. */
 bool bzs_read_replica_check_setting(struct bzs_member *member);
 
-/**
- * On the leader, before libraft gets an AppendEntries result: lets it keep more entries in flight if the
- * sender is a read replica. A distant replica would otherwise get only 32 entries in a round trip, and would
- * fall behind a group that commits more in that time.
- */
-void bzs_read_replica_widen_window(struct bzs_member *member, const struct bzs_raft_message *result);
-/** Undoes bzs_read_replica_widen_window(), because libraft has one limit for all members. */
-void bzs_read_replica_restore_window(struct bzs_member *member);
-
 #endif

@@ -9,6 +9,8 @@ enum {
     /* A follower gets this many entries at once while the leader does not know where their logs match. */
     PROBE_ENTRIES = 8,
     UNACKNOWLEDGED_CHUNKS_MAX = 8,
+    /* A follower that catches up gets this many entries at a time, so that the others need not wait. */
+    BURST_ENTRIES = 64,
     READ_ENTRIES_MAX = 512,
 };
 
@@ -92,8 +94,8 @@ static const void *find_payload(struct bzs_member *member, uint64_t index) {
  * its message.
  */
 static bool send_entries(struct bzs_member *member, struct bzs_peer_state *follower, const char *address) {
-    bool has_sent = false;
-    for (; may_send(member, follower); follower->unsent++, has_sent = true) {
+    unsigned count = 0;
+    for (; count < BURST_ENTRIES && may_send(member, follower); follower->unsent++, count++) {
         const void *bytes = find_payload(member, follower->unsent);
         if (bytes == NULL)
             break;
@@ -106,7 +108,7 @@ static bool send_entries(struct bzs_member *member, struct bzs_peer_state *follo
         memcpy(member->body, bytes, entry.size);
         bzs_member_send(member, address, message);
     }
-    return has_sent;
+    return count > 0;
 }
 
 void bzs_replicate_append_entries(struct bzs_member *member, const struct raft_message *rpc) {
@@ -204,12 +206,14 @@ static void begin_read(struct bzs_member *member) {
     }
 }
 
-void bzs_replicate_advance(struct bzs_member *member) {
+bool bzs_replicate_advance(struct bzs_member *member) {
     const struct raft_configuration *members = bzs_member_configuration(member);
+    bool has_sent = false;
     if (!bzs_member_is_elected(member) || !bzs_member_is_healthy(member))
-        return;
+        return false;
     for (unsigned i = 0; i < members->n; i++)
-        (void)send_entries(member, bzs_member_peer(member, members->servers[i].id),
-                           members->servers[i].address);
+        has_sent |= send_entries(member, bzs_member_peer(member, members->servers[i].id),
+                                 members->servers[i].address);
     begin_read(member);
+    return has_sent;
 }

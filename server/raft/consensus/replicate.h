@@ -17,8 +17,8 @@ void bzs_replicate_append_entries(struct bzs_member *member, const struct raft_m
 bool bzs_replicate_request_chunk(struct bzs_member *member, const struct bzs_raft_message *fetch);
 /** Handles the end of a read. */
 void bzs_replicate_collect(struct bzs_member *member);
-/** Sends the entries that have become ready, and begins the next read. */
-void bzs_replicate_advance(struct bzs_member *member);
+/** Sends the entries that have become ready, and begins the next read. Returns true if more may be ready. */
+bool bzs_replicate_advance(struct bzs_member *member);
 /** Performs the read, as ::BZS_WORK_READ. */
 void bzs_replicate_work(struct bzs_member *member);
 
