@@ -79,6 +79,17 @@ static void pause_only_slot_of(struct source *source, struct bzs_slice key) {
     cluster->host.on_routing_changed(cluster->host.user, false);
 }
 
+/**
+ * Deletes the target's copy of a large key that has disappeared. Eviction and expiry continue while the slots
+ * are paused. If they remove a string between two pieces, the copy has zeros in place of the unsent bytes.
+ */
+static bool send_deletion_if_gone(struct source *source, struct bzs_slice key) {
+    if (blitzdb_exists(source->leader->cluster->host.db, key.data, key.size) != BLITZDB_NOT_FOUND)
+        return true;
+    bzs_large_keys_forget(&source->large_keys, key);
+    return send_record(source, &(struct bzs_migrated_key){.key = key});
+}
+
 /** Sends a large key, or its changes if it has been sent before. */
 static bool send_pieces(struct source *source, struct bzs_slice key) {
     struct bzs_leader *leader = source->leader;
@@ -102,7 +113,8 @@ static bool send_pieces(struct source *source, struct bzs_slice key) {
         if (!bzs_leader_is_current(leader) || (record.payload.size > 0 && !send_record(source, &record)))
             return false;
     }
-    return status == BLITZDB_NOT_FOUND || bzs_leader_check(leader, status);
+    return status == BLITZDB_NOT_FOUND ? send_deletion_if_gone(source, key)
+                                       : bzs_leader_check(leader, status);
 }
 
 /** Returns true if a key is large, and the target accepts its type in pieces. */

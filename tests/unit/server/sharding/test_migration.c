@@ -10,6 +10,7 @@
 #include "settings/config.h"
 #include "sharding/cluster.h"
 #include "sharding/gossip.h"
+#include "sharding/large_keys.h"
 #include "sharding/migration.h"
 #include "sharding/router.h"
 #include "telemetry/messages.h"
@@ -351,6 +352,35 @@ Test(migration, pauses_only_the_slot_of_a_busy_large_key) {
     cr_assert_gt(steps_with_one_slot_paused, 0);
     cr_assert_lt((size_t)(sent[sent_count - 1].bytes - sent[0].bytes), last_byte_of_b * 11 / 10);
     tear_down();
+}
+
+static const char busy_keys[] = "fgjk"; /* Each is in a slot of its own, and all are migrated. */
+
+/**
+ * Keeps rewriting the first large string whose slot is not paused, so that three switches are called off. The
+ * last string is evicted during the final switch, after the first of its pieces has been sent.
+ */
+static void evict_between_pieces(void) {
+    static char value[600000];
+    const char *key = busy_keys;
+    steps_left = 0;
+    while (source.cluster->is_slot_paused[bzs_slot_of((struct bzs_slice){key, 1})] && key[1] != '\0')
+        key++;
+    if (admit(&source, &write_key, (char[]){*key, '\0'}) == BZS_ROUTER_ADMITTED) {
+        memset(value, value[0] + 1, sizeof(value));
+        cr_assert_eq(blitzdb_set(source.db, key, 1, value, sizeof(value)), BLITZDB_OK);
+    } else if (key[1] == '\0' && source.cluster->fence == BZS_FENCE_PAUSE_BLOCKED &&
+               sent[sent_count - 1].size > BZS_PIECE_BYTES / 2 &&
+               blitzdb_del(source.db, key, 1) == BLITZDB_OK) {
+        bzs_router_key_evicted(source.cluster, bzs_slice_of(key));
+    }
+}
+
+Test(migration, keeps_no_part_of_an_evicted_string, .init = set_up, .fini = tear_down) {
+    run_migration(evict_between_pieces, 0);
+
+    cr_assert_eq(blitzdb_exists(target.db, "j", 1), BLITZDB_OK);
+    cr_assert_eq(blitzdb_exists(target.db, "k", 1), BLITZDB_NOT_FOUND);
 }
 
 /* The target's log can hold only whole values, as in a group that has a member of version 0.1.1. */
