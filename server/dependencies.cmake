@@ -60,23 +60,6 @@ blitzdb_add_server_feature(
 if(BLITZDB_HAS_GROUP)
     find_library(BLITZDB_RAFT NAMES libraft.a raft HINTS ${raft_LIBRARY_DIRS} REQUIRED DOC "libraft, for groups")
 endif()
-# The version number does not tell who owns the entries, so a program tries it out. A cross build needs an emulator.
-if(BLITZDB_HAS_GROUP AND (NOT CMAKE_CROSSCOMPILING OR CMAKE_CROSSCOMPILING_EMULATOR))
-    try_run(
-        libraft_probe_status libraft_probe_builds ${CMAKE_CURRENT_BINARY_DIR}/libraft_probe
-        ${CMAKE_CURRENT_LIST_DIR}/libraft_probe.c
-        CMAKE_FLAGS "-DINCLUDE_DIRECTORIES=${raft_INCLUDE_DIRS}"
-        LINK_LIBRARIES ${BLITZDB_RAFT}
-        COMPILE_OUTPUT_VARIABLE libraft_probe_output)
-    if(NOT libraft_probe_builds)
-        message(FATAL_ERROR "Cannot build a program with ${BLITZDB_RAFT}:\n${libraft_probe_output}")
-    elseif(NOT libraft_probe_status STREQUAL "0")
-        message(
-            FATAL_ERROR
-                "${BLITZDB_RAFT} has other rules for the ownership of entries than the release 0.22.1, so a member "
-                "would leak memory. Install that release, or build without groups: -DBLITZDB_WITH_GROUP=OFF")
-    endif()
-endif()
 
 # libmicrohttpd serves the HTTP port. The server loads it at run time, under the name that a linked program would use.
 blitzdb_find_modules(microhttpd libmicrohttpd)

@@ -14,3 +14,21 @@ target_sources(blitzdb_consensus PRIVATE raft_message.c member_state.c fsm.c raf
                                          fsm_work.c persist.c propose.c replicate.c slow_disk.c snapshot_work.c snapshot_fetch.c
                                          raft_heap.c upgrade.c raft_receive.c status_update.c member.c)
 target_sources(blitzdb_consensus PRIVATE applied.c conversion.c read_replica.c)
+
+# libraft's version number does not tell who owns the entries, so a program tries it out. A cross build needs an emulator.
+if(NOT CMAKE_CROSSCOMPILING OR CMAKE_CROSSCOMPILING_EMULATOR)
+    try_run(
+        libraft_probe_status libraft_probe_builds ${CMAKE_CURRENT_BINARY_DIR}/libraft_probe
+        ${CMAKE_CURRENT_LIST_DIR}/libraft_probe.c
+        CMAKE_FLAGS "-DINCLUDE_DIRECTORIES=${raft_INCLUDE_DIRS}"
+        LINK_LIBRARIES ${BLITZDB_RAFT}
+        COMPILE_OUTPUT_VARIABLE libraft_probe_output)
+    if(NOT libraft_probe_builds)
+        message(FATAL_ERROR "Cannot build a program with ${BLITZDB_RAFT}:\n${libraft_probe_output}")
+    elseif(NOT libraft_probe_status STREQUAL "0")
+        message(
+            FATAL_ERROR
+                "${BLITZDB_RAFT} has other rules for the ownership of entries than the release 0.22.1, so a member "
+                "would leak memory. Install that release, or build without groups: -DBLITZDB_WITH_GROUP=OFF")
+    endif()
+endif()
