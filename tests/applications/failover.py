@@ -21,7 +21,9 @@ finished job during each fault, which is only reported.
 
 Celery pops a job and records it in a second step. If the connection closes in between, Celery drops the job, with any
 server. Its worker therefore also prints "fetched N" when a job arrives. The table counts the jobs that Celery has received and
-then dropped, or deferred for an hour. They do not count as lost, because the server has delivered them.
+then dropped, or deferred for an hour. They do not count as lost, because the server has delivered them. A job does
+count as lost if the leader is killed after it has replicated a worker's BRPOP and before it has replied. That is likely if the
+worker is busy at that moment.
 """
 
 import argparse
@@ -80,8 +82,9 @@ class Program:
                 self.done.append((time.monotonic(), int(event[2])))
 
     def is_steady(self, since):
-        """Returns true once several jobs that were acknowledged after that time are done."""
-        return sum(self.sent.get(number, 0) > since for _, number in self.done[:]) >= STEADY_JOBS
+        """Returns true once several jobs that were acknowledged after that time are done, and there is no backlog."""
+        recent = [number for _, number in self.done[:] if self.sent.get(number, 0) > since]
+        return len(recent) >= STEADY_JOBS and sum(number > max(recent) for number in self.sent.copy()) <= 1
 
     def note_pause(self, fault, begin):
         times = [begin, *(at for at, _ in self.done[:] if at > begin)]
@@ -101,6 +104,15 @@ class Program:
         self.deferred = missing & {int(number) for number in re.findall(r'"argsrepr": "\((\d+),', repr(kept))}
         self.dropped = (missing & self.fetched.copy()) - self.deferred
         return sorted(missing - self.deferred - self.dropped)
+
+    def describe_losses(self, numbers, history):
+        """Names for each job the last fault before the worker had run the next few jobs."""
+
+        def fault_of(lost):
+            passed = min((at for at, number in self.done[:] if number > lost + 3), default=time.monotonic())
+            return max(event for event in history if event[0] < passed)[1]
+
+        return "lost " + ", ".join("%d (%s)" % (number, fault_of(number)) for number in numbers)
 
     def close(self):
         with contextlib.suppress(ProcessLookupError):
@@ -132,12 +144,16 @@ def install_from_conda_forge(packages, folder):
 
 def await_all(programs, is_ready, timeout_s, explain):
     """Waits for the programs that have not failed yet. Those that are not ready in time have failed."""
-    working = [program for program in programs if not program.failure]
+    waiting = [program for program in programs if not program.failure]
+
+    def none_to_wait_for():
+        waiting[:] = [program for program in waiting if not is_ready(program)]
+        return all(program.process.poll() is not None for program in waiting)
+
     with contextlib.suppress(AssertionError):
-        until(lambda: all(is_ready(each) or each.process.poll() is not None for each in working), "", timeout_s)
-    for program in working:
-        if not is_ready(program):
-            program.failure = explain(program)
+        until(none_to_wait_for, "the programs are ready", timeout_s)
+    for program in waiting:
+        program.failure = explain(program)
 
 
 def await_work(programs, fault, timeout_s=RESUME_S):
@@ -196,9 +212,11 @@ def run_round(server, way, interpreters):
         hand_over(group, group.members[1])
         sentinels = ",".join(str(member.sentinel_port) for member in group.members)
         with started(interpreters, {"PORT": str(home.port)} if way == "follower" else {"SENTINELS": sentinels}) as programs:
+            history = [(0, "start")]
             await_work(programs, "start", START_S)
             for fault, act in faults(group, home):
                 begin = time.monotonic()
+                history.append((begin, fault))
                 act()
                 group.settle()
                 await_work(programs, fault)
@@ -208,7 +226,12 @@ def run_round(server, way, interpreters):
             end = time.monotonic()
             await_work(programs, "end")  # A job that is merely under way must not count as dropped.
             leader = group.leader()
-            await_all(programs, lambda each: not each.lost(end, leader), DRAIN_S, lambda each: "lost %s" % each.lost(end, leader))
+            await_all(
+                programs,
+                lambda each: not each.lost(end, leader),
+                DRAIN_S,
+                lambda each: each.describe_losses(each.lost(end, leader), history),
+            )
     return programs
 
 
