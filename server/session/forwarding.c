@@ -2,10 +2,12 @@
 
 #include "base/decimal.h"
 #include "pubsub/peer.h"
+#include "session/shared/group_events.h"
 #include "session/shared/shared.h"
 #include "session/suspend.h"
 
-/** The owner of the worker wakes the session, or sets its deadline. */
+/** The session waits for its tunnel. The tunnel's code (net/tunnel_follower.h) wakes it or sets its deadline.
+ */
 static const struct bzs_suspend_reason for_tunnel = {.resumption = BZS_RESUME_DISPATCH,
                                                      .at_shutdown = BZS_SHUTDOWN_WAITS};
 
@@ -13,7 +15,7 @@ static void suspend(const struct bzs_call *call, int64_t until_ms) {
     bzs_session_suspend(call, (struct bzs_suspension){.reason = &for_tunnel, .until_ms = until_ms});
 }
 
-/** Returns the id in CLIENT KILL ID, or 0 if the call is another one. */
+/** Returns the id in CLIENT KILL ID, or 0 for any other command. */
 static uint64_t killed_id(const struct bzs_call *call) {
     int64_t id;
     bool is_by_id = (call->command->traits & BZS_KILLS_CLIENTS) != 0 && call->argc == 4 &&
@@ -26,15 +28,21 @@ static bool is_foreign_id(const struct bzs_server *server, uint64_t id) {
     return id != 0 && (id <= server->forwarding.first_client_id || id > server->next_client_id);
 }
 
+/** Returns true for a CONFIG SET that only chooses keyspace notifications, which the leader publishes. */
+static bool chooses_events(const struct bzs_call *call) {
+    return (call->command->traits & BZS_CHANGES_SETTINGS) != 0 && call->argc == 4 &&
+           bzs_slice_is(call->argv[2], BZS_EVENTS_SETTING);
+}
+
 enum bzs_place bzs_forwarding_place_of(const struct bzs_call *call, bool uses_data, bool needs_leader) {
     const struct bzs_command *command = call->command;
     enum bzs_command_family family = command->family;
     if (needs_leader || (command->traits & BZS_NEEDS_LEADERS_SESSION) != 0 ||
-        is_foreign_id(call->server, killed_id(call)))
+        is_foreign_id(call->server, killed_id(call)) || chooses_events(call))
         return BZS_PLACE_LEADER;
     if ((command->traits & BZS_FOLLOWS_SESSION) != 0)
         return BZS_PLACE_SESSION;
-    /* Logins are private, and run here so that no password travels to the leader. */
+    /* Commands with secret arguments, such as AUTH, run here so that no password travels to the leader. */
     if ((command->flags & BZS_ADMIN) != 0 || (command->traits & BZS_PRIVATE) != 0)
         return BZS_PLACE_MEMBER;
     if (uses_data || family == BZS_FAMILY_PUBSUB || family == BZS_FAMILY_SCRIPTING ||
@@ -44,7 +52,8 @@ enum bzs_place bzs_forwarding_place_of(const struct bzs_call *call, bool uses_da
                                                                                 : BZS_PLACE_MEMBER;
 }
 
-/** A Sentinel client must stay connected while the leader changes, because it waits for that very news. */
+/** Returns true for a subscription to `+switch-master`. A tunnel would close just before that message is due.
+ */
 static bool awaits_failover(const struct bzs_call *call) {
     for (size_t i = 1; call->command->channels == BZS_CHANNEL_NAMES && i < call->argc; i++)
         if (bzs_slice_is(call->argv[i], "+switch-master"))

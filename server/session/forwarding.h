@@ -47,7 +47,8 @@ struct bzs_forwarder {
     enum bzs_forwarding_turn (*pause)(struct bzs_session *session);
 };
 
-/** Returns the place of a call with valid arity. The flags tell what routing knows about the call. */
+/** Returns where a call with valid arity runs. `uses_data` is true if the call reads or writes data, and
+ * `needs_leader` if only a leader can run it. */
 enum bzs_place bzs_forwarding_place_of(const struct bzs_call *call, bool uses_data, bool needs_leader);
 
 /** Notes if the call shows that its client finds the leader by itself, as a cluster client does. */

@@ -99,6 +99,7 @@ struct bzs_session {
     bool is_forwarded : 1;    /**< another member forwards the client to this one */
     bool finds_leader : 1;    /**< the client looks for the leader by itself, and is never forwarded */
     bool wrote_as_leader : 1; /**< the client wrote while this member led, and has to be closed */
+    bool repeats_login : 1;   /**< the current login has already waited for new users (dispatch/login.h) */
 
     /* Shown by CLIENT LIST: written by the worker's thread, read by others under its sessions' mutex */
     _Atomic uint8_t protocol;

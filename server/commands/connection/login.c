@@ -22,6 +22,8 @@ static void run_auth(struct bzs_call *call) {
         return;
     }
     if (call->argc == 2 && !default_needs_password(call)) {
+        if (bzs_login_awaits_users(call))
+            return;
         bzs_reply_error(call->reply,
                         "ERR AUTH <password> called without any password configured for the default "
                         "user. Are you sure your configuration is correct?");

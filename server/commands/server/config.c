@@ -10,6 +10,7 @@
 #include "commands/server/acl_group.h"
 #include "commands/server/setting_effects.h"
 #include "session/session.h"
+#include "session/shared/group_events.h"
 #include "session/shared/group_users.h"
 #include "session/shared/server.h"
 #include "session/shared/totals.h"
@@ -70,6 +71,8 @@ static void commit(struct bzs_call *call, struct bzs_config_change *change) {
     }
     bzs_config_change_commit(change);
     bzs_server_refresh_sessions(call->server);
+    if (bzs_config_change_has(change, BZS_EVENTS_SETTING))
+        bzs_group_events_send(call->server);
     if (bzs_config_change_has(change, "appendfsync") && call->server->logs_writes &&
         call->server->group == NULL)
         bzs_syncer_request(&call->server->syncer); /* for what was written when nobody synced */

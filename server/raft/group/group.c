@@ -153,13 +153,13 @@ static void receive_message(void *user, const char *from, uint8_t kind, struct b
     struct bzs_group_thread *group = user;
     if (kind == BZS_SEND_RAFT)
         bzs_member_receive(group->member, message.data, message.size);
-    else if (kind <= BZS_BUS_ANNOUNCEMENT || kind == BZS_BUS_FAILOVER)
+    else if (kind <= BZS_BUS_ANNOUNCEMENT || kind == BZS_BUS_FAILOVER || kind == BZS_BUS_EVENTS)
         bzs_bus_inbox_receive(&group->bus_inbox, from, (enum bzs_bus_kind)kind, message);
 }
 
 static void receive_large(void *user, const char *from, uint8_t kind, struct bzs_input *message) {
     struct bzs_group_thread *group = user;
-    if (kind <= BZS_BUS_ANNOUNCEMENT || kind == BZS_BUS_FAILOVER)
+    if (kind <= BZS_BUS_ANNOUNCEMENT || kind == BZS_BUS_FAILOVER || kind == BZS_BUS_EVENTS)
         bzs_bus_inbox_take(&group->bus_inbox, from, (enum bzs_bus_kind)kind, message);
 }
 

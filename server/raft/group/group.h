@@ -19,8 +19,14 @@ struct bzs_reply;
 struct bzs_peer_connection;
 struct bzs_tls;
 
-/** The kinds of bus message. Servers exchange these outside Raft, for pub/sub, the slot map and endpoints. */
-enum bzs_bus_kind { BZS_BUS_PUBLISH = 1, BZS_BUS_SLOTS, BZS_BUS_ANNOUNCEMENT, BZS_BUS_FAILOVER = 7 };
+/** The kinds of bus message. Servers exchange these outside Raft, so a message may be lost. */
+enum bzs_bus_kind {
+    BZS_BUS_PUBLISH = 1,
+    BZS_BUS_SLOTS,
+    BZS_BUS_ANNOUNCEMENT,
+    BZS_BUS_FAILOVER = 7,
+    BZS_BUS_EVENTS
+};
 
 /**
  * What the group's thread needs; all of it is borrowed. The callbacks run on that thread and must not block.

@@ -4,6 +4,7 @@
 #include "session/background.h"
 #include "session/dispatch/sentinel_port.h"
 #include "session/rights.h"
+#include "session/shared/group_users.h"
 #include "session/shared/shared.h"
 #include "session/suspend.h"
 
@@ -44,8 +45,32 @@ static void delay(struct bzs_call *call, const struct bzs_suspend_reason *reason
             (struct bzs_suspension){.reason = reason, .until_ms = call->session->worker->tick_ms + delay_ms});
 }
 
-/** Counts a failure, and says once that somebody guesses. */
-static void fail(struct bzs_call *call, struct bzs_slice name) {
+static bool have_users_arrived(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
+    return bzs_group_users_have_reached(state->worker->server->group_users, (int64_t)wait->value);
+}
+
+/** The suspension's `value` is the time of the failure. As during a hash, no more input is read meanwhile. */
+static const struct bzs_suspend_reason for_users = {
+    .resumption = BZS_RESUME_LOGIN, .awaits_hash = true, .is_over = have_users_arrived};
+
+bool bzs_login_awaits_users(struct bzs_call *call) {
+    struct bzs_session *session = call->session;
+    const struct bzs_worker *worker = session->worker;
+    int64_t now_ms = bzs_clock_ms(BZS_LEASE_CLOCK);
+    session->repeats_login =
+        !session->repeats_login && call->server->group_users != NULL && !worker->role_epoch.leads &&
+        bzs_call_may_suspend(call) &&
+        bzs_group_users_are_current(call->server->group_users, worker->role_epoch.number, false, now_ms);
+    if (session->repeats_login)
+        bzs_session_suspend(call, (struct bzs_suspension){.reason = &for_users,
+                                                          .until_ms = worker->tick_ms +
+                                                                      call->server->config->group.election_ms,
+                                                          .value = (uint64_t)now_ms});
+    return session->repeats_login;
+}
+
+/** Counts a wrong password, and warns once that somebody may be guessing. */
+static void count_failure(struct bzs_call *call) {
     const struct bzs_session *session = call->session;
     unsigned char key[BZS_LOGIN_KEY_SIZE];
     bzs_address_key(session->address, key);
@@ -54,7 +79,16 @@ static void fail(struct bzs_call *call, struct bzs_slice name) {
                 "%s gave a wrong password too often: failed logins from its address are now delayed by one "
                 "second",
                 session->address);
-    bzs_rights_note_login(session, name);
+}
+
+/** Refuses a login, unless it can wait for newer users. It is counted first, because a guesser need not wait.
+ */
+static void fail(struct bzs_call *call, struct bzs_slice name) {
+    if (!call->session->repeats_login)
+        count_failure(call);
+    if (bzs_login_awaits_users(call))
+        return;
+    bzs_rights_note_login(call->session, name);
     bzs_reply_error(call->reply, "WRONGPASS invalid username-password pair or user is disabled.");
 }
 
@@ -129,6 +163,7 @@ bool bzs_login(struct bzs_call *call, struct bzs_slice name, size_t password_at)
         bzs_session_set_user(call->session, bzs_user_retain(user));
     else if (match == BZS_MATCH_NO)
         fail(call, name);
+    call->session->repeats_login &= call->session->suspension.reason != NULL;
     bzs_user_release(user);
     return match == BZS_MATCH_YES;
 }

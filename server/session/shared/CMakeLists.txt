@@ -6,6 +6,7 @@ target_sources(
             deferred.c
             publish.c
             script_store.c
+            group_events.c
             group_users.c
             replication.c
             sentinel.c

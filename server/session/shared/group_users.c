@@ -76,12 +76,18 @@ static void mark_current(struct bzs_group_users *users, const struct bzs_user_up
     int64_t before_ms = atomic_exchange(&users->current_until_ms, until_ms);
     bool is_renewed = until_ms > before_ms && before_ms < now_ms + server->config->group.lag_max_ms / 2;
     bool is_first = users->role_epoch != update->role_epoch;
-    if (!is_first && !is_renewed)
+    bool is_awaited = until_ms > before_ms && atomic_exchange(&users->has_waiting_logins, false);
+    if (!is_first && !is_renewed && !is_awaited)
         return;
     users->scripts.leaderships += is_first && update->leads;
     users->role_epoch = update->role_epoch;
     server->raft_status_changes++;
     bzs_workers_wake(server);
+}
+
+bool bzs_group_users_have_reached(struct bzs_group_users *users, int64_t time_ms) {
+    users->has_waiting_logins = true; /* The flag is set first, so that no advance is missed. */
+    return users->current_until_ms - users->server->config->group.lag_max_ms > time_ms;
 }
 
 /** Puts all committed changes in force. `update` describes the log afterwards, and has no text. */

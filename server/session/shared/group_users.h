@@ -32,6 +32,7 @@ struct bzs_group_users {
     _Atomic uint64_t role_epoch;
     /** The time of ::BZS_LEASE_CLOCK from which the users in force may be older than `group-max-lag`. */
     _Atomic int64_t current_until_ms;
+    _Atomic bool has_waiting_logins; /**< The workers must be woken when `current_until_ms` advances. */
 
     _Atomic bool awaits_commit;   /**< A thread waits for `progressed`. */
     pthread_mutex_t commit_mutex; /**< Only the mutex of the Raft status is taken while it is held. */
@@ -68,6 +69,12 @@ static inline bool bzs_group_users_are_current(const struct bzs_group_users *use
                                                bool leads, int64_t now_ms) {
     return users == NULL || (users->role_epoch == role_epoch && (leads || now_ms < users->current_until_ms));
 }
+
+/**
+ * Returns true if the users in force include every change that the leader had acknowledged by `time_ms` of
+ * ::BZS_LEASE_CLOCK. If they do not, the workers are woken when that may have changed.
+ */
+bool bzs_group_users_have_reached(struct bzs_group_users *users, int64_t time_ms);
 
 /** Returns true if the call is one that changes the replicated users. It needs the leader. */
 bool bzs_group_users_are_changed_by(const struct bzs_server *server, const struct bzs_command *command,

@@ -7,6 +7,7 @@
 #include "acl/fingerprint.h"
 #include "raft/group/group.h"
 #include "session/shared/events.h"
+#include "session/shared/group_events.h"
 #include "session/shared/group_users.h"
 #include "session/shared/publish.h"
 #include "session/shared/sentinel.h"
@@ -38,6 +39,8 @@ static void receive_bus(void *user, const char *from, enum bzs_bus_kind kind, st
         bzs_publish_receive(server, message);
     else if (kind == BZS_BUS_FAILOVER)
         bzs_sentinel_receive_failover(server, message);
+    else if (kind == BZS_BUS_EVENTS)
+        bzs_group_events_receive(server, message);
     else if (kind == BZS_BUS_SLOTS)
         bzs_cluster_receive(server->cluster, message);
     else if (kind == BZS_BUS_ANNOUNCEMENT && bzs_directory_receive(server->directory, from, message))
@@ -138,6 +141,7 @@ bool bzs_replication_start(struct bzs_server *server) {
                                               .user = server};
     blitzdb_error *error = &server->loader.error;
     server->raft_status_changes++; /* This makes the workers read the first role epoch. */
+    bzs_group_events_init(server);
     bzs_loader_join(&server->loader);
     if (server->loader.db == NULL)
         return false;

@@ -71,10 +71,12 @@ struct bzs_forwarding {
     void (*adopt_link)(struct bzs_server *server, struct bzs_peer_connection *connection);
     uint64_t first_client_id; /**< The ids of this server's own clients are above this constant. */
     _Atomic unsigned links_adopted, links_in;
-    _Atomic unsigned clients_out; /**< The clients that this member forwards. */
-    _Atomic unsigned clients_in;  /**< The clients that other members forward to this one. */
-    _Atomic uint64_t commands;    /**< The commands that this member has forwarded. */
-    _Atomic uint64_t failures;    /**< How often a known leader could not take a client. */
+    _Atomic unsigned clients_out;    /**< The clients that this member forwards. */
+    _Atomic unsigned clients_in;     /**< The clients that other members forward to this one. */
+    _Atomic uint64_t commands;       /**< The commands that this member has forwarded. */
+    _Atomic uint64_t failures;       /**< How often a known leader could not take a client. */
+    struct bzs_job events_job;       /**< It applies `received_events` (group_events.h). */
+    _Atomic int64_t received_events; /**< The last `notify-keyspace-events` from another member. */
 };
 
 /** The leader, as Sentinel clients are told about it. */

@@ -164,6 +164,24 @@ def messages(leader, follower, other):
     leader.ask("CONFIG", "SET", "notify-keyspace-events", "")
 
 
+def any_member_turns_notifications_on(leader, follower, other):
+    def await_everywhere(letters):
+        wanted = [[b"notify-keyspace-events", letters]] * 3
+        members = (leader, follower, other)
+        until(lambda: [each.ask("CONFIG", "GET", "notify-keyspace-events") for each in members] == wanted, "all agree")
+
+    await_everywhere(b"")
+    subscriber = Client(other)
+    subscriber.ask("SUBSCRIBE", "__keyevent@0__:set")
+    ask_all(Client(follower), [("CONFIG", "SET", "notify-keyspace-events", "$E"), ("SET", "noticed", 1)])
+    same(subscriber.read(), [b"message", b"__keyevent@0__:set", b"noticed"])
+    await_everywhere(b"$E")
+    fails(follower.ask("CONFIG", "SET", "notify-keyspace-events", "?"), "ERR CONFIG SET failed")
+    same(follower.ask("CONFIG", "SET", "timeout", 1000, "notify-keyspace-events", ""), OK)
+    await_everywhere(b"")
+    same(leader.ask("CONFIG", "GET", "timeout")[1], b"0")
+
+
 def local_replies_never_split_a_push(leader, follower, _):
     client, message = Client(follower, 3), os.urandom(400 << 10)
     send(client, ("SUBSCRIBE", "large"))
@@ -281,6 +299,7 @@ def commands(options):
             blocking,
             *[scripts] * options.scripts,
             messages,
+            any_member_turns_notifications_on,
             local_replies_never_split_a_push,
             rights,
             administration_stays_on_the_member,

@@ -200,6 +200,25 @@ def a_follower_forwards_changes(options):
         expect(is_closed(client), "a forwarded client of a deleted user is disconnected")
 
 
+def a_new_password_works_at_once(options):
+    with new_group(options, "--group-forward", "yes") as group:
+        await_same_users(group)
+        admin, followers = group.leader().client(), group.followers()
+        for number, follower in enumerate(followers * 2):
+            client, word = Client(follower), "word%d" % number
+            equal(admin.ask("ACL", "SETUSER", "app", "on", "resetpass", digest(word), *ALL), b"OK")
+            equal(ask_all(client, [("AUTH", "app", word), ("SET", "a", "x" * 100000)]), [b"OK", b"OK"])
+            fails(client.ask("AUTH", "app", "wrong"), "WRONGPASS")
+        equal(followers[0].info("stats")["acl_access_denied_auth"], "2")
+
+        equal(admin.ask("CONFIG", "SET", "requirepass", ""), b"OK")
+        await_same_users(group)
+        client = Client(followers[0])
+        fails(client.ask("AUTH", "early"), "ERR AUTH <password> called without")
+        equal(admin.ask("CONFIG", "SET", "requirepass", "early"), b"OK")
+        equal(ask_all(client, [("AUTH", "early"), ("DEL", "a")]), [b"OK", 1])
+
+
 def an_uncommitted_grant_never_applies(options):
     with new_group(options, election_ms=1000) as group:
         await_same_users(group)
@@ -375,6 +394,7 @@ def a_released_member_carries_the_users(options):
 CASES = [
     commands_change_all_members,
     a_follower_forwards_changes,
+    a_new_password_works_at_once,
     an_uncommitted_grant_never_applies,
     a_member_never_falls_back_to_its_files,
     a_lost_password_can_be_reset,
