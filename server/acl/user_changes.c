@@ -110,7 +110,8 @@ static bool accepts_logins_of(const struct bzs_user *user, const struct bzs_user
     return accepts || !before->is_on;
 }
 
-/** Decides whether the logins of a user go on, and keeps the quick hashes that the text does not have. */
+/** Prepares a user that replaces `before`. It decides whether the user's clients are disconnected, and keeps
+ * the fast hashes of passwords that have been verified already. */
 static void succeed(struct bzs_user *user, const struct bzs_user *before, bool reviews_logins) {
     user->ends_logins = reviews_logins && !accepts_logins_of(user, before);
     for (size_t i = 0; i < user->password_count; i++) {

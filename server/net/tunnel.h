@@ -84,7 +84,8 @@ size_t bzs_tunnel_send(struct bzs_tunnel *tunnel, struct bzs_slice data);
 /** Appends received data to `buffer`. Returns false if the other end has exceeded its credit. */
 bool bzs_tunnel_receive(struct bzs_tunnel *tunnel, struct bzs_slice data, struct bzs_reply *buffer);
 
-/** Gives the other end credit, if that is worth a record. `unread` received bytes are still buffered. */
+/** Gives the other end credit once a quarter of the window is free. `unread` is the received data that is
+ * still buffered. */
 void bzs_tunnel_give_credit(struct bzs_tunnel *tunnel, size_t unread);
 /** Handles ::BZS_TUNNEL_CREDIT. Returns false if the payload is invalid. */
 bool bzs_tunnel_receive_credit(struct bzs_tunnel *tunnel, struct bzs_slice payload);

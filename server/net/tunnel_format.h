@@ -39,7 +39,7 @@ enum {
     BZS_TUNNEL_HEAD_SIZE = 11,
     /** Each side may send this much data into a new tunnel before it needs credit. */
     BZS_TUNNEL_WINDOW = 256 * 1024,
-    BZS_TUNNEL_TEXT_MAX = 1024, /**< A longer name is cut. */
+    BZS_TUNNEL_TEXT_MAX = 1024, /**< A longer name is truncated. */
     /** The largest payload of a record that holds a state. */
     BZS_TUNNEL_STATE_MAX = 16 + 6 * (2 + BZS_TUNNEL_TEXT_MAX),
 };

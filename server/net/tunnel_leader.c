@@ -92,9 +92,9 @@ static const struct bzs_transport transport = {
 /* ---- Opening ---- */
 
 /**
- * Returns true if the follower's word about the client's user counts. Without `group-secret` or `group-tls`,
- * any local program can pose as a member. A tunnel then gets only what such a program could get by connecting
- * as a client.
+ * Returns true if the leader may trust the user name that the follower has sent. Without `group-secret` or
+ * `group-tls`, any local program can pose as a member. A tunnel then gets only what such a program could get
+ * by connecting as a client.
  */
 static bool is_trusted(struct bzs_server *server, const struct bzs_tunnel_state *state) {
     if (bzs_group_is_guarded(&server->config->group))

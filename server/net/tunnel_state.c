@@ -32,7 +32,7 @@ static uint8_t flags_of(const struct bzs_session *session) {
 
 struct bzs_tunnel_state bzs_tunnel_state_of(const struct bzs_session *session) {
     struct bzs_slice user = session->user->name;
-    /* A cut name could be that of another user. */
+    /* A user name that is too long is left out, because a truncated name could belong to another user. */
     return (struct bzs_tunnel_state){.keyspace = session->keyspace,
                                      .protocol = session->protocol,
                                      .durability = session->durability,

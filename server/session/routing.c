@@ -351,16 +351,16 @@ bool bzs_routing_admit_nested(struct bzs_call *call, bool is_of_script) {
     return false;
 }
 
-/** Returns true if a follower's users are recent enough for it to vouch for a login through a tunnel. */
+/** Returns true if a follower's users are recent enough for the leader to trust the logins that it checks. */
 static bool may_vouch(const struct bzs_worker *worker) {
     return bzs_group_users_are_current(worker->server->group_users, worker->role_epoch.number, false,
                                        worker->tick_ms + worker->lease_offset_ms);
 }
 
 /**
- * Postpones a command that may have been permitted by outdated users, and returns true then. has_fresh_role()
- * keeps such users from the data. This covers pub/sub, logins that a tunnel would pass on, and a command that
- * was checked just before the member caught up.
+ * Postpones a command if its permissions may have been checked against outdated users, and returns true then.
+ * has_fresh_role() already stops most commands on data. This function stops the rest: pub/sub, the login of a
+ * client with a tunnel, and a command that was checked just before the member caught up.
  */
 static bool awaits_users(struct bzs_call *call, enum need need) {
     const struct bzs_session *session = call->session;

@@ -230,6 +230,7 @@ static void commit(struct bzs_member *member) {
         return;
     bzs_conversion_close(member);
     bzs_member_say(member, false, "the single server's database is now the data of a new group");
+    member->missing_founders = (1U << setup->contact_count) - 1;
     bzs_raft_log_reset(member->log, SNAPSHOT_INDEX + 1);
     bzs_fsm_reload(member);
     if (bzs_member_check(member, DOING, bzs_raft_log_flush(member->log)))

@@ -203,6 +203,7 @@ struct bzs_member {
     uint64_t empty_ids[BZS_MEMBERS_MAX]; /**< The ids of the contacts. */
     /** One bit for each contact that was still empty when it addressed this member by its current id. */
     unsigned empty_contacts;
+    unsigned missing_founders; /**< One bit for each contact that has yet to join after a conversion. */
     int64_t
         empty_ms[BZS_MEMBERS_MAX]; /**< When each contact last told a converting member that it is empty. */
     struct bzs_conversion

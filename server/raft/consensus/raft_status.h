@@ -82,6 +82,8 @@ struct bzs_group_view {
                         longer. */
     /** As the leader, this member found its disk much slower than its followers', and it is still slow. */
     bool is_disk_slow;
+    /** The founding members that have not joined since this member converted a single server's database. */
+    unsigned missing_founders;
     bool is_loading, is_saving, has_failed_to_save, lacks_space;
     unsigned count;
     struct bzs_raft_peer peers[BZS_MEMBERS_MAX];

@@ -1,6 +1,7 @@
 #include "raft/consensus/status_update.h"
 
 #include <assert.h>
+#include <string.h>
 
 #include "raft/consensus/applied.h"
 
@@ -92,6 +93,21 @@ static uint64_t leader_of(const struct bzs_member *member) {
                                                                                           : 0;
 }
 
+/** Crosses out the founders that are in the configuration now, and returns how many are left. */
+static unsigned count_missing_founders(struct bzs_member *member) {
+    const struct raft_configuration *members = bzs_member_configuration(member);
+    unsigned count = 0;
+    for (unsigned i = 0; member->missing_founders >> i != 0; i++) {
+        const char *founder = member->setup.contacts[i];
+        size_t size = strcspn(founder, "@") + 1; /* The port for members is not compared. */
+        for (unsigned j = 0; j < members->n; j++)
+            if (strncmp(members->servers[j].address, founder, size) == 0)
+                member->missing_founders &= ~(1U << i);
+        count += member->missing_founders >> i & 1;
+    }
+    return count;
+}
+
 static unsigned describe(struct bzs_member *member) {
     struct bzs_group_view *view = &member->view;
     struct bzs_hard_state hard_state = bzs_raft_log_hard_state(member->log);
@@ -105,6 +121,7 @@ static unsigned describe(struct bzs_member *member) {
     view->log_bytes = bzs_member_bytes_between(member, member->snapshot.metadata.index, member->commit_index);
     view->snapshot_bytes = member->snapshot.size;
     view->current_ms = member->fsm.current_ms;
+    view->missing_founders = count_missing_founders(member);
     bool is_pending = stage >= BZS_PENDING_COUNTING && stage <= BZS_PENDING_PUBLISHING;
     view->is_loading = member->fsm.is_loading || (is_pending && member->pending.is_fetched);
     view->is_saving = member->wants_snapshot || (is_pending && !member->pending.is_fetched);

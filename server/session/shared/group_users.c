@@ -49,6 +49,17 @@ static void explain_source(struct bzs_group_users *users) {
     bzs_users_deinit(&users->configured);
 }
 
+/** Warns once if the group's users require a login, which a server refuses at its start without a secret. */
+static void ask_for_secret(struct bzs_group_users *users) {
+    const struct bzs_server *server = users->server;
+    if (users->has_asked_for_secret || server->access.is_open || server->config->group.secret != NULL)
+        return;
+    users->has_asked_for_secret = true;
+    bzs_say(server->messages, BZS_WARNING,
+            "clients have to log in, but any client could connect as a member and bypass the login: set the "
+            "same 'group-secret' on all members");
+}
+
 static bool put_in_force(struct bzs_group_users *users, const struct bzs_user_update *update) {
     struct bzs_server *server = users->server;
     bool is_own = update->leads && update->role_epoch == users->role_epoch;
@@ -60,6 +71,7 @@ static bool put_in_force(struct bzs_group_users *users, const struct bzs_user_up
     bool is_done = bzs_user_changes_apply(&server->access, &changes, server->messages);
     server->settings_epoch++; /* This makes the workers close the sessions that have lost their rights. */
     bzs_workers_wake(server);
+    ask_for_secret(users);
     if (is_done && users->serial == 0)
         explain_source(users);
     if (is_done)

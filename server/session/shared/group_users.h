@@ -42,7 +42,7 @@ struct bzs_group_users {
     pthread_mutex_t mutex;
     uint64_t serial; /**< The last entry of the log that is in force, or 0. */
     bool resets;     /**< The member has yet to replace the group's users by its own. */
-    bool has_warned;
+    bool has_warned, has_asked_for_secret;
     struct bzs_saved_users saved;
     struct bzs_users configured; /**< The users of the configuration, until they have been compared. */
 };

@@ -147,6 +147,10 @@ static bool status(struct task *task) {
     warn_of_differences(&task->visit);
     if (lacks_slots)
         return bzt_error_set(&task->visit.error, "not ready: another group that has slots is silent");
+    if (task->visit.group.missing_founders > 0)
+        return bzt_error_set(&task->visit.error,
+                             "not ready: %" PRIu64 " of the servers in 'group' have yet to join",
+                             task->visit.group.missing_founders);
     return unhealthy == 0 || bzt_error_set(&task->visit.error, "not ready: %u of %u members", unhealthy,
                                            task->visit.group.count);
 }

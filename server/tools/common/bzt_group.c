@@ -23,7 +23,8 @@ static bool read_member(const char *text, struct bzt_member *member) {
 static void read_group(const char *info, struct bzt_group *group) {
     static const char prefix[] = "group_member";
     *group = (struct bzt_group){.term = bzt_info_number(info, "group_term"),
-                                .lag_max_ms = bzt_info_number(info, "group_max_lag_ms")};
+                                .lag_max_ms = bzt_info_number(info, "group_max_lag_ms"),
+                                .missing_founders = bzt_info_number(info, "group_missing_founders")};
     if (bzt_info_number(info, "group_disk_slow") != 0)
         group->slow_sync_ms = bzt_info_number(info, "group_sync_ms");
     bzt_info_text(info, "group_state", group->state, sizeof group->state);

@@ -25,6 +25,7 @@ struct bzt_group {
     char leader[BZT_ENDPOINT_NAME_SIZE]; /**< empty if it knows no leader */
     uint64_t term, lag_max_ms;
     uint64_t slow_sync_ms; /**< how long a sync of that member takes if its disk is slow, and otherwise 0 */
+    uint64_t missing_founders; /**< how many founding members have yet to join a converted single server */
     unsigned count;
     struct bzt_member members[BZT_MEMBERS_MAX];
 };

@@ -76,6 +76,14 @@ def expect_unconverted(member):
         compare(server.client, RELEASED)
 
 
+def have_all_joined(converted):
+    """`cluster status` relies on the count of missing founders, because it sees a healthy group without them."""
+    info = converted.info()
+    listed, missing = int(info["group_members"]), int(info["group_missing_founders"])
+    expect(listed == 0 or listed + missing == 3, "%d founders are listed and %d are missing" % (listed, missing))
+    return listed == 3
+
+
 def found_with_data(options, place, starts_first, peer_program):
     with unstarted(Group(options.server, election_ms=ELECTION_MS)) as group:
         converted = group.members[place]
@@ -85,6 +93,7 @@ def found_with_data(options, place, starts_first, peer_program):
             member.program = peer_program
         for member in [converted, *others] if starts_first else [*others, converted]:
             member.start()
+        until(lambda: have_all_joined(converted), "the other founders have joined", pause_max_s=0.005)
         group.settle()
         expect(not single_files(converted.data), "the single server's files are still there")
         compare(group.leader().client, RELEASED)

@@ -219,6 +219,15 @@ def a_new_password_works_at_once(options):
         equal(ask_all(client, [("AUTH", "early"), ("DEL", "a")]), [b"OK", 1])
 
 
+def a_password_without_a_secret_is_reported(options):
+    with Group(options.server, SETTING, "yes", size=2) as group:
+        leader, follower, advice = group.leader(), group.followers()[0], "set the same 'group-secret'"
+        await_same_users(group)
+        expect(advice not in follower.said(), "an open group needs no secret")
+        equal(leader.ask("CONFIG", "SET", "requirepass", "word"), b"OK")
+        until(lambda: advice in leader.said() and advice in follower.said(), "all members name the fix")
+
+
 def an_uncommitted_grant_never_applies(options):
     with new_group(options, election_ms=1000) as group:
         await_same_users(group)
@@ -395,6 +404,7 @@ CASES = [
     commands_change_all_members,
     a_follower_forwards_changes,
     a_new_password_works_at_once,
+    a_password_without_a_secret_is_reported,
     an_uncommitted_grant_never_applies,
     a_member_never_falls_back_to_its_files,
     a_lost_password_can_be_reset,
