@@ -3,15 +3,16 @@
 #include "base/alloc.h"
 #include "base/error.h"
 
-enum { BUCKETS_AT_ONCE = 32, BYTES_AT_ONCE = 128 * 1024 };
+enum { BUCKETS_AT_ONCE = 32, BYTES_AT_ONCE = 128 * 1024, LOCKED_STRING_MAX = 4 * 1024 * 1024 };
 
 _Static_assert(2 * BLITZDB_SIZE_MAX + 2 * BZD_PART_BYTES <= BZD_SNAPSHOT_RECORD_MAX,
                "a part may end with the largest element");
 
-/** A large collection that waits to be written. */
+/** A large collection or string that waits to be written. */
 struct frozen {
     struct frozen *next;
     struct bzd_value value;
+    struct bzd_string_blob *blob; /**< the bytes of a string, or NULL for a collection */
     struct bzd_record record;
     uint8_t key[];
 };
@@ -31,14 +32,16 @@ struct walk {
 };
 
 static blitzdb_status freeze(struct walk *walk, const struct bzd_value *value,
-                             const struct bzd_record *record) {
+                             struct bzd_string_blob *blob, const struct bzd_record *record) {
     struct frozen *frozen = bzd_alloc(walk->edits.env, sizeof *frozen + record->key.size);
     if (frozen == NULL)
         return BLITZDB_NO_MEMORY;
-    *frozen = (struct frozen){walk->waiting, *value, *record};
+    *frozen = (struct frozen){walk->waiting, *value, blob, *record};
     frozen->record.key.data = memcpy(frozen->key, record->key.data, record->key.size);
     frozen->record.number = ++walk->frozen_count;
     bzd_value_retain(value);
+    if (blob != NULL)
+        bzd_string_blob_retain(blob);
     walk->waiting = frozen;
     return BLITZDB_OK;
 }
@@ -51,12 +54,12 @@ static blitzdb_status add_entry(struct walk *walk, const struct bzd_entry *entry
         .value = entry->value,
         .expire_at_ms = entry->expire_at_ms,
     };
-    if (entry->collection == 0)
+    if (entry->collection == 0 && entry->value.size <= LOCKED_STRING_MAX)
         return bzd_snapshot_writer_add(walk->writer, &record);
     struct bzd_value value;
     bzd_value_of_entry(&value, walk->shard->home, entry);
-    if (bzd_value_bytes(&value) > BZD_PART_BYTES)
-        return freeze(walk, &value, &record);
+    if (entry->blob != NULL || bzd_value_bytes(&value) > BZD_PART_BYTES)
+        return freeze(walk, &value, entry->blob, &record);
     blitzdb_status status = bzd_record_of_collection(&value, &walk->edits, &record);
     return status == BLITZDB_OK ? bzd_snapshot_writer_add(walk->writer, &record) : status;
 }
@@ -103,15 +106,19 @@ static void add_parts(struct walk *walk, const struct bzd_value *value, uint64_t
     }
 }
 
-/** Writes the first waiting collection, unless an error has occurred, and releases it. */
+/** Writes the first waiting value, unless an error has occurred, and releases it. */
 static void add_frozen(struct walk *walk) {
     struct frozen *frozen = walk->waiting;
-    add_parts(walk, &frozen->value, frozen->record.number);
-    bzd_record_adoption(&frozen->value, &frozen->record);
+    if (frozen->blob == NULL) {
+        add_parts(walk, &frozen->value, frozen->record.number);
+        bzd_record_adoption(&frozen->value, &frozen->record);
+    }
     if (walk->status == BLITZDB_OK)
         walk->status = bzd_snapshot_writer_add(walk->writer, &frozen->record);
     walk->waiting = frozen->next;
     bzd_value_release(&frozen->value);
+    if (frozen->blob != NULL)
+        bzd_string_blob_release(walk->shard->home.heap, frozen->blob);
     bzd_free(walk->edits.env, frozen);
 }
 
