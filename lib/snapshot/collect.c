@@ -31,8 +31,8 @@ struct walk {
     blitzdb_status status;
 };
 
-static blitzdb_status freeze(struct walk *walk, const struct bzd_value *value,
-                             struct bzd_string_blob *blob, const struct bzd_record *record) {
+static blitzdb_status freeze(struct walk *walk, const struct bzd_value *value, struct bzd_string_blob *blob,
+                             const struct bzd_record *record) {
     struct frozen *frozen = bzd_alloc(walk->edits.env, sizeof *frozen + record->key.size);
     if (frozen == NULL)
         return BLITZDB_NO_MEMORY;

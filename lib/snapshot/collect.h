@@ -2,7 +2,8 @@
  * @file
  * @brief Turns every entry of the store into records of a snapshot, under short read locks.
  *
- * For a large collection or a very large string it takes a read view under the lock, and writes that without the lock.
+ * For a large collection or a very large string it takes a read view under the lock, and writes that without
+ * the lock.
  */
 #ifndef BZD_COLLECT_H
 #define BZD_COLLECT_H

@@ -211,6 +211,15 @@ static bool may_sleep(struct bzs_group_thread *group) {
     return !bzs_member_may_propose(group->member) || atomic_exchange(&group->wake_state, ASLEEP) != NOTIFIED;
 }
 
+/** Stops the server. Nothing will be committed any more, so this also ends the calls that wait for a commit.
+ */
+static void fail(struct bzs_group_thread *group) {
+    group->context.fail_server(group->context.user);
+    while (bzs_job_pool_wait(group->context.jobs, BZS_JOB_RAFT_DATA, -1) &&
+           blitzdb_consensus_follow(group->db) == BLITZDB_BUSY)
+        continue;
+}
+
 static void *run(void *argument) {
     struct bzs_group_thread *group = argument;
     (void)pthread_setname_np(pthread_self(), "blitzdb-group");
@@ -229,7 +238,7 @@ static void *run(void *argument) {
     }
     signal_flag(group, &group->is_over);
     if (due_ms < 0)
-        group->context.fail_server(group->context.user);
+        fail(group);
     return NULL;
 }
 

@@ -1,19 +1,22 @@
 #!/usr/bin/python3
 """Large changes reach the followers in pieces, and stay atomic beside other writers and failovers.
 
-    large_changes.py --server build/dev/bin/blitzdb-server --scripts 1 [CASE ...]
+    large_changes.py --server build/dev/bin/blitzdb-server --gate build/dev/lib/libsync_gate.so [CASE ...]
 """
 
 import argparse
 import concurrent.futures
 import contextlib
 import os
+import select
 import struct
 import sys
 from pathlib import Path
 
 sys.dont_write_bytecode = True
+from gated_member import gated_member  # noqa: E402
 from group_process import Group, ask_all, until  # noqa: E402
+from server_process import TIMEOUT_S  # noqa: E402
 from wire import Failure, encode, expect  # noqa: E402
 
 VALUE = os.urandom(4 << 20)
@@ -143,13 +146,28 @@ def losing_the_quorum_ends_the_change(options):
         group.digest()
 
 
+def a_failed_leader_exits_during_the_change(options):
+    """The followers cannot commit the first pieces, and the leader's own sync of them fails."""
+    with Group(options.server, member=gated_member(options.gate)) as group, contextlib.ExitStack() as held:
+        leader = settle_format(group)
+        for member in group.members:
+            held.enter_context(member.syncs_held())
+        client = held.enter_context(contextlib.closing(leader.client()))
+        client.connection.sendall(encode("SET", "key", VALUE))
+        expect(select.select([leader.pipes["begun"]], [], [], TIMEOUT_S)[0], "the leader syncs the first piece")
+        os.write(leader.pipes["verdicts"], b"e")
+        expect(leader.wait() != 0, "the leader reports its failure")
+
+
 CASES = [each_kind_travels_in_pieces, refusals_change_nothing, writers_of_the_same_key_lose_nothing,
-         writers_beside_a_transaction_lose_nothing, losing_the_quorum_ends_the_change]
+         writers_beside_a_transaction_lose_nothing, losing_the_quorum_ends_the_change,
+         a_failed_leader_exits_during_the_change]
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--server", required=True)
+    parser.add_argument("--gate", required=True)
     parser.add_argument("--scripts", type=int, default=1)
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
