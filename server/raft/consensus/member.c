@@ -211,6 +211,10 @@ static int64_t election_due_ms(struct bzs_member *member) {
     return due_ms > member->old_promise_end_ms ? due_ms : member->old_promise_end_ms;
 }
 
+bool bzs_member_may_propose(const struct bzs_member *member) {
+    return bzs_propose_is_possible(member);
+}
+
 static bool lingers(const struct bzs_member *member) {
     const struct bzs_member_host *host = member->setup.host;
     return host->lingers != NULL && !member->fsm.has_proposal && bzs_member_may_propose(member) &&

@@ -3,7 +3,6 @@
 #include <blitzdb/consensus.h>
 
 #include "raft/consensus/fsm.h"
-#include "raft/consensus/member.h"
 #include "raft/consensus/raft_step.h"
 #include "raft/consensus/upgrade.h"
 
@@ -17,7 +16,7 @@ enum {
  * Only one frame (one batch of database changes) is uncommitted at a time. The writes that arrive meanwhile
  * are batched into the next frame and share its syncs (thesis, section 10.2.2).
  */
-bool bzs_member_may_propose(const struct bzs_member *member) {
+bool bzs_propose_is_possible(const struct bzs_member *member) {
     uint64_t last = bzs_raft_log_last_index(member->log);
     bool is_inside_frame = bzs_member_entry(member, last).kind == BZS_ENTRY_PART;
     return bzs_member_is_healthy(member) && bzs_member_leads(member) &&
@@ -66,6 +65,6 @@ static bool propose_chunk(struct bzs_member *member) {
 void bzs_propose(struct bzs_member *member) {
     if (member->fsm.has_proposal && !submit_copied_chunk(member))
         return;
-    while (bzs_member_may_propose(member) && propose_chunk(member))
+    while (bzs_propose_is_possible(member) && propose_chunk(member))
         continue;
 }

@@ -12,7 +12,7 @@ enum { WAITING_BYTES_MAX = 256 << 20 };
 struct delivery {
     struct bzs_job job;
     struct bzs_bus_inbox *inbox;
-    enum bzs_bus_kind kind;
+    uint8_t kind;
     struct bzs_input message;
     char from[];
 };
@@ -30,24 +30,20 @@ static void destroy(struct delivery *delivery) {
 
 static void deliver(struct bzs_job *job) {
     struct delivery *delivery = BZS_LINK_OWNER(job, struct delivery, job);
-    const struct bzs_group_context *context = delivery->inbox->context;
+    const struct bzs_bus_inbox *inbox = delivery->inbox;
     const struct bzs_input *message = &delivery->message;
-    context->receive_bus(context->user, delivery->from, delivery->kind,
-                         (struct bzs_slice){message->data + message->begin, bzs_input_size(message)});
+    inbox->deliver(inbox->user, delivery->from, delivery->kind,
+                   (struct bzs_slice){message->data + message->begin, bzs_input_size(message)});
     destroy(delivery);
 }
 
-void bzs_bus_inbox_init(struct bzs_bus_inbox *inbox, const struct bzs_group_context *context) {
-    *inbox = (struct bzs_bus_inbox){.context = context};
-}
-
-void bzs_bus_inbox_take(struct bzs_bus_inbox *inbox, const char *from, enum bzs_bus_kind kind,
+void bzs_bus_inbox_take(struct bzs_bus_inbox *inbox, const char *from, uint8_t kind,
                         struct bzs_input *message) {
     size_t from_size = strlen(from) + 1;
     struct delivery *delivery =
         inbox->waiting_bytes < WAITING_BYTES_MAX ? malloc(sizeof(*delivery) + from_size) : NULL;
     if (delivery == NULL && !inbox->is_dropping)
-        bzs_say(inbox->context->messages, BZS_WARNING,
+        bzs_say(inbox->messages, BZS_WARNING,
                 "group: messages from %s arrive faster than they can be delivered; dropping some", from);
     inbox->is_dropping = delivery == NULL;
     if (delivery == NULL)
@@ -56,15 +52,15 @@ void bzs_bus_inbox_take(struct bzs_bus_inbox *inbox, const char *from, enum bzs_
     memcpy(delivery->from, from, from_size);
     *message = (struct bzs_input){0};
     inbox->waiting_bytes += weigh(&delivery->message);
-    if (!bzs_job_pool_submit(inbox->context->jobs, BZS_JOB_BUS, &delivery->job))
+    if (!bzs_job_pool_submit(inbox->jobs, BZS_JOB_BUS, &delivery->job))
         destroy(delivery);
 }
 
-void bzs_bus_inbox_receive(struct bzs_bus_inbox *inbox, const char *from, enum bzs_bus_kind kind,
+void bzs_bus_inbox_receive(struct bzs_bus_inbox *inbox, const char *from, uint8_t kind,
                            struct bzs_slice message) {
     struct bzs_input copy = {0};
     if (inbox->waiting_bytes == 0)
-        inbox->context->receive_bus(inbox->context->user, from, kind, message);
+        inbox->deliver(inbox->user, from, kind, message);
     else if (message.size > 0 && bzs_input_append(&copy, message.data, message.size))
         bzs_bus_inbox_take(inbox, from, kind, &copy);
     bzs_input_deinit(&copy);

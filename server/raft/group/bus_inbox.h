@@ -10,24 +10,29 @@
 #define BLITZDB_SERVER_BUS_INBOX_H
 
 #include <stdatomic.h>
+#include <stdint.h>
 
 #include "base/input.h"
-#include "raft/group/group.h"
+#include "base/slice.h"
 
-/** An inbox. It owns nothing once ::BZS_JOB_BUS has been stopped. */
+struct bzs_job_pool;
+struct bzs_messages;
+
+/** An inbox. Its last two fields begin as zeros. It owns nothing once ::BZS_JOB_BUS has been stopped. */
 struct bzs_bus_inbox {
-    const struct bzs_group_context *context;
+    struct bzs_job_pool *jobs;
+    const struct bzs_messages *messages;
+    void (*deliver)(void *user, const char *from, uint8_t kind, struct bzs_slice message);
+    void *user;
     _Atomic size_t waiting_bytes; /**< The memory of the messages that the job has not delivered yet. */
     bool is_dropping;
 };
 
-/** Initializes an empty inbox. */
-void bzs_bus_inbox_init(struct bzs_bus_inbox *inbox, const struct bzs_group_context *context);
 /** Delivers a small message, or queues a copy if others are waiting. */
-void bzs_bus_inbox_receive(struct bzs_bus_inbox *inbox, const char *from, enum bzs_bus_kind kind,
+void bzs_bus_inbox_receive(struct bzs_bus_inbox *inbox, const char *from, uint8_t kind,
                            struct bzs_slice message);
 /** Queues a message, and takes over its memory unless it is lost. */
-void bzs_bus_inbox_take(struct bzs_bus_inbox *inbox, const char *from, enum bzs_bus_kind kind,
+void bzs_bus_inbox_take(struct bzs_bus_inbox *inbox, const char *from, uint8_t kind,
                         struct bzs_input *message);
 
 #endif

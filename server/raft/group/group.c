@@ -148,19 +148,24 @@ static const struct bzs_member_host host = {.send = send_raft_message,
 
 /* ---- The thread and the jobs ---- */
 
+static void deliver_bus(void *user, const char *from, uint8_t kind, struct bzs_slice message) {
+    const struct bzs_group_thread *group = user;
+    group->context.receive_bus(group->context.user, from, (enum bzs_bus_kind)kind, message);
+}
+
 /** Dispatches a received message. Kinds that only a later version knows are ignored. */
 static void receive_message(void *user, const char *from, uint8_t kind, struct bzs_slice message) {
     struct bzs_group_thread *group = user;
     if (kind == BZS_SEND_RAFT)
         bzs_member_receive(group->member, message.data, message.size);
     else if (kind <= BZS_BUS_ANNOUNCEMENT || kind == BZS_BUS_FAILOVER || kind == BZS_BUS_EVENTS)
-        bzs_bus_inbox_receive(&group->bus_inbox, from, (enum bzs_bus_kind)kind, message);
+        bzs_bus_inbox_receive(&group->bus_inbox, from, kind, message);
 }
 
 static void receive_large(void *user, const char *from, uint8_t kind, struct bzs_input *message) {
     struct bzs_group_thread *group = user;
     if (kind <= BZS_BUS_ANNOUNCEMENT || kind == BZS_BUS_FAILOVER || kind == BZS_BUS_EVENTS)
-        bzs_bus_inbox_take(&group->bus_inbox, from, (enum bzs_bus_kind)kind, message);
+        bzs_bus_inbox_take(&group->bus_inbox, from, kind, message);
 }
 
 static void lose_link(void *user, const char *from) {
@@ -347,7 +352,8 @@ static struct bzs_group_thread *create(const struct bzs_group_context *context, 
     *group = (struct bzs_group_thread){.context = *context, .db = db, .env = *blitzdb_env_default()};
     for (unsigned kind = 0; kind < BZS_WORK_KINDS; kind++)
         group->work_jobs[kind] = (struct work_job){.job.run = run_work_job, .group = group, .kind = kind};
-    bzs_bus_inbox_init(&group->bus_inbox, &group->context);
+    group->bus_inbox = (struct bzs_bus_inbox){
+        .jobs = context->jobs, .messages = context->messages, .deliver = deliver_bus, .user = group};
     group->env.monotonic_ns = read_lease_clock_ns;
     pthread_mutex_init(&group->mutex, NULL);
     pthread_cond_init(&group->changed, NULL);
