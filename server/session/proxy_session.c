@@ -41,3 +41,10 @@ void bzs_proxy_session_run(struct bzs_background *background, bzs_handler handle
     background->hits = worker.counters.hits;
     background->misses = worker.counters.misses;
 }
+
+const char *bzs_proxy_session_check_leadership(const struct bzs_session *session) {
+    const uint64_t leader_epoch = session->background->leader_epoch;
+    return leader_epoch != 0 && leader_epoch != session->worker->server->raft_status->role_epoch
+               ? "ERR The leader has stepped down; the command has changed nothing"
+               : NULL;
+}

@@ -15,4 +15,11 @@
 /** Runs a handler for the background command. */
 void bzs_proxy_session_run(struct bzs_background *background, bzs_handler handler);
 
+/**
+ * Returns an error if a Raft leader admitted the proxy session's command and has stepped down since, and NULL
+ * otherwise. Such a command must not write, even if the member leads again: its client has been disconnected,
+ * and its messages and keyspace notifications would be dropped.
+ */
+const char *bzs_proxy_session_check_leadership(const struct bzs_session *session);
+
 #endif

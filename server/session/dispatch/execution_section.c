@@ -1,5 +1,6 @@
 #include "session/dispatch/execution_section.h"
 
+#include "session/proxy_session.h"
 #include "session/shared/deferred.h"
 #include "session/shared/offloaded_scripts.h"
 
@@ -95,7 +96,14 @@ static bool pause_section(struct bzs_execution *execution) {
     return execution->run.is_paused;
 }
 
-/** Ends an offloaded run if it was killed or the server is stopping. */
+/** Ends an offloaded run if the Raft leader that admitted it has stepped down. */
+static void check_leadership(struct bzs_execution *execution) {
+    const char *error = bzs_proxy_session_check_leadership(execution->call->session);
+    if (error != NULL)
+        refuse(execution, BLITZDB_OK, error);
+}
+
+/** Ends an offloaded run if it was killed, the server is stopping or the leader has stepped down. */
 static void check_interruptions(struct bzs_execution *execution) {
     const struct bzs_server *server = execution->call->server;
     bool is_old = execution->run.now_ns / 1000000 - execution->offloaded->since_ms > STOP_GRACE_MS;
@@ -105,6 +113,8 @@ static void check_interruptions(struct bzs_execution *execution) {
         refuse(execution, BLITZDB_OK, killed);
     else if ((server->stopping && is_old) || bzs_job_pool_is_stopping(&server->jobs, BZS_JOB_SCRIPT))
         refuse(execution, BLITZDB_OK, "ERR The server is shutting down; the script has changed nothing");
+    else
+        check_leadership(execution);
 }
 
 /**
@@ -245,6 +255,8 @@ void bzs_execution_validate(struct bzs_execution *execution) {
         log_ahead(execution);
     if (execution->run.section != NULL)
         wait_for_unpause(execution);
+    if (execution->run.section != NULL && execution->offloaded != NULL)
+        check_leadership(execution);
     if (execution->run.section == execution->borrowed ||
         (execution->run.actions.failed && refuse(execution, BLITZDB_NO_MEMORY, NULL)))
         return;

@@ -9,6 +9,11 @@
 #include "sharding/router.h"
 
 static void run_handler(struct bzs_call *call) {
+    const char *error = bzs_proxy_session_check_leadership(call->session);
+    if (error != NULL) {
+        bzs_reply_error(call->reply, "%s", error);
+        return;
+    }
     struct bzs_scope scope;
     bzs_scope_of_call(&scope, call);
     struct bzs_large_change change = {.server = call->server, .keys = scope.keys, .key_count = scope.count};

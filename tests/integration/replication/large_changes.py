@@ -159,9 +159,26 @@ def a_failed_leader_exits_during_the_change(options):
         expect(leader.wait() != 0, "the leader reports its failure")
 
 
+def a_write_ends_with_its_leadership(options):
+    """A script must not commit after its member has led again, because its messages would not be published."""
+    if not options.scripts:
+        return
+    script = "while redis.call('EXISTS', 'go') == 0 do end redis.call('SET', 'key', 'late')"
+    with Group(options.server) as group, contextlib.closing(group.leader().client()) as client:
+        first, second = group.leader(), group.followers()[0]
+        client.connection.sendall(encode("EVAL", script, 0))
+        until(lambda: "NOTBUSY" not in str(first.ask("FUNCTION", "KILL")), "the script runs in the job pool")
+        for old, new in (first, second), (second, first):
+            expect(old.ask("CLUSTER", "HANDOVER", new.address) == b"OK", "the leadership is handed over")
+            until(lambda: group.settle() is new, "%s leads" % new)
+        first.ask("SET", "go", 1)
+        until(lambda: "NOTBUSY" in str(first.ask("FUNCTION", "KILL")), "the script has ended")
+        expect(first.ask("GET", "key") is None, "the script has written in a later term")
+
+
 CASES = [each_kind_travels_in_pieces, refusals_change_nothing, writers_of_the_same_key_lose_nothing,
          writers_beside_a_transaction_lose_nothing, losing_the_quorum_ends_the_change,
-         a_failed_leader_exits_during_the_change]
+         a_failed_leader_exits_during_the_change, a_write_ends_with_its_leadership]
 
 
 def main():
