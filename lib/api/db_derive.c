@@ -141,7 +141,10 @@ static blitzdb_status make_and_stage(struct derivation *job, const struct bzd_sc
     return bzd_assignment_stage(&job->result, scope->txn, txn_key);
 }
 
-/** Computes and logs the result without locks. It is stored only if it is still `is_made` afterwards. */
+/**
+ * Computes and logs the result without locks, and stores it unless a source has changed meanwhile. In that
+ * case it clears `is_made`.
+ */
 static blitzdb_status make_unlocked_and_store(struct derivation *job) {
     blitzdb_status status = make(job);
     if (status != BLITZDB_OK)

@@ -18,7 +18,7 @@ struct blitzdb_watch {
 struct blitzdb_section {
     struct bzd_optimistic optimistic;
     struct bzd_section section;
-    struct bzd_parts_log parts; /**< of blitzdb_section_log_ahead() */
+    struct bzd_parts_log parts; /**< the parts that blitzdb_section_log_ahead() has logged */
     struct blitzdb handles[];   /**< one for each keyspace */
 };
 
@@ -370,7 +370,10 @@ blitzdb_status blitzdb_section_rollback(blitzdb_section *section) {
     return blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
 }
 
-/** Ends all parts that were logged ahead of the section's records. No lock is held. */
+/**
+ * Releases the parts that were logged ahead of the section's records, and logs a FORGET record for those that
+ * were not used. The caller holds no lock.
+ */
 static __attribute__((cold)) void end_parts(blitzdb_section *ended, bool is_logged) {
     struct bzd_buffer *adopted = &ended->section.adopted;
     for (size_t at = 0; at <= adopted->size; at += sizeof ended->parts) {

@@ -180,7 +180,10 @@ static inline bool has_events(const blitzdb *db, const struct bzd_shard *shard, 
                                             bzd_shard_has_expired(shard, block, bzd_clock_ms(db)));
 }
 
-/** Returns true if a large string may be copied over the blob of an entry, and sharing is no better. */
+/**
+ * Returns true if a large string should be copied over the blob of an entry. The blob must not be shared. A
+ * value in a string buffer is not copied, because a new entry can use the buffer's memory.
+ */
 static bool should_overwrite_blob(struct bzd_heap *heap, const uint8_t *block, struct bzd_slice value,
                                   bool may_grow) {
     return bzd_string_blob_is_private(heap, bzd_entry_blob(block), 1) &&

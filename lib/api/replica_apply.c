@@ -224,7 +224,7 @@ static __attribute__((cold)) blitzdb_status apply_joined(struct bzd_core *core, 
 
 /* -- Under all locks --------------------------------------------------------------------------------- */
 
-/** Returns true if `first` is a BATCH that begins with a JOIN. `rest` is after that BATCH. */
+/** Returns true if `first` is a BATCH record and the next record, at which `rest` points, is a JOIN. */
 static bool is_joined_batch(const struct bzd_record *first, const struct bzd_cursor *rest) {
     return first->type == BZD_RECORD_BATCH && first->number > 0 && *rest->at == BZD_RECORD_JOIN;
 }

@@ -6,9 +6,9 @@
 #include "types/record.h"
 
 enum {
-    /* Beside 1,000 uncommitted keys, one other key in 300 collides in both of its slots. */
+    /* With 1,000 uncommitted keys, one read of another key in 300 waits because both of its slots collide. */
     SLOT_COUNT = 1 << 15,
-    /* A change with more records raises all bounds, which keeps the time under the log's mutex short. */
+    /* A change with more records counts as a change of all keys, so that the log's mutex is held briefly. */
     RECORDS_MAX = 4096,
 };
 

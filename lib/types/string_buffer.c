@@ -1,7 +1,6 @@
 #include "types/string_buffer.h"
 
-/** Returns true if the listed buffers may take `bytes` more, which they may up to half of the spares' share.
- */
+/** Returns true if another buffer of `bytes` fits. All buffers together get half of the limit for spares. */
 static bool has_room(const struct bzd_heap *heap, size_t bytes) {
     const uint64_t most = heap->spare_bytes_max / 2;
     return bytes <= most && bzd_heap_buffer_bytes(heap) <= most - bytes;

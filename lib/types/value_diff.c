@@ -59,8 +59,9 @@ static const blitzdb_element *find_in(struct gap *gap, const struct side *other,
 }
 
 /**
- * Deals with one element where the two sides differ. An old element is passed unless the new side has yet to
- * reach its unchanged twin, so the sides fall into step again even where a split has reordered a hashed page.
+ * Advances one side by one element where the two sides differ. If the old element occurs unchanged later in
+ * the new view, the new side advances, and otherwise the old side does. The sides therefore reach equal
+ * elements again, even where a split has reordered a hashed page.
  */
 static blitzdb_status advance_by_name(struct gap *gap) {
     struct side *before = &gap->before, *after = &gap->after;

@@ -56,7 +56,10 @@ static blitzdb_status append(struct attempt *attempt, const struct bzd_record *r
     return bzd_txn_log_append(&core->handles[0][0], record, &attempt->position);
 }
 
-/** Ends a piece if it is full, and then waits for the commit of the piece before it. */
+/**
+ * Counts a record towards the current piece, which is a run of parts of about PIECE_BYTES. When that piece
+ * is full, this waits until the previous piece is committed.
+ */
 static blitzdb_status pace(struct attempt *attempt, size_t size) {
     attempt->bytes_in_piece += size;
     if (attempt->bytes_in_piece < PIECE_BYTES)

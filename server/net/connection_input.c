@@ -203,7 +203,9 @@ static void separate_large_value(struct bzs_connection *connection) {
         connection->large_value = bzs_large_value_create(server->db, &connection->input, &connection->parser);
 }
 
-/** Returns the place for the next part of a large value. Its last bytes are read with those that follow it.
+/**
+ * Returns where the next part of a large value is received. Returns NULL near the end of the value, so that
+ * one read gets its last bytes together with the input that follows.
  */
 static char *large_value_space(const struct bzs_large_value *value, size_t *size_out) {
     size_t missing = bzs_large_value_missing(value);

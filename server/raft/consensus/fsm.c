@@ -70,7 +70,7 @@ void bzs_fsm_step_down(struct bzs_member *member) {
     bzs_member_say(member, false, "this member is no longer the leader");
 }
 
-/* ---- The end of work ---- */
+/* ---- Collecting finished work ---- */
 
 /** After a failure the role epoch ends, so that nobody reads the partly applied data. */
 static bool check_data(struct bzs_member *member, const char *doing, blitzdb_status status) {
@@ -150,7 +150,7 @@ void bzs_fsm_collect(struct bzs_member *member) {
     }
 }
 
-/* ---- The begin of work ---- */
+/* ---- Beginning work ---- */
 
 static void begin_work(struct bzs_member *member, enum bzs_fsm_task task) {
     struct bzs_fsm_work *work = &member->fsm_work;
@@ -200,8 +200,8 @@ static void begin_load(struct bzs_member *member) {
 }
 
 /**
- * Counts the committed entries as applied that need no work. The member's own entries are already in the
- * data. Returns false if another leader has replaced one of them.
+ * Marks committed entries as applied if they need no work: configurations, and the member's own entries,
+ * which are already in the data. Returns false if another leader has replaced one of its own entries.
  */
 static bool pass_own_entries(struct bzs_member *member) {
     struct bzs_fsm *fsm = &member->fsm;

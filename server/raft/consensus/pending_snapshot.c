@@ -162,8 +162,10 @@ static void complete(struct bzs_member *member) {
                pending->index <= bzs_libraft_last_stored(&member->raft) &&
                bzs_raft_log_is_hard_state_synced(member->log) &&
                !bzs_member_is_working(member, BZS_WORK_DATA)) {
-        /* Applying has ended without a failure. A database that fails empties itself before the member hears
-         * of it. */
+        /*
+         * A database that fails to apply an entry empties itself, and the member learns that only when the
+         * work ends. So the snapshot could be empty while that work is running.
+         */
         fill_metadata(member, pending->index);
         bzs_pending_snapshot_begin_work(member, BZS_PENDING_PUBLISHING);
     }

@@ -9,8 +9,8 @@
 #include "raft/consensus/slow_disk.h"
 
 enum {
-    DEFER_MS =
-        10, /* The longest time between two flushes of a leader that leaves the quorum to its followers. */
+    /* The longest time between two flushes of a leader whose followers form the quorum without it. */
+    DEFER_MS = 10,
     STALLED_COMMIT_MS = 3, /* Such a leader flushes when a commit has taken this long without it. */
     DEFERRED_BYTES_MAX = 256 << 10,
 };
@@ -53,7 +53,9 @@ void bzs_persist_collect(struct bzs_member *member) {
     bzs_raft_commit_configuration(member, member->commit_index);
 }
 
-/** Returns the time until which the leader may leave the quorum to its followers, or 0 if it must flush now.
+/**
+ * Returns the time until which the leader may delay its flush because its followers form a quorum without it,
+ * or 0 if it must flush now.
  */
 static int64_t deferred_until_ms(struct bzs_member *member) {
     const struct bzs_member_host *host = member->setup.host;

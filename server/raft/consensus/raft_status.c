@@ -32,7 +32,10 @@ struct bzs_commit_progress bzs_raft_status_progress(struct bzs_raft_status *raft
 bool bzs_raft_status_await_applied(struct bzs_raft_status *raft_status, uint64_t position) {
     pthread_mutex_lock(&raft_status->mutex);
     bool is_new = position > raft_status->awaited_position, is_committed = position <= raft_status->committed;
-    /* The member announces everything that is committed, so the other clients of this commit need no tick. */
+    /*
+     * The leader announces its whole committed log. Recording that position saves the other clients of the
+     * same commit from waking the Raft thread again.
+     */
     if (is_new)
         raft_status->awaited_position = is_committed ? raft_status->committed : position;
     pthread_mutex_unlock(&raft_status->mutex);

@@ -144,7 +144,9 @@ static bool prepare(struct bzs_execution *execution, struct bzs_call *call) {
     return status == BLITZDB_OK;
 }
 
-/** Runs a long command that may release the locks while it computes. Adding its keys again finds a conflict.
+/**
+ * Runs a long command that may release the locks while it computes. Its keys are then added to the
+ * transaction again, because that reports a conflict that occurred meanwhile.
  */
 static void handle_with_pauses(struct bzs_execution *execution, struct bzs_call *call) {
     struct bzs_scope scope;

@@ -51,7 +51,7 @@ void bzs_execution_reply_running(struct bzs_call *call);
 
 /** Runs the handler of a script. The call belongs to the execution's proxy session. */
 void bzs_execution_run_script(struct bzs_execution *execution, struct bzs_call *call);
-/** Runs a write that is no script in a transaction of its own. The caller's session counts the command. */
+/** Runs a write other than a script in a transaction of its own. The caller's session counts the command. */
 void bzs_execution_run_large_write(struct bzs_execution *execution, struct bzs_call *call);
 /** Runs any command in the execution's proxy session, and records its statistics. */
 void bzs_execution_run_command(struct bzs_execution *execution, struct bzs_call *call);

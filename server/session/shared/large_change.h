@@ -19,9 +19,9 @@ struct bzs_large_change {
     struct bzs_offloaded_script claim; /**< It is in the list of offloaded scripts if `is_command` is set. */
 };
 
-/** Makes the large changes of the calling thread belong to this command. */
+/** Records that the calling thread runs this command, so that the library's events can be answered for it. */
 void bzs_large_change_begin(struct bzs_large_change *change);
-/** Ends that, and releases the command's claim if it has made one. */
+/** Undoes bzs_large_change_begin(), and releases the command's claim if it has made one. */
 void bzs_large_change_end(struct bzs_large_change *change);
 
 /** The server's ::blitzdb_large_change_fn. It ignores `user`. */
