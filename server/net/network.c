@@ -24,8 +24,11 @@ static void measure(struct bzs_session *session) {
 }
 
 static bool has_gone(const struct bzs_session *session) {
-    if (session->fd < 0) /* The client is forwarded. Other threads must not read the flag that says so. */
-        return BZS_LINK_OWNER(session, const struct bzs_connection, session)->tunnel->has_hung_up;
+    if (session->fd < 0) { /* A forwarded client has a tunnel instead of a socket. */
+        const struct bzs_tunnel *tunnel =
+            BZS_LINK_OWNER(session, const struct bzs_connection, session)->tunnel;
+        return tunnel != NULL && tunnel->has_hung_up;
+    }
     struct pollfd end = {.fd = session->fd, .events = POLLRDHUP};
     return poll(&end, 1, 0) > 0;
 }
