@@ -129,7 +129,7 @@ static const char *check_no_failover(const struct context *context, const char *
     (void)value;
     return context->is_member
                ? "any member can be elected leader and would then receive the clients; leave it out, "
-                 "and keep a server that must never lead out of the group"
+                 "and use 'group-replica yes' for a server that must never lead"
                : NULL;
 }
 
