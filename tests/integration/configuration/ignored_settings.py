@@ -91,14 +91,14 @@ REFUSED_ON_MEMBER = {
     "cluster-announce-client-port 6379": ("'cluster-announce-ip'", "7000"),
     "cluster-announce-client-tls-port 6379": ("'cluster-announce-ip'", "7000"),
     "cluster-port 17001": ("'group-port'", "17000"),
-    "cluster-replica-no-failover yes": ("out of the group", "no"),
-    "cluster-slave-no-failover yes": ("out of the group", "no"),
+    "cluster-replica-no-failover yes": ("group-replica yes", "no"),
+    "cluster-slave-no-failover yes": ("group-replica yes", "no"),
     "replica-announce-ip 127.0.0.9": ("'cluster-announce-ip'", "127.0.0.1"),
     "replica-announce-port 7001": ("'cluster-announce-ip'", "7000"),
-    "replica-priority 0": ("out of the group", "10"),
+    "replica-priority 0": ("group-replica yes", "10"),
     "slave-announce-ip 127.0.0.9": ("'cluster-announce-ip'", "127.0.0.1"),
     "slave-announce-port 7001": ("'cluster-announce-ip'", "7000"),
-    "slave-priority 0": ("out of the group", "10"),
+    "slave-priority 0": ("group-replica yes", "10"),
 }
 
 MEMBER = "group-address 127.0.0.1:7000@17000\ngroup 127.0.0.1:7000@17000,127.0.0.1:7001,127.0.0.1:7002\n"
