@@ -80,11 +80,11 @@ jobs=$(nproc 2>/dev/null || echo 2)
 scratch=$(mktemp -d "${TMPDIR:-/tmp}/blitzdb-run-XXXXXX") || exit 1
 trap 'rm -rf "$scratch"' EXIT
 
-# install_redis VERSION: installs a Redis that Debian lacks. The tests that compare with it are skipped where it is missing.
-install_redis() {
-    [ ! -x "build/redis-$1/bin/redis-server" ] && command -v micromamba >/dev/null || return 0
-    echo "== installing redis-server $1 from conda-forge"
-    micromamba create -y -q -p "$PWD/build/redis-$1" -c conda-forge "redis-server=$1" </dev/null
+# install_server NAME VERSION: installs a Redis or Valkey that Debian lacks. Tests that need a missing one are skipped.
+install_server() {
+    [ ! -x "build/$1-$2/bin/$1-server" ] && command -v micromamba >/dev/null || return 0
+    echo "== installing $1-server $2 from conda-forge"
+    micromamba create -y -q -p "$PWD/build/$1-$2" -c conda-forge "$1-server=$2" </dev/null
 }
 
 # A newer redis-py than Debian's, as a client of groups.
@@ -202,8 +202,9 @@ for name; do
 done
 install_missing "$needed" || exit 1
 install_libraft || exit 1
-install_redis 7.4 || exit 1 # the version that the server reports
-install_redis 8.8 || exit 1
+install_server redis 7.4 || exit 1 # the version that the server reports
+install_server redis 8.8 || exit 1
+install_server valkey 9.1 || exit 1
 install_redis_py || exit 1
 echo "== building $*"
 build_all "$@" | while read -r preset status; do
