@@ -1,0 +1,69 @@
+/**
+ * @file
+ * @brief Streams the whole database, as of one point in time, to a client.
+ *
+ *     a pool thread:  read view --> encoder --> bzs_backup_write() --> a few chunks --> the worker sends them
+ *
+ * The client's session is suspended meanwhile, and its connection is closed after the last byte. The pool
+ * thread waits whenever the chunks have not been sent yet, so a backup holds a bounded amount of output.
+ *
+ * An encoder sees only committed data that is at least as recent as the request, and in a sharded cluster
+ * only the keys of the slots that the group owns. Of the attachments it sees only the function libraries.
+ *
+ * A failure is logged. The client receives it as an error reply if no byte has been sent yet, or if the
+ * stream is framed. Otherwise the stream just ends early, so a raw format needs its own end marker.
+ */
+#ifndef BLITZDB_SERVER_BACKUP_H
+#define BLITZDB_SERVER_BACKUP_H
+
+#include <blitzdb/read_view.h>
+
+#include "session/call.h"
+
+/** One running backup. */
+struct bzs_backup;
+
+/** What a backup holds besides its keys. It is valid until the encoder's `end` has returned. */
+struct bzs_backup_contents {
+    int64_t time_ms;    /**< The point in time, as a Unix time. */
+    uint64_t key_count; /**< An upper bound. */
+    /** The stored function libraries (scripting/function_store.h). The slice is empty if there are none. */
+    struct bzs_slice functions;
+};
+
+/**
+ * A format. Its functions run in a pool thread, without any lock, and write with bzs_backup_write(). They
+ * return false after a write has failed, or after they have called bzs_backup_fail().
+ */
+struct bzs_backup_encoder {
+    const char *name; /**< The name of the format, for log messages. */
+    /** The bytes are sent as a series of bulk strings, followed by `+OK` or an error. */
+    bool is_framed;
+    bool (*begin)(void *state, struct bzs_backup *backup, const struct bzs_backup_contents *contents);
+    /** Encodes one key. The keys of different databases may be mixed. If it is NULL, no key is read. */
+    bool (*add)(void *state, struct bzs_backup *backup, const blitzdb_read_view_entry *entry);
+    bool (*end)(void *state, struct bzs_backup *backup);
+    /** Frees the state. It is called exactly once, in any thread, even if `begin` was not. It may be NULL. */
+    void (*destroy)(void *state);
+};
+
+/**
+ * Starts a backup for the client of a call, or replies with an error. It takes ownership of `state`. If the
+ * encoder reads keys, the user must be allowed to read every key.
+ *
+ * The command must be declared with ::BZS_ADMIN, ::BZS_NOSCRIPT, ::BZS_NO_MULTI and ::BZS_SEES_DATA.
+ */
+void bzs_backup_start(struct bzs_call *call, const struct bzs_backup_encoder *encoder, void *state);
+
+/**
+ * Appends bytes of any size to the stream, and waits while the client is behind. Small writes are cheap.
+ * Returns false once the backup has failed.
+ */
+bool bzs_backup_write(struct bzs_backup *backup, const void *data, size_t size);
+
+/** Makes the backup fail with a message that has no error code, unless it has failed already. Returns false.
+ */
+bool bzs_backup_fail(struct bzs_backup *backup, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
+
+#endif
