@@ -17,6 +17,7 @@ enum bzx_exit {
     BZX_EXIT_USAGE = 2,      /**< the command line is wrong */
     BZX_EXIT_INCOMPLETE = 3, /**< done, but something had to be left out, which was named */
     BZX_EXIT_DAMAGED = 4,    /**< what was to be read is damaged, cut off, or of a later version */
+    BZX_EXIT_DIFFERENT = 5,  /**< --verify found differences, which were named */
     BZX_EXIT_INTERRUPTED = 130, /**< SIGINT, SIGTERM or SIGHUP ended it early */
 };
 

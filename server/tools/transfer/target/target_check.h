@@ -1,0 +1,43 @@
+/**
+ * @file
+ * @brief The checks that an import makes before it changes a server or a deployment of several groups.
+ *
+ *     bzx_survey_server(&survey, source_client, choice, &failure);    (once for each master of the source)
+ *     bzx_target_read_baseline(deployment, &baseline, &failure);
+ *     bzx_target_check(deployment, &survey, mode, &failure);
+ *     sink = bzx_routing_sink(deployment, mode, &tally, &failure);
+ *     ...
+ *     bzx_target_report_evictions(deployment, &baseline, &tally);
+ */
+#ifndef BLITZDB_TRANSFER_TARGET_CHECK_H
+#define BLITZDB_TRANSFER_TARGET_CHECK_H
+
+#include "put_mode.h"
+#include "survey.h"
+#include "tally.h"
+#include "target/deployment.h"
+
+/** The state of the target before the run. */
+struct bzx_target_baseline {
+    uint64_t keys;                    /**< the keys of all groups */
+    uint64_t evicted[BZX_GROUPS_MAX]; /**< the keys that each leader had evicted */
+    char run_ids[BZX_GROUPS_MAX][64]; /**< the run of each leader, or "-" */
+};
+
+/** Reads the state of every group. */
+bool bzx_target_read_baseline(struct bzx_deployment *deployment, struct bzx_target_baseline *baseline_out,
+                              struct bzx_failure *failure);
+
+/**
+ * Fails if the target certainly cannot take what the survey describes, because it lacks a database or has too
+ * little memory. Prints a warning on standard error if that is in doubt. The target is not changed. Whether
+ * it may hold keys is decided by bzx_put_rule_admits(), with the keys of the baseline.
+ */
+bool bzx_target_check(struct bzx_deployment *deployment, const struct bzx_survey *survey,
+                      enum bzx_put_mode mode, struct bzx_failure *failure);
+
+/** Counts the keys that the target has evicted since the baseline as left out, and names the fix. */
+void bzx_target_report_evictions(struct bzx_deployment *deployment,
+                                 const struct bzx_target_baseline *baseline, struct bzx_tally *tally);
+
+#endif
