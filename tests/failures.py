@@ -3,13 +3,22 @@
 
 It prints the output of each failed test, followed by the command that repeats that test alone. COMMAND is the prefix
 that a test command needs on this machine.
+
+failures.py --digest PRESET prints only a few lines for each failed test, for a log of which only the end is kept.
 """
 
 import re
 import shlex
 import sys
 import xml.etree.ElementTree as ElementTree
+from collections.abc import Iterator
 from pathlib import Path
+
+# Lines that name the fault, but are followed by much other output.
+FINDING = re.compile(r"^SUMMARY: \w+Sanitizer|runtime error:|Assertion .* failed|^\[FAIL\]")
+SEED = re.compile(r"(?i)seed[ =:]+\d")
+FRAME = re.compile(r'^File "(?:.*/)?tests/(.*)", line (\d+), in (.*)')
+LINE_SIZE_MAX = 300
 
 
 def repeating(preset: str, name: str, output: str, prefix: list[str]) -> str:
@@ -21,18 +30,44 @@ def repeating(preset: str, name: str, output: str, prefix: list[str]) -> str:
     return shlex.join([*prefix, "ctest", "--preset", preset, "-R", f"^{re.escape(name)}$"])
 
 
-def main(preset: str, *prefix: str) -> None:
-    """Prints one part for each test that failed or was skipped."""
+def failed_tests(preset: str) -> Iterator[tuple[str, str, str]]:
+    """Yields the name, a heading and the output of each test that failed or was skipped."""
     for test in ElementTree.parse(f"build/{preset}/junit.xml").iter("testcase"):
         if test.get("status") == "run":
             continue
         name = test.get("name", "")
-        output = (test.findtext("system-out") or "").rstrip()
-        command = repeating(preset, name, output, list(prefix))
         seconds = float(test.get("time", 0))
         outcome = f"failed after {seconds:.0f} s" if test.get("status") == "fail" else "was skipped"
-        print(f"== {preset}: {name} {outcome}\n{output}\n== repeat it: {command}")
+        yield name, f"{preset}: {name} {outcome}", (test.findtext("system-out") or "").rstrip()
+
+
+def essentials(output: str) -> list[str]:
+    """Returns the first finding of a checker, the last seed, the calls of a Python traceback, and the last lines."""
+    lines = [line.strip() for line in output.splitlines() if line.strip(" ^~")]
+    findings = [line for line in lines if FINDING.search(line)]
+    seeds = [line for line in lines if SEED.search(line)]
+    frames = [f"{Path(frame[1]).name}:{frame[2]}" for frame in map(FRAME.match, lines) if frame]
+    calls = ["at " + " > ".join(frames[-8:])] if frames else []
+    last = lines[-2:] if frames else lines[-3:]
+    return list(dict.fromkeys([*findings[:1], *seeds[-1:], *calls, *last]))
+
+
+def print_digest(preset: str) -> None:
+    """Prints at most six lines for each failed test."""
+    for _, heading, output in failed_tests(preset):
+        print(heading)
+        for line in essentials(output):
+            print("    " + line[:LINE_SIZE_MAX])
+
+
+def print_outputs(preset: str, *prefix: str) -> None:
+    """Prints the whole output of each failed test."""
+    for name, heading, output in failed_tests(preset):
+        print(f"== {heading}\n{output}\n== repeat it: {repeating(preset, name, output, list(prefix))}")
 
 
 if __name__ == "__main__":
-    main(*sys.argv[1:])
+    if sys.argv[1] == "--digest":
+        print_digest(sys.argv[2])
+    else:
+        print_outputs(*sys.argv[1:])

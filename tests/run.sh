@@ -3,8 +3,8 @@
 #
 # PRESET is dev (the default), asan, tsan, release, clang (builds only) or docs (doxygen without a warning). Each is
 # tested while the next ones are built. A second run installs and builds nothing twice. Behind the tests of a preset
-# stands what each failed one printed, with the command that repeats it alone. The last lines say for each preset how
-# many tests passed.
+# stands what each failed one printed, with the command that repeats it alone. The last lines are a digest of all
+# failures, and say for each preset how many tests passed.
 #
 # `sh tests/run.sh quick` is for the inner loop: it builds preset dev and leaves out the tests with the label "long".
 # Where the variable CI is set, a skipped test counts as a failure.
@@ -164,8 +164,10 @@ run_tests() {
     [ "$status" = 0 ] || [ "$bad" != 0 ] || bad=1
     [ "$left_out" = 0 ] && text= || text=", $left_out skipped"
     note "$1" $((all - bad - left_out)) "$bad" "$text"
+    [ "$bad" != 0 ] || return 0
     # shellcheck disable=SC2086
-    [ "$bad" = 0 ] || /usr/bin/python3 tests/failures.py "$1" $fixed_addresses
+    /usr/bin/python3 tests/failures.py "$1" $fixed_addresses
+    /usr/bin/python3 tests/failures.py --digest "$1" >>"$scratch/digest"
 }
 
 # finish PRESET STATUS: what is left to do when the build has ended.
@@ -173,6 +175,8 @@ finish() {
     if [ "$2" != 0 ]; then
         tail -n 80 "$scratch/$1.log"
         note "$1" 0 1 " (build)"
+        echo "$1: the build failed" >>"$scratch/digest"
+        grep -E 'error:|Error|warning:' "$scratch/$1.log" | head -n 3 | cut -c 1-300 | sed 's/^/    /' >>"$scratch/digest"
         return
     fi
     case $1 in
@@ -213,6 +217,10 @@ done
 for name; do
     grep -q "^$name: " "$scratch/summary" || note "$name" 0 1 " (no result)"
 done
+if [ -s "$scratch/digest" ]; then
+    echo "== failures at commit $(git rev-parse --short HEAD 2>/dev/null)${TEST_SEED:+ with TEST_SEED=$TEST_SEED}"
+    cat "$scratch/digest"
+fi
 echo "== summary"
 cat "$scratch/summary"
 ! grep -qv ", 0 failed" "$scratch/summary"
