@@ -45,7 +45,7 @@ def random_key(chance, number):
         return b""
     kind = chance.randrange(3)
     if kind == 0:
-        return chance.randbytes(chance.randrange(20)) + b"%d" % number
+        return chance.randbytes(chance.randrange(20)) + b":%d" % number  # A random digit must not extend the number.
     if kind == 1:
         return ('ключ:%d:\r\n"é' % number).encode()
     return b"key:%d" % number
