@@ -99,7 +99,8 @@ def failover_within_a_key(source, target):
         until(lambda: ranges(source.leader()) == [(*ALL, target.leader().port)], "the slots have moved")
         victim.start()
         rest(source.settle(), target.settle())
-        until(lambda: all(contents(member) == before for member in target.members), "all members have the keys")
+        for member in target.members:  # A follower returns MOVED until it has applied the new slot map.
+            until(lambda: member.attempt(lambda: contents(member)) == before, "%s has the keys" % member)
         same((source.leader().ask("DBSIZE"), info(source.leader(), "move_error")), (0, ""))
         source, target = target, source
 
