@@ -27,6 +27,7 @@
 #include <blitzdb/geo.h>
 #include <blitzdb/list.h>
 #include <blitzdb/query.h>
+#include <blitzdb/read_view.h>
 #include <blitzdb/scan.h>
 #include <blitzdb/stream.h>
 #include <blitzdb/types.h>
@@ -220,6 +221,23 @@ BLITZDB_API int blitzdb_pack_stream_entry(void *user, blitzdb_stream_entry *entr
  * @since 0.1.1
  */
 BLITZDB_API void blitzdb_pack_scan_entry(void *user, const blitzdb_scan_entry *entry);
+
+/**
+ * @brief Appends a key of a read view to the buffer. It is a ::blitzdb_read_view_fn.
+ *
+ * It appends an element with the key, the value of a string, and the expiry. The score is 256 times the
+ * number of the keyspace, plus the ::blitzdb_type.
+ *
+ * @param[in,out] user a ::blitzdb_packed_elements.
+ * @param[in] entry the key.
+ * @return 0 to continue; nonzero if an allocation has failed.
+ * @par Threads
+ * one thread at a time for each buffer.
+ * @par Complexity
+ * linear in the bytes, amortised.
+ * @since 0.1.2
+ */
+BLITZDB_API int blitzdb_pack_read_view_entry(void *user, const blitzdb_read_view_entry *entry);
 
 /**
  * @brief Appends a result row of a query to the buffer. It is a ::blitzdb_row_fn.

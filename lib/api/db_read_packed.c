@@ -152,6 +152,12 @@ void blitzdb_pack_scan_entry(void *user, const blitzdb_scan_entry *entry) {
                                                   entry->value_size, 0, entry->expire_at_ms});
 }
 
+int blitzdb_pack_read_view_entry(void *user, const blitzdb_read_view_entry *entry) {
+    return blitzdb_pack_element(
+        user, &(blitzdb_element){entry->key, entry->key_size, entry->value, entry->value_size,
+                                 entry->keyspace * 256 + entry->type, entry->expire_at_ms});
+}
+
 int blitzdb_pack_row(void *user, const blitzdb_row *row) {
     int status = blitzdb_pack_element(
         user, &(blitzdb_element){row->key.data, row->key.size, .score = (double)row->column_count});
