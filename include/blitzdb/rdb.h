@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The building blocks of dump.h, to read RDB files or to convert payloads without storing them.
+ * @brief The building blocks of dump.h, to read and write RDB files or to convert payloads.
  *
  * A payload consists of one byte for the encoding, the value, 2 bytes of version and 8 bytes of CRC-64. An
  * RDB file has the key between the encoding and the value. Keys and other strings in such a file are decoded
@@ -126,6 +126,69 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_rdb_encode(const blitzdb_en
                                                                 const blitzdb_element elements[],
                                                                 unsigned flags, void **payload_out,
                                                                 size_t *size_out);
+
+/** One key that is written to an RDB file. */
+typedef struct blitzdb_rdb_key {
+    const void *key;      /**< the key */
+    size_t key_size;      /**< its size */
+    int64_t expire_at_ms; /**< Unix time in milliseconds, 0: never */
+    uint32_t type;        /**< ::blitzdb_type */
+    uint32_t reserved;    /**< must be zero */
+    /** The handle of a value, or the collection of a read view's entry; NULL if `elements` are given. */
+    blitzdb *collection;
+    size_t count;                    /**< the number of `elements` */
+    const blitzdb_element *elements; /**< as for blitzdb_rdb_encode() */
+} blitzdb_rdb_key;
+
+/** The parts of a value that a version of RDB cannot hold, combined with `|`. */
+enum blitzdb_rdb_loss {
+    BLITZDB_RDB_LOST_FIELD_EXPIRIES = 1, /**< the fields of a hash were written without their expiries */
+    BLITZDB_RDB_LOST_LATE_EXPIRIES = 2,  /**< expiries of fields were lowered to the year 10889 */
+    BLITZDB_RDB_LOST_STREAM_COUNTERS =
+        4, /**< the counts of entries added and read, and the highest deleted id */
+    BLITZDB_RDB_LOST_ACTIVE_TIMES = 8,   /**< the times when consumers were last active */
+    BLITZDB_RDB_LOST_UNOWNED_STATE = 16, /**< pending entries without a consumer were given to one */
+};
+
+/** How a key was written. */
+typedef struct blitzdb_rdb_outcome {
+    uint32_t version; /**< the ::blitzdb_rdb_version that introduced the encoding that was used */
+    uint32_t losses;  /**< ::blitzdb_rdb_loss */
+} blitzdb_rdb_outcome;
+
+/**
+ * @brief Receives the next bytes of an RDB file. No lock is held, so it may block.
+ *
+ * @param[in] user the pointer that was passed with the callback.
+ * @param[in] data,size the bytes, which are valid during the callback only.
+ * @return 0 to continue. Any other value ends the call with ::BLITZDB_CANCELED.
+ */
+typedef int (*blitzdb_rdb_output_fn)(void *user, const void *data, size_t size);
+
+/**
+ * @brief Writes the expiry, the encoding, the name and the value of a key as an RDB file holds them.
+ *
+ * It uses the oldest encoding that holds the value. The output comes in pieces, so the call needs only a few
+ * KiB of memory and room for one entry of a stream.
+ *
+ * @param[in] key the key and its value.
+ * @param[in] version the newest version that the reader knows: 9 to 14, or ::BLITZDB_RDB_VALKEY_9.
+ * @param[in] output,user receives the bytes. After a failure they may be incomplete.
+ * @param[out] outcome_out the version that the key needs, and what `version` could not hold.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_NOT_FOUND the collection is empty, and nothing was written.
+ * @retval BLITZDB_CANCELED `output` has ended the call.
+ * @retval BLITZDB_WRONG_TYPE the collection has another type.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
+ * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Complexity
+ * linear in the size of the value.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_rdb_write(const blitzdb_rdb_key *key, uint32_t version,
+                                                               blitzdb_rdb_output_fn output, void *user,
+                                                               blitzdb_rdb_outcome *outcome_out);
 
 /**
  * @brief Computes the checksum of payloads and RDB files, the reflected CRC-64 with Jones's polynomial.

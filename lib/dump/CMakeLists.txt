@@ -9,5 +9,6 @@ target_sources(
             payload.c
             stream_write.c
             db_rdb.c
+            db_rdb_write.c
             db_dump.c
             db_restore.c)

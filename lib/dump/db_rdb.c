@@ -1,6 +1,4 @@
 /** The calls of rdb.h that need no database. */
-#include <math.h>
-
 #include "dump/payload.h"
 #include "os/env_table.h"
 #include "write/core.h"
@@ -37,31 +35,17 @@ blitzdb_status blitzdb_rdb_decode(const blitzdb_env *env, const blitzdb_rdb_valu
     return unpack.from.status;
 }
 
-static blitzdb_status check_element(uint32_t type, const blitzdb_element *element) {
-    if ((type == BLITZDB_TYPE_SORTED_SET && isnan(element->score)) ||
-        (type == BLITZDB_TYPE_HASH && element->expire_at_ms < 0))
-        return BLITZDB_INVALID;
-    blitzdb_status status = bzd_check_bytes(element->data, element->size);
-    return status == BLITZDB_OK && type == BLITZDB_TYPE_HASH
-               ? bzd_check_bytes(element->value, element->value_size)
-               : status;
-}
-
 blitzdb_status blitzdb_rdb_encode(const blitzdb_env *env, uint32_t type, size_t count,
                                   const blitzdb_element elements[], unsigned flags, void **payload_out,
                                   size_t *size_out) {
     blitzdb_env complete;
-    if (type < BLITZDB_TYPE_STRING || type > BLITZDB_TYPE_LIST || count == 0 ||
-        (type == BLITZDB_TYPE_STRING && count > 1) || elements == NULL || flags > BLITZDB_DUMP_FOR_VALKEY ||
-        payload_out == NULL || size_out == NULL || bzd_env_complete(env, &complete) != BLITZDB_OK)
+    if (flags > BLITZDB_DUMP_FOR_VALKEY || payload_out == NULL || size_out == NULL ||
+        bzd_env_complete(env, &complete) != BLITZDB_OK)
         return BLITZDB_INVALID;
     struct bzd_rdb_outline outline = {.type = type, .is_for_valkey = flags != 0};
-    for (size_t i = 0; i < count; i++) {
-        blitzdb_status status = check_element(type, &elements[i]);
-        if (status != BLITZDB_OK)
-            return status;
-        (void)bzd_rdb_outline_add(&outline, &elements[i]);
-    }
+    blitzdb_status status = bzd_rdb_outline_add_all(&outline, count, elements);
+    if (status != BLITZDB_OK)
+        return status;
     struct bzd_rdb_payload payload = {.env = &complete};
     bzd_rdb_payload_begin(&payload, &outline);
     for (size_t i = 0; i < count; i++)

@@ -55,6 +55,12 @@ enum bzd_rdb_encoding {
     BZD_RDB_ARRAY = 28,
 };
 
+/** In a file, this byte and 8 bytes of Unix time in milliseconds come before a key that expires. */
+enum { BZD_RDB_EXPIRY_MS = 0xFC };
+
+/** Redis refuses a file in which a field of a hash expires later than this. */
+#define BZD_RDB_FIELD_EXPIRE_MAX_MS (((int64_t)1 << 48) - 1)
+
 /** First bytes of lengths and strings. */
 enum {
     BZD_RDB_LENGTH_14 = 0x40,

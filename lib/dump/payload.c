@@ -1,6 +1,9 @@
 #include "dump/payload.h"
 
+#include <math.h>
 #include <string.h>
+
+#include "write/core.h"
 
 enum { PAYLOAD_CAPACITY = 256 };
 
@@ -13,13 +16,78 @@ int bzd_rdb_outline_add(void *outline, const blitzdb_element *element) {
     return 0;
 }
 
+static blitzdb_status check_element(uint32_t type, const blitzdb_element *element) {
+    if ((type == BLITZDB_TYPE_SORTED_SET && isnan(element->score)) ||
+        (type == BLITZDB_TYPE_HASH && element->expire_at_ms < 0))
+        return BLITZDB_INVALID;
+    blitzdb_status status = bzd_check_bytes(element->data, element->size);
+    return status == BLITZDB_OK && type == BLITZDB_TYPE_HASH
+               ? bzd_check_bytes(element->value, element->value_size)
+               : status;
+}
+
+blitzdb_status bzd_rdb_outline_add_all(struct bzd_rdb_outline *outline, size_t count,
+                                       const blitzdb_element elements[]) {
+    const uint32_t type = outline->type;
+    if (type < BLITZDB_TYPE_STRING || type > BLITZDB_TYPE_LIST || count == 0 ||
+        (type == BLITZDB_TYPE_STRING && count > 1) || elements == NULL)
+        return BLITZDB_INVALID;
+    for (size_t i = 0; i < count; i++) {
+        blitzdb_status status = check_element(type, &elements[i]);
+        if (status != BLITZDB_OK)
+            return status;
+        (void)bzd_rdb_outline_add(outline, &elements[i]);
+    }
+    return BLITZDB_OK;
+}
+
+static bool is_allocated(const struct bzd_rdb_payload *payload) {
+    return payload->data != NULL && (payload->output == NULL || payload->data != payload->output->buffer);
+}
+
+void bzd_rdb_payload_discard(struct bzd_rdb_payload *payload) {
+    if (is_allocated(payload))
+        bzd_free(payload->env, payload->data);
+    payload->data = NULL;
+}
+
+static void pass_on(struct bzd_rdb_payload *payload, const void *data, size_t size) {
+    struct bzd_rdb_output *output = payload->output;
+    if (payload->data == NULL || size == 0 || output->receive(output->user, data, size) == 0)
+        return;
+    output->is_canceled = true;
+    bzd_rdb_payload_discard(payload);
+}
+
+void bzd_rdb_payload_flush(struct bzd_rdb_payload *payload) {
+    if (payload->output == NULL)
+        return;
+    pass_on(payload, payload->data, payload->size);
+    payload->size = 0;
+}
+
+static void grow(struct bzd_rdb_payload *payload, size_t size) {
+    const bool is_moved = !is_allocated(payload);
+    payload->capacity += payload->capacity / 2 + size;
+    char *larger = is_moved ? bzd_alloc(payload->env, payload->capacity)
+                            : bzd_realloc(payload->env, payload->data, payload->capacity);
+    if (larger == NULL)
+        bzd_rdb_payload_discard(payload);
+    else if (is_moved)
+        memcpy(larger, payload->data, payload->size);
+    payload->data = larger;
+}
+
 void bzd_rdb_put_bytes(struct bzd_rdb_payload *payload, const void *data, size_t size) {
     if (payload->data != NULL && size > payload->capacity - payload->size) {
-        payload->capacity += payload->capacity / 2 + size;
-        char *larger = bzd_realloc(payload->env, payload->data, payload->capacity);
-        if (larger == NULL)
-            bzd_free(payload->env, payload->data);
-        payload->data = larger;
+        if (payload->output == NULL || payload->is_held)
+            grow(payload, size);
+        else
+            bzd_rdb_payload_flush(payload);
+        if (size > payload->capacity) {
+            pass_on(payload, data, size);
+            return;
+        }
     }
     if (payload->data == NULL || size == 0)
         return;
@@ -66,10 +134,19 @@ void bzd_rdb_put_string(struct bzd_rdb_payload *payload, const void *data, size_
 
 void bzd_rdb_payload_begin_as(struct bzd_rdb_payload *payload, enum bzd_rdb_encoding encoding,
                               unsigned version) {
-    *payload = (struct bzd_rdb_payload){
-        payload->env,      bzd_alloc(payload->env, PAYLOAD_CAPACITY), 0, PAYLOAD_CAPACITY, encoding,
-        .version = version};
+    const struct bzd_rdb_output *output = payload->output;
+    payload->data = output != NULL ? output->buffer : bzd_alloc(payload->env, PAYLOAD_CAPACITY);
+    payload->size = 0;
+    payload->capacity = output != NULL ? BZD_RDB_OUTPUT_SIZE : PAYLOAD_CAPACITY;
+    payload->encoding = encoding;
+    payload->version = version;
+    if (output != NULL && output->key->expire_at_ms != 0) {
+        bzd_rdb_put_number(payload, BZD_RDB_EXPIRY_MS, 1);
+        bzd_rdb_put_number(payload, (uint64_t)output->key->expire_at_ms, 8);
+    }
     bzd_rdb_put_number(payload, encoding, 1);
+    if (output != NULL)
+        bzd_rdb_put_string(payload, output->key->key, output->key->key_size);
 }
 
 void bzd_rdb_payload_begin(struct bzd_rdb_payload *payload, const struct bzd_rdb_outline *outline) {

@@ -11,6 +11,9 @@
  * Any version is read, because an encoding never changes its meaning. The writer uses the plain encodings
  * without LZF, and version 9, which every server since Redis 5 accepts. Fields that expire need a later
  * version, and so may streams (stream_write.h).
+ *
+ * The same functions write a key of an RDB file (`struct bzd_rdb_output`). It has no footer, and its bytes
+ * are passed on whenever the buffer is full.
  */
 #ifndef BZD_RDB_PAYLOAD_H
 #define BZD_RDB_PAYLOAD_H
@@ -28,14 +31,32 @@ struct bzd_rdb_outline {
 /** Adds an element to an outline. It is a ::blitzdb_element_fn. */
 int bzd_rdb_outline_add(void *outline, const blitzdb_element *element);
 
-/** A payload that is being written. The caller sets `env` before it is begun. */
+/** Checks the elements of a value that is not a stream, and adds them to an outline that has their type. */
+blitzdb_status bzd_rdb_outline_add_all(struct bzd_rdb_outline *outline, size_t count,
+                                       const blitzdb_element elements[]);
+
+enum { BZD_RDB_OUTPUT_SIZE = 4096 };
+
+/** The receiver of a key of an RDB file. */
+struct bzd_rdb_output {
+    const blitzdb_rdb_key *key;
+    blitzdb_rdb_output_fn receive;
+    void *user;
+    char *buffer; /**< has ::BZD_RDB_OUTPUT_SIZE bytes, and is used until held bytes outgrow it */
+    bool is_canceled;
+};
+
+/** A payload that is being written. The caller sets `env` and `output` before it is begun. */
 struct bzd_rdb_payload {
     const blitzdb_env *env;
-    char *data; /**< NULL after an allocation has failed */
+    char *data; /**< NULL after an allocation or the output has failed */
     size_t size, capacity;
     enum bzd_rdb_encoding encoding;
     struct bzd_rdb_outline outline;
     unsigned version;
+    struct bzd_rdb_output *output; /**< NULL if the payload is built in memory */
+    bool is_held;                  /**< The bytes will still be changed, so the buffer grows instead. */
+    uint32_t losses;               /**< ::blitzdb_rdb_loss */
 };
 
 void bzd_rdb_payload_begin(struct bzd_rdb_payload *payload, const struct bzd_rdb_outline *outline);
@@ -49,6 +70,12 @@ int bzd_rdb_payload_add(void *payload, const blitzdb_element *element);
 
 /** Writes the footer and hands the payload out. Returns NO_MEMORY if any write has failed. */
 blitzdb_status bzd_rdb_payload_end(struct bzd_rdb_payload *payload, void **data_out, size_t *size_out);
+
+/** Passes the buffered bytes to the output, if the payload has one. */
+void bzd_rdb_payload_flush(struct bzd_rdb_payload *payload);
+
+/** Frees the buffer. Later writes are ignored. */
+void bzd_rdb_payload_discard(struct bzd_rdb_payload *payload);
 
 /* These functions write the pieces of a value. */
 void bzd_rdb_put_bytes(struct bzd_rdb_payload *payload, const void *data, size_t size);

@@ -12,9 +12,10 @@ struct rdb_writer {
     blitzdb_status status;
     unsigned version;
     uint32_t nodes;
+    bool has_disputed_size; /* Redis 8.8 and older servers encode the size of an item differently. */
     struct {
         blitzdb_stream_id id;
-        size_t at, names_at, name_count, items;
+        size_t at, names_at, name_count, items, bytes;
         unsigned entries; /* 0 if no node is open */
     } node;
     blitzdb_stream_reader group;
@@ -101,6 +102,7 @@ static void put_item(struct rdb_writer *writer, const void *data, size_t size) {
 }
 
 static void begin_node(struct rdb_writer *writer, blitzdb_stream_entry first) {
+    writer->to->is_held = true;
     bzd_rdb_put_length(writer->to, sizeof first.id);
     put_raw_id(writer->to, first.id);
     writer->node.id = first.id;
@@ -124,8 +126,40 @@ static void end_node(struct rdb_writer *writer) {
     amend(to, at, to->size - at, 4);
     amend(to, at + AT_ITEMS, writer->node.items < UINT16_MAX ? writer->node.items : UINT16_MAX, 2);
     amend(to, at + AT_ENTRIES, writer->node.entries, 1);
+    to->is_held = false;
+    bzd_rdb_payload_flush(to);
+}
+
+/** Returns true if an item with this many bytes has a size that end_item() writes in two ways. */
+static bool is_disputed(size_t size) {
+    enum { HEADER_SIZE = 5 };
+    const size_t next = size + HEADER_SIZE + 1;
+    return next == (size_t)1 << 14 || next == (size_t)1 << 21 || next == (size_t)1 << 28;
+}
+
+/**
+ * Adds an entry to the current node, and returns true if the node is then full. The rule does not depend on
+ * the encoded bytes, so that the nodes can be counted without writing them.
+ */
+static bool fill_node(struct rdb_writer *writer, blitzdb_stream_entry entry) {
+    enum { ITEM_OVERHEAD = 2 };
+    for (blitzdb_element field; blitzdb_stream_next_field(&entry, &field);) {
+        writer->node.bytes += field.size + field.value_size + ITEM_OVERHEAD;
+        writer->has_disputed_size |= is_disputed(field.size) || is_disputed(field.value_size);
+    }
+    return ++writer->node.entries == LISTPACK_ENTRIES || writer->node.bytes >= LISTPACK_BYTES;
+}
+
+static void forget_node(struct rdb_writer *writer) {
     memset(&writer->node, 0, sizeof writer->node);
-    writer->nodes++;
+}
+
+static int count_entry(void *user, blitzdb_stream_entry *entry) {
+    struct rdb_writer *writer = user;
+    writer->nodes += writer->node.entries == 0;
+    if (fill_node(writer, *entry))
+        forget_node(writer);
+    return 0;
 }
 
 static bool has_names_of_node(const struct rdb_writer *writer, blitzdb_stream_entry entry) {
@@ -146,8 +180,9 @@ static bool has_names_of_node(const struct rdb_writer *writer, blitzdb_stream_en
 
 static int put_entry(void *user, blitzdb_stream_entry *entry) {
     struct rdb_writer *writer = user;
-    if (writer->node.entries++ == 0)
+    if (writer->node.entries == 0)
         begin_node(writer, *entry);
+    const bool is_full = fill_node(writer, *entry);
     bool is_same = has_names_of_node(writer, *entry);
     size_t first = writer->node.items;
     put_integer(writer, is_same ? BZD_RDB_ENTRY_SAME_NAMES : 0);
@@ -161,18 +196,19 @@ static int put_entry(void *user, blitzdb_stream_entry *entry) {
         put_item(writer, field.value, field.value_size);
     }
     put_integer(writer, writer->node.items - first);
-    if (writer->node.entries == LISTPACK_ENTRIES || writer->to->size - writer->node.at >= LISTPACK_BYTES)
+    if (is_full) {
         end_node(writer);
+        forget_node(writer);
+    }
     return writer->to->data == NULL;
 }
 
 static void put_entries_and_ids(struct rdb_writer *writer, const blitzdb_stream_info *info) {
-    size_t count_at = reserve_length(writer->to);
+    bzd_rdb_put_length(writer->to, writer->nodes);
     if (info->length > 0)
         note(writer, blitzdb_stream_range(writer->stream, NULL, 0, NULL, put_entry, writer, NULL));
     if (writer->node.entries > 0)
         end_node(writer);
-    amend_length(writer->to, count_at, writer->nodes);
     bzd_rdb_put_length(writer->to, info->length);
     put_id(writer->to, info->last_id);
     if (writer->version >= BLITZDB_RDB_REDIS_7) {
@@ -255,8 +291,13 @@ static int put_group(void *user, const blitzdb_stream_group *group) {
     return show_pending(writer, writer->group, put_unowned);
 }
 
-static void need(struct rdb_writer *writer, unsigned version) {
-    if (version > writer->version && version <= writer->options.stream_version)
+/** Raises the version for a part of the stream, or records the loss of that part if it may not. */
+static void need(struct rdb_writer *writer, unsigned version, uint32_t loss) {
+    const bool is_foreign =
+        version > BLITZDB_RDB_REDIS_7_2 && (writer->options.flags & BLITZDB_DUMP_FOR_VALKEY) != 0;
+    if (is_foreign || version > writer->options.stream_version)
+        writer->to->losses |= loss;
+    else if (version > writer->version)
         writer->version = version;
 }
 
@@ -272,9 +313,9 @@ static int need_for_group(void *user, const blitzdb_stream_group *group) {
     note(writer,
          blitzdb_stream_list_consumers(writer->stream, NULL, 0, &all, subtract_owned, &unowned, NULL));
     if (group->consumers > 0)
-        need(writer, BLITZDB_RDB_REDIS_7_2);
-    if (unowned > 0 && (writer->options.flags & BLITZDB_DUMP_FOR_VALKEY) == 0)
-        need(writer, BLITZDB_RDB_REDIS_8_8);
+        need(writer, BLITZDB_RDB_REDIS_7_2, BLITZDB_RDB_LOST_ACTIVE_TIMES);
+    if (unowned > 0)
+        need(writer, BLITZDB_RDB_REDIS_8_8, BLITZDB_RDB_LOST_UNOWNED_STATE);
     return 0;
 }
 
@@ -291,10 +332,16 @@ blitzdb_status bzd_rdb_stream_write(struct bzd_rdb_payload *payload, blitzdb *st
     note(&writer, blitzdb_stream_describe(stream, NULL, 0, &info));
     if (info.groups > 0 || info.added != info.length ||
         (info.max_removed_id.ms | info.max_removed_id.sequence) != 0)
-        need(&writer, BLITZDB_RDB_REDIS_7);
+        need(&writer, BLITZDB_RDB_REDIS_7, BLITZDB_RDB_LOST_STREAM_COUNTERS);
     note(&writer, blitzdb_stream_list_groups(stream, NULL, 0, NULL, 0, need_for_group, &writer, NULL));
-    bzd_rdb_payload_begin_as(payload, encodings[writer.version], writer.version);
     const bool is_bare = (options->flags & BLITZDB_DUMP_WITHOUT_ENTRIES) != 0;
+    if (!is_bare && info.length > 0)
+        note(&writer, blitzdb_stream_range(stream, NULL, 0, NULL, count_entry, &writer, NULL));
+    forget_node(&writer);
+    /* An older Redis would load the newer size from a file unchecked, but it refuses the newer encoding. */
+    if (writer.has_disputed_size && payload->output != NULL)
+        need(&writer, BLITZDB_RDB_REDIS_8_8, 0);
+    bzd_rdb_payload_begin_as(payload, encodings[writer.version], writer.version);
     put_entries_and_ids(&writer, is_bare ? &(blitzdb_stream_info){.added = info.added} : &info);
     bzd_rdb_put_length(payload, info.groups);
     note(&writer, blitzdb_stream_list_groups(stream, NULL, 0, NULL, 0, put_group, &writer, NULL));

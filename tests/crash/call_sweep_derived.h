@@ -98,6 +98,11 @@ static blitzdb_status do_restore_stream(struct probe *probe) {
 }
 
 /** The payload that it encodes is large enough to grow, and the list that it decodes is compressed. */
+static int discard_rdb(void *user, const void *data, size_t size) {
+    (void)user, (void)data, (void)size;
+    return 0;
+}
+
 static blitzdb_status do_rdb(struct probe *probe) {
     static const char long_text[1000];
     static const char list[] = "\1\xc3\5\x0a\0a\xe0\0\0";
@@ -109,6 +114,9 @@ static blitzdb_status do_rdb(struct probe *probe) {
     size_t size = 0;
     blitzdb_status status = blitzdb_rdb_decode(env, &value, NULL, NULL, &size);
     status = status == BLITZDB_OK ? blitzdb_rdb_load(probe->db, &value, &loaded) : status;
+    const blitzdb_rdb_key key = {.type = BLITZDB_TYPE_LIST, .collection = blitzdb_value_handle(loaded)};
+    if (status == BLITZDB_OK)
+        status = blitzdb_rdb_write(&key, value.version, discard_rdb, NULL, &(blitzdb_rdb_outcome){0});
     if (status == BLITZDB_OK)
         status = blitzdb_rdb_encode(env, blitzdb_rdb_type(1, value.version), 1, &element, 0, &payload, &size);
     status = status == BLITZDB_OK ? blitzdb_rdb_verify(payload, size, &value) : status;

@@ -66,7 +66,7 @@ TOOL_FOLDERS = {
     "crashtest": ("common",),
     "top": ("common",),
     "transfer": ("common", "check", "server/process/replay.h", "server/protocol/rdb/cursor.h",
-                 "server/protocol/rdb/rdb_file.h", "server/protocol/rdb/libraries.h"),
+                 "server/protocol/rdb/rdb_file.h", "server/protocol/rdb/libraries.h", "server/protocol/rdb/rdb_writer.h"),
 }
 TEXT_SUFFIXES = ".c .cc .h .hpp .py .sh .js .mjs .cjs .ts .lua .txt .cmake .in .md".split()
 SOURCE_FOLDERS = ("include", "lib", "server", "examples", "tests")
@@ -220,7 +220,8 @@ def check_tools(check):
             check.report(check.root / "server/tools" / folder, 1, "is not in TOOL_FOLDERS of tests/style")
             continue
         folders = [folder] + [name for name in TOOL_FOLDERS[folder] if not name.endswith(".h")]
-        known = {path.name for name in folders for path in check.files(".h", folders=(f"server/tools/{name}",))}
+        roots = [f"server/tools/{name}" for name in folders]
+        known = {str(path.relative_to(check.root / root)) for root in roots for path in check.files(".h", folders=(root,))}
         known |= {re.sub("^server/(tools/.*/)?", "", name) for name in TOOL_FOLDERS[folder] if name.endswith(".h")}
         known |= {f"base/{path.name}" for path in check.files(".h", folders=("server/base",))}
         for path in check.files(".c", ".h", folders=(f"server/tools/{folder}",)):

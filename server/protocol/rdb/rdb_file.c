@@ -4,23 +4,9 @@
 #include <string.h>
 
 #include "protocol/rdb/libraries.h"
+#include "protocol/rdb/rdb_format.h"
 
-enum mark {
-    ENCODING_MODULE = 7,
-    ENCODING_ARRAY = 28,
-    MARK_SLOT = 244,
-    MARK_MODULE = 247,
-    MARK_IDLE_TIME = 248,
-    MARK_FREQUENCY = 249,
-    MARK_PROPERTY = 250,
-    MARK_KEY_COUNTS = 251,
-    MARK_EXPIRY_MS = 252,
-    MARK_EXPIRY_S = 253,
-    MARK_KEYSPACE = 254,
-    MARK_END = 255,
-};
-
-enum { HEADER_SIZE = 9, FIRST_VERSION_WITH_CRC = 5 };
+enum { ENCODING_MODULE = 7, ENCODING_ARRAY = 28, FIRST_VERSION_WITH_CRC = 5 };
 
 /*
  * The records that are skipped, and their layouts. L is a length, S a string, a digit that many bytes, M the
@@ -33,12 +19,11 @@ static const struct skipped {
 } skipped[] = {
     {ENCODING_MODULE, "LM", "key of a module"},
     {ENCODING_ARRAY, "A", "key of type array"},
-    {MARK_MODULE, "LM", "state of a module"},
-    {MARK_SLOT, "LLL", NULL},
-    {MARK_IDLE_TIME, "L", NULL},
-    {MARK_FREQUENCY, "1", NULL},
-    {MARK_PROPERTY, "SS", NULL},
-    {MARK_KEY_COUNTS, "LL", NULL},
+    {BZS_RDB_MARK_MODULE, "LM", "state of a module"},
+    {BZS_RDB_MARK_SLOT, "LLL", NULL},
+    {BZS_RDB_MARK_IDLE_TIME, "L", NULL},
+    {BZS_RDB_MARK_FREQUENCY, "1", NULL},
+    {BZS_RDB_MARK_KEY_COUNTS, "LL", NULL},
 };
 
 /**
@@ -98,12 +83,12 @@ static void skip_record(struct bzs_rdb_file *file, unsigned kind) {
 
 void bzs_rdb_file_begin(struct bzs_rdb_file *file, struct bzs_slice bytes) {
     *file = (struct bzs_rdb_file){.cursor = bzs_rdb_cursor_of(bytes), .begin = bytes.data};
-    struct bzs_slice header = bzs_rdb_take_bytes(&file->cursor, HEADER_SIZE);
-    if (header.size < HEADER_SIZE)
+    struct bzs_slice header = bzs_rdb_take_bytes(&file->cursor, BZS_RDB_HEADER_SIZE);
+    if (header.size < BZS_RDB_HEADER_SIZE)
         return;
     bool is_valkey = memcmp(header.data, "VALKEY", 6) == 0;
     bzs_rdb_require(&file->cursor, is_valkey || memcmp(header.data, "REDIS0", 6) == 0);
-    for (size_t i = 6; i < HEADER_SIZE; i++)
+    for (size_t i = 6; i < BZS_RDB_HEADER_SIZE; i++)
         if (bzs_rdb_require(&file->cursor, header.data[i] >= '0' && header.data[i] <= '9'))
             file->version = 10 * file->version + (unsigned)(header.data[i] - '0');
     if (is_valkey ? file->version != BLITZDB_RDB_VALKEY_9
@@ -123,16 +108,32 @@ static void take_key(struct bzs_rdb_file *file, unsigned encoding) {
     file->value_at = file->cursor.at;
 }
 
+/** Reads an auxiliary field. One that names what its writer left out counts as an unsupported record. */
+static void take_property(struct bzs_rdb_file *file) {
+    const bool is_left_out =
+        bzs_slice_is(bzs_rdb_take_string(&file->cursor, &file->spare_scratch), BZS_RDB_LEFT_OUT);
+    struct bzs_slice value = bzs_rdb_take_string(&file->cursor, &file->spare_scratch);
+    if (!is_left_out || !bzs_rdb_is_good(&file->cursor))
+        return;
+    memset(file->left_out, 0, sizeof file->left_out);
+    for (size_t i = 0; i < value.size && i < sizeof file->left_out - 1; i++)
+        file->left_out[i] = value.data[i] >= ' ' && value.data[i] <= '~' ? value.data[i] : '?';
+    file->foreign = file->left_out;
+}
+
 static void take_record(struct bzs_rdb_file *file, unsigned kind) {
     struct bzs_rdb_cursor *cursor = &file->cursor;
-    if (kind == MARK_KEYSPACE) {
+    if (kind == BZS_RDB_MARK_KEYSPACE) {
         uint64_t keyspace = bzs_rdb_take_length(cursor);
         bzs_rdb_require(cursor, keyspace <= INT32_MAX);
         file->keyspace = (unsigned)keyspace;
-    } else if (kind == MARK_EXPIRY_MS || kind == MARK_EXPIRY_S) {
-        int64_t time_ms = kind == MARK_EXPIRY_MS ? (int64_t)bzs_rdb_take_number(cursor, 8)
-                                                 : INT64_C(1000) * (int32_t)bzs_rdb_take_number(cursor, 4);
+    } else if (kind == BZS_RDB_MARK_EXPIRY_MS || kind == BZS_RDB_MARK_EXPIRY_S) {
+        int64_t time_ms = kind == BZS_RDB_MARK_EXPIRY_MS
+                              ? (int64_t)bzs_rdb_take_number(cursor, 8)
+                              : INT64_C(1000) * (int32_t)bzs_rdb_take_number(cursor, 4);
         file->expire_at_ms = time_ms > 0 ? time_ms : 1;
+    } else if (kind == BZS_RDB_MARK_PROPERTY) {
+        take_property(file);
     } else if (kind == BZS_RDB_LIBRARY) {
         file->library = bzs_rdb_take_string(cursor, &file->spare_scratch);
     } else if (kind <= ENCODING_ARRAY) {
@@ -159,7 +160,7 @@ bool bzs_rdb_file_next(struct bzs_rdb_file *file) {
     while (bzs_rdb_is_good(&file->cursor) && !file->has_key && file->foreign == NULL &&
            file->library.data == NULL) {
         unsigned kind = (unsigned)bzs_rdb_take_number(&file->cursor, 1);
-        if (kind == MARK_END) {
+        if (kind == BZS_RDB_MARK_END) {
             take_checksum(file);
             return false;
         }

@@ -24,6 +24,7 @@ struct bzs_rdb_file {
      * Describes an unsupported record that was skipped, such as "key of type array". Otherwise it is NULL.
      */
     const char *foreign;
+    char left_out[64]; /**< Holds the text of `foreign` if the file itself says that it lacks something. */
     struct bzs_slice library; /**< The code if the record is a function library, and otherwise NULL. */
     bool has_key;
     unsigned keyspace;

@@ -20,6 +20,8 @@ add_library(
     dump_writer.c
     dump_reader.c
     export_sink.c
+    rdb_export/rdb_sink.c
+    rdb_export/seen_keys.c
     json_source.c
     put_mode.c
     database_door.c

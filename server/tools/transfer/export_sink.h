@@ -13,6 +13,7 @@ enum bzx_export_format {
     BZX_EXPORT_JSONL,
     BZX_EXPORT_CSV,
     BZX_EXPORT_RESP,
+    BZX_EXPORT_RDB, /**< has a sink of its own (rdb_export/rdb_sink.h) */
 };
 
 /** A sink that writes to a path or "-". */

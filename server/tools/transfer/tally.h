@@ -31,6 +31,7 @@ struct bzx_tally {
     struct bzx_skipped
         skipped[BZX_TALLY_KINDS]; /**< by name; the last is for all others if they are too many */
     unsigned kinds;
+    bool needs_attention; /**< a notice was printed that makes the exit status 3 */
 };
 
 /** Counts an entry that was put; `bytes` are those of key and value. */

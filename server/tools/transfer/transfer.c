@@ -42,10 +42,11 @@ static const struct subcommand subcommands[] = {
      "interruption, run the same command again.\n"},
     {"export", BZX_OPTION_DOOR | BZX_OPTION_OUTPUT | BZX_OPTION_CHOICE | BZX_OPTION_FORMAT | BZX_OPTION_DUMP,
      bzx_work_export,
-     "usage: blitzdb-cli export [--format jsonl | csv | resp] [-o FILE] [--dir DIR | --dump FILE | SERVER]\n"
-     "                          [-n KEYSPACE] [--pattern GLOB] [--quiet]\n"
+     "usage: blitzdb-cli export [--format jsonl | csv | resp | rdb] [--rdb-target TARGET] [-o FILE]\n"
+     "                          [--dir DIR | --dump FILE | SERVER] [-n KEYSPACE] [--pattern GLOB] [--quiet]\n"
      "\n"
-     "Writes all keys as JSON lines, as CSV, or as commands for a pipe into redis-cli --pipe.\n"},
+     "Writes all keys as JSON lines, as CSV, as commands for a pipe into redis-cli --pipe, or as an\n"
+     "RDB file that Redis and Valkey load.\n"},
     {"check", BZX_OPTION_DIR | BZX_OPTION_SALVAGE, bzx_work_check,
      "usage: blitzdb-cli check [--dir] DIR [--salvage OUT] [--quiet]\n"
      "\n"
@@ -69,7 +70,11 @@ static const struct {
                       "  --aof PATH                 a Redis append-only file, its manifest or its directory\n"
                       "  --jsonl PATH               JSON lines written by export, or - for standard input\n"},
     {BZX_OPTION_FORMAT,
-     "  --format FORMAT            jsonl (JSON lines, the default), csv, or resp (commands)\n"},
+     "  --format FORMAT            jsonl (JSON lines, the default), csv, resp (commands), or rdb\n"
+     "                             (the default if the output file ends in .rdb)\n"
+     "  --rdb-target TARGET        the server that loads the RDB file: redis-6.2, redis-7.0, redis-7.2,\n"
+     "                             redis-7.4, redis-8.8 or valkey-9. The default, auto, writes each\n"
+     "                             key in the oldest encoding that holds it\n"},
     {BZX_OPTION_DUMP, "  --dump FILE                read the keys from a dump\n"},
     {BZX_OPTION_OUTPUT, "  -o FILE                    output file (default: standard output)\n"},
     {BZX_OPTION_INPUT, "  -i FILE                    dump to restore (default: standard input)\n"},

@@ -8,6 +8,7 @@
 #include "dump_writer.h"
 #include "export_sink.h"
 #include "json_source.h"
+#include "rdb_export/rdb_sink.h"
 #include "rdb_source.h"
 #include "transfer_work.h"
 
@@ -24,9 +25,21 @@ int bzx_work_dump(struct bzx_work *work) {
     return bzx_work_end(work, "dumped");
 }
 
+static struct bzx_sink *open_export_sink(struct bzx_work *work) {
+    const struct bzx_options *options = &work->options;
+    const struct bzx_rdb_sink_options rdb = {or_standard(options->output), options->rdb_target,
+                                             .may_repeat_keys = options->dir == NULL,
+                                             .progress = &work->progress};
+    if (options->format == BZX_EXPORT_RDB)
+        return bzx_rdb_sink_open(&rdb, &work->tally, &work->failure);
+    return bzx_export_sink_open(rdb.path, options->format, &work->tally, &work->failure);
+}
+
 int bzx_work_export(struct bzx_work *work) {
     struct bzx_options *options = &work->options;
     bool is_named = options->dir != NULL || options->server.is_named;
+    if (options->format == BZX_EXPORT_RDB && !bzx_work_check_output(work))
+        return bzx_work_end(work, "exported");
     if (options->dump != NULL && is_named)
         (void)bzx_fail(&work->failure, BZX_EXIT_USAGE, "--dump is a source of its own; see --help");
     else if (options->dump != NULL)
@@ -34,8 +47,7 @@ int bzx_work_export(struct bzx_work *work) {
     else
         (void)bzx_work_open_source(work, options->dir, &options->server);
     if (work->source != NULL) {
-        work->sink =
-            bzx_export_sink_open(or_standard(options->output), options->format, &work->tally, &work->failure);
+        work->sink = open_export_sink(work);
         if (work->sink != NULL)
             (void)bzx_work_move(work, "exporting");
     }

@@ -13,6 +13,7 @@ static bool fail_usage(struct bzx_failure *failure, const char *what, const char
 /* The values that are validated or interpreted after all options are parsed. */
 struct raw {
     uint64_t keyspace, save_period_ms;
+    int format; /* negative if the option is absent */
     const char *from, *from_user, *to;
     bool replaces, skips_existing;
 };
@@ -43,10 +44,19 @@ static bool read_url(const char *url, struct bzt_endpoint *endpoint, struct bzx_
            bzx_fail(failure, BZX_EXIT_USAGE, "%s", error.text);
 }
 
+/* Without --format, a file whose name ends in .rdb gets that format. */
+static enum bzx_export_format choose_format(int given, const char *output) {
+    const char *extension = output != NULL ? strrchr(output, '.') : NULL;
+    if (given >= 0)
+        return (enum bzx_export_format)given;
+    return extension != NULL && strcmp(extension, ".rdb") == 0 ? BZX_EXPORT_RDB : BZX_EXPORT_JSONL;
+}
+
 static bool read_raw(struct bzx_options *options, const struct raw *raw, struct bzx_failure *failure) {
     options->keyspace = raw->keyspace <= BZX_DUMP_KEYSPACE_MAX ? (int)raw->keyspace : -1;
     options->save_period_ms = (long)raw->save_period_ms;
     options->has_from = raw->from != NULL;
+    options->format = choose_format(raw->format, options->output);
     options->mode = raw->replaces         ? BZX_PUT_REPLACE
                     : raw->skips_existing ? BZX_PUT_SKIP_EXISTING
                                           : BZX_PUT_INTO_EMPTY;
@@ -80,7 +90,7 @@ static bool take_word(struct bzx_options *options, unsigned set, const char *wor
 
 static bool take_argument(struct bzx_options *options, unsigned set, struct raw *raw,
                           struct bzt_arguments *arguments, struct bzx_failure *failure) {
-    static const char *const formats[] = {"jsonl", "csv", "resp", NULL};
+    static const char *const formats[] = {"jsonl", "csv", "resp", "rdb", NULL};
     const uint64_t day_ms = 24 * 60 * 60 * 1000;
     const struct row rows[] = {
         {~0U, {"--quiet", NULL, BZT_OPTION_FLAG, .target = &options->is_quiet}},
@@ -95,7 +105,9 @@ static bool take_argument(struct bzx_options *options, unsigned set, struct raw 
         {BZX_OPTION_STATE, {"--state", NULL, BZT_OPTION_ONCE, .target = &options->state}},
         {BZX_OPTION_STATE, {"--state-every", NULL, BZT_OPTION_NUMBER, &raw->save_period_ms, .most = day_ms}},
         {BZX_OPTION_STATE, {"--no-state", NULL, BZT_OPTION_FLAG, .target = &options->has_no_state}},
-        {BZX_OPTION_FORMAT, {"--format", NULL, BZT_OPTION_WORD, &options->format, .words = formats}},
+        {BZX_OPTION_FORMAT, {"--format", NULL, BZT_OPTION_WORD, &raw->format, .words = formats}},
+        {BZX_OPTION_FORMAT,
+         {"--rdb-target", NULL, BZT_OPTION_WORD, &options->rdb_target, .words = bzs_rdb_target_names}},
         {BZX_OPTION_FROM, {"--from", NULL, BZT_OPTION_ONCE, .target = &raw->from}},
         {BZX_OPTION_FROM, {"--from-user", NULL, BZT_OPTION_ONCE, .target = &raw->from_user}},
         {BZX_OPTION_FROM, {"--to", NULL, BZT_OPTION_ONCE, .target = &raw->to}},
@@ -149,6 +161,8 @@ static bool check(const struct bzx_options *options, struct bzx_failure *failure
                           NULL);
     if (options->dir != NULL && options->server.is_named)
         return fail_usage(failure, "name a directory or a server, not both", NULL);
+    if (options->rdb_target != BZS_RDB_AUTO && options->format != BZX_EXPORT_RDB)
+        return fail_usage(failure, "--rdb-target needs --format rdb", NULL);
     if (options->has_no_state && options->state != NULL)
         return fail_usage(failure, "--state and --no-state exclude each other", NULL);
     return true;
@@ -168,7 +182,7 @@ static bool init_source(struct bzt_endpoint *from) {
 
 bool bzx_options_read(struct bzx_options *options, unsigned set, struct bzt_arguments arguments,
                       struct bzx_failure *failure) {
-    struct raw raw = {.keyspace = UINT64_MAX, .save_period_ms = 1000};
+    struct raw raw = {.keyspace = UINT64_MAX, .save_period_ms = 1000, .format = -1};
     *options = (struct bzx_options){0};
     if (!bzt_endpoint_init(&options->server) || !init_source(&options->from))
         return bzx_fail_memory(failure);

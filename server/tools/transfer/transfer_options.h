@@ -10,6 +10,7 @@
 #include "bzt_endpoint.h"
 #include "export_sink.h"
 #include "failure.h"
+#include "protocol/rdb/rdb_writer.h"
 #include "put_mode.h"
 
 /** Options that not every subcommand has; combined with `|`. */
@@ -20,7 +21,7 @@ enum bzx_option_set {
     BZX_OPTION_CHOICE = 8,     /**< -n, --pattern: which keys */
     BZX_OPTION_PUT = 16,       /**< --replace, --skip-existing */
     BZX_OPTION_STATE = 32,     /**< --state, --state-every, --no-state */
-    BZX_OPTION_FORMAT = 64,    /**< --format */
+    BZX_OPTION_FORMAT = 64,    /**< --format, --rdb-target */
     BZX_OPTION_FROM = 128,     /**< --from, --rdb, --aof, --jsonl */
     BZX_OPTION_DUMP = 256,     /**< --dump */
     BZX_OPTION_FILES = 512,    /**< --files */
@@ -44,6 +45,7 @@ struct bzx_options {
     int keyspace;        /**< negative: all */
     enum bzx_put_mode mode;
     enum bzx_export_format format;
+    enum bzs_rdb_target rdb_target;
     bool has_no_state, is_quiet, lists_files_only, wants_help;
 };
 

@@ -161,20 +161,22 @@ bool bzx_work_check_output(struct bzx_work *work) {
     bool is_terminal = (output == NULL || strcmp(output, "-") == 0) && isatty(STDOUT_FILENO) == 1;
     return !is_terminal ||
            bzx_fail(&work->failure, BZX_EXIT_USAGE,
-                    "a dump is binary and is not written to a terminal; name a file with -o, or use a pipe");
+                    "%s is binary and is not written to a terminal; name a file with -o, or use a pipe",
+                    work->options.format == BZX_EXPORT_RDB ? "RDB" : "a dump");
 }
 
 bool bzx_work_move(struct bzx_work *work, const char *verb) {
-    struct bzx_copy copy = {.source = work->source,
-                            .sink = work->sink,
-                            .tally = &work->tally,
-                            .progress = &work->progress,
-                            .state = &work->state,
-                            .save_period_ms = work->options.save_period_ms,
-                            .keyspace = work->options.keyspace,
-                            .pattern = work->options.pattern,
-                            .names_indexes =
-                                work->options.pattern == NULL && strcmp(work->name, "export") != 0};
+    struct bzx_copy copy = {
+        .source = work->source,
+        .sink = work->sink,
+        .tally = &work->tally,
+        .progress = &work->progress,
+        .state = &work->state,
+        .save_period_ms = work->options.save_period_ms,
+        .keyspace = work->options.keyspace,
+        .pattern = work->options.pattern,
+        .names_indexes = work->options.pattern == NULL &&
+                         (strcmp(work->name, "export") != 0 || work->options.format == BZX_EXPORT_RDB)};
     bzx_progress_begin(&work->progress, verb, "keys", work->options.is_quiet);
     return bzx_copy(&copy, &work->failure);
 }
@@ -208,7 +210,7 @@ int bzx_work_close(struct bzx_work *work) {
 }
 
 int bzx_work_end(struct bzx_work *work, const char *done) {
-    bool is_incomplete = bzx_tally_skipped(&work->tally) > 0;
+    bool is_incomplete = bzx_tally_skipped(&work->tally) > 0 || work->tally.needs_attention;
     progress_line_clear(&work->progress.line);
     if (work->failure.exit != BZX_EXIT_OK)
         print_rest(work, done);
