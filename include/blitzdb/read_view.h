@@ -5,7 +5,7 @@
  * Opening a view copies no key. A writer that is about to change a key for the first time saves its old
  * version for the view, and a collection shares its unchanged pages with that version. The saved versions
  * count against the view's own limit instead of the database's. A view that would exceed its limit fails and
- * releases them, so a view never makes a write fail. No key or hash field expires in a view.
+ * stops growing, so a view never makes a write fail. No key or hash field expires in a view.
  *
  * A view that has failed returns the reason from every read: ::BLITZDB_MEMORY_LIMIT, ::BLITZDB_NO_MEMORY, or
  * ::BLITZDB_CANCELED if the database is a replica and has been emptied to receive a snapshot.

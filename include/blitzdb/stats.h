@@ -23,7 +23,7 @@ typedef struct blitzdb_stats_info {
     uint64_t keys_with_expiry; /**< of these, entries that have an expiry */
     uint64_t memory_bytes;     /**< all memory below, together */
     uint64_t entry_bytes;      /**< entries as they are laid out: headers, keys and values */
-    uint64_t arena_bytes;      /**< memory held for entries, slack included */
+    uint64_t arena_bytes;      /**< memory held for entries, including slack and read views */
     uint64_t table_bytes;      /**< buckets and overflow nodes */
     uint64_t log_buffer_bytes; /**< log buffers */
     uint64_t writes;           /**< records applied */

@@ -35,6 +35,7 @@ target_sources(
             db_pop.c
             db_stream_cursors.c
             db_scan.c
+            db_read_view.c
             db_order.c
             db_keyspace.c
             db_index.c

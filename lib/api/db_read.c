@@ -53,13 +53,15 @@ struct found {
 
 /** Works like read_begin(). After BLITZDB_OK, the caller must call found_end(). */
 static blitzdb_status find(blitzdb *db, const void *key, size_t key_size, struct found *found) {
-    const struct bzd_txn_key *txn_key;
     found->reading.db = NULL;
     if (bzd_is_scoped(db)) {
-        blitzdb_status status = bzd_scoped_find(db, bzd_slice_of(key, key_size), &txn_key);
-        if (status == BLITZDB_OK)
-            found->entry = txn_key->now;
-        return status;
+        struct bzd_scoped_entry scoped;
+        blitzdb_status status = bzd_scoped_find(db, bzd_slice_of(key, key_size), &scoped);
+        if (status != BLITZDB_OK)
+            return status;
+        found->entry = scoped.entry;
+        found->reading = (struct reading){.db = scoped.is_locked ? db : NULL, .shard = scoped.shard};
+        return BLITZDB_OK;
     }
     blitzdb_status status = read_begin(db, key, key_size, &found->reading);
     if (status == BLITZDB_OK)
@@ -263,14 +265,15 @@ blitzdb_status blitzdb_expire_time(blitzdb *db, const void *key, size_t key_size
 }
 
 /** Fills in everything about an entry except `use`. The caller has locked its shard. */
-static void describe(const struct bzd_shard *shard, bzd_ref ref, blitzdb_key_info *info_out) {
-    const uint8_t *block = bzd_arena_at(shard->arena, ref);
+static void describe(const struct bzd_shard *shard, const uint8_t *block, blitzdb_key_info *info_out) {
+    struct bzd_entry entry;
     struct bzd_value value;
-    bzd_shard_value(shard, ref, &value);
-    info_out->value_size =
-        bzd_entry_is_string(block) ? bzd_entry_value(block).size : bzd_value_shown_count(&value);
-    info_out->memory_bytes = bzd_shard_memory_of(shard, ref);
-    info_out->expire_at_ms = bzd_entry_expire_at(block);
+    bzd_entry_decode_general(block, &entry);
+    bzd_value_of_entry(&value, shard->home, &entry);
+    info_out->value_size = entry.collection == 0 ? entry.value.size : bzd_value_shown_count(&value);
+    info_out->memory_bytes = bzd_arena_block_size(bzd_entry_block_size(block)) + bzd_value_bytes(&value) +
+                             bzd_string_blob_bytes(entry.blob);
+    info_out->expire_at_ms = entry.expire_at_ms;
     info_out->is_compact = bzd_tree_is_compact(value.trees);
 }
 
@@ -283,21 +286,22 @@ static blitzdb_status inspect(const blitzdb *db, struct bzd_slice key, blitzdb_k
         return status;
     bzd_ref ref = bzd_spot_find(db, &spot, key, &block);
     if (ref != 0) {
-        describe(spot.shard, ref, info_out);
+        describe(spot.shard, block, info_out);
         info_out->use = bzd_table_marks(bzd_spot_table(&spot), spot.hash, ref);
     }
     bzd_spot_unlock(db, spot.shard, bzd_rwlock_read_release);
     return ref != 0 ? BLITZDB_OK : BLITZDB_NOT_FOUND;
 }
 
-/** Inspects a key in a transaction. `use` stays 0, because the transaction has itself marked its keys as
- * used. */
+/** Inspects a key in a transaction or a read view. `use` stays 0. */
 static blitzdb_status inspect_scoped(const blitzdb *db, struct bzd_slice key, blitzdb_key_info *info_out) {
-    const struct bzd_txn_key *txn_key;
-    blitzdb_status status = bzd_scoped_find(db, key, &txn_key);
-    if (status == BLITZDB_OK)
-        describe(txn_key->shard, txn_key->staged != 0 ? txn_key->staged : txn_key->old_ref, info_out);
-    return status;
+    struct bzd_scoped_entry found;
+    blitzdb_status status = bzd_scoped_find(db, key, &found);
+    if (status != BLITZDB_OK)
+        return status;
+    describe(found.shard, found.block, info_out);
+    bzd_scoped_end(&found);
+    return BLITZDB_OK;
 }
 
 blitzdb_status blitzdb_inspect(blitzdb *db, const void *key, size_t key_size, blitzdb_key_info *info) {

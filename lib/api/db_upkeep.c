@@ -142,6 +142,7 @@ static void fill_store_stats(const struct bzd_store *store, blitzdb_stats_info *
     }
     stats->table_bytes += atomic_load_explicit(&store->observer_bytes, memory_order_relaxed);
     stats->entry_bytes = bzd_store_data_bytes(store);
+    stats->arena_bytes = atomic_load_explicit(&store->view_bytes, memory_order_relaxed);
     for (unsigned i = 0; i < BZD_ARENAS; i++)
         stats->arena_bytes += atomic_load_explicit(&store->arenas[i].held_bytes, memory_order_relaxed);
 }

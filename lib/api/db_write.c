@@ -206,6 +206,7 @@ static inline __attribute__((always_inline)) blitzdb_status set_at(blitzdb *db, 
     bzd_ref ref = bzd_table_look_up(bzd_spot_table(spot), spot->hash, key, &block);
     if (ref != 0)
         bzd_touch(db->core, shard, spot->keyspace, spot->hash, ref);
+    bzd_shard_before_edit(shard, spot->hash, ref);
     bool fits = ref != 0 && bzd_entry_can_take(block, value.size) &&
                 (value.size <= BZD_INLINE_STRING_MAX ||
                  should_overwrite_blob(shard->home.heap, block, value, may_grow));

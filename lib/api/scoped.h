@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The calls on strings and whole keys, for the handle of a transaction or a batch.
+ * @brief The calls on strings and whole keys, for the handle of a transaction, a batch or a read view.
  *
  * A public function calls these if bzd_is_scoped() is true, and otherwise uses its own fast path through the
  * store.
@@ -22,10 +22,24 @@ static inline blitzdb_view_entry bzd_view_entry_of(size_t index, const struct bz
                                 BLITZDB_TYPE_STRING};
 }
 
-/** Checks the handle and the key, and returns the key as the transaction sees it. Returns NOT_FOUND if the
- * key is absent. */
-blitzdb_status bzd_scoped_find(const blitzdb *db, struct bzd_slice key,
-                               const struct bzd_txn_key **txn_key_out);
+/** A key as a transaction or a read view sees it. */
+struct bzd_scoped_entry {
+    struct bzd_entry entry;
+    const uint8_t *block; /**< the entry's block; in a transaction it may lack a short staged value */
+    struct bzd_shard *shard;
+    bool is_locked; /**< The shard is locked for reading until bzd_scoped_end(). */
+};
+
+/**
+ * Checks the handle and the key, and finds the key. Returns NOT_FOUND if the key is absent. After OK, the
+ * caller must call bzd_scoped_end().
+ */
+blitzdb_status bzd_scoped_find(const blitzdb *db, struct bzd_slice key, struct bzd_scoped_entry *found_out);
+
+static inline void bzd_scoped_end(const struct bzd_scoped_entry *found) {
+    if (found->is_locked)
+        bzd_rwlock_read_release(&found->shard->lock);
+}
 
 /* These do what the public functions of the same names do. Their arrays and callbacks were checked. */
 blitzdb_status bzd_scoped_get(blitzdb *db, const void *key, size_t key_size, void *buffer, size_t buffer_size,

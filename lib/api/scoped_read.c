@@ -1,26 +1,41 @@
-/** Reads of strings and whole keys through the handle of a transaction. They see its staged changes. */
+/** Reads of strings and whole keys through the handle of a read view, or of a transaction with its changes.
+ */
 #include "api/scoped.h"
 
-blitzdb_status bzd_scoped_find(const blitzdb *db, struct bzd_slice key,
-                               const struct bzd_txn_key **txn_key_out) {
+blitzdb_status bzd_scoped_find(const blitzdb *db, struct bzd_slice key, struct bzd_scoped_entry *found_out) {
     blitzdb_status status = bzd_scope_enter(db, key, BLITZDB_TYPE_NONE);
     if (status != BLITZDB_OK)
         return status;
-    *txn_key_out = bzd_scope_txn_key(db->scope, db->keyspace, key);
-    if (*txn_key_out == NULL)
+    found_out->is_locked = db->scope->view != NULL;
+    if (found_out->is_locked) {
+        status = bzd_scope_view_find(db, key, &found_out->shard, &found_out->block);
+        if (status == BLITZDB_OK)
+            bzd_entry_decode_general(found_out->block, &found_out->entry);
+        return status;
+    }
+    const struct bzd_txn_key *txn_key = bzd_scope_txn_key(db->scope, db->keyspace, key);
+    if (txn_key == NULL)
         return bzd_scope_refuse_key(db);
-    return (*txn_key_out)->present ? BLITZDB_OK : BLITZDB_NOT_FOUND;
+    if (!txn_key->present)
+        return BLITZDB_NOT_FOUND;
+    found_out->entry = txn_key->now;
+    found_out->shard = txn_key->shard;
+    found_out->block =
+        bzd_arena_at(txn_key->shard->arena, txn_key->staged != 0 ? txn_key->staged : txn_key->old_ref);
+    return BLITZDB_OK;
 }
 
 blitzdb_status bzd_scoped_get(blitzdb *db, const void *key, size_t key_size, void *buffer, size_t buffer_size,
                               size_t *value_size_out) {
-    const struct bzd_txn_key *txn_key;
-    blitzdb_status status = bzd_scoped_find(db, bzd_slice_of(key, key_size), &txn_key);
+    struct bzd_scoped_entry found;
+    blitzdb_status status = bzd_scoped_find(db, bzd_slice_of(key, key_size), &found);
     if (status != BLITZDB_OK)
         return status;
-    if (bzd_txn_key_is_collection(txn_key))
-        return BLITZDB_WRONG_TYPE;
-    return bzd_copy_value(txn_key->now.value, buffer, buffer_size, value_size_out);
+    status = found.entry.collection == 0
+                 ? bzd_copy_value(found.entry.value, buffer, buffer_size, value_size_out)
+                 : BLITZDB_WRONG_TYPE;
+    bzd_scoped_end(&found);
+    return status;
 }
 
 /** Checks all keys first, so that a call is refused before it has returned any of them. */
@@ -29,8 +44,10 @@ static blitzdb_status check_keys(const blitzdb *db, size_t count, const void *co
     blitzdb_status status =
         count > 0 && (keys == NULL || key_sizes == NULL) ? BLITZDB_INVALID : bzd_enter_any(db);
     for (size_t i = 0; i < count && status == BLITZDB_OK; i++) {
-        const struct bzd_txn_key *txn_key;
-        status = bzd_scoped_find(db, bzd_slice_of(keys[i], key_sizes[i]), &txn_key);
+        struct bzd_scoped_entry found;
+        status = bzd_scoped_find(db, bzd_slice_of(keys[i], key_sizes[i]), &found);
+        if (status == BLITZDB_OK)
+            bzd_scoped_end(&found);
         status = status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
     }
     return status;
@@ -40,11 +57,16 @@ blitzdb_status bzd_scoped_view(blitzdb *db, size_t count, const void *const keys
                                blitzdb_view_fn view, void *user) {
     blitzdb_status status = check_keys(db, count, keys, key_sizes);
     for (size_t i = 0; i < count && status == BLITZDB_OK; i++) {
-        const struct bzd_txn_key *txn_key;
-        blitzdb_view_entry shown = {.index = i};
-        if (bzd_scoped_find(db, bzd_slice_of(keys[i], key_sizes[i]), &txn_key) == BLITZDB_OK)
-            shown = bzd_view_entry_of(i, &txn_key->now);
-        view(user, &shown);
+        struct bzd_scoped_entry found;
+        status = bzd_scoped_find(db, bzd_slice_of(keys[i], key_sizes[i]), &found);
+        if (status == BLITZDB_OK) {
+            const blitzdb_view_entry shown = bzd_view_entry_of(i, &found.entry);
+            view(user, &shown);
+            bzd_scoped_end(&found);
+        } else if (status == BLITZDB_NOT_FOUND) {
+            view(user, &(blitzdb_view_entry){.index = i});
+            status = BLITZDB_OK;
+        }
     }
     return status;
 }

@@ -2,8 +2,31 @@
 
 #include "write/spot.h"
 
+/** Takes a read view of the collection, so that no lock is held while the caller reads it. */
+static blitzdb_status begin_in_view(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key) {
+    struct bzd_shard *shard;
+    const uint8_t *block;
+    struct bzd_entry entry;
+    blitzdb_status status = bzd_scope_view_find(db, key, &shard, &block);
+    reading->now_ms = 0;
+    if (status != BLITZDB_OK) {
+        bzd_value_init(&reading->value, db->core->store.shards->home, NULL);
+        return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
+    }
+    bzd_entry_decode(block, &entry);
+    bzd_value_of_entry(&reading->value, shard->home, &entry);
+    bzd_value_retain(&reading->value);
+    bzd_rwlock_read_release(&shard->lock);
+    reading->has_read_view = true;
+    if (bzd_value_has_deadlines(&reading->value))
+        reading->now_ms = db->scope->txn->now_ms;
+    return BLITZDB_OK;
+}
+
 static blitzdb_status begin_in_scope(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key) {
     const struct bzd_scope *scope = db->scope;
+    if (scope->view != NULL)
+        return begin_in_view(reading, db, key);
     if (scope->value != NULL) {
         reading->value = scope->value->value;
         reading->now_ms = bzd_value_has_deadlines(&reading->value) ? scope->value->now_ms : 0;

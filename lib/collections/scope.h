@@ -1,18 +1,26 @@
 /**
  * @file
- * @brief A scope redirects the calls through a handle to a transaction, a batch, or a value without a key.
+ * @brief A scope redirects the calls through a handle to a transaction, a batch, a value without a key, or a
+ * read view.
  *
- * So each public call is implemented once, and works in all three and on the database itself.
+ * So each public call is implemented once, and works in all of them and on the database itself.
  */
 #ifndef BZD_SCOPE_H
 #define BZD_SCOPE_H
 
+#include "store/read_view_access.h"
 #include "write/distinct.h"
 
 struct bzd_call;
 struct bzd_request;
 
-/** Exactly one of `txn`, `batch` and `value` is set. */
+/** A read view of the database, with the keyspace map that the database had when it was opened. */
+struct bzd_scoped_view {
+    const struct bzd_read_view *view;
+    uint16_t to_stored[BLITZDB_KEYSPACES_MAX];
+};
+
+/** Exactly one of `txn`, `batch` and `value` is set. A read view has a transaction without keys. */
 struct bzd_scope {
     struct bzd_txn *txn;
     const struct bzd_distinct *keys; /**< the keys of `txn`, or NULL if it has a single key */
@@ -24,6 +32,7 @@ struct bzd_scope {
     blitzdb_status (*keep)(blitzdb_batch *batch, struct bzd_slice key, const struct bzd_request *request);
     blitzdb_status (*keep_call)(blitzdb_batch *batch, const struct bzd_call *call);
     struct blitzdb_value *value;
+    const struct bzd_scoped_view *view;
     const char **refusal; /**< the `refusal` of the scope's handles */
 };
 
@@ -62,6 +71,16 @@ static inline blitzdb_status bzd_scope_refuse_key(const blitzdb *db) {
         return bzd_refuse(db, "a batch cannot read, because it runs only at its commit; use a transaction");
     return bzd_refuse(db, "the transaction has not locked this key in this keyspace; name it in "
                           "blitzdb_txn_begin()");
+}
+
+/** Finds a key through the handle of a read view, as bzd_read_view_find() does. */
+static inline blitzdb_status bzd_scope_view_find(const blitzdb *db, struct bzd_slice key,
+                                                 struct bzd_shard **shard_out, const uint8_t **block_out) {
+    const struct bzd_scoped_view *scoped = db->scope->view;
+    if (scoped->view->saved != NULL)
+        return BLITZDB_INVALID;
+    return bzd_read_view_find(scoped->view, &db->core->store, scoped->to_stored[db->keyspace], key, shard_out,
+                              block_out);
 }
 
 /** Checks the keys of a call that reads some sources, and may write a target. */

@@ -440,3 +440,10 @@ bool bzd_arena_is_pinned(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     bzd_mutex_release(&arena->mutex);
     return is_pinned;
 }
+
+bzd_ref bzd_arena_ref_end(struct bzd_arena *arena) {
+    bzd_mutex_acquire(&arena->mutex);
+    const bzd_ref end = (bzd_ref)arena->index_end << BZD_REF_OFFSET_BITS;
+    bzd_mutex_release(&arena->mutex);
+    return end;
+}

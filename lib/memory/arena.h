@@ -251,6 +251,9 @@ blitzdb_status bzd_arena_lend(struct bzd_arena *arena, size_t size, bzd_ref *ref
 /** Takes back memory that was lent. All lent memory must be taken back before bzd_arena_deinit(). */
 void bzd_arena_take_back(struct bzd_arena *arena, bzd_ref ref, size_t size);
 
+/** Returns a number above every reference that the arena has handed out so far. It takes the mutex. */
+bzd_ref bzd_arena_ref_end(struct bzd_arena *arena);
+
 /** Bytes a block of this size really takes. */
 size_t bzd_arena_block_size(size_t size);
 

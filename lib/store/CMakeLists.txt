@@ -5,11 +5,15 @@ target_sources(
             deadlines.c
             partition.c
             keyspaces.c
+            ref_marks.c
+            old_versions.c
+            read_view.c
             shard.c
             shard_deadlines.c
             attachment.c
             store.c
             flush.c
+            read_view_access.c
             observer.c
             tracked_key.c
             patched.c

@@ -59,6 +59,16 @@ static blitzdb_status make(struct target target, const struct bzd_record *record
     return status;
 }
 
+/** Tells the read views how much the edits of a record may have taken out of a collection. */
+static void tell_views(struct target target, const struct bzd_record *record, uint64_t bytes_before,
+                       const struct bzd_value *after) {
+    enum { COPIED_PER_RECORD_BYTE = 256 }; /* An edit of a few bytes may copy a page of a few KiB. */
+    const uint64_t bytes_after = bzd_value_bytes(after);
+    const uint64_t removed = bytes_before > bytes_after ? bytes_before - bytes_after : 0;
+    bzd_read_views_after_edits(target.shard->views, bzd_shard_view_site(target.shard, target.hash),
+                               target.ref, removed + (uint64_t)record->value.size * COPIED_PER_RECORD_BYTE);
+}
+
 static blitzdb_status edit(struct target target, const struct bzd_record *record) {
     struct bzd_value value;
     bzd_shard_value(target.shard, target.ref, &value);
@@ -67,8 +77,11 @@ static blitzdb_status edit(struct target target, const struct bzd_record *record
     bzd_ref edited = bzd_shard_begin_edit(target.shard, target.ref);
     if (edited == 0)
         return BLITZDB_NO_MEMORY;
+    const uint64_t bytes_before = bzd_shard_has_views(target.shard) ? bzd_value_bytes(&value) : 0;
     blitzdb_status status = bzd_value_apply(&value, record->value);
     value.version++;
+    if (bytes_before > 0 && edited == target.ref)
+        tell_views(target, record, bytes_before, &value);
     bzd_shard_note_put(target.shard, target.hash);
     target.ref = bzd_shard_end_edit(target.shard, target.ref, edited, &value);
     return bzd_value_count(&value) == 0 && status == BLITZDB_OK ? remove_entry(target) : status;
@@ -82,6 +95,7 @@ static struct target target_of(struct bzd_shard *shard, uint64_t hash, const str
 /** Writes one range into a string, which is that of the target or an empty one. */
 static blitzdb_status put_range(struct target target, const struct bzd_entry *entry, struct bzd_patch patch) {
     struct bzd_shard *shard = target.shard;
+    bzd_shard_before_edit(shard, target.hash, target.ref);
     if (entry->blob != NULL && bzd_patch_end(patch) <= entry->blob->capacity &&
         bzd_string_blob_is_private(shard->home.heap, entry->blob, 1) &&
         bzd_patched_write(shard, target.ref, patch)) {

@@ -17,7 +17,8 @@ struct bzd_detached {
     struct bzd_table table;
     struct bzd_deadlines deadlines[BZD_DEADLINE_KINDS];
     uint32_t buckets_left;
-    uint64_t counted_bytes; /**< the memory of the tree, or of the table and its indexes of deadlines */
+    _Atomic uint32_t readers; /**< the read views that keep the table, plus 1 until it is first enqueued */
+    uint64_t counted_bytes;   /**< the memory of the tree, or of the table and its indexes of deadlines */
 };
 
 void bzd_flush_splice(struct bzd_detached_list *to, struct bzd_detached_list *from) {
@@ -33,16 +34,75 @@ static void push_table(struct bzd_detached_list *list, struct bzd_detached *deta
     bzd_flush_splice(list, &(struct bzd_detached_list){detached, detached});
 }
 
-void bzd_flush_enqueue(struct bzd_store *store, struct bzd_detached_list *tables) {
-    uint64_t count = 0;
-    for (const struct bzd_detached *table = tables->first; table != NULL; table = table->next)
-        count++;
-    if (count == 0)
+void bzd_flush_release(struct bzd_store *store, struct bzd_detached *detached) {
+    if (--detached->readers > 0)
         return;
     bzd_mutex_acquire(&store->detached.mutex);
-    store->detached.table_count += count;
-    bzd_flush_splice(&store->detached.queue, tables);
+    store->detached.table_count++;
+    push_table(&store->detached.queue, detached);
     bzd_mutex_release(&store->detached.mutex);
+}
+
+void bzd_flush_enqueue(struct bzd_store *store, struct bzd_detached_list *tables) {
+    for (struct bzd_detached *table = tables->first, *next; table != NULL; table = next) {
+        next = table->next;
+        bzd_flush_release(store, table);
+    }
+    *tables = (struct bzd_detached_list){NULL, NULL};
+}
+
+/* -- Read views -------------------------------------------------------------------------------------- */
+
+static uint64_t heap_bytes(const struct bzd_store *store) {
+    uint64_t bytes = 0;
+    for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++)
+        bytes += bzd_counter_get(&store->heap.arenas[i].used_bytes);
+    return bytes;
+}
+
+/** Returns what a view keeps for a partition if it still reads that partition's table, and otherwise NULL. */
+static struct bzd_view_partition *reader_of(const struct bzd_read_view *view,
+                                            const struct bzd_partition *partition, uint32_t shard) {
+    if (partition == NULL || partition->keyspace >= view->keyspace_end ||
+        bzd_read_view_status(view) != BLITZDB_OK)
+        return NULL;
+    const size_t index = (size_t)partition->keyspace * view->shard_count + shard;
+    const bool is_passed = index < view->passed >> 32;
+    return !is_passed && view->partitions[index].table == &partition->table ? &view->partitions[index] : NULL;
+}
+
+/**
+ * Counts the tables of a keyspace against the limit of a view that is about to keep them. The size of one
+ * keyspace's collections is not known, so the whole heap counts if there are any.
+ */
+static void charge_view(struct bzd_store *store, struct bzd_read_view *view,
+                        const struct bzd_keyspace *keyspace) {
+    uint64_t bytes = 0;
+    for (uint32_t i = 0; i < store->shard_count; i++) {
+        const struct bzd_partition *partition = bzd_keyspace_partition(keyspace, i);
+        if (reader_of(view, partition, i) == NULL)
+            continue;
+        bytes += bzd_partition_total(partition, BZD_TOTAL_ENTRY_BYTES) +
+                 bzd_partition_total(partition, BZD_TOTAL_TABLE_BYTES);
+        if (partition->collections > 0 && !view->holds_whole_heap)
+            bytes += heap_bytes(store);
+        view->holds_whole_heap |= partition->collections > 0;
+    }
+    if (!bzd_read_view_charge(view, bytes))
+        return;
+    view->flushed_bytes += bytes;
+    store->retired_bytes += bytes;
+}
+
+static void hand_to_views(const struct bzd_partition *partition, struct bzd_detached *detached) {
+    for (const struct bzd_read_view *view = detached->shard->views; view != NULL; view = view->next) {
+        struct bzd_view_partition *reader = reader_of(view, partition, detached->shard->index);
+        if (reader == NULL)
+            continue;
+        reader->table = &detached->table;
+        reader->detached = detached;
+        detached->readers++;
+    }
 }
 
 /* -- Detaching --------------------------------------------------------------------------------------- */
@@ -56,7 +116,9 @@ static bool detach_table(struct bzd_store *store, struct bzd_shard *shard, struc
     *detached = (struct bzd_detached){.shard = shard,
                                       .table = partition->table,
                                       .buckets_left = partition->table.bucket_count,
+                                      .readers = 1,
                                       .counted_bytes = bzd_partition_total(partition, BZD_TOTAL_TABLE_BYTES)};
+    hand_to_views(partition, detached);
     bzd_table_init(&partition->table, store->env, shard->arena, &store->hash_key);
     for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++)
         bzd_deadlines_move(&detached->deadlines[kind], &partition->deadlines[kind]);
@@ -72,10 +134,11 @@ bool bzd_flush_detach_tree(struct bzd_store *store, bzd_free_tree_fn free_piece,
     struct bzd_detached *detached = bzd_alloc(store->env, sizeof *detached);
     if (detached == NULL)
         return false;
-    *detached = (struct bzd_detached){.free_tree = free_piece, .root = root, .counted_bytes = bytes};
+    *detached =
+        (struct bzd_detached){.free_tree = free_piece, .root = root, .readers = 1, .counted_bytes = bytes};
     store->table_claim += bytes;
     store->detached.table_bytes += bytes;
-    bzd_flush_enqueue(store, &(struct bzd_detached_list){detached, detached});
+    bzd_flush_release(store, detached);
     return true;
 }
 
@@ -96,12 +159,12 @@ static void remove_each(struct bzd_store *store, struct bzd_shard *shard, struct
     }
 }
 
-/** Returns true if the heap holds so much that even a few keys may take long to free. */
+/**
+ * Returns true if even a few keys may take long to free, because the heap holds so much. While a read view is
+ * open they are removed anyway, because the view can then count their size exactly.
+ */
 static bool has_large_values(const struct bzd_store *store) {
-    uint64_t bytes = 0;
-    for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++)
-        bytes += bzd_counter_get(&store->heap.arenas[i].used_bytes);
-    return bytes > BYTES_PER_PIECE;
+    return store->shards->views == NULL && heap_bytes(store) > BYTES_PER_PIECE;
 }
 
 /** Empties one keyspace, and returns the bytes of the entries that it has detached. */
@@ -109,6 +172,8 @@ static uint64_t empty_keyspace(struct bzd_store *store, const struct bzd_keyspac
                                bool has_many_keys, struct bzd_detached_list *tables) {
     uint64_t entry_bytes = 0;
     bool has_detached = false;
+    for (struct bzd_read_view *view = store->shards->views; view != NULL && has_many_keys; view = view->next)
+        charge_view(store, view, keyspace);
     for (uint32_t i = 0; i < store->shard_count; i++) {
         struct bzd_shard *shard = &store->shards[i];
         struct bzd_partition *partition = bzd_keyspace_partition(keyspace, i);

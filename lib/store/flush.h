@@ -32,7 +32,9 @@ bool bzd_flush_detach_tree(struct bzd_store *store, bzd_free_tree_fn free_piece,
 
 /** Moves the detached tables of one list to the end of another. */
 void bzd_flush_splice(struct bzd_detached_list *to, struct bzd_detached_list *from);
-/** Queues the tables of a list to be freed, and empties the list. No thread reads their entries any more. */
+/** Queues a detached table to be freed, unless a read view still keeps it. Each such view calls this too. */
+void bzd_flush_release(struct bzd_store *store, struct bzd_detached *detached);
+/** Releases the tables of a list, and empties the list. No query reads their entries any more. */
 void bzd_flush_enqueue(struct bzd_store *store, struct bzd_detached_list *tables);
 
 /** Returns true if detached tables wait to be freed. It needs no lock. */

@@ -346,7 +346,19 @@ static bzd_ref duplicate_entry(struct bzd_shard *shard, bzd_ref ref) {
     return duplicate;
 }
 
+static inline void before_replace(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref) {
+    if (bzd_shard_has_views(shard))
+        bzd_read_views_before_replace(shard->views, bzd_shard_view_site(shard, hash), old_ref, new_ref);
+}
+
+static void before_move(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref) {
+    if (bzd_shard_has_views(shard))
+        bzd_read_views_before_move(shard->views, bzd_shard_view_site(shard, hash), old_ref, new_ref);
+}
+
 bzd_ref bzd_shard_begin_edit(struct bzd_shard *shard, bzd_ref ref) {
+    if (bzd_shard_has_views(shard))
+        bzd_shard_before_edit(shard, hash_of(shard, ref), ref);
     return bzd_shard_guards(shard, ref) ? duplicate_entry(shard, ref) : ref;
 }
 
@@ -356,7 +368,9 @@ bzd_ref bzd_shard_end_edit(struct bzd_shard *shard, bzd_ref ref, bzd_ref edited,
     bzd_shard_recount(shard, edited, value);
     if (edited == ref)
         return ref;
-    return change_observed(shard, hash_of(shard, ref), ref, edited, true);
+    const uint64_t hash = hash_of(shard, ref);
+    before_replace(shard, hash, ref, edited);
+    return change_observed(shard, hash, ref, edited, true);
 }
 
 /** Returns true for a short string without an expiry in keyspace 0, which has no flag set. */
@@ -393,6 +407,7 @@ static inline bool put_plain(struct bzd_shard *shard, uint64_t hash, bzd_ref old
 void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref) {
     bzd_rwlock_assert_write_held(&shard->lock);
     bzd_shard_note_put(shard, hash);
+    before_replace(shard, hash, old_ref, new_ref);
     if (put_plain(shard, hash, old_ref, new_ref))
         return;
     const uint8_t *block = bzd_arena_at(shard->arena, new_ref);
@@ -431,6 +446,7 @@ void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     bzd_rwlock_assert_write_held(&shard->lock);
     if (bzd_shard_may_be_watched(shard, hash) && !shard->is_muted)
         bzd_watchers_note_removal(shard->watchers, hash);
+    before_replace(shard, hash, ref, 0);
     struct bzd_partition *partition = partition_of(shard, ref);
     if (partition->slot_counts != NULL)
         count_in_slot(partition, bzd_arena_at(shard->arena, ref), UINT32_MAX);
@@ -463,7 +479,10 @@ bool bzd_shard_tidy(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     struct bzd_partition *partition = partition_of(shard, ref);
     if (is_followed(shard, partition)) {
         bzd_ref duplicate = duplicate_entry(shard, ref);
-        return duplicate != 0 && change_observed(shard, hash, ref, duplicate, false) == duplicate;
+        if (duplicate == 0)
+            return false;
+        before_move(shard, hash, ref, duplicate);
+        return change_observed(shard, hash, ref, duplicate, false) == duplicate;
     }
     const uint8_t *block = bzd_arena_at(shard->arena, ref);
     size_t size = bzd_entry_block_size(block);
@@ -471,6 +490,7 @@ bool bzd_shard_tidy(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     if (bzd_arena_alloc(shard->arena, size, &moved) != BLITZDB_OK)
         return false;
     memcpy(bzd_arena_at(shard->arena, moved), block, size);
+    before_move(shard, hash, ref, moved);
     bzd_table_replace(&partition->table, hash, ref, moved);
     bzd_arena_free(shard->arena, ref, size);
     return true;

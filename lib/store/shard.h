@@ -18,6 +18,7 @@
 #include "os/rwlock.h"
 #include "store/hooks.h"
 #include "store/keyspaces.h"
+#include "store/read_view.h"
 #include "store/watch.h"
 #include "types/value.h"
 
@@ -42,6 +43,7 @@ struct bzd_shard {
      * A filter with bit (hash mod 64) set for each watched key. It is cleared when the last watch is removed.
      */
     uint64_t watched;
+    struct bzd_read_view *views;           /**< the open read views of the store, newest first */
     struct bzd_watchers *watchers;         /**< who watches keys; NULL: nobody */
     const struct bzd_observers *observers; /**< the observers of the store, or NULL if there are none */
     struct bzd_home home;                  /**< where writes to its collections allocate pages */
@@ -162,6 +164,23 @@ static inline bool bzd_shard_may_be_watched(const struct bzd_shard *shard, uint6
 static inline void bzd_shard_note_put(struct bzd_shard *shard, uint64_t hash) {
     if (bzd_shard_may_be_watched(shard, hash) && !shard->is_muted)
         bzd_watchers_note_put(shard->watchers, hash);
+}
+
+static inline bool bzd_shard_has_views(const struct bzd_shard *shard) {
+    return __builtin_expect(shard->views != NULL, 0);
+}
+
+static inline struct bzd_view_site bzd_shard_view_site(const struct bzd_shard *shard, uint64_t hash) {
+    return (struct bzd_view_site){shard->arena, shard->index, hash};
+}
+
+/**
+ * Saves an entry for the open read views. Every writer must call this before it changes an entry, its
+ * collection or its large string in place, and before it checks whether they are private. `ref` may be 0.
+ */
+static inline void bzd_shard_before_edit(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
+    if (bzd_shard_has_views(shard) && ref != 0)
+        bzd_read_views_before_edit(shard->views, bzd_shard_view_site(shard, hash), ref);
 }
 
 /** Returns the store's guard, or NULL if there is none. */

@@ -47,8 +47,9 @@ struct bzd_store {
     /** The bytes of all tables and observers, plus what the tables are about to allocate. */
     _Atomic uint64_t table_claim;
     _Atomic uint64_t observer_bytes;
-    /** Memory that is kept for the guard's readers, which no eviction would free. */
+    /** Memory that is kept for read views and the guard's readers, which no eviction would free. */
     _Atomic uint64_t retired_bytes;
+    _Atomic uint64_t view_bytes; /**< the memory that read views have allocated outside the arenas */
     /** The tables that wait to be freed after a flush (flush.h). */
     struct {
         struct bzd_mutex mutex;

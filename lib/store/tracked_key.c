@@ -165,6 +165,9 @@ static blitzdb_status undo_patches(struct bzd_tracked_key *tracked) {
 /** Allocates all the memory that an exchange needs. */
 static blitzdb_status prepare(struct bzd_tracked_key *tracked) {
     struct bzd_shard *shard = tracked->spot.shard;
+    const uint8_t *block;
+    if (bzd_shard_has_views(shard)) /* A view may have been opened during a pause. */
+        bzd_shard_before_edit(shard, tracked->spot.hash, look_up(tracked, &block));
     blitzdb_status status = bzd_tracked_key_save(tracked);
     while (status == BLITZDB_OK && tracked->edits.size > 0)
         status = step_back(tracked);

@@ -107,6 +107,29 @@ typedef void (*bzd_table_fn)(void *user, bzd_ref ref);
  */
 uint64_t bzd_table_scan(const struct bzd_table *table, uint64_t cursor, bzd_table_fn visit, void *user);
 
+/** The end of the points of a scan. */
+#define BZD_TABLE_SCAN_END (UINT64_C(1) << 32)
+
+/**
+ * Returns the *point* of a hash or a cursor, which is its low 32 bits in reverse. A scan visits the points in
+ * ascending order. The same function turns a point into its cursor.
+ */
+static inline uint32_t bzd_table_scan_point(uint64_t hash) {
+    uint32_t bits = (uint32_t)hash;
+    bits = (bits >> 1 & UINT32_C(0x55555555)) | (bits & UINT32_C(0x55555555)) << 1;
+    bits = (bits >> 2 & UINT32_C(0x33333333)) | (bits & UINT32_C(0x33333333)) << 2;
+    bits = (bits >> 4 & UINT32_C(0x0F0F0F0F)) | (bits & UINT32_C(0x0F0F0F0F)) << 4;
+    return __builtin_bswap32(bits);
+}
+
+/** The points from `begin` up to, but not including, `end`. */
+struct bzd_table_range {
+    uint64_t begin, end;
+};
+
+/** Returns the points of the bucket that bzd_table_scan() visits at a cursor. */
+struct bzd_table_range bzd_table_scan_range(const struct bzd_table *table, uint64_t cursor);
+
 /** Starts loading the lines of some buckets, by plain index; those that do not exist are left out. */
 void bzd_table_prefetch_buckets(const struct bzd_table *table, uint32_t begin, uint32_t end);
 

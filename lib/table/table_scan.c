@@ -23,13 +23,6 @@ void bzd_table_prefetch_buckets(const struct bzd_table *table, uint32_t begin, u
 
 /* -- Scan ------------------------------------------------------------------------------------------- */
 
-static uint32_t reverse_bits(uint32_t bits) {
-    bits = (bits >> 1 & UINT32_C(0x55555555)) | (bits & UINT32_C(0x55555555)) << 1;
-    bits = (bits >> 2 & UINT32_C(0x33333333)) | (bits & UINT32_C(0x33333333)) << 2;
-    bits = (bits >> 4 & UINT32_C(0x0F0F0F0F)) | (bits & UINT32_C(0x0F0F0F0F)) << 4;
-    return __builtin_bswap32(bits);
-}
-
 /** Bits of the hash that tell this bucket from all others. */
 static unsigned bucket_depth(const struct bzd_table *table, uint32_t index) {
     unsigned level = bzd_level_of(table->bucket_count);
@@ -59,11 +52,17 @@ static unsigned bucket_depth(const struct bzd_table *table, uint32_t index) {
 uint64_t bzd_table_scan(const struct bzd_table *table, uint64_t cursor, bzd_table_fn visit, void *user) {
     if (table->bucket_count == 0)
         return 0;
-    uint32_t index = bzd_table_bucket_of(table, (uint32_t)cursor);
-    bzd_table_visit_bucket(table, index, visit, user);
-    uint64_t interval = UINT64_C(1) << (32 - bucket_depth(table, index));
+    bzd_table_visit_bucket(table, bzd_table_bucket_of(table, (uint32_t)cursor), visit, user);
     /* The end of the last interval is 1.0, which has no bit left in 32: the scan is over. */
-    return reverse_bits((uint32_t)(reverse_bits(index) + interval));
+    return bzd_table_scan_point(bzd_table_scan_range(table, cursor).end);
+}
+
+struct bzd_table_range bzd_table_scan_range(const struct bzd_table *table, uint64_t cursor) {
+    if (table->bucket_count == 0)
+        return (struct bzd_table_range){0, BZD_TABLE_SCAN_END};
+    const uint32_t index = bzd_table_bucket_of(table, (uint32_t)cursor);
+    const uint64_t begin = bzd_table_scan_point(index);
+    return (struct bzd_table_range){begin, begin + (BZD_TABLE_SCAN_END >> bucket_depth(table, index))};
 }
 
 /* -- Validity --------------------------------------------------------------------------------------- */

@@ -20,7 +20,7 @@
 enum { BZD_FAST_PATHS = BZD_ENTRY_KEYSPACE_MASK };
 
 /** The reasons why a write must take the slow path. */
-enum bzd_slow_path_reason { BZD_SLOW_PATH_LIMIT = 1, BZD_SLOW_PATH_GUARD = 2 };
+enum bzd_slow_path_reason { BZD_SLOW_PATH_LIMIT = 1, BZD_SLOW_PATH_GUARD = 2, BZD_SLOW_PATH_VIEW = 4 };
 
 struct bzd_fast_path {
     /*

@@ -97,6 +97,7 @@ static void show(struct bzd_txn *txn, struct bzd_txn_key *txn_key) {
     txn_key->undo = NULL;
     if (txn_key->old_ref == 0)
         return;
+    bzd_shard_before_edit(txn_key->shard, txn_key->hash, txn_key->old_ref);
     bzd_entry_decode(txn_key->old_block, &txn_key->now);
     txn_key->present = !bzd_shard_may_expire(txn_key->shard, txn_key->old_block) ||
                        !bzd_shard_has_expired(txn_key->shard, txn_key->old_block, bzd_txn_now_ms(txn));

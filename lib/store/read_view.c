@@ -1,0 +1,255 @@
+#include "store/read_view.h"
+
+#include "pages/place.h"
+
+enum {
+    /* An edit in place is assumed to copy this much, besides its element. */
+    PATH_BYTES = 16 * 1024,
+    /* An estimate is replaced by a measurement when it has doubled, and grown by at least this much. */
+    MEASURE_STEP_BYTES = 256 * 1024,
+    /* To measure more than this would delay the writer too long. */
+    MEASURED_BYTES_MAX = 16 << 20,
+};
+
+/* -- Accounting -------------------------------------------------------------------------------------- */
+
+void bzd_read_view_fail(struct bzd_read_view *view, blitzdb_status reason) {
+    int healthy = BLITZDB_OK;
+    (void)atomic_compare_exchange_strong(&view->status, &healthy, reason);
+}
+
+bool bzd_read_view_charge(struct bzd_read_view *view, uint64_t bytes) {
+    uint64_t before = atomic_load_explicit(&view->bytes, memory_order_relaxed);
+    while (bzd_read_view_status(view) == BLITZDB_OK)
+        if (before + bytes > view->limit_bytes)
+            bzd_read_view_fail(view, BLITZDB_MEMORY_LIMIT);
+        else if (atomic_compare_exchange_weak(&view->bytes, &before, before + bytes))
+            return true;
+    return false;
+}
+
+static void refund(struct bzd_read_view *view, uint64_t bytes) {
+    view->bytes -= bytes;
+    view->version_bytes -= bytes;
+}
+
+/** Sets the heap memory that an old version holds. Returns false if the view has failed instead. */
+static bool set_held(struct bzd_read_view *view, struct bzd_old_version *version, uint64_t bytes) {
+    const uint64_t before = version->held_bytes;
+    if (bytes == before)
+        return true;
+    if (bytes > before && !bzd_read_view_charge(view, bytes - before))
+        return false;
+    if (bytes > before)
+        view->version_bytes += bytes - before;
+    else
+        refund(view, before - bytes);
+    *view->retired_bytes += bytes - before;
+    version->held_bytes = bytes;
+    return true;
+}
+
+void bzd_read_view_drop(struct bzd_read_view *view, struct bzd_view_partition *partition,
+                        struct bzd_old_version *version) {
+    (void)set_held(view, version, 0);
+    const uint64_t bytes = bzd_old_version_bytes(version->entry);
+    refund(view, bytes);
+    *view->allocated_bytes -= bytes;
+    bzd_old_versions_remove(&partition->versions, view->heap, version);
+}
+
+/** The part of an entry that lies in the heap. */
+struct heap_part {
+    struct bzd_value value;
+    const struct bzd_string_blob *blob;
+    uint64_t bytes;
+};
+
+static struct heap_part heap_part_of(const struct bzd_read_view *view, const uint8_t *block) {
+    struct bzd_entry entry;
+    struct heap_part part;
+    bzd_entry_decode(block, &entry);
+    bzd_value_of_entry(&part.value, (struct bzd_home){.heap = view->heap}, &entry);
+    part.blob = entry.blob;
+    part.bytes = bzd_value_bytes(&part.value) + bzd_string_blob_bytes(entry.blob);
+    return part;
+}
+
+/** Returns the bytes of a collection that have another owner too. It reads only the other pages. */
+static uint64_t shared_bytes(const struct bzd_value *value) {
+    uint64_t bytes = 0;
+    for (unsigned i = 0; i < BZD_TREES_MAX; i++)
+        bytes += bzd_tree_shared_bytes(value->trees[i].home.heap, value->trees[i].root, true);
+    return bytes;
+}
+
+/** Returns the heap memory that a key gives up when one entry replaces another, which may be NULL. */
+static uint64_t bytes_given_up(const struct bzd_read_view *view, const uint8_t *old_block,
+                               const uint8_t *new_block) {
+    const struct heap_part before = heap_part_of(view, old_block);
+    if (new_block == NULL)
+        return before.bytes;
+    const struct heap_part after = heap_part_of(view, new_block);
+    if (before.blob == after.blob && before.value.trees->root == after.value.trees->root)
+        return 0;
+    const bool is_edited =
+        before.value.type == after.value.type && before.value.version < after.value.version;
+    const uint64_t kept = is_edited && before.bytes > PATH_BYTES ? shared_bytes(&after.value) : 0;
+    return kept < before.bytes ? before.bytes - kept : 0;
+}
+
+/**
+ * Adds to the estimate of what an old version holds. A busy key gives up the same pages again and again, so
+ * the estimate is corrected from time to time. That goes by reference counts, which are misleading while
+ * another view shares the same pages.
+ */
+static bool hold_more(struct bzd_read_view *view, struct bzd_old_version *version, uint64_t bytes,
+                      bool is_only_view) {
+    const struct heap_part part = heap_part_of(view, version->entry);
+    uint64_t held = version->held_bytes;
+    if (is_only_view && held < part.bytes && held < MEASURED_BYTES_MAX &&
+        held > 2 * (uint64_t)version->measured_bytes + MEASURE_STEP_BYTES) {
+        held = part.bytes - shared_bytes(&part.value);
+        version->measured_bytes = held < MEASURED_BYTES_MAX ? (uint32_t)held : MEASURED_BYTES_MAX;
+    }
+    return set_held(view, version, held + bytes < part.bytes ? held + bytes : part.bytes);
+}
+
+/* -- One view ---------------------------------------------------------------------------------------- */
+
+/** A change of one key, as one view sees it. */
+struct change {
+    struct bzd_read_view *view;
+    struct bzd_view_site site;
+    struct bzd_view_partition *partition;
+    struct bzd_ref_marks *marks;
+    bool is_only_view;
+};
+
+/** Fills in a change of an entry. Returns false if the view does not care about the entry's key. */
+static bool concerns(struct change *change, const struct bzd_read_view *views, bzd_ref ref) {
+    struct bzd_read_view *view = change->view;
+    const unsigned keyspace = bzd_entry_keyspace(bzd_arena_at(change->site.arena, ref));
+    const size_t index = (size_t)keyspace * view->shard_count + change->site.shard;
+    if (keyspace >= view->keyspace_end || bzd_view_position(index, change->site.hash) <
+                                              atomic_load_explicit(&view->passed, memory_order_relaxed))
+        return false;
+    change->partition = &view->partitions[index];
+    change->marks = &view->marks[change->site.arena - view->arenas];
+    change->is_only_view = views->next == NULL;
+    return change->partition->table != NULL && change->partition->detached == NULL;
+}
+
+static void mark(const struct change *change, bzd_ref ref) {
+    uint64_t bytes = 0;
+    if (bzd_read_view_status(change->view) == BLITZDB_OK && !bzd_ref_marks_add(change->marks, ref, &bytes))
+        bzd_read_view_fail(change->view, BLITZDB_NO_MEMORY);
+    if (bytes > 0 && bzd_read_view_charge(change->view, bytes))
+        *change->view->allocated_bytes += bytes;
+}
+
+/** Tells the scan of a one-pass view that the partition has old versions. */
+static void list_partition(const struct change *change) {
+    struct bzd_view_partition *partition = change->partition;
+    if (change->view->saved == NULL || partition->is_listed)
+        return;
+    partition->is_listed = true;
+    partition->next_saved = change->view->saved[change->site.shard];
+    change->view->saved[change->site.shard] = partition;
+}
+
+/** Saves an entry if it is an original, and marks it. */
+static void save(const struct change *change, bzd_ref ref) {
+    struct bzd_read_view *view = change->view;
+    const uint8_t *block = bzd_arena_at(change->site.arena, ref);
+    if (bzd_ref_marks_has(change->marks, ref))
+        return;
+    mark(change, ref);
+    const uint64_t bytes = bzd_old_version_bytes(block);
+    if (!bzd_entry_is_live(bzd_entry_expire_at(block), view->now_ms) || !bzd_read_view_charge(view, bytes))
+        return;
+    view->version_bytes += bytes;
+    if (bzd_old_versions_add(&change->partition->versions, view->heap, change->site.hash, block) != NULL) {
+        *view->allocated_bytes += bytes;
+        list_partition(change);
+        return;
+    }
+    refund(view, bytes);
+    bzd_read_view_fail(view, BLITZDB_NO_MEMORY);
+}
+
+/** Returns the old version of an entry's key, if the two may share memory in the heap. */
+static struct bzd_old_version *find_sharing(const struct change *change, const uint8_t *block) {
+    if (!bzd_entry_has_anchor(block))
+        return NULL;
+    return bzd_old_versions_find(&change->partition->versions, change->site.hash, bzd_entry_key(block));
+}
+
+/** Counts the bytes that a key leaves to its old version. A failed view drops the version instead. */
+static void leave(const struct change *change, struct bzd_old_version *version, uint64_t bytes) {
+    if (bzd_read_view_status(change->view) != BLITZDB_OK ||
+        !hold_more(change->view, version, bytes, change->is_only_view))
+        bzd_read_view_drop(change->view, change->partition, version);
+}
+
+/* -- All views --------------------------------------------------------------------------------------- */
+
+void bzd_read_views_before_edit(struct bzd_read_view *views, struct bzd_view_site site, bzd_ref ref) {
+    const uint8_t *block = bzd_arena_at(site.arena, ref);
+    for (struct change change = {.view = views, .site = site}; change.view != NULL;
+         change.view = change.view->next) {
+        if (!concerns(&change, views, ref))
+            continue;
+        save(&change, ref);
+        struct bzd_old_version *version = find_sharing(&change, block);
+        if (version == NULL)
+            continue;
+        const struct heap_part part = heap_part_of(change.view, block);
+        const uint64_t count = bzd_value_count(&part.value);
+        leave(&change, version, count > 0 ? PATH_BYTES + part.bytes / count : 0);
+    }
+}
+
+void bzd_read_views_after_edits(struct bzd_read_view *views, struct bzd_view_site site, bzd_ref ref,
+                                uint64_t bytes) {
+    for (struct change change = {.view = views, .site = site}; change.view != NULL;
+         change.view = change.view->next) {
+        struct bzd_old_version *version =
+            concerns(&change, views, ref) ? find_sharing(&change, bzd_arena_at(site.arena, ref)) : NULL;
+        if (version != NULL)
+            leave(&change, version, bytes);
+    }
+}
+
+void bzd_read_views_before_replace(struct bzd_read_view *views, struct bzd_view_site site, bzd_ref old_ref,
+                                   bzd_ref new_ref) {
+    const uint8_t *new_block = new_ref != 0 ? bzd_arena_at(site.arena, new_ref) : NULL;
+    for (struct change change = {.view = views, .site = site}; change.view != NULL;
+         change.view = change.view->next) {
+        if (!concerns(&change, views, old_ref != 0 ? old_ref : new_ref))
+            continue;
+        if (new_ref != 0)
+            mark(&change, new_ref);
+        if (old_ref == 0)
+            continue;
+        save(&change, old_ref);
+        const uint8_t *old_block = bzd_arena_at(site.arena, old_ref);
+        struct bzd_old_version *version = find_sharing(&change, old_block);
+        if (version != NULL)
+            leave(&change, version, bytes_given_up(change.view, old_block, new_block));
+    }
+}
+
+void bzd_read_views_before_move(struct bzd_read_view *views, struct bzd_view_site site, bzd_ref old_ref,
+                                bzd_ref new_ref) {
+    for (struct change change = {.view = views, .site = site}; change.view != NULL;
+         change.view = change.view->next) {
+        if (!concerns(&change, views, old_ref))
+            continue;
+        /* An original stays an original, unless it moves to a region that the view's marks do not cover. */
+        if (bzd_ref_marks_has(change.marks, old_ref))
+            mark(&change, new_ref);
+        else if (!bzd_ref_marks_remove(change.marks, new_ref))
+            save(&change, old_ref);
+    }
+}

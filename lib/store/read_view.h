@@ -1,0 +1,106 @@
+/**
+ * @file
+ * @brief A read view of the whole store, and what writers do to keep it unchanged.
+ *
+ * An entry in a table is an *original* if it has not changed since the view was opened. Every other entry is
+ * marked (ref_marks.h). Before a writer changes or removes an original, it saves a copy (old_versions.h). So
+ * the view consists of the unmarked entries and the old versions, and no key is in both. A key that was
+ * created later needs only its mark. A flush hands its detached tables to the view (flush.h).
+ *
+ * A scan goes through the keys in the order of their *positions*. A one-pass view ignores the keys that its
+ * scan has passed, and its scan removes old versions as soon as there are enough of them.
+ *
+ * The functions for writers cannot fail. If one finds no memory or exceeds the limit, the view fails instead.
+ * read_view_access.h has the functions that open, read and close a view.
+ */
+#ifndef BZD_READ_VIEW_H
+#define BZD_READ_VIEW_H
+
+#include "store/old_versions.h"
+#include "store/ref_marks.h"
+#include "table/table.h"
+
+struct bzd_detached;
+
+/** What a view keeps for one partition. The lock of the partition's shard guards it. */
+struct bzd_view_partition {
+    /** The table with the originals, or NULL if the partition was empty. */
+    const struct bzd_table *table;
+    struct bzd_detached *detached; /**< owns `table` after a flush; no writer changes it then */
+    struct bzd_old_versions versions;
+    /** In a one-pass view, this links the partitions of a shard that have old versions. */
+    struct bzd_view_partition *next_saved;
+    bool is_listed;
+};
+
+struct bzd_read_view {
+    struct bzd_read_view *next; /**< the next older view; it changes under the write locks of all shards */
+    /* constant */
+    struct bzd_arena *arenas;    /**< the arenas of entries */
+    struct bzd_ref_marks *marks; /**< one set for each of them */
+    struct bzd_heap *heap;
+    _Atomic uint64_t *retired_bytes;   /**< the store's count of memory that its limit ignores */
+    _Atomic uint64_t *allocated_bytes; /**< the store's count of what views have allocated */
+    uint32_t shard_count;
+    uint32_t keyspace_end;                 /**< No stored keyspace from this one on had a key. */
+    struct bzd_view_partition *partitions; /**< indexed by keyspace * `shard_count` + shard */
+    /** For each shard, the first partition of its list. It is NULL unless the view is a one-pass view. */
+    struct bzd_view_partition *_Atomic *saved;
+    int64_t now_ms;
+    uint64_t key_count;
+    uint64_t limit_bytes;
+    /* atomic */
+    _Atomic int status;             /**< OK, or why the view has failed */
+    _Atomic uint64_t passed;        /**< A one-pass view has scanned all positions below this one. */
+    uint8_t apart[64];              /**< Keeps the counters out of the cache line that every writer reads. */
+    _Atomic uint64_t bytes;         /**< all memory that the view holds */
+    _Atomic uint64_t version_bytes; /**< the part of `bytes` that old versions hold */
+    uint32_t next_drained;          /**< the shard from which a one-pass scan takes old versions next */
+    /* guarded by the write locks of all shards */
+    uint64_t flushed_bytes; /**< the part of `bytes` that flushes have left to the view */
+    bool holds_whole_heap;  /**< `flushed_bytes` includes all collections and large strings. */
+};
+
+/** The place of a key whose shard is locked for writing. */
+struct bzd_view_site {
+    const struct bzd_arena *arena;
+    uint32_t shard;
+    uint64_t hash;
+};
+
+/** Returns the position of a key in a scan: the index of its partition, and its place in a scan of a table.
+ */
+static inline uint64_t bzd_view_position(size_t partition, uint64_t hash) {
+    return (uint64_t)partition << 32 | bzd_table_scan_point(hash);
+}
+
+static inline blitzdb_status bzd_read_view_status(const struct bzd_read_view *view) {
+    return atomic_load_explicit(&view->status, memory_order_relaxed);
+}
+
+/** Makes a view fail, unless it has failed already. */
+void bzd_read_view_fail(struct bzd_read_view *view, blitzdb_status reason);
+/** Counts memory against the view's limit. Returns false, and counts nothing, if the view has failed. */
+bool bzd_read_view_charge(struct bzd_read_view *view, uint64_t bytes);
+/** Removes and frees an old version. */
+void bzd_read_view_drop(struct bzd_read_view *view, struct bzd_view_partition *partition,
+                        struct bzd_old_version *version);
+
+/* The following functions act on a list of views. */
+
+/**
+ * Announces that an entry may be changed in place. Its collection or large string is shared afterwards if a
+ * view needs it, so the caller must check only after this call whether it is private.
+ */
+void bzd_read_views_before_edit(struct bzd_read_view *views, struct bzd_view_site site, bzd_ref ref);
+/** Reports that edits in place have taken up to `bytes` out of the collection of an entry. */
+void bzd_read_views_after_edits(struct bzd_read_view *views, struct bzd_view_site site, bzd_ref ref,
+                                uint64_t bytes);
+/** Announces that one entry replaces another. One of the two references may be 0. */
+void bzd_read_views_before_replace(struct bzd_read_view *views, struct bzd_view_site site, bzd_ref old_ref,
+                                   bzd_ref new_ref);
+/** Announces that compaction replaces an entry with an equal one. */
+void bzd_read_views_before_move(struct bzd_read_view *views, struct bzd_view_site site, bzd_ref old_ref,
+                                bzd_ref new_ref);
+
+#endif

@@ -1,0 +1,234 @@
+/* Read views of the whole database. The model test compares them with every kind of write. */
+#include "db_fixture.h"
+
+#define OK(call) cr_assert_eq(call, BLITZDB_OK)
+#define T(text) text, strlen(text)
+
+enum { KEYS = 3000, MIB = 1 << 20 };
+
+TestSuite(read_view, .init = fixture_open, .fini = fixture_close);
+
+static blitzdb_read_view *open_view(uint32_t flags, uint64_t memory_limit) {
+    blitzdb_read_view_options options = BLITZDB_READ_VIEW_OPTIONS_INIT;
+    blitzdb_read_view *view = NULL;
+    options.flags = flags;
+    options.memory_limit = memory_limit;
+    OK(blitzdb_read_view_open(db, &options, &view));
+    return view;
+}
+
+static uint64_t memory_of(blitzdb_read_view *view) {
+    blitzdb_read_view_info info = BLITZDB_READ_VIEW_INFO_INIT;
+    OK(blitzdb_read_view_describe(view, &info));
+    return info.memory_bytes;
+}
+
+static const char *name_of(unsigned number) {
+    static char name[16];
+    (void)snprintf(name, sizeof name, "%u", number);
+    return name;
+}
+
+static void set_keys(unsigned begin, unsigned end, const char *value) {
+    for (unsigned i = begin; i < end; i++)
+        OK(set_text(db, name_of(i), value));
+}
+
+static void delete_keys(unsigned begin, unsigned end) {
+    for (unsigned i = begin; i < end; i++)
+        OK(del_text(db, name_of(i)));
+}
+
+static void push_items(const char *key, unsigned count) {
+    static const char item[200];
+    for (unsigned i = 0; i < count; i++)
+        OK(blitzdb_list_push(db, T(key), BLITZDB_LIST_TAIL, item, sizeof item));
+}
+
+/** Counts how often each numbered key was seen. All must have the value "old". */
+static int count_visit(void *user, const blitzdb_read_view_entry *entry) {
+    char name[16] = {0};
+    memcpy(name, entry->key, entry->key_size);
+    const unsigned long number = strtoul(name, NULL, 10);
+    cr_assert(number < KEYS && entry->value_size == 3 && memcmp(entry->value, "old", 3) == 0, "key %s", name);
+    ((unsigned *)user)[number]++;
+    return 0;
+}
+
+/** Scans a view of all numbered keys, and calls `between` after each step. */
+static void expect_each_key_once(blitzdb_read_view *view, void (*between)(unsigned step)) {
+    unsigned visits[KEYS] = {0}, step = 0;
+    uint64_t cursor = 0;
+    do {
+        OK(blitzdb_read_view_scan(view, &cursor, 20, count_visit, visits));
+        if (between != NULL)
+            between(step++);
+    } while (cursor != 0);
+    for (unsigned i = 0; i < KEYS; i++)
+        cr_assert_eq(visits[i], 1, "key %u was seen %u times", i, visits[i]);
+}
+
+Test(read_view, shows_the_moment_of_opening) {
+    static char large[10000], seen[10000];
+    char field[8];
+    size_t size;
+    OK(set_text(db, "overwritten", "old"));
+    OK(set_text(db, "deleted", "old"));
+    OK(blitzdb_set(db, T("large"), large, sizeof large));
+    OK(blitzdb_hash_set(db, T("hash"), T("f"), T("old")));
+    blitzdb_read_view *view = open_view(0, 0);
+    blitzdb *then = blitzdb_read_view_handle(view, 0);
+
+    OK(set_text(db, "overwritten", "new"));
+    OK(del_text(db, "deleted"));
+    OK(set_text(db, "created", "new"));
+    OK(blitzdb_set_range(db, T("large"), 5, T("new"), NULL));
+    OK(blitzdb_hash_set(db, T("hash"), T("f"), T("new")));
+    OK(blitzdb_swap_keyspaces(db, 0, 1));
+
+    cr_assert_str_eq(get_text(then, "overwritten"), "old");
+    cr_assert_str_eq(get_text(then, "deleted"), "old");
+    cr_assert_str_eq(get_text(then, "created"), "(none)");
+    OK(blitzdb_get(then, T("large"), seen, sizeof seen, &size));
+    cr_assert_arr_eq(seen, large, sizeof large);
+    OK(blitzdb_hash_get(then, T("hash"), T("f"), field, sizeof field, &size));
+    cr_assert_arr_eq(field, "old", 3);
+    cr_assert_eq(set_text(then, "overwritten", "x"), BLITZDB_INVALID);
+    blitzdb_read_view_close(view);
+}
+
+Test(read_view, nothing_expires_in_it) {
+    int64_t ttl_ms;
+    OK(set_text(db, "expired", "old"));
+    OK(blitzdb_expire(db, T("expired"), 10));
+    OK(set_text(db, "expiring", "old"));
+    OK(blitzdb_expire(db, T("expiring"), 5010));
+    mem_env_advance_ms(disk, 10);
+    blitzdb_read_view *view = open_view(0, 0);
+    blitzdb *then = blitzdb_read_view_handle(view, 0);
+
+    mem_env_advance_ms(disk, 60000);
+    while (count_keys(db) > 0)
+        OK(blitzdb_pump(db, NULL));
+
+    cr_assert_str_eq(get_text(then, "expired"), "(none)");
+    OK(blitzdb_ttl(then, T("expiring"), &ttl_ms));
+    cr_assert_eq(ttl_ms, 5000);
+    blitzdb_read_view_close(view);
+}
+
+/** Makes the tables shrink and then grow beyond their first size, while a scan is in the middle of one. */
+static void resize_tables(unsigned step) {
+    if (step == 10)
+        delete_keys(0, KEYS * 9 / 10);
+    if (step == 50)
+        set_keys(0, 5 * KEYS, "new");
+    if (step == 90)
+        delete_keys(0, 5 * KEYS);
+}
+
+static void flush_and_refill(unsigned step) {
+    if (step == 20)
+        set_keys(0, KEYS / 2, "new");
+    if (step == 50 || step == 90)
+        OK(blitzdb_flush_all(db));
+    if (step == 70)
+        set_keys(0, KEYS, "new");
+}
+
+Test(read_view, a_scan_visits_each_key_once) {
+    for (unsigned round = 0; round < 4; round++) {
+        OK(blitzdb_flush_all(db));
+        set_keys(0, KEYS, "old");
+        blitzdb_read_view *view = open_view(round % 2 == 1 ? BLITZDB_READ_VIEW_ONE_PASS : 0, 0);
+        expect_each_key_once(view, round < 2 ? resize_tables : flush_and_refill);
+        if (round % 2 == 0)
+            expect_each_key_once(view, NULL);
+        blitzdb_read_view_close(view);
+    }
+}
+
+Test(read_view, a_one_pass_view_is_scanned_only_once) {
+    unsigned visits[KEYS] = {0};
+    uint64_t cursor = 0;
+    set_keys(0, KEYS, "old");
+    blitzdb_read_view *view = open_view(BLITZDB_READ_VIEW_ONE_PASS, 0);
+    expect_each_key_once(view, NULL);
+
+    set_keys(0, KEYS, "new");
+
+    cr_assert_eq(memory_of(view), 0);
+    cr_assert_eq(blitzdb_read_view_scan(view, &cursor, 0, count_visit, visits), BLITZDB_INVALID);
+    cr_assert_eq(exists_text(blitzdb_read_view_handle(view, 0), "1"), BLITZDB_INVALID);
+    blitzdb_read_view_close(view);
+}
+
+Test(read_view, fails_beyond_its_limit_and_writers_do_not) {
+    for (unsigned flushes = 0; flushes < 2; flushes++) {
+        blitzdb_read_view_info info = BLITZDB_READ_VIEW_INFO_INIT;
+        set_keys(0, KEYS, "old");
+        blitzdb_read_view *small = open_view(0, 30000), *ample = open_view(0, 0);
+
+        if (flushes)
+            OK(blitzdb_flush_all(db));
+        else
+            set_keys(0, KEYS, "new");
+
+        cr_assert_eq(blitzdb_read_view_describe(small, &info), BLITZDB_MEMORY_LIMIT);
+        cr_assert_leq(info.memory_bytes, 30000);
+        cr_assert_eq(exists_text(blitzdb_read_view_handle(small, 0), "1"), BLITZDB_MEMORY_LIMIT);
+        expect_each_key_once(ample, NULL);
+        blitzdb_read_view_close(small);
+        blitzdb_read_view_close(ample);
+    }
+}
+
+Test(read_view, a_busy_queue_costs_only_its_changed_pages) {
+    char item[200];
+    size_t size;
+    push_items("queue", 20000);
+    blitzdb_read_view *view = open_view(0, MIB);
+
+    for (unsigned i = 0; i < 2000; i++) {
+        push_items("queue", 1);
+        OK(blitzdb_list_pop(db, T("queue"), BLITZDB_LIST_TAIL, item, sizeof item, &size));
+    }
+
+    cr_assert_lt(memory_of(view), MIB / 2);
+    OK(del_text(db, "queue"));
+    cr_assert_eq(exists_text(blitzdb_read_view_handle(view, 0), "queue"), BLITZDB_MEMORY_LIMIT);
+    blitzdb_read_view_close(view);
+}
+
+Test(read_view, does_not_count_against_the_memory_limit) {
+    blitzdb_options options = fixture_options();
+    options.memory_limit_bytes = 6 * (uint64_t)MIB;
+    fixture_reopen(&options);
+    push_items("first", 20000);
+    blitzdb_read_view *view = open_view(0, 0);
+
+    OK(del_text(db, "first"));
+    push_items("second", 20000);
+
+    cr_assert_gt(memory_of(view), 20000 * 200);
+    blitzdb_read_view_close(view);
+}
+
+static int expect_schema(void *user, const blitzdb_read_view_entry *entry) {
+    cr_assert(entry->key_size == 6 && entry->value_size == 1 && memcmp(entry->value, "1", 1) == 0);
+    ++*(unsigned *)user;
+    return 0;
+}
+
+Test(read_view, keeps_the_attachments) {
+    unsigned count = 0;
+    OK(blitzdb_attachment_set(db, "schema", T("1")));
+    blitzdb_read_view *view = open_view(0, 0);
+
+    OK(blitzdb_attachment_set(db, "schema", T("2")));
+    OK(blitzdb_attachment_set(db, "later", T("3")));
+
+    OK(blitzdb_read_view_attachments(view, expect_schema, &count));
+    cr_assert_eq(count, 1);
+    blitzdb_read_view_close(view);
+}
