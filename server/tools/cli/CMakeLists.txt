@@ -13,7 +13,6 @@ add_library(
     cli_size.c
     cli_table.c
     cli_chart.c
-    cli_nodes.c
     cli_docs.c
     cli_complete.c
     cli_settings.c)

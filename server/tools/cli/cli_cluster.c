@@ -8,8 +8,8 @@
 #include "bzt_group.h"
 #include "bzt_info.h"
 #include "bzt_interrupt.h"
+#include "bzt_nodes.h"
 #include "cli_modes.h"
-#include "cli_nodes.h"
 #include "progress_line.h"
 
 enum { SILENCE_MAX_MS = 60000, POLLS_MAX = 200, NUMBER_SIZE = 24 };
@@ -36,16 +36,16 @@ static bool poll_leader(struct task *task) {
 static const struct bzt_member *find_member(const struct task *task) {
     const struct bzt_group *group = &task->visit.group;
     for (unsigned i = 0; i < group->count; i++)
-        if (cli_address_is(group->members[i].address, task->address))
+        if (bzt_address_is(group->members[i].address, task->address))
             return &group->members[i];
     return NULL;
 }
 
 /** Looks up a node of the cluster. Version 0.1.1 cannot do that, but its endpoints are the member addresses.
  */
-static bool find_place(struct task *task, const char *name, struct cli_node_place *node_out) {
+static bool find_place(struct task *task, const char *name, struct bzt_node_place *node_out) {
     struct bzt_reply *list = bzt_visit_call(&task->visit, (const char *[]){"CLUSTER", "ADDRESSES", NULL});
-    bool is_found = list != NULL && cli_nodes_find_place(list->text, task->visit.endpoint, name, node_out);
+    bool is_found = list != NULL && bzt_nodes_find_place(list->text, task->visit.endpoint, name, node_out);
     bzt_reply_destroy(list);
     return is_found;
 }
@@ -131,9 +131,9 @@ static bool status(struct task *task) {
     struct bzt_reply *nodes = bzt_visit_call(&task->visit, (const char *[]){"CLUSTER", "NODES", NULL});
     if (nodes == NULL)
         return false;
-    struct cli_node node;
+    struct bzt_node node;
     bool lacks_slots = false;
-    for (const char *rest = nodes->text; cli_nodes_next(&rest, &node);) {
+    for (const char *rest = nodes->text; bzt_nodes_next(&rest, &node);) {
         if (!node.is_leader)
             continue;
         printf("slots of %s:%.*s%s\n", node.is_myself ? "this group" : node.address, (int)(rest - node.slots),
@@ -194,7 +194,7 @@ static bool hand_over(struct task *task) {
 }
 
 static bool remove_member(struct task *task) {
-    bool leads = cli_address_is(task->visit.group.leader, task->address);
+    bool leads = bzt_address_is(task->visit.group.leader, task->address);
     if (leads && task->visit.group.count == 1)
         return bzt_error_set(&task->visit.error, "%s is the only member; a group cannot be empty",
                              task->address);
@@ -209,20 +209,20 @@ static bool remove_member(struct task *task) {
 
 /** The next range of slots and its owner, according to the slot map of the connected leader. */
 struct slot_range {
-    struct cli_node owner;
+    struct bzt_node owner;
     uint64_t last;
     bool knows_target, is_at_target;
 };
 
 static bool read_slot_range(struct task *task, struct slot_range *slot_range) {
-    struct cli_node_place known;
+    struct bzt_node_place known;
     const char *name = find_place(task, task->address, &known) ? known.id : task->address;
     struct bzt_reply *nodes = bzt_visit_call(&task->visit, (const char *[]){"CLUSTER", "NODES", NULL});
     if (nodes == NULL)
         return false;
-    struct cli_node target;
-    *slot_range = (struct slot_range){.knows_target = cli_nodes_find(nodes->text, name, &target)};
-    bool has_owner = cli_nodes_owner(nodes->text, task->first, &slot_range->owner, &slot_range->last);
+    struct bzt_node target;
+    *slot_range = (struct slot_range){.knows_target = bzt_nodes_find(nodes->text, name, &target)};
+    bool has_owner = bzt_nodes_owner(nodes->text, task->first, &slot_range->owner, &slot_range->last);
     bzt_reply_destroy(nodes);
     slot_range->last = slot_range->last < task->last ? slot_range->last : task->last;
     slot_range->is_at_target =
@@ -240,8 +240,8 @@ static bool meet(struct task *task) {
         task, (const char *[]){"CLUSTER", "MEET", host, colon + 1, at != NULL ? at + 1 : NULL, NULL});
 }
 
-static bool turn_to_node(struct task *task, const struct cli_node *node) {
-    struct cli_node_place known;
+static bool turn_to_node(struct task *task, const struct bzt_node *node) {
+    struct bzt_node_place known;
     return find_place(task, node->id, &known) ? bzt_visit_turn_to_place(&task->visit, &known.place)
                                               : bzt_visit_turn_to(&task->visit, node->address);
 }
@@ -328,8 +328,8 @@ static void complete_address(struct task *task) {
 /** An operator may name a member by the endpoint that clients see, but the server needs its member address.
  */
 static void translate_endpoint(struct task *task) {
-    struct cli_node_place known;
-    if (!find_place(task, task->address, &known) || cli_address_is(known.place.address, task->address))
+    struct bzt_node_place known;
+    if (!find_place(task, task->address, &known) || bzt_address_is(known.place.address, task->address))
         return;
     memcpy(task->address, known.place.address, sizeof task->address);
     task->given = task->address;
@@ -365,8 +365,8 @@ int cli_cluster(struct cli_session *session) {
     struct task task = {.visit.endpoint = session->endpoint, .given = operands[is_move ? 2 : 0]};
     struct bzt_error *error = &task.visit.error;
     if (is_move &&
-        !(bzt_number_read("the first slot", operands[0], 0, CLI_SLOTS - 1, &task.first, error) &&
-          bzt_number_read("the last slot", operands[1], task.first, CLI_SLOTS - 1, &task.last, error))) {
+        !(bzt_number_read("the first slot", operands[0], 0, BZT_SLOTS - 1, &task.first, error) &&
+          bzt_number_read("the last slot", operands[1], task.first, BZT_SLOTS - 1, &task.last, error))) {
         fprintf(stderr, "blitzdb-cli: %s\n", error->text);
         return CLI_EXIT_USAGE;
     }

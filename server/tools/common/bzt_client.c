@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/decimal.h"
 #include "base/input.h"
 #include "bzt_greeting.h"
 #include "bzt_reader.h"
@@ -80,22 +81,34 @@ bool bzt_client_append_raw(struct bzt_client *client, const void *data, size_t s
     return bzs_input_append(&client->out, data, size);
 }
 
+/** Writes a line such as "$12" and returns its end. */
+static char *put_header(char *at, char type, size_t number) {
+    *at++ = type;
+    at += bzs_format_integer((int64_t)number, at);
+    *at++ = '\r';
+    *at++ = '\n';
+    return at;
+}
+
 bool bzt_client_append(struct bzt_client *client, size_t argc, const struct bzt_slice argv[]) {
-    char line[32];
-    size_t total = sizeof line;
+    enum { FRAME_SIZE = BZS_DECIMAL_SIZE + 8 };
+    struct bzs_input *out = &client->out;
+    size_t total = FRAME_SIZE;
     for (size_t i = 0; i < argc; i++)
-        total += argv[i].size + sizeof line;
-    if (!bzs_input_reserve(&client->out,
-                           total)) /* so that the command is appended as a whole or not at all */
+        total += argv[i].size + FRAME_SIZE;
+    if (!bzs_input_reserve(out, total))
         return false;
-    bool fine = bzs_input_append(&client->out, line, (size_t)snprintf(line, sizeof line, "*%zu\r\n", argc));
+    char *at = put_header(out->data + out->end, '*', argc);
     for (size_t i = 0; i < argc; i++) {
-        int length = snprintf(line, sizeof line, "$%zu\r\n", argv[i].size);
-        fine = fine && bzs_input_append(&client->out, line, (size_t)length) &&
-               bzs_input_append(&client->out, argv[i].data, argv[i].size) &&
-               bzs_input_append(&client->out, "\r\n", 2);
+        at = put_header(at, '$', argv[i].size);
+        if (argv[i].size > 0)
+            memcpy(at, argv[i].data, argv[i].size);
+        at += argv[i].size;
+        *at++ = '\r';
+        *at++ = '\n';
     }
-    return fine;
+    out->end = (size_t)(at - out->data);
+    return true;
 }
 
 /** Appends a command of texts up to NULL. */

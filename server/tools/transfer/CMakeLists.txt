@@ -36,6 +36,11 @@ add_library(
     aof_files.c
     aof_source.c
     copy.c
+    # the target of import and restore
+    survey.c
+    target/deployment.c
+    target/target_check.c
+    target/routing_sink.c
     # subcommands
     manifest_text.c
     transfer_options.c

@@ -1,15 +1,34 @@
 #include "server_sink.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include <blitzdb/expiry.h>
+#include <blitzdb/keyspace.h>
 
 #include "entry_commands.h"
 #include "server_reply.h"
 #include "stream_entry.h"
+#include "target/deployment.h"
 
-enum { WINDOW = 1024, BYTES_MAX = 1 << 20, SMALL_MAX = 1 << 18 };
+enum {
+    WINDOW = 4096,           /* the commands in flight */
+    WINDOW_BYTES = 4 << 20,  /* the keys and values in flight */
+    SEND_BYTES = 64 << 10,   /* this much is sent at once, so that the server works while more is prepared */
+    SMALL_MAX = 1 << 18,     /* the largest collection that is written with one command */
+    BATCH_KEYS = 256,        /* the keys of one MSET */
+    BATCH_BYTES = 32 << 10,  /* the keys and values of one MSET */
+    BATCHED_SIZE_MAX = 1024, /* the largest key and value that joins an MSET */
+};
+
+/* Small strings without an expiry that wait to be sent as one MSET. */
+struct batch {
+    enum { BATCH_UNTRIED, BATCH_ALLOWED, BATCH_REFUSED } permission;
+    size_t keys, size;
+    struct bzt_slice words[1 + 2 * BATCH_KEYS];
+    char bytes[BATCH_BYTES];
+};
 
 /* The format in which the server expects fields that expire. */
 enum dialect { DIALECT_NOT_ASKED, DIALECT_REDIS, DIALECT_VALKEY, DIALECT_NONE };
@@ -18,8 +37,11 @@ enum dialect { DIALECT_NOT_ASKED, DIALECT_REDIS, DIALECT_VALKEY, DIALECT_NONE };
 struct server_sink {
     struct bzx_sink sink;
     struct bzt_client *client;
-    struct bzx_failure *failure; /* the failure of the current call */
+    struct bzx_failure *failure;   /* the failure of the current call */
+    const struct bzx_entry *entry; /* the entry of the current call, if replies are awaited for it alone */
     bool keeps_existing;
+    bool has_slots;
+    bool may_retry; /* a failure came from the connection, a change of leader or a slot migration */
     bool has_keyspace;
     bool is_blitzdb;    /* known together with the dialect */
     bool is_broken;     /* nothing can be sent any more */
@@ -31,53 +53,109 @@ struct server_sink {
     struct bzx_packing clamped; /* the current entry, if expiries of its fields were lowered */
     struct owed {
         const char *command;
-        bool is_entry; /* the command sets the value of a key */
+        size_t entries; /* the keys whose values the command sets */
+        uint64_t done;  /* the value of `done` after the reply, or 0 if it completes no put */
         bool expires;
         size_t bytes;
     } owed[WINDOW];
-    size_t first, count;
+    size_t first, count, owed_bytes;
+    uint64_t puts, done; /* the calls of put, and how many of them are known to be complete */
+    struct batch batch;
 };
 
 static bool says(const struct bzt_reply *reply, const char *words) {
     return reply->type == BZT_ERROR && strstr(reply->text, words) != NULL;
 }
 
-/* Counts an expiry that the server refused. Servers differ in the latest expiry that they accept. */
+/* Reports an expiry that the server refused. Servers differ in the latest expiry that they accept. */
 static void count_late(struct server_sink *self) {
-    bzx_tally_skip(self->sink.tally, "expiry that the server refuses", 1);
+    static const char reason[] = "expiry that the server refuses";
+    if (self->entry != NULL)
+        bzx_tally_skip_key(self->sink.tally, reason, self->entry);
+    else
+        bzx_tally_skip(self->sink.tally, reason, 1);
 }
 
 /* Counts the outcome of a reply. Returns false for an error that ends the transfer. */
 static bool count_answer(struct server_sink *self, struct owed owed, const struct bzt_reply *reply) {
     struct bzx_tally *tally = self->sink.tally;
     bool is_late = says(reply, "invalid expire");
-    if (!owed.is_entry) {
+    if (owed.entries == 0) {
         self->is_piece_late |= is_late;
         return is_late || reply->type != BZT_ERROR;
     }
-    if (is_late)
+    if (is_late) {
         count_late(self);
-    else if (says(reply, "no such key")) /* The temporary key expired before its rename. */
+    } else if (says(reply, "no such key")) { /* The temporary key expired before its rename. */
         tally->expired++;
-    else if (reply->type == BZT_NULL || says(reply, "BUSYKEY") ||
-             (reply->type == BZT_INTEGER && reply->integer == 0))
+    } else if (reply->type == BZT_NULL || says(reply, "BUSYKEY") ||
+               (reply->type == BZT_INTEGER && reply->integer == 0)) {
         tally->existing++;
-    else if (reply->type != BZT_ERROR)
+    } else if (reply->type != BZT_ERROR) {
         bzx_tally_count(tally, owed.bytes, owed.expires);
-    else
+        tally->entries += owed.entries - 1;
+    } else {
         return false;
+    }
     return true;
 }
 
-static bool read_until(struct server_sink *self, size_t left) {
-    for (; self->count > left && !self->is_broken; self->count--, self->first = (self->first + 1) % WINDOW) {
-        struct owed owed = self->owed[self->first];
-        struct bzt_reply *reply = bzx_server_read_any(self->client, self->failure);
-        if (reply != NULL && !count_answer(self, owed, reply))
-            reply = bzx_server_admit(self->client, reply, owed.command, self->failure);
-        self->is_broken = reply == NULL;
+static bool fail_reply(struct server_sink *self, const char *command, const struct bzt_reply *reply) {
+    const char *advice = "";
+    if (bzt_reply_is_error(reply, "OOM"))
+        advice = " Raise the target's maxmemory";
+    else if (strcmp(command, "SELECT") == 0 && bzt_reply_is_error(reply, "ERR"))
+        advice =
+            "; the target lacks a database of the source, so raise its `databases` or choose one with -n";
+    self->is_broken = true;
+    return bzx_fail(self->failure, BZX_EXIT_FAILED, "%.200s: %s: %.300s%s", bzt_client_name(self->client),
+                    command, reply->text, advice);
+}
+
+/*
+ * Reads the replies that follow a refusal. A command that was still on its way could otherwise overwrite what
+ * a new connection has written.
+ */
+static void drain(struct server_sink *self) {
+    for (size_t i = 1; i < self->count; i++) {
+        struct bzt_reply *reply = bzt_client_read(self->client, NULL);
+        if (reply == NULL)
+            return;
         bzt_reply_destroy(reply);
     }
+}
+
+/* Reads the next reply. Returns NULL with a failure if the command may succeed on a new connection. */
+static struct bzt_reply *read_reply(struct server_sink *self, const char *command) {
+    struct bzt_reply *reply = bzx_server_read_any(self->client, self->failure);
+    if (reply != NULL && !bzx_deployment_should_retry(reply))
+        return reply;
+    if (reply != NULL) {
+        (void)fail_reply(self, command, reply);
+        drain(self);
+    }
+    bzt_reply_destroy(reply);
+    self->is_broken = self->may_retry = true;
+    return NULL;
+}
+
+static bool read_one(struct server_sink *self) {
+    struct owed owed = self->owed[self->first];
+    struct bzt_reply *reply = read_reply(self, owed.command);
+    bool is_good =
+        reply != NULL && (count_answer(self, owed, reply) || fail_reply(self, owed.command, reply));
+    bzt_reply_destroy(reply);
+    if (is_good && owed.done > 0)
+        self->done = owed.done;
+    self->owed_bytes -= owed.bytes;
+    self->first = (self->first + 1) % WINDOW;
+    self->count--;
+    return is_good;
+}
+
+static bool read_until(struct server_sink *self, size_t left) {
+    while (self->count > left && !self->is_broken)
+        (void)read_one(self);
     return !self->is_broken;
 }
 
@@ -93,19 +171,95 @@ static bool append(struct server_sink *self, const struct bzs_slice words[], siz
     return is_appended || bzx_fail_memory(self->failure);
 }
 
+/* Notes that the command that was appended last awaits its reply, and keeps the pipeline moving. */
+static bool owe(struct server_sink *self, struct owed owed) {
+    struct bzt_error error;
+    self->owed[(self->first + self->count++) % WINDOW] = owed;
+    self->owed_bytes += owed.bytes;
+    if (bzt_client_unsent(self->client) >= SEND_BYTES && !bzt_client_flush(self->client, &error)) {
+        self->is_broken = self->may_retry = true;
+        return bzx_server_fail(self->client, &error, self->failure);
+    }
+    bool is_full = self->count == WINDOW || self->owed_bytes >= WINDOW_BYTES;
+    return !is_full || read_until(self, self->count / 2);
+}
+
+static bool send_singly(struct server_sink *self, size_t keys, uint64_t done) {
+    for (size_t i = 0; i < keys; i++) {
+        const struct bzt_slice *pair = &self->batch.words[1 + 2 * i];
+        const struct owed owed = {.command = "SET",
+                                  .entries = 1,
+                                  .done = i + 1 == keys ? done : 0,
+                                  .bytes = pair[0].size + pair[1].size};
+        if (!bzt_client_append(self->client, 3, (struct bzt_slice[]){{"SET", 3}, pair[0], pair[1]}))
+            return bzx_fail_memory(self->failure);
+        if (!owe(self, owed))
+            return false;
+    }
+    return true;
+}
+
+/* Waits for the reply to the first MSET, because a user who may run SET may still be denied MSET. */
+static bool try_first_batch(struct server_sink *self, struct owed owed) {
+    struct bzt_reply *reply = read_reply(self, owed.command);
+    if (reply == NULL)
+        return false;
+    bool is_allowed = count_answer(self, owed, reply);
+    bzt_reply_destroy(reply);
+    self->batch.permission = is_allowed ? BATCH_ALLOWED : BATCH_REFUSED;
+    if (is_allowed)
+        self->done = owed.done;
+    return is_allowed || send_singly(self, owed.entries, owed.done);
+}
+
+/* Sends the strings that wait, which completes the first `done` puts. */
+static bool send_batch(struct server_sink *self, uint64_t done) {
+    struct batch *batch = &self->batch;
+    const struct owed owed = {.command = "MSET", .entries = batch->keys, .done = done, .bytes = batch->size};
+    bool is_first = batch->permission == BATCH_UNTRIED;
+    batch->keys = batch->size = 0;
+    if (owed.entries < 2)
+        return send_singly(self, owed.entries, done);
+    if (is_first && !read_until(self, 0))
+        return false;
+    batch->words[0] = (struct bzt_slice){"MSET", 4};
+    if (!bzt_client_append(self->client, 1 + 2 * owed.entries, batch->words))
+        return bzx_fail_memory(self->failure);
+    return is_first ? try_first_batch(self, owed) : owe(self, owed);
+}
+
+static struct bzt_slice keep_in_batch(struct batch *batch, const void *data, size_t size) {
+    char *copy = batch->bytes + batch->size;
+    if (size > 0)
+        memcpy(copy, data, size);
+    batch->size += size;
+    return (struct bzt_slice){copy, size};
+}
+
+static bool may_join_batch(const struct server_sink *self, const struct bzx_entry *entry) {
+    return self->batch.permission != BATCH_REFUSED && entry->type == BLITZDB_TYPE_STRING &&
+           entry->expire_at_ms == 0 && entry->key_size + entry->value_size <= BATCHED_SIZE_MAX &&
+           self->has_keyspace && entry->keyspace == self->keyspace;
+}
+
+static bool join_batch(struct server_sink *self, const struct bzx_entry *entry) {
+    struct batch *batch = &self->batch;
+    struct bzt_slice *pair = &batch->words[1 + 2 * batch->keys++];
+    pair[0] = keep_in_batch(batch, entry->key, entry->key_size);
+    pair[1] = keep_in_batch(batch, entry->value, entry->value_size);
+    bool has_room = batch->keys < BATCH_KEYS && batch->size + BATCHED_SIZE_MAX <= BATCH_BYTES;
+    return has_room || send_batch(self, self->puts);
+}
+
 static bool send_owed(struct server_sink *self, struct owed owed, const struct bzs_slice words[],
                       size_t count) {
-    bool is_full = self->count == WINDOW || bzt_client_unsent(self->client) >= BYTES_MAX;
-    if ((is_full && !read_until(self, self->count / 2)) || !append(self, words, count))
-        return false;
     owed.command = words[0].data;
-    self->owed[(self->first + self->count++) % WINDOW] = owed;
-    return true;
+    return append(self, words, count) && owe(self, owed);
 }
 
 /* Sends a command whose reply only needs to be checked for an error. It is a ::bzx_command_fn. */
 static bool send_step(void *self, const struct bzs_slice words[], size_t count) {
-    return send_owed(self, (struct owed){.is_entry = false}, words, count);
+    return send_owed(self, (struct owed){.entries = 0}, words, count);
 }
 
 /*
@@ -192,10 +346,23 @@ static bool build_and_rename(struct server_sink *self, struct bzx_entry entry, s
     return send_step(self, (struct bzs_slice[]){{"DEL", 3}, temporary}, 2);
 }
 
+/* Names the temporary key. Where slots matter, a hash tag in front puts it into the slot of the entry. */
+static bool name_temporary(const struct server_sink *self, const struct bzx_entry *entry,
+                           struct bzx_byte_buffer *name_out) {
+    char tag[BZS_DECIMAL_SIZE + 2] = "";
+    unsigned slot = blitzdb_slot_of(entry->key, entry->key_size), number = 0;
+    if (self->has_slots)
+        do
+            (void)snprintf(tag, sizeof tag, "{%u}", number++);
+        while (blitzdb_slot_of(tag, strlen(tag)) != slot);
+    return bzx_byte_buffer_append_text(name_out, tag) &&
+           bzx_byte_buffer_append(name_out, entry->key, entry->key_size) &&
+           bzx_byte_buffer_append_text(name_out, ".blitzdb-tmp");
+}
+
 static bool put_large(struct server_sink *self, const struct bzx_entry *entry, struct owed owed) {
     struct bzx_byte_buffer temporary = {NULL, 0, 0};
-    bool is_put = bzx_byte_buffer_append(&temporary, entry->key, entry->key_size) &&
-                          bzx_byte_buffer_append_text(&temporary, ".blitzdb-tmp")
+    bool is_put = name_temporary(self, entry, &temporary)
                       ? build_and_rename(self, *entry, owed,
                                          (struct bzs_slice){(const char *)temporary.data, temporary.size})
                       : bzx_fail_memory(self->failure);
@@ -222,8 +389,10 @@ static bool ask_dialect(struct server_sink *self, const struct bzx_entry *entry)
     if (!read_until(self, 0) || !append(self, probe, 5) ||
         !append(self, (struct bzs_slice[]){{"INFO", 4}, {"server", 6}}, 2))
         return false;
-    struct bzt_reply *ttl = bzx_server_read_any(self->client, self->failure);
-    struct bzt_reply *info = ttl != NULL ? bzx_server_read(self->client, "INFO", self->failure) : NULL;
+    struct bzt_reply *ttl = read_reply(self, "HPTTL");
+    struct bzt_reply *info = ttl != NULL ? read_reply(self, "INFO") : NULL;
+    if (info != NULL)
+        info = bzx_server_admit(self->client, info, "INFO", self->failure);
     self->is_broken = info == NULL;
     if (info != NULL) {
         const char *text = bzt_type_has_text(info->type) ? info->text : "";
@@ -305,8 +474,7 @@ static bool put_library(struct server_sink *self, const struct bzx_entry *entry)
     words[count - 1] = (struct bzs_slice){entry->value, entry->value_size};
     if (!read_until(self, 0) || !append(self, words, count))
         return false;
-    struct bzt_reply *reply = bzx_server_read_any(self->client, self->failure);
-    self->is_broken = reply == NULL;
+    struct bzt_reply *reply = read_reply(self, "FUNCTION LOAD");
     if (reply == NULL)
         return false;
     if (reply->type != BZT_ERROR)
@@ -332,13 +500,13 @@ static bool clamp(struct server_sink *self, struct bzx_entry *entry, bool has_ex
            bzx_entry_clamp_fields(entry, &self->clamped, count) || bzx_fail_memory(self->failure);
 }
 
-static bool put(struct bzx_sink *sink, const struct bzx_entry *given, struct bzx_failure *failure) {
-    struct server_sink *self = (struct server_sink *)sink;
+static bool put_entry(struct server_sink *self, const struct bzx_entry *given) {
+    struct bzx_sink *sink = &self->sink;
     struct bzx_entry copy = *given, *entry = &copy;
     struct bzx_measure measure = bzx_entry_measure(entry);
-    struct owed owed = {.is_entry = true, .expires = entry->expire_at_ms != 0, .bytes = measure.bytes};
+    struct owed owed = {
+        .entries = 1, .done = self->puts, .expires = entry->expire_at_ms != 0, .bytes = measure.bytes};
     bool has_expiring_fields = measure.has_expiring_fields;
-    self->failure = failure;
     if (entry->type == BZX_TYPE_LIBRARY)
         return put_library(self, entry);
     if (bzx_is_expired(measure.gone_at_ms)) {
@@ -350,7 +518,7 @@ static bool put(struct bzx_sink *sink, const struct bzx_entry *given, struct bzx
     if (entry->value != given->value)
         measure = bzx_entry_measure(entry);
     if (has_expiring_fields && self->dialect == DIALECT_NONE) {
-        bzx_tally_skip(sink->tally, "hash with fields that expire", 1);
+        bzx_tally_skip_key(sink->tally, "hash with fields that expire", entry);
         return true;
     }
     if (!choose_keyspace(self, entry->keyspace))
@@ -359,16 +527,57 @@ static bool put(struct bzx_sink *sink, const struct bzx_entry *given, struct bzx
         return put_string(self, entry, owed);
     if (entry->type == BLITZDB_TYPE_STREAM)
         return put_stream(self, entry, owed);
-    if (entry->type != BLITZDB_TYPE_LIST && !check_names(entry, measure.count, failure))
+    if (entry->type != BLITZDB_TYPE_LIST && !check_names(entry, measure.count, self->failure))
         return false;
     return entry->value_size <= SMALL_MAX ? put_small(self, entry, owed, measure.count)
                                           : put_large(self, entry, owed);
 }
 
+/* Puts an entry whose expiry the server may refuse, and waits for the reply so that the key can be named. */
+static bool put_alone(struct server_sink *self, const struct bzx_entry *entry) {
+    if (!read_until(self, 0))
+        return false;
+    self->entry = entry;
+    bool is_put = put_entry(self, entry) && read_until(self, 0);
+    self->entry = NULL;
+    return is_put;
+}
+
+static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx_failure *failure) {
+    struct server_sink *self = (struct server_sink *)sink;
+    self->failure = failure;
+    self->puts++;
+    if (may_join_batch(self, entry))
+        return join_batch(self, entry);
+    if (!send_batch(self, self->puts - 1))
+        return false;
+    bool is_large = entry->type != BLITZDB_TYPE_STRING && entry->value_size > SMALL_MAX;
+    bool may_be_late = is_large || (entry->expire_at_ms > BLITZDB_EXPIRE_MAX_MS && !self->is_blitzdb);
+    if (!(may_be_late ? put_alone(self, entry) : put_entry(self, entry)))
+        return false;
+    if (self->count == 0)
+        self->done = self->puts;
+    else /* An entry that was left out has no command, and is complete when those before it are. */
+        self->owed[(self->first + self->count - 1) % WINDOW].done = self->puts;
+    return true;
+}
+
 static bool settle(struct bzx_sink *sink, struct bzx_failure *failure) {
     struct server_sink *self = (struct server_sink *)sink;
     self->failure = failure;
-    return read_until(self, 0);
+    if (self->is_broken || !send_batch(self, self->puts) || !read_until(self, 0))
+        return false;
+    self->done = self->puts;
+    return true;
+}
+
+uint64_t bzx_server_sink_pending(const struct bzx_sink *sink) {
+    const struct server_sink *self = (const struct server_sink *)sink;
+    return self->puts - self->done;
+}
+
+bool bzx_server_sink_may_retry(const struct bzx_sink *sink) {
+    return ((const struct server_sink *)sink)->may_retry;
 }
 
 static void close_sink(struct bzx_sink *sink) {
@@ -378,8 +587,8 @@ static void close_sink(struct bzx_sink *sink) {
     free(self);
 }
 
-struct bzx_sink *bzx_server_sink(struct bzt_client *client, enum bzx_put_mode mode, struct bzx_tally *tally,
-                                 struct bzx_failure *failure) {
+struct bzx_sink *bzx_server_sink(struct bzt_client *client, enum bzx_put_mode mode, bool has_slots,
+                                 struct bzx_tally *tally, struct bzx_failure *failure) {
     struct server_sink *self = calloc(1, sizeof *self);
     if (self == NULL) {
         (void)bzx_fail_memory(failure);
@@ -389,5 +598,7 @@ struct bzx_sink *bzx_server_sink(struct bzt_client *client, enum bzx_put_mode mo
     self->sink = (struct bzx_sink){put, settle, settle, close_sink, tally};
     self->client = client;
     self->keeps_existing = mode == BZX_PUT_SKIP_EXISTING;
+    self->has_slots = has_slots;
+    self->batch.permission = has_slots || self->keeps_existing ? BATCH_REFUSED : BATCH_UNTRIED;
     return &self->sink;
 }

@@ -6,21 +6,33 @@
 #define BLITZDB_TRANSFER_SURVEY_H
 
 #include "bzt_client.h"
-#include "entry.h"
-#include "failure.h"
+#include "entry_source.h"
+#include "transfer_progress.h"
 
 /** A zeroed survey describes nothing. Only the keys that the user has selected are counted. */
 struct bzx_survey {
-    unsigned highest_keyspace; /**< the highest keyspace that has keys */
+    unsigned highest_keyspace;  /**< the highest keyspace that has keys */
+    unsigned possible_keyspace; /**< the highest keyspace that may have keys which match the pattern */
+    bool is_estimate;           /**< it comes from what a server reports, and not from the entries */
+    bool is_quiet;              /**< set by the caller: notices about versions and modules are not printed */
     uint64_t keys;
     uint64_t certain_bytes;   /**< no server can store the keys in less memory than this */
     uint64_t likely_bytes;    /**< an estimate of the memory that the keys need */
     uint64_t expiring_hashes; /**< the hashes that have fields with an expiry */
     uint64_t libraries;
+    uint64_t largest_bytes;             /**< the part of `certain_bytes` that the largest key takes */
+    uint64_t slot_bytes[BLITZDB_SLOTS]; /**< `certain_bytes` for each slot */
 };
 
 /** Adds an entry. An entry that has expired is ignored. */
 void bzx_survey_add(struct bzx_survey *survey, const struct bzx_entry *entry);
+
+/** Reads a source to its end and adds the selected entries. A key that comes twice needs memory once. */
+bool bzx_survey_source(struct bzx_survey *survey, struct bzx_source *source, struct bzx_choice choice,
+                       struct bzx_progress *progress, struct bzx_failure *failure);
+
+/** Returns the version in a field of INFO as a number, such as 704 for 7.4.1, or 0 if the field is absent. */
+unsigned bzx_release_of(const char *info, const char *field);
 
 /**
  * Adds what a server reports about itself, and warns on standard error of modules and versions whose data

@@ -2,6 +2,10 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include <unistd.h>
+
+#include "entry.h"
+#include "text_encoding.h"
 
 void bzx_tally_count(struct bzx_tally *tally, size_t bytes, bool expires) {
     tally->entries++;
@@ -26,6 +30,22 @@ void bzx_tally_skip(struct bzx_tally *tally, const char *name, uint64_t count) {
     if (kind >= BZX_TALLY_KINDS)
         kind = BZX_TALLY_KINDS - 1;
     tally->skipped[kind].count += count;
+}
+
+void bzx_tally_skip_key(struct bzx_tally *tally, const char *reason, const struct bzx_entry *entry) {
+    bzx_tally_skip(tally, reason, 1);
+    if (!tally->is_silent)
+        bzx_print_key(stderr, "left out", reason, entry);
+}
+
+void bzx_print_key(FILE *out, const char *label, const char *reason, const struct bzx_entry *entry) {
+    struct bzx_byte_buffer name = {NULL, 0, 0};
+    bool is_named = bzx_json_member_encode(&name, "key", entry->key, entry->key_size) &&
+                    bzx_byte_buffer_append(&name, "", 1);
+    const char *erase = isatty(fileno(out)) == 1 ? "\r\033[K" : ""; /* A progress line may be showing. */
+    (void)fprintf(out, "%s%s: %s: {\"keyspace\":%u,%s}\n", erase, label, reason, entry->keyspace,
+                  is_named ? (const char *)name.data : "\"key\":null");
+    bzx_byte_buffer_deinit(&name);
 }
 
 void bzx_tally_skip_index(struct bzx_tally *tally, const char *index) {

@@ -10,6 +10,8 @@
 #include <stdint.h>
 #include <stdio.h>
 
+struct bzx_entry;
+
 enum { BZX_TALLY_KINDS = 24, BZX_TALLY_NAME_SIZE = 40 };
 
 /** Something that could not be moved, and how often. */
@@ -32,6 +34,7 @@ struct bzx_tally {
         skipped[BZX_TALLY_KINDS]; /**< by name; the last is for all others if they are too many */
     unsigned kinds;
     bool needs_attention; /**< a notice was printed that makes the exit status 3 */
+    bool is_silent; /**< keys that are left out are counted, but not named */
 };
 
 /** Counts an entry that was put; `bytes` are those of key and value. */
@@ -39,6 +42,13 @@ void bzx_tally_count(struct bzx_tally *tally, size_t bytes, bool expires);
 
 /** Counts things that could not be moved: "key of type array", "command VADD". */
 void bzx_tally_skip(struct bzx_tally *tally, const char *name, uint64_t count);
+
+/** Counts a key that could not be moved, and names it on standard error. Only the key and keyspace are used.
+ */
+void bzx_tally_skip_key(struct bzx_tally *tally, const char *reason, const struct bzx_entry *entry);
+
+/** Prints a line such as `label: reason: {"keyspace":0,"key":"a"}`. */
+void bzx_print_key(FILE *out, const char *label, const char *reason, const struct bzx_entry *entry);
 
 /**
  * Counts an index as left out. Each name counts once, because a server may show the same index in all its

@@ -8,24 +8,35 @@
 #include "bzt_group.h"
 #include "bzt_interrupt.h"
 #include "database_door.h"
-#include "server_keyspaces.h"
-#include "server_sink.h"
 #include "server_source.h"
+#include "target/routing_sink.h"
 
 static void fail_to_connect(struct bzx_work *work, const struct bzt_error *error) {
     (void)(bzt_interrupted() ? bzx_fail_stopped(&work->failure)
                              : bzx_fail(&work->failure, BZX_EXIT_FAILED, "%s", error->text));
 }
 
-struct bzt_client *bzx_work_connect(struct bzx_work *work, struct bzt_endpoint *endpoint,
-                                    bool is_interruptible) {
+static bool prepare(struct bzx_work *work, struct bzt_endpoint *endpoint, bool is_interruptible) {
     struct bzt_error error = {""};
     const char *warning = bzt_endpoint_warning(endpoint);
     if (warning != NULL && !work->options.is_quiet)
         (void)fprintf(stderr, "%s\n", warning);
     endpoint->interrupt_fd = is_interruptible ? bzt_interrupt_fd() : -1;
-    struct bzt_client *client =
-        bzt_endpoint_prepare(endpoint, &error) ? bzt_client_open(endpoint, &error) : NULL;
+    if (!bzt_endpoint_prepare(endpoint, &error)) {
+        fail_to_connect(work, &error);
+        return false;
+    }
+    endpoint->hides_warning = true; /* Later connections neither warn nor ask again. */
+    endpoint->asks_password = false;
+    return true;
+}
+
+struct bzt_client *bzx_work_connect(struct bzx_work *work, struct bzt_endpoint *endpoint,
+                                    bool is_interruptible) {
+    struct bzt_error error = {""};
+    if (!prepare(work, endpoint, is_interruptible))
+        return NULL;
+    struct bzt_client *client = bzt_client_open(endpoint, &error);
     if (client == NULL)
         fail_to_connect(work, &error);
     return client;
@@ -98,39 +109,44 @@ static bool begin_anew(struct bzx_work *work, struct bzx_put_rule *rule, uint64_
     return true;
 }
 
-/* Whether the server may be the target. */
-static bool admit_server(struct bzx_work *work, struct bzx_put_rule *rule, struct bzt_client *client) {
+/* A Raft group keeps its keys when a member restarts, so its id takes the place of the leader's run. */
+static bool is_same_run(struct bzx_work *work) {
     struct bzx_resume_state *state = &work->state;
-    struct bzx_server_keyspaces target;
-    if (!bzx_server_keyspaces_ask(&target, client, &work->failure))
+    const char *run_id = work->baseline.run_ids[0], *group_id = bzx_deployment_id(work->deployment, 0);
+    const char *id = group_id[0] != '\0' ? group_id : run_id;
+    bool is_same =
+        state->position[0] == '\0' || strcmp(state->to_run, id) == 0 || strcmp(state->to_run, run_id) == 0;
+    (void)snprintf(state->to_run, sizeof state->to_run, "%s", id);
+    return is_same;
+}
+
+/* Returns true if the deployment may be the target. */
+static bool admit_deployment(struct bzx_work *work, struct bzx_put_rule *rule) {
+    const struct bzx_target_baseline *target = &work->baseline;
+    if (!bzx_target_read_baseline(work->deployment, &work->baseline, &work->failure))
         return false;
-    if (work->source->run_id != NULL && strcmp(work->source->run_id, target.run_id) == 0)
-        return bzx_fail(&work->failure, BZX_EXIT_USAGE, "source and target are the same server, %.200s",
-                        bzt_client_name(client));
-    if (target.is_shard)
-        return bzx_fail(&work->failure, BZX_EXIT_FAILED,
-                        "%.200s belongs to a cluster of several groups; import the data into a single group, "
-                        "then move slots",
-                        bzt_client_name(client));
-    bool is_another_run = state->position[0] != '\0' && strcmp(state->to_run, target.run_id) != 0;
-    if (is_another_run && !begin_anew(work, rule, target.keys))
-        return false;
-    memcpy(state->to_run, target.run_id, sizeof state->to_run);
-    return bzx_put_rule_admits(rule, bzt_client_name(client), target.keys, &work->failure);
+    for (unsigned group = 0; group < bzx_deployment_count(work->deployment); group++)
+        if (work->source->run_id != NULL && strcmp(work->source->run_id, target->run_ids[group]) == 0)
+            return bzx_fail(&work->failure, BZX_EXIT_USAGE, "source and target are the same server, %.200s",
+                            target->name);
+    return (is_same_run(work) || begin_anew(work, rule, target->keys)) &&
+           bzx_put_rule_admits(rule, target->name, target->keys, &work->failure);
+}
+
+bool bzx_work_open_deployment(struct bzx_work *work) {
+    struct bzt_endpoint *endpoint = &work->options.server;
+    if (work->deployment == NULL && prepare(work, endpoint, false))
+        work->deployment = bzx_deployment_open(endpoint, &work->failure);
+    return work->deployment != NULL;
 }
 
 bool bzx_work_open_sink(struct bzx_work *work) {
     struct bzx_options *options = &work->options;
     struct bzx_put_rule rule = rule_of(work);
-    if (options->dir != NULL) {
+    if (options->dir != NULL)
         work->sink = bzx_database_sink_open(options->dir, &rule, &work->tally, &work->failure);
-        return work->sink != NULL;
-    }
-    struct bzt_client *client = connect_to_data(work, &options->server, false);
-    if (client != NULL && !admit_server(work, &rule, client))
-        bzt_client_close(client);
-    else if (client != NULL)
-        work->sink = bzx_server_sink(client, rule.mode, &work->tally, &work->failure);
+    else if (bzx_work_open_deployment(work) && admit_deployment(work, &rule))
+        work->sink = bzx_routing_sink(work->deployment, rule.mode, &work->tally, &work->failure);
     return work->sink != NULL;
 }
 
@@ -178,7 +194,11 @@ bool bzx_work_move(struct bzx_work *work, const char *verb) {
         .names_indexes = work->options.pattern == NULL &&
                          (strcmp(work->name, "export") != 0 || work->options.format == BZX_EXPORT_RDB)};
     bzx_progress_begin(&work->progress, verb, "keys", work->options.is_quiet);
-    return bzx_copy(&copy, &work->failure);
+    if (!bzx_copy(&copy, &work->failure))
+        return false;
+    if (work->deployment != NULL)
+        bzx_target_report_evictions(work->deployment, &work->baseline, &work->tally);
+    return true;
 }
 
 /* Says what a run that failed leaves behind. */
@@ -205,6 +225,7 @@ int bzx_work_close(struct bzx_work *work) {
         (void)fprintf(stderr, "blitzdb-cli %s: %s\n", work->name, work->failure.text);
     bzx_source_close(work->source);
     bzx_sink_close(work->sink);
+    bzx_deployment_close(work->deployment);
     bzx_options_deinit(&work->options);
     return (int)work->failure.exit;
 }

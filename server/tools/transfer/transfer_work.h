@@ -7,6 +7,7 @@
 
 #include "bzt_client.h"
 #include "copy.h"
+#include "target/target_check.h"
 #include "transfer_options.h"
 
 /** One run of a subcommand. */
@@ -19,6 +20,8 @@ struct bzx_work {
     struct bzx_resume_state state;
     struct bzx_source *source;
     struct bzx_sink *sink;
+    struct bzx_deployment *deployment; /**< the target, unless that is a directory */
+    struct bzx_target_baseline baseline;
 };
 
 /** Connects; the endpoint's connection ends with Ctrl-C if `is_interruptible`. NULL with a failure. */
@@ -27,6 +30,9 @@ struct bzt_client *bzx_work_connect(struct bzx_work *work, struct bzt_endpoint *
 
 /** Opens a directory, or if that is NULL a server, as the source. */
 bool bzx_work_open_source(struct bzx_work *work, const char *dir, struct bzt_endpoint *endpoint);
+
+/** Sets `deployment` to the server that the options name, unless that has been done. */
+bool bzx_work_open_deployment(struct bzx_work *work);
 
 /** Opens the door that the options name as the sink. */
 bool bzx_work_open_sink(struct bzx_work *work);

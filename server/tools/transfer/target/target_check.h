@@ -19,9 +19,10 @@
 
 /** The state of the target before the run. */
 struct bzx_target_baseline {
-    uint64_t keys;                    /**< the keys of all groups */
-    uint64_t evicted[BZX_GROUPS_MAX]; /**< the keys that each leader had evicted */
-    char run_ids[BZX_GROUPS_MAX][64]; /**< the run of each leader, or "-" */
+    char name[BZT_ENDPOINT_NAME_SIZE]; /**< the leader of group 0, for messages */
+    uint64_t keys;                     /**< the keys of all groups */
+    uint64_t evicted[BZX_GROUPS_MAX];  /**< the keys that each leader had evicted */
+    char run_ids[BZX_GROUPS_MAX][64];  /**< the run of each leader, or "-" */
 };
 
 /** Reads the state of every group. */
@@ -36,7 +37,13 @@ bool bzx_target_read_baseline(struct bzx_deployment *deployment, struct bzx_targ
 bool bzx_target_check(struct bzx_deployment *deployment, const struct bzx_survey *survey,
                       enum bzx_put_mode mode, struct bzx_failure *failure);
 
-/** Counts the keys that the target has evicted since the baseline as left out, and names the fix. */
+/** Returns true if an estimate suggests that the data does not fit, so that it is worth reading the keys. */
+bool bzx_target_is_in_doubt(struct bzx_deployment *deployment, const struct bzx_survey *survey);
+
+/**
+ * Warns if the target has evicted keys since the baseline. If it was empty then, they are keys of this run
+ * and are counted as left out.
+ */
 void bzx_target_report_evictions(struct bzx_deployment *deployment,
                                  const struct bzx_target_baseline *baseline, struct bzx_tally *tally);
 

@@ -2,16 +2,16 @@
  * @file
  * @brief Parses the replies to CLUSTER NODES and CLUSTER ADDRESSES, which list the nodes of a cluster.
  */
-#ifndef BLITZDB_CLI_NODES_H
-#define BLITZDB_CLI_NODES_H
+#ifndef BLITZDB_TOOLS_NODES_H
+#define BLITZDB_TOOLS_NODES_H
 
 #include "bzt_place.h"
 
 /** Number of slots. */
-enum { CLI_SLOTS = 16384 };
+enum { BZT_SLOTS = 16384 };
 
 /** One line of the reply. */
-struct cli_node {
+struct bzt_node {
     char id[48];
     char address[BZT_ENDPOINT_NAME_SIZE]; /**< the endpoint for clients */
     char leader_id[48];                   /**< the same for all members of a group */
@@ -20,17 +20,20 @@ struct cli_node {
 };
 
 /** Returns true if two addresses are equal, ignoring case and brackets. */
-bool cli_address_is(const char *address, const char *other);
+bool bzt_address_is(const char *address, const char *other);
 
 /** Parses the next line and advances `rest` past it. Returns false if there is none. */
-bool cli_nodes_next(const char **rest, struct cli_node *node_out);
+bool bzt_nodes_next(const char **rest, struct bzt_node *node_out);
+/** Parses the next range of a node's `slots` and advances `ranges` past it. Returns false if there is none.
+ */
+bool bzt_nodes_next_range(const char **ranges, uint64_t *first_out, uint64_t *last_out);
 /** Finds a node by its id, or by its endpoint. */
-bool cli_nodes_find(const char *nodes, const char *name, struct cli_node *node_out);
+bool bzt_nodes_find(const char *nodes, const char *name, struct bzt_node *node_out);
 /** Finds the leader that has a slot, and the last slot of that range. */
-bool cli_nodes_owner(const char *nodes, uint64_t slot, struct cli_node *node_out, uint64_t *last_out);
+bool bzt_nodes_owner(const char *nodes, uint64_t slot, struct bzt_node *node_out, uint64_t *last_out);
 
 /** A line of the reply to CLUSTER ADDRESSES. */
-struct cli_node_place {
+struct bzt_node_place {
     char id[48];
     struct bzt_place place;
 };
@@ -39,7 +42,7 @@ struct cli_node_place {
  * Finds a node in the reply that `source` has given to CLUSTER ADDRESSES. `name` is the node's id, its member
  * address, or an endpoint that no other node has.
  */
-bool cli_nodes_find_place(const char *addresses, const struct bzt_endpoint *source, const char *name,
-                          struct cli_node_place *node_out);
+bool bzt_nodes_find_place(const char *addresses, const struct bzt_endpoint *source, const char *name,
+                          struct bzt_node_place *node_out);
 
 #endif

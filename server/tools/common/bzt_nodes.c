@@ -1,4 +1,4 @@
-#include "cli_nodes.h"
+#include "bzt_nodes.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -7,7 +7,7 @@
 
 #include "bzt_info.h"
 
-bool cli_address_is(const char *address, const char *other) {
+bool bzt_address_is(const char *address, const char *other) {
     for (;; address++, other++) {
         address += strspn(address, "[]");
         other += strspn(other, "[]");
@@ -18,7 +18,7 @@ bool cli_address_is(const char *address, const char *other) {
     }
 }
 
-bool cli_nodes_next(const char **rest, struct cli_node *node_out) {
+bool bzt_nodes_next(const char **rest, struct bzt_node *node_out) {
     _Static_assert(sizeof node_out->address == 300 && sizeof node_out->leader_id == 48, "the widths below");
     char flags[48];
     int size = 0;
@@ -36,43 +36,50 @@ bool cli_nodes_next(const char **rest, struct cli_node *node_out) {
     return true;
 }
 
-bool cli_nodes_find(const char *nodes, const char *name, struct cli_node *node_out) {
-    while (cli_nodes_next(&nodes, node_out))
-        if (strcmp(node_out->id, name) == 0 || cli_address_is(node_out->address, name))
+bool bzt_nodes_find(const char *nodes, const char *name, struct bzt_node *node_out) {
+    while (bzt_nodes_next(&nodes, node_out))
+        if (strcmp(node_out->id, name) == 0 || bzt_address_is(node_out->address, name))
             return true;
     return false;
+}
+
+bool bzt_nodes_next_range(const char **ranges, uint64_t *first_out, uint64_t *last_out) {
+    char *end;
+    if ((*ranges)[0] != ' ' || !isdigit((unsigned char)(*ranges)[1]))
+        return false;
+    *first_out = strtoull(*ranges, &end, 10);
+    *last_out = *end == '-' ? strtoull(end + 1, &end, 10) : *first_out;
+    *ranges = end;
+    return true;
 }
 
 static bool has_slot(const char *ranges, uint64_t slot, uint64_t *last_out) {
-    for (char *end; ranges[0] == ' ' && isdigit((unsigned char)ranges[1]); ranges = end) {
-        uint64_t first = strtoull(ranges, &end, 10);
-        *last_out = *end == '-' ? strtoull(end + 1, &end, 10) : first;
+    for (uint64_t first; bzt_nodes_next_range(&ranges, &first, last_out);)
         if (slot >= first && slot <= *last_out)
             return true;
-    }
     return false;
 }
 
-bool cli_nodes_owner(const char *nodes, uint64_t slot, struct cli_node *node_out, uint64_t *last_out) {
-    while (cli_nodes_next(&nodes, node_out))
+bool bzt_nodes_owner(const char *nodes, uint64_t slot, struct bzt_node *node_out, uint64_t *last_out) {
+    while (bzt_nodes_next(&nodes, node_out))
         if (has_slot(node_out->slots, slot, last_out))
             return true;
     return false;
 }
 
-bool cli_nodes_find_place(const char *addresses, const struct bzt_endpoint *source, const char *name,
-                          struct cli_node_place *node_out) {
+bool bzt_nodes_find_place(const char *addresses, const struct bzt_endpoint *source, const char *name,
+                          struct bzt_node_place *node_out) {
     unsigned endpoints = 0;
-    struct cli_node_place node;
+    struct bzt_node_place node;
     for (struct bzt_info_line line; bzt_info_next(&addresses, &line);) {
         snprintf(node.id, sizeof node.id, "%.*s", (int)line.name_size, line.name);
         if (!bzt_place_read(line.value, source, &node.place))
             continue;
-        if (strcmp(node.id, name) == 0 || cli_address_is(node.place.address, name)) {
+        if (strcmp(node.id, name) == 0 || bzt_address_is(node.place.address, name)) {
             *node_out = node;
             return true;
         }
-        if (cli_address_is(node.place.endpoint, name) || cli_address_is(node.place.direct, name)) {
+        if (bzt_address_is(node.place.endpoint, name) || bzt_address_is(node.place.direct, name)) {
             *node_out = node;
             endpoints++;
         }

@@ -1,0 +1,223 @@
+#include "target/deployment.h"
+
+#include <assert.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <blitzdb/keyspace.h>
+
+#include "bzt_group.h"
+#include "bzt_interrupt.h"
+#include "bzt_nodes.h"
+
+struct bzx_deployment {
+    struct bzt_endpoint *endpoint;
+    bool is_replicated, is_sharded;
+    unsigned count;
+    struct bzt_visit visits[BZX_GROUPS_MAX]; /* how each group was last reached; none has a connection */
+    uint8_t owners[BLITZDB_SLOTS];
+    bool is_confirmed[BLITZDB_SLOTS]; /* the owner itself has claimed the slot during this refresh */
+};
+
+/* One leader's replies to CLUSTER NODES and CLUSTER ADDRESSES. */
+struct listing {
+    const char *nodes, *addresses;
+    unsigned group;
+};
+
+static bool fail_visit(const struct bzt_visit *visit, struct bzx_failure *failure) {
+    return bzt_interrupted() ? bzx_fail_stopped(failure)
+                             : bzx_fail(failure, BZX_EXIT_FAILED, "%s", visit->error.text);
+}
+
+/* Points the shared endpoint at the member that was reached last, or at the first member of a new group. */
+static bool turn_back(const struct bzx_deployment *deployment, struct bzt_visit *visit) {
+    const struct bzt_place last = visit->target;
+    if (last.address[0] != '\0')
+        return bzt_visit_turn_to_place(visit, &last);
+    return !deployment->is_sharded || bzt_visit_turn_to(visit, visit->group.leader);
+}
+
+static bool reach_leader(struct bzx_deployment *deployment, unsigned group, struct bzx_failure *failure) {
+    struct bzt_visit *visit = &deployment->visits[group];
+    const struct bzt_group known = visit->group;
+    bool is_reached = turn_back(deployment, visit) && bzt_visit_leader(visit);
+    if (is_reached && known.state[0] != '\0' &&
+        (visit->group.state[0] == '\0' || (known.id[0] != '\0' && strcmp(known.id, visit->group.id) != 0))) {
+        is_reached = bzt_error_set(&visit->error, "%s is no longer a member of the same Raft group",
+                                   bzt_client_name(visit->client));
+        visit->group = known;
+    }
+    if (is_reached)
+        return true;
+    bzt_client_close(visit->client);
+    visit->client = NULL;
+    return fail_visit(visit, failure);
+}
+
+struct bzt_client *bzx_deployment_connect(struct bzx_deployment *deployment, unsigned group,
+                                          struct bzx_failure *failure) {
+    assert(group < deployment->count);
+    if (!reach_leader(deployment, group, failure))
+        return NULL;
+    struct bzt_client *client = deployment->visits[group].client;
+    deployment->visits[group].client = NULL;
+    return client;
+}
+
+/* Collects the members of a leader's group. In version 0.1.1 the endpoints are the member addresses. */
+static void list_members(const struct bzx_deployment *deployment, const struct listing *listing,
+                         const struct bzt_node *leader, struct bzt_group *group_out) {
+    struct bzt_node node;
+    *group_out = (struct bzt_group){.state = "follower"};
+    for (const char *rest = listing->nodes; bzt_nodes_next(&rest, &node);) {
+        if (strcmp(node.leader_id, leader->id) != 0 || group_out->count == BZT_MEMBERS_MAX)
+            continue;
+        struct bzt_node_place found;
+        if (!bzt_nodes_find_place(listing->addresses, deployment->endpoint, node.id, &found))
+            bzt_place_init(&found.place, node.address);
+        struct bzt_member *member = &group_out->members[group_out->count++];
+        member->place = found.place;
+        memcpy(member->address, found.place.address, sizeof member->address);
+        if (node.is_leader)
+            memcpy(group_out->leader, member->address, sizeof group_out->leader);
+    }
+}
+
+static bool share_a_member(const struct bzt_group *one, const struct bzt_group *other) {
+    for (unsigned i = 0; i < one->count; i++)
+        for (unsigned j = 0; j < other->count; j++)
+            if (bzt_address_is(one->members[i].address, other->members[j].address))
+                return true;
+    return false;
+}
+
+/* Returns the number of a leader's group, which is added if it is new, or BZX_GROUPS_MAX if none is left. */
+static unsigned number_of(struct bzx_deployment *deployment, const struct listing *listing,
+                          const struct bzt_node *leader) {
+    struct bzt_group members;
+    list_members(deployment, listing, leader, &members);
+    for (unsigned group = 0; group < deployment->count; group++)
+        if (share_a_member(&members, &deployment->visits[group].group))
+            return group;
+    if (deployment->count == BZX_GROUPS_MAX)
+        return BZX_GROUPS_MAX;
+    deployment->visits[deployment->count] =
+        (struct bzt_visit){.endpoint = deployment->endpoint,
+                           .group = members,
+                           .goes_direct = deployment->visits[listing->group].goes_direct};
+    deployment->is_sharded = true;
+    return deployment->count++;
+}
+
+static void assign_slots(struct bzx_deployment *deployment, const char *ranges, unsigned owner,
+                         bool is_own_word) {
+    for (uint64_t first, last; bzt_nodes_next_range(&ranges, &first, &last);)
+        for (uint64_t slot = first; slot <= last && slot < BLITZDB_SLOTS; slot++) {
+            if (is_own_word || !deployment->is_confirmed[slot])
+                deployment->owners[slot] = (uint8_t)owner;
+            deployment->is_confirmed[slot] |= is_own_word;
+        }
+}
+
+static void read_listing(struct bzx_deployment *deployment, const struct listing *listing) {
+    struct bzt_node node;
+    char own_leader[sizeof node.id] = "";
+    for (const char *rest = listing->nodes; bzt_nodes_next(&rest, &node);)
+        if (node.is_myself)
+            memcpy(own_leader, node.leader_id, sizeof own_leader);
+    for (const char *rest = listing->nodes; bzt_nodes_next(&rest, &node);) {
+        if (!node.is_leader)
+            continue;
+        bool is_own = strcmp(node.id, own_leader) == 0;
+        unsigned owner = is_own ? listing->group : number_of(deployment, listing, &node);
+        if (owner < BZX_GROUPS_MAX)
+            assign_slots(deployment, node.slots, owner, is_own);
+    }
+}
+
+/* Reads one group's slot map. A user who may not run CLUSTER NODES can still use a single group. */
+static bool ask_group(struct bzx_deployment *deployment, unsigned group, struct bzx_failure *failure) {
+    struct bzt_visit *visit = &deployment->visits[group];
+    if (!reach_leader(deployment, group, failure))
+        return false;
+    deployment->is_replicated |= visit->group.state[0] != '\0';
+    struct bzt_reply *nodes =
+        deployment->is_replicated ? bzt_visit_call(visit, (const char *[]){"CLUSTER", "NODES", NULL}) : NULL;
+    struct bzt_reply *addresses =
+        nodes != NULL ? bzt_visit_call(visit, (const char *[]){"CLUSTER", "ADDRESSES", NULL}) : NULL;
+    bool is_asked = visit->client != NULL && (nodes != NULL || !deployment->is_sharded);
+    if (is_asked && nodes != NULL)
+        read_listing(deployment,
+                     &(struct listing){nodes->text, addresses != NULL ? addresses->text : "", group});
+    bzt_reply_destroy(nodes);
+    bzt_reply_destroy(addresses);
+    bzt_client_close(visit->client);
+    visit->client = NULL;
+    return is_asked || fail_visit(visit, failure);
+}
+
+/* A group that cannot be reached keeps the slots that the others say it has. */
+bool bzx_deployment_refresh(struct bzx_deployment *deployment, struct bzx_failure *failure) {
+    struct bzx_failure first = {BZX_EXIT_OK, ""};
+    bool has_answer = false;
+    memset(deployment->is_confirmed, 0, sizeof deployment->is_confirmed);
+    for (unsigned group = 0; group < deployment->count; group++)
+        has_answer |= ask_group(deployment, group, &first);
+    return has_answer || bzx_fail(failure, first.exit, "%s", first.text);
+}
+
+struct bzx_deployment *bzx_deployment_open(struct bzt_endpoint *endpoint, struct bzx_failure *failure) {
+    struct bzx_deployment *deployment = calloc(1, sizeof *deployment);
+    if (deployment == NULL) {
+        (void)bzx_fail_memory(failure);
+        return NULL;
+    }
+    deployment->endpoint = deployment->visits[0].endpoint = endpoint;
+    deployment->count = 1;
+    if (bzx_deployment_refresh(deployment, failure))
+        return deployment;
+    free(deployment);
+    return NULL;
+}
+
+void bzx_deployment_close(struct bzx_deployment *deployment) {
+    free(deployment);
+}
+
+unsigned bzx_deployment_count(const struct bzx_deployment *deployment) {
+    return deployment->count;
+}
+
+bool bzx_deployment_is_replicated(const struct bzx_deployment *deployment) {
+    return deployment->is_replicated;
+}
+
+bool bzx_deployment_is_sharded(const struct bzx_deployment *deployment) {
+    return deployment->is_sharded;
+}
+
+unsigned bzx_deployment_owner(const struct bzx_deployment *deployment, unsigned slot) {
+    assert(slot < BLITZDB_SLOTS);
+    return deployment->owners[slot];
+}
+
+unsigned bzx_deployment_group_of(const struct bzx_deployment *deployment, const void *key, size_t key_size) {
+    return deployment->is_sharded ? deployment->owners[blitzdb_slot_of(key, key_size)] : 0;
+}
+
+const char *bzx_deployment_id(const struct bzx_deployment *deployment, unsigned group) {
+    assert(group < deployment->count);
+    return deployment->visits[group].group.id;
+}
+
+bool bzx_deployment_should_retry(const struct bzt_reply *reply) {
+    /* CROSSSLOT begins when a single group joins a cluster. */
+    static const char *const words[] = {"MOVED",   "ASK",      "CLUSTERDOWN", "TRYAGAIN",
+                                        "LOADING", "READONLY", "CROSSSLOT"};
+    for (size_t i = 0; reply->type == BZT_ERROR && i < sizeof words / sizeof words[0]; i++)
+        if (bzt_reply_is_error(reply, words[i]))
+            return true;
+    return false;
+}

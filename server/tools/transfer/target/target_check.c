@@ -1,0 +1,218 @@
+#include "target/target_check.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "bzt_info.h"
+#include "server_keyspaces.h"
+#include "server_reply.h"
+
+enum { OLDEST_RELEASE = 602, FIRST_WITH_FUNCTIONS = 700 };
+
+/* A connection to one group's leader, with its reply to INFO. */
+struct leader {
+    struct bzt_client *client;
+    struct bzt_reply *reply;
+    const char *info;
+};
+
+static void leader_close(struct leader *leader) {
+    bzt_reply_destroy(leader->reply);
+    bzt_client_close(leader->client);
+}
+
+static bool leader_open(struct leader *leader, struct bzx_deployment *deployment, unsigned group,
+                        struct bzx_failure *failure) {
+    *leader = (struct leader){.client = bzx_deployment_connect(deployment, group, failure)};
+    if (leader->client == NULL)
+        return false;
+    if (bzt_client_append_words(leader->client, "INFO", NULL))
+        leader->reply = bzx_server_read(leader->client, "INFO", failure);
+    if (leader->reply == NULL) {
+        leader_close(leader);
+        return bzx_fail_memory(failure); /* unless another failure came first */
+    }
+    leader->info = bzt_type_has_text(leader->reply->type) ? leader->reply->text : "";
+    return true;
+}
+
+bool bzx_target_read_baseline(struct bzx_deployment *deployment, struct bzx_target_baseline *baseline_out,
+                              struct bzx_failure *failure) {
+    *baseline_out = (struct bzx_target_baseline){.keys = 0};
+    for (unsigned group = 0; group < bzx_deployment_count(deployment); group++) {
+        struct leader leader;
+        struct bzx_server_keyspaces keyspaces;
+        if (!leader_open(&leader, deployment, group, failure))
+            return false;
+        bzx_server_keyspaces_parse(&keyspaces, leader.info);
+        baseline_out->keys += keyspaces.keys;
+        baseline_out->evicted[group] = bzt_info_number(leader.info, "evicted_keys");
+        memcpy(baseline_out->run_ids[group], keyspaces.run_id, sizeof baseline_out->run_ids[group]);
+        if (group == 0)
+            (void)snprintf(baseline_out->name, sizeof baseline_out->name, "%s",
+                           bzt_client_name(leader.client));
+        leader_close(&leader);
+    }
+    return true;
+}
+
+static bool has_database(const struct leader *leader, unsigned number) {
+    char text[BZS_DECIMAL_SIZE];
+    (void)snprintf(text, sizeof text, "%u", number);
+    struct bzt_reply *reply = number > 0 ? bzt_client_call(leader->client, NULL, "SELECT", text, NULL) : NULL;
+    bool is_refused = reply != NULL && bzt_reply_is_error(reply, "ERR");
+    bzt_reply_destroy(reply);
+    return !is_refused;
+}
+
+static bool check_databases(const struct bzx_deployment *deployment, const struct leader *leader,
+                            unsigned highest, struct bzx_failure *failure) {
+    if (highest > 0 && bzx_deployment_is_sharded(deployment))
+        return bzx_fail(
+            failure, BZX_EXIT_FAILED,
+            "the source has keys in database %u, but a cluster of several groups has only database "
+            "0; take only that one with -n 0, or import into a single group; nothing was changed",
+            highest);
+    return has_database(leader, highest) ||
+           bzx_fail(
+               failure, BZX_EXIT_FAILED,
+               "the source has keys in database %u, which %.200s lacks; start it with `databases %u`, or "
+               "take one database with -n; nothing was changed",
+               highest, bzt_client_name(leader->client), highest + 1);
+}
+
+/* One group's memory, and its part of the data. */
+struct room {
+    uint64_t limit; /* 0: none */
+    uint64_t used, certain, likely;
+    char policy[32];
+};
+
+static struct room measure_room(const struct bzx_deployment *deployment, unsigned group,
+                                const struct leader *leader, const struct bzx_survey *survey) {
+    struct room room = {.limit = bzt_info_number(leader->info, "maxmemory"),
+                        .used = bzt_info_number(leader->info, "used_memory")};
+    unsigned slots = 0;
+    bzt_info_text(leader->info, "maxmemory_policy", room.policy, sizeof room.policy);
+    for (unsigned slot = 0; slot < BLITZDB_SLOTS; slot++)
+        if (bzx_deployment_owner(deployment, slot) == group) {
+            room.certain += survey->slot_bytes[slot];
+            slots++;
+        }
+    double share = survey->certain_bytes > 0 ? (double)room.certain / (double)survey->certain_bytes
+                                             : (double)slots / BLITZDB_SLOTS;
+    room.likely = (uint64_t)((double)survey->likely_bytes * share);
+    return room;
+}
+
+static double megabytes(uint64_t bytes) {
+    return (double)bytes / (1 << 20);
+}
+
+/* The last write may exceed the limit, and a key that is kept may be smaller than the one that is offered. */
+static bool check_room(const struct room *room, const struct leader *leader, const struct bzx_survey *survey,
+                       enum bzx_put_mode mode, struct bzx_failure *failure) {
+    const char *name = bzt_client_name(leader->client);
+    const char *effect = strcmp(room->policy, "noeviction") == 0 ? "refuse" : "evict";
+    bool may_keep_keys = mode == BZX_PUT_SKIP_EXISTING && strstr(leader->info, ":keys=") != NULL;
+    if (room->limit > 0 && !may_keep_keys && room->certain > room->limit + survey->largest_bytes)
+        return bzx_fail(
+            failure, BZX_EXIT_FAILED,
+            "%.200s has a maxmemory of %.1f MiB and would %s keys, because they need at least %.1f "
+            "MiB and probably %.1f; raise maxmemory, or take fewer keys with -n or --pattern; "
+            "nothing was changed",
+            name, megabytes(room->limit), effect, megabytes(room->certain), megabytes(room->likely));
+    if (room->limit > 0 && room->likely > 0 && room->used + room->likely > room->limit)
+        (void)fprintf(
+            stderr,
+            "warning: %s uses %.1f MiB of its maxmemory of %.1f MiB, and the keys need about %.1f MiB, "
+            "so it may %s keys; raise maxmemory\n",
+            name, megabytes(room->used), megabytes(room->limit), megabytes(room->likely), effect);
+    return true;
+}
+
+static void warn_of_version(const struct leader *leader, const struct bzx_survey *survey) {
+    enum { REDIS_WITH_FIELD_EXPIRY = 704, VALKEY_WITH_FIELD_EXPIRY = 900 };
+    const char *name = bzt_client_name(leader->client);
+    unsigned release = bzx_release_of(leader->info, "redis_version");
+    if (release == 0 || strstr(leader->info, "\nblitzdb_version:") != NULL)
+        return;
+    if (release < OLDEST_RELEASE)
+        (void)fprintf(stderr, "warning: %s is older than Redis 6.2 and may refuse keys; upgrade it\n", name);
+    if (survey->libraries > 0 && release < FIRST_WITH_FUNCTIONS)
+        (void)fprintf(stderr, "warning: %s has no functions, so libraries will be left out; upgrade it\n",
+                      name);
+    if (survey->expiring_hashes > 0 && release < REDIS_WITH_FIELD_EXPIRY &&
+        bzx_release_of(leader->info, "valkey_version") < VALKEY_WITH_FIELD_EXPIRY)
+        (void)fprintf(stderr,
+                      "warning: %" PRIu64
+                      " hashes with fields that expire will be left out, because %s is older "
+                      "than Redis 7.4 and Valkey 9; upgrade it\n",
+                      survey->expiring_hashes, name);
+}
+
+bool bzx_target_check(struct bzx_deployment *deployment, const struct bzx_survey *survey,
+                      enum bzx_put_mode mode, struct bzx_failure *failure) {
+    for (unsigned group = 0; group < bzx_deployment_count(deployment); group++) {
+        struct leader leader;
+        if (!leader_open(&leader, deployment, group, failure))
+            return false;
+        const struct room room = measure_room(deployment, group, &leader, survey);
+        bool is_fit = check_databases(deployment, &leader, survey->highest_keyspace, failure) &&
+                      check_room(&room, &leader, survey, mode, failure);
+        if (is_fit && !survey->is_quiet)
+            warn_of_version(&leader, survey);
+        leader_close(&leader);
+        if (!is_fit)
+            return false;
+    }
+    return true;
+}
+
+bool bzx_target_is_in_doubt(struct bzx_deployment *deployment, const struct bzx_survey *survey) {
+    struct bzx_failure ignored = {BZX_EXIT_OK, ""}; /* bzx_target_check() meets the same failure. */
+    struct leader leader;
+    bool is_in_doubt = false;
+    for (unsigned group = 0; group < bzx_deployment_count(deployment) && !is_in_doubt; group++) {
+        if (!leader_open(&leader, deployment, group, &ignored))
+            return false;
+        const struct room room = measure_room(deployment, group, &leader, survey);
+        is_in_doubt = (room.limit > 0 && room.likely > room.limit) ||
+                      (survey->possible_keyspace > survey->highest_keyspace &&
+                       !check_databases(deployment, &leader, survey->possible_keyspace, &ignored));
+        leader_close(&leader);
+    }
+    return is_in_doubt;
+}
+
+/* Each server counts for itself, so after a change of leader the new leader's whole count is taken. */
+static uint64_t evicted_since(const struct bzx_target_baseline *baseline, unsigned group, const char *info) {
+    char run_id[sizeof baseline->run_ids[0]];
+    uint64_t evicted = bzt_info_number(info, "evicted_keys");
+    bzt_info_text(info, "run_id", run_id, sizeof run_id);
+    bool is_same_count = strcmp(run_id, baseline->run_ids[group]) == 0 && evicted >= baseline->evicted[group];
+    return is_same_count ? evicted - baseline->evicted[group] : evicted;
+}
+
+void bzx_target_report_evictions(struct bzx_deployment *deployment,
+                                 const struct bzx_target_baseline *baseline, struct bzx_tally *tally) {
+    for (unsigned group = 0; group < bzx_deployment_count(deployment); group++) {
+        struct bzx_failure failure = {BZX_EXIT_OK, ""};
+        struct leader leader;
+        if (!leader_open(&leader, deployment, group, &failure)) {
+            (void)fprintf(stderr, "warning: cannot tell whether the target has evicted keys: %s\n",
+                          failure.text);
+            continue;
+        }
+        uint64_t evicted = evicted_since(baseline, group, leader.info);
+        if (evicted > 0)
+            (void)fprintf(stderr,
+                          "warning: %s evicted %" PRIu64
+                          " keys during the run; raise its maxmemory and repeat the run with --replace\n",
+                          bzt_client_name(leader.client), evicted);
+        if (evicted > 0 && baseline->keys == 0)
+            bzx_tally_skip(tally, "key that the target evicted", evicted);
+        leader_close(&leader);
+    }
+}
