@@ -141,7 +141,7 @@ def case_slots(tools):
             tools.run("dump", "-p", member.port, "-o", member.folder + "/dump", status=3, says="other groups")
             tools.run("restore", "-p", c.port, "--skip-existing", member.folder + "/dump")
         expect(three.digest() == before, "the dumps of all groups have all")
-        tools.run("restore", "-p", a.port, "--replace", a.folder + "/dump", status=1, says="several groups")
+        tools.run("restore", "-p", a.port, "--replace", a.folder + "/dump")
         tools.cluster(a, "move", 0, 1, c.address, status=1, says="empty")
         c.ask("FLUSHALL")
         for _ in range(2):
