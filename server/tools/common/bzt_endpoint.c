@@ -282,9 +282,7 @@ bool bzt_endpoint_turn_to(struct bzt_endpoint *endpoint, const char *address, st
     free(endpoint->socket);
     endpoint->socket = NULL;
     return (host[0] == '\0' || set_text(&endpoint->host, host, error)) &&
-           set_text(&endpoint->port, colon + 1, error) &&
-           (endpoint->tls_context == NULL ||
-            bzt_tls_context_expect(endpoint->tls_context, endpoint->host, error));
+           set_text(&endpoint->port, colon + 1, error);
 }
 
 void bzt_endpoint_name(const struct bzt_endpoint *endpoint, char name_out[BZT_ENDPOINT_NAME_SIZE]) {

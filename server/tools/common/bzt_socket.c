@@ -141,7 +141,7 @@ static bool handshake(const struct bzt_endpoint *endpoint, struct bzt_socket *so
 static bool begin_tls(const struct bzt_endpoint *endpoint, struct bzt_socket *socket,
                       struct bzt_error *error) {
     struct bzt_error reason;
-    socket->tls = bzt_tls_create(endpoint->tls_context, socket->fd, &reason);
+    socket->tls = bzt_tls_create(endpoint->tls_context, endpoint->host, socket->fd, &reason);
     if (socket->tls != NULL && handshake(endpoint, socket, &reason))
         return true;
     char name[BZT_ENDPOINT_NAME_SIZE];

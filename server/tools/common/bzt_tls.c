@@ -20,13 +20,13 @@ struct bzt_tls_context {
     struct bzt_tls_settings settings;
     gnutls_certificate_credentials_t credentials;
     gnutls_priority_t priority;
-    gnutls_typed_vdata_st expected[2]; /**< the expected name and purpose of the server's certificate */
-    char name[NAME_ROOM];
 };
 
 struct bzt_tls {
     gnutls_session_t session;
     const struct bzt_tls_settings *settings;
+    gnutls_typed_vdata_st expected[2]; /**< the expected name and purpose of the server's certificate */
+    char name[NAME_ROOM];
     bool is_open;    /**< true from the handshake until a failure or close_notify */
     bool has_unsent; /**< the library holds a record that the socket did not take */
 };
@@ -89,17 +89,14 @@ static bool load_identity(struct bzt_tls_context *context, struct bzt_error *err
                          prefix, result == BZS_KEY_PAIR_BAD_KEY ? key : cert, why);
 }
 
-bool bzt_tls_context_expect(struct bzt_tls_context *context, const char *host, struct bzt_error *error) {
-    static unsigned char purpose[] = GNUTLS_KP_TLS_WWW_SERVER;
-    const char *name = context->settings.server_name != NULL ? context->settings.server_name : host;
-    size_t size = strlen(name);
-    if (size == 0 || size >= NAME_ROOM)
-        return bzt_error_set(error, "%ssni needs a name of 1 to %d bytes", context->settings.prefix,
-                             NAME_ROOM - 1);
-    memcpy(context->name, name, size + 1);
-    context->expected[0] = (gnutls_typed_vdata_st){GNUTLS_DT_DNS_HOSTNAME, (unsigned char *)context->name, 0};
-    context->expected[1] = (gnutls_typed_vdata_st){GNUTLS_DT_KEY_PURPOSE_OID, purpose, 0};
-    return true;
+/** Returns the name for which the certificate of a host must be issued, or NULL with an error. */
+static const char *name_of(const struct bzt_tls_settings *settings, const char *host,
+                           struct bzt_error *error) {
+    const char *name = settings->server_name != NULL ? settings->server_name : host;
+    if (name[0] != '\0' && strlen(name) < NAME_ROOM)
+        return name;
+    bzt_error_set(error, "%ssni needs a name of 1 to %d bytes", settings->prefix, NAME_ROOM - 1);
+    return NULL;
 }
 
 static bool is_set_up(int result, struct bzt_error *error) {
@@ -126,7 +123,7 @@ struct bzt_tls_context *bzt_tls_context_create(const struct bzt_tls_settings *se
     if (context->credentials != NULL &&
         is_set_up(gnutls_priority_init2(&context->priority, versions, NULL, GNUTLS_PRIORITY_INIT_DEF_APPEND),
                   error) &&
-        bzt_tls_context_expect(context, host, error) && load_authorities(context, error) &&
+        name_of(settings, host, error) != NULL && load_authorities(context, error) &&
         load_identity(context, error))
         return context;
     bzt_tls_context_destroy(context);
@@ -150,22 +147,31 @@ static bool is_address(const char *name) {
     return inet_pton(AF_INET, name, &address) == 1 || strchr(name, ':') != NULL;
 }
 
-static int configure(gnutls_session_t session, struct bzt_tls_context *context, int fd) {
+static int configure(struct bzt_tls *tls, struct bzt_tls_context *context, const char *name, int fd) {
+    static unsigned char purpose[] = GNUTLS_KP_TLS_WWW_SERVER;
+    gnutls_session_t session = tls->session;
+    memcpy(tls->name, name, strlen(name) + 1);
+    tls->expected[0] = (gnutls_typed_vdata_st){GNUTLS_DT_DNS_HOSTNAME, (unsigned char *)tls->name, 0};
+    tls->expected[1] = (gnutls_typed_vdata_st){GNUTLS_DT_KEY_PURPOSE_OID, purpose, 0};
     gnutls_transport_set_int(session, fd);
     gnutls_handshake_set_timeout(session, 0); /* The caller enforces the timeout. */
     if (!context->settings.is_insecure)
-        gnutls_session_set_verify_cert2(session, context->expected, 2, 0);
+        gnutls_session_set_verify_cert2(session, tls->expected, 2, 0);
     int result = gnutls_priority_set(session, context->priority);
     if (result >= 0)
         result = gnutls_credentials_set(session, GNUTLS_CRD_CERTIFICATE, context->credentials);
     /* An IP address is verified, but must not be sent as SNI. */
-    if (result >= 0 && !is_address(context->name))
-        result = gnutls_server_name_set(session, GNUTLS_NAME_DNS, context->name, strlen(context->name));
+    if (result >= 0 && !is_address(name))
+        result = gnutls_server_name_set(session, GNUTLS_NAME_DNS, name, strlen(name));
     return result;
 }
 
-struct bzt_tls *bzt_tls_create(struct bzt_tls_context *context, int fd, struct bzt_error *error) {
+struct bzt_tls *bzt_tls_create(struct bzt_tls_context *context, const char *host, int fd,
+                               struct bzt_error *error) {
     const unsigned flags = GNUTLS_CLIENT | GNUTLS_NONBLOCK | GNUTLS_NO_SIGNAL | GNUTLS_FORCE_CLIENT_CERT;
+    const char *name = name_of(&context->settings, host, error);
+    if (name == NULL)
+        return NULL;
     struct bzt_tls *tls = calloc(1, sizeof *tls);
     if (tls == NULL || gnutls_init(&tls->session, flags) < 0) {
         bzt_error_set(error, "out of memory");
@@ -173,7 +179,7 @@ struct bzt_tls *bzt_tls_create(struct bzt_tls_context *context, int fd, struct b
         return NULL;
     }
     tls->settings = &context->settings;
-    if (is_set_up(configure(tls->session, context, fd), error))
+    if (is_set_up(configure(tls, context, name, fd), error))
         return tls;
     bzt_tls_destroy(tls);
     return NULL;

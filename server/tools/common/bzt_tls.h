@@ -37,11 +37,13 @@ struct bzt_tls;
 struct bzt_tls_context *bzt_tls_context_create(const struct bzt_tls_settings *settings, const char *host,
                                                struct bzt_error *error);
 void bzt_tls_context_destroy(struct bzt_tls_context *context);
-/** Switches the context to another server. Returns false with an error. */
-bool bzt_tls_context_expect(struct bzt_tls_context *context, const char *host, struct bzt_error *error);
 
-/** Creates the TLS state of one connection. Returns NULL with an error. */
-struct bzt_tls *bzt_tls_create(struct bzt_tls_context *context, int fd, struct bzt_error *error);
+/**
+ * Creates the TLS state of one connection to a host. Returns NULL with an error. Several threads may share a
+ * context.
+ */
+struct bzt_tls *bzt_tls_create(struct bzt_tls_context *context, const char *host, int fd,
+                               struct bzt_error *error);
 /** Frees the TLS state, but leaves the descriptor open. */
 void bzt_tls_destroy(struct bzt_tls *tls);
 

@@ -18,11 +18,8 @@ struct bzt_tls_context *bzt_tls_context_create(const struct bzt_tls_settings *se
 void bzt_tls_context_destroy(struct bzt_tls_context *context) {
 }
 
-bool bzt_tls_context_expect(struct bzt_tls_context *context, const char *host, struct bzt_error *error) {
-    return false;
-}
-
-struct bzt_tls *bzt_tls_create(struct bzt_tls_context *context, int fd, struct bzt_error *error) {
+struct bzt_tls *bzt_tls_create(struct bzt_tls_context *context, const char *host, int fd,
+                               struct bzt_error *error) {
     return NULL;
 }
 
