@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/decimal.h"
 #include "protocol/rdb/libraries.h"
 #include "protocol/rdb/rdb_format.h"
 
@@ -110,10 +111,13 @@ static void take_key(struct bzs_rdb_file *file, unsigned encoding) {
 
 /** Reads an auxiliary field. One that names what its writer left out counts as an unsupported record. */
 static void take_property(struct bzs_rdb_file *file) {
-    const bool is_left_out =
-        bzs_slice_is(bzs_rdb_take_string(&file->cursor, &file->spare_scratch), BZS_RDB_LEFT_OUT);
+    struct bzs_slice name = bzs_rdb_take_string(&file->cursor, &file->key_scratch);
     struct bzs_slice value = bzs_rdb_take_string(&file->cursor, &file->spare_scratch);
-    if (!is_left_out || !bzs_rdb_is_good(&file->cursor))
+    int64_t keyspace = 0;
+    if (bzs_slice_is(name, "repl-stream-db") && bzs_parse_integer(value, &keyspace) && keyspace >= 0 &&
+        keyspace <= INT32_MAX)
+        file->stream_keyspace = (unsigned)keyspace;
+    if (!bzs_slice_is(name, BZS_RDB_LEFT_OUT) || !bzs_rdb_is_good(&file->cursor))
         return;
     memset(file->left_out, 0, sizeof file->left_out);
     for (size_t i = 0; i < value.size && i < sizeof file->left_out - 1; i++)
@@ -144,9 +148,11 @@ static void take_record(struct bzs_rdb_file *file, unsigned kind) {
 }
 
 static void take_checksum(struct bzs_rdb_file *file) {
-    file->crc = blitzdb_rdb_crc(0, file->begin, (size_t)(file->cursor.at - file->begin));
+    uint64_t crc = blitzdb_rdb_crc(file->crc, file->begin, (size_t)(file->cursor.at - file->begin));
     uint64_t stored = file->version >= FIRST_VERSION_WITH_CRC ? bzs_rdb_take_number(&file->cursor, 8) : 0;
-    if (stored != 0 && stored != file->crc)
+    if (bzs_rdb_is_good(&file->cursor))
+        file->crc = crc;
+    if (stored != 0 && stored != crc)
         bzs_rdb_fail(&file->cursor, BZS_RDB_BAD_CHECKSUM);
 }
 

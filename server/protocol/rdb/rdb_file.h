@@ -18,7 +18,9 @@ struct bzs_rdb_file {
     struct bzs_rdb_cursor cursor; /**< It records any failure. */
     const char *begin;
     unsigned version;
-    uint64_t crc; /**< The checksum of the file, valid after the end was reached. */
+    /** The checksum of any bytes before `begin`, and after the end was reached that of the whole file. */
+    uint64_t crc;
+    unsigned stream_keyspace; /**< The database in which a replication stream continues after the file. */
 
     /**
      * Describes an unsupported record that was skipped, such as "key of type array". Otherwise it is NULL.

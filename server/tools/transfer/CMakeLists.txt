@@ -36,6 +36,18 @@ add_library(
     aof_files.c
     aof_source.c
     copy.c
+    # the masters of a Redis, and the replication link to each
+    replica/servers.c
+    replica/cluster_nodes.c
+    replica/topology.c
+    replica/topology_cluster.c
+    replica/topology_sentinel.c
+    replica/spool.c
+    replica/psync_parser.c
+    replica/rdb_stream.c
+    replica/command_stream.c
+    replica/receiver.c
+    replica/link.c
     # the target of import and restore
     survey.c
     target/deployment.c

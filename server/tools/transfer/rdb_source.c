@@ -10,19 +10,23 @@ static size_t offset_of(const struct bzx_rdb_reader *reader) {
     return (size_t)(reader->file.cursor.at - reader->file.begin);
 }
 
-/* Returns true if nothing has failed so far, and otherwise fills in the failure. */
-static bool is_good(const struct bzx_rdb_reader *reader, struct bzx_failure *failure) {
+bool bzx_rdb_check(enum bzs_rdb_result result, const char *name, uint64_t offset,
+                   struct bzx_failure *failure) {
     static const char *const reasons[] = {
         [BZS_RDB_BAD_CHECKSUM] = "the checksum of the RDB does not match",
         [BZS_RDB_BAD_DATA] = "not well-formed RDB",
         [BZS_RDB_TRUNCATED] = "the RDB is cut off after this offset",
         [BZS_RDB_UNKNOWN] = "an unknown version or record of RDB; if a server loads it, use import --from",
     };
-    enum bzs_rdb_result result = reader->file.cursor.result;
     if (result == BZS_RDB_NO_MEMORY)
         return bzx_fail_memory(failure);
-    return result == BZS_RDB_OK || bzx_fail(failure, BZX_EXIT_DAMAGED, "%s: offset %zu: %s", reader->in->name,
-                                            offset_of(reader), reasons[result]);
+    return result == BZS_RDB_OK ||
+           bzx_fail(failure, BZX_EXIT_DAMAGED, "%s: offset %" PRIu64 ": %s", name, offset, reasons[result]);
+}
+
+/* Returns true if nothing has failed so far, and otherwise fills in the failure. */
+static bool is_good(const struct bzx_rdb_reader *reader, struct bzx_failure *failure) {
+    return bzx_rdb_check(reader->file.cursor.result, reader->in->name, offset_of(reader), failure);
 }
 
 bool bzx_rdb_reader_begin(struct bzx_rdb_reader *reader, struct bzx_failure *failure) {
@@ -40,8 +44,7 @@ bool bzx_rdb_reader_begin(struct bzx_rdb_reader *reader, struct bzx_failure *fai
     return is_good(reader, failure);
 }
 
-/* Makes an entry of the current record, if it is one. */
-static bool take_entry(struct bzx_rdb_reader *reader, struct bzx_entry *entry_out) {
+bool bzx_rdb_reader_take(struct bzx_rdb_reader *reader, struct bzx_entry *entry_out) {
     struct bzs_rdb_file *file = &reader->file;
     if (file->library.data != NULL) {
         *entry_out = bzx_library_entry(file->library);
@@ -70,7 +73,7 @@ enum bzx_step bzx_rdb_reader_next(struct bzx_rdb_reader *reader, struct bzx_entr
                                   struct bzx_failure *failure) {
     while (bzs_rdb_file_next(&reader->file)) {
         reader->records++;
-        if (take_entry(reader, entry_out))
+        if (bzx_rdb_reader_take(reader, entry_out))
             return BZX_STEP_ENTRY;
     }
     if (!is_good(reader, failure))

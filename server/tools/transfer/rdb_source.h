@@ -36,6 +36,13 @@ bool bzx_rdb_reader_begin(struct bzx_rdb_reader *reader, struct bzx_failure *fai
 enum bzx_step bzx_rdb_reader_next(struct bzx_rdb_reader *reader, struct bzx_entry *entry_out,
                                   struct bzx_failure *failure);
 
+/** Makes an entry of the current record. Returns false if the record is not one, or the cursor has failed. */
+bool bzx_rdb_reader_take(struct bzx_rdb_reader *reader, struct bzx_entry *entry_out);
+
+/** Returns true if the result is not an error, and otherwise describes it in the failure. */
+bool bzx_rdb_check(enum bzs_rdb_result result, const char *name, uint64_t offset,
+                   struct bzx_failure *failure);
+
 void bzx_rdb_reader_deinit(struct bzx_rdb_reader *reader);
 
 /** Opens a source for a path or "-". The whole file is validated before the first entry is returned. */

@@ -62,13 +62,16 @@ static const struct {
     unsigned options; /* a subcommand that has one of these takes it */
     const char *help;
 } option_helps[] = {
-    {BZX_OPTION_FROM, "  --from URI                 a running server: redis[s]://host:port or unix:///path\n"
-                      "  --from-user USER, --from-tls, --from-cacert FILE, --from-cacertdir DIR,\n"
-                      "  --from-cert FILE, --from-key FILE, --from-sni NAME, --from-insecure\n"
-                      "                             login and TLS options for the source server\n"
-                      "  --rdb FILE                 an RDB file of Redis or Valkey, or - for standard input\n"
-                      "  --aof PATH                 a Redis append-only file, its manifest or its directory\n"
-                      "  --jsonl PATH               JSON lines written by export, or - for standard input\n"},
+    {BZX_OPTION_FROM,
+     "  --from URI                 a running server: redis[s]://host:port or unix:///path\n"
+     "  --from-user USER, --from-tls, --from-cacert FILE, --from-cacertdir DIR,\n"
+     "  --from-cert FILE, --from-key FILE, --from-sni NAME, --from-insecure\n"
+     "                             login and TLS options for the source server\n"
+     "  --from-master NAME         the master to import, if the source is a Sentinel with several\n"
+     "  --from-timeout SECONDS     how long the source may be silent (default: 60 with --follow)\n"
+     "  --rdb FILE                 an RDB file of Redis or Valkey, or - for standard input\n"
+     "  --aof PATH                 a Redis append-only file, its manifest or its directory\n"
+     "  --jsonl PATH               JSON lines written by export, or - for standard input\n"},
     {BZX_OPTION_FORMAT,
      "  --format FORMAT            jsonl (JSON lines, the default), csv, resp (commands), or rdb\n"
      "                             (the default if the output file ends in .rdb)\n"

@@ -14,6 +14,7 @@ static bool fail_usage(struct bzx_failure *failure, const char *what, const char
 struct raw {
     uint64_t keyspace, save_period_ms;
     int format; /* negative if the option is absent */
+    double from_timeout_s;
     const char *from, *from_user, *to;
     bool replaces, skips_existing;
 };
@@ -62,7 +63,9 @@ static bool read_raw(struct bzx_options *options, const struct raw *raw, struct 
                                           : BZX_PUT_INTO_EMPTY;
     if (raw->replaces && raw->skips_existing)
         return fail_usage(failure, "--replace and --skip-existing exclude each other", NULL);
-    if (raw->from == NULL && (raw->from_user != NULL || options->from.tls.is_on))
+    options->from.read_timeout_ms = (unsigned)(raw->from_timeout_s * 1000 + 0.5);
+    if (raw->from == NULL && (raw->from_user != NULL || options->from.tls.is_on ||
+                              options->from_master != NULL || raw->from_timeout_s > 0))
         return fail_usage(failure, "the options that begin with --from- need --from", NULL);
     options->from.user = raw->from_user != NULL ? strdup(raw->from_user) : NULL;
     if (raw->from_user != NULL && options->from.user == NULL)
@@ -110,6 +113,9 @@ static bool take_argument(struct bzx_options *options, unsigned set, struct raw 
          {"--rdb-target", NULL, BZT_OPTION_WORD, &options->rdb_target, .words = bzs_rdb_target_names}},
         {BZX_OPTION_FROM, {"--from", NULL, BZT_OPTION_ONCE, .target = &raw->from}},
         {BZX_OPTION_FROM, {"--from-user", NULL, BZT_OPTION_ONCE, .target = &raw->from_user}},
+        {BZX_OPTION_FROM, {"--from-master", NULL, BZT_OPTION_ONCE, .target = &options->from_master}},
+        {BZX_OPTION_FROM,
+         {"--from-timeout", NULL, BZT_OPTION_SECONDS, &raw->from_timeout_s, 1, .most = day_ms}},
         {BZX_OPTION_FROM, {"--to", NULL, BZT_OPTION_ONCE, .target = &raw->to}},
         {BZX_OPTION_FROM, {"--rdb", NULL, BZT_OPTION_ONCE, .target = &options->rdb}},
         {BZX_OPTION_FROM, {"--aof", NULL, BZT_OPTION_ONCE, .target = &options->aof}},

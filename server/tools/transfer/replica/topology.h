@@ -18,6 +18,9 @@ enum bzx_topology_kind { BZX_TOPOLOGY_SINGLE, BZX_TOPOLOGY_SENTINEL, BZX_TOPOLOG
 
 struct bzx_topology;
 
+/** Tells the kind of a server from its reply to INFO. BlitzDB always counts as a single server. */
+enum bzx_topology_kind bzx_topology_kind_of(const char *info);
+
 /**
  * Asks the server at the endpoint what it is. Returns NULL with a failure, also for a cluster that has
  * uncovered slots or is migrating one. A Sentinel gets the login of the endpoint, unless the variables
@@ -50,6 +53,15 @@ uint64_t bzx_topology_hash(const struct bzx_topology *topology);
  */
 struct bzt_client *bzx_topology_connect(const struct bzx_topology *topology, size_t shard, int interrupt_fd,
                                         struct bzt_error *error);
+
+/** Returns how long a master may be silent: the read timeout of the endpoint, or else one minute. */
+unsigned bzx_topology_timeout_ms(const struct bzx_topology *topology);
+
+/** Returns false with a failure if the source is known not to serve PSYNC. */
+bool bzx_topology_can_be_followed(const struct bzx_topology *topology, struct bzx_failure *failure);
+
+/** Fails because slots of a master have moved. Always returns false. */
+bool bzx_topology_fail_changed(const char *master, struct bzx_failure *failure);
 
 enum bzx_topology_state {
     BZX_TOPOLOGY_SAME,
