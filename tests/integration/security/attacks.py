@@ -51,8 +51,7 @@ class Scene:
         popen.setdefault("preexec_fn", Places.of_a_server)
         self.tls_port = free_port()
         if self.certificates:
-            port = next(port for port in iter(free_port, None) if port != self.tls_port)
-            arguments += ("--port", str(port), *self.certificates.server_arguments(self.tls_port, "no"))
+            arguments += ("--port", str(free_port()), *self.certificates.server_arguments(self.tls_port, "no"))
             self.context = self.certificates.context()
         self.server = ServerProcess(program, *arguments, **popen)
         self.calm = ServerProcess(program, **popen) if options.figures else None  # nobody attacks this one

@@ -11,7 +11,6 @@
 import contextlib
 import hashlib
 import os
-import random
 import select
 import shutil
 import signal
@@ -21,7 +20,7 @@ import sys
 import tempfile
 import time
 
-from server_process import TIMEOUT_S, failure_output
+from server_process import TIMEOUT_S, claim_port, failure_output
 from wire import Client, Failure, encode, expect
 
 LINK_OFFSET = 10000  # the distance from the client port to the peer port
@@ -51,16 +50,7 @@ def reserve_port():
     """Returns a free port with another free one LINK_OFFSET above it, and a socket whose name reserves both against
     other tests.
     """
-    for port in random.SystemRandom().sample(PORTS, 100):
-        claim = socket.socket(socket.AF_UNIX)
-        try:
-            claim.bind("\0blitzdb-test-port-%d" % port)
-            for number in (port, port + LINK_OFFSET):
-                socket.create_server(("127.0.0.1", number)).close()
-            return port, claim
-        except OSError:
-            claim.close()
-    raise SystemExit("no port is free")
+    return claim_port(PORTS, (0, LINK_OFFSET))
 
 
 def ask_all(client, commands):

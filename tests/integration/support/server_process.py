@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import random
 import re
 import shutil
 import signal
@@ -13,12 +14,31 @@ import threading
 
 sys.dont_write_bytecode = True  # nothing of a run stays in the source tree
 TIMEOUT_S = 120  # a watchdog for a server that hangs, not a measure
+FREE_PORTS = range(10100, 11100)  # The system hands out none of these by itself, and Raft groups use higher ones.
+CLAIMS = []
+
+
+def claim_port(ports, offsets=(0,)):
+    """Returns one of the ports that is free at each of the offsets, and a socket whose name reserves it against other
+    tests.
+    """
+    for port in random.SystemRandom().sample(ports, 100):
+        claim = socket.socket(socket.AF_UNIX)
+        try:
+            claim.bind("\0blitzdb-test-port-%d" % port)
+            for offset in offsets:
+                socket.create_server(("127.0.0.1", port + offset)).close()
+            return port, claim
+        except OSError:
+            claim.close()
+    raise SystemExit("no port is free")
 
 
 def free_port():
-    """A TCP port that nobody listens at now."""
-    with socket.create_server(("127.0.0.1", 0)) as probe:
-        return probe.getsockname()[1]
+    """Returns a TCP port that nobody listens at, and that no other test gets until this one ends."""
+    port, claim = claim_port(FREE_PORTS)
+    CLAIMS.append(claim)
+    return port
 
 
 @contextlib.contextmanager
