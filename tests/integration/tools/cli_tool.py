@@ -380,12 +380,13 @@ def check_direct(program, cli_program):
 def check_messages(cli, server):
     """SUBSCRIBE and MONITOR go on until Ctrl-C."""
     for protocol in ("-2", "-3"):
-        listener = cli.at(protocol).start("subscribe", "channel")
+        channel = "channel" + protocol  # The server may not have noticed yet that the previous listener has gone.
+        listener = cli.at(protocol).start("subscribe", channel)
         said = [listener.stdout.readline() for _ in range(3)]
-        expect(said == [b"subscribe\n", b"channel\n", b"1\n"], "%r" % said)
-        expect(Client(server).ask("PUBLISH", "channel", "hello") == 1, "one hears it")
+        expect(said == [b"subscribe\n", channel.encode() + b"\n", b"1\n"], "%r" % said)
+        expect(Client(server).ask("PUBLISH", channel, "hello") == 1, "one hears it")
         said = [listener.stdout.readline() for _ in range(3)]
-        expect(said == [b"message\n", b"channel\n", b"hello\n"], "%r" % said)
+        expect(said == [b"message\n", channel.encode() + b"\n", b"hello\n"], "%r" % said)
         listener.send_signal(signal.SIGINT)
         listener.communicate(timeout=TIMEOUT_S)
         expect(listener.returncode == INTERRUPTED, "Ctrl-C: %d" % listener.returncode)
@@ -460,7 +461,7 @@ def main():
     check_direct(arguments.server, arguments.cli)
     check_other_servers(arguments.cli)
     if redis_cli and shutil.which("redis-server"):
-        with stopped_at_end(RedisProcess(port=free_port())) as other:
+        with stopped_at_end(RedisProcess("--bind", "127.0.0.1", port=free_port())) as other:
             cli = Cli(arguments.cli, "-p", str(other.port))
             check_alike(cli, Cli(redis_cli, "-p", str(other.port)), STRINGS + COLLECTIONS)
             check_redis_types(cli)
