@@ -179,25 +179,25 @@ def has_come_far(position):
     return position != "" and not position.endswith(("keyspace 0 cursor 0", "block 0", "record 0"))
 
 
-def start_and_wait(place, state, reset, *words):
-    """A run whose state says that it has come some way. If it was done before anybody could look, `reset` takes it
-    back and it is made to write its state more often."""
+def signal_midway(place, number, state, reset, *words):
+    """Sends a signal to a run whose state says that it has come some way, and returns its status and its messages. If
+    the run was done before the signal arrived, `reset` takes it back and it is made to write its state more often."""
     for period_ms in (2, 0):
         process = place.start(*words, "--state-every", period_ms)
         deadline = time.monotonic() + TIMEOUT_S
         while not has_come_far(position_of(place, state)) and process.poll() is None:
             expect(time.monotonic() < deadline, "%r does not come forward" % (words,))
-        if process.poll() is None:
-            return process
-        process.communicate()
+        process.send_signal(number)
+        place.said = process.communicate(timeout=TIMEOUT_S)[1].decode()
+        if os.path.exists(place.path(state)):
+            return process.returncode, place.said
+        expect(process.returncode in (0, -number), "%r ended with %d and left no state" % (words, process.returncode))
         reset()
-    raise AssertionError("%r ended before anybody could look" % (words,))
+    raise AssertionError("%r ended before the signal arrived" % (words,))
 
 
 def kill_at_position(place, state, reset, *words):
-    process = start_and_wait(place, state, reset, *words)
-    process.kill()
-    process.communicate()
+    same("the status", signal_midway(place, signal.SIGKILL, state, reset, *words)[0], -signal.SIGKILL)
 
 
 def kill_at_random(place, chance, count, longest_s, state, *words):
@@ -263,10 +263,8 @@ def interrupted(place):
     source = place.redis()
     fill(source, 20000, place.options.seed)
     words = ("import", "--from", "unix://" + source.socket, "--dir", "target")
-    process = start_and_wait(place, "blitzdb-import.state", remover(place, "target"), *words)
-    process.send_signal(signal.SIGINT)
-    said = process.communicate(timeout=TIMEOUT_S)[1].decode()
-    same("the status", process.returncode, 130)
+    status, said = signal_midway(place, signal.SIGINT, "blitzdb-import.state", remover(place, "target"), *words)
+    same("the status", status, 130)
     expect("interrupted" in said and "continues from there, with blitzdb-import.state" in said, said)
     begun = position_of(place, "blitzdb-import.state")
     place.run(1, "import", "--from", "unix://" + source.socket, "--dir", "another")
