@@ -96,6 +96,11 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
                 list(APPEND tool_cases tls)
             endif()
             blitzdb_add_script(integration 300 group_tools ${run} replication/group_tools.py ${server} ${tool_cases})
+            if(BLITZDB_HAS_LUA)
+                blitzdb_add_script(
+                    integration 300 transfer_groups ${run} tools/transfer_target.py ${server}
+                    groups changes $<$<BOOL:${BLITZDB_HAS_TLS}>:tls>)
+            endif()
             blitzdb_add_script(
                 integration 300 group_addresses ${run} replication/group_addresses.py ${server}
                 replies tools differences $<$<BOOL:${BLITZDB_HAS_TLS}>:tls>)
@@ -323,6 +328,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         if(TARGET blitzdb-cli)
             blitzdb_add_script(integration 300 cli_terminal ${run} tools/cli_terminal.py ${cli})
             blitzdb_add_script(integration 600 transfer ${run} tools/transfer.py ${cli})
+            if(BLITZDB_HAS_LUA)
+                blitzdb_add_script(integration 300 transfer_target ${run} tools/transfer_target.py ${server})
+            endif()
             blitzdb_add_script(
                 integration 600 transfer_8 ${run} tools/transfer.py ${cli}
                 --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server unknown_type)

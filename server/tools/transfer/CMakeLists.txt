@@ -53,6 +53,14 @@ add_library(
     target/deployment.c
     target/target_check.c
     target/routing_sink.c
+    target/masters.c
+    target/preflight.c
+    # --verify
+    verify/fingerprint.c
+    verify/server_side.c
+    verify/directory_side.c
+    verify/library_comparison.c
+    verify/verify.c
     # subcommands
     manifest_text.c
     transfer_options.c

@@ -172,6 +172,7 @@ static bool replay_file(struct replay *replay, const char *path, bool is_last, s
 struct aof_source {
     struct bzx_source source;
     struct bzs_replay *engine;
+    struct bzx_choice choice;
     struct bzx_source *inner;
     struct bzx_damage damage;
     struct bzx_progress *progress;
@@ -205,7 +206,8 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
             bzx_damage_state_of(&self->damage, entry_out->value, entry_out->value_size);
         if (state == BZX_KEY_WHOLE)
             return step;
-        if (state == BZX_KEY_DAMAGED && !report_damaged(self, entry_out, failure))
+        if (state == BZX_KEY_DAMAGED && !source->tally->is_silent &&
+            !report_damaged(self, entry_out, failure))
             return BZX_STEP_FAILED;
     }
 }
@@ -214,6 +216,14 @@ static enum bzx_step name_indexes(struct bzx_source *source, unsigned keyspace, 
                                   struct bzx_failure *failure) {
     struct bzx_source *inner = ((struct aof_source *)source)->inner;
     return inner->name_indexes(inner, keyspace, tally, failure);
+}
+
+static bool rewind_source(struct bzx_source *source, struct bzx_failure *failure) {
+    struct aof_source *self = (struct aof_source *)source;
+    bzx_source_close(self->inner);
+    self->inner = bzx_database_source(bzs_replay_database(self->engine), BZX_DATABASE_BORROWED,
+                                      self->choice.keyspace, self->choice.pattern, failure);
+    return self->inner != NULL;
 }
 
 static void close_source(struct bzx_source *source) {
@@ -251,15 +261,18 @@ struct bzx_source *bzx_aof_source_open(const char *path, struct bzx_choice choic
         (void)bzx_fail_memory(failure);
         return NULL;
     }
-    self->source = (struct bzx_source){
-        .next = next, .name_indexes = name_indexes, .close = close_source, .tally = tally};
+    self->source = (struct bzx_source){.next = next,
+                                       .name_indexes = name_indexes,
+                                       .rewind = rewind_source,
+                                       .close = close_source,
+                                       .tally = tally};
     self->progress = progress;
+    self->choice = choice;
     self->engine = bzs_replay_create();
     if (self->engine == NULL)
         (void)bzx_fail_memory(failure);
     else if (replay_all(self, path, outcome_out, failure))
-        self->inner = bzx_database_source(bzs_replay_database(self->engine), BZX_DATABASE_BORROWED,
-                                          choice.keyspace, choice.pattern, failure);
+        (void)rewind_source(&self->source, failure);
     if (self->inner == NULL) {
         close_source(&self->source);
         return NULL;

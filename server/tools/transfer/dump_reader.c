@@ -219,11 +219,18 @@ static void close_source(struct bzx_source *source) {
     free(dump);
 }
 
+static bool rewind_source(struct bzx_source *source, struct bzx_failure *failure) {
+    struct dump_source *dump = (struct dump_source *)source;
+    bzx_dump_reader_deinit(&dump->reader);
+    return bzx_file_in_rewind(&dump->in, failure) && bzx_dump_reader_begin(&dump->reader, &dump->in, failure);
+}
+
 /* Reads all of a regular file before any of it is used, and counts; a second pass begins then. */
 static bool check_first(struct dump_source *dump, const char *path, struct bzx_failure *failure) {
     if (!bzx_dump_reader_skip_to(&dump->reader, UINT32_MAX, failure))
         return false;
     dump->source.total = dump->reader.entries;
+    dump->source.rewind = rewind_source;
     bzx_dump_reader_deinit(&dump->reader);
     bzx_file_in_close(&dump->in);
     return bzx_file_in_open(&dump->in, path, failure) &&

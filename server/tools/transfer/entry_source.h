@@ -45,6 +45,8 @@ struct bzx_source {
      */
     enum bzx_step (*name_indexes)(struct bzx_source *source, unsigned keyspace, struct bzx_tally *tally,
                                   struct bzx_failure *failure);
+    /** Starts over after the last entry. It is NULL if the source can be read only once. */
+    bool (*rewind)(struct bzx_source *source, struct bzx_failure *failure);
     void (*close)(struct bzx_source *source);
     struct bzx_tally *tally; /**< where it counts what it leaves out; NULL: it leaves out nothing */
     uint64_t total;          /**< entries to expect, about; 0: not known */

@@ -57,13 +57,23 @@ static bool look_ahead(struct bzx_file_in *file, struct bzx_failure *failure) {
     do
         got = read(file->fd, file->room, WINDOW_SIZE);
     while (got < 0 && errno == EINTR && !bzt_interrupted());
-    if (got < 0 && errno == EINTR)
+    /* Ctrl-C also ends the program that fills a pipe, and that must not look like the end of its data. */
+    if ((got < 0 && errno == EINTR) || (got == 0 && bzt_interrupted()))
         return bzx_fail_stopped(failure);
     if (got < 0)
         return bzx_fail(failure, BZX_EXIT_FAILED, "%s: cannot read at offset %llu: %s", file->name,
                         (unsigned long long)file->offset, strerror(errno));
     file->window = file->room;
     file->window_size = (size_t)got;
+    return true;
+}
+
+bool bzx_file_in_rewind(struct bzx_file_in *file, struct bzx_failure *failure) {
+    if (lseek(file->fd, -(off_t)(file->offset + file->window_size), SEEK_CUR) < 0)
+        return bzx_fail(failure, BZX_EXIT_FAILED, "%s: cannot read it again: %s", file->name,
+                        strerror(errno));
+    file->offset = 0;
+    file->window_size = 0;
     return true;
 }
 

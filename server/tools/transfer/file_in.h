@@ -51,6 +51,9 @@ bool bzx_file_in_line(struct bzx_file_in *file, size_t size_max, struct bzx_byte
  */
 bool bzx_file_in_whole(struct bzx_file_in *file, struct bzx_failure *failure);
 
+/** Goes back to where a regular file was opened. bzx_file_in_whole() must not have been called. */
+bool bzx_file_in_rewind(struct bzx_file_in *file, struct bzx_failure *failure);
+
 /** Skips bytes of the window. */
 void bzx_file_in_pass(struct bzx_file_in *file, size_t size);
 

@@ -506,6 +506,15 @@ static bool seek(struct bzx_source *source, const char *text, struct bzx_failure
                     self->in.name);
 }
 
+static bool rewind_source(struct bzx_source *source, struct bzx_failure *failure) {
+    struct json_source *self = (struct json_source *)source;
+    bzs_line_reader_deinit(&self->lines);
+    bzs_line_reader_init_source(&self->lines, BZS_SYNTAX_PLAIN, read_input, self);
+    source->total = self->number - 1;
+    self->number = self->before = self->read = 0;
+    return bzx_file_in_rewind(&self->in, failure);
+}
+
 static void close_source(struct bzx_source *source) {
     struct json_source *self = (struct json_source *)source;
     bzs_line_reader_deinit(&self->lines);
@@ -524,8 +533,10 @@ struct bzx_source *bzx_json_source_open(const char *path, struct bzx_tally *tall
     self->source = (struct bzx_source){
         .next = next, .position = position, .seek = seek, .close = close_source, .tally = tally};
     bzs_line_reader_init_source(&self->lines, BZS_SYNTAX_PLAIN, read_input, self);
-    if (bzx_file_in_open(&self->in, path, failure))
+    if (bzx_file_in_open(&self->in, path, failure)) {
+        self->source.rewind = self->in.size > 0 ? rewind_source : NULL;
         return &self->source;
+    }
     close_source(&self->source);
     return NULL;
 }

@@ -59,7 +59,10 @@ bool bzx_rdb_reader_take(struct bzx_rdb_reader *reader, struct bzx_entry *entry_
     if (file->foreign == NULL)
         return bzx_packing_of_rdb(&reader->value, &file->cursor, file->encoding, file->version, entry_out) &&
                !bzx_entry_is_empty(entry_out);
-    bzx_tally_skip(reader->tally, file->foreign, 1);
+    if (file->has_key && reader->placeholder.data == NULL)
+        bzx_tally_skip_key(reader->tally, file->foreign, entry_out);
+    else
+        bzx_tally_skip(reader->tally, file->foreign, 1);
     if (!file->has_key || reader->placeholder.data == NULL)
         return false;
     entry_out->type = BLITZDB_TYPE_STRING;
@@ -126,6 +129,15 @@ static bool seek(struct bzx_source *source, const char *text, struct bzx_failure
     return skip_to(&self->reader, record, failure);
 }
 
+static bool rewind_source(struct bzx_source *source, struct bzx_failure *failure) {
+    struct rdb_source *self = (struct rdb_source *)source;
+    size_t size = offset_of(&self->reader);
+    self->in.window -= size;
+    self->in.window_size += size;
+    self->in.offset -= size;
+    return bzx_rdb_reader_begin(&self->reader, failure);
+}
+
 static void close_source(struct bzx_source *source) {
     struct rdb_source *self = (struct rdb_source *)source;
     bzx_rdb_reader_deinit(&self->reader);
@@ -157,8 +169,12 @@ struct bzx_source *bzx_rdb_source_open(const char *path, struct bzx_choice choic
         (void)bzx_fail_memory(failure);
         return NULL;
     }
-    self->source = (struct bzx_source){
-        .next = next, .position = position, .seek = seek, .close = close_source, .tally = tally};
+    self->source = (struct bzx_source){.next = next,
+                                       .position = position,
+                                       .seek = seek,
+                                       .rewind = rewind_source,
+                                       .close = close_source,
+                                       .tally = tally};
     self->reader = (struct bzx_rdb_reader){.in = &self->in, .tally = tally, .choice = choice};
     if (bzx_file_in_open(&self->in, path, failure) && check_first(self, failure) &&
         bzx_rdb_reader_begin(&self->reader, failure))

@@ -136,13 +136,19 @@ static bool is_known_type(const struct bzt_reply *name) {
     return false;
 }
 
-static void leave_out(struct server_source *self, const struct bzt_reply *type) {
+static void skip_key(struct server_source *self, const char *reason, const struct bzt_reply *key) {
+    const struct bzx_entry entry = {
+        .key = key->text, .key_size = key->size, .keyspace = self->keyspaces.list[self->index].number};
+    bzx_tally_skip_key(self->source.tally, reason, &entry);
+}
+
+static void leave_out(struct server_source *self, const struct bzt_reply *type, const struct bzt_reply *key) {
     char name[BZX_TALLY_NAME_SIZE];
     (void)snprintf(name, sizeof name, "key of type %.24s", type->type == BZT_SIMPLE ? type->text : "?");
     if (bzt_reply_is(type, "none"))
         self->source.tally->gone++;
     else
-        bzx_tally_skip(self->source.tally, name, 1);
+        skip_key(self, name, key);
 }
 
 static bool read_type_and_size(struct server_source *self, struct probe *probe, struct bzx_failure *failure) {
@@ -154,7 +160,7 @@ static bool read_type_and_size(struct server_source *self, struct probe *probe, 
         probe->size = probe->size < LARGE_BYTES ? probe->size : SIZE_MAX;
     } else if (is_read) {
         probe->kind = KEY_LEFT_OUT;
-        leave_out(self, type);
+        leave_out(self, type, &batch_keys(self)->elements[probe - self->probes]);
     }
     bzt_reply_destroy(type);
     bzt_reply_destroy(size);
@@ -341,7 +347,7 @@ static bool unpack(struct server_source *self, struct bzx_entry *entry, struct b
     struct bzs_rdb_cursor payload = bzs_rdb_cursor_of((struct bzs_slice){value.data, value.size});
     bool is_unpacked = bzx_packing_of_rdb(&self->elements, &payload, value.encoding, value.version, entry);
     if (payload.result == BZS_RDB_UNKNOWN)
-        bzx_tally_skip(self->source.tally, "key in an unknown encoding", 1);
+        bzx_tally_skip_key(self->source.tally, "key in an unknown encoding", entry);
     else if (!is_unpacked)
         return payload.result == BZS_RDB_NO_MEMORY ? bzx_fail_memory(failure)
                                                    : fail_answer(self, "DUMP", failure);
@@ -365,7 +371,7 @@ static bool take_entry(struct server_source *self, struct bzx_entry *entry_out, 
         return false;
     }
     if (bzt_reply_is_error(value, "WRONGTYPE")) {
-        bzx_tally_skip(self->source.tally, "key that is no longer a string", 1);
+        skip_key(self, "key that is no longer a string", key);
         return false;
     }
     if (value->type != BZT_BULK || expiry->type != BZT_INTEGER)

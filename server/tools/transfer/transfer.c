@@ -36,6 +36,8 @@ static const struct subcommand subcommands[] = {
      "                          [--dir DIR | --to URI | SERVER]\n"
      "                          [--replace | --skip-existing] [-n KEYSPACE] [--pattern GLOB]\n"
      "                          [--state FILE | --no-state] [--quiet]\n"
+     "       blitzdb-cli import --from URI --verify [--dir DIR | --to URI | SERVER] [-n KEYSPACE]\n"
+     "                          [--pattern GLOB] [--quiet]\n"
      "\n"
      "Copies keys from a running Redis-protocol server, an RDB file, an AOF or exported JSON lines.\n"
      "The target must be empty unless you use --replace or --skip-existing. To resume after an\n"
@@ -69,6 +71,8 @@ static const struct {
      "                             login and TLS options for the source server\n"
      "  --from-master NAME         the master to import, if the source is a Sentinel with several\n"
      "  --from-timeout SECONDS     how long the source may be silent (default: 60 with --follow)\n"
+     "  --verify                   copy nothing, but compare the source server with the target key\n"
+     "                             by key, and list the differences on standard output\n"
      "  --rdb FILE                 an RDB file of Redis or Valkey, or - for standard input\n"
      "  --aof PATH                 a Redis append-only file, its manifest or its directory\n"
      "  --jsonl PATH               JSON lines written by export, or - for standard input\n"},
@@ -110,7 +114,8 @@ static const char servers[] = "\n"
 static const char statuses[] =
     "\n"
     "Exit status: 0 success, 1 failure, 2 usage error, 3 finished but skipped the reported items,\n"
-    "4 damaged or truncated input, 130 interrupted. See blitzdb-cli-transfer(1).\n";
+    "4 damaged or truncated input, 5 --verify found differences, 130 interrupted.\n"
+    "See blitzdb-cli-transfer(1).\n";
 
 static const char check_statuses[] =
     "\n"

@@ -11,6 +11,7 @@
 #include "rdb_export/rdb_sink.h"
 #include "rdb_source.h"
 #include "transfer_work.h"
+#include "verify/verify.h"
 
 static const char *or_standard(const char *path) {
     return path != NULL ? path : "-";
@@ -121,7 +122,21 @@ static bool open_import_source(struct bzx_work *work) {
     return work->source != NULL;
 }
 
+static int verify_only(struct bzx_work *work) {
+    if (work->options.mode != BZX_PUT_INTO_EMPTY) {
+        (void)bzx_fail(
+            &work->failure, BZX_EXIT_USAGE,
+            "--verify alone copies nothing; import first, then verify without --replace and --skip-existing");
+        return bzx_work_close(work);
+    }
+    bool is_incomplete = bzx_verify(work) && bzx_tally_skipped(&work->tally) > 0;
+    int status = bzx_work_close(work);
+    return is_incomplete ? BZX_EXIT_INCOMPLETE : status;
+}
+
 int bzx_work_import(struct bzx_work *work) {
+    if (work->options.verifies)
+        return verify_only(work);
     if (open_import_source(work) && bzx_work_open_sink(work))
         (void)bzx_work_move(work, "importing");
     return bzx_work_end(work, "imported");

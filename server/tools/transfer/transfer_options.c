@@ -116,6 +116,7 @@ static bool take_argument(struct bzx_options *options, unsigned set, struct raw 
         {BZX_OPTION_FROM, {"--from-master", NULL, BZT_OPTION_ONCE, .target = &options->from_master}},
         {BZX_OPTION_FROM,
          {"--from-timeout", NULL, BZT_OPTION_SECONDS, &raw->from_timeout_s, 1, .most = day_ms}},
+        {BZX_OPTION_FROM, {"--verify", NULL, BZT_OPTION_FLAG, .target = &options->verifies}},
         {BZX_OPTION_FROM, {"--to", NULL, BZT_OPTION_ONCE, .target = &raw->to}},
         {BZX_OPTION_FROM, {"--rdb", NULL, BZT_OPTION_ONCE, .target = &options->rdb}},
         {BZX_OPTION_FROM, {"--aof", NULL, BZT_OPTION_ONCE, .target = &options->aof}},
@@ -169,6 +170,10 @@ static bool check(const struct bzx_options *options, struct bzx_failure *failure
         return fail_usage(failure, "name a directory or a server, not both", NULL);
     if (options->rdb_target != BZS_RDB_AUTO && options->format != BZX_EXPORT_RDB)
         return fail_usage(failure, "--rdb-target needs --format rdb", NULL);
+    if (options->verifies &&
+        (!options->has_from || options->rdb != NULL || options->aof != NULL || options->jsonl != NULL))
+        return fail_usage(
+            failure, "--verify compares with a running server, so it needs --from as the only source", NULL);
     if (options->has_no_state && options->state != NULL)
         return fail_usage(failure, "--state and --no-state exclude each other", NULL);
     return true;

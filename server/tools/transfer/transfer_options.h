@@ -36,6 +36,7 @@ struct bzx_options {
     struct bzt_endpoint from;   /**< of --from */
     bool has_from;
     const char *from_master; /**< the name of a master, if --from is a Sentinel; may be NULL */
+    bool verifies;
     const char *dir;
     const char *input, *output; /**< default "-" */
     const char *rdb, *aof, *jsonl, *dump;

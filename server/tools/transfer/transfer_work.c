@@ -9,6 +9,7 @@
 #include "bzt_interrupt.h"
 #include "database_door.h"
 #include "server_source.h"
+#include "target/preflight.h"
 #include "target/routing_sink.h"
 
 static void fail_to_connect(struct bzx_work *work, const struct bzt_error *error) {
@@ -16,7 +17,7 @@ static void fail_to_connect(struct bzx_work *work, const struct bzt_error *error
                              : bzx_fail(&work->failure, BZX_EXIT_FAILED, "%s", error->text));
 }
 
-static bool prepare(struct bzx_work *work, struct bzt_endpoint *endpoint, bool is_interruptible) {
+bool bzx_work_prepare(struct bzx_work *work, struct bzt_endpoint *endpoint, bool is_interruptible) {
     struct bzt_error error = {""};
     const char *warning = bzt_endpoint_warning(endpoint);
     if (warning != NULL && !work->options.is_quiet)
@@ -34,7 +35,7 @@ static bool prepare(struct bzx_work *work, struct bzt_endpoint *endpoint, bool i
 struct bzt_client *bzx_work_connect(struct bzx_work *work, struct bzt_endpoint *endpoint,
                                     bool is_interruptible) {
     struct bzt_error error = {""};
-    if (!prepare(work, endpoint, is_interruptible))
+    if (!bzx_work_prepare(work, endpoint, is_interruptible))
         return NULL;
     struct bzt_client *client = bzt_client_open(endpoint, &error);
     if (client == NULL)
@@ -126,7 +127,8 @@ static bool admit_deployment(struct bzx_work *work, struct bzx_put_rule *rule) {
     if (!bzx_target_read_baseline(work->deployment, &work->baseline, &work->failure))
         return false;
     for (unsigned group = 0; group < bzx_deployment_count(work->deployment); group++)
-        if (work->source->run_id != NULL && strcmp(work->source->run_id, target->run_ids[group]) == 0)
+        if (work->source != NULL && work->source->run_id != NULL &&
+            strcmp(work->source->run_id, target->run_ids[group]) == 0)
             return bzx_fail(&work->failure, BZX_EXIT_USAGE, "source and target are the same server, %.200s",
                             target->name);
     return (is_same_run(work) || begin_anew(work, rule, target->keys)) &&
@@ -135,17 +137,24 @@ static bool admit_deployment(struct bzx_work *work, struct bzx_put_rule *rule) {
 
 bool bzx_work_open_deployment(struct bzx_work *work) {
     struct bzt_endpoint *endpoint = &work->options.server;
-    if (work->deployment == NULL && prepare(work, endpoint, false))
+    if (work->deployment == NULL && bzx_work_prepare(work, endpoint, false))
         work->deployment = bzx_deployment_open(endpoint, &work->failure);
     return work->deployment != NULL;
+}
+
+/* A run that resumes was checked when it began, and its own keys would now count against the room. */
+static bool check_target(struct bzx_work *work) {
+    return work->state.position[0] != '\0' ||
+           bzx_preflight(&work->options, work->source, work->deployment, &work->failure);
 }
 
 bool bzx_work_open_sink(struct bzx_work *work) {
     struct bzx_options *options = &work->options;
     struct bzx_put_rule rule = rule_of(work);
-    if (options->dir != NULL)
+    if (options->dir != NULL && check_target(work))
         work->sink = bzx_database_sink_open(options->dir, &rule, &work->tally, &work->failure);
-    else if (bzx_work_open_deployment(work) && admit_deployment(work, &rule))
+    if (options->dir == NULL && bzx_work_open_deployment(work) && admit_deployment(work, &rule) &&
+        check_target(work))
         work->sink = bzx_routing_sink(work->deployment, rule.mode, &work->tally, &work->failure);
     return work->sink != NULL;
 }

@@ -24,6 +24,9 @@ struct bzx_work {
     struct bzx_target_baseline baseline;
 };
 
+/** Reads the TLS files of an endpoint and asks for its password, once. See bzx_work_connect(). */
+bool bzx_work_prepare(struct bzx_work *work, struct bzt_endpoint *endpoint, bool is_interruptible);
+
 /** Connects; the endpoint's connection ends with Ctrl-C if `is_interruptible`. NULL with a failure. */
 struct bzt_client *bzx_work_connect(struct bzx_work *work, struct bzt_endpoint *endpoint,
                                     bool is_interruptible);
@@ -34,7 +37,7 @@ bool bzx_work_open_source(struct bzx_work *work, const char *dir, struct bzt_end
 /** Sets `deployment` to the server that the options name, unless that has been done. */
 bool bzx_work_open_deployment(struct bzx_work *work);
 
-/** Opens the door that the options name as the sink. */
+/** Checks the directory or server that the options name (target/preflight.h), and opens it as the sink. */
 bool bzx_work_open_sink(struct bzx_work *work);
 
 /** Names the state file and both ends, and reads what an earlier run left in it. */

@@ -482,7 +482,8 @@ def chosen_keys(place):
     place.run(4, "import", "--jsonl", "worse.jsonl", "--dir", "worse")
     expect('there is no "value"' in place.said and "--replace" not in place.said, place.said)
     expect(not os.path.exists(place.path("blitzdb-import.state")), "a state of nothing blocks the next import")
-    place.run(4, "import", "--jsonl", "bad.jsonl", "--dir", "bad2")
+    # Only a pipe is imported up to its damage, which leaves a state file.
+    place.run(4, "import", "--jsonl", "-", "--dir", "bad2", stdin=None, input=b'{"key":"k","value":""}\n{}\n')
     place.run(1, "import", "--jsonl", "old.jsonl", "--dir", "worse")
     expect("all keyspaces" in place.said and "blitzdb-import.state" in place.said, place.said)
     os.remove(place.path("blitzdb-import.state"))

@@ -34,6 +34,12 @@ def write_lines(place, name, *lines):
         file.write("".join(line + "\n" for line in lines))
 
 
+def import_piped(place, status, name, *words):
+    """Imports lines through a pipe. Unlike a file, it is imported up to a wrong line, which leaves a state behind."""
+    with open(place.path(name), "rb") as file:
+        place.run(status, "import", "--jsonl", "-", *words, stdin=None, input=file.read())
+
+
 @case
 def source_started_anew(place):
     """What another run of the source had in its keyspaces says nothing about this one."""
@@ -56,13 +62,13 @@ def source_started_anew(place):
 def lines_changed(place):
     """JSON lines that are no longer those whose import was begun are refused."""
     write_lines(place, "lines", '{"key":"a","value":"1"}', '{"key":"b","value":"2"}', "wrong")
-    words = ("import", "--jsonl", "lines", "--dir", "target")
-    place.run(4, *words)
+    words = ("lines", "--dir", "target")
+    import_piped(place, 4, *words)
     write_lines(place, "lines", '{"key":"x","value":"1"}', '{"key":"y","value":"2"}', '{"key":"z","value":"3"}')
-    place.run(1, *words)
-    expect("lines: not the lines whose import was begun" in place.said, place.said)
+    import_piped(place, 1, *words)
+    expect("standard input: not the lines whose import was begun" in place.said, place.said)
     write_lines(place, "lines", '{"key":"a","value":"1"}', '{"key":"b","value":"2"}', '{"key":"z","value":"3"}')
-    place.run(0, *words)
+    import_piped(place, 0, *words)
     found = place.run(0, "export", "--dir", "target", "--quiet")
     expect(found.count(b"\n") == 3, found)
 
@@ -74,27 +80,27 @@ def choice_of_the_first_run(place):
     write_lines(place, "old", old)
     place.run(0, "import", "--jsonl", "old", "--dir", "target")
     write_lines(place, "new", '{"key":"b","value":"new"}', wrong)
-    words = ("import", "--jsonl", "new", "--dir", "target")
-    place.run(4, *words, "--skip-existing")
-    place.run(1, *words)
+    words = ("new", "--dir", "target")
+    import_piped(place, 4, *words, "--skip-existing")
+    import_piped(place, 1, *words)
     expect("begun with another choice of --replace and --skip-existing (skip-existing)" in place.said, place.said)
-    place.run(4, *words, "--skip-existing")
+    import_piped(place, 4, *words, "--skip-existing")
     os.remove(place.path("blitzdb-import.state"))
 
     write_lines(place, "new", wrong)
-    words = ("import", "--jsonl", "new", "--dir", "empty")
-    place.run(4, *words)
+    words = ("new", "--dir", "empty")
+    import_piped(place, 4, *words)
     place.run(0, "import", "--jsonl", "old", "--dir", "empty", "--no-state")
     write_lines(place, "new", '{"key":"a","value":"new"}')
-    place.run(1, *words)
+    import_piped(place, 1, *words)
     expect("empty: holds 1 keys already" in place.said, place.said)
     expect(b'"old"' in place.run(0, "export", "--dir", "empty", "--quiet"), "it was overwritten")
 
     write_lines(place, "new", gone, gone, wrong)
-    words = ("import", "--jsonl", "new", "--dir", "expired")
-    place.run(4, *words)
+    words = ("new", "--dir", "expired")
+    import_piped(place, 4, *words)
     write_lines(place, "new", gone, gone, old)
-    place.run(0, *words)
+    import_piped(place, 0, *words)
     expect("imported 1 key," in place.said, place.said)
 
 
