@@ -15,6 +15,7 @@ set(folders
     base
     protocol/rdb
     protocol
+    protocol/dump
     settings
     telemetry
     transport/tls
@@ -34,6 +35,7 @@ set(folders
     blocking
     session/dispatch
     scripting
+    backup
     commands
     net
     admin/console

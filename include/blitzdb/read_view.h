@@ -18,6 +18,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include <blitzdb/index.h>
 #include <blitzdb/types.h>
 
 #ifdef __cplusplus
@@ -170,6 +171,32 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_read_view_scan(blitzdb_read
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_read_view_attachments(blitzdb_read_view *view,
                                                                            blitzdb_read_view_fn fn,
                                                                            void *user);
+
+/**
+ * @brief Receives the declaration of an index, which is valid during the callback only. No lock is held.
+ *
+ * @param[in] user the pointer that was passed with the callback.
+ * @param[in] keyspace the number that the index's keyspace had when the view was opened.
+ * @param[in] index the declaration, without its `flags`.
+ */
+typedef void (*blitzdb_read_view_index_fn)(void *user, unsigned keyspace, const blitzdb_index *index);
+
+/**
+ * @brief Visits the declarations of the indexes in all keyspaces of a view.
+ *
+ * @param[in] view the view.
+ * @param[in] fn,user receives the declarations.
+ * @retval BLITZDB_OK success, even if the view has failed.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
+ * @retval BLITZDB_INVALID an argument is invalid.
+ * @retval BLITZDB_FORKED the view belongs to the parent process.
+ * @par Complexity
+ * linear in the number of attachments and in the size of the declarations.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_read_view_indexes(blitzdb_read_view *view,
+                                                                       blitzdb_read_view_index_fn fn,
+                                                                       void *user);
 
 /** What is known about a read view. */
 typedef struct blitzdb_read_view_info {

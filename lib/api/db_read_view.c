@@ -1,6 +1,7 @@
 /** The calls of blitzdb/read_view.h. */
 #include "api/scoped.h"
 #include "base/struct_size.h"
+#include "index/declaration.h"
 #include "store/read_view_access.h"
 #include "write/section.h"
 
@@ -228,6 +229,23 @@ blitzdb_status blitzdb_read_view_attachments(blitzdb_read_view *view, blitzdb_re
                                                .type = BLITZDB_TYPE_STRING};
         if (fn(user, &shown) != 0)
             return BLITZDB_CANCELED;
+    }
+    return BLITZDB_OK;
+}
+
+blitzdb_status blitzdb_read_view_indexes(blitzdb_read_view *view, blitzdb_read_view_index_fn fn, void *user) {
+    blitzdb_status status = fn != NULL ? enter(view) : BLITZDB_INVALID;
+    if (status != BLITZDB_OK)
+        return status;
+    for (const struct bzd_attachment *at = view->attachments.first; at != NULL; at = at->next) {
+        struct bzd_declaration *declaration;
+        status = bzd_declaration_decode(&view->core->env, &at->record, &declaration);
+        if (status == BLITZDB_INVALID) /* The attachment is something else. */
+            continue;
+        if (status != BLITZDB_OK)
+            return status;
+        fn(user, view->to_selected[declaration->keyspace], &declaration->index);
+        bzd_free(&view->core->env, declaration);
     }
     return BLITZDB_OK;
 }

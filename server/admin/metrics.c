@@ -125,6 +125,17 @@ static void put_totals(const struct bzs_server *server, struct bzs_reply *text) 
                     (double)totals.misses);
 }
 
+static void put_backups(const struct bzs_backups *backups, struct bzs_reply *text) {
+    bzs_metrics_put(text, "blitzdb_backups_running", GAUGE, "Backups that are being sent to clients",
+                    backups->running);
+    bzs_metrics_put(text, "blitzdb_backup_memory_bytes", GAUGE, "Memory that the running backups hold",
+                    (double)backups->memory_bytes);
+    bzs_metrics_put(text, "blitzdb_backups_completed_total", COUNTER, "Backups that were sent completely",
+                    (double)backups->completed);
+    bzs_metrics_put(text, "blitzdb_backups_failed_total", COUNTER, "Backups that failed",
+                    (double)backups->failed);
+}
+
 static void put_errors(const struct bzs_telemetry *telemetry, struct bzs_reply *text) {
     static const char name[] = "redis_errors_total";
     put_head(text, name, COUNTER, "Error replies by their code");
@@ -314,6 +325,7 @@ void bzs_metrics_write(struct bzs_server *server, struct bzs_reply *text) {
     put_process(server, text);
     put_clients(server, text);
     put_totals(server, text);
+    put_backups(&server->backups, text);
     put_commands(server, text);
     put_errors(server->telemetry, text);
     put_slowlog(server->telemetry, text);

@@ -8,7 +8,7 @@
  * thread waits whenever the chunks have not been sent yet, so a backup holds a bounded amount of output.
  *
  * An encoder sees only committed data that is at least as recent as the request, and in a sharded cluster
- * only the keys of the slots that the group owns. Of the attachments it sees only the function libraries.
+ * only the keys of the slots that the group owns. Of the attachments it sees only functions and indexes.
  *
  * A failure is logged. The client receives it as an error reply if no byte has been sent yet, or if the
  * stream is framed. Otherwise the stream just ends early, so a raw format needs its own end marker.
@@ -16,6 +16,7 @@
 #ifndef BLITZDB_SERVER_BACKUP_H
 #define BLITZDB_SERVER_BACKUP_H
 
+#include <blitzdb/keyspace.h>
 #include <blitzdb/read_view.h>
 
 #include "session/call.h"
@@ -29,6 +30,10 @@ struct bzs_backup_contents {
     uint64_t key_count; /**< An upper bound. */
     /** The stored function libraries (scripting/function_store.h). The slice is empty if there are none. */
     struct bzs_slice functions;
+    /** The declarations of the indexes (protocol/dump/index_list.h). The slice is empty if there are none. */
+    struct bzs_slice indexes;
+    /** A bit for each slot that the group owns, lowest bit first. A single server owns all of them. */
+    uint8_t slots[BLITZDB_SLOTS / 8];
 };
 
 /**
@@ -60,6 +65,9 @@ void bzs_backup_start(struct bzs_call *call, const struct bzs_backup_encoder *en
  * Returns false once the backup has failed.
  */
 bool bzs_backup_write(struct bzs_backup *backup, const void *data, size_t size);
+
+/** Sends the bytes written so far at once. Returns false once the backup has failed. */
+bool bzs_backup_flush(struct bzs_backup *backup);
 
 /** Makes the backup fail with a message that has no error code, unless it has failed already. Returns false.
  */

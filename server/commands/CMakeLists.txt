@@ -57,6 +57,7 @@ target_sources(
             search/index_drop.c
             search/index_info.c
             search/index_report.c
+            search/index_restore.c
             keys/key.c
             keys/encoding.c
             keys/expire.c
@@ -100,6 +101,7 @@ target_sources(
             server/command.c
             server/document.c
             server/debug.c
+            server/dumpall.c
             server/lightning.c)
 
 # xxHash makes the digests of DIGEST, IFDEQ and IFDNE. Without it the server refuses these, and says why.

@@ -37,6 +37,7 @@
     FAMILY(cluster)                                                                                          \
     FAMILY(sentinel)                                                                                         \
     FAMILY(replication)                                                                                      \
+    FAMILY(dumpall)                                                                                          \
     FAMILY(acl)                                                                                              \
     FAMILY(debug)                                                                                            \
     FAMILY(multi)                                                                                            \
@@ -70,6 +71,7 @@
     FAMILY(cursor)                                                                                           \
     FAMILY(index_create)                                                                                     \
     FAMILY(index_drop)                                                                                       \
+    FAMILY(index_restore)                                                                                    \
     FAMILY(index_info)                                                                                       \
     FAMILY(hyperloglog)
 

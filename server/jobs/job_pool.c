@@ -26,6 +26,7 @@ void bzs_job_pool_init(struct bzs_job_pool *pool) {
         queue->limit = job_class == BZS_JOB_SCRIPT ? BZS_JOB_SCRIPTS_MAX : 1;
         queue->is_reserved = job_class < BZS_JOB_LOAD;
     }
+    pool->queues[BZS_JOB_BACKUP].limit = BZS_JOB_BACKUPS_MAX;
 }
 
 void bzs_job_pool_set_workers(struct bzs_job_pool *pool, unsigned worker_count) {

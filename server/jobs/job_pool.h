@@ -37,6 +37,7 @@ enum bzs_job_class {
     /* On demand, with normal priority */
     BZS_JOB_LOAD,    /**< opens the database */
     BZS_JOB_CONSOLE, /**< closes idle console sessions */
+    BZS_JOB_BACKUP,  /**< streams a backup to a client; the limit is ::BZS_JOB_BACKUPS_MAX */
     /* On demand, with low priority */
     BZS_JOB_PASSWORD, /**< computes a slow password hash */
     BZS_JOB_COMMAND,  /**< runs a long command; the limit is the number of workers plus one */
@@ -44,7 +45,7 @@ enum bzs_job_class {
     BZS_JOB_CLASSES
 };
 
-enum { BZS_JOB_SCRIPTS_MAX = 64 };
+enum { BZS_JOB_SCRIPTS_MAX = 64, BZS_JOB_BACKUPS_MAX = 4 };
 
 /** A job. It is embedded in the structure that it works on, and `run` may free that structure. */
 struct bzs_job {
@@ -79,7 +80,8 @@ struct bzs_job_pool {
     } queues[BZS_JOB_CLASSES];
 
     unsigned thread_count;
-    pthread_t threads[BZS_THREADS_MAX + BZS_JOB_SCRIPTS_MAX + BZS_JOB_CLASSES]; /**< the sum of the limits */
+    /** There is room for the sum of the limits. */
+    pthread_t threads[BZS_THREADS_MAX + BZS_JOB_SCRIPTS_MAX + BZS_JOB_BACKUPS_MAX + BZS_JOB_CLASSES];
 };
 
 /** Initializes a pool without threads. */

@@ -24,6 +24,10 @@ void bzs_suspended_poll(struct bzs_loop *loop, uint64_t durable, bool failed) {
     for (struct bzs_link *link = worker->waiting.next; link != &worker->waiting; link = next) {
         next = link->next;
         struct bzs_session *session = BZS_LINK_OWNER(link, struct bzs_session, suspension.link);
+        if (session->background != NULL && bzs_background_append_parts(session->background, session->reply)) {
+            session->close_now |= session->reply->failed;
+            schedule(loop, session);
+        }
         if (bzs_session_poll(session, &state))
             schedule(loop, session);
         else if (session->suspension.until_ms < worker->wait_until_ms)

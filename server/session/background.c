@@ -64,6 +64,10 @@ struct bzs_background *bzs_background_create(const struct bzs_call *call) {
 
 static void release(struct bzs_job *job) {
     struct bzs_background *background = BZS_LINK_OWNER(job, struct bzs_background, job);
+    for (struct bzs_background_part *part = background->parts, *next; part != NULL; part = next) {
+        next = part->next;
+        part->release(part);
+    }
     bzs_reply_deinit(&background->reply);
     bzs_reply_deinit(&background->invalidations);
     bzs_reply_deinit(&background->tally);
@@ -126,6 +130,42 @@ static bool lend_reply(struct bzs_background *background, struct bzs_reply *repl
     bool is_lent = lend(reply, rest, destroy_when_sent, background);
     bzs_reply_raw(reply, "\n", 1);
     return is_lent;
+}
+
+void bzs_background_send_part(struct bzs_background *background, struct bzs_background_part *part) {
+    struct bzs_background_part *first = atomic_load(&background->parts);
+    do
+        part->next = first;
+    while (!atomic_compare_exchange_weak(&background->parts, &first, part));
+    bzs_worker_notify(background->worker, BZS_WORKER_WAITS);
+}
+
+/** Appends a part. Its first and last byte are copied, for the same reason as in lend_reply(). */
+static void lend_part(struct bzs_background_part *part, struct bzs_reply *reply) {
+    const struct bzs_slice bytes = part->bytes;
+    bool is_short = bytes.size < 3;
+    bzs_reply_raw(reply, bytes.data, is_short ? bytes.size : 1);
+    if (!is_short && lend(reply, (struct bzs_slice){bytes.data + 1, bytes.size - 2}, part->release, part))
+        bzs_reply_raw(reply, bytes.data + bytes.size - 1, 1);
+    else
+        part->release(part);
+}
+
+bool bzs_background_append_parts(struct bzs_background *background, struct bzs_reply *reply) {
+    if (atomic_load_explicit(&background->parts, memory_order_relaxed) == NULL)
+        return false;
+    struct bzs_background_part *oldest = NULL, *next;
+    for (struct bzs_background_part *part = atomic_exchange(&background->parts, NULL); part != NULL;
+         part = next) {
+        next = part->next;
+        part->next = oldest;
+        oldest = part;
+    }
+    for (struct bzs_background_part *part = oldest; part != NULL; part = next) {
+        next = part->next;
+        lend_part(part, reply);
+    }
+    return true;
 }
 
 void bzs_background_append_reply(struct bzs_background *background, struct bzs_reply *reply) {

@@ -20,6 +20,13 @@
 /** From this size on, a worker's thread avoids copying or freeing a buffer. */
 #define BZS_BACKGROUND_LARGE_SIZE ((size_t)256 * 1024)
 
+/** Output that a background command sends before it is complete. */
+struct bzs_background_part {
+    struct bzs_background_part *next;
+    struct bzs_slice bytes;
+    void (*release)(void *part); /**< It is called, in any thread, once the bytes are sent or dropped. */
+};
+
 /** One background command. */
 struct bzs_background {
     /* Constant once another thread can see the command */
@@ -42,6 +49,7 @@ struct bzs_background {
     struct bzs_session *_Atomic session;
     /** The client has disconnected, or has only stopped sending. TCP does not tell which. */
     _Atomic bool has_input_ended;
+    _Atomic(struct bzs_background_part *) parts; /**< The parts that await the worker, newest first. */
 
     /* Only for the worker's thread */
     bool wants_input; /**< The arguments point into the connection's input, which must be handed over. */
@@ -62,6 +70,7 @@ struct bzs_background {
     uint16_t keyspace;      /**< The keyspace, which a transaction may change. */
     uint8_t login_stage;    /**< See session/dispatch/login.h. */
     bool speaks_tls;        /**< The client uses TLS. */
+    bool closes_connection; /**< The connection is closed after the reply. */
     bool wrote;             /**< A script has written. */
     struct bzs_reply tally; /**< The statistics of a script's commands (dispatch/accounting.h). */
     int64_t taken_ns;
@@ -79,6 +88,12 @@ void bzs_background_destroy(struct bzs_background *background);
 
 /** Hands a finished command back to its worker. Any thread may call it. */
 void bzs_background_complete(struct bzs_background *background);
+
+/** Hands output of a running command to its worker, which sends it without a copy. Any thread may call it. */
+void bzs_background_send_part(struct bzs_background *background, struct bzs_background_part *part);
+
+/** Appends the parts that have arrived, in their order. Returns false if there are none. */
+bool bzs_background_append_parts(struct bzs_background *background, struct bzs_reply *reply);
 
 /** Appends the command's reply, without copying a large one, and takes ownership of the command. */
 void bzs_background_append_reply(struct bzs_background *background, struct bzs_reply *reply);

@@ -151,6 +151,12 @@ const struct bzs_setting bzs_settings[] = {
     {"stop-writes-on-bgsave-error", BZS_CHOICE, AT(stops_writes), 0, 0, yes_no, "yes", NULL, "yes|no",
      "Refuse writes while snapshots fail. This applies only with `save` points and without a WAL.",
      BZS_CHANGES},
+    {"backup-max-memory", BZS_SIZE, AT(backup_memory_max), 0, INT64_MAX, NULL, "0", NULL, "SIZE",
+     "Memory outside `maxmemory` in which one backup may keep the old versions of changed keys. Beyond it, "
+     "the backup fails. 0 means 64mb plus half the size of the data.",
+     BZS_CHANGES},
+    {"backup-timeout", BZS_NUMBER, AT(backup_timeout_s), 1, INT32_MAX, NULL, "60", NULL, "SECONDS",
+     "Time after which a backup fails if its client does not read.", BZS_CHANGES},
     {"shutdown-on-sigterm", BZS_SHUTDOWN, AT(on_sigterm), 0, 0, shutdown_names, "default", NULL, "OPTION...",
      "SHUTDOWN options that SIGTERM uses: save (needs `dir`), nosave, now or force. Valkey's safe and "
      "failover are also accepted.",

@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "base/crc32c.h"
-#include "dump_format.h"
 #include "dump_reader.h"
+#include "protocol/dump/dump_format.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -30,7 +30,7 @@ static void read_all(const uint8_t *data, size_t size) {
     if (bzx_dump_reader_begin(&reader, &in, &failure))
         while ((step = bzx_dump_reader_next(&reader, &entry, &failure)) == BZX_STEP_ENTRY) {
             const uint8_t *key = entry.key, *value = entry.value;
-            require(entry.keyspace <= BZX_DUMP_KEYSPACE_MAX && entry.expire_at_ms >= 0);
+            require(entry.keyspace <= BZS_DUMP_KEYSPACE_MAX && entry.expire_at_ms >= 0);
             require(key >= reader.payload.data && key + entry.key_size == value);
             require(value + entry.value_size <= reader.payload.data + reader.payload.size);
             require(bzx_entry_measure(&entry).is_valid);
@@ -44,32 +44,32 @@ static void read_all(const uint8_t *data, size_t size) {
 
 /** Makes all checksums, numbers of blocks and the number at the end fit, as far as the sizes lead through. */
 static void repair(uint8_t *bytes, size_t size) {
-    memcpy(bytes, BZX_DUMP_MAGIC, 8);
-    bzd_put_u32(bytes + 8, BZX_DUMP_VERSION);
+    memcpy(bytes, BZS_DUMP_MAGIC, 8);
+    bzd_put_u32(bytes + 8, BZS_DUMP_VERSION);
     bzd_put_u32(bytes + 12, bzd_crc32c(0, bytes + 16, 16));
     uint32_t seed = bzd_crc32c(0, bytes + 16, 8);
     uint32_t block = 0;
     uint64_t entries = 0;
-    for (size_t at = BZX_DUMP_HEADER_SIZE; size - at >= BZX_DUMP_BLOCK_HEADER_SIZE;) {
-        uint8_t *header = bytes + at, *payload = header + BZX_DUMP_BLOCK_HEADER_SIZE;
-        size_t room = size - at - BZX_DUMP_BLOCK_HEADER_SIZE;
+    for (size_t at = BZS_DUMP_HEADER_SIZE; size - at >= BZS_DUMP_BLOCK_HEADER_SIZE;) {
+        uint8_t *header = bytes + at, *payload = header + BZS_DUMP_BLOCK_HEADER_SIZE;
+        size_t room = size - at - BZS_DUMP_BLOCK_HEADER_SIZE;
         uint32_t payload_size = bzd_load_u32(header + 8) % 256;
         payload_size = payload_size < room ? payload_size : (uint32_t)room;
         uint32_t count = bzd_load_u32(header + 16);
-        if (count == BZX_DUMP_END && payload_size == BZX_DUMP_END_SIZE)
+        if (count == BZS_DUMP_END && payload_size == BZS_DUMP_END_SIZE)
             bzd_put_u64(payload, entries);
         entries += count;
         bzd_put_u32(header + 4, bzd_crc32c(0, payload, payload_size));
         bzd_put_u32(header + 8, payload_size);
         bzd_put_u32(header + 12, block++);
-        bzd_put_u32(header, bzd_crc32c(seed, header + 4, BZX_DUMP_BLOCK_HEADER_SIZE - 4));
-        at += BZX_DUMP_BLOCK_HEADER_SIZE + payload_size;
+        bzd_put_u32(header, bzd_crc32c(seed, header + 4, BZS_DUMP_BLOCK_HEADER_SIZE - 4));
+        at += BZS_DUMP_BLOCK_HEADER_SIZE + payload_size;
     }
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     read_all(data, size);
-    if (size < BZX_DUMP_HEADER_SIZE)
+    if (size < BZS_DUMP_HEADER_SIZE)
         return 0;
     uint8_t *copy = malloc(size);
     require(copy != NULL);

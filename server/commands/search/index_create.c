@@ -232,18 +232,6 @@ static bool begin(struct declaration *declaration, struct bzs_query_context *con
     return true;
 }
 
-/**
- * Returns true if all keyspaces are empty. An index then needs no background build, and programs expect
- * FT.INFO to count their next writes at once.
- */
-static bool is_all_empty(blitzdb *db) {
-    uint64_t keys = 0;
-    for (unsigned i = 0; keys == 0 && i < blitzdb_keyspace_count(db); i++)
-        if (blitzdb_keyspace(db, i, &db) != BLITZDB_OK || blitzdb_count(db, &keys, NULL) != BLITZDB_OK)
-            return false;
-    return keys == 0;
-}
-
 /** Parses the fields, which are the last arguments, creates the index and replies. */
 static void declare(struct declaration *declaration, uint32_t flags) {
     struct bzs_call *call = declaration->context->call;
@@ -252,7 +240,7 @@ static void declare(struct declaration *declaration, uint32_t flags) {
         if (!read_field(declaration))
             return;
     } while (declaration->context->at < call->argc);
-    declaration->index.flags = is_all_empty(call->db) ? flags : flags | BLITZDB_INDEX_BACKGROUND;
+    declaration->index.flags = bzs_query_is_all_empty(call->db) ? flags : flags | BLITZDB_INDEX_BACKGROUND;
     blitzdb_status status = blitzdb_index_create(call->db, &declaration->index, &error);
     if (status == BLITZDB_CONDITION_FAILED)
         bzs_refuse(call, "Index already exists");

@@ -36,6 +36,14 @@ bool bzs_query_has_all_keys(struct bzs_call *call) {
     return false;
 }
 
+bool bzs_query_is_all_empty(blitzdb *db) {
+    uint64_t keys = 0;
+    for (unsigned i = 0; keys == 0 && i < blitzdb_keyspace_count(db); i++)
+        if (blitzdb_keyspace(db, i, &db) != BLITZDB_OK || blitzdb_count(db, &keys, NULL) != BLITZDB_OK)
+            return false;
+    return keys == 0;
+}
+
 bool bzs_query_succeeded(struct bzs_call *call, blitzdb_status status, const blitzdb_error *error) {
     if (status == BLITZDB_NOT_FOUND)
         return bzs_refuse(call, "Unknown index name");

@@ -40,6 +40,12 @@ void bzs_query_run(struct bzs_call *call, size_t name_at, void (*work)(struct bz
 /** Returns false after an error reply if the cluster is sharded. */
 bool bzs_query_has_all_keys(struct bzs_call *call);
 
+/**
+ * Returns true if all keyspaces are empty. An index then needs no background build, and programs expect
+ * FT.INFO to count their next writes at once.
+ */
+bool bzs_query_is_all_empty(blitzdb *db);
+
 /** Checks the status of a call on an index, and replies to a failure. `error` may be NULL. */
 bool bzs_query_succeeded(struct bzs_call *call, blitzdb_status status, const blitzdb_error *error);
 

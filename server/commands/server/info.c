@@ -137,6 +137,14 @@ static void put_rewrites(struct report *report) {
     put_number(report, "aof_rewrites_consecutive_failures", saves->consecutive_failures);
 }
 
+static void put_backups(struct report *report) {
+    const struct bzs_backups *backups = &report->server->backups;
+    put_number(report, "blitzdb_backups_running", backups->running);
+    put_number(report, "blitzdb_backup_memory_bytes", backups->memory_bytes);
+    put_number(report, "blitzdb_backups_completed", backups->completed);
+    put_number(report, "blitzdb_backups_failed", backups->failed);
+}
+
 static void put_persistence(struct report *report) {
     const blitzdb_stats_info *stats = &report->saves.stats;
     bool saved = stats->snapshots > 0;
@@ -161,6 +169,7 @@ static void put_persistence(struct report *report) {
                  percent(stats->snapshot_bytes, stats->snapshot_bytes_total));
     put_number(report, "blitzdb_snapshot_bytes", stats->snapshot_bytes);
     put_number(report, "blitzdb_last_snapshot_bytes", stats->last_snapshot_bytes);
+    put_backups(report);
     bzs_info_put(&report->text, "rdb_last_load_keys_expired:0\r\n");
     put_number(report, "rdb_last_load_keys_loaded", stats->recovered_entries);
     put_number(report, "aof_enabled", stats->log_enabled);

@@ -210,6 +210,8 @@ static void conclude_delayed_login(struct bzs_session *session, const struct bzs
 static void conclude_background(struct bzs_session *session) {
     struct bzs_background *background = session->background;
     struct bzs_reply invalidations = background->invalidations;
+    (void)bzs_background_append_parts(background, session->reply);
+    session->close_when_sent |= background->closes_connection;
     uint64_t output = bzs_reply_stream_end(session->reply);
     struct bzs_call call = call_of(session, background->queued);
     bool changes_users = (call.command->traits & BZS_CHANGES_USERS) != 0;

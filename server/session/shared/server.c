@@ -315,6 +315,7 @@ bool bzs_server_save_remaining(struct bzs_server *server) {
 void bzs_server_end_threads(struct bzs_server *server) {
     /* The cluster thread stops first, because offloaded commands may wait for it. */
     bzs_cluster_stop(server->cluster);
+    bzs_job_pool_stop(&server->jobs, BZS_JOB_BACKUP);
     bzs_job_pool_stop(&server->jobs, BZS_JOB_PASSWORD);
     bzs_job_pool_stop(&server->jobs, BZS_JOB_SCRIPT);
     bzs_job_pool_stop(&server->jobs, BZS_JOB_COMMAND);

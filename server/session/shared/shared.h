@@ -98,6 +98,13 @@ struct bzs_sentinel {
     _Atomic uint64_t failover_term; /**< the term that the job is to end, or 0 if the job is idle */
 };
 
+/** The statistics of the backups that clients request (backup/backup.h). */
+struct bzs_backups {
+    _Atomic unsigned running;
+    _Atomic uint64_t memory_bytes; /**< What the running backups hold: their read views and their output. */
+    _Atomic uint64_t completed, failed;
+};
+
 /** The server. */
 struct bzs_server {
     /* These fields are constant after creation. */
@@ -138,6 +145,7 @@ struct bzs_server {
     pthread_mutex_t commit_queue_mutex;     /**< Taken after the locks of keys and before those of topics. */
     struct bzs_deferred_queue commit_queue; /**< The actions that wait for a Raft commit. */
     struct bzs_cursors cursors;
+    struct bzs_backups backups;
     struct bzs_forwarding forwarding;
     struct bzs_sentinel sentinel;
     struct bzs_baseline baseline;

@@ -61,6 +61,10 @@ add_library(
     verify/directory_side.c
     verify/library_comparison.c
     verify/verify.c
+    # backups of one point in time
+    backup/dump_stream.c
+    backup/exact_source.c
+    backup/index_restore.c
     # subcommands
     manifest_text.c
     transfer_options.c

@@ -1,5 +1,6 @@
 #include "copy.h"
 
+#include "backup/index_restore.h"
 #include "base/clock.h"
 #include "bzt_interrupt.h"
 
@@ -66,7 +67,46 @@ static bool move_all(struct bzx_copy *copy, struct bzx_failure *failure) {
     }
 }
 
-/* Reports the indexes as left out. They are not copied, and a user who relies on the copy must know that. */
+static bool move_blocks(struct bzx_copy *copy, struct bzx_failure *failure) {
+    if (copy->source->next_block == NULL || copy->sink->put_block == NULL)
+        return true;
+    for (;;) {
+        struct bzx_block block;
+        enum bzx_step step = copy->source->next_block(copy->source, &block, failure);
+        if (step != BZX_STEP_ENTRY)
+            return step == BZX_STEP_END;
+        if (!copy->sink->put_block(copy->sink, &block, failure))
+            return false;
+        bzx_progress_show(copy->progress, done_in_all(copy), copy->tally->bytes);
+        if (bzt_interrupted())
+            return bzx_fail_stopped(failure);
+    }
+}
+
+static bool put_index(struct bzx_copy *copy, const struct bzs_listed_index *listed,
+                      struct bzx_failure *failure) {
+    if (copy->deployment != NULL)
+        return bzx_index_restore_on_server(copy->deployment, listed, copy->keeps_existing, copy->tally,
+                                           failure);
+    if (copy->sink->put_index != NULL)
+        return copy->sink->put_index(copy->sink, listed, failure);
+    if (copy->names_indexes)
+        bzx_tally_skip_index(copy->tally, listed->index.name);
+    return true;
+}
+
+/* The indexes go first, so that they are complete as soon as the last key has arrived. */
+static bool move_indexes(struct bzx_copy *copy, struct bzx_failure *failure) {
+    struct bzs_listed_index listed;
+    for (struct bzs_slice list = copy->source->indexes;
+         copy->pattern == NULL && bzs_index_list_next(&list, &listed);)
+        if ((copy->keyspace < 0 || listed.keyspace == (unsigned)copy->keyspace) &&
+            !put_index(copy, &listed, failure))
+            return false;
+    return true;
+}
+
+/* Reports the indexes that the source cannot deliver. A user who relies on the copy must know about them. */
 static bool name_indexes(struct bzx_copy *copy, struct bzx_failure *failure) {
     if (!copy->names_indexes || copy->source->name_indexes == NULL)
         return true;
@@ -89,8 +129,8 @@ bool bzx_copy(struct bzx_copy *copy, struct bzx_failure *failure) {
     bool is_continued = copy->state != NULL && copy->state->position[0] != '\0';
     if (!begin(copy, failure))
         return false;
-    bool is_done =
-        move_all(copy, failure) && name_indexes(copy, failure) && copy->sink->finish(copy->sink, failure);
+    bool is_done = move_indexes(copy, failure) && move_blocks(copy, failure) && move_all(copy, failure) &&
+                   name_indexes(copy, failure) && copy->sink->finish(copy->sink, failure);
     progress_line_clear(&copy->progress->line);
     if (copy->state != NULL)
         copy->state->has_ended = true;

@@ -7,6 +7,7 @@
 
 #include "entry_source.h"
 #include "resume_state.h"
+#include "target/deployment.h"
 #include "transfer_progress.h"
 
 /** What is moved. */
@@ -15,12 +16,14 @@ struct bzx_copy {
     struct bzx_sink *sink;
     struct bzx_tally *tally;
     struct bzx_progress *progress;
-    struct bzx_resume_state *state; /**< NULL: nothing to go on from */
-    uint64_t put_before;            /**< by earlier runs; set by bzx_copy() */
-    int64_t save_period_ms;         /**< so much work at most is done again after a kill */
-    int keyspace;                   /**< only entries of this one; negative: all */
-    const char *pattern;            /**< only entries whose keys match this pattern; NULL: all */
-    bool names_indexes;             /**< reports the indexes as left out */
+    struct bzx_resume_state *state;    /**< NULL: nothing to go on from */
+    uint64_t put_before;               /**< by earlier runs; set by bzx_copy() */
+    int64_t save_period_ms;            /**< so much work at most is done again after a kill */
+    int keyspace;                      /**< only entries of this one; negative: all */
+    const char *pattern;               /**< only entries whose keys match this pattern; NULL: all */
+    struct bzx_deployment *deployment; /**< the servers behind the sink, which get the indexes; may be NULL */
+    bool keeps_existing;               /**< an index of the deployment is not replaced */
+    bool names_indexes;                /**< reports the indexes that are not copied as left out */
 };
 
 /**

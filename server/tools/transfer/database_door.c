@@ -5,6 +5,7 @@
 
 #include <blitzdb/index.h>
 
+#include "backup/index_restore.h"
 #include "base/clock.h"
 #include "check_directory.h"
 #include "library_entry.h"
@@ -57,6 +58,7 @@ struct database_source {
     blitzdb_iterator *iterator; /**< over the current keyspace */
     struct bzx_packing elements;
     struct bzs_rdb_libraries libraries; /**< returned after the keys */
+    struct bzs_reply indexes;
     const char *pattern;
     unsigned keyspace; /**< the current one */
     unsigned end;      /**< behind the last one */
@@ -124,18 +126,24 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
     return bzx_library_next(&self->libraries, entry_out, failure);
 }
 
-static void name_index(void *tally, const blitzdb_index_info *info) {
-    bzx_tally_skip_index(tally, info->index->name);
+static void list_index(void *source, const blitzdb_index_info *info) {
+    struct database_source *self = source;
+    bzs_index_list_add(&self->indexes, self->keyspace, info->index);
 }
 
-static enum bzx_step name_indexes(struct bzx_source *source, unsigned keyspace, struct bzx_tally *tally,
-                                  struct bzx_failure *failure) {
-    blitzdb *handle = NULL;
-    blitzdb_status status = blitzdb_keyspace(((struct database_source *)source)->db, keyspace, &handle);
-    if (status == BLITZDB_OK)
-        status = blitzdb_index_describe(handle, NULL, name_index, tally);
-    return status == BLITZDB_OK || fail_status("cannot list the indexes", status, failure) ? BZX_STEP_ENTRY
-                                                                                           : BZX_STEP_FAILED;
+static bool list_indexes(struct database_source *self, struct bzx_failure *failure) {
+    const unsigned first = self->keyspace;
+    blitzdb_status status = BLITZDB_OK;
+    for (; status == BLITZDB_OK && self->keyspace < self->end; self->keyspace++) {
+        blitzdb *handle = NULL;
+        if (blitzdb_keyspace(self->db, self->keyspace, &handle) == BLITZDB_OK)
+            status = blitzdb_index_describe(handle, NULL, list_index, self);
+    }
+    self->keyspace = first;
+    self->source.indexes = (struct bzs_slice){self->indexes.data, self->indexes.size};
+    if (self->indexes.failed)
+        return bzx_fail_memory(failure);
+    return status == BLITZDB_OK || fail_status("cannot list the indexes", status, failure);
 }
 
 static void close_source(struct bzx_source *source) {
@@ -143,6 +151,7 @@ static void close_source(struct bzx_source *source) {
     blitzdb_iterator_destroy(self->iterator);
     bzx_byte_buffer_deinit(&self->elements.bytes);
     (void)bzs_rdb_libraries_close(&self->libraries);
+    bzs_reply_deinit(&self->indexes);
     if (self->owner == BZX_DATABASE_OWNED)
         (void)blitzdb_close(self->db); /* it was only read */
     free(self);
@@ -176,11 +185,13 @@ struct bzx_source *bzx_database_source(blitzdb *db, enum bzx_database_owner owne
         bzs_rdb_libraries_open_stored(&self->libraries, db);
     self->keyspace = keyspace >= 0 ? (unsigned)keyspace : 0;
     self->end = keyspace >= 0 ? self->keyspace + 1 : BLITZDB_KEYSPACES_MAX;
-    self->source = (struct bzx_source){.next = next, .name_indexes = name_indexes, .close = close_source};
+    self->source = (struct bzx_source){.next = next, .close = close_source};
     self->source.total = pattern == NULL ? count_keys(db, self->keyspace, self->end) : 0;
-    if (self->end <= BLITZDB_KEYSPACES_MAX)
+    if (self->end > BLITZDB_KEYSPACES_MAX)
+        (void)bzx_fail(failure, BZX_EXIT_USAGE, "a database has keyspaces 0 to %d",
+                       BLITZDB_KEYSPACES_MAX - 1);
+    else if (list_indexes(self, failure))
         return &self->source;
-    (void)bzx_fail(failure, BZX_EXIT_USAGE, "a database has keyspaces 0 to %d", BLITZDB_KEYSPACES_MAX - 1);
     close_source(&self->source);
     return NULL;
 }
@@ -282,6 +293,14 @@ static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx
     return stored != BZX_STORED_FAILED;
 }
 
+static bool put_index(struct bzx_sink *sink, const struct bzs_listed_index *index,
+                      struct bzx_failure *failure) {
+    const struct bzx_store *store = &((struct database_sink *)sink)->store;
+    (void)failure;
+    bzx_index_restore_in_database(store->db, index, store->keeps_existing, sink->tally);
+    return true;
+}
+
 static bool settle(struct bzx_sink *sink, struct bzx_failure *failure) {
     struct database_sink *self = (struct database_sink *)sink;
     blitzdb_status status = blitzdb_sync(self->store.db);
@@ -308,7 +327,7 @@ struct bzx_sink *bzx_database_sink_open(const char *dir, const struct bzx_put_ru
         (void)bzx_fail_memory(failure);
         return NULL;
     }
-    self->sink = (struct bzx_sink){put, settle, finish, close_sink, tally};
+    self->sink = (struct bzx_sink){put, settle, finish, close_sink, tally, .put_index = put_index};
     self->store = (struct bzx_store){NULL, dir, rule->mode == BZX_PUT_SKIP_EXISTING, tally};
     self->store.db = bzx_database_open(dir, BZX_DATABASE_WRITE, failure);
     if (self->store.db != NULL &&

@@ -10,7 +10,7 @@
 
 #include "base/byte_order.h"
 #include "bzt_interrupt.h"
-#include "dump_format.h"
+#include "protocol/dump/dump_format.h"
 #include "varint.h"
 
 static bool fail_damaged(const struct bzx_dump_reader *reader, uint64_t offset, const char *what,
@@ -31,24 +31,25 @@ static bool read_exactly(struct bzx_dump_reader *reader, size_t size, struct bzx
                     reader->in->name, reader->in->offset, reader->entries);
 }
 
-bool bzx_dump_reader_begin(struct bzx_dump_reader *reader, struct bzx_file_in *in,
-                           struct bzx_failure *failure) {
-    *reader = (struct bzx_dump_reader){.in = in};
+static bool read_header(struct bzx_dump_reader *reader, uint32_t *version_out, struct bzx_failure *failure) {
+    struct bzx_file_in *in = reader->in;
     size_t got = 0;
-    if (!bzx_file_in_read(in, BZX_DUMP_HEADER_SIZE, &reader->payload, &got, failure))
+    if (!bzx_file_in_read(in, BZS_DUMP_HEADER_SIZE, &reader->payload, &got, failure))
         return false;
     const uint8_t *header = reader->payload.data;
-    if (got < 8 || memcmp(header, BZX_DUMP_MAGIC, 8) != 0)
+    if (got < 8 || memcmp(header, BZS_DUMP_MAGIC, 8) != 0)
         return bzx_fail(failure, BZX_EXIT_DAMAGED, "%s: not a dump of blitzdb-cli", in->name);
-    if (got >= 12 && bzs_load_u32(header + 8) > BZX_DUMP_VERSION)
+    if (got >= 12 && bzs_load_u32(header + 8) > BZS_DUMP_VERSION &&
+        bzs_load_u32(header + 8) != BZS_DUMP_VERSION_WITH_INDEXES)
         return bzx_fail(failure, BZX_EXIT_DAMAGED,
                         "%s: a dump of version %" PRIu32 ", written by a newer blitzdb-cli; use that one",
                         in->name, bzs_load_u32(header + 8));
-    if (got < BZX_DUMP_HEADER_SIZE)
+    if (got < BZS_DUMP_HEADER_SIZE)
         return fail_damaged(reader, in->offset, "the dump is cut off in its header", failure);
     if (bzs_load_u32(header + 8) == 0 || bzs_load_u32(header + 12) != blitzdb_crc32c(0, header + 16, 16))
         return fail_damaged(reader, 0, "the checksum of the header does not match", failure);
     memcpy(reader->id, header + 16, sizeof reader->id);
+    *version_out = bzs_load_u32(header + 8);
     reader->started_ms = (int64_t)bzs_load_u64(header + 24);
     reader->payload.size = 0;
     return true;
@@ -57,14 +58,14 @@ bool bzx_dump_reader_begin(struct bzx_dump_reader *reader, struct bzx_file_in *i
 /* Parses an entry of a payload. Returns false if the bytes are not a valid entry. */
 static bool parse_entry(struct bzx_cursor *from, struct bzx_entry *entry_out) {
     uint64_t first = bzx_cursor_varint(from);
-    uint64_t type = BLITZDB_TYPE_STRING + (first >> BZX_DUMP_TYPE_SHIFT);
+    uint64_t type = BLITZDB_TYPE_STRING + (first >> BZS_DUMP_TYPE_SHIFT);
     uint64_t expire_at_ms = bzx_cursor_varint(from);
     uint64_t key_size = bzx_cursor_varint(from);
     uint64_t value_size = bzx_cursor_varint(from);
     bool is_library =
-        type == BZX_TYPE_LIBRARY && ((first & BZX_DUMP_KEYSPACE_MAX) | expire_at_ms | key_size) == 0;
+        type == BZX_TYPE_LIBRARY && ((first & BZS_DUMP_KEYSPACE_MAX) | expire_at_ms | key_size) == 0;
     if ((type > BLITZDB_TYPE_STREAM && !is_library) || expire_at_ms > INT64_MAX ||
-        key_size > BZX_DUMP_TEXT_MAX)
+        key_size > BZS_DUMP_TEXT_MAX)
         return false;
     const uint8_t *key = bzx_cursor_bytes(from, key_size);
     const uint8_t *value = bzx_cursor_bytes(from, value_size);
@@ -73,7 +74,7 @@ static bool parse_entry(struct bzx_cursor *from, struct bzx_entry *entry_out) {
                                     value,
                                     (size_t)value_size,
                                     (int64_t)expire_at_ms,
-                                    (unsigned)(first & BZX_DUMP_KEYSPACE_MAX),
+                                    (unsigned)(first & BZS_DUMP_KEYSPACE_MAX),
                                     (uint32_t)type};
     return !from->failed;
 }
@@ -83,19 +84,28 @@ static struct bzx_cursor rest_of(const struct bzx_dump_reader *reader) {
     return (struct bzx_cursor){reader->payload.data + reader->at, reader->payload.size - reader->at, false};
 }
 
-/* Returns true if the payload is exactly `count` entries. */
-static bool is_entries(const struct bzx_dump_reader *reader, uint32_t count) {
+/* Returns true if the payload is exactly `count` entries, and then describes the block. */
+static bool measure_entries(struct bzx_dump_reader *reader, uint32_t count) {
     struct bzx_cursor from = rest_of(reader);
     struct bzx_entry entry;
-    for (uint32_t i = 0; i < count; i++)
-        if (!parse_entry(&from, &entry) || !bzx_entry_measure(&entry).is_valid)
+    reader->whole = (struct bzx_block){.payload = {(const char *)from.at, from.left}, .entries = count};
+    reader->block_libraries = 0;
+    for (uint32_t i = 0; i < count; i++) {
+        if (!parse_entry(&from, &entry))
             return false;
+        const struct bzx_measure measure = bzx_entry_measure(&entry);
+        if (!measure.is_valid)
+            return false;
+        reader->whole.bytes += measure.bytes;
+        reader->whole.expiring += entry.expire_at_ms != 0;
+        reader->block_libraries += entry.type == BZX_TYPE_LIBRARY;
+    }
     return from.left == 0;
 }
 
 /* The end block is right, and nothing follows. */
 static bool check_end(struct bzx_dump_reader *reader, uint64_t offset, struct bzx_failure *failure) {
-    if (reader->payload.size != BZX_DUMP_END_SIZE || bzs_load_u64(reader->payload.data) != reader->entries)
+    if (reader->payload.size != BZS_DUMP_END_SIZE || bzs_load_u64(reader->payload.data) != reader->entries)
         return fail_damaged(reader, offset, "the number of entries at the end does not match", failure);
     uint64_t end = reader->in->offset;
     size_t got = 0;
@@ -111,7 +121,7 @@ static bool check_end(struct bzx_dump_reader *reader, uint64_t offset, struct bz
 static bool append_block(struct bzx_dump_reader *reader, uint32_t *count_out, struct bzx_failure *failure) {
     size_t before = reader->payload.size;
     uint64_t offset = reader->in->offset;
-    uint8_t header[BZX_DUMP_BLOCK_HEADER_SIZE];
+    uint8_t header[BZS_DUMP_BLOCK_HEADER_SIZE];
     if (!read_exactly(reader, sizeof header, failure))
         return false;
     memcpy(header, reader->payload.data + before, sizeof header);
@@ -123,7 +133,7 @@ static bool append_block(struct bzx_dump_reader *reader, uint32_t *count_out, st
         return fail_damaged(reader, offset, "the checksum of a block's header does not match", failure);
     if (bzs_load_u32(header + 12) != reader->block)
         return fail_damaged(reader, offset, "a block is missing or out of order", failure);
-    if (size > BZX_DUMP_PAYLOAD_MAX || (size > BZX_DUMP_BLOCK_MAX && count != 1))
+    if (size > BZS_DUMP_PAYLOAD_MAX || (size > BZS_DUMP_BLOCK_MAX && count != 1))
         return fail_damaged(reader, offset, "a block is too large", failure);
     if (!read_exactly(reader, size, failure))
         return false;
@@ -134,19 +144,47 @@ static bool append_block(struct bzx_dump_reader *reader, uint32_t *count_out, st
     return true;
 }
 
-/* Reads the next block with its continuation blocks, and validates all of them. */
-static bool read_block(struct bzx_dump_reader *reader, struct bzx_failure *failure) {
+static bool read_indexes(struct bzx_dump_reader *reader, struct bzx_failure *failure) {
     uint64_t offset = reader->in->offset;
     uint32_t count = 0;
-    bzx_byte_buffer_clear(&reader->payload, BZX_DUMP_BLOCK_MAX);
+    while (count == 0)
+        if (!append_block(reader, &count, failure))
+            return false;
+    struct bzs_slice list = {(const char *)reader->payload.data, reader->payload.size};
+    for (struct bzs_listed_index listed; bzs_index_list_next(&list, &listed);)
+        continue;
+    if (count != 1 || list.size > 0)
+        return fail_damaged(reader, offset, "the indexes are not well-formed", failure);
+    reader->indexes = reader->payload;
+    reader->payload = (struct bzx_byte_buffer){NULL, 0, 0};
+    return true;
+}
+
+bool bzx_dump_reader_begin(struct bzx_dump_reader *reader, struct bzx_file_in *in,
+                           struct bzx_failure *failure) {
+    uint32_t version = 0;
+    *reader = (struct bzx_dump_reader){.in = in};
+    return read_header(reader, &version, failure) &&
+           (version != BZS_DUMP_VERSION_WITH_INDEXES || read_indexes(reader, failure));
+}
+
+struct bzx_block bzx_dump_reader_take_block(struct bzx_dump_reader *reader) {
+    reader->block_entries = 0;
+    return reader->whole;
+}
+
+bool bzx_dump_reader_load(struct bzx_dump_reader *reader, struct bzx_failure *failure) {
+    uint64_t offset = reader->in->offset;
+    uint32_t count = 0;
+    bzx_byte_buffer_clear(&reader->payload, BZS_DUMP_BLOCK_MAX);
     reader->at = 0;
     reader->first_block = reader->block;
     while (count == 0)
         if (!append_block(reader, &count, failure))
             return false;
-    if (count == BZX_DUMP_END)
+    if (count == BZS_DUMP_END)
         return check_end(reader, offset, failure);
-    if (!is_entries(reader, count))
+    if (!measure_entries(reader, count))
         return fail_damaged(reader, offset, "the entries of a block are not well-formed", failure);
     reader->block_entries = count;
     reader->entries += count;
@@ -155,7 +193,7 @@ static bool read_block(struct bzx_dump_reader *reader, struct bzx_failure *failu
 
 enum bzx_step bzx_dump_reader_next(struct bzx_dump_reader *reader, struct bzx_entry *entry_out,
                                    struct bzx_failure *failure) {
-    if (reader->block_entries == 0 && !reader->is_ended && !read_block(reader, failure))
+    if (reader->block_entries == 0 && !reader->is_ended && !bzx_dump_reader_load(reader, failure))
         return BZX_STEP_FAILED;
     if (reader->is_ended)
         return BZX_STEP_END;
@@ -170,7 +208,7 @@ bool bzx_dump_reader_skip_to(struct bzx_dump_reader *reader, uint32_t block, str
     while (reader->block < block && !reader->is_ended) {
         if (bzt_interrupted())
             return bzx_fail_stopped(failure);
-        if (!read_block(reader, failure))
+        if (!bzx_dump_reader_load(reader, failure))
             return false;
         reader->block_entries = 0;
     }
@@ -179,6 +217,7 @@ bool bzx_dump_reader_skip_to(struct bzx_dump_reader *reader, uint32_t block, str
 
 void bzx_dump_reader_deinit(struct bzx_dump_reader *reader) {
     bzx_byte_buffer_deinit(&reader->payload);
+    bzx_byte_buffer_deinit(&reader->indexes);
 }
 
 /* The source: a reader with its file. */
@@ -219,10 +258,17 @@ static void close_source(struct bzx_source *source) {
     free(dump);
 }
 
+static bool begin_source(struct dump_source *dump, struct bzx_failure *failure) {
+    const struct bzx_byte_buffer *indexes = &dump->reader.indexes;
+    bool is_begun = bzx_dump_reader_begin(&dump->reader, &dump->in, failure);
+    dump->source.indexes = (struct bzs_slice){(const char *)indexes->data, indexes->size};
+    return is_begun;
+}
+
 static bool rewind_source(struct bzx_source *source, struct bzx_failure *failure) {
     struct dump_source *dump = (struct dump_source *)source;
     bzx_dump_reader_deinit(&dump->reader);
-    return bzx_file_in_rewind(&dump->in, failure) && bzx_dump_reader_begin(&dump->reader, &dump->in, failure);
+    return bzx_file_in_rewind(&dump->in, failure) && begin_source(dump, failure);
 }
 
 /* Reads all of a regular file before any of it is used, and counts; a second pass begins then. */
@@ -233,8 +279,7 @@ static bool check_first(struct dump_source *dump, const char *path, struct bzx_f
     dump->source.rewind = rewind_source;
     bzx_dump_reader_deinit(&dump->reader);
     bzx_file_in_close(&dump->in);
-    return bzx_file_in_open(&dump->in, path, failure) &&
-           bzx_dump_reader_begin(&dump->reader, &dump->in, failure);
+    return bzx_file_in_open(&dump->in, path, failure) && begin_source(dump, failure);
 }
 
 struct bzx_source *bzx_dump_source_open(const char *path, struct bzx_tally *tally,
@@ -247,8 +292,7 @@ struct bzx_source *bzx_dump_source_open(const char *path, struct bzx_tally *tall
     dump->source = (struct bzx_source){
         .next = next, .position = position, .seek = seek, .close = close_source, .tally = tally};
     dump->in.fd = -1;
-    if (bzx_file_in_open(&dump->in, path, failure) &&
-        bzx_dump_reader_begin(&dump->reader, &dump->in, failure) &&
+    if (bzx_file_in_open(&dump->in, path, failure) && begin_source(dump, failure) &&
         (dump->in.size == 0 || dump->in.fd == STDIN_FILENO || check_first(dump, path, failure)))
         return &dump->source;
     close_source(&dump->source);

@@ -21,17 +21,26 @@ struct bzx_dump_reader {
     size_t at;                      /**< the next entry in it */
     uint32_t block;                 /**< number of the next block */
     uint32_t block_entries;         /**< entries of the current block that are left */
+    uint32_t block_libraries;       /**< how many of all its entries are libraries */
+    struct bzx_block whole;         /**< the current block */
+    struct bzx_byte_buffer indexes; /**< a well-formed list (index_list.h) */
     uint64_t entries;               /**< in all blocks so far */
     bool is_ended;                  /**< the end block was read */
 };
 
-/** Reads the header. */
+/** Reads the header and the indexes. */
 bool bzx_dump_reader_begin(struct bzx_dump_reader *reader, struct bzx_file_in *in,
                            struct bzx_failure *failure);
 
 /** The next entry, valid until the next call. */
 enum bzx_step bzx_dump_reader_next(struct bzx_dump_reader *reader, struct bzx_entry *entry_out,
                                    struct bzx_failure *failure);
+
+/** Reads and checks the next block, or the end. The rest of the current block is dropped. */
+bool bzx_dump_reader_load(struct bzx_dump_reader *reader, struct bzx_failure *failure);
+
+/** Returns the block that has just been loaded, instead of its entries. It is valid until the next call. */
+struct bzx_block bzx_dump_reader_take_block(struct bzx_dump_reader *reader);
 
 /** Passes over the blocks before this number, checking them. */
 bool bzx_dump_reader_skip_to(struct bzx_dump_reader *reader, uint32_t block, struct bzx_failure *failure);

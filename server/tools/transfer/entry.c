@@ -77,8 +77,8 @@ static void add_bytes(struct bzx_packing *packing, const void *data, size_t size
 }
 
 static void add_varint(struct bzx_packing *packing, uint64_t number) {
-    uint8_t bytes[BZX_VARINT_MAX];
-    add_bytes(packing, bytes, (size_t)(bzx_put_varint(bytes, number) - bytes));
+    uint8_t bytes[BZS_VARINT_MAX];
+    add_bytes(packing, bytes, (size_t)(bzs_put_varint(bytes, number) - bytes));
 }
 
 int bzx_packing_add(void *packing, const blitzdb_element *element) {

@@ -19,6 +19,7 @@
 
 #include "entry.h"
 #include "failure.h"
+#include "protocol/dump/index_list.h"
 #include "tally.h"
 
 /** What a step came to. */
@@ -30,6 +31,13 @@ enum bzx_step {
 
 /** Room for the text of a position. */
 enum { BZX_POSITION_SIZE = 160 };
+
+/** Keys in the encoding of a dump, which have been validated. Passing them on saves the work for each key. */
+struct bzx_block {
+    struct bzs_slice payload;
+    uint32_t entries;
+    uint64_t bytes, expiring; /**< as in ::bzx_tally */
+};
 
 struct bzx_source {
     /** The next entry, valid until the next call. */
@@ -51,6 +59,11 @@ struct bzx_source {
     struct bzx_tally *tally; /**< where it counts what it leaves out; NULL: it leaves out nothing */
     uint64_t total;          /**< entries to expect, about; 0: not known */
     const char *run_id;      /**< of the server it is; NULL: it is none, or does not tell */
+    /** Returns the next selected keys as a block. After the last block, `next` returns the rest. May be NULL.
+     */
+    enum bzx_step (*next_block)(struct bzx_source *source, struct bzx_block *block_out,
+                                struct bzx_failure *failure);
+    struct bzs_slice indexes; /**< a well-formed list (index_list.h) of the indexes that can be copied */
 };
 
 struct bzx_sink {
@@ -62,6 +75,11 @@ struct bzx_sink {
     /** Releases everything; a file that was not finished is removed. */
     void (*close)(struct bzx_sink *sink);
     struct bzx_tally *tally;
+    /** May be NULL. */
+    bool (*put_block)(struct bzx_sink *sink, const struct bzx_block *block, struct bzx_failure *failure);
+    /** Takes an index, before any entry. It is NULL if the sink cannot hold indexes. */
+    bool (*put_index)(struct bzx_sink *sink, const struct bzs_listed_index *index,
+                      struct bzx_failure *failure);
 };
 
 /** Release what was created; NULL is allowed. */

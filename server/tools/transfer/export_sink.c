@@ -192,7 +192,7 @@ struct bzx_sink *bzx_export_sink_open(const char *path, enum bzx_export_format f
         (void)bzx_fail_memory(failure);
         return NULL;
     }
-    self->sink = (struct bzx_sink){put, settle, finish, close_sink, tally};
+    self->sink = (struct bzx_sink){put, settle, finish, close_sink, .tally = tally};
     self->format = format;
     if (bzx_file_out_open(&self->out, path, failure) &&
         (format != BZX_EXPORT_CSV ||

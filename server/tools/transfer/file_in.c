@@ -53,6 +53,8 @@ void bzx_file_in_close(struct bzx_file_in *file) {
 static bool look_ahead(struct bzx_file_in *file, struct bzx_failure *failure) {
     if (file->is_whole)
         return true;
+    if (file->refill != NULL)
+        return file->refill(file, failure);
     ssize_t got;
     do
         got = read(file->fd, file->room, WINDOW_SIZE);

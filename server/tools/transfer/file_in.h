@@ -23,6 +23,8 @@ struct bzx_file_in {
     uint8_t *room;         /**< where the window lies, if it was read from a descriptor */
     bool is_whole;         /**< the window extends to the end of the file */
     void *mapped;          /**< `size` bytes, or NULL */
+    /** Fills the empty window instead of read(), or leaves it empty at the end. It may be NULL. */
+    bool (*refill)(struct bzx_file_in *file, struct bzx_failure *failure);
 };
 
 /** Opens a file for reading; "-" is standard input. */

@@ -595,7 +595,7 @@ struct bzx_sink *bzx_server_sink(struct bzt_client *client, enum bzx_put_mode mo
         bzt_client_close(client);
         return NULL;
     }
-    self->sink = (struct bzx_sink){put, settle, settle, close_sink, tally};
+    self->sink = (struct bzx_sink){put, settle, settle, close_sink, .tally = tally};
     self->client = client;
     self->keeps_existing = mode == BZX_PUT_SKIP_EXISTING;
     self->has_slots = has_slots;

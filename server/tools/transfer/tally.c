@@ -85,6 +85,7 @@ void bzx_tally_print(const struct bzx_tally *tally, FILE *out, const char *done,
     print_count(out, tally->expiring, "with an expiry");
     print_count(out, tally->libraries,
                 tally->libraries == 1 ? "library of functions" : "libraries of functions");
+    print_count(out, tally->indexes, tally->indexes == 1 ? "index" : "indexes");
     print_count(out, tally->expired, "expired and left out");
     print_count(out, tally->existing, "there already and left alone");
     print_count(out, tally->gone, "gone before they could be read");

@@ -30,11 +30,12 @@ struct bzx_tally {
     uint64_t gone;      /**< deleted or expired between being listed and being read */
     uint64_t clamped;   /**< expiries of keys and fields that were lowered to the limit of the target */
     uint64_t libraries; /**< function libraries, which are not counted as entries */
+    uint64_t indexes;   /**< indexes, which are not counted as entries either */
     struct bzx_skipped
         skipped[BZX_TALLY_KINDS]; /**< by name; the last is for all others if they are too many */
     unsigned kinds;
     bool needs_attention; /**< a notice was printed that makes the exit status 3 */
-    bool is_silent; /**< keys that are left out are counted, but not named */
+    bool is_silent;       /**< keys that are left out are counted, but not named */
 };
 
 /** Counts an entry that was put; `bytes` are those of key and value. */

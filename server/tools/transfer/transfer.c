@@ -17,9 +17,10 @@ struct subcommand {
 static const struct subcommand subcommands[] = {
     {"dump", BZX_OPTION_DOOR | BZX_OPTION_DIR | BZX_OPTION_OUTPUT | BZX_OPTION_CHOICE, bzx_work_dump,
      "usage: blitzdb-cli dump [-o FILE] [[--dir] DIR | SERVER] [-n KEYSPACE] [--pattern GLOB]\n"
-     "                        [--quiet]\n"
+     "                        [--scan] [--quiet]\n"
      "\n"
-     "Writes all keys, values and expiries to a checksummed dump, which restore can load.\n"},
+     "Writes all keys, functions and indexes as of one point in time to a checksummed dump, which\n"
+     "restore can load. With --scan, and from Redis, the keys are read one by one instead.\n"},
     {"restore",
      BZX_OPTION_DOOR | BZX_OPTION_INPUT | BZX_OPTION_FILE | BZX_OPTION_CHOICE | BZX_OPTION_PUT |
          BZX_OPTION_STATE,

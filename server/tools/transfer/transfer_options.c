@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "dump_format.h"
+#include "protocol/dump/dump_format.h"
 
 static bool fail_usage(struct bzx_failure *failure, const char *what, const char *word) {
     return bzx_fail(failure, BZX_EXIT_USAGE, "%s%s%.200s; see --help", what, word != NULL ? ": " : "",
@@ -54,7 +54,7 @@ static enum bzx_export_format choose_format(int given, const char *output) {
 }
 
 static bool read_raw(struct bzx_options *options, const struct raw *raw, struct bzx_failure *failure) {
-    options->keyspace = raw->keyspace <= BZX_DUMP_KEYSPACE_MAX ? (int)raw->keyspace : -1;
+    options->keyspace = raw->keyspace <= BZS_DUMP_KEYSPACE_MAX ? (int)raw->keyspace : -1;
     options->save_period_ms = (long)raw->save_period_ms;
     options->has_from = raw->from != NULL;
     options->format = choose_format(raw->format, options->output);
@@ -101,8 +101,9 @@ static bool take_argument(struct bzx_options *options, unsigned set, struct raw 
         {BZX_OPTION_DOOR | BZX_OPTION_DIR, {"--dir", NULL, BZT_OPTION_ONCE, .target = &options->dir}},
         {BZX_OPTION_OUTPUT, {"-o", NULL, BZT_OPTION_ONCE, .target = &options->output}},
         {BZX_OPTION_INPUT, {"-i", NULL, BZT_OPTION_ONCE, .target = &options->input}},
-        {BZX_OPTION_CHOICE, {"-n", NULL, BZT_OPTION_NUMBER, &raw->keyspace, .most = BZX_DUMP_KEYSPACE_MAX}},
+        {BZX_OPTION_CHOICE, {"-n", NULL, BZT_OPTION_NUMBER, &raw->keyspace, .most = BZS_DUMP_KEYSPACE_MAX}},
         {BZX_OPTION_CHOICE, {"--pattern", NULL, BZT_OPTION_ONCE, .target = &options->pattern}},
+        {BZX_OPTION_OUTPUT | BZX_OPTION_FROM, {"--scan", NULL, BZT_OPTION_FLAG, .target = &options->scans}},
         {BZX_OPTION_PUT, {"--replace", NULL, BZT_OPTION_FLAG, .target = &raw->replaces}},
         {BZX_OPTION_PUT, {"--skip-existing", NULL, BZT_OPTION_FLAG, .target = &raw->skips_existing}},
         {BZX_OPTION_STATE, {"--state", NULL, BZT_OPTION_ONCE, .target = &options->state}},

@@ -35,6 +35,7 @@ struct bzx_options {
     struct bzt_endpoint server; /**< where the data is, or goes to, if there is no directory */
     struct bzt_endpoint from;   /**< of --from */
     bool has_from;
+    bool scans;              /**< --scan */
     const char *from_master; /**< the name of a master, if --from is a Sentinel; may be NULL */
     bool verifies;
     const char *dir;

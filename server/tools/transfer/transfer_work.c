@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "backup/exact_source.h"
 #include "bzt_group.h"
 #include "bzt_interrupt.h"
 #include "database_door.h"
@@ -43,14 +44,10 @@ struct bzt_client *bzx_work_connect(struct bzx_work *work, struct bzt_endpoint *
     return client;
 }
 
-/*
- * Connects to the server, or to the leader if it is in a Raft group, because the leader reads and writes the
- * data.
- */
-static struct bzt_client *connect_to_data(struct bzx_work *work, struct bzt_endpoint *endpoint,
-                                          bool is_interruptible) {
-    struct bzt_visit visit = {.endpoint = endpoint,
-                              .client = bzx_work_connect(work, endpoint, is_interruptible)};
+/* Exchanges a connection, which may be NULL, for one to the leader if the server is in a Raft group. */
+static struct bzt_client *turn_to_leader(struct bzx_work *work, struct bzt_endpoint *endpoint,
+                                         struct bzt_client *client) {
+    struct bzt_visit visit = {.endpoint = endpoint, .client = client};
     if (visit.client == NULL || bzt_visit_leader(&visit))
         return visit.client;
     fail_to_connect(work, &visit.error);
@@ -68,6 +65,29 @@ static void tell_torn_tail(struct bzx_work *work, const char *dir, blitzdb *db) 
     bzx_tally_skip(&work->tally, "torn write at the end of the log", 1);
 }
 
+/* Reads the server as of one point in time if it can, and otherwise scans it. */
+static bool open_server_source(struct bzx_work *work, struct bzt_endpoint *endpoint) {
+    const struct bzx_choice choice = {work->options.keyspace, work->options.pattern};
+    struct bzx_failure refusal = {BZX_EXIT_OK, "an interrupted run is continued"};
+    struct bzt_client *client = bzx_work_connect(work, endpoint, true);
+    if (client != NULL && !work->options.scans && work->state.position[0] == '\0')
+        work->source = bzx_exact_source_open(&client, endpoint, choice, &refusal, &work->failure);
+    if (work->source != NULL || work->failure.exit != BZX_EXIT_OK) {
+        bzt_client_close(client);
+        return work->source != NULL;
+    }
+    /* An import from Redis reports by itself whether the source has changed. */
+    if (!work->options.scans && (client == NULL || !work->options.has_from))
+        (void)fprintf(
+            stderr, "notice: the keys are read one by one, so the result is not of one point in time (%s)\n",
+            refusal.text);
+    client = turn_to_leader(work, endpoint, client != NULL ? client : bzx_work_connect(work, endpoint, true));
+    if (client != NULL)
+        work->source =
+            bzx_server_source(client, choice.keyspace, choice.pattern, &work->tally, &work->failure);
+    return work->source != NULL;
+}
+
 bool bzx_work_open_source(struct bzx_work *work, const char *dir, struct bzt_endpoint *endpoint) {
     const struct bzx_options *options = &work->options;
     if (dir != NULL) {
@@ -79,11 +99,7 @@ bool bzx_work_open_source(struct bzx_work *work, const char *dir, struct bzt_end
                                                &work->failure);
         return work->source != NULL;
     }
-    struct bzt_client *client = connect_to_data(work, endpoint, true);
-    if (client != NULL)
-        work->source =
-            bzx_server_source(client, options->keyspace, options->pattern, &work->tally, &work->failure);
-    return work->source != NULL;
+    return open_server_source(work, endpoint);
 }
 
 /* How to treat the keys of the target; what an earlier run put there, when it was empty, is no reason to
@@ -200,6 +216,8 @@ bool bzx_work_move(struct bzx_work *work, const char *verb) {
         .save_period_ms = work->options.save_period_ms,
         .keyspace = work->options.keyspace,
         .pattern = work->options.pattern,
+        .deployment = work->deployment,
+        .keeps_existing = work->options.mode == BZX_PUT_SKIP_EXISTING,
         .names_indexes = work->options.pattern == NULL &&
                          (strcmp(work->name, "export") != 0 || work->options.format == BZX_EXPORT_RDB)};
     bzx_progress_begin(&work->progress, verb, "keys", work->options.is_quiet);

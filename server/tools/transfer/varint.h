@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief The varints (LEB128) of a dump, and a cursor that reads them from bytes that may be damaged.
+ * @brief A cursor that reads the varints (LEB128) of a dump from bytes that may be damaged.
  */
 #ifndef BLITZDB_TRANSFER_VARINT_H
 #define BLITZDB_TRANSFER_VARINT_H
@@ -9,15 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum { BZX_VARINT_MAX = 10 };
-
-/** Writes 1 to BZX_VARINT_MAX bytes and returns their end. */
-static inline uint8_t *bzx_put_varint(uint8_t *to, uint64_t number) {
-    for (; number >= 0x80; number >>= 7)
-        *to++ = (uint8_t)(number | 0x80);
-    *to = (uint8_t)number;
-    return to + 1;
-}
+#include "base/varint.h"
 
 /** A read past the end sets `failed`, and all later reads return 0 or NULL. */
 struct bzx_cursor {

@@ -138,7 +138,7 @@ def case_slots(tools):
         tools.cluster(b, "status", says="slots of %s: 0-8191" % a.address)
         tools.run("-p", a.port, "-c", given="watch bar\nget foo\n", says="MOVED")
         for member in (a, b):
-            tools.run("dump", "-p", member.port, "-o", member.folder + "/dump", status=3, says="other groups")
+            tools.run("dump", "-p", member.port, "-o", member.folder + "/dump", "--scan", status=3, says="other groups")
             tools.run("restore", "-p", c.port, "--skip-existing", member.folder + "/dump")
         expect(three.digest() == before, "the dumps of all groups have all")
         tools.run("restore", "-p", a.port, "--replace", a.folder + "/dump")

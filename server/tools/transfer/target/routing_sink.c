@@ -268,7 +268,7 @@ struct bzx_sink *bzx_routing_sink(struct bzx_deployment *deployment, enum bzx_pu
         (void)bzx_fail_memory(failure);
         return NULL;
     }
-    self->sink = (struct bzx_sink){put, settle, settle, close_sink, tally};
+    self->sink = (struct bzx_sink){put, settle, settle, close_sink, .tally = tally};
     self->deployment = deployment;
     self->mode = mode;
     return &self->sink;

@@ -9,9 +9,9 @@
 #include <unistd.h>
 
 #include "base/crc32c.h"
-#include "dump_format.h"
 #include "dump_reader.h"
 #include "dump_writer.h"
+#include "protocol/dump/dump_format.h"
 #include "rdb_source.h"
 #include "refuse_allocations.h"
 
@@ -104,7 +104,7 @@ Test(dump, round_trip) {
     static const char bytes[] = "\0\xff\r\n\"";
     const struct bzx_entry entries[] = {
         {"", 0, "", 0, 0, 0, BLITZDB_TYPE_STRING},
-        {bytes, sizeof bytes, bytes, sizeof bytes, INT64_MAX, BZX_DUMP_KEYSPACE_MAX, BLITZDB_TYPE_STRING},
+        {bytes, sizeof bytes, bytes, sizeof bytes, INT64_MAX, BZS_DUMP_KEYSPACE_MAX, BLITZDB_TYPE_STRING},
         {"k", 1, "", 0, 1, 15, BLITZDB_TYPE_STRING},
     };
     struct bzx_failure failure = {BZX_EXIT_OK, ""};
@@ -138,7 +138,7 @@ Test(dump, empty) {
     uint64_t entries = 1;
     cr_assert(write_dump(NULL, 0, &image, &failure));
 
-    cr_assert_eq(image.size, BZX_DUMP_HEADER_SIZE + BZX_DUMP_BLOCK_HEADER_SIZE + BZX_DUMP_END_SIZE);
+    cr_assert_eq(image.size, BZS_DUMP_HEADER_SIZE + BZS_DUMP_BLOCK_HEADER_SIZE + BZS_DUMP_END_SIZE);
     cr_assert_eq(read_dump(image.bytes, image.size, &entries, &failure), BZX_EXIT_OK);
     cr_assert_eq(entries, 0);
 
@@ -161,10 +161,10 @@ Test(dump, blocks) {
     cr_assert_eq(read_dump(image.bytes, image.size, &entries, &failure), BZX_EXIT_OK, "%s", failure.text);
     cr_assert_eq(entries, MANY);
     size_t blocks = 0;
-    for (size_t at = BZX_DUMP_HEADER_SIZE; at < image.size; blocks++) {
+    for (size_t at = BZS_DUMP_HEADER_SIZE; at < image.size; blocks++) {
         uint32_t size = bzd_load_u32(image.bytes + at + 8);
-        cr_assert(size <= BZX_DUMP_BLOCK_MAX);
-        at += BZX_DUMP_BLOCK_HEADER_SIZE + size;
+        cr_assert(size <= BZS_DUMP_BLOCK_MAX);
+        at += BZS_DUMP_BLOCK_HEADER_SIZE + size;
     }
     cr_assert_eq(blocks, 9, "%zu: ten, four of the large one, three of the rest, the end", blocks);
 
@@ -195,7 +195,7 @@ Test(dump, every_bit) {
         image.bytes[bit / 8] ^= (uint8_t)(1U << bit % 8);
         cr_assert_eq(read_dump(image.bytes, image.size, &entries, &failure), BZX_EXIT_DAMAGED, "bit %zu",
                      bit);
-        size_t end_block = image.size - BZX_DUMP_BLOCK_HEADER_SIZE - BZX_DUMP_END_SIZE;
+        size_t end_block = image.size - BZS_DUMP_BLOCK_HEADER_SIZE - BZS_DUMP_END_SIZE;
         cr_assert_eq(entries, bit / 8 < end_block ? 0 : 2, "bit %zu", bit);
         image.bytes[bit / 8] ^= (uint8_t)(1U << bit % 8);
     }
@@ -210,10 +210,10 @@ Test(dump, first_version) {
     struct image image;
     uint64_t entries = 0;
     cr_assert(write_dump(&small, 1, &image, &failure));
-    size_t end_size = BZX_DUMP_BLOCK_HEADER_SIZE + BZX_DUMP_END_SIZE, size = image.size - 4 + PAYLOAD_SIZE;
+    size_t end_size = BZS_DUMP_BLOCK_HEADER_SIZE + BZS_DUMP_END_SIZE, size = image.size - 4 + PAYLOAD_SIZE;
     uint8_t *bytes = calloc(1, size);
     cr_assert_not_null(bytes);
-    uint8_t *block = bytes + BZX_DUMP_HEADER_SIZE, *payload = block + BZX_DUMP_BLOCK_HEADER_SIZE;
+    uint8_t *block = bytes + BZS_DUMP_HEADER_SIZE, *payload = block + BZS_DUMP_BLOCK_HEADER_SIZE;
     memcpy(bytes, image.bytes, image.size - end_size);
     memcpy(bytes + size - end_size, image.bytes + image.size - end_size, end_size);
     bytes[8] = 1;
@@ -239,7 +239,7 @@ Test(dump, documented_collection) {
 
     cr_assert(bzx_packing_end(&packing, &entry) && write_dump(&entry, 1, &image, &failure));
 
-    cr_assert_arr_eq(image.bytes + BZX_DUMP_HEADER_SIZE + BZX_DUMP_BLOCK_HEADER_SIZE,
+    cr_assert_arr_eq(image.bytes + BZS_DUMP_HEADER_SIZE + BZS_DUMP_BLOCK_HEADER_SIZE,
                      "\x81\x80\4\0\1\5h\1f\1v\5", 12);
     while (entry.value_size-- > 0)
         cr_assert_not(bzx_entry_measure(&entry).is_valid);
@@ -259,16 +259,16 @@ Test(dump, later_version) {
 /* Blocks that are whole but out of place: doubled, left out, of another dump, followed by something. */
 Test(dump, misplaced_blocks) {
     struct image image = example();
-    size_t end = image.size - BZX_DUMP_BLOCK_HEADER_SIZE - BZX_DUMP_END_SIZE;
+    size_t end = image.size - BZS_DUMP_BLOCK_HEADER_SIZE - BZS_DUMP_END_SIZE;
     uint8_t bytes[ROOM];
 
     memcpy(bytes, image.bytes, end);
-    memcpy(bytes + end, image.bytes + BZX_DUMP_HEADER_SIZE, image.size - BZX_DUMP_HEADER_SIZE);
-    refuse(bytes, end + image.size - BZX_DUMP_HEADER_SIZE, "a block is missing or out of order");
+    memcpy(bytes + end, image.bytes + BZS_DUMP_HEADER_SIZE, image.size - BZS_DUMP_HEADER_SIZE);
+    refuse(bytes, end + image.size - BZS_DUMP_HEADER_SIZE, "a block is missing or out of order");
 
-    memcpy(bytes, image.bytes, BZX_DUMP_HEADER_SIZE);
-    memcpy(bytes + BZX_DUMP_HEADER_SIZE, image.bytes + end, image.size - end);
-    refuse(bytes, BZX_DUMP_HEADER_SIZE + image.size - end, "a block is missing or out of order");
+    memcpy(bytes, image.bytes, BZS_DUMP_HEADER_SIZE);
+    memcpy(bytes + BZS_DUMP_HEADER_SIZE, image.bytes + end, image.size - end);
+    refuse(bytes, BZS_DUMP_HEADER_SIZE + image.size - end, "a block is missing or out of order");
 
     memcpy(bytes, image.bytes, image.size);
     bytes[image.size] = '\n';
@@ -285,9 +285,9 @@ Test(dump, misplaced_blocks) {
 /* A number at the end that is another one, under a checksum that fits. */
 Test(dump, wrong_number) {
     struct image image = example();
-    uint8_t *end = image.bytes + image.size - BZX_DUMP_BLOCK_HEADER_SIZE - BZX_DUMP_END_SIZE;
-    end[BZX_DUMP_BLOCK_HEADER_SIZE] = 3;
-    bzd_put_u32(end + 4, bzd_crc32c(0, end + BZX_DUMP_BLOCK_HEADER_SIZE, BZX_DUMP_END_SIZE));
+    uint8_t *end = image.bytes + image.size - BZS_DUMP_BLOCK_HEADER_SIZE - BZS_DUMP_END_SIZE;
+    end[BZS_DUMP_BLOCK_HEADER_SIZE] = 3;
+    bzd_put_u32(end + 4, bzd_crc32c(0, end + BZS_DUMP_BLOCK_HEADER_SIZE, BZS_DUMP_END_SIZE));
     bzd_put_u32(end, bzd_crc32c(bzd_crc32c(0, id, 8), end + 4, 16));
     refuse(image.bytes, image.size, "the number of entries at the end does not match");
     free(image.bytes);
@@ -307,7 +307,7 @@ Test(dump, skip_to) {
     for (unsigned i = 0; i < MANY; i++)
         list[i] = (struct bzx_entry){"k", 1, value, SMALL, 0, i, BLITZDB_TYPE_STRING};
     cr_assert(write_dump(list, MANY, &image, &failure));
-    uint32_t first_block = bzd_load_u32(image.bytes + BZX_DUMP_HEADER_SIZE + 16);
+    uint32_t first_block = bzd_load_u32(image.bytes + BZS_DUMP_HEADER_SIZE + 16);
 
     bzx_file_in_memory(&in, image.bytes, image.size);
     cr_assert(bzx_dump_reader_begin(&reader, &in, &failure));
@@ -316,7 +316,7 @@ Test(dump, skip_to) {
     cr_assert_eq(found.keyspace, first_block);
     bzx_dump_reader_deinit(&reader);
 
-    image.bytes[BZX_DUMP_HEADER_SIZE + 100] ^= 1;
+    image.bytes[BZS_DUMP_HEADER_SIZE + 100] ^= 1;
     bzx_file_in_memory(&in, image.bytes, image.size);
     cr_assert(bzx_dump_reader_begin(&reader, &in, &failure));
     cr_assert_not(bzx_dump_reader_skip_to(&reader, 1, &failure));

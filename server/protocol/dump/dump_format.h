@@ -12,7 +12,7 @@
  *
  *     offset   size  what
  *     0        8     magic `BLITZDMP`
- *     8        4     format version, 4
+ *     8        4     format version: 4, or 8 if the dump has indexes
  *     12       4     CRC-32C of bytes 16 to 31
  *     16       8     dump id, random
  *     24       8     Unix time of the start in milliseconds
@@ -49,8 +49,12 @@
  * A block holds entries of at most 1 MiB together; a larger entry is cut into blocks of its own. The end
  * block's payload is 8 bytes: the number of all entries. The stream ends with it.
  *
- * Version 1 has strings only, and a larger entry in one block. Version 2 has no streams and libraries. There
- * is no version 3: one flipped bit would make it an earlier one.
+ * In version 8 the first payload is a list of indexes (index_list.h) instead of entries. Its number of
+ * entries is 1, and it does not count in the end block. Nothing else differs, so a dump without indexes has
+ * version 4.
+ *
+ * Version 1 has strings only, and a larger entry in one block. Version 2 has no streams and libraries. The
+ * versions are powers of two, so that one flipped bit cannot make one of them another.
  *
  * A dump is **valid** if every checksum matches, the blocks are numbered without a gap, every payload is
  * just its entries, the end block is there, its number is right, and no byte follows. The dump id in the
@@ -59,28 +63,59 @@
  * A dump is **cut off** if it ends before its end block is complete. The whole blocks before are sound, but
  * the dump lacks something; there is no other mark for it.
  *
- * **Weaknesses.** Nothing in a dump says when a key was read: a dump of a database that is written to shows
- * each key as it was at some moment during the dump, and a key may appear in it twice; the later one counts.
+ * **DUMPALL** replies with bulk strings and then OK, or with an error at any point. Together the strings hold
+ * an upper bound of the number of keys (8 bytes), a bit for each slot that the server owns (2048 bytes,
+ * lowest bit first), and a dump. Its libraries come first, in blocks of their own.
+ *
+ * **Weaknesses.** Nothing in a dump says whether it shows one point in time. A dump that was made by a scan
+ * shows each key as it was at some moment, and a key may appear in it twice; the later one counts.
  * The order of the entries means nothing else. The checksums detect only accidental damage. Nothing is
  * compressed or encrypted: pipe it through a program that does.
  */
-#ifndef BLITZDB_TRANSFER_DUMP_FORMAT_H
-#define BLITZDB_TRANSFER_DUMP_FORMAT_H
+#ifndef BLITZDB_SERVER_DUMP_FORMAT_H
+#define BLITZDB_SERVER_DUMP_FORMAT_H
 
-#define BZX_DUMP_MAGIC "BLITZDMP"
+#include <string.h>
+
+#include <blitzdb/checksum.h>
+
+#include "base/byte_order.h"
+#include "base/slice.h"
+
+#define BZS_DUMP_MAGIC "BLITZDMP"
 /** Marks the end block in place of a number of entries. */
-#define BZX_DUMP_END UINT32_MAX
+#define BZS_DUMP_END UINT32_MAX
 
 enum {
-    BZX_DUMP_VERSION = 4,
-    BZX_DUMP_HEADER_SIZE = 32,
-    BZX_DUMP_BLOCK_HEADER_SIZE = 20,
-    BZX_DUMP_BLOCK_MAX = 1 << 20, /**< a payload of several entries */
-    BZX_DUMP_END_SIZE = 8,
-    BZX_DUMP_KEYSPACE_MAX = 65535,
-    BZX_DUMP_TYPE_SHIFT = 16,
-    BZX_DUMP_TEXT_MAX = 1 << 29, /**< the limit on the size of a key */
-    BZX_DUMP_PAYLOAD_MAX = (1 << 30) + 64,
+    BZS_DUMP_VERSION = 4,
+    BZS_DUMP_VERSION_WITH_INDEXES = 8,
+    BZS_DUMP_HEADER_SIZE = 32,
+    BZS_DUMP_BLOCK_HEADER_SIZE = 20,
+    BZS_DUMP_BLOCK_MAX = 1 << 20, /**< a payload of several entries */
+    BZS_DUMP_END_SIZE = 8,
+    BZS_DUMP_KEYSPACE_MAX = 65535,
+    BZS_DUMP_TYPE_SHIFT = 16,
+    BZS_DUMP_TYPE_LIBRARY = 16,  /**< counted like ::blitzdb_type, where a string is 1 */
+    BZS_DUMP_TEXT_MAX = 1 << 29, /**< the limit on the size of a key */
+    BZS_DUMP_PAYLOAD_MAX = (1 << 30) + 64,
 };
+
+static inline void bzs_dump_put_header(uint8_t header[BZS_DUMP_HEADER_SIZE], bool has_indexes,
+                                       const uint8_t id[8], int64_t now_ms) {
+    memcpy(header, BZS_DUMP_MAGIC, 8);
+    bzs_put_u32(header + 8, has_indexes ? BZS_DUMP_VERSION_WITH_INDEXES : BZS_DUMP_VERSION);
+    memcpy(header + 16, id, 8);
+    bzs_put_u64(header + 24, (uint64_t)now_ms);
+    bzs_put_u32(header + 12, blitzdb_crc32c(0, header + 16, 16));
+}
+
+static inline void bzs_dump_put_block_header(uint8_t header[BZS_DUMP_BLOCK_HEADER_SIZE], const uint8_t id[8],
+                                             uint32_t number, uint32_t entries, struct bzs_slice payload) {
+    bzs_put_u32(header + 4, blitzdb_crc32c(0, payload.data, payload.size));
+    bzs_put_u32(header + 8, (uint32_t)payload.size);
+    bzs_put_u32(header + 12, number);
+    bzs_put_u32(header + 16, entries);
+    bzs_put_u32(header, blitzdb_crc32c(blitzdb_crc32c(0, id, 8), header + 4, BZS_DUMP_BLOCK_HEADER_SIZE - 4));
+}
 
 #endif

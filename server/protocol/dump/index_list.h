@@ -1,0 +1,40 @@
+/**
+ * @file
+ * @brief The declarations of indexes, as a dump stores them and FT._RESTORE receives them.
+ *
+ * A list is a sequence of indexes. In this layout, n is a little-endian number of 4 bytes, s is such a size
+ * followed by that many bytes, and t is like s but ends in a zero byte. blitzdb/index.h explains the fields.
+ *
+ *     each index:   n keyspace   t name   n type   n prefixes   n fields   s note
+ *     each prefix:  s bytes
+ *     each field:   t name   t source, no bytes for none   n kind   n format   n offset   n size   n flags
+ *                   n separator
+ */
+#ifndef BLITZDB_SERVER_INDEX_LIST_H
+#define BLITZDB_SERVER_INDEX_LIST_H
+
+#include <blitzdb/index.h>
+
+#include "protocol/reply.h"
+
+enum { BZS_INDEX_PREFIXES_MAX = 1024 };
+
+/** A decoded index. It points into the list and into itself, so it must not be copied. */
+struct bzs_listed_index {
+    struct bzs_slice bytes; /**< The encoded form, which is a list of one index. */
+    unsigned keyspace;
+    blitzdb_index index;
+    blitzdb_bytes prefixes[BZS_INDEX_PREFIXES_MAX];
+    blitzdb_field fields[BLITZDB_INDEX_FIELDS_MAX];
+};
+
+/** Appends an index to a list. If memory runs out, the list is marked as failed. */
+void bzs_index_list_add(struct bzs_reply *list, unsigned keyspace, const blitzdb_index *index);
+
+/**
+ * Decodes the first index of a list and removes it from the slice. Returns false, and leaves the slice alone,
+ * if it is empty or malformed. The library checks whether the declaration makes sense.
+ */
+bool bzs_index_list_next(struct bzs_slice *list, struct bzs_listed_index *index_out);
+
+#endif
