@@ -52,6 +52,7 @@ add_library(
     survey.c
     target/deployment.c
     target/target_check.c
+    target/pipeline.c
     target/routing_sink.c
     target/masters.c
     target/preflight.c

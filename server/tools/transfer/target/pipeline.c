@@ -1,0 +1,206 @@
+#include "target/pipeline.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "entry_commands.h"
+#include "server_reply.h"
+#include "target/deployment.h"
+
+enum {
+    WINDOW_BYTES = 4 << 20, /* the keys and values in flight */
+    SEND_BYTES = 64 << 10,  /* this much is sent at once, so that the server works while more is prepared */
+};
+
+static bool says(const struct bzt_reply *reply, const char *words) {
+    return reply->type == BZT_ERROR && strstr(reply->text, words) != NULL;
+}
+
+void bzx_pipeline_count_late(struct bzx_pipeline *pipeline) {
+    static const char reason[] = "expiry that the server refuses";
+    if (pipeline->entry != NULL)
+        bzx_tally_skip_key(pipeline->tally, reason, pipeline->entry);
+    else
+        bzx_tally_skip(pipeline->tally, reason, 1);
+}
+
+/* Counts the outcome of a reply. Returns false for an error that ends the transfer. */
+static bool count_answer(struct bzx_pipeline *pipeline, struct bzx_owed owed, const struct bzt_reply *reply) {
+    struct bzx_tally *tally = pipeline->tally;
+    bool is_late = says(reply, "invalid expire");
+    if (owed.entries == 0) {
+        pipeline->is_piece_late |= is_late;
+        return is_late || reply->type != BZT_ERROR;
+    }
+    if (is_late) {
+        bzx_pipeline_count_late(pipeline);
+    } else if (says(reply, "no such key")) { /* The temporary key expired before its rename. */
+        tally->expired++;
+    } else if (reply->type == BZT_NULL || says(reply, "BUSYKEY") ||
+               (reply->type == BZT_INTEGER && reply->integer == 0)) {
+        tally->existing++;
+    } else if (reply->type != BZT_ERROR) {
+        bzx_tally_count(tally, owed.bytes, owed.expires);
+        tally->entries += owed.entries - 1;
+    } else {
+        return false;
+    }
+    return true;
+}
+
+static bool fail_reply(struct bzx_pipeline *pipeline, const char *command, const struct bzt_reply *reply) {
+    const char *advice = "";
+    if (bzt_reply_is_error(reply, "OOM"))
+        advice = " (raise the target's maxmemory)";
+    else if (strcmp(command, "SELECT") == 0 && bzt_reply_is_error(reply, "ERR"))
+        advice =
+            "; the target lacks a database of the source, so raise its `databases` or choose one with -n";
+    pipeline->is_broken = true;
+    return bzx_fail(pipeline->failure, BZX_EXIT_FAILED, "%.200s: %s: %.300s%s",
+                    bzt_client_name(pipeline->client), command, reply->text, advice);
+}
+
+/*
+ * Reads the replies that follow a refusal. A command that was still on its way could otherwise overwrite what
+ * a new connection has written.
+ */
+static void drain(struct bzx_pipeline *pipeline) {
+    for (size_t i = 1; i < pipeline->count; i++) {
+        struct bzt_reply *reply = bzt_client_read(pipeline->client, NULL);
+        if (reply == NULL)
+            return;
+        bzt_reply_destroy(reply);
+    }
+}
+
+struct bzt_reply *bzx_pipeline_read(struct bzx_pipeline *pipeline, const char *command) {
+    struct bzt_reply *reply = bzx_server_read_any(pipeline->client, pipeline->failure);
+    if (reply != NULL && !bzx_deployment_should_retry(reply))
+        return reply;
+    if (reply != NULL) {
+        (void)fail_reply(pipeline, command, reply);
+        drain(pipeline);
+    }
+    bzt_reply_destroy(reply);
+    pipeline->is_broken = pipeline->may_retry = true;
+    return NULL;
+}
+
+static bool read_one(struct bzx_pipeline *pipeline) {
+    struct bzx_owed owed = pipeline->owed[pipeline->first];
+    struct bzt_reply *reply = bzx_pipeline_read(pipeline, owed.command);
+    bool is_good =
+        reply != NULL && (count_answer(pipeline, owed, reply) || fail_reply(pipeline, owed.command, reply));
+    bzt_reply_destroy(reply);
+    if (is_good && owed.done > 0)
+        pipeline->done = owed.done;
+    pipeline->owed_bytes -= owed.bytes;
+    pipeline->first = (pipeline->first + 1) % BZX_WINDOW;
+    pipeline->count--;
+    return is_good;
+}
+
+bool bzx_pipeline_await(struct bzx_pipeline *pipeline, size_t left) {
+    while (pipeline->count > left && !pipeline->is_broken)
+        (void)read_one(pipeline);
+    return !pipeline->is_broken;
+}
+
+bool bzx_pipeline_append(struct bzx_pipeline *pipeline, const struct bzs_slice words[], size_t count) {
+    struct bzt_slice few[BZX_COMMAND_WORDS_MAX];
+    few[0] = (struct bzt_slice){0}; /* gcc cannot know that a command has a name */
+    struct bzt_slice *argv = count <= BZX_COMMAND_WORDS_MAX ? few : calloc(count, sizeof *argv);
+    for (size_t i = 0; argv != NULL && i < count; i++)
+        argv[i] = (struct bzt_slice){words[i].data, words[i].size};
+    bool is_appended = argv != NULL && bzt_client_append(pipeline->client, count, argv);
+    if (argv != few)
+        free(argv);
+    return is_appended || bzx_fail_memory(pipeline->failure);
+}
+
+/* Notes that the command that was appended last awaits its reply, and keeps the pipeline moving. */
+static bool owe(struct bzx_pipeline *pipeline, struct bzx_owed owed) {
+    struct bzt_error error;
+    pipeline->owed[(pipeline->first + pipeline->count++) % BZX_WINDOW] = owed;
+    pipeline->owed_bytes += owed.bytes;
+    if (bzt_client_unsent(pipeline->client) >= SEND_BYTES && !bzt_client_flush(pipeline->client, &error)) {
+        pipeline->is_broken = pipeline->may_retry = true;
+        return bzx_server_fail(pipeline->client, &error, pipeline->failure);
+    }
+    bool is_full = pipeline->count == BZX_WINDOW || pipeline->owed_bytes >= WINDOW_BYTES;
+    return !is_full || bzx_pipeline_await(pipeline, pipeline->count / 2);
+}
+
+static bool send_singly(struct bzx_pipeline *pipeline, size_t keys, uint64_t done) {
+    for (size_t i = 0; i < keys; i++) {
+        const struct bzt_slice *pair = &pipeline->batch.words[1 + 2 * i];
+        const struct bzx_owed owed = {.command = "SET",
+                                      .entries = 1,
+                                      .done = i + 1 == keys ? done : 0,
+                                      .bytes = pair[0].size + pair[1].size};
+        if (!bzt_client_append(pipeline->client, 3, (struct bzt_slice[]){{"SET", 3}, pair[0], pair[1]}))
+            return bzx_fail_memory(pipeline->failure);
+        if (!owe(pipeline, owed))
+            return false;
+    }
+    return true;
+}
+
+/* Waits for the reply to the first MSET, because a user who may run SET may still be denied MSET. */
+static bool try_first_batch(struct bzx_pipeline *pipeline, struct bzx_owed owed) {
+    struct bzt_reply *reply = bzx_pipeline_read(pipeline, owed.command);
+    if (reply == NULL)
+        return false;
+    bool is_allowed = count_answer(pipeline, owed, reply);
+    bzt_reply_destroy(reply);
+    pipeline->batch.permission = is_allowed ? BZX_BATCH_ALLOWED : BZX_BATCH_REFUSED;
+    if (is_allowed)
+        pipeline->done = owed.done;
+    return is_allowed || send_singly(pipeline, owed.entries, owed.done);
+}
+
+bool bzx_pipeline_send_batch(struct bzx_pipeline *pipeline, uint64_t done) {
+    struct bzx_batch *batch = &pipeline->batch;
+    const struct bzx_owed owed = {
+        .command = "MSET", .entries = batch->keys, .done = done, .bytes = batch->size};
+    bool is_first = batch->permission == BZX_BATCH_UNTRIED;
+    batch->keys = batch->size = 0;
+    if (owed.entries < 2)
+        return send_singly(pipeline, owed.entries, done);
+    if (is_first && !bzx_pipeline_await(pipeline, 0))
+        return false;
+    batch->words[0] = (struct bzt_slice){"MSET", 4};
+    if (!bzt_client_append(pipeline->client, 1 + 2 * owed.entries, batch->words))
+        return bzx_fail_memory(pipeline->failure);
+    return is_first ? try_first_batch(pipeline, owed) : owe(pipeline, owed);
+}
+
+static struct bzt_slice keep_in_batch(struct bzx_batch *batch, const void *data, size_t size) {
+    char *copy = batch->bytes + batch->size;
+    if (size > 0)
+        memcpy(copy, data, size);
+    batch->size += size;
+    return (struct bzt_slice){copy, size};
+}
+
+bool bzx_pipeline_join_batch(struct bzx_pipeline *pipeline, const struct bzx_entry *entry) {
+    struct bzx_batch *batch = &pipeline->batch;
+    struct bzt_slice *pair = &batch->words[1 + 2 * batch->keys++];
+    pair[0] = keep_in_batch(batch, entry->key, entry->key_size);
+    pair[1] = keep_in_batch(batch, entry->value, entry->value_size);
+    bool has_room = batch->keys < BZX_BATCH_KEYS && batch->size + BZX_BATCHED_SIZE_MAX <= BZX_BATCH_BYTES;
+    return has_room || bzx_pipeline_send_batch(pipeline, pipeline->puts);
+}
+
+bool bzx_pipeline_send(struct bzx_pipeline *pipeline, struct bzx_owed owed, const struct bzs_slice words[],
+                       size_t count) {
+    owed.command = words[0].data;
+    return bzx_pipeline_append(pipeline, words, count) && owe(pipeline, owed);
+}
+
+void bzx_pipeline_end_put(struct bzx_pipeline *pipeline) {
+    if (pipeline->count == 0)
+        pipeline->done = pipeline->puts;
+    else
+        pipeline->owed[(pipeline->first + pipeline->count - 1) % BZX_WINDOW].done = pipeline->puts;
+}
