@@ -249,6 +249,7 @@ def check_headers(check):
     for folder in ("server", "examples"):
         own = {path.name for path in check.files(".h", folders=(folder,))}
         own |= {str(path.relative_to(check.root / folder)) for path in check.files(".h", folders=(folder,))}
+        own |= {name.split("/", 2)[2] for name in own if name.startswith("tools/")}  # relative to a tool's folder
         for path in check.files(".c", ".h", folders=(folder,)):
             for number, quoted, name in check.includes(path):
                 if quoted and name not in own:
