@@ -212,17 +212,12 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
     }
 }
 
-static enum bzx_step name_indexes(struct bzx_source *source, unsigned keyspace, struct bzx_tally *tally,
-                                  struct bzx_failure *failure) {
-    struct bzx_source *inner = ((struct aof_source *)source)->inner;
-    return inner->name_indexes(inner, keyspace, tally, failure);
-}
-
 static bool rewind_source(struct bzx_source *source, struct bzx_failure *failure) {
     struct aof_source *self = (struct aof_source *)source;
     bzx_source_close(self->inner);
     self->inner = bzx_database_source(bzs_replay_database(self->engine), BZX_DATABASE_BORROWED,
                                       self->choice.keyspace, self->choice.pattern, failure);
+    source->indexes = self->inner != NULL ? self->inner->indexes : (struct bzs_slice){"", 0};
     return self->inner != NULL;
 }
 
@@ -261,11 +256,8 @@ struct bzx_source *bzx_aof_source_open(const char *path, struct bzx_choice choic
         (void)bzx_fail_memory(failure);
         return NULL;
     }
-    self->source = (struct bzx_source){.next = next,
-                                       .name_indexes = name_indexes,
-                                       .rewind = rewind_source,
-                                       .close = close_source,
-                                       .tally = tally};
+    self->source =
+        (struct bzx_source){.next = next, .rewind = rewind_source, .close = close_source, .tally = tally};
     self->progress = progress;
     self->choice = choice;
     self->engine = bzs_replay_create();

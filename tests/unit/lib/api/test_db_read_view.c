@@ -220,6 +220,34 @@ static int expect_schema(void *user, const blitzdb_read_view_entry *entry) {
     return 0;
 }
 
+static void expect_index(void *user, unsigned keyspace, const blitzdb_index *index) {
+    cr_assert_eq(keyspace, 1);
+    cr_assert_str_eq(index->name, "users");
+    cr_assert_str_eq(index->fields[0].name, "age");
+    ++*(unsigned *)user;
+}
+
+Test(read_view, shows_each_index_in_the_keyspace_that_it_had) {
+    const blitzdb_field field = {.name = "age", .kind = BLITZDB_FIELD_NUMBER};
+    const blitzdb_index index = {.struct_size = sizeof index,
+                                 .name = "users",
+                                 .type = BLITZDB_TYPE_HASH,
+                                 .fields = &field,
+                                 .field_count = 1};
+    unsigned count = 0;
+    OK(blitzdb_index_create(db, &index, NULL));
+    OK(blitzdb_attachment_set(db, "schema", T("1")));
+    OK(blitzdb_swap_keyspaces(db, 0, 1));
+    blitzdb_read_view *view = open_view(0, 0);
+
+    OK(blitzdb_swap_keyspaces(db, 0, 1));
+    OK(blitzdb_index_drop(db, "users"));
+
+    OK(blitzdb_read_view_indexes(view, expect_index, &count));
+    cr_assert_eq(count, 1);
+    blitzdb_read_view_close(view);
+}
+
 Test(read_view, keeps_the_attachments) {
     unsigned count = 0;
     OK(blitzdb_attachment_set(db, "schema", T("1")));
