@@ -334,6 +334,8 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             blitzdb_add_script(
                 integration 600 transfer_8 ${run} tools/transfer.py ${cli}
                 --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server unknown_type)
+            blitzdb_add_script(
+                integration 600 import_sources ${run} tools/import_sources.py ${cli} --builds ${PROJECT_SOURCE_DIR}/build)
             blitzdb_add_script(integration 600 rdb_out ${run} tools/rdb_out.py ${cli} --builds ${PROJECT_SOURCE_DIR}/build)
         endif()
         blitzdb_add_script(

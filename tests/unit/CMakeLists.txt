@@ -208,6 +208,7 @@ if(TARGET blitzdb_server_core)
     blitzdb_add_unit_test(server/tools/progress_line blitzdb_tools_common)
     blitzdb_add_unit_test(server/tools/transfer blitzdb_transfer)
     blitzdb_add_unit_test(server/tools/import blitzdb_transfer)
+    blitzdb_add_unit_test(server/tools/replica blitzdb_transfer)
     blitzdb_add_unit_test(server/tools/dump blitzdb_transfer)
     foreach(name IN ITEMS test_dump test_import test_transfer) # they refuse allocations
         if(TARGET ${name})

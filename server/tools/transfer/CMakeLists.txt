@@ -42,6 +42,8 @@ add_library(
     replica/topology.c
     replica/topology_cluster.c
     replica/topology_sentinel.c
+    replica/topology_source.c
+    replica/change_watch.c
     replica/spool.c
     replica/psync_parser.c
     replica/rdb_stream.c

@@ -1,12 +1,16 @@
 #include "server_source.h"
 
+#include <blitzdb/keyspace.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "bzt_interrupt.h"
 #include "library_entry.h"
+#include "replica/change_watch.h"
+#include "replica/topology.h"
 #include "server_keyspaces.h"
 #include "server_reply.h"
 
@@ -17,6 +21,7 @@ enum {
     LARGE_BYTES = 256 << 10,  /* a collection of this size is fetched alone */
     GUESSED_BYTES = 64 << 10, /* assumed if the server reports no size */
     NUMBER_SIZE = 24,
+    WATCH_PERIOD_MS = 1000,
 };
 
 /* What is known of a key before it is fetched. */
@@ -31,6 +36,9 @@ struct server_source {
     struct bzt_client *client;
     const char *pattern;
     bool has_expire_time; /* the server knows PEXPIRETIME */
+    bool has_slots;       /* the server refuses a transaction with keys of several slots */
+    struct bzx_change_watch watch;
+    int64_t watched_ms;
     struct bzx_server_keyspaces keyspaces;
     unsigned index;               /* of the current keyspace in the list */
     bool is_begun;                /* the current keyspace is selected */
@@ -42,8 +50,7 @@ struct server_source {
     size_t at;               /* the first key behind the group */
     size_t group[GROUP_KEYS_MAX];
     size_t group_size, group_at;
-    /* Transactions that await a reply; each has one key, because a shard refuses several slots. */
-    size_t owed;
+    size_t answered; /* the keys of the group whose transaction has been read */
     /* The reply to EXEC, with alternating expiries and values, or to a single DUMP. */
     struct bzt_reply *values;
     const struct bzt_reply *answers; /* the next expiry and value, in `values` or `alone` */
@@ -87,7 +94,7 @@ static void drop_batch(struct server_source *self) {
     free(self->probes);
     self->batch = self->values = NULL;
     self->probes = NULL;
-    self->at = self->group_size = self->group_at = 0;
+    self->at = self->group_size = self->group_at = self->answered = 0;
 }
 
 /* Whether the answer is a cursor and an array of keys. */
@@ -211,6 +218,20 @@ static bool measure(struct server_source *self, struct bzx_failure *failure) {
     return measure_others(self, failure);
 }
 
+/* Samples INFO. A connection that has failed is noticed by the next request. */
+void bzx_server_source_watch(struct bzx_source *source) {
+    struct server_source *self = (struct server_source *)source;
+    struct bzt_reply *info = bzt_client_call(self->client, NULL, "INFO", NULL);
+    self->watched_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    if (info != NULL && (info->type == BZT_BULK || info->type == BZT_VERBATIM)) {
+        self->has_slots |= bzx_topology_kind_of(info->text) == BZX_TOPOLOGY_CLUSTER;
+        if (bzx_change_watch_sample(&self->watch, info->text))
+            source->tally->source_changed =
+                strstr(info->text, "\nblitzdb_version:") != NULL ? BZX_BLITZDB_CHANGED : BZX_REDIS_CHANGED;
+    }
+    bzt_reply_destroy(info);
+}
+
 /* The next batch of the keyspace, or of the next one; false with `is_end_out` if there is none. */
 static bool next_batch(struct server_source *self, bool *is_end_out, struct bzx_failure *failure) {
     bool was_last = self->batch != NULL && self->is_last;
@@ -222,6 +243,9 @@ static bool next_batch(struct server_source *self, bool *is_end_out, struct bzx_
         self->is_begun = false;
     }
     *is_end_out = self->index == self->keyspaces.count;
+    if (*is_end_out ? was_last || self->keyspaces.count == 0
+                    : bzs_clock_ms(CLOCK_MONOTONIC) - self->watched_ms >= WATCH_PERIOD_MS)
+        bzx_server_source_watch(&self->source);
     if (*is_end_out)
         return true;
     if (bzt_interrupted())
@@ -235,11 +259,18 @@ static bool append_end(struct server_source *self) {
            bzt_client_append_words(self->client, "EXEC", NULL);
 }
 
-/* Appends the transaction of the next group of keys; false: no memory. */
+/* Returns true if two keys of the batch may be in one transaction. */
+static bool go_together(const struct server_source *self, size_t one, size_t other) {
+    const struct bzt_reply *keys = batch_keys(self)->elements;
+    return !self->has_slots || blitzdb_slot_of(keys[one].text, keys[one].size) ==
+                                   blitzdb_slot_of(keys[other].text, keys[other].size);
+}
+
+/* Appends the transactions of the next group of keys; false: no memory. */
 static bool append_group(struct server_source *self) {
     const struct bzt_reply *keys = batch_keys(self);
     size_t bytes = 0;
-    self->group_size = self->group_at = 0;
+    self->group_size = self->group_at = self->answered = 0;
     if (!bzt_client_append_words(self->client, "MULTI", NULL))
         return false;
     for (; self->at < keys->count && self->group_size < GROUP_KEYS_MAX; self->at++) {
@@ -249,7 +280,7 @@ static bool append_group(struct server_source *self) {
         size_t size = probe->size;
         if (self->group_size > 0 && size > GROUP_BYTES_MAX - bytes)
             break;
-        if (self->keyspaces.is_shard && self->group_size > 0 &&
+        if (self->group_size > 0 && !go_together(self, self->group[self->group_size - 1], self->at) &&
             !(append_end(self) && bzt_client_append_words(self->client, "MULTI", NULL)))
             return false;
         const struct bzt_reply *key = &keys->elements[self->at];
@@ -292,8 +323,15 @@ static bool read_transaction(struct server_source *self, size_t keys, struct bzx
 static bool fetch_group(struct server_source *self, struct bzx_failure *failure) {
     if (!append_group(self))
         return bzx_fail_memory(failure);
-    self->owed = self->keyspaces.is_shard ? self->group_size : 0;
-    return self->owed > 0 || read_transaction(self, self->group_size, failure);
+    return self->group_size > 0 || read_transaction(self, 0, failure);
+}
+
+static bool read_next_transaction(struct server_source *self, struct bzx_failure *failure) {
+    size_t first = self->answered++;
+    while (self->answered < self->group_size &&
+           go_together(self, self->group[first], self->group[self->answered]))
+        self->answered++;
+    return read_transaction(self, self->answered - first, failure);
 }
 
 static bool read_expiry(struct server_source *self, int64_t *time_out, struct bzx_failure *failure) {
@@ -324,7 +362,7 @@ static bool fetch_alone(struct server_source *self, struct bzx_failure *failure)
     self->alone[1] = *self->values;
     self->answers = self->alone;
     self->group[0] = self->at++;
-    self->group_size = 1;
+    self->group_size = self->answered = 1;
     self->group_at = 0;
     return true;
 }
@@ -356,11 +394,8 @@ static bool unpack(struct server_source *self, struct bzx_entry *entry, struct b
 
 /* Puts an entry together; false: the key is not one any more, or something is wrong. */
 static bool take_entry(struct server_source *self, struct bzx_entry *entry_out, struct bzx_failure *failure) {
-    if (self->owed > 0) {
-        self->owed--;
-        if (!read_transaction(self, 1, failure))
-            return false;
-    }
+    if (self->group_at == self->answered && !read_next_transaction(self, failure))
+        return false;
     const struct bzt_reply *expiry = self->answers++;
     const struct bzt_reply *value = self->answers++;
     size_t index = self->group[self->group_at++];
@@ -497,7 +532,8 @@ static bool ask_expire_time(struct server_source *self, struct bzx_failure *fail
     struct bzt_reply *reply = bzt_client_read(self->client, &error);
     if (reply == NULL)
         return bzx_server_fail(self->client, &error, failure);
-    self->has_expire_time = reply->type == BZT_INTEGER || self->keyspaces.is_shard;
+    self->has_expire_time =
+        reply->type == BZT_INTEGER || self->keyspaces.is_shard || bzt_reply_is_error(reply, "MOVED");
     bzt_reply_destroy(reply);
     return true;
 }
@@ -534,6 +570,8 @@ struct bzx_source *bzx_server_source(struct bzt_client *client, int keyspace, co
         close_source(&self->source);
         return NULL;
     }
+    self->has_slots = self->keyspaces.is_shard;
+    bzx_server_source_watch(&self->source);
     if (self->keyspaces.is_shard)
         bzx_tally_skip(tally, "what the other groups hold", 1);
     if (strcmp(self->keyspaces.run_id, "-") != 0)

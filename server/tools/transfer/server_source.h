@@ -28,4 +28,10 @@
 struct bzx_source *bzx_server_source(struct bzt_client *client, int keyspace, const char *pattern,
                                      struct bzx_tally *tally, struct bzx_failure *failure);
 
+/**
+ * Notes in the tally if the server's data has changed since the source was created. A source does that itself
+ * while it is read. This call is for a source that has not been started, or has reached its end.
+ */
+void bzx_server_source_watch(struct bzx_source *source);
+
 #endif

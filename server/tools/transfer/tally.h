@@ -34,6 +34,8 @@ struct bzx_tally {
     struct bzx_skipped
         skipped[BZX_TALLY_KINDS]; /**< by name; the last is for all others if they are too many */
     unsigned kinds;
+    /** Says whether a server was written to while it was scanned, and what kind of server it is. */
+    enum { BZX_SOURCE_UNCHANGED, BZX_REDIS_CHANGED, BZX_BLITZDB_CHANGED } source_changed;
     bool needs_attention; /**< a notice was printed that makes the exit status 3 */
     bool is_silent;       /**< keys that are left out are counted, but not named */
 };

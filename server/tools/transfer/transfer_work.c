@@ -9,6 +9,7 @@
 #include "bzt_group.h"
 #include "bzt_interrupt.h"
 #include "database_door.h"
+#include "replica/topology_source.h"
 #include "server_source.h"
 #include "target/preflight.h"
 #include "target/routing_sink.h"
@@ -65,12 +66,31 @@ static void tell_torn_tail(struct bzx_work *work, const char *dir, blitzdb *db) 
     bzx_tally_skip(&work->tally, "torn write at the end of the log", 1);
 }
 
+static void tell_scan(const char *reason) {
+    (void)fprintf(stderr,
+                  "notice: the keys are read one by one, so the result is not of one point in time (%s)\n",
+                  reason);
+}
+
+/* Opens the masters behind a Sentinel or a node of a Redis Cluster. */
+static bool open_masters(struct bzx_work *work, struct bzt_endpoint *endpoint) {
+    const struct bzx_options *options = &work->options;
+    struct bzx_topology *topology = bzx_topology_discover(endpoint, options->from_master, &work->failure);
+    if (topology == NULL)
+        return false;
+    const struct bzx_choice choice = {options->keyspace, options->pattern};
+    if (!options->scans && !options->has_from)
+        tell_scan("the source is a Sentinel or a Redis Cluster");
+    work->source = bzx_topology_source(topology, choice, &work->tally, &work->failure);
+    return work->source != NULL;
+}
+
 /* Reads the server as of one point in time if it can, and otherwise scans it. */
-static bool open_server_source(struct bzx_work *work, struct bzt_endpoint *endpoint) {
+static bool open_server_source(struct bzx_work *work, struct bzt_endpoint *endpoint,
+                               struct bzt_client *client) {
     const struct bzx_choice choice = {work->options.keyspace, work->options.pattern};
     struct bzx_failure refusal = {BZX_EXIT_OK, "an interrupted run is continued"};
-    struct bzt_client *client = bzx_work_connect(work, endpoint, true);
-    if (client != NULL && !work->options.scans && work->state.position[0] == '\0')
+    if (!work->options.scans && work->state.position[0] == '\0')
         work->source = bzx_exact_source_open(&client, endpoint, choice, &refusal, &work->failure);
     if (work->source != NULL || work->failure.exit != BZX_EXIT_OK) {
         bzt_client_close(client);
@@ -78,14 +98,31 @@ static bool open_server_source(struct bzx_work *work, struct bzt_endpoint *endpo
     }
     /* An import from Redis reports by itself whether the source has changed. */
     if (!work->options.scans && (client == NULL || !work->options.has_from))
-        (void)fprintf(
-            stderr, "notice: the keys are read one by one, so the result is not of one point in time (%s)\n",
-            refusal.text);
+        tell_scan(refusal.text);
     client = turn_to_leader(work, endpoint, client != NULL ? client : bzx_work_connect(work, endpoint, true));
     if (client != NULL)
         work->source =
             bzx_server_source(client, choice.keyspace, choice.pattern, &work->tally, &work->failure);
     return work->source != NULL;
+}
+
+static bool open_address(struct bzx_work *work, struct bzt_endpoint *endpoint) {
+    struct bzt_error error = {""};
+    struct bzt_client *client = bzt_client_open(endpoint, &error);
+    struct bzt_reply *info = client != NULL ? bzt_client_call(client, &error, "INFO", "server", NULL) : NULL;
+    bool has_answered = info != NULL;
+    bool is_single =
+        has_answered && work->options.from_master == NULL &&
+        bzx_topology_kind_of(bzt_type_has_text(info->type) ? info->text : "") == BZX_TOPOLOGY_SINGLE;
+    bzt_reply_destroy(info);
+    if (is_single)
+        return open_server_source(work, endpoint, client);
+    bzt_client_close(client);
+    /* A server that refuses the login may be a Sentinel that has another one. */
+    if (has_answered || (work->options.has_from && strstr(error.text, " refuses ") != NULL))
+        return open_masters(work, endpoint);
+    fail_to_connect(work, &error);
+    return false;
 }
 
 bool bzx_work_open_source(struct bzx_work *work, const char *dir, struct bzt_endpoint *endpoint) {
@@ -99,7 +136,7 @@ bool bzx_work_open_source(struct bzx_work *work, const char *dir, struct bzt_end
                                                &work->failure);
         return work->source != NULL;
     }
-    return open_server_source(work, endpoint);
+    return bzx_work_prepare(work, endpoint, true) && open_address(work, endpoint);
 }
 
 /* How to treat the keys of the target; what an earlier run put there, when it was empty, is no reason to
@@ -246,6 +283,15 @@ static void print_rest(const struct bzx_work *work, const char *done) {
         (void)fprintf(stderr, "; the output is incomplete\n");
 }
 
+static void tell_source_changed(const struct bzx_work *work) {
+    if (work->options.has_from && work->tally.source_changed != BZX_SOURCE_UNCHANGED)
+        (void)fprintf(stderr,
+                      "the source changed during the import, and the copy may lack those changes; %s\n",
+                      work->tally.source_changed == BZX_REDIS_CHANGED
+                          ? "to move without stopping the writers, use --follow"
+                          : "stop the writers first, or use dump and restore");
+}
+
 int bzx_work_close(struct bzx_work *work) {
     progress_line_clear(&work->progress.line);
     if (work->failure.exit != BZX_EXIT_OK)
@@ -270,6 +316,8 @@ int bzx_work_end(struct bzx_work *work, const char *done) {
      */
     if (work->sink != NULL)
         bzx_tally_print_notice(&work->tally, stderr);
+    if (work->failure.exit == BZX_EXIT_OK)
+        tell_source_changed(work);
     int status = bzx_work_close(work);
     return status == BZX_EXIT_OK && is_incomplete ? BZX_EXIT_INCOMPLETE : status;
 }

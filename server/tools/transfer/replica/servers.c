@@ -47,8 +47,6 @@ struct bzt_reply *bzx_servers_ask(struct bzt_client *client, const char *command
                         reply->type == BZT_ERROR ? reply->text : "unexpected reply");
     if (bzt_reply_is_error(reply, "NOPERM"))
         bzt_error_add(error, "; allow it with ACL SETUSER name +%s", command);
-    else if (bzt_reply_is_error(reply, "NOAUTH"))
-        bzt_error_add(error, "; give the password in the URI");
     bzt_reply_destroy(reply);
     return NULL;
 }

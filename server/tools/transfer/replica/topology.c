@@ -48,29 +48,41 @@ static struct bzt_client *visit(struct bzx_topology *topology, const struct bzt_
     return NULL;
 }
 
+/* Returns NULL unless the given address is a Sentinel that accepts the login for Sentinels. */
+static struct bzt_client *visit_sentinel(struct bzx_topology *topology) {
+    struct bzt_error ignored = {""};
+    struct bzt_client *client = visit(topology, &topology->sentinel_login, &ignored);
+    if (client != NULL && topology->kind == BZX_TOPOLOGY_SENTINEL)
+        return client;
+    bzt_client_close(client);
+    return NULL;
+}
+
 /*
- * The login of the URL is that of the masters. A Sentinel may have the same one, one of its own, or none, so
- * its own login is tried first if there is one, and otherwise no login.
+ * The login of the URL is that of the masters. A Sentinel may have the same one, one of its own, or none. Its
+ * own login is tried first if there is one, and no login if that of the URL is refused.
  */
 static struct bzt_client *log_in(struct bzx_topology *topology, struct bzt_error *error) {
     struct bzt_endpoint *own = &topology->sentinel_login;
     *own = topology->login;
-    own->user = own->password = NULL;
-    struct bzt_client *client = bzx_address_connect(&given, own, bzt_interrupt_fd(), error);
-    if (client == NULL)
-        return NULL;
-    bzt_client_close(client);
     own->user = getenv("BLITZDBCLI_FROM_SENTINEL_USER");
     own->password = getenv("BLITZDBCLI_FROM_SENTINEL_AUTH");
-    client = visit(topology, own, error);
-    if (client != NULL && topology->kind == BZX_TOPOLOGY_SENTINEL)
+    own->password_options = "BLITZDBCLI_FROM_SENTINEL_AUTH";
+    struct bzt_client *client = own->password != NULL ? visit_sentinel(topology) : NULL;
+    if (client != NULL)
         return client;
-    bzt_client_close(client);
-    *own = topology->login;
-    client = visit(topology, own, error);
-    if (client == NULL && (strstr(error->text, "WRONGPASS") != NULL || strstr(error->text, "NOAUTH") != NULL))
-        bzt_error_add(error, "; a Sentinel's own password goes into BLITZDBCLI_FROM_SENTINEL_AUTH");
-    return client;
+    client = visit(topology, &topology->login, error);
+    if (client != NULL) {
+        *own = topology->login;
+        return client;
+    }
+    if (strstr(error->text, "NOAUTH") != NULL)
+        bzt_error_add(error, " Give the password with %s", topology->login.password_options);
+    if (strstr(error->text, " refuses the login") == NULL)
+        return NULL;
+    bzt_error_add(error, " (a Sentinel's own password goes into %s)", own->password_options);
+    own->user = own->password = NULL;
+    return visit_sentinel(topology);
 }
 
 static bool has_fired(int interrupt_fd) {
@@ -132,6 +144,7 @@ static bool explore(struct bzx_topology *topology, struct bzt_client *client, co
     if (topology->shards == NULL)
         return bzx_fail_memory(failure);
     topology->count = 1;
+    (void)snprintf(topology->shards[0].name, BZT_ENDPOINT_NAME_SIZE, "%s", bzt_client_name(client));
     return topology->kind == BZX_TOPOLOGY_SINGLE ||
            bzx_sentinel_discover(topology, client, master_name, failure);
 }
@@ -153,7 +166,7 @@ static bool discover(struct bzx_topology *topology, struct bzt_endpoint *endpoin
                                  : bzx_fail(failure, BZX_EXIT_FAILED, "%s", error.text);
     bool is_explored = explore(topology, client, master_name, failure);
     bzt_client_close(client);
-    return is_explored && visit_masters(topology, failure);
+    return is_explored && (topology->kind == BZX_TOPOLOGY_SINGLE || visit_masters(topology, failure));
 }
 
 struct bzx_topology *bzx_topology_discover(struct bzt_endpoint *endpoint, const char *master_name,
