@@ -24,7 +24,7 @@ STRING = r'(?:"[^"]*"\s*)+|NULL'
 # The last five members of struct bzs_setting are the default, the refusal, the value, the help and who may change it.
 ROW = re.compile(rf'\{{"([a-z-]+)",[^}}]*?,\s+({STRING}),\s+(?:{STRING}),\s+({STRING}),\s+({STRING}),\s+(BZS_\w+)\}}')
 # These commands accept only one harmless form, such as REPLICAOF NO ONE, so the manual counts them as refused.
-MOSTLY_REFUSED = {"replconf", "replicaof", "script|debug", "slaveof", "sync"}
+MOSTLY_REFUSED = {"replicaof", "script|debug", "slaveof"}
 
 
 @dataclass

@@ -53,14 +53,14 @@ blitzdb_status bzs_function_store_put(const struct bzs_call *call, const struct 
     return bzs_scope_run_alone(call, update->grows, put, update);
 }
 
-blitzdb_status bzs_function_store_dump(blitzdb *db, bool is_file, struct bzs_rdb_payload *payload_out) {
+blitzdb_status bzs_function_store_dump(blitzdb *db, struct bzs_rdb_payload *payload_out) {
     struct bzs_rdb_libraries stored;
     bzs_rdb_libraries_open_stored(&stored, db);
-    bzs_rdb_libraries_begin(payload_out, is_file);
+    bzs_rdb_libraries_begin(payload_out);
     for (struct bzs_slice code; bzs_rdb_libraries_next(&stored, &code);)
         bzs_rdb_libraries_add(payload_out, code);
     blitzdb_status status = bzs_rdb_libraries_close(&stored);
-    return bzs_rdb_libraries_end(payload_out, is_file) ? status : BLITZDB_NO_MEMORY;
+    return bzs_rdb_libraries_end(payload_out) ? status : BLITZDB_NO_MEMORY;
 }
 
 void bzs_function_store_cache_counts(struct bzs_server *server, struct bzs_function_counts counts) {

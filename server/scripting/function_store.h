@@ -33,8 +33,8 @@ uint64_t bzs_function_store_version(struct bzs_server *server);
 /** Stores an update. Returns ::BLITZDB_CONDITION_FAILED if another change came first. */
 blitzdb_status bzs_function_store_put(const struct bzs_call *call, const struct bzs_function_update *update);
 
-/** Writes all libraries as a payload or an RDB file. The caller frees `data` even after a failure. */
-blitzdb_status bzs_function_store_dump(blitzdb *db, bool is_file, struct bzs_rdb_payload *payload_out);
+/** Writes all libraries as a payload. The caller frees `data` even after a failure. */
+blitzdb_status bzs_function_store_dump(blitzdb *db, struct bzs_rdb_payload *payload_out);
 
 /** Gets the counts. Returns false if there are libraries that have not been compiled and counted yet. */
 bool bzs_function_store_count(const struct bzs_call *call, struct bzs_function_counts *counts_out);

@@ -248,10 +248,10 @@ static bool merge(lua_State *lua, struct bzs_call *call) {
 static blitzdb_status store(lua_State *lua, struct bzs_call *call, struct bzs_function_update update) {
     struct bzs_rdb_payload payload;
     update.counts = counts_of(lua, NEW);
-    bzs_rdb_libraries_begin(&payload, false);
+    bzs_rdb_libraries_begin(&payload);
     for (begin_iteration(lua, NEW, LIBRARIES); lua_next(lua, -2) != 0; lua_pop(lua, 1))
         bzs_rdb_libraries_add(&payload, bzs_library_text(lua, -1, BZS_LIBRARY_CODE));
-    if (!bzs_rdb_libraries_end(&payload, false))
+    if (!bzs_rdb_libraries_end(&payload))
         return BLITZDB_NO_MEMORY;
     update.payload = (struct bzs_slice){payload.data, payload.size};
     blitzdb_status status = bzs_function_store_put(call, &update);

@@ -90,6 +90,9 @@ struct bzs_session {
     bool is_on_data : 1;      /**< in a Raft group, the last command touched data */
     bool speaks_tls : 1;      /**< the client uses TLS, so it is sent to the TLS ports of other members */
     bool syncs_functions : 1; /**< REPLCONF has asked for an RDB of the functions alone */
+    bool syncs_rdb_only : 1;  /**< REPLCONF has said that the client expects no commands after the RDB */
+    bool syncs_with_mark : 1; /**< REPLCONF has said that an end mark may replace the size of the RDB */
+    bool is_replica : 1;      /**< the client has behaved like a replica of Redis, so SYNC is refused */
     bool is_sentinel : 1;     /**< the client has connected to `sentinel-port` */
     bool must_save : 1;       /**< the transaction or script ran FLUSHALL, and saves when it ends */
     bool in_script : 1;       /**< the running command was called by a script */

@@ -4,6 +4,8 @@
 
 #include <blitzdb/types.h>
 
+#include "protocol/rdb/rdb_writer.h"
+
 static const char *const yes_no[] = {"no", "yes", NULL};
 static const char *const channel_names[] = {"resetchannels", "allchannels", NULL};
 static const char *const auth_names[] = {"no", "yes", "optional", NULL};
@@ -292,6 +294,10 @@ const struct bzs_setting bzs_settings[] = {
     {"dump-stream-version", BZS_NUMBER, AT(dump_stream_version), 9, 14, NULL, "14", NULL, "NUMBER",
      "Highest RDB version that DUMP uses for a stream: 9 for Redis 6, 10 for Redis 7.0, or 11 for Redis 7.2 "
      "to 8.6.",
+     BZS_CHANGES},
+    {"sync-rdb-target", BZS_CHOICE, AT(sync_rdb_target), 0, 0, bzs_rdb_target_names, "auto", NULL, "TARGET",
+     "The server for which `redis-cli --rdb` gets its file: redis-6.2, redis-7.0, redis-7.2, redis-7.4, "
+     "redis-8.8 or valkey-9. With auto, each key has the oldest encoding that holds it.",
      BZS_CHANGES},
     /* Section: Scripts and search */
     {"enable-scripts", BZS_CHOICE, AT(runs_scripts), 0, 0, yes_no, "yes", NULL, "yes|no",

@@ -336,7 +336,13 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
                 --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server unknown_type)
             blitzdb_add_script(
                 integration 600 import_sources ${run} tools/import_sources.py ${cli} --builds ${PROJECT_SOURCE_DIR}/build)
-            blitzdb_add_script(integration 600 rdb_out ${run} tools/rdb_out.py ${cli} --builds ${PROJECT_SOURCE_DIR}/build)
+            set(builds --builds ${PROJECT_SOURCE_DIR}/build)
+            if(BLITZDB_HAS_LUA)
+                blitzdb_add_script(integration 600 rdb_out ${run} tools/rdb_out.py ${cli} ${builds})
+            endif()
+            if(BLITZDB_HAS_LUA AND BLITZDB_HAS_GROUP)
+                blitzdb_add_script(integration 600 rdb_sync ${run} tools/rdb_sync.py ${cli} ${builds})
+            endif()
         endif()
         blitzdb_add_script(
             integration 600 check_tool ${run} tools/check_tool.py ${server}

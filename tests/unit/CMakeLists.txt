@@ -210,7 +210,8 @@ if(TARGET blitzdb_server_core)
     blitzdb_add_unit_test(server/tools/import blitzdb_transfer)
     blitzdb_add_unit_test(server/tools/replica blitzdb_transfer)
     blitzdb_add_unit_test(server/tools/dump blitzdb_transfer)
-    foreach(name IN ITEMS test_dump test_import test_transfer) # they refuse allocations
+    blitzdb_add_unit_test(server/tools/rdb_sink blitzdb_transfer)
+    foreach(name IN ITEMS test_dump test_import test_rdb_sink test_transfer) # they refuse allocations
         if(TARGET ${name})
             target_link_options(${name} PRIVATE -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
         endif()

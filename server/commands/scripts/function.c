@@ -126,22 +126,14 @@ static void run_function_stats(struct bzs_call *call) {
     bzs_reply_integer(call->reply, counts.functions);
 }
 
-void bzs_function_reply_dump(struct bzs_call *call, bool is_file) {
-    struct bzs_rdb_payload payload;
-    blitzdb_status status = bzs_function_store_dump(call->db, is_file, &payload);
-    if (status != BLITZDB_OK) {
-        bzs_reply_status(call, status);
-    } else if (is_file) {
-        bzs_reply_bulk_head(call->reply, payload.size);
-        bzs_reply_raw(call->reply, payload.data, payload.size);
-    } else {
-        bzs_reply_bulk(call->reply, payload.data, payload.size);
-    }
-    free(payload.data);
-}
-
 static void run_function_dump(struct bzs_call *call) {
-    bzs_function_reply_dump(call, false);
+    struct bzs_rdb_payload payload;
+    blitzdb_status status = bzs_function_store_dump(call->db, &payload);
+    if (status == BLITZDB_OK)
+        bzs_reply_bulk(call->reply, payload.data, payload.size);
+    else
+        bzs_reply_status(call, status);
+    free(payload.data);
 }
 
 static void run_kill(struct bzs_call *call) {

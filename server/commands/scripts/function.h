@@ -10,7 +10,4 @@
 /** Counts the libraries and functions. Returns zeros if they cannot be compiled. It writes no reply. */
 struct bzs_function_counts bzs_function_count(const struct bzs_call *call);
 
-/** Replies with all libraries, as a DUMP payload or as an RDB file. No CRLF follows the file. */
-void bzs_function_reply_dump(struct bzs_call *call, bool is_file);
-
 #endif

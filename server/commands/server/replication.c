@@ -3,8 +3,8 @@
  * @brief The replication commands of Redis, for a member of a Raft group and for a standalone server.
  */
 #include "session/shared/replication.h"
+#include "backup/rdb_encoder.h"
 #include "commands/command.h"
-#include "commands/scripts/function.h"
 #include "commands/sentinel/report.h"
 #include "session/endpoint.h"
 
@@ -36,24 +36,53 @@ static void refuse_replication(struct bzs_call *call) {
                                     : "for replication start the servers with the setting 'group'");
 }
 
-/** Accepts only the options that `redis-cli --functions-rdb` sends before its SYNC. */
+/** A replica tries SYNC after PSYNC was refused, so the session remembers what the client is. */
+static void refuse_replica(struct bzs_call *call) {
+    call->session->is_replica = true;
+    bzs_reply_error(
+        call->reply,
+        "ERR '%s' is not available: BlitzDB sends no stream of commands. For a replica use the setting "
+        "'group', and for a copy use redis-cli --rdb.",
+        call->command->name);
+}
+
+/** Returns false for an option that only a replica sends. */
+static bool take_sync_option(struct bzs_session *session, struct bzs_slice option, struct bzs_slice value) {
+    if (bzs_arg_is(option, "capa")) {
+        session->syncs_with_mark |= bzs_arg_is(value, "eof");
+        session->is_replica |= bzs_arg_is(value, "psync2");
+    } else if (bzs_arg_is(option, "rdb-only") && (bzs_arg_is(value, "0") || bzs_arg_is(value, "1"))) {
+        session->syncs_rdb_only = bzs_arg_is(value, "1");
+    } else if (bzs_arg_is(option, "rdb-filter-only") && bzs_arg_is(value, "functions")) {
+        session->syncs_functions = true;
+    } else {
+        return false;
+    }
+    return true;
+}
+
+/** Accepts the options that `redis-cli --rdb` and `--functions-rdb` send before their SYNC. */
 static void run_replconf(struct bzs_call *call) {
-    struct bzs_slice option = call->argc == 3 ? call->argv[1] : (struct bzs_slice){"", 0};
-    bool wants_functions = bzs_arg_is(option, "rdb-filter-only") && bzs_arg_is(call->argv[2], "functions");
-    call->session->syncs_functions |= wants_functions;
-    if (wants_functions || bzs_arg_is(option, "capa") || bzs_arg_is(option, "rdb-only"))
-        bzs_reply_simple(call->reply, "OK");
-    else
-        refuse_replication(call);
+    if (call->argc % 2 == 0) {
+        bzs_reply_syntax_error(call);
+        return;
+    }
+    for (size_t i = 1; i < call->argc; i += 2)
+        if (!take_sync_option(call->session, call->argv[i], call->argv[i + 1])) {
+            refuse_replica(call);
+            return;
+        }
+    bzs_reply_simple(call->reply, "OK");
 }
 
 static void run_sync(struct bzs_call *call) {
-    if (!call->session->syncs_functions) {
-        refuse_replication(call);
-        return;
-    }
-    bzs_function_reply_dump(call, true);
-    call->session->close_when_sent = true;
+    const struct bzs_session *session = call->session;
+    if (session->is_replica && !session->syncs_rdb_only)
+        refuse_replica(call);
+    else
+        bzs_rdb_encoder_start(call, (struct bzs_rdb_request){.accepts_end_mark = session->syncs_with_mark,
+                                                             .is_functions_only = session->syncs_functions,
+                                                             .is_rdb_only = session->syncs_rdb_only});
 }
 
 static void reply_digits(struct bzs_reply *reply, int64_t number) {
@@ -142,7 +171,7 @@ const struct bzs_command bzs_commands_replication[] = {
      .summary = "Refused: use CLUSTER HANDOVER.",
      .arguments = "?target=TO{host port:integer ?force=FORCE} ?abort=ABORT ?milliseconds:integer=TIMEOUT"},
     {.name = "psync",
-     .handler = refuse_replication,
+     .handler = refuse_replica,
      .arity = -3,
      .flags = BZS_ADMIN | BZS_NOSCRIPT | BZS_NO_ASYNC_LOADING | BZS_NO_MULTI,
      .family = BZS_FAMILY_SERVER,
@@ -171,7 +200,7 @@ const struct bzs_command bzs_commands_replication[] = {
      .flags = BZS_ADMIN | BZS_NOSCRIPT | BZS_LOADING | BZS_STALE | BZS_ALLOW_BUSY,
      .family = BZS_FAMILY_SERVER,
      .since = "3.0.0",
-     .summary = "Lets SYNC send the functions."},
+     .summary = "Chooses what SYNC sends. The options of a replica are refused."},
     {.name = "replicaof",
      .handler = run_replicaof,
      .arity = 3,
@@ -205,6 +234,6 @@ const struct bzs_command bzs_commands_replication[] = {
      .flags = BZS_ADMIN | BZS_NOSCRIPT | BZS_NO_ASYNC_LOADING | BZS_NO_MULTI,
      .family = BZS_FAMILY_SERVER,
      .since = "1.0.0",
-     .summary = "Sends the functions as an RDB file."},
+     .summary = "Sends an RDB file of one point in time, as for redis-cli --rdb. No commands follow it."},
     {.name = NULL},
 };

@@ -8,8 +8,7 @@
 #include "base/words.h"
 
 /* Payloads are written with the RDB version of Redis 7.0, which introduced functions. */
-enum { VERSION = 10, END_OF_FILE = 255 };
-static const char file_header[] = "REDIS0010";
+enum { VERSION = 10 };
 
 void bzs_rdb_libraries_open(struct bzs_rdb_libraries *libraries, struct bzs_slice payload) {
     *libraries = (struct bzs_rdb_libraries){.cursor = bzs_rdb_cursor_of(payload)};
@@ -51,11 +50,9 @@ blitzdb_status bzs_rdb_libraries_close(struct bzs_rdb_libraries *libraries) {
     return libraries->cursor.result == BZS_RDB_NO_MEMORY ? BLITZDB_NO_MEMORY : BLITZDB_CORRUPT;
 }
 
-void bzs_rdb_libraries_begin(struct bzs_rdb_payload *payload, bool is_file) {
+void bzs_rdb_libraries_begin(struct bzs_rdb_payload *payload) {
     *payload = (struct bzs_rdb_payload){.data = malloc(BLITZDB_RDB_FOOTER_SIZE),
                                         .capacity = BLITZDB_RDB_FOOTER_SIZE};
-    if (is_file)
-        bzs_rdb_put_bytes(payload, file_header, strlen(file_header));
 }
 
 void bzs_rdb_libraries_add(struct bzs_rdb_payload *payload, struct bzs_slice code) {
@@ -64,11 +61,8 @@ void bzs_rdb_libraries_add(struct bzs_rdb_payload *payload, struct bzs_slice cod
     bzs_rdb_put_bytes(payload, code.data, code.size);
 }
 
-bool bzs_rdb_libraries_end(struct bzs_rdb_payload *payload, bool is_file) {
-    if (is_file)
-        bzs_rdb_put_number(payload, END_OF_FILE, 1);
-    else
-        bzs_rdb_put_number(payload, VERSION, 2);
+bool bzs_rdb_libraries_end(struct bzs_rdb_payload *payload) {
+    bzs_rdb_put_number(payload, VERSION, 2);
     if (payload->data != NULL)
         bzs_rdb_put_number(payload, blitzdb_rdb_crc(0, payload->data, payload->size), 8);
     return payload->data != NULL;

@@ -37,12 +37,12 @@ bool bzs_rdb_libraries_next(struct bzs_rdb_libraries *libraries, struct bzs_slic
 blitzdb_status bzs_rdb_libraries_close(struct bzs_rdb_libraries *libraries);
 
 /*
- * These functions write a payload or a whole RDB file. The last one returns false if memory ran out.
+ * These functions write a payload. The last one returns false if memory ran out.
  * Otherwise the caller frees `data`.
  */
-void bzs_rdb_libraries_begin(struct bzs_rdb_payload *payload, bool is_file);
+void bzs_rdb_libraries_begin(struct bzs_rdb_payload *payload);
 void bzs_rdb_libraries_add(struct bzs_rdb_payload *payload, struct bzs_slice code);
-bool bzs_rdb_libraries_end(struct bzs_rdb_payload *payload, bool is_file);
+bool bzs_rdb_libraries_end(struct bzs_rdb_payload *payload);
 
 /** The parsed first line of a library, such as `#!lua name=mine`. */
 struct bzs_library_head {

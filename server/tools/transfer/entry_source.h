@@ -64,6 +64,7 @@ struct bzx_source {
     enum bzx_step (*next_block)(struct bzx_source *source, struct bzx_block *block_out,
                                 struct bzx_failure *failure);
     struct bzs_slice indexes; /**< a well-formed list (index_list.h) of the indexes that can be copied */
+    bool has_unique_keys;     /**< it is certain that no key comes twice */
 };
 
 struct bzx_sink {

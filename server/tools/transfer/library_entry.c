@@ -58,10 +58,10 @@ blitzdb_status bzx_library_store(blitzdb *db, const struct bzx_entry *entry, boo
     const struct bzs_slice code = {entry->value, entry->value_size};
     struct bzs_rdb_payload payload;
     char *name = name_of(code);
-    bzs_rdb_libraries_begin(&payload, false);
+    bzs_rdb_libraries_begin(&payload);
     blitzdb_status status = name != NULL ? add_others(&payload, db, name, keeps_existing) : BLITZDB_NO_MEMORY;
     bzs_rdb_libraries_add(&payload, code);
-    if (!bzs_rdb_libraries_end(&payload, false))
+    if (!bzs_rdb_libraries_end(&payload))
         status = BLITZDB_NO_MEMORY;
     if (status == BLITZDB_OK)
         status = blitzdb_attachment_set(db, BZS_LIBRARIES_ATTACHMENT, payload.data, payload.size);

@@ -29,7 +29,8 @@ int bzx_work_dump(struct bzx_work *work) {
 static struct bzx_sink *open_export_sink(struct bzx_work *work) {
     const struct bzx_options *options = &work->options;
     const struct bzx_rdb_sink_options rdb = {or_standard(options->output), options->rdb_target,
-                                             .may_repeat_keys = options->dir == NULL,
+                                             .may_repeat_keys =
+                                                 options->dir == NULL && !work->source->has_unique_keys,
                                              .progress = &work->progress};
     if (options->format == BZX_EXPORT_RDB)
         return bzx_rdb_sink_open(&rdb, &work->tally, &work->failure);

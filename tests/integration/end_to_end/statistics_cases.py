@@ -153,8 +153,8 @@ TABLE = [
     ("SLAVEOF NO ONE", b"OK"),
     ("REPLICAOF a b", Failure("ERR Invalid master port")),
     ("REPLICAOF a 1", is_refused("replicaof")),
-    ("SYNC", is_refused("sync")),
     ("PSYNC ? -1", is_refused("psync")),
+    ("SYNC", is_refused("sync")),  # A replica tries it after PSYNC.
     ("FAILOVER", Failure("ERR FAILOVER requires connected replicas.")),
     ("FAILOVER ABORT", Failure("ERR No failover in progress.")),
     ("ACL WHOAMI", b"default"),

@@ -252,8 +252,11 @@ struct bzx_source *bzx_exact_source_open(struct bzt_client **client, struct bzt_
         return NULL;
     }
     self->choice = choice;
-    self->source = (struct bzx_source){
-        .next = next, .next_block = next_block, .position = position, .close = close_source};
+    self->source = (struct bzx_source){.next = next,
+                                       .next_block = next_block,
+                                       .position = position,
+                                       .close = close_source,
+                                       .has_unique_keys = true};
     enum bzx_dump_answer answer = identify(self, *client, &is_member, &reason);
     if (answer == BZX_DUMP_BEGUN) {
         self->streams[self->count++].client = *client;

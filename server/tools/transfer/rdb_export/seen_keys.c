@@ -4,15 +4,15 @@
 
 enum { FIRST_CAPACITY = 1024 };
 
-struct bzx_fingerprint {
+struct bzx_seen_key {
     uint64_t position;
     uint64_t check; /* It is 0 only in an empty slot. */
 };
 
 /** Returns the slot that holds a fingerprint, or else the empty slot where it belongs. */
-static struct bzx_fingerprint *find(const struct bzx_seen_keys *seen, struct bzx_fingerprint wanted) {
+static struct bzx_seen_key *find(const struct bzx_seen_keys *seen, struct bzx_seen_key wanted) {
     for (uint64_t at = wanted.position;; at++) {
-        struct bzx_fingerprint *slot = &seen->slots[at & (seen->capacity - 1)];
+        struct bzx_seen_key *slot = &seen->slots[at & (seen->capacity - 1)];
         if (slot->check == 0 || (slot->check == wanted.check && slot->position == wanted.position))
             return slot;
     }
@@ -44,9 +44,9 @@ static uint64_t hash_entry(struct bzs_hash_key secret, const struct bzx_entry *e
 bool bzx_seen_keys_add(struct bzx_seen_keys *seen, const struct bzx_entry *entry, bool *is_new_out) {
     if (seen->count >= seen->capacity / 4 * 3 && !grow(seen))
         return false;
-    const struct bzx_fingerprint fingerprint = {hash_entry(seen->secrets[0], entry),
-                                                hash_entry(seen->secrets[1], entry) | 1};
-    struct bzx_fingerprint *slot = find(seen, fingerprint);
+    const struct bzx_seen_key fingerprint = {hash_entry(seen->secrets[0], entry),
+                                             hash_entry(seen->secrets[1], entry) | 1};
+    struct bzx_seen_key *slot = find(seen, fingerprint);
     *is_new_out = slot->check == 0;
     seen->count += *is_new_out;
     *slot = fingerprint;

@@ -10,7 +10,7 @@
 
 /** A zeroed set is empty. */
 struct bzx_seen_keys {
-    struct bzx_fingerprint *slots;
+    struct bzx_seen_key *slots;
     size_t count, capacity;
     struct bzs_hash_key secrets[2];
 };

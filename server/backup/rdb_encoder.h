@@ -1,0 +1,27 @@
+/**
+ * @file
+ * @brief Sends a backup as an RDB file, in the way that Redis answers SYNC.
+ *
+ *     `$EOF:` 40 random characters CRLF | the file | the same 40 characters
+ *     `$` the size of the file CRLF | the file
+ *
+ * The second form needs a temporary file, because the size is known only at the end. Whatever the RDB file
+ * cannot hold is recorded in it and in the server's log.
+ */
+#ifndef BLITZDB_SERVER_RDB_ENCODER_H
+#define BLITZDB_SERVER_RDB_ENCODER_H
+
+#include "session/call.h"
+
+/** What the client has asked for with REPLCONF. */
+struct bzs_rdb_request {
+    bool accepts_end_mark;
+    bool is_functions_only;
+    bool
+        is_rdb_only; /**< If it is false, the client might wait for commands, so an error follows the file. */
+};
+
+/** Starts a backup for the client of a call, or replies with an error. */
+void bzs_rdb_encoder_start(struct bzs_call *call, struct bzs_rdb_request request);
+
+#endif
