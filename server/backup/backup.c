@@ -7,7 +7,6 @@
 #include "acl/check.h"
 #include "backup/chunks.h"
 #include "backup/pace.h"
-#include "backup/point_in_time.h"
 #include "session/address.h"
 #include "session/suspend.h"
 

@@ -16,25 +16,11 @@
 #ifndef BLITZDB_SERVER_BACKUP_H
 #define BLITZDB_SERVER_BACKUP_H
 
-#include <blitzdb/keyspace.h>
-#include <blitzdb/read_view.h>
-
+#include "backup/point_in_time.h"
 #include "session/call.h"
 
 /** One running backup. */
 struct bzs_backup;
-
-/** What a backup holds besides its keys. It is valid until the encoder's `end` has returned. */
-struct bzs_backup_contents {
-    int64_t time_ms;    /**< The point in time, as a Unix time. */
-    uint64_t key_count; /**< An upper bound. */
-    /** The stored function libraries (scripting/function_store.h). The slice is empty if there are none. */
-    struct bzs_slice functions;
-    /** The declarations of the indexes (protocol/dump/index_list.h). The slice is empty if there are none. */
-    struct bzs_slice indexes;
-    /** A bit for each slot that the group owns, lowest bit first. A single server owns all of them. */
-    uint8_t slots[BLITZDB_SLOTS / 8];
-};
 
 /**
  * A format. Its functions run in a pool thread, without any lock, and write with bzs_backup_write(). They

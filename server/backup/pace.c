@@ -1,19 +1,17 @@
 #include "backup/pace.h"
 
-#include <time.h>
-
 #include "session/shared/totals.h"
 
 enum {
     SHARE_PERCENT = 10,
     SAMPLE_MS = 20,
     BUSY_COMMANDS_PER_MS = 10, /* Fewer commands leave the processors mostly idle. */
-    NAP_NS = 4000000,          /* The view's memory is checked this often during a pause. */
+    PAUSE_MS = 4,              /* The view's memory is checked this often during a pause. */
     OWED_NS_MAX = 40000000,
     URGENT_BYTES = 4 << 20,
 };
 
-void bzs_pace_init(struct bzs_pace *pace, const struct bzs_server *server) {
+void bzs_pace_init(struct bzs_pace *pace, struct bzs_server *server) {
     *pace = (struct bzs_pace){.server = server,
                               .cpu_ns = bzs_clock_ns(CLOCK_THREAD_CPUTIME_ID),
                               .sampled_ms = bzs_clock_ms(CLOCK_MONOTONIC),
@@ -44,9 +42,9 @@ void bzs_pace_step(struct bzs_pace *pace, blitzdb_read_view *view) {
     sample_clients(pace);
     pace->cpu_ns = cpu_ns;
     pace->owed_ns = !pace->is_server_busy ? 0 : owed_ns < OWED_NS_MAX ? owed_ns : OWED_NS_MAX;
-    while (pace->owed_ns >= NAP_NS && !is_urgent(view)) {
+    while (pace->owed_ns >= PAUSE_MS * 1000000 && !pace->server->stopping && !is_urgent(view)) {
         int64_t before_ns = bzs_clock_ns(CLOCK_MONOTONIC);
-        nanosleep(&(struct timespec){.tv_nsec = NAP_NS}, NULL);
+        bzs_backups_wait(&pace->server->backups, PAUSE_MS);
         pace->owed_ns -= bzs_clock_ns(CLOCK_MONOTONIC) - before_ns;
     }
 }

@@ -14,7 +14,7 @@
 
 /** The pace of the thread that has called bzs_pace_init(). */
 struct bzs_pace {
-    const struct bzs_server *server;
+    struct bzs_server *server;
     int64_t cpu_ns;     /**< The thread's processor time at the last step. */
     int64_t owed_ns;    /**< The pause that its work so far calls for. */
     int64_t sampled_ms; /**< When `commands` was read. */
@@ -22,7 +22,7 @@ struct bzs_pace {
     bool is_server_busy;
 };
 
-void bzs_pace_init(struct bzs_pace *pace, const struct bzs_server *server);
+void bzs_pace_init(struct bzs_pace *pace, struct bzs_server *server);
 
 /** Accounts for the work since the last step, and pauses for a few milliseconds if that is due. */
 void bzs_pace_step(struct bzs_pace *pace, blitzdb_read_view *view);

@@ -1,15 +1,13 @@
 #include "backup/point_in_time.h"
 
 #include <stdlib.h>
-#include <time.h>
 
 #include "protocol/dump/index_list.h"
 #include "protocol/rdb/libraries.h"
 #include "raft/group/group.h"
-#include "session/shared/shared.h"
 #include "sharding/cluster_state.h"
 
-enum { POLL_NS = 2000000, WAIT_TIMEOUTS = 3 };
+enum { POLL_MS = 10, WAIT_TIMEOUTS = 3 };
 
 static const char no_memory[] = "OOM there is not enough memory to begin a backup";
 static const char not_current[] = "TRYAGAIN this member is cut off from its leader or is still catching up; "
@@ -31,11 +29,13 @@ static blitzdb_read_view_info describe(blitzdb_read_view *view) {
     return info;
 }
 
-/** Sleeps briefly. Returns false if the wait has to end instead. */
-static bool keep_waiting(const struct bzs_server *server, int64_t until_ms) {
+/** Waits briefly for a change of the Raft status. Returns false if the wait has to end instead. */
+static bool keep_waiting(struct bzs_server *server, int64_t until_ms) {
     if (server->stopping || bzs_clock_ms(BZS_LEASE_CLOCK) >= until_ms)
         return false;
-    nanosleep(&(struct timespec){.tv_nsec = POLL_NS}, NULL);
+    server->backups.awaiting_raft++;
+    bzs_backups_wait(&server->backups, POLL_MS);
+    server->backups.awaiting_raft--;
     return true;
 }
 

@@ -8,7 +8,22 @@
 #ifndef BLITZDB_SERVER_POINT_IN_TIME_H
 #define BLITZDB_SERVER_POINT_IN_TIME_H
 
-#include "backup/backup.h"
+#include <blitzdb/keyspace.h>
+#include <blitzdb/read_view.h>
+
+#include "session/shared/shared.h"
+
+/** What a backup holds besides its keys. It is valid until the encoder's `end` has returned. */
+struct bzs_backup_contents {
+    int64_t time_ms;    /**< The point in time, as a Unix time. */
+    uint64_t key_count; /**< An upper bound. */
+    /** The stored function libraries (scripting/function_store.h). The slice is empty if there are none. */
+    struct bzs_slice functions;
+    /** The declarations of the indexes (protocol/dump/index_list.h). The slice is empty if there are none. */
+    struct bzs_slice indexes;
+    /** A bit for each slot that the group owns, lowest bit first. A single server owns all of them. */
+    uint8_t slots[BLITZDB_SLOTS / 8];
+};
 
 /** A read view with the attachments that a backup may show. A zeroed one is closed. */
 struct bzs_point_in_time {

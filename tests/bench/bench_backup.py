@@ -36,22 +36,28 @@ def peak_mib(pid: int) -> float:
     return 0.0
 
 
+def has_ended(process: subprocess.Popen[bytes]) -> bool:
+    """Waits for the end of a process until the next sample is due."""
+    with contextlib.suppress(subprocess.TimeoutExpired):
+        process.wait(SAMPLE_SECONDS)
+    return process.returncode is not None
+
+
 def take_backup(options: argparse.Namespace, server: Unpinned, result: Figures) -> None:
     """Runs one backup to its end. The result stays empty if it fails."""
     begin = time.monotonic()
     if server.name == "Redis":
         server.save(b"BGSAVE")
         while server.is_saving():
-            time.sleep(SAMPLE_SECONDS)
+            has_ended(server.process)
         fields = server.fields()
         is_done, other_mib = fields["rdb_last_bgsave_status"] == "ok", int(fields["rdb_last_cow_size"]) / (1 << 20)
     else:
         output = os.path.join(os.path.dirname(server.output), "backup.dump")
         tool = subprocess.Popen([options.cli, "dump", "--quiet", "-p", str(server.port), "-o", output])
         other_mib = 0.0
-        while tool.poll() is None:
+        while not has_ended(tool):
             other_mib = max(other_mib, peak_mib(tool.pid))
-            time.sleep(SAMPLE_SECONDS)
         is_done = tool.returncode == 0
     if is_done:
         result.update(seconds=time.monotonic() - begin, other_mib=other_mib)

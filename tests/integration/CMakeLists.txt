@@ -177,6 +177,11 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             RESULT_VARIABLE lacks_release
             OUTPUT_QUIET ERROR_QUIET)
         set(old_server --old=$<$<NOT:$<BOOL:${lacks_release}>>:${PROJECT_SOURCE_DIR}/build/released-0.1.1/bin/blitzdb-server>)
+        if(TARGET blitzdb-cli)
+            blitzdb_add_script(integration 300 backup_groups ${run} tools/backup.py ${server} members cut_off clusters)
+            blitzdb_add_script(integration 300 backup_other_servers ${run} tools/backup.py ${server} ${old_server} other_servers)
+            blitzdb_add_script(integration 300 backup_campaign ${run} tools/backup_campaign.py ${server} --backups 3)
+        endif()
         blitzdb_add_script(integration 600 conversion ${run} replication/conversion.py ${server} ${old_server})
         blitzdb_add_script(
             integration 300 follower_reads ${run} replication/follower_reads.py ${server} ${old_server}
@@ -342,6 +347,10 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             endif()
             if(BLITZDB_HAS_LUA AND BLITZDB_HAS_GROUP)
                 blitzdb_add_script(integration 600 rdb_sync ${run} tools/rdb_sync.py ${cli} ${builds})
+            endif()
+            blitzdb_add_script(integration 300 backup ${run} tools/backup.py ${server})
+            if(BLITZDB_HAS_TLS)
+                blitzdb_add_script(integration 300 backup_tls ${run} tools/backup.py ${server} tls)
             endif()
         endif()
         blitzdb_add_script(

@@ -3,6 +3,7 @@ target_sources(
     blitzdb_server_core
     PRIVATE offloaded_scripts.c
             large_change.c
+            backups.c
             deferred.c
             publish.c
             script_store.c

@@ -27,6 +27,8 @@ static void notify(void *user, bool is_progress_only) {
     server->raft_notifications++;
     bzs_cluster_notify(server->cluster, is_progress_only);
     bzs_group_users_notify(server->group_users, is_progress_only);
+    if (server->backups.awaiting_raft > 0)
+        bzs_backups_wake(&server->backups);
     if (is_progress_only)
         bzs_workers_wake_for_sync(server);
     else

@@ -143,6 +143,7 @@ static void init_parts(struct bzs_server *server) {
     pthread_mutex_init(&server->commit_queue_mutex, NULL);
     bzs_link_init(&server->commit_queue.entries);
     bzs_cursors_init(&server->cursors);
+    bzs_backups_init(&server->backups);
     bzs_sentinel_init(&server->sentinel);
     bzs_hub_init(&server->hub, server->config);
     bzs_hub_watch_events(&server->hub, server->config->notify_events != 0);
@@ -274,6 +275,7 @@ blitzdb_status bzs_server_attach(struct bzs_server *server) {
 
 void bzs_server_stop(struct bzs_server *server) {
     atomic_store(&server->stopping, true);
+    bzs_backups_wake(&server->backups);
     bzs_workers_wake(server);
 }
 
@@ -344,6 +346,7 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
     bzs_deferred_truncate(&server->commit_queue, 0);
     pthread_mutex_destroy(&server->commit_queue_mutex);
     bzs_cursors_deinit(&server->cursors);
+    bzs_backups_deinit(&server->backups);
     bzs_sentinel_deinit(&server->sentinel);
     if (server->raft_status != NULL)
         bzs_raft_status_deinit(server->raft_status);

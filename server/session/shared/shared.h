@@ -34,6 +34,7 @@
 #include "jobs/syncer.h"
 #include "pubsub/hub.h"
 #include "raft/consensus/raft_status.h"
+#include "session/shared/backups.h"
 #include "settings/config.h"
 #include "telemetry/counters.h"
 #include "telemetry/messages.h"
@@ -96,13 +97,6 @@ struct bzs_sentinel {
     struct bzs_sentinel_master master;
     struct bzs_job failover_job;
     _Atomic uint64_t failover_term; /**< the term that the job is to end, or 0 if the job is idle */
-};
-
-/** The statistics of the backups that clients request (backup/backup.h). */
-struct bzs_backups {
-    _Atomic unsigned running;
-    _Atomic uint64_t memory_bytes; /**< What the running backups hold: their read views and their output. */
-    _Atomic uint64_t completed, failed;
 };
 
 /** The server. */

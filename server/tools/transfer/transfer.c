@@ -94,6 +94,8 @@ static const struct {
     {BZX_OPTION_CHOICE,
      "  -n KEYSPACE                only this keyspace (database number); the default is all\n"
      "  --pattern GLOB             only keys that match, such as 'user:*'\n"},
+    {BZX_OPTION_OUTPUT | BZX_OPTION_FROM,
+     "  --scan                     read BlitzDB key by key instead of as of one point in time\n"},
     {BZX_OPTION_PUT, "  --replace                  overwrite keys that exist in the target\n"
                      "  --skip-existing            keep keys that exist in the target\n"},
     {BZX_OPTION_STATE, "  --state FILE               file that records progress, for resuming\n"

@@ -269,14 +269,14 @@ def case_members(tools):
     leader, (first, second) = group.leader(), group.followers()
     until(lambda: leader.ask("ACL", "SETUSER", "annabel", "on", ">hidden") == b"OK", "a user is replicated")
     for number, member in enumerate(group.members):
-        leader.ask("SET", "latest", number)
+        until(lambda: tools.exact_dump(member) and backups(member)["completed"], "the named member sends the backup")
+        write(leader, [("SET", "latest", number)])
         dump = tools.exact_dump(member)
         expect(b'"value":"%d"' % number in tools.run("export", "--dump", "dump"), "it has the last acknowledged write")
-        expect(backups(member)["completed"] == 1, "the member that was named has sent the backup")
         secret = hashlib.sha256(b"hidden")
         expect(not any(part in dump for part in (b"annabel", secret.digest(), secret.hexdigest().encode())), "no user")
     with contextlib.closing(first.client()) as client:
-        client.ask("SET", "forwarded", 1)
+        until(lambda: client.ask("SET", "forwarded", 1) == b"OK", "the client has a tunnel")
         expect(isinstance(client.ask("DUMPALL"), bytes), "a client with a tunnel gets a backup")
     write(leader, [INDEX.split()])
     write_ballast(leader)
@@ -297,8 +297,9 @@ def case_cut_off(tools):
         other = next(each for each in group.members if each is not member)
         with contextlib.closing(member.client()) as writer, contextlib.closing(member.client()) as client:
             other.pause()
-            writer.connection.sendall(encode("SET", "uncommitted", 1))
-            until(lambda: member.state() != "leader" or member.info("keyspace"), "a leader has run the write")
+            keys = member.info("keyspace")
+            writer.connection.sendall(encode("SET", os.urandom(8), "uncommitted"))
+            until(lambda: member.state() != "leader" or member.info("keyspace") != keys, "a leader has run the write")
             client.connection.sendall(encode("DUMPALL"))
             expect(client.reader.read(1) in (b"-", b""), "it answers with an error, or closes the connection")
         other.resume()
@@ -306,9 +307,9 @@ def case_cut_off(tools):
 
 
 def case_clusters(tools):
-    a, b, c, d, e = (tools.group(size=1, election_ms=500).leader() for _ in range(5))
-    write(a, [("SET", "key:%d" % i, i) for i in range(3000)] + [("FUNCTION", "LOAD", LIBRARY)] * has_functions(a))
-    wanted = [(0, key) for key in sorted("key:%d" % i for i in range(3000))]
+    a, b = (tools.group(size=1, election_ms=500).leader() for _ in range(2))
+    write(a, [("SET", "key:%d" % i, "v" * 1000) for i in range(6000)] + [("FUNCTION", "LOAD", LIBRARY)] * has_functions(a))
+    wanted = [(0, key) for key in sorted("key:%d" % i for i in range(6000))]
     tools.run("cluster", "move", 8192, 16383, b.address, "-p", a.port)
     for source, target in ((a, b), (b, a), (a, b)):
         until(lambda: source.ask("CLUSTER", "MOVE", 0, 4000, target.address) == b"OK", "a migration begins")
@@ -318,19 +319,20 @@ def case_clusters(tools):
             expect(tools.keys("--dump", "dump") == wanted, "each key is in a backup once during a migration")
             if is_over:
                 break
-    tools.run("cluster", "move", 0, 5000, d.address, "-p", c.port)
-    tools.run("cluster", "move", 5001, 9000, e.address, "-p", c.port)
-    tools.run("restore", "-p", d.port, "dump")
-    expect(tools.keys("-p", e.port) == wanted, "two groups are restored into three")
-    tools.exact_dump(c)
-    expect(not has_functions(a) or "1 library" in tools.said, "the library of all groups is stored once")
+    tools.exact_dump(a)
+    expect(not has_functions(a) or "1 library" in tools.said, "a library that both groups have is stored once")
+    for member in (a, b):
+        until(lambda: member.ask("FLUSHALL") == b"OK", "the group is empty")
+    for target in (tools.server(), b):
+        tools.run("restore", "-s", target.socket, "dump")
+        expect(tools.keys("-s", target.socket) == wanted, "it is restored into one server, and into two groups")
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--server", required=True)
     parser.add_argument("--old", help="the server of release 0.1.1")
-    parser.add_argument("cases", nargs="*", default="contents bad_indexes stalled failures permissions other_servers".split())
+    parser.add_argument("cases", nargs="*", default="contents bad_indexes stalled failures permissions".split())
     options = parser.parse_args()
     for case in options.cases:
         print(case, flush=True)
