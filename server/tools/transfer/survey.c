@@ -63,10 +63,6 @@ static void add(struct bzx_survey *survey, const struct bzx_entry *entry, bool m
         survey->highest_keyspace = entry->keyspace;
 }
 
-void bzx_survey_add(struct bzx_survey *survey, const struct bzx_entry *entry) {
-    add(survey, entry, false);
-}
-
 /* Marks a key in a Bloom filter. Returns false if the key certainly comes for the first time. */
 static bool mark_seen(uint8_t *seen, const struct bzx_entry *entry) {
     uint32_t bit = blitzdb_crc32c(entry->keyspace, entry->key, entry->key_size) % SEEN_BITS;

@@ -24,9 +24,6 @@ struct bzx_survey {
     uint64_t slot_bytes[BLITZDB_SLOTS]; /**< `certain_bytes` for each slot */
 };
 
-/** Adds an entry. An entry that has expired is ignored. */
-void bzx_survey_add(struct bzx_survey *survey, const struct bzx_entry *entry);
-
 /** Reads a source to its end and adds the selected entries. A key that comes twice needs memory once. */
 bool bzx_survey_source(struct bzx_survey *survey, struct bzx_source *source, struct bzx_choice choice,
                        struct bzx_progress *progress, struct bzx_failure *failure);

@@ -46,7 +46,7 @@ class Scene(contextlib.ExitStack):
         return self.stopped_later(RedisProcess(*arguments, program=self.options.redis, **more))
 
     def group(self, *arguments, size=1, **more):
-        return self.enter_context(Group(self.options.server, *arguments, size=size, election_ms=500, **more))
+        return self.enter_context(Group(self.options.server, *arguments, size=size, election_ms=1000, **more))
 
     def command(self, *words):
         return [str(word) for word in (self.cli, *words)]
@@ -207,15 +207,16 @@ def case_plain_user(scene):
 def case_interrupted(scene):
     """Ctrl-C ends both programs of a pipe, and the end of the input must not be taken for the end of the data."""
     target = scene.blitzdb()
-    process = scene.piped_import("-s", target.socket)
-    process.stdin.write(lines(range(2000)))
-    process.stdin.flush()
-    until(lambda: ask(target, ("DBSIZE",)) != [0], "keys arrive")
-    process.send_signal(signal.SIGSTOP)
-    os.waitid(os.P_PID, process.pid, os.WSTOPPED | os.WNOWAIT)
-    process.stdin.close()
-    process.send_signal(signal.SIGINT)
-    process.send_signal(signal.SIGCONT)
+    target.process.send_signal(signal.SIGSTOP)  # SIGINT then arrives before the tool reads, and interrupts no read.
+    os.waitid(os.P_PID, target.process.pid, os.WSTOPPED | os.WNOWAIT)
+    try:
+        process = scene.piped_import("-s", target.socket, "--connect-timeout", TIMEOUT_S)
+        files = Path("/proc/%d/fd" % process.pid)
+        until(lambda: any(file.is_socket() for file in files.iterdir()), "the tool connects")
+        process.send_signal(signal.SIGINT)
+        process.stdin.close()
+    finally:
+        target.process.send_signal(signal.SIGCONT)
     same("the status", process.wait(TIMEOUT_S), 130)
 
 
