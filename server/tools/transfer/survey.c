@@ -83,7 +83,7 @@ bool bzx_survey_source(struct bzx_survey *survey, struct bzx_source *source, str
         if ((step = source->next(source, &entry, failure)) != BZX_STEP_ENTRY)
             break;
         if (bzx_choice_has(choice, &entry))
-            add(survey, &entry, mark_seen(seen, &entry));
+            add(survey, &entry, !survey->has_unique_keys && mark_seen(seen, &entry));
         if (read % 256 == 0)
             bzx_progress_show(progress, read, survey->certain_bytes);
     }

@@ -15,6 +15,7 @@ struct bzx_survey {
     unsigned possible_keyspace; /**< the highest keyspace that may have keys which match the pattern */
     bool is_estimate;           /**< it comes from what a server reports, and not from the entries */
     bool is_quiet;              /**< set by the caller: notices about versions and modules are not printed */
+    bool has_unique_keys;       /**< set by the caller: no key comes twice, which makes the survey faster */
     uint64_t keys;
     uint64_t certain_bytes;   /**< no server can store the keys in less memory than this */
     uint64_t likely_bytes;    /**< an estimate of the memory that the keys need */

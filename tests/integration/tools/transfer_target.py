@@ -62,7 +62,8 @@ class Scene(contextlib.ExitStack):
     def piped_import(self, *words):
         """Starts an import of the JSON lines that the test writes to it."""
         command = self.command("import", "--jsonl", "-", "--no-state", *words)
-        process = self.enter_context(subprocess.Popen(command, stdin=subprocess.PIPE, stderr=subprocess.PIPE, text=True))
+        pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.DEVNULL, "stderr": subprocess.PIPE}
+        process = self.enter_context(subprocess.Popen(command, text=True, **pipes))
         self.callback(process.kill)
         return process
 
@@ -318,6 +319,12 @@ def case_cluster(scene):
     ask(target, ("MSET", "bar", 1, "foo", 1))
     between = ("import", "--verify", "--from", "redis://127.0.0.1:%d" % masters[0].port, "-s", target.socket)
     scene.run(*between, says="verified 2 keys")
+    for master, tag in zip(masters, ("{bar}", "{foo}")):
+        ask(master, *[("SET", tag + key, value) for _, key, value in strings(300, 10000)])
+    small = scene.blitzdb("--maxmemory", "4mb")
+    scene.run("import", *between[2:4], "-s", small.socket, status=1, says="at least 5.7 MiB")
+    for master, tag in zip(masters, ("{bar}", "{foo}")):
+        ask(master, ("DEL", *[tag + key for _, key, _ in strings(300)]))
     ask(target, ("SET", "foo", 2), ("SELECT", 1), ("SET", "bar", 1))
     same("the differences", differences(scene.run(*between, status=5)),
          {"foo": "string with other contents", "bar": "string only in the target"})

@@ -87,6 +87,7 @@ bool bzx_preflight(struct bzx_options *options, struct bzx_source *source, struc
     if (survey == NULL)
         return bzx_fail_memory(failure);
     survey->is_quiet = options->is_quiet;
+    survey->has_unique_keys = options->rdb != NULL || options->aof != NULL;
     bool is_fit = options->has_from ? survey_server(survey, options, deployment, failure)
                                     : source->rewind == NULL || survey_file(survey, options, source, failure);
     is_fit = is_fit && (deployment != NULL ? bzx_target_check(deployment, survey, options->mode, failure)

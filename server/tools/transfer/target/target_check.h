@@ -2,12 +2,8 @@
  * @file
  * @brief The checks that an import makes before it changes a server or a deployment of several groups.
  *
- *     bzx_survey_server(&survey, source_client, choice, &failure);    (once for each master of the source)
- *     bzx_target_read_baseline(deployment, &baseline, &failure);
- *     bzx_target_check(deployment, &survey, mode, &failure);
- *     sink = bzx_routing_sink(deployment, mode, &tally, &failure);
- *     ...
- *     bzx_target_report_evictions(deployment, &baseline, &tally);
+ * The baseline is read first. preflight.h then surveys the source and calls bzx_target_check(), and evictions
+ * are reported after the run.
  */
 #ifndef BLITZDB_TRANSFER_TARGET_CHECK_H
 #define BLITZDB_TRANSFER_TARGET_CHECK_H
