@@ -5,6 +5,7 @@
 """
 
 import argparse
+import concurrent.futures
 import contextlib
 import json
 import os
@@ -45,8 +46,11 @@ class Scene(contextlib.ExitStack):
     def redis(self, *arguments, **more):
         return self.stopped_later(RedisProcess(*arguments, program=self.options.redis, **more))
 
-    def group(self, *arguments, size=1, **more):
-        return self.enter_context(Group(self.options.server, *arguments, size=size, election_ms=1000, **more))
+    def groups(self, sizes, *arguments, **more):
+        """Starts the groups at the same time, because each spends an election timeout on its start."""
+        groups = [Group(self.options.server, *arguments, size=size, election_ms=1000, **more) for size in sizes]
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            return list(pool.map(self.enter_context, groups))
 
     def command(self, *words):
         return [str(word) for word in (self.cli, *words)]
@@ -99,7 +103,7 @@ def differences(done):
 
 def case_groups(scene):
     """Keys go to the owners of their slots, libraries go everywhere, and other databases are refused beforehand."""
-    source, one, two = scene.redis(), scene.group().leader(), scene.group().leader()
+    source, (one, two) = scene.redis(), (group.leader() for group in scene.groups([1, 1]))
     scene.move(8192, 16383, one, two)
     ask(source, *strings(500), ("SET", "huge", "x" * (2 << 20)), ("FUNCTION", "LOAD", LIBRARY % ("lib", "lib", 1)))
     for key in ("large", "{tag}large", "odd}{", ""):
@@ -122,8 +126,8 @@ def case_groups(scene):
 
 def case_changes(scene):
     """While the import waits for its input, the leader dies, and then the group joins a cluster and gives away slots."""
-    first, other, part = scene.group(size=3), scene.group().leader(), 3000
-    leader = first.leader()
+    first, second = scene.groups([3, 1])
+    leader, other, part = first.leader(), second.leader(), 3000
     process = scene.piped_import("-p", first.followers()[0].port, "--connect-timeout", TIMEOUT_S)
 
     def feed(number, is_there):
@@ -153,7 +157,7 @@ def case_tls(scene):
 
     files, source = scene.enter_context(Certificates()), scene.blitzdb()
     guards = ("--requirepass", "secret", "--group-secret", "x" * 16)
-    one, two = (scene.group(*guards, member=Guarded).leader() for _ in range(2))
+    one, two = (group.leader() for group in scene.groups([1, 1], *guards, member=Guarded))
     at = ("-p", one.port, "--cacert", files.ca, "-a", "secret")
     scene.run("cluster", "move", 0, 8191, two.address, *at)
     ask(source, *strings(100))
