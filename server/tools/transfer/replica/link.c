@@ -209,8 +209,8 @@ struct bzx_link_status bzx_link_status(struct bzx_link *link) {
     return status;
 }
 
-static bool read_offset(struct bzx_link *link, const struct bzt_reply *info, uint64_t *offset_out,
-                        struct bzt_error *error) {
+static bool read_offset(struct bzx_link *link, const struct bzx_link_status *before,
+                        const struct bzt_reply *info, uint64_t *offset_out, struct bzt_error *error) {
     const char *name = bzt_client_name(link->observer);
     char id[BZX_REPLICATION_ID_SIZE];
     if (info->type != BZT_BULK)
@@ -219,19 +219,20 @@ static bool read_offset(struct bzx_link *link, const struct bzt_reply *info, uin
     bzt_info_text(info->text, "master_replid", id, sizeof id);
     if (id[0] == '\0')
         return bzt_error_set(error, "%s does not report its replication offset", name);
-    if (!bzx_receiver_confirm_id(link->receiver, link->full_syncs, id))
+    if (!bzx_receiver_confirm_id(link->receiver, before, id) || before->full_syncs != link->full_syncs)
         return bzt_error_set(error, "the link to %s has yet to be synchronized", name);
     *offset_out = bzt_info_number(info->text, "master_repl_offset");
     return true;
 }
 
 bool bzx_link_master_offset(struct bzx_link *link, uint64_t *offset_out, struct bzt_error *error) {
+    const struct bzx_link_status before = bzx_receiver_status(link->receiver);
     if (link->observer == NULL)
         link->observer = bzx_topology_connect(link->topology, link->shard, -1, error);
     if (link->observer == NULL)
         return false;
     struct bzt_reply *info = bzt_client_call(link->observer, error, "INFO", "replication", NULL);
-    bool is_read = info != NULL && read_offset(link, info, offset_out, error);
+    bool is_read = info != NULL && read_offset(link, &before, info, offset_out, error);
     bzt_reply_destroy(info);
     /* A master that was replaced may not know it yet, so a source with failover is looked up every time. */
     if (!is_read || bzx_topology_kind(link->topology) != BZX_TOPOLOGY_SINGLE) {

@@ -373,11 +373,13 @@ void bzx_receiver_acknowledge(struct bzx_receiver *receiver, uint64_t full_syncs
         (void)eventfd_write(receiver->wake_fd, 1);
 }
 
-bool bzx_receiver_confirm_id(struct bzx_receiver *receiver, uint64_t full_syncs, const char *id) {
+bool bzx_receiver_confirm_id(struct bzx_receiver *receiver, const struct bzx_link_status *before,
+                             const char *id) {
     pthread_mutex_lock(&receiver->mutex);
     bool is_same = strcmp(id, receiver->id) == 0;
-    bool is_current = full_syncs == receiver->status.full_syncs;
-    if (!is_same && receiver->is_streaming) {
+    bool is_current = before->full_syncs == receiver->status.full_syncs &&
+                      before->partial_syncs == receiver->status.partial_syncs;
+    if (!is_same && is_current && receiver->is_streaming) {
         atomic_store(&receiver->must_reconnect, true);
         (void)eventfd_write(receiver->wake_fd, 1);
     }

@@ -40,10 +40,12 @@ void bzx_receiver_acknowledge(struct bzx_receiver *receiver, uint64_t full_syncs
                               bool is_urgent);
 
 /**
- * Returns true if the consumer's stream is the one with the replication id of the current master. If the
- * receiver still reads from a former master, it reconnects.
+ * Returns true if the receiver reads the stream with the replication id that the current master has reported.
+ * If it still reads from a former master, it reconnects.
+ * @param before the status before the master was asked; a later sync makes the master's answer obsolete
  */
-bool bzx_receiver_confirm_id(struct bzx_receiver *receiver, uint64_t full_syncs, const char *id);
+bool bzx_receiver_confirm_id(struct bzx_receiver *receiver, const struct bzx_link_status *before,
+                             const char *id);
 
 /** Returns the status, without the spooled bytes. */
 struct bzx_link_status bzx_receiver_status(struct bzx_receiver *receiver);

@@ -159,7 +159,7 @@ static bool discover(struct bzx_topology *topology, struct bzt_endpoint *endpoin
     topology->login.protocol = 2;
     topology->login.database = 0;
     topology->login.read_timeout_ms =
-        endpoint->read_timeout_ms > 0 ? endpoint->read_timeout_ms : QUESTION_TIMEOUT_MS;
+        endpoint->read_timeout_ms > QUESTION_TIMEOUT_MS ? endpoint->read_timeout_ms : QUESTION_TIMEOUT_MS;
     struct bzt_client *client = log_in(topology, &error);
     if (client == NULL)
         return bzt_interrupted() ? bzx_fail_stopped(failure)
