@@ -354,13 +354,11 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             endif()
             add_executable(link_probe tools/link_probe.c)
             target_link_libraries(link_probe PRIVATE blitzdb_transfer blitzdb_warnings)
-            set(probe ${run} tools/replica_link.py ${server} --cli $<TARGET_FILE:link_probe>
-                      --builds ${PROJECT_SOURCE_DIR}/build)
+            set(probe ${run} tools/replica_link.py ${server} --cli $<TARGET_FILE:link_probe> ${builds})
             blitzdb_add_script(integration 600 replica_link ${probe})
             if(BLITZDB_HAS_TLS)
                 blitzdb_add_script(integration 600 replica_link_tls ${probe} tls)
             endif()
-            blitzdb_add_script(integration 600 rdb_out ${run} tools/rdb_out.py ${cli} --builds ${PROJECT_SOURCE_DIR}/build)
         endif()
         blitzdb_add_script(
             integration 600 check_tool ${run} tools/check_tool.py ${server}

@@ -235,7 +235,18 @@ def cluster_failover_and_migration(place):
     same("the continued stream", probe.ask(), ["command 0 b 2"])
     same("the new id", probe.id, [cluster.replica.client.info("replication")["master_replid"]])
 
-    cluster.begin_migration("a")
+    source, target = cluster.masters[2], cluster.masters[1]
+    slot = cluster.begin_migration("a")
+    probe.expect_failure("migrated slots")
+    for master in (source, target):
+        master.client.ask("CLUSTER", "SETSLOT", slot, "STABLE")
+    Probe(place, "-u", source.url).expect_failure("does not own", "--cluster fix")
+
+    target.client.ask("FLUSHALL")
+    probe = Probe(place, "-u", source.url)
+    probe.ask()
+    same("an atomic migration", source.client.ask("CLUSTER", "MIGRATESLOTS", "SLOTSRANGE", slot, slot, "NODE", target.id), b"OK")
+    until(lambda: b"success" in source.client.ask("CLUSTER", "GETSLOTMIGRATIONS")[0], "the slot has moved")
     probe.expect_failure("migrated slots")
 
 

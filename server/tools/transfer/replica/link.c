@@ -91,8 +91,16 @@ static void take_position(struct bzx_link *link, unsigned kind) {
 
 /*
  * A key that moves between masters is deleted in one stream and restored in another. The streams have no
- * common order, so the deletion could be applied last.
+ * common order, so the deletion could be applied last. MIGRATE is replicated as RESTORE-ASKING, and the
+ * atomic migrations of Redis 8.4 and Valkey 9 as the other two commands.
  */
+static bool is_migration(const struct bzx_link_command *command) {
+    const struct bzs_slice name = command->argv[0];
+    return bzs_slice_is(name, "restore-asking") || bzs_slice_is(name, "trimslots") ||
+           (bzs_slice_is(name, "cluster") && command->argc > 1 &&
+            bzs_slice_is(command->argv[1], "syncslots"));
+}
+
 static enum bzx_link_event inspect(struct bzx_link *link, const struct bzx_link_command *command,
                                    struct bzx_failure *failure) {
     if (command->is_control && command->argc > 1 && bzs_slice_is(command->argv[1], "getack")) {
@@ -100,7 +108,7 @@ static enum bzx_link_event inspect(struct bzx_link *link, const struct bzx_link_
         if (link->first_getack == 0)
             link->first_getack = command->end_offset;
     }
-    if (bzx_topology_count(link->topology) == 1 || !bzs_slice_is(command->argv[0], "restore-asking"))
+    if (bzx_topology_kind(link->topology) != BZX_TOPOLOGY_CLUSTER || !is_migration(command))
         return BZX_LINK_COMMAND;
     (void)bzx_topology_fail_changed(bzx_topology_name(link->topology, link->shard), failure);
     return BZX_LINK_FAILED;
@@ -160,6 +168,15 @@ static enum bzx_step next_entry(struct bzx_source *source, struct bzx_entry *ent
     if (link->rdb_state == RDB_NONE)
         return BZX_STEP_END;
     enum bzx_step step = bzx_rdb_stream_next(&link->rdb, entry_out, failure);
+    if (step == BZX_STEP_ENTRY && entry_out->type != BZX_TYPE_LIBRARY &&
+        bzx_topology_shard_of(link->topology, entry_out->key, entry_out->key_size) != link->shard) {
+        (void)bzx_fail(
+            failure, BZX_EXIT_FAILED,
+            "%.300s holds keys of slots that it does not own; wait until the resharding has ended, or "
+            "repair the cluster with redis-cli --cluster fix",
+            link->rdb.name);
+        return BZX_STEP_FAILED;
+    }
     if (step == BZX_STEP_END) {
         link->commands.keyspace = link->rdb.reader.file.stream_keyspace;
         link->rdb_state = RDB_NONE;
