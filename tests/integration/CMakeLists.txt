@@ -339,8 +339,6 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             blitzdb_add_script(
                 integration 600 transfer_8 ${run} tools/transfer.py ${cli}
                 --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server unknown_type)
-            blitzdb_add_script(
-                integration 600 import_sources ${run} tools/import_sources.py ${cli} --builds ${PROJECT_SOURCE_DIR}/build)
             set(builds --builds ${PROJECT_SOURCE_DIR}/build)
             if(BLITZDB_HAS_LUA)
                 blitzdb_add_script(integration 600 rdb_out ${run} tools/rdb_out.py ${cli} ${builds})
@@ -351,6 +349,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             blitzdb_add_script(integration 300 backup ${run} tools/backup.py ${server})
             if(BLITZDB_HAS_TLS)
                 blitzdb_add_script(integration 300 backup_tls ${run} tools/backup.py ${server} tls)
+            endif()
+            if(BLITZDB_HAS_LUA)
+                blitzdb_add_script(integration 600 import_sources ${run} tools/import_sources.py ${cli} ${builds})
             endif()
             add_executable(link_probe tools/link_probe.c)
             target_link_libraries(link_probe PRIVATE blitzdb_transfer blitzdb_warnings)

@@ -67,7 +67,7 @@ TOOL_FOLDERS = {
     "top": ("common",),
     "transfer": ("common", "check", "server/process/replay.h", "server/protocol/rdb/cursor.h",
                  "server/protocol/rdb/rdb_file.h", "server/protocol/rdb/libraries.h", "server/protocol/rdb/rdb_writer.h",
-                 "server/protocol/dump/dump_format.h", "server/protocol/dump/index_list.h"),
+                 "server/protocol/dump/dump_format.h", "server/protocol/dump/index_list.h", "server/protocol/resp.h"),
 }
 TEXT_SUFFIXES = ".c .cc .h .hpp .py .sh .js .mjs .cjs .ts .lua .txt .cmake .in .md".split()
 SOURCE_FOLDERS = ("include", "lib", "server", "examples", "tests")

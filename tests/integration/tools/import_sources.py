@@ -11,9 +11,9 @@ import os
 import signal
 import subprocess
 import sys
-import time
 
 sys.dont_write_bytecode = True
+from group_process import until  # noqa: E402
 from rdb_out import LIBRARY, main, program  # noqa: E402
 from redis_process import RedisProcess  # noqa: E402
 from server_process import TIMEOUT_S, free_port  # noqa: E402
@@ -26,13 +26,6 @@ CASES = []
 def case(function):
     CASES.append(function)
     return function
-
-
-def until(condition, what):
-    deadline = time.monotonic() + TIMEOUT_S
-    while not condition():
-        expect(time.monotonic() < deadline, "waited in vain until " + what)
-        time.sleep(0.02)
 
 
 def expect_said(place, *parts):

@@ -13,7 +13,8 @@ import time
 
 sys.dont_write_bytecode = True
 from certificates import Certificates  # noqa: E402
-from import_sources import Cluster, Sentinel, start_redis, until  # noqa: E402
+from group_process import until  # noqa: E402
+from import_sources import Cluster, Sentinel, start_redis  # noqa: E402
 from rdb_out import main  # noqa: E402
 from server_process import TIMEOUT_S, free_port  # noqa: E402
 from transfer_data import same  # noqa: E402

@@ -104,14 +104,14 @@ Test(cluster_nodes, reads_addresses_and_slots) {
     const struct bzs_slice text =
         bzs_slice_of("a :0@0 master,noaddr - 0 0 1 disconnected 0\n"
                      "b ::1:7001@17001 master - 0 0 2 connected 1-8 16383\n"
-                     "c 10.0.0.3:7002@17002,c.example myself,master - 0 0 3 connected 9\n");
+                     "c 10.0.0.3:7002@17002,c.example.org myself,master - 0 0 3 connected 9\n");
     for (int prefers_hostnames = 0; prefers_hostnames < 2; prefers_hostnames++) {
         struct bzx_cluster_nodes *nodes = bzx_cluster_nodes_parse(text, prefers_hostnames);
         cr_assert_eq(nodes->owners[0], BZX_NO_NODE);
         cr_assert_eq(nodes->owners[9], nodes->myself);
         cr_assert_str_eq(nodes->servers.addresses[nodes->owners[16383]].host, "::1");
         cr_assert_str_eq(nodes->servers.addresses[nodes->myself].host,
-                         prefers_hostnames ? "c.example" : "10.0.0.3");
+                         prefers_hostnames ? "c.example.org" : "10.0.0.3");
         bzx_cluster_nodes_destroy(nodes);
     }
 }
