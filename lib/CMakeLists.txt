@@ -15,6 +15,7 @@ set(folders
     snapshot
     recovery
     check
+    history
     write
     collections
     streams

@@ -40,9 +40,9 @@
 #include <blitzdb/open.h>    /* open, close, keyspaces, free */
 #include <blitzdb/options.h> /* how a database is opened */
 #include <blitzdb/read.h>
-#include <blitzdb/read_view.h>    /* get, exists, mget, values in place */
-#include <blitzdb/status.h>  /* what a call answers, and what to do about it */
-#include <blitzdb/write.h>   /* set, del, increment, append, conditions */
+#include <blitzdb/read_view.h> /* get, exists, mget, values in place */
+#include <blitzdb/status.h>    /* what a call answers, and what to do about it */
+#include <blitzdb/write.h>     /* set, del, increment, append, conditions */
 
 /* Collections. */
 #include <blitzdb/collection.h> /* shared by all types: bulk calls, ranges, iteration */
@@ -93,6 +93,7 @@
 #include <blitzdb/events.h>       /* be told of created, expired and evicted keys */
 #include <blitzdb/eviction.h>     /* the memory limit */
 #include <blitzdb/format.h>       /* the format of the log, for older readers */
+#include <blitzdb/history.h>      /* point-in-time recovery */
 #include <blitzdb/large_change.h> /* keeping large changes from delaying other writes */
 #include <blitzdb/rdb.h>          /* values in RDB files, for tools */
 #include <blitzdb/snapshot.h>     /* snapshots, copies of a running database */

@@ -19,6 +19,7 @@ target_sources(
             db_hyperloglog.c
             db_lcs.c
             db_batch.c
+            db_history.c
             db_txn.c
             db_value.c
             db_piece_apply.c

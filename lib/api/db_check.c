@@ -169,7 +169,7 @@ static blitzdb_status copy(struct inspection *inspection, const char *out_path) 
     status = collect(inspection, salvage);
     if (status == BLITZDB_OK) {
         bzd_error_clear(error); /* that was about reading; from here on it is about writing */
-        status = bzd_salvage_write(&salvage->store, out_path, error);
+        status = bzd_salvage_write(&salvage->store, out_path, NULL, NULL, error);
     }
     bzd_salvage_deinit(salvage);
     bzd_free(&inspection->env, salvage);

@@ -294,6 +294,7 @@ static blitzdb_status open_core(struct bzd_core *core, const char *path, const b
         (void)bzd_error_set(options->error, status, 0, "preparing snapshots");
         goto err_log;
     }
+    bzd_retention_resume(&core->checkpoint.retention, core->recovered.history);
     if (options->background == BLITZDB_BACKGROUND_THREAD)
         status = bzd_upkeep_start(core);
     if (status == BLITZDB_OK)
@@ -408,6 +409,7 @@ blitzdb_status blitzdb_close(blitzdb *db) {
         status = bzd_log_seal(&core->log, &is_sealed);
     if (is_sealed)
         seal_manifest(core);
+    bzd_retention_finish(&core->checkpoint.retention);
     bzd_indexes_close(core);
     bzd_buffer_deinit(&core->replica.arrived);
     bzd_buffer_deinit(&core->proposal.wal_group);

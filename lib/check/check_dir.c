@@ -8,6 +8,7 @@
 #include "check/check.h"
 #include "os/path.h"
 #include "os/temporary.h"
+#include "snapshot/history_files.h"
 #include "snapshot/manifest.h"
 #include "snapshot/snapshot_format.h"
 
@@ -18,6 +19,7 @@ struct visit {
     struct bzd_listing snapshots;
     struct bzd_listing segments;
     bool has_manifest; /**< and it is valid */
+    bool keeps_history;
 };
 
 /** Size of a file, 0 if it cannot be had. */
@@ -184,13 +186,18 @@ static int note_leftover(void *caller, const char *name) {
     uint64_t number;
     if (strcmp(name, BZD_LOCK_NAME) == 0 || strcmp(name, BZD_MANIFEST_NAME) == 0)
         return 0;
-    if (bzd_name_number(name, BZD_WAL_NAME_PREFIX, "", &number)) {
-        if (!is_read(visit, number))
+    if (strcmp(name, BZD_HISTORY_NAME) == 0) {
+        bzd_check_note(visit->check, name, 0, 0,
+                       "older snapshots and segments are kept for point-in-time recovery; not read");
+    } else if (bzd_name_number(name, BZD_WAL_NAME_PREFIX, "", &number)) {
+        if (!is_read(visit, number) && !(visit->keeps_history && number < plan->log_start))
             bzd_check_note(visit->check, name, 0, 0, "a segment that is not needed any more; not read");
-    } else if (bzd_name_number(name, BZD_WAL_SPARE_PREFIX, "", &number)) {
-        return 0; /* kept on purpose; it holds nothing */
+    } else if (bzd_name_number(name, BZD_WAL_SPARE_PREFIX, "", &number) ||
+               bzd_name_number(name, BZD_TIMES_NAME_PREFIX, "", &number)) {
+        return 0; /* kept on purpose; it holds no data */
     } else if (bzd_name_number(name, BZD_SNAPSHOT_NAME_PREFIX, "", &number)) {
-        if (!plan->has_snapshot || number != plan->snapshot_serial)
+        if (!plan->has_snapshot || number > plan->snapshot_serial ||
+            (number < plan->snapshot_serial && !visit->keeps_history))
             bzd_check_note(visit->check, name, 0, 0, "a snapshot that is not the one in use; not read");
     } else if (bzd_name_number(name, BZD_SNAPSHOT_NAME_PREFIX, BZD_TEMPORARY_SUFFIX, &number) ||
                strcmp(name, BZD_MANIFEST_NAME BZD_TEMPORARY_SUFFIX) == 0) {
@@ -217,6 +224,7 @@ static blitzdb_status read_all(struct visit *visit) {
         status = bzd_check_log(check, &visit->plan, &visit->segments);
     if (status != BLITZDB_OK)
         return status;
+    visit->keeps_history = size_of(check, BZD_HISTORY_NAME) > 0;
     int failure = check->env->list_dir(check->env->user, check->dir, note_leftover, visit);
     if (failure != 0)
         return bzd_error_set(check->options.error, bzd_status_of_errno(failure), failure, "listing %s",

@@ -5,7 +5,6 @@
 
 #include "base/error.h"
 #include "snapshot/backup.h"
-#include "snapshot/collect.h"
 #include "store/apply.h"
 
 /** The snapshot of a new database. */
@@ -82,8 +81,16 @@ blitzdb_status bzd_salvage_check_empty(const blitzdb_env *env, const char *dir, 
     return bzd_error_set(error, bzd_status_of_errno(failure), failure, "listing %s", dir);
 }
 
-static blitzdb_status write_snapshot(struct bzd_store *store, const char *dir, const uint8_t *database_id,
+/** A store that is being written. */
+struct output {
+    struct bzd_store *store;
+    bzd_collect_pause_fn pause;
+    void *user;
+};
+
+static blitzdb_status write_snapshot(const struct output *output, const char *dir, const uint8_t *database_id,
                                      blitzdb_error *error) {
+    struct bzd_store *store = output->store;
     const blitzdb_env *env = store->env;
     struct bzd_snapshot_info info = {.serial = FIRST_SERIAL,
                                      .keyspace_map = bzd_keyspaces_header_map(&store->keyspaces),
@@ -93,7 +100,7 @@ static blitzdb_status write_snapshot(struct bzd_store *store, const char *dir, c
     memset(&writer, 0, sizeof writer);
     blitzdb_status status = bzd_snapshot_writer_begin(&writer, env, dir, &info, error);
     if (status == BLITZDB_OK)
-        status = bzd_collect(&writer, store, NULL, NULL, NULL, error);
+        status = bzd_collect(&writer, store, NULL, output->pause, output->user, error);
     if (status == BLITZDB_OK)
         status = bzd_snapshot_writer_finish(&writer, 0, error);
     bzd_snapshot_writer_deinit(&writer);
@@ -101,25 +108,27 @@ static blitzdb_status write_snapshot(struct bzd_store *store, const char *dir, c
 }
 
 /** Writes snapshot and MANIFEST into a directory that was begun. */
-static blitzdb_status write_all(struct bzd_store *store, struct bzd_backup *backup, blitzdb_error *error) {
-    const blitzdb_env *env = store->env;
+static blitzdb_status write_all(const struct output *output, struct bzd_backup *backup,
+                                blitzdb_error *error) {
+    const blitzdb_env *env = backup->env;
     /* A log from 0 to 0: the database is as it was closed without one, and the next open may begin one. */
     struct bzd_manifest manifest = {.has_snapshot = true, .snapshot_serial = FIRST_SERIAL};
     int failure = env->random(env->user, manifest.database_id, sizeof manifest.database_id);
     if (failure != 0)
         return bzd_error_set(error, BLITZDB_IO, failure, "reading random bytes for the database id");
-    blitzdb_status status = write_snapshot(store, backup->dir, manifest.database_id, error);
+    blitzdb_status status = write_snapshot(output, backup->dir, manifest.database_id, error);
     return status == BLITZDB_OK ? bzd_backup_publish(backup, &manifest, error) : status;
 }
 
-blitzdb_status bzd_salvage_write(struct bzd_store *store, const char *dir, blitzdb_error *error) {
+blitzdb_status bzd_salvage_write(struct bzd_store *store, const char *dir, bzd_collect_pause_fn pause,
+                                 void *user, blitzdb_error *error) {
     struct bzd_backup backup;
     blitzdb_status status = bzd_backup_begin(&backup, store->env, dir, error);
     if (status != BLITZDB_OK)
         return status;
     status = bzd_salvage_check_empty(store->env, dir, error);
     if (status == BLITZDB_OK)
-        status = write_all(store, &backup, error);
+        status = write_all(&(struct output){store, pause, user}, &backup, error);
     bzd_backup_end(&backup);
     return status;
 }

@@ -10,6 +10,7 @@
 #define BZD_SALVAGE_H
 
 #include "check/check.h"
+#include "snapshot/collect.h"
 #include "store/store.h"
 
 /** The data that a salvage has collected. It is large, and belongs on the heap. */
@@ -34,7 +35,8 @@ blitzdb_status bzd_salvage_take(void *salvage, const struct bzd_record *record);
 /** CONDITION_FAILED: there is something in the directory. An absent one is fine. */
 blitzdb_status bzd_salvage_check_empty(const blitzdb_env *env, const char *dir, blitzdb_error *error);
 /** Makes the directory if it is not there, looks again that it is empty, and writes the database into it.
- * After a failure it keeps a lock file and nothing else. */
-blitzdb_status bzd_salvage_write(struct bzd_store *store, const char *dir, blitzdb_error *error);
+ * After a failure it keeps a lock file and nothing else. `pause` may be NULL. */
+blitzdb_status bzd_salvage_write(struct bzd_store *store, const char *dir, bzd_collect_pause_fn pause,
+                                 void *user, blitzdb_error *error);
 
 #endif

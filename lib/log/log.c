@@ -1,6 +1,7 @@
 #include "log/log.h"
 
 #include "base/alloc.h"
+#include "base/error.h"
 
 enum {
     LARGE_RECORD_BYTES = 256 << 10,
@@ -160,6 +161,18 @@ static size_t kept_capacity(const struct bzd_log *log, const struct bzd_buffer *
     return buffer->capacity <= log->keep_max ? buffer->capacity : 0;
 }
 
+/** Writes the group, and repeats that as long as room can be made on a full disk. The mutex is not held. */
+static blitzdb_status write_or_free_space(struct bzd_log *log, blitzdb_error *error) {
+    for (;;) {
+        blitzdb_status status =
+            bzd_wal_writer_write(&log->writer, log->group.data, log->group.size, log->group_records, error);
+        if (status != BLITZDB_NO_SPACE || log->writer.sync_failed || log->make_room == NULL ||
+            !log->make_room(log->make_room_user))
+            return status;
+        bzd_error_clear(error);
+    }
+}
+
 /** Hands the group to the file. The mutex is held at call and return, not during the work. */
 static blitzdb_status write_group(struct bzd_log *log, blitzdb_error *error) {
     if (log->group.size == 0)
@@ -172,8 +185,7 @@ static blitzdb_status write_group(struct bzd_log *log, blitzdb_error *error) {
         return BLITZDB_LOG_FAILED;
     }
     bzd_mutex_release(&log->mutex);
-    blitzdb_status status =
-        bzd_wal_writer_write(&log->writer, log->group.data, log->group.size, log->group_records, error);
+    blitzdb_status status = write_or_free_space(log, error);
     if (status == BLITZDB_OK)
         bzd_buffer_clear(&log->group, log->keep_max);
     bzd_mutex_acquire(&log->mutex);

@@ -45,6 +45,9 @@ struct bzd_log {
     const struct bzd_logger *logger;
     uint64_t buffer_limit;                   /**< unwritten bytes at which writers wait at the door */
     struct bzd_key_positions *key_positions; /**< owned; NULL except in consensus mode */
+    /** Frees disk space for a WAL group, or returns false. It may be NULL. */
+    bool (*make_room)(void *user);
+    void *make_room_user;
     /* guarded by `mutex` */
     struct bzd_mutex mutex;
     struct bzd_buffer collecting;

@@ -270,6 +270,42 @@ static void report(const struct bzd_recovery_request *request, const struct bzd_
                      (unsigned long long)result->records);
 }
 
+/** Reads the limits of the history. Writes without a WAL would falsify a history, so such an open ends it. */
+static blitzdb_status resume_history(const struct bzd_recovery_request *request,
+                                     struct bzd_history_limits *limits) {
+    blitzdb_status status = bzd_history_limits_read(request->env, request->dir, limits, request->error);
+    if (status != BLITZDB_OK || (request->flags & BLITZDB_OPEN_NO_LOG) == 0)
+        return status;
+    bzd_times_remove_all(request->env, request->dir);
+    if (!bzd_history_is_kept(*limits))
+        return BLITZDB_OK;
+    *limits = (struct bzd_history_limits){0};
+    int failure = bzd_history_limits_write(request->env, request->dir, *limits);
+    if (failure != 0)
+        return bzd_error_set(request->error, bzd_status_of_errno(failure), failure,
+                             "removing " BZD_HISTORY_NAME " in %s", request->dir);
+    bzd_logger_write(request->logger, BLITZDB_LOG_WARNING, "history", "removed, because there is no WAL");
+    return BLITZDB_OK;
+}
+
+/** Removes what interrupted work has left. The files of a history are left to retention.h. */
+static void remove_leftovers(const struct bzd_recovery_request *request,
+                             const struct bzd_recovery_result *result) {
+    const struct bzd_manifest *manifest = &result->manifest;
+    bool logged = (request->flags & BLITZDB_OPEN_NO_LOG) == 0;
+    bzd_snapshot_remove_from(request->env, request->dir,
+                             manifest->has_snapshot ? manifest->snapshot_serial + 1 : 0);
+    if (!logged)
+        (void)bzd_wal_spare_remove_all(request->env, request->dir);
+    if (!bzd_history_is_kept(result->history)) {
+        bzd_history_remove_before(request->env, request->dir,
+                                  manifest->has_snapshot ? manifest->snapshot_serial : 0);
+        bzd_wal_remove_before(request->env, request->dir, manifest->log_start,
+                              logged ? request->log_segment_bytes : 0);
+    }
+    bzd_manifest_remove_temporary(request->env, request->dir);
+}
+
 static blitzdb_status open_existing(const struct bzd_recovery_request *request, struct bzd_store *store,
                                     struct bzd_wal_writer *writer, struct bzd_recovery_result *result) {
     struct bzd_wal_tail tail;
@@ -280,20 +316,15 @@ static blitzdb_status open_existing(const struct bzd_recovery_request *request, 
         (result->manifest.has_snapshot || result->records > 0))
         return bzd_error_set(request->error, BLITZDB_CONDITION_FAILED, 0, "%s holds a database already",
                              request->dir);
-    status = sync_names(request);
+    status = resume_history(request, &result->history);
+    if (status == BLITZDB_OK)
+        status = sync_names(request);
     if (status == BLITZDB_OK)
         status = go_on(request, writer, &result->manifest, &tail);
     if (status != BLITZDB_OK)
         return status;
     result->truncated_bytes = tail.torn_bytes;
-    bzd_snapshot_remove_others(request->env, request->dir,
-                               result->manifest.has_snapshot ? result->manifest.snapshot_serial : UINT64_MAX);
-    bool logged = (request->flags & BLITZDB_OPEN_NO_LOG) == 0;
-    if (!logged)
-        (void)bzd_wal_spare_remove_all(request->env, request->dir);
-    bzd_wal_remove_before(request->env, request->dir, result->manifest.log_start,
-                          logged ? request->log_segment_bytes : 0);
-    bzd_manifest_remove_temporary(request->env, request->dir);
+    remove_leftovers(request, result);
     if (tail.torn_bytes > 0)
         bzd_logger_write(request->logger, BLITZDB_LOG_WARNING, "recovery",
                          "cut %llu bytes of a torn write off the log at %llu",

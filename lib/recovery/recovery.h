@@ -14,6 +14,7 @@
 #include "base/logger.h"
 #include "log/wal_writer.h"
 #include "recovery/progress.h"
+#include "snapshot/history_files.h"
 #include "snapshot/manifest.h"
 #include "store/store.h"
 
@@ -33,6 +34,7 @@ struct bzd_recovery_request {
 /** What was found. */
 struct bzd_recovery_result {
     struct bzd_manifest manifest;
+    struct bzd_history_limits history;
     uint64_t entries;         /**< loaded from the snapshot */
     uint64_t records;         /**< replayed from the log */
     uint64_t truncated_bytes; /**< torn tail that was cut, or left out of a detached load */

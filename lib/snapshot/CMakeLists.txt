@@ -4,6 +4,8 @@ target_sources(
     PRIVATE snapshot_writer.c
             snapshot_reader.c
             manifest.c
+            history_files.c
+            retention.c
             pace.c
             backup.c
             copy_sources.c

@@ -17,11 +17,15 @@ blitzdb_status bzd_checkpoint_init(struct bzd_checkpoint *checkpoint, struct bzd
     checkpoint->serial = manifest->has_snapshot ? manifest->snapshot_serial : 0;
     atomic_init(&checkpoint->log_start, manifest->log_start);
     atomic_init(&checkpoint->tried_ns, store->env->monotonic_ns(store->env->user));
-    return bzd_pace_init(&checkpoint->pace, store->env);
+    blitzdb_status status = bzd_retention_init(&checkpoint->retention, log, dir, manifest);
+    if (status == BLITZDB_OK && (status = bzd_pace_init(&checkpoint->pace, store->env)) != BLITZDB_OK)
+        bzd_retention_deinit(&checkpoint->retention);
+    return status;
 }
 
 void bzd_checkpoint_deinit(struct bzd_checkpoint *checkpoint) {
     bzd_pace_deinit(&checkpoint->pace);
+    bzd_retention_deinit(&checkpoint->retention);
 }
 
 /** Changes the state of the window between two writes. A database without a log of its own stops logging. */
@@ -184,11 +188,14 @@ static blitzdb_status write_snapshot(struct attempt *attempt, blitzdb_error *err
 
 /** Removes what the MANIFEST does not name. It is sure which one is on disk, and no log is being written that
  * a database without a log has only for the time of a snapshot. Failures are harmless. */
-static void remove_leftovers(const struct bzd_checkpoint *checkpoint) {
+static void remove_leftovers(struct bzd_checkpoint *checkpoint) {
     const blitzdb_env *env = checkpoint->store->env;
     const struct bzd_manifest *manifest = &checkpoint->manifest;
-    bzd_snapshot_remove_others(env, checkpoint->dir,
-                               manifest->has_snapshot ? manifest->snapshot_serial : UINT64_MAX);
+    bzd_snapshot_remove_from(env, checkpoint->dir,
+                             manifest->has_snapshot ? manifest->snapshot_serial + 1 : 0);
+    /* The repair of a log may have failed after it had named its snapshot. */
+    if (manifest->snapshot_serial != checkpoint->retention.manifest.snapshot_serial)
+        bzd_retention_advance(&checkpoint->retention, manifest, 0);
     if (checkpoint->window_only)
         (void)bzd_wal_remove_from(env, checkpoint->dir, manifest->log_end);
 }
@@ -283,9 +290,9 @@ static blitzdb_status publish(struct attempt *attempt, blitzdb_error *error) {
         checkpoint->in_doubt = !names_old_snapshot(checkpoint);
         return status;
     }
-    bzd_snapshot_remove_others(env, checkpoint->dir, attempt->info.serial);
+    bzd_snapshot_remove_from(env, checkpoint->dir, attempt->info.serial + 1);
     bool reuses = !checkpoint->window_only && !attempt->frozen;
-    bzd_wal_remove_before(env, checkpoint->dir, attempt->info.start_position,
+    bzd_retention_advance(&checkpoint->retention, &checkpoint->manifest,
                           reuses ? checkpoint->log->writer.segment_limit : 0);
     return BLITZDB_OK;
 }
@@ -354,6 +361,17 @@ static blitzdb_status make_snapshot(struct attempt *attempt, blitzdb_error *erro
     return status;
 }
 
+/** Repeats a snapshot that finds the disk full, as long as history can be removed for it. */
+static blitzdb_status make_snapshot_or_room(struct attempt *attempt, blitzdb_error *error) {
+    for (;;) {
+        struct attempt next = *attempt;
+        blitzdb_status status = make_snapshot(&next, error);
+        if (status != BLITZDB_NO_SPACE || !bzd_retention_make_room(&attempt->checkpoint->retention))
+            return status;
+        bzd_error_clear(error);
+    }
+}
+
 /** Makes a snapshot in another directory, which is ready; what a failed one leaves is removed with that. */
 static blitzdb_status make_backup(struct attempt *attempt, blitzdb_error *error) {
     blitzdb_status status = collect(attempt, error);
@@ -410,7 +428,7 @@ static blitzdb_status run(struct attempt *attempt, blitzdb_error *error) {
         return attempt->request->open_window != NULL ? make_consensus_snapshot(attempt, error)
                                                      : make_stream(attempt, error);
     if (attempt->request->dir == NULL)
-        return make_snapshot(attempt, error);
+        return make_snapshot_or_room(attempt, error);
     struct bzd_backup backup;
     blitzdb_status status = bzd_backup_begin(&backup, checkpoint->store->env, attempt->request->dir, error);
     attempt->dir = backup.dir;

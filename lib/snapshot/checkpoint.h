@@ -25,6 +25,7 @@
 #include "snapshot/copy_sources.h"
 #include "snapshot/manifest.h"
 #include "snapshot/pace.h"
+#include "snapshot/retention.h"
 #include "store/store.h"
 
 /** What a snapshot is doing. */
@@ -90,6 +91,7 @@ struct bzd_checkpoint {
     _Atomic uint64_t repaired_ns;         /**< monotonic time of the last attempt at that */
     _Atomic uint64_t log_start;           /**< where recovery would begin to read the log */
     struct bzd_copy_sources copy_sources; /**< in use while the window is open */
+    struct bzd_retention retention;       /**< removes the files that a snapshot replaces */
 };
 
 /** How to write a snapshot. */

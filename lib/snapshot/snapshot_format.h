@@ -37,7 +37,7 @@
  * corruption.
  *
  * **Weaknesses.** A fault anywhere makes the whole snapshot useless; the one before it is removed as soon as
- * the MANIFEST names the new one.
+ * the MANIFEST names the new one, unless history is kept (retention.h).
  */
 #ifndef BZD_SNAPSHOT_FORMAT_H
 #define BZD_SNAPSHOT_FORMAT_H

@@ -178,21 +178,21 @@ void bzd_snapshot_writer_deinit(struct bzd_snapshot_writer *writer) {
     bzd_buffer_deinit(&writer->block);
 }
 
-/** Removes the files of one suffix, except one if there is no suffix. */
-static void remove_files(const blitzdb_env *env, const char *dir, const char *suffix, uint64_t keep) {
+/** Removes the files of one suffix, but finished ones only from a serial number on. */
+static void remove_files(const blitzdb_env *env, const char *dir, const char *suffix, uint64_t first) {
     struct bzd_listing files;
     if (bzd_listing_init(&files, env, dir, BZD_SNAPSHOT_NAME_PREFIX, suffix) != BLITZDB_OK)
         return;
     for (size_t i = 0; i < files.count; i++) {
         char path[BZD_PATH_MAX];
         bzd_path_numbered(path, dir, BZD_SNAPSHOT_NAME_PREFIX, files.numbers[i], suffix);
-        if (suffix[0] != '\0' || files.numbers[i] != keep)
+        if (suffix[0] != '\0' || files.numbers[i] >= first)
             (void)env->remove(env->user, path);
     }
     bzd_listing_deinit(&files);
 }
 
-void bzd_snapshot_remove_others(const blitzdb_env *env, const char *dir, uint64_t serial) {
+void bzd_snapshot_remove_from(const blitzdb_env *env, const char *dir, uint64_t serial) {
     remove_files(env, dir, "", serial);
     remove_files(env, dir, BZD_TEMPORARY_SUFFIX, serial);
 }

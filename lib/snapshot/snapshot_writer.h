@@ -72,7 +72,7 @@ blitzdb_status bzd_snapshot_writer_finish(struct bzd_snapshot_writer *writer, ui
 /** Releases everything and removes a file that was not finished. A zeroed writer is left as it is. */
 void bzd_snapshot_writer_deinit(struct bzd_snapshot_writer *writer);
 
-/** Removes snapshots other than `serial` and temporary files; failures are harmless. */
-void bzd_snapshot_remove_others(const blitzdb_env *env, const char *dir, uint64_t serial);
+/** Removes the snapshots from `serial` on, and temporary files; failures are harmless. */
+void bzd_snapshot_remove_from(const blitzdb_env *env, const char *dir, uint64_t serial);
 
 #endif

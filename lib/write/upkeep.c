@@ -67,6 +67,7 @@ struct long_work {
 static void do_due_work(void *user) {
     struct long_work *work = user;
     prepare_memory(work->core);
+    bzd_retention_maintain(&work->core->checkpoint.retention);
     (void)bzd_txn_log_sync_if_due(work->core); /* its status is the log's */
     if (bzd_ms_since(work->core, work->expired_ns) >= EXPIRY_PAUSE_MS && !bzd_expire_round(work->core))
         work->expired_ns = work->core->env.monotonic_ns(work->core->env.user);
@@ -95,6 +96,7 @@ static uint32_t pause_ms(const struct bzd_core *core) {
 
 blitzdb_status bzd_upkeep_pump(struct bzd_core *core, uint32_t *next_ms_out) {
     prepare_memory(core);
+    bzd_retention_maintain(&core->checkpoint.retention);
     blitzdb_status status = bzd_txn_log_sync_if_due(core);
     bool busy = bzd_sweep_round(core);
     busy |= bzd_reclaim_round(core);

@@ -32,6 +32,7 @@ enum bzs_job_class {
     BZS_JOB_RAFT_DATA,     /**< applies Raft entries */
     BZS_JOB_RAFT_SNAPSHOT, /**< writes and closes Raft snapshots */
     BZS_JOB_RAFT_READ,     /**< reads old Raft entries and snapshot chunks for a follower */
+    BZS_JOB_RAFT_HISTORY,  /**< records time marks, and removes old Raft files */
     BZS_JOB_BUS,           /**< delivers large messages from other servers */
     BZS_JOB_USERS,         /**< follows the users and scripts of a Raft group */
     /* On demand, with normal priority */

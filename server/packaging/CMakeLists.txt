@@ -7,7 +7,7 @@ foreach(name IN ITEMS blitzdb-server.service blitzdb@.service)
 endforeach()
 blitzdb_install_configured(systemd/blitzdb.tmpfiles.in blitzdb.conf lib/tmpfiles.d BLITZDB_CONFIG_DIR)
 install(FILES man/blitzdb-server.1 man/blitzdb-benchmark.1 man/blitzdb-check.1 man/blitzdb-cli-transfer.1
-              man/blitzdb-crashtest.1
+              man/blitzdb-cli-history.1 man/blitzdb-crashtest.1
         DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
 if(TARGET blitzdb-cli)
     install(FILES man/blitzdb-cli.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)

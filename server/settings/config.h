@@ -190,8 +190,8 @@ struct bzs_config {
     _Atomic int64_t unixsocket_mode, bulk_size_max, query_buffer_max, memory_limit, eviction;
     _Atomic int64_t appendonly, appendfsync, protected_mode, daemonize, log_level, uses_uring;
     _Atomic int64_t log_format, syslog_enabled, syslog_facility, supervised;
-    _Atomic int64_t login_timeout_s;
     _Atomic int64_t backup_memory_max, backup_timeout_s;
+    _Atomic int64_t login_timeout_s, history_s, history_bytes;
     _Atomic int64_t on_sigterm, on_sigint; /**< ::bzs_shutdown_flags */
     _Atomic int64_t stops_writes;          /**< stop-writes-on-bgsave-error */
     _Atomic int64_t has_password;          /**< requirepass is set */

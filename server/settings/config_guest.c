@@ -69,6 +69,8 @@ static bool suits_guest(const struct bzs_config *config, const struct bzs_config
         {"group", config->group.members != NULL, opened},
         {"group-join", config->group.join != NULL, opened},
         {"group-address", config->group.address != NULL, opened},
+        {"history-seconds", true, "the program calls blitzdb_set_history()"},
+        {"history-size", true, "the program calls blitzdb_set_history()"},
         {"daemonize", config->daemonize != 0, owned},
         {"pidfile", config->pidfile != NULL, owned},
         {"syslog-enabled", config->syslog_enabled != 0, owned},

@@ -50,6 +50,10 @@ static const char *find_contradiction(const struct bzs_config *config, const cha
         return "'appendfsync always' needs a directory: set 'dir'";
     if (config->appendonly_was_set && !config->appendonly && always)
         return "'appendfsync always' needs a log: it cannot be combined with 'appendonly no'";
+    *name_out = config->history_s != 0 ? "history-seconds" : "history-size";
+    if ((config->history_s != 0 || config->history_bytes != 0) &&
+        (config->dir == NULL || (config->appendonly_was_set && !config->appendonly)))
+        return "'history-seconds' and 'history-size' need a WAL: set 'dir', and leave 'appendonly' on";
     *name_out = "save";
     if (config->dir == NULL && config->save_point_count > 0)
         return "'save' needs a directory: set 'dir'";

@@ -150,6 +150,14 @@ const struct bzs_setting bzs_settings[] = {
      "Write a snapshot after SECONDS if there were at least CHANGES changes. An empty value turns this off. "
      "(default: none with a WAL, otherwise 3600 1 300 100 60 10000)",
      BZS_CHANGES},
+    {"history-seconds", BZS_NUMBER, AT(history_s), 0, INT32_MAX, NULL, "0", NULL, "SECONDS",
+     "Keep old snapshots and logs so that point-in-time recovery reaches this far back. It needs a WAL.",
+     BZS_CHANGES},
+    {"history-size", BZS_SIZE, AT(history_bytes), 0, INT64_MAX, NULL, "0", NULL, "SIZE",
+     "Keep old snapshots and logs up to this size. If both history settings are 0, nothing is kept; "
+     "otherwise 0 "
+     "means no limit.",
+     BZS_CHANGES},
     {"stop-writes-on-bgsave-error", BZS_CHOICE, AT(stops_writes), 0, 0, yes_no, "yes", NULL, "yes|no",
      "Refuse writes while snapshots fail. This applies only with `save` points and without a WAL.",
      BZS_CHANGES},

@@ -431,6 +431,31 @@ static blitzdb_status do_salvage(struct probe *probe) {
     return is_whole ? BLITZDB_OK : BLITZDB_CORRUPT;
 }
 
+/** Keeps history, and lists and restores that of a closed database. */
+static blitzdb_status do_history(struct probe *probe) {
+    make_closed(probe);
+    blitzdb_history_options options = BLITZDB_HISTORY_OPTIONS_INIT;
+    blitzdb_history_point first, last;
+    blitzdb_status status;
+    options.env = mem_env_table(probe->env);
+    do
+        status = blitzdb_set_history(probe->db, 60, 0);
+    while (again(probe, status));
+    if (status == BLITZDB_OK || status == BLITZDB_UNSUPPORTED)
+        status = blitzdb_history_stats(probe->db, &first.time_ms, &first.position);
+    if (status != BLITZDB_OK)
+        return status;
+    do
+        status = blitzdb_history_list("closed", &options, &first, &last);
+    while (again(probe, status));
+    if (status != BLITZDB_OK)
+        return status;
+    do
+        status = blitzdb_history_restore("closed", "restored", &options, &last);
+    while (again(probe, status));
+    return status;
+}
+
 static const struct call calls[] = {
     {"open", do_open},
     {"set", do_set},
@@ -480,6 +505,7 @@ static const struct call calls[] = {
     {"section", do_section},
     {"verify", do_verify},
     {"salvage", do_salvage},
+    {"history", do_history},
     {"scan", do_scan},
     {"packed batch", do_batch_packed},
     {"packed reads", do_read_packed},

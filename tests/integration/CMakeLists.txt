@@ -105,6 +105,11 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
                 integration 300 group_addresses ${run} replication/group_addresses.py ${server}
                 replies tools differences $<$<BOOL:${BLITZDB_HAS_TLS}>:tls>)
         endif()
+        blitzdb_add_script(integration 300 point_in_time ${run} persistence/point_in_time.py ${server} server events)
+        if(BLITZDB_HAS_GROUP)
+            blitzdb_add_script(
+                integration 300 point_in_time_members ${run} persistence/point_in_time.py ${server} member uncommitted)
+        endif()
         blitzdb_add_script(integration 300 aggregates ${run} commands/aggregates.py ${cli})
         blitzdb_add_script(integration 300 cli_tool ${run} tools/cli_tool.py ${cli})
         blitzdb_add_script(integration 300 cli_ends ${run} tools/cli_ends.py ${cli})

@@ -37,7 +37,8 @@ PACKAGES = "server/packaging/debian"  # which are built where that folder is nam
 FOLDERS = "debian|docs|examples|include|lib|server|tests"
 # One of our programs where a command begins, and what follows it.
 COMMAND = r"(?:^|[`|;&(]|\$ )\s*(?:[\w./$-]*/)?(blitzdb-[a-z]+)(?![\w./-])((?:(?!blitzdb-)[^`\n|;&#])*)"
-SUBCOMMANDS = {"check", "dump", "export", "import", "info", "restore"}  # of blitzdb-cli; each has its own --help
+# These are the subcommands of blitzdb-cli. Each has its own --help.
+SUBCOMMANDS = {"check", "dump", "export", "history", "import", "info", "recover", "restore"}
 
 
 class Check:

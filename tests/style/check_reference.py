@@ -25,6 +25,7 @@ from xml.etree import ElementTree
 OBJECTS = {"blitzdb", "blitzdb_batch", "blitzdb_txn", "blitzdb_section", "blitzdb_watch", "blitzdb_iterator"}
 # Calls that answer without a look at the handle: nothing of it can be the parent's.
 WITHOUT_FORKED = {"blitzdb_open", "blitzdb_verify", "blitzdb_salvage", "blitzdb_glob_match"}
+WITHOUT_FORKED |= {"blitzdb_history_list", "blitzdb_history_restore"}
 # What only adds to memory of its own.
 BATCH_PARTS = {"select", "set", "del", "increment", "append", "expire_at", "check_present", "check_absent"}
 BATCH_PARTS |= {"set_range", "set_packed", "del_packed"}

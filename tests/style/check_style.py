@@ -61,9 +61,10 @@ FILE_MAX = 600
 TOOL_FOLDERS = {
     "benchmark": ("common",),
     "check": ("common", "server/raft/storage/audit.h"),
-    "cli": ("common", "check", "transfer", "server/process/embedded.h"),
+    "cli": ("common", "check", "history", "transfer", "server/process/embedded.h"),
     "common": ("server/transport/tls/certificate_files.h",),
     "crashtest": ("common",),
+    "history": ("common", "server/raft/storage/audit.h", "server/raft/storage/history_source.h"),
     "top": ("common",),
     "transfer": ("common", "check", "server/process/replay.h", "server/protocol/rdb/cursor.h",
                  "server/protocol/rdb/rdb_file.h", "server/protocol/rdb/libraries.h", "server/protocol/rdb/rdb_writer.h",

@@ -10,6 +10,7 @@
 #include "commands/sentinel/report.h"
 #include "commands/server/info_commands.h"
 #include "commands/server/memory_report.h"
+#include "raft/group/group.h"
 #include "scripting/scripts.h"
 #include "session/session.h"
 #include "session/shared/replication.h"
@@ -145,6 +146,17 @@ static void put_backups(struct report *report) {
     put_number(report, "blitzdb_backups_failed", backups->failed);
 }
 
+static void put_history(struct report *report) {
+    int64_t since_ms = 0;
+    uint64_t bytes = 0;
+    if (report->server->group != NULL)
+        bzs_group_history(report->server->group, &since_ms, &bytes);
+    else if (blitzdb_history_stats(report->server->db, &since_ms, &bytes) != BLITZDB_OK)
+        return;
+    put_number(report, "blitzdb_history_since", ((uint64_t)since_ms + 999) / 1000);
+    put_number(report, "blitzdb_history_bytes", bytes);
+}
+
 static void put_persistence(struct report *report) {
     const blitzdb_stats_info *stats = &report->saves.stats;
     bool saved = stats->snapshots > 0;
@@ -185,6 +197,7 @@ static void put_persistence(struct report *report) {
     put_number(report, "aof_delayed_fsync", 0);
     bzs_info_put(&report->text,
                  "aof_last_cow_size:0\r\nmodule_fork_in_progress:0\r\nmodule_fork_last_cow_size:0\r\n");
+    put_history(report);
     put_number(report, "blitzdb_log_syncs", stats->syncs);
     put_number(report, "blitzdb_log_unsynced_bytes", excess(stats->log_position, stats->durable_position));
     put_number(report, "blitzdb_recovered_records", stats->recovered_records);

@@ -87,6 +87,24 @@ static bool change_fsync(struct bzs_server *server, struct bzs_config_change *ch
     return possible || refuse(change, "this server has no log that could be synced");
 }
 
+static bool check_history(struct bzs_server *server, struct bzs_config_change *change) {
+    if (change->staged.history_s == 0 && change->staged.history_bytes == 0)
+        return true;
+    if (server->is_guest)
+        return refuse(change, "the program that this server runs in calls blitzdb_set_history()");
+    return server->logs_writes || refuse(change, "history needs a WAL: set 'dir', and leave 'appendonly' on");
+}
+
+/** A member reads the settings by itself, and a database that is still loading gets them afterwards. */
+static bool change_history(struct bzs_server *server, struct bzs_config_change *change) {
+    blitzdb_status status =
+        server->db == server->placeholder
+            ? BLITZDB_OK
+            : bzs_server_limit_history(server, server->db, future(change, "history-seconds"),
+                                       future(change, "history-size"));
+    return status == BLITZDB_OK || refuse(change, blitzdb_status_text(status));
+}
+
 static bool change_telemetry(struct bzs_server *server, struct bzs_config_change *change) {
     const struct bzs_telemetry_settings settings = {
         .slow_us = future(change, "slowlog-log-slower-than"),
@@ -125,6 +143,8 @@ static const struct {
 } effects[] = {
     {"appendfsync", change_fsync},
     {"save", change_save},
+    {"history-seconds", check_history},
+    {"history-size", check_history},
     {"shutdown-on-sigterm", change_shutdown},
     {"shutdown-on-sigint", change_shutdown},
     {"tcp-keepalive", change_keepalive},
@@ -132,6 +152,8 @@ static const struct {
     {"maxmemory", change_memory},
     {"maxmemory-policy", change_memory},
     {"requirepass", change_password},
+    {"history-seconds", change_history},
+    {"history-size", change_history},
     {"notify-keyspace-events", change_events},
     {"loglevel", change_log_level},
     {"slowlog-log-slower-than", change_telemetry},

@@ -90,6 +90,7 @@ struct bzs_member_setup {
     uint32_t chunk_bytes; /**< The largest entry or snapshot chunk. 0 means the maximum, 1 MiB. */
     /** A snapshot is taken when the log is larger than both this size and the last snapshot. */
     uint64_t log_bytes;
+    struct bzs_raft_history *history; /**< It keeps old files for point-in-time recovery, and may be NULL. */
 };
 
 #endif

@@ -124,8 +124,9 @@ struct bzs_member *bzs_member_open(const struct bzs_member_setup *setup, blitzdb
     *member = (struct bzs_member){.setup = *setup, .body = member->room + BZS_RAFT_HEADER_SIZE_MAX};
     if (setup->chunk_bytes == 0)
         member->setup.chunk_bytes = BZS_ENTRY_SIZE_MAX;
-    member->log = bzs_raft_log_open(
-        env, setup->dir, segment_bytes < SEGMENT_BYTES_MAX ? segment_bytes : SEGMENT_BYTES_MAX, error);
+    member->log = bzs_raft_log_open_with_history(
+        env, setup->dir, segment_bytes < SEGMENT_BYTES_MAX ? segment_bytes : SEGMENT_BYTES_MAX,
+        setup->history, error);
     if (member->log != NULL && start(member)) {
         bzs_status_update(member);
         return member;

@@ -73,6 +73,9 @@ struct bzs_group_view {
     uint64_t term;
     uint64_t applied; /**< The database position of the last committed change that is in the data. */
     uint64_t log_bytes, snapshot_bytes;
+    uint64_t snapshot_index; /**< The index of the last entry in the Raft snapshot. */
+    /** The last entry that is committed and on this member's disk. Its term is 0 if there is none. */
+    uint64_t stored_index, stored_term, stored_position;
     uint64_t snapshots, reloads; /**< Both are counted since the member started. */
     uint64_t snapshot_writes;    /**< The database's write count when the last snapshot began. */
     int64_t snapshot_unix_ms;    /**< When the last snapshot was written, or 0 if none was since the start. */

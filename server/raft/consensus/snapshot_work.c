@@ -5,47 +5,62 @@
 #include <blitzdb/consensus.h>
 #include <blitzdb/stats.h>
 
+#include "raft/storage/raft_history.h"
+
 static void count_writes(struct bzs_pending_snapshot *pending, blitzdb *db) {
     blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
     if (blitzdb_stats(db, &stats) == BLITZDB_OK)
         pending->writes = stats.writes;
 }
 
+/** Appends to the pending snapshot. On a full disk it removes history to make room. */
+static int append(struct bzs_member *member, const void *bytes, size_t size) {
+    int error;
+    do
+        error = bzs_raft_snapshot_append(&member->pending.snapshot, bytes, size);
+    while (error == ENOSPC && bzs_raft_history_make_room(member->setup.history));
+    return error;
+}
+
 static int append_snapshot_bytes(void *user, const void *bytes, size_t size) {
-    struct bzs_pending_snapshot *pending = user;
-    pending->error =
-        pending->is_canceled ? ECANCELED : bzs_raft_snapshot_append(&pending->snapshot, bytes, size);
+    struct bzs_member *member = user;
+    struct bzs_pending_snapshot *pending = &member->pending;
+    pending->error = pending->is_canceled ? ECANCELED : append(member, bytes, size);
     return pending->error;
 }
 
-static void write_data(struct bzs_pending_snapshot *pending, const struct bzs_member_setup *setup) {
+static void write_data(struct bzs_member *member) {
+    struct bzs_pending_snapshot *pending = &member->pending;
+    const struct bzs_member_setup *setup = &member->setup;
     count_writes(pending, setup->db);
     pending->error = bzs_raft_snapshot_begin(&pending->snapshot, setup->env, setup->dir);
     if (pending->error != 0)
         return;
     blitzdb_status status =
-        blitzdb_consensus_snapshot(setup->db, append_snapshot_bytes, pending, &pending->begin, &pending->end);
+        blitzdb_consensus_snapshot(setup->db, append_snapshot_bytes, member, &pending->begin, &pending->end);
     if (status != BLITZDB_OK && pending->error == 0)
         pending->error = status == BLITZDB_NO_MEMORY ? ENOMEM : ECANCELED;
 }
 
-static void append_entries(struct bzs_pending_snapshot *pending, const struct bzs_raft_log *log) {
+static void append_entries(struct bzs_member *member) {
+    struct bzs_pending_snapshot *pending = &member->pending;
     size_t offset = 0;
-    pending->error = bzs_raft_log_range_load(&pending->entries, log);
+    pending->error = bzs_raft_log_range_load(&pending->entries, member->log);
     pending->is_error_fatal = pending->error != 0;
     for (uint64_t i = 0; i < pending->entries.count && pending->error == 0; i++) {
         struct bzs_raft_entry entry;
         const void *bytes = bzs_raft_log_range_next(&pending->entries, &offset, &entry);
         if (entry.kind != BZS_ENTRY_CONFIGURATION && entry.kind != BZS_ENTRY_BARRIER)
-            pending->error = bzs_raft_snapshot_append(&pending->snapshot, bytes, entry.size);
+            pending->error = append(member, bytes, entry.size);
     }
 }
 
 /** Creates the file of a fetched snapshot, or appends a chunk to it. */
-static void store_chunk(struct bzs_pending_snapshot *pending, const struct bzs_member_setup *setup) {
+static void store_chunk(struct bzs_member *member) {
+    struct bzs_pending_snapshot *pending = &member->pending;
+    const struct bzs_member_setup *setup = &member->setup;
     if (pending->snapshot.file != NULL) {
-        pending->error =
-            bzs_raft_snapshot_append(&pending->snapshot, pending->chunk.memory, pending->chunk.size);
+        pending->error = append(member, pending->chunk.memory, pending->chunk.size);
         return;
     }
     struct bzs_raft_snapshot_metadata metadata = pending->snapshot.metadata;
@@ -53,10 +68,12 @@ static void store_chunk(struct bzs_pending_snapshot *pending, const struct bzs_m
     pending->snapshot.metadata = metadata;
 }
 
-static void publish(struct bzs_pending_snapshot *pending) {
+static void publish(struct bzs_member *member) {
+    struct bzs_pending_snapshot *pending = &member->pending;
     pending->error = bzs_raft_snapshot_seal(&pending->snapshot);
     if (pending->error != 0)
         return;
+    bzs_raft_history_keep_snapshot(member->setup.history, member->snapshot.metadata.index);
     pending->error = bzs_raft_snapshot_publish(&pending->snapshot);
     pending->is_error_fatal = pending->error != 0;
 }
@@ -68,16 +85,16 @@ void bzs_snapshot_work(struct bzs_member *member) {
         count_writes(pending, member->setup.db);
         break;
     case BZS_PENDING_WRITING:
-        write_data(pending, &member->setup);
+        write_data(member);
         break;
     case BZS_PENDING_COMPLETING:
-        append_entries(pending, member->log);
+        append_entries(member);
         break;
     case BZS_PENDING_FETCHING:
-        store_chunk(pending, &member->setup);
+        store_chunk(member);
         break;
     case BZS_PENDING_PUBLISHING:
-        publish(pending);
+        publish(member);
         break;
     default:
         if (pending->stage == BZS_PENDING_DISCARDING && pending->snapshot.file != NULL)

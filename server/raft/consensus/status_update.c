@@ -108,6 +108,16 @@ static unsigned count_missing_founders(struct bzs_member *member) {
     return count;
 }
 
+static void describe_stored(struct bzs_member *member) {
+    struct bzs_group_view *view = &member->view;
+    uint64_t synced = bzs_raft_log_synced_index(member->log);
+    view->snapshot_index = member->snapshot.metadata.index;
+    view->stored_index = synced < member->commit_index ? synced : member->commit_index;
+    struct bzs_raft_entry stored = bzs_member_entry(member, view->stored_index);
+    view->stored_term = stored.term;
+    view->stored_position = stored.position;
+}
+
 static unsigned describe(struct bzs_member *member) {
     struct bzs_group_view *view = &member->view;
     struct bzs_hard_state hard_state = bzs_raft_log_hard_state(member->log);
@@ -120,6 +130,7 @@ static unsigned describe(struct bzs_member *member) {
     view->applied = bzs_member_entry(member, member->fsm.applied).position;
     view->log_bytes = bzs_member_bytes_between(member, member->snapshot.metadata.index, member->commit_index);
     view->snapshot_bytes = member->snapshot.size;
+    describe_stored(member);
     view->current_ms = member->fsm.current_ms;
     view->missing_founders = count_missing_founders(member);
     bool is_pending = stage >= BZS_PENDING_COUNTING && stage <= BZS_PENDING_PUBLISHING;

@@ -16,13 +16,14 @@
 #include "raft/group/bus_inbox.h"
 #include "raft/group/links.h"
 #include "raft/storage/files.h"
+#include "raft/storage/raft_history.h"
 #include "settings/compact_limits.h"
 #include "telemetry/messages.h"
 
 _Static_assert(BZS_CONTACTS_MAX == BZS_MEMBERS_MAX, "settings and member agree");
 _Static_assert((int)BZS_ADDRESS_TEXT_SIZE == (int)BZS_MEMBER_ADDRESS_SIZE, "settings and member agree");
 
-enum { CANCEL_MS = 10 };
+enum { CANCEL_MS = 10, HISTORY_MS = 100 };
 
 /** Tells writers whether they have to wake the member's thread. */
 enum wake_state {
@@ -70,6 +71,8 @@ struct bzs_group_thread {
 
     struct work_job work_jobs[BZS_WORK_KINDS];
     struct bzs_bus_inbox bus_inbox;
+    struct bzs_raft_history history;
+    struct bzs_job history_job;
 
     /* `mutex` guards these fields. No other lock is taken while it is held. */
     pthread_mutex_t mutex;
@@ -324,6 +327,27 @@ const char *bzs_group_admin_request(struct bzs_group_thread *group, enum bzs_adm
     return request.failure;
 }
 
+/* ---- The history ---- */
+
+static void maintain_history(struct bzs_group_thread *group) {
+    struct bzs_group_view view;
+    bzs_raft_status_view(group->context.raft_status, &view);
+    const struct bzs_history_mark committed = {0, view.stored_position, view.stored_index, view.stored_term};
+    if (bzs_raft_history_maintain(&group->history, view.snapshot_index, committed))
+        say(group, true, "the disk is full, so the oldest history was removed");
+}
+
+static void run_history_job(struct bzs_job *job) {
+    struct bzs_group_thread *group = BZS_LINK_OWNER(job, struct bzs_group_thread, history_job);
+    maintain_history(group);
+    (void)bzs_job_pool_schedule(group->context.jobs, BZS_JOB_RAFT_HISTORY, job, HISTORY_MS);
+}
+
+void bzs_group_history(const struct bzs_group_thread *group, int64_t *since_ms_out, uint64_t *bytes_out) {
+    *since_ms_out = group->history.since_ms;
+    *bytes_out = group->history.kept_bytes;
+}
+
 /* ---- Start and stop ---- */
 
 /** Returns true if `failure` is 0. Otherwise it describes that errno in `error`. */
@@ -355,6 +379,12 @@ static struct bzs_group_thread *create(const struct bzs_group_context *context, 
     group->bus_inbox = (struct bzs_bus_inbox){
         .jobs = context->jobs, .messages = context->messages, .deliver = deliver_bus, .user = group};
     group->env.monotonic_ns = read_lease_clock_ns;
+    group->history = (struct bzs_raft_history){.env = &group->env,
+                                               .dir = group->dir,
+                                               .seconds = &context->config->history_s,
+                                               .bytes = &context->config->history_bytes};
+    group->history_job.run = run_history_job;
+    bzs_raft_history_init(&group->history);
     pthread_mutex_init(&group->mutex, NULL);
     pthread_cond_init(&group->changed, NULL);
     return group;
@@ -393,6 +423,7 @@ static bool open_member(struct bzs_group_thread *group, blitzdb_error *error) {
         .is_replica = settings->is_replica != 0,
         .recovers = settings->recovers != 0,
         .log_bytes = (uint64_t)settings->journal_bytes,
+        .history = &group->history,
     };
     bzs_compact_limits_fill(group->context.config, &setup.single_options);
     memcpy(setup.contacts, settings->contacts, sizeof(setup.contacts));
@@ -415,6 +446,10 @@ static bool start_threads(struct bzs_group_thread *group, blitzdb_error *error) 
     int failure = bzs_job_pool_reserve(group->context.jobs, BZS_JOB_BUS) ? 0 : EAGAIN;
     for (unsigned kind = 0; kind < BZS_WORK_KINDS && failure == 0; kind++)
         failure = bzs_job_pool_reserve(group->context.jobs, job_classes[kind]) ? 0 : EAGAIN;
+    if (failure == 0 &&
+        !(bzs_job_pool_reserve(group->context.jobs, BZS_JOB_RAFT_HISTORY) &&
+          bzs_job_pool_submit(group->context.jobs, BZS_JOB_RAFT_HISTORY, &group->history_job)))
+        failure = EAGAIN;
     group->has_thread = succeeds(failure, "threads", error) &&
                         succeeds(pthread_create(&group->thread, NULL, run, group), "threads", error);
     return group->has_thread;
@@ -440,6 +475,9 @@ static void stop_jobs(struct bzs_group_thread *group) {
     for (unsigned kind = 0; kind < BZS_WORK_KINDS; kind++)
         bzs_job_pool_stop(group->context.jobs, job_classes[kind]);
     bzs_job_pool_stop(group->context.jobs, BZS_JOB_BUS);
+    bzs_job_pool_stop(group->context.jobs, BZS_JOB_RAFT_HISTORY);
+    if (group->has_thread)
+        maintain_history(group);
 }
 
 void bzs_group_stop(struct bzs_group_thread *group) {
@@ -454,6 +492,7 @@ void bzs_group_stop(struct bzs_group_thread *group) {
     if (group->context.jobs != NULL)
         stop_jobs(group);
     bzs_member_close(group->member);
+    bzs_raft_history_deinit(&group->history);
     bzs_links_close(group->links);
     bzs_send_queue_clear(&group->mailbox.bus_queue);
     pthread_cond_destroy(&group->changed);

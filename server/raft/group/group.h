@@ -75,6 +75,9 @@ void bzs_group_propose(struct bzs_group_thread *group, unsigned clients);
  */
 void bzs_group_await_applied(struct bzs_group_thread *group, uint64_t position);
 
+/** Reports the earliest time that the member can restore, or 0, and the size of its old files. */
+void bzs_group_history(const struct bzs_group_thread *group, int64_t *since_ms_out, uint64_t *bytes_out);
+
 /** Asks the member to write a Raft snapshot soon. */
 void bzs_group_save(struct bzs_group_thread *group);
 

@@ -40,6 +40,12 @@ void bzs_group_await_applied(struct bzs_group_thread *group, uint64_t position) 
     (void)group, (void)position;
 }
 
+void bzs_group_history(const struct bzs_group_thread *group, int64_t *since_ms_out, uint64_t *bytes_out) {
+    (void)group;
+    *since_ms_out = 0;
+    *bytes_out = 0;
+}
+
 void bzs_group_save(struct bzs_group_thread *group) {
     (void)group;
 }

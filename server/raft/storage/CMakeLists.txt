@@ -11,6 +11,9 @@ add_library(
     raft_log_open.c
     raft_snapshot.c
     single_files.c
+    history_files.c
+    history_source.c
+    raft_history.c
     audit.c)
 target_link_libraries(
     blitzdb_raft_storage

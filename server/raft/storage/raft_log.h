@@ -20,6 +20,7 @@
 #include "raft/storage/hard_state.h"
 #include "raft/storage/raft_entry.h"
 
+struct bzs_raft_history;
 struct bzs_raft_log;
 
 /**
@@ -28,6 +29,11 @@ struct bzs_raft_log;
  */
 struct bzs_raft_log *bzs_raft_log_open(const blitzdb_env *env, const char *dir, uint64_t segment_bytes,
                                        blitzdb_error *error);
+/** Works like bzs_raft_log_open(), but leaves old segments to a history (raft_history.h), which may be NULL.
+ */
+struct bzs_raft_log *bzs_raft_log_open_with_history(const blitzdb_env *env, const char *dir,
+                                                    uint64_t segment_bytes, struct bzs_raft_history *history,
+                                                    blitzdb_error *error);
 /** Opens an existing log for reading, without changing it. */
 struct bzs_raft_log *bzs_raft_log_inspect(const blitzdb_env *env, const char *dir, blitzdb_error *error);
 /** Closes the log without flushing it. */

@@ -9,12 +9,23 @@
 #include <errno.h>
 #include <string.h>
 
+#include "raft/storage/raft_history.h"
 #include "raft/storage/raft_log.h"
 #include "raft/storage/raft_log_state.h"
 
 enum { PREALLOCATE_BYTES_MAX = 256 << 10 };
 
 /* ---- On the thread that writes. It changes nothing but `log->flush`. ---- */
+
+/** Removes the segments that the durable hard state does not name, or leaves the old ones to the history. */
+static void remove_orphans(const struct bzs_raft_log *log) {
+    struct bzs_hard_state_file needed = log->flush.state_file;
+    if (bzs_raft_history_is_kept(log->history))
+        needed.begin = 0;
+    bzs_segment_remove_orphans(log, &needed);
+    if (log->history != NULL)
+        log->history->log_begin = log->flush.state_file.begin;
+}
 
 static int write_hard_state(struct bzs_raft_log *log) {
     struct bzs_raft_log_flush *flush = &log->flush;
@@ -23,7 +34,7 @@ static int write_hard_state(struct bzs_raft_log *log) {
         return failure;
     flush->is_state_dirty = false;
     if (flush->has_orphans)
-        bzs_segment_remove_orphans(log, &flush->state_file);
+        remove_orphans(log);
     flush->has_orphans = false;
     return 0;
 }
@@ -76,7 +87,7 @@ static int write_records(struct bzs_raft_log *log) {
     return failure != 0 ? failure : bzs_file_sync(log->env, flush->newest);
 }
 
-void bzs_raft_log_write_flush(struct bzs_raft_log *log) {
+static void write_flush(struct bzs_raft_log *log) {
     struct bzs_raft_log_flush *flush = &log->flush;
     if (flush->state_file.begin == flush->state_file.limit) /* The log was reset. */
         bzs_file_close(log->env, &flush->newest);
@@ -87,6 +98,12 @@ void bzs_raft_log_write_flush(struct bzs_raft_log *log) {
         flush->failure = begin_segment(log);
     if (flush->failure == 0)
         flush->failure = write_records(log);
+}
+
+void bzs_raft_log_write_flush(struct bzs_raft_log *log) {
+    do
+        write_flush(log);
+    while (log->flush.failure == ENOSPC && bzs_raft_history_make_room(log->history));
 }
 
 /* ---- On the thread that owns the log ---- */

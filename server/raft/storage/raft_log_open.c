@@ -174,8 +174,15 @@ static struct bzs_raft_log *open_as(const struct bzs_raft_log *blank, const char
 
 struct bzs_raft_log *bzs_raft_log_open(const blitzdb_env *env, const char *dir, uint64_t segment_bytes,
                                        blitzdb_error *error) {
+    return bzs_raft_log_open_with_history(env, dir, segment_bytes, NULL, error);
+}
+
+struct bzs_raft_log *bzs_raft_log_open_with_history(const blitzdb_env *env, const char *dir,
+                                                    uint64_t segment_bytes, struct bzs_raft_history *history,
+                                                    blitzdb_error *error) {
     assert(segment_bytes >= BZS_RECORD_HEADER_SIZE);
-    struct bzs_raft_log blank = {.env = env, .segment_bytes = segment_bytes, .mode = BLITZDB_FILE_WRITE};
+    struct bzs_raft_log blank = {
+        .env = env, .segment_bytes = segment_bytes, .history = history, .mode = BLITZDB_FILE_WRITE};
     return open_as(&blank, dir, error);
 }
 

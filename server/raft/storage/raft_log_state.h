@@ -61,7 +61,8 @@ struct bzs_raft_log_window {
 struct bzs_raft_log {
     const blitzdb_env *env;
     uint64_t segment_bytes;
-    int mode; /**< A ::blitzdb_open_mode. */
+    struct bzs_raft_history *history; /**< It may be NULL. */
+    int mode;                         /**< A ::blitzdb_open_mode. */
     blitzdb_file *lock;
     struct bzs_hard_state_file state_file;
     struct bzs_hard_state synced_state;

@@ -63,13 +63,22 @@ static int sync_directory(const struct bzs_raft_snapshot *snapshot) {
     return bzs_file_sync_dir(snapshot->env, snapshot->dir);
 }
 
-static int open_and(int (*finish)(const struct bzs_raft_snapshot *), struct bzs_raft_snapshot *snapshot,
-                    const blitzdb_env *env, const char *dir) {
-    *snapshot = (struct bzs_raft_snapshot){.env = env, .dir = dir};
-    int failure = env->open(env->user, bzs_file_path(dir, NAME).text, BLITZDB_FILE_READ, &snapshot->file);
-    bool is_absent = failure == ENOENT;
+int bzs_raft_snapshot_open_path(struct bzs_raft_snapshot *snapshot, const blitzdb_env *env,
+                                const char *path) {
+    *snapshot = (struct bzs_raft_snapshot){.env = env};
+    int failure = env->open(env->user, path, BLITZDB_FILE_READ, &snapshot->file);
     if (failure == 0)
         failure = read_header(snapshot);
+    if (failure != 0)
+        bzs_raft_snapshot_close(snapshot);
+    return failure;
+}
+
+static int open_and(int (*finish)(const struct bzs_raft_snapshot *), struct bzs_raft_snapshot *snapshot,
+                    const blitzdb_env *env, const char *dir) {
+    int failure = bzs_raft_snapshot_open_path(snapshot, env, bzs_file_path(dir, NAME).text);
+    bool is_absent = failure == ENOENT;
+    snapshot->dir = dir;
     if (failure == 0)
         failure = finish(snapshot);
     if (failure != 0)

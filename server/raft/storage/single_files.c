@@ -59,8 +59,8 @@ static int remove_matching(const blitzdb_env *env, const char *dir, const char *
  */
 int bzs_single_files_remove(const blitzdb_env *env, const char *dir) {
     static const char *const patterns[] = {
-        "MANIFEST.tmp", "log-" NUMBER ".tmp", "snapshot-" NUMBER ".tmp", "spare-" NUMBER,
-        "log-" NUMBER,  "snapshot-" NUMBER,   BZS_RETIRED_MANIFEST_NAME};
+        "MANIFEST.tmp",  "log-" NUMBER ".tmp", "snapshot-" NUMBER ".tmp", "spare-" NUMBER,          "HISTORY",
+        "times-" NUMBER, "log-" NUMBER,        "snapshot-" NUMBER,        BZS_RETIRED_MANIFEST_NAME};
     int failure = 0;
     for (size_t i = 0; i < sizeof(patterns) / sizeof(patterns[0]) && failure == 0; i++)
         failure = remove_matching(env, dir, patterns[i]);

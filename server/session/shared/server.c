@@ -238,6 +238,22 @@ static bool watches_keys(const struct bzs_config *config) {
     return !bzs_config_guest_leaves(config, "notify-keyspace-events");
 }
 
+blitzdb_status bzs_server_limit_history(const struct bzs_server *server, blitzdb *db, int64_t seconds,
+                                        int64_t bytes) {
+    bool applies = server->logs_writes && !server->is_guest && server->config->group.address == NULL;
+    return applies ? blitzdb_set_history(db, (uint64_t)seconds, (uint64_t)bytes) : BLITZDB_OK;
+}
+
+/** Applies the history settings. The server can run without them, for example on a full disk. */
+static void start_history(struct bzs_server *server, blitzdb *db) {
+    const struct bzs_config *config = server->config;
+    blitzdb_status status = bzs_server_limit_history(server, db, config->history_s, config->history_bytes);
+    if (status != BLITZDB_OK)
+        bzs_say(server->messages, BZS_WARNING,
+                "the history settings are not in force: %s; repeat them with CONFIG SET",
+                blitzdb_status_text(status));
+}
+
 blitzdb_status bzs_server_attach(struct bzs_server *server) {
     struct bzs_config *config = server->config;
     bzs_loader_join(&server->loader);
@@ -254,8 +270,10 @@ blitzdb_status bzs_server_attach(struct bzs_server *server) {
         status = blitzdb_watch_keys(db, bzs_events_of_library, server);
     if (status == BLITZDB_OK)
         status = blitzdb_watch_large_changes(db, bzs_large_change_answer, NULL);
-    if (status == BLITZDB_OK)
+    if (status == BLITZDB_OK) {
+        start_history(server, db);
         server->db = db;
+    }
     pthread_mutex_unlock(&server->change_mutex);
     if (status != BLITZDB_OK) {
         bzs_server_stop(server);

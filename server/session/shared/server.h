@@ -23,6 +23,10 @@ struct bzs_server *bzs_server_create(struct bzs_config *config, struct bzs_messa
  */
 blitzdb_status bzs_server_attach(struct bzs_server *server);
 
+/** Gives a database the history settings, if it is the own database of a single server and has a WAL. */
+blitzdb_status bzs_server_limit_history(const struct bzs_server *server, blitzdb *db, int64_t seconds,
+                                        int64_t bytes);
+
 /** Notes that a worker has switched to the loaded database. The last worker ends the loading. */
 void bzs_server_note_worker_attached(struct bzs_server *server);
 

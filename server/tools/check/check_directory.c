@@ -93,7 +93,8 @@ static void print_trouble(const struct request *request, blitzdb_status status, 
 
 static bool is_of_database(const char *name) {
     return strcmp(name, "MANIFEST") == 0 || strcmp(name, "LOCK") == 0 || strncmp(name, "log-", 4) == 0 ||
-           strncmp(name, "snapshot-", 9) == 0;
+           strncmp(name, "snapshot-", 9) == 0 || strcmp(name, "HISTORY") == 0 ||
+           strncmp(name, "times-", 6) == 0;
 }
 
 /** Whether the files may be read; else they would be found damaged. */

@@ -22,7 +22,8 @@ target_link_libraries(
     PUBLIC blitzdb_tools_common blitzdb_server_core m
     PRIVATE blitzdb_warnings blitzdb_hardening)
 
-blitzdb_add_tool(blitzdb-cli cli_main.c blitzdb_cli_core blitzdb_check_core blitzdb_transfer PkgConfig::edit)
+blitzdb_add_tool(blitzdb-cli cli_main.c blitzdb_cli_core blitzdb_check_core blitzdb_transfer blitzdb_history_tool
+                 PkgConfig::edit)
 target_sources(
     blitzdb-cli
     PRIVATE cli_direct.c

@@ -11,6 +11,7 @@
 #include "cli_batch.h"
 #include "cli_interactive.h"
 #include "cli_modes.h"
+#include "history_tool.h"
 #include "transfer.h"
 
 static int run_mode(struct cli_session *session) {
@@ -47,7 +48,8 @@ static bool is_late_subcommand(const struct cli_settings *settings) {
         const char *name;
         int words_min;
     } commands[] = {{"info", 1}, {"dump", 2}, {"restore", 4}};
-    if (settings->argc == 0 || settings->script != NULL || !bzx_transfer_knows(settings->argv[0]))
+    if (settings->argc == 0 || settings->script != NULL ||
+        !(bzx_transfer_knows(settings->argv[0]) || history_tool_knows(settings->argv[0])))
         return false;
     bool has_option = settings->argc > 1 && settings->argv[1][0] == '-';
     int words = settings->argc + settings->last_from_input;
@@ -96,6 +98,8 @@ int main(int argc, char **argv) {
     /* In lower case; the commands of the server that are called alike go by upper case. */
     if (argc > 1 && bzx_transfer_knows(argv[1]))
         return bzx_transfer(argc - 1, argv + 1);
+    if (argc > 1 && history_tool_knows(argv[1]))
+        return finish(history_tool_run(argc - 1, argv + 1), is_terminal);
     if (!cli_settings_read(&settings, argc, argv, &error)) {
         fprintf(stderr, "blitzdb-cli: %s; see --help\n", error.text);
         status = CLI_EXIT_USAGE;

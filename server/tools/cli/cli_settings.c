@@ -161,7 +161,7 @@ void cli_settings_deinit(struct cli_settings *settings) {
 
 void cli_settings_print_help(FILE *out) {
     fputs("Usage: blitzdb-cli [OPTION...] [COMMAND [ARGUMENT...]]\n"
-          "       blitzdb-cli dump|restore|import|export|check|info --help\n"
+          "       blitzdb-cli dump|restore|import|export|check|info|history|recover --help\n"
           "\n"
           "Runs commands on a Redis-protocol server or on a BlitzDB directory. Without a command, it\n"
           "shows an interactive prompt, or reads one command from each line of standard input.\n"

@@ -488,19 +488,19 @@ Test(snapshot, temporary_files_do_not_stay) {
     mem_env_destroy(disk);
 }
 
-/* Other snapshots and temporary files are removed; the one that counts and files of other kinds stay. */
-Test(snapshot, removes_others) {
+/* Later snapshots and temporary files are removed; the one that counts and files of other kinds stay. */
+Test(snapshot, removes_later_ones) {
     struct mem_env *disk = mem_env_create(1);
     const blitzdb_env *env = mem_env_table(disk);
     static const char *const stay[] = {FINAL_PATH, "./log-0000000000000000", "./snapshot-x", "./MANIFEST"};
-    static const char *const go[] = {"./snapshot-0000000000000002", "./snapshot-0000000000000004",
+    static const char *const go[] = {"./snapshot-0000000000000005", "./snapshot-0000000000000004",
                                      TEMPORARY_PATH, "./snapshot-0000000000000004.tmp"};
     for (size_t i = 0; i < 4; i++) {
         raw_file_write(env, stay[i], "", 0);
         raw_file_write(env, go[i], "", 0);
     }
 
-    bzd_snapshot_remove_others(env, ".", 3);
+    bzd_snapshot_remove_from(env, ".", 4);
 
     for (size_t i = 0; i < 4; i++) {
         cr_assert(raw_file_exists(env, stay[i]), "%s", stay[i]);

@@ -1,0 +1,47 @@
+#include "history/timeline.h"
+
+#include "base/error.h"
+#include "os/listing.h"
+#include "snapshot/history_files.h"
+
+blitzdb_status bzd_timeline_load(struct bzd_timeline *timeline, const char *dir, struct bzd_buffer *memory,
+                                 blitzdb_error *error) {
+    struct bzd_listing files;
+    blitzdb_status status = bzd_listing_init(&files, memory->env, dir, BZD_TIMES_NAME_PREFIX, "");
+    if (status != BLITZDB_OK)
+        return bzd_error_set(error, status, files.failure, "listing %s", dir);
+    for (size_t i = 0; i < files.count && status == BLITZDB_OK; i++)
+        status = bzd_times_read(dir, files.numbers[i], UINT64_MAX, memory, error);
+    bzd_listing_deinit(&files);
+    blitzdb_history_point *marks = (void *)memory->data; /* The allocator has aligned the buffer. */
+    *timeline = (struct bzd_timeline){marks, memory->size / sizeof *marks};
+    /* A mark may cover writes that a crash has lost. Later writes have then reused their positions. */
+    for (size_t i = timeline->count; i-- > 1;)
+        if (marks[i - 1].position > marks[i].position)
+            marks[i - 1].position = marks[i].position;
+    return status;
+}
+
+size_t bzd_timeline_find(const struct bzd_timeline *timeline, uint64_t position) {
+    size_t low = 0;
+    for (size_t high = timeline->count; low < high;) {
+        size_t middle = low + (high - low) / 2;
+        if (timeline->marks[middle].position < position)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
+int64_t bzd_timeline_time_of(const struct bzd_timeline *timeline, uint64_t position) {
+    size_t index = bzd_timeline_find(timeline, position);
+    return index < timeline->count ? timeline->marks[index].time_ms : 0;
+}
+
+const blitzdb_history_point *bzd_timeline_mark_at(const struct bzd_timeline *timeline, int64_t time_ms) {
+    size_t count = 0;
+    while (count < timeline->count && timeline->marks[count].time_ms <= time_ms)
+        count++;
+    return count > 0 ? &timeline->marks[count - 1] : NULL;
+}

@@ -1,0 +1,69 @@
+/**
+ * @file
+ * @brief Walks through a history from one of its bases: first the snapshot, then each change in the log.
+ *
+ * A *base* is a snapshot, or the empty database at position 0. A snapshot is fuzzy, so it gives an exact
+ * state only from its end position on. The records come from the files of a directory (walk_directory.h) or
+ * from the frames of a consensus database (walk_frames.h). One thread uses a walk.
+ */
+#ifndef BZD_WALK_H
+#define BZD_WALK_H
+
+#include "history/timeline.h"
+#include "log/wal_segment.h"
+#include "recovery/progress.h"
+#include "snapshot/manifest.h"
+#include "store/store.h"
+
+struct bzd_walk;
+
+/** Sees a record of the log before it is applied. Its change or transaction begins at `position`. */
+typedef void (*bzd_walk_see_fn)(struct bzd_walk *walk, const struct bzd_record *record, uint64_t position);
+
+/** A walk. It is large, and belongs on the heap. */
+struct bzd_walk {
+    blitzdb_env env;
+    blitzdb_history_options options;
+    const char *dir;
+    struct bzd_progress progress;
+    /* These fields describe the history. */
+    struct bzd_timeline timeline;
+    const uint64_t *base_ends; /**< for each base, oldest first, the position from which it is exact */
+    size_t base_count;
+    struct bzd_manifest manifest;           /**< only for a directory */
+    struct bzd_buffer marks, ends, serials; /**< the arrays of a directory */
+    /** Reads a base and the log after it. It returns when the log ends, or when `has_arrived` is set. */
+    blitzdb_status (*read)(struct bzd_walk *walk, size_t base);
+    /* The caller sets these fields before a run. */
+    uint64_t target;     /**< No change that ends after this position is applied. */
+    bzd_walk_see_fn see; /**< If this is set, the store gets no keys, but only the keyspace map. */
+    void *user;
+    /* These fields are the state of a run. */
+    struct bzd_store store;
+    bool has_store, has_loaded, has_arrived;
+    uint64_t log_start; /**< the position at which the log of the base begins */
+    uint64_t position;  /**< the end of the last WAL group that was read */
+    uint64_t records;
+    blitzdb_error error;
+};
+
+/** Starts again with an empty store, and reads from a base on. The reason for a failure is in `error`. */
+blitzdb_status bzd_walk_run(struct bzd_walk *walk, size_t base);
+/** Frees what the walk holds. */
+void bzd_walk_deinit(struct bzd_walk *walk);
+
+/** Returns true if a status means that a part of the history is unusable, while others may be intact. */
+static inline bool bzd_walk_is_damage(blitzdb_status status) {
+    return status == BLITZDB_CORRUPT || status == BLITZDB_IO || status == BLITZDB_VERSION;
+}
+
+/* The readers call these functions, in this order. */
+
+/** Takes a record of the snapshot. It is a ::bzd_snapshot_record_fn. */
+blitzdb_status bzd_walk_take_record(void *walk, const struct bzd_record *record);
+/** Notes that the snapshot is loaded, and that the log is replayed from a position. */
+blitzdb_status bzd_walk_begin_log(struct bzd_walk *walk, uint64_t position);
+/** Takes the WAL group at `walk->position`, whose records are sound. */
+blitzdb_status bzd_walk_take_group(struct bzd_walk *walk, const struct bzd_wal_group *group);
+
+#endif

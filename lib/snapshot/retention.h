@@ -1,0 +1,62 @@
+/**
+ * @file
+ * @brief Decides when old snapshots and WAL segments are removed, and records time marks.
+ *
+ * History is kept by not removing files, so they keep their names and nothing is copied. A *base* is a
+ * snapshot, or the empty database before the first one. Files go from the oldest base on, and a base goes
+ * before its segments. So at every step of a crash, each remaining base still has all the log after it.
+ *
+ *     base      0 (empty)        snapshot 1         snapshot 2 (current)
+ *     log       |------|------|--+---|------|------|-+----|---
+ *
+ * Any thread may call these functions.
+ */
+#ifndef BZD_RETENTION_H
+#define BZD_RETENTION_H
+
+#include "log/log.h"
+#include "snapshot/history_files.h"
+#include "snapshot/manifest.h"
+
+struct bzd_retention {
+    /* These fields are constant after init. */
+    struct bzd_log *log;
+    const char *dir;
+    /** Guards `limits` and the removal of files. It is taken before `mark_mutex`. */
+    struct bzd_mutex prune_mutex;
+    struct bzd_history_limits limits;
+    struct bzd_manifest manifest; /**< It names the current base. A change needs both mutexes. */
+    struct bzd_mutex mark_mutex;
+    uint64_t marked;    /**< the position of the last mark; guarded by `mark_mutex` */
+    uint64_t marked_ns; /**< its monotonic time; guarded by `mark_mutex` */
+    /* These fields are atomic. */
+    _Atomic bool records_times;
+    _Atomic bool has_made_room; /**< History was dropped for a full disk, and the logger does not know yet. */
+    _Atomic int64_t prune_at_ms; /**< the Unix time at which the oldest base is no longer needed */
+    _Atomic int64_t since_ms;
+    _Atomic uint64_t kept_bytes;
+};
+
+/** Initializes a zeroed structure, and lets the log make room on a full disk. */
+blitzdb_status bzd_retention_init(struct bzd_retention *retention, struct bzd_log *log, const char *dir,
+                                  const struct bzd_manifest *manifest);
+void bzd_retention_deinit(struct bzd_retention *retention);
+
+/** Puts the limits in force that recovery has found in the directory. */
+void bzd_retention_resume(struct bzd_retention *retention, struct bzd_history_limits limits);
+/** Stores new limits, puts them in force, and begins to record times. */
+blitzdb_status bzd_retention_set(struct bzd_retention *retention, struct bzd_history_limits limits);
+/**
+ * Notes that the MANIFEST names a new snapshot, and removes what is no longer needed. `segment_limit` is as
+ * for bzd_wal_remove_before().
+ */
+void bzd_retention_advance(struct bzd_retention *retention, const struct bzd_manifest *manifest,
+                           uint64_t segment_limit);
+/** Writes a time mark and removes aged files, if either is due. */
+void bzd_retention_maintain(struct bzd_retention *retention);
+/** Writes a last time mark before the database is closed. */
+void bzd_retention_finish(struct bzd_retention *retention);
+/** Removes the oldest base because the disk is full. Returns false if that has freed nothing. */
+bool bzd_retention_make_room(void *retention);
+
+#endif

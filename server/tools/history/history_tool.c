@@ -1,0 +1,256 @@
+#include "history_tool.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "bzt_interrupt.h"
+#include "bzt_options.h"
+#include "history_events.h"
+#include "history_time.h"
+#include "progress_line.h"
+#include "raft/storage/audit.h"
+#include "raft/storage/history_source.h"
+
+enum { EXIT_USAGE = 2, EXIT_INTERRUPTED = 130, WITHIN_MS = 3600 * 1000 };
+
+static const char help[] =
+    "Usage: blitzdb-cli history --dir DIR [--around TIME] [--within DURATION] [--deletions N]\n"
+    "       blitzdb-cli recover --dir DIR --time TIME|--position N --output NEW-DIR\n"
+    "\n"
+    "history lists the flushes, swaps and large deletions in the directory of a server or a member.\n"
+    "recover writes a new directory with the data as of a time or a log position.\n"
+    "Neither changes DIR, and the server may be running.\n"
+    "\n"
+    "  --dir DIR          the data directory\n"
+    "  --around TIME      list only the events near this time\n"
+    "  --within DURATION  how near, such as 10m or 2d (default 1h)\n"
+    "  --deletions N      the keys in a second, or elements at once, that count as large (default 1000)\n"
+    "  --time TIME        restore the writes up to this time\n"
+    "  --position N       restore the writes up to this log position, as history prints it\n"
+    "  -o, --output DIR   the new directory, which must be absent or empty\n"
+    "  -q, --quiet        show no progress\n"
+    "\n"
+    "TIME is 2026-03-01T14:05:00Z, '2026-03-01 14:05' or 14:05 in local time, a Unix time, or '10m ago'.\n";
+
+struct tool {
+    bool recovers, is_quiet, wants_help;
+    const char *dir, *output, *time, *within;
+    uint64_t position; /**< UINT64_MAX if it was not given */
+    int64_t time_ms;
+    struct history_events events;
+    blitzdb_history_options options;
+    blitzdb_error error;
+    struct progress_line progress;
+    uint32_t phase;
+};
+
+bool history_tool_knows(const char *subcommand) {
+    return strcmp(subcommand, "history") == 0 || strcmp(subcommand, "recover") == 0;
+}
+
+/* ---- Options ---- */
+
+static bool check_options(struct tool *tool, struct bzt_error *error) {
+    const blitzdb_env *env = blitzdb_env_default();
+    if (tool->dir == NULL || tool->dir[0] == '\0')
+        return bzt_error_set(error, "give the data directory with --dir");
+    if (tool->recovers && (tool->output == NULL || tool->output[0] == '\0'))
+        return bzt_error_set(error, "give the new directory with --output");
+    if (tool->recovers && (tool->time != NULL) == (tool->position != UINT64_MAX))
+        return bzt_error_set(error, "give either --time or --position");
+    if (tool->time != NULL && !history_time_read(tool->time, env->now_ms(env->user), &tool->time_ms))
+        return bzt_error_set(error, "'%s' is not a time such as 2026-03-01T14:05:00Z, 14:05 or '10m ago'",
+                             tool->time);
+    if (tool->within != NULL && tool->time == NULL)
+        return bzt_error_set(error, "--within needs --around");
+    if (tool->within != NULL && !history_duration_read(tool->within, &tool->events.within_ms))
+        return bzt_error_set(error, "'%s' is not a duration such as 90s, 10m or 2d", tool->within);
+    return true;
+}
+
+static bool read_options(struct tool *tool, struct bzt_arguments arguments, struct bzt_error *error) {
+    const struct bzt_option_row common[] = {
+        {"--dir", NULL, BZT_OPTION_ONCE, .target = &tool->dir},
+        {"--quiet", "-q", BZT_OPTION_FLAG, .target = &tool->is_quiet},
+        {"--help", NULL, BZT_OPTION_FLAG, .target = &tool->wants_help},
+    };
+    const struct bzt_option_row own[2][3] = {
+        {{"--around", NULL, BZT_OPTION_ONCE, .target = &tool->time},
+         {"--within", NULL, BZT_OPTION_ONCE, .target = &tool->within},
+         {"--deletions", NULL, BZT_OPTION_NUMBER, &tool->options.deletions_min, .least = 1,
+          .most = INT64_MAX}},
+        {{"--time", NULL, BZT_OPTION_ONCE, .target = &tool->time},
+         {"--position", NULL, BZT_OPTION_NUMBER, &tool->position, .most = INT64_MAX},
+         {"--output", "-o", BZT_OPTION_ONCE, .target = &tool->output}},
+    };
+    for (; arguments.index < arguments.argc; arguments.index++) {
+        enum bzt_option taken = bzt_options_take(common, sizeof common / sizeof *common, &arguments, error);
+        if (taken == BZT_OPTION_OTHER)
+            taken = bzt_options_take(own[tool->recovers], sizeof *own / sizeof **own, &arguments, error);
+        if (taken == BZT_OPTION_OTHER)
+            return bzt_error_set(error, "unknown argument '%s'", arguments.argv[arguments.index]);
+        if (taken == BZT_OPTION_WRONG)
+            return false;
+    }
+    return tool->wants_help || check_options(tool, error);
+}
+
+/* ---- Listing ---- */
+
+static int show_progress(void *user, const blitzdb_progress *progress) {
+    struct tool *tool = user;
+    if (progress->phase != tool->phase) {
+        tool->phase = progress->phase;
+        progress_line_clear(&tool->progress);
+        progress_line_begin(&tool->progress,
+                            tool->phase == BLITZDB_PHASE_SNAPSHOT ? "reading the snapshot"
+                            : tool->phase == BLITZDB_PHASE_LOG    ? "reading the log"
+                                                                  : "writing the new directory",
+                            tool->is_quiet);
+    }
+    progress_line_show(
+        &tool->progress,
+        progress->bytes_total > 0 ? (double)progress->bytes_done / (double)progress->bytes_total : -1, NULL);
+    return bzt_interrupted();
+}
+
+static void show_event(void *user, const blitzdb_history_event *event) {
+    struct tool *tool = user;
+    progress_line_clear(&tool->progress);
+    history_events_add(&tool->events, event);
+}
+
+/** Reads the history, and prints the range that can be restored. */
+static blitzdb_status list(struct tool *tool, FILE *out) {
+    blitzdb_history_point first, last;
+    blitzdb_status status = blitzdb_history_list(tool->dir, &tool->options, &first, &last);
+    progress_line_clear(&tool->progress);
+    if (status == BLITZDB_OK)
+        fprintf(out, "The history reaches from %s (position %" PRIu64 ") to %s (position %" PRIu64 ").\n",
+                history_time_print(first.time_ms).text, first.position, history_time_print(last.time_ms).text,
+                last.position);
+    return status;
+}
+
+static int fail(struct tool *tool, blitzdb_status status) {
+    progress_line_clear(&tool->progress);
+    if (status == BLITZDB_CANCELED) {
+        fputs("blitzdb-cli: interrupted; nothing was written\n", stderr);
+        return EXIT_INTERRUPTED;
+    }
+    fprintf(stderr, "blitzdb-cli: %s\n", tool->error.text);
+    return EXIT_FAILURE;
+}
+
+static int run_history(struct tool *tool) {
+    tool->events.around_ms = tool->time_ms;
+    tool->options.event = show_event;
+    blitzdb_status status = list(tool, stdout);
+    if (status != BLITZDB_OK)
+        return fail(tool, status);
+    history_events_finish(&tool->events, tool->dir);
+    return EXIT_SUCCESS;
+}
+
+/* ---- Restoring ---- */
+
+static blitzdb_status refuse_output(struct tool *tool) {
+    snprintf(tool->error.text, sizeof tool->error.text, "cannot create %.150s: %s", tool->output,
+             strerror(errno));
+    return BLITZDB_IO;
+}
+
+/** Makes the new name of a directory durable. */
+static int sync_parent(const char *path) {
+    const blitzdb_env *env = blitzdb_env_default();
+    char parent[PATH_MAX];
+    snprintf(parent, sizeof parent, "%s/..", path);
+    return errno = env->sync_dir(env->user, parent);
+}
+
+/**
+ * Restores under a temporary name and then renames the result, because a server would take the directory of
+ * a killed run for a new, empty database. A directory that exists may be a mount point, so it is used as it
+ * is.
+ */
+static blitzdb_status restore(struct tool *tool, blitzdb_history_point *point) {
+    if (access(tool->output, F_OK) == 0)
+        return blitzdb_history_restore(tool->dir, tool->output, &tool->options, point);
+    char partial[PATH_MAX], lock[PATH_MAX + 8];
+    size_t size = strlen(tool->output);
+    while (size > 1 && tool->output[size - 1] == '/')
+        size--;
+    snprintf(partial, sizeof partial, "%.*s.partial-XXXXXX", (int)size, tool->output);
+    if (mkdtemp(partial) == NULL)
+        return refuse_output(tool);
+    blitzdb_status status = blitzdb_history_restore(tool->dir, partial, &tool->options, point);
+    if (status == BLITZDB_OK)
+        return rename(partial, tool->output) == 0 && sync_parent(tool->output) == 0 ? status
+                                                                                    : refuse_output(tool);
+    snprintf(lock, sizeof lock, "%s/LOCK", partial);
+    unlink(lock);
+    rmdir(partial);
+    return status;
+}
+
+static int run_recover(struct tool *tool) {
+    blitzdb_history_point point = {tool->time_ms, tool->position};
+    blitzdb_status status = restore(tool, &point);
+    if (status == BLITZDB_OK) {
+        progress_line_clear(&tool->progress);
+        printf("%s holds the data as of position %" PRIu64 ", which the log had reached at %s.\n",
+               tool->output, point.position, history_time_print(point.time_ms).text);
+        return EXIT_SUCCESS;
+    }
+    int exit_status = fail(tool, status);
+    if (status != BLITZDB_NOT_FOUND && status != BLITZDB_CORRUPT)
+        return exit_status;
+    if (tool->time != NULL)
+        fprintf(stderr, "The time that you gave is %s.\n", history_time_print(tool->time_ms).text);
+    if (list(tool, stderr) == BLITZDB_OK && status == BLITZDB_CORRUPT)
+        fputs("It has gaps, which blitzdb-cli history lists, or the server has just removed old files.\n",
+              stderr);
+    return exit_status;
+}
+
+static int run(struct tool *tool) {
+    blitzdb_history_source *source = NULL;
+    if (bzs_audit_applies(blitzdb_env_default(), tool->dir)) {
+        source = bzs_history_source_open(blitzdb_env_default(), tool->dir, &tool->error);
+        if (source == NULL)
+            return fail(tool, tool->error.status);
+        /* The slot map names the old group and its peers, to which a restored database does not belong. */
+        tool->options.omitted_attachment = "blitzdb.slots";
+    }
+    tool->options.source = source;
+    int exit_status = tool->recovers ? run_recover(tool) : run_history(tool);
+    bzs_history_source_close(source);
+    return exit_status;
+}
+
+int history_tool_run(int argc, char **argv) {
+    struct tool tool = {.recovers = strcmp(argv[0], "recover") == 0,
+                        .position = UINT64_MAX,
+                        .events.within_ms = WITHIN_MS,
+                        .options = BLITZDB_HISTORY_OPTIONS_INIT};
+    struct bzt_error error;
+    if (!read_options(&tool, (struct bzt_arguments){argc, argv, 1}, &error)) {
+        fprintf(stderr, "blitzdb-cli: %s; see blitzdb-cli %s --help\n", error.text, argv[0]);
+        return EXIT_USAGE;
+    }
+    if (tool.wants_help) {
+        fputs(help, stdout);
+        return EXIT_SUCCESS;
+    }
+    tool.options.error = &tool.error;
+    tool.options.progress = show_progress;
+    tool.options.user = &tool;
+    if (bzt_interrupt_catch(BZT_INTERRUPT_FIRST))
+        bzt_interrupt_catch_ends(BZT_INTERRUPT_FIRST);
+    return run(&tool);
+}
