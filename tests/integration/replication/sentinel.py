@@ -140,7 +140,11 @@ def check_isolation(group):
         fails(client.read(), "on the Sentinel port")
     expect("db0" not in client.info("everything"), "INFO does not describe the data")
     listeners = [subscribed(at(leader.sentinel_port), *how) for how in (("SUBSCRIBE", EVENT), ("PSUBSCRIBE", b"*"))]
+    applications = [subscribed(follower.client()) for follower in group.followers()]
     same([leader.ask("PUBLISH", channel, "mymaster a 1 b 2") for channel in (EVENT, "news")], [0, 0])
+    for application in applications:  # The message must have arrived everywhere before the next check subscribes.
+        while application.read()[-1] != b"mymaster a 1 b 2":
+            pass
     for listener in listeners:
         same(listener.ask("PING"), [b"pong", b""])
     fails(client.ask("SUBSCRIBE", *range(65)), "64 subscriptions")
