@@ -157,8 +157,13 @@ def each_member_sends_the_data(place):
             same("the export", contents(copy), wanted)
 
 
+def single_member_group(place):
+    """A member without peers cannot be deposed, so a short election timeout only makes it start sooner."""
+    return Group(place.options.server, size=1, election_ms=500)
+
+
 def several_groups_give_one_export(place):
-    with Group(place.options.server, size=1) as first, Group(place.options.server, size=1) as second:
+    with single_member_group(place) as first, single_member_group(place) as second:
         one, two = first.leader(), second.leader()
         run_all(one, "|".join("SET key%d %d" % (i, i) for i in range(100)))
         one.ask("FUNCTION", "LOAD", rdb_out.LIBRARY)
