@@ -4,6 +4,7 @@
 #include <blitzdb/format.h>
 
 #include "api/db_options.h"
+#include "api/db_read_view.h"
 #include "base/error.h"
 #include "index/indexes.h"
 #include "os/directory.h"
@@ -324,6 +325,7 @@ static void close_with_thread(void *argument) {
     blitzdb_txn_abort(core->own_txn);
     if (core->own_section != NULL)
         ended = blitzdb_section_end(core->own_section, BLITZDB_DURABILITY_DEFAULT);
+    bzd_read_views_close_all(core);
     blitzdb_status closed = blitzdb_close(&core->handles[BLITZDB_DURABILITY_DEFAULT][0]);
     if (ended != BLITZDB_OK || closed != BLITZDB_OK)
         bzd_logger_write(&logger, BLITZDB_LOG_ERROR, "close", "at the end of the thread: %s",

@@ -1,4 +1,6 @@
 /** The calls of blitzdb/read_view.h. */
+#include "api/db_read_view.h"
+
 #include "api/scoped.h"
 #include "base/struct_size.h"
 #include "index/declaration.h"
@@ -131,6 +133,15 @@ void blitzdb_read_view_close(blitzdb_read_view *view) {
     destroy(view);
     if (has_kept_tables)
         bzd_core_free_detached(core);
+}
+
+void bzd_read_views_close_all(struct bzd_core *core) {
+    while (core->store.shards->views != NULL) {
+        void *view = (char *)core->store.shards->views - offsetof(blitzdb_read_view, view);
+        if (enter(view) != BLITZDB_OK) /* The views belong to the parent process. */
+            return;
+        blitzdb_read_view_close(view);
+    }
 }
 
 blitzdb *blitzdb_read_view_handle(blitzdb_read_view *view, unsigned keyspace) {

@@ -2,6 +2,7 @@
 # nothing for ThreadSanitizer to see in them.
 if(thread_sanitizer_at EQUAL -1)
     blitzdb_add_program(crash 900 model_test)
+    blitzdb_add_program(crash 600 read_view_model)
     # The sweeps try all sequences up to these lengths, and a different part of their cases in each run;
     # crash/whole_sweeps.sh tries all cases. AddressSanitizer is slower, and sees the same paths.
     set(lengths 2 3)

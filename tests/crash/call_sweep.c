@@ -20,6 +20,7 @@
 #include "call_sweep_packed.h"
 #include "call_sweep_query.h"
 #include "call_sweep_ranges.h"
+#include "call_sweep_read_view.h"
 #include "call_sweep_strings.h"
 #include "call_sweep_waits.h"
 
@@ -509,6 +510,9 @@ static const struct call calls[] = {
     {"scan", do_scan},
     {"packed batch", do_batch_packed},
     {"packed reads", do_read_packed},
+    {"read view of changed keys", do_view_of_changes},
+    {"one-pass view of changed keys", do_one_pass_view},
+    {"read view of a flush", do_view_of_flush},
     {"reads", do_reads},
     {"calls without memory", do_frugal},
 };

@@ -7,7 +7,7 @@
  * whole contents are compared, and every reading call is tried on the keys touched. Snapshots are interrupted
  * by writes. After a death or a power failure the state must be the model after some prefix of the operations
  * that keeps all that is durable; the run goes on from that state. Every open has its own options, logs and
- * databases without one mixed.
+ * databases without one mixed. Read views are opened, scanned in parts and read between the operations.
  *
  * Usage: model_test [seed [rounds]]. A failure prints the seed, the round and the last operations.
  */
@@ -15,6 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../support/checked_view.h"
 #include "../support/mem_env.h"
 #include "../support/operation.h"
 #include "../support/reading.h"
@@ -53,6 +54,7 @@ struct round {
     size_t mark; /**< operations of the history that were made before the snapshot that runs */
     uint64_t operations;
     struct past last[SHOWN_MAX]; /**< ring of the last operations, for the report */
+    struct checked_views views;
 };
 
 static struct {
@@ -119,6 +121,11 @@ static void compare_readings(struct round *round, const struct operation *operat
         wrong = reading_check_database(&reading);
     if (wrong != NULL)
         fail(round, wrong, reading.status, BLITZDB_OK);
+}
+
+static void expect_views(const struct round *round, const char *wrong) {
+    if (wrong != NULL)
+        fail(round, wrong, round->views.status, BLITZDB_OK);
 }
 
 /* Durability */
@@ -234,6 +241,7 @@ static bool try_open(struct round *round) {
 
 /** Goes on with what a failure left. */
 static void go_on_with(struct round *round, struct mem_env *left) {
+    expect_views(round, checked_views_close(&round->views));
     (void)blitzdb_close(round->db); /* its disk is gone; what it answers means nothing */
     expect_no_leak(round);
     mem_env_destroy(round->env);
@@ -264,6 +272,7 @@ static void die(struct round *round) {
 /** Without a log the changes since some snapshot are gone, with one everything is there. */
 static void reopen(struct round *round) {
     bool keeps_all = has_log(round);
+    expect_views(round, checked_views_close(&round->views));
     blitzdb_status status = blitzdb_close(round->db);
     round->db = NULL;
     if (mem_env_crashed(round->env)) {
@@ -311,6 +320,8 @@ static bool perform(struct round *round, const struct operation *operation) {
     expect(round, "status", status, expected_status(round, operation, expected));
     add_to_history(round, operation, now_ms);
     compare_readings(round, operation);
+    expect_views(round, checked_views_read(&round->views, operation));
+    expect_views(round, checked_views_step(&round->views, &round->rng, round->db, &round->model));
     if (status == BLITZDB_OK && operation->kind == OPERATION_SNAPSHOT)
         note_durable_prefix(round, round->mark);
     else if (status == BLITZDB_OK && is_durable_by_itself(round, operation, is_change))
@@ -402,7 +413,8 @@ int main(int argc, char **argv) {
     (void)printf("seed %" PRIu64 "\n", seed);
     for (uint64_t i = 0; i < rounds; i++) {
         static struct round round;
-        round = (struct round){.seed = seed, .number = i, .rng = {rng_next(&mixer)}};
+        round =
+            (struct round){.seed = seed, .number = i, .rng = {rng_next(&mixer)}, .views = {.lifetime = 24}};
         run_round(&round);
     }
     (void)printf("operations %" PRIu64 " (%" PRIu64 " during snapshots), reopened %" PRIu64

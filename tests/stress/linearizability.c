@@ -2,7 +2,8 @@
  * each call began and ended and what it answered; then an order of the calls is looked for that explains all
  * of it (tests/support/linear.h). Every other round has calls on several keys: looks, batches, transactions.
  * The same is done with the fields of one hash, lists between which elements move, streams that are appended
- * to and read by a group, and optimistic transactions.
+ * to and read by a group, and optimistic transactions. Some calls open a read view, which must show a moment
+ * during its opening although it is read later.
  *
  * Beside the keys that are watched, every thread fills and empties a few hundred of its own, so that the
  * tables split and merge all the time, and one more thread takes snapshots, empties and exchanges other
@@ -115,7 +116,10 @@ static void *work(void *argument) {
             return NULL;
         for (unsigned i = 0; i < CALLS; i++) {
             uint64_t number = caller->thread + (uint64_t)i * WORKERS;
-            linear_caller_call(caller, &team->mix, number, &worker->calls[i]);
+            if (chance(&caller->rng, 16))
+                linear_caller_read_view(caller, &team->mix, &worker->calls[i]);
+            else
+                linear_caller_call(caller, &team->mix, number, &worker->calls[i]);
             if (chance(&caller->rng, 2))
                 fill(worker);
         }

@@ -492,3 +492,58 @@ void linear_caller_read(struct linear_caller *caller, unsigned key, struct linea
     call_out->returned = now_ns();
     remember_seen(caller, call_out);
 }
+
+/* Read views */
+
+static void read_step(struct linear_caller *caller, blitzdb *handle, struct linear_step *step) {
+    struct linear_caller inside = {handle, .rng = {rng_next(&caller->rng)}, .subject = caller->subject};
+    struct linear_call one;
+    linear_caller_read(&inside, step->key, &one);
+    *step = one.steps[0];
+}
+
+struct scanned_call {
+    struct linear_caller *caller;
+    struct linear_call *call;
+};
+
+static int see_key(void *user, const blitzdb_read_view_entry *entry) {
+    const struct scanned_call *scanned = user;
+    for (unsigned i = 0; entry->keyspace == 0 && entry->key_size == 1 && i < scanned->call->step_count; i++) {
+        struct linear_step *step = &scanned->call->steps[i];
+        if (*(const char *)entry->key !=
+            (scanned->caller->subject == LINEAR_FIELDS ? 'h' : key_name(step->key)))
+            continue;
+        expect(step->outcome == LINEAR_REFUSED, "a scan visits a key once");
+        if (entry->collection != NULL)
+            read_step(scanned->caller, entry->collection, step);
+        else
+            note_value(step, entry->value, entry->value_size);
+    }
+    return 0;
+}
+
+void linear_caller_read_view(struct linear_caller *caller, const struct linear_mix *mix,
+                             struct linear_call *call_out) {
+    const bool scans = chance(caller, 8);
+    const blitzdb_read_view_options options = {
+        sizeof options, .flags = scans && chance(caller, 2) ? BLITZDB_READ_VIEW_ONE_PASS : 0};
+    const unsigned first = (unsigned)rng_below(&caller->rng, mix->keys);
+    blitzdb_read_view *view;
+    uint64_t cursor = 0;
+    *call_out = (struct linear_call){.thread = caller->thread, .step_count = mix->has_many ? mix->keys : 1};
+    for (unsigned i = 0; i < call_out->step_count; i++)
+        call_out->steps[i] = (struct linear_step){LINEAR_GET, LINEAR_REFUSED, .key = (first + i) % mix->keys};
+    call_out->invoked = now_ns();
+    check(blitzdb_read_view_open(caller->db, &options, &view), "open a read view");
+    call_out->returned = now_ns();
+    sched_yield();
+    for (unsigned i = 0; !scans && i < call_out->step_count; i++)
+        read_step(caller, blitzdb_read_view_handle(view, 0), &call_out->steps[i]);
+    for (bool has_more = scans; has_more; has_more = cursor != 0) {
+        check(blitzdb_read_view_scan(view, &cursor, 200, see_key, &(struct scanned_call){caller, call_out}),
+              "scan a read view");
+        sched_yield();
+    }
+    blitzdb_read_view_close(view);
+}

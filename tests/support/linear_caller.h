@@ -36,6 +36,10 @@ struct linear_caller {
 void linear_caller_call(struct linear_caller *caller, const struct linear_mix *mix, uint64_t number,
                         struct linear_call *call_out);
 
+/** Opens a read view and then reads from it. The call that is noted lasts only as long as the opening. */
+void linear_caller_read_view(struct linear_caller *caller, const struct linear_mix *mix,
+                             struct linear_call *call_out);
+
 /** Reads one key. */
 void linear_caller_read(struct linear_caller *caller, unsigned key, struct linear_call *call_out);
 

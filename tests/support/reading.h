@@ -2,7 +2,7 @@
  * @file
  * @brief Every reading call of the public API, checked against the model.
  *
- * Both functions answer NULL if everything was right, or the name of the call that was wrong, with what it
+ * The functions answer NULL if everything was right, or the name of the call that was wrong, with what it
  * answered. With `may_lack_memory` a call may refuse with BLITZDB_NO_MEMORY, and must have shown nothing
  * then.
  */
@@ -139,13 +139,10 @@ static const char *check_collection(struct reading *reading, blitzdb *db, const 
     return is_good ? check_expiry(reading, db, key, entry) : "elements of a collection";
 }
 
-/** Reads one key in every way there is. */
-static const char *reading_check_key(struct reading *reading, const blitzdb_key *key) {
+/** Reads one key in every way there is, through a handle of its keyspace. */
+static const char *reading_check_handle(struct reading *reading, blitzdb *db, const blitzdb_key *key) {
     const struct model_entry *entry = model_find(reading->model, key, reading->now_ms);
-    blitzdb *db = NULL;
     struct seen seen = {false, entry};
-    if (!is_right(reading, blitzdb_keyspace(reading->db, key->keyspace, &db), BLITZDB_OK))
-        return "keyspace";
     blitzdb_status status = blitzdb_exists(db, key->data, key->size);
     if (!is_right(reading, status, entry != NULL ? BLITZDB_OK : BLITZDB_NOT_FOUND))
         return "exists";
@@ -158,6 +155,13 @@ static const char *reading_check_key(struct reading *reading, const blitzdb_key 
     wrong = wrong == NULL ? check_get_alloc(reading, db, key, entry) : wrong;
     wrong = wrong == NULL ? check_get_pinned(reading, db, key, entry) : wrong;
     return wrong == NULL ? check_expiry(reading, db, key, entry) : wrong;
+}
+
+static inline const char *reading_check_key(struct reading *reading, const blitzdb_key *key) {
+    blitzdb *db = NULL;
+    if (!is_right(reading, blitzdb_keyspace(reading->db, key->keyspace, &db), BLITZDB_OK))
+        return "keyspace";
+    return reading_check_handle(reading, db, key);
 }
 
 /* Many keys */
@@ -259,7 +263,7 @@ static const char *check_random_key(struct reading *reading) {
 }
 
 /** Reads many keys at once, walks over everything, counts. */
-static const char *reading_check_database(struct reading *reading) {
+static inline const char *reading_check_database(struct reading *reading) {
     uint64_t keys = 0;
     blitzdb_stats_info stats = {.struct_size = sizeof(stats)};
     const char *wrong = check_many(reading);

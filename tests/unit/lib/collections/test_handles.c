@@ -1,5 +1,5 @@
-/* Every call through the handle of a transaction or a batch does what it does on a database, or says why not.
- */
+/* Every call through the handle of a transaction, a batch or a read view does what it does on a database, or
+ * says why not. */
 #include "collections/call.h"
 
 #include "handle_fixture.h"
@@ -81,12 +81,16 @@ static void add_stream(blitzdb *h) {
     add_numbers((uint64_t)status, 0);
 }
 
-static uint32_t data(void) {
+/** Sums up a read view, or the live data for NULL. */
+static uint32_t data_of(blitzdb_read_view *view) {
     sum = 0;
     for (const blitzdb_key *key = keys; key < keys + KEY_COUNT; key++) {
         blitzdb *h;
         uint32_t type;
-        OK(blitzdb_keyspace(db, key->keyspace, &h));
+        if (view != NULL)
+            h = blitzdb_read_view_handle(view, key->keyspace);
+        else
+            OK(blitzdb_keyspace(db, key->keyspace, &h));
         OK(blitzdb_view(h, 1, &key->data, &key->size, add_entry, &type));
         if (type == BLITZDB_TYPE_STREAM)
             add_stream(h);
@@ -94,6 +98,10 @@ static uint32_t data(void) {
             OK(blitzdb_collection_range(h, key->data, key->size, ANY, NULL, add_element, NULL, NULL));
     }
     return sum;
+}
+
+static uint32_t data(void) {
+    return data_of(NULL);
 }
 
 /* -- Tests --------------------------------------------------------------------------------------------- */
@@ -238,6 +246,77 @@ Test(handles, a_section_says_why_too) {
     cr_assert(blitzdb_flush_all(h) == BLITZDB_INVALID && strstr(blitzdb_handle_error(h), "all keys"));
     cr_assert(blitzdb_snapshot(h, NULL) == BLITZDB_INVALID && strstr(blitzdb_handle_error(h), "outside"));
     OK(blitzdb_section_end(section, 0));
+}
+
+static blitzdb_read_view *open_view(uint32_t flags, uint64_t memory_limit) {
+    blitzdb_read_view *view;
+    OK(blitzdb_read_view_open(db, OPTIONS(read_view_options, .flags = flags, .memory_limit = memory_limit),
+                              &view));
+    return view;
+}
+
+/* Each read is made on live keys, on saved keys, and on keys that a flush has left to the view. */
+Test(handles, a_read_view_reads_its_own_keys_and_refuses_the_rest) {
+    for (size_t run = 0; run < 3 * CALL_COUNT; run++) {
+        const size_t i = run / 3;
+        const bool only_counts = strstr(calls[i].text, "count_and_cache") != NULL; /* if it cannot write */
+        const bool works = calls[i].kind == READ || calls[i].kind == NEUTRAL || only_counts;
+        start_over();
+        if (only_counts)
+            expect_ok(i, db);
+        if (works)
+            expect_ok(i, db);
+        const uint32_t told = results();
+        blitzdb_read_view *view = open_view(0, 0);
+        if (run % 3 == 1)
+            OK(blitzdb_del_many(db, KEY_COUNT, keys, NULL, NULL));
+        else if (run % 3 == 2)
+            OK(blitzdb_flush_all(db));
+        const uint32_t before = data();
+        const blitzdb_status status = make_call(i, blitzdb_read_view_handle(view, 0));
+        cr_expect_eq(status, works ? BLITZDB_OK : BLITZDB_INVALID, "%s: %d", calls[i].text, status);
+        cr_expect(!works || results() == told, "%s", calls[i].text);
+        cr_assert_eq(data(), before, "%s", calls[i].text);
+        blitzdb_read_view_close(view);
+    }
+}
+
+Test(handles, a_failed_view_and_a_one_pass_view_read_nothing) {
+    start_over();
+    blitzdb_read_view *failed = open_view(0, 1), *one_pass = open_view(BLITZDB_READ_VIEW_ONE_PASS, 0);
+    start_over();
+    const uint32_t before = data();
+    for (size_t i = 0; i < CALL_COUNT; i++) {
+        const blitzdb_status status = make_call(i, blitzdb_read_view_handle(failed, 0));
+        const blitzdb_status refusal = make_call(i, blitzdb_read_view_handle(one_pass, 0));
+        if (calls[i].kind == NEUTRAL)
+            continue;
+        cr_expect(status == BLITZDB_MEMORY_LIMIT || (calls[i].kind != READ && status == BLITZDB_INVALID),
+                  "%s: %d", calls[i].text, status);
+        cr_expect_eq(refusal, BLITZDB_INVALID, "%s: %d", calls[i].text, refusal);
+    }
+    cr_assert_eq(data(), before);
+    blitzdb_read_view_close(failed);
+    blitzdb_read_view_close(one_pass);
+}
+
+/* The random operations of the model do not make every kind of write, but this list does. */
+Test(handles, no_write_changes_a_read_view) {
+    for (size_t run = 0; run < 3 * CALL_COUNT; run++) {
+        const size_t i = run / 3;
+        if (calls[i].kind != WRITE && (calls[i].kind != WRITE_NOW || run % 3 == 2))
+            continue;
+        start_over();
+        const uint32_t before = data();
+        blitzdb_read_view *view = open_view(0, 0);
+        expect_ok(i, run % 3 == 0 ? db : run % 3 == 1 ? begin_txn(keys, KEY_COUNT) : begin_batch());
+        if (run % 3 == 1)
+            OK(blitzdb_txn_commit(txn, 0));
+        else if (run % 3 == 2)
+            commit_batch(calls[i].text);
+        cr_expect_eq(data_of(view), before, "%s", calls[i].text);
+        blitzdb_read_view_close(view);
+    }
 }
 
 /** Mostly chooses writes to strings and whole keys, whose records depend on their order the most. */
