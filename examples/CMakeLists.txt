@@ -2,7 +2,7 @@
 find_package(Threads REQUIRED)
 
 foreach(example IN ITEMS hello tour counter notes batch transaction optimistic collections streams strings blocking
-                         queries many_readers expiry packages replica)
+                         queries many_readers expiry packages replica read_view)
     add_executable(${example} ${example}.c)
     target_link_libraries(${example} PRIVATE blitzdb::blitzdb blitzdb_warnings)
 endforeach()
@@ -56,6 +56,8 @@ blitzdb_add_example_test(collections collections)
 string(CONCAT collections_output "^ann played 3 games\njob: shuffle\njob: deal\nbest: bob 30 eve 20\n"
               "before: bob 30 eve 20\nnow: ann 35 bob 30\n$")
 blitzdb_expect_output(collections "${collections_output}")
+blitzdb_add_example_test(read_view read_view)
+blitzdb_expect_output(read_view "^total: 100\nthen: 70\nnow: 50\n$")
 blitzdb_add_example_test(streams streams)
 blitzdb_expect_output(streams "^resize: cat.png\nresize: cat.png\nresize: cat.png\n0 pending\n$")
 blitzdb_add_example_test(blocking blocking)

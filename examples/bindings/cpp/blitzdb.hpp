@@ -23,7 +23,9 @@
 #include <chrono>
 #include <cstdint>
 #include <initializer_list>
+#include <list>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -257,6 +259,13 @@ template <typename T, auto Release> class owner {
             Release(take());
     }
     T *object_;
+};
+
+/** The read views of a database, which owns them so that it can close them first. */
+using owned_view = owner<blitzdb_read_view, blitzdb_read_view_close>;
+struct open_views {
+    std::mutex mutex;
+    std::list<owned_view> open;
 };
 
 /** Owns memory that the library has allocated. */
@@ -837,11 +846,13 @@ class database : public keyspace {
         return database(opened);
     }
     database(database &&other) noexcept
-        : keyspace(other.handle_), owner_(std::move(other.owner_)), servers_(std::move(other.servers_)) {
+        : keyspace(other.handle_), owner_(std::move(other.owner_)), servers_(std::move(other.servers_)),
+          views_(std::move(other.views_)) {
         other.handle_ = nullptr;
     }
     database &operator=(database &&other) noexcept {
         servers_ = std::exchange(other.servers_, {});
+        views_ = std::exchange(other.views_, {});
         owner_ = std::move(other.owner_);
         handle_ = owner_.get();
         if (this != &other)
@@ -853,6 +864,7 @@ class database : public keyspace {
      * and no walk, batch, transaction or section of it may be left. */
     blitzdbpp::status close() {
         servers_.clear();
+        views_.reset();
         handle_ = nullptr;
         return blitzdb_close(owner_.take());
     }
@@ -891,11 +903,15 @@ class database : public keyspace {
     }
 
   private:
-    explicit database(::blitzdb *opened) noexcept : keyspace(opened), owner_(opened) {
+    explicit database(::blitzdb *opened)
+        : keyspace(opened), owner_(opened), views_(std::make_shared<detail::open_views>()) {
     }
     detail::owner<::blitzdb, detail::close> owner_;
     friend class server;
     std::vector<std::shared_ptr<void>> servers_; /**< see blitzdb_serve.hpp; they end before `owner_` */
+    friend class read_view;
+    std::shared_ptr<detail::open_views>
+        views_; /**< see blitzdb_read_view.hpp; they too end before `owner_` */
 };
 
 } // namespace blitzdbpp

@@ -6,6 +6,7 @@
 #include "blitzdb_geo.hpp"
 #include "blitzdb_hyperloglog.hpp"
 #include "blitzdb_queries.hpp"
+#include "blitzdb_read_view.hpp"
 #include "blitzdb_stream.hpp"
 #include "blitzdb_strings.hpp"
 #include "blitzdb_values.hpp"
@@ -278,6 +279,48 @@ static void slots_and_lazy_flushes() {
     EXPECT(db->flush(BLITZDB_FLUSH_ASYNC).ok() && *db->count() == 0);
 }
 
+static void read_views(std::uint32_t flags) {
+    database db = in_memory();
+    EXPECT(db.set("text", "old").ok() && hash(*db.select(3), "hash").set("field", "old"));
+    auto view = read_view::open(db, 0, flags);
+    EXPECT(db.set("text", "new").ok() && db.set("later", "key").ok() && db.select(3)->del("hash").ok());
+    if (flags == 0) {
+        EXPECT(*view->keys().get("text") == "old" && *hash(view->keys(3), "hash").get("field") == "old");
+        EXPECT_STATUS(view->keys().exists("later"), BLITZDB_NOT_FOUND);
+        EXPECT_STATUS(view->scan_all([](const view_entry &) noexcept { return false; }), BLITZDB_CANCELED);
+    }
+    EXPECT_STATUS(view->keys().set("text", "x"), BLITZDB_INVALID);
+    EXPECT_STATUS(view->keys(16).exists("text"), BLITZDB_INVALID);
+    texts seen;
+    const status scanned = view->scan_all([&](const view_entry &found) noexcept {
+        const std::string value = found.type == BLITZDB_TYPE_HASH
+                                      ? *hash(found.collection, found.key).get("field")
+                                      : std::string(found.value);
+        seen.push_back(std::to_string(found.keyspace) + " " + std::string(found.key) + " " + value);
+        return true;
+    });
+    std::sort(seen.begin(), seen.end());
+    EXPECT(scanned.ok() && seen == texts({"0 text old", "3 hash old"}) && view->info()->keys == 2);
+}
+
+static void read_views_fail_and_close() {
+    database db = in_memory();
+    EXPECT(db.set("key", std::string(50000, 'x')).ok());
+    read_view failed = std::move(*read_view::open(db, 10000)), kept = std::move(*read_view::open(db));
+    EXPECT(db.set("key", "new").ok());
+    EXPECT_STATUS(failed.keys().exists("key"), BLITZDB_MEMORY_LIMIT);
+    EXPECT_STATUS(failed.info().status(), BLITZDB_MEMORY_LIMIT);
+    failed = std::move(*read_view::open(db));
+    failed.close();
+    EXPECT_STATUS(failed.keys().exists("key"), BLITZDB_INVALID);
+    database moved = std::move(db);
+    const list absent(kept, "list");
+    EXPECT(kept.keys().get("key")->size() == 50000 && *absent.size() == 0 && moved.close().ok());
+    EXPECT_STATUS(absent.size().status(), BLITZDB_INVALID);
+    EXPECT_STATUS(kept.scan_all([](const view_entry &) noexcept { return true; }), BLITZDB_INVALID);
+    EXPECT_STATUS(read_view::open(moved).status(), BLITZDB_INVALID);
+}
+
 int main() {
     for (auto test : {bitmaps, hyperloglogs, places, rarer_string_calls, sort_dump_and_restore, query_text,
                       pops_that_wait, stream_reads, transaction_is_a_keyspace, batch_is_a_keyspace,
@@ -288,5 +331,8 @@ int main() {
     cancel_and_close_end_waits();
     number_of_keyspaces();
     slots_and_lazy_flushes();
+    read_views(0);
+    read_views(BLITZDB_READ_VIEW_ONE_PASS);
+    read_views_fail_and_close();
     return 0;
 }

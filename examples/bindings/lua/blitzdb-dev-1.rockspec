@@ -18,6 +18,7 @@ build = {
     ["blitzdb.hyperloglog"] = "blitzdb/hyperloglog.lua",
     ["blitzdb.keys"] = "blitzdb/keys.lua",
     ["blitzdb.queries"] = "blitzdb/queries.lua",
+    ["blitzdb.read_view"] = "blitzdb/read_view.lua",
     ["blitzdb.streams"] = "blitzdb/streams.lua",
     ["blitzdb.terms"] = "blitzdb/terms.lua",
     ["blitzdb.values"] = "blitzdb/values.lua",

@@ -18,6 +18,7 @@ local Queries = require "blitzdb.queries"
 local Values = require "blitzdb.values"
 local Waits = require "blitzdb.waits"
 local on_keys = require "blitzdb.keys"
+local read_views = require "blitzdb.read_view"
 local terms = require "blitzdb.terms"
 local bytes, in_range, number_of, exact = terms.bytes, terms.in_range, terms.number_of, terms.exact
 local check, found, refuse, fail = terms.check, terms.found, terms.refuse, terms.fail
@@ -105,9 +106,22 @@ end
 local function enter(self)
   local core = self.core
   if core.held ~= self.scope or core.pointer == nil then refuse_use(self) end
+  if core.has_collected_views and not core.held then
+    core.has_collected_views = false
+    read_views.release(core.lib, core.views, "collected")
+  end
   return core.lib, self.handle, core
 end
 Database.enter = enter
+Database.read_view = read_views.open
+
+-- Returns the function that closes a database, after its read views. It is also the finalizer, so it must not hold the core.
+local function closer(lib, views)
+  return function(pointer)
+    read_views.release(lib, views)
+    return lib.blitzdb_close(pointer)
+  end
+end
 
 local FLAGS = { must_exist = 1, must_create = 2, no_log = 4, count_slots = 128 }
 
@@ -120,7 +134,7 @@ function os.exit(...)
       core.held:abandon()
       core.held = core.held.outer
     end
-    if core.pointer ~= nil then core.lib.blitzdb_close(ffi.gc(core.pointer, nil)) end
+    if core.pointer ~= nil then core.close(ffi.gc(core.pointer, nil)) end
     core.pointer = nil
   end
   return exit(...)
@@ -151,7 +165,9 @@ function blitzdb.open(path, options)
   local out = ffi.new("blitzdb *[1]")
   local status = lib.blitzdb_open(path, chosen, out)
   if status ~= OK then fail(lib, status, detail) end
-  local core = { lib = lib, batches = 0, count_max = 0, size = ffi.new("size_t[1]"), pointer = ffi.gc(out[0], lib.blitzdb_close) }
+  local core = { lib = lib, batches = 0, count_max = 0, size = ffi.new("size_t[1]"), views = {} }
+  core.close = closer(lib, core.views)
+  core.pointer = ffi.gc(out[0], core.close)
   core.keyspaces = chosen.keyspaces > 0 and chosen.keyspaces or KEYSPACES
   on_keys.make_room(core, on_keys.SMALL)
   open_cores[core] = true
@@ -166,7 +182,7 @@ function Database:close()
   if core.batches > 0 then refuse("the database is in a batch: end it first") end
   local pointer = core.pointer
   core.pointer = nil
-  check(core.lib, core.lib.blitzdb_close(ffi.gc(pointer, nil)))
+  check(core.lib, core.close(ffi.gc(pointer, nil)))
 end
 
 function Database:closed()

@@ -10,6 +10,7 @@ const { DURABILITIES, LARGE, SMALL, fillSetOptions, keep, low, pack, pointer, re
 const { BlitzError, ERROR_BYTES, Structure, address, exact, inRange, load } = require('./library.cjs');
 const { checkList, checkOptions, numberOf, pairsOf, toBytes } = require('./options.cjs');
 const { Queries } = require('./queries.cjs');
+const { ReadView, openReadView } = require('./read_view.cjs');
 const { serve } = require('./server.cjs');
 const { WaitQueue, Waits } = require('./waits.cjs');
 
@@ -48,6 +49,7 @@ class Core {
     this.pending = 0; // calls in other threads
     this.batches = 0; // being filled
     this.stops = new Set(); // each stops a server
+    this.views = new Set(); // the open read views
     this.waits = new WaitQueue(this);
     this.makeRoom(SMALL);
     openCores.add(this);
@@ -72,6 +74,7 @@ class Core {
     if (this.pending > 0) throw new BlitzError('BUSY', -18, 'a snapshot or a sync is under way: await it first');
     for (const stop of this.stops) stop();
     this.stops.clear();
+    for (const view of this.views) view.close();
     const { handle } = this;
     this.handle = null;
     openCores.delete(this);
@@ -284,6 +287,10 @@ class Database extends Queries {
     }
     this.#check(ended);
     return result;
+  }
+
+  readView(options = {}) {
+    return openReadView(this, options);
   }
 
   // Walking over the keys.
@@ -623,4 +630,4 @@ function open(path = null, options = {}) {
   return new Database(core, core.handle, 0, undefined, owner);
 }
 
-module.exports = { Bitmap, BlitzError, Database, Geo, Hash, HyperLogLog, List, MemberSet, SortedSet, Stream, open };
+module.exports = { Bitmap, BlitzError, Database, Geo, Hash, HyperLogLog, List, MemberSet, ReadView, SortedSet, Stream, open };

@@ -27,7 +27,7 @@ const RANGE_OPTIONS = [...Object.keys(RANGE_KINDS), ...Object.keys(RANGE_FLAGS),
 /**
  * The property under which a database, transaction or batch describes itself. It has the `core`, the `number` of the
  * keyspace, `enter()`, which returns the handle if it may be used, and `alone(key, run)`, which makes several calls on
- * a key atomic together.
+ * a key atomic together. A read view also has `reasons`, which explain its statuses.
  */
 const PLACE = Symbol('place');
 
@@ -94,8 +94,8 @@ const packed = new Structure('blitzdb_packed_elements');
 
 /** Returns the error for a status. If the handle has refused the call, the error says why. */
 function errorOf(self, status, detail) {
-  const { core: { library }, enter } = self[PLACE];
-  return library.error(status, detail, status === INVALID ? library.handle_error(enter()) : null);
+  const { core: { library }, enter, reasons } = self[PLACE];
+  return library.error(status, detail, status === INVALID ? library.handle_error(enter()) : reasons?.[status]);
 }
 
 /** Every call that can give a key elements must call this, so that the waits for the key try again. */
@@ -643,5 +643,5 @@ class Holder {
 
 module.exports = {
   ...parts, Bitmap, ENDS, Geo, Hash, Holder, HyperLogLog, List, MemberSet, SortedSet, Stream, WALK_STEP, entriesOf, errorOf,
-  flagsOf, idOf, incrementDecimal, wake,
+  flagsOf, idOf, incrementDecimal, unpack, wake,
 };

@@ -8,6 +8,7 @@ import type { Geo } from './geo';
 import type { HyperLogLog } from './hyperloglog';
 import type { Keys } from './keys';
 import type { Queries } from './queries';
+import type { ReadView, ReadViewOptions } from './read_view';
 import type { Waits } from './waits';
 
 export * from './bitmap';
@@ -16,6 +17,7 @@ export * from './geo';
 export * from './hyperloglog';
 export * from './keys';
 export * from './queries';
+export * from './read_view';
 export * from './waits';
 
 export type Bytes = string | Uint8Array;
@@ -90,8 +92,8 @@ export interface SectionOptions extends StepOptions {
 /** What the library answered. */
 export class BlitzError extends Error {
   /**
-   * The name of the status, such as 'NOT_A_NUMBER'; 'CLOSED' if the database, batch, transaction or section is over;
-   * 'LIBRARY' if there is no library, or the wrong one.
+   * The name of the status, such as 'NOT_A_NUMBER'; 'CLOSED' if the database, batch, transaction, section or read view is
+   * over; 'LIBRARY' if there is no library, or the wrong one.
    */
   readonly code: string;
   readonly status: number;
@@ -147,6 +149,8 @@ export class Database implements Iterable<[Buffer, Buffer]> {
   transaction<T>(keys: Iterable<Bytes>, step: (transaction: Transaction) => T, options?: StepOptions): T;
   /** Any calls on these keys, or on all if null, as one step; what a call has done is not undone. */
   section<T>(keys: Iterable<Bytes> | null, run: (inside: Database) => T, options?: SectionOptions): T;
+  /** Shows all keyspaces as of this moment, while writers go on: `using view = db.readView()`. */
+  readView(options?: ReadViewOptions): ReadView;
 
   /**
    * Iterates over the keys, and yields each key, its value, and its expiry as a Unix time in milliseconds or 0. The

@@ -163,6 +163,11 @@ int blitzdb_stream_set_group(void *db, void *key, size_t key_size, void *group, 
 int blitzdb_stream_remove_group(void *db, void *key, size_t key_size, void *group, size_t group_size);
 int blitzdb_stream_create_consumer(void *db, void *key, size_t key_size, void *group, size_t group_size, void *consumer);
 int blitzdb_stream_remove_consumer(void *db, void *key, size_t key_size, void *reader, void *outcome_out);
+int blitzdb_read_view_open(void *db, void *options, void *view_out);
+void blitzdb_read_view_close(void *view);
+void *blitzdb_read_view_handle(void *view, unsigned int keyspace);
+int blitzdb_read_view_scan(void *view, void *cursor, size_t count, void *fn, void *user);
+int blitzdb_read_view_describe(void *view, void *info);
 `;
 
 /** Structures as in the headers: `name:kind`. Kinds are u32, i32, u64, i64, f64 and ptr; a size_t is a u64. */
@@ -242,6 +247,8 @@ const STRUCTURES = {
   blitzdb_stream_cursor: `key:ptr key_size:u64 start:u32 status:i32 after_ms:u64 after_sequence:u64 count:u64
     new_consumers:u64`,
   blitzdb_stream_read_options: 'struct_size:u64 limit:u64 reader:ptr flags:u32 reserved:u32',
+  blitzdb_read_view_options: 'struct_size:u64 flags:u32 reserved:u32 memory_limit:u64',
+  blitzdb_read_view_info: 'struct_size:u64 opened_at_ms:i64 log_position:u64 keys:u64 memory_bytes:u64 memory_limit:u64',
 };
 
 const SIZES = { u32: 4, i32: 4, u64: 8, i64: 8, f64: 8, ptr: 8 };
@@ -387,6 +394,7 @@ class Library {
     this.packStreamGroup = dlsym(kept, 'blitzdb_pack_stream_group');
     this.packStreamConsumer = dlsym(kept, 'blitzdb_pack_stream_consumer');
     this.packStreamPending = dlsym(kept, 'blitzdb_pack_stream_pending');
+    this.packReadViewEntry = dlsym(kept, 'blitzdb_pack_read_view_entry');
     this.packRow = dlsym(kept, 'blitzdb_pack_row');
     for (const prototype of PROTOTYPES.trim().split('\n'))
       this[/blitzdb_(\w+)\(/.exec(prototype)[1]] = handle.func(prototype.replace(/;$/, ''));

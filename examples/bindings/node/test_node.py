@@ -52,7 +52,8 @@ def main(folder):
     prepare(folder)
     types = "--noEmit --strict --target es2022 --module node16 --lib es2022,esnext.disposable".split()
     run(folder, "node", "node_modules/typescript/bin/tsc", *types, "test_types.ts")
-    run(folder, "node", "--expose-gc", "test_blitzdb.mjs")
+    for name in ("blitzdb", "read_view"):
+        run(folder, "node", "--expose-gc", f"test_{name}.mjs")
     for name in ("collections", "operations", "waits"):
         run(folder, "node", f"test_{name}.mjs")
     if Path(os.environ["BLITZDB_LIBRARY"]).with_name("libblitzdb-serve.so").exists():  # built with the server only

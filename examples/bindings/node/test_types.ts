@@ -63,4 +63,9 @@ db.createIndex('users', { age: 'integer' });
 // @ts-expect-error no such test
 db.query('users', { where: { field: 'age', equals: 1 } });
 
+using view = db.readView({ memoryLimitBytes: 1 << 30 });
+for (const { keyspace, key, type } of view.scanAll()) if (type === 'hash') view.keyspace(keyspace).asHash(key).get('f');
+// @ts-expect-error a read view cannot be changed
+view.set('k', view.get('k') ?? '');
+
 export { value, isSet, sum, many, length, count, done };

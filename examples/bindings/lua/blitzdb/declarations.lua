@@ -419,4 +419,19 @@ int blitzdb_pack_list_index(void *user, uint64_t index);
 int blitzdb_pack_stream_group(void *user, const blitzdb_stream_group *group);
 int blitzdb_pack_stream_consumer(void *user, const blitzdb_stream_consumer *consumer);
 int blitzdb_pack_stream_pending(void *user, const blitzdb_stream_pending *pending);
+typedef struct blitzdb_read_view blitzdb_read_view;
+typedef struct blitzdb_read_view_entry blitzdb_read_view_entry;
+typedef int (*blitzdb_read_view_fn)(void *user, const blitzdb_read_view_entry *entry);
+typedef struct blitzdb_read_view_options { size_t struct_size; uint32_t flags; uint32_t reserved; uint64_t memory_limit;
+    } blitzdb_read_view_options;
+typedef struct blitzdb_read_view_info { size_t struct_size; int64_t opened_at_ms; uint64_t log_position; uint64_t keys;
+    uint64_t memory_bytes; uint64_t memory_limit; } blitzdb_read_view_info;
+blitzdb_status blitzdb_read_view_open(blitzdb *db, const blitzdb_read_view_options *options, blitzdb_read_view
+    **view_out);
+void blitzdb_read_view_close(blitzdb_read_view *view);
+blitzdb *blitzdb_read_view_handle(blitzdb_read_view *view, unsigned keyspace);
+blitzdb_status blitzdb_read_view_scan(blitzdb_read_view *view, uint64_t *cursor, size_t count, blitzdb_read_view_fn fn,
+    void *user);
+blitzdb_status blitzdb_read_view_describe(blitzdb_read_view *view, blitzdb_read_view_info *info);
+int blitzdb_pack_read_view_entry(void *user, const blitzdb_read_view_entry *entry);
 ]]

@@ -49,6 +49,7 @@ from .hyperloglog import HyperLogLog
 from .lcs import Lcs
 from .library import __version__
 from .queries import Column, Field, Filter, IndexInfo, Rows, where
+from .read_view import ReadView, ViewEntry
 from .sequence import List
 from .server import Server
 from .stream import ConsumerInfo, GroupInfo, Pending, Stream, StreamInfo

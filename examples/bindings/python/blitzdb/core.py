@@ -7,6 +7,7 @@ wait until no state is in a call`.
 
 from __future__ import annotations
 
+import contextlib
 import ctypes
 import os
 import threading
@@ -45,6 +46,15 @@ class ThreadState:
         self.room = room
 
 
+class OpenView:
+    """What the objects of one read view share. A call enters `calls` first, and then looks at `closed`."""
+
+    def __init__(self) -> None:
+        self.pointer = ctypes.c_void_p()
+        self.closed = False
+        self.calls: set[ThreadState] = set()
+
+
 class _Local(threading.local):
     """The state of whatever thread asks."""
 
@@ -61,6 +71,8 @@ class Core:
         self.closing = False
         self.stops: dict[object, Callable[[], None]] = {}  # each stops a server
         self.waits: set[Callable[[], None]] = set()  # each cancels a call that is waiting
+        self.views: set[OpenView] = set()  # the read views that have not been freed
+        self.closed_views: set[OpenView] = set()  # those that wait for free_views()
         self._pointer: int | None = pointer
         self._process = os.getpid()
         self._changed = threading.Condition()
@@ -93,6 +105,35 @@ class Core:
         with self._changed:
             self._changed.notify_all()
 
+    def close_view(self, view: OpenView) -> None:
+        """Takes no lock unless that is safe, so a finalizer may call it at any point."""
+        view.closed = True
+        self.closed_views.add(view)
+        self.free_views()
+
+    def free_views(self) -> None:
+        """Frees the closed views that no call is using. Inside a call, transaction or section it would wait for a lock
+        that this thread holds, so the end of a later call does the work instead.
+        """
+        if self.closing or os.getpid() != self._process or self.local.state.busy:
+            return
+        state = self.local.state
+        state.busy = 1
+        try:
+            for view in self.closed_views.copy():
+                if not view.calls and not self.closing:
+                    self._free_view(view)
+        finally:
+            state.busy = 0
+            if self.closing:
+                self.wake()
+
+    def _free_view(self, view: OpenView) -> None:
+        self.closed_views.discard(view)
+        with contextlib.suppress(KeyError):  # only one thread can remove it
+            self.views.remove(view)
+            self.library.read_view_close(view.pointer)
+
     def close(self) -> int:
         """Invalidates the handles, cancels waits, waits for running calls and closes. Returns the status, or 0 if
         repeated.
@@ -110,6 +151,8 @@ class Core:
             self._changed.wait_for(lambda: not any(state.busy for state in self._states))
             while self.stops:
                 self.stops.popitem()[1]()
+            for view in self.views.copy():
+                self._free_view(view)
             pointer, self._pointer = self._pointer, None
         return self.library.close(pointer) if pointer is not None else 0
 

@@ -17,6 +17,7 @@ from .errors import BUFFER_TOO_SMALL, INVALID, NOT_FOUND, OK, ClosedError, Inval
 from .keys import Keys, fields_of
 from .library import Options, ScanOptions, StatsInfo
 from .queries import Queries
+from .read_view import ReadView
 from .server import Server
 from .terms import Bytes, Durability, Eviction, Pairs, address, in_bits, no_such_option, pack, pairs_of
 from .terms import set_options, term, to_bytes, unpack, unpack_entries
@@ -68,6 +69,8 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
         state.busy = 0
         if self._core.closing:
             self._core.wake()
+        elif self._core.closed_views:
+            self._core.free_views()
 
     def _call(self, function: Any, *arguments: Any) -> int:
         """Calls the library with this handle, which stays valid meanwhile."""
@@ -195,6 +198,12 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
         from .together import Section
 
         return Section(self, keys, reads, term(Durability, durability))
+
+    def read_view(self, *, memory_limit_bytes: int = 0) -> ReadView:
+        """Shows all keyspaces as of this moment, while writers go on: `with db.read_view() as view: ...`. The view fails
+        if the old versions that it keeps exceed the limit, which is by default 64 MiB plus half the size of the data.
+        """
+        return ReadView(self, memory_limit_bytes)
 
     # Walking over the keys.
 

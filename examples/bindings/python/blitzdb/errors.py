@@ -8,6 +8,7 @@ CONDITION_FAILED = -2
 BUFFER_TOO_SMALL = -3
 INVALID = -4
 OUT_OF_RANGE = -7
+MEMORY_LIMIT = -9
 CANCELED = -20
 TIMED_OUT = -23
 CLOSED = -24
@@ -35,7 +36,7 @@ class LibraryError(Error):
 
 
 class ClosedError(Error, ValueError):
-    """The database, the section or the transaction is closed."""
+    """The database, section, transaction or read view is closed."""
 
     def __init__(self, what: str = "database") -> None:
         super().__init__(-4, "INVALID", f"the {what} is closed")

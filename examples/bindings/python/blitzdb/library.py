@@ -565,6 +565,12 @@ FUNCTIONS: tuple[tuple[str, object, tuple], ...] = (
     ("pack_stream_consumer", c_int, (c_void_p, c_void_p)),
     ("pack_stream_pending", c_int, (c_void_p, c_void_p)),
     ("waiter_count", c_int, (c_void_p, _REF)),
+    ("read_view_open", c_int, (c_void_p, _REF, _REF)),
+    ("read_view_close", None, (c_void_p,)),
+    ("read_view_handle", c_void_p, (c_void_p, c_uint)),
+    ("read_view_scan", c_int, (c_void_p, _REF, c_size_t, *_SEE)),
+    ("read_view_describe", c_int, (c_void_p, _REF)),
+    ("pack_read_view_entry", c_int, (c_void_p, c_void_p)),
 )
 
 
