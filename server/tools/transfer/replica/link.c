@@ -26,6 +26,7 @@ struct bzx_link {
     uint64_t full_syncs; /* announced to the consumer */
     char id[BZX_REPLICATION_ID_SIZE];
     enum rdb_state rdb_state;
+    bool saw_migration;
     struct bzx_rdb_stream rdb;
     struct bzx_command_stream commands;
     uint64_t first_getack, last_getack; /* the end offsets of unanswered GETACKs, or 0 */
@@ -110,6 +111,7 @@ static enum bzx_link_event inspect(struct bzx_link *link, const struct bzx_link_
     }
     if (bzx_topology_kind(link->topology) != BZX_TOPOLOGY_CLUSTER || !is_migration(command))
         return BZX_LINK_COMMAND;
+    link->saw_migration = true;
     (void)bzx_topology_fail_changed(bzx_topology_name(link->topology, link->shard), failure);
     return BZX_LINK_FAILED;
 }
@@ -202,6 +204,10 @@ struct bzx_source *bzx_link_rdb(struct bzx_link *link, struct bzx_choice choice,
 
 bool bzx_link_rdb_was_cut(const struct bzx_link *link) {
     return link->rdb_state == RDB_CUT;
+}
+
+bool bzx_link_saw_migration(const struct bzx_link *link) {
+    return link->saw_migration;
 }
 
 struct bzx_link_position bzx_link_position(struct bzx_link *link) {

@@ -70,6 +70,12 @@ void bzx_link_close(struct bzx_link *link);
 enum bzx_link_event bzx_link_next(struct bzx_link *link, int timeout_ms, struct bzx_link_command *command_out,
                                   struct bzx_failure *failure);
 
+/**
+ * Returns true if bzx_link_next() has failed because the stream shows a slot migration. The consumer may
+ * start over with a new topology.
+ */
+bool bzx_link_saw_migration(const struct bzx_link *link);
+
 /** Returns a descriptor for poll(). After ::BZX_LINK_IDLE it becomes readable when more has arrived. */
 int bzx_link_fd(const struct bzx_link *link);
 
