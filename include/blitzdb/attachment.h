@@ -23,6 +23,15 @@ extern "C" {
 #endif
 
 /**
+ * While an attachment of this name exists, maintenance removes no expired keys or fields. They are still
+ * absent for every call outside a section of the kind ::BLITZDB_SECTION_REPLAYS. A program that applies the
+ * changes of another database needs this, because a change that is still in transit may extend the life of a
+ * key.
+ * @since 0.1.2
+ */
+#define BLITZDB_ATTACHMENT_KEEP_EXPIRED "blitzdb.keep-expired"
+
+/**
  * @brief Creates or replaces an attachment. An empty value removes it.
  *
  * @param[in] db any handle of the database. A section needs the option `whole`; an optimistic transaction

@@ -92,6 +92,12 @@ enum blitzdb_section_kind {
     BLITZDB_SECTION_GROWS = 0,  /**< anything; refused at the memory limit if nothing may be evicted */
     BLITZDB_SECTION_WRITES = 1, /**< anything; at the limit, calls that would add data are refused */
     BLITZDB_SECTION_READS = 2,  /**< only read: others may read meanwhile, and a failed log does not matter */
+    /**
+     * Like ::BLITZDB_SECTION_WRITES, but for changes that another database has made earlier. Nothing counts
+     * as expired, and a deadline in the past is stored. Give expiries as absolute times, and see
+     * ::BLITZDB_ATTACHMENT_KEEP_EXPIRED. An optimistic transaction cannot have this kind. Since 0.1.2.
+     */
+    BLITZDB_SECTION_REPLAYS = 3,
 };
 
 /** What a section is about. */

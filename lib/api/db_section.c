@@ -114,7 +114,7 @@ static blitzdb_status check_options(const struct bzd_core *core, const blitzdb_s
     if (given == NULL || !bzd_struct_size_is_known(given->struct_size, sizeof *out))
         return BLITZDB_INVALID;
     memcpy(out, given, given->struct_size);
-    if (out->kind > BLITZDB_SECTION_READS || (out->key_count > 0 && out->keys == NULL) ||
+    if (out->kind > BLITZDB_SECTION_REPLAYS || (out->key_count > 0 && out->keys == NULL) ||
         (out->watch_count > 0 && out->watches == NULL))
         return BLITZDB_INVALID;
     return check_keys(core, out->keys, out->key_count);
@@ -166,7 +166,7 @@ static blitzdb_status lock(struct bzd_section *section, const blitzdb_section_op
             break;
         release(section);
     }
-    section->now_ms = bzd_now_ms(section->core);
+    section->now_ms = section->kind == BLITZDB_SECTION_REPLAYS ? BZD_REPLAY_MS : bzd_now_ms(section->core);
     for (size_t i = 0; i < options->watch_count; i++)
         if (has_changed(options->watches[i], section->now_ms)) {
             release(section);
@@ -243,6 +243,8 @@ static blitzdb_status create(blitzdb *db, const blitzdb_section_options *given, 
         status = section_out == NULL ? BLITZDB_INVALID : check_options(db->core, given, &options);
     if (status != BLITZDB_OK)
         return status;
+    if (is_optimistic && options.kind == BLITZDB_SECTION_REPLAYS)
+        return BLITZDB_INVALID;
     if (!is_optimistic && options.whole == 0 && options.key_count == 0 && options.watch_count == 0)
         return BLITZDB_INVALID;
     const blitzdb_env *env = &db->core->env;

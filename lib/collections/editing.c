@@ -24,6 +24,11 @@ int64_t bzd_editing_now_ms(struct bzd_editing *editing) {
     return subject->txn != NULL ? bzd_txn_now_ms(subject->txn) : subject->keyless->now_ms;
 }
 
+int64_t bzd_editing_timestamp_ms(struct bzd_editing *editing) {
+    int64_t now_ms = bzd_editing_now_ms(editing);
+    return now_ms == BZD_REPLAY_MS ? bzd_now_ms(editing->core) : now_ms;
+}
+
 const blitzdb_element *bzd_editing_find(struct bzd_editing *editing, struct bzd_slice name,
                                         struct bzd_found *found_out) {
     const blitzdb_element *element = bzd_value_find(&editing->value, name, 0, found_out);

@@ -48,6 +48,8 @@ struct bzd_editing {
  */
 blitzdb_status bzd_editing_begin(struct bzd_editing *editing, struct bzd_subject subject, unsigned type);
 int64_t bzd_editing_now_ms(struct bzd_editing *editing);
+/** Returns the time to record in a stream. It is the real time even in a section that replays changes. */
+int64_t bzd_editing_timestamp_ms(struct bzd_editing *editing);
 /** Searches for a name. Returns its element, or NULL if it is absent or has expired. */
 const blitzdb_element *bzd_editing_find(struct bzd_editing *editing, struct bzd_slice name,
                                         struct bzd_found *found_out);

@@ -1,5 +1,7 @@
 #include "store/attachment.h"
 
+#include <blitzdb/attachment.h>
+
 #include "base/alloc.h"
 #include "base/crc32c.h"
 
@@ -56,6 +58,9 @@ static void join(struct bzd_attachments *all, struct bzd_attachment *previous, s
 void bzd_attachment_put(const blitzdb_env *env, struct bzd_attachments *all,
                         struct bzd_attachment *attachment) {
     struct bzd_attachment **link = locate(all, attachment->record.key), *old = *link;
+    static const char keep_expired[] = BLITZDB_ATTACHMENT_KEEP_EXPIRED;
+    if (bzd_slice_equal(attachment->record.key, bzd_slice_of(keep_expired, sizeof keep_expired - 1)))
+        all->keeps_expired = attachment->record.value.size > 0;
     if (attachment->record.value.size > 0) {
         attachment->children[0] = old != NULL ? old->children[0] : NULL;
         attachment->children[1] = old != NULL ? old->children[1] : NULL;
@@ -77,5 +82,6 @@ void bzd_attachment_drop_all(const blitzdb_env *env, struct bzd_attachments *all
         next = at->next;
         bzd_free(env, at);
     }
-    *all = (struct bzd_attachments){0};
+    all->first = all->last = all->root = NULL;
+    all->keeps_expired = false;
 }

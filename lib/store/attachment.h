@@ -22,6 +22,8 @@ struct bzd_attachment {
 /** A zeroed set is empty. */
 struct bzd_attachments {
     struct bzd_attachment *first, *last, *root;
+    /** ::BLITZDB_ATTACHMENT_KEEP_EXPIRED exists. This field may be read without a lock. */
+    _Atomic bool keeps_expired;
 };
 
 /**

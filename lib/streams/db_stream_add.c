@@ -15,7 +15,7 @@ static blitzdb_status choose_id(struct bzd_stream_update *update, blitzdb_stream
     } else if (bzd_stream_update_has(update, BLITZDB_STREAM_GIVEN_MS)) {
         *id_out = given.ms == next.ms ? next : (blitzdb_stream_id){given.ms, 0};
     } else {
-        const uint64_t now_ms = (uint64_t)bzd_editing_now_ms(update->editing);
+        const uint64_t now_ms = (uint64_t)bzd_editing_timestamp_ms(update->editing);
         *id_out = now_ms > last.ms ? (blitzdb_stream_id){now_ms, 0} : next;
     }
     return bzd_id_is_less(last, *id_out) ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;

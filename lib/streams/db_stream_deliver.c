@@ -198,7 +198,7 @@ static blitzdb_status run_for_consumer(struct bzd_stream_update *update,
                                     .options = options,
                                     .consumer = before,
                                     .left = options->limit != 0 ? options->limit : UINT64_MAX,
-                                    .now_ms = bzd_editing_now_ms(update->editing)};
+                                    .now_ms = bzd_editing_timestamp_ms(update->editing)};
     give(&delivering);
     delivering.consumer.seen_ms = delivering.now_ms;
     end_delivery(&delivering, update->outcome.new_consumers > 0 || before.seen_ms != delivering.now_ms ||

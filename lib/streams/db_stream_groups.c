@@ -71,8 +71,8 @@ blitzdb_status blitzdb_stream_remove_group(blitzdb *db, const void *key, size_t 
 static blitzdb_status run_create_consumer(struct bzd_stream_update *update) {
     struct bzd_stream_consumer consumer = update->call.operation->consumer;
     if (consumer.seen_ms == 0 && consumer.active_ms == 0)
-        consumer =
-            (struct bzd_stream_consumer){.seen_ms = bzd_editing_now_ms(update->editing), .active_ms = -1};
+        consumer = (struct bzd_stream_consumer){.seen_ms = bzd_editing_timestamp_ms(update->editing),
+                                                .active_ms = -1};
     consumer.number = bzd_stream_update_find_or_add_consumer(update).number;
     if (update->outcome.new_consumers == 0)
         return BLITZDB_CONDITION_FAILED;

@@ -221,12 +221,19 @@ static bool visit_next(struct piece *piece, enum bzd_deadline_kind kind) {
     return true;
 }
 
+/** Returns the time up to which expired entries may be removed. */
+static int64_t removal_ms(const struct bzd_core *core, int64_t now_ms) {
+    if (core->store.attachments.keeps_expired)
+        return 0;
+    /* A replica must not use its own clock, or it could remove a key that a change in transit keeps alive. */
+    return core->is_replica ? core->replica.sweep_ms : now_ms;
+}
+
 static void begin_piece(struct piece *piece, struct bzd_core *core, struct bzd_shard *shard, int64_t now_ms) {
     bzd_rwlock_write_acquire(&shard->lock);
-    /* A replica must not use its own clock, or it could remove a key that a change in transit keeps alive. */
     *piece = (struct piece){.core = core,
                             .shard = shard,
-                            .now_ms = core->is_replica ? core->replica.sweep_ms : now_ms,
+                            .now_ms = removal_ms(core, now_ms),
                             .mappings = bzd_arena_mappings(shard->arena)};
 }
 
@@ -256,7 +263,7 @@ static bool expire_in_shard(struct bzd_core *core, struct bzd_shard *shard, int6
 
 bool bzd_expire_round(struct bzd_core *core) {
     const struct bzd_store *store = &core->store;
-    int64_t now_ms = core->is_replica ? core->replica.sweep_ms : bzd_now_ms(core);
+    int64_t now_ms = removal_ms(core, bzd_now_ms(core));
     uint32_t cost = 0;
     bool has_failed = false;
     uint32_t index = atomic_load_explicit(&core->expire_shard, memory_order_relaxed);
@@ -272,7 +279,8 @@ bool bzd_expire_round(struct bzd_core *core) {
 
 int64_t bzd_expire_next_ms(const struct bzd_core *core) {
     int64_t earliest_ms = BZD_NEVER;
-    for (uint32_t i = 0; i < core->store.shard_count && !core->is_replica; i++) {
+    bool removes = !core->is_replica && !core->store.attachments.keeps_expired;
+    for (uint32_t i = 0; i < core->store.shard_count && removes; i++) {
         int64_t due_ms = bzd_shard_due_ms(&core->store.shards[i]);
         earliest_ms = due_ms < earliest_ms ? due_ms : earliest_ms;
     }

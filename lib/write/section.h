@@ -19,6 +19,9 @@
 
 #include "write/core.h"
 
+/** The time of a section that replays changes. No deadline is earlier, and 0 would mean no time at all. */
+enum { BZD_REPLAY_MS = 1 };
+
 struct bzd_section {
     struct bzd_core *core;
     unsigned durability; /**< of the handle it was begun with */

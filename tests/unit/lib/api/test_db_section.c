@@ -337,7 +337,7 @@ Test(db_section, invalid) {
     options.key_count = 1;
     cr_assert_eq(blitzdb_section_begin(db, &options, &section), BLITZDB_INVALID, "no such keyspace");
     key.keyspace = 0;
-    options.kind = BLITZDB_SECTION_READS + 1;
+    options.kind = BLITZDB_SECTION_REPLAYS + 1;
     cr_assert_eq(blitzdb_section_begin(db, &options, &section), BLITZDB_INVALID, "no such kind");
     cr_assert_eq(begin_with(&key, 1, 0), BLITZDB_OK);
     cr_assert_eq(blitzdb_section_handle(section, BLITZDB_KEYSPACES, &handle), BLITZDB_INVALID);
