@@ -97,6 +97,8 @@ target_sources(
             server/memory.c
             server/acl.c
             server/acl_group.c
+            server/import.c
+            server/import_batch.c
             server/module.c
             server/command.c
             server/document.c

@@ -33,6 +33,7 @@
     FAMILY(latency)                                                                                          \
     FAMILY(script)                                                                                           \
     FAMILY(function)                                                                                         \
+    FAMILY(import)                                                                                           \
     FAMILY(module)                                                                                           \
     FAMILY(cluster)                                                                                          \
     FAMILY(sentinel)                                                                                         \

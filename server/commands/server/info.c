@@ -8,6 +8,7 @@
 #include "commands/command.h"
 #include "commands/scripts/function.h"
 #include "commands/sentinel/report.h"
+#include "commands/server/import.h"
 #include "commands/server/info_commands.h"
 #include "commands/server/memory_report.h"
 #include "raft/group/group.h"
@@ -115,6 +116,7 @@ static void put_loading(struct report *report) {
     const struct bzs_loading *loading = &report->server->loader.loading;
     bool loads = report->call->session->worker->loading;
     bzs_info_put(&report->text, "loading:%d\r\nasync_loading:0\r\n", loads);
+    put_number(report, "import_unfinished", !loads && bzs_import_is_unfinished(report->call->db));
     if (!loads)
         return;
     put_number(report, "loading_start_time", (uint64_t)loading->begin_ms / 1000);
