@@ -95,6 +95,7 @@ struct bzs_replay *bzs_replay_create(void) {
 
 bool bzs_replay_knows(const char *name, size_t name_size) {
     struct bzs_slice word = {name, name_size};
+    bzs_families_declare();
     const struct bzs_command *command = bzs_command_find(word);
     if (command == NULL)
         return false;
@@ -110,6 +111,7 @@ _Static_assert((int)BZS_REPLAY_RANGES_MAX >= BZS_KEY_SPECS_MAX, "each key specif
 
 bool bzs_replay_find_keys(const struct bzs_slice *argv, size_t argc,
                           struct bzs_replay_keys ranges_out[BZS_REPLAY_RANGES_MAX], size_t *count_out) {
+    bzs_families_declare();
     const struct bzs_command *command = bzs_command_of_call(argv, argc);
     if (command == NULL || !bzs_command_fits_arity(command, argc))
         return false;

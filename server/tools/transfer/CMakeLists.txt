@@ -64,6 +64,14 @@ add_library(
     verify/directory_side.c
     verify/library_comparison.c
     verify/verify.c
+    # --follow
+    follow/batch_writer.c
+    follow/left_out.c
+    follow/full_sync.c
+    follow/cross_slot.c
+    follow/stream_command.c
+    follow/follower.c
+    follow/follow.c
     # backups of one point in time
     backup/dump_stream.c
     backup/exact_source.c

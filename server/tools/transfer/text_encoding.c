@@ -157,15 +157,31 @@ bool bzx_json_string_decode(uint8_t *text, size_t size, size_t *taken_out, size_
     return bzx_is_utf8(text + 1, *size_out);
 }
 
+/* Writes a line such as `$5`, and returns its end. */
+static char *put_length(char *at, char kind, size_t length) {
+    *at++ = kind;
+    at += bzs_format_integer((int64_t)length, at);
+    *at++ = '\r';
+    *at++ = '\n';
+    return at;
+}
+
 bool bzx_command_encode(struct bzx_byte_buffer *out, const struct bzs_slice words[], size_t count) {
-    char line[32];
-    (void)snprintf(line, sizeof line, "*%zu\r\n", count);
-    bool is_added = bzx_byte_buffer_append_text(out, line);
-    for (size_t i = 0; i < count && is_added; i++) {
-        (void)snprintf(line, sizeof line, "$%zu\r\n", words[i].size);
-        is_added = bzx_byte_buffer_append_text(out, line) &&
-                   bzx_byte_buffer_append(out, words[i].data, words[i].size) &&
-                   bzx_byte_buffer_append_text(out, "\r\n");
+    size_t size_max = (count + 1) * (BZS_DECIMAL_SIZE + 5);
+    for (size_t i = 0; i < count; i++)
+        size_max += words[i].size;
+    char *begin = (char *)bzx_byte_buffer_room(out, size_max);
+    if (begin == NULL)
+        return false;
+    char *at = put_length(begin, '*', count);
+    for (size_t i = 0; i < count; i++) {
+        at = put_length(at, '$', words[i].size);
+        if (words[i].size > 0)
+            memcpy(at, words[i].data, words[i].size);
+        at += words[i].size;
+        *at++ = '\r';
+        *at++ = '\n';
     }
-    return is_added;
+    out->size += (size_t)(at - begin);
+    return true;
 }

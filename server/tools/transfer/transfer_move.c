@@ -7,6 +7,7 @@
 #include "dump_reader.h"
 #include "dump_writer.h"
 #include "export_sink.h"
+#include "follow/follow.h"
 #include "json_source.h"
 #include "rdb_export/rdb_sink.h"
 #include "rdb_source.h"
@@ -136,6 +137,8 @@ static int verify_only(struct bzx_work *work) {
 }
 
 int bzx_work_import(struct bzx_work *work) {
+    if (work->options.follows)
+        return bzx_follow(work);
     if (work->options.verifies)
         return verify_only(work);
     if (open_import_source(work) && bzx_work_open_sink(work))

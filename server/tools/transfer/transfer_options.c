@@ -117,6 +117,7 @@ static bool take_argument(struct bzx_options *options, unsigned set, struct raw 
         {BZX_OPTION_FROM, {"--from-master", NULL, BZT_OPTION_ONCE, .target = &options->from_master}},
         {BZX_OPTION_FROM,
          {"--from-timeout", NULL, BZT_OPTION_SECONDS, &raw->from_timeout_s, 1, .most = day_ms}},
+        {BZX_OPTION_FROM, {"--follow", NULL, BZT_OPTION_FLAG, .target = &options->follows}},
         {BZX_OPTION_FROM, {"--verify", NULL, BZT_OPTION_FLAG, .target = &options->verifies}},
         {BZX_OPTION_FROM, {"--to", NULL, BZT_OPTION_ONCE, .target = &raw->to}},
         {BZX_OPTION_FROM, {"--rdb", NULL, BZT_OPTION_ONCE, .target = &options->rdb}},

@@ -37,7 +37,7 @@ struct bzx_options {
     bool has_from;
     bool scans;              /**< --scan */
     const char *from_master; /**< the name of a master, if --from is a Sentinel; may be NULL */
-    bool verifies;
+    bool verifies, follows;
     const char *dir;
     const char *input, *output; /**< default "-" */
     const char *rdb, *aof, *jsonl, *dump;

@@ -202,6 +202,10 @@ struct bzx_source *bzx_link_rdb(struct bzx_link *link, struct bzx_choice choice,
     return &link->source;
 }
 
+void bzx_link_set_placeholder(struct bzx_link *link, struct bzs_slice placeholder) {
+    link->rdb.reader.placeholder = placeholder;
+}
+
 bool bzx_link_rdb_was_cut(const struct bzx_link *link) {
     return link->rdb_state == RDB_CUT;
 }

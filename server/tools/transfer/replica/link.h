@@ -86,6 +86,9 @@ int bzx_link_fd(const struct bzx_link *link);
  */
 struct bzx_source *bzx_link_rdb(struct bzx_link *link, struct bzx_choice choice, struct bzx_tally *tally);
 
+/** Makes bzx_link_rdb() return a key of an unsupported type as a string with these borrowed bytes. */
+void bzx_link_set_placeholder(struct bzx_link *link, struct bzs_slice placeholder);
+
 /**
  * Returns true if the source of bzx_link_rdb() has failed only because the connection broke. The link is
  * still usable then, and its next event is another full sync.

@@ -1,0 +1,119 @@
+#include "follow/cross_slot.h"
+
+#include "base/decimal.h"
+
+bool bzx_cross_slot_is_needed(struct bzx_aof_command command, const struct bzx_command_keys *keys) {
+    if (keys->count == 0 || (keys->count == 1 && keys->ranges[0].first == keys->ranges[0].last))
+        return false;
+    const struct bzs_slice first = command.argv[keys->ranges[0].first];
+    unsigned slot = blitzdb_slot_of(first.data, first.size);
+    for (const struct bzs_replay_keys *range = keys->ranges; range < keys->ranges + keys->count; range++)
+        for (size_t i = range->first; i <= range->last; i += range->step)
+            if (blitzdb_slot_of(command.argv[i].data, command.argv[i].size) != slot)
+                return true;
+    return false;
+}
+
+/* Sends one command for each key. `step` is the number of arguments that belong to a key. */
+static bool split(struct bzx_applier *applier, struct bzx_aof_command command, const char *name,
+                  size_t step) {
+    for (size_t i = 1; i + step <= command.argc; i += step) {
+        const struct bzs_slice words[] = {bzs_slice_of(name), command.argv[i], command.argv[i + step - 1]};
+        if (!bzx_writer_add(applier->writer, bzx_applier_place(applier, 0, words[1]), words, 1 + step))
+            return false;
+    }
+    return true;
+}
+
+static bool run_here(struct bzx_applier *applier, const struct bzs_slice words[], size_t count) {
+    char error[BZS_REPLAY_ERROR_SIZE] = "out of memory";
+    return bzs_replay_run(applier->replay, words, count, error) == BZS_REPLAY_DONE ||
+           bzx_fail(applier->failure, BZX_EXIT_FAILED, "command %.*s across slots failed: %s",
+                    (int)words[0].size, words[0].data, error);
+}
+
+static struct bzt_reply *read_key(struct bzx_applier *applier, const char *name, struct bzs_slice key) {
+    const struct bzs_slice words[] = {{"IMPORT", 6}, {"READ", 4}, bzs_slice_of(name), key};
+    struct bzt_reply *reply = bzx_writer_call(applier->writer, bzx_applier_place(applier, 0, key), words, 4);
+    if (reply == NULL || reply->type != BZT_ERROR)
+        return reply;
+    (void)bzx_fail(applier->failure, BZX_EXIT_FAILED, "cannot read a key of the target: %.500s", reply->text);
+    bzt_reply_destroy(reply);
+    return NULL;
+}
+
+enum { RESTORE_WORDS = 6 };
+
+struct restore {
+    struct bzs_slice words[RESTORE_WORDS];
+    char time[BZS_DECIMAL_SIZE];
+};
+
+static void compose(struct restore *restore, struct bzs_slice key, struct bzs_slice payload,
+                    int64_t expire_at_ms) {
+    const struct bzs_slice words[] = {
+        {"RESTORE", 7}, key,           {restore->time, bzs_format_integer(expire_at_ms, restore->time)},
+        payload,        {"ABSTTL", 6}, {"REPLACE", 7}};
+    memcpy(restore->words, words, sizeof words);
+}
+
+static bool fetch(struct bzx_applier *applier, struct bzs_slice key, enum bzs_replay_use use) {
+    if (use == BZS_REPLAY_OVERWRITES)
+        return true;
+    struct bzt_reply *value = read_key(applier, "DUMP", key);
+    if (value == NULL || value->type != BZT_BULK) {
+        bool is_absent = value != NULL;
+        bzt_reply_destroy(value);
+        return is_absent;
+    }
+    struct bzt_reply *expiry = read_key(applier, "PEXPIRETIME", key);
+    struct restore restore;
+    compose(&restore, key, (struct bzs_slice){value->text, value->size},
+            expiry != NULL && expiry->integer > 0 ? expiry->integer : 0);
+    bool is_fetched = expiry != NULL && run_here(applier, restore.words, RESTORE_WORDS);
+    bzt_reply_destroy(expiry);
+    bzt_reply_destroy(value);
+    return is_fetched;
+}
+
+static bool write_back(struct bzx_applier *applier, struct bzs_slice key, enum bzs_replay_use use) {
+    blitzdb *db = bzs_replay_database(applier->replay);
+    void *payload = NULL;
+    size_t size = 0;
+    int64_t expire_at_ms = 0;
+    struct restore restore;
+    if (use == BZS_REPLAY_READS)
+        return true;
+    blitzdb_status status = blitzdb_dump(db, key.data, key.size, NULL, &payload, &size, &expire_at_ms);
+    if (status != BLITZDB_OK)
+        return status == BLITZDB_NOT_FOUND ? bzx_applier_delete(applier, 0, key)
+                                           : bzx_fail_memory(applier->failure);
+    compose(&restore, key, (struct bzs_slice){payload, size}, expire_at_ms);
+    bool is_added =
+        bzx_writer_add(applier->writer, bzx_applier_place(applier, 0, key), restore.words, RESTORE_WORDS);
+    blitzdb_free(db, payload);
+    return is_added;
+}
+
+static bool
+visit_keys(struct bzx_applier *applier, struct bzx_aof_command command, const struct bzx_command_keys *keys,
+           bool (*visit)(struct bzx_applier *applier, struct bzs_slice key, enum bzs_replay_use use)) {
+    for (const struct bzs_replay_keys *range = keys->ranges; range < keys->ranges + keys->count; range++)
+        for (size_t i = range->first; i <= range->last; i += range->step)
+            if (!visit(applier, command.argv[i], range->use))
+                return false;
+    return true;
+}
+
+bool bzx_cross_slot_apply(struct bzx_applier *applier, struct bzx_aof_command command,
+                          const struct bzx_command_keys *keys) {
+    if (bzx_aof_is(command, "DEL UNLINK"))
+        return split(applier, command, "UNLINK", 1);
+    if (bzx_aof_is(command, "MSET MSETNX"))
+        return split(applier, command, "SET", 2);
+    if (applier->replay == NULL && (applier->replay = bzs_replay_create()) == NULL)
+        return bzx_fail_memory(applier->failure);
+    return run_here(applier, &(struct bzs_slice){"FLUSHDB", 7}, 1) &&
+           visit_keys(applier, command, keys, fetch) && run_here(applier, command.argv, command.argc) &&
+           visit_keys(applier, command, keys, write_back);
+}

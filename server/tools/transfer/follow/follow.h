@@ -1,0 +1,19 @@
+/**
+ * @file
+ * @brief `import --follow`, which copies a Redis or Valkey as its replica and applies its writes until it is
+ * stopped.
+ *
+ *     each master --> replica/link.h --> full_sync.h, stream_command.h --> batch_writer.h --> each group
+ *
+ * If slots move in the source, or the target loses acknowledged batches, the import deletes its keys and
+ * starts again.
+ */
+#ifndef BLITZDB_TRANSFER_FOLLOW_FOLLOW_H
+#define BLITZDB_TRANSFER_FOLLOW_FOLLOW_H
+
+#include "transfer_work.h"
+
+/** Runs the import, closes the work and returns the exit status. */
+int bzx_follow(struct bzx_work *work);
+
+#endif

@@ -1,0 +1,326 @@
+#include "follow/follower.h"
+
+#include <inttypes.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "bzt_interrupt.h"
+#include "follow/full_sync.h"
+#include "follow/left_out.h"
+#include "follow/stream_command.h"
+
+enum {
+    TURN_BYTES = 1 << 20, /* how much of one stream is applied before the next master has its turn */
+    IDLE_POLL_MS = 20,
+    PROBE_PERIOD_MS = 250,
+    TOPOLOGY_PERIOD_MS = 3000,
+    CAUGHT_UP_MS = 500, /* the lag below which the import has caught up */
+    BEHIND_MS = 5000,   /* the lag above which it has fallen behind again */
+};
+
+struct master {
+    struct bzx_link *link;
+    struct bzx_stream_state stream;
+    bool has_keys, is_loaded;       /* Its RDB has been begun, and the latest one has been read to its end. */
+    uint64_t read, marked, applied; /* offsets; `marked` is applied together with the follower's ticket */
+    bool has_goal;
+    uint64_t goal, goal_syncs; /* the offset for the probe, and the link's syncs when it was asked for */
+};
+
+struct follower {
+    struct bzx_applier *applier;
+    struct bzx_follower_history *history;
+    struct master *masters;
+    struct pollfd *polls;
+    size_t count;
+    bool has_begun, is_stopping, is_caught_up, is_probing;
+    uint64_t ticket;
+    int64_t probe_ms, lag_ms, checked_ms;
+};
+
+static atomic_bool is_stop_requested;
+
+static void handle_signal(int signal) {
+    static const char text[] = "\nblitzdb-cli import: aborted; the target is incomplete\n";
+    (void)signal;
+    if (!atomic_exchange(&is_stop_requested, true))
+        return;
+    ssize_t written = write(STDERR_FILENO, text, sizeof text - 1);
+    (void)written;
+    _exit(BZX_EXIT_INTERRUPTED);
+}
+
+void bzx_follower_catch_signals(void) {
+    struct sigaction action = {.sa_handler = handle_signal, .sa_flags = SA_RESTART};
+    sigemptyset(&action.sa_mask);
+    (void)sigaction(SIGINT, &action, NULL);
+    (void)sigaction(SIGTERM, &action, NULL);
+}
+
+static __attribute__((format(printf, 2, 3))) void say(const struct follower *self, const char *format, ...) {
+    char text[1024];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    progress_line_clear(self->applier->line);
+    if (!self->applier->line->is_quiet)
+        (void)fprintf(stderr, "%s\n", text);
+}
+
+static void notice_signal(struct follower *self) {
+    if (self->is_stopping || !atomic_load(&is_stop_requested))
+        return;
+    self->is_stopping = true;
+    self->is_probing = false;
+    say(self, "finishing as soon as the target has caught up; a second signal aborts the import");
+}
+
+/* ---- Full syncs ---- */
+
+/* The target is first changed when a master has accepted PSYNC. */
+static bool delete_old_keys(struct follower *self, struct master *master) {
+    struct bzx_applier *applier = self->applier;
+    bool deletes_all = !self->has_begun && self->history->target_has_keys;
+    self->history->target_has_keys = true;
+    if (!self->has_begun && !bzx_writer_begin(applier->writer))
+        return false;
+    self->has_begun = true;
+    if (!deletes_all && !master->has_keys)
+        return true;
+    if (deletes_all || self->count == 1) {
+        const struct bzs_slice flush[] = {{"FUNCTION", 8}, {"FLUSH", 5}};
+        *applier->tally = (struct bzx_tally){0};
+        if (applier->has_libraries && !bzx_full_sync_function(applier, flush, 2))
+            return false;
+    }
+    return bzx_full_sync_delete(applier, deletes_all ? BZX_ALL_SHARDS : master->stream.shard, -1);
+}
+
+static void show_copy(struct follower *self) {
+    struct bzx_applier *applier = self->applier;
+    char detail[PROGRESS_LINE_SIZE];
+    notice_signal(self);
+    if (!progress_line_is_due(applier->line))
+        return;
+    (void)snprintf(detail, sizeof detail, "%" PRIu64 " keys, %.1f MB", applier->tally->entries,
+                   (double)applier->tally->bytes / 1e6);
+    applier->line->what = "copying";
+    progress_line_show(applier->line, -1, detail);
+}
+
+static bool load_rdb(struct follower *self, struct master *master) {
+    static const char foreign[] = "?";
+    struct bzx_applier *applier = self->applier;
+    struct bzx_source *rdb = bzx_link_rdb(master->link, (struct bzx_choice){-1, NULL}, applier->tally);
+    struct bzx_failure failure = {BZX_EXIT_OK, ""};
+    struct bzx_entry entry;
+    enum bzx_step step;
+    bzx_link_set_placeholder(master->link, (struct bzs_slice){foreign, 1});
+    for (uint64_t count = 1; (step = rdb->next(rdb, &entry, &failure)) == BZX_STEP_ENTRY; count++) {
+        const struct bzs_slice key = {entry.key, entry.key_size};
+        if (entry.type != BZX_TYPE_LIBRARY && !bzx_applier_is_of_shard(applier, master->stream.shard, key))
+            continue;
+        if (entry.value == foreign ? !bzx_left_out_add(applier, entry.keyspace, key)
+                                   : !bzx_full_sync_put(applier, &entry))
+            return false;
+        if (count % 256 == 0)
+            show_copy(self);
+    }
+    master->is_loaded = step == BZX_STEP_END;
+    return master->is_loaded || bzx_link_rdb_was_cut(master->link) ||
+           bzx_fail(applier->failure, failure.exit, "%s", failure.text);
+}
+
+static bool sync_fully(struct follower *self, struct master *master) {
+    say(self,
+        master->has_keys ? "%s cannot continue its stream; copying its keys again" : "copying the keys of %s",
+        bzx_link_status(master->link).master);
+    master->is_loaded = master->has_goal = master->stream.in_transaction = self->is_caught_up = false;
+    master->read = master->marked = master->applied = 0;
+    if (!delete_old_keys(self, master))
+        return false;
+    master->has_keys = true;
+    if (!load_rdb(self, master))
+        return false;
+    if (master->is_loaded)
+        master->read = bzx_link_position(master->link).offset;
+    self->is_probing = false;
+    return true;
+}
+
+/* ---- The streams ---- */
+
+/* Applies what a master has sent. Sets `is_busy_out` if there may be more. */
+static bool take_turn(struct follower *self, struct master *master, bool *is_busy_out) {
+    struct bzx_link_command command;
+    struct bzx_failure failure = {BZX_EXIT_OK, ""};
+    for (size_t bytes = 0; bytes < TURN_BYTES || master->stream.in_transaction; bytes += command.raw.size) {
+        enum bzx_link_event event = bzx_link_next(master->link, 0, &command, &failure);
+        if (event == BZX_LINK_FULL_SYNC) {
+            *is_busy_out = true;
+            return sync_fully(self, master);
+        }
+        if (event == BZX_LINK_IDLE)
+            return true;
+        if (event == BZX_LINK_FAILED)
+            return !bzx_link_saw_migration(master->link) &&
+                   bzx_fail(self->applier->failure, failure.exit, "%s", failure.text);
+        if (!command.is_control && !bzx_stream_command_apply(self->applier, &master->stream, &command))
+            return false;
+        self->history->commands += !command.is_control;
+        master->read = command.end_offset;
+    }
+    *is_busy_out = true;
+    return true;
+}
+
+/* If the marked offsets have been applied, acknowledges them and marks those of `ticket`. */
+static void acknowledge(struct follower *self, uint64_t ticket) {
+    if (!bzx_writer_has_applied(self->applier->writer, self->ticket))
+        return;
+    bool is_all_applied = bzx_writer_has_applied(self->applier->writer, ticket);
+    for (struct master *master = self->masters; master < self->masters + self->count; master++) {
+        master->applied = is_all_applied ? master->read : master->marked;
+        master->marked = master->read;
+        if (master->is_loaded && (master->applied > 0 || is_all_applied))
+            bzx_link_acknowledge(master->link, master->applied);
+    }
+    self->ticket = ticket;
+}
+
+/* ---- The lag ---- */
+
+/* After a failover the new master may have a lower offset, so a link that has reconnected is asked again. */
+static bool has_reached_goal(struct master *master) {
+    const struct bzx_link_status status = bzx_link_status(master->link);
+    uint64_t syncs = status.full_syncs + status.partial_syncs;
+    struct bzt_error error = {""};
+    if (!master->is_loaded)
+        return false;
+    if (!master->has_goal || (master->goal_syncs != syncs && master->applied < master->goal))
+        master->has_goal = status.is_connected && bzx_link_master_offset(master->link, &master->goal, &error);
+    master->goal_syncs = syncs;
+    return master->has_goal && master->applied >= master->goal && !master->stream.in_transaction;
+}
+
+/* Returns true if a probe has just been completed. */
+static bool probe(struct follower *self) {
+    int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    if (!self->is_probing) {
+        if (!self->is_stopping && self->is_caught_up && now_ms - self->probe_ms < PROBE_PERIOD_MS)
+            return false;
+        for (size_t i = 0; i < self->count; i++)
+            self->masters[i].has_goal = false;
+        self->probe_ms = now_ms;
+    }
+    self->is_probing = false;
+    for (size_t i = 0; i < self->count; i++)
+        self->is_probing |= !has_reached_goal(&self->masters[i]);
+    int64_t age_ms = bzs_clock_ms(CLOCK_MONOTONIC) - self->probe_ms;
+    self->lag_ms = self->is_probing && self->lag_ms > age_ms ? self->lag_ms : age_ms;
+    return !self->is_probing;
+}
+
+static void show_lag(struct follower *self, bool is_measured) {
+    struct progress_line *line = self->applier->line;
+    if (is_measured && !self->is_caught_up && !self->is_stopping && self->lag_ms < CAUGHT_UP_MS) {
+        self->is_caught_up = true;
+        say(self, "caught up with the source; to cut over, stop its writers and then press Ctrl-C");
+    } else if (self->is_caught_up && self->lag_ms > BEHIND_MS) {
+        self->is_caught_up = false;
+        say(self, "the target has fallen behind the source");
+    }
+    if (!progress_line_is_due(line))
+        return;
+    char detail[PROGRESS_LINE_SIZE], trouble[160] = "";
+    uint64_t waiting = 0;
+    for (size_t i = 0; i < self->count; i++) {
+        const struct bzx_link_status status = bzx_link_status(self->masters[i].link);
+        waiting += status.spooled_bytes;
+        if (!status.is_connected)
+            (void)snprintf(trouble, sizeof trouble, "; reconnecting: %.130s", status.error.text);
+    }
+    (void)snprintf(detail, sizeof detail, "lag %" PRId64 " ms, %.1f MB waiting, %" PRIu64 " commands%s",
+                   self->lag_ms, (double)waiting / 1e6, self->history->commands, trouble);
+    line->what = self->has_begun ? "following" : "waiting for the source";
+    progress_line_show(line, -1, detail);
+}
+
+/* ---- The loop ---- */
+
+/* Returns ::BZX_TOPOLOGY_UNKNOWN if no check is due. */
+static enum bzx_topology_state check_topology(struct follower *self, bool is_due) {
+    struct bzx_failure ignored = {BZX_EXIT_OK, ""};
+    if (self->applier->saw_migration)
+        return BZX_TOPOLOGY_CHANGED;
+    if (!is_due && bzs_clock_ms(CLOCK_MONOTONIC) - self->checked_ms < TOPOLOGY_PERIOD_MS)
+        return BZX_TOPOLOGY_UNKNOWN;
+    enum bzx_topology_state state = bzx_topology_check(self->applier->topology, &ignored);
+    self->checked_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    return state;
+}
+
+static bool apply_round(struct follower *self, bool *is_busy_out) {
+    struct bzx_writer *writer = self->applier->writer;
+    uint64_t ticket = 0;
+    for (size_t i = 0; i < self->count; i++)
+        if (!take_turn(self, &self->masters[i], is_busy_out))
+            return false;
+    if (!self->has_begun) /* The writer may still hold batches from before the import started again. */
+        return true;
+    if (!bzx_writer_send(writer, &ticket) || (!*is_busy_out && !bzx_writer_drain(writer)))
+        return false;
+    acknowledge(self, ticket);
+    return true;
+}
+
+static bool follow_masters(struct follower *self) {
+    while (!bzt_interrupted()) {
+        bool is_busy = false;
+        if (!apply_round(self, &is_busy))
+            return false;
+        notice_signal(self);
+        bool is_measured = probe(self), may_end = is_measured && self->is_stopping;
+        show_lag(self, is_measured);
+        enum bzx_topology_state state = check_topology(self, may_end);
+        if (state == BZX_TOPOLOGY_CHANGED)
+            return false;
+        if (may_end && state == BZX_TOPOLOGY_SAME)
+            return bzx_writer_end(self->applier->writer);
+        if (!is_busy)
+            (void)poll(self->polls, self->count, IDLE_POLL_MS);
+    }
+    return bzx_fail_stopped(self->applier->failure);
+}
+
+static bool open_links(struct follower *self) {
+    for (size_t i = 0; i < self->count; i++) {
+        struct bzx_link *link = bzx_link_open(self->applier->topology, i, NULL, self->applier->failure);
+        if (link == NULL)
+            return false;
+        self->masters[i] = (struct master){.link = link, .stream.shard = i};
+        self->polls[i] = (struct pollfd){.fd = bzx_link_fd(link), .events = POLLIN};
+    }
+    return true;
+}
+
+bool bzx_follower_run(struct bzx_applier *applier, struct bzx_follower_history *history) {
+    struct follower self = {applier, history, .count = bzx_topology_count(applier->topology),
+                            .checked_ms = bzs_clock_ms(CLOCK_MONOTONIC)};
+    applier->saw_migration = false;
+    self.masters = calloc(self.count, sizeof *self.masters);
+    self.polls = calloc(self.count, sizeof *self.polls);
+    bool is_done = self.masters != NULL && self.polls != NULL ? open_links(&self) && follow_masters(&self)
+                                                              : bzx_fail_memory(applier->failure);
+    for (size_t i = 0; self.masters != NULL && i < self.count && self.masters[i].link != NULL; i++)
+        bzx_link_close(self.masters[i].link);
+    free(self.masters);
+    free(self.polls);
+    return is_done;
+}

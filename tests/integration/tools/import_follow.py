@@ -1,0 +1,261 @@
+#!/usr/bin/python3
+"""Follows Redis and Valkey with `import --follow` while links are cut, servers crash and slots move.
+
+    import_follow.py --server build/dev/bin/blitzdb-server --cli build/dev/bin/blitzdb-cli --builds build [CASE...]
+"""
+
+import signal
+import sys
+import threading
+
+sys.dont_write_bytecode = True
+from group_process import Group  # noqa: E402
+from import_sources import Cluster, start_redis, until  # noqa: E402
+from rdb_out import main  # noqa: E402
+from server_process import TIMEOUT_S  # noqa: E402
+from transfer_data import same  # noqa: E402
+from wire import Failure, client_of, encode, expect  # noqa: E402
+
+CASES = []
+LIBRARY = "#!lua name=%s\nredis.register_function('%s', function() return 1 end)"
+BACKLOG = ("--repl-backlog-size", "64mb")
+
+
+def case(function):
+    CASES.append(function)
+    return function
+
+
+class Import:
+    """A running `import --follow`. `said` holds its standard error so far."""
+
+    def __init__(self, place, url, *words):
+        self.process = place.start("import", "--from", url, "--follow", *words)
+        self.said = ""
+        self.listener = threading.Thread(target=self.listen, daemon=True)
+        self.listener.start()
+        place.servers.insert(0, self)
+
+    def listen(self):
+        for line in self.process.stderr:
+            self.said += line.decode(errors="replace")
+            print("    " + line.decode(errors="replace"), end="", flush=True)
+
+    def hear(self, text, times=1):
+        until(lambda: self.said.count(text) >= times or not self.listener.is_alive(), "it says " + text)
+        expect(self.said.count(text) >= times, "%r is missing from: %s" % (text, self.said))
+        return self
+
+    def wait(self, status):
+        self.listener.join(TIMEOUT_S)
+        expect(not self.listener.is_alive(), "the import does not end: " + self.said)
+        self.process.wait(TIMEOUT_S)
+        same("the status after " + self.said, self.process.returncode, status)
+        return self
+
+    def finish(self, status=0):
+        self.process.send_signal(signal.SIGINT)
+        return self.wait(status)
+
+    def stop(self):
+        self.process.kill()
+        self.process.wait(TIMEOUT_S)
+
+
+def run(server, *commands):
+    """Runs commands that are given as texts or tuples."""
+    for command in commands:
+        reply = server.client.ask(*(command.split() if isinstance(command, str) else command))
+        expect(not isinstance(reply, Failure), "%r: %r" % (command, reply))
+
+
+def await_target(source):
+    until(lambda: source.client.ask("WAIT", 1, 100) == 1, "the target has applied the writes")
+
+
+def unfinished(server):
+    return client_of(server).info("persistence")["import_unfinished"]
+
+
+def write_everything(source, tag):
+    run(source, *[text.replace("@", tag) for text in (
+        "SET @s 1 PXAT 4000000000000", "INCR @s", "APPEND @a x", "MSET @m 1 @n 2", "RENAME @m @o", "DEL @n @absent",
+        "RPUSH @l a b c", "LMOVE @l @k LEFT RIGHT", "SADD @t a b c", "SPOP @t", "SUNIONSTORE @u @t @absent",
+        "ZADD @z 1 a 2 b", "ZPOPMIN @z", "HSET @h a 1 b 2", "HINCRBYFLOAT @h a 0.5", "PFADD @p a b", "PFCOUNT @p",
+        "XGROUP CREATE @x g 0 MKSTREAM", "XADD @x * a 1", "XADD @x MAXLEN ~ 100 * a 2", "XADD @x * a 3",
+        "XREADGROUP GROUP g c COUNT 2 STREAMS @x >", "XAUTOCLAIM @x g d 0 0 COUNT 1", "XTRIM @x MAXLEN ~ 100",
+        "MULTI", "INCR @c", "PUBLISH channel message", "INCR @c", "EXEC")])
+    run(source, ("EVAL", "redis.call('RPUSH', KEYS[1], redis.call('TIME')[2])", 1, tag + "script"))
+
+
+@case
+def releases(place):
+    for release in ("redis-6.2", "redis-8.8", "valkey-9.1"):
+        source, target = start_redis(place, release, *BACKLOG), place.blitzdb()
+        write_everything(source, "before")
+        run(source, ("SET", "large", "x" * (3 << 20)), ("RPUSH", "long", *range(2000)))
+        tool = Import(place, source.url, "-s", target.socket, "--verify").hear("caught up")
+        same("the mark of the target", unfinished(target), "1")
+        write_everything(source, "after")
+        run(source, "CLIENT KILL TYPE replica", "SELECT 3", "SET gone 1", "FLUSHDB", "SET a 1", "MOVE a 4", "SWAPDB 4 5")
+        write_everything(source, "cut")
+        if release != "redis-6.2":
+            run(source, "HSETEX hash EX 9000 FIELDS 2 a 1 b 2", "HEXPIRE hash 8000 FIELDS 1 a", "SET e 1 EX 9000",
+                "HGETEX hash PERSIST FIELDS 1 b", "SET e 2 IFEQ 1 KEEPTTL", "MSETEX 2 f 1 g 2 EX 9000",
+                ("FUNCTION", "LOAD", LIBRARY % ("kept", "kept")), ("FUNCTION", "LOAD", LIBRARY % ("gone", "gone")),
+                "FUNCTION DELETE gone")
+        tool.finish().hear("verified")
+        same("the mark of the target", unfinished(target), "0")
+
+
+@case
+def expiry(place):
+    """Deadlines pass in the target while their renewals are in transit, and the target restarts meanwhile."""
+    source, target = start_redis(place, "redis-8.8"), place.blitzdb("--dir", place.path("data"))
+    tool = Import(place, source.url, "-s", target.socket, "--verify").hear("caught up")
+    run(source, "SET lock 1 PX 1000", "SET counter 1 PX 1000", "HSET h a 1 b 2", "HPEXPIRE h 1000 FIELDS 1 a",
+        "XADD x 1-1 a 1", "PEXPIRE x 1000", "SET last 1 PX 1000")
+    await_target(source)
+    tool.process.send_signal(signal.SIGSTOP)
+    run(source, "PEXPIRE lock 9000000", "INCR counter", "PERSIST counter", "HPERSIST h FIELDS 1 a", "XADD x 2-1 a 2",
+        "PERSIST x")
+    client = client_of(target)
+    until(lambda: client.ask("EXISTS", "last") == 0, "the deadlines have passed")
+    target.signal(signal.SIGKILL)
+    target.wait()
+    target.start()
+    tool.process.send_signal(signal.SIGCONT)
+    tool.finish().hear("verified")
+    expect("starts again" not in tool.said, tool.said)
+    client = client_of(target)
+    keys = client.ask("DBSIZE")
+    client.ask("SET", "brief", 1, "PX", 1)
+    until(lambda: client.ask("DBSIZE") <= keys, "expired keys are removed again")
+
+
+@case
+def resyncs(place):
+    source, target = start_redis(place, "redis-8.8", "--enable-debug-command", "yes"), place.blitzdb()
+    run(source, "SET old 1", "RPUSH list a", "SELECT 2", "SET old 1")
+    tool = Import(place, source.url, "-s", target.socket, "--verify").hear("caught up")
+    tool.process.send_signal(signal.SIGSTOP)
+    run(source, "CLIENT KILL TYPE replica", "DEBUG CHANGE-REPL-ID", "DEL old", "SELECT 0", "RPUSH list b")
+    tool.process.send_signal(signal.SIGCONT)
+    tool.hear("copying its keys again").hear("caught up", 2)
+    target.signal(signal.SIGKILL)
+    target.wait()
+    target.start()
+    run(source, "RPUSH list c")
+    tool.finish().hear("the target has lost writes").hear("verified")
+
+
+@case
+def failures(place):
+    source, target = start_redis(place, "redis-8.8"), place.blitzdb("--databases", "2")
+    command = ("import", "--from", source.url, "--follow", "-s", target.socket)
+    place.run(2, *command, "-n", 0)
+    run(source, "SET a 1", "ARSET array 0 x")
+    tool = Import(place, source.url, "-s", target.socket).hear("caught up")
+    source.process.send_signal(signal.SIGSTOP)
+    tool.process.send_signal(signal.SIGINT)
+    tool.process.send_signal(signal.SIGTERM)
+    tool.wait(130).hear("the target is incomplete")
+    source.process.send_signal(signal.SIGCONT)
+    same("the mark of the target", unfinished(target), "1")
+
+    run(source, "DEL a")
+    tool = Import(place, source.url, "-s", target.socket).hear("caught up")
+    run(source, "SELECT 5", "SET far 1")
+    tool.wait(1).hear("DB index is out of range").hear("the target is incomplete")
+
+    run(source, "DEL far", "SELECT 0", "SET taken 1")
+    tool = Import(place, source.url, "-s", target.socket).hear("caught up")
+    run(source, "RENAME array taken", "ARSET healed 0 x", "SET healed 1", "ARSET other 0 x")
+    tool.finish(3).hear('"key":"taken"').hear('"key":"other"')
+    same("the keys", client_of(target).ask("KEYS", "*"), [b"healed"])
+    place.run(1, *command)
+    expect("needs an empty one" in place.said, place.said)
+
+
+@case
+def steps(place):
+    """The server applies each step of IMPORT once and in order."""
+    client = client_of(place.blitzdb())
+
+    def apply(sequence, *commands, identity=7):
+        return client.ask("IMPORT", "APPLY", identity, sequence, b"".join(encode(*each.split()) for each in commands))
+
+    def refused(reply, text):
+        expect(isinstance(reply, Failure) and text in repr(reply), "%r lacks %r" % (reply, text))
+
+    refused(apply(1, "INCR a"), "IMPORTGAP")
+    same("BEGIN", client.ask("IMPORT", "BEGIN", 7, 0), 0)
+    same("a batch and its repetition", [apply(1, "INCR a", "SET b 1 PXAT 5", "INCR b") for _ in range(2)], [0, 0])
+    same("the keys", (client.ask("MGET", "a", "b"), client.ask("IMPORT", "READ", "GET", "b")), ([b"1", None], b"2"))
+    refused(apply(3, "INCR a"), "IMPORTGAP")
+    refused(apply(2, "INCR a", identity=8), "another import")
+    refused(client.ask("IMPORT", "READ", "DEL", "a"), "cannot run")
+    for _ in range(2):
+        refused(apply(2, "LPUSH a 1"), "WRONGTYPE")
+    refused(client.ask("IMPORT", "END", 7, 3), "WRONGTYPE")
+    for sequence, batch in ((10, b"PING\r\n"), (20, b"*2\r\n$3\r\nGET"), (30, encode("SHUTDOWN"))):
+        client.ask("IMPORT", "BEGIN", 7, sequence)
+        refused(client.ask("IMPORT", "APPLY", 7, sequence + 1, batch), "ERR")
+    same("ABORT", client.ask("IMPORT", "ABORT"), b"OK")
+    until(lambda: client.ask("DBSIZE") == 1, "the expired key is removed")
+
+
+@case
+def cluster(place):
+    source, target = Cluster(place, "redis-8.8"), place.blitzdb()
+    source.fill()
+    tool = Import(place, source.masters[0].url, "-s", target.socket, "--verify").hear("caught up")
+    run(source.masters[1], "FLUSHALL")
+    source.write("SET", "foo", 1)
+    await_target(source.masters[1])
+    await_target(source.masters[2])
+    same("the keys after a flush", client_of(target).ask("DBSIZE"), sum(m.client.ask("DBSIZE") for m in source.masters))
+    slot = source.masters[2].client.ask("CLUSTER", "KEYSLOT", "foo")
+    source.begin_migration("foo")
+    for node in (source.masters[1], source.masters[2], source.masters[0]):
+        run(node, ("CLUSTER", "SETSLOT", slot, "NODE", source.masters[1].id))
+    run(source.masters[1], "INCR foo")
+    tool.finish().hear("slots of the source have moved").hear("verified")
+    same("the key that moved", client_of(target).ask("GET", "foo"), b"2")
+
+
+@case
+def failover(place):
+    """The leader crashes with batches in flight."""
+    source = start_redis(place, "redis-8.8", *BACKLOG)
+    with Group(place.options.server) as group:
+        leader = group.leader()
+        tool = Import(place, source.url, "-p", group.followers()[0].port, "--verify").hear("caught up")
+        for number in range(600):
+            run(source, "INCR counter", ("RPUSH", "list", number))
+            if number == 300:
+                until(lambda: leader.ask("EXISTS", "list") == 1, "the first writes have arrived")
+            if number == 350:
+                leader.kill()
+        tool.finish().hear("reconnecting").hear("verified")
+        expect("starts again" not in tool.said, tool.said)
+
+
+@case
+def groups(place):
+    source = start_redis(place, "redis-8.8")
+    with Group(place.options.server, size=1) as first, Group(place.options.server, size=1) as second:
+        one, two = first.leader(), second.leader()
+        until(lambda: one.ask("CLUSTER", "MEET", "127.0.0.1", two.port) == b"OK", "the groups meet")
+        until(lambda: one.ask("CLUSTER", "MOVE", 8192, 16383, "127.0.0.1:%d" % two.port) == b"OK", "the slots move")
+        until(lambda: two.ask("EXISTS", "foo") == 0 and b"cluster_move_state:none" in one.ask("CLUSTER", "INFO"),
+              "the slots have moved")
+        write_everything(source, "before")
+        tool = Import(place, source.url, "-p", one.port, "--verify").hear("caught up")
+        run(source, "FLUSHALL", ("FUNCTION", "LOAD", LIBRARY % ("kept", "kept")), "SET foo 1 EX 9000", "RENAME foo bar")
+        write_everything(source, "after")
+        tool.finish().hear("verified")
+
+
+if __name__ == "__main__":
+    main(CASES)
