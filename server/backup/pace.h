@@ -2,8 +2,8 @@
  * @file
  * @brief Slows a backup down while clients keep the server busy.
  *
- * The backup then uses a tenth of one processor. It never pauses while its read view holds much memory,
- * because that memory shrinks only when the scan goes on.
+ * The backup then uses a small share of one processor on average. It never pauses while its read view holds
+ * much memory, because that memory shrinks only when the scan goes on.
  */
 #ifndef BLITZDB_SERVER_PACE_H
 #define BLITZDB_SERVER_PACE_H
@@ -19,7 +19,8 @@ struct bzs_pace {
     int64_t owed_ns;    /**< The pause that its work so far calls for. */
     int64_t sampled_ms; /**< When `commands` was read. */
     uint64_t commands;
-    bool is_server_busy;
+    int64_t busy_until_ms;
+    uint64_t urgent_bytes; /**< There is no pause while the view holds more than this. */
 };
 
 void bzs_pace_init(struct bzs_pace *pace, struct bzs_server *server);

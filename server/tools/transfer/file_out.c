@@ -131,7 +131,7 @@ bool bzx_file_out_flush(struct bzx_file_out *file, struct bzx_failure *failure) 
 
 bool bzx_file_out_write(struct bzx_file_out *file, const void *data, size_t size,
                         struct bzx_failure *failure) {
-    if (size >= PENDING_SIZE)
+    if (size >= PENDING_SIZE / 2)
         return bzx_file_out_flush(file, failure) && write_all(file, data, size, failure);
     if (!bzx_byte_buffer_append(&file->pending, data, size))
         return bzx_fail_memory(failure);
