@@ -55,12 +55,12 @@ def move(place, application, masters, port):
         run(master, "CONFIG SET repl-backlog-size 64mb")
     order(application, "start %d%s" % (masters[0].port, " cluster" if is_cluster else ""))
     tool = Import(place, masters[0].url, "-p", port).hear("caught up")
-    time.sleep(third_s)
+    order(application, "work %f" % third_s)
     cut(masters, "64mb")
-    time.sleep(third_s)
+    order(application, "work %f" % third_s)
     cut(masters, "16kb")
     tool.hear("copying its keys again", len(masters))
-    time.sleep(third_s)
+    order(application, "work %f" % third_s)
 
     begin = time.monotonic()
     order(application, "stop")
@@ -71,7 +71,7 @@ def move(place, application, masters, port):
     verified = time.monotonic()
     order(application, "start %d" % port)
     pause_s = ended - begin + time.monotonic() - verified
-    time.sleep(third_s)
+    order(application, "work %f" % third_s)
     return "%d jobs, none lost or doubled; equal data; pause %.0f ms, of which the import took %.0f ms" % (
         order(application, "check"), pause_s * 1000, (ended - stopped) * 1000)
 

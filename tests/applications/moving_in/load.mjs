@@ -1,14 +1,15 @@
 // The application of moving_in.py: BullMQ, expiring keys, scripts and a stream.
-// It reads the lines "start PORT [cluster]", "stop" and "check", and answers each with "done".
+// It reads the lines "start PORT [cluster]", "work SECONDS", "stop" and "check", and answers each with "done".
 import assert from "node:assert/strict";
+import { EventEmitter, once } from "node:events";
 import { createInterface } from "node:readline";
-import { setTimeout as sleep } from "node:timers/promises";
 import { Queue, Worker } from "bullmq";
 import Redis from "ioredis";
 
 const QUEUES = ["{a}", "{b}", "{c}"]; // A cluster of three masters has one on each.
 const TRANSFER = "redis.call('DECRBY', KEYS[1], ARGV[1]) redis.call('INCRBY', KEYS[2], ARGV[1]) redis.call('INCR', KEYS[3])";
-const runs = [];
+const runs = []; // how often each job has run
+const progress = new EventEmitter();
 const rounds = Object.fromEntries(QUEUES.map((tag) => [tag, 0]));
 let client, workers, loops, isRunning;
 
@@ -27,10 +28,19 @@ async function write(tag, queue) {
   if (round % 20) await client.xack(`${tag}events`, "readers", read[0][1][0][0]);
 }
 
+async function perform(job) {
+  runs[job.data.number]++;
+  progress.emit("job");
+}
+
+async function work(seconds) {
+  for (const end = Date.now() + seconds * 1000; Date.now() < end; ) await once(progress, "job");
+}
+
 async function start(port, isCluster) {
   const address = { host: "127.0.0.1", port: Number(port) };
   client = isCluster ? new Redis.Cluster([address]) : new Redis({ ...address, maxRetriesPerRequest: null });
-  workers = QUEUES.map((tag) => new Worker(tag, async (job) => void runs[job.data.number]++, { connection: client, concurrency: 4 }));
+  workers = QUEUES.map((tag) => new Worker(tag, perform, { connection: client, concurrency: 4 }));
   const queues = QUEUES.map((tag) => new Queue(tag, { connection: client }));
   await Promise.all(QUEUES.map((tag, index) => write(tag, queues[index])));
   isRunning = true;
@@ -48,7 +58,8 @@ async function stop() {
 async function check() {
   isRunning = false;
   await Promise.all(loops);
-  for (let waited = 0; runs.includes(0) && waited < 900; waited++) await sleep(100);
+  const signal = AbortSignal.timeout(90000);
+  while (runs.includes(0) && !signal.aborted) await once(progress, "job", { signal }).catch(() => {});
   assert.equal(runs.filter((count) => count === 0).length, 0, "lost jobs");
   assert.equal(runs.filter((count) => count > 1).length, 0, "doubled jobs");
   for (const tag of QUEUES) {
@@ -61,7 +72,7 @@ async function check() {
 
 for await (const line of createInterface({ input: process.stdin })) {
   const [command, ...words] = line.split(" ");
-  await { start, stop, check }[command](...words);
+  await { start, work, stop, check }[command](...words);
   console.log("done", runs.length);
 }
 process.exit(0);
