@@ -146,6 +146,37 @@ static void run_operation(struct run *run) {
     expect_views(run, checked_views_read(&run->views, &operation));
 }
 
+/** Only keys of at least 8 bytes take the fast path of a SET. */
+static void overwrite_in_place(struct run *run) {
+    const uint64_t key[3] = {rng_below(&run->rng, 4)}, value = rng_next(&run->rng);
+    expect_answer(run, blitzdb_set(any_keyspace(run), key, value % 2 ? 8 : sizeof key, &value, sizeof value));
+}
+
+/** Opens a view while an optimistic transaction that has edited its keys in place is paused. */
+static void open_during_pause(struct run *run) {
+    const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
+    const blitzdb_key keys[] = {{"patched", 7, 0}, {"edited", 6, 0}};
+    struct checked_view *checked = &run->views.views[0];
+    blitzdb_section *section;
+    blitzdb *inside;
+    OK(blitzdb_set_range(run->db, "patched", 7, 6000, "end", 3, NULL));
+    OK(blitzdb_list_push(run->db, "edited", 6, BLITZDB_LIST_TAIL, "end", 3));
+    OK(blitzdb_section_begin_optimistic(run->db, &options, &section));
+    OK(blitzdb_section_handle(section, 0, &inside));
+    for (uint64_t left = 1 + rng_below(&run->rng, 3); left > 0; left--) {
+        const uint64_t number = rng_next(&run->rng);
+        OK(blitzdb_section_add_keys(section, keys, 2));
+        OK(blitzdb_set_range(inside, "patched", 7, number % 5000, &number, sizeof number, NULL));
+        OK(blitzdb_list_push(inside, "edited", 6, BLITZDB_LIST_TAIL, &number, sizeof number));
+        OK(blitzdb_section_pause(section));
+        if (checked->view != NULL)
+            expect_views(run, checked_views_retire(&run->views, checked, true));
+        OK(checked_views_add(checked, &run->rng, run->db, NULL));
+    }
+    OK(rng_below(&run->rng, 4) == 0 ? blitzdb_section_rollback(section)
+                                    : blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT));
+}
+
 static void run_step(struct run *run) {
     const uint64_t chance = rng_below(&run->rng, 20);
     if (chance == 0) {
@@ -156,7 +187,10 @@ static void run_step(struct run *run) {
         mem_env_advance_ms(run->env, rng_below(&run->rng, 300));
         OK(blitzdb_pump(run->db, NULL));
         OK(blitzdb_pump(run->viewed, NULL));
+    } else if (chance == 6 && run->world == PLAIN && rng_below(&run->rng, 4) == 0) {
+        open_during_pause(run);
     }
+    overwrite_in_place(run);
     run_operation(run);
     expect_views(run, checked_views_step(&run->views, &run->rng, run->viewed, NULL));
 }
@@ -198,6 +232,8 @@ static void open_databases(struct run *run) {
 static void run_world(enum world world, uint64_t seed, uint64_t steps) {
     struct run run = {world, {seed}, mem_env_create(seed), .views = {.lifetime = 60}};
     open_databases(&run);
+    overwrite_in_place(&run); /* A follower has no state to view before its first frame. */
+    replicate(&run);
     for (uint64_t i = 0; i < steps; i++)
         run_step(&run);
     expect_views(&run, checked_views_close(&run.views));

@@ -93,6 +93,8 @@ static void write_something(struct rng *rng) {
     struct reading reading = {.model = &early[0].expected, .now_ms = early[0].opened_at_ms};
     const blitzdb_key key = step_key(&operation.steps[0]);
     expect_right(reading_check_handle(&reading, blitzdb_read_view_handle(early[0].view, key.keyspace), &key));
+    const uint64_t name = rng_below(rng, 16), value = rng_next(rng); /* for the fast path of a SET */
+    OK(blitzdb_set(db, &name, sizeof name, &value, sizeof value));
     pay(rng);
     pass_time();
     if (rng_below(rng, 40) == 0)
