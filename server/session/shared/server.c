@@ -240,7 +240,10 @@ static bool watches_keys(const struct bzs_config *config) {
 
 blitzdb_status bzs_server_limit_history(const struct bzs_server *server, blitzdb *db, int64_t seconds,
                                         int64_t bytes) {
-    bool applies = server->logs_writes && !server->is_guest && server->config->group.address == NULL;
+    /* A tool that opens a directory has no settings for it, so the limits stored there must stay. */
+    bool is_tool = server->config->open_flags != 0;
+    bool applies =
+        server->logs_writes && !server->is_guest && !is_tool && server->config->group.address == NULL;
     return applies ? blitzdb_set_history(db, (uint64_t)seconds, (uint64_t)bytes) : BLITZDB_OK;
 }
 

@@ -156,6 +156,7 @@ def case_server(program):
     with single(program, *KEEP) as server:
         counts = flush_under_writers(server, [server])
         server.kill()
+        cli(server, "--dir", server.data, "--write", "save")  # A tool leaves the history in place.
         before = {path: path.read_bytes() for path in Path(server.data).iterdir()}
         output = undo(server, cli(server, "history", "--dir", server.data))
         expect(before == {path: path.read_bytes() for path in Path(server.data).iterdir()}, "the source is unchanged")
