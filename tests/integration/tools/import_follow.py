@@ -10,7 +10,7 @@ import threading
 
 sys.dont_write_bytecode = True
 from group_process import Group  # noqa: E402
-from import_sources import Cluster, start_redis, until  # noqa: E402
+from import_sources import Cluster, Sentinel, start_redis, until  # noqa: E402
 from rdb_out import main  # noqa: E402
 from server_process import TIMEOUT_S  # noqa: E402
 from transfer_data import same  # noqa: E402
@@ -139,7 +139,7 @@ def resyncs(place):
     run(source, "SET old 1", "RPUSH list a", "SELECT 2", "SET old 1")
     tool = Import(place, source.url, "-s", target.socket, "--verify").hear("caught up")
     tool.process.send_signal(signal.SIGSTOP)
-    run(source, "CLIENT KILL TYPE replica", "DEBUG CHANGE-REPL-ID", "DEL old", "SELECT 0", "RPUSH list b")
+    run(source, "DEBUG CHANGE-REPL-ID", "CLIENT KILL TYPE replica", "DEL old", "SELECT 0", "RPUSH list b")
     tool.process.send_signal(signal.SIGCONT)
     tool.hear("copying its keys again").hear("caught up", 2)
     target.signal(signal.SIGKILL)
@@ -206,6 +206,20 @@ def steps(place):
 
 
 @case
+def logins(place):
+    """The source is found through a Sentinel, and a source that forbids PSYNC leaves the target unchanged."""
+    source, target = start_redis(place, "redis-8.8"), place.blitzdb("--requirepass", "new")
+    run(source, "SET a 1", "CONFIG SET requirepass old", "ACL SETUSER default -psync")
+    url = "redis://:old@127.0.0.1:%d" % Sentinel(place, "redis-8.8", {"main": source}).port
+    words = ("-s", target.socket, "-a", "new", "--verify")
+    expect("incomplete" not in Import(place, url, *words).wait(1).hear("PSYNC").said, "the target is unchanged")
+    run(source, "ACL SETUSER default +psync")
+    tool = Import(place, url, *words).hear("caught up")
+    run(source, "INCR a")
+    tool.finish().hear("verified 1 key")
+
+
+@case
 def cluster(place):
     source, target = Cluster(place, "redis-8.8"), place.blitzdb()
     source.fill()
@@ -229,21 +243,20 @@ def failover(place):
     """The leader crashes with batches in flight."""
     source = start_redis(place, "redis-8.8", *BACKLOG)
     with Group(place.options.server) as group:
-        leader = group.leader()
         tool = Import(place, source.url, "-p", group.followers()[0].port, "--verify").hear("caught up")
         for number in range(600):
             run(source, "INCR counter", ("RPUSH", "list", number))
             if number == 300:
-                until(lambda: leader.ask("EXISTS", "list") == 1, "the first writes have arrived")
+                until(lambda: group.leader().ask("EXISTS", "list") == 1, "the first writes have arrived")
             if number == 350:
-                leader.kill()
+                group.leader().kill()
         tool.finish().hear("reconnecting").hear("verified")
         expect("starts again" not in tool.said, tool.said)
 
 
 @case
 def groups(place):
-    source = start_redis(place, "redis-8.8")
+    source = start_redis(place, "redis-8.8", "--enable-debug-command", "yes")
     with Group(place.options.server, size=1) as first, Group(place.options.server, size=1) as second:
         one, two = first.leader(), second.leader()
         until(lambda: one.ask("CLUSTER", "MEET", "127.0.0.1", two.port) == b"OK", "the groups meet")
@@ -252,6 +265,8 @@ def groups(place):
               "the slots have moved")
         write_everything(source, "before")
         tool = Import(place, source.url, "-p", one.port, "--verify").hear("caught up")
+        run(source, "DEBUG CHANGE-REPL-ID", "CLIENT KILL TYPE replica")
+        tool.hear("copying its keys again").hear("caught up", 2)
         run(source, "FLUSHALL", ("FUNCTION", "LOAD", LIBRARY % ("kept", "kept")), "SET foo 1 EX 9000", "RENAME foo bar")
         write_everything(source, "after")
         tool.finish().hear("verified")

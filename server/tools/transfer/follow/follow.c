@@ -133,7 +133,8 @@ static bool conclude(struct bzx_work *work, const struct bzx_follower_history *h
     bool is_incomplete = bzx_tally_skipped(&work->tally) > 0 || work->tally.needs_attention;
     if (!work->options.is_quiet || is_incomplete) {
         bzx_tally_print(&work->tally, stderr, "imported", progress_line_seconds(&work->progress.line));
-        (void)fprintf(stderr, "applied %" PRIu64 " commands; the import is finished\n", history->commands);
+        (void)fprintf(stderr, "applied %" PRIu64 " command%s; the import is finished\n", history->commands,
+                      history->commands == 1 ? "" : "s");
     }
     bzx_tally_print_notice(&work->tally, stderr);
     work->tally = (struct bzx_tally){0};
