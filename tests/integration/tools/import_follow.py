@@ -254,6 +254,23 @@ def failover(place):
         expect("starts again" not in tool.said, tool.said)
 
 
+def refuse_unnamed_keys(place, source, one, two):
+    """A command across slots may read keys through a pattern, or write into another database."""
+    def start_over():
+        for server in (source.client, one, two):
+            until(lambda server=server: server.ask("FLUSHALL") == b"OK", "the server is empty")
+        return Import(place, source.url, "-p", one.port).hear("caught up")
+
+    tool = start_over()
+    run(source, "RPUSH foo 1 2", "SORT foo BY nosort GET # STORE bar", "MSET weight1 2 weight2 1",
+        "SORT foo BY weight* STORE sorted")
+    tool.finish(3).hear('"key":"sorted"')
+    same("the result without a pattern", one.ask("LRANGE", "bar", 0, -1), [b"1", b"2"])
+    tool = start_over()
+    run(source, "MSET foo 1 bar 2", "COPY foo bar DB 1")
+    tool.wait(1).hear("only database 0")
+
+
 @case
 def groups(place):
     source = start_redis(place, "redis-8.8", "--enable-debug-command", "yes")
@@ -270,6 +287,7 @@ def groups(place):
         run(source, "FLUSHALL", ("FUNCTION", "LOAD", LIBRARY % ("kept", "kept")), "SET foo 1 EX 9000", "RENAME foo bar")
         write_everything(source, "after")
         tool.finish().hear("verified")
+        refuse_unnamed_keys(place, source, one, two)
 
 
 if __name__ == "__main__":

@@ -1,6 +1,7 @@
 #include "follow/cross_slot.h"
 
 #include "base/decimal.h"
+#include "follow/left_out.h"
 
 bool bzx_cross_slot_is_needed(struct bzx_aof_command command, const struct bzx_command_keys *keys) {
     if (keys->count == 0 || (keys->count == 1 && keys->ranges[0].first == keys->ranges[0].last))
@@ -105,12 +106,37 @@ visit_keys(struct bzx_applier *applier, struct bzx_aof_command command, const st
     return true;
 }
 
+/* Returns true for a SORT that reads keys which it does not name. Those keys cannot be fetched. */
+static bool reads_by_pattern(struct bzx_aof_command command) {
+    for (size_t i = 2; bzx_aof_is(command, "SORT") && i + 1 < command.argc; i++)
+        if (bzs_slice_is_among(command.argv[i], "BY GET") &&
+            memchr(command.argv[i + 1].data, '*', command.argv[i + 1].size) != NULL)
+            return true;
+    return false;
+}
+
+/* Returns the database into which a command writes. The last DB option of COPY counts. */
+static unsigned written_keyspace(struct bzx_aof_command command) {
+    unsigned keyspace = 0;
+    for (size_t i = 3; bzx_aof_is(command, "COPY") && i < command.argc; i++)
+        if (bzs_slice_is(command.argv[i], "DB"))
+            keyspace = bzx_aof_number_at(command, i + 1);
+    return keyspace;
+}
+
 bool bzx_cross_slot_apply(struct bzx_applier *applier, struct bzx_aof_command command,
                           const struct bzx_command_keys *keys) {
     if (bzx_aof_is(command, "DEL UNLINK"))
         return split(applier, command, "UNLINK", 1);
     if (bzx_aof_is(command, "MSET MSETNX"))
         return split(applier, command, "SET", 2);
+    if (reads_by_pattern(command))
+        return bzx_left_out_spread(applier, 0, command);
+    if (written_keyspace(command) != 0)
+        return bzx_fail(applier->failure, BZX_EXIT_FAILED,
+                        "the source has copied a key into database %u, but a cluster of several groups has "
+                        "only database 0; import into a single group",
+                        written_keyspace(command));
     if (applier->replay == NULL && (applier->replay = bzs_replay_create()) == NULL)
         return bzx_fail_memory(applier->failure);
     return run_here(applier, &(struct bzs_slice){"FLUSHDB", 7}, 1) &&

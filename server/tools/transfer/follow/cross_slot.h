@@ -4,7 +4,7 @@
  *
  * DEL and MSET are split. For any other command the keys are fetched from the target, the command runs in
  * this process, and the results are written back. That costs round trips and time in proportion to the
- * values.
+ * values. The result of a SORT that reads keys through a pattern is left out.
  */
 #ifndef BLITZDB_TRANSFER_FOLLOW_CROSS_SLOT_H
 #define BLITZDB_TRANSFER_FOLLOW_CROSS_SLOT_H
