@@ -228,6 +228,7 @@ def case_uncommitted(program):
             """The leader may step down before the write arrives, so the caller repeats this."""
             nonlocal old
             old = group.settle()
+            until(lambda: old.info("persistence")["blitzdb_history_since"] != "0", "the leader has a time mark")
             others = [member for member in group.members if member is not old]
             with contextlib.closing(old.client()) as client:
                 for member in others:
@@ -249,11 +250,16 @@ def case_uncommitted(program):
             for member in group.awake():
                 save(member)
         old.start()
-        until(lambda: not isinstance(group.settle().ask("FLUSHDB"), Failure), "the flush is done")
-        text = listing(old, "FLUSHDB", "--deletions", 1)
+        group.digest()  # The flush must reach the old leader as an entry, and not inside a snapshot.
+        until(lambda: flush(group.leader()), "the flush is done")
+        text = listing(old, "FLUSHDB", "--deletions", 1, "--around", "1h ago", "--within", "2h")  # It picks the first.
         expect('"lost"' not in text, text)
         found = cli(old, "--dir", undo(old, text), "--raw", "mget", "lost", "filler").split()
         expect(found == ["x" * 20000], "only the committed write is restored")
+
+
+def flush(member):
+    return member.attempt(lambda: not isinstance(member.ask("FLUSHDB"), Failure))
 
 
 def fill(member):
