@@ -7,6 +7,7 @@ set(rare
     "check"
     "^api/db_(aliases|changes|consensus|replica|decimal|derive|format|index|keyspace|lcs|open|options|order|read_packed|upkeep|value)"
     "^base/(error|logger|status)"
+    "history"
     "^index/(build|declaration|indexes|unique)"
     "^log/(consensus_log|feed|frame|wal_reader|wal_segment|wal_spare|wal_writer)"
     "^memory/arena_drain"
@@ -14,7 +15,7 @@ set(rare
     "^os/(dir|env|file|fork|listing|mapping|path|temp)"
     "^pages/tree_tidy"
     "^recovery/(loader|recovery|progress)"
-    "^snapshot/(backup|checkpoint|manifest|pace|snapshot_)"
+    "^snapshot/(backup|checkpoint|manifest|pace|retention|snapshot_)"
     "^store/(attachment|compact|key_events)"
     "^streams/db_stream_groups"
     "^write/(assignment|core|fast_path|upkeep)")
