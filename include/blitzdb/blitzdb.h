@@ -37,10 +37,10 @@
 #define BLITZDB_BLITZDB_H
 
 /* Every day: what most programs need, and all of it on one screen each. */
-#include <blitzdb/open.h>    /* open, close, keyspaces, free */
-#include <blitzdb/options.h> /* how a database is opened */
-#include <blitzdb/read.h>
-#include <blitzdb/read_view.h> /* get, exists, mget, values in place */
+#include <blitzdb/open.h>      /* open, close, keyspaces, free */
+#include <blitzdb/options.h>   /* how a database is opened */
+#include <blitzdb/read.h>      /* get, exists, mget, values in place */
+#include <blitzdb/read_view.h> /* the whole database as of one moment */
 #include <blitzdb/status.h>    /* what a call answers, and what to do about it */
 #include <blitzdb/write.h>     /* set, del, increment, append, conditions */
 

@@ -60,7 +60,7 @@ typedef struct blitzdb_read_view_options {
  * @param[in] options NULL selects the defaults.
  * @param[out] view_out the view.
  * @retval BLITZDB_OK success.
- * @retval BLITZDB_BUSY the database is a replica that has not received its whole snapshot yet.
+ * @retval BLITZDB_BUSY the database is a replica or a follower, and has no complete state yet.
  * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
