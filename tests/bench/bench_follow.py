@@ -25,10 +25,14 @@ from wire import client_of, expect  # noqa: E402
 
 
 def await_replica(source):
-    """Returns the time at which the replica has applied a new write. WAIT ignores a replica that is loading."""
-    run(source, "SET marker 1")
-    while source.client.ask("WAIT", 1, 1000) != 1:
-        pass
+    """Returns the time at which the replica has applied a new write.
+
+    A write from before the replica connected has no offset, so the first WAIT can return while the replica is loading.
+    """
+    for _ in range(2):
+        run(source, "SET marker 1")
+        while source.client.ask("WAIT", 1, 1000) != 1:
+            pass
     return time.monotonic()
 
 
