@@ -38,8 +38,11 @@ static void describe(const struct bzt_endpoint *endpoint, int reason, struct bzt
     char name[BZT_ENDPOINT_NAME_SIZE];
     const char *advice = "";
     bzt_endpoint_name(endpoint, name);
+    bool is_import_source = endpoint->tls.prefix != NULL && strcmp(endpoint->tls.prefix, "--from-") == 0;
     if (reason == ECONNREFUSED || reason == ENOENT)
-        advice = "; is a server running there? -h and -p say where, -s names a Unix socket";
+        advice = is_import_source
+                     ? "; is a server running there? --from says where the source is"
+                     : "; is a server running there? -h and -p say where, -s names a Unix socket";
     else if (reason == EADDRNOTAVAIL)
         advice = "; no local port is free: use fewer connections or a Unix socket (-s)";
     else if (reason == ETIMEDOUT || reason == EHOSTUNREACH || reason == ENETUNREACH)

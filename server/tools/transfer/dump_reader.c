@@ -37,6 +37,9 @@ static bool read_header(struct bzx_dump_reader *reader, uint32_t *version_out, s
     if (!bzx_file_in_read(in, BZS_DUMP_HEADER_SIZE, &reader->payload, &got, failure))
         return false;
     const uint8_t *header = reader->payload.data;
+    if (got >= 8 && (memcmp(header, "REDIS", 5) == 0 || memcmp(header, "VALKEY", 6) == 0))
+        return bzx_fail(failure, BZX_EXIT_DAMAGED,
+                        "%s: not a dump of blitzdb-cli but an RDB file; load it with import --rdb", in->name);
     if (got < 8 || memcmp(header, BZS_DUMP_MAGIC, 8) != 0)
         return bzx_fail(failure, BZX_EXIT_DAMAGED, "%s: not a dump of blitzdb-cli", in->name);
     if (got >= 12 && bzs_load_u32(header + 8) > BZS_DUMP_VERSION &&

@@ -22,6 +22,10 @@ static void fail_to_connect(struct bzx_work *work, const struct bzt_error *error
 bool bzx_work_prepare(struct bzx_work *work, struct bzt_endpoint *endpoint, bool is_interruptible) {
     struct bzt_error error = {""};
     const char *warning = bzt_endpoint_warning(endpoint);
+    if (warning != NULL && endpoint == &work->options.from)
+        warning =
+            "Warning: a password among the arguments can be seen by other users and stays in the shell's "
+            "history; the variable BLITZDBCLI_FROM_AUTH is safer.";
     if (warning != NULL && !work->options.is_quiet)
         (void)fprintf(stderr, "%s\n", warning);
     endpoint->interrupt_fd = is_interruptible ? bzt_interrupt_fd() : -1;

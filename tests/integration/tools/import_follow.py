@@ -106,6 +106,26 @@ def releases(place):
                 "FUNCTION DELETE gone")
         tool.finish().hear("verified")
         same("the mark of the target", unfinished(target), "0")
+        expect("still being written" not in tool.said, tool.said)
+
+
+@case
+def forgotten_writer(place):
+    """A cut link is reported, and so is a writer that goes on after the end of the import."""
+    source, target = start_redis(place, "redis-8.8", *BACKLOG), place.blitzdb()
+
+    def warns():
+        client_of(target).ask("FLUSHALL")
+        tool = Import(place, source.url, "-s", target.socket).hear("caught up")
+        run(source, "INCR counter")
+        await_target(source)
+        run(source, "CLIENT KILL TYPE replica")
+        tool.hear("source: reconnected").process.send_signal(signal.SIGINT)
+        until(lambda: run(source, "INCR counter") or not tool.listener.is_alive(), "the import ends")
+        return "still being written" in tool.wait(0).said
+
+    # The import watches only briefly, and a loaded machine may not run the writer meanwhile.
+    until(warns, "the import warns of the writer")
 
 
 @case
@@ -154,6 +174,8 @@ def failures(place):
     source, target = start_redis(place, "redis-8.8"), place.blitzdb("--databases", "2")
     command = ("import", "--from", source.url, "--follow", "-s", target.socket)
     place.run(2, *command, "-n", 0)
+    place.run(2, "import", "--from", source.url + "/0", "--follow", "-s", target.socket)
+    expect("remove the database number" in place.said, place.said)
     run(source, "SET a 1", "ARSET array 0 x")
     tool = Import(place, source.url, "-s", target.socket).hear("caught up")
     source.process.send_signal(signal.SIGSTOP)

@@ -20,6 +20,9 @@ static bool check_options(struct bzx_work *work) {
     if (options->dir != NULL)
         return bzx_fail(&work->failure, BZX_EXIT_USAGE,
                         "--follow needs a running server as its target; start one on the directory");
+    if (options->from.is_database_in_uri)
+        return bzx_fail(&work->failure, BZX_EXIT_USAGE,
+                        "--follow copies all databases; remove the database number from the URI of --from");
     if (options->keyspace >= 0 || options->pattern != NULL || options->mode == BZX_PUT_SKIP_EXISTING)
         return bzx_fail(
             &work->failure, BZX_EXIT_USAGE,

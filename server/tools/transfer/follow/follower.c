@@ -19,8 +19,9 @@ enum {
     IDLE_POLL_MS = 20,
     PROBE_PERIOD_MS = 250,
     TOPOLOGY_PERIOD_MS = 3000,
-    CAUGHT_UP_MS = 500, /* the lag below which the import has caught up */
-    BEHIND_MS = 5000,   /* the lag above which it has fallen behind again */
+    CAUGHT_UP_MS = 500,  /* the lag below which the import has caught up */
+    BEHIND_MS = 5000,    /* the lag above which it has fallen behind again */
+    LATE_WRITE_MS = 100, /* how long the streams are watched for writes after the import has ended */
 };
 
 struct master {
@@ -30,6 +31,7 @@ struct master {
     uint64_t read, marked, applied; /* offsets; `marked` is applied together with the follower's ticket */
     bool has_goal;
     uint64_t goal, goal_syncs; /* the offset for the probe, and the link's syncs when it was asked for */
+    uint64_t resumptions;      /* the partial syncs that have been reported */
 };
 
 struct follower {
@@ -252,6 +254,46 @@ static void show_lag(struct follower *self, bool is_measured) {
     progress_line_show(line, -1, detail);
 }
 
+static void report_resumptions(struct follower *self) {
+    for (struct master *master = self->masters; master < self->masters + self->count; master++) {
+        const struct bzx_link_status status = bzx_link_status(master->link);
+        if (status.partial_syncs != master->resumptions)
+            say(self, "source: reconnected to %s without losing a write", status.master);
+        master->resumptions = status.partial_syncs;
+    }
+}
+
+/* ---- The end ---- */
+
+/* A master without writers still replicates expiries, evictions and the messages of Sentinels. */
+static bool has_late_write(struct master *master) {
+    struct bzx_link_command command;
+    struct bzx_failure ignored = {BZX_EXIT_OK, ""};
+    for (size_t bytes = 0; bytes < TURN_BYTES; bytes += command.raw.size) {
+        if (bzx_link_next(master->link, 0, &command, &ignored) != BZX_LINK_COMMAND)
+            return false;
+        if (!command.is_control &&
+            !bzs_slice_is_among(command.argv[0], "DEL UNLINK HDEL MULTI EXEC PUBLISH SPUBLISH SCRIPT"))
+            return true;
+    }
+    return false;
+}
+
+/* Ends the import, and warns if the user has forgotten to stop a writer. */
+static bool finish(struct follower *self) {
+    if (!bzx_writer_end(self->applier->writer))
+        return false;
+    (void)poll(NULL, 0, LATE_WRITE_MS);
+    progress_line_clear(self->applier->line);
+    for (struct master *master = self->masters; master < self->masters + self->count; master++)
+        if (has_late_write(master))
+            (void)fprintf(stderr,
+                          "warning: %s is still being written to, and the target lacks those writes; to cut "
+                          "over, empty the target, import again, and stop all writers before Ctrl-C\n",
+                          bzx_link_status(master->link).master);
+    return true;
+}
+
 /* ---- The loop ---- */
 
 /* Returns ::BZX_TOPOLOGY_UNKNOWN if no check is due. */
@@ -287,12 +329,13 @@ static bool follow_masters(struct follower *self) {
             return false;
         notice_signal(self);
         bool is_measured = probe(self), may_end = is_measured && self->is_stopping;
+        report_resumptions(self);
         show_lag(self, is_measured);
         enum bzx_topology_state state = check_topology(self, may_end);
         if (state == BZX_TOPOLOGY_CHANGED)
             return false;
         if (may_end && state == BZX_TOPOLOGY_SAME)
-            return bzx_writer_end(self->applier->writer);
+            return finish(self);
         if (!is_busy)
             (void)poll(self->polls, self->count, IDLE_POLL_MS);
     }

@@ -72,13 +72,14 @@ static bool check_databases(const struct bzx_deployment *deployment, const struc
         return bzx_fail(
             failure, BZX_EXIT_FAILED,
             "the source has keys in database %u, but a cluster of several groups has only database "
-            "0; take only that one with -n 0, or import into a single group; nothing was changed",
+            "0; take only that one with -n 0 (not with --follow), or import into a single group; nothing was "
+            "changed",
             highest);
     return has_database(leader, highest) ||
            bzx_fail(
                failure, BZX_EXIT_FAILED,
                "the source has keys in database %u, which %.200s lacks; start it with `databases %u`, or "
-               "take one database with -n; nothing was changed",
+               "take one database with -n (not with --follow); nothing was changed",
                highest, bzt_client_name(leader->client), highest + 1);
 }
 
@@ -120,8 +121,8 @@ static bool check_room(const struct room *room, const struct leader *leader, con
         return bzx_fail(
             failure, BZX_EXIT_FAILED,
             "%.200s has a maxmemory of %.1f MiB and would %s keys, because they need at least %.1f "
-            "MiB and probably %.1f; raise maxmemory, or take fewer keys with -n or --pattern; "
-            "nothing was changed",
+            "MiB and probably %.1f; raise maxmemory, or take fewer keys with -n or --pattern "
+            "(not with --follow); nothing was changed",
             name, megabytes(room->limit), effect, megabytes(room->certain), megabytes(room->likely));
     if (room->limit > 0 && room->likely > 0 && room->used + room->likely > room->limit)
         (void)fprintf(
