@@ -169,7 +169,10 @@ def case_bad_indexes(tools):
         for at in range(len(payload)):
             client.ask("FT._RESTORE", payload[:at] + bytes([payload[at] ^ 3]) + payload[at + 1:], "REPLACE")
             client.ask("FT.INFO", "users")
-        expect(client.ask("FT._RESTORE", payload, "REPLACE") == b"OK", "an index can be replaced")
+        unique = payload[:-8] + bytes([payload[-8] | 1]) + payload[-7:]  # This byte has the flags of the last field.
+        expect(client.ask("FT._RESTORE", unique, "REPLACE") == b"OK", "an index can be replaced")
+        replies = [client.ask("HSET", key, "tags", "a") for key in ("user:1", "user:2")]
+        expect("DUPLICATE" in replies[1], "a unique field, which only a program can declare, is restored")
         client.ask("ACL", "SETUSER", "narrow", "on", "nopass", "~other:*", "+@all")
         client.ask("AUTH", "narrow", "x")
         expect("NOPERM" in client.ask("FT._RESTORE", payload, "REPLACE"), "the user needs the keys of the index")
@@ -264,12 +267,18 @@ def case_tls(tools):
         expect(backups(source)["completed"] == 1 and digest(target) == digest(source), "it works over TLS")
 
 
+def await_backup_from(tools, member):
+    """A member that has just joined is not up to date yet, and the tool then turns to the leader."""
+    until(lambda: tools.exact_dump(member) and backups(member)["completed"], "the named member sends the backup")
+
+
 def case_members(tools):
     group = tools.group("--group-forward", "yes", "--group-replicate-users-and-scripts", "yes", "--group-max-lag", 600000)
     leader, (first, second) = group.leader(), group.followers()
     until(lambda: leader.ask("ACL", "SETUSER", "annabel", "on", ">hidden") == b"OK", "a user is replicated")
+    write(leader, [("SET", "latest", "none")])
     for number, member in enumerate(group.members):
-        until(lambda: tools.exact_dump(member) and backups(member)["completed"], "the named member sends the backup")
+        await_backup_from(tools, member)
         write(leader, [("SET", "latest", number)])
         dump = tools.exact_dump(member)
         expect(b'"value":"%d"' % number in tools.run("export", "--dump", "dump"), "it has the last acknowledged write")
@@ -291,10 +300,12 @@ def case_members(tools):
 def case_cut_off(tools):
     """Neither a follower without a leader nor a leader without a quorum sends a backup."""
     group = tools.group("--group-max-lag", 1000, size=2, election_ms=500)
+    until(lambda: group.leader().ask("SET", "committed", 1) == b"OK", "the group has data")
     for choose in (lambda: group.followers()[0], group.leader):
         group.settle()
         member = choose()
         other = next(each for each in group.members if each is not member)
+        await_backup_from(tools, member)
         with contextlib.closing(member.client()) as writer, contextlib.closing(member.client()) as client:
             other.pause()
             keys = member.info("keyspace")
