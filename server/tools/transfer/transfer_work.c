@@ -188,6 +188,10 @@ static bool admit_deployment(struct bzx_work *work, struct bzx_put_rule *rule) {
             strcmp(work->source->run_id, target->run_ids[group]) == 0)
             return bzx_fail(&work->failure, BZX_EXIT_USAGE, "source and target are the same server, %.200s",
                             target->name);
+    if (target->has_unfinished_import)
+        (void)fprintf(stderr,
+                      "warning: the target has an unfinished import --follow, so it never frees expired "
+                      "keys; run IMPORT ABORT on it, or on each of its leaders\n");
     return (is_same_run(work) || begin_anew(work, rule, target->keys)) &&
            bzx_put_rule_admits(rule, target->name, target->keys, &work->failure);
 }

@@ -184,6 +184,10 @@ def failures(place):
     tool.wait(130).hear("the target is incomplete")
     source.process.send_signal(signal.SIGCONT)
     same("the mark of the target", unfinished(target), "1")
+    place.run(0, "import", "--from", source.url, "-s", target.socket, "--pattern", "a", "--replace")
+    expect("IMPORT ABORT" in place.said, place.said)
+    place.run(1, *command[:-1], start_redis(place, "redis-6.2").socket)
+    expect("needs BlitzDB 0.1.2" in place.said, place.said)
 
     run(source, "DEL a")
     tool = Import(place, source.url, "-s", target.socket).hear("caught up")

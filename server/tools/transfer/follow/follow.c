@@ -2,11 +2,9 @@
 
 #include <inttypes.h>
 
-#include "bzt_info.h"
 #include "bzt_interrupt.h"
 #include "follow/follower.h"
 #include "follow/left_out.h"
-#include "server_reply.h"
 #include "target/preflight.h"
 #include "verify/verify.h"
 
@@ -31,37 +29,16 @@ static bool check_options(struct bzx_work *work) {
     return true;
 }
 
-/* Checks that a group has IMPORT, and sets `is_unfinished_out` if an earlier run has not ended. */
-static bool ask_group(struct bzx_work *work, unsigned group, bool *is_unfinished_out) {
-    struct bzt_client *client = bzx_deployment_connect(work->deployment, group, &work->failure);
-    struct bzt_reply *info = NULL;
-    char value[4] = "";
-    if (client != NULL && !bzt_client_append_words(client, "INFO", "persistence", NULL))
-        (void)bzx_fail_memory(&work->failure);
-    else if (client != NULL)
-        info = bzx_server_read(client, "INFO", &work->failure);
-    if (info != NULL && bzt_type_has_text(info->type))
-        bzt_info_text(info->text, "import_unfinished", value, sizeof value);
-    if (info != NULL && value[0] == '\0')
-        (void)bzx_fail(
-            &work->failure, BZX_EXIT_FAILED,
-            "%.200s: --follow needs BlitzDB 0.1.2 or later as its target; upgrade it, or import without "
-            "--follow while the source's writers are stopped",
-            bzt_client_name(client));
-    *is_unfinished_out |= value[0] == '1';
-    bzt_reply_destroy(info);
-    bzt_client_close(client);
-    return value[0] != '\0';
-}
-
 /* The target must have no keys but those of an unfinished import, because a resync deletes keys. */
 static bool admit_target(struct bzx_work *work, bool *is_unfinished_out) {
     if (!bzx_work_open_deployment(work) ||
         !bzx_target_read_baseline(work->deployment, &work->baseline, &work->failure))
         return false;
-    for (unsigned group = 0; group < bzx_deployment_count(work->deployment); group++)
-        if (!ask_group(work, group, is_unfinished_out))
-            return false;
+    if (work->baseline.lacks_import_command)
+        return bzx_fail(&work->failure, BZX_EXIT_FAILED,
+                        "--follow needs BlitzDB 0.1.2 or later as its target, in every group; upgrade it, or "
+                        "import without --follow while the source's writers are stopped");
+    *is_unfinished_out = work->baseline.has_unfinished_import;
     if (work->baseline.keys > 0 && !*is_unfinished_out)
         return bzx_fail(&work->failure, BZX_EXIT_FAILED,
                         "the target holds %" PRIu64

@@ -47,6 +47,8 @@ bool bzx_target_read_baseline(struct bzx_deployment *deployment, struct bzx_targ
             return false;
         bzx_server_keyspaces_parse(&keyspaces, leader.info);
         baseline_out->keys += keyspaces.keys;
+        baseline_out->has_unfinished_import |= bzt_info_number(leader.info, "import_unfinished") != 0;
+        baseline_out->lacks_import_command |= strstr(leader.info, "\nimport_unfinished:") == NULL;
         baseline_out->evicted[group] = bzt_info_number(leader.info, "evicted_keys");
         memcpy(baseline_out->run_ids[group], keyspaces.run_id, sizeof baseline_out->run_ids[group]);
         if (group == 0)

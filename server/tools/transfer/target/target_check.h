@@ -19,6 +19,8 @@ struct bzx_target_baseline {
     uint64_t keys;                     /**< the keys of all groups */
     uint64_t evicted[BZX_GROUPS_MAX];  /**< the keys that each leader had evicted */
     char run_ids[BZX_GROUPS_MAX][64];  /**< the run of each leader, or "-" */
+    bool has_unfinished_import;        /**< A run of import --follow has not ended in some group. */
+    bool lacks_import_command;         /**< Some leader is not BlitzDB 0.1.2 or later. */
 };
 
 /** Reads the state of every group. */
