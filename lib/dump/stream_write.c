@@ -204,7 +204,9 @@ static int put_entry(void *user, blitzdb_stream_entry *entry) {
 }
 
 static void put_entries_and_ids(struct rdb_writer *writer, const blitzdb_stream_info *info) {
-    bzd_rdb_put_length(writer->to, writer->nodes);
+    /* The count takes 32 bits even if it is small, so that the payloads equal those of release 0.1.1. */
+    bzd_rdb_put_number(writer->to, BZD_RDB_LENGTH_32, 1);
+    bzd_rdb_put_number(writer->to, __builtin_bswap32(writer->nodes), 4);
     if (info->length > 0)
         note(writer, blitzdb_stream_range(writer->stream, NULL, 0, NULL, put_entry, writer, NULL));
     if (writer->node.entries > 0)
