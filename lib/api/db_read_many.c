@@ -232,9 +232,18 @@ static void read_many_end(struct reading_many *many) {
     free_hashes(many);
 }
 
+/** Keys that are only prefetched are probably about to be written, and a write reads the marks of the views.
+ */
+static void prefetch_marks(const struct reading_many *many, size_t count) {
+    for (size_t i = 0; i < count; i++)
+        bzd_read_views_prefetch(shard_of(many, i)->views, shard_of(many, i)->arena, many->probes[i].ref);
+}
+
 /** Shows the first keys in their order. */
 static void show_many(struct reading_many *many, size_t count, blitzdb_view_fn view, void *user) {
     size_t probed = probe_some(many, 0);
+    if (count == 0 && probed > 0 && bzd_shard_has_views(shard_of(many, 0)))
+        prefetch_marks(many, probed);
     for (size_t i = 0; i < count; i++) {
         if (i == probed)
             probed = probe_some(many, probed);

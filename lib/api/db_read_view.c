@@ -210,7 +210,7 @@ blitzdb_status blitzdb_read_view_scan(blitzdb_read_view *view, uint64_t *cursor,
         status = bzd_read_view_status(&view->view);
     if (status != BLITZDB_OK)
         return status;
-    const bool is_one_pass = view->view.saved != NULL;
+    const bool is_one_pass = view->view.backlogs != NULL;
     if (*cursor == BZD_VIEW_END || (is_one_pass && *cursor != view->next_cursor))
         return BLITZDB_INVALID;
     /* A cursor is its position plus 1, because a call may end at position 0 without ending the scan. */

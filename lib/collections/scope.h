@@ -77,7 +77,7 @@ static inline blitzdb_status bzd_scope_refuse_key(const blitzdb *db) {
 static inline blitzdb_status bzd_scope_view_find(const blitzdb *db, struct bzd_slice key,
                                                  struct bzd_shard **shard_out, const uint8_t **block_out) {
     const struct bzd_scoped_view *scoped = db->scope->view;
-    if (scoped->view->saved != NULL)
+    if (scoped->view->backlogs != NULL)
         return BLITZDB_INVALID;
     return bzd_read_view_find(scoped->view, &db->core->store, scoped->to_stored[db->keyspace], key, shard_out,
                               block_out);

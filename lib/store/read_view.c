@@ -1,5 +1,6 @@
 #include "store/read_view.h"
 
+#include "base/alloc.h"
 #include "pages/place.h"
 
 enum {
@@ -56,6 +57,13 @@ void bzd_read_view_drop(struct bzd_read_view *view, struct bzd_view_partition *p
     refund(view, bytes);
     *view->allocated_bytes -= bytes;
     bzd_old_versions_remove(&partition->versions, view->heap, version);
+}
+
+void bzd_read_view_free_chunk(struct bzd_read_view *view, struct bzd_view_chunk *chunk, bool is_full) {
+    view->bytes -= sizeof *chunk;
+    view->version_bytes -= is_full ? sizeof *chunk : 0;
+    *view->allocated_bytes -= sizeof *chunk;
+    bzd_free(view->arenas->env, chunk);
 }
 
 /** The part of an entry that lies in the heap. */
@@ -151,11 +159,48 @@ static void mark(const struct change *change, bzd_ref ref) {
 /** Tells the scan of a one-pass view that the partition has old versions. */
 static void list_partition(const struct change *change) {
     struct bzd_view_partition *partition = change->partition;
-    if (change->view->saved == NULL || partition->is_listed)
+    if (change->view->backlogs == NULL || partition->is_listed)
         return;
     partition->is_listed = true;
-    partition->next_saved = change->view->saved[change->site.shard];
-    change->view->saved[change->site.shard] = partition;
+    partition->next_saved = change->view->backlogs[change->site.shard].partitions;
+    change->view->backlogs[change->site.shard].partitions = partition;
+}
+
+/** Begins a new chunk in a backlog. Returns NULL if the view has failed instead. */
+static struct bzd_view_chunk *add_chunk(struct bzd_read_view *view, struct bzd_view_backlog *backlog) {
+    if (!bzd_read_view_charge(view, sizeof(struct bzd_view_chunk)))
+        return NULL;
+    struct bzd_view_chunk *chunk = bzd_alloc(view->arenas->env, sizeof *chunk);
+    if (chunk == NULL) {
+        view->bytes -= sizeof *chunk;
+        bzd_read_view_fail(view, BLITZDB_NO_MEMORY);
+        return NULL;
+    }
+    *view->allocated_bytes += sizeof *chunk;
+    chunk->size = 0;
+    chunk->next = backlog->chunks;
+    backlog->chunks = chunk;
+    if (chunk->next != NULL) {
+        view->version_bytes += sizeof *chunk;
+        backlog->has_full_chunk = true;
+    }
+    return chunk;
+}
+
+/** Saves an entry in a chunk, and returns false if the entry or the view is not suited for that. */
+static bool save_in_chunk(const struct change *change, const uint8_t *block) {
+    const size_t size = bzd_entry_block_size(block);
+    if (change->view->backlogs == NULL || bzd_entry_has_anchor(block) || size > BZD_VIEW_CHUNK_BYTES / 4)
+        return false;
+    struct bzd_view_backlog *backlog = &change->view->backlogs[change->site.shard];
+    struct bzd_view_chunk *chunk = atomic_load_explicit(&backlog->chunks, memory_order_relaxed);
+    if (chunk == NULL || chunk->size + size > BZD_VIEW_CHUNK_BYTES)
+        chunk = add_chunk(change->view, backlog);
+    if (chunk != NULL) {
+        memcpy(chunk->entries + chunk->size, block, size);
+        chunk->size += size;
+    }
+    return true;
 }
 
 /** Saves an entry if it is an original, and marks it. */
@@ -165,8 +210,10 @@ static void save(const struct change *change, bzd_ref ref) {
     if (bzd_ref_marks_has(change->marks, ref))
         return;
     mark(change, ref);
+    if (!bzd_entry_is_live(bzd_entry_expire_at(block), view->now_ms) || save_in_chunk(change, block))
+        return;
     const uint64_t bytes = bzd_old_version_bytes(block);
-    if (!bzd_entry_is_live(bzd_entry_expire_at(block), view->now_ms) || !bzd_read_view_charge(view, bytes))
+    if (!bzd_read_view_charge(view, bytes))
         return;
     view->version_bytes += bytes;
     if (bzd_old_versions_add(&change->partition->versions, view->heap, change->site.hash, block) != NULL) {
@@ -238,6 +285,11 @@ void bzd_read_views_before_replace(struct bzd_read_view *views, struct bzd_view_
         if (version != NULL)
             leave(&change, version, bytes_given_up(change.view, old_block, new_block));
     }
+}
+
+void bzd_read_views_prefetch(const struct bzd_read_view *views, const struct bzd_arena *arena, bzd_ref ref) {
+    for (const struct bzd_read_view *view = views; view != NULL; view = view->next)
+        bzd_ref_marks_prefetch(&view->marks[arena - view->arenas], ref);
 }
 
 void bzd_read_views_before_move(struct bzd_read_view *views, struct bzd_view_site site, bzd_ref old_ref,

@@ -33,6 +33,25 @@ struct bzd_view_partition {
     bool is_listed;
 };
 
+enum { BZD_VIEW_CHUNK_BYTES = 4000 };
+
+/**
+ * Old versions of small strings, one after the other. A one-pass view never looks them up, so it can save
+ * them without an allocation for each.
+ */
+struct bzd_view_chunk {
+    struct bzd_view_chunk *next;
+    size_t size;
+    uint8_t entries[BZD_VIEW_CHUNK_BYTES];
+};
+
+/** What waits in one shard for the scan of a one-pass view. It changes under the shard's lock. */
+struct bzd_view_backlog {
+    struct bzd_view_partition *_Atomic partitions; /**< a list of those that have old versions */
+    struct bzd_view_chunk *_Atomic chunks; /**< a list, of which only the first is still being filled */
+    _Atomic bool has_full_chunk;
+};
+
 struct bzd_read_view {
     struct bzd_read_view *next; /**< the next older view; it changes under the write locks of all shards */
     /* constant */
@@ -44,8 +63,7 @@ struct bzd_read_view {
     uint32_t shard_count;
     uint32_t keyspace_end;                 /**< No stored keyspace from this one on had a key. */
     struct bzd_view_partition *partitions; /**< indexed by keyspace * `shard_count` + shard */
-    /** For each shard, the first partition of its list. It is NULL unless the view is a one-pass view. */
-    struct bzd_view_partition *_Atomic *saved;
+    struct bzd_view_backlog *backlogs;     /**< one for each shard, or NULL unless this is a one-pass view */
     int64_t now_ms;
     uint64_t key_count;
     uint64_t limit_bytes;
@@ -54,7 +72,7 @@ struct bzd_read_view {
     _Atomic uint64_t passed;        /**< A one-pass view has scanned all positions below this one. */
     uint8_t apart[64];              /**< Keeps the counters out of the cache line that every writer reads. */
     _Atomic uint64_t bytes;         /**< all memory that the view holds */
-    _Atomic uint64_t version_bytes; /**< the part of `bytes` that old versions hold */
+    _Atomic uint64_t version_bytes; /**< the part of `bytes` that a one-pass scan can release now */
     uint32_t next_drained;          /**< the shard from which a one-pass scan takes old versions next */
     /* guarded by the write locks of all shards */
     uint64_t flushed_bytes; /**< the part of `bytes` that flushes have left to the view */
@@ -86,6 +104,9 @@ bool bzd_read_view_charge(struct bzd_read_view *view, uint64_t bytes);
 void bzd_read_view_drop(struct bzd_read_view *view, struct bzd_view_partition *partition,
                         struct bzd_old_version *version);
 
+/** Frees a chunk that has been taken out of its list. `is_full` is false for the first of the list. */
+void bzd_read_view_free_chunk(struct bzd_read_view *view, struct bzd_view_chunk *chunk, bool is_full);
+
 /* The following functions act on a list of views. */
 
 /**
@@ -99,6 +120,8 @@ void bzd_read_views_after_edits(struct bzd_read_view *views, struct bzd_view_sit
 /** Announces that one entry replaces another. One of the two references may be 0. */
 void bzd_read_views_before_replace(struct bzd_read_view *views, struct bzd_view_site site, bzd_ref old_ref,
                                    bzd_ref new_ref);
+/** Starts to load the marks of an entry that may be written soon. The entry's shard is locked. */
+void bzd_read_views_prefetch(const struct bzd_read_view *views, const struct bzd_arena *arena, bzd_ref ref);
 /** Announces that compaction replaces an entry with an equal one. */
 void bzd_read_views_before_move(struct bzd_read_view *views, struct bzd_view_site site, bzd_ref old_ref,
                                 bzd_ref new_ref);

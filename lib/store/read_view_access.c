@@ -7,6 +7,7 @@
 enum {
     STEPS_PER_LOCK = 32,       /* A scan holds the lock of a shard for this many buckets, */
     BYTES_PER_LOCK = 64 << 10, /* or until it has copied this much. */
+    TYPICAL_ENTRY_BYTES = 64,
     BATCH_BYTES_MAX = 1 << 20,
     /* A one-pass scan takes old versions once they hold this much, so that one lock yields several of them.
      */
@@ -28,8 +29,8 @@ static blitzdb_status allocate(struct bzd_read_view *view, struct bzd_store *sto
     view->partitions = bzd_alloc_zeroed(store->env, partition_count(view) * sizeof *view->partitions);
     view->marks = bzd_alloc_zeroed(store->env, BZD_ENTRY_ARENAS * sizeof *view->marks);
     if (is_one_pass)
-        view->saved = bzd_alloc_zeroed(store->env, view->shard_count * sizeof *view->saved);
-    if (view->partitions == NULL || view->marks == NULL || (is_one_pass && view->saved == NULL))
+        view->backlogs = bzd_alloc_zeroed(store->env, view->shard_count * sizeof *view->backlogs);
+    if (view->partitions == NULL || view->marks == NULL || (is_one_pass && view->backlogs == NULL))
         return BLITZDB_NO_MEMORY;
     blitzdb_status status = BLITZDB_OK;
     for (unsigned i = 0; i < BZD_ENTRY_ARENAS && status == BLITZDB_OK; i++)
@@ -76,13 +77,19 @@ void bzd_read_view_deinit(struct bzd_read_view *view, struct bzd_store *store) {
         if (partition->detached != NULL)
             bzd_flush_release(store, partition->detached);
     }
+    for (uint32_t i = 0; view->backlogs != NULL && i < view->shard_count; i++)
+        for (struct bzd_view_chunk *first = view->backlogs[i].chunks, *chunk = first, *next; chunk != NULL;
+             chunk = next, first = NULL) {
+            next = chunk->next;
+            bzd_read_view_free_chunk(view, chunk, first == NULL);
+        }
     store->retired_bytes -= view->flushed_bytes;
     store->view_bytes -= view->bytes - view->flushed_bytes; /* Only the marks are left. */
     for (unsigned i = 0; view->marks != NULL && i < BZD_ENTRY_ARENAS; i++)
         bzd_ref_marks_deinit(&view->marks[i]);
     bzd_free(store->env, view->marks);
     bzd_free(store->env, view->partitions);
-    bzd_free(store->env, (void *)view->saved);
+    bzd_free(store->env, view->backlogs);
 }
 
 /* -- One key ----------------------------------------------------------------------------------------- */
@@ -188,7 +195,7 @@ static void add_original(void *user, bzd_ref ref) {
 static void add_step(struct scan *scan, const struct bzd_view_partition *partition) {
     const uint32_t cursor = bzd_table_scan_point(scan->begin);
     const struct bzd_table_range bucket = bzd_table_scan_range(partition->table, cursor);
-    const bool has_chain = scan->view->saved == NULL && partition->versions.count > 0;
+    const bool has_chain = scan->view->backlogs == NULL && partition->versions.count > 0;
     const uint64_t chain_end =
         has_chain ? (scan->begin | (BZD_TABLE_SCAN_END / partition->versions.chain_count - 1)) + 1
                   : BZD_TABLE_SCAN_END;
@@ -234,44 +241,65 @@ static uint64_t add_steps(struct scan *scan, uint64_t position) {
          steps++)
         add_step(scan, partition);
     position = (index << 32) + scan->begin;
-    if (view->saved != NULL)
+    if (view->backlogs != NULL)
         atomic_store_explicit(&view->passed, position, memory_order_relaxed);
     bzd_rwlock_read_release(&scan->shard->lock);
     return position;
 }
 
-/**
- * Moves some old versions of a shard into the batch. A read lock is enough, because a one-pass view has no
- * other reader.
+static void add_chunk(struct scan *scan, struct bzd_view_chunk *chunk, bool is_full_chunk) {
+    scan->status = bzd_buffer_append(scan->batch, chunk->entries, chunk->size);
+    scan->cost += chunk->size / TYPICAL_ENTRY_BYTES + 1;
+    bzd_read_view_free_chunk(scan->view, chunk, is_full_chunk);
+}
+
+static bool has_backlog(const struct bzd_view_backlog *backlog, bool takes_all) {
+    return backlog->partitions != NULL || backlog->has_full_chunk || (takes_all && backlog->chunks != NULL);
+}
+
+/** Moves the next piece of a backlog into the batch. A chunk that is not full yet comes last. */
+static void drain_piece(struct scan *scan, struct bzd_view_backlog *backlog) {
+    struct bzd_view_partition *partition = backlog->partitions;
+    struct bzd_view_chunk *first = backlog->chunks;
+    if (backlog->has_full_chunk) {
+        struct bzd_view_chunk *full = first->next;
+        first->next = full->next;
+        backlog->has_full_chunk = first->next != NULL;
+        add_chunk(scan, full, true);
+    } else if (partition == NULL) {
+        backlog->chunks = NULL;
+        add_chunk(scan, first, false);
+    } else if (partition->versions.count > 0) {
+        struct bzd_old_version *version = bzd_old_versions_any(&partition->versions);
+        add_entry(scan, version->entry);
+        bzd_read_view_drop(scan->view, partition, version);
+    } else {
+        partition->is_listed = false;
+        backlog->partitions = partition->next_saved;
+    }
+}
+
+/** Moves some of a shard's backlog into the batch. A read lock is enough, because no other thread reads it.
  */
-static void drain_shard(struct scan *scan, uint32_t index) {
-    struct bzd_read_view *view = scan->view;
+static void drain_shard(struct scan *scan, uint32_t index, bool takes_all) {
+    struct bzd_view_backlog *backlog = &scan->view->backlogs[index];
     const size_t enough = scan->batch->size + BYTES_PER_LOCK;
     scan->shard = &scan->store->shards[index];
     bzd_rwlock_read_acquire(&scan->shard->lock);
-    scan->status = bzd_read_view_status(view);
-    for (struct bzd_view_partition *partition;
-         (partition = view->saved[index]) != NULL && !is_full(scan) && scan->batch->size < enough;) {
-        struct bzd_old_version *version = bzd_old_versions_any(&partition->versions);
-        if (version != NULL) {
-            add_entry(scan, version->entry);
-            bzd_read_view_drop(view, partition, version);
-        } else {
-            partition->is_listed = false;
-            view->saved[index] = partition->next_saved;
-        }
-    }
+    scan->status = bzd_read_view_status(scan->view);
+    while (has_backlog(backlog, takes_all) && !is_full(scan) && scan->batch->size < enough)
+        drain_piece(scan, backlog);
     bzd_rwlock_read_release(&scan->shard->lock);
 }
 
 /** Moves old versions of a one-pass view into the batch. Returns true if it has found none left. */
-static bool drain(struct scan *scan) {
+static bool drain(struct scan *scan, bool takes_all) {
     struct bzd_read_view *view = scan->view;
     uint32_t empty_shards = 0;
     while (empty_shards < view->shard_count && !is_full(scan)) {
         const uint32_t index = view->next_drained % view->shard_count;
-        if (view->saved[index] != NULL) {
-            drain_shard(scan, index);
+        if (has_backlog(&view->backlogs[index], takes_all)) {
+            drain_shard(scan, index, takes_all);
         } else {
             view->next_drained++;
             empty_shards++;
@@ -285,11 +313,11 @@ blitzdb_status bzd_read_view_collect(struct bzd_read_view *view, struct bzd_stor
     struct scan scan = {.view = view, .store = store, .batch = batch, .cost_max = count};
     const uint64_t end = (uint64_t)partition_count(view) << 32;
     /* Each key is saved at most once, so even the busiest writers cannot keep the scan from its end. */
-    if (view->saved != NULL && view->version_bytes >= DRAIN_BYTES)
-        (void)drain(&scan);
+    if (view->backlogs != NULL && view->version_bytes >= DRAIN_BYTES)
+        (void)drain(&scan, false);
     while (*position < end && !is_full(&scan))
         *position = add_steps(&scan, *position);
-    if (*position >= end && (view->saved == NULL || drain(&scan)))
+    if (*position >= end && (view->backlogs == NULL || drain(&scan, true)))
         *position = BZD_VIEW_END;
     /* A view that has failed may have dropped versions that this scan would have needed. */
     return scan.status != BLITZDB_OK ? scan.status : bzd_read_view_status(view);

@@ -42,6 +42,11 @@ bool bzd_ref_marks_has(const struct bzd_ref_marks *marks, bzd_ref ref) {
     return word != NULL && (atomic_load_explicit(word, memory_order_relaxed) & bit_of(ref)) != 0;
 }
 
+void bzd_ref_marks_prefetch(const struct bzd_ref_marks *marks, bzd_ref ref) {
+    if (covers(marks, ref))
+        __builtin_prefetch((const void *)word_of(marks, ref));
+}
+
 bool bzd_ref_marks_add(struct bzd_ref_marks *marks, bzd_ref ref, uint64_t *bytes) {
     if (!covers(marks, ref))
         return true;

@@ -26,6 +26,7 @@ blitzdb_status bzd_ref_marks_init(struct bzd_ref_marks *marks, struct bzd_arena 
 void bzd_ref_marks_deinit(struct bzd_ref_marks *marks);
 
 bool bzd_ref_marks_has(const struct bzd_ref_marks *marks, bzd_ref ref);
+void bzd_ref_marks_prefetch(const struct bzd_ref_marks *marks, bzd_ref ref);
 /** Marks a block, and adds the bytes that it has allocated to `*bytes`. Returns false if there is no memory.
  */
 bool bzd_ref_marks_add(struct bzd_ref_marks *marks, bzd_ref ref, uint64_t *bytes);
