@@ -62,7 +62,7 @@ static bool move_all(struct bzx_copy *copy, struct bzx_failure *failure) {
         if (now_ms - saved_ms >= copy->save_period_ms) {
             if (!save(copy, failure))
                 return false;
-            saved_ms = now_ms;
+            saved_ms = bzs_clock_ms(CLOCK_MONOTONIC); /* A slow save must leave time for the work. */
         }
     }
 }
