@@ -184,6 +184,8 @@ def failures(place):
     tool.wait(130).hear("the target is incomplete")
     source.process.send_signal(signal.SIGCONT)
     same("the mark of the target", unfinished(target), "1")
+    place.run(0, "dump", "-s", target.socket, "-o", "partial.dump")
+    expect("has not finished, so its data may be incomplete" in place.said, place.said)
     place.run(0, "import", "--from", source.url, "-s", target.socket, "--pattern", "a", "--replace")
     expect("IMPORT ABORT" in place.said, place.said)
     place.run(1, *command[:-1], start_redis(place, "redis-6.2").socket)

@@ -44,6 +44,10 @@ static struct bzt_client *visit(struct bzx_topology *topology, const struct bzt_
     struct bzt_client *client = bzx_address_connect(&given, login, bzt_interrupt_fd(), error);
     if (client == NULL || ask_kind(topology, client, error))
         return client;
+    if (strstr(error->text, "NOAUTH") != NULL)
+        (void)bzt_error_set(error,
+                            "%s refuses INFO; give the password with %s: NOAUTH Authentication required.",
+                            bzt_client_name(client), login->password_options);
     bzt_client_close(client);
     return NULL;
 }
@@ -76,8 +80,6 @@ static struct bzt_client *log_in(struct bzx_topology *topology, struct bzt_error
         *own = topology->login;
         return client;
     }
-    if (strstr(error->text, "NOAUTH") != NULL)
-        bzt_error_add(error, " Give the password with %s", topology->login.password_options);
     if (strstr(error->text, " refuses the login") == NULL)
         return NULL;
     bzt_error_add(error, " (a Sentinel's own password goes into %s)", own->password_options);
