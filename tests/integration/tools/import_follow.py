@@ -192,12 +192,14 @@ def failures(place):
     expect("needs BlitzDB 0.1.2" in place.said, place.said)
 
     run(source, "DEL a")
-    tool = Import(place, source.url, "-s", target.socket).hear("caught up")
+    place.run(1, *command)
+    expect("add --replace" in place.said, place.said)
+    tool = Import(place, source.url, "-s", target.socket, "--replace").hear("caught up")
     run(source, "SELECT 5", "SET far 1")
     tool.wait(1).hear("DB index is out of range").hear("the target is incomplete")
 
     run(source, "DEL far", "SELECT 0", "SET taken 1")
-    tool = Import(place, source.url, "-s", target.socket).hear("caught up")
+    tool = Import(place, source.url, "-s", target.socket, "--replace").hear("caught up")
     run(source, "RENAME array taken", "ARSET healed 0 x", "SET healed 1", "ARSET other 0 x")
     tool.finish(3).hear('"key":"taken"').hear('"key":"other"')
     same("the keys", client_of(target).ask("KEYS", "*"), [b"healed"])

@@ -44,6 +44,12 @@ static bool admit_target(struct bzx_work *work, bool *is_unfinished_out) {
                         "the target holds %" PRIu64
                         " keys already, and --follow needs an empty one; flush it first",
                         work->baseline.keys);
+    if (work->baseline.keys > 0 && work->options.mode != BZX_PUT_REPLACE)
+        return bzx_fail(&work->failure, BZX_EXIT_FAILED,
+                        "the target holds %" PRIu64
+                        " keys of an unfinished import, or of clients that have written to it since; "
+                        "add --replace to delete all of them and start again",
+                        work->baseline.keys);
     work->options.mode = *is_unfinished_out ? BZX_PUT_REPLACE : BZX_PUT_INTO_EMPTY;
     if (!bzx_preflight(&work->options, NULL, work->deployment, &work->failure))
         return false;
@@ -133,8 +139,9 @@ int bzx_follow(struct bzx_work *work) {
     if (topology != NULL)
         bzx_topology_destroy(topology);
     if (work->failure.exit != BZX_EXIT_OK && history.target_has_keys)
-        (void)fprintf(stderr,
-                      "blitzdb-cli import: the target is incomplete; the same command starts again\n");
+        (void)fprintf(
+            stderr,
+            "blitzdb-cli import: the target is incomplete; the same command with --replace starts again\n");
     bool is_incomplete = work->failure.exit == BZX_EXIT_OK && conclude(work, &history);
     int status = bzx_work_close(work);
     return status == BZX_EXIT_OK && is_incomplete ? BZX_EXIT_INCOMPLETE : status;
