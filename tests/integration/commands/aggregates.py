@@ -254,7 +254,7 @@ def check_tools(server, program):
         _, line = cli(*interface, "-n", "3", "--indexes")
         expect(line.split()[:2] == ["people", "3"] and line.endswith("B  100 %  p:* (city TAG, age NUMERIC)") and " 0 B" not in line, line)
         same(json.loads(cli(*interface, "-n", "3", "--indexes", "--json")[0])["index_name"], "people")
-        same(sorted(cli("dump", *interface, "-o", "all", status=3)[1:]), ["left out: 1 x index " + name for name in ("near", "people", "sales")])
+        expect("3 indexes" in cli("dump", *interface, "-o", "all")[0], "the dump has the indexes")
         cli("dump", *interface, "-o", "some", "-n", "1")
         cli("export", *interface, "-o", "lines")
 
@@ -266,7 +266,10 @@ def check_tools(server, program):
         for words in commands:
             client.ask(*words)
             log.write(encode(*words))
-    same(cli("import", "--aof", "log.aof", "--dir", "imported", status=3)[-1], "left out: 1 x index people")
+    cli("import", "--aof", "log.aof", "--dir", "imported")
+    same(cli("--dir", "imported", "-n", "3", "ft._list"), ["people"])
+    said = cli("dump", "-s", server.socket, "--scan", "-o", "scanned", status=3)
+    same(sorted(line for line in said if line.startswith("left out")), ["left out: 1 x index " + name for name in ("near", "people", "sales")])
     check_interface("-s", server.socket)
     same(server.signal(signal.SIGTERM), 0)
     check_interface("--dir", server.data)

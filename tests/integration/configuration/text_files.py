@@ -132,16 +132,16 @@ def case_json_lines(place):
 
 def case_resume_state(place):
     admin = place.start()
-    words = ("import", "--jsonl", "lines", "--state", "state")
-    write(place, "lines", b'{"key":"a","value":"1"}\r\nbroken\r\n')
-    expect(run_cli(place, *words)[0] == DAMAGED, "the import stops at the second line")
+    words = ("import", "--jsonl", "-", "--state", "state")  # A damaged file would be refused before its first key.
+    first = b'{"key":"a","value":"1"}\r\n'
+    expect(run_cli(place, *words, data=first + b"broken\r\n")[0] == DAMAGED, "the import stops at the second line")
     lines = place.files.read("state").splitlines()
-    write(place, "lines", b'{"key":"a","value":"1"}\r\n{"key":"b","value":"2"}\r\n')
+    repaired = first + b'{"key":"b","value":"2"}\r\n'
     for data, number, reason in refused_forms(lines, False):
         write(place, "state", data)
-        expect_refusal(run_cli(place, *words)[1], "state", number, reason)
+        expect_refusal(run_cli(place, *words, data=repaired)[1], "state", number, reason)
     write(place, "state", (BOM + "\r\n".join(lines)).encode())
-    status, said = run_cli(place, *words)
+    status, said = run_cli(place, *words, data=repaired)
     expect(status == 0, said)
     check(admin, "DBSIZE", 2)
 
