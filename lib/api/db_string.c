@@ -172,11 +172,15 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
     if (!LIKELY(bzd_rwlock_write_try(&shard->lock)))
         goto general;
     struct bzd_core *core = kept_db->core;
+    uint8_t slow_reasons;
     if (LIKELY(atomic_load_explicit(&kept_db->fast_path, memory_order_relaxed) == fast_path) &&
         LIKELY(core->logging == has_log) &&
         LIKELY(!bzd_shard_may_be_watched(shard, bzd_block_low(look.hash))) &&
-        LIKELY(atomic_load_explicit(&fast_path->slow_reasons, memory_order_relaxed) == 0)) {
-        uint8_t *block = find(&look, is_first ? 0 : fast_path->keyspace, kept_key, key_size);
+        LIKELY((slow_reasons = atomic_load_explicit(&fast_path->slow_reasons, memory_order_relaxed)) <
+               BZD_SLOW_PATH_LIMIT)) {
+        uint8_t *block = LIKELY(slow_reasons == 0)
+                             ? find(&look, is_first ? 0 : fast_path->keyspace, kept_key, key_size)
+                             : NULL;
         uint64_t position = 0;
         bool fits = LIKELY(block != NULL) && LIKELY(block[2] == value_size);
         /* Otherwise the compiler uses the entry's size, which is still being loaded. */

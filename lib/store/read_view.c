@@ -135,7 +135,7 @@ struct change {
 };
 
 /** Fills in a change of an entry. Returns false if the view does not care about the entry's key. */
-static bool concerns(struct change *change, const struct bzd_read_view *views, bzd_ref ref) {
+static inline bool concerns(struct change *change, const struct bzd_read_view *views, bzd_ref ref) {
     struct bzd_read_view *view = change->view;
     const unsigned keyspace = bzd_entry_keyspace(bzd_arena_at(change->site.arena, ref));
     const size_t index = (size_t)keyspace * view->shard_count + change->site.shard;
@@ -203,12 +203,10 @@ static bool save_in_chunk(const struct change *change, const uint8_t *block) {
     return true;
 }
 
-/** Saves an entry if it is an original, and marks it. */
+/** Saves an original, and marks it. */
 static void save(const struct change *change, bzd_ref ref) {
     struct bzd_read_view *view = change->view;
     const uint8_t *block = bzd_arena_at(change->site.arena, ref);
-    if (bzd_ref_marks_has(change->marks, ref))
-        return;
     mark(change, ref);
     if (!bzd_entry_is_live(bzd_entry_expire_at(block), view->now_ms) || save_in_chunk(change, block))
         return;
@@ -247,7 +245,8 @@ void bzd_read_views_before_edit(struct bzd_read_view *views, struct bzd_view_sit
          change.view = change.view->next) {
         if (!concerns(&change, views, ref))
             continue;
-        save(&change, ref);
+        if (!bzd_ref_marks_has(change.marks, ref))
+            save(&change, ref);
         struct bzd_old_version *version = find_sharing(&change, block);
         if (version == NULL)
             continue;
@@ -279,7 +278,8 @@ void bzd_read_views_before_replace(struct bzd_read_view *views, struct bzd_view_
             mark(&change, new_ref);
         if (old_ref == 0)
             continue;
-        save(&change, old_ref);
+        if (!bzd_ref_marks_has(change.marks, old_ref))
+            save(&change, old_ref);
         const uint8_t *old_block = bzd_arena_at(site.arena, old_ref);
         struct bzd_old_version *version = find_sharing(&change, old_block);
         if (version != NULL)

@@ -19,8 +19,8 @@
 /** Only the keyspaces whose numbers fit into the flags of an entry have fast paths. */
 enum { BZD_FAST_PATHS = BZD_ENTRY_KEYSPACE_MASK };
 
-/** The reasons why a write must take the slow path. */
-enum bzd_slow_path_reason { BZD_SLOW_PATH_LIMIT = 1, BZD_SLOW_PATH_GUARD = 2, BZD_SLOW_PATH_VIEW = 4 };
+/** The reasons why a write must take the slow path. For the first alone, it may keep its lock on the way. */
+enum bzd_slow_path_reason { BZD_SLOW_PATH_VIEW = 1, BZD_SLOW_PATH_LIMIT = 2, BZD_SLOW_PATH_GUARD = 4 };
 
 struct bzd_fast_path {
     /*
