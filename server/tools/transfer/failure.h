@@ -10,7 +10,7 @@
 
 #include <stdbool.h>
 
-/** Exit statuses of the subcommands; docs/moving-data.md. */
+/** Exit statuses of the subcommands, as listed in blitzdb-cli-transfer(1). */
 enum bzx_exit {
     BZX_EXIT_OK = 0,
     BZX_EXIT_FAILED = 1,     /**< a file, a server or the system refused; or what was asked cannot be done */

@@ -13,7 +13,7 @@ bool bzx_transfer_knows(const char *subcommand);
 /**
  * Runs a subcommand; argv[0] is its name, its options follow. A password among them is overwritten with
  * stars.
- * @return the exit status of the program; docs/moving-data.md
+ * @return the exit status of the program, as listed in blitzdb-cli-transfer(1)
  */
 int bzx_transfer(int argc, char **argv);
 
