@@ -206,6 +206,7 @@ for name; do
 done
 install_missing "$needed" || exit 1
 install_libraft || exit 1
+install_server redis 6.2 || exit 1 # the oldest source of an import
 install_server redis 7.4 || exit 1 # the version that the server reports
 install_server redis 8.8 || exit 1
 install_server valkey 9.1 || exit 1
