@@ -27,6 +27,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <blitzdb/blitzdb.h>
+
 #include "../support/mem_env_mutant.h"
 #include "../support/power.h"
 #include "../support/program_parts.h"
@@ -100,9 +102,42 @@ static bool run_copies(const char *images) {
     return backup_loss_main(2, arguments) != 0 || copy_loss_main(2, arguments) != 0;
 }
 
+/** Returns the seconds of history that a directory is set to keep: 0 without the file, 1 if it is empty. */
+static uint64_t stored_history_seconds(const struct mem_env *disk) {
+    const blitzdb_env *env = mem_env_table(disk);
+    blitzdb_file *file;
+    uint64_t seconds = 1;
+    size_t size;
+    if (env->open(env->user, "db/HISTORY", BLITZDB_FILE_READ, &file) != 0)
+        return 0;
+    (void)env->read_at(env->user, file, &seconds, sizeof seconds, 0, &size);
+    (void)env->close(env->user, file);
+    return seconds;
+}
+
+/** Returns true if a power failure loses a change of the limits of the history. */
+static bool run_history(void) {
+    static const uint64_t limits[] = {3600, 60, 0};
+    struct mem_env *disk = mem_env_create(totals.seed);
+    blitzdb_options options = BLITZDB_OPTIONS_INIT;
+    blitzdb *db = NULL;
+    options.env = mem_env_table(disk);
+    bool is_lost = blitzdb_open("db", &options, &db) != BLITZDB_OK;
+    for (size_t i = 0; i < sizeof limits / sizeof limits[0] && !is_lost; i++) {
+        is_lost = blitzdb_set_history(db, limits[i], 0) != BLITZDB_OK;
+        struct mem_env *image = mem_env_crash(disk, MEM_DAMAGE_DROPPED, 0);
+        is_lost |= stored_history_seconds(image) != stored_history_seconds(disk);
+        mem_env_destroy(image);
+    }
+    is_lost |= blitzdb_close(db) != BLITZDB_OK;
+    mem_env_destroy(disk);
+    return is_lost;
+}
+
 static bool is_killed(void) {
-    if (run_length(0, 1, IMAGES, true) || run_length(1, POWER_STRING_LETTERS, IMAGES, true) ||
-        run_long(IMAGES, LONG_TIMES, true) || run_copies("2") || run_copies("20"))
+    if (run_history() || run_length(0, 1, IMAGES, true) ||
+        run_length(1, POWER_STRING_LETTERS, IMAGES, true) || run_long(IMAGES, LONG_TIMES, true) ||
+        run_copies("2") || run_copies("20"))
         return true;
     for (size_t length = 2; length <= totals.length; length++)
         if (run_length(length, length <= WHOLE_LENGTH ? POWER_LETTERS : POWER_CORE_LETTERS, IMAGES, true))
@@ -195,7 +230,7 @@ static void add_mutants_of(size_t index) {
 static bool collect(void) {
     mem_mutant_watch();
     if (run_length(0, 1, 1, false) || run_length(1, POWER_LETTERS, 1, false) || run_long(1, 1, false) ||
-        run_copies("2"))
+        run_copies("2") || run_history())
         return false;
     for (size_t i = 0; i < mem_mutant_site_count(); i++)
         add_mutants_of(i);

@@ -39,6 +39,12 @@ CALL_OF_SYNC_DIR = re.compile(rf"(?<!int ){SYNC_DIR}\(")
 # (call, change, functions, reason). The functions stand in this order, from the inside, in the site.
 EQUIVALENT = [
     (
+        "sync_dir",
+        "swapped-with-remove",
+        ["bzd_history_limits_write"],
+        "what is removed then is the oldest history, and the rest can be restored under the old limits too",
+    ),
+    (
         "sync",
         "swapped-with-rename",
         ["bzd_temporary_publish", "bzd_snapshot_writer_finish"],
