@@ -169,7 +169,6 @@ bool bzx_pipeline_send_batch(struct bzx_pipeline *pipeline, uint64_t done) {
         return send_singly(pipeline, owed.entries, done);
     if (is_first && !bzx_pipeline_await(pipeline, 0))
         return false;
-    batch->words[0] = (struct bzt_slice){"MSET", 4};
     if (!bzt_client_append(pipeline->client, 1 + 2 * owed.entries, batch->words))
         return bzx_fail_memory(pipeline->failure);
     return is_first ? try_first_batch(pipeline, owed) : owe(pipeline, owed);
@@ -186,6 +185,7 @@ static struct bzt_slice keep_in_batch(struct bzx_batch *batch, const void *data,
 bool bzx_pipeline_join_batch(struct bzx_pipeline *pipeline, const struct bzx_entry *entry) {
     struct bzx_batch *batch = &pipeline->batch;
     struct bzt_slice *pair = &batch->words[1 + 2 * batch->keys++];
+    batch->words[0] = (struct bzt_slice){"MSET", 4};
     pair[0] = keep_in_batch(batch, entry->key, entry->key_size);
     pair[1] = keep_in_batch(batch, entry->value, entry->value_size);
     bool has_room = batch->keys < BZX_BATCH_KEYS && batch->size + BZX_BATCHED_SIZE_MAX <= BZX_BATCH_BYTES;
