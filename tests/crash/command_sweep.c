@@ -172,6 +172,9 @@ static void open_place(struct place *place) {
     struct bzs_worker *worker = &place->instance.network.acceptor.loops[0].worker;
     bzs_job_pool_stop(&worker->server->jobs,
                       BZS_JOB_COMMAND); /* long commands too run here, where faults are counted */
+    /* The thread of a backup would take faults and reply at any moment, so a backup is refused at its last
+     * step. */
+    bzs_job_pool_stop(&worker->server->jobs, BZS_JOB_BACKUP);
     worker->loading = false;
     worker->has_fixed_time = true;
     worker->now_ms = NOW_MS;
