@@ -155,6 +155,8 @@ def same_info(version):
     def compare(name, ours, theirs):
         if name in (b"idle", b"inactive", b"seen-time", b"active-time"):
             return each(same_time)(name, ours, theirs)
+        if name == b"lag" and theirs == b":-1\r\n":  # The library reserves -1 for a lag that is not known.
+            return ours in (b"_\r\n", b"$-1\r\n")
         if ours == theirs or not is_nested(ours) or kind_of(ours) != kind_of(theirs):
             return ours == theirs
         if name in (b"groups", b"consumers"):
