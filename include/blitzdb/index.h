@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief Secondary indexes over hashes and structs. Every write updates them, and they are rebuilt when the
- * database is opened.
+ * @brief Secondary indexes over hashes, JSON documents and structs. Every write updates them, and they are
+ * rebuilt when the database is opened.
  *
  * An index moves with its data when keyspaces are swapped, and remains declared after a flush. Its memory
  * counts against the memory limit. At that limit, an indexed struct cannot be overwritten. If an allocation
@@ -37,7 +37,7 @@ enum blitzdb_field_kind {
     BLITZDB_FIELD_TEXT = 3,   /**< case-insensitive words, separated by blanks and punctuation */
     /** a geographic point: "longitude,latitude" in a hash, two doubles in a struct */
     BLITZDB_FIELD_POINT = 4,
-    BLITZDB_FIELD_VECTOR = 5, /**< an array of 32-bit floats */
+    BLITZDB_FIELD_VECTOR = 5, /**< an array of 32-bit floats, unless its flags name another type */
 };
 
 /** How a struct stores a number, in the machine's byte order. A hash stores numbers as decimal text. */
@@ -61,6 +61,14 @@ enum blitzdb_field_flags {
     BLITZDB_FIELD_IGNORE_CASE = 2, /**< Words are compared case-insensitively. */
     /** The field costs no memory and no work on writes; queries read it from the values. */
     BLITZDB_FIELD_UNSORTED = 4,
+    BLITZDB_FIELD_NO_STEM = 8, /**< A text is not stemmed, even if the index has a language. Since 0.1.2 */
+    /** The empty string can be searched for, in a text or among separated words. Since 0.1.2 */
+    BLITZDB_FIELD_INDEX_EMPTY = 16,
+    /** A search for the nearest vectors is much faster, but may miss a few of them. Since 0.1.2 */
+    BLITZDB_FIELD_APPROXIMATE = 32,
+    BLITZDB_FIELD_FLOAT16 = 64,   /**< A vector has IEEE 754 half-precision components. Since 0.1.2 */
+    BLITZDB_FIELD_BFLOAT16 = 128, /**< A vector has bfloat16 components. Since 0.1.2 */
+    BLITZDB_FIELD_FLOAT64 = 256,  /**< The components of a vector are doubles. Since 0.1.2 */
 };
 
 /** An indexed field. A key whose field is missing or malformed is indexed without that field. */
@@ -76,7 +84,8 @@ typedef struct blitzdb_field {
     uint32_t flags; /**< ::blitzdb_field_flags */
     /** The byte that separates words, or 0 for a single word. Separated words are trimmed of blanks. */
     uint32_t separator;
-    const char *source; /**< the name of the hash field; NULL means the same as `name` */
+    /** The name of the hash field, or the path in a JSON document. NULL means the same as `name`. */
+    const char *source;
 } blitzdb_field;
 
 /** Sets the name, offset and size of a struct member in the C initializer of a blitzdb_field. */
@@ -94,13 +103,16 @@ enum blitzdb_index_flags {
     /** Background maintenance builds the index after the call. It is not allowed with unique fields. */
     BLITZDB_INDEX_BACKGROUND = 1,
     BLITZDB_INDEX_REPLACE = 2, /**< The index replaces an existing index of the same name. */
+    /** Keys that already exist are left out until they change, or until the index is rebuilt, as it is when
+     * the database is opened. Since 0.1.2 */
+    BLITZDB_INDEX_SKIP_EXISTING = 4,
 };
 
 /** The declaration of an index. */
 typedef struct blitzdb_index {
     size_t struct_size; /**< sizeof(blitzdb_index) */
     const char *name;   /**< the name, which is unique in its keyspace */
-    uint32_t type;      /**< ::BLITZDB_TYPE_HASH, or ::BLITZDB_TYPE_STRING for structs */
+    uint32_t type;      /**< ::BLITZDB_TYPE_HASH, ::BLITZDB_TYPE_JSON, or ::BLITZDB_TYPE_STRING for structs */
     uint32_t flags;     /**< ::blitzdb_index_flags */
     /** The index covers the keys of its type that begin with one of these prefixes. */
     const blitzdb_bytes *prefixes;
@@ -108,6 +120,14 @@ typedef struct blitzdb_index {
     const blitzdb_field *fields; /**< the fields, at least one */
     size_t field_count;          /**< the number of fields */
     blitzdb_bytes note;          /**< up to 1 MiB of your own data, stored with the declaration */
+    /** For each field, how much a word in it counts in a relevance score. NULL gives every field the
+     * weight 1. Since 0.1.2 */
+    const double *weights;
+    /** The language in which text is stemmed, such as "english". It needs `stem` in ::blitzdb_options. With
+     * NULL, a word matches only itself. Since 0.1.2 */
+    const char *language;
+    /** An expression, as in aggregate.h, that a key must satisfy to be indexed; may be NULL. Since 0.1.2 */
+    const char *filter;
 } blitzdb_index;
 
 /** Initializer for blitzdb_index. */

@@ -19,6 +19,15 @@
 extern "C" {
 #endif
 
+/**
+ * Reduces a lower-case word to its stem, for a text index that has a language. It writes at most
+ * `*stem_size` bytes to `stem_out`, and sets `*stem_size` to their number. It returns ::BLITZDB_OK,
+ * ::BLITZDB_UNSUPPORTED for a language that it does not know, or ::BLITZDB_NO_MEMORY. Several threads may
+ * call it at once, with locks held, so it must not use the database. Since 0.1.2
+ */
+typedef blitzdb_status (*blitzdb_stem_fn)(void *user, const char *language, const char *word,
+                                          size_t word_size, char *stem_out, size_t *stem_size);
+
 /** How a database is opened; flags, combined with `|`. */
 enum blitzdb_open_flags {
     BLITZDB_OPEN_MUST_EXIST = 1,  /**< ::BLITZDB_NOT_FOUND instead of creating a database */
@@ -149,6 +158,10 @@ typedef struct blitzdb_options {
      * from one open to the next, but blitzdb_open() refuses a number that would hide keys. Since 0.1.2 */
     uint32_t keyspaces;
     uint32_t reserved4; /**< leave zero */
+
+    /** The stemmer for indexes that have a language; default none. snowball.h provides one. Since 0.1.2 */
+    blitzdb_stem_fn stem;
+    void *stem_user; /**< the argument of `stem` */
 } blitzdb_options;
 
 /** Initializer for blitzdb_options: everything at its default. */

@@ -46,12 +46,24 @@ enum blitzdb_test {
     BLITZDB_TEST_AND = 6,     /**< All parts match; true if there are no parts. */
     BLITZDB_TEST_OR = 7,      /**< At least one part matches; false if there are no parts. */
     BLITZDB_TEST_NOT = 8,     /**< No part matches. */
+    /** A word of a text differs from `value` by at most `upper` inserted, deleted or replaced characters,
+     * which is 1 to 3. Since 0.1.2 */
+    BLITZDB_TEST_FUZZY = 9,
+    /** A word matches the pattern `value`, in which `*` stands for any characters, `?` stands for one, and a
+     * backslash makes the next one literal. Since 0.1.2 */
+    BLITZDB_TEST_PATTERN = 10,
+    /** Every key matches. The parts that match add to its score. Since 0.1.2 */
+    BLITZDB_TEST_OPTIONAL = 11,
+    /** All parts match, and their score is multiplied by the number `value`. Since 0.1.2 */
+    BLITZDB_TEST_WEIGHT = 12,
 };
 
-/** Flags that make the bounds of a range exclusive. */
+/** Flags of a filter, combined with `|`. */
 enum blitzdb_filter_flags {
-    BLITZDB_FILTER_ABOVE = 1, /**< excludes `value` */
-    BLITZDB_FILTER_BELOW = 2, /**< excludes `upper` */
+    BLITZDB_FILTER_ABOVE = 1, /**< A range excludes `value`. */
+    BLITZDB_FILTER_BELOW = 2, /**< A range excludes `upper`. */
+    /** A word matches only itself, and not the other words with its stem. Since 0.1.2 */
+    BLITZDB_FILTER_VERBATIM = 4,
 };
 
 /** A predicate that selects keys. Filters nest at most 64 levels deep. filters.h has helpers that build
@@ -62,15 +74,15 @@ typedef struct blitzdb_filter {
     const char *field;                  /**< the name of a field of the index */
     blitzdb_datum value;                /**< the operand, or the lower bound of a range */
     blitzdb_datum upper;                /**< the upper bound of RANGE, or the radius of WITHIN */
-    const struct blitzdb_filter *parts; /**< the operands of AND, OR and NOT */
+    const struct blitzdb_filter *parts; /**< the operands of AND, OR, NOT, OPTIONAL and WEIGHT */
     size_t part_count;                  /**< the number of parts */
 } blitzdb_filter;
 
-/** The content of a result column. GROUP and the kinds after it make a query an aggregate query, which
- * returns one row for each group and cannot have columns of the first three kinds. */
+/** The content of a result column. The kinds from GROUP to TAG make a query an aggregate query, which
+ * returns one row for each group and cannot have columns of the other kinds. */
 enum blitzdb_column_kind {
-    BLITZDB_COLUMN_FIELD = 0,    /**< a field of the index, or any other field of the hash */
-    BLITZDB_COLUMN_VALUE = 1,    /**< the whole struct */
+    BLITZDB_COLUMN_FIELD = 0,    /**< a field of the index, any other field of the hash, or a JSON path */
+    BLITZDB_COLUMN_VALUE = 1,    /**< the whole struct, or the JSON document as text */
     BLITZDB_COLUMN_DISTANCE = 2, /**< the distance between the field and the query's `near` */
     /** Groups the keys by this field (GROUP BY). An aggregate query without such a column returns one
      * row. */
@@ -84,6 +96,10 @@ enum blitzdb_column_kind {
        and case-folded as the index does it. It must be the only column. Without a filter, the query usually
        reads only one key for each word. Since 0.1.2 */
     BLITZDB_COLUMN_TAG = 9,
+    /** The relevance of the key to the words in the filter. It needs no `field`. Since 0.1.2 */
+    BLITZDB_COLUMN_SCORE = 10,
+    /** A text field, with the query's `highlight` around each word that the filter looks for. Since 0.1.2 */
+    BLITZDB_COLUMN_HIGHLIGHT = 11,
     BLITZDB_COLUMN_LEAST = BLITZDB_COLUMN_MIN,    /**< the name of MIN in 0.1.1 */
     BLITZDB_COLUMN_GREATEST = BLITZDB_COLUMN_MAX, /**< the name of MAX in 0.1.1 */
     BLITZDB_COLUMN_MEAN = BLITZDB_COLUMN_AVG,     /**< the name of AVG in 0.1.1 */
@@ -101,6 +117,21 @@ typedef struct blitzdb_column {
 /** Flags of a query. */
 enum blitzdb_query_flags {
     BLITZDB_QUERY_WHOLE_HASH = 1, /**< appends the name and value of every hash field to the columns */
+    /** Sorts by descending score if the filter looks for words in a text, and neither a column nor `nearest`
+     * gives another order. Since 0.1.2 */
+    BLITZDB_QUERY_RANKED = 2,
+    BLITZDB_QUERY_EXACT = 4, /**< searches an approximate vector field exactly; since 0.1.2 */
+};
+
+/** How the relevance of a key is computed. docs/search.md has the formulas. Since 0.1.2 */
+enum blitzdb_scorer {
+    BLITZDB_SCORER_BM25 = 0,          /**< Okapi BM25, with k1 = 1.2 and b = 0.75 */
+    BLITZDB_SCORER_BM25_TANH = 1,     /**< tanh(BM25 / 4), which is between 0 and 1 */
+    BLITZDB_SCORER_BM25_NORM = 2,     /**< BM25, divided by the best score among the matches */
+    BLITZDB_SCORER_TFIDF = 3,         /**< TF-IDF, divided by the frequency of the key's commonest word */
+    BLITZDB_SCORER_TFIDF_DOCNORM = 4, /**< TF-IDF, divided by the length of the key's text */
+    BLITZDB_SCORER_DISMAX = 5,        /**< the sum of the frequencies, or their maximum within an OR */
+    BLITZDB_SCORER_CONSTANT = 6,      /**< 1 for every key */
 };
 
 /** Cancels a query by returning a value other than 0. The thread that executes the query calls it every few
@@ -136,6 +167,12 @@ typedef struct blitzdb_question {
     uint64_t max_memory_bytes;
     blitzdb_cancel_fn cancel; /**< can end the query with ::BLITZDB_CANCELED; may be NULL */
     void *cancel_user;        /**< the argument of `cancel` */
+    uint32_t scorer;          /**< ::blitzdb_scorer; since 0.1.2 */
+    /** Makes an approximate vector search look further than it does by default, like EF_RUNTIME in Redis.
+     * Since 0.1.2 */
+    uint32_t breadth;
+    /** The bytes before and after each matching word of a HIGHLIGHT column; since 0.1.2 */
+    blitzdb_bytes highlight[2];
 } blitzdb_query;
 
 /** Initializer for blitzdb_query. */

@@ -36,6 +36,7 @@ typedef struct blitzdb_search_condition {
 enum blitzdb_search_flags {
     BLITZDB_SEARCH_KEEP_STOP_WORDS = 1, /**< stop words are searched for too (NOSTOPWORDS) */
     BLITZDB_SEARCH_SHORT_ERRORS = 2,    /**< messages have the wording of FT.SEARCH, without added hints */
+    BLITZDB_SEARCH_VERBATIM = 4,        /**< words are not stemmed (VERBATIM) */
 };
 
 /** How a query text is parsed. Zero selects the default of every field. */

@@ -40,6 +40,7 @@ enum blitzdb_type {
     BLITZDB_TYPE_SORTED_SET = 4, /**< see sorted_set.h */
     BLITZDB_TYPE_LIST = 5,       /**< see list.h */
     BLITZDB_TYPE_STREAM = 6,     /**< see stream.h */
+    BLITZDB_TYPE_JSON = 7,       /**< see json.h; since 0.1.2 */
 };
 
 /** A key named in advance, for a transaction or a section. */

@@ -1,5 +1,6 @@
 /** Deletes the keys that a query returns. */
 #include "collections/call.h"
+#include "query/column.h"
 #include "query/db_query.h"
 
 /** The state of blitzdb_query_del(). */
@@ -28,7 +29,7 @@ static blitzdb_status delete_if_indexed(const struct bzd_call *call, blitzdb *in
 static int delete_row(void *user, const blitzdb_row *row) {
     struct query_deletion *deletion = user;
     struct bzd_execution *execution = deletion->execution;
-    if (execution->query.column_count > 0 && execution->query.columns->kind >= BLITZDB_COLUMN_GROUP)
+    if (execution->query.column_count > 0 && bzd_column_is_grouped(execution->query.columns->kind))
         bzd_execution_fail(execution, BLITZDB_INVALID, NULL, "an aggregate query has no keys to delete");
     if (deletion->count == 0)
         bzd_execution_read_clock(execution);

@@ -2,6 +2,7 @@
 #include "base/error.h"
 #include "base/struct_size.h"
 #include "index/declaration.h"
+#include "query/db_query.h"
 #include "query_text/query_arena.h"
 #include "query_text/query_parser.h"
 #include "write/core.h"
@@ -145,16 +146,17 @@ static blitzdb_status run_parsed(blitzdb *db, const blitzdb_query *given, blitzd
                                 : bzd_error_complete(query.error, status);
 }
 
-blitzdb_status blitzdb_search_run(blitzdb *db, const blitzdb_query *query, const char *text, size_t text_size,
+blitzdb_status blitzdb_search_run(blitzdb *db, const blitzdb_query *given, const char *text, size_t text_size,
                                   const blitzdb_search_options *options, blitzdb_row_fn fn, void *user) {
     blitzdb_search *search = NULL;
-    if (query == NULL || query->struct_size != sizeof *query)
-        return blitzdb_query_execute(db, query, NULL, NULL); /* This call reports why the query is invalid. */
-    blitzdb_status status =
-        blitzdb_search_parse(db, query->index, text, text_size, options, &search, query->error);
+    blitzdb_query query;
+    blitzdb_status status = given != NULL ? bzd_query_copy(given, &query) : BLITZDB_INVALID;
+    if (status == BLITZDB_OK)
+        status = blitzdb_search_parse(db, query.index, text, text_size, options, &search, query.error);
     if (status != BLITZDB_OK)
         return status;
-    status = run_parsed(db, query, search, fn, user);
+    query.flags |= BLITZDB_QUERY_RANKED;
+    status = run_parsed(db, &query, search, fn, user);
     blitzdb_search_destroy(search);
     return status;
 }

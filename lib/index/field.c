@@ -39,6 +39,14 @@ struct bzd_slice bzd_field_bytes(const struct bzd_field *field, const uint8_t *e
                                                                                   : bzd_slice_of(NULL, 0);
 }
 
+bool bzd_field_each_value(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms,
+                          bzd_field_value_fn fn, void *user) {
+    const struct bzd_slice bytes = bzd_field_bytes(field, entry, now_ms);
+    if (bytes.data != NULL)
+        fn(user, bytes);
+    return true;
+}
+
 /** Parses a number, or returns NaN. Up to 15 digits and their power of ten are exact in a double, so their
  * quotient is the nearest double (W. Clinger, "How to read floating point numbers accurately", 1990). */
 static double real_of_text(struct bzd_slice text) {

@@ -76,6 +76,14 @@ static inline struct bzd_slice bzd_field_stored(const struct bzd_field *field, c
     return entry != NULL ? bzd_field_bytes(field, entry, 0) : bzd_slice_of(NULL, 0);
 }
 
+/** Receives one value of a field, which is valid until the function returns. It returns false to stop. */
+typedef bool (*bzd_field_value_fn)(void *user, struct bzd_slice bytes);
+
+/** Passes each value that a field of words has at the time `now_ms` to `fn`. Only a field of a JSON document
+ * can have several values. Returns false if memory has run out. */
+bool bzd_field_each_value(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms,
+                          bzd_field_value_fn fn, void *user);
+
 static inline bool bzd_field_is_same(struct bzd_slice a, struct bzd_slice b) {
     return a.data != NULL && b.data != NULL ? bzd_slice_equal(a, b) : a.data == b.data;
 }

@@ -64,14 +64,14 @@ bool bzd_columns_init(struct bzd_columns *columns, struct bzd_execution *executi
     columns->count = execution->query.column_count;
     if (columns->count == 0)
         return true;
-    columns->are_grouped = given->kind >= BLITZDB_COLUMN_GROUP;
+    columns->are_grouped = bzd_column_is_grouped(given->kind);
     columns->all = bzd_execution_alloc(execution, columns->count, sizeof *columns->all);
     columns->sort_keys = bzd_execution_alloc(execution, columns->count, 2 * sizeof *columns->sort_keys);
     for (size_t i = 0; i < columns->count; i++) {
         if (execution->status != BLITZDB_OK ||
             !bzd_column_init(&columns->all[i], execution, given[i].kind, given[i].field))
             return false;
-        if ((given[i].kind >= BLITZDB_COLUMN_GROUP) != columns->are_grouped)
+        if (bzd_column_is_grouped(given[i].kind) != columns->are_grouped)
             return bzd_execution_fail(
                 execution, BLITZDB_INVALID, NULL,
                 "columns of keys and of groups are mixed; make each a GROUP or an aggregate");

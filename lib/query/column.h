@@ -32,6 +32,11 @@ struct bzd_columns {
     bool are_grouped;
 };
 
+/** Returns true if a ::blitzdb_column_kind makes its query an aggregate query. */
+static inline bool bzd_column_is_grouped(uint32_t kind) {
+    return kind >= BLITZDB_COLUMN_GROUP && kind <= BLITZDB_COLUMN_TAG;
+}
+
 /** Initializes zeroed `columns` from the query. Returns false if the query has failed. */
 bool bzd_columns_init(struct bzd_columns *columns, struct bzd_execution *execution);
 /** Initializes one zeroed column. Returns false if the query has failed. */

@@ -92,13 +92,14 @@ static bool take_key(struct pipeline *pipeline, struct bzd_pair pair) {
 
 static bool take_keys(void *user, struct bzd_key_batch *batch, uint64_t keys) {
     struct pipeline *pipeline = user;
-    if (!pipeline->must_buffer && pipeline->result.columns.count == 0 && batch->execution->query.flags == 0)
+    if (!pipeline->must_buffer && pipeline->result.columns.count == 0 &&
+        !bzd_execution_wants_hash(batch->execution))
         return bzd_result_emit_keys(&pipeline->result, batch, keys);
     if (pipeline->counts)
         pipeline->total += (uint64_t)__builtin_popcountll(keys);
     if (!pipeline->has_enough)
         bzd_key_batch_load(batch, keys,
-                           pipeline->result.columns.count > 0 || batch->execution->query.flags != 0);
+                           pipeline->result.columns.count > 0 || bzd_execution_wants_hash(batch->execution));
     while (keys != 0 && !pipeline->has_enough)
         pipeline->has_enough = !take_key(pipeline, batch->pairs[bzd_key_batch_next(&keys)]);
     return pipeline->counts || !pipeline->has_enough;
@@ -194,32 +195,50 @@ static void run(struct bzd_execution *execution, blitzdb_row_fn fn, void *user) 
         return_groups(&pipeline);
 }
 
-static blitzdb_status check(const blitzdb_query *query, blitzdb_error *error) {
-    if (query->struct_size != sizeof *query) /* Every release has had this size. */
-        return bzd_error_struct_size(error, "options of the query", query->struct_size, sizeof *query);
-    if (query->index == NULL || !bzd_size_is_valid(query->columns, query->column_count) ||
-        query->flags > BLITZDB_QUERY_WHOLE_HASH)
-        return bzd_error_set(error, BLITZDB_INVALID, 0,
-                             "a query needs an index, known flags, and the columns that it counts");
+blitzdb_status bzd_query_copy(const blitzdb_query *given, blitzdb_query *query_out) {
+    const size_t released_size = offsetof(blitzdb_query, scorer);
+    *query_out =
+        (blitzdb_query){.error = bzd_struct_has(given->struct_size, released_size) ? given->error : NULL};
+    bzd_error_clear(query_out->error);
+    if (given->struct_size < released_size || given->struct_size > sizeof *query_out)
+        return bzd_error_struct_size(query_out->error, "options of the query", given->struct_size,
+                                     sizeof *query_out);
+    memcpy(query_out, given, given->struct_size);
+    query_out->struct_size = sizeof *query_out;
     return BLITZDB_OK;
 }
 
-blitzdb_status bzd_query_execute(struct bzd_execution *execution, blitzdb *db, const blitzdb_query *query,
+static blitzdb_status check(const blitzdb_query *query) {
+    const uint32_t flags = BLITZDB_QUERY_WHOLE_HASH | BLITZDB_QUERY_RANKED | BLITZDB_QUERY_EXACT;
+    if (query->index == NULL || !bzd_size_is_valid(query->columns, query->column_count) ||
+        query->flags > flags)
+        return bzd_error_set(query->error, BLITZDB_INVALID, 0,
+                             "a query needs an index, known flags, and the columns that it counts");
+    if (query->scorer > BLITZDB_SCORER_CONSTANT ||
+        !bzd_size_is_valid(query->highlight[0].data, query->highlight[0].size) ||
+        !bzd_size_is_valid(query->highlight[1].data, query->highlight[1].size))
+        return bzd_error_set(query->error, BLITZDB_INVALID, 0,
+                             "a query needs a known scorer, and the highlight bytes that it counts");
+    return BLITZDB_OK;
+}
+
+blitzdb_status bzd_query_execute(struct bzd_execution *execution, blitzdb *db, const blitzdb_query *given,
                                  blitzdb_row_fn fn, void *user) {
-    if (query == NULL)
+    blitzdb_query query;
+    if (given == NULL)
         return BLITZDB_INVALID;
-    blitzdb_error *error = bzd_struct_has(query->struct_size, sizeof *query) ? query->error : NULL;
-    bzd_error_clear(error);
-    blitzdb_status status = bzd_enter(db);
+    blitzdb_status status = bzd_query_copy(given, &query);
     if (status == BLITZDB_OK)
-        status = check(query, error);
+        status = bzd_enter(db);
     if (status == BLITZDB_OK)
-        status = bzd_execution_begin(execution, db, query);
+        status = check(&query);
+    if (status == BLITZDB_OK)
+        status = bzd_execution_begin(execution, db, &query);
     if (status == BLITZDB_OK) {
         run(execution, fn, user);
         status = bzd_execution_end(execution);
     }
-    return bzd_error_complete(error, status);
+    return bzd_error_complete(query.error, status);
 }
 
 blitzdb_status blitzdb_query_execute(blitzdb *db, const blitzdb_query *query, blitzdb_row_fn fn, void *user) {

@@ -59,6 +59,10 @@ static inline bool bzd_execution_step(struct bzd_execution *execution, uint64_t 
     return execution->status == BLITZDB_OK;
 }
 
+static inline bool bzd_execution_wants_hash(const struct bzd_execution *execution) {
+    return (execution->query.flags & BLITZDB_QUERY_WHOLE_HASH) != 0;
+}
+
 static inline const struct bzd_pairs *bzd_execution_tree(const struct bzd_execution *execution,
                                                          const struct bzd_field *field) {
     return execution->view.trees[field - execution->view.fields];

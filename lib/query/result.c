@@ -9,7 +9,8 @@ bool bzd_result_init(struct bzd_result *result, struct bzd_execution *execution,
     result->user = user;
     if (!bzd_columns_init(columns, execution))
         return false;
-    if (query->flags != 0 && (columns->are_grouped || execution->view.declared->type != BLITZDB_TYPE_HASH))
+    if (bzd_execution_wants_hash(execution) &&
+        (columns->are_grouped || execution->view.declared->type != BLITZDB_TYPE_HASH))
         return bzd_execution_fail(execution, BLITZDB_INVALID, NULL,
                                   "the flag WHOLE_HASH is not for structs or groups; name columns");
     if (fn != NULL &&
@@ -67,8 +68,8 @@ bool bzd_result_emit(struct bzd_result *result, const void *subject) {
     struct bzd_execution *execution = result->execution;
     if (result->emitted++ < execution->query.offset)
         return true;
-    blitzdb_row row = {.column_count =
-                           execution->query.flags != 0 ? read_hash(result, subject) : result->columns.count};
+    blitzdb_row row = {.column_count = bzd_execution_wants_hash(execution) ? read_hash(result, subject)
+                                                                           : result->columns.count};
     if (!bzd_execution_step(execution, 1 + row.column_count) || !reserve(result, row.column_count))
         return false;
     if (!result->columns.are_grouped) {
