@@ -11,6 +11,7 @@ target_sources(
             number.c
             real.c
             sphere.c
+            elementary.c
             glob.c
             slot.c
             error.c
