@@ -74,6 +74,15 @@ if(LMDB_INCLUDE AND LMDB_LIBRARY AND SQLITE_INCLUDE AND SQLITE_LIBRARY)
     add_peer_to(bench_queries SQLITE queries_sqlite.cc)
 endif()
 
+# Ranked text search beside Xapian and SQLite's FTS5. text_data.py prepares its input.
+add_peer(XAPIAN xapian.h xapian)
+if(XAPIAN_INCLUDE AND XAPIAN_LIBRARY AND SQLITE_INCLUDE AND SQLITE_LIBRARY)
+    add_executable(bench_text bench_text.cc text_blitzdb.cc)
+    target_link_libraries(bench_text PRIVATE bench_common)
+    add_peer_to(bench_text XAPIAN text_peers.cc)
+    add_peer_to(bench_text SQLITE)
+endif()
+
 # A responder without a database, which shows what the network alone costs.
 add_executable(network_floor network_floor.c)
 target_compile_definitions(network_floor PRIVATE _GNU_SOURCE)
