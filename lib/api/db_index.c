@@ -1,5 +1,7 @@
 /** Creates, drops and describes indexes. An index is declared last, so a failed creation leaves nothing
  * behind. */
+#include <blitzdb/format.h>
+
 #include "api/db_keyspace.h"
 #include "base/error.h"
 #include "base/struct_size.h"
@@ -7,6 +9,7 @@
 #include "index/indexes.h"
 #include "write/admit.h"
 #include "write/section.h"
+#include "write/txn_log.h"
 
 /** Checks that the name is free, or may be replaced. The caller has locked every shard. */
 static blitzdb_status check_name(struct bzd_core *core, const struct bzd_declaration *declaration,
@@ -58,6 +61,8 @@ static blitzdb_status create(const blitzdb *db, const blitzdb_index *given, blit
         status = build(db, index, error);
     if (status == BLITZDB_OK)
         status = check_name(db->core, index->declaration, given->flags);
+    if (status == BLITZDB_OK && bzd_declaration_is_extended(index->declaration))
+        status = bzd_txn_log_need_format(db, BLITZDB_FORMAT_PARTIAL_WRITES);
     if (status == BLITZDB_OK)
         status = bzd_attach(db, &index->declaration->record, &position);
     if (status == BLITZDB_OK)
@@ -66,7 +71,22 @@ static blitzdb_status create(const blitzdb *db, const blitzdb_index *given, blit
         bzd_indexes_drop(index);
     if (status == BLITZDB_CONDITION_FAILED)
         (void)bzd_error_set(error, status, 0, "there is an index '%.64s' already", given->name);
+    if (status == BLITZDB_FORMAT_LIMIT)
+        (void)bzd_error_set(
+            error, status, 0,
+            "this index needs log format 7, so every member of the group must run 0.1.2 or later");
     return bzd_unlock_all(db, status, position);
+}
+
+static blitzdb_status check_language(const blitzdb *db, const char *language, blitzdb_error *error) {
+    blitzdb_status status = bzd_indexes_check_language(db->core, language);
+    if (status != BLITZDB_UNSUPPORTED)
+        return status;
+    return bzd_error_set(error, status, 0,
+                         db->core->stem != NULL
+                             ? "the stemmer does not know the language '%.64s'"
+                             : "the language '%.64s' needs a stemmer in blitzdb_options.stem",
+                         language);
 }
 
 blitzdb_status blitzdb_index_create(blitzdb *db, const blitzdb_index *index, blitzdb_error *error) {
@@ -79,6 +99,8 @@ blitzdb_status blitzdb_index_create(blitzdb *db, const blitzdb_index *index, bli
         return bzd_error_struct_size(error, "blitzdb_index", index->struct_size, sizeof given);
     memcpy(&given, index, index->struct_size);
     status = bzd_declaration_check(&given, error);
+    if (status == BLITZDB_OK)
+        status = check_language(db, given.language, error);
     return bzd_error_complete(error, status == BLITZDB_OK ? create(db, &given, error) : status);
 }
 

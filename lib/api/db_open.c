@@ -168,6 +168,8 @@ static blitzdb_status open_detached(struct bzd_core *core, const char *path, con
 /** Fills in what does not change any more. */
 static void init_constants(struct bzd_core *core, const blitzdb_options *options) {
     core->logger = (struct bzd_logger){options->log, options->log_user, options->log_level};
+    core->stem = options->stem;
+    core->stem_user = options->stem_user;
     bzd_buffer_init(&core->replica.arrived, &core->env);
     bzd_buffer_init(&core->proposal.wal_group, &core->env);
     core->durability = options->durability;

@@ -6,10 +6,13 @@
  * name of the index. In the layout of its value, v is a varint, s is a varint length and that many bytes, and
  * t is like s but ends in a zero byte:
  *
- *     v version, 1   v type   v prefixes   v fields   s note
+ *     v version   v type   v prefixes   v fields   s note
  *     each prefix:   s bytes
  *     each field:    t name   t source, no bytes for none   v kind   v format   v offset   v size   v flags
  *                    v separator
+ *     version 2:     v flags   t language   t filter   s weights, no bytes or a little-endian double a field
+ *
+ * A declaration has version 1 unless it uses something that release 0.1.1 does not know.
  */
 #ifndef BZD_DECLARATION_H
 #define BZD_DECLARATION_H
@@ -22,12 +25,25 @@
 struct bzd_declaration {
     blitzdb_index index;
     unsigned keyspace;        /**< the stored number of the keyspace */
+    bool skips_existing;      /**< ::BLITZDB_INDEX_SKIP_EXISTING was set; `index.flags` is always 0 */
     struct bzd_record record; /**< the ATTACH record that stores the declaration */
     blitzdb_field fields[];
 };
 
 /** Returns true if an attachment of this name is meant to be an index declaration. */
 bool bzd_declaration_has_name(struct bzd_slice name);
+
+/** Returns true if release 0.1.1 cannot read the declaration. */
+static inline bool bzd_declaration_is_extended(const struct bzd_declaration *declaration) {
+    return *(const uint8_t *)declaration->record.value.data != 1;
+}
+
+/** Returns the size in bytes of one component of a vector field. */
+static inline uint32_t bzd_declaration_component_size(const blitzdb_field *field) {
+    if ((field->flags & BLITZDB_FIELD_FLOAT64) != 0)
+        return 8;
+    return (field->flags & (BLITZDB_FIELD_FLOAT16 | BLITZDB_FIELD_BFLOAT16)) != 0 ? 2 : 4;
+}
 
 /** Validates a declaration. Returns INVALID, and sets the reason, if it is wrong. */
 blitzdb_status bzd_declaration_check(const blitzdb_index *index, blitzdb_error *error);

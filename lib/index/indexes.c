@@ -45,6 +45,15 @@ static unsigned choose_key_list_field(const struct bzd_index *index) {
     return sorted == 1 ? key_list_field : index->field_count;
 }
 
+blitzdb_status bzd_indexes_check_language(const struct bzd_core *core, const char *language) {
+    char stem[16];
+    size_t size = sizeof stem;
+    if (language == NULL)
+        return BLITZDB_OK;
+    return core->stem != NULL ? core->stem(core->stem_user, language, "a", 1, stem, &size)
+                              : BLITZDB_UNSUPPORTED;
+}
+
 struct bzd_index *bzd_indexes_add(struct bzd_core *core, struct bzd_declaration *declaration) {
     const unsigned count = (unsigned)declaration->index.field_count;
     const size_t arrays = count * sizeof(struct bzd_field) + (count + 2) * sizeof(struct bzd_pairs *);
@@ -109,6 +118,10 @@ static blitzdb_status declare_attached(struct bzd_core *core, const struct bzd_r
     blitzdb_status status = bzd_declaration_decode(&core->env, record, &declaration);
     if (status != BLITZDB_OK)
         return status;
+    if (bzd_indexes_check_language(core, declaration->index.language) == BLITZDB_UNSUPPORTED)
+        bzd_logger_write(&core->logger, BLITZDB_LOG_WARNING, "index",
+                         "there is no stemmer for %.32s, so a word in the index %.64s matches only itself",
+                         declaration->index.language, declaration->index.name);
     struct bzd_index *index = bzd_indexes_add(core, declaration);
     if (index == NULL)
         return BLITZDB_NO_MEMORY;

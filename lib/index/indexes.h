@@ -13,6 +13,10 @@
 blitzdb_status bzd_indexes_open(struct bzd_core *core);
 void bzd_indexes_close(struct bzd_core *core);
 
+/** Checks that the stemmer knows a language, which may be NULL. Can return UNSUPPORTED or NO_MEMORY. It needs
+ * no lock. */
+blitzdb_status bzd_indexes_check_language(const struct bzd_core *core, const char *language);
+
 /**
  * Adds an index that is hidden from queries until it is declared. The index takes ownership of the
  * declaration. If memory runs out, the function frees the declaration and returns NULL.

@@ -112,6 +112,8 @@ struct bzd_core {
     /* constant after open */
     blitzdb_env env;
     struct bzd_logger logger;
+    blitzdb_stem_fn stem; /**< may be NULL */
+    void *stem_user;
     uint32_t keyspace_count;
     /** Indexed by selected keyspace; they are stored in `handle_room`. */
     struct blitzdb *handles[BZD_DURABILITIES];

@@ -19,6 +19,17 @@ static void put_text(struct bzs_reply *list, const char *text) {
     put_bytes(list, (blitzdb_bytes){text, text != NULL ? strlen(text) + 1 : 0});
 }
 
+static void put_weights(struct bzs_reply *list, const blitzdb_index *index) {
+    const size_t count = index->weights != NULL ? index->field_count : 0;
+    put_number(list, count * sizeof(double));
+    for (size_t i = 0; i < count; i++) {
+        uint64_t bits;
+        memcpy(&bits, &index->weights[i], sizeof(bits));
+        put_number(list, (uint32_t)bits);
+        put_number(list, (uint32_t)(bits >> 32));
+    }
+}
+
 void bzs_index_list_add(struct bzs_reply *list, unsigned keyspace, const blitzdb_index *index) {
     put_number(list, keyspace);
     put_text(list, index->name);
@@ -26,6 +37,9 @@ void bzs_index_list_add(struct bzs_reply *list, unsigned keyspace, const blitzdb
     put_number(list, index->prefix_count);
     put_number(list, index->field_count);
     put_bytes(list, index->note);
+    put_text(list, index->language);
+    put_text(list, index->filter);
+    put_weights(list, index);
     for (size_t i = 0; i < index->prefix_count; i++)
         put_bytes(list, index->prefixes[i]);
     for (const blitzdb_field *field = index->fields; field < index->fields + index->field_count; field++) {
@@ -83,6 +97,19 @@ static void take_field(struct reader *reader, blitzdb_field *field) {
     field->separator = take_number(reader);
 }
 
+static void take_weights(struct reader *reader, struct bzs_listed_index *listed) {
+    const size_t size = take_number(reader);
+    if (size == 0)
+        return;
+    reader->has_failed |= size != listed->index.field_count * sizeof(double);
+    for (size_t i = 0; i < listed->index.field_count; i++) {
+        uint64_t bits = take_number(reader);
+        bits |= (uint64_t)take_number(reader) << 32;
+        memcpy(&listed->weights[i], &bits, sizeof(bits));
+    }
+    listed->index.weights = listed->weights;
+}
+
 bool bzs_index_list_next(struct bzs_slice *list, struct bzs_listed_index *index_out) {
     struct reader reader = {*list, false};
     blitzdb_index *index = &index_out->index;
@@ -94,9 +121,12 @@ bool bzs_index_list_next(struct bzs_slice *list, struct bzs_listed_index *index_
     index->prefix_count = take_number(&reader);
     index->field_count = take_number(&reader);
     index->note = take_bytes(&reader);
+    index->language = take_text(&reader);
+    index->filter = take_text(&reader);
     if (index->name == NULL || index_out->keyspace >= BLITZDB_KEYSPACES_MAX ||
         index->prefix_count > BZS_INDEX_PREFIXES_MAX || index->field_count > BLITZDB_INDEX_FIELDS_MAX)
         return false;
+    take_weights(&reader, index_out);
     for (size_t i = 0; i < index->prefix_count; i++)
         index_out->prefixes[i] = take_bytes(&reader);
     for (size_t i = 0; i < index->field_count; i++)

@@ -6,6 +6,7 @@
  * followed by that many bytes, and t is like s but ends in a zero byte. blitzdb/index.h explains the fields.
  *
  *     each index:   n keyspace   t name   n type   n prefixes   n fields   s note
+ *                   t language   t filter   s weights, no bytes or a little-endian double for each field
  *     each prefix:  s bytes
  *     each field:   t name   t source, no bytes for none   n kind   n format   n offset   n size   n flags
  *                   n separator
@@ -26,6 +27,7 @@ struct bzs_listed_index {
     blitzdb_index index;
     blitzdb_bytes prefixes[BZS_INDEX_PREFIXES_MAX];
     blitzdb_field fields[BLITZDB_INDEX_FIELDS_MAX];
+    double weights[BLITZDB_INDEX_FIELDS_MAX];
 };
 
 /** Appends an index to a list. If memory runs out, the list is marked as failed. */

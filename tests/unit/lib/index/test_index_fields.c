@@ -19,7 +19,8 @@ static blitzdb_field fields[] = {
      .separator = ','},
     {.name = "v", .kind = BLITZDB_FIELD_VECTOR, .format = BLITZDB_METRIC_COSINE, .size = 1536}};
 static const blitzdb_bytes prefix = {"u:", 2};
-static blitzdb_index users = {sizeof users, "users", BLITZDB_TYPE_HASH, 0, &prefix, 1, fields, 2, {"!", 1}};
+static blitzdb_index users = {sizeof users, "users", BLITZDB_TYPE_HASH, 0, &prefix, 1,
+                              fields,       2,       .note = {"!", 1}};
 
 static struct bzd_slice text(const char *bytes) {
     return bzd_slice_of(bytes, strlen(bytes));
@@ -91,7 +92,7 @@ Test(declaration, refuses_nonsense) {
     wrong[0].struct_size = 0;
     wrong[1].name = "";
     wrong[2].type = BLITZDB_TYPE_LIST;
-    wrong[3].flags = 4;
+    wrong[3].flags = 8;
     wrong[4].flags = BLITZDB_INDEX_BACKGROUND;
     wrong[5].field_count = 0;
     wrong[6].prefixes = NULL;
