@@ -19,6 +19,7 @@ set(folders
     write
     collections
     streams
+    json
     strings
     waiting
     index

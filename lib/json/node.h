@@ -1,0 +1,105 @@
+/**
+ * @file
+ * @brief Reads a stored JSON document. A *node* is one of its values, decoded; json/format.h has the bytes.
+ *
+ * Nodes are plain structures that may be copied. They borrow the document's tree, including the
+ * `struct bzd_tree` itself, and are valid until it changes. Nothing here locks. Damaged bytes read as null or
+ * end a container early, and no node is deeper than ::BLITZDB_JSON_DEPTH_MAX, so recursion is bounded.
+ */
+#ifndef BZD_JSON_NODE_H
+#define BZD_JSON_NODE_H
+
+#include <blitzdb/json.h>
+
+#include "pages/place.h"
+
+/** Where a value is stored. It stays valid while other runs, or later rows of its own run, change. */
+struct bzd_json_address {
+    uint64_t key;    /**< the key of its row */
+    uint32_t skip;   /**< the number of earlier rows with that key */
+    uint32_t offset; /**< the position of the value in the body of the row */
+};
+
+struct bzd_json_node {
+    uint8_t kind;      /**< a ::blitzdb_json_kind up to OBJECT */
+    uint8_t depth;     /**< the number of containers around it */
+    uint8_t row_depth; /**< the depth of the outermost value of its row */
+    uint8_t head_size; /**< the bytes between the start of the value and `data` */
+    uint32_t size;     /**< the bytes at `data` */
+    const uint8_t *data;
+    union {
+        int64_t integer; /**< of an INTEGER, the bits of an UNSIGNED, or 0 or 1 for a BOOLEAN */
+        double real;     /**< of a DOUBLE */
+        uint64_t run; /**< of a STRING, ARRAY or OBJECT: the run with its content, or 0 if that is `data` */
+    };
+    const struct bzd_tree *tree; /**< NULL for a value outside a document */
+    struct bzd_json_address address;
+};
+
+/** A cursor over the children of an array or an object. */
+struct bzd_json_children {
+    struct bzd_json_node parent;
+    uint32_t position; /**< the offset in `parent.data`, or the index in the run */
+    bool is_done;
+    struct bzd_place place;
+};
+
+/** The strings that lay out JSON text. All are empty in compact text. */
+struct bzd_json_style {
+    struct bzd_slice indent, newline, space;
+};
+
+/** Reads the root of a document. `tree` is the first tree of a `struct bzd_value` of this type. */
+void bzd_json_root(const struct bzd_tree *tree, struct bzd_json_node *root_out);
+/** Reads a value that bzd_json_pack() has made. */
+void bzd_json_of_packed(struct bzd_slice packed, struct bzd_json_node *node_out);
+
+/** Returns the bytes of a string or the children of a container, and 0 for other kinds. */
+size_t bzd_json_length(const struct bzd_json_node *node);
+/** Finds a member. Returns false if there is none or `object` is no object. `out` may be `object`. */
+bool bzd_json_member(const struct bzd_json_node *object, struct bzd_slice name, struct bzd_json_node *out);
+/** Finds an element. Returns false if there is none or `array` is no array. `out` may be `array`. */
+bool bzd_json_element(const struct bzd_json_node *array, size_t index, struct bzd_json_node *out);
+
+/** Starts at the child with index `first`. A node that is no container has no children. */
+void bzd_json_children_init(struct bzd_json_children *children, const struct bzd_json_node *parent,
+                            size_t first);
+/** Reads the next child, or returns false. `name_out` may be NULL, and has NULL data for an element. */
+bool bzd_json_next(struct bzd_json_children *children, struct bzd_slice *name_out,
+                   struct bzd_json_node *child_out);
+
+static inline bool bzd_json_is_number(const struct bzd_json_node *node) {
+    return node->kind >= BLITZDB_JSON_INTEGER && node->kind <= BLITZDB_JSON_DOUBLE;
+}
+
+static inline bool bzd_json_is_container(const struct bzd_json_node *node) {
+    return node->kind >= BLITZDB_JSON_ARRAY;
+}
+
+/** Returns the value of a number of any kind. */
+static inline double bzd_json_number(const struct bzd_json_node *node) {
+    if (node->kind == BLITZDB_JSON_DOUBLE)
+        return node->real;
+    return node->kind == BLITZDB_JSON_UNSIGNED ? (double)(uint64_t)node->integer : (double)node->integer;
+}
+
+/**
+ * Returns the bytes of a string, without escapes. Only a string of more than 8 KiB, or one that has grown by
+ * appending, is in several pieces; those replace the contents of `scratch`. It may return NO_MEMORY.
+ */
+blitzdb_status bzd_json_string(const struct bzd_json_node *string, struct bzd_buffer *scratch,
+                               struct bzd_slice *bytes_out);
+/**
+ * Returns the piece of a string that starts at `offset`, which is 0 or the end of the previous piece. After
+ * the last piece it returns an empty one.
+ */
+struct bzd_slice bzd_json_piece(const struct bzd_json_node *string, size_t offset);
+
+/** Reads the next children as numbers. It stops at `count`, at the end, or after a child that is no number.
+ */
+size_t bzd_json_next_numbers(struct bzd_json_children *children, double numbers_out[], size_t count);
+
+/** Returns true if two values are equal. The order of members does not count, and 1 differs from 1.0. */
+bool bzd_json_equal(const struct bzd_json_node *a, const struct bzd_json_node *b);
+
+#endif
