@@ -22,6 +22,7 @@ set(folders
     json
     strings
     waiting
+    vector
     index
     query
     query_text

@@ -47,6 +47,12 @@ bool bzd_field_each_value(const struct bzd_field *field, const uint8_t *entry, i
     return true;
 }
 
+const void *bzd_field_vector(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms,
+                             void *scratch) {
+    (void)scratch;
+    return bzd_field_bytes(field, entry, now_ms).data;
+}
+
 /** Parses a number, or returns NaN. Up to 15 digits and their power of ten are exact in a double, so their
  * quotient is the nearest double (W. Clinger, "How to read floating point numbers accurately", 1990). */
 static double real_of_text(struct bzd_slice text) {

@@ -84,6 +84,11 @@ typedef bool (*bzd_field_value_fn)(void *user, struct bzd_slice bytes);
 bool bzd_field_each_value(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms,
                           bzd_field_value_fn fn, void *user);
 
+/** Returns the vector that a field has at the time `now_ms`, in the declared type and size, or NULL. The
+ * array of a JSON document is converted into `scratch`, which has room for that size. */
+const void *bzd_field_vector(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms,
+                             void *scratch);
+
 static inline bool bzd_field_is_same(struct bzd_slice a, struct bzd_slice b) {
     return a.data != NULL && b.data != NULL ? bzd_slice_equal(a, b) : a.data == b.data;
 }

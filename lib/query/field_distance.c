@@ -13,7 +13,7 @@ static const char *set_origin(struct bzd_field_distance *measure, blitzdb_bytes 
     const blitzdb_field *field = &measure->field->is;
     if (field->kind == BLITZDB_FIELD_VECTOR)
         return from.data != NULL && from.size == field->size &&
-                       bzd_origin_init(&measure->origin, field->format, from.data, from.size)
+                       bzd_origin_init(&measure->origin, field, from.data)
                    ? NULL
                    : "needs a vector of finite floats in the size that it was declared with";
     if (field->kind != BLITZDB_FIELD_POINT)
@@ -33,6 +33,9 @@ const struct bzd_field_distance *bzd_field_distance_create(struct bzd_execution 
     if (measure == NULL)
         return NULL;
     measure->field = field;
+    if (execution->view.declared->type == BLITZDB_TYPE_JSON && field->is.kind == BLITZDB_FIELD_VECTOR &&
+        (measure->scratch = bzd_execution_alloc(execution, 1, field->is.size)) == NULL)
+        return NULL;
     const char *wrong = set_origin(measure, from);
     return wrong == NULL || bzd_execution_fail(execution, BLITZDB_INVALID, field->is.name, wrong) ? measure
                                                                                                   : NULL;
@@ -117,12 +120,26 @@ static void measure_vectors(const struct bzd_field_distance *measure, struct bzd
     }
 }
 
+/** Measures vectors that must first be converted from the arrays of JSON documents. */
+static void measure_converted(const struct bzd_field_distance *measure, struct bzd_key_batch *batch,
+                              uint64_t keys, double distances_out[]) {
+    bzd_key_batch_load(batch, keys, true);
+    while (keys != 0) {
+        const unsigned i = bzd_key_batch_next(&keys);
+        const void *vector = bzd_field_vector(measure->field, batch->pairs[i].entry,
+                                              batch->execution->view.now_ms, measure->scratch);
+        distances_out[i] = vector != NULL ? bzd_distance(&measure->origin, vector, vector) : (double)NAN;
+    }
+}
+
 uint64_t bzd_field_distance_of_keys(const struct bzd_field_distance *measure, struct bzd_key_batch *batch,
                                     uint64_t keys, double distances_out[]) {
     struct bzd_slice bytes[BZD_KEY_BATCH_MAX];
     const bool is_point = measure->field->is.kind == BLITZDB_FIELD_POINT;
     if (is_point)
         keys = bzd_key_batch_bytes(batch, keys, measure->field, bytes);
+    else if (measure->scratch != NULL)
+        measure_converted(measure, batch, keys, distances_out);
     else
         measure_vectors(measure, batch, keys, distances_out);
     for (uint64_t left = keys; left != 0;) {

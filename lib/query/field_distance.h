@@ -7,12 +7,14 @@
 
 #include "query/distance.h"
 #include "query/key_batch.h"
+#include "vector/metric.h"
 
 /** A field, and the vector or point from which its distances are measured. */
 struct bzd_field_distance {
     const struct bzd_field *field;
     struct bzd_origin origin;
     double point[2];
+    void *scratch; /**< room for one vector, for bzd_field_vector() */
 };
 
 /** Validates `from` for the field, and creates the state. Returns NULL if the query has failed. */

@@ -1,0 +1,47 @@
+/**
+ * @file
+ * @brief Chooses the vector instructions at run time. The choice is passed to each kernel as a value, so a
+ * test can compare all kernels that the processor can run.
+ */
+#ifndef BZD_SIMD_H
+#define BZD_SIMD_H
+
+#include <stdint.h>
+
+#ifdef __x86_64__
+#include <immintrin.h>
+#define BZD_WITH_AVX2 __attribute__((target("avx2,fma,f16c")))
+#define BZD_WITH_AVX512 __attribute__((target("avx2,fma,f16c,avx512f,avx512bw")))
+#elif defined(__aarch64__)
+#include <arm_neon.h>
+#endif
+
+/** A processor that has one level also has the levels below it. */
+enum bzd_simd {
+    BZD_SIMD_PORTABLE,
+    BZD_SIMD_BASIC, /**< AVX2 with FMA and F16C, or NEON */
+    BZD_SIMD_AVX512,
+};
+
+/** Four floats or integers, which the compiler keeps in an SSE or NEON register. They need no alignment. */
+typedef float __attribute__((vector_size(16), aligned(1), may_alias)) bzd_quad;
+typedef int32_t __attribute__((vector_size(16), aligned(1), may_alias)) bzd_quad_bits;
+
+static inline float bzd_quad_sum(bzd_quad lanes) {
+    return (lanes[0] + lanes[2]) + (lanes[1] + lanes[3]);
+}
+
+static inline enum bzd_simd bzd_simd_best(void) {
+#ifdef __x86_64__
+    /* Every processor with AVX2 and FMA has F16C, which not every compiler can ask for. */
+    if (!__builtin_cpu_supports("avx2") || !__builtin_cpu_supports("fma"))
+        return BZD_SIMD_PORTABLE;
+    return __builtin_cpu_supports("avx512bw") ? BZD_SIMD_AVX512 : BZD_SIMD_BASIC;
+#elif defined(__aarch64__)
+    return BZD_SIMD_BASIC;
+#else
+    return BZD_SIMD_PORTABLE;
+#endif
+}
+
+#endif
