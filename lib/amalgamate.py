@@ -220,9 +220,9 @@ def in_order(roots: Iterable[Path], find: Callable[[bool, str], Path | None]) ->
 
 
 def public_headers(folders: list[Path]) -> list[Source]:
-    """All of them but export.h, which HEADER_HEAD stands for, and serve.h, which is of another library."""
+    """All of them but export.h, which HEADER_HEAD stands for, and those that need another library."""
     paths = sorted(path for folder in folders for path in (folder / "blitzdb").glob("*.h"))
-    by_name = {f"blitzdb/{path.name}": path for path in paths if path.name not in ("export.h", "serve.h")}
+    by_name = {f"blitzdb/{path.name}": path for path in paths if path.name not in ("export.h", "serve.h", "snowball.h")}
     roots = [by_name["blitzdb/blitzdb.h"], *by_name.values()]
     return in_order(roots, lambda quoted, name: by_name.get(f"blitzdb/{name}" if quoted else name))
 

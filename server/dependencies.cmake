@@ -77,6 +77,20 @@ blitzdb_find_modules(xxhash libxxhash>=0.8)
 blitzdb_add_server_feature(
     BLITZDB_HAS_XXHASH digest "DIGEST, IFDEQ and IFDNE" FOUND "${xxhash_FOUND}" PACKAGES libxxhash-dev)
 
+# libstemmer stems the words of text indexes, and is loaded at run time too. It has no pkg-config file.
+include(CheckIncludeFile)
+unset(has_stemmer_header CACHE)
+check_include_file(libstemmer.h has_stemmer_header)
+find_library(stemmer_library stemmer NO_CACHE)
+if(has_stemmer_header AND stemmer_library)
+    file(REAL_PATH "${stemmer_library}" stemmer_file)
+    string(REGEX MATCH "libstemmer\\.so\\.[0-9]+[a-z]*" stemmer_name "${stemmer_file}")
+endif()
+option(BLITZDB_STEMMING "Stem the words of text indexes in blitzdb-server (needs libstemmer)" ON)
+blitzdb_add_server_feature(
+    BLITZDB_HAS_STEMMER stemming "word stems in text search" FOUND "${stemmer_name}" OPTION BLITZDB_STEMMING
+    PACKAGES libstemmer-dev)
+
 blitzdb_find_modules(uring liburing>=2.2)
 blitzdb_add_server_feature(
     BLITZDB_HAS_URING io_uring "one system call for many sockets" FOUND "${uring_FOUND}" PACKAGES liburing-dev)

@@ -26,6 +26,7 @@ libgnutls28-dev pkg-config --exists gnutls
 libssl-dev pkg-config --exists libcrypto
 libmicrohttpd-dev pkg-config --exists libmicrohttpd
 libxxhash-dev pkg-config --exists libxxhash
+libstemmer-dev echo '#include <libstemmer.h>' | cc -E -
 liburing-dev pkg-config --exists liburing
 libedit-dev pkg-config --exists libedit
 libncurses-dev pkg-config --exists ncursesw

@@ -44,8 +44,8 @@ static blitzdb_status read_options(const blitzdb_search_options *given, blitzdb_
         *options->error_offset_out = 0;
     if (options->dialect == 0)
         options->dialect = 2;
-    if (options->dialect > 4 ||
-        options->flags > (BLITZDB_SEARCH_KEEP_STOP_WORDS | BLITZDB_SEARCH_SHORT_ERRORS))
+    if (options->dialect > 4 || options->flags > (BLITZDB_SEARCH_KEEP_STOP_WORDS |
+                                                  BLITZDB_SEARCH_SHORT_ERRORS | BLITZDB_SEARCH_VERBATIM))
         return bzd_error_set(error, BLITZDB_INVALID, 0,
                              "a query needs a dialect from 1 to 4, and known flags");
     if (!has_valid_lists(options))

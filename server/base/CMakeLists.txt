@@ -12,7 +12,11 @@ add_library(
     keyed_hash.c
     map.c
     shared_library.c
+    stemmer.c
     utf8.c)
+if(BLITZDB_HAS_STEMMER)
+    set_source_files_properties(stemmer.c PROPERTIES COMPILE_DEFINITIONS BZS_STEMMER_FILE="${stemmer_name}")
+endif()
 target_include_directories(blitzdb_server_base PUBLIC ..)
 target_link_libraries(
     blitzdb_server_base

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/stemmer.h"
 #include "settings/compact_limits.h"
 
 bool bzs_loader_init(struct bzs_loader *loader, struct bzs_job_pool *jobs, struct bzs_config *config,
@@ -111,6 +112,7 @@ static void open_database(struct bzs_loader *loader) {
         .progress = say_progress,
         .progress_user = &report,
         .keyspaces = (uint32_t)config->databases,
+        .stem = bzs_stem,
     };
     bzs_compact_limits_fill(config, &options);
     bool is_member = config->group.address != NULL;

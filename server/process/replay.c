@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "base/decimal.h"
+#include "base/stemmer.h"
 #include "catalog/key_search.h"
 #include "catalog/lookup.h"
 #include "commands/families.h"
@@ -57,6 +58,7 @@ static bool create_database(struct bzs_replay *replay) {
     blitzdb *db = NULL;
     env.now_ms = read_clock;
     options.env = &env;
+    options.stem = bzs_stem;
     options.keyspaces = BLITZDB_KEYSPACES_MAX;
     if (blitzdb_open(NULL, &options, &db) != BLITZDB_OK)
         return false;

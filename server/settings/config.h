@@ -205,7 +205,7 @@ struct bzs_config {
     _Atomic int64_t latency_tracking, dumps_for_valkey, dump_stream_version;
     _Atomic int64_t sync_rdb_target; /**< ::bzs_rdb_target */
     _Atomic int64_t runs_scripts, script_time_limit_ms, script_memory_max, script_cache_max;
-    _Atomic int64_t search_timeout_ms, search_reply_max, search_memory_max;
+    _Atomic int64_t search_timeout_ms, search_reply_max, search_memory_max, search_dialect, search_is_exact;
     _Atomic int64_t debug_command;     /**< ::bzs_debug_command */
     _Atomic int64_t http_console;      /**< the HTTP port serves the console */
     _Atomic int64_t http_port;         /**< 0: none */

@@ -323,6 +323,10 @@ const struct bzs_setting bzs_settings[] = {
      "Maximum size of the reply to a query.", BZS_CHANGES},
     {"search-memory-limit", BZS_SIZE, AT(search_memory_max), 1024, INT64_MAX, NULL, "256mb", NULL, "SIZE",
      "Memory that one query may use for grouping and sorting.", BZS_CHANGES},
+    {"search-default-dialect", BZS_NUMBER, AT(search_dialect), 1, 4, NULL, "1", NULL, "NUMBER",
+     "Dialect of a query that has no DIALECT option, from 1 to 4.", BZS_CHANGES},
+    {"search-exact-vectors", BZS_CHOICE, AT(search_is_exact), 0, 0, yes_no, "no", NULL, "yes|no",
+     "Search HNSW vector fields exactly, which is slower.", BZS_CHANGES},
     /* Section: Monitoring */
     {"slowlog-log-slower-than", BZS_NUMBER, AT(slowlog_us), -1, INT64_MAX, NULL, "10000", NULL,
      "MICROSECONDS", "SLOWLOG records commands that take longer than this. -1 turns it off.", BZS_CHANGES},

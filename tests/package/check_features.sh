@@ -45,7 +45,7 @@ expect '^  scripts +off ' "$scratch/log"
 # The version and the first line of the log agree with the table of the real build.
 "$build/bin/blitzdb-server" --version >"$scratch/version"
 "$build/bin/blitzdb-server" --port 0 --unixsocket "$scratch/absent/socket" 2>&1 | head -n 1 >"$scratch/first"
-for feature in scripts tls groups http digest io_uring; do
+for feature in scripts tls groups http digest stemming io_uring; do
     grep -qE "^  $feature +yes " "$build/features.txt" && sign='[+]' || sign=-
     expect "features:.* $sign$feature\\b" "$scratch/version"
     expect "features:.* $sign$feature\\b" "$scratch/first"

@@ -211,7 +211,8 @@ static bool read_index_option(struct declaration *declaration) {
     if (bzs_query_accept(context, "score"))
         return read_factor(context, "Scoring by a SCORE other than 1");
     if (bzs_query_accept(context, "language"))
-        return bzs_query_read_language(context);
+        return bzs_query_accept(context, "english") ||
+               bzs_query_unsupported(context, bzs_slice_of("Stemming by LANGUAGE"));
     return bzs_query_accept(context, "maxtextfields nooffsets nohl nofields nofreqs") ||
            bzs_query_unknown(context,
                              "filter language_field score_field payload_field temporary skipinitialscan");

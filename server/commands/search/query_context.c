@@ -68,12 +68,13 @@ static void visit_index(void *user, const blitzdb_index_info *info) {
 }
 
 void bzs_query_run(struct bzs_call *call, size_t name_at, void (*work)(struct bzs_query_context *context)) {
-    struct visit visit = {
-        {.call = call,
-         .at = name_at + 1,
-         .options = {sizeof(blitzdb_search_options), .dialect = 1, .flags = BLITZDB_SEARCH_SHORT_ERRORS},
-         .query = BLITZDB_QUERY_INIT},
-        work};
+    struct visit visit = {{.call = call,
+                           .at = name_at + 1,
+                           .options = {sizeof(blitzdb_search_options),
+                                       .dialect = (uint32_t)call->server->config->search_dialect,
+                                       .flags = BLITZDB_SEARCH_SHORT_ERRORS},
+                           .query = BLITZDB_QUERY_INIT},
+                          work};
     struct bzs_query_context *context = &visit.context;
     context->reply_size_max = (size_t)call->server->config->search_reply_max;
     if ((call->command->flags & BZS_WRITE) == 0) {
@@ -82,6 +83,7 @@ void bzs_query_run(struct bzs_call *call, size_t name_at, void (*work)(struct bz
         context->is_inline = bzs_call_may_suspend(call);
         context->query.timeout_ms = (uint32_t)call->server->config->search_timeout_ms;
         context->query.max_memory_bytes = (uint64_t)call->server->config->search_memory_max;
+        context->query.flags = call->server->config->search_is_exact ? BLITZDB_QUERY_EXACT : 0;
     }
     context->query.index = bzs_query_name(context, call->argv[name_at]);
     if (context->query.index != NULL)
@@ -162,9 +164,36 @@ bool bzs_query_unknown(struct bzs_query_context *context, const char *unsupporte
     return false;
 }
 
-bool bzs_query_read_language(struct bzs_query_context *context) {
-    return bzs_query_accept(context, "english") ||
-           bzs_query_unsupported(context, bzs_slice_of("Stemming by LANGUAGE"));
+/** The stems in an index are those of its own language, so a query cannot choose another one. */
+static bool read_language(struct bzs_query_context *context) {
+    const char *own = context->info->index->language;
+    struct bzs_slice language;
+    if (!bzs_query_read_text(context, &language))
+        return false;
+    return bzs_arg_is(language, own != NULL ? own : "english") ||
+           bzs_query_unsupported(context, bzs_slice_of("A LANGUAGE other than that of the index"));
+}
+
+static bool read_scorer(struct bzs_query_context *context) {
+    static const char *const names[] = {[BLITZDB_SCORER_BM25] = "bm25std bm25",
+                                        [BLITZDB_SCORER_BM25_TANH] = "bm25std.tanh",
+                                        [BLITZDB_SCORER_BM25_NORM] = "bm25std.norm",
+                                        [BLITZDB_SCORER_TFIDF] = "tfidf",
+                                        [BLITZDB_SCORER_TFIDF_DOCNORM] = "tfidf.docnorm",
+                                        [BLITZDB_SCORER_DISMAX] = "dismax",
+                                        [BLITZDB_SCORER_CONSTANT] = "docscore"};
+    struct bzs_slice name;
+    if (!bzs_query_read_text(context, &name))
+        return false;
+    for (uint32_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        context->query.scorer = i;
+        if (bzs_slice_is_among(name, names[i]))
+            return true;
+    }
+    if (bzs_arg_is(name, "hamming"))
+        return bzs_query_unsupported(context, name);
+    bzs_reply_error(context->call->reply, "No such scorer %.*s", bzs_shown_size(name), name.data);
+    return false;
 }
 
 static bool read_parameters(struct bzs_query_context *context) {
@@ -190,6 +219,7 @@ bool bzs_query_read_option(struct bzs_query_context *context) {
     if (bzs_query_accept(context, "dialect")) {
         if (!bzs_query_accept(context, "1 2 3 4"))
             return bzs_query_refuse(context, "Expected 1, 2, 3 or 4");
+        context->has_dialect = true;
         context->options.dialect = (uint32_t)(context->call->argv[context->option_at].data[0] - '0');
     } else if (bzs_query_accept(context, "timeout")) {
         if (!bzs_query_read_number(context, UINT32_MAX, &number))
@@ -199,11 +229,16 @@ bool bzs_query_read_option(struct bzs_query_context *context) {
     } else if (bzs_query_accept(context, "nostopwords")) {
         context->options.flags |= BLITZDB_SEARCH_KEEP_STOP_WORDS;
     } else if (bzs_query_accept(context, "language")) {
-        return bzs_query_read_language(context);
-    } else if (!bzs_query_accept(context, "verbatim withcount withoutcount")) {
+        return read_language(context);
+    } else if (bzs_query_accept(context, "scorer")) {
+        return read_scorer(context);
+    } else if (bzs_query_accept(context, "verbatim")) {
+        context->options.flags |= BLITZDB_SEARCH_VERBATIM;
+    } else if (!bzs_query_accept(context, "withcount withoutcount")) {
         return bzs_query_unknown(context,
-                                 "withscores addscores explainscore scorer withpayloads payload withsortkeys "
-                                 "highlight summarize slop inorder expander inkeys apply filter");
+                                 "withscores addscores explainscore withpayloads payload withsortkeys "
+                                 "highlight summarize slop inorder expander inkeys apply filter "
+                                 "bm25std_tanh_factor format");
     }
     return true;
 }
@@ -240,6 +275,10 @@ static bool refuse_query(struct bzs_call *call, const blitzdb_error *error) {
 bool bzs_query_parse(struct bzs_query_context *context) {
     struct bzs_call *call = context->call;
     blitzdb_error error;
+    /* Dialect 1 has no parameters. Clients of valkey-search send them without naming a dialect. */
+    if (!context->has_dialect && context->options.dialect == 1 && context->options.parameter_count > 0 &&
+        memchr(call->argv[2].data, '$', call->argv[2].size) != NULL)
+        context->options.dialect = 2;
     if (blitzdb_search_parse(call->db, NULL, call->argv[2].data, call->argv[2].size, &context->options,
                              &context->parsed, &error) != BLITZDB_OK)
         return refuse_query(call, &error);

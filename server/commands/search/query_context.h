@@ -28,10 +28,11 @@ struct bzs_query_context {
     size_t option_at; /**< the word that was accepted last */
     size_t reply_size_max;
     bool is_inline;         /**< the command runs in the event loop and can still be offloaded */
+    bool has_dialect;       /**< the command has a DIALECT option */
     struct bzs_arena arena; /**< freed when the command ends */
     blitzdb_search_options options;
     blitzdb_search *parsed; /**< set by bzs_query_parse() */
-    blitzdb_query query;    /**< the command fills in columns, offset, limit, flags and total */
+    blitzdb_query query;    /**< the command fills in columns, offset, limit and total, and adds flags */
 };
 
 /** Finds the index that an argument names. If the user may read all its keys, calls `work`, which replies. */
@@ -61,9 +62,6 @@ bool bzs_query_unknown(struct bzs_query_context *context, const char *unsupporte
 /** Consumes `count` arguments and returns the first. */
 const struct bzs_slice *bzs_query_read_several(struct bzs_query_context *context, uint64_t count);
 
-/** Consumes the argument of LANGUAGE, which must be the default language. */
-bool bzs_query_read_language(struct bzs_query_context *context);
-
 /** Consumes the next argument. */
 bool bzs_query_read_text(struct bzs_query_context *context, struct bzs_slice *text_out);
 
@@ -75,8 +73,8 @@ bool bzs_query_read_list(struct bzs_query_context *context, const struct bzs_sli
                          size_t *count_out);
 
 /**
- * Consumes a common option such as PARAMS, DIALECT, TIMEOUT or VERBATIM. It refuses anything else, so call it
- * last.
+ * Consumes a common option such as PARAMS, DIALECT, TIMEOUT, SCORER or VERBATIM. It refuses anything else, so
+ * call it last.
  */
 bool bzs_query_read_option(struct bzs_query_context *context);
 

@@ -135,7 +135,7 @@ static bool show(struct search *search, struct bzs_slice name, struct bzs_slice 
         return false;
     const char *source = source_of(index, column);
     if (source != NULL)
-        search->context->query.flags = BLITZDB_QUERY_WHOLE_HASH;
+        search->context->query.flags |= BLITZDB_QUERY_WHOLE_HASH;
     if (field != NULL || index->type == BLITZDB_TYPE_HASH || column->kind == BLITZDB_COLUMN_DISTANCE)
         search->labels[search->label_count++] = (struct label){label, field, source};
     return true;
@@ -158,7 +158,7 @@ static bool show_all(struct search *search) {
     const char *distance = context->parsed->distance_name;
     bool is_fine = distance == NULL || show(search, bzs_slice_of(distance), bzs_slice_of(distance));
     if (index->type == BLITZDB_TYPE_HASH)
-        context->query.flags = BLITZDB_QUERY_WHOLE_HASH;
+        context->query.flags |= BLITZDB_QUERY_WHOLE_HASH;
     else
         for (size_t i = 0; is_fine && i < index->field_count; i++)
             is_fine = show(search, bzs_slice_of(index->fields[i].name), bzs_slice_of(index->fields[i].name));

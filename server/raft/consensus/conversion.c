@@ -5,6 +5,7 @@
 #include <blitzdb/consensus.h>
 #include <blitzdb/format.h>
 
+#include "base/stemmer.h"
 #include "raft/consensus/fsm.h"
 #include "raft/consensus/raft_start.h"
 #include "raft/storage/files.h"
@@ -60,6 +61,7 @@ static blitzdb_status load(struct bzs_conversion *conversion, const struct bzs_m
     options.flags = BLITZDB_OPEN_CONSENSUS | BLITZDB_OPEN_DETACHED;
     options.keyspaces = blitzdb_keyspace_count(setup->db);
     options.env = &env;
+    options.stem = bzs_stem;
     options.error = &conversion->error;
     options.progress = report_progress;
     options.progress_user = conversion;

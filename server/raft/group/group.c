@@ -10,6 +10,7 @@
 #include <blitzdb/snapshot.h>
 
 #include "base/clock.h"
+#include "base/stemmer.h"
 #include "jobs/job_pool.h"
 #include "protocol/reply.h"
 #include "raft/group/batching.h"
@@ -505,7 +506,7 @@ bool bzs_group_recover(struct bzs_config *config, struct bzs_messages *messages,
     const struct bzs_group_context context = {
         .config = config, .messages = messages, .raft_status = &raft_status};
     blitzdb_options options = {
-        .struct_size = sizeof(options), .flags = BLITZDB_OPEN_CONSENSUS, .error = error};
+        .struct_size = sizeof(options), .flags = BLITZDB_OPEN_CONSENSUS, .error = error, .stem = bzs_stem};
     blitzdb *db = NULL;
     bzs_compact_limits_fill(config, &options);
     messages->to_terminal = config->logfile != NULL;

@@ -7,6 +7,7 @@
 
 #include "backup/index_restore.h"
 #include "base/clock.h"
+#include "base/stemmer.h"
 #include "check_directory.h"
 #include "library_entry.h"
 #include "stream_entry.h"
@@ -23,6 +24,7 @@ blitzdb *bzx_database_open(const char *dir, enum bzx_database_use use, struct bz
     blitzdb_error error = {0};
     blitzdb *db = NULL;
     options.error = &error;
+    options.stem = bzs_stem;
     options.keyspaces = BLITZDB_KEYSPACES_MAX;
     options.flags = use == BZX_DATABASE_READ ? BLITZDB_OPEN_DETACHED : 0;
     options.background = BLITZDB_BACKGROUND_THREAD;

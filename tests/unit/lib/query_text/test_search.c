@@ -161,7 +161,7 @@ Test(search, refuses_bad_arguments) {
     const blitzdb_search_options bad[] = {
         {0},
         {sizeof options, .dialect = 5},
-        {sizeof options, .flags = 4},
+        {sizeof options, .flags = 8},
         {sizeof options, .parameter_count = 1},
         {sizeof options, .text_fields = (const char *const[]){"town"}, .text_field_count = 1},
         {sizeof options, .conditions = &(blitzdb_search_condition){.word_count = 3}, .condition_count = 1},

@@ -1,0 +1,60 @@
+/**
+ * @file
+ * @brief A stemmer for text indexes, built on the Snowball project's libstemmer (Debian: libstemmer-dev).
+ *
+ * BlitzDB itself does not depend on libstemmer, so blitzdb.h does not include this header. Link your program
+ * with `-lstemmer`, and pass the function when you open the database:
+ *
+ *     blitzdb_options options = BLITZDB_OPTIONS_INIT;
+ *     options.stem = blitzdb_snowball_stem;
+ */
+#ifndef BLITZDB_SNOWBALL_H
+#define BLITZDB_SNOWBALL_H
+
+#include <limits.h>
+#include <string.h>
+
+#include <libstemmer.h>
+
+#include <blitzdb/options.h>
+
+/**
+ * @brief Reduces a word to its stem. It is a ::blitzdb_stem_fn.
+ *
+ * @param[in] user unused.
+ * @param[in] language a language of libstemmer in lower case, such as "english" or "german".
+ * @param[in] word,word_size a word in lower case and UTF-8.
+ * @param[out] stem_out receives the stem, which is cut off if it does not fit.
+ * @param[in,out] stem_size the size of `stem_out`; receives the size of the stem.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_UNSUPPORTED libstemmer does not know the language.
+ * @retval BLITZDB_NO_MEMORY an allocation failed.
+ * @par Threads
+ * safe from any thread, because it keeps no state between calls.
+ * @par Complexity
+ * linear in the word.
+ * @since 0.1.2
+ */
+static inline blitzdb_status blitzdb_snowball_stem(void *user, const char *language, const char *word,
+                                                   size_t word_size, char *stem_out, size_t *stem_size) {
+    struct sb_stemmer *stemmer = sb_stemmer_new(language, NULL);
+    (void)user;
+    if (stemmer == NULL) {
+        const char **known = sb_stemmer_list();
+        while (*known != NULL && strcmp(*known, language) != 0)
+            known++;
+        return *known != NULL ? BLITZDB_NO_MEMORY : BLITZDB_UNSUPPORTED;
+    }
+    const sb_symbol *stem =
+        sb_stemmer_stem(stemmer, (const sb_symbol *)word, word_size < INT_MAX ? (int)word_size : INT_MAX);
+    const blitzdb_status status = stem != NULL ? BLITZDB_OK : BLITZDB_NO_MEMORY;
+    if (stem != NULL) {
+        const size_t size = (size_t)sb_stemmer_length(stemmer);
+        *stem_size = size < *stem_size ? size : *stem_size;
+        memcpy(stem_out, stem, *stem_size);
+    }
+    sb_stemmer_delete(stemmer);
+    return status;
+}
+
+#endif
