@@ -1,0 +1,48 @@
+/**
+ * @file
+ * @brief Finds the values of a document that a compiled path matches (see path_compile.h).
+ *
+ * Matches come in the order of Redis: each step is finished for one value before it takes the next, and `..`
+ * takes a value before its descendants. They may repeat, as in `$[0,0]`, and contain each other.
+ *
+ * A filter tests the children of a container, or a scalar itself. A comparison holds if it holds for any pair
+ * of the operands' matches, and `!=` is the opposite of `==`. Numbers of all kinds compare by value, and
+ * strings by their bytes.
+ *
+ * A short path can visit a document an exponential number of times, so an evaluation has a budget that grows
+ * with the document. Nothing here locks, and only a filter on a string in several pieces allocates.
+ */
+#ifndef BZD_JSON_PATH_H
+#define BZD_JSON_PATH_H
+
+#include "json/node.h"
+#include "json/path_compile.h"
+
+/** The budget of an evaluation. A unit is a visited value, or about as much work. */
+enum { BZD_JSON_PATH_WORK_BASE = 1 << 20, BZD_JSON_PATH_WORK_PER_BYTE = 32 };
+
+/** A match and its ancestors. They are valid only during the callback. */
+struct bzd_json_match {
+    const struct bzd_json_match *parent; /**< NULL for the root */
+    struct bzd_json_node value;          /**< not set if `is_missing` */
+    struct bzd_slice name;               /**< the name, if the parent is an object */
+    size_t index;                        /**< the index, if the parent is an array */
+    bool is_missing;                     /**< the parent is an object that has no member `name` */
+};
+
+/** Receives a match. Any status other than BLITZDB_OK ends the evaluation, which returns that status. */
+typedef blitzdb_status (*bzd_json_match_fn)(void *user, const struct bzd_json_match *match);
+
+/** Also reports the member that a definite path would match if its last name existed. */
+enum { BZD_JSON_PATH_MISSING = 1 };
+
+/** Passes every match to `visit`. It may return NO_MEMORY, or TOO_LARGE when the budget is used up. */
+blitzdb_status bzd_json_path_evaluate(const struct bzd_json_path *path, const struct bzd_json_node *root,
+                                      unsigned flags, bzd_json_match_fn visit, void *user);
+
+/** Finds the first match, or returns NOT_FOUND. `value_out` may be `root`, and is undefined after a failure.
+ */
+blitzdb_status bzd_json_path_first(const struct bzd_json_path *path, const struct bzd_json_node *root,
+                                   struct bzd_json_node *value_out);
+
+#endif
