@@ -8,6 +8,10 @@
  * for an index fails, the write still succeeds, and background maintenance or the next query rebuilds the
  * index.
  *
+ * The values of a field in a JSON document are the matches of its path, and the elements of those that are
+ * arrays. Words are strings, `true` or `false`, a point is a string, and a vector is one array of numbers.
+ * Values of other kinds are left out. A key matches if any value does, and is sorted by the first value.
+ *
  * A unique constraint is checked against the final state of a call, a batch or a transaction; in a section it
  * is checked after each call. Expired data do not count, and a replica never refuses a change from its
  * primary. An optimistic transaction that adds a key under the prefixes of a unique index locks all keys.
@@ -56,7 +60,8 @@ enum blitzdb_metric {
 
 /** Flags of a field, combined with `|`. */
 enum blitzdb_field_flags {
-    /** A write that gives two keys the same word or number fails with ::BLITZDB_DUPLICATE. */
+    /** A write that gives two keys the same word or number fails with ::BLITZDB_DUPLICATE. It is not
+     * available for JSON, with a filter, or with ::BLITZDB_INDEX_SKIP_EXISTING. */
     BLITZDB_FIELD_UNIQUE = 1,
     BLITZDB_FIELD_IGNORE_CASE = 2, /**< Words are compared case-insensitively. */
     /** The field costs no memory and no work on writes; queries read it from the values. */
@@ -126,7 +131,8 @@ typedef struct blitzdb_index {
     /** The language in which text is stemmed, such as "english". It needs `stem` in ::blitzdb_options. With
      * NULL, a word matches only itself. Since 0.1.2 */
     const char *language;
-    /** An expression, as in aggregate.h, that a key must satisfy to be indexed; may be NULL. Since 0.1.2 */
+    /** An expression, as in aggregate.h, that a key must satisfy to be indexed; may be NULL. It can use
+     * `@__key`, the fields of the index, and any other field of a hash. Since 0.1.2 */
     const char *filter;
 } blitzdb_index;
 
@@ -158,6 +164,10 @@ typedef void (*blitzdb_index_fn)(void *user, const blitzdb_index_info *info);
  * @param[out] error receives the reason for a failure, and the field concerned; may be NULL.
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_CONDITION_FAILED an index of this name exists.
+ * @retval BLITZDB_UNSUPPORTED no stemmer knows the language, or the path of a vector can have several
+ * matches.
+ * @retval BLITZDB_FORMAT_LIMIT the index uses an option of version 0.1.2, which blitzdb_format_limit()
+ * forbids.
  * @retval BLITZDB_DUPLICATE two keys have the same value in a unique field.
  * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).

@@ -57,7 +57,8 @@ static blitzdb_status create(const blitzdb *db, const blitzdb_index *given, blit
     if (status != BLITZDB_OK)
         return status;
     status = add_hidden(db, given, &index);
-    if (status == BLITZDB_OK && (given->flags & BLITZDB_INDEX_BACKGROUND) == 0)
+    if (status == BLITZDB_OK &&
+        (given->flags & (BLITZDB_INDEX_BACKGROUND | BLITZDB_INDEX_SKIP_EXISTING)) == 0)
         status = build(db, index, error);
     if (status == BLITZDB_OK)
         status = check_name(db->core, index->declaration, given->flags);

@@ -47,6 +47,10 @@ bool bzd_field_each_value(const struct bzd_field *field, const uint8_t *entry, i
     return true;
 }
 
+bool bzd_field_is_unchanged(const struct bzd_field *field, const uint8_t *before, const uint8_t *after) {
+    return bzd_field_is_same(bzd_field_stored(field, before), bzd_field_stored(field, after));
+}
+
 const void *bzd_field_vector(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms,
                              void *scratch) {
     (void)scratch;

@@ -27,7 +27,8 @@ enum { BZD_INDEX_TREES_MAX = BLITZDB_INDEX_FIELDS_MAX + 2 };
 
 struct bzd_field {
     blitzdb_field is; /**< the declaration, except that a number in a hash is ::BLITZDB_NUMBER_FLOATING */
-    struct bzd_slice source; /**< the name of the hash field; `data` is NULL for a struct */
+    struct bzd_slice source;     /**< the name of the hash field; `data` is NULL for other types */
+    struct bzd_json_field *json; /**< NULL unless the field is read from a JSON document */
     struct bzd_heap *heap;
     uint32_t hash;  /**< the hash of `source` */
     bool is_sorted; /**< the field has pairs in its tree */
@@ -92,6 +93,9 @@ const void *bzd_field_vector(const struct bzd_field *field, const uint8_t *entry
 static inline bool bzd_field_is_same(struct bzd_slice a, struct bzd_slice b) {
     return a.data != NULL && b.data != NULL ? bzd_slice_equal(a, b) : a.data == b.data;
 }
+
+/** Returns true if a field is known to be the same in two entries, which may be NULL. */
+bool bzd_field_is_unchanged(const struct bzd_field *field, const uint8_t *before, const uint8_t *after);
 
 /** Implements bzd_field_bytes() for a field that is a member of a struct. */
 static inline struct bzd_slice bzd_field_member(const struct bzd_field *field, const uint8_t *entry) {

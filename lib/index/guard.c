@@ -89,7 +89,7 @@ static bool changes_unique_field(const struct bzd_indexes *all, const uint8_t *e
 static void update_range(struct bzd_indexes *all, const uint8_t *entry, size_t begin, size_t end, bool adds) {
     for (struct bzd_index *index = all->first; index != NULL; index = index->next)
         if (index->state != BZD_INDEX_DROPPED && bzd_index_covered(index, entry) != NULL &&
-            fields_within(index, begin, end) != 0)
+            (index->is_partial || fields_within(index, begin, end) != 0))
             bzd_index_update(index, adds ? NULL : entry, adds ? entry : NULL, entry);
     bzd_index_apply_pending(all);
 }

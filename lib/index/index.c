@@ -202,9 +202,21 @@ static void replace_pair(struct bzd_index *index, unsigned tree, struct bzd_pair
     change_pair(index, tree, is, is.entry);
 }
 
+/** Replaces the entries that a partial index leaves out by NULL. A key that is left out stays so while its
+ * value is the same, because an entry also changes when it is moved. */
+static void select_members(struct bzd_index *index, const uint8_t **before, const uint8_t **after) {
+    if (*before == NULL || !bzd_index_is_built(index) || bzd_index_lists(index, *before))
+        return;
+    if (*after != NULL && bzd_slice_equal(bzd_entry_value(*before), bzd_entry_value(*after)))
+        *after = NULL;
+    *before = NULL;
+}
+
 void bzd_index_update(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
                       const uint8_t *address) {
     const unsigned rest = index->field_count;
+    if (index->is_partial)
+        select_members(index, &before, &after);
     if (after == NULL)
         address = NULL;
     update_fields(index, before, after, address);

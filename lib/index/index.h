@@ -37,6 +37,7 @@ struct bzd_index {
     struct bzd_declaration *declaration;
     unsigned field_count;    /**< also the number of the rest tree; the deadline tree is the next one */
     unsigned key_list_field; /**< the key list field, or `field_count` if there is none */
+    bool is_partial;         /**< a filter or SKIP_EXISTING may leave out entries that the index covers */
     uint64_t unique;         /**< one bit for each unique field */
     /* Changing these members needs the index lock and all shard locks. */
     struct bzd_index *next;
@@ -120,6 +121,11 @@ bool bzd_index_is_live(const struct bzd_index *index, const uint8_t *entry, int6
 
 static inline bool bzd_index_is_built(const struct bzd_index *index) {
     return index->built_shards == index->all->core->store.shard_count;
+}
+
+/** Returns true if the rest tree has the entry. */
+static inline bool bzd_index_lists(const struct bzd_index *index, const uint8_t *entry) {
+    return bzd_pairs_has(index->trees[index->field_count], (struct bzd_pair){0, entry});
 }
 
 /** Updates the index for a key whose entry changes from `before` to `after`. Both are covered entries or

@@ -42,7 +42,9 @@ static unsigned choose_key_list_field(const struct bzd_index *index) {
         if (field->is_sorted && field->is.kind != BLITZDB_FIELD_TEXT && field->is.separator == 0)
             key_list_field = i;
     }
-    return sorted == 1 ? key_list_field : index->field_count;
+    return sorted == 1 && !index->is_partial && index->declaration->index.type != BLITZDB_TYPE_JSON
+               ? key_list_field
+               : index->field_count;
 }
 
 blitzdb_status bzd_indexes_check_language(const struct bzd_core *core, const char *language) {
@@ -66,6 +68,7 @@ struct bzd_index *bzd_indexes_add(struct bzd_core *core, struct bzd_declaration 
     index->all = all;
     index->declaration = declaration;
     index->field_count = count;
+    index->is_partial = declaration->skips_existing || declaration->index.filter != NULL;
     index->memory.env = &core->env;
     index->trees = (struct bzd_pairs **)(void *)(index->fields + count);
     for (unsigned i = 0; i < count; i++)
@@ -76,7 +79,8 @@ struct bzd_index *bzd_indexes_add(struct bzd_core *core, struct bzd_declaration 
     while (*link != NULL)
         link = &(*link)->next;
     bzd_index_lock(all);
-    bzd_index_clear(index, bzd_store_count(&core->store, declaration->keyspace, NULL) == 0);
+    bzd_index_clear(index, declaration->skips_existing ||
+                               bzd_store_count(&core->store, declaration->keyspace, NULL) == 0);
     *link = index;
     bzd_index_unlock(all);
     bzd_guard_update(all);
@@ -118,6 +122,8 @@ static blitzdb_status declare_attached(struct bzd_core *core, const struct bzd_r
     blitzdb_status status = bzd_declaration_decode(&core->env, record, &declaration);
     if (status != BLITZDB_OK)
         return status;
+    /* A snapshot does not say which of its keys are older than the index, so they are all indexed. */
+    declaration->skips_existing &= !sorts && core->replica.complete_to != 0;
     if (bzd_indexes_check_language(core, declaration->index.language) == BLITZDB_UNSUPPORTED)
         bzd_logger_write(&core->logger, BLITZDB_LOG_WARNING, "index",
                          "there is no stemmer for %.32s, so a word in the index %.64s matches only itself",

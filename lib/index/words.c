@@ -10,6 +10,24 @@ static bool is_blank(unsigned byte) {
     return byte == ' ' || byte - '\t' <= '\r' - '\t';
 }
 
+/** Finds the bytes up to the next separator, which may be none. */
+static bool next_maybe_empty(const blitzdb_field *field, struct bzd_slice bytes, size_t *at,
+                             struct bzd_slice *word_out) {
+    const uint8_t *text = bytes.data;
+    size_t begin = *at, end = begin;
+    if (begin > bytes.size)
+        return false;
+    while (end < bytes.size && text[end] != field->separator)
+        end++;
+    *at = end + 1;
+    while (begin < end && is_blank(text[begin]))
+        begin++;
+    while (begin < end && is_blank(text[end - 1]))
+        end--;
+    *word_out = bzd_slice_of(text + begin, end - begin);
+    return true;
+}
+
 bool bzd_words_next(const blitzdb_field *field, struct bzd_slice bytes, size_t *at,
                     struct bzd_slice *word_out) {
     const uint8_t *text = bytes.data;
@@ -18,6 +36,8 @@ bool bzd_words_next(const blitzdb_field *field, struct bzd_slice bytes, size_t *
         *word_out = bytes;
         return (*at)++ == 0;
     }
+    if (field->kind == BLITZDB_FIELD_WORD && (field->flags & BLITZDB_FIELD_INDEX_EMPTY) != 0)
+        return next_maybe_empty(field, bytes, at, word_out);
     while (begin < bytes.size && (separates(field, text[begin]) || is_blank(text[begin])))
         begin++;
     if (begin >= bytes.size)

@@ -14,7 +14,8 @@
 #include "base/bytes.h"
 
 /** Finds the next word, without folding it. `*at` starts at 0. Returns false at the end. A field that is not
- * a text and has no separator is one word, even if it is empty. No other word is empty. */
+ * a text and has no separator is one word, even if it is empty. Separated words can be empty only with
+ * ::BLITZDB_FIELD_INDEX_EMPTY, and those of a text never are. */
 bool bzd_words_next(const blitzdb_field *field, struct bzd_slice bytes, size_t *at,
                     struct bzd_slice *word_out);
 

@@ -19,7 +19,8 @@ static struct bzd_lookup_slot *find_slot(const struct bzd_tags *tags, uint64_t h
 }
 
 static void add_word(struct bzd_tags *tags, struct bzd_slice word, uint64_t code) {
-    if (word.size == 0 || !bzd_lookup_table_reserve(&tags->table, tags->execution, 1))
+    if ((word.size == 0 && (tags->field->is.flags & BLITZDB_FIELD_INDEX_EMPTY) == 0) ||
+        !bzd_lookup_table_reserve(&tags->table, tags->execution, 1))
         return;
     const uint64_t hash = hash_of(tags, code);
     struct bzd_lookup_slot *slot = find_slot(tags, hash, &word);
