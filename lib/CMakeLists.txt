@@ -23,6 +23,7 @@ set(folders
     strings
     waiting
     vector
+    expression
     index
     query
     query_text

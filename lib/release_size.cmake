@@ -6,7 +6,8 @@ set(writing "^write/txn|^store/shard|^store/read_view[.]|^collections/editing|re
 set(rare
     "check"
     "^api/db_(aliases|changes|consensus|replica|decimal|derive|format|index|keyspace|lcs|open|options|order|read_packed|upkeep|value)"
-    "^base/(error|logger|status)"
+    "^base/(elementary|error|logger|status)"
+    "^expression/expression|^expression/.*_functions"
     "history"
     "^index/(build|declaration|indexes|unique)"
     "^log/(consensus_log|feed|frame|wal_reader|wal_segment|wal_spare|wal_writer)"

@@ -1,0 +1,56 @@
+/**
+ * @file
+ * @brief The values of expressions: null, numbers, strings and lists, each held in a ::blitzdb_datum.
+ *
+ * Every number has `real` set. A number may also have its text in `bytes`.
+ */
+#ifndef BZD_OPERAND_H
+#define BZD_OPERAND_H
+
+#include <blitzdb/aggregate.h>
+#include <blitzdb/filters.h>
+
+#include "base/bytes.h"
+
+/** The memory for the strings and lists that expressions compute, and the limit on their time. */
+struct bzd_scratch {
+    void *spare; /**< the free memory, aligned to 8 bytes; it may be on the caller's stack */
+    size_t spare_size;
+    /** Makes `spare` at least `size` bytes large, or returns false. It may be NULL. */
+    bool (*refill)(struct bzd_scratch *scratch, size_t size);
+    /** Is told about work on long strings, and returns false to end the evaluation. It may be NULL. */
+    bool (*step)(struct bzd_scratch *scratch, size_t steps);
+    bool has_failed;
+};
+
+/** Returns uninitialized memory, or sets `has_failed` and returns NULL. */
+void *bzd_scratch_alloc(struct bzd_scratch *scratch, size_t size);
+
+static inline bool bzd_operand_is_number(const blitzdb_datum *value) {
+    return value->kind >= BLITZDB_DATUM_INTEGER && value->kind <= BLITZDB_DATUM_REAL;
+}
+
+static inline struct bzd_slice bzd_operand_bytes(const blitzdb_datum *value) {
+    return bzd_slice_of(value->bytes.data, value->bytes.size);
+}
+
+static inline blitzdb_datum bzd_operand_list(const blitzdb_datum *items, size_t count) {
+    return (blitzdb_datum){BLITZDB_DATUM_LIST, (int64_t)count, 0, {items, count * sizeof *items}};
+}
+
+/** Null, 0, the empty string and the empty list are false. */
+static inline bool bzd_operand_is_true(const blitzdb_datum *value) {
+    return bzd_operand_is_number(value) ? value->real != 0
+                                        : value->kind != BLITZDB_DATUM_NONE && value->bytes.size > 0;
+}
+
+/** Converts a string to a number in place. Returns false if the value is not a number afterwards. */
+bool bzd_operand_to_number(blitzdb_datum *value);
+
+/** Gives a number its text unless it has one: all digits of an integer, and otherwise 12, as in Redis. */
+void bzd_operand_add_text(blitzdb_datum *value, struct bzd_scratch *scratch);
+
+/** Compares without conversions. Numbers come first, then NaN, strings, lists and null. */
+int bzd_operand_compare(const blitzdb_datum *a, const blitzdb_datum *b);
+
+#endif

@@ -1,0 +1,107 @@
+/*
+ * The functions of expressions that work on Unix times. The calendar is computed here, because gmtime_r()
+ * takes a lock that all threads share, and reads the time zone files.
+ */
+#include <locale.h>
+#include <math.h>
+#include <time.h>
+
+#include "base/elementary.h"
+#include "base/number.h"
+#include "expression/functions.h"
+
+enum { DAY_S = 86400, FORMAT_MAX = 256, TEXT_MAX = 1024 };
+
+/** The first second of the year 1, and the first of the year 1,000,000. */
+static const double earliest = -62135596800.0, latest = 31494784780800.0;
+
+/** Returns the days from 1970 to the first day of a month from 0 to 12, in a year from 0 on. */
+static int64_t days_before(int64_t year, int month) {
+    /* The years are counted from March, so that the leap day is the last. They repeat every 400 years. */
+    const int64_t years = year + 400 - (month < 2), months = (month + 10) % 12;
+    return years * 365 + years / 4 - years / 100 + years / 400 + (153 * months + 2) / 5 - 865565;
+}
+
+static struct tm split_time(int64_t time) {
+    const int64_t since_earliest = time - (int64_t)earliest;
+    const int second = (int)(since_earliest % DAY_S);
+    const int64_t day = (time - second) / DAY_S;
+    int64_t year = since_earliest / 31556952 + 2; /* the seconds of an average year */
+    int month = 11;
+    while (days_before(year, 0) > day)
+        year--;
+    while (days_before(year, month) > day)
+        month--;
+    return (struct tm){.tm_sec = second % 60,
+                       .tm_min = second / 60 % 60,
+                       .tm_hour = second / 3600,
+                       .tm_mday = (int)(day - days_before(year, month)) + 1,
+                       .tm_mon = month,
+                       .tm_year = (int)year - 1900,
+                       .tm_wday = (int)((since_earliest / DAY_S + 1) % 7),
+                       .tm_yday = (int)(day - days_before(year, 0)),
+                       .tm_zone = "GMT"};
+}
+
+static blitzdb_datum parse_time(blitzdb_bytes given, const char *format) {
+    char text[TEXT_MAX] = "";
+    struct tm parts = {.tm_mday = 1, .tm_year = 70};
+    if (given.size > 0 && given.size < sizeof text)
+        memcpy(text, given.data, given.size);
+    if (text[0] == '\0' || strptime(text, format, &parts) == NULL || parts.tm_year < -1900 ||
+        parts.tm_mon < 0)
+        return blitzdb_datum_none();
+    const int64_t day = days_before((int64_t)parts.tm_year + 1900, parts.tm_mon) + parts.tm_mday - 1;
+    const int second = (parts.tm_hour * 60 + parts.tm_min) * 60 + parts.tm_sec;
+    return blitzdb_datum_real((double)(day * DAY_S + second - parts.tm_gmtoff));
+}
+
+static blitzdb_datum format_time(int64_t time, const char *format, struct bzd_scratch *scratch) {
+    /* strftime() would take the time of %s as a local time, so that conversion is replaced beforehand. */
+    char replaced[TEXT_MAX], text[TEXT_MAX];
+    size_t size = 0;
+    for (; *format != '\0' && size + BZD_INTEGER_TEXT_MAX < sizeof replaced; format++) {
+        if (format[0] == '%' && format[1] == 's') {
+            size += bzd_format_integer(time, replaced + size);
+            format++;
+            continue;
+        }
+        if (format[0] == '%' && format[1] == '%')
+            replaced[size++] = *format++;
+        replaced[size++] = *format;
+    }
+    replaced[size] = '\0';
+    const struct tm parts = split_time(time);
+    size = *format == '\0' ? strftime(text, sizeof text, replaced, &parts) : 0;
+    char *copy = size > 0 ? bzd_scratch_alloc(scratch, size) : NULL;
+    return copy != NULL ? blitzdb_datum_bytes(memcpy(copy, text, size), size) : blitzdb_datum_none();
+}
+
+static int64_t part_of_time(enum bzd_operation operation, int64_t time) {
+    const struct tm parts = split_time(time);
+    const int64_t minute = time - parts.tm_sec, hour = minute - (int64_t)parts.tm_min * 60,
+                  day = hour - (int64_t)parts.tm_hour * 3600,
+                  month = day - (int64_t)(parts.tm_mday - 1) * DAY_S;
+    const int64_t results[] = {minute,        hour,          day,
+                               month,         parts.tm_wday, parts.tm_mday,
+                               parts.tm_yday, parts.tm_mon,  parts.tm_year + 1900};
+    return results[operation - BZD_OP_MINUTE];
+}
+
+blitzdb_datum bzd_time_functions_call(enum bzd_operation operation, const blitzdb_datum *arguments,
+                                      size_t count, struct bzd_scratch *scratch) {
+    const double time = operation != BZD_OP_PARSETIME ? bzd_floor(arguments->real) : 0;
+    const blitzdb_bytes given = count > 1 ? arguments[1].bytes : (blitzdb_bytes){"%FT%TZ", 6};
+    if (!(time >= earliest && time < latest) || given.size == 0 || given.size > FORMAT_MAX)
+        return blitzdb_datum_none();
+    if (operation >= BZD_OP_MINUTE)
+        return blitzdb_datum_real((double)part_of_time(operation, (int64_t)time));
+    char format[FORMAT_MAX + 1] = "";
+    memcpy(format, given.data, given.size);
+    /* The C locale is a constant, so nothing is allocated. */
+    const locale_t before = uselocale(newlocale(LC_ALL_MASK, "C", (locale_t)0));
+    const blitzdb_datum result = operation == BZD_OP_PARSETIME ? parse_time(arguments->bytes, format)
+                                                               : format_time((int64_t)time, format, scratch);
+    uselocale(before);
+    return result;
+}
