@@ -292,6 +292,23 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_json_update(blitzdb *db, co
                                                                  blitzdb_json_fn see, void *user,
                                                                  blitzdb_json_error *error_out);
 
+/**
+ * @brief Appends a value to a buffer of packed.h, as two elements. It is a ::blitzdb_json_fn, for bindings.
+ *
+ * The first element has `name` as its bytes, `kind` as its score and `is_skipped` as its expiry. The second
+ * has `data` as its bytes, `integer` as its value, `number` as its score and `result` as its expiry.
+ *
+ * @param[in,out] user a ::blitzdb_packed_elements.
+ * @param[in] value the value.
+ * @return the `status` of the buffer.
+ * @par Threads
+ * one thread at a time for each buffer.
+ * @par Complexity
+ * linear in the bytes, amortised.
+ * @since 0.1.2
+ */
+BLITZDB_API int blitzdb_pack_json_value(void *user, const blitzdb_json_value *value);
+
 /** What a parser accepts beyond RFC 8259; combined with `|`. @since 0.1.2 */
 enum blitzdb_json_leniency {
     /** Strings may hold control characters and invalid UTF-8. */

@@ -29,6 +29,7 @@ target_sources(
             db_derive.c
             db_combine.c
             db_del_many.c
+            db_stemmer.c
             db_store_range.c
             db_section.c
             db_set_many.c

@@ -1,6 +1,8 @@
 /** The read calls of packed.h, which pass many keys, values or elements in a single buffer. */
 #include <blitzdb/packed.h>
 
+#include <blitzdb/json.h>
+
 #include "write/core.h"
 
 enum { KEYS_ON_STACK = 64 };
@@ -167,6 +169,14 @@ int blitzdb_pack_row(void *user, const blitzdb_row *row) {
                                                                sizeof it->integer, it->real, it->kind});
     }
     return status;
+}
+
+int blitzdb_pack_json_value(void *user, const blitzdb_json_value *value) {
+    blitzdb_pack_element(user, &(blitzdb_element){value->name, value->name != NULL ? value->name_size : 0,
+                                                  .score = value->kind, .expire_at_ms = value->is_skipped});
+    return blitzdb_pack_element(user, &(blitzdb_element){value->data, value->data != NULL ? value->size : 0,
+                                                         &value->integer, sizeof value->integer,
+                                                         value->number, value->result});
 }
 
 void blitzdb_pack_index(void *user, const blitzdb_index_info *info) {

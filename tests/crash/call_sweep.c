@@ -510,6 +510,7 @@ static const struct call calls[] = {
     {"scan", do_scan},
     {"packed batch", do_batch_packed},
     {"packed reads", do_read_packed},
+    {"callbacks for bindings", do_callbacks},
     {"read view of changed keys", do_view_of_changes},
     {"one-pass view of changed keys", do_one_pass_view},
     {"read view of a flush", do_view_of_flush},

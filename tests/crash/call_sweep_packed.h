@@ -5,7 +5,9 @@
 #ifndef BLITZDB_TESTS_CALL_SWEEP_PACKED_H
 #define BLITZDB_TESTS_CALL_SWEEP_PACKED_H
 
+#include <blitzdb/json.h>
 #include <blitzdb/packed.h>
+#include <blitzdb/stemmer.h>
 
 #include "sweep.h"
 
@@ -37,6 +39,18 @@ static blitzdb_status add_packed(struct probe *probe, blitzdb_batch *batch) {
         do
             status = blitzdb_batch_del_packed(batch, 50, keys.bytes, keys.sizes);
         while (again(probe, status));
+    return status;
+}
+
+/** Calls the functions for bindings that are passed to the library as callbacks. */
+static blitzdb_status do_callbacks(struct probe *probe) {
+    blitzdb_packed_elements packed = {.db = probe->db};
+    char stem[8];
+    if (blitzdb_stemmer_stem(NULL, "english", "a", 1, stem, &(size_t){sizeof stem}) != BLITZDB_UNSUPPORTED)
+        return BLITZDB_CORRUPT;
+    const blitzdb_status status =
+        blitzdb_pack_json_value(&packed, &(blitzdb_json_value){BLITZDB_JSON_STRING, .data = "a", .size = 1});
+    blitzdb_free(probe->db, packed.data);
     return status;
 }
 
