@@ -29,7 +29,7 @@ typedef struct blitzdb_datum {
     int64_t integer; /**< the value of an INTEGER or UNSIGNED datum */
     double real;     /**< the value of a REAL datum; results set it for every number, rounded if necessary */
     /** The value of a BYTES datum, which need not be aligned. A number from a hash is returned as REAL, with
-     * its text here. */
+     * its text here. A malformed number or point is NONE, and has its text here too. */
     blitzdb_bytes bytes;
 } blitzdb_datum;
 

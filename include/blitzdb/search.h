@@ -59,13 +59,15 @@ typedef struct blitzdb_search_options {
 /** Initializer for blitzdb_search_options. */
 #define BLITZDB_SEARCH_OPTIONS_INIT BLITZDB_INIT(blitzdb_search_options)
 
-/** A parsed query text. Copy `filter`, `near`, `near_field` and `nearest` into a ::blitzdb_query. */
+/** A parsed query text. Copy `filter`, `near`, `near_field`, `nearest` and `breadth` into a ::blitzdb_query.
+ */
 typedef struct blitzdb_search {
     const blitzdb_filter *filter; /**< the filter; NULL selects all keys of the index */
     blitzdb_bytes near;           /**< the vector of KNN, or of a VECTOR_RANGE that yields its distance */
     const char *near_field;    /**< the field that `near` is compared with; NULL if the text has no vector */
     uint64_t nearest;          /**< the count of KNN; 0 if the text has no KNN clause */
     const char *distance_name; /**< the name that the text gives to the distance; NULL if it has no vector */
+    uint32_t breadth;          /**< the EF_RUNTIME of the text; 0 if it has none */
 } blitzdb_search;
 
 /**
@@ -73,7 +75,8 @@ typedef struct blitzdb_search {
  *
  * The query names the index, and gives the columns, the order and the limits. If it has a filter, a key
  * has to pass both that filter and the text. A column whose field is the name that the text gives to a
- * distance, `score` in `*=>[KNN 3 @v $vector AS score]`, holds that distance.
+ * distance, `score` in `*=>[KNN 3 @v $vector AS score]`, holds that distance. Without another order,
+ * the best matches of the text's words come first.
  *
  * @param[in] db a handle of the index's keyspace. A section needs the option `whole`.
  * @param[in] query the query; borrowed for the call. Its `error` also receives the errors in the text.
@@ -83,7 +86,7 @@ typedef struct blitzdb_search {
  * @retval BLITZDB_OK the query was run, also if there was no row.
  * @retval BLITZDB_INVALID the text has a syntax error, or an unknown field or parameter; or an argument is
  * NULL or out of range.
- * @retval BLITZDB_UNSUPPORTED the text uses a feature that BlitzDB does not have, such as fuzzy matching.
+ * @retval BLITZDB_UNSUPPORTED the text uses a feature that BlitzDB does not have, such as `$slop`.
  * @retval BLITZDB_NOT_FOUND there is no such index.
  * @retval BLITZDB_TOO_LARGE the text exceeds the limits of this header, or the execution exceeds those of
  * `query`.
@@ -113,7 +116,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_search_run(blitzdb *db, con
  * @retval BLITZDB_OK the text was parsed.
  * @retval BLITZDB_INVALID the text has a syntax error, or an unknown field or parameter; or an argument is
  * NULL or out of range.
- * @retval BLITZDB_UNSUPPORTED the text uses a feature that BlitzDB does not have, such as fuzzy matching.
+ * @retval BLITZDB_UNSUPPORTED the text uses a feature that BlitzDB does not have, such as `$slop`.
  * @retval BLITZDB_NOT_FOUND there is no such index.
  * @retval BLITZDB_TOO_LARGE the text exceeds the limits of this header.
  * @retval BLITZDB_NO_MEMORY try again later.

@@ -41,6 +41,7 @@ target_sources(
             db_order.c
             db_keyspace.c
             db_index.c
+            db_index_alias.c
             db_search.c
             db_upkeep.c
             db_format.c

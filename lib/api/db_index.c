@@ -2,9 +2,11 @@
  * behind. */
 #include <blitzdb/format.h>
 
+#include "api/db_index_alias.h"
 #include "api/db_keyspace.h"
 #include "base/error.h"
 #include "base/struct_size.h"
+#include "index/alias.h"
 #include "index/build.h"
 #include "index/indexes.h"
 #include "write/admit.h"
@@ -117,7 +119,9 @@ blitzdb_status blitzdb_index_drop(blitzdb *db, const char *name) {
         return bzd_unlock_all(db, BLITZDB_NOT_FOUND, 0);
     const struct bzd_record removal = {.type = BZD_RECORD_ATTACH, .key = index->declaration->record.key};
     uint64_t position = 0;
-    status = bzd_attach(db, &removal, &position);
+    status = bzd_index_alias_remove_all(db, index->declaration->index.name, &position);
+    if (status == BLITZDB_OK)
+        status = bzd_attach(db, &removal, &position);
     if (status == BLITZDB_OK)
         bzd_indexes_drop(index);
     status = bzd_unlock_all(db, status, position);
@@ -139,12 +143,15 @@ static blitzdb_index_info info_of(const struct bzd_index *index) {
     return info;
 }
 
-blitzdb_status blitzdb_index_describe(blitzdb *db, const char *name, blitzdb_index_fn fn, void *user) {
-    blitzdb_status status = fn != NULL ? bzd_enter(db) : BLITZDB_INVALID;
-    if (status != BLITZDB_OK)
-        return status;
+struct description {
+    blitzdb_index_fn fn;
+    void *user;
+};
+
+static blitzdb_status describe_named(void *user, const blitzdb *db, const char *name) {
+    const struct description *description = user;
     struct bzd_indexes *all = bzd_indexes_of(db->core);
-    status = name != NULL ? BLITZDB_NOT_FOUND : BLITZDB_OK;
+    blitzdb_status status = name != NULL ? BLITZDB_NOT_FOUND : BLITZDB_OK;
     if (all == NULL)
         return status;
     bzd_index_lock_for(all, db);
@@ -153,11 +160,18 @@ blitzdb_status blitzdb_index_describe(blitzdb *db, const char *name, blitzdb_ind
         const blitzdb_index_info info = info_of(index);
         index->users++;
         bzd_index_unlock(all);
-        fn(user, &info);
+        description->fn(description->user, &info);
         bzd_index_lock(all);
         index->users--;
         status = BLITZDB_OK;
     }
     bzd_index_unlock(all);
     return status;
+}
+
+blitzdb_status blitzdb_index_describe(blitzdb *db, const char *name, blitzdb_index_fn fn, void *user) {
+    blitzdb_status status = fn != NULL ? bzd_enter(db) : BLITZDB_INVALID;
+    return status == BLITZDB_OK
+               ? bzd_index_alias_follow(db, name, describe_named, &(struct description){fn, user})
+               : status;
 }

@@ -3,6 +3,7 @@
 #include "api/db_keyspace.h"
 
 #include "base/slot.h"
+#include "index/alias.h"
 #include "index/indexes.h"
 #include "store/apply.h"
 #include "store/flush.h"
@@ -196,21 +197,17 @@ static blitzdb_status hand_out(const struct bzd_core *core, struct bzd_slice byt
 
 blitzdb_status blitzdb_attachment_get(blitzdb *db, const char *name, void **value_out,
                                       size_t *value_size_out) {
-    static const struct bzd_shard_set none;
     blitzdb_status status =
         name != NULL && value_out != NULL && value_size_out != NULL ? bzd_enter(db) : BLITZDB_INVALID;
     if (status != BLITZDB_OK)
         return status;
     struct bzd_store *store = &db->core->store;
-    bool needs_lock = db->section == NULL || memcmp(&db->section->shards, &none, sizeof none) == 0;
-    if (needs_lock)
-        bzd_rwlock_read_acquire(&store->shards->lock);
+    bzd_attachments_lock(db);
     const struct bzd_attachment *found =
         bzd_attachment_find(&store->attachments, bzd_slice_of(name, strlen(name)));
     status = found != NULL ? hand_out(db->core, found->record.value, value_out, value_size_out)
                            : BLITZDB_NOT_FOUND;
-    if (needs_lock)
-        bzd_rwlock_read_release(&store->shards->lock);
+    bzd_attachments_unlock(db);
     return status;
 }
 

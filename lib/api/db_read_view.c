@@ -1,8 +1,11 @@
 /** The calls of blitzdb/read_view.h. */
 #include "api/db_read_view.h"
 
+#include <blitzdb/alias.h>
+
 #include "api/scoped.h"
 #include "base/struct_size.h"
+#include "index/alias.h"
 #include "index/declaration.h"
 #include "store/read_view_access.h"
 #include "write/section.h"
@@ -241,6 +244,17 @@ blitzdb_status blitzdb_read_view_attachments(blitzdb_read_view *view, blitzdb_re
         if (fn(user, &shown) != 0)
             return BLITZDB_CANCELED;
     }
+    return BLITZDB_OK;
+}
+
+blitzdb_status blitzdb_read_view_aliases(blitzdb_read_view *view, blitzdb_alias_fn fn, void *user) {
+    struct bzd_index_alias alias;
+    blitzdb_status status = fn != NULL ? enter(view) : BLITZDB_INVALID;
+    if (status != BLITZDB_OK)
+        return status;
+    for (const struct bzd_attachment *at = view->attachments.first; at != NULL; at = at->next)
+        if (bzd_index_alias_decode(&at->record, &alias))
+            fn(user, view->to_selected[alias.keyspace], alias.name, alias.index);
     return BLITZDB_OK;
 }
 

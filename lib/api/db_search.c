@@ -141,6 +141,8 @@ static blitzdb_status run_parsed(blitzdb *db, const blitzdb_query *given, blitzd
         query.near_field = search->near_field;
         query.nearest = search->nearest;
     }
+    if (search->breadth > query.breadth)
+        query.breadth = search->breadth;
     blitzdb_status status = resolve_distance(&query, search);
     return status == BLITZDB_OK ? blitzdb_query_execute(db, &query, fn, user)
                                 : bzd_error_complete(query.error, status);

@@ -5,6 +5,7 @@ target_sources(
             words.c
             field.c
             declaration.c
+            alias.c
             index.c
             unique.c
             build.c

@@ -3,7 +3,7 @@
 #include "base/alloc.h"
 #include "base/error.h"
 
-static const char stem[] = "blitzdb.index.";
+static const char stem[] = BZD_DECLARATION_STEM;
 
 enum {
     VERSION_MAX = 2,

@@ -21,6 +21,9 @@
 
 #include "types/record.h"
 
+/** The start of the name of every attachment that holds a declaration or an alias. */
+#define BZD_DECLARATION_STEM "blitzdb.index."
+
 /** The declaration of an index. It is a single allocation, which includes everything it points to. */
 struct bzd_declaration {
     blitzdb_index index;

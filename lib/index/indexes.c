@@ -1,5 +1,6 @@
 #include "index/indexes.h"
 
+#include "index/alias.h"
 #include "index/build.h"
 #include "index/guard.h"
 
@@ -153,6 +154,9 @@ void bzd_indexes_block_queries(struct bzd_core *core) {
 
 blitzdb_status bzd_indexes_open(struct bzd_core *core) {
     for (const struct bzd_attachment *at = core->store.attachments.first; at != NULL; at = at->next) {
+        struct bzd_index_alias alias;
+        if (bzd_index_alias_decode(&at->record, &alias))
+            continue;
         blitzdb_status status = declare_attached(core, &at->record, true);
         if (status == BLITZDB_NO_MEMORY)
             return status;

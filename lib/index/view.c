@@ -2,6 +2,7 @@
  * to the next older view, and the oldest view frees them. */
 #include "index/view.h"
 
+#include "index/alias.h"
 #include "index/build.h"
 #include "store/flush.h"
 #include "write/section.h"
@@ -34,7 +35,7 @@ static void capture(struct bzd_view *view, struct bzd_index *index, const blitzd
     index->views++;
 }
 
-blitzdb_status bzd_view_open(struct bzd_view *view, const blitzdb *db, const char *name) {
+static blitzdb_status open_named(void *view, const blitzdb *db, const char *name) {
     struct bzd_indexes *all = bzd_indexes_of(db->core);
     if (!bzd_may_use_all(db, false))
         return BLITZDB_INVALID;
@@ -52,6 +53,10 @@ blitzdb_status bzd_view_open(struct bzd_view *view, const blitzdb *db, const cha
             bzd_build_step(index, db->section != NULL, NULL) == BLITZDB_OK ? BLITZDB_BUSY : BLITZDB_NO_MEMORY;
     bzd_index_unlock(all);
     return status;
+}
+
+blitzdb_status bzd_view_open(struct bzd_view *view, const blitzdb *db, const char *name) {
+    return bzd_index_alias_follow(db, name, open_named, view);
 }
 
 static void hand_over(struct bzd_view *view, struct bzd_retired *first, struct bzd_retired *last) {

@@ -95,6 +95,8 @@ void bzd_column_read(const struct bzd_column *column, const uint8_t *entry, int6
     if (bytes.data == NULL || (kind == BLITZDB_FIELD_NUMBER && !bzd_field_number(field, bytes, &code)) ||
         (kind == BLITZDB_FIELD_POINT && !bzd_field_point(field, bytes, point))) {
         *datum_out = blitzdb_datum_none();
+        if (bytes.data != NULL && field->source.data != NULL)
+            datum_out->bytes = (blitzdb_bytes){bytes.data, bytes.size};
     } else if (kind == BLITZDB_FIELD_NUMBER) {
         bzd_datum_of_code(field->is.format, code, datum_out);
         if (field->source.data != NULL)

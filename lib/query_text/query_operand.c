@@ -17,19 +17,26 @@ static bool strip(struct bzd_token *text, char sign) {
     return is_there;
 }
 
-static void tag(struct bzd_reader *reader, const blitzdb_field *field) {
-    bool is_quoted = bzd_reader_accept(reader, "\"");
-    if (!is_quoted && (bzd_reader_touches(reader, "*") || bzd_reader_touches(reader, "w'")))
-        bzd_reader_lack(reader, bzd_token_of("Suffix, infix or wildcard matching"));
+static uint32_t plain_tag(struct bzd_reader *reader, const blitzdb_field *field,
+                          struct bzd_token *value_out) {
+    const bool has_star_before = bzd_reader_accept(reader, "*");
+    const bool is_quoted = bzd_reader_accept(reader, "\"");
     struct bzd_token written = bzd_reader_until(reader, is_quoted ? "\"" : "|{}*");
-    if (is_quoted && written.size == 0)
-        bzd_reader_lack(reader, bzd_token_of("INDEXEMPTY"));
     bzd_reader_require(reader, is_quoted ? bzd_reader_accept(reader, "\"") : written.size > 0,
                        is_quoted ? "\"" : "a tag");
-    struct bzd_token value =
-        is_quoted ? bzd_reader_unescape(reader, written) : bzd_reader_value(reader, written);
-    uint32_t test = bzd_reader_accept(reader, "*") ? BLITZDB_TEST_PREFIX : BLITZDB_TEST_EQUAL;
-    bzd_reader_push_bytes(reader, test, field, value);
+    if (!is_quoted && bzd_token_is(written, "''"))
+        written.size = 0;
+    if (written.size == 0)
+        bzd_reader_require_empty(reader, bzd_reader_bit(reader, field));
+    *value_out = is_quoted ? bzd_reader_unescape(reader, written) : bzd_reader_value(reader, written);
+    return bzd_reader_affix_test(reader, has_star_before, bzd_reader_accept(reader, "*"), value_out);
+}
+
+static void tag(struct bzd_reader *reader, const blitzdb_field *field) {
+    struct bzd_token value;
+    const uint32_t test =
+        bzd_reader_accept_pattern(reader, &value) ? BLITZDB_TEST_PATTERN : plain_tag(reader, field, &value);
+    bzd_reader_push_bytes(reader, (blitzdb_filter){.test = test}, field, value);
 }
 
 void bzd_operand_tags(struct bzd_reader *reader, const blitzdb_field *field) {
@@ -159,35 +166,53 @@ void bzd_operand_condition(struct bzd_reader *reader, const blitzdb_search_condi
 
 /* ---- Vectors ---- */
 
-/** Reads one attribute. Attributes that tune an approximate search are ignored, because this search is
- * exact. */
+/** The attributes that change a clause. */
+struct attributes {
+    struct bzd_token distance_name;
+    double weight;
+};
+
+/** Reads one attribute. Those that only tune the search of Redis, or that have their default, are ignored. */
 static void attribute(struct bzd_reader *reader, struct bzd_token name, struct bzd_token written,
-                      struct bzd_token *distance_name) {
+                      struct attributes *attributes) {
     struct bzd_token value = bzd_reader_value(reader, written);
+    int64_t breadth = 0;
     bzd_reader_step(reader);
-    if (bzd_token_is(name, "as") || bzd_token_is(name, "yield_distance_as"))
-        *distance_name = value;
-    else if (!bzd_token_is(name, "ef_runtime epsilon hybrid_policy batch_size") &&
-             !(bzd_token_is(name, "weight") && real(reader, value) == 1))
+    if (bzd_token_is(name, "as yield_distance_as")) {
+        attributes->distance_name = value;
+    } else if (bzd_token_is(name, "weight")) {
+        attributes->weight = real(reader, value);
+        bzd_reader_require(reader, attributes->weight >= 0 && attributes->weight <= 1e9,
+                           "a weight from 0 to 1e9");
+    } else if (bzd_token_is(name, "ef_runtime")) {
+        bzd_reader_require(reader, bzd_parse_integer(bzd_token_slice(value), &breadth) && breadth >= 0,
+                           "a count for EF_RUNTIME");
+        reader->search->breadth = breadth < UINT32_MAX ? (uint32_t)breadth : UINT32_MAX;
+    } else if (!bzd_token_is(name, "epsilon hybrid_policy batch_size shard_k_ratio") &&
+               !(bzd_token_is(name, "inorder phonetic") && bzd_token_is(value, "false"))) {
         bzd_reader_lack(reader, name);
+    }
 }
 
-struct bzd_token bzd_operand_attributes(struct bzd_reader *reader) {
-    struct bzd_token distance_name = {"", 0};
+struct bzd_token bzd_operand_attributes(struct bzd_reader *reader, size_t first) {
+    struct attributes attributes = {{"", 0}, 1};
     if (!bzd_reader_sees(reader, "=>"))
-        return distance_name;
+        return attributes.distance_name;
     struct bzd_reader ahead = *reader;
     if (!bzd_reader_accept(&ahead, "=>") || !bzd_reader_accept(&ahead, "{"))
-        return distance_name;
+        return attributes.distance_name;
     reader->at = ahead.at;
     while (bzd_reader_accept(reader, "$")) {
         struct bzd_token name = bzd_reader_word(reader);
         bzd_reader_expect(reader, ":");
-        attribute(reader, name, bzd_reader_until(reader, " ;}"), &distance_name);
+        attribute(reader, name, bzd_reader_until(reader, " ;}"), &attributes);
         bzd_reader_accept(reader, ";");
     }
-    bzd_reader_expect(reader, "}");
-    return distance_name;
+    if (bzd_reader_expect(reader, "}") && attributes.weight != 1 && reader->count > first) {
+        bzd_reader_join(reader, first, BLITZDB_TEST_WEIGHT);
+        reader->stack[first].value = (blitzdb_datum){.kind = BLITZDB_DATUM_REAL, .real = attributes.weight};
+    }
+    return attributes.distance_name;
 }
 
 static blitzdb_bytes vector(struct bzd_reader *reader, const blitzdb_field *field) {
@@ -226,7 +251,7 @@ static void vector_range(struct bzd_reader *reader, const blitzdb_field *field) 
     blitzdb_bytes centre = vector(reader, field);
     bzd_reader_expect(reader, "]");
     push_within(reader, field, centre, radius);
-    struct bzd_token name = bzd_operand_attributes(reader);
+    struct bzd_token name = bzd_operand_attributes(reader, reader->count);
     if (name.size > 0)
         yield_distance(reader, field, centre, name);
 }
@@ -242,13 +267,13 @@ void bzd_operand_nearest(struct bzd_reader *reader) {
     if (!bzd_reader_require_kind(reader, field, BLITZDB_FIELD_VECTOR))
         return;
     blitzdb_bytes near = vector(reader, field);
-    struct bzd_token name = {"", 0};
+    struct attributes attributes = {{"", 0}, 1};
     while (reader->status == BLITZDB_OK && !bzd_reader_accept(reader, "]")) {
         struct bzd_token option = item(reader);
-        attribute(reader, option, item(reader), &name);
+        attribute(reader, option, item(reader), &attributes);
     }
-    struct bzd_token later_name = bzd_operand_attributes(reader);
-    yield_distance(reader, field, near, later_name.size > 0 ? later_name : name);
+    struct bzd_token later_name = bzd_operand_attributes(reader, reader->count);
+    yield_distance(reader, field, near, later_name.size > 0 ? later_name : attributes.distance_name);
     reader->search->nearest = (uint64_t)count;
     if (count == 0)
         bzd_reader_push(reader, (blitzdb_filter){.test = BLITZDB_TEST_OR});

@@ -1,10 +1,14 @@
 /*
  *     query       expression [ "=>[" KNN ]
  *     expression  in dialect 1, an AND of ORs of factors; in later dialects, an OR of ANDs of factors
- *     factor      "-" factor | "(" expression ")" | "@" field operand | "*" | phrase | words
- *     words       in dialect 1, a sequence of words; in later dialects, a single word
+ *     factor      bare factor [ "=>{" attributes "}" ]
+ *     bare factor "-" factor | "~" factor | "(" expression ")" | "@" field operand | "*" | phrase | fuzzy |
+ * words words       in dialect 1, a sequence of words; in later dialects, a single word word        [ "*" ]
+ * letters [ "*" ] | "w'" pattern "'" fuzzy       letters with one to three "%" on each side
  */
 #include "query_text/query_parser.h"
+
+#include <blitzdb/filters.h>
 
 #include "base/alloc.h"
 #include "query_text/query_arena.h"
@@ -35,13 +39,16 @@ static bool finds_word(struct bzd_reader *reader) {
 
 /* ---- Words ---- */
 
-static void push_text(struct bzd_reader *reader, uint32_t test, struct bzd_token text) {
+/** Pushes a copy of a test for each of these fields. */
+static void push_text(struct bzd_reader *reader, blitzdb_filter filter, uint64_t fields,
+                      struct bzd_token text) {
     const blitzdb_index *index = reader->index;
     size_t first = reader->count;
+    filter.flags = 0;
     for (size_t i = 0; i < index->field_count; i++)
-        if ((reader->fields >> i & 1) != 0)
-            bzd_reader_push_bytes(reader, test, &index->fields[i], text);
-    if (reader->fields == 0)
+        if ((fields >> i & 1) != 0)
+            bzd_reader_push_bytes(reader, filter, &index->fields[i], text);
+    if (fields == 0)
         bzd_reader_push(reader, (blitzdb_filter){.test = BLITZDB_TEST_OR});
     bzd_reader_join(reader, first, BLITZDB_TEST_OR);
 }
@@ -52,17 +59,33 @@ static bool is_stop_word(const struct bzd_reader *reader, struct bzd_token text)
     return (reader->options->flags & BLITZDB_SEARCH_KEEP_STOP_WORDS) == 0 && bzd_token_is_in(text, list);
 }
 
+static uint32_t plain_word(struct bzd_reader *reader, struct bzd_token *text_out) {
+    const bool has_star_before = bzd_reader_accept(reader, "*");
+    *text_out = bzd_reader_value(reader, bzd_reader_word(reader));
+    const bool has_star_after = bzd_reader_touches(reader, "*");
+    reader->at += has_star_after;
+    return bzd_reader_affix_test(reader, has_star_before, has_star_after, text_out);
+}
+
 static void word(struct bzd_reader *reader) {
-    bool is_pattern = bzd_reader_touches(reader, "w'") || bzd_reader_accept(reader, "*");
-    struct bzd_token text = bzd_reader_value(reader, bzd_reader_word(reader));
-    bool is_prefix = bzd_reader_touches(reader, "*");
-    reader->at += is_prefix;
-    if (is_pattern || bzd_reader_is_in_word(reader))
-        bzd_reader_lack(reader, bzd_token_of("Suffix, infix or wildcard matching"));
-    if (is_prefix || !is_stop_word(reader, text))
-        push_text(reader, is_prefix ? BLITZDB_TEST_PREFIX : BLITZDB_TEST_EQUAL, text);
+    struct bzd_token text;
+    const uint32_t test =
+        bzd_reader_accept_pattern(reader, &text) ? BLITZDB_TEST_PATTERN : plain_word(reader, &text);
+    if (test != BLITZDB_TEST_EQUAL || !is_stop_word(reader, text))
+        push_text(reader, (blitzdb_filter){.test = test}, reader->fields, text);
     else
         bzd_reader_step(reader);
+}
+
+/** Reads what follows the first `%` of a fuzzy word. */
+static void fuzzy_word(struct bzd_reader *reader) {
+    blitzdb_filter filter = {.test = BLITZDB_TEST_FUZZY, .upper = blitzdb_datum_integer(1)};
+    while (filter.upper.integer < 3 && bzd_reader_accept(reader, "%"))
+        filter.upper = blitzdb_datum_integer(filter.upper.integer + 1);
+    const struct bzd_token text = bzd_reader_value(reader, bzd_reader_word(reader));
+    for (int64_t i = 0; i < filter.upper.integer; i++)
+        bzd_reader_expect(reader, "%");
+    push_text(reader, filter, reader->fields, text);
 }
 
 static void words(struct bzd_reader *reader) {
@@ -73,12 +96,17 @@ static void words(struct bzd_reader *reader) {
     bzd_reader_join(reader, first, BLITZDB_TEST_AND);
 }
 
+/** Pushes words that were in quotes, and are therefore not stemmed. */
+static void push_quoted(struct bzd_reader *reader, struct bzd_token text) {
+    const uint64_t fields = text.size > 0 ? reader->fields : bzd_reader_require_empty(reader, reader->fields);
+    push_text(reader, (blitzdb_filter){.test = BLITZDB_TEST_EQUAL, .flags = BLITZDB_FILTER_VERBATIM}, fields,
+              text);
+}
+
 static void phrase(struct bzd_reader *reader) {
     struct bzd_token written = bzd_reader_until(reader, "\"");
     bzd_reader_expect(reader, "\"");
-    if (written.size == 0)
-        bzd_reader_lack(reader, bzd_token_of("INDEXEMPTY"));
-    push_text(reader, BLITZDB_TEST_EQUAL, bzd_reader_unescape(reader, written));
+    push_quoted(reader, bzd_reader_unescape(reader, written));
 }
 
 /* ---- Fields ---- */
@@ -108,6 +136,8 @@ static void text_in(struct bzd_reader *reader, uint64_t fields) {
     reader->fields = fields;
     if (bzd_reader_sees(reader, "*"))
         word(reader);
+    else if (bzd_reader_accept(reader, "''"))
+        push_quoted(reader, bzd_token_of(""));
     else if (bzd_reader_accept(reader, "'"))
         quoted_expression(reader);
     else
@@ -125,7 +155,7 @@ static const blitzdb_field *field_name(struct bzd_reader *reader) {
 static uint64_t text_bit(struct bzd_reader *reader, const blitzdb_field *field) {
     if (!bzd_reader_require_kind(reader, field, BLITZDB_FIELD_TEXT))
         return 0;
-    return UINT64_C(1) << (field - reader->index->fields);
+    return bzd_reader_bit(reader, field);
 }
 
 static void condition(struct bzd_reader *reader) {
@@ -182,20 +212,22 @@ static void bare_factor(struct bzd_reader *reader) {
     } else if (accept_lone_star(reader)) {
         bzd_reader_push(reader, (blitzdb_filter){.test = BLITZDB_TEST_AND});
     } else if (bzd_reader_accept(reader, "%")) {
-        bzd_reader_lack(reader, bzd_token_of("Fuzzy matching"));
+        fuzzy_word(reader);
     } else if (bzd_reader_accept(reader, "~")) {
-        bzd_reader_lack(reader, bzd_token_of("Scoring by optional terms"));
+        factor(reader);
+        bzd_reader_join(reader, first, BLITZDB_TEST_OPTIONAL);
     } else {
         words(reader);
     }
 }
 
 static void factor(struct bzd_reader *reader) {
+    const size_t first = reader->count;
     if (++reader->depth > BZD_QUERY_DEPTH_MAX)
         bzd_reader_fail(reader, BLITZDB_TOO_LARGE, too_deep);
     if (bzd_reader_require(reader, finds_factor(reader), "a term"))
         bare_factor(reader);
-    bzd_reader_require(reader, bzd_operand_attributes(reader).size == 0,
+    bzd_reader_require(reader, bzd_operand_attributes(reader, first).size == 0,
                        "no name for a distance, because there is no vector");
     reader->depth--;
 }
@@ -235,7 +267,7 @@ static uint64_t default_fields(struct bzd_reader *reader) {
     for (size_t i = 0; i < options->text_field_count; i++) {
         const blitzdb_field *field = bzd_reader_find_field(reader, bzd_token_of(options->text_fields[i]));
         if (field != NULL)
-            named |= UINT64_C(1) << (field - reader->index->fields);
+            named |= bzd_reader_bit(reader, field);
         else
             bzd_reader_fail(reader, BLITZDB_INVALID, "The option text_fields names the unknown field `%.64s`",
                             options->text_fields[i]);

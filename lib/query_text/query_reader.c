@@ -215,6 +215,45 @@ bool bzd_reader_require_kind(struct bzd_reader *reader, const blitzdb_field *fie
     return reader->status == BLITZDB_OK;
 }
 
+uint64_t bzd_reader_require_empty(struct bzd_reader *reader, uint64_t fields) {
+    for (size_t i = 0; i < reader->index->field_count; i++)
+        if ((reader->index->fields[i].flags & BLITZDB_FIELD_INDEX_EMPTY) == 0)
+            fields &= ~(UINT64_C(1) << i);
+    if (fields == 0)
+        bzd_reader_fail(reader, BLITZDB_INVALID,
+                        "Use `INDEXEMPTY` in field creation in order to index and query for empty strings");
+    return fields;
+}
+
+/* ---- Patterns ---- */
+
+bool bzd_reader_accept_pattern(struct bzd_reader *reader, struct bzd_token *pattern_out) {
+    if (!bzd_reader_accept(reader, "w'"))
+        return false;
+    *pattern_out = bzd_reader_until(reader, "'");
+    bzd_reader_require(reader, pattern_out->size > 0, "a pattern");
+    if (bzd_reader_expect(reader, "'") && pattern_out->data[0] == '$')
+        *pattern_out = bzd_reader_value(reader, *pattern_out);
+    return true;
+}
+
+uint32_t bzd_reader_affix_test(struct bzd_reader *reader, bool has_star_before, bool has_star_after,
+                               struct bzd_token *word) {
+    char *pattern = has_star_before ? bzd_reader_take(reader, 2 * word->size + 2) : NULL;
+    if (pattern == NULL)
+        return has_star_after ? BLITZDB_TEST_PREFIX : BLITZDB_TEST_EQUAL;
+    size_t size = 0;
+    pattern[size++] = '*';
+    for (const char *at = word->data; at < word->data + word->size; at++) {
+        if (*at == '*' || *at == '?' || *at == '\\')
+            pattern[size++] = '\\';
+        pattern[size++] = *at;
+    }
+    pattern[size] = '*';
+    *word = (struct bzd_token){pattern, size + has_star_after};
+    return BLITZDB_TEST_PATTERN;
+}
+
 /* ---- The stack ---- */
 
 void bzd_reader_push(struct bzd_reader *reader, blitzdb_filter filter) {
@@ -231,15 +270,16 @@ void bzd_reader_push(struct bzd_reader *reader, blitzdb_filter filter) {
     reader->stack[reader->count++] = filter;
 }
 
-void bzd_reader_push_bytes(struct bzd_reader *reader, uint32_t test, const blitzdb_field *field,
+void bzd_reader_push_bytes(struct bzd_reader *reader, blitzdb_filter filter, const blitzdb_field *field,
                            struct bzd_token bytes) {
-    const blitzdb_datum value = {.kind = BLITZDB_DATUM_BYTES, .bytes = {bytes.data, bytes.size}};
-    bzd_reader_push(reader, (blitzdb_filter){.test = test, .field = field->name, .value = value});
+    filter.field = field->name;
+    filter.value = (blitzdb_datum){.kind = BLITZDB_DATUM_BYTES, .bytes = {bytes.data, bytes.size}};
+    bzd_reader_push(reader, filter);
 }
 
 void bzd_reader_join(struct bzd_reader *reader, size_t first, uint32_t test) {
     size_t count = reader->count - first;
-    if (count == 0 || (count == 1 && test != BLITZDB_TEST_NOT))
+    if (count == 0 || (count == 1 && (test == BLITZDB_TEST_AND || test == BLITZDB_TEST_OR)))
         return;
     blitzdb_filter *parts = bzd_reader_take(reader, count * sizeof(*parts));
     if (parts == NULL)

@@ -101,13 +101,30 @@ const blitzdb_field *bzd_reader_field(struct bzd_reader *reader, struct bzd_toke
 /** Returns true if a field has this kind, and otherwise fails. The field may be NULL after a failure. */
 bool bzd_reader_require_kind(struct bzd_reader *reader, const blitzdb_field *field, uint32_t kind);
 
+/** Returns the fields among `fields` in which the empty string can be searched for, and fails if there is
+ * none. */
+uint64_t bzd_reader_require_empty(struct bzd_reader *reader, uint64_t fields);
+
+/** Returns the bit of a field in a set of fields. */
+static inline uint64_t bzd_reader_bit(const struct bzd_reader *reader, const blitzdb_field *field) {
+    return UINT64_C(1) << (field - reader->index->fields);
+}
+
+/** Reads `w'pattern'` into `pattern_out` if it follows. */
+bool bzd_reader_accept_pattern(struct bzd_reader *reader, struct bzd_token *pattern_out);
+
+/** Returns the test for a word with stars around it, and turns the word into a pattern if that test needs
+ * one. */
+uint32_t bzd_reader_affix_test(struct bzd_reader *reader, bool has_star_before, bool has_star_after,
+                               struct bzd_token *word);
+
 void bzd_reader_push(struct bzd_reader *reader, blitzdb_filter filter);
 
-/** Pushes a test that compares a field with bytes. */
-void bzd_reader_push_bytes(struct bzd_reader *reader, uint32_t test, const blitzdb_field *field,
+/** Pushes a copy of a test that compares this field with these bytes. */
+void bzd_reader_push_bytes(struct bzd_reader *reader, blitzdb_filter filter, const blitzdb_field *field,
                            struct bzd_token bytes);
 
-/** Replaces the filters from `first` on, if there are any, by their AND, OR or NOT. */
+/** Replaces the filters from `first` on, if there are any, by one filter that has them as its parts. */
 void bzd_reader_join(struct bzd_reader *reader, size_t first, uint32_t test);
 
 #endif

@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include <blitzdb/alias.h>
+
 #include "protocol/dump/index_list.h"
 #include "protocol/rdb/libraries.h"
 #include "raft/group/group.h"
@@ -118,6 +120,7 @@ static const char *read_contents(struct bzs_point_in_time *point, const struct b
     point->owns_all_slots = true;
     if (blitzdb_read_view_attachments(point->view, take_attachment, point) != BLITZDB_OK ||
         blitzdb_read_view_indexes(point->view, take_index, &point->indexes) != BLITZDB_OK ||
+        blitzdb_read_view_aliases(point->view, bzs_index_list_add_alias, &point->indexes) != BLITZDB_OK ||
         point->functions.failed || point->indexes.failed)
         return no_memory;
     if (server->raft_status == NULL) { /* A single server serves all keys, whatever its directory once was. */

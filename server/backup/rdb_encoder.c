@@ -113,7 +113,8 @@ static bool leave_out_indexes(struct encoder *self, struct bzs_slice indexes) {
     bool is_written = true;
     while (is_written && bzs_index_list_next(&indexes, &listed)) {
         char text[TEXT_SIZE];
-        snprintf(text, sizeof text, "index %.100s", listed.index.name);
+        snprintf(text, sizeof text, "%s %.100s", bzs_index_list_alias_of(&listed) != NULL ? "alias" : "index",
+                 listed.index.name);
         is_written = leave_out(self, text);
     }
     return is_written;

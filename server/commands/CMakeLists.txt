@@ -53,6 +53,8 @@ target_sources(
             search/cursor.c
             search/aggregate_steps.c
             search/aggregate.c
+            search/search_config.c
+            search/index_alias.c
             search/index_create.c
             search/index_drop.c
             search/index_info.c

@@ -70,6 +70,8 @@
     FAMILY(search)                                                                                           \
     FAMILY(aggregate)                                                                                        \
     FAMILY(cursor)                                                                                           \
+    FAMILY(search_config)                                                                                    \
+    FAMILY(index_alias)                                                                                      \
     FAMILY(index_create)                                                                                     \
     FAMILY(index_drop)                                                                                       \
     FAMILY(index_restore)                                                                                    \

@@ -61,7 +61,9 @@ static enum bzs_change_result check_inert(struct bzs_config_change *change, cons
         return refuse(change, "can't set immutable config");
     if (setting->kind == BZS_INERT_PROTECTED)
         return refuse(change, "can't set protected config");
-    bool same = bzs_inert_is_default(setting, &line);
+    int64_t number;
+    bool same = bzs_inert_is_default(setting, &line) ||
+                (setting->kind == BZS_INERT_LIMIT && bzs_config_parse_number(value, &number));
     return same ? BZS_CHANGE_OK : refuse(change, "the setting has no effect in this server");
 }
 

@@ -21,6 +21,7 @@ enum bzs_inert_kind {
     BZS_INERT = 0,        /**< accepted, and named in the log */
     BZS_INERT_REFUSED,    /**< refused: something would be less safe than it seems */
     BZS_INERT_OF_CLUSTER, /**< refused, and the error points to the settings `group*` */
+    BZS_INERT_LIMIT,      /**< as BZS_INERT, and CONFIG SET accepts any number for this absent limit */
     BZS_INERT_PROTECTED,  /**< as BZS_INERT in a file; protected from CONFIG SET */
 };
 

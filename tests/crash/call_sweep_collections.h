@@ -7,6 +7,7 @@
 #ifndef BLITZDB_TESTS_CALL_SWEEP_COLLECTIONS_H
 #define BLITZDB_TESTS_CALL_SWEEP_COLLECTIONS_H
 
+#include <blitzdb/alias.h>
 #include <blitzdb/packed.h>
 
 #include "counted_blocks.h"
@@ -188,6 +189,19 @@ static blitzdb_status add_beyond_limit(blitzdb *db) {
     return status == BLITZDB_OK ? ended : status;
 }
 
+static void count_alias(void *count, unsigned keyspace, const char *alias, const char *index) {
+    *(unsigned *)count += keyspace == 0 && strcmp(alias, "alias") == 0 && strcmp(index, "i") == 0;
+}
+
+static blitzdb_status use_alias(blitzdb *db) {
+    const blitzdb_query query = {sizeof query, .index = "alias"};
+    unsigned count = 0;
+    blitzdb_status status = blitzdb_alias_set(db, "alias", "i", BLITZDB_INDEX_REPLACE);
+    status = status == BLITZDB_OK ? blitzdb_query_execute(db, &query, NULL, NULL) : status;
+    status = status == BLITZDB_OK ? blitzdb_alias_list(db, count_alias, &count) : status;
+    return status == BLITZDB_OK && count != 1 ? BLITZDB_CORRUPT : status;
+}
+
 static blitzdb_status use_index(blitzdb *db) {
     const blitzdb_field field = {"1", BLITZDB_FIELD_WORD, .flags = BLITZDB_FIELD_UNIQUE};
     const blitzdb_index index = {
@@ -205,6 +219,7 @@ static blitzdb_status use_index(blitzdb *db) {
     status = status == BLITZDB_OK ? blitzdb_query_execute(db, &tags, blitzdb_pack_row, &packed) : status;
     status = status == BLITZDB_OK ? blitzdb_query_del(db, &none, NULL, NULL, NULL) : status;
     status = status == BLITZDB_OK ? blitzdb_index_describe(db, NULL, blitzdb_pack_index, &packed) : status;
+    status = status == BLITZDB_OK ? use_alias(db) : status;
     status = status == BLITZDB_OK ? blitzdb_index_drop(db, "i") : status;
     status = status == BLITZDB_OK ? packed.status : status;
     blitzdb_free(db, packed.data);

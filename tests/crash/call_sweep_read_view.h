@@ -5,6 +5,7 @@
 #ifndef BLITZDB_TESTS_CALL_SWEEP_READ_VIEW_H
 #define BLITZDB_TESTS_CALL_SWEEP_READ_VIEW_H
 
+#include "call_sweep_collections.h"
 #include "checked_view.h"
 #include "sweep.h"
 
@@ -24,7 +25,8 @@ static blitzdb_status read_whole_view(blitzdb *db, struct checked_view *checked)
         return BLITZDB_CORRUPT;
     unsigned indexes = 0;
     status = blitzdb_read_view_indexes(checked->view, count_view_index, &indexes);
-    if ((status != BLITZDB_OK && status != BLITZDB_NO_MEMORY) || indexes != 0)
+    if ((status != BLITZDB_OK && status != BLITZDB_NO_MEMORY) ||
+        blitzdb_read_view_aliases(checked->view, count_alias, &indexes) != BLITZDB_OK || indexes != 0)
         return BLITZDB_CORRUPT;
     const char *wrong = checked_view_read(checked, &(blitzdb_key){"a", 1, 0});
     if (wrong == NULL || checked->status == BLITZDB_NO_MEMORY)

@@ -24,8 +24,8 @@ struct item {
 static const struct item items[] = {{"a,b", "red fox", 1, {1, 2}, {0, 1}},
                                     {"b", "the fox 3.5", -5, {0, 0}, {2, 2}}};
 static const blitzdb_field fields[] = {
-    {.name = "k", .kind = BLITZDB_FIELD_WORD, AT(tags), .separator = ','},
-    {.name = "t", .kind = BLITZDB_FIELD_TEXT, AT(text)},
+    {.name = "k", .kind = BLITZDB_FIELD_WORD, AT(tags), .separator = ',', .flags = BLITZDB_FIELD_INDEX_EMPTY},
+    {.name = "t", .kind = BLITZDB_FIELD_TEXT, AT(text), .flags = BLITZDB_FIELD_INDEX_EMPTY},
     {.name = "u", .kind = BLITZDB_FIELD_TEXT, AT(tags)},
     {.name = "n", .kind = BLITZDB_FIELD_NUMBER, .format = BLITZDB_NUMBER_SIGNED, AT(number)},
     {.name = "g", .kind = BLITZDB_FIELD_POINT, AT(point)},

@@ -143,6 +143,11 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     blitzdb_add_script(
         integration 600 search ${run} commands/search.py ${server}
         --scripts $<BOOL:${BLITZDB_HAS_LUA}> --group $<BOOL:${BLITZDB_HAS_GROUP}>)
+    if(TARGET blitzdb-cli)
+        blitzdb_add_script(
+            integration 600 search_schemas ${run} commands/search_schemas.py ${server}
+            --cli $<TARGET_FILE:blitzdb-cli> --stemming $<BOOL:${BLITZDB_HAS_STEMMER}>)
+    endif()
     blitzdb_add_script(
         integration 600 save_status ${run} persistence/save_status.py ${server} ${gate}
         --scripts $<BOOL:${BLITZDB_HAS_LUA}> --group $<BOOL:${BLITZDB_HAS_GROUP}>)

@@ -49,8 +49,17 @@ static void put_test(struct bzs_reply *text, const blitzdb_filter *filter, const
         put_datum(text, " within ", &filter->upper, false);
         if (field->kind == BLITZDB_FIELD_POINT)
             put_datum(text, " m of ", &filter->value, true);
+    } else if (filter->test == BLITZDB_TEST_FUZZY) {
+        put_datum(text, " within ", &filter->upper, false);
+        put_datum(text, " of ", &filter->value, false);
+    } else if (filter->test == BLITZDB_TEST_EQUAL && filter->value.bytes.size == 0) {
+        put(text, " is empty");
+    } else if (filter->test == BLITZDB_TEST_EQUAL) {
+        put_datum(text, (filter->flags & BLITZDB_FILTER_VERBATIM) != 0 ? " has exactly " : " has ",
+                  &filter->value, false);
     } else if (filter->test != BLITZDB_TEST_PRESENT) {
-        put_datum(text, filter->test == BLITZDB_TEST_PREFIX ? " begins " : " has ", &filter->value, false);
+        put_datum(text, filter->test == BLITZDB_TEST_PREFIX ? " begins " : " matches ", &filter->value,
+                  false);
     }
 }
 
@@ -61,14 +70,21 @@ static void indent(struct bzs_reply *text, size_t depth) {
 
 static void put_filter(struct bzs_reply *text, const blitzdb_filter *filter, const blitzdb_index *index,
                        size_t depth) {
-    static const char *const joints[] = {"INTERSECT {\n", "UNION {\n", "NOT {\n"};
+    static const char *const joints[] = {[BLITZDB_TEST_AND] = "INTERSECT",
+                                         [BLITZDB_TEST_OR] = "UNION",
+                                         [BLITZDB_TEST_NOT] = "NOT",
+                                         [BLITZDB_TEST_OPTIONAL] = "OPTIONAL",
+                                         [BLITZDB_TEST_WEIGHT] = "WEIGHT"};
     indent(text, depth);
     if (filter != NULL && filter->field != NULL) {
         put_test(text, filter, bzs_schema_field(index, bzs_slice_of(filter->field)));
     } else if (filter == NULL || filter->part_count == 0) {
         put(text, filter == NULL || filter->test == BLITZDB_TEST_AND ? "<WILDCARD>" : "<empty>");
     } else {
-        put(text, joints[filter->test - BLITZDB_TEST_AND]);
+        put(text, joints[filter->test]);
+        if (filter->test == BLITZDB_TEST_WEIGHT)
+            put_datum(text, " ", &filter->value, false);
+        put(text, " {\n");
         for (size_t i = 0; i < filter->part_count; i++)
             put_filter(text, &filter->parts[i], index, depth + 1);
         indent(text, depth);
@@ -85,6 +101,9 @@ void bzs_explain_query(const blitzdb_search *query, const blitzdb_index *index, 
               &(blitzdb_datum){.kind = BLITZDB_DATUM_INTEGER, .integer = (int64_t)query->nearest}, false);
     put(text, " @");
     put(text, query->near_field);
+    if (query->breadth > 0)
+        put_datum(text, " EF_RUNTIME ",
+                  &(blitzdb_datum){.kind = BLITZDB_DATUM_INTEGER, .integer = query->breadth}, false);
     put(text, " AS ");
     put(text, query->distance_name);
     put(text, "\n");

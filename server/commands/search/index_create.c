@@ -4,8 +4,8 @@
  */
 #include "base/floating.h"
 #include "commands/search/query_context.h"
-#include "session/dispatch/scope.h"
 #include "session/rights.h"
+#include "session/shared/shared.h"
 
 enum { DIMENSIONS_MAX = 32768, STOP_WORDS_SIZE_MAX = 8192 };
 
@@ -14,21 +14,16 @@ struct declaration {
     struct bzs_query_context *context;
     blitzdb_index index;
     blitzdb_field fields[BLITZDB_INDEX_FIELDS_MAX];
+    double weights[BLITZDB_INDEX_FIELDS_MAX];
     blitzdb_search_note *note; /**< with room for stop words */
+    size_t old_count;          /**< the number of fields that the index had before FT.ALTER */
+    bool names_language;       /**< the command has a LANGUAGE option */
 };
 
-/**
- * Parses a scoring factor. Scoring is not supported, so only 1 is accepted, which client libraries send by
- * default.
- */
-static bool read_factor(struct bzs_query_context *context, const char *unsupported_words) {
+static bool read_real(struct bzs_query_context *context, double *number_out) {
     struct bzs_slice text;
-    double factor;
-    if (!bzs_query_read_text(context, &text))
-        return false;
-    if (!bzs_parse_double(text, &factor))
-        return bzs_query_refuse(context, "Expected a number");
-    return factor == 1 || bzs_query_unsupported(context, bzs_slice_of(unsupported_words));
+    return bzs_query_read_text(context, &text) &&
+           (bzs_parse_double(text, number_out) || bzs_query_refuse(context, "Expected a number"));
 }
 
 /**
@@ -44,11 +39,22 @@ static uint32_t accept_named(struct bzs_query_context *context, const char *(*na
 
 /* ---- A field ---- */
 
+static bool read_vector_type(struct bzs_query_context *context, blitzdb_field *field) {
+    const struct bzs_call *call = context->call;
+    const struct bzs_vector_type *type =
+        context->at < call->argc ? bzs_schema_vector_type_named(call->argv[context->at]) : NULL;
+    if (type == NULL)
+        return bzs_query_unknown(context, "int8 uint8");
+    context->at++;
+    field->flags = type->flag;
+    return true;
+}
+
+/** Reads one option of a vector. The field's `size` receives the number of dimensions. */
 static bool read_vector_option(struct bzs_query_context *context, blitzdb_field *field) {
     uint64_t dimensions;
     if (bzs_query_accept(context, "type"))
-        return bzs_query_accept(context, "float32") ||
-               bzs_query_unknown(context, "float64 float16 bfloat16 int8 uint8");
+        return read_vector_type(context, field);
     if (bzs_query_accept(context, "distance_metric")) {
         field->format = accept_named(context, bzs_schema_metric_name, BLITZDB_METRIC_COSINE);
         return field->format != 0 || bzs_query_refuse(context, "Expected L2, IP or COSINE");
@@ -59,7 +65,7 @@ static bool read_vector_option(struct bzs_query_context *context, blitzdb_field 
         return bzs_query_unknown(context, "compression");
     if (!bzs_query_read_number(context, DIMENSIONS_MAX, &dimensions))
         return false;
-    field->size = (uint32_t)(dimensions * sizeof(float));
+    field->size = (uint32_t)dimensions;
     return true;
 }
 
@@ -74,6 +80,7 @@ static bool read_vector(struct bzs_query_context *context, blitzdb_field *field,
     for (uint64_t i = 0; i < count / 2; i++)
         if (!read_vector_option(context, field))
             return false;
+    field->size *= bzs_schema_vector_type(field)->size;
     return (count % 2 == 0 && field->size > 0 && field->format != 0) ||
            bzs_refuse(context->call, "Missing mandatory parameter: a vector needs DIM and DISTANCE_METRIC, "
                                      "counted with their values");
@@ -99,8 +106,10 @@ static bool is_at_field(const struct bzs_query_context *context) {
            bzs_slice_is_among(call->argv[context->at + 1], "as tag numeric text geo vector");
 }
 
-static bool read_field_options(struct bzs_query_context *context, blitzdb_field *field, uint8_t *marks) {
-    bool is_tag = field->kind == BLITZDB_FIELD_WORD;
+static bool read_field_options(struct declaration *declaration, blitzdb_field *field, uint8_t *marks) {
+    struct bzs_query_context *context = declaration->context;
+    const bool is_tag = field->kind == BLITZDB_FIELD_WORD,
+               has_words = is_tag || field->kind == BLITZDB_FIELD_TEXT;
     for (bool is_fine = true; is_fine;) {
         uint32_t mark = accept_named(context, bzs_schema_mark_name, BZS_SCHEMA_NAMED_MARKS);
         if (mark != 0)
@@ -112,11 +121,12 @@ static bool read_field_options(struct bzs_query_context *context, blitzdb_field 
         else if (is_tag && !is_at_field(context) && bzs_query_accept(context, "separator"))
             is_fine = read_separator(context, field);
         else if (!is_at_field(context) && bzs_query_accept(context, "weight"))
-            is_fine = read_factor(context, "Scoring by a WEIGHT other than 1");
-        else if (bzs_query_accept(context, is_at_field(context) ? "withsuffixtrie indexempty"
-                                                                : "withsuffixtrie indexempty phonetic"))
+            is_fine = read_real(context, &declaration->weights[field - declaration->fields]);
+        else if (has_words && !is_at_field(context) && bzs_query_accept(context, "indexempty"))
+            field->flags |= BLITZDB_FIELD_INDEX_EMPTY;
+        else if (!is_at_field(context) && bzs_query_accept(context, "phonetic"))
             is_fine = bzs_query_unsupported(context, context->call->argv[context->option_at]);
-        else
+        else if (is_at_field(context) || !bzs_query_accept(context, "withsuffixtrie"))
             return true;
     }
     return false;
@@ -158,11 +168,11 @@ static bool read_field(struct declaration *declaration) {
         return false;
     uint8_t *marks = &declaration->note->marks[declaration->index.field_count++];
     if (field->kind == BLITZDB_FIELD_WORD) {
-        field->separator = ',';
+        field->separator = declaration->index.type == BLITZDB_TYPE_JSON ? 0 : ',';
         field->flags = BLITZDB_FIELD_IGNORE_CASE;
     }
     return (field->kind != BLITZDB_FIELD_VECTOR || read_vector(context, field, marks)) &&
-           read_field_options(context, field, marks);
+           read_field_options(declaration, field, marks);
 }
 
 /* ---- The index ---- */
@@ -198,39 +208,126 @@ static bool read_stop_words(struct declaration *declaration) {
     return true;
 }
 
+static bool read_language(struct declaration *declaration) {
+    struct bzs_query_context *context = declaration->context;
+    struct bzs_slice name;
+    char *language = bzs_query_read_text(context, &name) ? bzs_query_alloc(context, name.size + 1, 1) : NULL;
+    for (size_t i = 0; language != NULL && i < name.size; i++)
+        language[i] =
+            (char)(name.data[i] >= 'A' && name.data[i] <= 'Z' ? name.data[i] - 'A' + 'a' : name.data[i]);
+    declaration->index.language = language;
+    declaration->names_language = true;
+    return language != NULL;
+}
+
+static bool read_filter(struct declaration *declaration) {
+    struct bzs_query_context *context = declaration->context;
+    struct bzs_slice text;
+    char *filter = bzs_query_read_text(context, &text) ? bzs_query_alloc(context, text.size + 1, 1) : NULL;
+    if (filter == NULL)
+        return false;
+    declaration->index.filter = memcpy(filter, text.data, text.size);
+    return strlen(filter) == text.size || bzs_query_refuse(context, "The expression has a zero byte");
+}
+
 static bool read_index_option(struct declaration *declaration) {
     struct bzs_query_context *context = declaration->context;
+    double score = 1;
     if (context->at == context->call->argc)
         return bzs_refuse(context->call, "No schema found");
-    if (bzs_query_accept(context, "on"))
-        return bzs_query_accept(context, "hash") || bzs_query_unknown(context, "json");
+    if (bzs_query_accept(context, "on")) {
+        const bool is_json = bzs_query_accept(context, "json");
+        declaration->index.type = is_json ? BLITZDB_TYPE_JSON : BLITZDB_TYPE_HASH;
+        return is_json || bzs_query_accept(context, "hash") || bzs_query_unknown(context, "");
+    }
     if (bzs_query_accept(context, "prefix"))
         return read_prefixes(declaration);
     if (bzs_query_accept(context, "stopwords"))
         return read_stop_words(declaration);
     if (bzs_query_accept(context, "score"))
-        return read_factor(context, "Scoring by a SCORE other than 1");
+        return read_real(context, &score) &&
+               (score == 1 || bzs_query_unsupported(context, bzs_slice_of("A SCORE other than 1")));
     if (bzs_query_accept(context, "language"))
-        return bzs_query_accept(context, "english") ||
-               bzs_query_unsupported(context, bzs_slice_of("Stemming by LANGUAGE"));
+        return read_language(declaration);
+    if (bzs_query_accept(context, "filter"))
+        return read_filter(declaration);
+    if (bzs_query_accept(context, "skipinitialscan")) {
+        declaration->index.flags |= BLITZDB_INDEX_SKIP_EXISTING;
+        return true;
+    }
     return bzs_query_accept(context, "maxtextfields nooffsets nohl nofields nofreqs") ||
-           bzs_query_unknown(context,
-                             "filter language_field score_field payload_field temporary skipinitialscan");
+           bzs_query_unknown(context, "language_field score_field payload_field temporary indexall");
 }
 
 /** Starts from a copy of an existing declaration. */
 static bool begin(struct declaration *declaration, struct bzs_query_context *context,
                   const blitzdb_index *index) {
-    *declaration = (struct declaration){.context = context, .index = *index};
+    *declaration = (struct declaration){.context = context, .index = *index, .old_count = index->field_count};
     if (bzs_query_has_all_keys(context->call))
         declaration->note = bzs_query_alloc(context, index->note.size + STOP_WORDS_SIZE_MAX, 1);
     if (declaration->note == NULL)
         return false;
-    for (size_t i = 0; i < index->field_count; i++)
-        declaration->fields[i] = index->fields[i];
+    for (size_t i = 0; i < BLITZDB_INDEX_FIELDS_MAX; i++) {
+        declaration->fields[i] = i < index->field_count ? index->fields[i] : (blitzdb_field){0};
+        declaration->weights[i] = i < index->field_count && index->weights != NULL ? index->weights[i] : 1;
+    }
     declaration->index.fields = declaration->fields;
+    declaration->index.weights = declaration->weights;
     declaration->index.note.data = memcpy(declaration->note, index->note.data, index->note.size);
     return true;
+}
+
+/* ---- Creation ---- */
+
+/** Returns true if the command adds the first text field. */
+static bool adds_first_text(const struct declaration *declaration) {
+    for (size_t i = 0; i < declaration->index.field_count; i++)
+        if (declaration->fields[i].kind == BLITZDB_FIELD_TEXT)
+            return i >= declaration->old_count;
+    return false;
+}
+
+/** Creates the index with this language, which may be NULL, and with new HNSW fields approximate or exact. */
+static blitzdb_status create_as(struct declaration *declaration, const char *language, bool is_approximate,
+                                blitzdb_error *error) {
+    declaration->index.language = language;
+    for (size_t i = declaration->old_count; i < declaration->index.field_count; i++) {
+        blitzdb_field *field = &declaration->fields[i];
+        const unsigned marks = declaration->note->marks[i];
+        field->flags &= ~(uint32_t)(BLITZDB_FIELD_APPROXIMATE | BLITZDB_FIELD_NO_STEM);
+        if (is_approximate && (marks & BZS_SCHEMA_HNSW) != 0)
+            field->flags |= BLITZDB_FIELD_APPROXIMATE;
+        if (language != NULL && field->kind == BLITZDB_FIELD_TEXT && (marks & BZS_SCHEMA_NOSTEM) != 0)
+            field->flags |= BLITZDB_FIELD_NO_STEM;
+    }
+    return blitzdb_index_create(declaration->context->call->db, &declaration->index, error);
+}
+
+/**
+ * Creates the index with English stems and approximate vectors by default. A command that worked in 0.1.1
+ * must keep working, so these defaults are left out if the database has no stemmer, or if its group may still
+ * have a member of that version.
+ */
+static blitzdb_status create(struct declaration *declaration, blitzdb_error *error) {
+    const struct bzs_server *server = declaration->context->call->server;
+    const bool has_defaults = (declaration->note->marks[0] & BZS_SCHEMA_HAS_DEFAULTS) != 0;
+    const char *given = declaration->index.language;
+    const bool names_english = declaration->names_language && strcmp(given, "english") == 0;
+    const char *required = names_english ? NULL : given;
+    const char *wanted = given == NULL && has_defaults && adds_first_text(declaration) ? "english" : given;
+    blitzdb_status status = create_as(declaration, wanted, has_defaults, error);
+    /* A program that was written for 0.1.1 gives the server that runs in it no stemmer. */
+    if (status == BLITZDB_UNSUPPORTED && wanted != required && (!names_english || server->is_guest))
+        status = create_as(declaration, required, has_defaults, error);
+    if (status != BLITZDB_FORMAT_LIMIT)
+        return status;
+    status = create_as(declaration, required, false, error);
+    if (status == BLITZDB_OK)
+        bzs_say(
+            server->messages, BZS_WARNING,
+            "an index was declared without stemming and with exact vector search, because a member of the "
+            "group may still run 0.1.1; create it again after the upgrade");
+    return status;
 }
 
 /** Parses the fields, which are the last arguments, creates the index and replies. */
@@ -241,18 +338,24 @@ static void declare(struct declaration *declaration, uint32_t flags) {
         if (!read_field(declaration))
             return;
     } while (declaration->context->at < call->argc);
-    declaration->index.flags = bzs_query_is_all_empty(call->db) ? flags : flags | BLITZDB_INDEX_BACKGROUND;
-    blitzdb_status status = blitzdb_index_create(call->db, &declaration->index, &error);
+    declaration->index.flags |= bzs_query_is_all_empty(call->db) ? flags : flags | BLITZDB_INDEX_BACKGROUND;
+    blitzdb_status status = create(declaration, &error);
     if (status == BLITZDB_CONDITION_FAILED)
         bzs_refuse(call, "Index already exists");
+    else if (status == BLITZDB_UNSUPPORTED && declaration->index.language != NULL &&
+             strstr(error.text, "stemmer") != NULL)
+        bzs_reply_error(call->reply,
+                        "ERR LANGUAGE %.64s is not supported by this server, which has no stemmer for it",
+                        declaration->index.language);
     else if (bzs_query_succeeded(call, status, &error))
         bzs_reply_simple(call->reply, "OK");
 }
 
 static void run_create(struct bzs_call *call) {
-    static const char note[sizeof(blitzdb_search_note)] = BLITZDB_SEARCH_NOTE_MAGIC;
+    blitzdb_search_note note = {.marks = {BZS_SCHEMA_HAS_DEFAULTS}};
+    memcpy(note.magic, BLITZDB_SEARCH_NOTE_MAGIC, sizeof(note.magic));
     const blitzdb_index empty = {
-        .struct_size = sizeof(empty), .type = BLITZDB_TYPE_HASH, .note = {note, sizeof(note)}};
+        .struct_size = sizeof(empty), .type = BLITZDB_TYPE_HASH, .note = {&note, sizeof(note)}};
     struct bzs_query_context context = {.call = call, .at = 1};
     struct declaration declaration;
     bool is_fine = begin(&declaration, &context, &empty) && read_name(&context, &declaration.index.name);
@@ -265,10 +368,12 @@ static void run_create(struct bzs_call *call) {
 
 static void alter(struct bzs_query_context *context) {
     struct declaration declaration;
+    bzs_query_accept(context,
+                     "skipinitialscan"); /* The index is rebuilt in any case, so it reads every key. */
     if (bzs_schema_note(context->info->index) == NULL)
         bzs_query_unsupported(context, bzs_slice_of("Altering an index that a program has declared"));
     else if (!bzs_query_accept(context, "schema") || !bzs_query_accept(context, "add"))
-        bzs_query_unknown(context, "skipinitialscan");
+        bzs_query_unknown(context, "");
     else if (begin(&declaration, context, context->info->index))
         declare(&declaration, BLITZDB_INDEX_REPLACE);
 }
@@ -281,12 +386,7 @@ static blitzdb_status alter_alone(struct bzs_call *call, const void *user) {
 
 /** No other client may alter or drop the index between the reading of its fields and its replacement. */
 static void run_alter(struct bzs_call *call) {
-    uint64_t reply_start = bzs_reply_stream_end(call->reply);
-    blitzdb_status status = bzs_scope_run_alone(call, true, alter_alone, NULL);
-    if (status != BLITZDB_OK) {
-        bzs_reply_truncate(call->reply, reply_start);
-        bzs_reply_status(call, status);
-    }
+    bzs_query_run_alone(call, alter_alone, NULL);
 }
 
 #define FIELDS                                                                                               \
@@ -299,9 +399,10 @@ const struct bzs_command bzs_commands_index_create[] = {
      .flags = BZS_WRITE | BZS_DENYOOM,
      .family = BZS_FAMILY_SEARCH,
      .since = "1.0.0",
-     .summary = "Declares an index of hashes.",
+     .summary = "Declares an index of hashes or of JSON documents.",
      .complexity = "O(N log N) for N keys, in the background",
-     .arguments = "index ?on=ON(hash=HASH) ?prefixes=PREFIX{count:integer *prefix} "
+     .arguments = "index ?on=ON(hash=HASH json=JSON) ?prefixes=PREFIX{count:integer *prefix} "
+                  "?filter:string=FILTER ?language:string=LANGUAGE ?skipinitialscan=SKIPINITIALSCAN "
                   "?stopwords=STOPWORDS{count:integer ?*word} schema=SCHEMA " FIELDS},
     {.name = "ft.alter",
      .handler = run_alter,

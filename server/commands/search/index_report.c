@@ -28,6 +28,15 @@ static void put_map(struct bzs_reply *reply, const char *name, size_t pairs) {
     bzs_reply_map(reply, pairs);
 }
 
+/** Returns the marks of a field. Those of a field that a program has declared follow from its flags. */
+static unsigned marks_of(const blitzdb_index *index, size_t field) {
+    const blitzdb_search_note *note = bzs_schema_note(index);
+    const uint32_t flags = index->fields[field].flags;
+    return (note != NULL ? note->marks[field] : 0U) |
+           ((flags & BLITZDB_FIELD_NO_STEM) != 0 ? BZS_SCHEMA_NOSTEM : 0U) |
+           ((flags & BLITZDB_FIELD_APPROXIMATE) != 0 ? BZS_SCHEMA_HNSW : 0U);
+}
+
 static size_t flags_of(const blitzdb_field *field, unsigned marks, const char *flags_out[]) {
     size_t count = 0;
     if (field->kind == BLITZDB_FIELD_WORD && (field->flags & BLITZDB_FIELD_IGNORE_CASE) == 0)
@@ -37,6 +46,8 @@ static size_t flags_of(const blitzdb_field *field, unsigned marks, const char *f
             flags_out[count++] = bzs_schema_mark_name(i + 1);
     if ((field->flags & BLITZDB_FIELD_UNSORTED) != 0)
         flags_out[count++] = "NOINDEX";
+    if ((field->flags & BLITZDB_FIELD_INDEX_EMPTY) != 0)
+        flags_out[count++] = "INDEXEMPTY";
     return count;
 }
 
@@ -45,17 +56,18 @@ static void put_names(struct bzs_reply *reply, const blitzdb_field *field) {
     put_text(reply, "attribute", field->name);
 }
 
-static void put_properties(struct bzs_reply *reply, const blitzdb_field *field, unsigned marks) {
+static void put_properties(struct bzs_reply *reply, const blitzdb_field *field, unsigned marks,
+                           double weight) {
     put_names(reply, field);
     put_text(reply, "type", bzs_schema_kind_name(field->kind));
     if (field->kind == BLITZDB_FIELD_WORD) {
         put_text(reply, "SEPARATOR", (const char[]){(char)field->separator, '\0'});
     } else if (field->kind == BLITZDB_FIELD_TEXT) {
-        put_double(reply, "WEIGHT", 1);
+        put_double(reply, "WEIGHT", weight);
     } else if (field->kind == BLITZDB_FIELD_VECTOR) {
         put_text(reply, "algorithm", (marks & BZS_SCHEMA_HNSW) != 0 ? "HNSW" : "FLAT");
-        put_text(reply, "data_type", "FLOAT32");
-        put_integer(reply, "dim", field->size / sizeof(float));
+        put_text(reply, "data_type", bzs_schema_vector_type(field)->name);
+        put_integer(reply, "dim", field->size / bzs_schema_vector_type(field)->size);
         put_text(reply, "distance_metric", bzs_schema_metric_name(field->format));
     }
     if ((marks & BZS_SCHEMA_HNSW) != 0) {
@@ -64,17 +76,17 @@ static void put_properties(struct bzs_reply *reply, const blitzdb_field *field, 
     }
 }
 
-static void put_field(struct bzs_reply *reply, const blitzdb_field *field, unsigned marks) {
+static void put_field(struct bzs_reply *reply, const blitzdb_field *field, unsigned marks, double weight) {
     static const size_t own_pairs[] = {
         [BLITZDB_FIELD_WORD] = 1, [BLITZDB_FIELD_TEXT] = 1, [BLITZDB_FIELD_VECTOR] = 4};
-    const char *flags[BZS_SCHEMA_NAMED_MARKS + 2];
+    const char *flags[BZS_SCHEMA_NAMED_MARKS + 3];
     size_t flag_count = flags_of(field, marks, flags);
     size_t pairs = 3 + own_pairs[field->kind] + ((marks & BZS_SCHEMA_HNSW) != 0 ? 2 : 0);
     if (reply->protocol == 3)
         bzs_reply_map(reply, pairs + 1);
     else
         bzs_reply_array(reply, 2 * pairs + flag_count);
-    put_properties(reply, field, marks);
+    put_properties(reply, field, marks, weight);
     if (reply->protocol == 3) {
         bzs_reply_text(reply, "flags");
         bzs_reply_array(reply, flag_count);
@@ -84,14 +96,22 @@ static void put_field(struct bzs_reply *reply, const blitzdb_field *field, unsig
 }
 
 static void put_definition(struct bzs_reply *reply, const blitzdb_index *index) {
-    put_map(reply, "index_definition", 3);
-    put_text(reply, "key_type", index->type == BLITZDB_TYPE_HASH ? "HASH" : "STRING");
+    static const char *const types[] = {
+        [BLITZDB_TYPE_STRING] = "STRING", [BLITZDB_TYPE_HASH] = "HASH", [BLITZDB_TYPE_JSON] = "JSON"};
+    /* Redis leaves out the default language. */
+    const bool has_language = index->language != NULL && strcmp(index->language, "english") != 0;
+    put_map(reply, "index_definition", 3 + (size_t)(index->filter != NULL) + (size_t)has_language);
+    put_text(reply, "key_type", types[index->type]);
     bzs_reply_text(reply, "prefixes");
     bzs_reply_array(reply, index->prefix_count > 0 ? index->prefix_count : 1);
     if (index->prefix_count == 0)
         bzs_reply_text(reply, "");
     for (size_t i = 0; i < index->prefix_count; i++)
         bzs_reply_bulk(reply, index->prefixes[i].data, index->prefixes[i].size);
+    if (index->filter != NULL)
+        put_text(reply, "filter", index->filter);
+    if (has_language)
+        put_text(reply, "default_language", index->language);
     put_double(reply, "default_score", 1);
 }
 
@@ -113,8 +133,7 @@ static double ratio(uint64_t dividend, uint64_t divisor) {
 }
 
 /**
- * Writes the size statistics. Vectors and sortable values are read from the hashes, so only the inverted
- * index uses memory.
+ * Writes the size statistics. The library reports one figure for all the memory of an index.
  */
 static void put_sizes(struct bzs_reply *reply, const blitzdb_index_info *info) {
     double memory_mb = ratio(info->memory_bytes, 1 << 20);
@@ -213,7 +232,8 @@ void bzs_index_report(struct bzs_query_context *context) {
     bzs_reply_text(reply, "attributes");
     bzs_reply_array(reply, index->field_count);
     for (size_t i = 0; i < index->field_count; i++)
-        put_field(reply, &index->fields[i], note != NULL ? note->marks[i] : 0);
+        put_field(reply, &index->fields[i], marks_of(index, i),
+                  index->weights != NULL ? index->weights[i] : 1);
     put_sizes(reply, context->info);
     put_indexing(reply, context->info);
     put_gc_stats(reply);

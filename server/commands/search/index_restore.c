@@ -3,10 +3,9 @@
  * @brief FT._RESTORE, with which `blitzdb-cli restore` recreates an index. Unlike FT.CREATE, it can express
  * every declaration, including those of programs that embed the library.
  */
+#include "commands/search/index_alias.h"
 #include "commands/search/query_context.h"
 #include "protocol/dump/index_list.h"
-#include "session/rights.h"
-#include "session/shared/shared.h"
 
 /** The library builds an index with a unique field before it returns. */
 static bool has_unique_field(const blitzdb_index *index) {
@@ -26,29 +25,6 @@ static bool is_long(const struct bzs_call *call) {
     return decode(call, &listed) && has_unique_field(&listed.index);
 }
 
-/** Returns true after an error reply if the client may not create or replace this index. */
-static bool refuses(struct bzs_call *call, const blitzdb_index *index) {
-    if (call->server->is_guest && bzs_schema_note(index) == NULL)
-        return !bzs_refuse(call, "ERR the index belongs to the program that this server runs in");
-    return bzs_rights_refuse_index(call, index);
-}
-
-struct replacement {
-    struct bzs_call *call;
-    bool is_refused;
-};
-
-static void check_replaced(void *user, const blitzdb_index_info *info) {
-    struct replacement *replacement = user;
-    replacement->is_refused = refuses(replacement->call, info->index);
-}
-
-static bool refuses_replacement(struct bzs_call *call, const char *name) {
-    struct replacement replacement = {call, false};
-    return blitzdb_index_describe(call->db, name, check_replaced, &replacement) == BLITZDB_OK &&
-           replacement.is_refused;
-}
-
 static void run_restore(struct bzs_call *call) {
     struct bzs_listed_index listed;
     blitzdb_index *index = &listed.index;
@@ -61,10 +37,16 @@ static void run_restore(struct bzs_call *call) {
         bzs_refuse(call, "ERR the payload is not an index from a dump");
         return;
     }
-    if (!bzs_query_has_all_keys(call) || refuses(call, index) ||
-        (call->argc == 3 && refuses_replacement(call, index->name)))
-        return;
     index->flags = call->argc == 3 ? BLITZDB_INDEX_REPLACE : 0;
+    const struct bzs_alias_change alias = {index->name, bzs_index_list_alias_of(&listed), index->flags,
+                                           "Index already exists"};
+    if (alias.index != NULL) {
+        bzs_alias_change(call, &alias);
+        return;
+    }
+    if (!bzs_query_has_all_keys(call) || !bzs_query_may_declare(call, index) ||
+        (call->argc == 3 && !bzs_query_may_change(call, index->name)))
+        return;
     if (!has_unique_field(index) && !bzs_query_is_all_empty(call->db))
         index->flags |= BLITZDB_INDEX_BACKGROUND;
     blitzdb_status status = blitzdb_index_create(call->db, index, &error);

@@ -3,6 +3,7 @@
 #include "commands/data.h"
 #include "commands/search/explain.h"
 #include "session/dispatch/offload.h"
+#include "session/dispatch/scope.h"
 #include "session/proxy_session.h"
 #include "session/rights.h"
 #include "session/shared/shared.h"
@@ -47,11 +48,43 @@ bool bzs_query_is_all_empty(blitzdb *db) {
 bool bzs_query_succeeded(struct bzs_call *call, blitzdb_status status, const blitzdb_error *error) {
     if (status == BLITZDB_NOT_FOUND)
         return bzs_refuse(call, "Unknown index name");
-    if (error == NULL || (status != BLITZDB_INVALID && status != BLITZDB_TOO_LARGE))
+    if (status == BLITZDB_FORMAT_LIMIT)
+        return bzs_refuse(call, "ERR this feature is available only after every member of the group has been "
+                                "seen running 0.1.2 or later");
+    if (error == NULL ||
+        (status != BLITZDB_INVALID && status != BLITZDB_TOO_LARGE && status != BLITZDB_UNSUPPORTED))
         return bzs_data_succeeded(call, status);
     bzs_reply_error(call->reply, "ERR %s",
                     error->text[0] != '\0' ? error->text : blitzdb_status_text(status));
     return false;
+}
+
+static void check_changeable(void *user, const blitzdb_index_info *info) {
+    struct bzs_call **call = user;
+    if (!bzs_query_may_declare(*call, info->index))
+        *call = NULL;
+}
+
+bool bzs_query_may_declare(struct bzs_call *call, const blitzdb_index *index) {
+    if (call->server->is_guest && bzs_schema_note(index) == NULL)
+        return bzs_refuse(call, "ERR the index belongs to the program that this server runs in");
+    return !bzs_rights_refuse_index(call, index);
+}
+
+bool bzs_query_may_change(struct bzs_call *call, const char *name) {
+    const blitzdb_status status = blitzdb_index_describe(call->db, name, check_changeable, &call);
+    return call != NULL && (status == BLITZDB_NOT_FOUND || bzs_data_succeeded(call, status));
+}
+
+void bzs_query_run_alone(struct bzs_call *call,
+                         blitzdb_status (*step)(struct bzs_call *call, const void *user), const void *user) {
+    const uint64_t reply_start = bzs_reply_stream_end(call->reply);
+    const blitzdb_status status =
+        bzs_scope_run_alone(call, (call->command->flags & BZS_DENYOOM) != 0, step, user);
+    if (status != BLITZDB_OK) {
+        bzs_reply_truncate(call->reply, reply_start);
+        bzs_reply_status(call, status);
+    }
 }
 
 struct visit {
@@ -63,6 +96,10 @@ static void visit_index(void *user, const blitzdb_index_info *info) {
     struct visit *visit = user;
     visit->context.info = info;
     visit->context.options.declaration = info->index;
+    /* A query follows an alias again when it starts, so that it succeeds if the former index is dropped
+     * meanwhile. */
+    if ((visit->context.call->command->flags & BZS_WRITE) != 0)
+        visit->context.query.index = info->index->name;
     if (!bzs_rights_refuse_index(visit->context.call, info->index))
         visit->work(&visit->context);
 }
@@ -234,11 +271,13 @@ bool bzs_query_read_option(struct bzs_query_context *context) {
         return read_scorer(context);
     } else if (bzs_query_accept(context, "verbatim")) {
         context->options.flags |= BLITZDB_SEARCH_VERBATIM;
+    } else if (bzs_query_accept(context, "format")) {
+        return bzs_query_accept(context, "string") || bzs_query_unknown(context, "expand");
     } else if (!bzs_query_accept(context, "withcount withoutcount")) {
         return bzs_query_unknown(context,
                                  "withscores addscores explainscore withpayloads payload withsortkeys "
                                  "highlight summarize slop inorder expander inkeys apply filter "
-                                 "bm25std_tanh_factor format");
+                                 "bm25std_tanh_factor");
     }
     return true;
 }
@@ -287,11 +326,12 @@ bool bzs_query_parse(struct bzs_query_context *context) {
     context->query.near = query->near;
     context->query.near_field = query->near_field;
     context->query.nearest = query->nearest;
+    context->query.breadth = query->breadth;
     return true;
 }
 
-/** Finds a field by its name in the index, or else by its name in the hash. */
-static const blitzdb_field *field_called(const blitzdb_index *index, struct bzs_slice name) {
+const blitzdb_field *bzs_query_field(const struct bzs_query_context *context, struct bzs_slice name) {
+    const blitzdb_index *index = context->info->index;
     const blitzdb_field *field = bzs_schema_field(index, name);
     for (size_t i = 0; field == NULL && i < index->field_count; i++)
         if (index->fields[i].source != NULL && bzs_slice_equals(name, bzs_slice_of(index->fields[i].source)))
@@ -301,7 +341,7 @@ static const blitzdb_field *field_called(const blitzdb_index *index, struct bzs_
 
 bool bzs_query_column(struct bzs_query_context *context, struct bzs_slice name, blitzdb_column *column_out) {
     const blitzdb_search *query = context->parsed;
-    const blitzdb_field *field = field_called(context->info->index, name);
+    const blitzdb_field *field = bzs_query_field(context, name);
     if (query->distance_name != NULL && bzs_slice_equals(name, bzs_slice_of(query->distance_name)))
         *column_out = (blitzdb_column){.field = query->near_field, .kind = BLITZDB_COLUMN_DISTANCE};
     else
@@ -412,7 +452,7 @@ void bzs_query_reply_datum(struct bzs_query_context *context, struct bzs_reply *
         return;
     }
     bool is_point = field != NULL && field->kind == BLITZDB_FIELD_POINT &&
-                    context->info->index->type != BLITZDB_TYPE_HASH;
+                    context->info->index->type == BLITZDB_TYPE_STRING;
     struct bzs_slice text = bzs_explain_datum(datum, is_point, buffer);
     bzs_reply_bulk(reply, text.data, text.size);
 }

@@ -38,6 +38,17 @@ struct bzs_query_context {
 /** Finds the index that an argument names. If the user may read all its keys, calls `work`, which replies. */
 void bzs_query_run(struct bzs_call *call, size_t name_at, void (*work)(struct bzs_query_context *context));
 
+/** Runs a step that replies, while no other client can change an index or an alias. */
+void bzs_query_run_alone(struct bzs_call *call,
+                         blitzdb_status (*step)(struct bzs_call *call, const void *user), const void *user);
+
+/** Returns false after an error reply if the client may not create or change this index. */
+bool bzs_query_may_declare(struct bzs_call *call, const blitzdb_index *index);
+
+/** Works like bzs_query_may_declare() for the index that has this name or alias. Returns true if there is
+ * none. */
+bool bzs_query_may_change(struct bzs_call *call, const char *name);
+
 /** Returns false after an error reply if the cluster is sharded. */
 bool bzs_query_has_all_keys(struct bzs_call *call);
 
@@ -89,6 +100,10 @@ const char *bzs_query_name(struct bzs_query_context *context, struct bzs_slice n
 
 /** Parses the query text in argument 2 into `parsed` and `query`. The options must have been read. */
 bool bzs_query_parse(struct bzs_query_context *context);
+
+/** Returns the field that has this name in the index, or else in the hash or as its JSON path, or NULL. Never
+ * replies. */
+const blitzdb_field *bzs_query_field(const struct bzs_query_context *context, struct bzs_slice name);
 
 /** Resolves a name without `@` to the distance column or to a field. The query must have been parsed. */
 bool bzs_query_column(struct bzs_query_context *context, struct bzs_slice name, blitzdb_column *column_out);

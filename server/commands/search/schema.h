@@ -12,12 +12,14 @@
 
 #include "base/slice.h"
 
-/** The options of a field that FT.INFO reports but that have no other effect. */
+/** The options of a field as FT.CREATE received them. FT.INFO reports them even where they have no effect. */
 enum bzs_schema_marks {
     BZS_SCHEMA_SORTABLE = 1,
     BZS_SCHEMA_UNF = 2,
     BZS_SCHEMA_NOSTEM = 4,
     BZS_SCHEMA_INDEXMISSING = 8,
+    /** In the first field: FT.ALTER may add stemmed and approximate fields. The indexes of 0.1.1 lack it. */
+    BZS_SCHEMA_HAS_DEFAULTS = 64,
     BZS_SCHEMA_HNSW = 128,
 };
 
@@ -39,6 +41,19 @@ const char *bzs_schema_kind_name(uint32_t kind);
 
 /** Returns the name of a ::blitzdb_metric, such as "L2". */
 const char *bzs_schema_metric_name(uint32_t metric);
+
+/** A type of the components of a vector. */
+struct bzs_vector_type {
+    const char *name;
+    uint32_t flag; /**< its ::blitzdb_field_flags */
+    uint32_t size;
+};
+
+/** Returns the type with this name, or NULL. */
+const struct bzs_vector_type *bzs_schema_vector_type_named(struct bzs_slice name);
+
+/** Returns the type of a vector field. */
+const struct bzs_vector_type *bzs_schema_vector_type(const blitzdb_field *field);
 
 /** Returns the name of a mark from 1 to ::BZS_SCHEMA_NAMED_MARKS, such as "SORTABLE". */
 const char *bzs_schema_mark_name(uint32_t number);

@@ -11,17 +11,18 @@ enum { DEFAULT_LIMIT = 10 };
 struct label {
     struct bzs_slice name;
     const blitzdb_field *field;
-    /** For a number or point, its field in the hash, because a malformed value leaves the column empty. */
-    const char *source;
+    bool replaces_field; /**< It is shown in place of the hash's field of the same name. */
 };
 
 struct search {
     struct bzs_query_context *context;
-    bool is_keys_only, is_descending;
+    bool is_keys_only, is_descending, has_scores, has_sort_keys;
     const struct bzs_slice *sort_by, *returns; /**< NULL if not given */
     size_t return_count;
+    uint64_t highlighted; /**< a bit for each field of the index */
+    size_t sort_column, score_column;
     blitzdb_search_condition *conditions; /**< the last one parsed, which is the first of the array */
-    blitzdb_column *columns;              /**< the labelled columns, then the sort column */
+    blitzdb_column *columns;              /**< the labelled columns, then the score and the sort column */
     struct label *labels;
     size_t label_count;
     struct bzs_reply rows;
@@ -80,6 +81,50 @@ static bool read_infields(struct bzs_query_context *context) {
     return fields != NULL;
 }
 
+static bool read_highlighted_fields(struct search *search) {
+    struct bzs_query_context *context = search->context;
+    const blitzdb_index *index = context->info->index;
+    const struct bzs_slice *names;
+    size_t count;
+    if (!bzs_query_read_list(context, &names, &count))
+        return false;
+    search->highlighted = count > 0 ? 0 : UINT64_MAX;
+    for (size_t i = 0; i < count; i++) {
+        const blitzdb_field *field = bzs_query_field(context, names[i]);
+        if (field == NULL)
+            return refuse_property(context, names[i]);
+        search->highlighted |= UINT64_C(1) << (field - index->fields);
+    }
+    return true;
+}
+
+static bool read_highlight(struct search *search) {
+    struct bzs_query_context *context = search->context;
+    blitzdb_bytes *tags = context->query.highlight;
+    search->highlighted = UINT64_MAX;
+    tags[0] = bzs_bytes_of_slice(bzs_slice_of("<b>"));
+    tags[1] = bzs_bytes_of_slice(bzs_slice_of("</b>"));
+    for (bool is_fine = true; is_fine;) {
+        if (bzs_query_accept(context, "fields")) {
+            is_fine = read_highlighted_fields(search);
+        } else if (bzs_query_accept(context, "tags")) {
+            const struct bzs_slice *given = bzs_query_read_several(context, 2);
+            is_fine = given != NULL;
+            for (size_t i = 0; is_fine && i < 2; i++)
+                tags[i] = bzs_bytes_of_slice(given[i]);
+        } else {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool accept_switch(struct bzs_query_context *context, const char *word, bool *is_on) {
+    const bool is_there = bzs_query_accept(context, word);
+    *is_on |= is_there;
+    return is_there;
+}
+
 static bool read_option(struct search *search) {
     struct bzs_query_context *context = search->context;
     if (bzs_query_accept(context, "limit"))
@@ -92,10 +137,12 @@ static bool read_option(struct search *search) {
         search->is_descending = !bzs_query_accept(context, "asc") && bzs_query_accept(context, "desc");
         return search->sort_by != NULL;
     }
-    if (bzs_query_accept(context, "nocontent")) {
-        search->is_keys_only = true;
+    if (accept_switch(context, "nocontent", &search->is_keys_only) ||
+        accept_switch(context, "withscores", &search->has_scores) ||
+        accept_switch(context, "withsortkeys", &search->has_sort_keys))
         return true;
-    }
+    if (bzs_query_accept(context, "highlight"))
+        return read_highlight(search);
     if (bzs_query_accept(context, "filter"))
         return read_condition(search, 2);
     if (bzs_query_accept(context, "geofilter"))
@@ -119,25 +166,48 @@ static struct bzs_slice without_at(struct bzs_slice name) {
     return bzs_slice_from(name, name.size > 0 && name.data[0] == '@');
 }
 
-static const char *source_of(const blitzdb_index *index, const blitzdb_column *column) {
-    const blitzdb_field *field = bzs_schema_field(index, bzs_slice_of(column->field));
-    if (field == NULL || index->type != BLITZDB_TYPE_HASH ||
-        (field->kind != BLITZDB_FIELD_NUMBER && field->kind != BLITZDB_FIELD_POINT))
-        return NULL;
-    return field->source != NULL ? field->source : field->name;
+static bool is_highlighted(const struct search *search, const blitzdb_field *field) {
+    return field != NULL && field->kind == BLITZDB_FIELD_TEXT &&
+           (search->highlighted >> (field - search->context->info->index->fields) & 1) != 0;
 }
 
 static bool show(struct search *search, struct bzs_slice name, struct bzs_slice label) {
     const blitzdb_index *index = search->context->info->index;
-    const blitzdb_field *field = bzs_schema_field(index, name);
+    const blitzdb_field *field = bzs_query_field(search->context, name);
     blitzdb_column *column = &search->columns[search->label_count];
     if (!bzs_query_column(search->context, name, column))
         return false;
-    const char *source = source_of(index, column);
-    if (source != NULL)
-        search->context->query.flags |= BLITZDB_QUERY_WHOLE_HASH;
-    if (field != NULL || index->type == BLITZDB_TYPE_HASH || column->kind == BLITZDB_COLUMN_DISTANCE)
-        search->labels[search->label_count++] = (struct label){label, field, source};
+    if (column->kind == BLITZDB_COLUMN_DISTANCE)
+        field = NULL;
+    else if (index->type == BLITZDB_TYPE_JSON && bzs_slice_equals(name, bzs_slice_of("$")))
+        *column = (blitzdb_column){.kind = BLITZDB_COLUMN_VALUE};
+    else if (is_highlighted(search, field))
+        column->kind = BLITZDB_COLUMN_HIGHLIGHT;
+    else if (field == NULL && index->type == BLITZDB_TYPE_STRING) /* A struct has no other fields. */
+        return true;
+    search->labels[search->label_count++] = (struct label){.name = label, .field = field};
+    return true;
+}
+
+static bool show_named(struct search *search, const char *name) {
+    return show(search, bzs_slice_of(name), bzs_slice_of(name));
+}
+
+static bool is_replaced(const struct search *search, struct bzs_slice name) {
+    for (size_t i = 0; i < search->label_count; i++)
+        if (search->labels[i].replaces_field && bzs_slice_equals(search->labels[i].name, name))
+            return true;
+    return false;
+}
+
+/** Shows a highlighted text in place of its field in the hash. */
+static bool show_in_hash(struct search *search, const blitzdb_field *field) {
+    const struct bzs_slice source = bzs_slice_of(field->source != NULL ? field->source : field->name);
+    if (is_replaced(search, source))
+        return true;
+    if (!show(search, bzs_slice_of(field->name), source))
+        return false;
+    search->labels[search->label_count - 1].replaces_field = true;
     return true;
 }
 
@@ -152,22 +222,33 @@ static bool show_returned(struct search *search) {
     return true;
 }
 
+/** Shows the distance and the whole value. As in Redis, a JSON document follows the field that it is sorted
+ * by. */
 static bool show_all(struct search *search) {
     struct bzs_query_context *context = search->context;
     const blitzdb_index *index = context->info->index;
     const char *distance = context->parsed->distance_name;
-    bool is_fine = distance == NULL || show(search, bzs_slice_of(distance), bzs_slice_of(distance));
+    const blitzdb_field *sorted =
+        search->sort_by != NULL ? bzs_query_field(context, without_at(*search->sort_by)) : NULL;
+    bool is_fine = distance == NULL || show_named(search, distance);
     if (index->type == BLITZDB_TYPE_HASH)
         context->query.flags |= BLITZDB_QUERY_WHOLE_HASH;
-    else
-        for (size_t i = 0; is_fine && i < index->field_count; i++)
-            is_fine = show(search, bzs_slice_of(index->fields[i].name), bzs_slice_of(index->fields[i].name));
+    else if (index->type == BLITZDB_TYPE_JSON)
+        is_fine = is_fine &&
+                  (sorted == NULL || is_highlighted(search, sorted) || show_named(search, sorted->name)) &&
+                  show_named(search, "$");
+    for (const blitzdb_field *field = index->fields; is_fine && field < index->fields + index->field_count;
+         field++)
+        if (index->type == BLITZDB_TYPE_STRING || is_highlighted(search, field))
+            is_fine = index->type == BLITZDB_TYPE_HASH ? show_in_hash(search, field)
+                                                       : show_named(search, field->name);
     return is_fine;
 }
 
 static bool add_order(struct search *search, struct bzs_slice name) {
     struct bzs_query_context *context = search->context;
-    blitzdb_column *column = &search->columns[context->query.column_count++];
+    search->sort_column = context->query.column_count++;
+    blitzdb_column *column = &search->columns[search->sort_column];
     if (!bzs_query_column(context, name, column))
         return false;
     column->order = search->is_descending ? -1 : 1;
@@ -177,7 +258,7 @@ static bool add_order(struct search *search, struct bzs_slice name) {
 
 static bool choose_columns(struct search *search) {
     struct bzs_query_context *context = search->context;
-    size_t most = search->return_count + context->info->index->field_count + 2;
+    size_t most = search->return_count + context->info->index->field_count + 5;
     search->columns = bzs_query_alloc(context, most, sizeof(*search->columns));
     search->labels = search->columns != NULL ? bzs_query_alloc(context, most, sizeof(*search->labels)) : NULL;
     if (search->labels == NULL)
@@ -186,57 +267,96 @@ static bool choose_columns(struct search *search) {
         return false;
     context->query.columns = search->columns;
     context->query.column_count = search->label_count;
+    context->query.flags |= BLITZDB_QUERY_RANKED;
+    if (context->options.dialect >= 3 && context->info->index->type == BLITZDB_TYPE_JSON)
+        context->query.flags |= BLITZDB_QUERY_ALL_MATCHES;
+    if (search->has_scores) {
+        search->score_column = context->query.column_count++;
+        search->columns[search->score_column] = (blitzdb_column){.kind = BLITZDB_COLUMN_SCORE};
+    }
     return search->sort_by == NULL || add_order(search, without_at(*search->sort_by));
 }
 
 /* ---- The reply ---- */
 
-/** Returns the value for a label, or NULL if the row has none. */
-static const blitzdb_datum *content_of(const struct search *search, const blitzdb_row *row, size_t label) {
-    const char *source = search->labels[label].source;
-    if (row->columns[label].kind != BLITZDB_DATUM_NONE)
-        return &row->columns[label];
-    for (size_t i = search->context->query.column_count; source != NULL && i < row->column_count; i += 2)
-        if (bzs_slice_equals(bzs_slice_of_bytes(row->columns[i].bytes), bzs_slice_of(source)))
-            return &row->columns[i + 1];
-    return NULL;
+/** Returns true if a column has something to show, which may be the text of a malformed number or point. */
+static bool has_content(const blitzdb_datum *datum) {
+    return datum->kind != BLITZDB_DATUM_NONE || datum->bytes.data != NULL;
 }
 
 static void put_content(struct search *search, const blitzdb_row *row) {
     struct bzs_reply *rows = &search->rows;
-    size_t asked = search->context->query.column_count;
-    size_t end = search->returns != NULL ? asked : row->column_count;
-    size_t pairs = (end - asked) / 2;
+    const size_t hash_start = search->context->query.column_count;
+    size_t pairs = 0;
     for (size_t i = 0; i < search->label_count; i++)
-        pairs += content_of(search, row, i) != NULL;
-    if (rows->protocol == 3)
-        bzs_reply_text(rows, "extra_attributes");
+        pairs += has_content(&row->columns[i]);
+    for (size_t i = hash_start; i < row->column_count; i += 2)
+        pairs += !is_replaced(search, bzs_slice_of_bytes(row->columns[i].bytes));
     bzs_reply_map(rows, pairs);
     for (size_t i = 0; i < search->label_count; i++) {
-        const blitzdb_datum *content = content_of(search, row, i);
-        if (content == NULL)
+        const blitzdb_datum *datum = &row->columns[i];
+        if (!has_content(datum))
             continue;
         bzs_reply_bulk(rows, search->labels[i].name.data, search->labels[i].name.size);
-        bzs_query_reply_datum(search->context, rows, search->labels[i].field, content);
+        if (datum->kind == BLITZDB_DATUM_NONE)
+            bzs_query_reply_datum(search->context, rows, NULL,
+                                  &(blitzdb_datum){BLITZDB_DATUM_BYTES, .bytes = datum->bytes});
+        else
+            bzs_query_reply_datum(search->context, rows, search->labels[i].field, datum);
     }
-    for (size_t i = asked; i < end; i++)
+    for (size_t i = hash_start; i < row->column_count; i += 2) {
+        if (is_replaced(search, bzs_slice_of_bytes(row->columns[i].bytes)))
+            continue;
         bzs_query_reply_datum(search->context, rows, NULL, &row->columns[i]);
+        bzs_query_reply_datum(search->context, rows, NULL, &row->columns[i + 1]);
+    }
+}
+
+/** Writes the value that the row is sorted by, with `#` before a number and `$` before a string. */
+static void put_sort_key(struct search *search, const blitzdb_row *row) {
+    const blitzdb_datum *datum = search->sort_by != NULL ? &row->columns[search->sort_column] : NULL;
+    char buffer[BZS_EXPLAIN_DATUM_SIZE];
+    if (datum == NULL || datum->kind == BLITZDB_DATUM_NONE) {
+        bzs_reply_null(&search->rows);
+        return;
+    }
+    const struct bzs_slice text = bzs_explain_datum(datum, false, buffer);
+    struct bzs_reply key = {0};
+    bzs_reply_raw(&key, datum->kind == BLITZDB_DATUM_BYTES ? "$" : "#", 1);
+    bzs_reply_raw(&key, text.data, text.size);
+    if (key.failed)
+        search->rows.failed = true;
+    else
+        bzs_reply_bulk(&search->rows, key.data, key.size);
+    bzs_reply_deinit(&key);
+}
+
+/** Begins a part of a row, which has a name only in RESP3. Returns `is_shown`. */
+static bool begin_part(struct bzs_reply *rows, bool is_shown, const char *name) {
+    if (is_shown && rows->protocol == 3)
+        bzs_reply_text(rows, name);
+    return is_shown;
+}
+
+static size_t count_parts(const struct search *search) {
+    return 1 + (size_t)search->has_scores + (size_t)search->has_sort_keys + (size_t)!search->is_keys_only;
 }
 
 static int put_row(void *user, const blitzdb_row *row) {
     struct search *search = user;
     struct bzs_reply *rows = &search->rows;
-    if (rows->protocol == 3) {
-        bzs_reply_map(rows, search->is_keys_only ? 2 : 3);
-        bzs_reply_text(rows, "id");
-    }
+    if (rows->protocol == 3)
+        bzs_reply_map(rows, count_parts(search) + 1);
+    begin_part(rows, true, "id");
     bzs_reply_bulk(rows, row->key.data, row->key.size);
-    if (!search->is_keys_only)
+    if (begin_part(rows, search->has_scores, "score"))
+        bzs_reply_double(rows, row->columns[search->score_column].real);
+    if (begin_part(rows, search->has_sort_keys, "sortkey"))
+        put_sort_key(search, row);
+    if (begin_part(rows, !search->is_keys_only, "extra_attributes"))
         put_content(search, row);
-    if (rows->protocol == 3) {
-        bzs_reply_text(rows, "values");
+    if (begin_part(rows, rows->protocol == 3, "values"))
         bzs_reply_array(rows, 0);
-    }
     search->row_count++;
     return bzs_query_is_full(search->context, rows);
 }
@@ -248,8 +368,8 @@ static void search_index(struct bzs_query_context *context) {
     if (read_arguments(&search) && choose_columns(&search) &&
         bzs_query_execute(context, context->query.limit > 0 ? put_row : NULL, &search) &&
         bzs_query_fits(context, &search.rows)) {
-        bool has_pairs = reply->protocol == 2 && !search.is_keys_only;
-        bzs_query_reply_head(reply, search.total, has_pairs ? 2 * search.row_count : search.row_count);
+        bzs_query_reply_head(reply, search.total,
+                             search.row_count * (reply->protocol == 2 ? count_parts(&search) : 1));
         bzs_reply_take(reply, &search.rows);
     }
     context->query.total_out = NULL;
@@ -285,9 +405,12 @@ const struct bzs_command bzs_commands_search[] = {
      .complexity = "O(N) for N keys that have to be looked at",
      .arguments =
          "index query ?nocontent=NOCONTENT ?verbatim=VERBATIM ?nostopwords=NOSTOPWORDS "
+         "?withscores=WITHSCORES ?withsortkeys=WITHSORTKEYS "
          "?*+filter=FILTER{field min:double max:double} "
          "?*+geofilter=GEOFILTER{field longitude:double latitude:double radius:double unit} "
          "?infields=INFIELDS{count:integer *field} ?return=RETURN{count:integer *field} "
+         "?highlight{highlight=HIGHLIGHT ?fields=FIELDS{count:integer *field} ?tags=TAGS{open close}} "
+         "?language:string=LANGUAGE ?scorer:string=SCORER "
          "?sortby=SORTBY{field ?order(asc=ASC desc=DESC)} ?limit=LIMIT{offset:integer count:integer} "
          "?milliseconds:integer=TIMEOUT ?params=PARAMS{count:integer *pair{name value}} "
          "?dialect:integer=DIALECT"},

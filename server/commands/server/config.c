@@ -2,6 +2,8 @@
  * @file
  * @brief CONFIG: settings read, changed, and written to their file.
  */
+#include "commands/server/config.h"
+
 #include <string.h>
 
 #include "acl/user_file.h"
@@ -112,7 +114,7 @@ static void commit_for_group(struct bzs_call *call, struct bzs_config_change *ch
     bzs_reply_simple(call->reply, "OK");
 }
 
-static void run_config_set(struct bzs_call *call) {
+void bzs_config_run_set(struct bzs_call *call) {
     if (call->argc % 2 != 0) {
         bzs_reply_syntax_error(call);
         return;
@@ -210,7 +212,7 @@ static const struct bzs_command config_commands[] = {
      .since = "2.8.0",
      .summary = "Writes the current settings to the configuration file."},
     {.name = "config|set",
-     .handler = run_config_set,
+     .handler = bzs_config_run_set,
      .is_long = is_set_long,
      .arity = -4,
      .flags = SETTINGS,

@@ -30,6 +30,16 @@ static void put_weights(struct bzs_reply *list, const blitzdb_index *index) {
     }
 }
 
+void bzs_index_list_add_alias(void *list, unsigned keyspace, const char *alias, const char *index) {
+    bzs_index_list_add(list, keyspace, &(blitzdb_index){.name = alias, .note = {index, strlen(index) + 1}});
+}
+
+const char *bzs_index_list_alias_of(const struct bzs_listed_index *listed) {
+    const blitzdb_bytes note = listed->index.note;
+    return listed->index.type == 0 && note.size > 0 && memchr(note.data, '\0', note.size) != NULL ? note.data
+                                                                                                  : NULL;
+}
+
 void bzs_index_list_add(struct bzs_reply *list, unsigned keyspace, const blitzdb_index *index) {
     put_number(list, keyspace);
     put_text(list, index->name);

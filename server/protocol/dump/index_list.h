@@ -10,6 +10,9 @@
  *     each prefix:  s bytes
  *     each field:   t name   t source, no bytes for none   n kind   n format   n offset   n size   n flags
  *                   n separator
+ *
+ * An alias follows its index, as an entry of type 0 whose note is the name of that index, with a zero byte at
+ * its end.
  */
 #ifndef BLITZDB_SERVER_INDEX_LIST_H
 #define BLITZDB_SERVER_INDEX_LIST_H
@@ -32,6 +35,12 @@ struct bzs_listed_index {
 
 /** Appends an index to a list. If memory runs out, the list is marked as failed. */
 void bzs_index_list_add(struct bzs_reply *list, unsigned keyspace, const blitzdb_index *index);
+
+/** Appends an alias to the ::bzs_reply `list`. It is a ::blitzdb_alias_fn. */
+void bzs_index_list_add_alias(void *list, unsigned keyspace, const char *alias, const char *index);
+
+/** Returns the name of the index if the entry is an alias, and otherwise NULL. */
+const char *bzs_index_list_alias_of(const struct bzs_listed_index *listed);
 
 /**
  * Decodes the first index of a list and removes it from the slice. Returns false, and leaves the slice alone,

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <blitzdb/index.h>
+#include <blitzdb/alias.h>
 
 #include "backup/index_restore.h"
 #include "base/clock.h"
@@ -138,8 +138,11 @@ static bool list_indexes(struct database_source *self, struct bzx_failure *failu
     blitzdb_status status = BLITZDB_OK;
     for (; status == BLITZDB_OK && self->keyspace < self->end; self->keyspace++) {
         blitzdb *handle = NULL;
-        if (blitzdb_keyspace(self->db, self->keyspace, &handle) == BLITZDB_OK)
-            status = blitzdb_index_describe(handle, NULL, list_index, self);
+        if (blitzdb_keyspace(self->db, self->keyspace, &handle) != BLITZDB_OK)
+            continue;
+        status = blitzdb_index_describe(handle, NULL, list_index, self);
+        if (status == BLITZDB_OK)
+            status = blitzdb_alias_list(handle, bzs_index_list_add_alias, &self->indexes);
     }
     self->keyspace = first;
     self->source.indexes = (struct bzs_slice){self->indexes.data, self->indexes.size};

@@ -127,7 +127,7 @@ static bool put_index(struct bzx_sink *sink, const struct bzs_listed_index *inde
                       struct bzx_failure *failure) {
     struct dump_sink *dump = (struct dump_sink *)sink;
     assert(!dump->has_header);
-    sink->tally->indexes++;
+    sink->tally->indexes += bzs_index_list_alias_of(index) == NULL;
     return bzx_byte_buffer_append(&dump->indexes, index->bytes.data, index->bytes.size) ||
            bzx_fail_memory(failure);
 }

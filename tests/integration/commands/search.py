@@ -55,9 +55,10 @@ QUERIES = [
 ]
 BAD_QUERIES = {
     "Syntax error at offset": ["(fox", "fox)", "()", "fox|", '"fox', "@k:{", "@k:{}", "@n:[1 2 3]", "@n:[a b]", "@n=1", "@t:'x",
-                               "@t:'x)'", "a:b", "*=>[KNN -1 @v $v]", "*=>[KNN 1 @v $v", "*=>[KNN 1 @v $v] x"],
+                               "@t:'x)'", "a:b", "*=>[KNN -1 @v $v]", "*=>[KNN 1 @v $v", "*=>[KNN 1 @v $v] x", "%fox", "%%fox%",
+                               "%%%%fox%%%%", "~", "w'x", "@k:{*}", "fox=>{$weight: -1}", "*=>[KNN 1 @v $v EF_RUNTIME x]"],
     "Unknown field": ["@x:y"], "Expected a": ["@t:{x}", "@k:x", "@k:[1 2]", "*=>[KNN 1 @n $v]"], "No such parameter": ["$x"],
-    "Fuzzy": ["%fox%"], "optional": ["~fox"], "Suffix": ["*ox", "f*x", "w'f?x'", "@k:{*ld}"], "slop": ["(a b)=>{$slop: 1}"],
+    "INDEXEMPTY": ['""', "@t:''", '@k:{""}'], "slop": ["(a b)=>{$slop: 1}"],
     "blob size (1)": ["*=>[KNN 1 @v $two]"], "already exists": ["*=>[KNN 1 @v $v AS n]"],
     "GeoFilter": ["@g:[1 91 1 m]", "@g:[1 1 -1 m]", "@g:[1 1 1 yd]"],
     "too deeply": ["(" * 9999, "-" * 9999, "(x|y " * 40 + ")" * 40], "too large": ["x " * 9999, "x" * (2**20 + 1)],
@@ -65,13 +66,13 @@ BAD_QUERIES = {
 BAD_COMMANDS = {
     CREATE: "Index already exists", "FT.INFO x": "Unknown index name", "FT.SEARCH x *": "Unknown index name",
     "FT.DROPINDEX x": "Unknown index name", "FT.DROPINDEX i x": "Unknown argument `x`", "FT.TAGVALS i t": "Not a tag",
-    "FT.CREATE x ON JSON SCHEMA a TAG": "JSON is not", "FT.CREATE x LANGUAGE german SCHEMA a TAG": "Stemming",
-    "FT.CREATE x SCHEMA a TEXT WEIGHT 5": "WEIGHT", "FT.CREATE x SCHEMA a TEXT PHONETIC dm:en": "PHONETIC is not",
-    "FT.CREATE x SCHEMA a VECTOR FLAT 2 TYPE FLOAT64": "FLOAT64 is not", "FT.CREATE x SCHEMA a VECTOR FLAT 2 DIM 2": "Missing",
+    "FT.CREATE x ON SET SCHEMA a TAG": "`SET`", "FT.CREATE x SCORE 0.5 SCHEMA a TAG": "SCORE other",
+    "FT.CREATE x SCHEMA a TEXT WEIGHT -5": "weight", "FT.CREATE x SCHEMA a TEXT PHONETIC dm:en": "PHONETIC is not",
+    "FT.CREATE x SCHEMA a VECTOR FLAT 2 TYPE INT8": "INT8 is not", "FT.CREATE x SCHEMA a VECTOR FLAT 2 DIM 2": "Missing",
     "FT.CREATE x PREFIX 9 a SCHEMA a TAG": "for PREFIX", "FT.CREATE x PREFIX 1 a": "No schema", "FT.CREATE x SCHEMA a b": "type",
     "FT.CREATE x SCHEMA" + "".join(" f%d TAG" % i for i in range(65)): "limited to 64", "FT.INFO i\0": "zero byte",
-    "FT.ALTER i SCHEMA ADD n TAG": "Duplicate field in schema - n", "FT.SEARCH i * WITHSCORES": "WITHSCORES is not",
-    "FT.SEARCH i * HIGHLIGHT": "HIGHLIGHT is not", "FT.SEARCH i * LIMIT 0 -1": "for LIMIT", "FT.SEARCH i * SORTBY x": "`x`",
+    "FT.ALTER i SCHEMA ADD n TAG": "Duplicate field in schema - n", "FT.SEARCH i * INKEYS 1 x": "INKEYS is not",
+    "FT.SEARCH i * SUMMARIZE": "SUMMARIZE is not", "FT.SEARCH i * LIMIT 0 -1": "for LIMIT", "FT.SEARCH i * SORTBY x": "`x`",
     "FT.SEARCH i * DIALECT 5": "for DIALECT", "FT.SEARCH i * PARAMS 1 a": "for PARAMS", "FT.SEARCH i * FILTER n 1": "for FILTER",
 }
 COUNT = "FT.SEARCH i * LIMIT 0 0"
@@ -349,6 +350,8 @@ def groups(program):
             refuses(follower, line, "ASK 0 " + leader.address)
         answers(follower, "READONLY")
         until(lambda: run(follower, COUNT) == [4], "the follower has the index")
+        until(lambda: run(leader, "FT.ALIASADD alias i") == "OK", "the leader knows the version of every member")
+        until(lambda: run(follower, "FT.SEARCH alias * LIMIT 0 0") == [4], "the follower has the alias")
         cluster = redis.RedisCluster(leader.host, leader.port)
         answers(leader, "CLUSTER HANDOVER")
         same(cluster.ft("i").search("blue").total, 1, "a cluster client follows without a key")

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include <blitzdb/alias.h>
 #include <blitzdb/blitzdb.h>
 
 #include "server_reply.h"
@@ -41,7 +42,7 @@ bool bzx_index_restore_on_server(struct bzx_deployment *deployment, const struct
     if (reply == NULL)
         return false;
     if (reply->type != BZT_ERROR)
-        tally->indexes++;
+        tally->indexes += bzs_index_list_alias_of(listed) == NULL;
     else if (strstr(reply->text, "unknown command") != NULL)
         leave_out(listed, "the target is not BlitzDB 0.1.2 or later", tally);
     else if (strcmp(reply->text, "Index already exists") != 0)
@@ -56,10 +57,12 @@ void bzx_index_restore_in_database(blitzdb *db, const struct bzs_listed_index *l
     blitzdb_error error = {0};
     index.flags = keeps_existing ? 0 : BLITZDB_INDEX_REPLACE;
     blitzdb_status status = blitzdb_keyspace(db, listed->keyspace, &db);
+    const char *target = bzs_index_list_alias_of(listed);
     if (status == BLITZDB_OK)
-        status = blitzdb_index_create(db, &index, &error);
+        status = target != NULL ? blitzdb_alias_set(db, index.name, target, index.flags)
+                                : blitzdb_index_create(db, &index, &error);
     if (status == BLITZDB_OK)
-        tally->indexes++;
+        tally->indexes += bzs_index_list_alias_of(listed) == NULL;
     else if (status != BLITZDB_CONDITION_FAILED)
         leave_out(listed, error.text[0] != '\0' ? error.text : blitzdb_status_text(status), tally);
 }

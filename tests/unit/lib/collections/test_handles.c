@@ -1,5 +1,7 @@
 /* Every call through the handle of a transaction, a batch or a read view does what it does on a database, or
  * says why not. */
+#include <blitzdb/alias.h>
+
 #include "collections/call.h"
 
 #include "handle_fixture.h"
@@ -11,6 +13,10 @@ enum kind {
     NEUTRAL,   /* works through any handle */
     REFUSED,
 };
+
+static void ignore_alias(void *user, unsigned keyspace, const char *alias, const char *index) {
+    (void)user, (void)keyspace, (void)alias, (void)index;
+}
 
 static const struct {
     enum kind kind;

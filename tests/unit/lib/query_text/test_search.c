@@ -140,7 +140,7 @@ Test(search, reports_errors) {
          "Unknown field at offset 5 near town (expected a field of the index)"},
         {"@age:{1}", BLITZDB_INVALID, 6, "Expected a TAG field, but `age` is NUMERIC (at offset 6)"},
         {"$x", BLITZDB_INVALID, 2, "No such parameter `x` (at offset 2)"},
-        {"%helo%", BLITZDB_UNSUPPORTED, 1, "Fuzzy matching is not supported (at offset 1)"},
+        {"x=>{$slop:1}", BLITZDB_UNSUPPORTED, 11, "slop is not supported (at offset 11)"},
     };
     size_t offset;
     options.error_offset_out = &offset;
