@@ -48,7 +48,7 @@ static bool skip_token(struct compiler *compiler, const char *token) {
     return is_there;
 }
 
-static __attribute__((noinline)) bool grow(struct compiler *compiler) {
+static bool grow(struct compiler *compiler) {
     struct bzd_json_path *path = compiler->path;
     size_t size = compiler->capacity * sizeof *compiler->terms;
     struct bzd_json_term *terms = bzd_alloc(path->env, 4 * size);
@@ -62,7 +62,7 @@ static __attribute__((noinline)) bool grow(struct compiler *compiler) {
 }
 
 /** Appends a term without children. The result is valid until the next term is added. */
-static inline struct bzd_json_term *add(struct compiler *compiler, enum bzd_json_term_kind kind) {
+static struct bzd_json_term *add(struct compiler *compiler, enum bzd_json_term_kind kind) {
     if (compiler->path->term_count == compiler->capacity && !grow(compiler))
         return NULL;
     struct bzd_json_term *term = &compiler->terms[compiler->path->term_count++];
@@ -77,8 +77,7 @@ static bool close_term(struct compiler *compiler, uint32_t index) {
     return true;
 }
 
-static inline bool add_text(struct compiler *compiler, enum bzd_json_term_kind kind, const char *text,
-                            size_t size) {
+static bool add_text(struct compiler *compiler, enum bzd_json_term_kind kind, const char *text, size_t size) {
     struct bzd_json_term *term = add(compiler, kind);
     if (term == NULL)
         return false;
@@ -94,7 +93,7 @@ static inline bool is_in_name(char character) {
 }
 
 /** Compiles what follows a dot. */
-static inline bool compile_name(struct compiler *compiler) {
+static bool compile_name(struct compiler *compiler) {
     const char *first = compiler->at, *at = first;
     while (at < compiler->end && is_in_name(*at))
         at++;
@@ -315,7 +314,7 @@ static bool compile_condition(struct compiler *compiler, enum bzd_json_term_kind
 }
 
 /** Compiles what follows an opening bracket. */
-static __attribute__((noinline)) bool compile_bracket(struct compiler *compiler) {
+static bool compile_bracket(struct compiler *compiler) {
     uint32_t index = compiler->path->term_count;
     bool is_compiled;
     peek_token(compiler);
@@ -368,10 +367,8 @@ static bool compile_path(struct compiler *compiler) {
            fail(compiler, "expected . or [; write a name with such characters as [\"name\"]");
 }
 
-blitzdb_status bzd_json_path_init(struct bzd_json_path *path, const blitzdb_env *env, struct bzd_slice text,
-                                  blitzdb_json_error *error_out) {
-    memset(path, 0, offsetof(struct bzd_json_path, inline_terms));
-    path->env = env;
+static __attribute__((noinline)) blitzdb_status compile(struct bzd_json_path *path, struct bzd_slice text,
+                                                        blitzdb_json_error *error_out) {
     const char *first = text.size > 0 ? text.data : "";
     struct compiler compiler = {.path = path,
                                 .at = first,
@@ -396,6 +393,34 @@ blitzdb_status bzd_json_path_init(struct bzd_json_path *path, const blitzdb_env 
                                           .column = offset + 1,
                                           .message = compiler.problem};
     return BLITZDB_INVALID;
+}
+
+/** Compiles the most common paths, such as `$` and `$.a.b`. Returns false for any other path. */
+static bool compile_names(struct bzd_json_path *path, const char *text, size_t size) {
+    if (size == 0 || size > BZD_JSON_PATH_SIZE_MAX || text[0] != '$')
+        return false;
+    uint32_t count = 0;
+    for (size_t at = 1; at < size; count++) {
+        if (text[at] != '.' || count == BZD_JSON_PATH_INLINE_TERMS)
+            return false;
+        const size_t first = ++at;
+        while (at < size && is_in_name(text[at]))
+            at++;
+        if (at == first)
+            return false;
+        path->inline_terms[count] = (struct bzd_json_term){
+            BZD_JSON_TERM_NAME, .span = 1, .size = (uint32_t)(at - first), .text = text + first};
+    }
+    path->step_count = path->term_count = count;
+    path->is_definite = true;
+    return true;
+}
+
+blitzdb_status bzd_json_path_init(struct bzd_json_path *path, const blitzdb_env *env, struct bzd_slice text,
+                                  blitzdb_json_error *error_out) {
+    memset(path, 0, offsetof(struct bzd_json_path, inline_terms));
+    path->env = env;
+    return compile_names(path, text.data, text.size) ? BLITZDB_OK : compile(path, text, error_out);
 }
 
 void bzd_json_path_deinit(struct bzd_json_path *path) {
