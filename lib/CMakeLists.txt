@@ -22,6 +22,7 @@ set(folders
     json
     strings
     waiting
+    text
     vector
     expression
     index

@@ -10,6 +10,7 @@ set(rare
     "^expression/expression|^expression/.*_functions"
     "history"
     "^index/(alias|build|declaration|indexes|unique)"
+    "^query/(highlight|text_term)"
     "^log/(consensus_log|feed|frame|wal_reader|wal_segment|wal_spare|wal_writer)"
     "^memory/arena_drain"
     "^order/"

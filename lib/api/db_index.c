@@ -133,7 +133,8 @@ blitzdb_status blitzdb_index_drop(blitzdb *db, const char *name) {
 static blitzdb_index_info info_of(const struct bzd_index *index) {
     blitzdb_index_info info = {.index = &index->declaration->index,
                                .keys = bzd_pairs_count(index->trees[index->field_count]),
-                               .memory_bytes = index->memory.bytes,
+                               .entries = index->text.posting_count,
+                               .memory_bytes = index->memory.bytes + index->text.memory.bytes,
                                .percent = index->built_shards * 100 / index->all->core->store.shard_count};
     for (unsigned i = 0; i < index->field_count; i++) {
         uint64_t count = bzd_pairs_count(index->trees[i]);

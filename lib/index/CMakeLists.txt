@@ -6,6 +6,7 @@ target_sources(
             field.c
             declaration.c
             alias.c
+            text_index.c
             index.c
             unique.c
             build.c

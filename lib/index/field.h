@@ -30,8 +30,9 @@ struct bzd_field {
     struct bzd_slice source;     /**< the name of the hash field; `data` is NULL for other types */
     struct bzd_json_field *json; /**< NULL unless the field is read from a JSON document */
     struct bzd_heap *heap;
-    uint32_t hash;  /**< the hash of `source` */
-    bool is_sorted; /**< the field has pairs in its tree */
+    uint32_t hash;    /**< the hash of `source` */
+    bool is_sorted;   /**< the field has pairs in its tree */
+    bool is_inverted; /**< the field is a text whose words are in the inverted index (text_index.h) */
 };
 
 /** Makes the field read the hash field `name`, which is borrowed. */

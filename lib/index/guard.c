@@ -70,7 +70,8 @@ static uint64_t fields_within(const struct bzd_index *index, size_t begin, size_
     uint64_t fields = 0;
     for (unsigned i = 0; i < index->field_count; i++) {
         const blitzdb_field *field = &index->fields[i].is;
-        if (index->fields[i].is_sorted && field->offset < end && begin < (size_t)field->offset + field->size)
+        if ((index->fields[i].is_sorted || index->fields[i].is_inverted) && field->offset < end &&
+            begin < (size_t)field->offset + field->size)
             fields |= (uint64_t)1 << i;
     }
     return fields;

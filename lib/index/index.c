@@ -173,6 +173,12 @@ static void change_field(struct bzd_index *index, unsigned field, struct bzd_sli
         change_pair(index, index->field_count, (struct bzd_pair){0, address}, source);
 }
 
+void bzd_index_fail(struct bzd_index *index) {
+    bzd_index_apply_pending(index->all);
+    index->has_failed = true;
+    bzd_index_clear(index, false);
+}
+
 static void update_fields(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
                           const uint8_t *address) {
     for (unsigned i = 0; i < index->field_count; i++) {
@@ -202,10 +208,42 @@ static void replace_pair(struct bzd_index *index, unsigned tree, struct bzd_pair
     change_pair(index, tree, is, is.entry);
 }
 
+/** Changes the pair of a document in the rest tree at once, because the next update may look for it. */
+static bool list_document(struct bzd_index *index, const uint8_t *entry, uint32_t number, bool adds) {
+    const struct bzd_pair_path path = {.pair = {bzd_document_code(entry, number), entry}};
+    return entry == NULL || bzd_pairs_change(&index->trees[index->field_count], &index->memory, &path, adds);
+}
+
+/** Updates the inverted index and the rest tree of an index that has text. */
+static void update_document(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
+                            const uint8_t *address) {
+    struct bzd_text_index *text = &index->text;
+    struct bzd_document_change change = {bzd_documents_next(&text->state.documents),
+                                         {before, after},
+                                         address,
+                                         bzd_index_due_ms(index, after) != BZD_NEVER};
+    const uint8_t *known = before != NULL ? before : address;
+    const bool is_listed =
+        known != NULL && bzd_document_find(index->trees[index->field_count], known, &change.number);
+    if (is_listed ? before == NULL : after == NULL)
+        return;
+    change.versions[0] = before = is_listed ? before : NULL;
+    const uint64_t bytes = index->memory.bytes + text->memory.bytes, postings = text->posting_count;
+    const bool is_done = bzd_text_index_update(text, index->fields, &change) &&
+                         (before == address || (list_document(index, before, change.number, false) &&
+                                                list_document(index, address, change.number, true)));
+    index->changes += 1 + (text->posting_count > postings ? text->posting_count - postings : 0);
+    if (index->memory.bytes + text->memory.bytes != bytes)
+        bzd_observers_count(index->all->lock.store, index->memory.bytes + text->memory.bytes - bytes);
+    if (!is_done)
+        bzd_index_fail(index);
+}
+
 /** Replaces the entries that a partial index leaves out by NULL. A key that is left out stays so while its
  * value is the same, because an entry also changes when it is moved. */
 static void select_members(struct bzd_index *index, const uint8_t **before, const uint8_t **after) {
-    if (*before == NULL || !bzd_index_is_built(index) || bzd_index_lists(index, *before))
+    if (*before == NULL || !bzd_index_is_built(index) ||
+        bzd_index_lists(index, index->trees[index->field_count], *before))
         return;
     if (*after != NULL && bzd_slice_equal(bzd_entry_value(*before), bzd_entry_value(*after)))
         *after = NULL;
@@ -220,7 +258,9 @@ void bzd_index_update(struct bzd_index *index, const uint8_t *before, const uint
     if (after == NULL)
         address = NULL;
     update_fields(index, before, after, address);
-    if (index->key_list_field == rest)
+    if (index->text.state.fields != 0)
+        update_document(index, before, after, address);
+    else if (index->key_list_field == rest)
         replace_pair(index, rest, (struct bzd_pair){0, before}, (struct bzd_pair){0, address});
     replace_pair(index, rest + 1, deadline_of(index, before, before), deadline_of(index, after, address));
 }
@@ -239,6 +279,27 @@ static bool detach_pairs(const struct bzd_index *index, struct bzd_pairs *tree) 
                                  count * sizeof(struct bzd_pair));
 }
 
+static uint64_t free_text_nodes(struct bzd_store *store, uint64_t root) {
+    return (uintptr_t)bzd_text_node_free_piece((struct bzd_text_node *)(uintptr_t)root, store->env);
+}
+
+/** Empties the inverted index. If `may_detach` is set, large trees are queued to be freed later. */
+static void clear_text(struct bzd_text_index *text, struct bzd_store *store, bool may_detach) {
+    struct bzd_text_node *const roots[] = {text->state.postings, text->state.documents.root};
+    uint64_t bytes = text->memory.bytes;
+    bzd_observers_count(store, 0 - bytes);
+    for (unsigned i = 0; i < 2; i++)
+        if (may_detach && roots[i] != NULL && roots[i]->height > 1 &&
+            bzd_flush_detach_tree(store, free_text_nodes, (uintptr_t)roots[i], bytes))
+            bytes = 0;
+        else
+            bzd_text_node_release(roots[i], store->env);
+    bzd_term_counts_clear(&text->counts, true);
+    text->state.postings = NULL;
+    text->state.documents = (struct bzd_documents){0};
+    text->memory.bytes = text->posting_count = 0;
+}
+
 void bzd_index_clear(struct bzd_index *index, bool is_built) {
     struct bzd_store *store = index->all->lock.store;
     for (unsigned i = 0; i < index->field_count + 2; i++) {
@@ -247,6 +308,7 @@ void bzd_index_clear(struct bzd_index *index, bool is_built) {
         index->trees[i] = NULL;
         index->mixed[i] = 0;
     }
+    clear_text(&index->text, store, is_built && index->views == 0);
     bzd_observers_count(store, 0 - index->memory.bytes);
     index->memory.bytes = index->cursor = 0;
     index->built_shards = is_built ? store->shard_count : 0;

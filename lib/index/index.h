@@ -5,7 +5,8 @@
  *
  * Each sorted field has a tree. If there is only one such field, and it has at most one code for each key,
  * its tree also serves as the list of keys; it is then the *key list field*. All other keys are in the *rest*
- * tree. The *deadline* tree holds the entries that can expire.
+ * tree. The *deadline* tree holds the entries that can expire. Texts have no trees of pairs, but share an
+ * inverted index (text_index.h).
  *
  * When a long word is added, it is compared with another word that has the same code. A code therefore stands
  * for a single word unless it is marked as *mixed*, and queries need not read each entry.
@@ -22,6 +23,7 @@
 #include "index/declaration.h"
 #include "index/field.h"
 #include "index/pairs.h"
+#include "index/text_index.h"
 #include "store/observer.h"
 #include "write/core.h"
 
@@ -51,6 +53,7 @@ struct bzd_index {
     bool has_failed;                     /**< an allocation has failed since a builder last checked */
     uint64_t mixed[BZD_INDEX_TREES_MAX]; /**< sets of bzd_code_bit(); only emptying the trees clears them */
     struct bzd_pair_memory memory;
+    struct bzd_text_index text;
     struct bzd_buffer *unsorted; /**< while the database opens, the pairs that each tree will get */
     struct bzd_pairs **trees;
     struct bzd_field fields[];
@@ -123,9 +126,12 @@ static inline bool bzd_index_is_built(const struct bzd_index *index) {
     return index->built_shards == index->all->core->store.shard_count;
 }
 
-/** Returns true if the rest tree has the entry. */
-static inline bool bzd_index_lists(const struct bzd_index *index, const uint8_t *entry) {
-    return bzd_pairs_has(index->trees[index->field_count], (struct bzd_pair){0, entry});
+/** Returns true if the rest tree of an index, or that of one of its views, has the entry. */
+static inline bool bzd_index_lists(const struct bzd_index *index, const struct bzd_pairs *rest,
+                                   const uint8_t *entry) {
+    uint32_t number;
+    return index->text.state.fields != 0 ? bzd_document_find(rest, entry, &number)
+                                         : bzd_pairs_has(rest, (struct bzd_pair){0, entry});
 }
 
 /** Updates the index for a key whose entry changes from `before` to `after`. Both are covered entries or
@@ -137,6 +143,8 @@ void bzd_index_update(struct bzd_index *index, const uint8_t *before, const uint
 void bzd_index_apply_pending(struct bzd_indexes *all);
 /** Adds a pair to one of the trees immediately. */
 void bzd_index_add(struct bzd_index *index, unsigned tree, struct bzd_pair pair);
+/** Empties an index whose update has run out of memory, so that it is rebuilt. */
+void bzd_index_fail(struct bzd_index *index);
 /** Empties the trees. If `is_built` is set, bzd_core_free_detached() may have work to do afterwards. */
 void bzd_index_clear(struct bzd_index *index, bool is_built);
 

@@ -27,7 +27,10 @@ static void init_field(struct bzd_index *index, unsigned number) {
     struct bzd_field *field = &index->fields[number];
     field->is = *given;
     field->heap = &index->all->core->store.heap;
-    field->is_sorted = given->kind != BLITZDB_FIELD_VECTOR && (given->flags & BLITZDB_FIELD_UNSORTED) == 0;
+    const bool is_indexed = (given->flags & BLITZDB_FIELD_UNSORTED) == 0;
+    field->is_inverted = is_indexed && given->kind == BLITZDB_FIELD_TEXT;
+    field->is_sorted = is_indexed && given->kind != BLITZDB_FIELD_VECTOR && !field->is_inverted;
+    index->text.state.fields |= (uint64_t)field->is_inverted << number;
     if (index->declaration->index.type == BLITZDB_TYPE_HASH)
         bzd_field_set_source(field, given->source != NULL ? given->source : given->name);
     index->unique |= (uint64_t)((given->flags & BLITZDB_FIELD_UNIQUE) != 0) << number;
@@ -39,8 +42,8 @@ static unsigned choose_key_list_field(const struct bzd_index *index) {
     unsigned key_list_field = index->field_count, sorted = 0;
     for (unsigned i = 0; i < index->field_count; i++) {
         const struct bzd_field *field = &index->fields[i];
-        sorted += field->is_sorted || field->is.kind == BLITZDB_FIELD_VECTOR;
-        if (field->is_sorted && field->is.kind != BLITZDB_FIELD_TEXT && field->is.separator == 0)
+        sorted += field->is_sorted || field->is_inverted || field->is.kind == BLITZDB_FIELD_VECTOR;
+        if (field->is_sorted && field->is.separator == 0)
             key_list_field = i;
     }
     return sorted == 1 && !index->is_partial && index->declaration->index.type != BLITZDB_TYPE_JSON
@@ -55,6 +58,13 @@ blitzdb_status bzd_indexes_check_language(const struct bzd_core *core, const cha
         return BLITZDB_OK;
     return core->stem != NULL ? core->stem(core->stem_user, language, "a", 1, stem, &size)
                               : BLITZDB_UNSUPPORTED;
+}
+
+static void init_text(struct bzd_text_index *text, const struct bzd_core *core, const char *language) {
+    text->memory.env = &core->env;
+    bzd_term_counts_init(&text->counts, &core->env, core->store.heap.hash_key);
+    if (language != NULL && bzd_indexes_check_language(core, language) != BLITZDB_UNSUPPORTED)
+        text->state.stemmer = (struct bzd_stemmer){core->stem, core->stem_user, language};
 }
 
 struct bzd_index *bzd_indexes_add(struct bzd_core *core, struct bzd_declaration *declaration) {
@@ -74,6 +84,7 @@ struct bzd_index *bzd_indexes_add(struct bzd_core *core, struct bzd_declaration 
     index->trees = (struct bzd_pairs **)(void *)(index->fields + count);
     for (unsigned i = 0; i < count; i++)
         init_field(index, i);
+    init_text(&index->text, core, declaration->index.language);
     index->key_list_field = choose_key_list_field(index);
     core->unique_indexes_made += index->unique != 0;
     struct bzd_index **link = &all->first;

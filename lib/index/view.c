@@ -21,6 +21,9 @@ static void capture(struct bzd_view *view, struct bzd_index *index, const blitzd
     }
     view->keys[0] = index->key_list_field < rest ? index->trees[index->key_list_field] : NULL;
     view->keys[1] = index->trees[rest];
+    view->text = index->text.state;
+    bzd_text_node_retain(view->text.postings);
+    bzd_text_node_retain(view->text.documents.root);
     view->index = index;
     view->retired = view->last_retired = NULL;
     view->tables.first = NULL;
@@ -82,6 +85,8 @@ void bzd_view_close(struct bzd_view *view) {
     bzd_index_lock(all);
     for (unsigned i = 0; i <= index->field_count; i++)
         bzd_pairs_release(view->trees[i], index->memory.env);
+    bzd_text_node_release(view->text.postings, index->memory.env);
+    bzd_text_node_release(view->text.documents.root, index->memory.env);
     index->views--;
     *(view->newer != NULL ? &view->newer->older : &all->newest_view) = view->older;
     if (view->older != NULL) {
@@ -125,7 +130,7 @@ static bool is_known(const struct bzd_index *index, const uint8_t *entry) {
         if (bzd_field_next(key_list_field, &codes))
             return bzd_pairs_has(view->keys[0], (struct bzd_pair){codes.code, entry});
     }
-    return bzd_pairs_has(view->keys[1], (struct bzd_pair){0, entry});
+    return bzd_index_lists(index, view->keys[1], entry);
 }
 
 bool bzd_view_may_read(const struct bzd_indexes *all, const uint8_t *entry) {

@@ -11,6 +11,7 @@
 
 #include "index/field.h"
 #include "index/pairs.h"
+#include "index/text_index.h"
 #include "store/hooks.h"
 
 struct bzd_indexes;
@@ -24,6 +25,7 @@ struct bzd_view {
     const struct bzd_pairs *keys[2]; /**< two trees that together contain every key exactly once */
     struct bzd_pairs *trees[BZD_INDEX_TREES_MAX]; /**< for each field, a pair for each code of each entry */
     uint64_t mixed[BZD_INDEX_TREES_MAX];          /**< a copy of bzd_index::mixed */
+    struct bzd_text_state text;
     /* These members belong to the index module. */
     struct bzd_index *index;
     struct bzd_view *older, *newer;

@@ -87,6 +87,16 @@ uint8_t bzd_words_fold(struct bzd_slice word, size_t index) {
     return (uint8_t)(first == index ? 0xC0 | letter >> 6 : 0x80 | (letter & 0x3F));
 }
 
+struct bzd_slice bzd_words_fold_into(uint8_t *room, size_t capacity, struct bzd_slice word) {
+    const size_t size = word.size < capacity ? word.size : capacity;
+    for (size_t i = 0; i < size; i++) {
+        const unsigned byte = ((const uint8_t *)word.data)[i];
+        room[i] = byte < 0x80 ? (uint8_t)(byte | (unsigned)(byte - 'A' <= 'Z' - 'A') << 5)
+                              : bzd_words_fold(word, i);
+    }
+    return bzd_slice_of(room, size);
+}
+
 int bzd_words_compare(const blitzdb_field *field, struct bzd_slice a, struct bzd_slice b) {
     if (!bzd_words_are_folded(field))
         return bzd_slice_compare(a, b);

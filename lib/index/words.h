@@ -25,6 +25,8 @@ static inline bool bzd_words_are_folded(const blitzdb_field *field) {
 
 /** Returns one byte of the case-folded word. */
 uint8_t bzd_words_fold(struct bzd_slice word, size_t index);
+/** Writes the first `capacity` bytes of the case-folded word to `room`, and returns them. */
+struct bzd_slice bzd_words_fold_into(uint8_t *room, size_t capacity, struct bzd_slice word);
 /** Compares like bzd_slice_compare(), but ignores case if the field does. */
 int bzd_words_compare(const blitzdb_field *field, struct bzd_slice a, struct bzd_slice b);
 

@@ -5,10 +5,15 @@ target_sources(
             datum.c
             distance.c
             key_batch.c
+            word_test.c
+            text_term.c
             planner.c
             plan_filter.c
             lookup_table.c
             index_scan.c
+            hits.c
+            text_search.c
+            highlight.c
             column.c
             top_n.c
             field_distance.c

@@ -28,7 +28,9 @@ bool bzd_column_init(struct bzd_column *column, struct bzd_execution *execution,
         return execution->view.declared->type != BLITZDB_TYPE_HASH ||
                bzd_execution_fail(execution, BLITZDB_INVALID, NULL,
                                   "the column VALUE is for structs; set the flag WHOLE_HASH");
-    if (name == NULL || kind > BLITZDB_COLUMN_TAG)
+    if (kind == BLITZDB_COLUMN_SCORE)
+        return true;
+    if (name == NULL || kind > BLITZDB_COLUMN_HIGHLIGHT)
         return kind == BLITZDB_COLUMN_COUNT ||
                bzd_execution_fail(execution, BLITZDB_INVALID, NULL,
                                   "a column needs a known kind and a field, and nearest a near_field");
@@ -39,7 +41,7 @@ bool bzd_column_init(struct bzd_column *column, struct bzd_execution *execution,
         return bzd_execution_fail(execution, BLITZDB_INVALID, name,
                                   "must be a WORD field of the index, and the only column, to list its tags");
     if (column->field == NULL)
-        column->field = undeclared(execution, name, kind >= BLITZDB_COLUMN_SUM);
+        column->field = undeclared(execution, name, kind >= BLITZDB_COLUMN_SUM && kind <= BLITZDB_COLUMN_AVG);
     if (column->field == NULL)
         return false;
     if (kind == BLITZDB_COLUMN_DISTANCE)
@@ -59,14 +61,21 @@ static void add_sort_key(struct bzd_columns *columns, size_t column, int32_t ord
     columns->sort_keys[at] = (struct bzd_sort_key){column, order, field != NULL ? &field->is : NULL};
 }
 
+/** Returns true if a query is sorted by its scores, provided that no column gives an order. */
+static bool is_ranked(const struct bzd_execution *execution) {
+    return (execution->query.flags & BLITZDB_QUERY_RANKED) != 0 && execution->query.nearest == 0 &&
+           execution->text != NULL && execution->text->root->has_score;
+}
+
 bool bzd_columns_init(struct bzd_columns *columns, struct bzd_execution *execution) {
     const blitzdb_column *given = execution->query.columns;
     columns->count = execution->query.column_count;
-    if (columns->count == 0)
+    if (columns->count == 0 && !is_ranked(execution))
         return true;
-    columns->are_grouped = bzd_column_is_grouped(given->kind);
-    columns->all = bzd_execution_alloc(execution, columns->count, sizeof *columns->all);
-    columns->sort_keys = bzd_execution_alloc(execution, columns->count, 2 * sizeof *columns->sort_keys);
+    const size_t room = columns->count + (columns->count < SIZE_MAX); /* A hidden score may follow. */
+    columns->are_grouped = columns->count > 0 && bzd_column_is_grouped(given->kind);
+    columns->all = bzd_execution_alloc(execution, room, sizeof *columns->all);
+    columns->sort_keys = bzd_execution_alloc(execution, room, 2 * sizeof *columns->sort_keys);
     for (size_t i = 0; i < columns->count; i++) {
         if (execution->status != BLITZDB_OK ||
             !bzd_column_init(&columns->all[i], execution, given[i].kind, given[i].field))
@@ -81,7 +90,12 @@ bool bzd_columns_init(struct bzd_columns *columns, struct bzd_execution *executi
     for (size_t i = 0; i < columns->count; i++)
         if (given[i].kind == BLITZDB_COLUMN_GROUP || given[i].kind == BLITZDB_COLUMN_TAG)
             columns->sort_keys[columns->sort_key_count++] = (struct bzd_sort_key){i, 1, NULL};
-    return true;
+    if (execution->status == BLITZDB_OK && is_ranked(execution) && !columns->are_grouped &&
+        columns->sort_key_count == 0) {
+        columns->all[columns->count].kind = BLITZDB_COLUMN_SCORE;
+        add_sort_key(columns, columns->count, -1);
+    }
+    return execution->status == BLITZDB_OK;
 }
 
 void bzd_column_read(const struct bzd_column *column, const uint8_t *entry, int64_t now_ms,

@@ -6,12 +6,13 @@
 #ifndef BZD_COLUMN_H
 #define BZD_COLUMN_H
 
-#include "query/field_distance.h"
+#include "query/highlight.h"
 
 struct bzd_column {
     uint32_t kind;                            /**< ::blitzdb_column_kind */
     const struct bzd_field *field;            /**< NULL for VALUE, and for a COUNT of all keys */
     const struct bzd_field_distance *measure; /**< set only for a DISTANCE column */
+    struct bzd_highlight highlight;
 };
 
 /** One term of the sort order. */

@@ -13,6 +13,14 @@ static inline struct bzd_slice bzd_datum_bytes(const blitzdb_datum *datum) {
     return bzd_slice_of(datum->bytes.data, datum->bytes.size);
 }
 
+/**
+ * Returns true if a bound is open. A datum with a value but without a kind is a caller's mistake, and is not
+ * treated as open.
+ */
+static inline bool bzd_datum_is_open(const blitzdb_datum *end) {
+    return end->kind == BLITZDB_DATUM_NONE && end->integer == 0 && end->real == 0 && end->bytes.size == 0;
+}
+
 /** Decodes the sort code of a number in a ::blitzdb_number_format. */
 void bzd_datum_of_code(uint32_t format, uint64_t code, blitzdb_datum *datum_out);
 /** Makes a datum of a double. NaN becomes the absent value. */

@@ -5,6 +5,7 @@
 #include "query/index_scan.h"
 #include "query/result.h"
 #include "query/tags.h"
+#include "query/text_search.h"
 #include "write/core.h"
 
 /** The state of the pipeline that turns matching keys into result rows. */
@@ -92,7 +93,8 @@ static bool take_key(struct pipeline *pipeline, struct bzd_pair pair) {
 
 static bool take_keys(void *user, struct bzd_key_batch *batch, uint64_t keys) {
     struct pipeline *pipeline = user;
-    if (!pipeline->must_buffer && pipeline->result.columns.count == 0 &&
+    if (!pipeline->must_buffer &&
+        pipeline->result.columns.count + pipeline->result.columns.sort_key_count == 0 &&
         !bzd_execution_wants_hash(batch->execution))
         return bzd_result_emit_keys(&pipeline->result, batch, keys);
     if (pipeline->counts)
@@ -113,6 +115,8 @@ static void scan_keys(struct pipeline *pipeline) {
     scan->take = take_keys;
     scan->user = pipeline;
     scan->is_short = pipeline->result.end < BZD_KEY_BATCH_MAX / 4;
+    if (first != NULL && first->kind == BLITZDB_COLUMN_SCORE && columns->sort_keys->order < 0)
+        scan->best_count = pipeline->result.end;
     if (pipeline->near.measure != NULL)
         scan_nearest(scan, pipeline->near.measure);
     else if (first != NULL && first->kind == BLITZDB_COLUMN_FIELD &&
@@ -121,6 +125,7 @@ static void scan_keys(struct pipeline *pipeline) {
         bzd_index_scan_in_order(scan, first->field, columns->sort_keys->order < 0);
     else
         bzd_index_scan(scan, NULL);
+    pipeline->total += pipeline->counts ? scan->skipped : 0;
 }
 
 static void return_keys(struct pipeline *pipeline) {
@@ -182,7 +187,9 @@ static void return_tags(struct pipeline *pipeline) {
 
 static void run(struct bzd_execution *execution, blitzdb_row_fn fn, void *user) {
     struct pipeline pipeline = {.scan = {.execution = execution, .root = bzd_plan_create(execution)}};
-    if (pipeline.scan.root == NULL || !bzd_result_init(&pipeline.result, execution, fn, user))
+    if (pipeline.scan.root == NULL ||
+        (pipeline.scan.root->has_text && !bzd_text_search_begin(execution, pipeline.scan.root)) ||
+        !bzd_result_init(&pipeline.result, execution, fn, user))
         return;
     if (execution->query.nearest != 0 &&
         !bzd_column_init(&pipeline.near, execution, BLITZDB_COLUMN_DISTANCE, execution->query.near_field))

@@ -20,6 +20,11 @@ bool bzd_execution_fail(struct bzd_execution *execution, blitzdb_status status, 
     return false;
 }
 
+bool bzd_execution_exhaust(struct bzd_execution *execution) {
+    return bzd_execution_fail(execution, BLITZDB_TOO_LARGE, NULL,
+                              "the query must examine more keys; raise its effort");
+}
+
 void bzd_execution_read_clock(struct bzd_execution *execution) {
     execution->steps = 0;
     if (execution->deadline_ns != 0 &&
@@ -54,7 +59,8 @@ blitzdb_status bzd_execution_begin(struct bzd_execution *execution, const blitzd
     execution->status = BLITZDB_OK;
     execution->deadline_ns =
         query->timeout_ms != 0 ? env->monotonic_ns(env->user) + (uint64_t)query->timeout_ms * 1000000 : 0;
-    execution->steps = 0;
+    execution->steps = execution->postings = 0;
+    execution->text = NULL;
     execution->allowed_words = query->max_memory_bytes != 0 ? query->max_memory_bytes / 8 : UINT64_MAX;
     execution->spare = execution->inline_memory;
     execution->spare_words = BZD_EXECUTION_INLINE_WORDS;

@@ -17,14 +17,19 @@
 
 enum { BZD_EXECUTION_INLINE_WORDS = 512, BZD_STEPS_PER_CLOCK = 256 };
 
+/** Reading this many postings of the inverted index counts as examining one key. */
+enum { BZD_POSTINGS_PER_KEY = 16 };
+
 struct bzd_execution {
     blitzdb_query query;
     const blitzdb_env *env;
     blitzdb_status status;
     uint64_t key_count; /**< the number of keys in the view, including expired ones */
     uint64_t deadline_ns;
-    uint64_t steps;         /**< the units of work since the clock was last read */
-    uint64_t allowed_words; /**< the number of 8-byte words that may still be allocated */
+    uint64_t steps;                    /**< the units of work since the clock was last read */
+    uint64_t allowed_words;            /**< the number of 8-byte words that may still be allocated */
+    uint64_t postings;                 /**< the work of a text search so far, in postings */
+    const struct bzd_text_hooks *text; /**< NULL unless the filter uses the inverted index */
     uint64_t *spare;
     size_t spare_words;
     struct bzd_chunk *chunks;
@@ -57,6 +62,17 @@ static inline bool bzd_execution_step(struct bzd_execution *execution, uint64_t 
     if (execution->steps >= BZD_STEPS_PER_CLOCK)
         bzd_execution_read_clock(execution);
     return execution->status == BLITZDB_OK;
+}
+
+/** Fails the query because its `effort` is used up, and returns false. */
+bool bzd_execution_exhaust(struct bzd_execution *execution);
+
+/** Counts work of a text search against the query's `effort`. Returns false if the query has failed. */
+static inline bool bzd_execution_spend(struct bzd_execution *execution, uint64_t postings) {
+    execution->postings += postings;
+    if (execution->query.effort != 0 && execution->postings / BZD_POSTINGS_PER_KEY > execution->query.effort)
+        return bzd_execution_exhaust(execution);
+    return bzd_execution_step(execution, 1 + postings / BZD_POSTINGS_PER_KEY);
 }
 
 static inline bool bzd_execution_wants_hash(const struct bzd_execution *execution) {

@@ -45,13 +45,12 @@ static uint64_t select_keys(struct bzd_index_scan *scan, const struct span *span
         keys = select_live(batch, keys);
     if (scan->order != NULL)
         keys = bzd_key_batch_having(batch, keys, scan->order) ^ (scan->is_at_absent ? keys : 0);
-    keys = span->test != NULL ? bzd_plan_recheck(span->test, batch, keys)
+    keys = span->test != NULL ? bzd_plan_recheck(scan->root, span->test, batch, keys)
                               : bzd_plan_select(scan->root, batch, keys);
     return scan->seen != NULL ? bzd_lookup_table_add_keys(scan->seen, batch, keys) : keys;
 }
 
-/** Returns the size of the next batch, or 0 if the query's `effort` is used up. */
-static unsigned next_count(const struct bzd_index_scan *scan, uint64_t left) {
+unsigned bzd_index_scan_next_count(const struct bzd_index_scan *scan, uint64_t left) {
     const uint64_t effort = scan->execution->query.effort;
     uint64_t most = scan->is_short ? BZD_KEY_BATCH_MAX / 4 : BZD_KEY_BATCH_MAX;
     if (effort != 0 && effort - scan->examined < most)
@@ -70,13 +69,12 @@ static bool scan_range(struct bzd_index_scan *scan, struct span *span) {
                       : NULL;
     batch.filled = 0;
     for (uint64_t left = span->count; left > 0;) {
-        const unsigned count = next_count(scan, left);
+        const unsigned count = bzd_index_scan_next_count(scan, left);
         if (count == 0)
-            return bzd_execution_fail(execution, BLITZDB_TOO_LARGE, NULL,
-                                      "the query must examine more keys; raise its effort");
+            return bzd_execution_exhaust(execution);
         scan->examined += count;
         left -= count;
-        const unsigned filled = count + (scan->is_short ? 0 : next_count(scan, left));
+        const unsigned filled = count + (scan->is_short ? 0 : bzd_index_scan_next_count(scan, left));
         scan->is_short = false;
         fill(span, scan->is_descending, batch.pairs + batch.filled, filled - batch.filled);
         batch.filled = filled;
@@ -123,7 +121,9 @@ static bool has_all_keys(const struct bzd_execution *execution, const struct bzd
 }
 
 void bzd_index_scan(struct bzd_index_scan *scan, const struct bzd_field *useful) {
-    if (scan->root->cost <= scan->execution->key_count) {
+    if (scan->root->has_text) {
+        scan->execution->text->scan(scan);
+    } else if (scan->root->cost <= scan->execution->key_count) {
         struct bzd_lookup_table seen = {0};
         scan->seen = scan->root->repeats ? &seen : NULL;
         scan_candidates(scan, scan->root);
@@ -140,7 +140,7 @@ void bzd_index_scan(struct bzd_index_scan *scan, const struct bzd_field *useful)
 static __attribute__((noinline)) const struct bzd_plan *test_of(const struct bzd_plan *whole,
                                                                 const struct bzd_field *field) {
     const struct bzd_plan *test = whole->field == field ? whole : NULL;
-    for (size_t i = 0; test == NULL && whole->filter->test == BLITZDB_TEST_AND && i < whole->part_count; i++)
+    for (size_t i = 0; test == NULL && bzd_plan_is_and(whole) && i < whole->part_count; i++)
         test = test_of(&whole->parts[i], field);
     return test;
 }

@@ -15,12 +15,19 @@ struct bzd_index_scan {
     bzd_key_batch_fn take;
     void *user;
     uint64_t examined;
+    /** If this is not 0, a text search may pass on only the keys that can be among this many with the best
+     * scores. */
+    uint64_t best_count;
+    uint64_t skipped; /**< the matches that were left out for that reason */
     const struct bzd_field *order;
     struct bzd_lookup_table *seen;
     bool is_descending;
     bool is_short;     /**< the scan will probably end after a few keys */
     bool is_at_absent; /**< an ordered scan has reached the keys that lack its field */
 };
+
+/** Returns the size of the next batch, or 0 if the query's `effort` is used up. */
+unsigned bzd_index_scan_next_count(const struct bzd_index_scan *scan, uint64_t left);
 
 /** Scans in the cheapest order. If that means a full scan, it prefers the tree of `useful`, which may be
  * NULL. */

@@ -1,6 +1,7 @@
 #include "query/planner.h"
 
 #include "query/datum.h"
+#include "text/word_match.h"
 
 enum {
     DEPTH_MAX = 64,
@@ -58,14 +59,6 @@ static void locate(const struct bzd_execution *execution, struct bzd_plan *test)
     }
 }
 
-/**
- * Returns true if a bound is open. A datum with a value but without a kind is a caller's mistake, and is not
- * treated as open.
- */
-static bool is_open(const blitzdb_datum *end) {
-    return end->kind == BLITZDB_DATUM_NONE && end->integer == 0 && end->real == 0 && end->bytes.size == 0;
-}
-
 static bool bound_number(struct bzd_execution *execution, struct bzd_plan *test) {
     const blitzdb_filter *filter = test->filter;
     const bool is_range = filter->test == BLITZDB_TEST_RANGE;
@@ -74,9 +67,9 @@ static bool bound_number(struct bzd_execution *execution, struct bzd_plan *test)
         const blitzdb_datum *end = is_range && side < 0 ? &filter->upper : &filter->value;
         const uint32_t excluding = side > 0 ? BLITZDB_FILTER_ABOVE : BLITZDB_FILTER_BELOW;
         blitzdb_datum number;
-        if (is_range && is_open(end))
+        if (is_range && bzd_datum_is_open(end))
             continue;
-        if (filter->test == BLITZDB_TEST_PREFIX || !bzd_datum_to_number(end, &number))
+        if (filter->test >= BLITZDB_TEST_PREFIX || !bzd_datum_to_number(end, &number))
             return refuse(execution, test, "is a number; test it by EQUAL or RANGE with data of such a kind");
         has_codes &= bzd_datum_bound(&number, test->field->is.format, side,
                                      is_range && (filter->flags & excluding) != 0,
@@ -88,49 +81,47 @@ static bool bound_number(struct bzd_execution *execution, struct bzd_plan *test)
     return true;
 }
 
-/** Plans a phrase. Its candidates are those of its rarest word. */
-static void bound_phrase(struct bzd_execution *execution, struct bzd_plan *test) {
-    struct bzd_plan one = *test;
-    struct bzd_slice word;
-    size_t count = 0;
-    pass_none(test);
-    for (size_t at = 0; bzd_execution_step(execution, 1) &&
-                        bzd_words_next(&test->field->is, bzd_datum_bytes(&test->filter->value), &at, &word);
-         count++) {
-        one.low = one.high = bzd_code_of_word(test->field, word);
-        locate(execution, &one);
-        if (one.cost <= test->cost)
-            *test = one;
-    }
-    test->is_exact = count == 1 && bzd_code_is_whole_word(test->low);
+/** Looks up a predicate on text in the inverted index. */
+static void find_terms(struct bzd_execution *execution, struct bzd_plan *test) {
+    test->text_fields |= (uint64_t)1 << (test->field - execution->view.fields);
+    test->terms = bzd_terms_create(execution, test->words, test->text_fields);
+    if (test->terms == NULL)
+        return;
+    test->has_text = test->has_score = true;
+    test->cost = test->terms->cost;
+    if (test->cost == 0 ||
+        (test->terms->form_count == 1 && test->terms->forms->fields == execution->view.text.fields &&
+         !test->terms->needs_text && !execution->view.has_expired))
+        test->count = test->cost;
 }
 
-static bool is_word(const blitzdb_datum *datum, bool may_be_open) {
-    if (is_open(datum))
-        return may_be_open;
-    return datum->kind == BLITZDB_DATUM_BYTES && (datum->bytes.data != NULL || datum->bytes.size == 0);
+static void bound_prefix(struct bzd_plan *test, struct bzd_slice prefix) {
+    const uint64_t code = bzd_code_of_word(test->field, prefix);
+    test->low = code & ~(uint64_t)UINT32_MAX;
+    test->high = code | UINT64_MAX >> 8 * (prefix.size < ORDERED_BYTES ? prefix.size : ORDERED_BYTES);
 }
 
 static bool bound_words(struct bzd_execution *execution, struct bzd_plan *test) {
     const blitzdb_filter *filter = test->filter;
-    const bool is_range = filter->test == BLITZDB_TEST_RANGE;
-    if (!is_word(&filter->value, is_range) || (is_range && !is_word(&filter->upper, true)))
-        return refuse(execution, test, "holds words; compare it with data of the kind BYTES");
-    const struct bzd_slice word = bzd_datum_bytes(&filter->value);
-    const uint64_t code = filter->value.kind == BLITZDB_DATUM_BYTES ? bzd_code_of_word(test->field, word) : 0;
-    test->low = code & ~(uint64_t)UINT32_MAX;
-    if (is_range) {
+    test->words = bzd_word_test_create(execution, filter, &test->field->is);
+    if (test->words == NULL)
+        return false;
+    const struct bzd_slice word = test->words->operand;
+    if (test->field->is_inverted) {
+        find_terms(execution, test);
+    } else if (filter->test == BLITZDB_TEST_RANGE) {
+        test->low = bzd_code_of_word(test->field, word) & ~(uint64_t)UINT32_MAX;
         if (filter->upper.kind == BLITZDB_DATUM_BYTES)
             test->high = bzd_code_of_word(test->field, bzd_datum_bytes(&filter->upper)) | UINT32_MAX;
     } else if (filter->test == BLITZDB_TEST_PREFIX) {
-        test->high = code | UINT64_MAX >> 8 * (word.size < ORDERED_BYTES ? word.size : ORDERED_BYTES);
+        bound_prefix(test, word);
         /* A zero byte at the end of the prefix looks like the padding in the code of a shorter word. */
         test->is_exact = word.size - 1 < ORDERED_BYTES && ((const uint8_t *)word.data)[word.size - 1] != 0;
-    } else if (test->field->is.kind == BLITZDB_FIELD_TEXT) {
-        bound_phrase(execution, test);
-    } else {
-        test->low = test->high = code;
-        test->is_exact = bzd_code_is_whole_word(code);
+    } else if (filter->test == BLITZDB_TEST_PATTERN) {
+        bound_prefix(test, bzd_pattern_prefix(word));
+    } else if (filter->test == BLITZDB_TEST_EQUAL) {
+        test->low = test->high = bzd_code_of_word(test->field, word);
+        test->is_exact = bzd_code_is_whole_word(test->low);
     }
     return true;
 }
@@ -221,24 +212,99 @@ static void plan_or(struct bzd_plan *any) {
 
 static void combine(const struct bzd_execution *execution, struct bzd_plan *whole) {
     const uint64_t all = execution->view.has_expired ? BZD_UNKNOWN : execution->key_count;
-    if (whole->filter->test == BLITZDB_TEST_AND) {
+    for (size_t i = 0; i < whole->part_count; i++) {
+        whole->has_text |= whole->parts[i].has_text;
+        whole->has_score |= whole->parts[i].has_score && whole->filter->test != BLITZDB_TEST_NOT;
+    }
+    if (bzd_plan_is_and(whole)) {
         whole->count = all;
         plan_and(whole);
         return;
     }
     plan_or(whole);
-    if (whole->filter->test == BLITZDB_TEST_NOT) {
+    if (whole->filter->test == BLITZDB_TEST_OPTIONAL) {
+        whole->count = all;
+    } else if (whole->filter->test == BLITZDB_TEST_NOT) {
         whole->cost = BZD_UNKNOWN;
         whole->count = all != BZD_UNKNOWN && whole->count != BZD_UNKNOWN ? all - whole->count : BZD_UNKNOWN;
     }
 }
 
+static bool is_predicate(const blitzdb_filter *filter) {
+    return filter->test < BLITZDB_TEST_AND || filter->test == BLITZDB_TEST_FUZZY ||
+           filter->test == BLITZDB_TEST_PATTERN;
+}
+
 static bool is_complete(const blitzdb_filter *filter) {
-    if (filter->test == 0 || filter->test > BLITZDB_TEST_NOT ||
-        filter->flags > (BLITZDB_FILTER_ABOVE | BLITZDB_FILTER_BELOW))
+    if (filter->test == 0 || filter->test > BLITZDB_TEST_WEIGHT ||
+        filter->flags > (BLITZDB_FILTER_ABOVE | BLITZDB_FILTER_BELOW | BLITZDB_FILTER_VERBATIM))
         return false;
-    return filter->test < BLITZDB_TEST_AND ? filter->field != NULL
-                                           : filter->parts != NULL || filter->part_count == 0;
+    return is_predicate(filter) ? filter->field != NULL : filter->parts != NULL || filter->part_count == 0;
+}
+
+static bool is_same_datum(const blitzdb_datum *a, const blitzdb_datum *b) {
+    return a->kind == b->kind && a->integer == b->integer && a->real == b->real &&
+           a->bytes.size == b->bytes.size &&
+           (a->bytes.data == b->bytes.data || (a->bytes.data != NULL && b->bytes.data != NULL &&
+                                               bzd_slice_equal(bzd_datum_bytes(a), bzd_datum_bytes(b))));
+}
+
+/** Finds the parts of an OR, from `first` on, that make the same test on different fields of the inverted
+ * index. They become one term. Returns those fields, a bit each. */
+static uint64_t find_text_fields(const struct bzd_execution *execution, const blitzdb_filter *first,
+                                 const blitzdb_filter *end) {
+    uint64_t fields = 0;
+    for (const blitzdb_filter *part = first;
+         part < end && is_predicate(part) && part->field != NULL && part->test != BLITZDB_TEST_PRESENT;
+         part++) {
+        const struct bzd_field *field = bzd_execution_field(execution, part->field);
+        const uint64_t bit =
+            field != NULL && field->is_inverted ? (uint64_t)1 << (field - execution->view.fields) : 0;
+        if ((bit & ~fields) == 0 || part->test != first->test || part->flags != first->flags ||
+            !is_same_datum(&part->value, &first->value) || !is_same_datum(&part->upper, &first->upper))
+            break;
+        fields |= bit;
+    }
+    return fields;
+}
+
+static const blitzdb_filter everything = {.test = BLITZDB_TEST_AND};
+
+static bool plan_filter(struct bzd_execution *execution, struct bzd_plan *whole, const blitzdb_filter *filter,
+                        unsigned depth);
+
+/** Plans the parts of an operator. OPTIONAL becomes an OR that has one more part, which every key matches. */
+static bool plan_parts(struct bzd_execution *execution, struct bzd_plan *whole, unsigned depth) {
+    const blitzdb_filter *filter = whole->filter;
+    const bool is_optional = filter->test == BLITZDB_TEST_OPTIONAL;
+    whole->parts = bzd_execution_alloc(
+        execution, filter->part_count + (is_optional && filter->part_count < SIZE_MAX), sizeof *whole);
+    if (whole->parts == NULL ||
+        (is_optional && !plan_filter(execution, &whole->parts[whole->part_count++], &everything, depth)))
+        return false;
+    for (size_t i = 0; i < filter->part_count;) {
+        struct bzd_plan *part = &whole->parts[whole->part_count];
+        const uint64_t fields =
+            !bzd_plan_is_and(whole) && execution->view.text.fields != 0
+                ? find_text_fields(execution, filter->parts + i, filter->parts + filter->part_count)
+                : 0;
+        *part = (struct bzd_plan){.parent = whole, .text_fields = fields};
+        if (!plan_filter(execution, part, &filter->parts[i], depth + 1))
+            return false;
+        if (!bzd_plan_is_and(whole) || !narrow(execution, whole, part))
+            whole->part_count++;
+        i += fields != 0 ? (size_t)__builtin_popcountll(fields) : 1;
+    }
+    return true;
+}
+
+static bool read_weight(struct bzd_execution *execution, struct bzd_plan *whole) {
+    blitzdb_datum weight;
+    if (!bzd_datum_to_number(&whole->filter->value, &weight) || weight.real < 0 || weight.real > 1e9)
+        return bzd_execution_fail(execution, BLITZDB_INVALID, NULL,
+                                  "a weight must be a number from 0 to 1e9");
+    whole->weight = (float)weight.real;
+    return true;
 }
 
 /** Validates a filter, and builds its plan in the zeroed node `whole`. */
@@ -252,25 +318,15 @@ static bool plan_filter(struct bzd_execution *execution, struct bzd_plan *whole,
                                   "a filter needs a known test and flags, and its field or its parts");
     whole->filter = filter;
     whole->cost = whole->count = BZD_UNKNOWN;
-    if (filter->test < BLITZDB_TEST_AND) {
+    if (is_predicate(filter))
         plan_test(execution, whole);
-        return bzd_execution_step(execution, 1);
-    }
-    whole->parts = bzd_execution_alloc(execution, filter->part_count, sizeof *whole);
-    for (size_t i = 0; whole->parts != NULL && i < filter->part_count; i++) {
-        struct bzd_plan *part = &whole->parts[whole->part_count];
-        *part = (struct bzd_plan){.parent = whole};
-        if (!plan_filter(execution, part, &filter->parts[i], depth + 1))
-            return false;
-        if (filter->test != BLITZDB_TEST_AND || !narrow(execution, whole, part))
-            whole->part_count++;
-    }
-    combine(execution, whole);
+    else if ((filter->test != BLITZDB_TEST_WEIGHT || read_weight(execution, whole)) &&
+             plan_parts(execution, whole, depth))
+        combine(execution, whole);
     return bzd_execution_step(execution, 1);
 }
 
 const struct bzd_plan *bzd_plan_create(struct bzd_execution *execution) {
-    static const blitzdb_filter everything = {.test = BLITZDB_TEST_AND};
     const blitzdb_filter *filter = execution->query.filter;
     struct bzd_plan *root = bzd_execution_alloc(execution, 1, sizeof *root);
     return root != NULL && plan_filter(execution, root, filter != NULL ? filter : &everything, 1) ? root

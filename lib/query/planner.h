@@ -5,12 +5,13 @@
  *
  * The candidates of a predicate (a *test*) are a range of its field's tree. An AND uses the candidates of its
  * cheapest part, and an OR uses those of all parts. The trees give exact counts by rank, so the planner needs
- * no statistics.
+ * no statistics. A plan that looks for words in the inverted index is evaluated by text_search.h.
  */
 #ifndef BZD_PLANNER_H
 #define BZD_PLANNER_H
 
 #include "query/field_distance.h"
+#include "query/text_term.h"
 
 /** As a cost, this means that no tree helps. As a count, it means that the keys must be examined. */
 #define BZD_UNKNOWN UINT64_MAX
@@ -21,23 +22,46 @@ struct bzd_plan {
     uint64_t cost;  /**< the number of candidates */
     uint64_t count; /**< the number of matching keys */
     bool repeats;   /**< a key may be a candidate more than once */
+    bool has_text;  /**< this plan or one of its parts uses the inverted index */
+    bool has_score; /**< such a part is not negated */
     /* These members describe a predicate. */
     bool is_exact; /**< every candidate matches */
     const struct bzd_field *field;
     const struct bzd_field_distance *measure;
     double radius;
-    uint64_t low, high;        /**< the range of codes that a matching key can have */
-    struct bzd_pair_run first; /**< the run of pairs that begins with the first candidate */
-    /* These members describe AND, OR and NOT. */
+    uint64_t low, high;          /**< the range of codes that a matching key can have */
+    struct bzd_pair_run first;   /**< the run of pairs that begins with the first candidate */
+    struct bzd_word_test *words; /**< set for a predicate on words */
+    struct bzd_term *terms;      /**< set for a predicate on the inverted index */
+    uint64_t text_fields;        /**< the fields of such a predicate, a bit each */
+    /* These members describe the operators. */
+    float weight;
     struct bzd_plan *parts;
     size_t part_count;
     const struct bzd_plan *cheapest;
+    /* A text search changes these members. */
+    uint64_t seeks;        /**< how often a form of the terms was looked up */
+    struct bzd_hit *cache; /**< all matches of the plan, or NULL */
+    size_t cache_count;
 };
+
+struct bzd_index_scan;
+
+/** The functions of text_search.h that stand in for bzd_plan_select() and bzd_index_scan() if a plan has
+ * text. */
+struct bzd_text_hooks {
+    uint64_t (*select)(const struct bzd_plan *plan, struct bzd_key_batch *batch, uint64_t keys);
+    void (*scan)(struct bzd_index_scan *scan);
+    const struct bzd_plan *root;
+};
+
+static inline bool bzd_plan_is_and(const struct bzd_plan *plan) {
+    return plan->filter->test == BLITZDB_TEST_AND || plan->filter->test == BLITZDB_TEST_WEIGHT;
+}
 
 /** Returns true if every key that has this field has exactly one pair for it. */
 static inline bool bzd_has_one_pair(const struct bzd_field *field) {
-    return field->is_sorted && field->is.kind != BLITZDB_FIELD_TEXT &&
-           (field->is.kind != BLITZDB_FIELD_WORD || field->is.separator == 0);
+    return field->is_sorted && (field->is.kind != BLITZDB_FIELD_WORD || field->is.separator == 0);
 }
 
 /** Plans the filter of the query. Returns NULL if the query has failed. */
@@ -45,7 +69,11 @@ const struct bzd_plan *bzd_plan_create(struct bzd_execution *execution);
 
 /** Returns those of `keys` that match the plan. */
 uint64_t bzd_plan_select(const struct bzd_plan *plan, struct bzd_key_batch *batch, uint64_t keys);
-/** Returns those candidates of `test` that match it, and that match the other parts of every AND above it. */
-uint64_t bzd_plan_recheck(const struct bzd_plan *test, struct bzd_key_batch *batch, uint64_t keys);
+/** Does the same by reading the entries, for a plan without text or for a single predicate on text. */
+uint64_t bzd_plan_select_by_entries(const struct bzd_plan *plan, struct bzd_key_batch *batch, uint64_t keys);
+/** Returns those candidates of `test` that match it, and that match the other parts of every AND up to
+ * `root`. */
+uint64_t bzd_plan_recheck(const struct bzd_plan *root, const struct bzd_plan *test,
+                          struct bzd_key_batch *batch, uint64_t keys);
 
 #endif

@@ -1,5 +1,7 @@
 #include "query/result.h"
 
+#include "query/text_search.h"
+
 bool bzd_result_init(struct bzd_result *result, struct bzd_execution *execution, blitzdb_row_fn fn,
                      void *user) {
     const blitzdb_query *query = &execution->query;
@@ -27,6 +29,8 @@ static void read_datum(const struct bzd_result *result, const void *subject, siz
                        blitzdb_datum *datum_out) {
     if (result->grouping != NULL)
         bzd_grouping_read(result->grouping, subject, column, datum_out);
+    else if (result->columns.all[column].kind == BLITZDB_COLUMN_SCORE)
+        *datum_out = blitzdb_datum_real(bzd_text_search_score(result->execution, subject));
     else if (result->columns.all[column].kind == BLITZDB_COLUMN_TAG)
         *datum_out = *(const blitzdb_datum *)subject;
     else
@@ -77,8 +81,14 @@ bool bzd_result_emit(struct bzd_result *result, const void *subject) {
         bzd_entry_decode(subject, &entry);
         row.key = (blitzdb_bytes){entry.key.data, entry.key.size};
     }
-    for (size_t i = 0; i < result->columns.count; i++)
+    for (size_t i = 0; i < result->columns.count; i++) {
+        struct bzd_column *column = &result->columns.all[i];
         read_datum(result, subject, i, &result->data[i]);
+        if (column->kind == BLITZDB_COLUMN_HIGHLIGHT)
+            bzd_highlight(&column->highlight, execution, column->field, &result->data[i]);
+    }
+    if (execution->status != BLITZDB_OK)
+        return false;
     row.columns = result->data;
     if (result->fn(result->user, &row) != 0)
         result->end = 0;

@@ -1,0 +1,66 @@
+/** The table is a radix tree, which grows at its end. */
+#include "text/documents.h"
+
+static struct bzd_text_node *create_node(struct bzd_text_memory *memory, unsigned height) {
+    return bzd_text_node_create(
+        memory, height > 0 ? sizeof(struct bzd_text_branch) : sizeof(struct bzd_document_page), height);
+}
+
+/** Adds a level above the root if the tree has no room for the page. */
+static bool reach(struct bzd_text_node **root, struct bzd_text_memory *memory, uint32_t page) {
+    if (*root != NULL && page >> (*root)->height * BZD_TEXT_NODE_BITS == 0)
+        return true;
+    struct bzd_text_node *above = create_node(memory, *root != NULL ? (*root)->height + 1u : 0);
+    if (above == NULL)
+        return false;
+    if (*root != NULL)
+        bzd_text_node_children(above)[above->count++] = *root;
+    *root = above;
+    return true;
+}
+
+/** Returns a page that may be changed, and creates it if necessary. Returns NULL if there is no memory. */
+static struct bzd_document_page *own_page(struct bzd_text_node **link, struct bzd_text_memory *memory,
+                                          uint32_t page) {
+    if (!reach(link, memory, page))
+        return NULL;
+    while (bzd_text_node_own(memory, link)) {
+        struct bzd_text_node *node = *link;
+        if (node->height == 0)
+            return (struct bzd_document_page *)(void *)node;
+        const unsigned below = node->height - 1u,
+                       slot = (page >> below * BZD_TEXT_NODE_BITS) % BZD_TEXT_NODE_WIDTH;
+        link = bzd_text_node_children(node) + slot;
+        if (slot < node->count)
+            continue;
+        *link = create_node(memory, below);
+        if (*link == NULL)
+            break;
+        node->count++;
+    }
+    return NULL;
+}
+
+bool bzd_documents_set(struct bzd_documents *documents, struct bzd_text_memory *memory, uint32_t number,
+                       const uint8_t *entry, struct bzd_document_stats stats) {
+    const unsigned slot = number % BZD_DOCUMENT_PAGE_SIZE;
+    struct bzd_document_page *page =
+        number < UINT32_MAX ? own_page(&documents->root, memory, number >> BZD_DOCUMENT_PAGE_BITS) : NULL;
+    if (page == NULL)
+        return false;
+    if (page->entries[slot] != NULL)
+        documents->length -= page->slots[slot].stats.length;
+    else if (number == documents->end)
+        documents->end++;
+    else
+        documents->first_free = page->slots[slot].next_free;
+    page->entries[slot] = entry;
+    if (entry != NULL) {
+        page->slots[slot].stats = stats;
+        documents->length += stats.length;
+    } else {
+        page->slots[slot].next_free = documents->first_free;
+        documents->first_free = number + 1;
+    }
+    return true;
+}
