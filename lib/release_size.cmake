@@ -11,6 +11,7 @@ set(rare
     "history"
     "^index/(alias|build|declaration|indexes|unique)"
     "^query/(highlight|text_term)"
+    "^json/(merge|repeats)"
     "^log/(consensus_log|feed|frame|wal_reader|wal_segment|wal_spare|wal_writer)"
     "^memory/arena_drain"
     "^order/"

@@ -97,8 +97,7 @@ typedef int (*blitzdb_json_fn)(void *user, const blitzdb_json_value *value);
 /**
  * @brief Stores a document, replaces the values that a path matches, or adds a member to an object.
  *
- * If the path matches nothing and ends in a name, the member is added to the objects that the rest of the
- * path matches.
+ * If the path consists of single names and indexes, and only its last name is missing, that member is added.
  *
  * @param[in] db,key,key_size the handle and the key.
  * @param[in] path a zero-terminated path. It must be NULL or the root if the key does not exist.
@@ -225,7 +224,8 @@ enum blitzdb_json_operation {
      * which is NULL if the array was empty. `result` is the new length.
      */
     BLITZDB_JSON_POP = 26,
-    BLITZDB_JSON_TRIM = 27, /**< Keeps the elements from `start` to `stop`. `result` is the new length. */
+    BLITZDB_JSON_TRIM = 27,  /**< Keeps the elements from `start` to `stop`. `result` is the new length. */
+    BLITZDB_JSON_POWER = 28, /**< Raises a number to the value, and passes the power like a sum. */
 };
 
 /** The arguments of blitzdb_json_read() and blitzdb_json_update(). @since 0.1.2 */
@@ -325,7 +325,8 @@ typedef struct blitzdb_json_parser {
     uint32_t depth_max;
     /**
      * As many bytes as the text has. A string with escapes is decoded here, at its own offset, and stays
-     * valid. This may be the text itself. It may be NULL if there is no callback or no backslash in the text.
+     * valid. This may be the text itself, but then the line and the column of an error count the decoded line
+     * ends too. It may be NULL if there is no callback or no backslash in the text.
      */
     char *scratch;
 } blitzdb_json_parser;

@@ -1,2 +1,20 @@
-# JSON documents: their bytes, their text, their paths, then the calls of json.h.
-target_sources(blitzdb_internal PRIVATE path_compile.c path_regex.c)
+# JSON documents: their bytes, their text, their paths, their edits, then the calls of json.h.
+target_sources(
+    blitzdb_internal
+    PRIVATE format.c
+            node.c
+            numeral.c
+            escape.c
+            repeats.c
+            parser.c
+            printer.c
+            path_regex.c
+            path_compile.c
+            path.c
+            editor.c
+            merge.c
+            operation.c
+            update.c
+            arguments.c
+            db_json_read.c
+            db_json_write.c)

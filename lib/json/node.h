@@ -15,9 +15,9 @@
 
 /** Where a value is stored. It stays valid while other runs, or later rows of its own run, change. */
 struct bzd_json_address {
-    uint64_t key;    /**< the key of its row */
-    uint32_t skip;   /**< the number of earlier rows with that key */
-    uint32_t offset; /**< the position of the value in the body of the row */
+    uint64_t run, number; /**< the key of its row */
+    uint32_t skip;        /**< the number of earlier rows with that key */
+    uint32_t offset;      /**< the position of the value in the body of the row */
 };
 
 struct bzd_json_node {
@@ -98,6 +98,15 @@ struct bzd_slice bzd_json_piece(const struct bzd_json_node *string, size_t offse
 /** Reads the next children as numbers. It stops at `count`, at the end, or after a child that is no number.
  */
 size_t bzd_json_next_numbers(struct bzd_json_children *children, double numbers_out[], size_t count);
+
+/** Receives a value of a walk. `name` has NULL data unless the value is a member. */
+typedef blitzdb_status (*bzd_json_visit_fn)(void *user, struct bzd_slice name,
+                                            const struct bzd_json_node *node);
+/**
+ * Visits a value and everything in it, in the order of its text, until `visit` returns a status other than
+ * OK. It may return DAMAGED_VALUE.
+ */
+blitzdb_status bzd_json_walk(const struct bzd_json_node *node, bzd_json_visit_fn visit, void *user);
 
 /** Returns true if two values are equal. The order of members does not count, and 1 differs from 1.0. */
 bool bzd_json_equal(const struct bzd_json_node *a, const struct bzd_json_node *b);

@@ -79,7 +79,7 @@ struct bzd_type {
 };
 
 extern const struct bzd_type bzd_type_string, bzd_type_hash, bzd_type_set, bzd_type_sorted_set, bzd_type_list,
-    bzd_type_stream;
+    bzd_type_stream, bzd_type_json;
 
 /** Returns true if users cannot read the elements of a type directly. `type` may be NULL. */
 static inline bool bzd_type_hides_elements(const struct bzd_type *type) {

@@ -1,4 +1,7 @@
-/** A list is a tree whose items are the bytes of its elements, in the order of their indexes. */
+/**
+ * A list is a tree whose items are the bytes of its elements, in the order of their indexes. A JSON document
+ * is stored as a list whose elements users do not see; json/format.h gives them their meaning.
+ */
 #include "types/load.h"
 
 static void decode(struct bzd_slice item, struct bzd_decoded *out) {
@@ -35,4 +38,20 @@ const struct bzd_type bzd_type_list = {
     .decode = decode,
     .apply = apply,
     .load = load_all,
+};
+
+/** A document counts as one value, however many rows it has. */
+static uint64_t length_of_document(const struct bzd_tree *tree) {
+    return tree->root != 0;
+}
+
+const struct bzd_type bzd_type_json = {
+    .name = "ReJSON-RL",
+    .number = BLITZDB_TYPE_JSON,
+    .edits = 1 << BZD_EDIT_PUT | 1 << BZD_EDIT_INSERT | 1 << BZD_EDIT_REPLACE | 1 << BZD_EDIT_CUT,
+    .tree_count = 1,
+    .decode = decode,
+    .apply = apply,
+    .load = load_all,
+    .length = length_of_document,
 };

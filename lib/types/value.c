@@ -4,6 +4,7 @@ static const struct bzd_type *const all_types[] = {
     [BLITZDB_TYPE_STRING] = &bzd_type_string, [BLITZDB_TYPE_HASH] = &bzd_type_hash,
     [BLITZDB_TYPE_SET] = &bzd_type_set,       [BLITZDB_TYPE_SORTED_SET] = &bzd_type_sorted_set,
     [BLITZDB_TYPE_LIST] = &bzd_type_list,     [BLITZDB_TYPE_STREAM] = &bzd_type_stream,
+    [BLITZDB_TYPE_JSON] = &bzd_type_json,
 };
 
 const struct bzd_type *bzd_type_at(unsigned number) {

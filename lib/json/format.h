@@ -1,0 +1,133 @@
+/**
+ * @file
+ * @brief The bytes of a stored JSON document. They are the same in memory, in the log and in snapshots.
+ *
+ * A *packed* value starts with a tag. Sizes count the bytes that follow them, and numbers are little endian.
+ *
+ *     00-7F  a string of 0 to 127 bytes      E0, E1, E2  null, false, true
+ *     80-9F  an array of 0 to 31 bytes       E3, E4, E5  a signed integer of 2, 4 or 8 bytes
+ *     A0-BF  an object of 0 to 31 bytes      E6          an unsigned integer of 8 bytes, at least 2^63
+ *     C0-DF  an integer from 0 to 31         E7, E8      a double, as IEEE 754 of 4 or 8 bytes
+ *
+ *     F0, F1, F2  a string, an array or an object, after a size of 2 bytes
+ *     F4, F5, F6  the same, after a size of 4 bytes
+ *     F8, F9, FA  the same, but its content is in the *run* whose number follows in 6 bytes
+ *
+ * An array holds its elements. An object holds a string and a value for each member. `{"a":[1,true]}` is
+ * A5 01 61 82 C1 E2.
+ *
+ * A document is a list of *rows*, sorted by their keys. A row is two varints, the run and a number, followed
+ * by a body. A value of more than ::BZD_JSON_INLINE_MAX bytes is moved to a run, so a change rewrites one
+ * short row, and no size outside that row changes. Runs are even, and start with an empty row.
+ *
+ *     run      number          body
+ *     0        0               the root; in a small document this is the only row
+ *     r        0               nothing
+ *     r        1               an element of an array; its rank among these rows is its index
+ *     r        2 and above     the name and the value of a member, in the order of the members
+ *     r + 1    hash of a name  the number of that member, as a varint
+ *     r        1 + offset      a piece of a string
+ *
+ * Loading does not check rows, so whatever reads them checks every size.
+ */
+#ifndef BZD_JSON_FORMAT_H
+#define BZD_JSON_FORMAT_H
+
+#include "json/node.h"
+
+enum bzd_json_tag {
+    BZD_JSON_TAG_ARRAY = 0x80,
+    BZD_JSON_TAG_OBJECT = 0xA0,
+    BZD_JSON_TAG_SMALL = 0xC0,
+    BZD_JSON_TAG_NULL = 0xE0,
+    BZD_JSON_TAG_FALSE,
+    BZD_JSON_TAG_TRUE,
+    BZD_JSON_TAG_INT16,
+    BZD_JSON_TAG_INT32,
+    BZD_JSON_TAG_INT64,
+    BZD_JSON_TAG_UINT64,
+    BZD_JSON_TAG_FLOAT,
+    BZD_JSON_TAG_DOUBLE,
+    BZD_JSON_TAG_SIZE16 = 0xF0,
+    BZD_JSON_TAG_SIZE32 = 0xF4,
+    BZD_JSON_TAG_RUN = 0xF8,
+};
+
+enum {
+    BZD_JSON_HEAD_MAX = 5,   /**< a tag with the longest size */
+    BZD_JSON_SCALAR_MAX = 9, /**< the longest value that is neither a string nor a container */
+    BZD_JSON_INLINE_MAX = 3 * 1024,
+    BZD_JSON_PIECE_MAX = 8 * 1024,
+    BZD_JSON_ELEMENT = 1,      /**< the number of the rows of an array */
+    BZD_JSON_FIRST_MEMBER = 2, /**< the lowest number of a member */
+};
+
+/** A decoded row. */
+struct bzd_json_row {
+    uint64_t run, number;
+    struct bzd_slice body;
+};
+
+/** Decodes a row. A damaged one has the largest key and no body. */
+void bzd_json_row_decode(struct bzd_slice item, struct bzd_json_row *row_out);
+/** Returns the number of rows before a key. */
+uint64_t bzd_json_rank(const struct bzd_tree *tree, uint64_t run, uint64_t number);
+/** Reads the row at a rank, and returns true if it exists and belongs to `run`. */
+bool bzd_json_row_at(const struct bzd_tree *tree, uint64_t rank, uint64_t run, struct bzd_json_row *row_out);
+/**
+ * Finds the row of the name index that leads to a member of the object in `run`, and the member's own row.
+ * Returns false if there is no such member.
+ */
+bool bzd_json_find_name(const struct bzd_tree *tree, uint64_t run, struct bzd_slice name,
+                        uint64_t *index_rank_out, struct bzd_json_row *row_out);
+/**
+ * Reads the value of a row, and its name if it is a member. The caller has set the tree, the depth and
+ * `address.skip` of `node`. Returns false if the row is damaged.
+ */
+bool bzd_json_row_value(const struct bzd_json_row *row, struct bzd_slice *name_out,
+                        struct bzd_json_node *node);
+
+/**
+ * Skips the children of a container without a run that end at or before an offset of its content. Returns the
+ * offset of the next child.
+ */
+size_t bzd_json_skip_to(struct bzd_json_children *children, size_t offset);
+
+/** Returns the packed bytes of a value. */
+static inline struct bzd_slice bzd_json_bytes(const struct bzd_json_node *node) {
+    return bzd_slice_of(node->data - node->head_size, (size_t)node->head_size + node->size);
+}
+
+static inline bool bzd_json_has_run(const struct bzd_json_node *node) {
+    return node->kind >= BLITZDB_JSON_STRING && node->run != 0;
+}
+
+/**
+ * Returns a number that exceeds the rows of a document. A traversal that reads this many rows has met a
+ * damaged document that refers to a run twice.
+ */
+static inline uint64_t bzd_json_row_limit(const struct bzd_json_node *node) {
+    return node->tree != NULL ? bzd_tree_count(node->tree->home.heap, node->tree->root) + 1 : 1;
+}
+
+/** Returns the hash of a name in the name index. */
+uint32_t bzd_json_hash(struct bzd_slice name);
+
+/* The next three functions write to memory that has room, and return the end of what they wrote. */
+
+/** Writes the tag and the size of a string, an array or an object. */
+uint8_t *bzd_json_put_head(uint8_t *to, unsigned kind, size_t size);
+/** Writes a null, a boolean or a number, for which it needs only the kind and the value of the node. */
+uint8_t *bzd_json_put_scalar(uint8_t *to, const struct bzd_json_node *node);
+/** Writes the head of a value whose content starts ::BZD_JSON_HEAD_MAX bytes after `at`, and closes the gap.
+ */
+uint8_t *bzd_json_close(uint8_t *at, unsigned kind, const uint8_t *end);
+
+/**
+ * Sorts numbers stably, by their values or with `is_before` if that is not NULL. The array must have room for
+ * twice as many.
+ */
+void bzd_json_sort(uint64_t items[], size_t count,
+                   bool (*is_before)(const void *user, uint64_t a, uint64_t b), const void *user);
+
+#endif

@@ -1,0 +1,16 @@
+/**
+ * @file
+ * @brief Removes repeated names from an object that has just been packed.
+ */
+#ifndef BZD_JSON_REPEATS_H
+#define BZD_JSON_REPEATS_H
+
+#include "json/node.h"
+
+/**
+ * Treats the bytes of a buffer from `begin` on as the `count` members of an object, and keeps the position of
+ * the first and the value of the last member of each name. It may return NO_MEMORY.
+ */
+blitzdb_status bzd_json_drop_repeats(struct bzd_buffer *packed, size_t begin, size_t count);
+
+#endif
