@@ -22,7 +22,6 @@ set(rare
     "^store/(attachment|compact|key_events)"
     "^streams/db_stream_groups"
     "^write/(assignment|core|fast_path|upkeep)")
-list(JOIN rare "|" rare)
 set(compact -fno-align-jumps -fno-align-functions -fno-align-loops -fno-inline-functions -fno-reorder-blocks-and-partition
             -freorder-blocks-algorithm=simple)
 # What is on the stack while a function of the caller sees data. Other frames are described for debuggers only.
@@ -32,7 +31,13 @@ get_target_property(sources blitzdb_internal SOURCES)
 foreach(source IN LISTS sources)
     cmake_path(RELATIVE_PATH source OUTPUT_VARIABLE name)
     set(flags -ffunction-sections) # the linker drops unused ones
-    if(name MATCHES "${rare}")
+    set(is_rare FALSE)
+    foreach(pattern IN LISTS rare) # They cannot be joined, because a CMake expression has at most nine groups.
+        if(name MATCHES "${pattern}")
+            set(is_rare TRUE)
+        endif()
+    endforeach()
+    if(is_rare)
         list(APPEND flags -Os)
     elseif(NOT name MATCHES "${fastest}")
         list(APPEND flags -O2)
