@@ -160,8 +160,9 @@ static void push_part(struct bzd_hits *hits, const void *parts, size_t index, st
 }
 
 static void push_or(struct bzd_hits *hits, const struct bzd_plan *any, struct bzd_candidates among) {
-    const struct bzd_union parts = {push_part, any->parts,
-                                    hits->execution->query.scorer == BLITZDB_SCORER_DISMAX};
+    const bool takes_best =
+        hits->execution->query.scorer == BLITZDB_SCORER_DISMAX && any->filter->test == BLITZDB_TEST_OR;
+    const struct bzd_union parts = {push_part, any->parts, takes_best};
     const size_t first = hits->top;
     bzd_hits_unite(hits, &parts, 0, any->part_count, among);
     if (any->filter->test == BLITZDB_TEST_NOT)
