@@ -21,16 +21,15 @@ static blitzdb_status check_name(struct bzd_core *core, const struct bzd_declara
 }
 
 /** Adds an index that queries do not see yet. The caller has locked every shard. */
-static blitzdb_status add_hidden(const blitzdb *db, const blitzdb_index *given,
-                                 struct bzd_index **index_out) {
+static blitzdb_status add_hidden(const blitzdb *db, const blitzdb_index *given, struct bzd_index **index_out,
+                                 blitzdb_error *error) {
     struct bzd_core *core = db->core;
     struct bzd_declaration *declaration;
     unsigned keyspace = bzd_store_keyspace(&core->store, db->keyspace);
     blitzdb_status status = bzd_declaration_copy(&core->env, given, keyspace, &declaration);
-    if (status != BLITZDB_OK)
-        return status;
-    *index_out = bzd_indexes_add(core, declaration);
-    return *index_out != NULL ? check_name(core, declaration, given->flags) : BLITZDB_NO_MEMORY;
+    if (status == BLITZDB_OK)
+        status = bzd_indexes_add(core, declaration, index_out, error);
+    return status == BLITZDB_OK ? check_name(core, declaration, given->flags) : status;
 }
 
 /** Builds a hidden index. Every shard is locked before and after the call. Outside a section, the locks are
@@ -58,7 +57,7 @@ static blitzdb_status create(const blitzdb *db, const blitzdb_index *given, blit
     blitzdb_status status = bzd_lock_all(db);
     if (status != BLITZDB_OK)
         return status;
-    status = add_hidden(db, given, &index);
+    status = add_hidden(db, given, &index, error);
     if (status == BLITZDB_OK &&
         (given->flags & (BLITZDB_INDEX_BACKGROUND | BLITZDB_INDEX_SKIP_EXISTING)) == 0)
         status = build(db, index, error);

@@ -3,6 +3,7 @@ target_sources(
     blitzdb_internal
     PRIVATE pairs.c
             words.c
+            json_field.c
             field.c
             declaration.c
             alias.c

@@ -9,6 +9,12 @@ void bzd_field_set_source(struct bzd_field *field, const char *name) {
         field->is.format = BLITZDB_NUMBER_FLOATING;
 }
 
+blitzdb_status bzd_field_set_path(struct bzd_field *field, const blitzdb_env *env, blitzdb_error *error) {
+    if (field->is.kind == BLITZDB_FIELD_NUMBER)
+        field->is.format = BLITZDB_NUMBER_FLOATING;
+    return bzd_json_field_create(&field->is, field->heap, env, &field->json, error);
+}
+
 static uint64_t hash_of_folded(const struct bzd_hash_key *key, struct bzd_slice word) {
     uint64_t hash = 0;
     for (size_t at = 0; at < word.size;) {
@@ -41,6 +47,8 @@ struct bzd_slice bzd_field_bytes(const struct bzd_field *field, const uint8_t *e
 
 bool bzd_field_each_value(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms,
                           bzd_field_value_fn fn, void *user) {
+    if (field->json != NULL)
+        return bzd_json_field_each_value(field->json, entry, 0, fn, user);
     const struct bzd_slice bytes = bzd_field_bytes(field, entry, now_ms);
     if (bytes.data != NULL)
         fn(user, bytes);
@@ -48,12 +56,17 @@ bool bzd_field_each_value(const struct bzd_field *field, const uint8_t *entry, i
 }
 
 bool bzd_field_is_unchanged(const struct bzd_field *field, const uint8_t *before, const uint8_t *after) {
+    if (field->json != NULL) {
+        const struct bzd_json_difference difference = bzd_json_field_compare(field->json, before, after);
+        return !difference.removes && !difference.adds;
+    }
     return bzd_field_is_same(bzd_field_stored(field, before), bzd_field_stored(field, after));
 }
 
 const void *bzd_field_vector(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms,
                              void *scratch) {
-    (void)scratch;
+    if (field->json != NULL)
+        return bzd_json_field_vector(field->json, entry, scratch) ? scratch : NULL;
     return bzd_field_bytes(field, entry, now_ms).data;
 }
 
@@ -154,7 +167,7 @@ bool bzd_field_point(const struct bzd_field *field, struct bzd_slice bytes, doub
     static const blitzdb_field parts = {.separator = ','};
     if (bytes.data == NULL)
         return false;
-    if (field->source.data == NULL) {
+    if (field->source.data == NULL && field->json == NULL) {
         memcpy(point_out, bytes.data, 2 * sizeof *point_out);
     } else {
         size_t at = 0;
@@ -183,20 +196,42 @@ bool bzd_field_next(const struct bzd_field *field, struct bzd_codes *codes) {
     return true;
 }
 
-struct bzd_slice bzd_field_word(const struct bzd_field *field, const uint8_t *entry, uint64_t code) {
+/** A search for the word that has a code. */
+struct word_search {
+    const struct bzd_field *field;
+    uint64_t code;
+    size_t searched_bytes;
+    struct bzd_slice word;
+};
+
+static bool search_value(void *user, struct bzd_slice bytes) {
     enum { SEARCHED_MAX = 256 }; /* Longer fields are not searched, because this runs for each word. */
-    struct bzd_codes codes = {.bytes = bzd_field_stored(field, entry)};
-    struct bzd_slice word = {NULL, 0};
+    struct word_search *search = user;
+    const struct bzd_field *field = search->field;
+    const bool is_only_word = search->searched_bytes == 0 && field->is.separator == 0;
+    search->searched_bytes += bytes.size + 1;
+    bool is_known = is_only_word || search->searched_bytes <= SEARCHED_MAX + 1;
+    for (struct bzd_codes codes = {.bytes = bytes}; is_known && bzd_field_next(field, &codes);)
+        if (codes.code == search->code) {
+            is_known =
+                search->word.data == NULL || bzd_words_compare(&field->is, search->word, codes.word) == 0;
+            search->word = codes.word;
+        }
+    if (!is_known)
+        search->word = bzd_slice_of(NULL, 0);
+    return is_known;
+}
+
+struct bzd_slice bzd_field_word(const struct bzd_field *field, const uint8_t *entry, uint64_t code) {
+    struct word_search search = {.field = field, .code = code};
+    if (field->json != NULL)
+        return bzd_json_field_read(field->json, entry, NULL, search_value, &search) ? search.word
+                                                                                    : bzd_slice_of(NULL, 0);
+    const struct bzd_slice bytes = bzd_field_stored(field, entry);
     if (field->is.separator == 0)
-        return codes.bytes;
-    while (codes.bytes.size <= SEARCHED_MAX && bzd_field_next(field, &codes)) {
-        if (codes.code != code)
-            continue;
-        if (word.data != NULL && bzd_words_compare(&field->is, word, codes.word) != 0)
-            return bzd_slice_of(NULL, 0);
-        word = codes.word;
-    }
-    return word;
+        return bytes;
+    (void)search_value(&search, bytes);
+    return search.word;
 }
 
 bool bzd_field_has_word(const struct bzd_field *field, struct bzd_pair pair, struct bzd_slice word) {

@@ -12,6 +12,7 @@
 #ifndef BZD_FIELD_H
 #define BZD_FIELD_H
 
+#include "index/json_field.h"
 #include "index/pairs.h"
 #include "index/words.h"
 #include "types/type_hash.h"
@@ -26,7 +27,8 @@
 enum { BZD_INDEX_TREES_MAX = BLITZDB_INDEX_FIELDS_MAX + 2 };
 
 struct bzd_field {
-    blitzdb_field is; /**< the declaration, except that a number in a hash is ::BLITZDB_NUMBER_FLOATING */
+    blitzdb_field
+        is; /**< the declaration, except that a number outside a struct is ::BLITZDB_NUMBER_FLOATING */
     struct bzd_slice source;     /**< the name of the hash field; `data` is NULL for other types */
     struct bzd_json_field *json; /**< NULL unless the field is read from a JSON document */
     struct bzd_heap *heap;
@@ -35,8 +37,18 @@ struct bzd_field {
     bool is_inverted; /**< the field is a text whose words are in the inverted index (text_index.h) */
 };
 
+/** Returns true if some key may have several values in the field. */
+static inline bool bzd_field_has_several(const struct bzd_field *field) {
+    return field->json != NULL &&
+           (!field->is_sorted || atomic_load_explicit(&field->json->has_several, memory_order_relaxed));
+}
+
 /** Makes the field read the hash field `name`, which is borrowed. */
 void bzd_field_set_source(struct bzd_field *field, const char *name);
+
+/** Makes the field read JSON documents, by the path that its declaration gives. It returns what
+ * bzd_json_field_create() does. The field must not be moved afterwards. */
+blitzdb_status bzd_field_set_path(struct bzd_field *field, const blitzdb_env *env, blitzdb_error *error);
 
 /** Returns the code of a double, which must not be NaN. 0 and -0 have the same code. */
 static inline uint64_t bzd_code_of_real(double number) {
@@ -62,7 +74,7 @@ static inline uint64_t bzd_code_bit(uint64_t code) {
 
 /** Returns the bytes of a field at the time `now_ms`; with 0, nothing counts as expired. `data` is NULL if
  * the field is missing. Words in a struct end before the first zero byte, and a vector always has its
- * declared size. The bytes are not aligned. */
+ * declared size. The bytes are not aligned. The field must not be one of a JSON document. */
 struct bzd_slice bzd_field_bytes(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms);
 /** Computes the code of a number from its bytes. Returns false if they are missing or are not a number. */
 bool bzd_field_number(const struct bzd_field *field, struct bzd_slice bytes, uint64_t *code_out);
@@ -77,9 +89,6 @@ bool bzd_field_point(const struct bzd_field *field, struct bzd_slice bytes, doub
 static inline struct bzd_slice bzd_field_stored(const struct bzd_field *field, const uint8_t *entry) {
     return entry != NULL ? bzd_field_bytes(field, entry, 0) : bzd_slice_of(NULL, 0);
 }
-
-/** Receives one value of a field, which is valid until the function returns. It returns false to stop. */
-typedef bool (*bzd_field_value_fn)(void *user, struct bzd_slice bytes);
 
 /** Passes each value that a field of words has at the time `now_ms` to `fn`. Only a field of a JSON document
  * can have several values. Returns false if memory has run out. */

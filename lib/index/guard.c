@@ -191,8 +191,7 @@ __attribute__((cold)) void bzd_guard_update(struct bzd_indexes *all) {
     for (struct bzd_index **link = &all->first, *index; (index = *link) != NULL;)
         if (is_garbage(index)) {
             *link = index->next;
-            bzd_free(&core->env, index->declaration);
-            bzd_free(&core->env, index);
+            bzd_index_destroy(index);
         } else {
             is_guarded[index->declaration->keyspace] = true;
             has_structs[index->declaration->keyspace] |=

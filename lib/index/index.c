@@ -179,12 +179,49 @@ void bzd_index_fail(struct bzd_index *index) {
     bzd_index_clear(index, false);
 }
 
+/** The arguments of change_field() for each value of a field in a JSON document. */
+struct value_change {
+    struct bzd_index *index;
+    unsigned field;
+    const uint8_t *address, *source;
+};
+
+static bool change_value(void *user, struct bzd_slice bytes) {
+    const struct value_change *change = user;
+    change_field(change->index, change->field, bytes, change->address, change->source);
+    return true;
+}
+
+/** Values that are only appended leave the other pairs alone. After a removal all values are added again,
+ * because one of them may have had the same pair. */
+static void update_json_field(struct bzd_index *index, unsigned number, const uint8_t *before,
+                              const uint8_t *after, const uint8_t *address) {
+    const struct bzd_field *field = &index->fields[number];
+    struct bzd_json_difference difference = {0, before != NULL, after != NULL};
+    bool has_memory = true;
+    if (before == address)
+        difference = bzd_json_field_compare(field->json, before, after);
+    if (difference.removes)
+        has_memory = bzd_json_field_each_value(field->json, before, difference.common, change_value,
+                                               &(struct value_change){index, number, before, NULL});
+    if (after != NULL && (difference.removes || difference.adds))
+        has_memory &=
+            bzd_json_field_each_value(field->json, after, difference.removes ? 0 : difference.common,
+                                      change_value, &(struct value_change){index, number, address, after});
+    if (!has_memory)
+        bzd_index_fail(index);
+}
+
 static void update_fields(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
                           const uint8_t *address) {
     for (unsigned i = 0; i < index->field_count; i++) {
         const struct bzd_field *field = &index->fields[i];
         if (!field->is_sorted)
             continue;
+        if (field->json != NULL) {
+            update_json_field(index, i, before, after, address);
+            continue;
+        }
         struct bzd_slice was = bzd_field_stored(field, before), is = bzd_field_stored(field, after);
         if (before == address && bzd_field_is_same(was, is))
             continue;
@@ -263,6 +300,14 @@ void bzd_index_update(struct bzd_index *index, const uint8_t *before, const uint
     else if (index->key_list_field == rest)
         replace_pair(index, rest, (struct bzd_pair){0, before}, (struct bzd_pair){0, address});
     replace_pair(index, rest + 1, deadline_of(index, before, before), deadline_of(index, after, address));
+}
+
+__attribute__((cold)) void bzd_index_destroy(struct bzd_index *index) {
+    const blitzdb_env *env = index->memory.env;
+    for (unsigned i = 0; i < index->field_count; i++)
+        bzd_json_field_destroy(index->fields[i].json);
+    bzd_free(env, index->declaration);
+    bzd_free(env, index);
 }
 
 static uint64_t free_pairs(struct bzd_store *store, uint64_t root) {

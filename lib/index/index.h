@@ -145,6 +145,8 @@ void bzd_index_apply_pending(struct bzd_indexes *all);
 void bzd_index_add(struct bzd_index *index, unsigned tree, struct bzd_pair pair);
 /** Empties an index whose update has run out of memory, so that it is rebuilt. */
 void bzd_index_fail(struct bzd_index *index);
+/** Frees an index whose trees are empty, and its declaration. */
+void bzd_index_destroy(struct bzd_index *index);
 /** Empties the trees. If `is_built` is set, bzd_core_free_detached() may have work to do afterwards. */
 void bzd_index_clear(struct bzd_index *index, bool is_built);
 

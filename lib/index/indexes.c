@@ -36,6 +36,15 @@ static void init_field(struct bzd_index *index, unsigned number) {
     index->unique |= (uint64_t)((given->flags & BLITZDB_FIELD_UNIQUE) != 0) << number;
 }
 
+/** Compiles the texts of a declaration. */
+static blitzdb_status compile(struct bzd_index *index, blitzdb_error *error) {
+    const bool has_paths = index->declaration->index.type == BLITZDB_TYPE_JSON;
+    blitzdb_status status = BLITZDB_OK;
+    for (unsigned i = 0; has_paths && i < index->field_count && status == BLITZDB_OK; i++)
+        status = bzd_field_set_path(&index->fields[i], index->memory.env, error);
+    return status;
+}
+
 /** Chooses the key list field. Entries are read fastest in the order of their addresses, which is the order
  * of the rest tree. So an index has a key list field only if the rest tree would double its size. */
 static unsigned choose_key_list_field(const struct bzd_index *index) {
@@ -67,14 +76,15 @@ static void init_text(struct bzd_text_index *text, const struct bzd_core *core, 
         text->state.stemmer = (struct bzd_stemmer){core->stem, core->stem_user, language};
 }
 
-struct bzd_index *bzd_indexes_add(struct bzd_core *core, struct bzd_declaration *declaration) {
+blitzdb_status bzd_indexes_add(struct bzd_core *core, struct bzd_declaration *declaration,
+                               struct bzd_index **index_out, blitzdb_error *error) {
     const unsigned count = (unsigned)declaration->index.field_count;
     const size_t arrays = count * sizeof(struct bzd_field) + (count + 2) * sizeof(struct bzd_pairs *);
     struct bzd_indexes *all = core->indexes != NULL ? bzd_indexes_of(core) : create_all(core);
     struct bzd_index *index = all != NULL ? bzd_alloc_zeroed(&core->env, sizeof *index + arrays) : NULL;
     if (index == NULL) {
         bzd_free(&core->env, declaration);
-        return NULL;
+        return BLITZDB_NO_MEMORY;
     }
     index->all = all;
     index->declaration = declaration;
@@ -85,6 +95,11 @@ struct bzd_index *bzd_indexes_add(struct bzd_core *core, struct bzd_declaration 
     for (unsigned i = 0; i < count; i++)
         init_field(index, i);
     init_text(&index->text, core, declaration->index.language);
+    const blitzdb_status status = compile(index, error);
+    if (status != BLITZDB_OK) {
+        bzd_index_destroy(index);
+        return status;
+    }
     index->key_list_field = choose_key_list_field(index);
     core->unique_indexes_made += index->unique != 0;
     struct bzd_index **link = &all->first;
@@ -96,7 +111,8 @@ struct bzd_index *bzd_indexes_add(struct bzd_core *core, struct bzd_declaration 
     *link = index;
     bzd_index_unlock(all);
     bzd_guard_update(all);
-    return index;
+    *index_out = index;
+    return BLITZDB_OK;
 }
 
 static void set_state(struct bzd_index *index, enum bzd_index_state state) {
@@ -140,9 +156,10 @@ static blitzdb_status declare_attached(struct bzd_core *core, const struct bzd_r
         bzd_logger_write(&core->logger, BLITZDB_LOG_WARNING, "index",
                          "there is no stemmer for %.32s, so a word in the index %.64s matches only itself",
                          declaration->index.language, declaration->index.name);
-    struct bzd_index *index = bzd_indexes_add(core, declaration);
-    if (index == NULL)
-        return BLITZDB_NO_MEMORY;
+    struct bzd_index *index;
+    status = bzd_indexes_add(core, declaration, &index, NULL);
+    if (status != BLITZDB_OK)
+        return status;
     set_state(index, BZD_INDEX_DECLARED);
     if (sorts)
         bzd_build_by_sorting(index);

@@ -19,9 +19,11 @@ blitzdb_status bzd_indexes_check_language(const struct bzd_core *core, const cha
 
 /**
  * Adds an index that is hidden from queries until it is declared. The index takes ownership of the
- * declaration. If memory runs out, the function frees the declaration and returns NULL.
+ * declaration, which is freed after a failure. It can return NO_MEMORY, or INVALID or UNSUPPORTED with the
+ * reason why a path or the filter does not compile.
  */
-struct bzd_index *bzd_indexes_add(struct bzd_core *core, struct bzd_declaration *declaration);
+blitzdb_status bzd_indexes_add(struct bzd_core *core, struct bzd_declaration *declaration,
+                               struct bzd_index **index_out, blitzdb_error *error);
 /** Declares a hidden index, which replaces any index of the same name. */
 void bzd_indexes_declare(struct bzd_index *index);
 /** Drops an index. It is freed after its last user has finished. */

@@ -4,6 +4,7 @@ target_sources(
     PRIVATE execution.c
             datum.c
             distance.c
+            json_column.c
             key_batch.c
             word_test.c
             text_term.c

@@ -1,12 +1,15 @@
 #include "query/column.h"
 
+#include <math.h>
 #include <stdlib.h>
 
 #include "query/datum.h"
+#include "query/json_column.h"
 
-/** Describes a hash field that the index does not declare. Returns NULL if the query has failed. */
+/** Describes a hash field or a JSON path that the index does not declare. Returns NULL if the query has
+ * failed. */
 static const struct bzd_field *undeclared(struct bzd_execution *execution, const char *name, bool is_number) {
-    if (execution->view.declared->type != BLITZDB_TYPE_HASH) {
+    if (execution->view.declared->type == BLITZDB_TYPE_STRING) {
         bzd_execution_fail(execution, BLITZDB_INVALID, name,
                            "is not a field of the index; declare it, or ask for the column VALUE");
         return NULL;
@@ -17,6 +20,8 @@ static const struct bzd_field *undeclared(struct bzd_execution *execution, const
     field->is.name = name;
     field->is.kind = is_number ? BLITZDB_FIELD_NUMBER : BLITZDB_FIELD_WORD;
     field->heap = execution->view.heap;
+    if (execution->view.declared->type == BLITZDB_TYPE_JSON)
+        return bzd_json_column_init(execution, field) ? field : NULL;
     bzd_field_set_source(field, name);
     return field;
 }
@@ -24,6 +29,10 @@ static const struct bzd_field *undeclared(struct bzd_execution *execution, const
 bool bzd_column_init(struct bzd_column *column, struct bzd_execution *execution, uint32_t kind,
                      const char *name) {
     column->kind = kind;
+    if (kind == BLITZDB_COLUMN_VALUE && execution->view.declared->type == BLITZDB_TYPE_JSON) {
+        column->field = undeclared(execution, "$", false);
+        return column->field != NULL;
+    }
     if (kind == BLITZDB_COLUMN_VALUE)
         return execution->view.declared->type != BLITZDB_TYPE_HASH ||
                bzd_execution_fail(execution, BLITZDB_INVALID, NULL,
@@ -98,11 +107,30 @@ bool bzd_columns_init(struct bzd_columns *columns, struct bzd_execution *executi
     return execution->status == BLITZDB_OK;
 }
 
-void bzd_column_read(const struct bzd_column *column, const uint8_t *entry, int64_t now_ms,
+static void read_document(const struct bzd_column *column, struct bzd_execution *execution,
+                          const uint8_t *entry, blitzdb_datum *datum_out) {
+    const struct bzd_field *field = column->field;
+    const struct bzd_field_distance *measure = column->measure;
+    if (measure != NULL && field->is.kind == BLITZDB_FIELD_VECTOR)
+        *datum_out = blitzdb_datum_bytes(bzd_field_vector(field, entry, 0, measure->scratch), field->is.size);
+    else
+        bzd_json_column_value(execution, field, entry, datum_out);
+    if (measure != NULL)
+        bzd_datum_of_real(datum_out->bytes.data != NULL
+                              ? bzd_field_distance_of(measure, bzd_datum_bytes(datum_out))
+                              : (double)NAN,
+                          datum_out);
+}
+
+void bzd_column_read(const struct bzd_column *column, struct bzd_execution *execution, const uint8_t *entry,
                      blitzdb_datum *datum_out) {
     const struct bzd_field *field = column->field;
+    if (field != NULL && field->json != NULL) {
+        read_document(column, execution, entry, datum_out);
+        return;
+    }
     const struct bzd_slice bytes =
-        field != NULL ? bzd_field_bytes(field, entry, now_ms) : bzd_entry_value(entry);
+        field != NULL ? bzd_field_bytes(field, entry, execution->view.now_ms) : bzd_entry_value(entry);
     const uint32_t kind = field != NULL ? field->is.kind : 0;
     uint64_t code;
     double point[2];

@@ -9,10 +9,11 @@
 #include "query/highlight.h"
 
 struct bzd_column {
-    uint32_t kind;                            /**< ::blitzdb_column_kind */
-    const struct bzd_field *field;            /**< NULL for VALUE, and for a COUNT of all keys */
+    uint32_t kind;                 /**< ::blitzdb_column_kind */
+    const struct bzd_field *field; /**< NULL for the VALUE of a struct, and for a COUNT of all keys */
     const struct bzd_field_distance *measure; /**< set only for a DISTANCE column */
     struct bzd_highlight highlight;
+    struct bzd_buffer text; /**< the JSON text of the column in the current row */
 };
 
 /** One term of the sort order. */
@@ -44,7 +45,8 @@ bool bzd_columns_init(struct bzd_columns *columns, struct bzd_execution *executi
 bool bzd_column_init(struct bzd_column *column, struct bzd_execution *execution, uint32_t kind,
                      const char *name);
 
-void bzd_column_read(const struct bzd_column *column, const uint8_t *entry, int64_t now_ms,
+/** Reads the value by which a key is sorted and grouped. Its bytes are valid until the query ends. */
+void bzd_column_read(const struct bzd_column *column, struct bzd_execution *execution, const uint8_t *entry,
                      blitzdb_datum *datum_out);
 
 #endif

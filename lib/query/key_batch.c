@@ -1,5 +1,7 @@
 #include "query/key_batch.h"
 
+#include "query/json_column.h"
+
 enum { FIRST_FIELDS_SIZE = 40 };
 
 static void load_roots(struct bzd_key_batch *batch, uint64_t keys) {
@@ -19,7 +21,7 @@ void bzd_key_batch_load(struct bzd_key_batch *batch, uint64_t keys, bool with_fi
     if (!with_fields)
         return;
     batch->loaded |= keys;
-    if (batch->execution->view.declared->type == BLITZDB_TYPE_HASH)
+    if (batch->execution->view.declared->type != BLITZDB_TYPE_STRING)
         load_roots(batch, keys);
 }
 
@@ -52,8 +54,36 @@ static uint64_t read_structs(const struct bzd_key_batch *batch, uint64_t keys, s
     return keys;
 }
 
+/** Reads the first value of each document, into whichever of the two arrays is not NULL. */
+static uint64_t read_documents(struct bzd_key_batch *batch, uint64_t keys, const struct bzd_field *field,
+                               struct bzd_slice *bytes_out, uint64_t *codes_out) {
+    bzd_key_batch_load(batch, keys, true);
+    for (uint64_t left = keys; left != 0;) {
+        const unsigned i = bzd_key_batch_next(&left);
+        blitzdb_datum value;
+        bzd_json_column_value(batch->execution, field, batch->pairs[i].entry, &value);
+        keys ^= (uint64_t)(value.kind == BLITZDB_DATUM_NONE) << i;
+        if (bytes_out != NULL)
+            bytes_out[i] = bzd_slice_of(value.bytes.data, value.bytes.size);
+        else
+            codes_out[i] = bzd_code_of_real(value.real);
+    }
+    return keys;
+}
+
+static uint64_t documents_with_vector(const struct bzd_key_batch *batch, uint64_t keys,
+                                      const struct bzd_field *field) {
+    for (uint64_t left = keys; left != 0;) {
+        const unsigned i = bzd_key_batch_next(&left);
+        keys ^= (uint64_t)!bzd_json_field_vector(field->json, batch->pairs[i].entry, NULL) << i;
+    }
+    return keys;
+}
+
 uint64_t bzd_key_batch_bytes(struct bzd_key_batch *batch, uint64_t keys, const struct bzd_field *field,
                              struct bzd_slice bytes_out[]) {
+    if (field->json != NULL)
+        return read_documents(batch, keys, field, bytes_out, NULL);
     bzd_key_batch_load(batch, keys, true);
     batch->started |= batch->filled > BZD_KEY_BATCH_MAX ? keys : 0;
     return field->source.data != NULL ? read_hashes(batch, keys, field, bytes_out)
@@ -64,7 +94,10 @@ uint64_t bzd_key_batch_numbers(struct bzd_key_batch *batch, uint64_t keys, const
                                uint64_t codes_out[]) {
     struct bzd_slice bytes[BZD_KEY_BATCH_MAX];
     if (field != batch->coded)
-        return bzd_field_numbers(field, bytes, bzd_key_batch_bytes(batch, keys, field, bytes), codes_out);
+        return field->json != NULL
+                   ? read_documents(batch, keys, field, NULL, codes_out)
+                   : bzd_field_numbers(field, bytes, bzd_key_batch_bytes(batch, keys, field, bytes),
+                                       codes_out);
     for (uint64_t left = keys; left != 0;) {
         unsigned i = bzd_key_batch_next(&left);
         codes_out[i] = batch->pairs[i].code;
@@ -80,6 +113,8 @@ uint64_t bzd_key_batch_having(struct bzd_key_batch *batch, uint64_t keys, const 
         return keys;
     if (field->is.kind == BLITZDB_FIELD_NUMBER)
         return bzd_key_batch_numbers(batch, keys, field, codes);
+    if (field->json != NULL && field->is.kind == BLITZDB_FIELD_VECTOR)
+        return documents_with_vector(batch, keys, field);
     uint64_t having = bzd_key_batch_bytes(batch, keys, field, bytes);
     for (uint64_t left = having; field->is.kind == BLITZDB_FIELD_POINT && left != 0;) {
         unsigned i = bzd_key_batch_next(&left);

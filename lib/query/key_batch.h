@@ -19,7 +19,7 @@ struct bzd_key_batch {
     uint64_t loaded;
     uint64_t started; /**< the keys that were already prefetched with the previous batch */
     unsigned filled;  /**< the number of pairs, including those of the next batch, which follow */
-    const struct bzd_page *roots[BZD_KEY_BATCH_MAX]; /**< the root pages of the hashes in `loaded` */
+    const struct bzd_page *roots[BZD_KEY_BATCH_MAX]; /**< the root pages of the collections in `loaded` */
     struct bzd_pair pairs[2 * BZD_KEY_BATCH_MAX];
 };
 
@@ -53,7 +53,8 @@ static inline __attribute__((always_inline)) void bzd_key_batch_prefetch(const s
  * fields. */
 void bzd_key_batch_load(struct bzd_key_batch *batch, uint64_t keys, bool with_fields);
 
-/* These two functions read a field of `keys`, and return the keys that have the field. */
+/* These two functions read a field of `keys`, and return the keys that have the field. They read the first
+ * value of a JSON document. */
 uint64_t bzd_key_batch_bytes(struct bzd_key_batch *batch, uint64_t keys, const struct bzd_field *field,
                              struct bzd_slice bytes_out[]);
 uint64_t bzd_key_batch_numbers(struct bzd_key_batch *batch, uint64_t keys, const struct bzd_field *field,

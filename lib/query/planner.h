@@ -61,7 +61,8 @@ static inline bool bzd_plan_is_and(const struct bzd_plan *plan) {
 
 /** Returns true if every key that has this field has exactly one pair for it. */
 static inline bool bzd_has_one_pair(const struct bzd_field *field) {
-    return field->is_sorted && (field->is.kind != BLITZDB_FIELD_WORD || field->is.separator == 0);
+    return field->is_sorted && (field->is.kind != BLITZDB_FIELD_WORD || field->is.separator == 0) &&
+           !bzd_field_has_several(field);
 }
 
 /** Plans the filter of the query. Returns NULL if the query has failed. */

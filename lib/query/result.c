@@ -1,5 +1,6 @@
 #include "query/result.h"
 
+#include "query/json_column.h"
 #include "query/text_search.h"
 
 bool bzd_result_init(struct bzd_result *result, struct bzd_execution *execution, blitzdb_row_fn fn,
@@ -13,8 +14,9 @@ bool bzd_result_init(struct bzd_result *result, struct bzd_execution *execution,
         return false;
     if (bzd_execution_wants_hash(execution) &&
         (columns->are_grouped || execution->view.declared->type != BLITZDB_TYPE_HASH))
-        return bzd_execution_fail(execution, BLITZDB_INVALID, NULL,
-                                  "the flag WHOLE_HASH is not for structs or groups; name columns");
+        return bzd_execution_fail(
+            execution, BLITZDB_INVALID, NULL,
+            "the flag WHOLE_HASH is not for structs, documents or groups; name columns");
     if (fn != NULL &&
         (query->limit == 0 || __builtin_add_overflow(query->offset, query->limit, &result->end)))
         result->end = UINT64_MAX;
@@ -34,7 +36,19 @@ static void read_datum(const struct bzd_result *result, const void *subject, siz
     else if (result->columns.all[column].kind == BLITZDB_COLUMN_TAG)
         *datum_out = *(const blitzdb_datum *)subject;
     else
-        bzd_column_read(&result->columns.all[column], subject, result->execution->view.now_ms, datum_out);
+        bzd_column_read(&result->columns.all[column], result->execution, subject, datum_out);
+}
+
+/** Reads a column of the row that is emitted. */
+static void show_datum(struct bzd_result *result, const void *subject, size_t index) {
+    struct bzd_column *column = &result->columns.all[index];
+    if (result->execution->view.declared->type == BLITZDB_TYPE_JSON && column->kind <= BLITZDB_COLUMN_VALUE)
+        bzd_json_column_show(result->execution, column->field, subject, column->kind == BLITZDB_COLUMN_VALUE,
+                             &column->text, &result->data[index]);
+    else
+        read_datum(result, subject, index, &result->data[index]);
+    if (column->kind == BLITZDB_COLUMN_HIGHLIGHT)
+        bzd_highlight(&column->highlight, result->execution, column->field, &result->data[index]);
 }
 
 static bool reserve(struct bzd_result *result, size_t count) {
@@ -81,12 +95,8 @@ bool bzd_result_emit(struct bzd_result *result, const void *subject) {
         bzd_entry_decode(subject, &entry);
         row.key = (blitzdb_bytes){entry.key.data, entry.key.size};
     }
-    for (size_t i = 0; i < result->columns.count; i++) {
-        struct bzd_column *column = &result->columns.all[i];
-        read_datum(result, subject, i, &result->data[i]);
-        if (column->kind == BLITZDB_COLUMN_HIGHLIGHT)
-            bzd_highlight(&column->highlight, execution, column->field, &result->data[i]);
-    }
+    for (size_t i = 0; i < result->columns.count; i++)
+        show_datum(result, subject, i);
     if (execution->status != BLITZDB_OK)
         return false;
     row.columns = result->data;

@@ -24,28 +24,38 @@ static void add_word(struct bzd_tags *tags, struct bzd_slice word, uint64_t code
         return;
     const uint64_t hash = hash_of(tags, code);
     struct bzd_lookup_slot *slot = find_slot(tags, hash, &word);
-    const size_t folded_size = bzd_words_are_folded(&tags->field->is) ? word.size : 0;
+    const bool folds = bzd_words_are_folded(&tags->field->is);
+    const size_t copied_size = folds || tags->field->json != NULL ? word.size : 0;
     blitzdb_datum *tag =
-        slot->hash == 0 ? bzd_execution_alloc(tags->execution, 1, sizeof *tag + folded_size) : NULL;
+        slot->hash == 0 ? bzd_execution_alloc(tags->execution, 1, sizeof *tag + copied_size) : NULL;
     if (tag == NULL)
         return;
-    uint8_t *folded = (uint8_t *)(tag + 1);
-    for (size_t i = 0; i < folded_size; i++)
-        folded[i] = bzd_words_fold(word, i);
-    *tag = blitzdb_datum_bytes(folded_size > 0 ? folded : word.data, word.size);
+    uint8_t *copy = (uint8_t *)(tag + 1);
+    for (size_t i = 0; i < copied_size; i++)
+        copy[i] = folds ? bzd_words_fold(word, i) : ((const uint8_t *)word.data)[i];
+    *tag = blitzdb_datum_bytes(copied_size > 0 ? copy : word.data, word.size);
     *slot = (struct bzd_lookup_slot){hash, tag};
     tags->table.count++;
 }
 
-static void add_words(struct bzd_tags *tags, struct bzd_slice bytes) {
+static bool add_words(void *user, struct bzd_slice bytes) {
+    struct bzd_tags *tags = user;
     struct bzd_codes codes = {.bytes = bytes};
     while (bzd_execution_step(tags->execution, 1) && bzd_field_next(tags->field, &codes))
         add_word(tags, codes.word, codes.code);
+    return tags->execution->status == BLITZDB_OK;
+}
+
+static void add_entry(struct bzd_tags *tags, const uint8_t *entry) {
+    if (!bzd_field_each_value(tags->field, entry, 0, add_words, tags))
+        bzd_execution_fail(tags->execution, BLITZDB_NO_MEMORY, tags->field->is.name, "could not be read");
 }
 
 bool bzd_tags_take(void *user, struct bzd_key_batch *batch, uint64_t keys) {
     struct bzd_tags *tags = user;
     struct bzd_slice bytes[BZD_KEY_BATCH_MAX];
+    while (tags->field->json != NULL && keys != 0)
+        add_entry(tags, batch->pairs[bzd_key_batch_next(&keys)].entry);
     for (keys = bzd_key_batch_bytes(batch, keys, tags->field, bytes); keys != 0;)
         add_words(tags, bytes[bzd_key_batch_next(&keys)]);
     return tags->execution->status == BLITZDB_OK;
@@ -74,7 +84,7 @@ bool bzd_tags_take_from_tree(struct bzd_tags *tags) {
             if (++examined > execution->query.effort && execution->query.effort != 0)
                 bzd_execution_fail(execution, BLITZDB_TOO_LARGE, NULL,
                                    "the query must examine more keys than its effort allows");
-            add_words(tags, bzd_field_stored(tags->field, pair.entry));
+            add_entry(tags, pair.entry);
         }
         if (pair.code == UINT64_MAX)
             break;

@@ -1,0 +1,258 @@
+#include "index/json_field.h"
+
+#include "base/alloc.h"
+#include "base/error.h"
+#include "vector/component.h"
+#include "json/format.h"
+
+void bzd_json_document_init(struct bzd_json_document *document, struct bzd_heap *heap, const uint8_t *entry) {
+    struct bzd_entry parts;
+    bzd_entry_decode_general(entry, &parts);
+    bzd_value_of_entry(&document->value, (struct bzd_home){.heap = heap}, &parts);
+    bzd_json_root(document->value.trees, &document->root);
+}
+
+static blitzdb_status compile_path(struct bzd_json_field *field, blitzdb_error *error) {
+    const blitzdb_field *declared = field->declared;
+    const char *text = declared->source != NULL ? declared->source : declared->name;
+    blitzdb_json_error problem;
+    const blitzdb_status status =
+        bzd_json_path_init(&field->path, field->env, bzd_slice_of(text, strlen(text)), &problem);
+    if (status == BLITZDB_INVALID)
+        return bzd_error_set(error, status, 0, "invalid JSON path '%.64s': %s at offset %zu", text,
+                             problem.message, problem.offset);
+    if (status == BLITZDB_OK && declared->kind == BLITZDB_FIELD_VECTOR && !field->path.is_definite)
+        return bzd_error_set(
+            error, BLITZDB_UNSUPPORTED, 0,
+            "field '%.64s': several vectors in a document are not supported; give the path of "
+            "one array, with only names and indexes",
+            declared->name);
+    return status;
+}
+
+__attribute__((cold)) blitzdb_status bzd_json_field_create(const blitzdb_field *declared,
+                                                           struct bzd_heap *heap, const blitzdb_env *env,
+                                                           struct bzd_json_field **field_out,
+                                                           blitzdb_error *error) {
+    struct bzd_json_field *field = bzd_alloc_zeroed(env, sizeof *field);
+    if (field == NULL)
+        return BLITZDB_NO_MEMORY;
+    field->declared = declared;
+    field->heap = heap;
+    field->env = env;
+    const blitzdb_status status = compile_path(field, error);
+    if (status == BLITZDB_OK)
+        *field_out = field;
+    else
+        bzd_json_field_destroy(field);
+    return status;
+}
+
+void bzd_json_field_destroy(struct bzd_json_field *field) {
+    if (field == NULL)
+        return;
+    bzd_json_path_deinit(&field->path);
+    bzd_free(field->env, field);
+}
+
+/** A walk over the values of a field. */
+struct value_walk {
+    struct bzd_json_field *field;
+    /** It returns CANCELED to stop. */
+    blitzdb_status (*visit)(struct value_walk *walk, const struct bzd_json_node *value);
+    size_t count; /**< the number of values before the current one */
+    size_t skipped;
+    struct bzd_buffer *buffer;
+    bzd_field_value_fn fn;
+    void *user;
+};
+
+static blitzdb_status visit_if_suitable(struct value_walk *walk, const struct bzd_json_node *node) {
+    static const uint8_t suitable_kinds[BLITZDB_FIELD_VECTOR + 1] = {
+        [BLITZDB_FIELD_WORD] = 1 << BLITZDB_JSON_STRING | 1 << BLITZDB_JSON_BOOLEAN,
+        [BLITZDB_FIELD_NUMBER] =
+            1 << BLITZDB_JSON_INTEGER | 1 << BLITZDB_JSON_UNSIGNED | 1 << BLITZDB_JSON_DOUBLE,
+        [BLITZDB_FIELD_TEXT] = 1 << BLITZDB_JSON_STRING,
+        [BLITZDB_FIELD_POINT] = 1 << BLITZDB_JSON_STRING};
+    if ((suitable_kinds[walk->field->declared->kind] >> node->kind & 1) == 0)
+        return BLITZDB_OK;
+    if (walk->count > 0 && !atomic_load_explicit(&walk->field->has_several, memory_order_relaxed))
+        atomic_store_explicit(&walk->field->has_several, true, memory_order_relaxed);
+    const blitzdb_status status = walk->count >= walk->skipped ? walk->visit(walk, node) : BLITZDB_OK;
+    walk->count += status == BLITZDB_OK;
+    return status;
+}
+
+static blitzdb_status visit_match(void *user, const struct bzd_json_match *match) {
+    struct bzd_json_children children;
+    struct bzd_json_node element;
+    blitzdb_status status = BLITZDB_OK;
+    if (match->value.kind != BLITZDB_JSON_ARRAY)
+        return visit_if_suitable(user, &match->value);
+    bzd_json_children_init(&children, &match->value, 0);
+    while (status == BLITZDB_OK && bzd_json_next(&children, NULL, &element))
+        status = visit_if_suitable(user, &element);
+    return status;
+}
+
+static blitzdb_status walk_values(struct value_walk *walk, const struct bzd_json_document *document) {
+    return bzd_json_path_evaluate(&walk->field->path, &document->root, 0, visit_match, walk);
+}
+
+static bool read_string(const struct bzd_json_node *string, struct bzd_buffer *scratch,
+                        struct bzd_slice *bytes_out) {
+    if (scratch != NULL)
+        return bzd_json_string(string, scratch, bytes_out) == BLITZDB_OK;
+    *bytes_out = bzd_json_piece(string, 0);
+    return bytes_out->size == bzd_json_length(string);
+}
+
+static blitzdb_status pass_bytes(struct value_walk *walk, const struct bzd_json_node *value) {
+    double number;
+    struct bzd_slice bytes = {&number, sizeof number};
+    if (value->kind == BLITZDB_JSON_BOOLEAN)
+        bytes = value->integer != 0 ? bzd_slice_of("true", 4) : bzd_slice_of("false", 5);
+    else if (value->kind != BLITZDB_JSON_STRING)
+        number = bzd_json_number(value);
+    else if (!read_string(value, walk->buffer, &bytes))
+        return BLITZDB_NO_MEMORY;
+    if (bytes.size == 0)
+        bytes.data = "";
+    return walk->fn(walk->user, bytes) ? BLITZDB_OK : BLITZDB_CANCELED;
+}
+
+/** A path that uses up its budget has the values that it has found until then. */
+static bool read_values(struct value_walk *walk, const uint8_t *entry) {
+    struct bzd_json_document document;
+    bzd_json_document_init(&document, walk->field->heap, entry);
+    return walk_values(walk, &document) != BLITZDB_NO_MEMORY;
+}
+
+bool bzd_json_field_read(struct bzd_json_field *field, const uint8_t *entry, struct bzd_buffer *scratch,
+                         bzd_field_value_fn fn, void *user) {
+    return read_values(&(struct value_walk){field, pass_bytes, .buffer = scratch, .fn = fn, .user = user},
+                       entry);
+}
+
+bool bzd_json_field_each_value(struct bzd_json_field *field, const uint8_t *entry, size_t skipped,
+                               bzd_field_value_fn fn, void *user) {
+    struct bzd_buffer scratch = {.env = field->env};
+    const bool has_memory =
+        read_values(&(struct value_walk){field, pass_bytes, 0, skipped, &scratch, fn, user}, entry);
+    bzd_buffer_deinit(&scratch);
+    return has_memory;
+}
+
+bool bzd_json_field_vector(struct bzd_json_field *field, const uint8_t *entry, void *vector_out) {
+    enum { CHUNK = 64 };
+    const enum bzd_component type = bzd_component_of(field->declared);
+    const size_t dimensions = bzd_component_count(field->declared);
+    struct bzd_json_document document;
+    struct bzd_json_children children;
+    struct bzd_json_node array;
+    double numbers[CHUNK];
+    bzd_json_document_init(&document, field->heap, entry);
+    if (bzd_json_path_first(&field->path, &document.root, &array) != BLITZDB_OK ||
+        array.kind != BLITZDB_JSON_ARRAY)
+        return false;
+    bzd_json_children_init(&children, &array, 0);
+    for (size_t at = 0; at < dimensions; at += CHUNK) {
+        const size_t count = dimensions - at < CHUNK ? dimensions - at : CHUNK;
+        if (bzd_json_next_numbers(&children, numbers, count) != count)
+            return false;
+        for (size_t i = 0; vector_out != NULL && i < count; i++) {
+            const float single = (float)numbers[i];
+            if (type == BZD_FLOAT32)
+                memcpy((uint8_t *)vector_out + (at + i) * sizeof single, &single, sizeof single);
+            else
+                bzd_component_store(type, vector_out, at + i, numbers[i]);
+        }
+    }
+    return !bzd_json_next(&children, NULL, &array);
+}
+
+/** Returns true if two nodes refer to runs with the same rows. It skips the pages that the documents share.
+ */
+static bool have_same_rows(const struct bzd_json_node nodes[2]) {
+    const uint64_t run = nodes[0].run;
+    uint64_t ends[2];
+    struct bzd_place places[2];
+    if (!bzd_json_has_run(&nodes[0]) || nodes[1].kind != nodes[0].kind || nodes[1].run != run)
+        return false;
+    for (unsigned i = 0; i < 2; i++)
+        ends[i] = bzd_json_rank(nodes[i].tree, run + 1, 0);
+    uint64_t left = ends[0] - bzd_json_rank(nodes[0].tree, run, 0);
+    bool is_same = left == ends[1] - bzd_json_rank(nodes[1].tree, run, 0);
+    for (bool has_skipped = true; is_same && left > 0;) {
+        for (unsigned i = 0; i < 2; i++)
+            if (has_skipped)
+                bzd_place_at_rank(&places[i], nodes[i].tree, ends[i] - left);
+            else
+                (void)bzd_place_step(&places[i], false);
+        has_skipped = places[0].page == places[1].page && places[0].index == places[1].index;
+        const uint64_t step = has_skipped ? places[0].page->head.count - places[0].index : 1;
+        const struct bzd_slice was = bzd_place_item(&places[0]), is = bzd_place_item(&places[1]);
+        is_same = was.data == is.data || bzd_slice_equal(was, is);
+        left -= step < left ? step : left;
+    }
+    return is_same;
+}
+
+/** Returns true if the path is definite except perhaps for its last step, and that definite part matches the
+ * same in both documents. */
+static bool has_same_scope(const struct bzd_json_field *field, const struct bzd_json_document documents[2]) {
+    const struct bzd_json_term *terms = bzd_json_path_terms(&field->path);
+    struct bzd_json_path scope = field->path;
+    struct bzd_json_node nodes[2];
+    scope.is_definite = true;
+    scope.term_count = 0;
+    while (scope.term_count < field->path.term_count && terms[scope.term_count].kind <= BZD_JSON_TERM_INDEX)
+        scope.term_count++;
+    scope.step_count = scope.term_count;
+    if (scope.term_count + 1 < field->path.term_count)
+        return false;
+    const bool had = bzd_json_path_first(&scope, &documents[0].root, &nodes[0]) == BLITZDB_OK;
+    const bool has = bzd_json_path_first(&scope, &documents[1].root, &nodes[1]) == BLITZDB_OK;
+    if (!had || !has)
+        return had == has;
+    /* The rows of a container do not show a change within a child that has a run of its own. */
+    const uint32_t kind = field->declared->kind;
+    const bool has_only_numbers =
+        field->path.is_definite && (kind == BLITZDB_FIELD_NUMBER || kind == BLITZDB_FIELD_VECTOR);
+    return ((has_only_numbers || nodes[0].kind == BLITZDB_JSON_STRING) && have_same_rows(nodes)) ||
+           bzd_json_equal(&nodes[0], &nodes[1]);
+}
+
+static blitzdb_status collect_value(struct value_walk *walk, const struct bzd_json_node *value) {
+    return bzd_buffer_append(walk->buffer, value, sizeof *value);
+}
+
+static blitzdb_status compare_value(struct value_walk *walk, const struct bzd_json_node *value) {
+    const struct bzd_json_node *collected = (const void *)walk->buffer->data;
+    return walk->count < walk->buffer->size / sizeof *value && bzd_json_equal(&collected[walk->count], value)
+               ? BLITZDB_OK
+               : BLITZDB_CANCELED;
+}
+
+struct bzd_json_difference bzd_json_field_compare(struct bzd_json_field *field, const uint8_t *before,
+                                                  const uint8_t *after) {
+    struct bzd_json_difference difference = {0, before != NULL, after != NULL};
+    struct bzd_json_document documents[2];
+    if (before == NULL || after == NULL)
+        return difference;
+    bzd_json_document_init(&documents[0], field->heap, before);
+    bzd_json_document_init(&documents[1], field->heap, after);
+    if (has_same_scope(field, documents))
+        return (struct bzd_json_difference){0};
+    struct bzd_buffer old_values = {.env = field->env};
+    struct value_walk old_walk = {field, collect_value, .buffer = &old_values};
+    struct value_walk new_walk = {field, compare_value, .buffer = &old_values};
+    if (field->declared->kind != BLITZDB_FIELD_VECTOR &&
+        walk_values(&old_walk, &documents[0]) == BLITZDB_OK) {
+        difference.adds = walk_values(&new_walk, &documents[1]) != BLITZDB_OK;
+        difference.common = new_walk.count;
+        difference.removes = new_walk.count < old_walk.count;
+    }
+    bzd_buffer_deinit(&old_values);
+    return difference;
+}

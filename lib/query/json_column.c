@@ -1,0 +1,142 @@
+#include "query/json_column.h"
+
+#include "json/text.h"
+
+/** Each block follows a word with its size, so that it can be copied when it grows. */
+static void *arena_realloc(void *execution, void *memory, size_t size) {
+    uint64_t *block = bzd_execution_alloc(execution, size / sizeof *block + 2, sizeof *block);
+    if (block == NULL)
+        return NULL;
+    *block++ = size;
+    const size_t old_size = memory != NULL ? (size_t)((uint64_t *)memory)[-1] : 0;
+    return old_size > 0 ? memcpy(block, memory, old_size < size ? old_size : size) : block;
+}
+
+static void *arena_alloc(void *execution, size_t size) {
+    return arena_realloc(execution, NULL, size);
+}
+
+static void arena_free(void *execution, void *memory) {
+    (void)execution;
+    (void)memory;
+}
+
+/** Returns an environment that allocates from the query's arena. A failed allocation ends the query. */
+static blitzdb_env arena_of(struct bzd_execution *execution) {
+    return (blitzdb_env){
+        .user = execution, .alloc = arena_alloc, .realloc = arena_realloc, .free = arena_free};
+}
+
+bool bzd_json_column_init(struct bzd_execution *execution, struct bzd_field *field) {
+    blitzdb_env *arena = bzd_execution_alloc(execution, 1, sizeof *arena);
+    if (arena == NULL || execution->status != BLITZDB_OK)
+        return false;
+    *arena = arena_of(execution);
+    /* A name that is no path matches nothing, like a hash field that no key has. */
+    field->is.source = field->is.name[0] == '$' ? NULL : "$[0:0]";
+    if (bzd_field_set_path(field, arena, execution->query.error) == BLITZDB_INVALID)
+        execution->status = BLITZDB_INVALID;
+    if (execution->status == BLITZDB_OK)
+        field->json->takes_any_kind = field->is.kind == BLITZDB_FIELD_WORD;
+    return execution->status == BLITZDB_OK;
+}
+
+static void check_read(struct bzd_execution *execution, const struct bzd_field *field,
+                       blitzdb_status status) {
+    if (status != BLITZDB_OK && status != BLITZDB_NOT_FOUND)
+        bzd_execution_fail(execution, status, field->is.name,
+                           status == BLITZDB_TOO_LARGE ? "visits too many values; use a simpler path"
+                                                       : "could not be read from a document");
+}
+
+static blitzdb_status show_node(const struct bzd_json_node *node, bool is_text, struct bzd_buffer *text,
+                                blitzdb_datum *datum_out) {
+    struct bzd_slice bytes = {NULL, 0};
+    blitzdb_status status;
+    if (node->kind == BLITZDB_JSON_NULL && !is_text)
+        return BLITZDB_OK;
+    if (node->kind == BLITZDB_JSON_STRING && !is_text) {
+        status = bzd_json_string(node, text, &bytes);
+    } else {
+        status = bzd_json_print(node, NULL, 0, text);
+        bytes = bzd_slice_of(text->data, text->size);
+    }
+    *datum_out = bzd_json_is_number(node) && !is_text ? blitzdb_datum_real(bzd_json_number(node))
+                                                      : blitzdb_datum_bytes(NULL, 0);
+    datum_out->bytes = (blitzdb_bytes){bytes.size > 0 ? bytes.data : "", bytes.size};
+    return status;
+}
+
+static blitzdb_status append_match(void *user, const struct bzd_json_match *match) {
+    struct bzd_buffer *text = user;
+    const blitzdb_status status = bzd_buffer_append(text, text->size == 0 ? "[" : ",", 1);
+    return status == BLITZDB_OK ? bzd_json_print(&match->value, NULL, 0, text) : status;
+}
+
+static blitzdb_status show_all(const struct bzd_field *field, const struct bzd_json_node *root,
+                               struct bzd_buffer *text, blitzdb_datum *datum_out) {
+    blitzdb_status status = bzd_json_path_evaluate(&field->json->path, root, 0, append_match, text);
+    if (status != BLITZDB_OK || text->size == 0)
+        return status;
+    status = bzd_buffer_append(text, "]", 1);
+    *datum_out = blitzdb_datum_bytes(text->data, text->size);
+    return status;
+}
+
+enum shown { FIRST_MATCH, FIRST_MATCH_AS_TEXT, ALL_MATCHES };
+
+static void show_matches(struct bzd_execution *execution, const struct bzd_field *field, const uint8_t *entry,
+                         enum shown shown, struct bzd_buffer *text, blitzdb_datum *datum_out) {
+    const blitzdb_env arena = arena_of(execution);
+    struct bzd_json_document document;
+    struct bzd_json_node match;
+    bzd_json_document_init(&document, field->heap, entry);
+    text->env = &arena;
+    text->size = 0;
+    *datum_out = blitzdb_datum_none();
+    blitzdb_status status = shown == ALL_MATCHES
+                                ? show_all(field, &document.root, text, datum_out)
+                                : bzd_json_path_first(&field->json->path, &document.root, &match);
+    if (status == BLITZDB_OK && shown != ALL_MATCHES)
+        status = show_node(&match, shown == FIRST_MATCH_AS_TEXT, text, datum_out);
+    text->env = NULL;
+    execution->steps += text->size / 64;
+    check_read(execution, field, status);
+}
+
+void bzd_json_column_show(struct bzd_execution *execution, const struct bzd_field *field,
+                          const uint8_t *entry, bool is_text, struct bzd_buffer *text,
+                          blitzdb_datum *datum_out) {
+    const enum shown first = is_text ? FIRST_MATCH_AS_TEXT : FIRST_MATCH;
+    show_matches(execution, field, entry,
+                 (execution->query.flags & BLITZDB_QUERY_ALL_MATCHES) != 0 ? ALL_MATCHES : first, text,
+                 datum_out);
+}
+
+struct first_value {
+    const struct bzd_field *field;
+    blitzdb_datum *datum;
+};
+
+static bool take_first_value(void *user, struct bzd_slice bytes) {
+    const struct first_value *first = user;
+    double point[2];
+    if (first->field->is.kind == BLITZDB_FIELD_POINT && !bzd_field_point(first->field, bytes, point))
+        return true;
+    *first->datum = first->field->is.kind == BLITZDB_FIELD_NUMBER
+                        ? blitzdb_datum_real(*(const double *)bytes.data + 0.0)
+                        : blitzdb_datum_bytes(bytes.data, bytes.size);
+    return false;
+}
+
+void bzd_json_column_value(struct bzd_execution *execution, const struct bzd_field *field,
+                           const uint8_t *entry, blitzdb_datum *datum_out) {
+    const blitzdb_env arena = arena_of(execution);
+    struct bzd_buffer kept = {.env = &arena};
+    *datum_out = blitzdb_datum_none();
+    if (field->json->takes_any_kind || field->is.kind == BLITZDB_FIELD_VECTOR)
+        show_matches(execution, field, entry, FIRST_MATCH, &kept, datum_out);
+    else if (!bzd_json_field_read(field->json, entry, &kept, take_first_value,
+                                  &(struct first_value){field, datum_out}))
+        check_read(execution, field, BLITZDB_NO_MEMORY);
+}

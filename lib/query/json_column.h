@@ -1,0 +1,26 @@
+/**
+ * @file
+ * @brief Reads the columns of a query from JSON documents.
+ *
+ * A row shows the first match of a field's path. Sorting and grouping use the first *value* of a declared
+ * field (index/json_field.h), which differs if the match is an array. Any failure ends the query.
+ */
+#ifndef BZD_JSON_COLUMN_H
+#define BZD_JSON_COLUMN_H
+
+#include "query/execution.h"
+
+/** Makes an undeclared field read the path that is its name. Returns false if the query has failed. */
+bool bzd_json_column_init(struct bzd_execution *execution, struct bzd_field *field);
+
+/** Reads the value by which a key is sorted and grouped. Its bytes are valid until the query ends. */
+void bzd_json_column_value(struct bzd_execution *execution, const struct bzd_field *field,
+                           const uint8_t *entry, blitzdb_datum *datum_out);
+
+/** Reads what a row shows, or with `is_text` always JSON text. The bytes may be in `text`, which starts
+ * zeroed, is reused for each row, and is freed with the query. */
+void bzd_json_column_show(struct bzd_execution *execution, const struct bzd_field *field,
+                          const uint8_t *entry, bool is_text, struct bzd_buffer *text,
+                          blitzdb_datum *datum_out);
+
+#endif

@@ -1,0 +1,346 @@
+/** Indexes on JSON documents, and the columns of their queries. */
+#include "index/index.h" /* before the fixture, whose `db` its parameters would shadow */
+
+#include <blitzdb/json.h>
+
+#include "query_rows.h"
+
+#define COLUMN(kind, field, order) ((blitzdb_column){field, BLITZDB_COLUMN_##kind, order})
+#define COLUMNS(...)                                                                                         \
+    .columns = (const blitzdb_column[]){__VA_ARGS__},                                                        \
+    .column_count = LENGTH(((const blitzdb_column[]){__VA_ARGS__}))
+#define ROWS(...) rows_of(db, (blitzdb_query){__VA_ARGS__})
+
+static blitzdb_field fields[] = {{"n", BLITZDB_FIELD_NUMBER, .source = "$.n"},
+                                 {"t", BLITZDB_FIELD_WORD, .source = "$.t"},
+                                 {"each", BLITZDB_FIELD_WORD, .source = "$.items[*].name", .separator = '|',
+                                  .flags = BLITZDB_FIELD_IGNORE_CASE},
+                                 {"text", BLITZDB_FIELD_TEXT, .source = "$[\"text\"]"},
+                                 {"at", BLITZDB_FIELD_POINT, .source = NULL},
+                                 {"v", BLITZDB_FIELD_VECTOR, BLITZDB_METRIC_L2, .size = 8, .source = "$.v"}};
+static blitzdb_index declared = {sizeof declared,   "i",
+                                 BLITZDB_TYPE_JSON, BLITZDB_INDEX_REPLACE,
+                                 .fields = fields,  .field_count = LENGTH(fields)};
+
+static void open_with_index(void) {
+    fixture_open();
+    OK(blitzdb_index_create(db, &declared, NULL));
+}
+
+TestSuite(json_index, .init = open_with_index, .fini = fixture_close);
+
+/** Single quotes in `json` stand for double quotes. */
+static blitzdb_status try_set(const char *key, const char *path, const char *json) {
+    const size_t size = strlen(json);
+    char *text = strdup(json);
+    for (char *quote = text; (quote = strchr(quote, '\'')) != NULL;)
+        *quote = '"';
+    const blitzdb_status status = blitzdb_json_set(db, key, strlen(key), path, text, size, NULL);
+    free(text);
+    return status;
+}
+
+static void put(const char *key, const char *json) {
+    OK(try_set(key, NULL, json));
+}
+
+static void erase(const char *key, const char *path) {
+    OK(blitzdb_json_del(db, key, strlen(key), path, NULL));
+}
+
+static void extend(const char *key, uint32_t operation, const char *path, const char *json) {
+    const blitzdb_element value = {.data = json, .size = strlen(json)};
+    const blitzdb_json_request request = {
+        sizeof request, operation, .path = path, .path_size = strlen(path), .count = 1, .values = &value};
+    OK(blitzdb_json_update(db, key, strlen(key), &request, NULL, NULL, NULL));
+}
+
+static const char *keys_having(const char *field) {
+    return keys_where((blitzdb_filter){.test = BLITZDB_TEST_PRESENT, .field = field});
+}
+
+/** Runs a check with sorted fields, after a reopening, and with unsorted fields. */
+static void check_in_every_way(void (*check)(void)) {
+    const blitzdb_options options = fixture_options();
+    check();
+    fixture_reopen(&options);
+    check();
+    for (size_t i = 0; i < LENGTH(fields); i++)
+        fields[i].flags |= BLITZDB_FIELD_UNSORTED;
+    OK(blitzdb_index_create(db, &declared, NULL));
+    check();
+}
+
+static void check_tags(void) {
+    cr_assert_str_eq(keys_with("t", "x,y"), "a");
+    cr_assert_str_eq(keys_with("t", "x"), "b");
+    cr_assert_str_eq(keys_with("t", "true"), "b c");
+    cr_assert_str_eq(keys_with("t", "a long tag"), "b");
+    cr_assert_str_eq(keys_with("t", "5"), "");
+    cr_assert_str_eq(keys_with("each", "q"), "a b");
+    cr_assert_str_eq(keys_having("t"), "a b c");
+    cr_assert_str_eq(tags_of("t"), ":a long tag :true :x :x,y");
+    cr_assert_str_eq(tags_of("each"), ":p :q");
+    cr_assert_str_eq(all_keys(db), "a b c d e f g");
+}
+
+/** Strings and booleans are tags, also in arrays and in several matches. Nothing else is. */
+Test(json_index, finds_tags) {
+    put("a", "{'t':'x,y','items':[{'name':'P | Q'}]}");
+    put("b", "{'t':['x',null,true,5,'x','a long tag'],'items':[{},{'name':'p'},{'name':['q']}]}");
+    put("c", "{'t':true}");
+    put("d", "{'t':null}");
+    put("e", "{'t':5}");
+    put("f", "{'t':[]}");
+    put("g", "7");
+    OK(blitzdb_hash_set(db, "h", 1, "t", 1, "x", 1));
+    check_in_every_way(check_tags);
+}
+
+static void check_numbers(void) {
+    const blitzdb_filter both[] = {between("n", 0, 1), between("n", 9, 10)};
+    cr_assert_str_eq(keys_where(between("n", 0, 100)), "a b c");
+    cr_assert_str_eq(keys_where(between("n", 2, 3)), "a");
+    cr_assert_str_eq(keys_where(blitzdb_filter_of(BLITZDB_TEST_AND, both, 2)), "b");
+    cr_assert_str_eq(keys_where(blitzdb_filter_of(BLITZDB_TEST_OR, both, 2)), "b");
+    cr_assert_str_eq(keys_where(blitzdb_filter_of(BLITZDB_TEST_NOT, both, 1)), "a c d");
+    cr_assert_str_eq(ROWS(COLUMNS(COLUMN(FIELD, "n", 1))), "a:2.5 c:7 b:[9,1] d:9");
+    cr_assert_str_eq(ROWS(COLUMNS(COLUMN(FIELD, "n", -1)), .limit = 2), "b:[9,1] c:7");
+    cr_assert_str_eq(ROWS(COLUMNS(COLUMN(SUM, "n", 0), COLUMN(MIN, "$.n", 0), COLUMN(COUNT, "n", 0))),
+                     ":18.5:2.5:3");
+}
+
+/** Any number of an array can match, the key is returned once, and it is sorted by its first number. */
+Test(json_index, finds_numbers) {
+    put("a", "{'n':2.5}");
+    put("c", "{'n':7}");
+    put("d", "{'n':'9'}");
+    cr_assert_str_eq(ROWS(COLUMNS(COLUMN(FIELD, "n", -1)), .limit = 1), "c:7");
+    put("b", "{'n':[9,1]}");
+    check_in_every_way(check_numbers);
+}
+
+/** While no document has several values, a count needs only the tree. */
+Test(json_index, counts_single_values_by_rank) {
+    const blitzdb_filter some = between("n", 1, 3);
+    uint64_t total;
+    const blitzdb_query query = {sizeof query, "i", .filter = &some, .effort = 1, .total_out = &total};
+    put("a", "{'n':1}");
+    put("b", "{'n':[2]}");
+    put("c", "{'n':3}");
+
+    OK(blitzdb_query_execute(db, &query, NULL, NULL));
+
+    cr_assert_eq(total, 3);
+}
+
+static void check_texts_and_points(void) {
+    const double oslo[] = {10.75, 59.91};
+    const blitzdb_filter near_oslo = {BLITZDB_TEST_WITHIN, .field = "at",
+                                      .value = blitzdb_datum_bytes(oslo, sizeof oslo),
+                                      .upper = blitzdb_datum_real(5000)};
+    cr_assert_str_eq(keys_with("text", "sky"), "a b");
+    cr_assert_str_eq(keys_with("text", "red sky"), "a");
+    cr_assert_str_eq(keys_where(near_oslo), "a b");
+    cr_assert_str_eq(keys_having("at"), "a b");
+}
+
+/** A phrase does not span two strings, and any point of an array can match. */
+Test(json_index, finds_texts_and_points) {
+    put("a", "{'text':'Red Sky','at':'10.76,59.91'}");
+    put("b", "{'text':['red','sky'],'at':['nowhere','12.5,41.9','10.75,59.92','10.75,59.90']}");
+    put("c", "{'text':true,'at':'nowhere'}");
+    check_in_every_way(check_texts_and_points);
+}
+
+/** A vector is an array of exactly the declared number of numbers, in any component type. */
+Test(json_index, finds_vectors) {
+    const float singles[] = {1, 0};
+    const double doubles[] = {1, 0};
+    put("a", "{'v':[1,2]}");
+    put("b", "{'v':[1.5,0]}");
+    put("c", "{'v':[1]}");
+    put("d", "{'v':[1,0,0]}");
+    put("e", "{'v':[1,'0']}");
+    blitzdb_query query = {COLUMNS(COLUMN(DISTANCE, "v", 1), COLUMN(FIELD, "v", 0)), .nearest = 5,
+                           .near_field = "v", .near = {singles, sizeof singles}};
+
+    cr_assert_str_eq(rows_of(db, query), "b:0.25:[1.5,0] a:4:[1,2]");
+    cr_assert_str_eq(keys_having("v"), "a b");
+
+    fields[5].flags = BLITZDB_FIELD_FLOAT64;
+    fields[5].size = sizeof doubles;
+    OK(blitzdb_index_create(db, &declared, NULL));
+    query.near = (blitzdb_bytes){doubles, sizeof doubles};
+    cr_assert_str_eq(rows_of(db, query), "b:0.25:[1.5,0] a:4:[1,2]");
+}
+
+/** A column is the first match of its path, or all matches. */
+Test(json_index, returns_columns) {
+    put("a", "{'n':9007199254740993,'t':['x','y'],'o':{'b':false,'s':'q\\n'},'z':null}");
+    put("b", "'bare'");
+
+    cr_assert_str_eq(ROWS(COLUMNS(COLUMN(FIELD, "n", 0), COLUMN(FIELD, "t", 0), COLUMN(FIELD, "$.t[*]", 0),
+                                  COLUMN(FIELD, "$.o.b", 0), COLUMN(FIELD, "$..s", 0),
+                                  COLUMN(FIELD, "$.z", 0), COLUMN(FIELD, "o", 0))),
+                     "a:9007199254740993:[\"x\",\"y\"]:x:false:q\n:-:- b:-:-:-:-:-:-:-");
+    erase("a", "$['n','o','z']");
+    cr_assert_str_eq(ROWS(COLUMNS(COLUMN(VALUE, NULL, 0), COLUMN(FIELD, "$", 0))),
+                     "a:{\"t\":[\"x\",\"y\"]}:{\"t\":[\"x\",\"y\"]} b:\"bare\":bare");
+    cr_assert_str_eq(ROWS(COLUMNS(COLUMN(FIELD, "t", 0), COLUMN(FIELD, "$.t[*]", 0), COLUMN(VALUE, NULL, 0)),
+                          .flags = BLITZDB_QUERY_ALL_MATCHES),
+                     "a:[[\"x\",\"y\"]]:[\"x\",\"y\"]:[{\"t\":[\"x\",\"y\"]}] b:-:-:[\"bare\"]");
+}
+
+/** Declared fields and other paths sort and group. */
+Test(json_index, sorts_and_groups) {
+    put("a", "{'t':['y','a'],'x':10}");
+    put("b", "{'t':'y','x':9}");
+    put("c", "{'t':false,'x':10}");
+    put("d", "{}");
+
+    cr_assert_str_eq(ROWS(COLUMNS(COLUMN(FIELD, "$.x", 1))), "b:9 a:10 c:10 d:-");
+    cr_assert_str_eq(ROWS(COLUMNS(COLUMN(FIELD, "t", 1))), "c:false a:[\"y\",\"a\"] b:y d:-");
+    cr_assert_str_eq(ROWS(COLUMNS(COLUMN(GROUP, "t", 0), COLUMN(SUM, "$.x", 0))), ":-:0 :false:10 :y:19");
+    cr_assert_str_eq(ROWS(COLUMNS(COLUMN(GROUP, "$.x", 0), COLUMN(COUNT, NULL, 0))), ":-:1 :10:2 :9:1");
+}
+
+/** The error names what cannot be done, and the old index remains. */
+Test(json_index, refuses_by_name) {
+    blitzdb_error error;
+    fields[0].source = "$.n[";
+    cr_assert_eq(blitzdb_index_create(db, &declared, &error), BLITZDB_INVALID);
+    cr_assert_not_null(strstr(error.text, "invalid JSON path '$.n['"));
+    fields[0].source = "$.n";
+    fields[5].source = "$.chunks[*].v";
+    cr_assert_eq(blitzdb_index_create(db, &declared, &error), BLITZDB_UNSUPPORTED);
+    cr_assert_not_null(strstr(error.text, "several vectors"));
+    fields[0].flags = BLITZDB_FIELD_UNIQUE;
+    cr_assert_eq(blitzdb_index_create(db, &declared, &error), BLITZDB_INVALID);
+    cr_assert_not_null(strstr(error.text, "cannot be unique"));
+    cr_assert_str_eq(ROWS(COLUMNS(COLUMN(FIELD, "$.[", 0)), .error = &error),
+                     blitzdb_status_name(BLITZDB_INVALID));
+    cr_assert_not_null(strstr(error.text, "offset"));
+}
+
+static uint64_t changed_pairs(void) {
+    static uint64_t before;
+    const uint64_t now = bzd_indexes_of(db->core)->first->changes, changed = now - before;
+    before = now;
+    return changed;
+}
+
+/** An edit changes only the pairs of what it has changed, and a repeated value survives one removal. */
+Test(json_index, follows_edits) {
+    put("a", "{'n':1,'t':['x','y','x'],'items':[{'name':'p'},{'name':'q'}],'other':0}");
+    (void)changed_pairs();
+
+    OK(try_set("a", "$.other", "1"));
+    OK(try_set("a", "$.items[0].price", "1"));
+    cr_assert_eq(changed_pairs(), 0);
+    OK(try_set("a", "$.n", "2"));
+    cr_assert_eq(changed_pairs(), 2);
+    extend("a", BLITZDB_JSON_APPEND, "$.t", "\"z\"");
+    cr_assert_eq(changed_pairs(), 1);
+    erase("a", "$.t[2]");
+    erase("a", "$.items[0]");
+
+    cr_assert_str_eq(keys_where(between("n", 1, 1)), "");
+    cr_assert_str_eq(keys_where(between("n", 2, 2)), "a");
+    cr_assert_str_eq(tags_of("t"), ":x :y :z");
+    cr_assert_str_eq(tags_of("each"), ":q");
+    cr_assert_str_eq(keys_with("each", "p"), "");
+    OK(set_text(db, "a", "no longer a document"));
+    cr_assert_str_eq(all_keys(db), "");
+}
+
+/** Changes anywhere in a large array or string are found, and changes beside them cost no pair. */
+Test(json_index, follows_edits_of_large_values) {
+    enum { COUNT = 3000 };
+    static char json[20 * COUNT];
+    int size = sprintf(json, "{'other':0,'items':[{'name':'%*s'}],'t':['%*s'],'n':[0", 2 * COUNT, "x",
+                       2 * COUNT, "x");
+    for (int i = 1; i < COUNT; i++)
+        size += sprintf(json + size, ",%d", i);
+    (void)sprintf(json + size, "]}");
+    put("a", json);
+    (void)changed_pairs();
+
+    OK(try_set("a", "$.other", "1"));
+    cr_assert_eq(changed_pairs(), 0);
+    for (int i = 0; i < COUNT; i += COUNT / 7 + 1) {
+        (void)sprintf(json, "$.n[%d]", i);
+        OK(try_set("a", json, "-1"));
+        cr_assert_str_eq(keys_where(between("n", i, i)), "");
+        cr_assert_str_eq(keys_where(between("n", i + 1, i + 1)), "a");
+    }
+    extend("a", BLITZDB_JSON_CONCAT, "$.items[0].name", "\"|y\"");
+    extend("a", BLITZDB_JSON_CONCAT, "$.t[0]", "\"y\"");
+
+    cr_assert_str_eq(keys_with("each", "y"), "a");
+    (void)sprintf(json, "%*sy", 2 * COUNT, "x");
+    cr_assert_str_eq(keys_with("t", json), "a");
+}
+
+static int change_everything(void *rows, const blitzdb_row *row) {
+    OK(try_set("a", "$.n", "7"));
+    OK(try_set("b", "$.n", "7"));
+    (void)del_text(db, "c");
+    return add_row(rows, row);
+}
+
+/** A query sees the documents as they were when it began. */
+Test(json_index, keeps_its_view) {
+    static struct rows rows;
+    const blitzdb_query query = {sizeof query, "i", COLUMNS(COLUMN(FIELD, "n", 1), COLUMN(VALUE, NULL, 0))};
+    put("a", "{'n':1}");
+    put("b", "{'n':2}");
+    put("c", "{'n':3}");
+
+    OK(blitzdb_query_execute(db, &query, change_everything, &rows));
+
+    cr_assert_str_eq(rows.lines[1], "b:2:{\"n\":2}");
+    cr_assert_str_eq(rows.lines[2], "c:3:{\"n\":3}");
+    cr_assert_str_eq(keys_where(between("n", 0, 9)), "a b");
+}
+
+enum { LONG_SIZE = 40000 };
+
+/** Returns a document whose strings are stored in pieces. Each ends in the word. */
+static const char *long_document(const char *word) {
+    static char json[3 * LONG_SIZE];
+    (void)snprintf(json, sizeof json, "{'n':[1,2],'items':[{'name':'%*s'}],'text':'%*s'}", LONG_SIZE, word,
+                   LONG_SIZE, word);
+    return json;
+}
+
+static int expect_long_text(void *word, const blitzdb_row *row) {
+    cr_assert_eq(row->columns->bytes.size, LONG_SIZE);
+    cr_assert_eq(
+        memcmp((const char *)row->columns->bytes.data + LONG_SIZE - strlen(word), word, strlen(word)), 0);
+    return 0;
+}
+
+/** Whichever allocation fails, a query either says so or agrees with the document. */
+Test(json_index, survives_allocation_failures) {
+    static char word[] = "afterwards";
+    const blitzdb_filter filter = blitzdb_filter_equal("each", blitzdb_datum_text(word));
+    const blitzdb_query query = {sizeof query, "i", .filter = &filter, COLUMNS(COLUMN(FIELD, "text", 1))};
+    for (uint64_t nth = 1;; nth++) {
+        put("a", long_document("beforehand"));
+        cr_assert_str_eq(keys_with("each", "beforehand"), "a");
+        mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = nth});
+        const bool is_changed = try_set("a", NULL, long_document(word)) == BLITZDB_OK;
+        blitzdb_status status = blitzdb_query_execute(db, &query, expect_long_text, word);
+        cr_assert(status == BLITZDB_OK || status == BLITZDB_NO_MEMORY);
+        status = blitzdb_index_create(db, &declared, NULL);
+        cr_assert(status == BLITZDB_OK || status == BLITZDB_NO_MEMORY);
+        const bool has_failed = mem_env_faults(disk) > 0;
+        mem_env_disarm(disk);
+
+        cr_assert_str_eq(keys_with("each", word), is_changed ? "a" : "");
+        cr_assert_str_eq(keys_with("text", "beforehand"), is_changed ? "" : "a");
+        if (!has_failed)
+            break;
+    }
+}
