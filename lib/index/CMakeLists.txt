@@ -8,6 +8,7 @@ target_sources(
             declaration.c
             alias.c
             text_index.c
+            filter.c
             index.c
             unique.c
             build.c

@@ -276,15 +276,26 @@ static void update_document(struct bzd_index *index, const uint8_t *before, cons
         bzd_index_fail(index);
 }
 
+/** Returns `entry`, which may be NULL, if it satisfies the filter of the index, and otherwise NULL. */
+static const uint8_t *filtered(struct bzd_index *index, const uint8_t *entry) {
+    const blitzdb_status status =
+        entry != NULL && index->filter != NULL ? bzd_index_filter_test(index->filter, entry) : BLITZDB_OK;
+    if (status == BLITZDB_NO_MEMORY)
+        bzd_index_fail(index);
+    return status == BLITZDB_OK ? entry : NULL;
+}
+
 /** Replaces the entries that a partial index leaves out by NULL. A key that is left out stays so while its
  * value is the same, because an entry also changes when it is moved. */
 static void select_members(struct bzd_index *index, const uint8_t **before, const uint8_t **after) {
-    if (*before == NULL || !bzd_index_is_built(index) ||
-        bzd_index_lists(index, index->trees[index->field_count], *before))
-        return;
-    if (*after != NULL && bzd_slice_equal(bzd_entry_value(*before), bzd_entry_value(*after)))
-        *after = NULL;
-    *before = NULL;
+    if (!bzd_index_is_built(index)) {
+        *before = filtered(index, *before);
+    } else if (*before != NULL && !bzd_index_lists(index, index->trees[index->field_count], *before)) {
+        if (*after != NULL && bzd_slice_equal(bzd_entry_value(*before), bzd_entry_value(*after)))
+            *after = NULL;
+        *before = NULL;
+    }
+    *after = filtered(index, *after);
 }
 
 void bzd_index_update(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
@@ -306,6 +317,7 @@ __attribute__((cold)) void bzd_index_destroy(struct bzd_index *index) {
     const blitzdb_env *env = index->memory.env;
     for (unsigned i = 0; i < index->field_count; i++)
         bzd_json_field_destroy(index->fields[i].json);
+    bzd_index_filter_destroy(index->filter);
     bzd_free(env, index->declaration);
     bzd_free(env, index);
 }

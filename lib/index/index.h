@@ -11,6 +11,8 @@
  * When a long word is added, it is compared with another word that has the same code. A code therefore stands
  * for a single word unless it is marked as *mixed*, and queries need not read each entry.
  *
+ * An index *covers* the entries of its type under its prefixes. A *partial* index lists only some of them.
+ *
  * Adding an existing pair and removing a missing pair do nothing, so writers need not know how far the build
  * has come. An update cannot fail: an index that cannot allocate memory empties itself, and is rebuilt.
  *
@@ -22,6 +24,7 @@
 
 #include "index/declaration.h"
 #include "index/field.h"
+#include "index/filter.h"
 #include "index/pairs.h"
 #include "index/text_index.h"
 #include "store/observer.h"
@@ -37,6 +40,7 @@ struct bzd_index {
     /* These members are constant. */
     struct bzd_indexes *all;
     struct bzd_declaration *declaration;
+    struct bzd_index_filter *filter; /**< NULL if the declaration has none */
     unsigned field_count;    /**< also the number of the rest tree; the deadline tree is the next one */
     unsigned key_list_field; /**< the key list field, or `field_count` if there is none */
     bool is_partial;         /**< a filter or SKIP_EXISTING may leave out entries that the index covers */

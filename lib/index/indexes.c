@@ -38,10 +38,14 @@ static void init_field(struct bzd_index *index, unsigned number) {
 
 /** Compiles the texts of a declaration. */
 static blitzdb_status compile(struct bzd_index *index, blitzdb_error *error) {
-    const bool has_paths = index->declaration->index.type == BLITZDB_TYPE_JSON;
+    const blitzdb_index *declared = &index->declaration->index;
+    const bool has_paths = declared->type == BLITZDB_TYPE_JSON;
     blitzdb_status status = BLITZDB_OK;
     for (unsigned i = 0; has_paths && i < index->field_count && status == BLITZDB_OK; i++)
         status = bzd_field_set_path(&index->fields[i], index->memory.env, error);
+    if (status == BLITZDB_OK && declared->filter != NULL)
+        status =
+            bzd_index_filter_create(declared, index->fields->heap, index->memory.env, &index->filter, error);
     return status;
 }
 

@@ -205,6 +205,21 @@ Test(json_index, sorts_and_groups) {
     cr_assert_str_eq(ROWS(COLUMNS(COLUMN(GROUP, "$.x", 0), COLUMN(COUNT, NULL, 0))), ":-:1 :10:2 :9:1");
 }
 
+/** A filter reads the first value of a declared field, or of any path. */
+Test(json_index, follows_its_filter) {
+    declared.filter = "@t == 'true' && @$.o.x > 9 && @$.o.s != 'no'";
+    put("a", "{'t':true,'o':{'x':10,'s':''}}");
+    put("b", "{'t':[true,false],'o':{'x':9,'s':'yes'},'n':1}");
+    OK(blitzdb_index_create(db, &declared, NULL));
+    cr_assert_str_eq(all_keys(db), "a");
+
+    OK(try_set("a", "$.o.s", "'no'"));
+    OK(try_set("b", "$.o.x", "9.5"));
+
+    cr_assert_str_eq(keys_with("t", "true"), "b");
+    cr_assert_str_eq(keys_where(between("n", 1, 1)), "b");
+}
+
 /** The error names what cannot be done, and the old index remains. */
 Test(json_index, refuses_by_name) {
     blitzdb_error error;
@@ -223,6 +238,12 @@ Test(json_index, refuses_by_name) {
     cr_assert_not_null(strstr(error.text, "offset"));
 }
 
+/** Leaves the text out of the index, because each write counts as a change of the inverted index. */
+static void index_only_pairs(void) {
+    fields[3].flags = BLITZDB_FIELD_UNSORTED;
+    OK(blitzdb_index_create(db, &declared, NULL));
+}
+
 static uint64_t changed_pairs(void) {
     static uint64_t before;
     const uint64_t now = bzd_indexes_of(db->core)->first->changes, changed = now - before;
@@ -232,6 +253,7 @@ static uint64_t changed_pairs(void) {
 
 /** An edit changes only the pairs of what it has changed, and a repeated value survives one removal. */
 Test(json_index, follows_edits) {
+    index_only_pairs();
     put("a", "{'n':1,'t':['x','y','x'],'items':[{'name':'p'},{'name':'q'}],'other':0}");
     (void)changed_pairs();
 
@@ -263,6 +285,7 @@ Test(json_index, follows_edits_of_large_values) {
     for (int i = 1; i < COUNT; i++)
         size += sprintf(json + size, ",%d", i);
     (void)sprintf(json + size, "]}");
+    index_only_pairs();
     put("a", json);
     (void)changed_pairs();
 
@@ -333,7 +356,9 @@ Test(json_index, survives_allocation_failures) {
         const bool is_changed = try_set("a", NULL, long_document(word)) == BLITZDB_OK;
         blitzdb_status status = blitzdb_query_execute(db, &query, expect_long_text, word);
         cr_assert(status == BLITZDB_OK || status == BLITZDB_NO_MEMORY);
-        status = blitzdb_index_create(db, &declared, NULL);
+        blitzdb_index other = declared;
+        other.name = "other";
+        status = blitzdb_index_create(db, &other, NULL);
         cr_assert(status == BLITZDB_OK || status == BLITZDB_NO_MEMORY);
         const bool has_failed = mem_env_faults(disk) > 0;
         mem_env_disarm(disk);
