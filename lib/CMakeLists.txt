@@ -28,6 +28,7 @@ set(folders
     index
     query
     query_text
+    aggregate
     api
     geo
     sort

@@ -4,6 +4,7 @@
 set(fastest "^api/db_(string[.]|read_many)|^pages/p|^base/hash")
 set(writing "^write/txn|^store/shard|^store/read_view[.]|^collections/editing|request|db_collection_write|^types/value|^api/db_write|^types/type_hash")
 set(rare
+    "^aggregate/stage_planner"
     "check"
     "^api/db_(aliases|changes|consensus|replica|decimal|derive|format|index|keyspace|lcs|open|options|order|read_packed|stemmer|upkeep|value)"
     "^base/(elementary|error|logger|status)"
@@ -25,7 +26,7 @@ set(rare
 set(compact -fno-align-jumps -fno-align-functions -fno-align-loops -fno-inline-functions -fno-reorder-blocks-and-partition
             -freorder-blocks-algorithm=simple)
 # What is on the stack while a function of the caller sees data. Other frames are described for debuggers only.
-set(unwound "^json/parser|^json/node|^json/db_json|^index/alias|^(query|order|geo|sort|dump)/|^api/db_(combine|index|order|pop|query_del|search|aliases|read|stream_cursors|string)|_read[.]|reading|scan|deliver|db_list|tree_common|request|/call|hyperloglog|lock_posix")
+set(unwound "^aggregate/db_|^json/parser|^json/node|^json/db_json|^index/alias|^(query|order|geo|sort|dump)/|^api/db_(combine|index|order|pop|query_del|search|aliases|read|stream_cursors|string)|_read[.]|reading|scan|deliver|db_list|tree_common|request|/call|hyperloglog|lock_posix")
 
 get_target_property(sources blitzdb_internal SOURCES)
 foreach(source IN LISTS sources)

@@ -40,6 +40,7 @@ lua5.1 command -v lua5.1
 redis-server command -v redis-server
 haproxy test -x /usr/sbin/haproxy
 memcached command -v memcached
+redis-redisearch test -f /usr/lib/redis/modules/redisearch.so
 redis-tools command -v redis-cli && command -v redis-benchmark
 mandoc command -v mandoc
 systemd command -v systemd-analyze

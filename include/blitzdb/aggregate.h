@@ -147,9 +147,9 @@ typedef struct blitzdb_pipeline {
  * hold rows in memory, and a SORT before a LIMIT holds at most twice the rows that are needed.
  * @since 0.1.2
  */
-BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_aggregate(blitzdb *db, const blitzdb_query *query,
-                                                               const blitzdb_pipeline *pipeline,
-                                                               blitzdb_row_fn fn, void *user);
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_pipeline_execute(blitzdb *db, const blitzdb_query *query,
+                                                                      const blitzdb_pipeline *pipeline,
+                                                                      blitzdb_row_fn fn, void *user);
 
 #ifdef __cplusplus
 }

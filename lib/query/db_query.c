@@ -185,7 +185,7 @@ static void return_tags(struct pipeline *pipeline) {
     bzd_result_emit_kept(&pipeline->result);
 }
 
-static void run(struct bzd_execution *execution, blitzdb_row_fn fn, void *user) {
+void bzd_query_run(struct bzd_execution *execution, blitzdb_row_fn fn, void *user) {
     struct pipeline pipeline = {.scan = {.execution = execution, .root = bzd_plan_create(execution)}};
     if (pipeline.scan.root == NULL ||
         (pipeline.scan.root->has_text && !bzd_text_search_begin(execution, pipeline.scan.root)) ||
@@ -230,8 +230,7 @@ static blitzdb_status check(const blitzdb_query *query) {
     return BLITZDB_OK;
 }
 
-blitzdb_status bzd_query_execute(struct bzd_execution *execution, blitzdb *db, const blitzdb_query *given,
-                                 blitzdb_row_fn fn, void *user) {
+blitzdb_status bzd_query_begin(struct bzd_execution *execution, blitzdb *db, const blitzdb_query *given) {
     blitzdb_query query;
     if (given == NULL)
         return BLITZDB_INVALID;
@@ -242,11 +241,16 @@ blitzdb_status bzd_query_execute(struct bzd_execution *execution, blitzdb *db, c
         status = check(&query);
     if (status == BLITZDB_OK)
         status = bzd_execution_begin(execution, db, &query);
-    if (status == BLITZDB_OK) {
-        run(execution, fn, user);
-        status = bzd_execution_end(execution);
-    }
     return bzd_error_complete(query.error, status);
+}
+
+blitzdb_status bzd_query_execute(struct bzd_execution *execution, blitzdb *db, const blitzdb_query *query,
+                                 blitzdb_row_fn fn, void *user) {
+    const blitzdb_status status = bzd_query_begin(execution, db, query);
+    if (status != BLITZDB_OK)
+        return status;
+    bzd_query_run(execution, fn, user);
+    return bzd_error_complete(execution->query.error, bzd_execution_end(execution));
 }
 
 blitzdb_status blitzdb_query_execute(blitzdb *db, const blitzdb_query *query, blitzdb_row_fn fn, void *user) {

@@ -6,7 +6,9 @@ static int compare_data(const struct bzd_sort_key *by, const blitzdb_datum *a, c
     int order;
     if (a->kind == BLITZDB_DATUM_NONE || b->kind == BLITZDB_DATUM_NONE)
         return (a->kind == BLITZDB_DATUM_NONE) - (b->kind == BLITZDB_DATUM_NONE);
-    if (a->kind != BLITZDB_DATUM_BYTES)
+    if ((a->kind == BLITZDB_DATUM_BYTES) != (b->kind == BLITZDB_DATUM_BYTES))
+        order = a->kind == BLITZDB_DATUM_BYTES ? 1 : -1; /* Numbers precede strings. */
+    else if (a->kind != BLITZDB_DATUM_BYTES)
         order = bzd_datum_compare(a, b);
     else if (by->words != NULL)
         order = bzd_words_compare(by->words, bzd_datum_bytes(a), bzd_datum_bytes(b));

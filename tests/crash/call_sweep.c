@@ -490,6 +490,7 @@ static const struct call calls[] = {
     {"move_key", do_move_key},
     {"waits", do_waits},
     {"query text", do_query_text},
+    {"pipeline", do_pipeline},
     {"expire", do_expire},
     {"expire_at", do_expire_at},
     {"persist", do_persist},

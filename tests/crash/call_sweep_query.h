@@ -5,6 +5,8 @@
 #ifndef BLITZDB_TESTS_CALL_SWEEP_QUERY_H
 #define BLITZDB_TESTS_CALL_SWEEP_QUERY_H
 
+#include <blitzdb/aggregate.h>
+
 #include "sweep.h"
 
 /** The text has every construct that allocates. Its index is not declared, so the run ends after parsing. */
@@ -28,6 +30,14 @@ static blitzdb_status do_query_text(struct probe *probe) {
     blitzdb_search_destroy(search);
     if (status == BLITZDB_OK)
         status = blitzdb_search_run(probe->db, &query, text, strlen(text), &options, NULL, NULL);
+    return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
+}
+
+/** The index is not declared. tests/unit/lib/aggregate makes each allocation of a running pipeline fail. */
+static blitzdb_status do_pipeline(struct probe *probe) {
+    const blitzdb_query query = {sizeof query, .index = "absent"};
+    const blitzdb_pipeline pipeline = BLITZDB_PIPELINE_INIT;
+    const blitzdb_status status = blitzdb_pipeline_execute(probe->db, &query, &pipeline, NULL, NULL);
     return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
 }
 

@@ -1,68 +1,52 @@
-/* FT.AGGREGATE: executes the query that its steps describe, and collects the rows. */
+/* FT.AGGREGATE: executes the pipeline that its steps describe, and collects the rows. */
 #include "commands/search/aggregate_steps.h"
 #include "commands/search/cursor.h"
 
 struct gathering {
     struct bzs_steps steps;
-    struct bzs_properties *shown;
     struct bzs_reply out;
 };
 
-static void put_value(struct gathering *self, const blitzdb_column *column, const blitzdb_datum *datum) {
-    static const char *const of_no_numbers[] = {[BLITZDB_COLUMN_SUM] = "0",
-                                                [BLITZDB_COLUMN_MIN] = "inf",
-                                                [BLITZDB_COLUMN_MAX] = "-inf",
-                                                [BLITZDB_COLUMN_AVG] = "nan"};
-    struct bzs_query_context *context = self->steps.context;
-    bool is_stored = column->kind == BLITZDB_COLUMN_FIELD || column->kind == BLITZDB_COLUMN_GROUP;
-    const blitzdb_field *field =
-        is_stored ? bzs_schema_field(context->info->index, bzs_slice_of(column->field)) : NULL;
-    if (datum->kind == BLITZDB_DATUM_NONE && of_no_numbers[column->kind] != NULL)
-        bzs_reply_text(&self->out, of_no_numbers[column->kind]);
-    else
-        bzs_query_reply_datum(context, &self->out, field, datum);
+/** Returns what Redis writes if this property is a reducer of a group without numbers, and otherwise NULL. */
+static const char *text_of_no_numbers(const blitzdb_pipeline *pipeline, struct bzs_slice name) {
+    static const char *const texts[BLITZDB_REDUCE_FIRST_VALUE + 1] = {
+        [BLITZDB_REDUCE_SUM] = "0",   [BLITZDB_REDUCE_MIN] = "inf",      [BLITZDB_REDUCE_MAX] = "-inf",
+        [BLITZDB_REDUCE_AVG] = "nan", [BLITZDB_REDUCE_QUANTILE] = "nan", [BLITZDB_REDUCE_STDDEV] = "nan"};
+    for (const blitzdb_step *step = pipeline->steps + pipeline->step_count; step != pipeline->steps;) {
+        step--;
+        if (step->kind == BLITZDB_STEP_APPLY && bzs_slice_equals(name, bzs_slice_of(step->name)))
+            break;
+        if (step->kind != BLITZDB_STEP_GROUP)
+            continue;
+        for (size_t i = 0; i < step->term_count; i++)
+            if (step->terms[i].name != NULL && bzs_slice_equals(name, bzs_slice_of(step->terms[i].name)))
+                return texts[step->terms[i].reducer];
+        break;
+    }
+    return NULL;
 }
 
-/**
- * Writes the properties of a row and returns their number. The row of a key omits missing properties, but the
- * row of a group has all of them.
- */
-static size_t put_properties(struct gathering *self, const blitzdb_row *row, bool only_counts) {
-    size_t count = 0, at = 0;
-    for (size_t i = 0; i < self->shown->count; i++) {
-        const struct bzs_property *property = &self->shown->all[i];
-        const blitzdb_datum *datum = property->is_key ? NULL : &row->columns[at++];
-        bool is_there = datum == NULL || datum->kind != BLITZDB_DATUM_NONE || self->steps.groups;
-        count += is_there;
-        if (only_counts || !is_there)
-            continue;
-        bzs_reply_bulk(&self->out, property->name.data, property->name.size);
-        if (datum == NULL)
-            bzs_reply_bulk(&self->out, row->key.data, row->key.size);
-        else
-            put_value(self, &property->column, datum);
+static void put_property(struct gathering *self, struct bzs_slice name, const blitzdb_datum *value) {
+    const char *text =
+        value->kind == BLITZDB_DATUM_NONE ? text_of_no_numbers(&self->steps.pipeline, name) : NULL;
+    bzs_reply_bulk(&self->out, name.data, name.size);
+    if (text != NULL) {
+        bzs_reply_text(&self->out, text);
+    } else if (value->kind == BLITZDB_DATUM_LIST) {
+        const blitzdb_datum *items = value->bytes.data;
+        bzs_reply_array(&self->out, (size_t)value->integer);
+        for (int64_t i = 0; i < value->integer; i++)
+            bzs_query_reply_datum(self->steps.context, &self->out, NULL, &items[i]);
+    } else {
+        bzs_query_reply_datum(self->steps.context, &self->out, NULL, value);
     }
-    return count;
-}
-
-/** Writes the other fields of the hash, which LOAD * adds, and returns their number. */
-static size_t put_others(struct gathering *self, const blitzdb_row *row, bool only_counts) {
-    size_t count = 0;
-    for (size_t at = self->steps.context->query.column_count; at < row->column_count; at += 2) {
-        if (bzs_properties_find(self->shown, bzs_slice_of_bytes(row->columns[at].bytes)) != NULL)
-            continue;
-        count++;
-        for (size_t i = at; !only_counts && i < at + 2; i++)
-            bzs_query_reply_datum(self->steps.context, &self->out, NULL, &row->columns[i]);
-    }
-    return count;
 }
 
 static int put_row(void *user, const blitzdb_row *row) {
     struct gathering *self = user;
-    bzs_reply_map(&self->out, put_properties(self, row, true) + put_others(self, row, true));
-    put_properties(self, row, false);
-    put_others(self, row, false);
+    bzs_reply_map(&self->out, row->column_count / 2);
+    for (size_t i = 0; i < row->column_count; i += 2)
+        put_property(self, bzs_slice_of_bytes(row->columns[i].bytes), &row->columns[i + 1]);
     self->steps.rows.rows_left++;
     return bzs_query_is_full(self->steps.context, &self->out);
 }
@@ -70,14 +54,12 @@ static int put_row(void *user, const blitzdb_row *row) {
 static void aggregate(struct bzs_query_context *context) {
     struct gathering self = {.steps.context = context};
     struct bzs_cursor *rows = &self.steps.rows;
-    self.shown = bzs_steps_read(&self.steps);
-    if (self.shown == NULL)
+    if (!bzs_steps_read(&self.steps))
         return;
     bzs_reply_init(&self.out);
     context->query.total_out = &rows->total;
-    bool wants_rows = !self.steps.limits || context->query.limit > 0;
-    if (bzs_query_execute(context, wants_rows ? put_row : NULL, &self) &&
-        bzs_query_fits(context, &self.out)) {
+    context->pipeline = &self.steps.pipeline;
+    if (bzs_query_execute(context, put_row, &self) && bzs_query_fits(context, &self.out)) {
         rows->rest = (struct bzs_slice){self.out.data, self.out.size};
         if (self.steps.has_cursor)
             bzs_cursor_open(context, rows);
@@ -85,6 +67,7 @@ static void aggregate(struct bzs_query_context *context) {
             bzs_cursor_reply_rows(context->call->reply, rows, rows->rows_left);
     }
     context->query.total_out = NULL;
+    context->pipeline = NULL;
     bzs_reply_deinit(&self.out);
 }
 
@@ -100,14 +83,15 @@ const struct bzs_command bzs_commands_aggregate[] = {
      .flags = BZS_READONLY,
      .family = BZS_FAMILY_SEARCH,
      .since = "1.1.0",
-     .summary = "Groups, aggregates and sorts the keys that match a query.",
+     .summary = "Computes, filters, groups and sorts rows of the keys that match a query.",
      .complexity = "O(N) for N keys looked at, and O(M log M) to sort M rows",
      .arguments = "index query ?verbatim=VERBATIM ?load=LOAD{count ?*field} "
-                  "?groupby=GROUPBY{count:integer ?*property ?*+reduce=REDUCE{function count:integer "
-                  "?property ?name:string=AS}} ?sortby=SORTBY{count:integer *by{property ?order(asc=ASC "
+                  "?*+apply=APPLY{expression ?name:string=AS} ?*+filter:string=FILTER "
+                  "?*+groupby=GROUPBY{count:integer ?*property ?*+reduce=REDUCE{function count:integer "
+                  "?*argument ?name:string=AS}} ?sortby=SORTBY{count:integer *by{property ?order(asc=ASC "
                   "desc=DESC)} ?rows:integer=MAX} ?limit=LIMIT{offset:integer rows:integer} "
                   "?cursor{withcursor=WITHCURSOR ?rows:integer=COUNT ?milliseconds:integer=MAXIDLE} "
                   "?params=PARAMS{count:integer *param{name value}} ?timeout:integer=TIMEOUT "
-                  "?dialect:integer=DIALECT"},
+                  "?scorer:string=SCORER ?addscores=ADDSCORES ?dialect:integer=DIALECT"},
     {.name = NULL},
 };

@@ -1,9 +1,9 @@
 /**
  * @file
- * @brief Translates the steps of FT.AGGREGATE into one query.
+ * @brief Translates the arguments of FT.AGGREGATE into a pipeline of the library.
  *
- * A query loads, groups, sorts and limits, at most once each and in this order. Steps that cannot be
- * expressed in this way are refused.
+ * The steps keep their order, except for the limits of Redis's SORTBY. A SORTBY returns MAX rows, or 10. A
+ * LIMIT next to it replaces that number, even if the LIMIT comes first.
  */
 #ifndef BLITZDB_SERVER_AGGREGATE_STEPS_H
 #define BLITZDB_SERVER_AGGREGATE_STEPS_H
@@ -11,40 +11,21 @@
 #include "commands/search/query_context.h"
 #include "cursors/cursors.h"
 
-enum { BZS_PROPERTIES_MAX = 128 };
-
-/** A named value in a row. */
-struct bzs_property {
-    struct bzs_slice name;
-    struct bzs_slice source; /**< the field that it is computed from, without `@` */
-    blitzdb_column column;
-    bool is_key; /**< it is the key itself, so the query has no column for it */
-};
-
-/** The properties of a row, in order. */
-struct bzs_properties {
-    struct bzs_property all[BZS_PROPERTIES_MAX];
-    size_t count;
-};
-
-/** The parsed steps of one FT.AGGREGATE. The caller sets `context` and zeroes the rest. */
+/** The parsed arguments of one FT.AGGREGATE. The caller sets `context` and zeroes the rest. */
 struct bzs_steps {
     struct bzs_query_context *context;
-    struct bzs_properties of_keys, of_groups;
-    const struct bzs_slice *order; /**< the words of SORTBY */
-    size_t order_count;
-    uint64_t sorted_max;
-    bool loads_all, groups, sorts, limits, limits_first, has_cursor;
+    blitzdb_pipeline pipeline;
+    bool has_cursor;
     struct bzs_cursor rows;
+    /* These members belong to the parser. */
+    blitzdb_step *next_step;
+    blitzdb_step_term *next_term;
+    blitzdb_step *sort_limit;  /**< the limit of the latest SORTBY, until a LIMIT or a GROUPBY follows */
+    blitzdb_step *early_limit; /**< a LIMIT that the next SORTBY takes as its own */
+    bool is_sorted, has_max, is_filtered; /**< these describe the steps since the latest SORTBY */
 };
 
-/**
- * Parses the arguments and fills in the query. Returns the properties of its rows, or NULL after an error
- * reply.
- */
-struct bzs_properties *bzs_steps_read(struct bzs_steps *steps);
-
-/** Returns the property with this name, or NULL. */
-struct bzs_property *bzs_properties_find(struct bzs_properties *properties, struct bzs_slice name);
+/** Parses the arguments and the query text. Returns false after an error reply. */
+bool bzs_steps_read(struct bzs_steps *steps);
 
 #endif

@@ -12,18 +12,27 @@ static long take_head(struct bzs_slice *rest) {
     return strtol(bzs_slice_next_line(rest).data + 1, NULL, 10);
 }
 
+/** Consumes and writes a bulk string, a null, or an array of those. */
+static void reply_value(struct bzs_reply *reply, struct bzs_slice *rest) {
+    const bool is_array = rest->data[0] == '*';
+    const long size = take_head(rest);
+    if (size < 0) {
+        bzs_reply_null(reply);
+    } else if (is_array) {
+        bzs_reply_array(reply, (size_t)size);
+        for (long i = 0; i < size; i++)
+            reply_value(reply, rest);
+    } else {
+        bzs_reply_bulk(reply, rest->data, (size_t)size);
+        *rest = bzs_slice_from(*rest, (size_t)size + strlen("\r\n"));
+    }
+}
+
 static void reply_fields(struct bzs_reply *reply, struct bzs_slice *rest) {
     size_t count = (size_t)take_head(rest);
     bzs_reply_map(reply, count / 2);
-    for (size_t i = 0; i < count; i++) {
-        long size = take_head(rest);
-        if (size < 0) {
-            bzs_reply_null(reply);
-        } else {
-            bzs_reply_bulk(reply, rest->data, (size_t)size);
-            *rest = bzs_slice_from(*rest, (size_t)size + strlen("\r\n"));
-        }
-    }
+    for (size_t i = 0; i < count; i++)
+        reply_value(reply, rest);
 }
 
 void bzs_cursor_reply_rows(struct bzs_reply *reply, struct bzs_cursor *rows, uint64_t count) {

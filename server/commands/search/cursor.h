@@ -2,9 +2,9 @@
  * @file
  * @brief Sends the rows of an aggregation, all at once or in batches.
  *
- * Rows are stored in RESP2, each as an array of bulk strings and nulls, because the connection that reads a
- * cursor may use a different protocol from the one that created it. A function that returns false has written
- * the error reply.
+ * Rows are stored in RESP2, each as an array of bulk strings, nulls and lists, because the connection that
+ * reads a cursor may use a different protocol from the one that created it. A function that returns false has
+ * written the error reply.
  */
 #ifndef BLITZDB_SERVER_CURSOR_H
 #define BLITZDB_SERVER_CURSOR_H

@@ -413,7 +413,12 @@ bool bzs_query_execute(struct bzs_query_context *context, blitzdb_row_fn fn, voi
         query.cancel = should_cancel;
         query.cancel_user = &cancellation;
     }
-    blitzdb_status status = blitzdb_query_execute(context->call->db, &query, fn, user);
+    blitzdb_status status =
+        context->pipeline != NULL
+            ? blitzdb_pipeline_execute(context->call->db, &query, context->pipeline, fn, user)
+            : blitzdb_query_execute(context->call->db, &query, fn, user);
+    if (context->pipeline != NULL && (status == BLITZDB_INVALID || status == BLITZDB_UNSUPPORTED))
+        return refuse_query(context->call, &error);
     if (context->is_inline && (status == BLITZDB_TOO_LARGE || status == BLITZDB_CANCELED))
         return restart_offloaded(context);
     if (cancellation.error != NULL)

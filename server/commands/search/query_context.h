@@ -9,6 +9,8 @@
 #ifndef BLITZDB_SERVER_QUERY_CONTEXT_H
 #define BLITZDB_SERVER_QUERY_CONTEXT_H
 
+#include <blitzdb/aggregate.h>
+
 #include "commands/command.h"
 #include "commands/search/arena.h"
 #include "commands/search/schema.h"
@@ -33,6 +35,7 @@ struct bzs_query_context {
     blitzdb_search_options options;
     blitzdb_search *parsed; /**< set by bzs_query_parse() */
     blitzdb_query query;    /**< the command fills in columns, offset, limit and total, and adds flags */
+    const blitzdb_pipeline *pipeline; /**< the steps that follow the query, or NULL */
 };
 
 /** Finds the index that an argument names. If the user may read all its keys, calls `work`, which replies. */

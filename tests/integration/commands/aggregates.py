@@ -124,18 +124,20 @@ def case_model(server, client):
         wanted = add_order(rng, request, rows, deciding) if sorts else rows
         words = request.build_args()
         total, *at_once = as_resp2(modern.ask("FT.AGGREGATE", "sales", *words))
-        same(total, len(rows), words)
+        # A leading FILTER keeps the query from taking over any step.
+        staged_total, *staged = client.ask("FT.AGGREGATE", "sales", query, "FILTER", 1, *words[1:])
+        same((total, staged_total), (len(rows), len(rows)), words)
         answer = index.aggregate(request.cursor(count=16) if rng.random() < 0.5 else request)
         in_pieces = answer.rows
         while answer.cursor and answer.cursor.cid:
             answer = index.aggregate(answer.cursor)
             in_pieces += answer.rows
-        for flat in (at_once, in_pieces):
+        for flat in (at_once, staged, in_pieces):
             got = list(map(read_row, flat))
             same(got if sorts else sorted(got, key=wanted.index), wanted, words)
 
 
-def case_forms(_, client):
+def case_forms(server, client):
     for i in range(5):
         client.ask("HSET", "v:%d" % i, "v", struct.pack("ff", i, 0), "n", 8 + i, "odd", i % 2)
     client.ask(*"FT.CREATE near PREFIX 1 v: SCHEMA n AS m NUMERIC odd TAG no NUMERIC "
@@ -143,7 +145,8 @@ def case_forms(_, client):
     knn = "*=>[KNN 3 @v $at AS d]"
 
     def ask(query, steps):
-        return client.ask("FT.AGGREGATE", "near", query, *steps.split(), "PARAMS", 2, "at", struct.pack("ff", 4, 0), "DIALECT", 2)
+        return client.ask("FT.AGGREGATE", "near", query, *steps.split(),
+                          "PARAMS", 4, "at", struct.pack("ff", 4, 0), "least", 9, "DIALECT", 2)
 
     for query, steps, total, *rows in (
         ("@m:[8 8]", "VERBATIM SCORER TFIDF TIMEOUT 600000", 1, ""),
@@ -156,19 +159,36 @@ def case_forms(_, client):
         (knn, "", 3, "d 0", "d 1", "d 4"),
         (knn, "LOAD 1 @m SORTBY 2 @d DESC MAX 2", 3, "m 10 d 4", "m 11 d 1"),
         (knn, "GROUPBY 1 @odd REDUCE COUNT 0 AS c SORTBY 1 @c", 2, "odd 1 c 1", "odd 0 c 2"),
+        (knn, "GROUPBY 1 @odd REDUCE AVG 1 @d AS a FILTER @a>1", 1, "odd 0 a 2"),
+        (knn, "LIMIT 0 1 SORTBY 1 @m", 3, "d 4 m 10"),
+        (knn, "LIMIT 0 2 GROUPBY 0 REDUCE SUM 1 @m AS s", 1, "s 23"),
+        ("@m:[8 8]", "APPLY @m/3 AS x APPLY @x*3 APPLY @x+1 AS x", 1, "m 8 x 3.66666666667 @x*3 8"),
+        ("*", "FILTER @m>$least SORTBY 2 @__key DESC LIMIT 1 1", 3, "m 11 __key v:3"),
+        ("*", "SORTBY 1 @m MAX 2 FILTER @m>8", 1, "m 9"),
+        ("*", "SORTBY 1 @m MAX 1 APPLY -@m AS n LIMIT 1 2", 5, "m 9 n -9", "m 10 n -10"),
+        ("*", "SORTBY 1 @m FILTER @m>9 LIMIT 0 2", 3, "m 10", "m 11"),
+        ("*", "SORTBY 1 @m LIMIT 0 3 SORTBY 2 @m DESC LIMIT 0 2 LIMIT 1 1", 5, "m 9"),
+        ("*", "SORTBY 1 @m MAX 2 LOAD 3 odd AS m", 5, "m 0", "m 1"),
+        ("*", "GROUPBY 1 @odd REDUCE COUNT 0 AS c GROUPBY 0 REDUCE MAX 1 @c AS c", 1, "c 3"),
+        ("*", "GROUPBY 0 REDUCE SUM 1 @odd AS s REDUCE QUANTILE 2 @no 0.5", 1, "s 2 __generated_aliasquantileno,0.5 nan"),
+        ("*", "LOAD * APPLY @n%5 AS v SORTBY 1 @v MAX 1 GROUPBY 1 @__key", 1, "__key v:2"),
+        ("*", "GROUPBY 0", 1, ""),
     ):
         same(ask(query, steps), [total, *(row.encode().split() for row in rows)], steps)
+    lists = "FT.AGGREGATE near * SORTBY 1 @m GROUPBY 1 @odd REDUCE TOLIST 1 @m AS all APPLY @odd+@all AS no".split()
+    wanted = [[b"odd", b"0", b"all", [b"8", b"10", b"12"], b"no", None], [b"odd", b"1", b"all", [b"9", b"11"], b"no", None]]
+    same(client.ask(*lists), [2, *wanted])
+    first, cursor = client.ask(*lists, "WITHCURSOR", "COUNT", 1)
+    same([first, as_resp2(Client(server, 3).ask("FT.CURSOR", "READ", "near", cursor)[0])], [[2, row] for row in wanted])
     for steps, text in (
-        ("APPLY @m*2 AS x", "APPLY"), ("FILTER @m>1", "FILTER"), ("GROUPBY 0 REDUCE TOLIST 1 @m", "TOLIST"),
-        ("GROUPBY 1 @m GROUPBY 1 @m", "GROUPBY after"), ("LIMIT 0 1 GROUPBY 1 @m", "GROUPBY after"),
-        ("SORTBY 1 @m GROUPBY 1 @m", "GROUPBY after"), ("GROUPBY 1 @m LOAD *", "LOAD after"), ("GROUPBY 0", "without REDUCE"),
-        ("SORTBY 1 @m SORTBY 1 @d", "second SORTBY"), ("LIMIT 0 2 LIMIT 1 1", "second LIMIT"),
-        ("LIMIT 0 1 SORTBY 1 @m", "LIMIT between"), ("SORTBY 1 @m LOAD 3 odd AS m", "AS after"),
-        ("LOAD 1 @__key SORTBY 1 @__key", "@__key"), ("GROUPBY 0 REDUCE MIN 1 @d", "distance"),
+        ("APPLY @m* AS x", "offset 3"), ("FILTER @typo>1", "`typo` not loaded"), ("FILTER @m>$no", "No such parameter"),
+        ("APPLY matched_terms() AS x", "matched_terms is not supported"), ("FILTER 1\0", "zero byte"),
+        ("GROUPBY 0 REDUCE COLLECT 1 @m", "COLLECT"), ("GROUPBY 1 @m LOAD *", "LOAD after"),
+        ("GROUPBY 0 REDUCE QUANTILE 2 @m 2", "from 0 to 1"), ("GROUPBY 0 REDUCE RANDOM_SAMPLE 2 @m x", "Bad arguments"),
+        ("GROUPBY 0 REDUCE FIRST_VALUE 2 @m BY", "Bad arguments"), ("FILTER 1 " * 1025, "1024 steps"),
         ("SORTBY 1 @typo", "`typo` not loaded"), ("GROUPBY 1 @odd SORTBY 1 @m", "`m` not loaded"),
         ("GROUPBY 1 @m REDUCE COUNT 0 AS m", "more than once"), ("GROUPBY 0 REDUCE SUM 0", "Bad arguments"),
         ("LOAD 2 @m AS", "no name"), ("LOAD 200 " + " ".join(map(str, range(200))), "exceeds the limit"),
-        ("GROUPBY 0 REDUCE MIN 1 @odd", "NUMERIC"), ("SCORER BM25 ADDSCORES", "ADDSCORES"),
         ("LIMIT -1 1", ""), ("LOAD 99 @m", ""), ("WITHCURSOR COUNT x", ""), ("REDUCE COUNT 0", "REDUCE"),
     ):
         refused(ask(knn, steps), text)

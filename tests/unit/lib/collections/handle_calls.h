@@ -215,6 +215,9 @@ CALL(REFUSED, blitzdb_index_drop(h, "i"))
 CALL(REFUSED, blitzdb_index_describe(h, "i", blitzdb_pack_index, NULL))
 CALL(REFUSED, blitzdb_query_execute(h, OPTIONS(query, .index = "i"), blitzdb_pack_row, NULL))
 CALL(REFUSED, blitzdb_query_del(h, OPTIONS(query, .index = "i"), NULL, NULL, NULL))
+CALL(REFUSED, blitzdb_pipeline_execute(h, OPTIONS(query, .index = "i"),
+                                       &(blitzdb_pipeline){.struct_size = sizeof(blitzdb_pipeline)},
+                                       blitzdb_pack_row, NULL))
 CALL(REFUSED, blitzdb_search_run(h, OPTIONS(query, .index = "i"), T("*"), NULL, blitzdb_pack_row, NULL))
 CALL(REFUSED, blitzdb_search_parse(h, "i", T("*"), NULL, &(blitzdb_search *){NULL}, NULL))
 CALL(REFUSED, blitzdb_attachment_set(h, "name", T("bytes")))

@@ -5,6 +5,8 @@
 #ifndef BLITZDB_TESTS_HANDLE_FIXTURE_H
 #define BLITZDB_TESTS_HANDLE_FIXTURE_H
 
+#include <blitzdb/aggregate.h>
+
 #include "collection_fixture.h"
 
 #define KEY(text) (&(blitzdb_key){T(text), 0})

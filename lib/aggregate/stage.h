@@ -1,0 +1,62 @@
+/**
+ * @file
+ * @brief The stages that execute the steps of a pipeline, and the rows that pass between them.
+ *
+ *     query -> APPLY, FILTER, LIMIT ... -> GROUP or SORT -> APPLY, FILTER, LIMIT ... -> callback
+ *
+ * One row is in flight at a time. It is held in the schema that the stages share until the next GROUP, and
+ * its strings are valid only until the next row. GROUP and SORT save what they need, and release their rows
+ * when their input has ended. All memory comes from the arena of the query's execution.
+ */
+#ifndef BZD_STAGE_H
+#define BZD_STAGE_H
+
+#include "expression/evaluation.h"
+#include "query/execution.h"
+
+/** The rows of keys have two slots before the 128 properties: the key, and the fields of a whole hash. */
+enum { BZD_SLOT_KEY, BZD_SLOT_HASH, BZD_SLOTS_MAX = 130 };
+
+/** Where the value of a property comes from. */
+enum bzd_provenance {
+    BZD_FROM_STAGE,      /**< a GROUP stage computes it */
+    BZD_FROM_EXPRESSION, /**< an APPLY stage computes it */
+    BZD_FROM_KEY,
+    BZD_FROM_COLUMN,        /**< it is a column of the query */
+    BZD_FROM_JSON_ELEMENTS, /**< it is the list of all values at a JSON path */
+    BZD_FROM_JSON_FIRST,    /**< it is the first of those values */
+};
+
+struct bzd_property {
+    const char *name; /**< NULL if the property is not returned */
+    blitzdb_column column;
+    const struct bzd_field *field; /**< the field whose values it has, if that is known */
+    uint16_t since;                /**< the first step that can read it */
+    uint8_t origin;                /**< ::bzd_provenance */
+    uint8_t position;              /**< the number of its column in the query */
+    bool is_read;                  /**< a step reads it */
+    bool is_identity;              /**< it is the key, or part of what the rows are grouped by */
+};
+
+/** The properties of the rows before the first GROUP or after a GROUP, and the row that is in flight. */
+struct bzd_schema {
+    size_t count;
+    struct bzd_property properties[BZD_SLOTS_MAX];
+    blitzdb_datum values[BZD_SLOTS_MAX];
+};
+
+struct bzd_stage {
+    const blitzdb_step *step;
+    uint32_t kind; /**< the kind of the step, or 0 if the query does its work */
+    struct bzd_schema *input, *output;
+    /** The slots that the stage reads: one for each property of the expression, or two for each term, which
+     * are those of `source` and `by`. */
+    uint8_t *slots;
+    uint8_t target; /**< the slot that APPLY sets */
+    struct bzd_expression *expression;
+    uint64_t received; /**< the number of rows so far */
+    uint64_t wanted;   /**< the number of rows that SORT has to keep */
+    void *state;       /**< the rows that GROUP or SORT holds */
+};
+
+#endif
