@@ -88,6 +88,13 @@ install_server() {
     micromamba create -y -q -p "$PWD/build/$1-$2" -c conda-forge "$1-server=$2" </dev/null
 }
 
+# Kvrocks has the JSON commands, which the builds of Redis in Debian and conda-forge lack.
+install_kvrocks() {
+    [ ! -x build/kvrocks-2.14/bin/kvrocks ] && command -v micromamba >/dev/null || return 0
+    echo "== installing Kvrocks 2.14 from conda-forge"
+    micromamba create -y -q -p "$PWD/build/kvrocks-2.14" -c conda-forge kvrocks=2.14 </dev/null
+}
+
 # A newer redis-py than Debian's, as a client of groups.
 install_redis_py() {
     [ ! -d build/redis-py/redis ] && command -v micromamba >/dev/null || return 0
@@ -211,6 +218,7 @@ install_server redis 6.2 || exit 1 # the oldest source of an import
 install_server redis 7.4 || exit 1 # the version that the server reports
 install_server redis 8.8 || exit 1
 install_server valkey 9.1 || exit 1
+install_kvrocks || exit 1
 install_redis_py || exit 1
 echo "== building $*"
 build_all "$@" | while read -r preset status; do

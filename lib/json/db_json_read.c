@@ -215,7 +215,7 @@ static blitzdb_status print_paths(struct read *read, blitzdb_json_error *error_o
     const blitzdb_element *paths = read->arguments.request.values;
     bool is_legacy = true;
     for (size_t i = 0; i < count; i++)
-        is_legacy = is_legacy && (paths[i].size == 0 || *(const char *)paths[i].data != '$');
+        is_legacy = is_legacy && bzd_json_path_is_legacy(bzd_element_name(&paths[i]));
     if (count > 1)
         bzd_json_print_open(&read->printer, '{');
     for (; read->index < count; read->index++) {

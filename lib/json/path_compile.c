@@ -353,7 +353,7 @@ static bool compile_path(struct compiler *compiler) {
         return fail(compiler, "the path is longer than 16384 bytes");
     }
     char first = peek(compiler);
-    path->is_legacy = first != '$' || (size > 1 && text[1] != '.' && text[1] != '[');
+    path->is_legacy = bzd_json_path_is_legacy(bzd_slice_of(text, size));
     if (!path->is_legacy || (first == '.' && size == 1)) {
         compiler->at++;
     } else if (first != '.' && first != '[') {

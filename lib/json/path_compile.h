@@ -103,6 +103,12 @@ blitzdb_status bzd_json_path_init(struct bzd_json_path *path, const blitzdb_env 
 /** Accepts a zeroed path, and one whose compilation failed. */
 void bzd_json_path_deinit(struct bzd_json_path *path);
 
+/** Returns true if a text has the legacy syntax. For example, `$ref` is the name of a member. */
+static inline bool bzd_json_path_is_legacy(struct bzd_slice text) {
+    const char *bytes = text.data;
+    return text.size == 0 || bytes[0] != '$' || (text.size > 1 && bytes[1] != '.' && bytes[1] != '[');
+}
+
 static inline const struct bzd_json_term *bzd_json_path_terms(const struct bzd_json_path *path) {
     return path->allocated_terms != NULL ? path->allocated_terms : path->inline_terms;
 }

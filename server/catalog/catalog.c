@@ -5,7 +5,7 @@
 static const char *const categories[] = {
     "@keyspace", "@read",        "@write",      "@set",         "@sortedset", "@list",   "@hash", "@string",
     "@bitmap",   "@hyperloglog", "@geo",        "@stream",      "@pubsub",    "@admin",  "@fast", "@slow",
-    "@blocking", "@dangerous",   "@connection", "@transaction", "@scripting", "@search",
+    "@blocking", "@dangerous",   "@connection", "@transaction", "@scripting", "@search", "@json",
 };
 
 static const char *const flags_of_commands[] = {
@@ -21,7 +21,7 @@ static const char *const flags_of_keys[] = {
 
 enum { CATEGORY_COUNT = sizeof(categories) / sizeof(categories[0]) };
 
-_Static_assert(1 << (CATEGORY_COUNT - 1) == BZS_AT_SEARCH, "a word for each category");
+_Static_assert(1 << (CATEGORY_COUNT - 1) == BZS_AT_JSON, "a word for each category");
 _Static_assert(1 << (sizeof(flags_of_commands) / sizeof(char *) - 1) == BZS_MOVABLE_KEYS,
                "one for each flag");
 _Static_assert(1 << (sizeof(flags_of_keys) / sizeof(char *) - 1) == BZS_VARIABLE,

@@ -23,6 +23,7 @@ static const struct {
     [BZS_FAMILY_SCRIPTING] = {"scripting", BZS_AT_SCRIPTING},
     [BZS_FAMILY_CLUSTER] = {"cluster", 0},
     [BZS_FAMILY_SEARCH] = {"search", BZS_AT_SEARCH},
+    [BZS_FAMILY_JSON] = {"json", BZS_AT_JSON},
 };
 
 const char *bzs_declaration_family_name(enum bzs_command_family family) {

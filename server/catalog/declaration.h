@@ -130,6 +130,7 @@ enum bzs_command_categories {
     BZS_AT_TRANSACTION = 1 << 19,
     BZS_AT_SCRIPTING = 1 << 20,
     BZS_AT_SEARCH = 1 << 21,
+    BZS_AT_JSON = 1 << 22,
 };
 
 /** The command families, which COMMAND DOCS calls groups. declaration.c has their names and categories. */
@@ -152,6 +153,7 @@ enum bzs_command_family {
     BZS_FAMILY_SCRIPTING,
     BZS_FAMILY_CLUSTER,
     BZS_FAMILY_SEARCH,
+    BZS_FAMILY_JSON,
     BZS_FAMILY_COUNT
 };
 

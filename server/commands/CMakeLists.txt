@@ -45,6 +45,10 @@ target_sources(
             streams/stream_group.c
             streams/stream_claim.c
             streams/stream_info.c
+            json/request.c
+            json/document.c
+            json/edit.c
+            json/inspect.c
             search/arena.c
             search/schema.c
             search/explain.c

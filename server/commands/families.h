@@ -76,6 +76,9 @@
     FAMILY(index_drop)                                                                                       \
     FAMILY(index_restore)                                                                                    \
     FAMILY(index_info)                                                                                       \
+    FAMILY(json_document)                                                                                    \
+    FAMILY(json_edit)                                                                                        \
+    FAMILY(json_inspect)                                                                                     \
     FAMILY(hyperloglog)
 
 #define BZS_DECLARE_FAMILY(name) extern const struct bzs_command bzs_commands_##name[];

@@ -139,6 +139,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         --scripts $<BOOL:${BLITZDB_HAS_LUA}>)
     blitzdb_add_script(integration 300 large_values ${run} commands/large_values.py ${server})
     blitzdb_add_script(integration 600 pushes ${run} commands/pushes.py ${server})
+    blitzdb_add_script(
+        integration 600 json_commands ${run} commands/json_commands.py ${server}
+        --scripts $<BOOL:${BLITZDB_HAS_LUA}> --group $<BOOL:${BLITZDB_HAS_GROUP}>)
     blitzdb_add_script(integration 600 ordered_scan ${run} commands/ordered_scan.py ${server})
     blitzdb_add_script(
         integration 600 search ${run} commands/search.py ${server}

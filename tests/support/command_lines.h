@@ -10,6 +10,7 @@
 #define BLITZDB_TESTS_COMMAND_LINES_H
 
 #define WITH_GROUP(command) ("XADD new 1 0 v|XGROUP CREATE new g 0|" command)
+#define WITH_JSON(command) ("JSON.SET new $ {\"a\":[1,2],\"b\":true,\"n\":1,\"s\":\"x\"}|" command)
 #define WITH_INDEX(command)                                                                                  \
     ("FT.CREATE i SCHEMA f TAG f AS n NUMERIC f AS t TEXT g GEO|FT.SEARCH i *|" command)
 
@@ -123,6 +124,17 @@ static const char *const command_lines[] = {
      "\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x00\\x01\\x09\\x00\\x72\\xad\\x4c\\x90\\x6a\\xbb\\x7e\\xfb"
      "\""),
     "*MULTI|HSET h f 2|LPOP l|EXEC",
+    /* JSON */
+    "JSON.SET new $ [1]", WITH_JSON("JSON.SET new $.x [1] NX"), "JSON.MSET new $ [1] new2 $ 2 new $[0] 3",
+    WITH_JSON("JSON.GET new INDENT x $..* $.a[?(1<@[0]&&@)]"), WITH_JSON("JSON.MGET new none a $.a"),
+    WITH_JSON("JSON.MERGE new $ {\"b\":null}"), WITH_JSON("JSON.DEL new $..[0]"), WITH_JSON("JSON.FORGET new"),
+    WITH_JSON("JSON.CLEAR new $.*"), WITH_JSON("JSON.TOGGLE new b"), WITH_JSON("JSON.NUMINCRBY new $.* 1"),
+    WITH_JSON("JSON.NUMMULTBY new n 2"), WITH_JSON("JSON.NUMPOWBY new n 2"), WITH_JSON("JSON.STRLEN new s"),
+    WITH_JSON("JSON.STRAPPEND new s \"y\""), WITH_JSON("JSON.ARRAPPEND new a 3"), WITH_JSON("JSON.ARRPOP new a"),
+    WITH_JSON("JSON.ARRINSERT new a 0 3"), WITH_JSON("JSON.ARRTRIM new a 1 1"), WITH_JSON("JSON.ARRLEN new a"),
+    WITH_JSON("JSON.ARRINDEX new a 2"), WITH_JSON("JSON.OBJKEYS new"), WITH_JSON("JSON.OBJLEN new"),
+    WITH_JSON("HELLO 3|JSON.TYPE new $.*"), WITH_JSON("JSON.RESP new"), WITH_JSON("JSON.DEBUG MEMORY new"),
+    "JSON.DEBUG HELP",
     /* Search */
     "FT.CREATE i PREFIX 1 h STOPWORDS 1 a SCHEMA f AS n NUMERIC", WITH_INDEX("FT.ALTER i SCHEMA ADD x TAG"),
     WITH_INDEX("FT.SEARCH i * SORTBY n"), WITH_INDEX("FT.SEARCH i -@f:{a\\-b} RETURN 1 x FILTER n 0 9"),

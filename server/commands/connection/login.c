@@ -4,6 +4,7 @@
  */
 #include "session/dispatch/login.h"
 #include "commands/command.h"
+#include "commands/server/module.h"
 #include "session/dispatch/sentinel_port.h"
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
@@ -80,7 +81,10 @@ static void reply_hello(struct bzs_session *session) {
         bzs_reply_text(reply, bzs_server_follows(session->worker->server) ? "replica" : "master");
     }
     bzs_reply_text(reply, "modules");
-    bzs_reply_array(reply, 0);
+    if (session->is_sentinel)
+        bzs_reply_array(reply, 0);
+    else
+        bzs_module_reply_list(reply);
 }
 
 static void run_hello(struct bzs_call *call) {

@@ -90,6 +90,8 @@ const char *bzs_encoding_name(struct bzs_call *call, struct bzs_slice key, const
         return is_packed_list(call, key, length) ? "listpack" : "quicklist";
     case BLITZDB_TYPE_STREAM:
         return "stream";
+    case BLITZDB_TYPE_JSON:
+        return "raw";
     default:
         if (length <= INTEGER_SIZE_MAX && is_integer(call, key))
             return "int";

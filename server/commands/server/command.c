@@ -8,6 +8,7 @@
 #include "catalog/key_search.h"
 #include "commands/command.h"
 #include "commands/server/document.h"
+#include "commands/server/module.h"
 
 /** Begins {"type": type, "spec": {...}} of a key specification. */
 static void begin_key_step(struct bzs_call *call, const char *step, const char *type, size_t fields) {
@@ -231,7 +232,7 @@ static bool is_listed(const struct bzs_command *command, const struct list_filte
     case BY_PATTERN:
         return bzs_glob_matches(filter->pattern, (struct bzs_slice){command->name, strlen(command->name)});
     case BY_MODULE:
-        return command->family == BZS_FAMILY_SEARCH && bzs_arg_is(filter->pattern, "search");
+        return bzs_module_has(filter->pattern, command);
     default:
         return true;
     }

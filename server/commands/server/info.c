@@ -11,6 +11,7 @@
 #include "commands/server/import.h"
 #include "commands/server/info_commands.h"
 #include "commands/server/memory_report.h"
+#include "commands/server/module.h"
 #include "raft/group/group.h"
 #include "scripting/scripts.h"
 #include "session/session.h"
@@ -290,8 +291,8 @@ static void put_histograms(struct report *report) {
     bzs_info_put_histograms(report->server, &report->text);
 }
 
-static void put_nothing(struct report *report) {
-    (void)report;
+static void put_modules(struct report *report) {
+    bzs_module_put_info(&report->text);
 }
 
 static void put_cluster(struct report *report) {
@@ -332,7 +333,7 @@ static const struct section {
     {"Stats", BY_DEFAULT, put_stats},
     {"Replication", BY_DEFAULT, put_replication},
     {"CPU", BY_DEFAULT, put_cpu},
-    {"Modules", BY_DEFAULT, put_nothing},
+    {"Modules", BY_DEFAULT, put_modules},
     {"Commandstats", WITH_ALL, put_commandstats},
     {"Errorstats", BY_DEFAULT, put_errorstats},
     {"Latencystats", WITH_ALL, put_latencystats},

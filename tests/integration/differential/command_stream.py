@@ -50,7 +50,7 @@ config get client-output-buffer-limit|config set enable-debug-command yes|config
 config set notify-keyspace-events KEx9|config set slowlog-log-slower-than -2|config set tracking-table-max-keys -1
 config set latency-tracking-info-percentiles 50_x|config set latency-tracking-info-percentiles 1_101
 config set latency-tracking-info-percentiles 99.999_0_1e1|config get latency-tracking-info-percentiles
-config set loglevel nosuch|config set include x|config set rename-command a|config help x|info nosuch|info cluster|info modules
+config set loglevel nosuch|config set include x|config set rename-command a|config help x|info nosuch|info cluster
 wait|wait 1|wait 0 0|wait 0 7|wait -1 0|wait 1 1|wait x 0|wait 1 x|wait 1 -1|wait x x|wait 1 1 1
 multi x|exec|exec x|discard|discard x|watch|unwatch|unwatch x|watch a b c|unwatch
 multi|get|exec|multi|exec x|exec|multi|multi|discard|multi|watch a|watch|exec|multi|client foo|foo|exec

@@ -98,12 +98,12 @@ def client_reply(command, ours, theirs):
 
 
 def hello(_, ours, theirs):
-    """Compares replies of HELLO, in which the client's ID may differ."""
+    """Compares replies of HELLO, in which the client's ID and the list of modules at the end may differ."""
     ours, theirs = parse(ours)[0], parse(theirs)[0]
     if not isinstance(ours, list) or not isinstance(theirs, list) or len(ours) != len(theirs):
         return False
     position = theirs.index(b"$2\r\nid\r\n") + 1
-    return ours[:position] + ours[position + 1 :] == theirs[:position] + theirs[position + 1 :]
+    return ours[:position] + ours[position + 1 : -1] == theirs[:position] + theirs[position + 1 : -1]
 
 
 # SCAN has no row: Run.scan() walks both databases to the end and compares the sets of keys.

@@ -100,6 +100,7 @@ def case_slowlog(program):
         server.stop()
 
 
+MODULES = [(b"search", 21000), (b"ReJSON", 20800)]
 SYNTAX = Failure("ERR syntax error")
 
 
@@ -142,8 +143,9 @@ TABLE = [
     ("FUNCTION FLUSH foo", Failure("ERR FUNCTION FLUSH only supports SYNC|ASYNC option")),
     ("FUNCTION DUMP", b"\n\x00]\x9b\\@\x0f\x7f\xa2\xda"),
     ("FUNCTION DELETE x", Failure("ERR Library not found")),
-    ("MODULE LIST", lambda reply: reply in ([[b"name", b"search", b"ver", 21000, b"path", b"", b"args", []]],
-                                            [{b"name": b"search", b"ver": 21000, b"path": b"", b"args": []}])),
+    ("MODULE LIST", lambda reply: reply in (
+        [[b"name", name, b"ver", version, b"path", b"", b"args", []] for name, version in MODULES],
+        [{b"name": name, b"ver": version, b"path": b"", b"args": []} for name, version in MODULES])),
     ("MODULE LOAD x", is_refused("module|load")),
     ("CLUSTER INFO", Failure("ERR This instance has cluster support disabled")),
     ("CLUSTER NODES", Failure("ERR This instance has cluster support disabled")),

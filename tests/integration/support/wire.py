@@ -106,7 +106,7 @@ class Client:
         for line in self.ask("INFO", *sections).decode().split("\r\n"):
             if line and not line.startswith("# "):
                 name, colon, value = line.partition(":")
-                expect(colon and name and name not in fields, "a line of INFO: %r" % line)
+                expect(colon and name and (name not in fields or name == "module"), "a line of INFO: %r" % line)
                 fields[name] = value
         return fields
 

@@ -1,0 +1,79 @@
+/**
+ * @file
+ * @brief Runs a request of the library's json.h for a command, and shapes its reply as Redis does.
+ *
+ * The reply depends on the syntax of the path. A JSONPath gives an array with a result for each match, which
+ * is null if the match has the wrong kind. A legacy path gives one result, or an error if there is none: a
+ * read uses the first match, and a change is made to all matches and uses the last.
+ */
+#ifndef BLITZDB_SERVER_JSON_REQUEST_H
+#define BLITZDB_SERVER_JSON_REQUEST_H
+
+#include <blitzdb/json.h>
+
+#include "commands/data.h"
+
+/** The replies for a key or a match that is absent or unsuitable. They differ from command to command. */
+enum bzs_json_failure {
+    BZS_JSON_NO_KEY,       /**< the error that the key does not exist */
+    BZS_JSON_NO_PATH,      /**< the error that the path does not exist */
+    BZS_JSON_NO_SUCH_KIND, /**< the error that the path does not exist or has another kind */
+    BZS_JSON_WRONG_KIND,   /**< the error that names the expected kind and the one that was found */
+    BZS_JSON_NULL,
+    BZS_JSON_ZERO,
+    BZS_JSON_EMPTY_ARRAY,
+};
+
+/** What distinguishes the commands that reply for each match. */
+struct bzs_json_command {
+    uint32_t operation; /**< a ::blitzdb_json_operation */
+    uint32_t kind;      /**< the ::blitzdb_json_kind that a read needs, or 0 for any */
+    /** Writes the result for a match. A read may pass it the values inside the match too. */
+    void (*write)(struct bzs_reply *reply, const blitzdb_json_value *value);
+    const char *event;        /**< the keyspace event of a change */
+    const char *complaint;    /**< the end of the error for BZS_JSON_NO_SUCH_KIND */
+    bool has_no_legacy_reply; /**< a legacy path gets the reply of a JSONPath */
+    enum bzs_json_failure no_key;
+    /** The failures that a legacy path has. */
+    struct {
+        enum bzs_json_failure no_key, no_match, wrong_kind;
+    } legacy;
+};
+
+/** Returns a request whose path is the argument at `index`, or the legacy root if there is no such argument.
+ */
+blitzdb_json_request bzs_json_request(const struct bzs_call *call, size_t index);
+
+/** Returns true if the path of a request has the legacy syntax. */
+bool bzs_json_is_legacy(const blitzdb_json_request *request);
+
+/** Returns the name of a ::blitzdb_json_kind, as JSON.TYPE shows it. */
+const char *bzs_json_kind_name(uint32_t kind);
+
+/** Writes the `result` of a value as an integer. */
+void bzs_json_write_result(struct bzs_reply *reply, const blitzdb_json_value *value);
+
+/** Writes a number as an integer if it is one, and otherwise as a double. */
+void bzs_json_write_number(struct bzs_reply *reply, const blitzdb_json_value *value);
+
+/** Writes one of the failures that need no details of a command. */
+void bzs_json_reply_failure(struct bzs_call *call, enum bzs_json_failure failure, struct bzs_slice path);
+
+/** Returns true if the status is ::BLITZDB_OK. Otherwise it writes the error reply. */
+bool bzs_json_succeeded(struct bzs_call *call, blitzdb_status status, const blitzdb_json_error *error);
+
+/** Runs a whole command on the key in argument `key_index`, including its reply, statistics and event. */
+void bzs_json_run(struct bzs_call *call, size_t key_index, const struct bzs_json_command *command,
+                  blitzdb_json_request *request);
+
+/** Returns true if a path may visit or return so much of a key that the call should be offloaded. */
+bool bzs_json_is_long(const struct bzs_call *call, struct bzs_slice key, struct bzs_slice path,
+                      bool uses_contents);
+
+/** The `is_long` of a command with a key and a path, whose cost depends only on finding the matches. */
+bool bzs_json_long_search(const struct bzs_call *call);
+
+/** The `is_long` of a command with a key and a path, which also reads or removes the matches' contents. */
+bool bzs_json_long_contents(const struct bzs_call *call);
+
+#endif
