@@ -44,7 +44,10 @@ static void push_text(struct bzd_reader *reader, blitzdb_filter filter, uint64_t
                       struct bzd_token text) {
     const blitzdb_index *index = reader->index;
     size_t first = reader->count;
-    filter.flags = 0;
+    if (index->language == NULL || filter.test != BLITZDB_TEST_EQUAL)
+        filter.flags = 0;
+    else if ((reader->options->flags & BLITZDB_SEARCH_VERBATIM) != 0)
+        filter.flags = BLITZDB_FILTER_VERBATIM;
     for (size_t i = 0; i < index->field_count; i++)
         if ((fields >> i & 1) != 0)
             bzd_reader_push_bytes(reader, filter, &index->fields[i], text);

@@ -146,6 +146,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     blitzdb_add_script(
         integration 600 search ${run} commands/search.py ${server}
         --scripts $<BOOL:${BLITZDB_HAS_LUA}> --group $<BOOL:${BLITZDB_HAS_GROUP}>)
+    if(BLITZDB_HAS_STEMMER)
+        blitzdb_add_script(integration 600 search_ranking ${run} commands/search_ranking.py ${server})
+    endif()
     if(TARGET blitzdb-cli)
         blitzdb_add_script(
             integration 600 search_schemas ${run} commands/search_schemas.py ${server}

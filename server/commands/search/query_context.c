@@ -104,6 +104,17 @@ static void visit_index(void *user, const blitzdb_index_info *info) {
         visit->work(&visit->context);
 }
 
+static void visit_named(struct visit *visit) {
+    struct bzs_call *call = visit->context.call;
+    const blitzdb_status status =
+        blitzdb_index_describe(call->db, visit->context.query.index, visit_index, visit);
+    /* Redis has other words for this in the commands with a query, and programs look for both. */
+    if (status == BLITZDB_NOT_FOUND && call->command->is_long == bzs_query_is_long)
+        bzs_refuse(call, "Unknown index name: no such index");
+    else
+        bzs_query_succeeded(call, status, NULL);
+}
+
 void bzs_query_run(struct bzs_call *call, size_t name_at, void (*work)(struct bzs_query_context *context)) {
     struct visit visit = {{.call = call,
                            .at = name_at + 1,
@@ -124,8 +135,7 @@ void bzs_query_run(struct bzs_call *call, size_t name_at, void (*work)(struct bz
     }
     context->query.index = bzs_query_name(context, call->argv[name_at]);
     if (context->query.index != NULL)
-        bzs_query_succeeded(call, blitzdb_index_describe(call->db, context->query.index, visit_index, &visit),
-                            NULL);
+        visit_named(&visit);
     blitzdb_search_destroy(context->parsed);
     bzs_arena_deinit(&context->arena);
 }

@@ -49,6 +49,10 @@ QUERIES = [
     ("@n:[2 1]", ""), ("@n>1.5", "3"), ("@n>=1.5", "13"), ("@n<1.5", "2"), ("(@n <= 1.5)", "12"), ("@n==-2", "2"),
     ("@n!=-2", "134"), ("bird ismissing(@k)", "4"), ("@g:[13.4 52.5 6 km]", "1"), ("@g:[13.4 52.5 6 mi]", "12"),
     ("(fox)=>{$weight: 1.0;}", "12"), ("(" * 59 + "fox" + ")" * 59, "12"),
+    ("%fix%", "12"), ("%%fii%% %%%quxxx%%%", "1"), ("@u:(%rod%|%burd%)", "34"), ("%the%", "1"), ("%$word%", None, "34"),
+    ("fox ~quick", "12"), ("~fox", "1234"), ("blue ~the", "3"), ("-~fox", ""), ("(fox|blue)=>{$weight: 0; $inorder: false}", "123"),
+    ("*OX", "12"), ("*ir*", "234"), ("@u:*ick", "1"), ("w'b?u*'", "3"), ("f*quick", "1"), ("*$word", None, "34"),
+    ("@k:{*ILD}", "12"), ("@k:{*w y* | w't?me'}", "13"), (r"@k:{*\?}", ""), (r"@k:{*\@b\.c}", "2"),
     ("$word", None, "34"), ("@k:{$tag}", None, "2"), ("@n:[($two inf]", None, "3"), ("*=>[KNN $two @v $v]", None, "12"),
     ("(-@k:{wild})=>[KNN 2 @v $v EF_RUNTIME 9]", None, "3"), ("*=>[KNN 0 @v $v]", None, ""),
     ("@v:[VECTOR_RANGE 4 $v] | blue", None, "23"),
@@ -64,7 +68,7 @@ BAD_QUERIES = {
     "too deeply": ["(" * 9999, "-" * 9999, "(x|y " * 40 + ")" * 40], "too large": ["x " * 9999, "x" * (2**20 + 1)],
 }
 BAD_COMMANDS = {
-    CREATE: "Index already exists", "FT.INFO x": "Unknown index name", "FT.SEARCH x *": "Unknown index name",
+    CREATE: "Index already exists", "FT.INFO x": "Unknown index name", "FT.SEARCH x *": "Unknown index name: no such index",
     "FT.DROPINDEX x": "Unknown index name", "FT.DROPINDEX i x": "Unknown argument `x`", "FT.TAGVALS i t": "Not a tag",
     "FT.CREATE x ON SET SCHEMA a TAG": "`SET`", "FT.CREATE x SCORE 0.5 SCHEMA a TAG": "SCORE other",
     "FT.CREATE x SCHEMA a TEXT WEIGHT -5": "weight", "FT.CREATE x SCHEMA a TEXT PHONETIC dm:en": "PHONETIC is not",
@@ -121,6 +125,8 @@ def language(_, client):
             refuses(client, "FT.SEARCH i", why, query, *PARAMS, "DIALECT", 2)
     for line, why in BAD_COMMANDS.items():
         refuses(client, line, why)
+    same(run(client, "FT.EXPLAIN i", "~@u:%%x%% @k:{*a}=>{$weight: 2}"),
+         "INTERSECT {\n  OPTIONAL {\n    TEXT @u within 2 of x\n  }\n  WEIGHT 2 {\n    TAG @k matches *a\n  }\n}\n")
     answers(client, "FT.EXPLAIN i '@k:{a*} -@n:[(1 2]'", "INTERSECT {\n  TAG @k begins a\n  NOT {\n    NUMERIC @n > 1 <= 2\n  }\n}\n")
 
 

@@ -168,6 +168,40 @@ def an_old_member_joins_before_the_first_partial_write(options):
         group.digest()
 
 
+def indexes_of_the_old_version_keep_their_matches(options):
+    """Indexes that are declared while a member runs 0.1.1 are not stemmed, also after the upgrade and FT.ALTER."""
+    with Group(options.old, election_ms=ELECTION_MS) as group:
+        schema = "SCHEMA t TEXT WEIGHT 1 u TEXT NOSTEM v VECTOR HNSW 4 DIM 1 DISTANCE_METRIC L2".split()
+        expect(group.leader().ask("FT.CREATE", "old", *schema) == b"OK", "0.1.1 creates an index")
+        group.leader().ask("HSET", "key", "t", "dogs", "w", "cats")
+        group.digest()
+        first, second = group.followers()
+        last = group.leader()
+        restart_as(group, first, options.server)
+        restart_as(group, second, options.server)
+
+        def hand_over():
+            if group.leader() is last:
+                last.ask("CLUSTER", "HANDOVER")
+            return group.leader() is not last
+
+        until(hand_over, "a new member leads")
+        leader = group.settle()
+        expect(leader.ask("FT.CREATE", "mixed", *schema) == b"OK", "an index of 0.1.1 can still be created")
+        for line in ("FT.CREATE new SCHEMA t TEXT WEIGHT 2", "FT.ALIASADD alias old"):
+            expect("0.1.2 or later" in leader.ask(*line.split()), line + " is refused")
+        with contextlib.closing(last.client()) as client:
+            client.ask("READONLY")
+            until(lambda: client.ask("FT.SEARCH", "mixed", "dogs", "NOCONTENT") == [1, b"key"], "0.1.1 has the index")
+        restart_as(group, last, options.server)
+        leader = group.leader()
+        until(lambda: leader.ask("FT.ALIASADD", "alias", "old") == b"OK", "the upgraded group takes an alias")
+        for name in ("old", "mixed"):
+            expect(leader.ask("FT.ALTER", name, "SCHEMA", "ADD", "w", "TEXT") == b"OK", "the index is altered")
+            counts = [leader.ask("FT.SEARCH", name, query, "LIMIT", 0, 0) for query in ("dogs cats", "dog | cat")]
+            expect(counts == [[1], [0]], "the index %s matches what it matched: %r" % (name, counts))
+
+
 def a_raised_group_stays_raised(options):
     with Group(options.server, election_ms=ELECTION_MS) as group:
         until(lambda: logs_partially(group.leader()), "the group logs partial writes")
@@ -202,7 +236,7 @@ def slots_move_to_an_old_group(options):
 
 CASES = [a_directory_is_raised_when_it_has_to_be, a_rolling_upgrade_under_load,
          a_downgrade_before_the_first_partial_write, an_old_member_joins_before_the_first_partial_write,
-         a_raised_group_stays_raised, slots_move_to_an_old_group]
+         indexes_of_the_old_version_keep_their_matches, a_raised_group_stays_raised, slots_move_to_an_old_group]
 
 
 def main():
