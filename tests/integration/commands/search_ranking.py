@@ -122,7 +122,7 @@ def beside_redisearch(_, client):
         for word in WORDS:
             fuzzy = "%" + word[:-1] + "x%"
             same(sorted(scores(client, fuzzy)), sorted(scores(peer, fuzzy)), fuzzy)
-            ours, theirs = (scores(each, word, "SCORER", "TFIDF") for each in (client, peer))
+            ours, theirs = (scores(each, word, "VERBATIM", "SCORER", "TFIDF") for each in (client, peer))
             same(ranks(ours), ranks(theirs), "the order of " + word)
 
 
