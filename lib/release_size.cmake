@@ -10,7 +10,7 @@ set(rare
     "^base/(elementary|error|logger|status)"
     "^expression/expression|^expression/.*_functions"
     "history"
-    "^index/(alias|build|declaration|indexes|unique)"
+    "^index/(alias|build|declaration|filter|indexes|unique)"
     "^query/(highlight|text_term)"
     "^json/(merge|repeats)"
     "^log/(consensus_log|feed|frame|wal_reader|wal_segment|wal_spare|wal_writer)"

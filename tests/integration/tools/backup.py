@@ -157,6 +157,24 @@ def case_contents(tools):
     expect(digest(imported) == digest(source) and search(imported, 5) == [1, b"user:1"], "an import has the index")
 
 
+def case_index_options(tools):
+    source, target = tools.server(), tools.server()
+    write(source, [("FT.CREATE", "posts", "FILTER", "@state == 'on'", "SCHEMA", "title", "TEXT", "WEIGHT", 2.5,
+                    "body", "TEXT", "tags", "TAG", "INDEXEMPTY"),
+                   ("HSET", "a", "state", "on", "body", "walking home", "tags", ""),
+                   ("HSET", "b", "state", "on", "title", "walk home", "tags", ""),
+                   ("HSET", "c", "state", "off", "title", "walk home", "tags", "")])
+    tools.exact_dump(source)
+    tools.run("restore", "--dir", "copy", "dump")
+    tools.run("dump", "--dir", "copy", "-o", "second")
+    tools.run("restore", "-s", target.socket, "second")
+    for query in ("home", "walk", '@tags:{""}'):
+        command = ("FT.SEARCH", "posts", query, "NOCONTENT", "WITHSCORES", "DIALECT", 2)
+        found = ask(target, *command)
+        expect(b"b" in found and b"c" not in found, "the filter and INDEXEMPTY are restored")
+        expect(sorted(found[1:]) == sorted(ask(source, *command)[1:]), "the weights and the language are restored")
+
+
 def case_bad_indexes(tools):
     server = tools.server()
     write(server, [INDEX.split()])
@@ -343,7 +361,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--server", required=True)
     parser.add_argument("--old", help="the server of release 0.1.1")
-    parser.add_argument("cases", nargs="*", default="contents bad_indexes stalled failures permissions".split())
+    parser.add_argument("cases", nargs="*", default="contents index_options bad_indexes stalled failures permissions".split())
     options = parser.parse_args()
     for case in options.cases:
         print(case, flush=True)
