@@ -83,6 +83,13 @@ if(XAPIAN_INCLUDE AND XAPIAN_LIBRARY AND SQLITE_INCLUDE AND SQLITE_LIBRARY)
     add_peer_to(bench_text SQLITE)
 endif()
 
+# JSON documents beside SQLite's JSONB. The library that it finds when it runs must be SQLite 3.45 or later.
+if(SQLITE_INCLUDE AND SQLITE_LIBRARY)
+    add_executable(bench_json bench_json.cc)
+    target_link_libraries(bench_json PRIVATE bench_common)
+    add_peer_to(bench_json SQLITE)
+endif()
+
 # A responder without a database, which shows what the network alone costs.
 add_executable(network_floor network_floor.c)
 target_compile_definitions(network_floor PRIVATE _GNU_SOURCE)

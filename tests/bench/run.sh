@@ -1,5 +1,5 @@
 #!/bin/sh
-# Measures BlitzDB beside its peers: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts | --group | --queries | --text | --tls]
+# Measures BlitzDB beside its peers: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts | --group | --queries | --text | --json | --tls]
 #
 # Installs the peers that are missing: Debian's packages, which needs root or sudo, and where micromamba is, the
 # newest Redis and Valkey in build/peers. Builds everything in build/bench, measures the stores in one process and
@@ -8,7 +8,8 @@
 # the goals of the server, some ten minutes; --matrix all combinations of its load, some 40 minutes and up to
 # 20 GiB; --doors the picture of docs/performance.md, two minutes; --collections the four of them, 20 minutes;
 # --group three servers beside etcd and Redis, three minutes; --queries order and indexes beside LMDB and SQLite, one;
-# --text ranked search beside Xapian and FTS5, one; --tls the encrypted port beside that of Redis, three.
+# --text ranked search beside Xapian and FTS5, one; --json documents beside SQLite 3.45 or later, one;
+# --tls the encrypted port beside that of Redis, three.
 # Nothing else should run on the machine; the tables say how much of the processors the measured threads really got.
 set -eu
 
@@ -16,13 +17,13 @@ items=100000,1000000
 recovered=1000000
 wanted=${2:-}
 case $#$wanted in
-1 | 2--server | 2--matrix | 2--doors | 2--collections | 2--scripts | 2--group | 2--queries | 2--text | 2--tls) ;;
+1 | 2--server | 2--matrix | 2--doors | 2--collections | 2--scripts | 2--group | 2--queries | 2--text | 2--json | 2--tls) ;;
 2--full)
     items=$items,10000000
     recovered=10000000
     ;;
 *)
-    echo "usage: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts | --group | --queries | --text | --tls]" >&2
+    echo "usage: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts | --group | --queries | --text | --json | --tls]" >&2
     exit 2
     ;;
 esac
@@ -136,6 +137,11 @@ case $wanted in
 --queries)
     "$build/bin/bench_queries" >"$results/queries.md"
     cat "$results/queries.md"
+    exit
+    ;;
+--json)
+    apt-cache dumpavail | "$build/bin/bench_json" >"$results/json.md"
+    cat "$results/json.md"
     exit
     ;;
 --text)

@@ -17,6 +17,7 @@
 #include "../support/reading.h"
 #include "call_sweep_collections.h"
 #include "call_sweep_derived.h"
+#include "call_sweep_json.h"
 #include "call_sweep_packed.h"
 #include "call_sweep_query.h"
 #include "call_sweep_ranges.h"
@@ -478,6 +479,7 @@ static const struct call calls[] = {
     {"hyperloglog_merge", do_hyperloglog_merge},
     {"hyperloglog_of_nothing", do_hyperloglog_of_nothing},
     {"lcs", do_lcs},
+    {"json", do_json},
     {"increment_decimal", do_increment_decimal},
     {"hash_increment_decimal", do_hash_increment_decimal},
     {"del_if", do_del_if},

@@ -113,6 +113,19 @@ CALL(WRITE, blitzdb_stream_remove_consumer(h, T("stream"), &reader, &out.stream_
 CALL(WRITE,
      blitzdb_stream_set_pending(h, T("stream"), T("g"), &(blitzdb_stream_pending){{1, 1}, "c", 1, 5, 7}))
 
+/* JSON documents. */
+CALL(READ, blitzdb_json_get(h, T("json"), NULL, out.text, sizeof out.text, &out.size))
+CALL(READ, blitzdb_json_get_string(h, T("json"), "$.s", out.text, sizeof out.text, &out.size))
+CALL(READ, blitzdb_json_get_number(h, T("json"), "$.n", &out.number, &out.real))
+CALL(READ, blitzdb_json_read(h, T("json"), OPTIONS(json_request, .operation = BLITZDB_JSON_WALK), note_json,
+                             NULL, NULL))
+CALL(WRITE, blitzdb_json_set(h, T("json"), "$.m", T("[1]"), NULL))
+CALL(WRITE, blitzdb_json_del(h, T("json"), "$.s", &out.size))
+CALL(WRITE, blitzdb_json_update(h, T("json"),
+                                OPTIONS(json_request, .operation = BLITZDB_JSON_TOGGLE, .path = "$.*",
+                                        .path_size = 3),
+                                note_json, NULL, NULL))
+
 /* Calls that could wait, and positions. */
 CALL(WRITE, blitzdb_list_pop_any(h, 1, BYTES("list"), 0, 1, NULL, note, NULL, NULL))
 CALL(WRITE, blitzdb_sorted_set_pop_any(h, 1, BYTES("sorted"), 0, 1, NULL, note, NULL, NULL))

@@ -6,6 +6,7 @@
 #define BLITZDB_TESTS_HANDLE_FIXTURE_H
 
 #include <blitzdb/aggregate.h>
+#include <blitzdb/json.h>
 
 #include "collection_fixture.h"
 
@@ -16,7 +17,8 @@
 
 static const blitzdb_key keys[] = {{"text", 4, 0},   {"number", 6, 0}, {"large", 5, 0}, {"large", 5, 1},
                                    {"hash", 4, 0},   {"set", 3, 0},    {"list", 4, 0},  {"long list", 9, 0},
-                                   {"sorted", 6, 0}, {"stream", 6, 0}, {"new", 3, 0},   {"sketch", 6, 0}};
+                                   {"sorted", 6, 0}, {"stream", 6, 0}, {"new", 3, 0},   {"sketch", 6, 0},
+                                   {"json", 4, 0}};
 enum { KEY_COUNT = sizeof keys / sizeof keys[0] };
 
 static struct {
@@ -116,6 +118,10 @@ static void note_view(void *user, const blitzdb_view_entry *entry) {
     out.number += entry->expire_at_ms;
 }
 
+static int note_json(void *user, const blitzdb_json_value *value) {
+    return note(user, &(blitzdb_element){"", 0, value->data, value->size, (double)value->result, 0});
+}
+
 static int accept_value(void *user, const blitzdb_view_entry *entry) {
     note_view(user, entry);
     return 1;
@@ -141,6 +147,9 @@ static void seed(blitzdb *h) {
     OK(add(h, "set", SET, "a", 0));
     OK(add(h, "list", LIST, "a b c", 0));
     OK(add(h, "sorted", SORTED, "a:1 b:2", 0));
+    const blitzdb_status status =
+        blitzdb_json_set(h, T("json"), NULL, T("{\"n\":1,\"s\":\"a\",\"b\":true}"), NULL);
+    cr_assert(status == BLITZDB_OK || status == BLITZDB_FORMAT_LIMIT); /* Older formats have no documents. */
     for (int i = 0; i < 5; i++)
         OK(blitzdb_list_push(h, T("long list"), BLITZDB_LIST_TAIL, large, 3500));
     for (uint64_t i = 1; i <= 2; i++)

@@ -87,6 +87,13 @@ static void add_stream(blitzdb *h) {
     add_numbers((uint64_t)status, 0);
 }
 
+static void add_document(blitzdb *h) {
+    char text[100];
+    size_t size;
+    OK(blitzdb_json_get(h, T("json"), NULL, text, sizeof text, &size));
+    sum = blitzdb_crc32c(sum, text, size);
+}
+
 /** Sums up a read view, or the live data for NULL. */
 static uint32_t data_of(blitzdb_read_view *view) {
     sum = 0;
@@ -100,6 +107,8 @@ static uint32_t data_of(blitzdb_read_view *view) {
         OK(blitzdb_view(h, 1, &key->data, &key->size, add_entry, &type));
         if (type == BLITZDB_TYPE_STREAM)
             add_stream(h);
+        else if (type == BLITZDB_TYPE_JSON)
+            add_document(h);
         else if (type != BLITZDB_TYPE_STRING)
             OK(blitzdb_collection_range(h, key->data, key->size, ANY, NULL, add_element, NULL, NULL));
     }
