@@ -40,7 +40,7 @@ enum blitzdb_test {
     BLITZDB_TEST_RANGE = 2,  /**< The number or word is between `value` and `upper`. */
     BLITZDB_TEST_PREFIX = 3, /**< A word begins with `value`. */
     /** The field is at most `upper` away from `value`, which is a vector or a point. A point is two doubles,
-     * and its distance is in metres. */
+     * and its distance is in metres. Since 0.1.2, `upper.bytes` may give the distance a name for columns. */
     BLITZDB_TEST_WITHIN = 4,
     BLITZDB_TEST_PRESENT = 5, /**< The field exists. */
     BLITZDB_TEST_AND = 6,     /**< All parts match; true if there are no parts. */

@@ -69,6 +69,8 @@ static struct bzd_property *load(struct planning *planning, const char *name, co
     blitzdb_column column = {field != NULL ? field->is.name : source, BLITZDB_COLUMN_FIELD, 0};
     if (is_named(source, planning->pipeline->distance_name))
         column = (blitzdb_column){planning->execution->query.near_field, BLITZDB_COLUMN_DISTANCE, 0};
+    else if (bzd_column_find_distance(planning->execution, source) != NULL)
+        column.kind = BLITZDB_COLUMN_DISTANCE;
     else if (is_named(source, planning->pipeline->score_name))
         column = (blitzdb_column){source, BLITZDB_COLUMN_SCORE, 0};
     struct bzd_property *property = find_property(planning, name);
@@ -110,7 +112,8 @@ static uint8_t resolve(struct planning *planning, const char *name, bool wants_e
     struct bzd_property *property = find_property(planning, name);
     if (property == NULL && planning->schema == planning->keys &&
         (planning->loads_all || bzd_execution_field(planning->execution, name) != NULL ||
-         is_named(name, "__key") || (is_json && name[0] == '$')))
+         is_named(name, "__key") || (is_json && name[0] == '$') ||
+         bzd_column_find_distance(planning->execution, name) != NULL))
         property = load(planning, name, name);
     if (property != NULL && is_json && property->origin == BZD_FROM_COLUMN &&
         property->column.kind == BLITZDB_COLUMN_FIELD &&

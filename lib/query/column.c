@@ -6,6 +6,8 @@
 #include "query/datum.h"
 #include "query/json_column.h"
 
+enum { FILTER_DEPTH_MAX = 64 };
+
 /** Describes a hash field or a JSON path that the index does not declare. Returns NULL if the query has
  * failed. */
 static const struct bzd_field *undeclared(struct bzd_execution *execution, const char *name, bool is_number) {
@@ -26,6 +28,27 @@ static const struct bzd_field *undeclared(struct bzd_execution *execution, const
     return field;
 }
 
+static const blitzdb_filter *find_distance(const blitzdb_filter *filter, struct bzd_slice name,
+                                           unsigned levels) {
+    const blitzdb_filter *found = NULL;
+    if (filter->test == BLITZDB_TEST_WITHIN && filter->field != NULL && filter->upper.bytes.data != NULL)
+        return bzd_slice_equal(bzd_slice_of(filter->upper.bytes.data, filter->upper.bytes.size), name)
+                   ? filter
+                   : NULL;
+    if (filter->test < BLITZDB_TEST_AND || filter->parts == NULL || levels == 1)
+        return NULL;
+    for (size_t i = 0; found == NULL && i < filter->part_count; i++)
+        found = find_distance(&filter->parts[i], name, levels - 1);
+    return found;
+}
+
+const blitzdb_filter *bzd_column_find_distance(const struct bzd_execution *execution, const char *name) {
+    const blitzdb_filter *filter = execution->query.filter;
+    return filter != NULL && bzd_execution_field(execution, name) == NULL
+               ? find_distance(filter, bzd_slice_of(name, strlen(name)), FILTER_DEPTH_MAX)
+               : NULL;
+}
+
 bool bzd_column_init(struct bzd_column *column, struct bzd_execution *execution, uint32_t kind,
                      const char *name) {
     column->kind = kind;
@@ -43,6 +66,12 @@ bool bzd_column_init(struct bzd_column *column, struct bzd_execution *execution,
         return kind == BLITZDB_COLUMN_COUNT ||
                bzd_execution_fail(execution, BLITZDB_INVALID, NULL,
                                   "a column needs a known kind and a field, and nearest a near_field");
+    const blitzdb_filter *within =
+        kind <= BLITZDB_COLUMN_DISTANCE ? bzd_column_find_distance(execution, name) : NULL;
+    if (within != NULL) {
+        column->kind = kind = BLITZDB_COLUMN_DISTANCE;
+        name = within->field;
+    }
     column->field = bzd_execution_field(execution, name);
     if (kind == BLITZDB_COLUMN_TAG &&
         (column->field == NULL || column->field->is.kind != BLITZDB_FIELD_WORD ||
@@ -54,7 +83,8 @@ bool bzd_column_init(struct bzd_column *column, struct bzd_execution *execution,
     if (column->field == NULL)
         return false;
     if (kind == BLITZDB_COLUMN_DISTANCE)
-        column->measure = bzd_field_distance_create(execution, column->field, execution->query.near);
+        column->measure = bzd_field_distance_create(
+            execution, column->field, within != NULL ? within->value.bytes : execution->query.near);
     if ((kind == BLITZDB_COLUMN_SUM || kind == BLITZDB_COLUMN_AVG) &&
         column->field->is.kind != BLITZDB_FIELD_NUMBER)
         return bzd_execution_fail(execution, BLITZDB_INVALID, name,

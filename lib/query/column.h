@@ -45,6 +45,9 @@ bool bzd_columns_init(struct bzd_columns *columns, struct bzd_execution *executi
 bool bzd_column_init(struct bzd_column *column, struct bzd_execution *execution, uint32_t kind,
                      const char *name);
 
+/** Returns the WITHIN filter that gives this name to its distance, or NULL. */
+const blitzdb_filter *bzd_column_find_distance(const struct bzd_execution *execution, const char *name);
+
 /** Reads the value by which a key is sorted and grouped. Its bytes are valid until the query ends. */
 void bzd_column_read(const struct bzd_column *column, struct bzd_execution *execution, const uint8_t *entry,
                      blitzdb_datum *datum_out);

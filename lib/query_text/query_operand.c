@@ -229,8 +229,6 @@ static blitzdb_bytes vector(struct bzd_reader *reader, const blitzdb_field *fiel
 static void yield_distance(struct bzd_reader *reader, const blitzdb_field *field, blitzdb_bytes near,
                            struct bzd_token name) {
     blitzdb_search *search = reader->search;
-    if (search->near_field != NULL)
-        bzd_reader_lack(reader, bzd_token_of("More than one distance in a query"));
     if (bzd_reader_find_field(reader, name) != NULL)
         bzd_reader_fail(reader, BLITZDB_INVALID, "Property `%.*s` already exists in schema", (int)name.size,
                         name.data);
@@ -245,6 +243,18 @@ static void yield_distance(struct bzd_reader *reader, const blitzdb_field *field
     search->near = near;
 }
 
+/** Names the distance of the last filter. The first such distance is also that of the query, unless KNN
+ * follows. */
+static void name_range(struct bzd_reader *reader, const blitzdb_field *field, blitzdb_bytes centre,
+                       struct bzd_token name) {
+    const blitzdb_search before = *reader->search;
+    yield_distance(reader, field, centre, name);
+    if (reader->status == BLITZDB_OK)
+        reader->stack[reader->count - 1].upper.bytes = (blitzdb_bytes){name.data, name.size};
+    if (before.near_field != NULL)
+        *reader->search = before;
+}
+
 static void vector_range(struct bzd_reader *reader, const blitzdb_field *field) {
     bzd_reader_require_kind(reader, field, BLITZDB_FIELD_VECTOR);
     double radius = real(reader, bzd_reader_value(reader, item(reader)));
@@ -253,7 +263,7 @@ static void vector_range(struct bzd_reader *reader, const blitzdb_field *field) 
     push_within(reader, field, centre, radius);
     struct bzd_token name = bzd_operand_attributes(reader, reader->count);
     if (name.size > 0)
-        yield_distance(reader, field, centre, name);
+        name_range(reader, field, centre, name);
 }
 
 void bzd_operand_nearest(struct bzd_reader *reader) {

@@ -46,7 +46,7 @@ static void put_test(struct bzs_reply *text, const blitzdb_filter *filter, const
         put_datum(text, (filter->flags & BLITZDB_FILTER_ABOVE) != 0 ? " > " : " >= ", &filter->value, false);
         put_datum(text, (filter->flags & BLITZDB_FILTER_BELOW) != 0 ? " < " : " <= ", &filter->upper, false);
     } else if (filter->test == BLITZDB_TEST_WITHIN) {
-        put_datum(text, " within ", &filter->upper, false);
+        put_datum(text, " within ", &(blitzdb_datum){BLITZDB_DATUM_REAL, .real = filter->upper.real}, false);
         if (field->kind == BLITZDB_FIELD_POINT)
             put_datum(text, " m of ", &filter->value, true);
     } else if (filter->test == BLITZDB_TEST_FUZZY) {

@@ -4,6 +4,7 @@
 import argparse
 import os
 import signal
+import struct
 import subprocess
 
 from group_process import ask_all
@@ -115,13 +116,77 @@ def languages(server, client, options):
     refuses(client, "FT.SEARCH i x LANGUAGE english", "LANGUAGE other than")
 
 
+def json_documents(server, client, _):
+    ann = '{"name":"Ann runs","age":30,"tags":["a,b","c"],"on":true,"home":{"at":"10,50"},"v":[1,0]}'
+    bob = '{"name":"Bob","age":20.5,"tags":[""],"v":[0,1]}'
+    run_all(client, "JSON.SET j:1 $ '%s'" % ann, "JSON.SET j:2 $ '%s'" % bob,
+            """FT.CREATE i ON JSON PREFIX 1 j: SCHEMA $.name AS name TEXT $.age AS age NUMERIC $.tags[*] AS tags TAG INDEXEMPTY
+               $.on TAG $.home.at AS at GEO $.v AS v VECTOR HNSW 6 TYPE FLOAT64 DIM 2 DISTANCE_METRIC L2""")
+    client.ask("HSET", "j:3", "name", "Ann")
+    for query, wanted in ((r"@tags:{a\,b}", ["j:1"]), ("@tags:{a}", []), ('@tags:{""}', ["j:2"]), (r"@\$\.on:{true}", ["j:1"]),
+                          ("@at:[10 50 1 km]", ["j:1"]), ("ann", ["j:1"])):
+        same(run(client, "FT.SEARCH i", query, "NOCONTENT")[1:], wanted, query)
+    answers(client, "FT.SEARCH i bob", [1, "j:2", ["$", bob]])
+    answers(client, "FT.SEARCH i * SORTBY age", [2, "j:2", ["age", "20.5", "$", bob], "j:1", ["age", "30", "$", ann]])
+    answers(client, "FT.SEARCH i ann RETURN 9 name tags at $.home AS home $.none none $",
+            [1, "j:1", ["name", "Ann runs", "tags", "a,b", "at", "10,50", "home", '{"at":"10,50"}', "$", ann]])
+    answers(client, "FT.SEARCH i ann RETURN 3 tags $.age $ SORTBY age DIALECT 3",
+            [1, "j:1", ["tags", '["a,b","c"]', "$.age", "[30]", "$", "[%s]" % ann]])
+    answers(client, "FT.SEARCH i ann RETURN 1 name HIGHLIGHT", [1, "j:1", ["name", "<b>Ann</b> runs"]])
+    same(run(client, "FT.SEARCH i '*=>[KNN 1 @v $v AS d]' PARAMS 2 v", struct.pack("2d", 0, 3)), [1, "j:2", ["d", "4", "$", bob]])
+    newer = Client(server, 3)
+    same(run(newer, "FT.SEARCH i bob")["results"], [{"id": "j:2", "extra_attributes": {"$": bob}, "values": []}])
+    info = run(newer, "FT.INFO i")
+    same(info["index_definition"]["key_type"], "JSON")
+    same(info["attributes"][2], {"identifier": "$.tags[*]", "attribute": "tags", "type": "TAG", "SEPARATOR": "", "flags": ["INDEXEMPTY"]})
+    refuses(client, "FT.CREATE x ON JSON SCHEMA $.[ AS x TAG", "offset")
+
+
+def filtered_indexes(server, client, _):
+    ask_all(client, [("HSET", "old", "n", 5)])
+    run_all(client, "FT.CREATE some FILTER '@n > 1' SCHEMA n NUMERIC", "FT.CREATE later SKIPINITIALSCAN SCHEMA n NUMERIC")
+    ask_all(client, [("HSET", "small", "n", 1), ("HSET", "large", "n", 9)])
+    answers(client, "FT.SEARCH later * NOCONTENT SORTBY n", [2, "small", "large"])
+    answers(client, "FT.ALTER some SCHEMA ADD k TAG")
+    answers(client, "FT.SEARCH some * NOCONTENT SORTBY n", [2, "old", "large"])
+    same(run(Client(server, 3), "FT.INFO some")["index_definition"]["filter"], "@n > 1")
+    refuses(client, "FT.CREATE x FILTER '@n >' SCHEMA n NUMERIC", "offset")
+
+
+def vector_types(server, client, _):
+    packers = {"FLOAT16": lambda x: struct.pack("<e", x), "BFLOAT16": lambda x: struct.pack("<f", x)[2:],
+               "FLOAT32": vector, "FLOAT64": lambda x: struct.pack("<d", x)}
+    for name, pack in packers.items():
+        answers(client, "FT.CREATE {0} SCHEMA {0} AS v VECTOR HNSW 6 DIM 1 TYPE {0} DISTANCE_METRIC L2".format(name))
+        ask_all(client, [("HSET", number, name, pack(number)) for number in (1, 2, 4)])
+        field = run(Client(server, 3), "FT.INFO " + name)["attributes"][0]
+        same((field["algorithm"], field["data_type"], field["dim"]), ("HNSW", name, 1))
+        for exact in ("yes", "no"):
+            answers(client, "CONFIG SET search-exact-vectors " + exact)
+            same(run(client, "FT.SEARCH %s '*=>[KNN 1 @v $v EF_RUNTIME 50 AS d]' RETURN 1 d PARAMS 2 v" % name, pack(3.5)),
+                 [1, "4", ["d", "0.25"]])
+    same(run(client, "FT.EXPLAIN FLOAT32 '*=>[KNN 1 @v $v EF_RUNTIME 50]' PARAMS 2 v", vector(0)),
+         "<WILDCARD>\nKNN 1 @v EF_RUNTIME 50 AS __v_score\n")
+
+
+def several_distances(_, client, __):
+    answers(client, "FT.CREATE i SCHEMA v VECTOR FLAT 4 DIM 1 DISTANCE_METRIC L2 w VECTOR FLAT 4 DIM 1 DISTANCE_METRIC L2")
+    ask_all(client, [("HSET", key, "v", vector(key), "w", vector(-key)) for key in (1, 2, 9)])
+    ranges = "@v:[VECTOR_RANGE 9 $a]=>{$YIELD_DISTANCE_AS: x} @w:[VECTOR_RANGE 99 $b]=>{$YIELD_DISTANCE_AS: y}"
+    parameters = ("PARAMS", 4, "a", vector(0), "b", vector(3))
+    same(run(client, "FT.SEARCH i '%s=>[KNN 1 @w $a AS z]' RETURN 3 x y z" % ranges, *parameters), [1, "1", ["x", "1", "y", "16", "z", "1"]])
+    rows = run(client, "FT.AGGREGATE i '%s' APPLY @x+@y AS sum SORTBY 2 @sum DESC" % ranges, *parameters)[1:]
+    same([client.as_map(row) for row in rows], [{"x": "4", "y": "25", "sum": "29"}, {"x": "1", "y": "16", "sum": "17"}])
+
+
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--server", required=True)
     parser.add_argument("--cli", required=True)
     parser.add_argument("--stemming", type=int, default=1)
     options = parser.parse_args()
-    cases = [aliases, aliases_in_transactions, aliases_need_the_rights_to_both_indexes, aliases_are_dumped, settings, languages]
+    cases = [aliases, aliases_in_transactions, aliases_need_the_rights_to_both_indexes, aliases_are_dumped, settings, languages,
+             json_documents, filtered_indexes, vector_types, several_distances]
     with stopped_at_end(ServerProcess(options.server, *"--dir DATA --appendonly yes --search-timeout 0".split())) as server:
         for case in cases:
             print(case.__name__, flush=True)
