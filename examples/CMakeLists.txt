@@ -2,7 +2,7 @@
 find_package(Threads REQUIRED)
 
 foreach(example IN ITEMS hello tour counter notes batch transaction optimistic collections streams strings blocking
-                         queries many_readers expiry packages replica read_view)
+                         queries many_readers expiry packages replica read_view search_box retrieval)
     add_executable(${example} ${example}.c)
     target_link_libraries(${example} PRIVATE blitzdb::blitzdb blitzdb_warnings)
 endforeach()
@@ -64,6 +64,14 @@ blitzdb_add_example_test(blocking blocking)
 blitzdb_expect_output(blocking "^job: resize\nthe worker ends: CANCELED\n$")
 blitzdb_add_example_test(queries queries)
 blitzdb_expect_output(queries "^order:3 700\norder:2 150\nnorth 1750\nsouth 400\norder:2 150\n$")
+blitzdb_add_example_test(search_box search_box)
+string(CONCAT search_box_output "gard\n  The Night <Garden>: A <gardener> finds a door in the hedge.\n"
+              "  Winter Soups: Forty recipes from a kitchen <garden>.\n"
+              "nigt winter\n  <Night> Trains: Across Europe in <winter>.\n")
+blitzdb_expect_output(search_box "^${search_box_output}$")
+blitzdb_add_example_test(retrieval retrieval)
+set(retrieval_output "^0.02 Parcels arrive within three days.\n0.29 Shipping is free above 50 euros.\n$")
+blitzdb_expect_output(retrieval "${retrieval_output}")
 blitzdb_add_example_test(many_readers many_readers)
 blitzdb_add_example_test(expiry expiry)
 blitzdb_add_example_test(strings strings)

@@ -43,6 +43,7 @@ if(BLITZDB_PYTHON)
     blitzdb_add_binding_test(python 300 ${BLITZDB_PYTHON} ${here}/python/test_blitzdb.py)
     blitzdb_add_binding_test(python_collections 300 ${BLITZDB_PYTHON} ${here}/python/test_collections.py)
     blitzdb_add_binding_test(python_queries 300 ${BLITZDB_PYTHON} ${here}/python/test_queries.py)
+    blitzdb_add_binding_test(python_documents 300 ${BLITZDB_PYTHON} ${here}/python/test_documents.py)
     blitzdb_add_binding_test(python_operations 300 ${BLITZDB_PYTHON} ${here}/python/test_operations.py)
     blitzdb_add_binding_test(python_waits 300 ${BLITZDB_PYTHON} ${here}/python/test_waits.py)
     blitzdb_add_binding_test(python_read_view 300 ${BLITZDB_PYTHON} ${here}/python/test_read_view.py)
@@ -50,6 +51,17 @@ if(BLITZDB_PYTHON)
     blitzdb_add_binding_test(
         declarations 300 ${BLITZDB_PYTHON} ${here}/check_declarations.py $<TARGET_FILE:blitzdb> ${CMAKE_C_COMPILER}
         ${include_folders})
+endif()
+
+# The examples in Python that are beside those in C.
+if(BLITZDB_PYTHON)
+    foreach(example IN ITEMS search_box retrieval)
+        blitzdb_add_example_test(
+            ${example}_python ${CMAKE_COMMAND} -E env BLITZDB_LIBRARY=$<TARGET_FILE:blitzdb> PYTHONPATH=${here}/python
+            ${BLITZDB_PYTHON} -B ${here}/../${example}.py)
+    endforeach()
+    blitzdb_expect_output(search_box_python "^${search_box_output}finding doors\n  The Night Garden: A gardener <finds> a <door>")
+    blitzdb_expect_output(retrieval_python "${retrieval_output}")
 endif()
 
 if(BLITZDB_PYTHON AND TARGET blitzdb::serve)

@@ -37,6 +37,7 @@ TABLES = {
     "FILTER_FLAGS": "FILTER_", "COLUMN_KINDS": "COLUMN_", "BITMAP_FLAGS": "BITMAP_", "BITMAP_OPERATIONS": "BITMAP_",
     "BITFIELD_OPERATIONS": "BITFIELD_", "OVERFLOWS": "BITFIELD_", "GEO_FLAGS": "GEO_", "SORTED_ENDS": "SORTED_SET_",
     "STREAM_STARTS": "STREAM_START_", "READ_FLAGS": "STREAM_", "SORT_FLAGS": "SORT_",
+    "QUERY_FLAGS": "QUERY_", "SEARCH_FLAGS": "SEARCH_", "SCORERS": "SCORER_", "JSON_OPERATIONS": "JSON_",
 }
 
 
@@ -71,6 +72,10 @@ class Headers:
         for field, where in self.ffi.typeof(name).fields:
             if where.type.kind == "struct":
                 fields += inside(field, where.offset, self.structure(where.type.cname)[0])
+            elif where.type.kind == "array" and where.type.item.kind == "struct":
+                inner, size = self.structure(where.type.item.cname)
+                for index in range(where.type.length):
+                    fields += inside(f"{field}_{index}", where.offset + index * size, inner)
             else:
                 fields.append((field, where.offset, self.kind(where.type)))
         return fields, self.ffi.sizeof(name)
@@ -139,6 +144,9 @@ def fields_of_ctypes(structure):
         offset = getattr(structure, field).offset
         if issubclass(kind, ctypes.Structure):
             yield from inside(field, offset, fields_of_ctypes(kind))
+        elif issubclass(kind, ctypes.Array) and issubclass(kind._type_, ctypes.Structure):
+            for index in range(kind._length_):
+                yield from inside(f"{field}_{index}", offset + index * ctypes.sizeof(kind._type_), fields_of_ctypes(kind._type_))
         else:
             yield field, offset, kind_of_ctypes(kind)
 

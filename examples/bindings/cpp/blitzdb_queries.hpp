@@ -54,6 +54,22 @@ struct field : blitzdb_field {
         made.flags |= BLITZDB_FIELD_UNIQUE;
         return made;
     }
+    /** Describes a vector in a hash or a JSON document. `how` may have BLITZDB_FIELD_APPROXIMATE, and the
+     * type of the components. */
+    static field vector(const char *called, std::uint32_t dimensions, blitzdb_metric metric,
+                        std::uint32_t how = 0) noexcept {
+        const bool is_half = (how & (BLITZDB_FIELD_FLOAT16 | BLITZDB_FIELD_BFLOAT16)) != 0;
+        field made(called, BLITZDB_FIELD_VECTOR, how);
+        made.format = metric;
+        made.size = dimensions * (is_half ? 2 : (how & BLITZDB_FIELD_FLOAT64) != 0 ? 8 : 4);
+        return made;
+    }
+    /** Reads the field from a path of a JSON document, or from a hash field of another name. */
+    field from(const char *path) const noexcept {
+        field made = *this;
+        made.source = path;
+        return made;
+    }
 };
 
 /** The value of a column. Only an integer above INT64_MAX is unsigned. */
@@ -84,8 +100,15 @@ class operand {
 /** A predicate on keys. Combine filters with `&&`, `||` and `!`. */
 class filter {
   public:
-    static filter equal(const char *name, const operand &value) {
-        return {BLITZDB_TEST_EQUAL, name, value};
+    /** With BLITZDB_FILTER_VERBATIM, words are not stemmed. */
+    static filter equal(const char *name, const operand &value, std::uint32_t flags = 0) {
+        return {BLITZDB_TEST_EQUAL, name, value, {}, flags};
+    }
+    static filter fuzzy(const char *name, std::string_view word, int edits = 1) {
+        return {BLITZDB_TEST_FUZZY, name, word, edits};
+    }
+    static filter pattern(const char *name, std::string_view text) {
+        return {BLITZDB_TEST_PATTERN, name, text};
     }
     /** Both bounds are inclusive, unless ::blitzdb_filter_flags exclude them. */
     static filter range(const char *name, const operand &min, const operand &max, std::uint32_t flags = 0) {
@@ -109,6 +132,16 @@ class filter {
     filter operator!() const {
         return join(BLITZDB_TEST_NOT, {this});
     }
+    /** Returns a filter that every key passes. The keys that pass this one get a higher score. */
+    filter optional() const {
+        return join(BLITZDB_TEST_OPTIONAL, {this});
+    }
+    /** Returns this filter with its score multiplied. */
+    filter weighted(double weight) const {
+        filter made = join(BLITZDB_TEST_WEIGHT, {this});
+        made.filter_.value = operand(weight).datum_;
+        return made;
+    }
     const blitzdb_filter *get() const noexcept {
         return &filter_;
     }
@@ -126,7 +159,7 @@ class filter {
         made.kept_ = {parts};
         for (const filter *side : sides) {
             const blitzdb_filter &it = side->filter_;
-            const bool is_chain = it.test == test && test != BLITZDB_TEST_NOT;
+            const bool is_chain = it.test == test && sides.size() > 1;
             if (is_chain)
                 parts->insert(parts->end(), it.parts, it.parts + it.part_count);
             else
@@ -153,6 +186,8 @@ class query : public blitzdb_query {
     explicit query(const char *name) noexcept : blitzdb_query() {
         struct_size = sizeof(blitzdb_query);
         index = name;
+        flags = BLITZDB_QUERY_RANKED;
+        marking("<b>", "</b>");
     }
     query &where(blitzdbpp::filter which) {
         where_ = where_ ? *where_ && which : std::move(which);
@@ -160,8 +195,9 @@ class query : public blitzdb_query {
     }
     /** A query in the language of FT.SEARCH, such as "@city:{$city}". A key must pass it and every where().
      */
-    query &matching(std::string_view text, std::uint32_t dialect = 0) {
+    query &matching(std::string_view text, std::uint32_t dialect = 0, std::uint32_t search_flags = 0) {
         text_ = text;
+        search_flags_ = search_flags;
         dialect_ = dialect;
         return *this;
     }
@@ -185,6 +221,12 @@ class query : public blitzdb_query {
         near = {position.data(), position.size()};
         near_field = name;
         nearest = count;
+        return *this;
+    }
+    /** Sets what a HIGHLIGHT column has around each matching word. Both must live until the call. */
+    query &marking(std::string_view before, std::string_view after) noexcept {
+        highlight[0] = {before.data(), before.size()};
+        highlight[1] = {after.data(), after.size()};
         return *this;
     }
     /** Executes the query on a consistent read view. */
@@ -230,6 +272,7 @@ class query : public blitzdb_query {
         how.parameters = given.data();
         how.parameter_count = given.size();
         how.dialect = dialect_;
+        how.flags = search_flags_;
         return blitzdb_search_run(db.handle(), &whole, text_->data(), text_->size(), &how, see, user);
     }
     static std::string copy(blitzdb_bytes bytes) {
@@ -259,24 +302,50 @@ class query : public blitzdb_query {
     std::vector<blitzdb_column> columns_;
     std::optional<std::string> text_;
     std::map<std::string, std::string> parameters_;
-    std::uint32_t dialect_ = 0;
+    std::uint32_t dialect_ = 0, search_flags_ = 0;
     bool wants_none_ = false;
 };
 
 /** The name of query in 0.1.1. */
 using question = query;
 
-/** Creates and builds an index. `type` is BLITZDB_TYPE_HASH, or BLITZDB_TYPE_STRING for structs. */
+/** The rarer members of blitzdb_index. A language needs `stem` in the options; see blitzdb/snowball.h. */
+struct index_options {
+    std::uint32_t flags = 0;
+    std::map<std::string, double> weights; /**< by the name of the field; the default is 1 */
+    const char *language = nullptr;
+    const char *filter = nullptr;
+};
+
+/** Creates and builds an index. `type` is BLITZDB_TYPE_HASH, BLITZDB_TYPE_JSON, or BLITZDB_TYPE_STRING for
+ * structs. A weight for an unknown field is INVALID. */
 inline status create_index(const keyspace &db, const char *name, std::uint32_t type,
                            const std::vector<blitzdb_field> &fields,
-                           std::initializer_list<std::string_view> prefixes = {}, std::uint32_t flags = 0,
+                           std::initializer_list<std::string_view> prefixes, const index_options &how,
                            blitzdb_error *error = nullptr) {
     std::vector<blitzdb_bytes> starts;
     for (std::string_view prefix : prefixes)
         starts.push_back({prefix.data(), prefix.size()});
-    const blitzdb_index index{sizeof index,  name,          type,          flags, starts.data(),
-                              starts.size(), fields.data(), fields.size(), {}};
+    std::vector<double> weights;
+    std::size_t weighted = 0;
+    for (const blitzdb_field &it : fields) {
+        const auto found = it.name != nullptr ? how.weights.find(it.name) : how.weights.end();
+        weighted += found != how.weights.end();
+        weights.push_back(found != how.weights.end() ? found->second : 1);
+    }
+    if (weighted < how.weights.size())
+        return BLITZDB_INVALID;
+    const blitzdb_index index{sizeof index,  name,          type,          how.flags, starts.data(),
+                              starts.size(), fields.data(), fields.size(), {},        weights.data(),
+                              how.language,  how.filter};
     return blitzdb_index_create(db.handle(), &index, error);
+}
+
+inline status create_index(const keyspace &db, const char *name, std::uint32_t type,
+                           const std::vector<blitzdb_field> &fields,
+                           std::initializer_list<std::string_view> prefixes = {}, std::uint32_t flags = 0,
+                           blitzdb_error *error = nullptr) {
+    return create_index(db, name, type, fields, prefixes, index_options{flags, {}}, error);
 }
 
 inline status drop_index(const keyspace &db, const char *name) {

@@ -12,6 +12,7 @@
 #include "blitzdb_values.hpp"
 #include "blitzdb_waits.hpp"
 #include "expect.hpp"
+#include "test_documents.hpp"
 
 using namespace blitzdbpp;
 using namespace std::chrono_literals;
@@ -324,10 +325,12 @@ static void read_views_fail_and_close() {
 int main() {
     for (auto test : {bitmaps, hyperloglogs, places, rarer_string_calls, sort_dump_and_restore, query_text,
                       pops_that_wait, stream_reads, transaction_is_a_keyspace, batch_is_a_keyspace,
-                      many_keys_and_predicates, compound_calls, stream_administration, tags_and_deletion}) {
+                      many_keys_and_predicates, compound_calls, stream_administration, tags_and_deletion,
+                      documents::reads, documents::writes}) {
         database db = in_memory();
         test(*db.select(3));
     }
+    documents::ranked_search();
     cancel_and_close_end_waits();
     number_of_keyspaces();
     slots_and_lazy_flushes();

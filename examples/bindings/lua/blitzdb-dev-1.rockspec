@@ -16,6 +16,7 @@ build = {
     ["blitzdb.declarations"] = "blitzdb/declarations.lua",
     ["blitzdb.geo"] = "blitzdb/geo.lua",
     ["blitzdb.hyperloglog"] = "blitzdb/hyperloglog.lua",
+    ["blitzdb.json"] = "blitzdb/json.lua",
     ["blitzdb.keys"] = "blitzdb/keys.lua",
     ["blitzdb.queries"] = "blitzdb/queries.lua",
     ["blitzdb.read_view"] = "blitzdb/read_view.lua",

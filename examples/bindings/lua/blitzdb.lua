@@ -19,6 +19,7 @@ local Values = require "blitzdb.values"
 local Waits = require "blitzdb.waits"
 local on_keys = require "blitzdb.keys"
 local read_views = require "blitzdb.read_view"
+local json = require "blitzdb.json"
 local terms = require "blitzdb.terms"
 local bytes, in_range, number_of, exact = terms.bytes, terms.in_range, terms.number_of, terms.exact
 local check, found, refuse, fail = terms.check, terms.found, terms.refuse, terms.fail
@@ -34,6 +35,7 @@ local SCAN_BYTES = 65536
 local NAME = "libblitzdb.so.0.1" -- the same in every version
 
 local blitzdb = { VERSION = "0.1.2" } -- the oldest library that has everything this binding uses
+blitzdb.null, blitzdb.array = json.null, json.array
 
 -- Numbers for names.
 local EVICTIONS = {
@@ -50,8 +52,25 @@ local OPEN_OPTIONS = option_names [[library must_exist must_create no_log count_
 
 -- The library.
 
-ffi.cdef "void *dlopen(const char *filename, int flags);"
+ffi.cdef "void *dlopen(const char *filename, int flags); void *dlsym(void *handle, const char *symbol); void *malloc(size_t size);"
 local RTLD_LAZY = 1
+local STEMMER_NAMES = { "libstemmer.so.0d", "libstemmer.so.0", "libstemmer.so" }
+local STEMMER_SYMBOLS = { list = "list", create = "new", stem = "stem", length = "length", destroy = "delete" }
+
+-- Returns a blitzdb_stemmer with the functions of libstemmer, or nil if that is not installed. It is never freed,
+-- because a database may outlive this module.
+local function find_stemmer()
+  for _, name in ipairs(STEMMER_NAMES) do
+    local found = ffi.C.dlopen(name, RTLD_LAZY)
+    local stemmer = found ~= nil and ffi.cast("blitzdb_stemmer *", ffi.C.malloc(ffi.sizeof("blitzdb_stemmer"))) or nil
+    if stemmer ~= nil then
+      for member, symbol in pairs(STEMMER_SYMBOLS) do stemmer[member] = ffi.C.dlsym(found, "sb_stemmer_" .. symbol) end
+      return stemmer
+    end
+  end
+end
+
+local stemmer = find_stemmer()
 
 local function check_version(lib, path)
   local has, number = pcall(function() return lib.blitzdb_version_number() end)
@@ -149,6 +168,7 @@ function blitzdb.open(path, options)
   local chosen = ffi.new("blitzdb_options")
   chosen.struct_size = ffi.sizeof(chosen)
   chosen.error = detail
+  if stemmer then chosen.stem, chosen.stem_user = lib.blitzdb_stemmer_stem, stemmer end
   for name, value in pairs(options) do
     if FLAGS[name] then
       chosen.flags = value and bit.bor(chosen.flags, FLAGS[name]) or chosen.flags

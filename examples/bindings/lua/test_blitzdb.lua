@@ -549,6 +549,7 @@ end
 
 assert(loadfile(here .. "/test_collections.lua"))(tests, equal, raises, text, folder)
 assert(loadfile(here .. "/test_operations.lua"))(tests, equal, raises, text)
+assert(loadfile(here .. "/test_documents.lua"))(tests, equal, raises, text)
 assert(loadfile(here .. "/test_read_view.lua"))(tests, equal, raises, text)
 
 local failures = 0

@@ -5,7 +5,7 @@
  */
 
 const { isMainThread } = require('node:worker_threads');
-const { Bitmap, Geo, Hash, HyperLogLog, List, MemberSet, PLACE, SortedSet, Stream, errorOf } = require('./collections.cjs');
+const { Bitmap, Geo, Hash, HyperLogLog, JsonDocument, List, MemberSet, PLACE, SortedSet, Stream, errorOf } = require('./collections.cjs');
 const { DURABILITIES, LARGE, SMALL, fillSetOptions, keep, low, pack, pointer, refuse, word } = require('./keys.cjs');
 const { BlitzError, ERROR_BYTES, Structure, address, exact, inRange, load } = require('./library.cjs');
 const { checkList, checkOptions, numberOf, pairsOf, toBytes } = require('./options.cjs');
@@ -622,6 +622,10 @@ function open(path = null, options = {}) {
   const library = load(options.library);
   const detail = Buffer.alloc(ERROR_BYTES);
   const chosen = fillOpenOptions(options, detail);
+  if (library.stemmer !== null) {
+    chosen.set('stem', library.stem);
+    chosen.set('stem_user', library.stemmer);
+  }
   const status = library.open(path === null ? null : String(path), chosen.bytes, pointer);
   if (status !== OK) throw library.error(status, detail);
   const core = new Core(library, pointer[0], chosen.get('keyspaces') || KEYSPACES);
@@ -630,4 +634,4 @@ function open(path = null, options = {}) {
   return new Database(core, core.handle, 0, undefined, owner);
 }
 
-module.exports = { Bitmap, BlitzError, Database, Geo, Hash, HyperLogLog, List, MemberSet, ReadView, SortedSet, Stream, open };
+module.exports = { Bitmap, BlitzError, Database, Geo, Hash, HyperLogLog, JsonDocument, List, MemberSet, ReadView, SortedSet, Stream, open };

@@ -14,7 +14,7 @@ const EXPIRE_FROM_NOW = 16;
 const DECIMAL_BYTES = 5120; // BLITZDB_DECIMAL_SIZE_MAX
 const WALK_STEP = 256; // elements for each step of an iteration
 
-const TYPES = { string: 1, hash: 2, set: 3, sorted_set: 4, list: 5, stream: 6 };
+const TYPES = { string: 1, hash: 2, set: 3, sorted_set: 4, list: 5, stream: 6, json: 7 };
 const ONLY = { new: 1, existing: 2, greater: 4, less: 8 };
 const RANGE_KINDS = { rank: 1, score: 2, bytes: 3 };
 const RANGE_FLAGS = { reverse: 1, withoutMin: 2, withoutMax: 4 };
@@ -599,6 +599,7 @@ const parts = {
 const { Stream, entriesOf, idOf } = require('./streams.cjs')(parts);
 const { Bitmap } = require('./bitmap.cjs')(parts);
 const { HyperLogLog } = require('./hyperloglog.cjs')(parts);
+const { JsonDocument } = require('./json.cjs')(parts);
 const { Geo } = require('./geo.cjs')(parts);
 
 /** The base of the classes that have a PLACE. */
@@ -623,6 +624,10 @@ class Holder {
     return new Stream(this, key);
   }
 
+  asJson(key) {
+    return new JsonDocument(this, key);
+  }
+
   asBitmap(key) {
     return new Bitmap(this, key);
   }
@@ -642,6 +647,6 @@ class Holder {
 }
 
 module.exports = {
-  ...parts, Bitmap, ENDS, Geo, Hash, Holder, HyperLogLog, List, MemberSet, SortedSet, Stream, WALK_STEP, entriesOf, errorOf,
-  flagsOf, idOf, incrementDecimal, unpack, wake,
+  ...parts, Bitmap, ENDS, Geo, Hash, Holder, HyperLogLog, JsonDocument, List, MemberSet, SortedSet, Stream, WALK_STEP,
+  entriesOf, errorOf, flagsOf, idOf, incrementDecimal, unpack, wake,
 };

@@ -3,9 +3,10 @@
 import type { Bitmap } from './bitmap';
 import type { Geo } from './geo';
 import type { HyperLogLog } from './hyperloglog';
+import type { JsonDocument } from './json';
 import type { Bytes, Integer } from './index';
 
-export type KeyType = 'string' | 'hash' | 'set' | 'zset' | 'list' | 'stream';
+export type KeyType = 'string' | 'hash' | 'set' | 'zset' | 'list' | 'stream' | 'ReJSON-RL';
 export type End = 'head' | 'tail';
 /** The result of changing the expiry of one field. 'removed' means that the time is in the past. */
 export type FieldResult = 'absent' | 'no-expiry' | 'refused' | 'changed' | 'removed';
@@ -236,6 +237,7 @@ export class Stream {
 }
 
 type Write =
+  | 'setText' | 'multiply' | 'toggle' | 'concat'
   | 'clear' | 'delete' | 'deleteMany' | 'deleteRange' | 'set' | 'mset' | 'increment' | 'incrementDouble' | 'expire'
   | 'expireAt' | 'persist' | 'add' | 'addMany' | 'push' | 'unshift' | 'pushMany' | 'insert' | 'insertBeside' | 'remove'
   | 'trim' | 'append' | 'createGroup' | 'acknowledge' | 'incrementDecimal' | 'setRange' | 'copy' | 'rename' | 'store'
@@ -254,6 +256,7 @@ export interface Holder {
   asSortedSet(key: Bytes): SortedSet;
   asList(key: Bytes): List;
   asStream(key: Bytes): Stream;
+  asJson(key: Bytes): JsonDocument;
   asBitmap(key: Bytes): Bitmap;
   asHyperLogLog(key: Bytes): HyperLogLog;
   asGeo(key: Bytes): Geo;

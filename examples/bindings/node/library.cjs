@@ -6,6 +6,9 @@ const koffi = require('koffi');
 const VERSION = '0.1.2'; // the oldest library that has everything this binding uses
 const NAME = 'libblitzdb.so.0.1'; // the same in every version
 
+const STEMMER_NAMES = ['libstemmer.so.0d', 'libstemmer.so.0', 'libstemmer.so'];
+const STEMMER_SYMBOLS = { list: 'list', create: 'new', stem: 'stem', length: 'length', destroy: 'delete' };
+
 const INVALID = -4;
 const RTLD_LAZY = 1;
 /** The library's own words for it are about arguments of C. */
@@ -163,6 +166,8 @@ int blitzdb_stream_set_group(void *db, void *key, size_t key_size, void *group, 
 int blitzdb_stream_remove_group(void *db, void *key, size_t key_size, void *group, size_t group_size);
 int blitzdb_stream_create_consumer(void *db, void *key, size_t key_size, void *group, size_t group_size, void *consumer);
 int blitzdb_stream_remove_consumer(void *db, void *key, size_t key_size, void *reader, void *outcome_out);
+int blitzdb_json_read(void *db, void *key, size_t key_size, void *request, void *see, void *user, void *error_out);
+int blitzdb_json_update(void *db, void *key, size_t key_size, void *request, void *see, void *user, void *error_out);
 int blitzdb_read_view_open(void *db, void *options, void *view_out);
 void blitzdb_read_view_close(void *view);
 void *blitzdb_read_view_handle(void *view, unsigned int keyspace);
@@ -178,7 +183,7 @@ const STRUCTURES = {
     shard_count:u32 reserved:u32 log_segment_bytes:u64 log_buffer_bytes:u64 env:ptr log:ptr log_user:ptr
     log_level:u32 reserved2:u32 error:ptr progress:ptr progress_user:ptr recovery_threads:u32 reserved3:u32
     compact_hash_length:u32 compact_hash_size:u32 compact_set_length:u32 compact_set_size:u32 keyspaces:u32
-    reserved4:u32`,
+    reserved4:u32 stem:ptr stem_user:ptr`,
   blitzdb_set_options: `struct_size:u64 condition:u32 durability:u32 ttl_ms:i64 expire_at_ms:i64 keep_ttl:u32
     reserved:u32 expected:ptr expected_size:u64 old_value_out:ptr old_size_out:ptr`,
   blitzdb_scan_options: 'struct_size:u64 pattern:ptr pattern_size:u64 count:u64 flags:u32 reserved:u32',
@@ -219,7 +224,7 @@ const STRUCTURES = {
   blitzdb_bytes: 'data:ptr size:u64',
   blitzdb_field: 'name:ptr kind:u32 format:u32 offset:u32 size:u32 flags:u32 separator:u32 source:ptr',
   blitzdb_index: `struct_size:u64 name:ptr type:u32 flags:u32 prefixes:ptr prefix_count:u64 fields:ptr field_count:u64
-    note_data:ptr note_size:u64`,
+    note_data:ptr note_size:u64 weights:ptr language:ptr filter:ptr`,
   blitzdb_datum: 'kind:u32 integer:i64 real:f64 bytes_data:ptr bytes_size:u64',
   blitzdb_filter: `test:u32 flags:u32 field:ptr value_kind:u32 value_integer:i64 value_real:f64 value_bytes_data:ptr
     value_bytes_size:u64 upper_kind:u32 upper_integer:i64 upper_real:f64 upper_bytes_data:ptr upper_bytes_size:u64
@@ -227,7 +232,12 @@ const STRUCTURES = {
   blitzdb_column: 'field:ptr kind:u32 order:i32',
   blitzdb_query: `struct_size:u64 index:ptr filter:ptr columns:ptr column_count:u64 offset:u64 limit:u64
     near_data:ptr near_size:u64 near_field:ptr nearest:u64 timeout_ms:u32 flags:u32 effort:u64 total_out:ptr
-    error:ptr max_memory_bytes:u64 cancel:ptr cancel_user:ptr`,
+    error:ptr max_memory_bytes:u64 cancel:ptr cancel_user:ptr scorer:u32 breadth:u32 highlight_0_data:ptr
+    highlight_0_size:u64 highlight_1_data:ptr highlight_1_size:u64`,
+  blitzdb_json_request: `struct_size:u64 operation:u32 flags:u32 path:ptr path_size:u64 count:u64 values:ptr start:i64
+    stop:i64 indent:ptr newline:ptr space:ptr`,
+  blitzdb_json_error: 'problem:u32 argument:u32 offset:u64 line:u64 column:u64 message:ptr',
+  blitzdb_stemmer: 'list:ptr create:ptr stem:ptr length:ptr destroy:ptr',
   blitzdb_bitmap_range: 'struct_size:u64 first:i64 last:i64 flags:u32 reserved:u32',
   blitzdb_bitfield: 'operation:u32 overflow:u32 width:u32 is_signed:u32 offset:u64 value:i64',
   blitzdb_bitfield_result: 'value:i64 overflowed:u32 reserved:u32',
@@ -382,7 +392,8 @@ class Library {
     }
     this.checkVersion(handle);
     // A worker unloads its libraries before the library closes its open databases, so this one is pinned.
-    const kept = handle.func('void *dlopen(const char *path, int mode)')(path, RTLD_LAZY);
+    const dlopen = handle.func('void *dlopen(const char *path, int mode)');
+    const kept = dlopen(path, RTLD_LAZY);
     const dlsym = handle.func('void *dlsym(void *library, const char *name)');
     this.packElement = dlsym(kept, 'blitzdb_pack_element');
     this.packStreamEntry = dlsym(kept, 'blitzdb_pack_stream_entry');
@@ -395,11 +406,24 @@ class Library {
     this.packStreamConsumer = dlsym(kept, 'blitzdb_pack_stream_consumer');
     this.packStreamPending = dlsym(kept, 'blitzdb_pack_stream_pending');
     this.packReadViewEntry = dlsym(kept, 'blitzdb_pack_read_view_entry');
+    this.packJsonValue = dlsym(kept, 'blitzdb_pack_json_value');
     this.packRow = dlsym(kept, 'blitzdb_pack_row');
     for (const prototype of PROTOTYPES.trim().split('\n'))
       this[/blitzdb_(\w+)\(/.exec(prototype)[1]] = handle.func(prototype.replace(/;$/, ''));
     // Found through the library, which needs the C library itself.
     this.memcpy = handle.func('void *memcpy(void *to, void *from, size_t size)');
+    this.stem = dlsym(kept, 'blitzdb_stemmer_stem');
+    this.stemmer = this.findStemmer(handle, dlopen, dlsym);
+  }
+
+  /** Returns a blitzdb_stemmer, or null without libstemmer. It is never freed, because a worker's databases outlive its memory. */
+  findStemmer(handle, dlopen, dlsym) {
+    const found = STEMMER_NAMES.reduce((earlier, name) => earlier ?? dlopen(name, RTLD_LAZY), null);
+    if (found === null) return null;
+    const members = Object.entries(STEMMER_SYMBOLS).map(([member, symbol]) => [member, dlsym(found, `sb_stemmer_${symbol}`)]);
+    const bytes = structures('blitzdb_stemmer', [Object.fromEntries(members)]);
+    const memory = handle.func('void *malloc(size_t size)')(bytes.length);
+    return memory && this.memcpy(memory, bytes, bytes.length);
   }
 
   checkVersion(handle) {

@@ -9,19 +9,24 @@ const { Waits } = require('./waits.cjs');
 const [OK, NOT_FOUND, CONDITION_FAILED] = [0, -1, -2];
 const KEY_FLAGS = { reverse: 1, withoutLow: 2, withoutHigh: 4, withValues: 8 };
 const FIELD_KINDS = { word: 1, number: 2, text: 3, point: 4, vector: 5 };
-const FIELD_FLAGS = { unique: 1, ignoreCase: 2, unsorted: 4 };
+const FIELD_FLAGS = { unique: 1, ignoreCase: 2, unsorted: 4, noStem: 8, indexEmpty: 16, approximate: 32, float16: 64,
+  bfloat16: 128, float64: 256 };
 const FORMATS = { signed: 1, unsigned: 2, floating: 3 };
 const METRICS = { l2: 1, inner: 2, cosine: 3 };
-const INDEX_FLAGS = { background: 1, replace: 2 };
+const INDEX_FLAGS = { background: 1, replace: 2, skipExisting: 4 };
 const DATUM_KINDS = { integer: 1, unsigned: 2, real: 3, bytes: 4 };
-const TESTS = { equal: 1, range: 2, prefix: 3, within: 4, present: 5, and: 6, or: 7, not: 8 };
-const FILTER_FLAGS = { above: 1, below: 2 };
+const TESTS = { equal: 1, range: 2, prefix: 3, within: 4, present: 5, and: 6, or: 7, not: 8, fuzzy: 9, pattern: 10,
+  optional: 11, weight: 12 };
+const FILTER_FLAGS = { above: 1, below: 2, verbatim: 4 };
+const QUERY_FLAGS = { ranked: 2, exact: 4 };
+const SEARCH_FLAGS = { verbatim: 4 };
+const SCORERS = { bm25: 0, 'bm25-tanh': 1, 'bm25-norm': 2, tfidf: 3, 'tfidf-docnorm': 4, dismax: 5, constant: 6 };
 const COLUMN_KINDS = { field: 0, value: 1, distance: 2, group: 3, count: 4, sum: 5, min: 6, max: 7, avg: 8, tag: 9,
-  least: 6, greatest: 7, mean: 8 }; // the last three are the names in 0.1.1
-const JOINS = { all: TESTS.and, any: TESTS.or, none: TESTS.not };
+  score: 10, highlight: 11, least: 6, greatest: 7, mean: 8 }; // the last three are the names in 0.1.1
+const JOINS = { all: TESTS.and, any: TESTS.or, none: TESTS.not, optional: TESTS.optional };
 const KEY_ENDS = ['prefix', 'low', 'high', 'after'];
 const QUERY_OPTIONS = ['where', 'columns', 'offset', 'limit', 'total', 'near', 'nearField', 'nearest', 'timeoutMs', 'effort',
-  'parameters', 'dialect'];
+  'parameters', 'dialect', 'verbatim', 'scorer', 'highlight', 'exact', 'breadth'];
 
 /** Builds an array of structures that point to the Buffers of their rows and keep them alive. Undefined means zero. */
 function linked(name, rows) {
@@ -52,29 +57,36 @@ function datumOf(given, at) {
 }
 
 function filterOf(it) {
+  if ('weight' in it) {
+    const { weight, ...rest } = it;
+    return { test: TESTS.weight, parts: linked('blitzdb_filter', [filterOf(rest)]), part_count: 1, ...datumOf(weight, 'value_') };
+  }
   const join = Object.keys(JOINS).find((name) => name in it);
   if (join !== undefined) {
     checkOptions(it, [join]);
     const parts = it[join].map(filterOf);
     return { test: JOINS[join], parts: linked('blitzdb_filter', parts), part_count: parts.length };
   }
-  const test = ['equal', 'prefix', 'within'].find((name) => name in it) ?? (Object.keys(it).length > 1 ? 'range' : 'present');
+  const test = ['equal', 'prefix', 'pattern', 'fuzzy', 'within'].find((name) => name in it) ??
+    (Object.keys(it).length > 1 ? 'range' : 'present');
   const [above, below] = ['above' in it, 'below' in it];
-  const ends = { range: [above ? 'above' : 'min', below ? 'below' : 'max'], within: ['near', 'within'] }[test] ?? [test];
-  checkOptions(it, ['field', ...ends]);
+  const ends = { range: [above ? 'above' : 'min', below ? 'below' : 'max'], within: ['near', 'within'],
+    fuzzy: ['fuzzy', 'edits'] }[test] ?? [test];
+  checkOptions(it, ['field', ...ends, ...(test === 'equal' ? ['verbatim'] : [])]);
   return {
-    test: TESTS[test], flags: flagsOf(FILTER_FLAGS, { above, below }), field: nameOf(it.field),
-    ...datumOf(it[ends[0]], 'value_'), ...datumOf(it[ends[1]], 'upper_'),
+    test: TESTS[test], flags: flagsOf(FILTER_FLAGS, { above, below, verbatim: it.verbatim }), field: nameOf(it.field),
+    ...datumOf(it[ends[0]], 'value_'), ...datumOf(test === 'fuzzy' ? BigInt(it.edits ?? 1) : it[ends[1]], 'upper_'),
   };
 }
 
 function fieldOf([name, given]) {
   const it = typeof given === 'string' ? { kind: given } : given;
-  checkOptions(it, ['kind', 'offset', 'size', 'format', 'separator', 'source', ...Object.keys(FIELD_FLAGS)]);
+  checkOptions(it, ['kind', 'offset', 'size', 'format', 'separator', 'source', 'weight', 'dimensions', ...Object.keys(FIELD_FLAGS)]);
   const separator = toBytes(it.separator ?? '');
   if (separator.length > 1) throw new TypeError('a separator is one byte');
+  const size = it.size ?? (it.dimensions ?? 0) * (it.float64 ? 8 : it.float16 || it.bfloat16 ? 2 : 4);
   return {
-    name: nameOf(name), kind: numberOf(FIELD_KINDS, it.kind, 'kind'), offset: it.offset, size: it.size,
+    name: nameOf(name), kind: numberOf(FIELD_KINDS, it.kind, 'kind'), offset: it.offset, size,
     format: numberOf(it.kind === 'vector' ? METRICS : FORMATS, it.format, 'format'), flags: flagsOf(FIELD_FLAGS, it),
     separator: separator[0], source: nameOf(it.source),
   };
@@ -86,10 +98,21 @@ function columnOf(given) {
   return { field: nameOf(it.field), kind: numberOf(COLUMN_KINDS, it.kind, 'kind'), order: it.order };
 }
 
-function textOptionsOf({ parameters = {}, dialect }) {
+/** Returns the members of a blitzdb_query that concern scores, highlighting and approximate vectors. */
+function rankingOf({ scorer, highlight = ['<b>', '</b>'], exact: isExact, breadth }) {
+  if (!Array.isArray(highlight) || highlight.length !== 2) throw new TypeError("highlight is a pair, as in ['<b>', '</b>']");
+  return {
+    flags: flagsOf(QUERY_FLAGS, { ranked: true, exact: isExact }), scorer: numberOf(SCORERS, scorer, 'scorer'), breadth,
+    ...bytesOf(highlight[0], 'highlight_0_'), ...bytesOf(highlight[1], 'highlight_1_'),
+  };
+}
+
+function textOptionsOf({ parameters = {}, dialect, verbatim }) {
   const valueOfParameter = (given) => (typeof given === 'number' || typeof given === 'bigint' ? String(given) : given);
   const rows = pairsOf(parameters).map(([name, given]) => ({ ...bytesOf(name, 'name_'), ...bytesOf(valueOfParameter(given), 'value_') }));
-  return linked('blitzdb_search_options', [{ parameters: linked('blitzdb_search_parameter', rows), parameter_count: rows.length, dialect }]);
+  return linked('blitzdb_search_options', [{
+    parameters: linked('blitzdb_search_parameter', rows), parameter_count: rows.length, dialect, flags: flagsOf(SEARCH_FLAGS, { verbatim }),
+  }]);
 }
 
 /** Converts the packed value of a column according to its kind; see blitzdb_pack_row(). */
@@ -134,12 +157,14 @@ class Queries extends Waits {
   }
 
   createIndex(name, fields, options = {}) {
-    checkOptions(options, ['prefixes', ...Object.keys(INDEX_FLAGS)]);
+    checkOptions(options, ['prefixes', 'json', 'language', 'filter', ...Object.keys(INDEX_FLAGS)]);
     checkList(options.prefixes ?? [], 'the option prefixes of createIndex');
     const prefixes = Array.from(options.prefixes ?? [], (prefix) => bytesOf(prefix));
     const rows = Object.entries(fields).map(fieldOf);
+    const weights = Float64Array.from(Object.values(fields), (it) => it.weight ?? 1);
     const index = linked('blitzdb_index', [{
-      name: nameOf(name), type: rows.some((row) => row.offset !== undefined) ? TYPES.string : TYPES.hash,
+      name: nameOf(name), type: options.json ? TYPES.json : rows.some((row) => row.offset !== undefined) ? TYPES.string : TYPES.hash,
+      weights: bytesOf(weights).data, language: nameOf(options.language), filter: nameOf(options.filter),
       flags: flagsOf(INDEX_FLAGS, options), prefixes: linked('blitzdb_bytes', prefixes), prefix_count: prefixes.length,
       fields: linked('blitzdb_field', rows), field_count: rows.length,
     }]);
@@ -174,20 +199,20 @@ class Queries extends Waits {
     checkOptions(options, QUERY_OPTIONS);
     const { where, offset, limit = Infinity, total, near = '', nearField, nearest, timeoutMs, effort } = options;
     const isText = typeof where === 'string';
-    if (!isText && (options.parameters ?? options.dialect) !== undefined)
-      throw new TypeError('parameters and dialect are for a query that is given as text');
+    if (!isText && (options.parameters ?? options.dialect ?? options.verbatim) !== undefined)
+      throw new TypeError('parameters, dialect and verbatim are for a query that is given as text');
     const columns = (options.columns ?? []).map(columnOf);
     const [error, counted] = [Buffer.alloc(ERROR_BYTES), Buffer.alloc(8)];
     const query = linked('blitzdb_query', [{
       index: nameOf(index), filter: where === undefined || isText ? 0 : linked('blitzdb_filter', [filterOf(where)]),
       columns: linked('blitzdb_column', columns), column_count: columns.length, offset,
       limit: limit === Infinity ? 0 : position(limit), ...bytesOf(near, 'near_'), near_field: nameOf(nearField), nearest,
-      timeout_ms: timeoutMs, effort, total_out: total ? counted : 0, error,
+      timeout_ms: timeoutMs, effort, total_out: total ? counted : 0, error, ...rankingOf(options),
     }]);
     const text = isText ? [...sized(where), textOptionsOf(options)] : [];
     const [status, shown] = shownBy(this, isText ? 'search_run' : 'query_execute', [query, ...text, limit === 0 ? null : this.#library.packRow]);
     this.#isDone(status, OK, error);
-    const first = columns[0]?.kind >= COLUMN_KINDS.group ? 1 : 0;
+    const first = columns[0]?.kind >= COLUMN_KINDS.group && columns[0].kind <= COLUMN_KINDS.tag ? 1 : 0;
     const rows = Array.from(shown, (head) => [head.data, ...partsOf(head, shown).map(valueOf)].slice(first));
     if (total) rows.total = Number(counted.readBigUInt64LE());
     return rows;

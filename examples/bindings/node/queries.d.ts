@@ -34,13 +34,32 @@ export interface Field {
   ignoreCase?: boolean;
   unsorted?: boolean;
   separator?: Bytes;
+  /** The name in a hash, or the path in a JSON document. */
   source?: string;
+  /** How much a word of this text counts in a score; 1 by default. */
+  weight?: number;
+  noStem?: boolean;
+  indexEmpty?: boolean;
+  /** The number of components of a vector, instead of `size`. */
+  dimensions?: number;
+  /** The search for the nearest vectors is much faster, but may miss a few. */
+  approximate?: boolean;
+  float16?: boolean;
+  bfloat16?: boolean;
+  float64?: boolean;
 }
 
 export interface IndexOptions {
   prefixes?: readonly Bytes[];
   replace?: boolean;
   background?: boolean;
+  /** The index covers JSON documents instead of hashes. */
+  json?: boolean;
+  /** The language in which text is stemmed, such as 'english'. It needs libstemmer. */
+  language?: string;
+  /** An expression that a key must satisfy, such as '@age >= 18'. */
+  filter?: string;
+  skipExisting?: boolean;
 }
 
 export interface IndexInfo {
@@ -52,16 +71,21 @@ export interface IndexInfo {
   percent: number;
 }
 
-/** A filter that has only a field matches the keys that have this field. */
-export type Filter =
-  | { field: string; equal: Datum }
+/** A filter that has only a field matches the keys that have this field. `weight` multiplies its score. */
+export type Filter = { weight?: number } & (
+  | { field: string; equal: Datum; verbatim?: boolean }
+  | { field: string; pattern: Bytes }
+  | { field: string; fuzzy: Bytes; edits?: 1 | 2 | 3 }
   | { field: string; prefix: Bytes }
   | { field: string; min?: Datum; above?: Datum; max?: Datum; below?: Datum }
   | { field: string; near: Position; within: number }
-  | { all: readonly Filter[] } | { any: readonly Filter[] } | { none: readonly Filter[] };
+  | { all: readonly Filter[] } | { any: readonly Filter[] } | { none: readonly Filter[] }
+  /** Every key passes this filter. The keys that pass its parts get a higher score. */
+  | { optional: readonly Filter[] });
 
 export interface Column {
-  kind?: 'field' | 'value' | 'distance' | 'group' | 'count' | 'sum' | 'min' | 'max' | 'avg' | 'tag' | 'least' | 'greatest' | 'mean';
+  kind?: 'field' | 'value' | 'distance' | 'score' | 'highlight'
+    | 'group' | 'count' | 'sum' | 'min' | 'max' | 'avg' | 'tag' | 'least' | 'greatest' | 'mean';
   field?: string;
   /** 1 sorts ascending and -1 descending. The column with 2 or -2 breaks ties. */
   order?: number;
@@ -84,6 +108,16 @@ export interface Query {
   nearest?: number;
   timeoutMs?: number;
   effort?: number;
+  /** The words of the text are not stemmed. */
+  verbatim?: boolean;
+  /** A search for words returns the best matches first, unless a column or `nearest` gives another order. */
+  scorer?: 'bm25' | 'bm25-tanh' | 'bm25-norm' | 'tfidf' | 'tfidf-docnorm' | 'dismax' | 'constant';
+  /** What a 'highlight' column has before and after each matching word; '<b>' and '</b>' by default. */
+  highlight?: readonly [Bytes, Bytes];
+  /** Searches an approximate vector field exactly. */
+  exact?: boolean;
+  /** Makes an approximate vector search look further. */
+  breadth?: number;
 }
 
 /** The name of Query in 0.1.1. */

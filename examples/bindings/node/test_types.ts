@@ -69,3 +69,7 @@ for (const { keyspace, key, type } of view.scanAll()) if (type === 'hash') view.
 view.set('k', view.get('k') ?? '');
 
 export { value, isSet, sum, many, length, count, done };
+db.asJson('j').get<{ title: string }>()?.title.length;
+db.batch((batch) => batch.asJson('j').push('$.tags', 'new', 1));
+db.createIndex('books', { title: { kind: 'text', source: '$.title', weight: 2 } }, { json: true, language: 'english' });
+db.query('books', { where: { optional: [{ field: 'title', fuzzy: 'dog', weight: 2 }] }, columns: [{ kind: 'score' }], scorer: 'tfidf' });

@@ -580,7 +580,7 @@ end
 -- The other types are made in their own files, from these parts.
 local parts = {
   call = call, call_on_keys = call_on_keys, conditions = conditions, gather = gather, keys_of = keys_of, names = names,
-  new_keys = new_keys, slice = slice, write = write,
+  new_keys = new_keys, position = position, slice = slice, write = write,
 }
 
 local function add_class(name, made)
@@ -590,6 +590,7 @@ local function add_class(name, made)
 end
 
 add_class("stream", require("blitzdb.streams").make_class(parts)).count = Any.count
+add_class("json", require("blitzdb.json").make_class(parts))
 add_class("bitmap", require "blitzdb.bitmap"(parts))
 add_class("hyperloglog", require "blitzdb.hyperloglog"(parts))
 
@@ -599,7 +600,7 @@ for name, method in pairs(Named) do Geo[name] = method end
 
 -- These methods work on keys of any type.
 
--- Returns the type of a key: "string", "hash", "set", "zset", "list" or "stream", or nil if it is absent.
+-- Returns the type of a key: "string", "hash", "set", "zset", "list", "stream" or "ReJSON-RL", or nil if it is absent.
 function Holder:type_of(key)
   local number = ffi.new("uint32_t[1]")
   check(call({ holder = self, key = bytes(key) }, "type_of", number))

@@ -12,6 +12,14 @@ typedef struct blitzdb_env blitzdb_env;
 typedef struct blitzdb_progress blitzdb_progress;
 typedef void (*blitzdb_log_fn)(void *user, int level, const char *module, const char *message);
 typedef int (*blitzdb_progress_fn)(void *user, const blitzdb_progress *progress);
+typedef blitzdb_status (*blitzdb_stem_fn)(void *user, const char *language, const char *word, size_t word_size,
+    char *stem_out, size_t *stem_size);
+blitzdb_status blitzdb_stemmer_stem(void *user, const char *language, const char *word, size_t word_size,
+    char *stem_out, size_t *stem_size);
+struct sb_stemmer;
+typedef struct blitzdb_stemmer { const char **(*list)(void); struct sb_stemmer *(*create)(const char *language,
+    const char *encoding); const unsigned char *(*stem)(struct sb_stemmer *stemmer, const unsigned char *word, int size);
+    int (*length)(struct sb_stemmer *stemmer); void (*destroy)(struct sb_stemmer *stemmer); } blitzdb_stemmer;
 typedef struct blitzdb_error { blitzdb_status status; int system_errno; char text[512]; } blitzdb_error;
 typedef struct blitzdb_key { const void *data; size_t size; unsigned keyspace; } blitzdb_key;
 typedef struct blitzdb_options { size_t struct_size; uint32_t flags; uint32_t durability;
@@ -21,7 +29,8 @@ typedef struct blitzdb_options { size_t struct_size; uint32_t flags; uint32_t du
     const blitzdb_env *env; blitzdb_log_fn log; void *log_user; uint32_t log_level; uint32_t reserved2;
     blitzdb_error *error; blitzdb_progress_fn progress; void *progress_user; uint32_t recovery_threads;
     uint32_t reserved3; uint32_t compact_hash_length; uint32_t compact_hash_size; uint32_t compact_set_length;
-    uint32_t compact_set_size; uint32_t keyspaces; uint32_t reserved4; } blitzdb_options;
+    uint32_t compact_set_size; uint32_t keyspaces; uint32_t reserved4; blitzdb_stem_fn stem; void *stem_user;
+    } blitzdb_options;
 typedef struct blitzdb_set_options { size_t struct_size; uint32_t condition; uint32_t durability;
     int64_t ttl_ms; int64_t expire_at_ms; uint32_t keep_ttl; uint32_t reserved; const void *expected;
     size_t expected_size; void **old_value_out; size_t *old_size_out; } blitzdb_set_options;
@@ -236,7 +245,7 @@ typedef struct blitzdb_field { const char *name; uint32_t kind; uint32_t format;
     uint32_t flags; uint32_t separator; const char *source; } blitzdb_field;
 typedef struct blitzdb_index { size_t struct_size; const char *name; uint32_t type; uint32_t flags; const
     blitzdb_bytes *prefixes; size_t prefix_count; const blitzdb_field *fields; size_t field_count; blitzdb_bytes
-    note; } blitzdb_index;
+    note; const double *weights; const char *language; const char *filter; } blitzdb_index;
 typedef struct blitzdb_datum { uint32_t kind; int64_t integer; double real; blitzdb_bytes bytes; } blitzdb_datum;
 typedef struct blitzdb_filter { uint32_t test; uint32_t flags; const char *field; blitzdb_datum value;
     blitzdb_datum upper; const struct blitzdb_filter *parts; size_t part_count; } blitzdb_filter;
@@ -244,7 +253,8 @@ typedef struct blitzdb_column { const char *field; uint32_t kind; int32_t order;
 typedef struct blitzdb_question { size_t struct_size; const char *index; const blitzdb_filter *filter; const
     blitzdb_column *columns; size_t column_count; uint64_t offset; uint64_t limit; blitzdb_bytes near; const char
     *near_field; uint64_t nearest; uint32_t timeout_ms; uint32_t flags; uint64_t effort; uint64_t *total_out;
-    blitzdb_error *error; uint64_t max_memory_bytes; blitzdb_cancel_fn cancel; void *cancel_user; } blitzdb_query;
+    blitzdb_error *error; uint64_t max_memory_bytes; blitzdb_cancel_fn cancel; void *cancel_user; uint32_t scorer;
+    uint32_t breadth; blitzdb_bytes highlight[2]; } blitzdb_query;
 void blitzdb_pack_scan_entry(void *user, const blitzdb_scan_entry *entry);
 void blitzdb_pack_index(void *user, const blitzdb_index_info *info);
 int blitzdb_pack_row(void *user, const blitzdb_row *row);
@@ -434,4 +444,16 @@ blitzdb_status blitzdb_read_view_scan(blitzdb_read_view *view, uint64_t *cursor,
     void *user);
 blitzdb_status blitzdb_read_view_describe(blitzdb_read_view *view, blitzdb_read_view_info *info);
 int blitzdb_pack_read_view_entry(void *user, const blitzdb_read_view_entry *entry);
+typedef struct blitzdb_json_value blitzdb_json_value;
+typedef int (*blitzdb_json_fn)(void *user, const blitzdb_json_value *value);
+typedef struct blitzdb_json_error { uint32_t problem; uint32_t argument; size_t offset; size_t line; size_t column;
+    const char *message; } blitzdb_json_error;
+typedef struct blitzdb_json_request { size_t struct_size; uint32_t operation; uint32_t flags; const char *path;
+    size_t path_size; size_t count; const blitzdb_element *values; int64_t start; int64_t stop; const char *indent;
+    const char *newline; const char *space; } blitzdb_json_request;
+blitzdb_status blitzdb_json_read(blitzdb *db, const void *key, size_t key_size, const blitzdb_json_request *request,
+    blitzdb_json_fn see, void *user, blitzdb_json_error *error_out);
+blitzdb_status blitzdb_json_update(blitzdb *db, const void *key, size_t key_size, const blitzdb_json_request *request,
+    blitzdb_json_fn see, void *user, blitzdb_json_error *error_out);
+int blitzdb_pack_json_value(void *user, const blitzdb_json_value *value);
 ]]

@@ -6,28 +6,36 @@ local bytes, in_range, number_of, option_names = terms.bytes, terms.in_range, te
 local checked, of_type, flags_of, shown_by = terms.checked, terms.of_type, terms.flags_of, terms.shown_by
 
 local OK, CONDITION_FAILED = 0, -2
-local TYPE_STRING, TYPE_HASH = 1, 2
+local TYPE_STRING, TYPE_HASH, TYPE_JSON = 1, 2, 7
 local WALK_STEP = 256 -- keys for each step of an iteration
 
 local KEY_FLAGS = { reverse = 1, without_low = 2, without_high = 4, with_values = 8 }
 local FIELD_KINDS = { word = 1, number = 2, text = 3, point = 4, vector = 5 }
-local FIELD_FLAGS = { unique = 1, ignore_case = 2, unsorted = 4 }
+local FIELD_FLAGS = { unique = 1, ignore_case = 2, unsorted = 4, no_stem = 8, index_empty = 16, approximate = 32,
+  float16 = 64, bfloat16 = 128, float64 = 256 }
 local FORMATS = { signed = 1, unsigned = 2, floating = 3 }
 local METRICS = { l2 = 1, inner = 2, cosine = 3 }
-local INDEX_FLAGS = { background = 1, replace = 2 }
+local INDEX_FLAGS = { background = 1, replace = 2, skip_existing = 4 }
 local DATUM_KINDS = { integer = 1, unsigned = 2, real = 3, bytes = 4 }
-local TESTS = { equal = 1, range = 2, prefix = 3, within = 4, present = 5, ["and"] = 6, ["or"] = 7, ["not"] = 8 }
-local FILTER_FLAGS = { above = 1, below = 2 }
+local TESTS = { equal = 1, range = 2, prefix = 3, within = 4, present = 5, ["and"] = 6, ["or"] = 7, ["not"] = 8,
+  fuzzy = 9, pattern = 10, optional = 11, weight = 12 }
+local FILTER_FLAGS = { above = 1, below = 2, verbatim = 4 }
+local QUERY_FLAGS = { ranked = 2, exact = 4 }
+local SEARCH_FLAGS = { verbatim = 4 }
+local SCORERS = { bm25 = 0, ["bm25-tanh"] = 1, ["bm25-norm"] = 2, tfidf = 3, ["tfidf-docnorm"] = 4, dismax = 5, constant = 6 }
 local COLUMN_KINDS = { field = 0, value = 1, distance = 2, group = 3, count = 4, sum = 5, min = 6, max = 7, avg = 8, tag = 9,
-  least = 6, greatest = 7, mean = 8 } -- the last three are the names in 0.1.1
-local JOINS = { all = TESTS["and"], any = TESTS["or"], none = TESTS["not"] }
+  score = 10, highlight = 11, least = 6, greatest = 7, mean = 8 } -- the last three are the names in 0.1.1
+local JOINS = { all = TESTS["and"], any = TESTS["or"], none = TESTS["not"], optional = TESTS.optional }
 local KIND_NAMES = {}
 for name, number in pairs(FIELD_KINDS) do KIND_NAMES[number] = name end
 
 local RANGE_OPTIONS = option_names "prefix low high after without_low without_high reverse limit keys_only"
-local FIELD_OPTIONS = option_names "kind offset size format unique ignore_case unsorted separator source"
-local INDEX_OPTIONS, COLUMN_OPTIONS = option_names "prefixes replace background", option_names "kind field order"
-local QUERY_OPTIONS = option_names "where columns offset limit total near near_field nearest timeout_ms effort parameters dialect"
+local FIELD_OPTIONS = option_names [[kind offset size format unique ignore_case unsorted separator source weight no_stem
+  index_empty dimensions approximate float16 bfloat16 float64]]
+local INDEX_OPTIONS = option_names "prefixes replace background json language filter skip_existing"
+local COLUMN_OPTIONS = option_names "kind field order"
+local QUERY_OPTIONS = option_names [[where columns offset limit total near near_field nearest timeout_ms effort parameters
+  dialect verbatim scorer highlight exact breadth]]
 
 -- Converts a list with convert(), and returns an array of structures, their number and the tables of their members. The
 -- array points into those tables, so keep them in the table of the parent structure. The FFI ignores names there that
@@ -67,12 +75,20 @@ end
 -- Returns the operator of a filter, and the names of the members that hold its value and its upper bound.
 local function test_of(it)
   if it.within then return "within", "near", "within" end
+  if it.fuzzy then return "fuzzy", "fuzzy", "edits" end
   if it.min or it.above or it.max or it.below then return "range", it.above and "above" or "min", it.below and "below" or "max" end
-  local test = it.prefix and "prefix" or it.present and "present" or "equal"
+  local test = it.prefix and "prefix" or it.pattern and "pattern" or it.present and "present" or "equal"
   return test, test
 end
 
 local function filter_of(it)
+  if it.weight then
+    local rest = {}
+    for name, value in pairs(it) do rest[name] = value end
+    rest.weight = nil
+    local parts, count, rows = linked("blitzdb_filter", { rest }, filter_of)
+    return { test = TESTS.weight, value = datum_of(it.weight), parts = parts, part_count = count, part_rows = rows }
+  end
   for name, test in pairs(JOINS) do
     if it[name] then
       local parts, count, rows = linked("blitzdb_filter", checked(it, option_names(name))[name], filter_of)
@@ -80,21 +96,23 @@ local function filter_of(it)
     end
   end
   local test, value, upper = test_of(it)
-  checked(it, option_names(("field %s %s"):format(value, upper or "")))
+  checked(it, option_names(("field %s %s"):format(value, test == "equal" and "verbatim" or upper or "")))
+  local bound = test == "fuzzy" and ffi.new("int64_t", in_range("edits", it.edits or 1, "int64_t")) or it[upper]
   return {
     test = TESTS[test], flags = flags_of(FILTER_FLAGS, it), field = name_of(it.field),
-    value = test ~= "present" and datum_of(it[value]) or nil, upper = datum_of(it[upper]),
+    value = test ~= "present" and datum_of(it[value]) or nil, upper = datum_of(bound),
   }
 end
 
 local function field_of(name, given)
   local it = type(given) == "string" and { kind = given } or checked(given, FIELD_OPTIONS)
   if it.separator and #bytes(it.separator) > 1 then error("a separator is one byte", 3) end
+  local size = it.size or (it.dimensions or 0) * (it.float64 and 8 or (it.float16 or it.bfloat16) and 2 or 4)
   return {
     name = name_of(name), kind = number_of(FIELD_KINDS, it.kind, "kind"), flags = flags_of(FIELD_FLAGS, it),
     format = number_of(it.kind == "vector" and METRICS or FORMATS, it.format, "format"),
-    offset = it.offset and in_range("offset", it.offset, "uint32_t"), size = in_range("size", it.size or 0, "uint32_t"),
-    separator = it.separator and it.separator:byte(), source = name_of(it.source),
+    offset = it.offset and in_range("offset", it.offset, "uint32_t"), size = in_range("size", size, "uint32_t"),
+    separator = it.separator and it.separator:byte(), source = name_of(it.source), weight = it.weight or 1,
   }
 end
 
@@ -110,8 +128,8 @@ local function query_of(index, options)
     timeout_ms = in_range("timeout_ms", options.timeout_ms or 0, "uint32_t"), error = ffi.new("blitzdb_error"),
     total_out = options.total and ffi.new("uint64_t[1]") or nil,
   }
-  if type(options.where) ~= "string" and (options.parameters or options.dialect) then
-    error("parameters and dialect are for a query that is given as text", 3)
+  if type(options.where) ~= "string" and (options.parameters or options.dialect or options.verbatim) then
+    error("parameters, dialect and verbatim are for a query that is given as text", 3)
   end
   if options.where and type(options.where) ~= "string" then
     it.filter_row = filter_of(options.where)
@@ -119,6 +137,15 @@ local function query_of(index, options)
   end
   it.columns, it.column_count, it.column_rows = linked("blitzdb_column", options.columns or {}, column_of)
   for _, name in ipairs { "offset", "limit", "nearest", "effort" } do it[name] = in_range(name, options[name] or 0, "uint64_t") end
+  return it
+end
+
+-- Adds the members that concern scores, highlighting and approximate vectors to the table of a query.
+local function add_ranking(it, options)
+  local marks = of_type("table", options.highlight or { "<b>", "</b>" })
+  it.flags = flags_of(QUERY_FLAGS, { ranked = true, exact = options.exact })
+  it.scorer, it.breadth = number_of(SCORERS, options.scorer, "scorer"), in_range("breadth", options.breadth or 0, "uint32_t")
+  it.highlight = { slice(bytes(marks[1])), slice(bytes(marks[2])) }
   return it
 end
 
@@ -131,6 +158,7 @@ local function text_options_of(it, options)
   it.parameters, it.parameter_count, it.parameter_rows = linked("blitzdb_search_parameter", rows)
   return terms.structure("blitzdb_search_options", {
     parameters = it.parameters, parameter_count = it.parameter_count, dialect = in_range("dialect", options.dialect or 0, "uint32_t"),
+    flags = flags_of(SEARCH_FLAGS, options),
   })
 end
 
@@ -180,16 +208,19 @@ function Queries:ordered(options)
 end
 
 -- Creates and builds an index. Returns false if the name is taken. `fields` maps each name to a kind, or to a table of
--- FIELD_OPTIONS.
+-- FIELD_OPTIONS. With the option `json` it covers JSON documents instead of hashes. Text is stemmed in the `language`,
+-- which needs libstemmer. `filter` is an expression that a key must satisfy, such as "@age >= 18".
 function Queries:create_index(name, fields, options)
   options = checked(options, INDEX_OPTIONS)
-  local it, rows = { name = name_of(name), type = TYPE_HASH, flags = flags_of(INDEX_FLAGS, options) }, {}
+  local it, rows = { name = name_of(name), type = options.json and TYPE_JSON or TYPE_HASH, flags = flags_of(INDEX_FLAGS, options) }, {}
   for field, given in pairs(fields) do
     rows[#rows + 1] = field_of(field, given)
-    if rows[#rows].offset then it.type = TYPE_STRING end
+    if rows[#rows].offset and not options.json then it.type = TYPE_STRING end
   end
   table.sort(rows, function(one, other) return one.name < other.name end) -- the same declaration in every run
   it.fields, it.field_count, it.field_rows = linked("blitzdb_field", rows)
+  it.weights, it.language, it.filter = ffi.new("double[?]", #rows), name_of(options.language), name_of(options.filter)
+  for i, row in ipairs(rows) do it.weights[i - 1] = row.weight end
   it.prefixes, it.prefix_count, it.prefix_rows = linked("blitzdb_bytes", options.prefixes or {}, slice)
   local detail, lib, handle = ffi.new("blitzdb_error"), self:enter()
   local status = call_with(lib.blitzdb_index_create, handle, "blitzdb_index", it, detail)
@@ -225,10 +256,10 @@ end
 -- Executes a query on a consistent read view, and returns a list of rows. Each row is a list of its columns with a
 -- `key`; the row of a group has no key. With the option `total`, the second result is the number of rows before offset
 -- and limit. `where` is a filter, or a text in the language of FT.SEARCH, in which the option `parameters` gives the
--- value of each $name.
+-- value of each $name. A search for words returns the best matches first, unless a column or `nearest` gives another order.
 function Queries:query(index, options)
   options = checked(options, QUERY_OPTIONS)
-  local it = query_of(index, options)
+  local it = add_ranking(query_of(index, options), options)
   local lib, handle = self:enter()
   local status, shown = shown_by(lib, handle, function(user)
     local text, see = options.where, options.limit ~= 0 and lib.blitzdb_pack_row or nil
@@ -236,7 +267,8 @@ function Queries:query(index, options)
     return call_with(lib.blitzdb_search_run, handle, "blitzdb_query", it, text, #text, text_options_of(it, options), see, user)
   end)
   if status ~= OK then terms.fail(lib, status, it.error) end
-  local rows, has_keys = {}, it.column_count == 0 or it.columns[0].kind < COLUMN_KINDS.group
+  local first_kind = it.column_count > 0 and it.columns[0].kind or COLUMN_KINDS.field
+  local rows, has_keys = {}, first_kind < COLUMN_KINDS.group or first_kind > COLUMN_KINDS.tag
   for key in shown do
     local row = { key = has_keys and key or nil }
     for i = 1, it.column_count do row[i] = value_of(shown()) end

@@ -13,6 +13,7 @@ from .bitmap import Bitmap
 from .collection import Outcome
 from .containers import Hash, Range, Set, SortedSet
 from .database import Database, open
+from .document import Document
 from .errors import (
     BusyError,
     CanceledError,

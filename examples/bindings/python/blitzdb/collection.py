@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from .place import Place
 
 C = TypeVar("C", bound="Collection")
-TYPES = {"string": 1, "hash": 2, "set": 3, "sorted_set": 4, "list": 5, "stream": 6}
+TYPES = {"string": 1, "hash": 2, "set": 3, "sorted_set": 4, "list": 5, "stream": 6, "json": 7}
 RANGE_KINDS = {"rank": 1, "score": 2, "bytes": 3}
 RANGE_FLAGS = {"reverse": 1, "without_min": 2, "without_max": 4}
 DECIMAL_BYTES = 5120  # BLITZDB_DECIMAL_SIZE_MAX

@@ -19,6 +19,7 @@ from .library import Options, ScanOptions, StatsInfo
 from .queries import Queries
 from .read_view import ReadView
 from .server import Server
+from .stemmer import find_stemmer
 from .terms import Bytes, Durability, Eviction, Pairs, address, in_bits, no_such_option, pack, pairs_of
 from .terms import set_options, term, to_bytes, unpack, unpack_entries
 from .waits import Waits
@@ -388,6 +389,8 @@ def open(
         eviction=term(Eviction, eviction),
         background=background,
         error=ctypes.pointer(detail),
+        stem=ctypes.cast(loaded.stemmer_stem, ctypes.c_void_p) if find_stemmer() else None,
+        stem_user=find_stemmer(),
     )
     for name, number in numbers.items():
         if name not in _NUMBERS:

@@ -10,6 +10,7 @@ INVALID = -4
 OUT_OF_RANGE = -7
 MEMORY_LIMIT = -9
 CANCELED = -20
+WRONG_TYPE = -21
 TIMED_OUT = -23
 CLOSED = -24
 INVALID_TEXT = "an argument is out of range, or the call is not possible here"  # the library's text is about C

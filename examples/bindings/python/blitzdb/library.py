@@ -57,6 +57,8 @@ class Options(ctypes.Structure):
         ("compact_set_size", c_uint32),
         ("keyspaces", c_uint32),
         ("reserved4", c_uint32),
+        ("stem", c_void_p),
+        ("stem_user", c_void_p),
     ]
 
 
@@ -296,6 +298,9 @@ class Index(ctypes.Structure):
         ("fields", POINTER(Field)),
         ("field_count", c_size_t),
         ("note", Slice),
+        ("weights", POINTER(c_double)),
+        ("language", c_char_p),
+        ("filter", c_char_p),
     ]
 
 
@@ -342,6 +347,9 @@ class Query(ctypes.Structure):
         ("max_memory_bytes", c_uint64),
         ("cancel", c_void_p),
         ("cancel_user", c_void_p),
+        ("scorer", c_uint32),
+        ("breadth", c_uint32),
+        ("highlight", Slice * 2),
     ]
 
 
@@ -507,6 +515,7 @@ FUNCTIONS: tuple[tuple[str, object, tuple], ...] = (
     ("index_describe", c_int, (c_void_p, c_char_p, *_SEE)),
     ("query_execute", c_int, (c_void_p, POINTER(Query), *_SEE)),
     ("search_run", c_int, (c_void_p, POINTER(Query), *_BYTES, _REF, *_SEE)),
+    ("stemmer_stem", c_int, (c_void_p, c_char_p, *_BYTES, c_void_p, _SIZE_OUT)),
     ("handle_error", c_char_p, (c_void_p,)),
     ("del_if", c_int, (*_KEY, c_uint32, *_BYTES)),
     ("increment_decimal", c_int, (*_KEY, *_BYTES, _REF, _SIZE_OUT)),
@@ -523,6 +532,9 @@ FUNCTIONS: tuple[tuple[str, object, tuple], ...] = (
     ("hyperloglog_count_union", c_int, (c_void_p, *_KEYS, _REF, _REF)),
     ("hyperloglog_count", c_int, (*_KEY, _REF)),
     ("hyperloglog_merge", c_int, (c_void_p, *_KEYS, POINTER(Key), _REF, _REF)),
+    ("json_read", c_int, (*_KEY, _REF, *_SEE, _REF)),
+    ("json_update", c_int, (*_KEY, _REF, *_SEE, _REF)),
+    ("pack_json_value", c_int, (c_void_p, c_void_p)),
     ("geo_add", c_int, (*_KEY, c_size_t, _REF, c_uint, _OUTCOME)),
     ("geo_positions", c_int, (*_KEY, *_ELEMENTS, _REF)),
     ("geo_distance", c_int, (*_KEY, *_BYTES, *_BYTES, _REF)),

@@ -10,6 +10,7 @@ from typing import Any
 from .bitmap import Bitmap
 from .containers import Hash, Set, SortedSet
 from .core import Core
+from .document import Document
 from .errors import CONDITION_FAILED, INVALID, NOT_FOUND, OK
 from .geo import Geo
 from .hyperloglog import HyperLogLog
@@ -44,6 +45,9 @@ class Place(abc.ABC):
     def as_stream(self, key: Bytes) -> Stream:
         return Stream(self, key)
 
+    def as_json(self, key: Bytes) -> Document:
+        return Document(self, key)
+
     def as_bitmap(self, key: Bytes) -> Bitmap:
         return Bitmap(self, key)
 
@@ -54,7 +58,7 @@ class Place(abc.ABC):
         return Geo(self, key)
 
     def type_of(self, key: Bytes) -> str | None:
-        """Returns the type of a key: "string", "hash", "set", "zset", "list" or "stream", or None if it is absent."""
+        """Returns the type of a key: "string", "hash", "set", "zset", "list", "stream" or "ReJSON-RL", or None if it is absent."""
         key, number, library = to_bytes(key), ctypes.c_uint32(), self._core.library
         status = self._call(library.type_of, key, len(key), number)
         if status != OK:

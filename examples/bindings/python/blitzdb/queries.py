@@ -18,18 +18,29 @@ from .terms import Bytes, Point, in_bits, number_of, point_of, several, to_bytes
 
 KEY_FLAGS = {"reverse": 1, "without_low": 2, "without_high": 4, "with_values": 8}
 FIELD_KINDS = {"word": 1, "number": 2, "text": 3, "point": 4, "vector": 5}
-FIELD_FLAGS = {"unique": 1, "ignore_case": 2, "unsorted": 4}
+FIELD_FLAGS = {
+    "unique": 1, "ignore_case": 2, "unsorted": 4, "no_stem": 8, "index_empty": 16, "approximate": 32, "float16": 64,
+    "bfloat16": 128, "float64": 256,
+}
 FORMATS = {"signed": 1, "unsigned": 2, "floating": 3}
 METRICS = {"l2": 1, "inner": 2, "cosine": 3}
-INDEX_FLAGS = {"background": 1, "replace": 2}
+INDEX_FLAGS = {"background": 1, "replace": 2, "skip_existing": 4}
 DATUM_KINDS = {"integer": 1, "unsigned": 2, "real": 3, "bytes": 4}
-TESTS = {"equal": 1, "range": 2, "prefix": 3, "within": 4, "present": 5, "and": 6, "or": 7, "not": 8}
-FILTER_FLAGS = {"above": 1, "below": 2}
+TESTS = {
+    "equal": 1, "range": 2, "prefix": 3, "within": 4, "present": 5, "and": 6, "or": 7, "not": 8, "fuzzy": 9, "pattern": 10,
+    "optional": 11, "weight": 12,
+}
+FILTER_FLAGS = {"above": 1, "below": 2, "verbatim": 4}
+QUERY_FLAGS = {"ranked": 2, "exact": 4}
+SEARCH_FLAGS = {"verbatim": 4}
+SCORERS = {"bm25": 0, "bm25-tanh": 1, "bm25-norm": 2, "tfidf": 3, "tfidf-docnorm": 4, "dismax": 5, "constant": 6}
 COLUMN_KINDS = {"field": 0, "value": 1, "distance": 2, "group": 3, "count": 4, "sum": 5, "min": 6, "max": 7, "avg": 8, "tag": 9}
+COLUMN_KINDS.update(score=10, highlight=11)
 COLUMN_KINDS.update(least=6, greatest=7, mean=8)  # the names in 0.1.1
 
-Datum = Union[int, float, Bytes, array, Point, None]
-Parameter = Union[int, float, Bytes, array]
+Vector = Union[Bytes, array, list[float]]  #: a list stands for 32-bit floats
+Datum = Union[int, float, Vector, Point, None]
+Parameter = Union[int, float, Vector]
 
 
 @lib.declared_as("blitzdb_search_parameter")
@@ -65,7 +76,15 @@ class Field(NamedTuple):
     ignore_case: bool = False
     unsorted: bool = False
     separator: Bytes = b"\0"
-    source: str | None = None
+    source: str | None = None  #: the name in a hash, or the path in a JSON document
+    weight: float = 1  #: how much a word of this text counts in a score
+    no_stem: bool = False
+    index_empty: bool = False
+    dimensions: int = 0  #: of a vector, instead of `size`
+    approximate: bool = False  #: the search for the nearest vectors is much faster, but may miss a few
+    float16: bool = False
+    bfloat16: bool = False
+    float64: bool = False
 
 
 class IndexInfo(NamedTuple):
@@ -79,7 +98,7 @@ class IndexInfo(NamedTuple):
 class Column(NamedTuple):
     """A column of a query's result."""
 
-    kind: str  #: "field", "value", "distance"; or "group", "count", "sum", "min", "max", "avg"; or "tag" alone
+    kind: str  #: "field", "value", "distance", "score", "highlight"; or "group", "count", "sum", "min", "max", "avg"; or "tag" alone
     field: str | None = None
     order: int = 0  #: 1 sorts ascending and -1 descending; 2 and -2 break ties
 
@@ -105,6 +124,14 @@ class Filter:
     def __invert__(self) -> Filter:
         return Filter("not", self)
 
+    def optional(self) -> Filter:
+        """Returns a filter that every key passes. The keys that pass this one get a higher score."""
+        return Filter("optional", self)
+
+    def weighted(self, weight: float) -> Filter:
+        """Returns this filter with its score multiplied."""
+        return Filter("weight", self, value=_datum(float(weight)))
+
     def __bool__(self) -> bool:
         raise TypeError("filters are combined with &, | and ~")
 
@@ -120,14 +147,20 @@ class Filter:
         return made
 
 
-def where(field: str, **test: Datum) -> Filter:
-    """Returns a filter on one field. Give `equal`, or `prefix`, or bounds (`min` or `above`, `max` or `below`), or
-    `near` with `within`. Without any of these, the filter matches keys that have the field.
+def where(field: str, *, verbatim: bool = False, **test: Datum) -> Filter:
+    """Returns a filter on one field. Give `equal`, or `prefix`, or `pattern`, or `fuzzy` with up to 3 `edits`, or bounds
+    (`min` or `above`, `max` or `below`), or `near` with `within`. Without any of these, the filter matches keys that
+    have the field. With `verbatim`, words are not stemmed.
     """
-    kind = next((name for name in ("equal", "prefix", "within") if name in test), "range" if test else "present")
-    flags = _flags(FILTER_FLAGS, above="above" in test, below="below" in test)
+    named = ("equal", "prefix", "pattern", "fuzzy", "within")
+    kind = next((name for name in named if name in test), "range" if test else "present")
+    if any(isinstance(value, list) for name, value in test.items() if name != "near"):
+        raise TypeError("only `near` takes a list, which is a vector; combine alternatives with |")
+    if kind == "fuzzy":
+        test.setdefault("edits", 1)
+    flags = _flags(FILTER_FLAGS, above="above" in test, below="below" in test, verbatim=verbatim)
     ends = ("above" if "above" in test else "min", "below" if "below" in test else "max")
-    names = {"range": ends, "within": ("near", "within")}.get(kind, (kind, ""))
+    names = {"range": ends, "within": ("near", "within"), "fuzzy": ("fuzzy", "edits")}.get(kind, (kind, ""))
     value, upper = (_datum(test.pop(name, None)) for name in names)
     if test:
         raise TypeError(f"where() cannot take {', '.join(test)} here. {where.__doc__}")
@@ -153,9 +186,11 @@ def _text(shown: Element) -> str:
     return shown.data.decode(errors="surrogateescape")
 
 
-def _slice(data: Bytes | array | Point) -> lib.Slice:
+def _slice(data: Vector | Point) -> lib.Slice:
     if isinstance(data, tuple):
         data = point_of(data)
+    elif isinstance(data, list):
+        data = array("f", data)
     return lib.Slice(*sized(data.tobytes() if isinstance(data, array) else data))
 
 
@@ -176,8 +211,9 @@ def _value(shown: Element) -> Datum:
 
 def _field(name: str, it: Field) -> lib.Field:
     format = number_of(METRICS if it.kind == "vector" else FORMATS, it.format, "format") if it.format else 0
+    size = it.size or it.dimensions * (8 if it.float64 else 2 if it.float16 or it.bfloat16 else 4)
     return lib.Field(
-        _name(name), number_of(FIELD_KINDS, it.kind, "kind"), format, in_bits(it.offset or 0, 32), in_bits(it.size, 32),
+        _name(name), number_of(FIELD_KINDS, it.kind, "kind"), format, in_bits(it.offset or 0, 32), in_bits(size, 32),
         _flags(FIELD_FLAGS, **it._asdict()), ord(to_bytes(it.separator)), _name(it.source),
     )
 
@@ -188,12 +224,13 @@ def _column(given: Column | str) -> lib.Column:
     return lib.Column(_name(field), number_of(COLUMN_KINDS, kind, "kind"), order)
 
 
-def _text_options(parameters: Mapping[str, Parameter], dialect: int) -> Any:
+def _text_options(parameters: Mapping[str, Parameter], dialect: int, verbatim: bool) -> Any:
     given = (
         _Parameter(_slice(name), _slice(str(value) if isinstance(value, (int, float)) else value))
         for name, value in parameters.items()
     )
-    return ctypes.byref(_TextOptions(ctypes.sizeof(_TextOptions), *_array(_Parameter, given), in_bits(dialect, 32)))
+    flags = _flags(SEARCH_FLAGS, verbatim=verbatim)
+    return ctypes.byref(_TextOptions(ctypes.sizeof(_TextOptions), *_array(_Parameter, given), in_bits(dialect, 32), flags))
 
 
 class Queries(Place):
@@ -224,14 +261,21 @@ class Queries(Place):
 
     def create_index(
         self, name: str, fields: Mapping[str, Field | str], *, prefixes: Iterable[Bytes] = (), replace: bool = False,
-        background: bool = False,
+        background: bool = False, json: bool = False, language: str | None = None, filter: str | None = None,
+        skip_existing: bool = False,
     ) -> bool:
-        """Creates and builds an index. Returns False if the name is taken. A field may be given as just its kind."""
+        """Creates and builds an index. Returns False if the name is taken. A field may be given as just its kind.
+
+        With `json` it covers JSON documents instead of hashes. Text is stemmed in the `language`, such as "english",
+        which needs libstemmer. `filter` is an expression that a key must satisfy, such as "@age >= 18".
+        """
         whole = {field: Field(it) if isinstance(it, str) else it for field, it in fields.items()}
-        held = TYPES["hash" if all(it.offset is None for it in whole.values()) else "string"]
+        held = TYPES["json" if json else "hash" if all(it.offset is None for it in whole.values()) else "string"]
+        flags = _flags(INDEX_FLAGS, replace=replace, background=background, skip_existing=skip_existing)
         index = lib.Index(
-            ctypes.sizeof(lib.Index), _name(name), held, _flags(INDEX_FLAGS, replace=replace, background=background),
+            ctypes.sizeof(lib.Index), _name(name), held, flags,
             *_array(lib.Slice, map(_slice, several(prefixes))), *_array(lib.Field, map(_field, whole, whole.values())),
+            weights=_array(ctypes.c_double, (it.weight for it in whole.values()))[0], language=_name(language), filter=_name(filter),
         )
         detail = lib.ErrorDetail()
         return self._check(self._call(self._lib.index_create, index, detail), CONDITION_FAILED, detail=detail)
@@ -262,17 +306,22 @@ class Queries(Place):
 
     def query(
         self, index: str, where: Filter | str | None = None, *, columns: Iterable[Column | str] = (), offset: int = 0,
-        limit: int | None = None, total: bool = False, near: Bytes | array | Point = b"", near_field: str | None = None,
+        limit: int | None = None, total: bool = False, near: Vector | Point = b"", near_field: str | None = None,
         nearest: int = 0, timeout_ms: int = 0, effort: int = 0, parameters: Mapping[str, Parameter] | None = None,
-        dialect: int = 0,
+        dialect: int = 0, verbatim: bool = False, scorer: str = "bm25", highlight: tuple[Bytes, Bytes] = ("<b>", "</b>"),
+        exact: bool = False, breadth: int = 0,
     ) -> Rows:
         """Executes a query on a consistent read view. A column may be given as just the name of its field.
 
         `where` is a Filter, or a query in the language of FT.SEARCH, such as "@city:{$city} @age:[18 +inf]". The
         `parameters` give the value of each `$name` in that text; they are never read as syntax.
+
+        A search for words returns the best matches first, unless a column or `nearest` gives another order. A
+        "highlight" column has the two parts of `highlight` around each matching word. An approximate vector field is
+        searched further with a greater `breadth`, and completely with `exact`.
         """
-        if not isinstance(where, str) and (parameters or dialect):
-            raise TypeError("parameters and dialect are for a query that is given as text")
+        if not isinstance(where, str) and (parameters or dialect or verbatim):
+            raise TypeError("parameters, dialect and verbatim are for a query that is given as text")
         if isinstance(columns, (str, Column)):
             raise TypeError("columns are a list")
         asked, count = _array(lib.Column, map(_column, columns))
@@ -282,12 +331,14 @@ class Queries(Place):
             count, in_bits(offset, 64), in_bits(limit or 0, 64), _slice(near), _name(near_field), in_bits(nearest, 64),
             timeout_ms=in_bits(timeout_ms, 32), effort=in_bits(effort, 64),
             total_out=ctypes.pointer(counted) if total else None, error=ctypes.pointer(detail),
+            flags=_flags(QUERY_FLAGS, ranked=True, exact=exact), scorer=number_of(SCORERS, scorer, "scorer"),
+            breadth=in_bits(breadth, 32), highlight=(lib.Slice * 2)(*map(_slice, several(highlight))),
         )
-        text = (*sized(where), _text_options(parameters or {}, dialect)) if isinstance(where, str) else ()
+        text = (*sized(where), _text_options(parameters or {}, dialect, verbatim)) if isinstance(where, str) else ()
         function = self._lib.search_run if text else self._lib.query_execute
         status, shown = gather(self, function, (query, *text, None if limit == 0 else self._lib.pack_row))
         self._check(status, detail=detail)
-        first = 1 if count and asked[0].kind >= COLUMN_KINDS["group"] else 0
+        first = 1 if count and COLUMN_KINDS["group"] <= asked[0].kind <= COLUMN_KINDS["tag"] else 0
         rows = Rows((head.data, *map(_value, islice(shown, count)))[first:] for head in shown)
         rows.total = counted.value if total else None
         return rows
