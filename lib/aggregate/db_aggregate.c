@@ -15,6 +15,7 @@ struct aggregation {
     void *block;                /* the scratch memory, which each row uses again */
     size_t block_size;
     struct bzd_stage_plan plan;
+    struct bzd_json_values json;
     blitzdb_row_fn fn;
     void *user;
     uint64_t returned;
@@ -161,8 +162,8 @@ static int take_row(void *user, const blitzdb_row *row) {
                 property->field != NULL && property->field->is.kind == BLITZDB_FIELD_POINT)
                 write_point(value, &self->scratch);
         } else if (property->origin >= BZD_FROM_JSON_ELEMENTS) {
-            *value = bzd_json_values_read(&self->execution, property->field,
-                                          property->origin == BZD_FROM_JSON_FIRST, &self->scratch);
+            *value =
+                bzd_json_values_read(&self->json, property->field, property->origin == BZD_FROM_JSON_FIRST);
         }
     }
     if (bzd_execution_wants_hash(execution))
@@ -243,6 +244,7 @@ blitzdb_status blitzdb_pipeline_execute(blitzdb *db, const blitzdb_query *query,
     struct aggregation self = {
         .scratch = {.refill = refill_scratch, .step = count_steps}, .fn = fn, .user = user};
     struct bzd_execution *execution = &self.execution;
+    self.json = (struct bzd_json_values){.execution = execution, .scratch = &self.scratch};
     const blitzdb_status status = bzd_query_begin(execution, db, query);
     if (status != BLITZDB_OK)
         return status;

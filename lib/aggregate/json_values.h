@@ -1,6 +1,8 @@
 /**
  * @file
- * @brief Reads the values at a JSON path as a list, so that a document can belong to several groups.
+ * @brief Reads all values at a JSON path as a list, so that a document can belong to several groups.
+ *
+ * The values are the matches of the path, and the elements of those matches that are arrays.
  */
 #ifndef BZD_JSON_VALUES_H
 #define BZD_JSON_VALUES_H
@@ -8,12 +10,18 @@
 #include "expression/operand.h"
 #include "query/execution.h"
 
-/** No index has JSON documents yet. */
-static inline blitzdb_datum bzd_json_values_read(struct bzd_execution *execution,
-                                                 const struct bzd_field *field, bool wants_first,
-                                                 struct bzd_scratch *scratch) {
-    (void)execution, (void)field, (void)wants_first, (void)scratch;
-    return blitzdb_datum_none();
-}
+/** The caller sets the first two members and zeroes the others, once for a query. */
+struct bzd_json_values {
+    struct bzd_execution *execution;
+    struct bzd_scratch *scratch;
+    struct bzd_buffer text;
+    blitzdb_datum *items;
+    size_t count, capacity, wanted;
+};
+
+/** Reads the list, or only its first value, from the document whose row the query is emitting. The result is
+ * in the scratch memory. The caller checks the status of the execution. */
+blitzdb_datum bzd_json_values_read(struct bzd_json_values *values, const struct bzd_field *field,
+                                   bool wants_first);
 
 #endif

@@ -94,7 +94,7 @@ static struct bzd_property *read_json(struct planning *planning, const char *pat
                                       enum bzd_provenance origin) {
     struct bzd_schema *keys = planning->keys;
     struct bzd_column column = {0};
-    for (size_t i = 0; i < keys->count; i++)
+    for (size_t i = 0; i < keys->count && origin == BZD_FROM_JSON_ELEMENTS; i++)
         if (keys->properties[i].origin == origin && is_named(keys->properties[i].column.field, path))
             return &keys->properties[i];
     if (!bzd_column_init(&column, planning->execution, BLITZDB_COLUMN_FIELD, path))
@@ -106,8 +106,11 @@ static struct bzd_property *read_json(struct planning *planning, const char *pat
     return property;
 }
 
-/** Returns the slot of the property that the current step reads, and loads it if necessary. */
-static uint8_t resolve(struct planning *planning, const char *name, bool wants_elements) {
+/** Returns the slot of the property that the current step reads, and loads it if necessary. `origin` says how
+ * the step reads a JSON field. */
+static uint8_t resolve(struct planning *planning, const char *name, enum bzd_provenance origin) {
+    if (origin == BZD_FROM_COLUMN && (planning->execution->query.flags & BLITZDB_QUERY_ALL_MATCHES) != 0)
+        origin = BZD_FROM_JSON_FIRST; /* The column is the text of an array. */
     const bool is_json = planning->type == BLITZDB_TYPE_JSON;
     struct bzd_property *property = find_property(planning, name);
     if (property == NULL && planning->schema == planning->keys &&
@@ -116,10 +119,8 @@ static uint8_t resolve(struct planning *planning, const char *name, bool wants_e
          bzd_column_find_distance(planning->execution, name) != NULL))
         property = load(planning, name, name);
     if (property != NULL && is_json && property->origin == BZD_FROM_COLUMN &&
-        property->column.kind == BLITZDB_COLUMN_FIELD &&
-        (wants_elements || (planning->execution->query.flags & BLITZDB_QUERY_ALL_MATCHES) != 0))
-        property = read_json(planning, property->column.field,
-                             wants_elements ? BZD_FROM_JSON_ELEMENTS : BZD_FROM_JSON_FIRST);
+        property->column.kind == BLITZDB_COLUMN_FIELD && origin != BZD_FROM_COLUMN)
+        property = read_json(planning, property->column.field, origin);
     if (property == NULL) {
         refuse(planning, name, "not loaded nor in schema");
         return 0;
@@ -182,7 +183,7 @@ static void plan_expression(struct planning *planning, struct bzd_stage *stage) 
     }
     stage->slots = bzd_execution_alloc(execution, stage->expression->property_count, 1);
     for (size_t i = 0; stage->slots != NULL && i < stage->expression->property_count; i++)
-        stage->slots[i] = resolve(planning, stage->expression->properties[i], false);
+        stage->slots[i] = resolve(planning, stage->expression->properties[i], BZD_FROM_COLUMN);
     bzd_execution_step(execution, stage->expression->instruction_count);
     if (stage->kind == BLITZDB_STEP_FILTER)
         return;
@@ -200,9 +201,12 @@ static void plan_terms(struct planning *planning, struct bzd_stage *stage) {
         const bool groups = stage->kind == BLITZDB_STEP_GROUP,
                    is_first = term->reducer == BLITZDB_REDUCE_FIRST_VALUE;
         if (!groups || term->reducer != BLITZDB_REDUCE_COUNT)
-            stage->slots[2 * i] = resolve(planning, term->source, groups && !is_first);
+            stage->slots[2 * i] = resolve(planning, term->source,
+                                          !groups    ? BZD_FROM_JSON_FIRST
+                                          : is_first ? BZD_FROM_COLUMN
+                                                     : BZD_FROM_JSON_ELEMENTS);
         if (groups && is_first && term->by != NULL)
-            stage->slots[2 * i + 1] = resolve(planning, term->by, false);
+            stage->slots[2 * i + 1] = resolve(planning, term->by, BZD_FROM_JSON_FIRST);
     }
 }
 
@@ -298,12 +302,15 @@ static bool push_down_group(struct bzd_stage *stage) {
 static bool push_down_sort(const struct bzd_stage *stage) {
     struct bzd_property *properties = stage->input->properties;
     for (size_t i = 0; i < stage->step->term_count; i++)
-        if (properties[stage->slots[2 * i]].origin != BZD_FROM_COLUMN)
+        if (properties[stage->slots[2 * i]].origin != BZD_FROM_COLUMN &&
+            properties[stage->slots[2 * i]].origin != BZD_FROM_JSON_FIRST)
             return false;
     /* The loop runs backwards, so that the first of two terms for one property wins. */
-    for (size_t i = stage->step->term_count; i-- > 0;)
-        properties[stage->slots[2 * i]].column.order =
-            (int32_t)(i + 1) * (stage->step->terms[i].order < 0 ? -1 : 1);
+    for (size_t i = stage->step->term_count; i-- > 0;) {
+        struct bzd_property *property = &properties[stage->slots[2 * i]];
+        property->origin = BZD_FROM_COLUMN;
+        property->column.order = (int32_t)(i + 1) * (stage->step->terms[i].order < 0 ? -1 : 1);
+    }
     return true;
 }
 

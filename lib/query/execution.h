@@ -30,6 +30,7 @@ struct bzd_execution {
     uint64_t allowed_words;            /**< the number of 8-byte words that may still be allocated */
     uint64_t postings;                 /**< the work of a text search so far, in postings */
     const struct bzd_text_hooks *text; /**< NULL unless the filter uses the inverted index */
+    const void *emitted;               /**< the entry or group of the row that the callback is receiving */
     uint64_t *spare;
     size_t spare_words;
     struct bzd_chunk *chunks;

@@ -67,6 +67,18 @@ static blitzdb_status show_node(const struct bzd_json_node *node, bool is_text, 
     return status;
 }
 
+void bzd_json_column_show_node(struct bzd_execution *execution, const struct bzd_json_node *node,
+                               struct bzd_buffer *text, blitzdb_datum *datum_out) {
+    const blitzdb_env arena = arena_of(execution);
+    text->env = &arena;
+    text->size = 0;
+    *datum_out = blitzdb_datum_none();
+    const blitzdb_status status = show_node(node, false, text, datum_out);
+    text->env = NULL;
+    if (status != BLITZDB_OK)
+        bzd_execution_fail(execution, status, NULL, "a value could not be read from a document");
+}
+
 static blitzdb_status append_match(void *user, const struct bzd_json_match *match) {
     struct bzd_buffer *text = user;
     const blitzdb_status status = bzd_buffer_append(text, text->size == 0 ? "[" : ",", 1);

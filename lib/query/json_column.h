@@ -23,4 +23,8 @@ void bzd_json_column_show(struct bzd_execution *execution, const struct bzd_fiel
                           const uint8_t *entry, bool is_text, struct bzd_buffer *text,
                           blitzdb_datum *datum_out);
 
+/** Works like bzd_json_column_show() for one value of a document. */
+void bzd_json_column_show_node(struct bzd_execution *execution, const struct bzd_json_node *node,
+                               struct bzd_buffer *text, blitzdb_datum *datum_out);
+
 #endif

@@ -100,6 +100,7 @@ bool bzd_result_emit(struct bzd_result *result, const void *subject) {
     if (execution->status != BLITZDB_OK)
         return false;
     row.columns = result->data;
+    execution->emitted = subject;
     if (result->fn(result->user, &row) != 0)
         result->end = 0;
     return result->emitted < result->end;
@@ -118,6 +119,7 @@ bool bzd_result_emit_keys(struct bzd_result *result, struct bzd_key_batch *batch
         struct bzd_entry entry;
         bzd_entry_decode(batch->pairs[i].entry, &entry);
         row.key = (blitzdb_bytes){entry.key.data, entry.key.size};
+        result->execution->emitted = batch->pairs[i].entry;
         if (result->fn(result->user, &row) != 0 || result->emitted >= result->end)
             return false;
     }

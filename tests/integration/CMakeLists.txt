@@ -256,6 +256,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             integration 600 access_differential ${run} security/access_differential.py ${server}
             --redis redis-server --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server)
     endif()
+    blitzdb_add_script(integration 300 aggregate_peer ${run} commands/aggregate_peer.py ${server})
     blitzdb_add_script(integration 600 access_cases ${run} security/access_cases.py ${server})
     blitzdb_add_script(integration 600 access_round_trip ${run} security/access_round_trip.py ${server})
     blitzdb_add_script(integration 300 startup_cases ${run} configuration/startup_cases.py ${server})

@@ -197,6 +197,31 @@ def case_forms(server, client):
     same(whole, [3, 8, 11, 15, 17, 20, 22, 25, 26, 28], "a command that is cut off")
 
 
+def case_documents(_, client):
+    client.ask(*"FT.CREATE docs ON JSON PREFIX 1 d: SCHEMA $.tags[*] AS tag TAG $.n AS n NUMERIC $.text AS text TEXT".split())
+    documents = ({"tags": ["a", "b"], "n": [10, 1], "text": "fox", "more": [True, {"x": 1}, 2.5]},
+                 {"tags": ["b"], "n": 9, "text": "fox fox", "more": "y" * 9000}, {"tags": [], "n": 2.5, "text": "dog"})
+    for i, document in enumerate(documents):
+        same(client.ask("JSON.SET", "d:%d" % i, "$", json.dumps(document)), b"OK")
+    for query, steps, *rows in (
+        ("*", "GROUPBY 1 @tag REDUCE SUM 1 @n AS s SORTBY 1 @tag", [b"tag", b"a", b"s", b"11"], [b"tag", b"b", b"s", b"20"],
+         [b"tag", None, b"s", b"2.5"]),
+        ("*", "LOAD 3 $.tags AS all GROUPBY 1 @all REDUCE COUNT 0 AS c FILTER @c>1", [b"all", b"b", b"c", b"2"]),
+        ("*", "SORTBY 1 @__key GROUPBY 0 REDUCE TOLIST 1 $.more AS m", [b"m", [b"true", b'{"x":1}', b"2.5", b"y" * 9000]]),
+        ("*", "SORTBY 2 @n DESC MAX 2", [b"n", b"[10,1]"], [b"n", b"9"]),
+        ("*", "FILTER 1 SORTBY 2 @n DESC MAX 2", [b"n", b"[10,1]"], [b"n", b"9"]),
+        ("dog", "LOAD * APPLY @n*2 AS x", [b"$", b'{"tags":[],"n":2.5,"text":"dog"}', b"n", b"2.5", b"x", b"5"]),
+        ("dog", "APPLY @n*2 AS x DIALECT 3", [b"n", b"[2.5]", b"x", b"5"]),
+        ("fox", "ADDSCORES SCORER DISMAX APPLY @__score*3 AS x SORTBY 2 @x DESC", [b"__score", b"2", b"x", b"6"],
+         [b"__score", b"1", b"x", b"3"]),
+        ("fox", "ADDSCORES SCORER DISMAX SORTBY 1 @__score MAX 1", [b"__score", b"1"]),
+        ("fox", "ADDSCORES SCORER DISMAX GROUPBY 0 REDUCE SUM 1 @__score AS s", [b"s", b"3"]),
+    ):
+        same(client.ask("FT.AGGREGATE", "docs", query, *steps.split())[1:], rows, steps)
+    refused(client.ask(*"FT.AGGREGATE docs * GROUPBY 1 $[".split()), "offset")
+    same(client.ask("FT.DROPINDEX", "docs", "DD"), b"OK")
+
+
 OPEN = "FT.AGGREGATE sales * SORTBY 1 @id MAX 1000 WITHCURSOR COUNT 1".split()
 
 
@@ -306,7 +331,7 @@ def main():
         client.ask(*"FT.CREATE sales PREFIX 1 s: SCHEMA id NUMERIC city TAG kind TAG Price NUMERIC".split())
         for row in ROWS:
             client.ask("HSET", "s:%d" % row["id"], *sum(row.items(), ()))
-        for case in (case_model, case_forms, case_cursors, case_readers_at_once, case_long):
+        for case in (case_model, case_forms, case_documents, case_cursors, case_readers_at_once, case_long):
             case(server, client)
             print("ok", case.__name__)
         if options.cli:

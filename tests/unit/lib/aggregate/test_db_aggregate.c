@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include <blitzdb/aggregate.h>
+#include <blitzdb/json.h>
 
 #include "db_fixture.h"
 
@@ -222,6 +223,20 @@ Test(aggregate, allocation_failures) {
     mem_env_disarm(disk);
     check(found, ":COUNT_DISTINCT=1509 ");
     cr_assert_gt(nth, 20);
+}
+
+/* A document belongs to a group for each element of an array, even if the query reads no column. */
+Test(aggregate, documents) {
+    static const blitzdb_field tag = {.name = "tag", .source = "$.tags[*]", .kind = BLITZDB_FIELD_WORD};
+    const blitzdb_index index = {sizeof index, "docs", BLITZDB_TYPE_JSON, .fields = &tag, .field_count = 1};
+    const char *const texts[] = {"{\"tags\":[\"a\",\"b\"],\"n\":[1,2,3,4,5]}",
+                                 "{\"tags\":[\"b\",[0]],\"n\":0.5}"};
+    cr_assert_eq(blitzdb_index_create(db, &index, NULL), BLITZDB_OK);
+    for (size_t i = 0; i < 2; i++)
+        cr_assert_eq(blitzdb_json_set(db, &"xy"[i], 1, "$", texts[i], strlen(texts[i]), NULL), BLITZDB_OK);
+    query.index = "docs";
+    check(RUN(GROUP({.source = "tag"}, REDUCE(SUM, "$.n", )), SORT({.source = "tag"})),
+          ":tag=0 SUM=0.5 :tag=a SUM=15 :tag=b SUM=15.5 ");
 }
 
 /* A mistake is refused with its reason before any row is returned. */

@@ -1,0 +1,55 @@
+#include "aggregate/json_values.h"
+
+#include "query/json_column.h"
+
+/** Returns false if no more values are wanted, or if the query has failed. */
+static bool add_value(struct bzd_json_values *values, const struct bzd_json_node *node) {
+    if (values->count == values->capacity) {
+        blitzdb_datum *grown = bzd_scratch_alloc(values->scratch, (2 * values->count + 4) * sizeof *grown);
+        if (grown == NULL)
+            return false;
+        values->items =
+            values->count > 0 ? memcpy(grown, values->items, values->count * sizeof *grown) : grown;
+        values->capacity = 2 * values->count + 4;
+    }
+    blitzdb_datum *item = &values->items[values->count++];
+    if (node->kind == BLITZDB_JSON_INTEGER) {
+        *item = blitzdb_datum_integer(node->integer);
+    } else if (bzd_json_is_number(node)) {
+        *item = node->kind == BLITZDB_JSON_DOUBLE ? blitzdb_datum_real(node->real)
+                                                  : blitzdb_datum_unsigned((uint64_t)node->integer);
+    } else {
+        bzd_json_column_show_node(values->execution, node, &values->text, item);
+        void *copy = values->text.size > 0 ? bzd_scratch_alloc(values->scratch, item->bytes.size) : NULL;
+        if (copy != NULL && item->bytes.size > 0)
+            item->bytes.data = memcpy(copy, item->bytes.data, item->bytes.size);
+    }
+    return bzd_execution_step(values->execution, 1 + item->bytes.size / 64) && values->count < values->wanted;
+}
+
+static blitzdb_status add_match(void *user, const struct bzd_json_match *match) {
+    struct bzd_json_children children;
+    struct bzd_json_node element;
+    if (match->value.kind != BLITZDB_JSON_ARRAY)
+        return add_value(user, &match->value) ? BLITZDB_OK : BLITZDB_CANCELED;
+    bzd_json_children_init(&children, &match->value, 0);
+    while (bzd_json_next(&children, NULL, &element))
+        if (!add_value(user, &element))
+            return BLITZDB_CANCELED;
+    return BLITZDB_OK;
+}
+
+blitzdb_datum bzd_json_values_read(struct bzd_json_values *values, const struct bzd_field *field,
+                                   bool wants_first) {
+    struct bzd_json_document document;
+    bzd_json_document_init(&document, field->heap, values->execution->emitted);
+    values->items = NULL;
+    values->count = values->capacity = 0;
+    values->wanted = wants_first ? 1 : SIZE_MAX;
+    if (bzd_json_path_evaluate(&field->json->path, &document.root, 0, add_match, values) == BLITZDB_TOO_LARGE)
+        bzd_execution_fail(values->execution, BLITZDB_TOO_LARGE, field->is.name,
+                           "visits too many values; use a simpler path");
+    if (values->count == 0)
+        return blitzdb_datum_none();
+    return wants_first ? values->items[0] : bzd_operand_list(values->items, values->count);
+}
