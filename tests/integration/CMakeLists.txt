@@ -142,6 +142,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     blitzdb_add_script(
         integration 600 json_commands ${run} commands/json_commands.py ${server}
         --scripts $<BOOL:${BLITZDB_HAS_LUA}> --group $<BOOL:${BLITZDB_HAS_GROUP}>)
+    blitzdb_add_script(
+        integration 600 json_kvrocks ${run} differential/json_kvrocks.py ${server}
+        --kvrocks ${PROJECT_SOURCE_DIR}/build/kvrocks-2.14/bin/kvrocks)
     blitzdb_add_script(integration 600 ordered_scan ${run} commands/ordered_scan.py ${server})
     blitzdb_add_script(
         integration 600 search ${run} commands/search.py ${server}

@@ -63,10 +63,14 @@ static void run_set(struct bzs_call *call) {
         return;
 
     blitzdb_status status = store(call, 1, BLITZDB_JSON_SET, flags, &error);
+    const bool has_no_place = status == BLITZDB_CONDITION_FAILED && flags == 0;
 
     if (status == BLITZDB_NOT_FOUND && flags == BLITZDB_ONLY_EXISTING)
         bzs_reply_null(call->reply);
-    else if (status == BLITZDB_CONDITION_FAILED && flags == 0 && ends_with_index(call->argv[2]))
+    else if (has_no_place && bzs_json_count_branches(call->argv[2]) > 0)
+        bzs_reply_error(call->reply,
+                        "ERR wrong static path: only a path of names and indexes can add a member");
+    else if (has_no_place && ends_with_index(call->argv[2]))
         bzs_reply_error(call->reply, "ERR array index out of range");
     else if (reply_stored(call, status, &error))
         bzs_call_changed(call, BZS_EVENTS_MODULE, "json.set", call->argv[1]);

@@ -172,21 +172,27 @@ void bzs_json_run(struct bzs_call *call, size_t key_index, const struct bzs_json
         bzs_call_changed(call, BZS_EVENTS_MODULE, command->event, key);
 }
 
-/** Estimates the number of steps that can have several matches. Quoted text may be counted too. */
-static size_t count_branches(struct bzs_slice path) {
+size_t bzs_json_count_branches(struct bzs_slice path) {
     size_t count = 0;
-    bool is_counted = false;
+    bool is_in_brackets = false, is_counted = false;
+    char quote = '\0';
 
     for (size_t i = 0; i < path.size; i++) {
-        char character = path.data[i];
-        bool is_descent = character == '.' && i > 0 && path.data[i - 1] == '.';
+        const char character = path.data[i];
 
-        if (character == '[' || character == '.')
+        if (quote != '\0') {
+            i += character == '\\';
+            quote = character == quote ? '\0' : quote;
+        } else if (character == '"' || character == '\'') {
+            quote = character;
+        } else if (character == '[' || character == ']') {
+            is_in_brackets = character == '[';
             is_counted = false;
-        if (is_descent) {
+        } else if (character == '.' && i > 0 && path.data[i - 1] == '.') {
             count += 2;
-        } else if (!is_counted &&
-                   (character == '*' || character == '?' || character == ':' || character == ',')) {
+        } else if (character == '*' || character == '?') {
+            count++;
+        } else if (is_in_brackets && !is_counted && (character == ':' || character == ',')) {
             count++;
             is_counted = true;
         }
@@ -204,7 +210,7 @@ static int add_size(void *user, const blitzdb_json_value *value) {
 
 bool bzs_json_is_long(const struct bzs_call *call, struct bzs_slice key, struct bzs_slice path,
                       bool uses_contents) {
-    const size_t branches = count_branches(path);
+    const size_t branches = bzs_json_count_branches(path);
     blitzdb_key_info info = BLITZDB_KEY_INFO_INIT;
 
     /* Steps that branch multiply each other's work, even in a small document. */

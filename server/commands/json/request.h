@@ -66,6 +66,9 @@ bool bzs_json_succeeded(struct bzs_call *call, blitzdb_status status, const blit
 void bzs_json_run(struct bzs_call *call, size_t key_index, const struct bzs_json_command *command,
                   blitzdb_json_request *request);
 
+/** Counts the steps of a path that can have several matches. A `..` counts twice. */
+size_t bzs_json_count_branches(struct bzs_slice path);
+
 /** Returns true if a path may visit or return so much of a key that the call should be offloaded. */
 bool bzs_json_is_long(const struct bzs_call *call, struct bzs_slice key, struct bzs_slice path,
                       bool uses_contents);

@@ -39,7 +39,7 @@ ROWS = [
     ("SET k $.x.y 1", None), ("SET k $.a[3] 1", Failure("out of range")), ("SET none $ 1 XX", None),
     ("SET none $.a 1", Failure("ERR new objects must be created at the root")), ("SET k $ 1 NX XX", Failure("syntax")),
     ("SET k $.n '[1,\n x]'", Failure("ERR expected value at line 2 column 2")), ("SET k $ ''", Failure("line 1")),
-    ("SET k $ 1 FPHA FP16", Failure("FPHA")),
+    ("SET k $ 1 FPHA FP16", Failure("FPHA")), ("SET k $..x 1", Failure("wrong static path")), ("SET k a:b['*'] 1", None),
     ("MSET k $.x {} k $.x.y 2", "OK", "$.x", '[{"y":2}]'), ("MSET k $.n 2 k $.n x", Failure("expected value")),
     ("MSET k $.n 2 k $.x.y 1", Failure("'$.x.y' does not")), ("MSET k $.n 2 none $.a 1", Failure("at the root")),
     ("MSET k $.n 2 k", Failure("wrong number")),
