@@ -25,6 +25,12 @@ static struct bzs_queued *borrow(const struct bzs_command *command, const struct
     return queued;
 }
 
+bool bzs_session_is_glide(const struct bzs_session *session) {
+    if (session->background != NULL)
+        return session->background->is_from_glide;
+    return session->library_name != NULL && strncmp(session->library_name, "Glide", 5) == 0;
+}
+
 struct bzs_background *bzs_background_create(const struct bzs_call *call) {
     struct bzs_session *session = call->session;
     struct bzs_worker *worker = session->worker;
@@ -49,6 +55,7 @@ struct bzs_background *bzs_background_create(const struct bzs_call *call) {
         .session = session,
         .wants_input = wants_input,
         .speaks_tls = session->speaks_tls,
+        .is_from_glide = bzs_session_is_glide(session),
         .keyspace = session->keyspace};
     if (background->queued == NULL) {
         free(background);

@@ -27,6 +27,9 @@ struct bzs_background_part {
     void (*release)(void *part); /**< It is called, in any thread, once the bytes are sent or dropped. */
 };
 
+/** Returns true if the client has named Valkey GLIDE as its library. It works for a proxy session too. */
+bool bzs_session_is_glide(const struct bzs_session *session);
+
 /** One background command. */
 struct bzs_background {
     /* Constant once another thread can see the command */
@@ -70,6 +73,7 @@ struct bzs_background {
     uint16_t keyspace;      /**< The keyspace, which a transaction may change. */
     uint8_t login_stage;    /**< See session/dispatch/login.h. */
     bool speaks_tls;        /**< The client uses TLS. */
+    bool is_from_glide;     /**< The result of bzs_session_is_glide() for its session. */
     bool closes_connection; /**< The connection is closed after the reply. */
     bool wrote;             /**< A script has written. */
     struct bzs_reply tally; /**< The statistics of a script's commands (dispatch/accounting.h). */

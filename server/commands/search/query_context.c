@@ -106,8 +106,13 @@ static void visit_index(void *user, const blitzdb_index_info *info) {
 
 static void visit_named(struct visit *visit) {
     struct bzs_call *call = visit->context.call;
+    const int protocol = call->reply->protocol;
+    /* Valkey GLIDE speaks RESP3, but can read only the arrays that valkey-search sends in both protocols. */
+    if ((call->command->flags & BZS_WRITE) == 0 && bzs_session_is_glide(call->session))
+        call->reply->protocol = 2;
     const blitzdb_status status =
         blitzdb_index_describe(call->db, visit->context.query.index, visit_index, visit);
+    call->reply->protocol = protocol;
     /* Redis has other words for this in the commands with a query, and programs look for both. */
     if (status == BLITZDB_NOT_FOUND && call->command->is_long == bzs_query_is_long)
         bzs_refuse(call, "Unknown index name: no such index");

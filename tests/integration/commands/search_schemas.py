@@ -179,6 +179,17 @@ def several_distances(_, client, __):
     same([client.as_map(row) for row in rows], [{"x": "4", "y": "25", "sum": "29"}, {"x": "1", "y": "16", "sum": "17"}])
 
 
+def glide_gets_arrays(server, client, _):
+    client.ask("HSET", "key", "t", "x")
+    answers(client, "FT.CREATE i SCHEMA t TEXT")
+    glide = Client(server, 3)
+    answers(glide, "CLIENT SETINFO LIB-NAME GlideJS")
+    for query in ("x", "x" + " " * 5000):  # The long one runs in a pool thread.
+        same(run(glide, "FT.SEARCH i", query), [1, "key", ["t", "x"]])
+    answers(glide, "FT.AGGREGATE i * LOAD 1 t", [1, ["t", "x"]])
+    answers(glide, "HGETALL key", {"t": "x"})
+
+
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--server", required=True)
@@ -186,7 +197,7 @@ def main():
     parser.add_argument("--stemming", type=int, default=1)
     options = parser.parse_args()
     cases = [aliases, aliases_in_transactions, aliases_need_the_rights_to_both_indexes, aliases_are_dumped, settings, languages,
-             json_documents, filtered_indexes, vector_types, several_distances]
+             json_documents, filtered_indexes, vector_types, several_distances, glide_gets_arrays]
     with stopped_at_end(ServerProcess(options.server, *"--dir DATA --appendonly yes --search-timeout 0".split())) as server:
         for case in cases:
             print(case.__name__, flush=True)
