@@ -4,7 +4,7 @@
 set(fastest "^api/db_(string[.]|read_many)|^pages/p|^base/hash")
 set(writing "^write/txn|^store/shard|^store/read_view[.]|^collections/editing|request|db_collection_write|^types/value|^api/db_write|^types/type_hash")
 set(rare
-    "^aggregate/stage_planner"
+    "^aggregate/stage_planner|^aggregate/json_values"
     "check"
     "^api/db_(aliases|changes|consensus|replica|decimal|derive|format|index|keyspace|lcs|open|options|order|read_packed|stemmer|upkeep|value)"
     "^base/(elementary|error|logger|status)"
