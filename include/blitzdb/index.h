@@ -9,7 +9,7 @@
  * index.
  *
  * The values of a field in a JSON document are the matches of its path, and the elements of those that are
- * arrays. Words are strings, `true` or `false`, a point is a string, and a vector is one array of numbers.
+ * arrays. Words are strings, `true` or `false`, a point is a string, and a vector is an array of numbers.
  * Values of other kinds are left out. A key matches if any value does, and is sorted by the first value.
  *
  * A unique constraint is checked against the final state of a call, a batch or a transaction; in a section it
@@ -164,8 +164,8 @@ typedef void (*blitzdb_index_fn)(void *user, const blitzdb_index_info *info);
  * @param[out] error receives the reason for a failure, and the field concerned; may be NULL.
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_CONDITION_FAILED an index of this name exists.
- * @retval BLITZDB_UNSUPPORTED no stemmer knows the language, or the path of a vector can have several
- * matches.
+ * @retval BLITZDB_UNSUPPORTED the options of the database have no stemmer that knows the language, or the
+ * filter uses a function that is not supported.
  * @retval BLITZDB_FORMAT_LIMIT the index uses an option of version 0.1.2, which blitzdb_format_limit()
  * forbids.
  * @retval BLITZDB_DUPLICATE two keys have the same value in a unique field.

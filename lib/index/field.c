@@ -12,7 +12,11 @@ void bzd_field_set_source(struct bzd_field *field, const char *name) {
 blitzdb_status bzd_field_set_path(struct bzd_field *field, const blitzdb_env *env, blitzdb_error *error) {
     if (field->is.kind == BLITZDB_FIELD_NUMBER)
         field->is.format = BLITZDB_NUMBER_FLOATING;
-    return bzd_json_field_create(&field->is, field->heap, env, &field->json, error);
+    const blitzdb_status status = bzd_json_field_create(&field->is, field->heap, env, &field->json, error);
+    /* An approximate index holds one vector for each key. */
+    if (status == BLITZDB_OK && !field->json->path.is_definite)
+        field->is.flags &= ~(uint32_t)BLITZDB_FIELD_APPROXIMATE;
+    return status;
 }
 
 static uint64_t hash_of_folded(const struct bzd_hash_key *key, struct bzd_slice word) {

@@ -21,12 +21,6 @@ static blitzdb_status compile_path(struct bzd_json_field *field, blitzdb_error *
     if (status == BLITZDB_INVALID)
         return bzd_error_set(error, status, 0, "invalid JSON path '%.64s': %s at offset %zu", text,
                              problem.message, problem.offset);
-    if (status == BLITZDB_OK && declared->kind == BLITZDB_FIELD_VECTOR && !field->path.is_definite)
-        return bzd_error_set(
-            error, BLITZDB_UNSUPPORTED, 0,
-            "field '%.64s': several vectors in a document are not supported; give the path of "
-            "one array, with only names and indexes",
-            declared->name);
     return status;
 }
 
@@ -143,32 +137,76 @@ bool bzd_json_field_each_value(struct bzd_json_field *field, const uint8_t *entr
     return has_memory;
 }
 
-bool bzd_json_field_vector(struct bzd_json_field *field, const uint8_t *entry, void *vector_out) {
+/** A walk over the vectors of a field. */
+struct vector_walk {
+    const blitzdb_field *declared;
+    void *vector;
+    bzd_field_value_fn fn;
+    void *user;
+    size_t loose_count; /**< the matches so far that are single numbers; SIZE_MAX after any other match */
+};
+
+static void store_numbers(const struct vector_walk *walk, size_t at, const double *numbers, size_t count) {
+    const enum bzd_component type = bzd_component_of(walk->declared);
+    for (size_t i = 0; walk->vector != NULL && i < count; i++) {
+        const float single = (float)numbers[i];
+        if (type == BZD_FLOAT32)
+            memcpy((uint8_t *)walk->vector + (at + i) * sizeof single, &single, sizeof single);
+        else
+            bzd_component_store(type, walk->vector, at + i, numbers[i]);
+    }
+}
+
+static bool convert_array(const struct vector_walk *walk, const struct bzd_json_node *array) {
     enum { CHUNK = 64 };
-    const enum bzd_component type = bzd_component_of(field->declared);
-    const size_t dimensions = bzd_component_count(field->declared);
-    struct bzd_json_document document;
+    const size_t dimensions = bzd_component_count(walk->declared);
     struct bzd_json_children children;
-    struct bzd_json_node array;
+    struct bzd_json_node surplus;
     double numbers[CHUNK];
-    bzd_json_document_init(&document, field->heap, entry);
-    if (bzd_json_path_first(&field->path, &document.root, &array) != BLITZDB_OK ||
-        array.kind != BLITZDB_JSON_ARRAY)
-        return false;
-    bzd_json_children_init(&children, &array, 0);
+    bzd_json_children_init(&children, array, 0);
     for (size_t at = 0; at < dimensions; at += CHUNK) {
         const size_t count = dimensions - at < CHUNK ? dimensions - at : CHUNK;
         if (bzd_json_next_numbers(&children, numbers, count) != count)
             return false;
-        for (size_t i = 0; vector_out != NULL && i < count; i++) {
-            const float single = (float)numbers[i];
-            if (type == BZD_FLOAT32)
-                memcpy((uint8_t *)vector_out + (at + i) * sizeof single, &single, sizeof single);
-            else
-                bzd_component_store(type, vector_out, at + i, numbers[i]);
-        }
+        store_numbers(walk, at, numbers, count);
     }
-    return !bzd_json_next(&children, NULL, &array);
+    return !bzd_json_next(&children, NULL, &surplus);
+}
+
+static blitzdb_status visit_vector(void *user, const struct bzd_json_match *match) {
+    struct vector_walk *walk = user;
+    if (bzd_json_is_number(&match->value) && walk->loose_count < bzd_component_count(walk->declared)) {
+        store_numbers(walk, walk->loose_count++, &(double){bzd_json_number(&match->value)}, 1);
+        return BLITZDB_OK;
+    }
+    walk->loose_count = SIZE_MAX;
+    const bool is_vector = match->value.kind == BLITZDB_JSON_ARRAY && convert_array(walk, &match->value);
+    return !is_vector || walk->fn(walk->user, bzd_slice_of(walk->vector, walk->declared->size))
+               ? BLITZDB_OK
+               : BLITZDB_CANCELED;
+}
+
+bool bzd_json_field_each_vector(struct bzd_json_field *field, const uint8_t *entry, void *scratch,
+                                bzd_field_value_fn fn, void *user) {
+    struct vector_walk walk = {field->declared, scratch, fn, user, field->path.is_definite ? SIZE_MAX : 0};
+    struct bzd_json_document document;
+    bzd_json_document_init(&document, field->heap, entry);
+    const blitzdb_status status =
+        bzd_json_path_evaluate(&field->path, &document.root, 0, visit_vector, &walk);
+    if (status == BLITZDB_OK && walk.loose_count == bzd_component_count(field->declared))
+        (void)fn(user, bzd_slice_of(scratch, field->declared->size));
+    return status != BLITZDB_NO_MEMORY;
+}
+
+static bool note_vector(void *has_vector, struct bzd_slice vector) {
+    (void)vector;
+    *(bool *)has_vector = true;
+    return false;
+}
+
+bool bzd_json_field_vector(struct bzd_json_field *field, const uint8_t *entry, void *vector_out) {
+    bool has_vector = false;
+    return bzd_json_field_each_vector(field, entry, vector_out, note_vector, &has_vector) && has_vector;
 }
 
 /** Returns true if two nodes refer to runs with the same rows. It skips the pages that the documents share.

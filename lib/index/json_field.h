@@ -38,7 +38,7 @@ struct bzd_json_document {
 
 void bzd_json_document_init(struct bzd_json_document *document, struct bzd_heap *heap, const uint8_t *entry);
 
-/** Compiles the source of a field, which is borrowed. It can return INVALID, UNSUPPORTED or NO_MEMORY. */
+/** Compiles the source of a field, which is borrowed. It can return INVALID or NO_MEMORY. */
 blitzdb_status bzd_json_field_create(const blitzdb_field *declared, struct bzd_heap *heap,
                                      const blitzdb_env *env, struct bzd_json_field **field_out,
                                      blitzdb_error *error);
@@ -53,7 +53,12 @@ bool bzd_json_field_each_value(struct bzd_json_field *field, const uint8_t *entr
 bool bzd_json_field_read(struct bzd_json_field *field, const uint8_t *entry, struct bzd_buffer *scratch,
                          bzd_field_value_fn fn, void *user);
 
-/** Converts the vector of a document into `vector_out`, which may be NULL. Returns false if it has none. */
+/** Converts each vector of a document into `scratch`, and passes it to `fn`. A vector is a match that is an
+ * array of the declared number of numbers, or else all matches together. Returns false without memory. */
+bool bzd_json_field_each_vector(struct bzd_json_field *field, const uint8_t *entry, void *scratch,
+                                bzd_field_value_fn fn, void *user);
+/** Converts the first vector of a document into `vector_out`, which may be NULL. Returns false if it has
+ * none. */
 bool bzd_json_field_vector(struct bzd_json_field *field, const uint8_t *entry, void *vector_out);
 
 /** How the values of a field differ between two documents. */

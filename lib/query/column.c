@@ -1,6 +1,5 @@
 #include "query/column.h"
 
-#include <math.h>
 #include <stdlib.h>
 
 #include "query/datum.h"
@@ -137,26 +136,14 @@ bool bzd_columns_init(struct bzd_columns *columns, struct bzd_execution *executi
     return execution->status == BLITZDB_OK;
 }
 
-static void read_document(const struct bzd_column *column, struct bzd_execution *execution,
-                          const uint8_t *entry, blitzdb_datum *datum_out) {
-    const struct bzd_field *field = column->field;
-    const struct bzd_field_distance *measure = column->measure;
-    if (measure != NULL && field->is.kind == BLITZDB_FIELD_VECTOR)
-        *datum_out = blitzdb_datum_bytes(bzd_field_vector(field, entry, 0, measure->scratch), field->is.size);
-    else
-        bzd_json_column_value(execution, field, entry, datum_out);
-    if (measure != NULL)
-        bzd_datum_of_real(datum_out->bytes.data != NULL
-                              ? bzd_field_distance_of(measure, bzd_datum_bytes(datum_out))
-                              : (double)NAN,
-                          datum_out);
-}
-
 void bzd_column_read(const struct bzd_column *column, struct bzd_execution *execution, const uint8_t *entry,
                      blitzdb_datum *datum_out) {
     const struct bzd_field *field = column->field;
     if (field != NULL && field->json != NULL) {
-        read_document(column, execution, entry, datum_out);
+        if (column->measure != NULL)
+            bzd_datum_of_real(bzd_field_distance_of_document(column->measure, execution, entry), datum_out);
+        else
+            bzd_json_column_value(execution, field, entry, datum_out);
         return;
     }
     const struct bzd_slice bytes =

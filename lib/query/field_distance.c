@@ -120,26 +120,48 @@ static void measure_vectors(const struct bzd_field_distance *measure, struct bzd
     }
 }
 
-/** Measures vectors that must first be converted from the arrays of JSON documents. */
-static void measure_converted(const struct bzd_field_distance *measure, struct bzd_key_batch *batch,
+struct nearest_value {
+    struct bzd_execution *execution;
+    const struct bzd_field_distance *measure;
+    double distance;
+};
+
+static bool measure_value(void *user, struct bzd_slice bytes) {
+    struct nearest_value *nearest = user;
+    const double distance = bzd_field_distance_of(nearest->measure, bytes);
+    if (isnan(nearest->distance) || distance < nearest->distance)
+        nearest->distance = distance;
+    return bzd_execution_step(nearest->execution, 1);
+}
+
+double bzd_field_distance_of_document(const struct bzd_field_distance *measure,
+                                      struct bzd_execution *execution, const uint8_t *entry) {
+    const struct bzd_field *field = measure->field;
+    struct nearest_value nearest = {execution, measure, (double)NAN};
+    if (!(field->is.kind == BLITZDB_FIELD_VECTOR
+              ? bzd_json_field_each_vector(field->json, entry, measure->scratch, measure_value, &nearest)
+              : bzd_field_each_value(field, entry, 0, measure_value, &nearest)))
+        bzd_execution_fail(execution, BLITZDB_NO_MEMORY, field->is.name, "could not be read");
+    return nearest.distance;
+}
+
+static void measure_documents(const struct bzd_field_distance *measure, struct bzd_key_batch *batch,
                               uint64_t keys, double distances_out[]) {
     bzd_key_batch_load(batch, keys, true);
     while (keys != 0) {
         const unsigned i = bzd_key_batch_next(&keys);
-        const void *vector = bzd_field_vector(measure->field, batch->pairs[i].entry,
-                                              batch->execution->view.now_ms, measure->scratch);
-        distances_out[i] = vector != NULL ? bzd_distance(&measure->origin, vector, vector) : (double)NAN;
+        distances_out[i] = bzd_field_distance_of_document(measure, batch->execution, batch->pairs[i].entry);
     }
 }
 
 uint64_t bzd_field_distance_of_keys(const struct bzd_field_distance *measure, struct bzd_key_batch *batch,
                                     uint64_t keys, double distances_out[]) {
     struct bzd_slice bytes[BZD_KEY_BATCH_MAX];
-    const bool is_point = measure->field->is.kind == BLITZDB_FIELD_POINT;
+    const bool is_point = measure->field->is.kind == BLITZDB_FIELD_POINT && measure->field->json == NULL;
     if (is_point)
         keys = bzd_key_batch_bytes(batch, keys, measure->field, bytes);
-    else if (measure->scratch != NULL)
-        measure_converted(measure, batch, keys, distances_out);
+    else if (measure->field->json != NULL)
+        measure_documents(measure, batch, keys, distances_out);
     else
         measure_vectors(measure, batch, keys, distances_out);
     for (uint64_t left = keys; left != 0;) {

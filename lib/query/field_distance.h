@@ -14,7 +14,7 @@ struct bzd_field_distance {
     const struct bzd_field *field;
     struct bzd_origin origin;
     double point[2];
-    void *scratch; /**< room for one vector, for bzd_field_vector() */
+    void *scratch; /**< room for one vector, to convert those of JSON documents */
 };
 
 /** Validates `from` for the field, and creates the state. Returns NULL if the query has failed. */
@@ -22,6 +22,9 @@ const struct bzd_field_distance *bzd_field_distance_create(struct bzd_execution 
                                                            const struct bzd_field *field, blitzdb_bytes from);
 /** Returns the distance of one field value, or NaN if the value has none. */
 double bzd_field_distance_of(const struct bzd_field_distance *measure, struct bzd_slice bytes);
+/** Returns the distance of the nearest vector or point of a JSON document, or NaN if it has none. */
+double bzd_field_distance_of_document(const struct bzd_field_distance *measure,
+                                      struct bzd_execution *execution, const uint8_t *entry);
 
 /** Computes the distances of `keys`, and returns the keys that have a distance. */
 uint64_t bzd_field_distance_of_keys(const struct bzd_field_distance *measure, struct bzd_key_batch *batch,

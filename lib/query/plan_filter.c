@@ -14,8 +14,6 @@ static bool test_value(void *user, struct bzd_slice bytes) {
     if (test->field->is.kind == BLITZDB_FIELD_NUMBER)
         state->has_passed =
             bzd_field_number(test->field, bytes, &code) && code >= test->low && code <= test->high;
-    else if (test->measure != NULL)
-        state->has_passed = bzd_field_distance_of(test->measure, bytes) <= test->radius;
     else
         state->has_passed = bzd_word_test_value(state->execution, test->words, &test->field->is, bytes);
     return !state->has_passed && bzd_execution_step(state->execution, 1);
@@ -52,8 +50,8 @@ static __attribute__((noinline)) uint64_t select_by_test(const struct bzd_plan *
                                    keys ^ passed);
     if (test->text_fields != 0)
         return passed;
-    if (test->field->json != NULL && test->field != batch->coded &&
-        test->field->is.kind != BLITZDB_FIELD_VECTOR && test->filter->test != BLITZDB_TEST_PRESENT)
+    if (test->field->json != NULL && test->field != batch->coded && test->measure == NULL &&
+        test->filter->test != BLITZDB_TEST_PRESENT)
         return select_by_values(test, test->field, batch, keys);
     if (test->field->is.kind == BLITZDB_FIELD_NUMBER) {
         for (keys = bzd_key_batch_numbers(batch, keys, test->field, read.codes); keys != 0;) {

@@ -175,6 +175,27 @@ Test(json_index, finds_vectors) {
     cr_assert_str_eq(rows_of(db, query), "b:0.25:[1.5,0] a:4:[1,2]");
 }
 
+/** The nearest of several vectors or points counts, and the matches may be the numbers of one vector. */
+Test(json_index, measures_the_nearest_value) {
+    const float origin[] = {0, 0};
+    const double pole[] = {0, 90};
+    fields[5].source = "$.v[*]";
+    fields[5].flags = BLITZDB_FIELD_APPROXIMATE;
+    OK(blitzdb_index_create(db, &declared, NULL));
+    put("a", "{'v':[[5,0],[0],[0,1],[3,0]],'at':['0,0','0,90','0,1']}");
+    put("b", "{'v':[0,2],'at':'0,89'}");
+    put("c", "{'v':[0,0,0]}");
+    put("d", "{'v':[0,[9],0]}");
+
+    cr_assert_str_eq(ROWS(COLUMNS(COLUMN(DISTANCE, "v", 1)), .nearest = 9, .near_field = "v",
+                          .near = {origin, sizeof origin}),
+                     "a:1 b:4");
+    cr_assert_str_eq(ROWS(COLUMNS(COLUMN(DISTANCE, "at", 1)), .nearest = 1, .near_field = "at",
+                          .near = {pole, sizeof pole}),
+                     "a:0");
+    cr_assert_str_eq(keys_having("v"), "a b");
+}
+
 /** A column is the first match of its path, or all matches. */
 Test(json_index, returns_columns) {
     put("a", "{'n':9007199254740993,'t':['x','y'],'o':{'b':false,'s':'q\\n'},'z':null}");
@@ -227,9 +248,6 @@ Test(json_index, refuses_by_name) {
     cr_assert_eq(blitzdb_index_create(db, &declared, &error), BLITZDB_INVALID);
     cr_assert_not_null(strstr(error.text, "invalid JSON path '$.n['"));
     fields[0].source = "$.n";
-    fields[5].source = "$.chunks[*].v";
-    cr_assert_eq(blitzdb_index_create(db, &declared, &error), BLITZDB_UNSUPPORTED);
-    cr_assert_not_null(strstr(error.text, "several vectors"));
     fields[0].flags = BLITZDB_FIELD_UNIQUE;
     cr_assert_eq(blitzdb_index_create(db, &declared, &error), BLITZDB_INVALID);
     cr_assert_not_null(strstr(error.text, "cannot be unique"));
