@@ -88,4 +88,17 @@ static inline const char *tags_of(const char *field) {
     return rows_of(db, (blitzdb_query){.columns = &column, .column_count = 1});
 }
 
+static inline int deliver(void *replica, const void *bytes, size_t size) {
+    return blitzdb_changes_apply(replica, bytes, size) != BLITZDB_OK;
+}
+
+static inline blitzdb *open_replica(uint64_t *position_out) {
+    blitzdb_options options = fixture_options();
+    blitzdb *replica;
+    options.flags |= BLITZDB_OPEN_REPLICA;
+    OK(blitzdb_open(NULL, &options, &replica));
+    OK(blitzdb_changes_snapshot(db, deliver, replica, position_out));
+    return replica;
+}
+
 #endif

@@ -287,6 +287,7 @@ Test(json_index, follows_edits) {
 
     cr_assert_str_eq(keys_where(between("n", 1, 1)), "");
     cr_assert_str_eq(keys_where(between("n", 2, 2)), "a");
+    cr_assert_str_eq(keys_with("t", "x"), "a");
     cr_assert_str_eq(tags_of("t"), ":x :y :z");
     cr_assert_str_eq(tags_of("each"), ":q");
     cr_assert_str_eq(keys_with("each", "p"), "");
@@ -343,6 +344,47 @@ Test(json_index, keeps_its_view) {
     cr_assert_str_eq(rows.lines[1], "b:2:{\"n\":2}");
     cr_assert_str_eq(rows.lines[2], "c:3:{\"n\":3}");
     cr_assert_str_eq(keys_where(between("n", 0, 9)), "a b");
+}
+
+/** The index follows an edit that is rolled back, and leaves out a document that has expired. */
+Test(json_index, follows_rollbacks_and_expiry) {
+    const blitzdb_key key = {"a", 1, 0};
+    const blitzdb_section_options options = {sizeof options, .keys = &key, .key_count = 1};
+    blitzdb_section *section;
+    blitzdb *inside;
+    put("a", "{'t':['x','y'],'text':'old'}");
+    OK(blitzdb_section_begin_optimistic(db, &options, &section));
+    OK(blitzdb_section_handle(section, 0, &inside));
+    OK(blitzdb_json_set(inside, "a", 1, "$.t[0]", "true", 4, NULL));
+    OK(blitzdb_json_del(inside, "a", 1, "$.text", NULL));
+
+    OK(blitzdb_section_rollback(section));
+
+    cr_assert_str_eq(tags_of("t"), ":x :y");
+    cr_assert_str_eq(keys_with("text", "old"), "a");
+    OK(blitzdb_expire(db, "a", 1, 10));
+    cr_assert_str_eq(keys_with("t", "x"), "a");
+    mem_env_advance_ms(disk, 10);
+    cr_assert_str_eq(keys_with("t", "x"), "");
+    cr_assert_str_eq(tags_of("t"), "");
+}
+
+/** A replica updates its index from the logged edits. */
+Test(json_index, is_replicated) {
+    const blitzdb_filter two = between("n", 2, 2);
+    uint64_t position;
+    put("a", "{'n':1}");
+    put("b", "{'n':[2,3]}");
+    blitzdb *replica = open_replica(&position);
+    cr_assert_str_eq(rows_of(replica, (blitzdb_query){.filter = &two}), "b");
+    OK(try_set("a", "$.n", "2"));
+    erase("b", "$.n[0]");
+
+    OK(blitzdb_sync(db));
+    OK(blitzdb_changes_read(db, &position, 0, deliver, replica));
+
+    cr_assert_str_eq(rows_of(replica, (blitzdb_query){.filter = &two}), "a");
+    OK(blitzdb_close(replica));
 }
 
 enum { LONG_SIZE = 40000 };

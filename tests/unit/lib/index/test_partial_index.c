@@ -37,19 +37,6 @@ Test(partial, skips_existing_keys_until_they_change) {
     cr_assert_str_eq(all_keys(db), "a b d");
 }
 
-static int deliver(void *replica, const void *bytes, size_t size) {
-    return blitzdb_changes_apply(replica, bytes, size) != BLITZDB_OK;
-}
-
-static blitzdb *open_replica(uint64_t *position_out) {
-    blitzdb_options options = fixture_options();
-    blitzdb *replica;
-    options.flags |= BLITZDB_OPEN_REPLICA;
-    OK(blitzdb_open(NULL, &options, &replica));
-    OK(blitzdb_changes_snapshot(db, deliver, replica, position_out));
-    return replica;
-}
-
 /** A replica that sees the creation skips the same keys. One that starts from a snapshot misses no key. */
 Test(partial, a_replica_skips_the_same_keys) {
     uint64_t position;
