@@ -25,7 +25,7 @@ static double modulo(double dividend, double divisor) {
     return dividend < 0 ? -rest : rest;
 }
 
-static double calculate(enum bzd_operation operation, double x, double y) {
+static double calculate(enum bzd_opcode operation, double x, double y) {
     switch (operation) {
     case BZD_OP_ADD:
         return x + y;
@@ -61,7 +61,7 @@ static double calculate(enum bzd_operation operation, double x, double y) {
 }
 
 /** A number and a string are compared as numbers if the string is one, and otherwise as strings. */
-static blitzdb_datum compare(enum bzd_operation operation, blitzdb_datum *pair, struct bzd_scratch *scratch) {
+static blitzdb_datum compare(enum bzd_opcode operation, blitzdb_datum *pair, struct bzd_scratch *scratch) {
     /* For each operator, bits 0, 1 and 2 say whether it holds for a smaller, equal and greater left side. */
     static const uint8_t holds[] = {2, 5, 3, 6, 1, 4};
     if (pair[0].kind == BLITZDB_DATUM_NONE || pair[1].kind == BLITZDB_DATUM_NONE)
@@ -108,7 +108,7 @@ static blitzdb_datum geodistance(blitzdb_datum *arguments, size_t count, struct 
     return blitzdb_datum_real(bzd_floor(metres * 100 + 0.5) / 100);
 }
 
-static blitzdb_datum call(enum bzd_operation operation, blitzdb_datum *arguments, size_t count,
+static blitzdb_datum call(enum bzd_opcode operation, blitzdb_datum *arguments, size_t count,
                           struct bzd_scratch *scratch) {
     enum { BYTES_PER_STEP = 64 };
     for (size_t i = 0; i < count; i++) {

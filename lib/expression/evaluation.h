@@ -11,7 +11,7 @@ enum { BZD_EVALUATION_STACK_MAX = 96 };
 
 /** Replaces `count` values at the top of the stack by one. */
 struct bzd_instruction {
-    uint8_t operation; /**< ::bzd_operation */
+    uint8_t operation; /**< ::bzd_opcode */
     uint8_t count;
     uint8_t property; /**< the number of the property that BZD_OP_PROPERTY pushes */
     blitzdb_datum constant;

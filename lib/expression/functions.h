@@ -37,7 +37,7 @@ enum { BZD_FUNCTION_ARGUMENTS_MAX = 32 };
 // clang-format on
 
 #define BZD_OPERATION_CONSTANT(constant, name, least, most, types) BZD_OP_##constant,
-enum bzd_operation { BZD_OPERATIONS(BZD_OPERATION_CONSTANT) BZD_OP_CONSTANT, BZD_OP_PROPERTY };
+enum bzd_opcode { BZD_OPERATIONS(BZD_OPERATION_CONSTANT) BZD_OP_CONSTANT, BZD_OP_PROPERTY };
 
 struct bzd_signature {
     char name[12];
@@ -50,9 +50,9 @@ extern const struct bzd_signature bzd_signatures[];
 
 /* These two functions get arguments that have the types of the signature, and may change them. The first has
  * the operations from BZD_OP_TO_STR on, and the second those from BZD_OP_PARSETIME on. */
-blitzdb_datum bzd_string_functions_call(enum bzd_operation operation, blitzdb_datum *arguments, size_t count,
+blitzdb_datum bzd_string_functions_call(enum bzd_opcode operation, blitzdb_datum *arguments, size_t count,
                                         struct bzd_scratch *scratch);
-blitzdb_datum bzd_time_functions_call(enum bzd_operation operation, const blitzdb_datum *arguments,
-                                      size_t count, struct bzd_scratch *scratch);
+blitzdb_datum bzd_time_functions_call(enum bzd_opcode operation, const blitzdb_datum *arguments, size_t count,
+                                      struct bzd_scratch *scratch);
 
 #endif

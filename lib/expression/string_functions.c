@@ -101,7 +101,7 @@ static blitzdb_datum format(blitzdb_datum *arguments, size_t count, struct bzd_s
     return blitzdb_datum_bytes(text, size);
 }
 
-blitzdb_datum bzd_string_functions_call(enum bzd_operation operation, blitzdb_datum *arguments, size_t count,
+blitzdb_datum bzd_string_functions_call(enum bzd_opcode operation, blitzdb_datum *arguments, size_t count,
                                         struct bzd_scratch *scratch) {
     const struct bzd_slice text = bzd_operand_bytes(arguments),
                            last = bzd_operand_bytes(&arguments[count - 1]);

@@ -77,7 +77,7 @@ static blitzdb_datum format_time(int64_t time, const char *format, struct bzd_sc
     return copy != NULL ? blitzdb_datum_bytes(memcpy(copy, text, size), size) : blitzdb_datum_none();
 }
 
-static int64_t part_of_time(enum bzd_operation operation, int64_t time) {
+static int64_t part_of_time(enum bzd_opcode operation, int64_t time) {
     const struct tm parts = split_time(time);
     const int64_t minute = time - parts.tm_sec, hour = minute - (int64_t)parts.tm_min * 60,
                   day = hour - (int64_t)parts.tm_hour * 3600,
@@ -88,8 +88,8 @@ static int64_t part_of_time(enum bzd_operation operation, int64_t time) {
     return results[operation - BZD_OP_MINUTE];
 }
 
-blitzdb_datum bzd_time_functions_call(enum bzd_operation operation, const blitzdb_datum *arguments,
-                                      size_t count, struct bzd_scratch *scratch) {
+blitzdb_datum bzd_time_functions_call(enum bzd_opcode operation, const blitzdb_datum *arguments, size_t count,
+                                      struct bzd_scratch *scratch) {
     const double time = operation != BZD_OP_PARSETIME ? bzd_floor(arguments->real) : 0;
     const blitzdb_bytes given = count > 1 ? arguments[1].bytes : (blitzdb_bytes){"%FT%TZ", 6};
     if (!(time >= earliest && time < latest) || given.size == 0 || given.size > FORMAT_MAX)
