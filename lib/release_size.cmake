@@ -12,7 +12,7 @@ set(rare
     "history"
     "^index/(alias|build|declaration|filter|indexes|unique)"
     "^query/(highlight|text_term)"
-    "^json/(merge|repeats)"
+    "^json/(merge|path_regex|repeats)"
     "^log/(consensus_log|feed|frame|wal_reader|wal_segment|wal_spare|wal_writer)"
     "^memory/arena_drain"
     "^order/"

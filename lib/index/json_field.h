@@ -14,7 +14,7 @@
 #include <blitzdb/index.h>
 
 #include "types/value.h"
-#include "json/path.h"
+#include "json/path_match.h"
 
 struct bzd_json_field {
     struct bzd_json_path path;

@@ -10,7 +10,7 @@ target_sources(
             printer.c
             path_regex.c
             path_compile.c
-            path.c
+            path_match.c
             editor.c
             merge.c
             operation.c

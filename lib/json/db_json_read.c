@@ -2,7 +2,7 @@
 #include "collections/reading.h"
 #include "json/arguments.h"
 #include "json/format.h"
-#include "json/path.h"
+#include "json/path_match.h"
 #include "json/text.h"
 
 /** A call of blitzdb_json_read(). Its functions return CANCELED when the callback has asked to stop. */

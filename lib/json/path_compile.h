@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Compiles the text of a JSON path into terms, which path.h evaluates.
+ * @brief Compiles the text of a JSON path into terms, which path_match.h evaluates.
  *
  * A path that is `$` or begins with `$.` or `$[` is a JSONPath, and any other is a *legacy path*. Both have
  * the same steps, but a legacy path omits the `$` and may omit the first dot. The root is `$` or `.`.

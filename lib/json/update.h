@@ -10,7 +10,7 @@
 #define BZD_JSON_UPDATE_H
 
 #include "json/operation.h"
-#include "json/path.h"
+#include "json/path_match.h"
 
 /**
  * Changes the document of an editing, and lists a `struct bzd_json_target` for each match in `targets`, which

@@ -4,7 +4,7 @@
  */
 #include <stdlib.h>
 
-#include "json/path.h"
+#include "json/path_match.h"
 #include "json/path_regex.h"
 #include "json/text.h"
 

@@ -80,12 +80,12 @@ static void calculate_as_text(struct bzs_call *call, const char *event, const bl
         blitzdb_json_update(call->db, key.data, key.size, request, add_number, &numbers, &error);
 
     bzs_reply_raw(&numbers.text, "]", 1);
-    if (!bzs_json_succeeded(call, status, &error)) {
-        bzs_reply_deinit(&numbers.text);
-        return;
+    if (bzs_json_succeeded(call, status, &error)) {
+        call->reply->failed |= numbers.text.failed;
+        bzs_reply_bulk(call->reply, numbers.text.data, numbers.text.size);
     }
-    bzs_reply_take_verbatim(call->reply, &numbers.text);
-    if (numbers.has_changed)
+    bzs_reply_deinit(&numbers.text);
+    if (status == BLITZDB_OK && numbers.has_changed)
         bzs_call_changed(call, BZS_EVENTS_MODULE, event, key);
 }
 
@@ -95,7 +95,7 @@ static void calculate(struct bzs_call *call, uint32_t operation, const char *eve
     struct bzs_json_command command = change(operation, event, "does not contains a number");
     blitzdb_json_request request = bzs_json_request(call, 2);
 
-    command.has_no_legacy_reply = call->reply->protocol >= 3;
+    command.has_no_legacy_reply = bzs_json_has_resp3_shape(call);
     command.write = command.has_no_legacy_reply ? bzs_json_write_number : write_text;
     request.operation = operation;
     request.count = 1;

@@ -23,7 +23,7 @@ static void run_type(struct bzs_call *call) {
     struct bzs_reply inner = {.protocol = call->reply->protocol};
     struct bzs_call inside = *call;
 
-    if (inner.protocol < 3) {
+    if (!bzs_json_has_resp3_shape(call)) {
         run_on_path(call, 1, &command);
         return;
     }

@@ -1,6 +1,7 @@
 #include "commands/json/request.h"
 
 #include "commands/long.h"
+#include "session/background.h"
 #include "session/changes.h"
 
 /** Printing or searching this many stored bytes takes about a millisecond. A value counts as several bytes.
@@ -29,6 +30,11 @@ bool bzs_json_is_legacy(const blitzdb_json_request *request) {
     const char *path = request->path;
     return request->path_size == 0 || path[0] != '$' ||
            (request->path_size > 1 && path[1] != '.' && path[1] != '[');
+}
+
+bool bzs_json_has_resp3_shape(const struct bzs_call *call) {
+    /* Valkey GLIDE speaks RESP3, but expects the shapes of RESP2, which valkey-json has in both protocols. */
+    return call->reply->protocol >= 3 && !bzs_session_is_glide(call->session);
 }
 
 const char *bzs_json_kind_name(uint32_t kind) {

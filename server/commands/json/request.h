@@ -47,6 +47,9 @@ blitzdb_json_request bzs_json_request(const struct bzs_call *call, size_t index)
 /** Returns true if the path of a request has the legacy syntax. */
 bool bzs_json_is_legacy(const blitzdb_json_request *request);
 
+/** Returns true if a command gives the reply that Redis has for RESP3, where that has another shape. */
+bool bzs_json_has_resp3_shape(const struct bzs_call *call);
+
 /** Returns the name of a ::blitzdb_json_kind, as JSON.TYPE shows it. */
 const char *bzs_json_kind_name(uint32_t kind);
 

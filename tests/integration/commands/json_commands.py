@@ -250,6 +250,14 @@ def redis_py(server, _):
     same(documents.get("k"), {"a": [1, {"c": None}], "b": False})
 
 
+def glide(server, _):
+    client = Client(server, 3)
+    answers(client, "CLIENT SETINFO LIB-NAME GlideJS")
+    answers(client, "JSON.SET k $ 1")
+    answers(client, "JSON.NUMINCRBY k $ 1", "[2]")
+    answers(client, "JSON.TYPE k $", ["integer"])
+
+
 def groups(program):
     """A follower reads several keys, and applies what the leader has changed."""
     with Group(program, "--threads", 1) as group:
@@ -269,7 +277,7 @@ def main():
     parser.add_argument("--group", type=int, default=1)
     options = parser.parse_args()
     cases = [replies_and_events, transactions, other_types, key_commands, introspection, permissions, tracking,
-             large_documents, many_keys_at_one_moment, redis_py]
+             large_documents, many_keys_at_one_moment, redis_py, glide]
     with stopped_at_end(ServerProcess(options.server, "--threads", "2")) as server:
         for case in cases + [scripts] * options.scripts:
             print(case.__name__, flush=True)

@@ -163,7 +163,7 @@ TABLE = [
     ("ACL USERS", [b"default"]),
     ("ACL LIST", [b"user default on nopass ~* &* +@all"]),
     ("ACL GETUSER nobody", None),
-    ("ACL CAT", lambda reply: len(reply) == 22 and b"dangerous" in reply),
+    ("ACL CAT", lambda reply: len(reply) == 23 and b"dangerous" in reply),
     ("ACL CAT scripting", lambda reply: b"eval" in reply and b"get" not in reply),
     ("ACL CAT nosuch", Failure("ERR Unknown category 'nosuch'")),
     ("ACL SETUSER x", b"OK"),

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "json/path.h"
+#include "json/path_match.h"
 #include "json/path_regex.h"
 #include "json/text.h"
 
@@ -132,9 +132,11 @@ Test(json_path, unusual_names) {
 
 /* Slices are cut to the array, and a union keeps its own order and its repeats. */
 Test(json_path, slices_and_unions) {
-    CHECK(store, "$.tags[*]", "0 1 2 3 4 5", "$.tags[:]", "0 1 2 3 4 5", "$.tags[1:3]", "1 2", "$.tags[-2:]", "4 5",
+    CHECK(store, "$.tags[*]", "0 1 2 3 4 5", "$.tags[:]", "0 1 2 3 4 5", "$.tags[1:3]", "1 2",
+          "$.tags[-2:]", "4 5",
           "$.tags[:-4]", "0 1", "$.tags[::2]", "0 2 4", "$.tags[1:5:3]", "1 4", "$.tags[-99:99:5]", "0 5",
-          "$.tags[3:1]", "", "$.tags[9:]", "", "$[:]", "", "$.tags[5,0,0,9,-1]", "5 0 0 5", "$.tags[0,4:]", "0 4 5",
+          "$.tags[3:1]", "", "$.tags[9:]", "", "$[:]", "", "$.tags[5,0,0,9,-1]", "5 0 0 5",
+          "$.tags[0,4:]", "0 4 5",
           "$['limit','none','name']", "10 \"shop\"", "$.items[0,2].size[1,0]", "2 1 2 1");
 }
 
@@ -157,14 +159,16 @@ Test(json_path, filters) {
           "$.tags[?(@==0||@>2&&@<4)]", "0 3", "$.tags[?((@==0||@>2)&&@!=4)]", "0 3 5", "$.tags[?!(@<5)]", "5",
           "$[?(@==10)]", "10", "$..[?(@==3)]", "3 3", "$.items[?(@.name=~'(?i)^c')].price", "25",
           "$.items[?(@.name=~$.pattern)].price", "10", "$.items[?(@.price=~'1')]", "");
-    CHECK("[9007199254740993,9007199254740992,18446744073709551615,-1]", "$[?(@==9007199254740993)]", "9007199254740993",
+    CHECK("[9007199254740993,9007199254740992,18446744073709551615,-1]",
+          "$[?(@==9007199254740993)]", "9007199254740993",
           "$[?(@>9223372036854775807)]", "18446744073709551615", "$[?(@==-1)]", "-1");
 }
 
 /* A malformed path is refused with the offset of its first wrong byte. */
 Test(json_path, refusals) {
     const struct { const char *text; size_t offset; } cases[] = {
-        {"", 0}, {"$.", 2}, {"$..", 3}, {"$...a", 3}, {"$.a b", 4}, {"$.a]", 3}, {"$[", 2}, {"$[]", 2}, {"$[a]", 2},
+        {"", 0}, {"$.", 2}, {"$..", 3}, {"$...a", 3}, {"$.a b", 4}, {"$.a]", 3}, {"$[", 2}, {"$[]", 2},
+        {"$[a]", 2},
         {"$[1", 3}, {"$[1,]", 4}, {"$['a]", 2}, {"$['a\\']", 2}, {"$[::0]", 5}, {"$[::-1]", 6}, {"$[?]", 3},
         {"$[?(@.a]", 7}, {"$[?(@.a=1)]", 7}, {"$[?(@.a==)]", 9}, {"$[?(@&&)]", 7}, {"$[?(1)]", 5},
         {"$[?(@<1e999)]", 6}, {"$[?(@=~'(')]", 7}, {"$[?(@=~'\\p{L}')]", 7},
@@ -173,7 +177,8 @@ Test(json_path, refusals) {
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         struct bzd_json_path path;
         blitzdb_json_error error;
-        cr_assert_eq(bzd_json_path_init(&path, &counted, slice(cases[i].text), &error), BLITZDB_INVALID, "%zu", i);
+        cr_assert_eq(bzd_json_path_init(&path, &counted, slice(cases[i].text), &error), BLITZDB_INVALID,
+                     "%zu", i);
         cr_expect_eq(error.offset, cases[i].offset, "case %zu: %s at %zu", i, error.message, error.offset);
         cr_assert_eq(blocks, 0);
     }

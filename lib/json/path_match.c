@@ -1,4 +1,4 @@
-#include "json/path.h"
+#include "json/path_match.h"
 
 #include "json/path_regex.h"
 
