@@ -321,7 +321,7 @@ enum blitzdb_json_leniency {
 typedef struct blitzdb_json_parser {
     size_t struct_size; /**< set by ::BLITZDB_JSON_PARSER_INIT */
     uint32_t flags;     /**< ::blitzdb_json_leniency */
-    /** The deepest nesting; 0 means ::BLITZDB_JSON_DEPTH_MAX. A level takes up to 200 bytes of stack. */
+    /** The deepest nesting; 0 means ::BLITZDB_JSON_DEPTH_MAX. A level takes about 250 bytes of stack. */
     uint32_t depth_max;
     /**
      * As many bytes as the text has. A string with escapes is decoded here, at its own offset, and stays

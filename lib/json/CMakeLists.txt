@@ -15,6 +15,7 @@ target_sources(
             merge.c
             operation.c
             update.c
+            stack_memory.c
             arguments.c
             db_json_read.c
             db_json_write.c)

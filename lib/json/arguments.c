@@ -67,7 +67,7 @@ blitzdb_status bzd_json_arguments_init(struct bzd_json_arguments *arguments, con
         copy->path = ".";
         copy->path_size = 1;
     }
-    arguments->values = (struct bzd_buffer){.env = &db->core->env};
+    arguments->values = (struct bzd_buffer){.env = bzd_stack_memory_init(&arguments->memory, &db->core->env)};
     arguments->depth = 0;
     status = bzd_json_path_init(&arguments->path, &db->core->env, bzd_slice_of(copy->path, copy->path_size),
                                 error_out);

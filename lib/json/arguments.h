@@ -8,9 +8,11 @@
 
 #include "json/node.h"
 #include "json/path_compile.h"
+#include "json/stack_memory.h"
 
 struct bzd_json_arguments {
-    blitzdb_json_request request; /**< a copy in which the path is not NULL */
+    struct bzd_stack_memory memory; /**< for the temporary buffers of the call */
+    blitzdb_json_request request;   /**< a copy in which the path is not NULL */
     struct bzd_json_path path;
     struct bzd_buffer values; /**< the packed values, unless they are paths */
     unsigned depth;           /**< the deepest nesting of a value */

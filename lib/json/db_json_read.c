@@ -265,7 +265,7 @@ blitzdb_status blitzdb_json_read(blitzdb *db, const void *key, size_t key_size,
     read.see = see;
     read.user = user;
     read.index = 0;
-    read.text = (struct bzd_buffer){.env = &db->core->env};
+    read.text = (struct bzd_buffer){.env = read.arguments.values.env};
     read.printer = (struct bzd_json_printer){.text = &read.text,
                                              .style = {slice_of_string(request->indent),
                                                        slice_of_string(request->newline),

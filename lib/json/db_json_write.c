@@ -88,7 +88,7 @@ blitzdb_status blitzdb_json_update(blitzdb *db, const void *key, size_t key_size
         [OPERATION] = {.data = &operation, .size = sizeof operation},
         [PATH] = {.data = request->path, .size = request->path_size},
         [VALUES] = {.data = arguments.values.data, .size = arguments.values.size}};
-    struct caller caller = {.path = &arguments.path, .targets.env = &db->core->env};
+    struct caller caller = {.path = &arguments.path, .targets.env = arguments.values.env};
     status = bzd_request_submit(&(struct bzd_request){.run = run,
                                                       .type = BLITZDB_TYPE_JSON,
                                                       .grows = request->count > 0,
@@ -100,7 +100,7 @@ blitzdb_status blitzdb_json_update(blitzdb *db, const void *key, size_t key_size
         (void)bzd_json_refuse(error_out, BLITZDB_JSON_TOO_DEEP, bzd_slice_of(NULL, 0), 0);
     if (status == BLITZDB_OK && see != NULL)
         deliver(&caller, see, user);
-    bzd_free(&db->core->env, caller.targets.data);
+    bzd_free(caller.targets.env, caller.targets.data);
     bzd_free(&db->core->env, caller.texts.data);
     bzd_json_arguments_deinit(&arguments);
     return status;

@@ -1,9 +1,10 @@
 #include "json/editor.h"
 
-void bzd_json_editor_begin(struct bzd_json_editor *editor, struct bzd_editing *editing) {
+void bzd_json_editor_begin(struct bzd_json_editor *editor, struct bzd_editing *editing,
+                           const blitzdb_env *env) {
     editor->editing = editing;
     editor->status = BLITZDB_OK;
-    editor->work = editor->shrunk = editor->row = (struct bzd_buffer){.env = &editing->core->env};
+    editor->work = editor->shrunk = editor->row = (struct bzd_buffer){.env = env};
     editor->held.kind = 0;
     editor->next_run = 0;
 }

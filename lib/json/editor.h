@@ -22,7 +22,9 @@ struct bzd_json_editor {
     uint64_t next_run;        /**< 0 until a run is needed */
 };
 
-void bzd_json_editor_begin(struct bzd_json_editor *editor, struct bzd_editing *editing);
+/** Begins to edit a document. The buffers are allocated through `env`. */
+void bzd_json_editor_begin(struct bzd_json_editor *editor, struct bzd_editing *editing,
+                           const blitzdb_env *env);
 /** Applies the held edit, after which the call must not fail, and returns the status. */
 blitzdb_status bzd_json_editor_end(struct bzd_json_editor *editor);
 /** Records a status, unless an earlier one was a failure. Returns true if there has been no failure. */

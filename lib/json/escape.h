@@ -11,27 +11,35 @@
 #include <emmintrin.h>
 #endif
 
-/** Returns the first quote, backslash, control character or byte beyond ASCII, or else `end`. */
-static inline const uint8_t *bzd_json_skip_plain(const uint8_t *at, const uint8_t *end) {
+enum { BZD_JSON_BLOCK = 16 };
+
+/**
+ * Returns a mask whose lowest set bit stands for the first *special* byte of a block: a quote, a backslash, a
+ * control character or a byte beyond ASCII. It returns 0 if there is none.
+ */
+static inline uint64_t bzd_json_specials(const uint8_t *block) {
 #if defined(__SSE2__)
-    for (; end - at >= 16; at += 16) {
-        const __m128i bytes = _mm_loadu_si128((const __m128i *)(const void *)at);
-        const __m128i signs = _mm_or_si128(_mm_cmpeq_epi8(bytes, _mm_set1_epi8('"')),
-                                           _mm_cmpeq_epi8(bytes, _mm_set1_epi8('\\')));
-        const int found = _mm_movemask_epi8(_mm_or_si128(signs, _mm_cmplt_epi8(bytes, _mm_set1_epi8(' '))));
-        if (found != 0)
-            return at + __builtin_ctz((unsigned)found);
-    }
+    const __m128i bytes = _mm_loadu_si128((const __m128i *)(const void *)block);
+    /* Flipping one bit moves the quote to just above the control characters. */
+    const __m128i low = _mm_cmpgt_epi8(_mm_set1_epi8(0x21), _mm_xor_si128(bytes, _mm_set1_epi8(2)));
+    return (unsigned)_mm_movemask_epi8(_mm_or_si128(low, _mm_cmpeq_epi8(bytes, _mm_set1_epi8('\\'))));
 #else
-    for (const uint64_t ones = UINT64_MAX / 255; end - at >= 8; at += 8) {
-        /* A borrow can mark further bytes, but only after the first special one. */
-        const uint64_t word = bzd_load_u64(at);
-        const uint64_t signs = ((word ^ ones * '"') - ones) | ((word ^ ones * '\\') - ones);
-        const uint64_t found = (word | signs | (word - ones * ' ')) & ones * 0x80;
-        if (found != 0)
-            return at + __builtin_ctzll(found) / 8;
+    uint64_t mask = 0;
+    for (unsigned at = 0; at < BZD_JSON_BLOCK; at += 8) {
+        /* A borrow can mark further bytes, but only after a special one. The product gathers the marks. */
+        const uint64_t ones = UINT64_MAX / 255, word = bzd_load_u64(block + at);
+        const uint64_t marks = word | ((word ^ ones * 2) - ones * 0x21) | ((word ^ ones * '\\') - ones);
+        mask |= (marks >> 7 & ones) * UINT64_C(0x0102040810204080) >> 56 << at;
     }
+    return mask;
 #endif
+}
+
+/** Returns the first special byte, or else `end`. */
+static inline const uint8_t *bzd_json_skip_plain(const uint8_t *at, const uint8_t *end) {
+    for (uint64_t mask; end - at >= BZD_JSON_BLOCK; at += BZD_JSON_BLOCK)
+        if ((mask = bzd_json_specials(at)) != 0)
+            return at + __builtin_ctzll(mask);
     while (at < end && *at >= ' ' && *at < 0x80 && *at != '"' && *at != '\\')
         at++;
     return at;

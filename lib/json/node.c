@@ -95,8 +95,14 @@ bool bzd_json_row_value(const struct bzd_json_row *row, struct bzd_slice *name_o
 
 void bzd_json_root(const struct bzd_tree *tree, struct bzd_json_node *root_out) {
     struct bzd_json_row row = {.body = {"", 0}};
-    if (tree->root != 0)
-        bzd_json_row_decode(bzd_tree_first(tree->home.heap, tree->root), &row);
+    if (tree->root != 0) {
+        const struct bzd_slice item = bzd_tree_first(tree->home.heap, tree->root);
+        /* A search finds each value from the size of the previous one, and would wait for one line at a time.
+         */
+        for (size_t at = 64; at < item.size && at < 1024; at += 64)
+            __builtin_prefetch((const uint8_t *)item.data + at);
+        bzd_json_row_decode(item, &row);
+    }
     bzd_json_of_packed(row.body, root_out);
     root_out->tree = tree;
 }
@@ -116,14 +122,28 @@ static size_t skip(const struct bzd_json_node *parent, size_t count, uint32_t *o
     return skipped / parts;
 }
 
+/**
+ * Returns the end of the member at an offset of an object without a run if it consists of two short strings,
+ * as most do, and otherwise SIZE_MAX. The end may lie beyond a damaged object.
+ */
+static inline size_t end_of_simple_member(const struct bzd_json_node *object, size_t at) {
+    if (at >= object->size || object->data[at] >= BZD_JSON_TAG_ARRAY)
+        return SIZE_MAX;
+    at += 1u + object->data[at];
+    return at < object->size && object->data[at] < BZD_JSON_TAG_ARRAY ? at + 1 + object->data[at] : SIZE_MAX;
+}
+
 size_t bzd_json_skip_to(struct bzd_json_children *children, size_t offset) {
     const struct bzd_json_node *parent = &children->parent;
-    for (size_t at = children->position, head, size;; children->position = (uint32_t)at) {
-        if (parent->kind == BLITZDB_JSON_OBJECT)
-            at += measure(parent->data + at, parent->size - at, &head);
+    const bool is_object = parent->kind == BLITZDB_JSON_OBJECT;
+    offset = offset < parent->size ? offset : parent->size;
+    for (size_t begin = children->position, at, head, size;; begin = at) {
+        if (is_object && (at = end_of_simple_member(parent, begin)) <= offset)
+            continue;
+        at = begin + (is_object ? measure(parent->data + begin, parent->size - begin, &head) : 0);
         at += size = measure(parent->data + at, parent->size - at, &head);
         if (size == 0 || at > offset)
-            return children->position;
+            return children->position = (uint32_t)begin;
     }
 }
 
@@ -170,15 +190,16 @@ bool bzd_json_member(const struct bzd_json_node *object, struct bzd_slice name, 
     if (object->run != 0)
         return bzd_json_find_name(object->tree, object->run, name, &rank, &row) &&
                enter_row(object, &row, 0, &name, out);
-    const uint8_t *at = object->data, *end = at + object->size;
-    for (size_t head, size; (size = measure(at, (size_t)(end - at), &head)) != 0; at += size) {
-        const struct bzd_slice found = bzd_slice_of(at + head, size - head);
+    for (size_t at = 0, head, size;; at += measure(object->data + at, object->size - at, &head)) {
+        for (size_t end;
+             (end = end_of_simple_member(object, at)) < object->size && object->data[at] != name.size;)
+            at = end;
+        if ((size = measure(object->data + at, object->size - at, &head)) == 0)
+            return false;
         at += size;
-        if (bzd_slice_equal(found, name))
-            return enter(object, (size_t)(at - object->data), out) != 0;
-        size = measure(at, (size_t)(end - at), &head);
+        if (bzd_slice_equal(bzd_slice_of(object->data + at - size + head, size - head), name))
+            return enter(object, at, out) != 0;
     }
-    return false;
 }
 
 bool bzd_json_element(const struct bzd_json_node *array, size_t index, struct bzd_json_node *out) {

@@ -12,6 +12,8 @@
 
 /** While it packs, the parser keeps room for the rest of the text and this many more bytes. */
 enum { SPARE_BYTES = 48, SHORT_STRING = 32 };
+/** The names of a larger object are checked for repeats by sorting them. */
+enum { FILTERED_MAX = 64 };
 
 struct parser {
     const uint8_t *begin, *end;
@@ -165,21 +167,79 @@ __attribute__((noinline)) static bool is_repeat(const struct parser *parser, con
     return bzd_json_member(&object, parser->string, &object);
 }
 
-static inline void note_name(const struct parser *parser, struct names *names) {
-    enum { FILTERED_MAX = 64 };
-    const uint8_t *name = parser->string.data;
-    const uint32_t size = (uint32_t)parser->string.size;
+/** Returns the bit of a name in the filter. */
+static inline uint32_t filter_bit(const uint8_t *name, size_t size) {
     const uint32_t sample =
-        size < 2 ? size : size ^ (uint32_t)name[0] << 8 ^ (uint32_t)bzd_load_u16(name + size - 2) << 16;
-    const uint32_t hash = sample * 0x9E3779B1u >> 23;
-    const uint64_t bit = (uint64_t)1 << hash % 64;
-    if (++names->count > FILTERED_MAX || ((names->filter[hash / 64] & bit) != 0 && is_repeat(parser, names)))
+        size < 2 ? 0 : (uint32_t)name[0] << 8 | (uint32_t)bzd_load_u16(name + size - 2) << 16;
+    return (sample + (uint32_t)size) * 0x9E3779B1u >> 23;
+}
+
+static inline void note_name(const struct parser *parser, struct names *names) {
+    const uint32_t bit = filter_bit(parser->string.data, parser->string.size);
+    if (++names->count > FILTERED_MAX ||
+        ((names->filter[bit / 64] >> bit % 64 & 1) != 0 && is_repeat(parser, names)))
         names->may_repeat = true;
-    names->filter[hash / 64] |= bit;
+    names->filter[bit / 64] |= (uint64_t)1 << bit % 64;
+}
+
+/**
+ * Packs a string of less than 128 bytes, none of them special, and returns its size. For anything else it
+ * returns SIZE_MAX. It takes `step` bytes at a time, and starts no step at or after `limit`.
+ */
+static inline __attribute__((always_inline)) size_t pack_short_string(const uint8_t *at, const uint8_t *limit,
+                                                                      uint8_t *to, size_t step) {
+    for (size_t size = 0; size < 128 && at + 1 + size < limit; size += step) {
+        uint64_t mask = 0;
+#pragma GCC unroll 4
+        for (size_t i = 0; i < step; i += BZD_JSON_BLOCK)
+            mask |= bzd_json_specials(at + 1 + size + i) << i;
+        memcpy(to + 1 + size, at + 1 + size, step);
+        if (mask != 0) {
+            size += (size_t)__builtin_ctzll(mask);
+            *to = (uint8_t)size;
+            return at[0] == '"' && at[1 + size] == '"' ? size : SIZE_MAX;
+        }
+    }
+    return SIZE_MAX;
+}
+
+/**
+ * The fast path for the most common members, which have two short strings and are followed by a comma. It
+ * packs as many as it can, and returns the next member.
+ */
+__attribute__((noinline)) static const uint8_t *pack_simple_members(struct parser *parser, const uint8_t *at,
+                                                                    struct names *names) {
+    /* Long steps make the number of steps predictable. The margin is for a step, a sign, a blank and a quote.
+     */
+    enum { VALUE_STEP = 2 * BZD_JSON_BLOCK, MARGIN = VALUE_STEP + 4 };
+    uint8_t *to = make_room(parser, at);
+    if (to == NULL || parser->end - at <= MARGIN)
+        return to != NULL ? at : NULL;
+    const uint8_t *limit = parser->end - MARGIN;
+    size_t count = names->count;
+    for (size_t name_size, size; (name_size = pack_short_string(at, limit, to, BZD_JSON_BLOCK)) != SIZE_MAX;
+         count++) {
+        const uint8_t *colon = at + name_size + 2, *value = colon + 1 + (colon[1] == ' ');
+        const uint32_t bit = filter_bit(at + 1, name_size);
+        const uint64_t word = names->filter[bit / 64];
+        if (*colon != ':' || *value != '"' || (word >> bit % 64 & 1) != 0 ||
+            (size = pack_short_string(value, limit, to + 1 + name_size, VALUE_STEP)) == SIZE_MAX ||
+            value[size + 2] != ',')
+            break;
+        names->filter[bit / 64] = word | (uint64_t)1 << bit % 64;
+        to += name_size + size + 2;
+        at = value + size + 3;
+        at += *at == ' ';
+    }
+    names->count = count;
+    parser->packed->size = (size_t)(to - parser->packed->data);
+    return skip_blanks(parser, at);
 }
 
 /** Reads the name of a member and its colon. */
 static inline const uint8_t *read_name(struct parser *parser, const uint8_t *at, struct names *names) {
+    if (parser->packed != NULL && (at = pack_simple_members(parser, at, names)) == NULL)
+        return NULL;
     if (!is_at(parser, at, '"'))
         return refuse(parser, BLITZDB_JSON_EXPECTED_NAME, at);
     if ((at = read_string(parser, at, BLITZDB_JSON_NAME)) == NULL)
@@ -286,6 +346,8 @@ blitzdb_status bzd_json_pack(struct bzd_slice text, struct bzd_buffer *packed, u
                              blitzdb_json_error *error_out) {
     struct parser parser = {.packed = packed};
     const size_t size = packed->size;
+    for (size_t at = 64; at < text.size && at < 1024; at += 64)
+        __builtin_prefetch((const uint8_t *)text.data + at);
     blitzdb_status status =
         text.size <= BLITZDB_SIZE_MAX ? parse(&parser, text, error_out) : BLITZDB_TOO_LARGE;
     if (status != BLITZDB_OK)

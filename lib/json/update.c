@@ -25,6 +25,9 @@ static blitzdb_status add_target(void *user, const struct bzd_json_match *match)
     const unsigned depth = target.node.depth + operation->depth + (match->is_missing || !is_set);
     if (depth > BLITZDB_JSON_DEPTH_MAX && (is_set || target.node.kind == BLITZDB_JSON_ARRAY))
         return BLITZDB_INVALID;
+    /* Each match gets a copy of the values, so a short request could ask for any amount of memory. */
+    if (update->list->size / sizeof target * operation->values.size > BLITZDB_SIZE_MAX)
+        return BLITZDB_TOO_LARGE;
     return bzd_buffer_append(update->list, &target, sizeof target);
 }
 
@@ -82,19 +85,36 @@ static bool has_targets(const struct update *update, const struct bzd_json_node 
 
 static enum bzd_json_effect rewrite(struct update *update, const struct bzd_json_node *node, bool is_member);
 
+/**
+ * Finds the child of a container that holds the next target, and the offset of its name, or else of its
+ * value. Only a removal needs the name, so otherwise a child that is the target is taken without a search.
+ */
+static bool find_child(const struct update *update, struct bzd_json_children *children, size_t *begin_out,
+                       struct bzd_json_node *child_out) {
+    const struct bzd_json_node *parent = &children->parent, *target = &target_at(update, update->next)->node;
+    const size_t offset = (size_t)target->address.offset - parent->address.offset - parent->head_size;
+    const unsigned number = update->operation->number;
+    if (target->depth == parent->depth + 1 && number != BLITZDB_JSON_DELETE && number != BLITZDB_JSON_MERGE &&
+        offset >= children->position && offset < parent->size &&
+        target->data - target->head_size == parent->data + offset) {
+        *child_out = *target;
+        *begin_out = offset;
+        children->position = (uint32_t)(offset + bzd_json_bytes(target).size);
+        return true;
+    }
+    *begin_out = bzd_json_skip_to(children, offset);
+    return bzd_json_next(children, NULL, child_out);
+}
+
 /** Rewrites the children of a container that have targets, and copies the bytes between them. */
 static enum bzd_json_effect rewrite_children(struct update *update, const struct bzd_json_node *node) {
     struct bzd_json_editor *editor = &update->editor;
     struct bzd_json_children children;
     struct bzd_json_node child;
-    size_t copied = 0;
+    size_t copied = 0, begin;
     const size_t offset = bzd_json_editor_open(editor);
     bzd_json_children_init(&children, node, 0);
-    while (has_targets(update, node)) {
-        const size_t wanted = next_offset(update) - node->address.offset - node->head_size;
-        const size_t begin = bzd_json_skip_to(&children, wanted);
-        if (!bzd_json_next(&children, NULL, &child))
-            break;
+    while (has_targets(update, node) && find_child(update, &children, &begin, &child)) {
         const size_t value_begin = children.position - bzd_json_bytes(&child).size;
         const size_t before = editor->work.size + (begin - copied);
         bzd_json_editor_write(editor, bzd_slice_of(node->data + copied, value_begin - copied));
@@ -262,7 +282,7 @@ blitzdb_status bzd_json_update(struct bzd_editing *editing, const struct bzd_jso
     update.original = editing->value.trees[0];
     update.list = targets;
     update.spare = (struct bzd_buffer){.env = targets->env};
-    bzd_json_editor_begin(&update.editor, editing);
+    bzd_json_editor_begin(&update.editor, editing, targets->env);
     if (is_root &&
         (!is_there || operation->number == BLITZDB_JSON_SET || operation->number == BLITZDB_JSON_DELETE))
         update_root(&update);

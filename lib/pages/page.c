@@ -278,10 +278,34 @@ bzd_ref bzd_page_create_of(struct bzd_home home, unsigned flags, const struct bz
     return ref;
 }
 
+/**
+ * Overwrites the blob of an item if nothing else owns it, and if the new item has one part that needs a block
+ * of the same size. Returns false otherwise.
+ */
+static bool overwrite_blob(struct bzd_heap *heap, struct bzd_page *page, unsigned index,
+                           const struct bzd_item *item) {
+    const size_t size = item->parts[0].size;
+    if (bzd_page_sizes(page)[index] != BZD_BLOB_MARK || item->parts[1].size + item->parts[2].size > 0 ||
+        item->deadline_ms != 0)
+        return false;
+    uint8_t *stub = page->bytes + (bzd_page_body(page, index) - page->bytes);
+    struct bzd_head *blob = bzd_heap_head(heap, bzd_stub_ref(stub));
+    if (bzd_arena_block_size(sizeof *blob + size) !=
+            bzd_arena_block_size(sizeof *blob + bzd_stub_size(stub)) ||
+        blob->flags != 0 || bzd_head_is_shared(blob))
+        return false;
+    memmove(blob + 1, item->parts[0].data, size);
+    (void)bzd_put_u32(stub + 6, (uint32_t)size);
+    return true;
+}
+
 blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, bool replaces,
                             const struct bzd_item *item) {
     uint8_t body[BZD_BLOB_MARK];
     struct bzd_cell cell;
+    if (replaces && item->parts[0].size >= BZD_BLOB_MARK &&
+        overwrite_blob(home.heap, bzd_heap_at(home.heap, *ref), index, item))
+        return BLITZDB_OK;
     if (!assemble(home, item, body, &cell))
         return BLITZDB_NO_MEMORY;
     struct bzd_page *page = bzd_heap_at(home.heap, *ref);

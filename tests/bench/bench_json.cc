@@ -137,19 +137,47 @@ double memory_of(blitzdb *db) {
     return static_cast<double>(stats.memory_bytes);
 }
 
+// Prints the figures of BlitzDB and SQLite by key, and then those of both without a key.
 void print_row(const char *name, const std::vector<double> &figures) {
-    std::printf("| %s | %.2f | %.2f | %.2f | %.2f | %.2f |\n", name, figures[0], figures[1],
-                figures[0] / figures[1], figures[2], figures[0] / figures[2]);
+    std::printf("| %s | %.2f | %.2f | %.2f | %.2f | %.2f | %.2f |\n", name, figures[0], figures[1],
+                figures[0] / figures[1], figures[2], figures[3], figures[2] / figures[3]);
 }
 
-// Both databases with the same records. `blobs` has SQLite's encoding of each, to call its functions without
-// a table.
+// Both databases with the same records. Each record is also kept without a key, as a value and as a blob.
 struct Contest {
     std::vector<Record> records;
+    std::vector<blitzdb_value *> values;
     std::vector<std::string> blobs;
     blitzdb *db = nullptr;
     sqlite3 *sqlite = nullptr;
+
+    blitzdb *value(size_t index) const {
+        return blitzdb_value_handle(values[index]);
+    }
 };
+
+// Makes the documents without keys, and returns the bytes of BlitzDB's and of SQLite's.
+std::pair<double, double> fill_keyless(Contest &c) {
+    Statement encode(c.sqlite, "select jsonb(?)");
+    blitzdb_json_request request = BLITZDB_JSON_REQUEST_INIT;
+    request.operation = BLITZDB_JSON_MEMORY;
+    const blitzdb_json_fn add = [](void *sum, const blitzdb_json_value *value) {
+        *static_cast<double *>(sum) += static_cast<double>(value->result);
+        return 0;
+    };
+    std::pair<double, double> bytes;
+    for (size_t i = 0; i < c.records.size(); i++) {
+        require(blitzdb_value_create(c.db, &c.values.emplace_back()) == BLITZDB_OK, "blitzdb_value_create");
+        set(c.value(i), "", "$", c.records[i].text);
+        require(blitzdb_json_read(c.value(i), "", 0, &request, add, &bytes.first, nullptr) == BLITZDB_OK,
+                "blitzdb_json_read");
+    }
+    for (const Record &record : c.records) {
+        encode.text(1, record.text).run(&c.blobs.emplace_back());
+        bytes.second += static_cast<double>(c.blobs.back().size());
+    }
+    return bytes;
+}
 
 void fill(Contest &c) {
     require(blitzdb_open(nullptr, nullptr, &c.db) == BLITZDB_OK, "blitzdb_open");
@@ -158,54 +186,60 @@ void fill(Contest &c) {
             "sqlite3_open");
     Statement(c.sqlite, "create table docs (key text primary key, doc blob)").run();
     Statement(c.sqlite, "begin").run(); // SQLite does not pay for a commit in any of the calls.
-    Statement insert(c.sqlite, "insert into docs values (?, jsonb(?))"), encode(c.sqlite, "select jsonb(?)");
-    double text_bytes = 0, blob_bytes = 0;
-    const double count = static_cast<double>(c.records.size());
+    Statement insert(c.sqlite, "insert into docs values (?, jsonb(?))");
+    double text_bytes = 0;
     for (const Record &record : c.records) {
         set(c.db, record.key, "$", record.text);
         insert.text(1, record.key).text(2, record.text).run();
-        encode.text(1, record.text).run(&c.blobs.emplace_back());
         text_bytes += static_cast<double>(record.text.size());
-        blob_bytes += static_cast<double>(c.blobs.back().size());
     }
     std::string table_bytes;
     Statement(c.sqlite, "select page_count * page_size from pragma_page_count, pragma_page_size")
         .run(&table_bytes);
-    std::printf("%zu records of %.0f bytes, SQLite %s. BlitzDB always includes the key and its lookup.\n\n"
-                "| | BlitzDB | SQLite, table in memory | ratio | SQLite, blob without a table | ratio |\n"
-                "|---|---|---|---|---|---|\n",
+    const double count = static_cast<double>(c.records.size()), db_bytes = memory_of(c.db);
+    const auto [value_bytes, blob_bytes] = fill_keyless(c);
+    std::printf("%zu records of %.0f bytes, SQLite %s, all in memory.\n\n"
+                "| | BlitzDB by key | SQLite by key | ratio | BlitzDB value | SQLite blob | ratio |\n"
+                "|---|---|---|---|---|---|---|\n",
                 c.records.size(), text_bytes / count, sqlite3_libversion());
-    print_row("bytes", {memory_of(c.db) / count, std::stod(table_bytes) / count, blob_bytes / count});
+    print_row("bytes",
+              {db_bytes / count, std::stod(table_bytes) / count, value_bytes / count, blob_bytes / count});
+}
+
+void compare_reads(Contest &c, const char *name, const char *path, std::string expression) {
+    const auto &records = c.records;
+    const bool is_string = path[1] != '\0';
+    std::string result;
+    Statement from_table(c.sqlite, ("select " + expression + " from docs where key = ?").c_str());
+    Statement from_blob(c.sqlite, ("select " + expression.replace(expression.find("doc"), 3, "?")).c_str());
+    print_row(name, time_all(records.size(),
+                             {[&](size_t i, int) { get(c.db, records[i].key, path, is_string); },
+                              [&](size_t i, int) { from_table.text(1, records[i].key).run(&result); },
+                              [&](size_t i, int) { get(c.value(i), "", path, is_string); },
+                              [&](size_t i, int) { from_blob.blob(1, c.blobs[i]).run(&result); }}));
 }
 
 void compare(Contest &c) {
     const auto &records = c.records;
     const std::string priorities[] = {"\"extra\"", "\"standard\""}, bare[] = {"extra", "standard"};
-    std::string result;
     Statement store(c.sqlite, "update docs set doc = jsonb(?2) where key = ?1"),
         parse(c.sqlite, "select jsonb(?)");
-    print_row("parse and store, us",
+    // Without a key, each side parses into one document, which replaces the previous one.
+    print_row("parse, us",
               time_all(records.size(),
                        {[&](size_t i, int) { set(c.db, records[i].key, "$", records[i].text); },
                         [&](size_t i, int) { store.text(1, records[i].key).text(2, records[i].text).run(); },
+                        [&](size_t i, int) { set(c.value(records.size() - 1), "", "$", records[i].text); },
                         [&](size_t i, int) { parse.text(1, records[i].text).run(); }}));
-    const auto read = [&](const char *name, const char *path, const std::string &expression) {
-        Statement from_table(c.sqlite, ("select " + expression + " from docs where key = ?").c_str());
-        std::string bound = expression;
-        Statement from_blob(c.sqlite, ("select " + bound.replace(bound.find("doc"), 3, "?")).c_str());
-        print_row(name, time_all(records.size(),
-                                 {[&](size_t i, int) { get(c.db, records[i].key, path, path[1] != '\0'); },
-                                  [&](size_t i, int) { from_table.text(1, records[i].key).run(&result); },
-                                  [&](size_t i, int) { from_blob.blob(1, c.blobs[i]).run(&result); }}));
-    };
-    read("print, us", "$", "json(doc)");
-    read("read one field, us", "$.Priority", "doc ->> '$.Priority'");
+    compare_reads(c, "print, us", "$", "json(doc)");
+    compare_reads(c, "read one field, us", "$.Priority", "doc ->> '$.Priority'");
     Statement update(c.sqlite, "update docs set doc = jsonb_set(doc, '$.Priority', ?2) where key = ?1");
     Statement change(c.sqlite, "select jsonb_set(?, '$.Priority', ?)");
     print_row("change one field, us",
               time_all(records.size(),
                        {[&](size_t i, int r) { set(c.db, records[i].key, "$.Priority", priorities[r % 2]); },
                         [&](size_t i, int r) { update.text(1, records[i].key).text(2, bare[r % 2]).run(); },
+                        [&](size_t i, int r) { set(c.value(i), "", "$.Priority", priorities[r % 2]); },
                         [&](size_t i, int r) { change.blob(1, c.blobs[i]).text(2, bare[r % 2]).run(); }}));
 }
 
@@ -296,6 +330,8 @@ int main(int argc, char **argv) {
     contest.records = read_records(argc > 1 ? std::stoul(argv[1]) : SIZE_MAX);
     fill(contest);
     compare(contest);
+    for (blitzdb_value *value : contest.values)
+        blitzdb_value_destroy(value);
     blitzdb_close(contest.db);
     sqlite3_close(contest.sqlite);
     measure_large(contest.records);

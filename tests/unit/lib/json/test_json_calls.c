@@ -231,6 +231,13 @@ Test(json_calls, a_small_change_of_a_large_document_logs_little) {
     cr_assert_str_eq(text + 299999, "0end");
 }
 
+Test(json_calls, an_update_that_would_add_gigabytes_is_refused) {
+    set_large();
+    (void)sprintf(text, "\"%0100000d\"", 0);
+    cr_assert_eq(set("$.array[*]", text), BLITZDB_TOO_LARGE);
+    cr_assert_str_eq(get("$.array[1]"), "1");
+}
+
 Test(json_calls, a_frozen_value_keeps_its_document) {
     blitzdb_value *frozen;
     int64_t number;

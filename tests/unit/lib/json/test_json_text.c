@@ -70,6 +70,29 @@ Test(json_text, a_repeated_name_keeps_its_first_position_and_its_last_value) {
     cr_assert_str_eq(printed(text, NULL), expected);
 }
 
+/* Members of two short strings take a fast path if enough text follows them. */
+Test(json_text, simple_members_are_parsed_like_all_others) {
+    const char *members[] = {"\"a\":\"1\",", "\"a\": \"1\", ", "\"a\" :\"1\" ,\n", "\"a\":\"0\",\"a\":\"1\",",
+                             "\"\\u0061\":\"\\u0031\","};
+    const char *wrong[] = {"\"a\":\"1\",,", "\"a\",\"1\",",    "\"a\":\"1\"",  "a\":\"1\",",
+                           "\"a\":1\",",    "\"a\":\"\xff\",", "\"\t\":\"1\","};
+    char text[400], expected[400];
+    for (int size = 1; size < 140; size++) {
+        (void)sprintf(expected, "{\"a\":\"1\",\"b\":\"%0*d\",\"%0*d\":\"\"}", size, 0, 141 - size, 0);
+        for (size_t i = 0; i < sizeof members / sizeof *members; i++) {
+            (void)sprintf(text, "{%s%s", members[i], expected + 9);
+            cr_assert_str_eq(printed(text, NULL), expected);
+        }
+    }
+    struct bzd_buffer packed = {.env = blitzdb_env_default()};
+    for (size_t i = 0; i < sizeof wrong / sizeof *wrong; i++) {
+        const size_t size = (size_t)sprintf(text, "{%s%s", wrong[i], expected + 9);
+        cr_assert_eq(bzd_json_pack(bzd_slice_of(text, size), &packed, NULL, NULL), BLITZDB_INVALID, "%s",
+                     wrong[i]);
+    }
+    bzd_buffer_deinit(&packed);
+}
+
 Test(json_text, a_style_lays_out_containers_that_have_children) {
     const struct bzd_json_style style = {{"~", 1}, {"\n", 1}, {" ", 1}};
     cr_assert_str_eq(printed("{\"a\":[1,[]],\"b\":{}}", &style),
