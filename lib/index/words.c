@@ -1,9 +1,25 @@
 #include "index/words.h"
 
-static bool separates(const blitzdb_field *field, unsigned byte) {
-    if (field->kind != BLITZDB_FIELD_TEXT)
-        return byte == field->separator;
-    return byte < 0x80 && byte != '_' && byte - '0' > 9 && (byte | 0x20) - 'a' > 'z' - 'a';
+/** Returns true for the bytes of which the words of a text consist: `_`, letters, digits, and all that are
+ * not ASCII. */
+static inline bool is_in_word(unsigned byte) {
+    static const uint64_t bits[] = {0x03FF000000000000, 0x07FFFFFE87FFFFFE, UINT64_MAX, UINT64_MAX};
+    return (bits[byte / 64] >> byte % 64 & 1) != 0;
+}
+
+static bool next_of_text(struct bzd_slice bytes, size_t *at, struct bzd_slice *word_out) {
+    const uint8_t *text = bytes.data;
+    size_t begin = *at;
+    while (begin < bytes.size && !is_in_word(text[begin]))
+        begin++;
+    if (begin >= bytes.size)
+        return false;
+    size_t end = begin + 1;
+    while (end < bytes.size && is_in_word(text[end]))
+        end++;
+    *at = end;
+    *word_out = bzd_slice_of(text + begin, end - begin);
+    return true;
 }
 
 static bool is_blank(unsigned byte) {
@@ -32,18 +48,20 @@ bool bzd_words_next(const blitzdb_field *field, struct bzd_slice bytes, size_t *
                     struct bzd_slice *word_out) {
     const uint8_t *text = bytes.data;
     size_t begin = *at;
-    if (field->kind != BLITZDB_FIELD_TEXT && field->separator == 0) {
+    if (field->kind == BLITZDB_FIELD_TEXT)
+        return next_of_text(bytes, at, word_out);
+    if (field->separator == 0) {
         *word_out = bytes;
         return (*at)++ == 0;
     }
     if (field->kind == BLITZDB_FIELD_WORD && (field->flags & BLITZDB_FIELD_INDEX_EMPTY) != 0)
         return next_maybe_empty(field, bytes, at, word_out);
-    while (begin < bytes.size && (separates(field, text[begin]) || is_blank(text[begin])))
+    while (begin < bytes.size && (text[begin] == field->separator || is_blank(text[begin])))
         begin++;
     if (begin >= bytes.size)
         return false;
     size_t end = begin;
-    while (end < bytes.size && !separates(field, text[end]))
+    while (end < bytes.size && text[end] != field->separator)
         end++;
     *at = end;
     while (is_blank(text[end - 1]))

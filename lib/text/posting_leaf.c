@@ -46,12 +46,24 @@ static struct bzd_run run_at(const uint32_t *run, const uint32_t *leaf_end) {
         {run + 1, head.word_size}, (uint64_t)head.upper << 32, first, first + head.count, leaf_end};
 }
 
+/** Returns up to the first 8 of some bytes as a big-endian number, padded with zeros. */
+static uint64_t load_padded(const uint8_t *bytes, size_t size) {
+    if (size >= 8)
+        return __builtin_bswap64(bzd_load_u64(bytes));
+    if (size >= 4)
+        return __builtin_bswap64(bzd_load_u32(bytes) | (uint64_t)bzd_load_u32(bytes + size - 4)
+                                                           << 8 * (size - 4));
+    return size == 0 ? 0
+                     : __builtin_bswap64(bytes[0] | (uint64_t)bytes[size / 2] << 8 * (size / 2) |
+                                         (uint64_t)bytes[size - 1] << 8 * (size - 1));
+}
+
 struct bzd_posting_key bzd_posting_key(struct bzd_slice word, uint64_t posting) {
-    struct bzd_posting_key key = {.word = word, .posting = posting};
     const uint8_t *bytes = word.data;
-    for (size_t i = 0; i < word.size && i < sizeof key.head; i++)
-        key.head[i / 8] |= (uint64_t)bytes[i] << (56 - i % 8 * 8);
-    return key;
+    return (struct bzd_posting_key){
+        word,
+        posting,
+        {load_padded(bytes, word.size), word.size > 8 ? load_padded(bytes + 8, word.size - 8) : 0}};
 }
 
 struct bzd_run bzd_leaf_first(const struct bzd_text_node *leaf) {
@@ -72,7 +84,14 @@ static inline int compare_run(const uint32_t *run, const struct bzd_posting_key 
                    wanted = (uint32_t)(key->head[0] >> 32);
     if (first != wanted)
         return first < wanted ? -1 : 1;
-    const int order = bzd_slice_compare(bzd_slice_of(run + 1, head.word_size), key->word);
+    if (head.word_size > CELL) {
+        const uint32_t second = __builtin_bswap32(bzd_load_u32((const uint8_t *)(run + 2)));
+        if (second != (uint32_t)key->head[0])
+            return second < (uint32_t)key->head[0] ? -1 : 1;
+    }
+    const int order = head.word_size <= 2 * CELL
+                          ? (int)head.word_size - (int)key->word.size
+                          : bzd_slice_compare(bzd_slice_of(run + 1, head.word_size), key->word);
     return order != 0 ? order : (int)head.upper - (int)(key->posting >> 32);
 }
 

@@ -1,6 +1,6 @@
 #include "text/postings.h"
 
-enum { WIDTH = BZD_TEXT_NODE_WIDTH, HEAD_SIZE = 16 };
+enum { WIDTH = BZD_TEXT_NODE_WIDTH, HEAD_SIZE = 16, PREFETCHED_BYTES = 768 };
 
 /** What an inner node knows about a child. */
 struct summary {
@@ -23,25 +23,28 @@ static struct bzd_run first_run(const struct bzd_text_node *node) {
     return bzd_leaf_first(node);
 }
 
-/** Returns true if the first key of a child sorts after a key. */
+/** Returns true if the first key of a child sorts after a key. For a word below 16 bytes it has no branch
+ * that depends on the child. */
 static inline bool begins_after(const struct bzd_text_node *node, size_t slot,
                                 const struct bzd_posting_key *key) {
     const struct summary *child = &summaries_of(node)[slot];
-    if (child->head[0] != key->head[0])
-        return child->head[0] > key->head[0];
-    if (child->head[1] != key->head[1])
-        return child->head[1] > key->head[1];
-    const int order = key->word.size >= HEAD_SIZE
-                          ? bzd_slice_compare(first_run(bzd_text_node_children(node)[slot]).word, key->word)
-                          : 0;
-    return order != 0 ? order > 0 : child->posting > key->posting;
+    bool is_after = child->posting > key->posting;
+    if (key->word.size >= HEAD_SIZE && child->head[0] == key->head[0] && child->head[1] == key->head[1]) {
+        const int order = bzd_slice_compare(first_run(bzd_text_node_children(node)[slot]).word, key->word);
+        return order != 0 ? order > 0 : is_after;
+    }
+    is_after = (child->head[1] > key->head[1]) | ((child->head[1] == key->head[1]) & is_after);
+    return (child->head[0] > key->head[0]) | ((child->head[0] == key->head[0]) & is_after);
 }
 
-/** Returns the last child that does not begin after a key, or else the first child. */
+/** Returns the last child that does not begin after a key, or else the first child. A leaf is prefetched. */
 static unsigned slot_of(const struct bzd_text_node *node, const struct bzd_posting_key *key) {
     size_t slot = 0;
     for (size_t count = node->count; count > 1; count -= count / 2)
-        slot += begins_after(node, slot + count / 2, key) ? 0 : count / 2;
+        slot += count / 2 & ((size_t)begins_after(node, slot + count / 2, key) - 1);
+    /* A leaf is read from its beginning, and each step depends on the one before. */
+    for (size_t at = 0; node->height == 1 && at < PREFETCHED_BYTES; at += 64)
+        __builtin_prefetch((const char *)bzd_text_node_children(node)[slot] + at);
     return (unsigned)slot;
 }
 

@@ -1,0 +1,285 @@
+/** Ranked text search: scores, stems, fuzzy words, patterns, highlighting, and their costs. */
+#include <errno.h>
+
+#include "query_rows.h"
+
+static unsigned stemmer_calls;
+
+/** Removes one `s` from the end, so that the stem of a stem can differ. */
+static blitzdb_status drop_s(void *user, const char *language, const char *word, size_t word_size,
+                             char *stem_out, size_t *stem_size) {
+    (void)user;
+    (void)language;
+    stemmer_calls++;
+    *stem_size = word_size - (word_size > 1 && word[word_size - 1] == 's');
+    memcpy(stem_out, word, *stem_size);
+    return BLITZDB_OK;
+}
+
+static blitzdb_field fields[] = {
+    {.name = "title", .kind = BLITZDB_FIELD_TEXT},
+    {.name = "body", .kind = BLITZDB_FIELD_TEXT, .flags = BLITZDB_FIELD_INDEX_EMPTY},
+    {.name = "code", .kind = BLITZDB_FIELD_TEXT, .flags = BLITZDB_FIELD_NO_STEM},
+    {.name = "n", .kind = BLITZDB_FIELD_NUMBER},
+    {.name = "tag", .kind = BLITZDB_FIELD_WORD, .flags = BLITZDB_FIELD_IGNORE_CASE}};
+
+static void begin(void) {
+    static const double weights[] = {3, 1, 1, 1, 1};
+    const blitzdb_index index = {sizeof index,
+                                 "i",
+                                 BLITZDB_TYPE_HASH,
+                                 .fields = fields,
+                                 .field_count = LENGTH(fields),
+                                 .weights = weights,
+                                 .language = "toy"};
+    fixture_open();
+    blitzdb_options options = fixture_options();
+    options.stem = drop_s;
+    fixture_reopen(&options);
+    OK(blitzdb_index_create(db, &index, NULL));
+}
+
+TestSuite(text, .init = begin, .fini = fixture_close);
+
+static void put(const char *key, const char *field, const char *value) {
+    if (blitzdb_hash_set(db, key, strlen(key), field, strlen(field), value, strlen(value)) != BLITZDB_OK)
+        cr_assert_fail();
+}
+
+/** Runs a query text, and returns its rows in their order. */
+static const char *run(const char *text, blitzdb_query query) {
+    static struct rows rows;
+    static char all[ROWS_MAX * ROW_SIZE];
+    query.struct_size = sizeof query;
+    query.index = "i";
+    rows.count = 0;
+    const blitzdb_status status = blitzdb_search_run(db, &query, text, strlen(text), NULL, add_row, &rows);
+    all[0] = '\0';
+    for (size_t i = 0, size = 0; i < rows.count; i++)
+        size += (size_t)snprintf(all + size, sizeof all - size, i > 0 ? " %s" : "%s", rows.lines[i]);
+    return status == BLITZDB_OK ? all : blitzdb_status_name(status);
+}
+
+static const char *ranked(const char *text) {
+    return run(text, (blitzdb_query){0});
+}
+
+/** Returns the matches in the order of their keys. */
+static const char *found(const char *text) {
+    return run(text, (blitzdb_query){.scorer = BLITZDB_SCORER_CONSTANT});
+}
+
+static const char *scores(const char *text, uint32_t scorer) {
+    const blitzdb_column score = {NULL, BLITZDB_COLUMN_SCORE, -1};
+    return run(text, (blitzdb_query){.columns = &score, .column_count = 1, .scorer = scorer});
+}
+
+static blitzdb_index_info info_of_index;
+
+static void copy_info(void *user, const blitzdb_index_info *info) {
+    (void)user;
+    info_of_index = *info;
+}
+
+static blitzdb_index_info describe(void) {
+    OK(blitzdb_index_describe(db, "i", copy_info, NULL));
+    return info_of_index;
+}
+
+/** The expected numbers were computed separately from the formulas in the manual. */
+Test(text, scores_follow_their_formulas) {
+    put("a", "body", "fox fox hen owl");
+    put("b", "title", "fox");
+    put("b", "body", "fox");
+    put("c", "body", "hen hen hen");
+
+    cr_assert_str_eq(scores("fox", BLITZDB_SCORER_BM25), "b:0.844088 a:0.590862");
+    cr_assert_str_eq(scores("fox", BLITZDB_SCORER_BM25_NORM), "b:1 a:0.7");
+    cr_assert_str_eq(scores("fox", BLITZDB_SCORER_BM25_TANH), "b:0.207945 a:0.14665");
+    cr_assert_str_eq(scores("fox", BLITZDB_SCORER_TFIDF), "b:5.28771 a:1.32193");
+    cr_assert_str_eq(scores("fox", BLITZDB_SCORER_TFIDF_DOCNORM), "b:2.64386 a:0.660964");
+    cr_assert_str_eq(scores("fox|hen", BLITZDB_SCORER_DISMAX), "b:4 c:3 a:2");
+    cr_assert_str_eq(scores("fox hen", BLITZDB_SCORER_DISMAX), "a:3");
+    cr_assert_str_eq(scores("@body:fox", BLITZDB_SCORER_DISMAX), "a:2 b:1");
+    cr_assert_str_eq(scores("~owl", BLITZDB_SCORER_DISMAX), "a:1 b:0 c:0");
+    cr_assert_str_eq(scores("hen ~(owl)=>{$weight: 10}", BLITZDB_SCORER_DISMAX), "a:11 c:3");
+    cr_assert_str_eq(scores("hen -owl", BLITZDB_SCORER_CONSTANT), "c:1");
+    cr_assert_str_eq(ranked("hen"), "c a");
+}
+
+Test(text, stems_connect_words_and_leave_with_them) {
+    const uint64_t empty = describe().memory_bytes;
+    put("a", "body", "Dogs");
+    put("b", "body", "dog");
+    put("c", "code", "dogs");
+    put("d", "body", "dogss");
+
+    cr_assert_str_eq(found("dog"), "a b");
+    cr_assert_str_eq(found("dogs"), "a b c");
+    cr_assert_str_eq(found("dogss"), "d", "the stem of dogs is not that of dogss");
+    cr_assert_str_eq(found("\"dog\""), "b");
+    cr_assert_str_eq(found("dogs*"), "a c d");
+    stemmer_calls = 0;
+    put("e", "body", "dog dogs");
+    cr_assert_eq(stemmer_calls, 0, "known words are not stemmed again");
+
+    for (const char *key = "abcde"; *key != '\0'; key++)
+        OK(blitzdb_del(db, key, 1));
+    cr_assert(describe().entries == 0 && describe().memory_bytes == empty);
+}
+
+Test(text, fuzzy_words_and_patterns_count_characters) {
+    put("a", "body", "Köln");
+    put("b", "body", "koln kolonie");
+    put("c", "body", "kiln");
+    put("c", "tag", "Blue Whale");
+    put("d", "body", "");
+
+    cr_assert_str_eq(found("%köln%"), "a b c");
+    cr_assert_str_eq(found("%kön%"), "a");
+    cr_assert_str_eq(found("%%kolonia%%"), "b");
+    cr_assert_str_eq(found("%%%x%%%"), "");
+    cr_assert_str_eq(found("w'k?ln'"), "a b c");
+    cr_assert_str_eq(found("*oni*"), "b");
+    cr_assert_str_eq(found("*ÖLN"), "a");
+    cr_assert_str_eq(found("@tag:{*WHALE}"), "c");
+    cr_assert_str_eq(found("@tag:{w'bl?e*x'}"), "");
+    cr_assert_str_eq(found("@body:\"\""), "d");
+}
+
+/** Words beyond the size that the dictionary stores are told apart by their texts. */
+Test(text, long_words_match_exactly) {
+    char word[202] = {0};
+    memset(word, 'x', 200);
+    put("a", "body", word);
+    word[199] = 'y';
+    put("b", "body", word);
+
+    cr_assert_str_eq(found(word), "b");
+    cr_assert_str_eq(found("*xy"), "b");
+    word[200] = '*';
+    cr_assert_str_eq(found(word), "b");
+    word[150] = '*';
+    word[151] = '\0';
+    cr_assert_str_eq(found(word), "a b");
+}
+
+Test(text, highlights_the_words_that_the_query_looks_for) {
+    const blitzdb_column columns[] = {{"title", BLITZDB_COLUMN_HIGHLIGHT, 0},
+                                      {"body", BLITZDB_COLUMN_HIGHLIGHT, 0}};
+    const blitzdb_query query = {.columns = columns, .column_count = 2, .highlight = {{"[", 1}, {"]", 1}}};
+    put("a", "title", "Dogs, cats");
+    put("a", "body", "a dog chases the cat!");
+
+    cr_assert_str_eq(run("dog cha*", query), "a:[Dogs], cats:a [dog] [chases] the cat!");
+    cr_assert_str_eq(run("@body:cat -(dog owl)", query), "a:Dogs, cats:a dog chases the [cat]!");
+    cr_assert_str_eq(run("*", query), "a:Dogs, cats:a dog chases the cat!");
+}
+
+Test(text, expired_keys_and_fields_do_not_match) {
+    int32_t result;
+    put("a", "body", "fox");
+    put("b", "body", "fox");
+    put("b", "title", "hen");
+    put("c", "body", "fox");
+    OK(blitzdb_expire(db, "a", 1, 10));
+    OK(blitzdb_hash_expire_at(db, "b", 1, 1, &(blitzdb_element){.data = "body", .size = 4},
+                              mem_env_now_ms(disk) + 10, 0, &result, NULL));
+    mem_env_advance_ms(disk, 20);
+
+    cr_assert_str_eq(found("fox"), "c");
+    cr_assert_str_eq(found("hen -fox"), "b");
+}
+
+enum { MANY = 12000 };
+
+/** Key i has the words `all`, `m` + i % 7, `u` + i, and i % 5 fillers. */
+static void put_many(void) {
+    for (int i = 0; i < MANY; i++) {
+        char key[16], text[64];
+        (void)snprintf(key, sizeof key, "%05d", i);
+        (void)snprintf(text, sizeof text, "all m%d u%d%.*s", i % 7, i, i % 5 * 2, " f f f f");
+        put(key, "body", text);
+        put(key, "n", key);
+    }
+}
+
+static uint64_t count(const char *text) {
+    uint64_t total = 0;
+    run(text, (blitzdb_query){.limit = 1, .total_out = &total});
+    return total;
+}
+
+/** Many matches take several ranges of documents, and each way of combining them gives the same keys. */
+Test(text, long_lists_are_combined_and_paged) {
+    const blitzdb_column falling = {"n", BLITZDB_COLUMN_FIELD, -1};
+    put_many();
+
+    cr_assert_eq(count("all"), MANY);
+    cr_assert_eq(count("m1|m2|u0"), 1715 + 1714 + 1);
+    cr_assert_eq(count("all -f"), MANY / 5);
+    cr_assert_eq(count("u1*"), 1 + 10 + 100 + 1000 + 2000);
+    cr_assert_eq(count("all u*"), MANY);
+    cr_assert_eq(count("m0 @n:[0 69]"), 10);
+    cr_assert_eq(count("m0 | @n:[0 6999]"), 7000 + 715);
+    cr_assert_eq(count("\"m3 u3\" | u11999"), 2);
+    cr_assert_str_eq(run("m0", (blitzdb_query){.limit = 2}), "00000 00035", "short texts first, then by key");
+    cr_assert_str_eq(run("m0", (blitzdb_query){.offset = 342, .limit = 2}), "11970 00021");
+    cr_assert_str_eq(run("all ~u11998", (blitzdb_query){.limit = 2}), "11998 00000");
+    cr_assert_str_eq(run("f", (blitzdb_query){.columns = &falling, .column_count = 1, .limit = 2}),
+                     "11999:11999 11998:11998");
+    cr_assert_str_eq(run("all u77", (blitzdb_query){.effort = 8}), "00077", "a rare word limits the work");
+    cr_assert_str_eq(run("all @n:[5 5]", (blitzdb_query){.effort = 8}), "00005");
+    cr_assert_str_eq(run("%u11999x%", (blitzdb_query){.effort = 1500}), "11999",
+                     "most of the dictionary is skipped");
+    cr_assert_str_eq(run("all", (blitzdb_query){.limit = 1, .effort = 100}), "TOO_LARGE");
+    OK(blitzdb_flush_all(db));
+    cr_assert_eq(count("all"), 0);
+}
+
+static int rewrite_all(void *rows, const blitzdb_row *row) {
+    put("a", "body", "hen");
+    OK(blitzdb_flush_all(db));
+    put("z", "body", "fox");
+    return add_row(rows, row);
+}
+
+Test(text, a_query_keeps_its_read_view) {
+    const blitzdb_column columns[] = {{NULL, BLITZDB_COLUMN_SCORE, 0}, {"body", BLITZDB_COLUMN_HIGHLIGHT, 0}};
+    const blitzdb_query query = {
+        sizeof query,           "i", .columns = columns, .column_count = 2, .scorer = BLITZDB_SCORER_DISMAX,
+        .highlight = {{"*", 1}}};
+    struct rows rows = {0};
+    put("a", "body", "fox");
+    put("b", "body", "fox fox");
+
+    OK(blitzdb_search_run(db, &query, "fox", 3, NULL, rewrite_all, &rows));
+
+    cr_assert_eq(rows.count, 2);
+    cr_assert_str_eq(rows.lines[1], "a:1:*fox");
+    cr_assert_str_eq(ranked("fox"), "z");
+}
+
+/** Whichever allocation of a write or a query fails, the next query is right. */
+Test(text, survives_lack_of_memory) {
+    const blitzdb_column body = {"body", BLITZDB_COLUMN_HIGHLIGHT, 0};
+    char text[4096] = "";
+    for (int i = 0; i < 400; i++)
+        (void)snprintf(text + strlen(text), 10, "w%ds ", i);
+    put("a", "body", "w7");
+    for (uint64_t nth = 1, faults = 1; faults > 0; nth++) {
+        put("b", "body", "old");
+        mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = nth, .error = ENOMEM});
+        const bool is_written = blitzdb_hash_set(db, "b", 1, "body", 4, text, strlen(text)) == BLITZDB_OK;
+        const char *rows =
+            run("w* | @n:[0 1] | -old",
+                (blitzdb_query){
+                    .columns = &body, .column_count = 1, .limit = 1, .scorer = BLITZDB_SCORER_CONSTANT});
+        cr_assert(strcmp(rows, "a:w7") == 0 || strcmp(rows, "NO_MEMORY") == 0, "%s", rows);
+        faults = mem_env_faults(disk);
+        mem_env_disarm(disk);
+
+        cr_assert_str_eq(found("w7"), is_written ? "a b" : "a");
+        cr_assert_str_eq(found("old"), is_written ? "" : "b");
+    }
+}
