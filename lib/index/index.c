@@ -245,6 +245,27 @@ static void replace_pair(struct bzd_index *index, unsigned tree, struct bzd_pair
     change_pair(index, tree, is, is.entry);
 }
 
+static uint64_t free_text_nodes(struct bzd_store *store, uint64_t root) {
+    return (uintptr_t)bzd_text_node_free_piece((struct bzd_text_node *)(uintptr_t)root, store->env);
+}
+
+/** Empties the inverted index. If `may_detach` is set, large trees are queued to be freed later. */
+static void clear_text(struct bzd_text_index *text, struct bzd_store *store, bool may_detach) {
+    struct bzd_text_node *const roots[] = {text->state.postings, text->state.documents.root};
+    uint64_t bytes = text->memory.bytes;
+    bzd_observers_count(store, 0 - bytes);
+    for (unsigned i = 0; i < 2; i++)
+        if (may_detach && roots[i] != NULL && roots[i]->height > 1 &&
+            bzd_flush_detach_tree(store, free_text_nodes, (uintptr_t)roots[i], bytes))
+            bytes = 0;
+        else
+            bzd_text_node_release(roots[i], store->env);
+    bzd_term_counts_clear(&text->counts, true);
+    text->state.postings = NULL;
+    text->state.documents = (struct bzd_documents){0};
+    text->memory.bytes = text->posting_count = 0;
+}
+
 /** Changes the pair of a document in the rest tree at once, because the next update may look for it. */
 static bool list_document(struct bzd_index *index, const uint8_t *entry, uint32_t number, bool adds) {
     const struct bzd_pair_path path = {.pair = {bzd_document_code(entry, number), entry}};
@@ -274,6 +295,8 @@ static void update_document(struct bzd_index *index, const uint8_t *before, cons
         bzd_observers_count(index->all->lock.store, index->memory.bytes + text->memory.bytes - bytes);
     if (!is_done)
         bzd_index_fail(index);
+    else if (index->trees[index->field_count] == NULL) /* The document table does not shrink by itself. */
+        clear_text(text, index->all->lock.store, false);
 }
 
 /** Returns `entry`, which may be NULL, if it satisfies the filter of the index, and otherwise NULL. */
@@ -334,27 +357,6 @@ static bool detach_pairs(const struct bzd_index *index, struct bzd_pairs *tree) 
     return index->views == 0 && count >= PAIRS_MIN &&
            bzd_flush_detach_tree(index->all->lock.store, free_pairs, (uintptr_t)tree,
                                  count * sizeof(struct bzd_pair));
-}
-
-static uint64_t free_text_nodes(struct bzd_store *store, uint64_t root) {
-    return (uintptr_t)bzd_text_node_free_piece((struct bzd_text_node *)(uintptr_t)root, store->env);
-}
-
-/** Empties the inverted index. If `may_detach` is set, large trees are queued to be freed later. */
-static void clear_text(struct bzd_text_index *text, struct bzd_store *store, bool may_detach) {
-    struct bzd_text_node *const roots[] = {text->state.postings, text->state.documents.root};
-    uint64_t bytes = text->memory.bytes;
-    bzd_observers_count(store, 0 - bytes);
-    for (unsigned i = 0; i < 2; i++)
-        if (may_detach && roots[i] != NULL && roots[i]->height > 1 &&
-            bzd_flush_detach_tree(store, free_text_nodes, (uintptr_t)roots[i], bytes))
-            bytes = 0;
-        else
-            bzd_text_node_release(roots[i], store->env);
-    bzd_term_counts_clear(&text->counts, true);
-    text->state.postings = NULL;
-    text->state.documents = (struct bzd_documents){0};
-    text->memory.bytes = text->posting_count = 0;
 }
 
 void bzd_index_clear(struct bzd_index *index, bool is_built) {

@@ -1,6 +1,7 @@
 /** Ranked text search: scores, stems, fuzzy words, patterns, highlighting, and their costs. */
 #include <errno.h>
 
+#include "index/view.h"
 #include "query_rows.h"
 
 static unsigned stemmer_calls;
@@ -123,8 +124,14 @@ Test(text, stems_connect_words_and_leave_with_them) {
     put("e", "body", "dog dogs");
     cr_assert_eq(stemmer_calls, 0, "known words are not stemmed again");
 
-    for (const char *key = "abcde"; *key != '\0'; key++)
+    for (const char *key = "abde"; *key != '\0'; key++)
         OK(blitzdb_del(db, key, 1));
+    put("c", "code", "");
+    struct bzd_view view;
+    OK(bzd_view_open(&view, db, "i"));
+    cr_assert_null(view.text.postings, "no stem link is left");
+    bzd_view_close(&view);
+    OK(blitzdb_del(db, "c", 1));
     cr_assert(describe().entries == 0 && describe().memory_bytes == empty);
 }
 
