@@ -95,6 +95,8 @@ if(is_shared)
     # Nothing but the public API leaves the shared library, whatever the compiler adds of its own.
     set(version_script ${CMAKE_CURRENT_SOURCE_DIR}/blitzdb.map)
     target_link_options(blitzdb PRIVATE -Wl,--version-script=${version_script} -Wl,--gc-sections)
+    # Calls between public functions need no detour through the dynamic linker.
+    target_link_options(blitzdb PRIVATE -Wl,-Bsymbolic-functions)
     set_target_properties(blitzdb PROPERTIES LINK_DEPENDS ${version_script})
 endif()
 

@@ -114,6 +114,17 @@ Test(rdb, crc_tables) {
     }
 }
 
+/* Longer inputs, which the processor may fold, give the same CRC as their bytes one by one. */
+Test(rdb, crc_of_every_size) {
+    uint8_t bytes[200];
+    uint64_t crc = 7;
+    for (size_t size = 1; size <= sizeof bytes; size++) {
+        bytes[size - 1] = (uint8_t)(crc >> 20);
+        crc = blitzdb_rdb_crc(crc, bytes + size - 1, 1);
+        cr_assert_eq(blitzdb_rdb_crc(7, bytes, size), crc);
+    }
+}
+
 static int stop(void *user, const blitzdb_element *element) {
     return user != element;
 }
