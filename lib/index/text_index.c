@@ -38,7 +38,7 @@ size_t bzd_stemmer_link(const struct bzd_stemmer *stemmer, struct bzd_slice word
 /** Adds the stem link of a word that may be new, or removes that of a word that is gone. A word that is its
  * own stem needs no link. */
 static bool change_link(struct bzd_text_index *text, struct bzd_slice word, bool adds) {
-    struct bzd_run run;
+    struct bzd_posting_run run;
     uint8_t link[BZD_WORD_SIZE_MAX];
     if (text->state.stemmer.stem == NULL || word.size == 0 || word.size > BZD_STEMMED_SIZE_MAX ||
         (!adds && bzd_postings_seek(text->state.postings, word, 0, &run) && bzd_slice_equal(run.word, word)))

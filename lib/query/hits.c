@@ -128,7 +128,7 @@ static __attribute__((cold)) bool has_expired_field(const struct bzd_view *view,
 
 /** Adds the postings of a run to the list at `first`, with their weighted frequencies as scores. It drops the
  * candidates that it has passed. Returns false if none is left. */
-static bool push_run(struct bzd_hits *hits, size_t first, struct bzd_run run, uint64_t fields,
+static bool push_run(struct bzd_hits *hits, size_t first, struct bzd_posting_run run, uint64_t fields,
                      struct bzd_candidates *among) {
     enum { STRIDE = 8 };
     const struct bzd_view *view = &hits->execution->view;
@@ -167,7 +167,7 @@ static bool push_run(struct bzd_hits *hits, size_t first, struct bzd_run run, ui
 static void push_form(struct bzd_hits *hits, const void *forms, size_t index, struct bzd_candidates among) {
     const struct bzd_form *form = (const struct bzd_form *)forms + index;
     const size_t first = hits->top;
-    struct bzd_run run;
+    struct bzd_posting_run run;
     for (uint64_t next = 0;; next = (run.upper | run.end[-1]) + 1) {
         const uint64_t wanted = (uint64_t)among.from << BZD_POSTING_DOCUMENT_SHIFT;
         if (!bzd_postings_seek(hits->execution->view.text.postings, form->word, next > wanted ? next : wanted,

@@ -13,8 +13,8 @@ static struct bzd_slice after(struct bzd_slice word, size_t size) {
 }
 
 /** Adds the word of a run, which is the first of that word, to the forms of a term. */
-static void add_form(struct bzd_execution *execution, struct bzd_term *term, const struct bzd_run *run,
-                     uint64_t fields) {
+static void add_form(struct bzd_execution *execution, struct bzd_term *term,
+                     const struct bzd_posting_run *run, uint64_t fields) {
     if (term->form_count == term->capacity) {
         struct bzd_form *forms = bzd_execution_alloc(execution, 4 * term->capacity + 1, sizeof *forms);
         if (forms == NULL)
@@ -33,7 +33,7 @@ static void add_form(struct bzd_execution *execution, struct bzd_term *term, con
 
 static void add_word(struct bzd_execution *execution, struct bzd_term *term, struct bzd_slice word,
                      uint64_t fields) {
-    struct bzd_run run;
+    struct bzd_posting_run run;
     word.size = word.size < BZD_WORD_SIZE_MAX ? word.size : BZD_WORD_SIZE_MAX;
     if (bzd_postings_seek(execution->view.text.postings, word, 0, &run) && bzd_slice_equal(run.word, word))
         add_form(execution, term, &run, fields);
@@ -57,7 +57,7 @@ static void add_relatives(struct bzd_execution *execution, struct bzd_term *term
         bzd_execution_fail(execution, BLITZDB_NO_MEMORY, NULL, "the stemmer has run out of memory");
         return;
     }
-    struct bzd_run run;
+    struct bzd_posting_run run;
     for (bool goes_on = bzd_postings_seek(text->postings, link, 0, &run);
          goes_on && has_prefix(run.word, link) && bzd_execution_step(execution, 1);
          goes_on = bzd_postings_next_word(text->postings, &run))
@@ -78,7 +78,7 @@ static struct bzd_slice common_prefix(const struct bzd_word_test *test) {
 /** Finds the first word of the dictionary that can match a predicate. It skips the empty word and the stem
  * links. */
 static bool seek_first(const struct bzd_text_node *postings, const struct bzd_word_test *test,
-                       struct bzd_run *run_out) {
+                       struct bzd_posting_run *run_out) {
     static const uint8_t after_links = BZD_LINK_MARK + 1;
     struct bzd_slice start = test->filter->test == BLITZDB_TEST_RANGE ? test->operand : common_prefix(test);
     start.size = start.size > 0
@@ -90,7 +90,7 @@ static bool seek_first(const struct bzd_text_node *postings, const struct bzd_wo
 }
 
 /** Moves to the first word that does not begin with the first `size` bytes of the current word. */
-static bool skip_prefix(const struct bzd_text_node *postings, struct bzd_run *run, size_t size) {
+static bool skip_prefix(const struct bzd_text_node *postings, struct bzd_posting_run *run, size_t size) {
     uint8_t next[BZD_WORD_SIZE_MAX];
     memcpy(next, run->word.data, size);
     while (size > 0 && ++next[size - 1] == 0)
@@ -107,7 +107,7 @@ static void add_matches(struct bzd_execution *execution, struct bzd_term *term, 
     const blitzdb_filter *filter = test->filter;
     const struct bzd_slice prefix = common_prefix(test);
     const bool has_upper = filter->test == BLITZDB_TEST_RANGE && filter->upper.kind == BLITZDB_DATUM_BYTES;
-    struct bzd_run run;
+    struct bzd_posting_run run;
     for (bool goes_on = seek_first(postings, test, &run);
          goes_on && has_prefix(run.word, prefix) &&
          bzd_execution_spend(execution, BZD_POSTINGS_PER_KEY / 2);) {

@@ -5,7 +5,7 @@
 
 enum { CELLS_MAX = 254, CELL = sizeof(uint32_t), SIZE_STEP = 64 };
 
-struct bzd_run_head {
+struct run_head {
     uint8_t word_size;
     uint8_t count;  /* the number of postings, which is not 0 */
     uint16_t upper; /* the upper half of the postings */
@@ -20,14 +20,14 @@ static uint32_t *cells_of(const struct bzd_text_node *leaf) {
     return ((struct leaf *)(uintptr_t)leaf)->cells;
 }
 
-static struct bzd_run_head head_of(const uint32_t *run) {
-    struct bzd_run_head head;
+static struct run_head head_of(const uint32_t *run) {
+    struct run_head head;
     memcpy(&head, run, sizeof head);
     return head;
 }
 
 static void set_count(uint32_t *run, size_t count) {
-    ((uint8_t *)run)[offsetof(struct bzd_run_head, count)] = (uint8_t)count;
+    ((uint8_t *)run)[offsetof(struct run_head, count)] = (uint8_t)count;
 }
 
 /** Returns the cells that a run has before its postings. Even the empty word takes one. */
@@ -39,10 +39,10 @@ static size_t run_cells(const uint32_t *run) {
     return front_cells(head_of(run).word_size) + head_of(run).count;
 }
 
-static struct bzd_run run_at(const uint32_t *run, const uint32_t *leaf_end) {
-    const struct bzd_run_head head = head_of(run);
+static struct bzd_posting_run run_at(const uint32_t *run, const uint32_t *leaf_end) {
+    const struct run_head head = head_of(run);
     const uint32_t *first = run + front_cells(head.word_size);
-    return (struct bzd_run){
+    return (struct bzd_posting_run){
         {run + 1, head.word_size}, (uint64_t)head.upper << 32, first, first + head.count, leaf_end};
 }
 
@@ -66,11 +66,11 @@ struct bzd_posting_key bzd_posting_key(struct bzd_slice word, uint64_t posting) 
         {load_padded(bytes, word.size), word.size > 8 ? load_padded(bytes + 8, word.size - 8) : 0}};
 }
 
-struct bzd_run bzd_leaf_first(const struct bzd_text_node *leaf) {
+struct bzd_posting_run bzd_leaf_first(const struct bzd_text_node *leaf) {
     return run_at(cells_of(leaf), cells_of(leaf) + leaf->count);
 }
 
-bool bzd_leaf_next(struct bzd_run *run) {
+bool bzd_leaf_next(struct bzd_posting_run *run) {
     if (run->end == run->leaf_end)
         return false;
     *run = run_at(run->end, run->leaf_end);
@@ -79,7 +79,7 @@ bool bzd_leaf_next(struct bzd_run *run) {
 
 /** Compares the word and the upper half of a run with those of a key. */
 static inline int compare_run(const uint32_t *run, const struct bzd_posting_key *key) {
-    const struct bzd_run_head head = head_of(run);
+    const struct run_head head = head_of(run);
     const uint32_t first = __builtin_bswap32(bzd_load_u32((const uint8_t *)(run + 1))),
                    wanted = (uint32_t)(key->head[0] >> 32);
     if (first != wanted)
@@ -131,7 +131,7 @@ static bool is_at(const struct bzd_text_node *leaf, struct position position,
 }
 
 bool bzd_leaf_seek(const struct bzd_text_node *leaf, const struct bzd_posting_key *key,
-                   struct bzd_run *run_out) {
+                   struct bzd_posting_run *run_out) {
     const uint32_t *cells = cells_of(leaf);
     const struct position position = find(leaf, key);
     if (position.run == leaf->count)
@@ -143,7 +143,7 @@ bool bzd_leaf_seek(const struct bzd_text_node *leaf, const struct bzd_posting_ke
 }
 
 uint64_t bzd_leaf_rank(const struct bzd_text_node *leaf, const struct bzd_posting_key *key) {
-    struct bzd_run run = bzd_leaf_first(leaf), found;
+    struct bzd_posting_run run = bzd_leaf_first(leaf), found;
     const uint32_t *stop = key != NULL && bzd_leaf_seek(leaf, key, &found) ? found.at : run.leaf_end;
     uint64_t rank = 0;
     do
@@ -199,7 +199,7 @@ enum bzd_posting_outcome bzd_leaf_add(struct bzd_text_node **link, struct bzd_te
         set_count(run, head_of(run).count + 1u);
         return BZD_POSTING_CHANGED;
     }
-    const struct bzd_run_head head = {(uint8_t)key->word.size, 1, (uint16_t)(key->posting >> 32)};
+    const struct run_head head = {(uint8_t)key->word.size, 1, (uint16_t)(key->posting >> 32)};
     memcpy(gap, &head, sizeof head);
     gap[front - 1] = 0;
     memcpy(gap + 1, key->word.data, key->word.size);

@@ -10,8 +10,8 @@
  * A leaf is a sorted sequence of *runs*. A run has postings of one word whose upper half is the same, so each
  * takes four bytes, and a rare word costs little more than its letters:
  *
- *     | struct bzd_run_head | the word, padded with zeros to cells of 4 bytes | the lower half of each
- * posting |
+ *     | sizes and upper half, 4 bytes | the word, padded with zeros to cells of 4 bytes | the lower half of
+ * each posting |
  *
  * A word has no zero byte.
  */
@@ -38,7 +38,7 @@ struct bzd_posting_key {
 struct bzd_posting_key bzd_posting_key(struct bzd_slice word, uint64_t posting);
 
 /** The postings of a run, from some position to its end. */
-struct bzd_run {
+struct bzd_posting_run {
     struct bzd_slice word;
     uint64_t upper; /**< the bits that all its postings have in addition to their lower half */
     const uint32_t *at, *end;
@@ -46,12 +46,12 @@ struct bzd_run {
 };
 
 /** Returns the first run of a leaf. */
-struct bzd_run bzd_leaf_first(const struct bzd_text_node *leaf);
+struct bzd_posting_run bzd_leaf_first(const struct bzd_text_node *leaf);
 /** Moves to the next run of the same leaf. Returns false, and changes nothing, if there is none. */
-bool bzd_leaf_next(struct bzd_run *run);
+bool bzd_leaf_next(struct bzd_posting_run *run);
 /** Finds the first posting that does not sort before a key. Returns false if the leaf has none. */
 bool bzd_leaf_seek(const struct bzd_text_node *leaf, const struct bzd_posting_key *key,
-                   struct bzd_run *run_out);
+                   struct bzd_posting_run *run_out);
 /** Counts the postings without ::BZD_POSTING_REPEATS that sort before a key, or all of them if `key` is NULL.
  */
 uint64_t bzd_leaf_rank(const struct bzd_text_node *leaf, const struct bzd_posting_key *key);

@@ -17,7 +17,7 @@ static struct summary *summaries_of(const struct bzd_text_node *node) {
     return ((struct inner *)(uintptr_t)node)->of;
 }
 
-static struct bzd_run first_run(const struct bzd_text_node *node) {
+static struct bzd_posting_run first_run(const struct bzd_text_node *node) {
     while (node->height > 0)
         node = bzd_text_node_children(node)[0];
     return bzd_leaf_first(node);
@@ -49,7 +49,7 @@ static unsigned slot_of(const struct bzd_text_node *node, const struct bzd_posti
 }
 
 bool bzd_postings_seek(const struct bzd_text_node *root, struct bzd_slice word, uint64_t posting,
-                       struct bzd_run *run_out) {
+                       struct bzd_posting_run *run_out) {
     const struct bzd_posting_key key = bzd_posting_key(word, posting);
     const struct bzd_text_node *node = root, *next = NULL;
     if (root == NULL)
@@ -66,11 +66,11 @@ bool bzd_postings_seek(const struct bzd_text_node *root, struct bzd_slice word, 
     return next != NULL;
 }
 
-bool bzd_postings_next_run(const struct bzd_text_node *root, struct bzd_run *run) {
+bool bzd_postings_next_run(const struct bzd_text_node *root, struct bzd_posting_run *run) {
     return bzd_leaf_next(run) || bzd_postings_seek(root, run->word, (run->upper | run->end[-1]) + 1, run);
 }
 
-bool bzd_postings_next_word(const struct bzd_text_node *root, struct bzd_run *run) {
+bool bzd_postings_next_word(const struct bzd_text_node *root, struct bzd_posting_run *run) {
     const struct bzd_slice word = run->word;
     while (bzd_leaf_next(run))
         if (!bzd_slice_equal(run->word, word))
@@ -96,8 +96,8 @@ static uint64_t rank_of(const struct bzd_text_node *node, struct bzd_slice word,
     return rank + bzd_leaf_rank(node, &key);
 }
 
-uint64_t bzd_postings_count(const struct bzd_text_node *root, const struct bzd_run *first) {
-    struct bzd_run run = *first;
+uint64_t bzd_postings_count(const struct bzd_text_node *root, const struct bzd_posting_run *first) {
+    struct bzd_posting_run run = *first;
     uint64_t count = 0;
     while (bzd_slice_equal(run.word, first->word)) {
         for (; run.at < run.end; run.at++)
@@ -118,7 +118,7 @@ static void note_first(struct bzd_text_node *node, unsigned slot) {
         memcpy(summary, summaries_of(child), offsetof(struct summary, count));
         return;
     }
-    const struct bzd_run run = bzd_leaf_first(child);
+    const struct bzd_posting_run run = bzd_leaf_first(child);
     const struct bzd_posting_key key = bzd_posting_key(run.word, run.upper | *run.at);
     *summary = (struct summary){{key.head[0], key.head[1]}, key.posting, summary->count};
 }

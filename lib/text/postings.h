@@ -17,13 +17,13 @@
 /** Finds the first posting that does not sort before the given one. It may belong to a later word. Returns
  * false if there is none. */
 bool bzd_postings_seek(const struct bzd_text_node *root, struct bzd_slice word, uint64_t posting,
-                       struct bzd_run *run_out);
+                       struct bzd_posting_run *run_out);
 /** Moves to the next run, which may belong to a later word. Returns false if there is none. */
-bool bzd_postings_next_run(const struct bzd_text_node *root, struct bzd_run *run);
+bool bzd_postings_next_run(const struct bzd_text_node *root, struct bzd_posting_run *run);
 /** Moves to the first run of the next word. Returns false if there is none. */
-bool bzd_postings_next_word(const struct bzd_text_node *root, struct bzd_run *run);
+bool bzd_postings_next_word(const struct bzd_text_node *root, struct bzd_posting_run *run);
 /** Returns the number of documents that have a word, given its first run. */
-uint64_t bzd_postings_count(const struct bzd_text_node *root, const struct bzd_run *first);
+uint64_t bzd_postings_count(const struct bzd_text_node *root, const struct bzd_posting_run *first);
 
 /** Adds or removes a posting, unless the tree is already in that state. After ::BZD_POSTING_NO_MEMORY the
  * tree is good only for being released. */

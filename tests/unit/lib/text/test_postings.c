@@ -64,7 +64,7 @@ static bool change(struct tree *tree, size_t word, size_t slot, bool adds) {
 }
 
 static void check_word(const struct tree *tree, size_t word) {
-    struct bzd_run run, first;
+    struct bzd_posting_run run, first;
     bool goes_on = bzd_postings_seek(tree->root, word_at(word), 0, &first);
     uint64_t count = 0;
     size_t seen = 0;
