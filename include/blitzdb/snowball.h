@@ -3,10 +3,8 @@
  * @brief A stemmer for text indexes, built on the Snowball project's libstemmer (Debian: libstemmer-dev).
  *
  * BlitzDB itself does not depend on libstemmer, so blitzdb.h does not include this header. Link your program
- * with `-lstemmer`, and pass the function when you open the database:
- *
- *     blitzdb_options options = BLITZDB_OPTIONS_INIT;
- *     options.stem = blitzdb_snowball_stem;
+ * with `-lstemmer`, and set `stem` in ::blitzdb_options to blitzdb_snowball_stem() before you open the
+ * database.
  */
 #ifndef BLITZDB_SNOWBALL_H
 #define BLITZDB_SNOWBALL_H
@@ -29,6 +27,7 @@
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_UNSUPPORTED libstemmer does not know the language.
  * @retval BLITZDB_NO_MEMORY an allocation failed.
+ * @retval BLITZDB_INVALID an argument other than `user` is NULL.
  * @par Threads
  * safe from any thread, because it keeps no state between calls.
  * @par Complexity
@@ -37,8 +36,10 @@
  */
 static inline blitzdb_status blitzdb_snowball_stem(void *user, const char *language, const char *word,
                                                    size_t word_size, char *stem_out, size_t *stem_size) {
-    struct sb_stemmer *stemmer = sb_stemmer_new(language, NULL);
     (void)user;
+    if (language == NULL || word == NULL || stem_out == NULL || stem_size == NULL)
+        return BLITZDB_INVALID;
+    struct sb_stemmer *stemmer = sb_stemmer_new(language, NULL);
     if (stemmer == NULL) {
         const char **known = sb_stemmer_list();
         while (*known != NULL && strcmp(*known, language) != 0)

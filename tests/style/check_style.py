@@ -38,7 +38,7 @@ STANDARD_HEADERS = set(
 )
 PROCESSOR_HEADERS = set("emmintrin.h smmintrin.h nmmintrin.h wmmintrin.h immintrin.h arm_acle.h arm_neon.h sys/auxv.h".split())
 # The only door to the threads.
-HEADER_EXCEPTIONS = {"lib/os/lock.h": {"pthread.h", "semaphore.h"}}
+HEADER_EXCEPTIONS = {"lib/os/lock.h": {"pthread.h", "semaphore.h"}, "include/blitzdb/snowball.h": {"libstemmer.h"}}
 
 # What only env_posix.c and lock_posix.c may call.
 FORBIDDEN_CALLS = re.compile(

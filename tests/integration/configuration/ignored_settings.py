@@ -62,6 +62,9 @@ HARMLESS = {
         repl-timeout replica-announced replica-full-sync-buffer-limit replica-ignore-maxmemory replica-lazy-flush
         replica-serve-stale-data shutdown-timeout slave-ignore-maxmemory slave-lazy-flush slave-serve-stale-data
         slot-migration-max-failover-repl-bytes""",
+    "Queries are limited by search-timeout, search-memory-limit and search-reply-limit, and never return a part.": """
+        search-max-aggregate-results search-max-prefix-expansions search-max-search-results search-min-prefix
+        search-on-timeout""",
     "Each client has limits of its own, which a warning names.": "maxmemory-clients",
 }
 
