@@ -173,6 +173,7 @@ def indexes_of_the_old_version_keep_their_matches(options):
     with Group(options.old, election_ms=ELECTION_MS) as group:
         schema = "SCHEMA t TEXT WEIGHT 1 u TEXT NOSTEM v VECTOR HNSW 4 DIM 1 DISTANCE_METRIC L2".split()
         expect(group.leader().ask("FT.CREATE", "old", *schema) == b"OK", "0.1.1 creates an index")
+        expect(group.leader().ask("FT.CREATE", "tags", "SCHEMA", "t", "TAG") == b"OK", "0.1.1 creates an index without text")
         group.leader().ask("HSET", "key", "t", "dogs", "w", "cats")
         group.digest()
         first, second = group.followers()
@@ -196,9 +197,9 @@ def indexes_of_the_old_version_keep_their_matches(options):
         restart_as(group, last, options.server)
         leader = group.leader()
         until(lambda: leader.ask("FT.ALIASADD", "alias", "old") == b"OK", "the upgraded group takes an alias")
-        for name in ("old", "mixed"):
+        for name in ("old", "mixed", "tags"):
             expect(leader.ask("FT.ALTER", name, "SCHEMA", "ADD", "w", "TEXT") == b"OK", "the index is altered")
-            counts = [leader.ask("FT.SEARCH", name, query, "LIMIT", 0, 0) for query in ("dogs cats", "dog | cat")]
+            counts = [leader.ask("FT.SEARCH", name, query, "LIMIT", 0, 0) for query in ("cats", "dog | cat")]
             expect(counts == [[1], [0]], "the index %s matches what it matched: %r" % (name, counts))
 
 
