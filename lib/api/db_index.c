@@ -137,7 +137,7 @@ static blitzdb_index_info info_of(const struct bzd_index *index) {
                                .percent = index->built_shards * 100 / index->all->core->store.shard_count};
     for (unsigned i = 0; i < index->field_count; i++) {
         uint64_t count = bzd_pairs_count(index->trees[i]);
-        info.entries += count;
+        info.entries += index->fields[i].is_sorted ? count : 0;
         info.keys += i == index->key_list_field ? count : 0;
     }
     return info;

@@ -9,6 +9,7 @@ target_sources(
             alias.c
             text_index.c
             filter.c
+            vectors.c
             index.c
             unique.c
             build.c

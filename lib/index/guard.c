@@ -2,6 +2,7 @@
 
 #include "index/build.h"
 #include "index/unique.h"
+#include "index/vectors.h"
 #include "index/view.h"
 #include "write/section.h"
 
@@ -65,13 +66,14 @@ static enum bzd_disposal change(struct bzd_guard *guard, struct bzd_shard *shard
     return disposal;
 }
 
-/** Returns the sorted fields of a struct that overlap the bytes from `begin` up to `end`, a bit each. */
+/** Returns the indexed fields of a struct that overlap the bytes from `begin` up to `end`, a bit each. */
 static uint64_t fields_within(const struct bzd_index *index, size_t begin, size_t end) {
     uint64_t fields = 0;
     for (unsigned i = 0; i < index->field_count; i++) {
         const blitzdb_field *field = &index->fields[i].is;
-        if ((index->fields[i].is_sorted || index->fields[i].is_inverted) && field->offset < end &&
-            begin < (size_t)field->offset + field->size)
+        if ((index->fields[i].is_sorted || index->fields[i].is_inverted ||
+             bzd_field_is_approximate(&index->fields[i])) &&
+            field->offset < end && begin < (size_t)field->offset + field->size)
             fields |= (uint64_t)1 << i;
     }
     return fields;

@@ -1,5 +1,6 @@
 #include "index/index.h"
 
+#include "index/vectors.h"
 #include "store/flush.h"
 
 void bzd_index_lock(struct bzd_indexes *all) {
@@ -212,10 +213,26 @@ static void update_json_field(struct bzd_index *index, unsigned number, const ui
         bzd_index_fail(index);
 }
 
+static void update_vectors(struct bzd_index *index, unsigned field, const uint8_t *before,
+                           const uint8_t *after, const uint8_t *address) {
+    struct bzd_vectors vectors = {.field = &index->fields[field],
+                                  .ivf = &index->ivfs[field],
+                                  .tree = &index->trees[field],
+                                  .memory = &index->memory,
+                                  .changes = &index->changes};
+    const uint64_t bytes = index->memory.bytes;
+    const bool is_done = bzd_vectors_update(&vectors, before, after, address);
+    bzd_observers_count(index->all->lock.store, index->memory.bytes - bytes);
+    if (!is_done)
+        bzd_index_fail(index);
+}
+
 static void update_fields(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
                           const uint8_t *address) {
     for (unsigned i = 0; i < index->field_count; i++) {
         const struct bzd_field *field = &index->fields[i];
+        if (bzd_field_is_approximate(field))
+            update_vectors(index, i, before, after, address);
         if (!field->is_sorted)
             continue;
         if (field->json != NULL) {
@@ -368,6 +385,10 @@ void bzd_index_clear(struct bzd_index *index, bool is_built) {
         index->mixed[i] = 0;
     }
     clear_text(&index->text, store, is_built && index->views == 0);
+    for (unsigned i = 0; i < index->field_count; i++) {
+        bzd_ivf_destroy(index->ivfs[i]);
+        index->ivfs[i] = NULL;
+    }
     bzd_observers_count(store, 0 - index->memory.bytes);
     index->memory.bytes = index->cursor = 0;
     index->built_shards = is_built ? store->shard_count : 0;

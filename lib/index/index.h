@@ -59,6 +59,7 @@ struct bzd_index {
     struct bzd_pair_memory memory;
     struct bzd_text_index text;
     struct bzd_buffer *unsorted; /**< while the database opens, the pairs that each tree will get */
+    struct bzd_ivf *ivfs[BLITZDB_INDEX_FIELDS_MAX]; /**< for each approximate vector field; see vectors.h */
     struct bzd_pairs **trees;
     struct bzd_field fields[];
 };

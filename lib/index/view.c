@@ -5,6 +5,7 @@
 #include "index/alias.h"
 #include "index/build.h"
 #include "store/flush.h"
+#include "vector/ivf.h"
 #include "write/section.h"
 
 static void capture(struct bzd_view *view, struct bzd_index *index, const blitzdb *db) {
@@ -19,6 +20,8 @@ static void capture(struct bzd_view *view, struct bzd_index *index, const blitzd
         view->trees[i] = bzd_pairs_retain(index->trees[i]);
         view->mixed[i] = index->mixed[i];
     }
+    for (unsigned i = 0; i < rest; i++)
+        view->cells[i] = bzd_ivf_retain(index->ivfs[i]);
     view->keys[0] = index->key_list_field < rest ? index->trees[index->key_list_field] : NULL;
     view->keys[1] = index->trees[rest];
     view->text = index->text.state;
@@ -87,6 +90,8 @@ void bzd_view_close(struct bzd_view *view) {
         bzd_pairs_release(view->trees[i], index->memory.env);
     bzd_text_node_release(view->text.postings, index->memory.env);
     bzd_text_node_release(view->text.documents.root, index->memory.env);
+    for (unsigned i = 0; i < index->field_count; i++)
+        bzd_ivf_cells_release(view->cells[i], index->memory.env);
     index->views--;
     *(view->newer != NULL ? &view->newer->older : &all->newest_view) = view->older;
     if (view->older != NULL) {

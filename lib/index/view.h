@@ -26,6 +26,7 @@ struct bzd_view {
     struct bzd_pairs *trees[BZD_INDEX_TREES_MAX]; /**< for each field, a pair for each code of each entry */
     uint64_t mixed[BZD_INDEX_TREES_MAX];          /**< a copy of bzd_index::mixed */
     struct bzd_text_state text;
+    struct bzd_ivf_cells *cells[BLITZDB_INDEX_FIELDS_MAX]; /**< for each approximate vector field, or NULL */
     /* These members belong to the index module. */
     struct bzd_index *index;
     struct bzd_view *older, *newer;

@@ -18,6 +18,7 @@ target_sources(
             column.c
             top_n.c
             field_distance.c
+            nearest.c
             grouping.c
             result.c
             tags.c

@@ -2,7 +2,7 @@
 
 #include "base/error.h"
 #include "base/struct_size.h"
-#include "query/index_scan.h"
+#include "query/nearest.h"
 #include "query/result.h"
 #include "query/tags.h"
 #include "query/text_search.h"
@@ -19,50 +19,6 @@ struct pipeline {
     bool must_buffer; /* no row may be emitted before the scan has ended */
     bool has_enough;
 };
-
-struct nearest {
-    const struct bzd_field_distance *measure;
-    struct bzd_top_n top;
-};
-
-static bool take_nearest(void *user, struct bzd_key_batch *batch, uint64_t keys) {
-    struct nearest *nearest = user;
-    double distances[BZD_KEY_BATCH_MAX];
-    for (keys = bzd_field_distance_of_keys(nearest->measure, batch, keys, distances); keys != 0;) {
-        unsigned i = bzd_key_batch_next(&keys);
-        if (nearest->top.last != NULL && distances[i] > nearest->top.last->data->real)
-            continue;
-        struct bzd_top_n_row *row = bzd_top_n_prepare(&nearest->top, batch->pairs[i].entry);
-        if (row == NULL)
-            return false;
-        row->data[0] = blitzdb_datum_real(distances[i]);
-        bzd_top_n_offer(&nearest->top);
-    }
-    return true;
-}
-
-/** Works like bzd_index_scan(), but passes on only the nearest keys. */
-static void scan_nearest(const struct bzd_index_scan *outer, const struct bzd_field_distance *measure) {
-    static const struct bzd_sort_key ascending = {.order = 1};
-    struct bzd_execution *execution = outer->execution;
-    struct nearest nearest = {measure,
-                              {.execution = execution,
-                               .sort_keys = &ascending,
-                               .sort_key_count = 1,
-                               .wanted = execution->query.nearest}};
-    bzd_index_scan(
-        &(struct bzd_index_scan){
-            .execution = execution, .root = outer->root, .take = take_nearest, .user = &nearest},
-        NULL);
-    struct bzd_key_batch one = {.execution = execution};
-    const size_t count = bzd_top_n_finish(&nearest.top);
-    for (size_t i = 0; i < count && bzd_execution_step(execution, 1); i++) {
-        one.pairs->entry = nearest.top.rows[i]->subject;
-        one.loaded = 0;
-        if (!outer->take(outer->user, &one, 1))
-            return;
-    }
-}
 
 static void report_total(const struct bzd_execution *execution, uint64_t total) {
     if (execution->query.total_out != NULL && execution->status == BLITZDB_OK)
@@ -118,7 +74,7 @@ static void scan_keys(struct pipeline *pipeline) {
     if (first != NULL && first->kind == BLITZDB_COLUMN_SCORE && columns->sort_keys->order < 0)
         scan->best_count = pipeline->result.end;
     if (pipeline->near.measure != NULL)
-        scan_nearest(scan, pipeline->near.measure);
+        bzd_nearest_scan(scan, pipeline->near.measure);
     else if (first != NULL && first->kind == BLITZDB_COLUMN_FIELD &&
              bzd_index_scan_has_order(scan, first->field,
                                       pipeline->counts ? UINT64_MAX : pipeline->result.end))
@@ -155,7 +111,7 @@ static void return_groups(struct pipeline *pipeline) {
     scan->take = bzd_grouping_take;
     scan->user = grouping;
     if (pipeline->near.measure != NULL)
-        scan_nearest(scan, pipeline->near.measure);
+        bzd_nearest_scan(scan, pipeline->near.measure);
     else if (useful == NULL && scan->root->count != BZD_UNKNOWN)
         bzd_grouping_take_count(grouping, scan->root->count);
     else if (scan->execution->view.keys[0] == NULL && bzd_grouping_reads_entries(grouping, useful))
@@ -175,7 +131,7 @@ static void return_tags(struct pipeline *pipeline) {
     scan->take = bzd_tags_take;
     scan->user = &tags;
     if (pipeline->near.measure != NULL)
-        scan_nearest(scan, pipeline->near.measure);
+        bzd_nearest_scan(scan, pipeline->near.measure);
     else if (scan->execution->query.filter != NULL || !bzd_tags_take_from_tree(&tags))
         bzd_index_scan(scan, NULL);
     report_total(scan->execution, tags.table.count);

@@ -93,6 +93,14 @@ prefetch_hashes(const struct bzd_heap *heap, const uint8_t *const entries[], uns
         (void)bzd_type_hash_load(heap, entries[at + BZD_KEY_BATCH_MAX / 2]);
 }
 
+/** Prefetches the first vectors of a sparse batch, which no earlier batch has prefetched. */
+static inline __attribute__((always_inline)) void
+prefetch_vectors(const blitzdb_field *field, const struct bzd_slice blocks[], unsigned count) {
+    for (unsigned i = 0; i < count; i++)
+        for (size_t at = 0; blocks[i].data != NULL && at < field->size + 64 && at < LEAD_BYTES; at += 64)
+            bzd_prefetch_outer((const uint8_t *)blocks[i].data + field->offset + at);
+}
+
 /** Measures the vectors of `keys`. While one vector is summed, a later one is prefetched, far enough ahead to
  * keep the memory busy. */
 static void measure_vectors(const struct bzd_field_distance *measure, struct bzd_key_batch *batch,
@@ -108,6 +116,8 @@ static void measure_vectors(const struct bzd_field_distance *measure, struct bzd
     for (unsigned i = 0, found = 0; keys != 0; i++) {
         for (; found <= i + lead && found < count; found++)
             blocks[found] = block_of(&field, entries[found]);
+        if (i == 0 && keys != UINT64_MAX)
+            prefetch_vectors(&field.is, blocks, found);
         if (field.source.data != NULL)
             prefetch_hashes(field.heap, entries, i, count);
         const uint8_t *vector =

@@ -90,6 +90,16 @@ if(SQLITE_INCLUDE AND SQLITE_LIBRARY)
     add_peer_to(bench_json SQLITE)
 endif()
 
+# Approximate vector search beside hnswlib, which chooses its instructions when it is compiled. vector_data.py
+# prepares the input.
+add_peer(HNSWLIB hnswlib/hnswlib.h "")
+if(HNSWLIB_INCLUDE)
+    add_executable(bench_vectors bench_vectors.cc)
+    target_link_libraries(bench_vectors PRIVATE bench_common)
+    target_compile_options(bench_vectors PRIVATE -march=native)
+    add_peer_to(bench_vectors HNSWLIB)
+endif()
+
 # A responder without a database, which shows what the network alone costs.
 add_executable(network_floor network_floor.c)
 target_compile_definitions(network_floor PRIVATE _GNU_SOURCE)

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Measures BlitzDB beside its peers: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts | --group | --queries | --text | --json | --tls]
+# Measures BlitzDB beside its peers: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts | --group | --queries | --text | --json | --vectors | --tls]
 #
 # Installs the peers that are missing: Debian's packages, which needs root or sudo, and where micromamba is, the
 # newest Redis and Valkey in build/peers. Builds everything in build/bench, measures the stores in one process and
@@ -9,6 +9,7 @@
 # 20 GiB; --doors the picture of docs/performance.md, two minutes; --collections the four of them, 20 minutes;
 # --group three servers beside etcd and Redis, three minutes; --queries order and indexes beside LMDB and SQLite, one;
 # --text ranked search beside Xapian and FTS5, one; --json documents beside SQLite 3.45 or later, one;
+# --vectors approximate search beside hnswlib, three;
 # --tls the encrypted port beside that of Redis, three.
 # Nothing else should run on the machine; the tables say how much of the processors the measured threads really got.
 set -eu
@@ -17,13 +18,13 @@ items=100000,1000000
 recovered=1000000
 wanted=${2:-}
 case $#$wanted in
-1 | 2--server | 2--matrix | 2--doors | 2--collections | 2--scripts | 2--group | 2--queries | 2--text | 2--json | 2--tls) ;;
+1 | 2--server | 2--matrix | 2--doors | 2--collections | 2--scripts | 2--group | 2--queries | 2--text | 2--json | 2--vectors | 2--tls) ;;
 2--full)
     items=$items,10000000
     recovered=10000000
     ;;
 *)
-    echo "usage: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts | --group | --queries | --text | --json | --tls]" >&2
+    echo "usage: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts | --group | --queries | --text | --json | --vectors | --tls]" >&2
     exit 2
     ;;
 esac
@@ -51,6 +52,7 @@ liblmdb-dev test -e /usr/include/lmdb.h
 librocksdb-dev test -e /usr/include/rocksdb/db.h
 libsqlite3-dev test -e /usr/include/sqlite3.h
 libxapian-dev test -e /usr/include/xapian.h
+libhnswlib-dev test -e /usr/include/hnswlib/hnswlib.h
 liburing-dev test -e /usr/include/liburing.h
 python3-matplotlib /usr/bin/python3 -c 'import matplotlib'
 redis-server command -v redis-server
@@ -148,6 +150,19 @@ case $wanted in
     apt-cache dumpavail | /usr/bin/python3 tests/bench/text_data.py "$build/text"
     "$build/bin/bench_text" --data "$build/text" >"$results/text.md"
     cat "$results/text.md"
+    exit
+    ;;
+--vectors)
+    install_missing "dataset-fashion-mnist test -d /usr/share/datasets/fashion-mnist"
+    if [ ! -d "$peers/spacy" ] && command -v micromamba >/dev/null; then
+        micromamba create -y -q -p "$peers/spacy" -c conda-forge --no-deps spacy-model-en_core_web_lg
+    fi
+    words=$(find "$peers/spacy" -path '*/vocab/vectors' 2>/dev/null | head -n 1)
+    /usr/bin/python3 tests/bench/vector_data.py "$build/vectors" ${words:+"$words"}
+    "$build/bin/bench_vectors" --data "$build/vectors/fashion.vectors" >"$results/vectors.md"
+    [ -z "$words" ] ||
+        "$build/bin/bench_vectors" --data "$build/vectors/words.vectors" --metric cosine >>"$results/vectors.md"
+    cat "$results/vectors.md"
     exit
     ;;
 --tls)

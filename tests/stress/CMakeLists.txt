@@ -28,6 +28,7 @@ blitzdb_add_program(stress 600 read_view_stress ${view_rounds})
 blitzdb_add_program(stress 600 optimistic_stress)
 blitzdb_add_program(stress 600 wait_stress)
 blitzdb_add_program(stress 600 index_stress)
+blitzdb_add_program(stress 600 vector_stress)
 blitzdb_add_program(stress 600 eviction_stress)
 blitzdb_add_program(stress 600 backup_stress ${copies})
 # It holds the locks of all 128 shards at once, and ThreadSanitizer's search for deadlocks follows 64 at most.

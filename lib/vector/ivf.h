@@ -1,0 +1,82 @@
+/**
+ * @file
+ * @brief An inverted file (IVF): the points of a vector field, each in the cell whose centre was nearest when
+ * the point arrived.
+ *
+ * Cells have numbers, from 1 on, which do not change. The cell 0 is the *directory*: its points are the
+ * centres of the others, so the nearest centres are found in the same way as the nearest vectors.
+ *
+ * There is no training phase. training.h replaces one cell at a time, in small steps.
+ *
+ * A version of the cells that has several owners never changes, so a thread that has retained it can search
+ * it without a lock. All other operations, including retaining and releasing, are for one thread at a time.
+ * After a function has failed for lack of memory, the inverted file can only be destroyed.
+ */
+#ifndef BZD_IVF_H
+#define BZD_IVF_H
+
+#include "vector/ivf_cell.h"
+#include "vector/rotation.h"
+
+/** One version of the cells. */
+struct bzd_ivf_cells {
+    uint32_t owners;
+    uint32_t capacity;
+    struct bzd_ivf_cell *all[]; /**< by number; NULL for an unused number */
+};
+
+/** The replacement of a cell. Only training.c changes it. */
+struct bzd_training {
+    uint32_t cell;     /**< the number of the cell, or 0 */
+    uint32_t position; /**< the next point to learn from */
+    uint32_t seen[2];  /**< how many points each new centre has learnt from */
+    bool is_draining;  /**< the cell receives no more points, and its points are moving to other cells */
+    uint32_t turn;     /**< the cell that was last checked in turn */
+};
+
+struct bzd_ivf {
+    const blitzdb_field *field;
+    struct bzd_ivf_space space;
+    struct bzd_ivf_cells *cells;
+    uint64_t count;  /**< the number of points */
+    uint32_t recent; /**< the cell that was last changed */
+    struct bzd_training training;
+    /* Each of these arrays has the width of a point. */
+    float *point; /**< the point that bzd_ivf_add() adds */
+    float *spare;
+    float *means[2];  /**< the new centres of the training, not rotated yet */
+    void *vectors[2]; /**< room for two vectors of the field, for the caller */
+};
+
+/** Creates an empty inverted file for a field, which is borrowed. Returns NULL without memory. */
+struct bzd_ivf *bzd_ivf_create(const blitzdb_env *env, const blitzdb_field *field);
+void bzd_ivf_destroy(struct bzd_ivf *ivf);
+
+/** Adds an entry, whose vector bzd_point_load() has put into `ivf->point`. Returns the number of its cell, or
+ * 0 without memory. */
+uint32_t bzd_ivf_add(struct bzd_ivf *ivf, const uint8_t *entry);
+/** Works like bzd_ivf_cell_replace() on the cell that has this number. */
+bool bzd_ivf_replace(struct bzd_ivf *ivf, uint32_t number, const uint8_t *entry, const uint8_t *heir);
+
+/** Adds an empty cell around a rotated point. */
+bool bzd_ivf_open_cell(struct bzd_ivf *ivf, const float *centre);
+/** Removes an empty cell, which must not be the last one. */
+bool bzd_ivf_close_cell(struct bzd_ivf *ivf, uint32_t number);
+
+/** Returns the number of the cell whose centre is the point `at` of the directory. */
+static inline uint32_t bzd_ivf_cells_listed(const struct bzd_ivf_cells *cells, size_t width, uint32_t at) {
+    return (uint32_t)(uintptr_t)bzd_ivf_cell_entry(cells->all[0], width, at);
+}
+
+/** Adds an owner to the current version, and returns it. Returns NULL if `ivf` is NULL or has no points. */
+static inline struct bzd_ivf_cells *bzd_ivf_retain(const struct bzd_ivf *ivf) {
+    if (ivf == NULL || ivf->count == 0)
+        return NULL;
+    ivf->cells->owners++;
+    return ivf->cells;
+}
+
+/** Removes an owner from a version, which may be NULL. */
+void bzd_ivf_cells_release(struct bzd_ivf_cells *cells, const blitzdb_env *env);
+
+#endif

@@ -1,0 +1,58 @@
+/**
+ * @file
+ * @brief Searches one version of the cells for the points that are nearest to a query.
+ *
+ * The search scans the cells in the order of their centres' distances, in rounds. A round collects the
+ * *candidates*: the points whose lower bound is within the distance of the farthest neighbour so far. The
+ * caller takes the candidates in the order of their bounds, applies its filter, and reports their exact
+ * distances.
+ *
+ * The search ends when the later part of the scan has found no more neighbours. It therefore needs no tuning:
+ * it stops early on clustered data, and it scans everything if the data has no structure or few keys match.
+ */
+#ifndef BZD_PROBE_H
+#define BZD_PROBE_H
+
+#include "vector/ivf.h"
+
+struct bzd_candidate {
+    float key;         /**< the order of a heap; the smallest key comes first */
+    uint32_t position; /**< how many blocks the scan had passed in the middle of the point's cell */
+    const uint8_t *entry;
+};
+
+struct bzd_candidates {
+    struct bzd_candidate *all;
+    size_t count;
+};
+
+struct bzd_probe {
+    const struct bzd_ivf_cells *cells;
+    struct bzd_estimator estimator;
+    uint32_t metric;
+    size_t wanted;
+    float spread;                     /**< for the inner product, how much a cell's radius counts */
+    struct bzd_candidates unscanned;  /**< a heap of cells */
+    struct bzd_candidates candidates; /**< a heap of points */
+    struct bzd_candidates neighbours; /**< a heap of the nearest points, with the farthest first */
+    const struct bzd_ivf_cell *cell;  /**< the cell that is being scanned */
+    uint32_t at;                      /**< the next point of that cell */
+    uint32_t position;                /**< the position of the points of that cell */
+    uint32_t blocks;                  /**< the number of scanned blocks */
+};
+
+/** Returns the size of the memory that a search needs. */
+size_t bzd_probe_size(const struct bzd_ivf_cells *cells, const blitzdb_field *field, size_t wanted);
+/** Starts a search for `wanted` neighbours, in zeroed memory of that size. Returns NULL if the vector is
+ * irregular (rotation.h). */
+struct bzd_probe *bzd_probe_begin(void *memory, const struct bzd_ivf_cells *cells, const blitzdb_field *field,
+                                  const void *vector, size_t wanted);
+
+/** Scans the next round. Returns false if the search has ended. */
+bool bzd_probe_scan(struct bzd_probe *probe);
+/** Takes the next candidate of the round. Returns false if there is none. */
+bool bzd_probe_take(struct bzd_probe *probe, struct bzd_candidate *candidate_out);
+/** Reports the exact distance of a candidate that matches. */
+void bzd_probe_report(struct bzd_probe *probe, struct bzd_candidate candidate, double distance);
+
+#endif
