@@ -168,11 +168,15 @@ Test(json_index, finds_vectors) {
     cr_assert_str_eq(rows_of(db, query), "b:0.25:[1.5,0] a:4:[1,2]");
     cr_assert_str_eq(keys_having("v"), "a b");
 
-    fields[5].flags = BLITZDB_FIELD_FLOAT64;
+    fields[5].flags = BLITZDB_FIELD_FLOAT64 | BLITZDB_FIELD_APPROXIMATE;
     fields[5].size = sizeof doubles;
     OK(blitzdb_index_create(db, &declared, NULL));
     query.near = (blitzdb_bytes){doubles, sizeof doubles};
     cr_assert_str_eq(rows_of(db, query), "b:0.25:[1.5,0] a:4:[1,2]");
+    OK(try_set("a", "$.n", "1"));
+    OK(try_set("b", "$.v[1]", "null"));
+    OK(try_set("e", "$.v[1]", "1"));
+    cr_assert_str_eq(rows_of(db, query), "e:1:[1,1] a:4:[1,2]");
 }
 
 /** The nearest of several vectors or points counts, and the matches may be the numbers of one vector. */
