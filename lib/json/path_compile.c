@@ -336,7 +336,8 @@ static bool compile_steps(struct compiler *compiler, uint32_t *count) {
     while (peek_token(compiler) == '.' || peek(compiler) == '[') {
         if (++*count > BZD_JSON_PATH_STEPS_MAX)
             return fail(compiler, "the path has more than 256 steps");
-        if (skip(compiler, '.') && skip(compiler, '.') && add(compiler, BZD_JSON_TERM_DESCENT) == NULL)
+        const bool has_dot = skip(compiler, '.');
+        if (has_dot && skip(compiler, '.') && add(compiler, BZD_JSON_TERM_DESCENT) == NULL)
             return false;
         if (!(skip(compiler, '[') ? compile_bracket(compiler) : compile_name(compiler)))
             return false;

@@ -17,9 +17,9 @@ static void write_kind(struct bzs_reply *reply, const blitzdb_json_value *value)
 
 /** In RESP3, Redis puts the reply into an array of its own, unless it is an error. */
 static void run_type(struct bzs_call *call) {
-    static const struct bzs_json_command command = {BLITZDB_JSON_LENGTHS, .write = write_kind,
-                                                    .no_key = BZS_JSON_NULL,
-                                                    .legacy = {BZS_JSON_NULL, BZS_JSON_NULL}};
+    static const struct bzs_json_command command = {
+        BLITZDB_JSON_LENGTHS, .write = write_kind, .no_key = BZS_JSON_NULL,
+        .legacy = {.no_key = BZS_JSON_NULL, .no_match = BZS_JSON_NULL}};
     struct bzs_reply inner = {.protocol = call->reply->protocol};
     struct bzs_call inside = *call;
 
@@ -110,16 +110,16 @@ static void write_nested(struct bzs_reply *reply, const blitzdb_json_value *valu
 }
 
 static void run_resp(struct bzs_call *call) {
-    static const struct bzs_json_command command = {BLITZDB_JSON_WALK, .write = write_nested,
-                                                    .no_key = BZS_JSON_NULL,
-                                                    .legacy = {BZS_JSON_NULL, BZS_JSON_NO_PATH}};
+    static const struct bzs_json_command command = {
+        BLITZDB_JSON_WALK, .write = write_nested, .no_key = BZS_JSON_NULL,
+        .legacy = {.no_key = BZS_JSON_NULL, .no_match = BZS_JSON_NO_PATH}};
     run_on_path(call, 1, &command);
 }
 
 static void run_debug_memory(struct bzs_call *call) {
-    static const struct bzs_json_command command = {BLITZDB_JSON_MEMORY, .write = bzs_json_write_result,
-                                                    .no_key = BZS_JSON_EMPTY_ARRAY,
-                                                    .legacy = {BZS_JSON_ZERO, BZS_JSON_NO_PATH}};
+    static const struct bzs_json_command command = {
+        BLITZDB_JSON_MEMORY, .write = bzs_json_write_result, .no_key = BZS_JSON_EMPTY_ARRAY,
+        .legacy = {.no_key = BZS_JSON_ZERO, .no_match = BZS_JSON_NO_PATH}};
     run_on_path(call, 2, &command);
 }
 
