@@ -2,12 +2,13 @@
 """Tests the JSON commands: json_commands.py --server PROGRAM [--scripts 0|1] [--group 0|1]"""
 
 import argparse
+import itertools
 import json
 import shlex
 import threading
 
 import redis
-from group_process import Group, until
+from group_process import Group, ask_all, until
 from server_process import ServerProcess, stopped_at_end
 from wire import Client, Failure, encode, expect
 
@@ -231,16 +232,23 @@ def large_documents(server, client):
 
 
 def many_keys_at_one_moment(server, client):
+    """With this many keys, JSON.MGET runs in the job pool while a worker runs the writes."""
+    is_done = threading.Event()
+
     def write():
-        writer = Client(server)
-        for number in range(1, 501):
-            writer.ask("JSON.MSET", "a", "$", number, "b", "$", number)
+        writer, numbers = Client(server), itertools.count()
+        while not is_done.is_set():
+            ask_all(writer, [("JSON.MSET", "a", "$", number, "b", "$", number) for number in itertools.islice(numbers, 50)])
 
     thread = threading.Thread(target=write)
     thread.start()
-    while thread.is_alive():
-        first, *_, last = client.ask("JSON.MGET", "a", *["none"] * 50, "b", ".")
-        expect(first == last, "JSON.MGET saw half of a JSON.MSET")
+    try:
+        for _ in range(30):
+            first, *_, last = client.ask("JSON.MGET", "a", *["none"] * 3000, "b", ".")
+            expect(first == last, "JSON.MGET saw half of a JSON.MSET")
+    finally:
+        is_done.set()
+        thread.join()
 
 
 def redis_py(server, _):
