@@ -1,7 +1,6 @@
 /* The calls of json.h that read a document. */
 #include "collections/reading.h"
 #include "json/arguments.h"
-#include "json/format.h"
 #include "json/path_match.h"
 #include "json/text.h"
 

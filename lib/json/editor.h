@@ -10,7 +10,7 @@
 #define BZD_JSON_EDITOR_H
 
 #include "collections/editing.h"
-#include "json/format.h"
+#include "json/node.h"
 
 struct bzd_json_editor {
     struct bzd_editing *editing;

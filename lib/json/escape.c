@@ -30,10 +30,10 @@ static uint32_t read_unit(const uint8_t *at, const uint8_t *end) {
 
 /** Decodes the escape sequence at a backslash. Returns its size, or 0 if it is invalid. */
 static size_t read_escape(const uint8_t *at, const uint8_t *end, uint32_t *code_out) {
-    static const char letters[] = "\"\\/bfnrt", meanings[] = "\"\\/\b\f\n\r\t";
+    static const uint8_t letters[] = "\"\\/bfnrt", meanings[] = "\"\\/\b\f\n\r\t";
     for (size_t i = 0; end - at >= 2 && i < sizeof letters - 1; i++) {
         if (at[1] == letters[i]) {
-            *code_out = (uint32_t)meanings[i];
+            *code_out = meanings[i];
             return 2;
         }
     }

@@ -45,26 +45,6 @@ uint32_t bzd_json_hash(struct bzd_slice name) {
     return (uint32_t)bzd_siphash(&key, 0, name);
 }
 
-bool bzd_json_find_name(const struct bzd_tree *tree, uint64_t run, struct bzd_slice name,
-                        uint64_t *index_rank_out, struct bzd_json_row *row_out) {
-    const uint32_t hash = bzd_json_hash(name);
-    struct bzd_json_row index;
-    for (uint64_t rank = bzd_json_rank(tree, run + 1, hash);
-         bzd_json_row_at(tree, rank, run + 1, &index) && index.number == hash; rank++) {
-        struct bzd_cursor cursor = bzd_cursor_over(index.body);
-        const uint64_t number = bzd_cursor_varint(&cursor);
-        struct bzd_json_node found;
-        if (number < BZD_JSON_FIRST_MEMBER ||
-            !bzd_json_row_at(tree, bzd_json_rank(tree, run, number), run, row_out))
-            continue;
-        bzd_json_of_packed(row_out->body, &found);
-        *index_rank_out = rank;
-        if (bzd_slice_equal(bzd_slice_of(found.data, found.size), name))
-            return true;
-    }
-    return false;
-}
-
 static uint8_t *put_tagged(uint8_t *to, unsigned tag, uint64_t number, unsigned size) {
     *to++ = (uint8_t)tag;
     for (unsigned i = 0; i < size; i++)

@@ -33,7 +33,9 @@
 #ifndef BZD_JSON_FORMAT_H
 #define BZD_JSON_FORMAT_H
 
-#include "json/node.h"
+#include <blitzdb/json.h>
+
+#include "pages/place.h"
 
 enum bzd_json_tag {
     BZD_JSON_TAG_ARRAY = 0x80,
@@ -62,6 +64,30 @@ enum {
     BZD_JSON_FIRST_MEMBER = 2, /**< the lowest number of a member */
 };
 
+/** Where a value is stored. It stays valid while other runs, or later rows of its own run, change. */
+struct bzd_json_address {
+    uint64_t run, number; /**< the key of its row */
+    uint32_t skip;        /**< the number of earlier rows with that key */
+    uint32_t offset;      /**< the position of the value in the body of the row */
+};
+
+/** A decoded value; see node.h. */
+struct bzd_json_node {
+    uint8_t kind;      /**< a ::blitzdb_json_kind up to OBJECT */
+    uint8_t depth;     /**< the number of containers around it */
+    uint8_t row_depth; /**< the depth of the outermost value of its row */
+    uint8_t head_size; /**< the bytes between the start of the value and `data` */
+    uint32_t size;     /**< the bytes at `data` */
+    const uint8_t *data;
+    union {
+        int64_t integer; /**< of an INTEGER, the bits of an UNSIGNED, or 0 or 1 for a BOOLEAN */
+        double real;     /**< of a DOUBLE */
+        uint64_t run; /**< of a STRING, ARRAY or OBJECT: the run with its content, or 0 if that is `data` */
+    };
+    const struct bzd_tree *tree; /**< NULL for a value outside a document */
+    struct bzd_json_address address;
+};
+
 /** A decoded row. */
 struct bzd_json_row {
     uint64_t run, number;
@@ -74,24 +100,6 @@ void bzd_json_row_decode(struct bzd_slice item, struct bzd_json_row *row_out);
 uint64_t bzd_json_rank(const struct bzd_tree *tree, uint64_t run, uint64_t number);
 /** Reads the row at a rank, and returns true if it exists and belongs to `run`. */
 bool bzd_json_row_at(const struct bzd_tree *tree, uint64_t rank, uint64_t run, struct bzd_json_row *row_out);
-/**
- * Finds the row of the name index that leads to a member of the object in `run`, and the member's own row.
- * Returns false if there is no such member.
- */
-bool bzd_json_find_name(const struct bzd_tree *tree, uint64_t run, struct bzd_slice name,
-                        uint64_t *index_rank_out, struct bzd_json_row *row_out);
-/**
- * Reads the value of a row, and its name if it is a member. The caller has set the tree, the depth and
- * `address.skip` of `node`. Returns false if the row is damaged.
- */
-bool bzd_json_row_value(const struct bzd_json_row *row, struct bzd_slice *name_out,
-                        struct bzd_json_node *node);
-
-/**
- * Skips the children of a container without a run that end at or before an offset of its content. Returns the
- * offset of the next child.
- */
-size_t bzd_json_skip_to(struct bzd_json_children *children, size_t offset);
 
 /** Returns the packed bytes of a value. */
 static inline struct bzd_slice bzd_json_bytes(const struct bzd_json_node *node) {

@@ -1,7 +1,5 @@
 #include "json/node.h"
 
-#include "json/format.h"
-
 /** Finds the sizes of a value whose tag is at least ::BZD_JSON_TAG_NULL, as measure() does. */
 static size_t measure_long(const uint8_t *at, size_t left, size_t *head_out) {
     /* The size of each value, or of its head if a size follows the tag. It is 0 for an unknown tag. */
@@ -180,6 +178,26 @@ static bool enter_row(const struct bzd_json_node *parent, const struct bzd_json_
     out->depth++;
     out->address.skip = is_member ? 0 : index;
     return bzd_json_row_value(row, name_out, out) && is_member == (name_out->data != NULL);
+}
+
+bool bzd_json_find_name(const struct bzd_tree *tree, uint64_t run, struct bzd_slice name,
+                        uint64_t *index_rank_out, struct bzd_json_row *row_out) {
+    const uint32_t hash = bzd_json_hash(name);
+    struct bzd_json_row index;
+    for (uint64_t rank = bzd_json_rank(tree, run + 1, hash);
+         bzd_json_row_at(tree, rank, run + 1, &index) && index.number == hash; rank++) {
+        struct bzd_cursor cursor = bzd_cursor_over(index.body);
+        const uint64_t number = bzd_cursor_varint(&cursor);
+        struct bzd_json_node found;
+        if (number < BZD_JSON_FIRST_MEMBER ||
+            !bzd_json_row_at(tree, bzd_json_rank(tree, run, number), run, row_out))
+            continue;
+        bzd_json_of_packed(row_out->body, &found);
+        *index_rank_out = rank;
+        if (bzd_slice_equal(bzd_slice_of(found.data, found.size), name))
+            return true;
+    }
+    return false;
 }
 
 bool bzd_json_member(const struct bzd_json_node *object, struct bzd_slice name, struct bzd_json_node *out) {

@@ -9,32 +9,7 @@
 #ifndef BZD_JSON_NODE_H
 #define BZD_JSON_NODE_H
 
-#include <blitzdb/json.h>
-
-#include "pages/place.h"
-
-/** Where a value is stored. It stays valid while other runs, or later rows of its own run, change. */
-struct bzd_json_address {
-    uint64_t run, number; /**< the key of its row */
-    uint32_t skip;        /**< the number of earlier rows with that key */
-    uint32_t offset;      /**< the position of the value in the body of the row */
-};
-
-struct bzd_json_node {
-    uint8_t kind;      /**< a ::blitzdb_json_kind up to OBJECT */
-    uint8_t depth;     /**< the number of containers around it */
-    uint8_t row_depth; /**< the depth of the outermost value of its row */
-    uint8_t head_size; /**< the bytes between the start of the value and `data` */
-    uint32_t size;     /**< the bytes at `data` */
-    const uint8_t *data;
-    union {
-        int64_t integer; /**< of an INTEGER, the bits of an UNSIGNED, or 0 or 1 for a BOOLEAN */
-        double real;     /**< of a DOUBLE */
-        uint64_t run; /**< of a STRING, ARRAY or OBJECT: the run with its content, or 0 if that is `data` */
-    };
-    const struct bzd_tree *tree; /**< NULL for a value outside a document */
-    struct bzd_json_address address;
-};
+#include "json/format.h"
 
 /** A cursor over the children of an array or an object. */
 struct bzd_json_children {
@@ -110,5 +85,26 @@ blitzdb_status bzd_json_walk(const struct bzd_json_node *node, bzd_json_visit_fn
 
 /** Returns true if two values are equal. The order of members does not count, and 1 differs from 1.0. */
 bool bzd_json_equal(const struct bzd_json_node *a, const struct bzd_json_node *b);
+
+/* The remaining functions are for code that edits rows. */
+
+/**
+ * Finds the row of the name index that leads to a member of the object in `run`, and the member's own row.
+ * Returns false if there is no such member.
+ */
+bool bzd_json_find_name(const struct bzd_tree *tree, uint64_t run, struct bzd_slice name,
+                        uint64_t *index_rank_out, struct bzd_json_row *row_out);
+/**
+ * Reads the value of a row, and its name if it is a member. The caller has set the tree, the depth and
+ * `address.skip` of `node`. Returns false if the row is damaged.
+ */
+bool bzd_json_row_value(const struct bzd_json_row *row, struct bzd_slice *name_out,
+                        struct bzd_json_node *node);
+
+/**
+ * Skips the children of a container without a run that end at or before an offset of its content. Returns the
+ * offset of the next child.
+ */
+size_t bzd_json_skip_to(struct bzd_json_children *children, size_t offset);
 
 #endif

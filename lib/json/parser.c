@@ -5,7 +5,6 @@
  */
 #include "base/struct_size.h"
 #include "json/escape.h"
-#include "json/format.h"
 #include "json/numeral.h"
 #include "json/repeats.h"
 #include "json/text.h"

@@ -1,6 +1,5 @@
 /* Writes values as JSON text, with the escapes and the layout that Redis uses. */
 #include "json/escape.h"
-#include "json/format.h"
 #include "json/numeral.h"
 #include "json/text.h"
 

@@ -1,7 +1,6 @@
 #include "json/repeats.h"
 
 #include "base/alloc.h"
-#include "json/format.h"
 
 struct member {
     struct bzd_slice name;

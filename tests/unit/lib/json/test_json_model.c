@@ -8,7 +8,7 @@
 #include "collections/reading.h"
 #include "db_fixture.h"
 #include "rng.h"
-#include "json/format.h"
+#include "json/node.h"
 
 TestSuite(json_model, .init = fixture_open, .fini = fixture_close, .timeout = 300);
 
