@@ -1,6 +1,5 @@
 #include "expression/operand.h"
 
-#include <locale.h>
 #include <math.h>
 #include <stdio.h>
 
@@ -28,6 +27,17 @@ bool bzd_operand_to_number(blitzdb_datum *value) {
     return bzd_operand_is_number(value);
 }
 
+/** Prints 12 digits with a decimal point, even if the locale has another sign or one of several bytes. */
+static size_t format_real(double real, char text[BZD_DOUBLE_TEXT_MAX]) {
+    const size_t size = (size_t)snprintf(text, BZD_DOUBLE_TEXT_MAX, "%.12g", isnan(real) ? fabs(real) : real);
+    const size_t point = strspn(text, "-0123456789"), fraction = point + strcspn(text + point, "0123456789");
+    if (fraction == size || text[point] == 'e')
+        return size;
+    text[point] = '.';
+    memmove(text + point + 1, text + fraction, size - fraction);
+    return point + 1 + size - fraction;
+}
+
 void bzd_operand_add_text(blitzdb_datum *value, struct bzd_scratch *scratch) {
     if (!bzd_operand_is_number(value) || value->bytes.size > 0)
         return;
@@ -36,18 +46,14 @@ void bzd_operand_add_text(blitzdb_datum *value, struct bzd_scratch *scratch) {
         return;
     const double real = value->real;
     size_t size;
-    if (value->kind == BLITZDB_DATUM_INTEGER) {
+    if (value->kind == BLITZDB_DATUM_INTEGER)
         size = bzd_format_integer(value->integer, text);
-    } else if (value->kind == BLITZDB_DATUM_UNSIGNED) {
+    else if (value->kind == BLITZDB_DATUM_UNSIGNED)
         size = (size_t)snprintf(text, BZD_DOUBLE_TEXT_MAX, "%llu", (unsigned long long)value->integer);
-    } else if (fabs(real) < 0x1p63 && real == (double)(int64_t)real) {
+    else if (fabs(real) < 0x1p63 && real == (double)(int64_t)real)
         size = bzd_format_integer((int64_t)real, text);
-    } else {
-        /* The C locale is a constant, so nothing is allocated. */
-        const locale_t before = uselocale(newlocale(LC_ALL_MASK, "C", (locale_t)0));
-        size = (size_t)snprintf(text, BZD_DOUBLE_TEXT_MAX, "%.12g", isnan(real) ? fabs(real) : real);
-        uselocale(before);
-    }
+    else
+        size = format_real(real, text);
     value->bytes = (blitzdb_bytes){text, size};
 }
 

@@ -43,12 +43,22 @@ static struct tm split_time(int64_t time) {
                        .tm_zone = "GMT"};
 }
 
+/** The C locale is a constant, so nothing is allocated. */
+static locale_t c_locale(void) {
+    return newlocale(LC_ALL_MASK, "C", (locale_t)0);
+}
+
+#ifndef __GLIBC__
+#define strptime_l(text, format, parts, locale)                                                              \
+    strptime(text, format, parts) /* Only glibc has this function. */
+#endif
+
 static blitzdb_datum parse_time(blitzdb_bytes given, const char *format) {
     char text[TEXT_MAX] = "";
     struct tm parts = {.tm_mday = 1, .tm_year = 70};
     if (given.size > 0 && given.size < sizeof text)
         memcpy(text, given.data, given.size);
-    if (text[0] == '\0' || strptime(text, format, &parts) == NULL || parts.tm_year < -1900 ||
+    if (text[0] == '\0' || strptime_l(text, format, &parts, c_locale()) == NULL || parts.tm_year < -1900 ||
         parts.tm_mon < 0)
         return blitzdb_datum_none();
     const int64_t day = days_before((int64_t)parts.tm_year + 1900, parts.tm_mon) + parts.tm_mday - 1;
@@ -72,7 +82,7 @@ static blitzdb_datum format_time(int64_t time, const char *format, struct bzd_sc
     }
     replaced[size] = '\0';
     const struct tm parts = split_time(time);
-    size = *format == '\0' ? strftime(text, sizeof text, replaced, &parts) : 0;
+    size = *format == '\0' ? strftime_l(text, sizeof text, replaced, &parts, c_locale()) : 0;
     char *copy = size > 0 ? bzd_scratch_alloc(scratch, size) : NULL;
     return copy != NULL ? blitzdb_datum_bytes(memcpy(copy, text, size), size) : blitzdb_datum_none();
 }
@@ -98,10 +108,6 @@ blitzdb_datum bzd_time_functions_call(enum bzd_opcode operation, const blitzdb_d
         return blitzdb_datum_real((double)part_of_time(operation, (int64_t)time));
     char format[FORMAT_MAX + 1] = "";
     memcpy(format, given.data, given.size);
-    /* The C locale is a constant, so nothing is allocated. */
-    const locale_t before = uselocale(newlocale(LC_ALL_MASK, "C", (locale_t)0));
-    const blitzdb_datum result = operation == BZD_OP_PARSETIME ? parse_time(arguments->bytes, format)
-                                                               : format_time((int64_t)time, format, scratch);
-    uselocale(before);
-    return result;
+    return operation == BZD_OP_PARSETIME ? parse_time(arguments->bytes, format)
+                                         : format_time((int64_t)time, format, scratch);
 }

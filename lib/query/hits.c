@@ -43,7 +43,7 @@ static void merge(struct bzd_hits *hits, size_t first, size_t second, bool takes
 }
 
 void bzd_hits_unite(struct bzd_hits *hits, const struct bzd_union *of, size_t begin, size_t end,
-                    struct bzd_candidates among) {
+                    struct bzd_hit_scope among) {
     if (end - begin == 1)
         of->push(hits, of->operands, begin, among);
     if (end - begin <= 1 || hits->execution->status != BLITZDB_OK)
@@ -66,7 +66,7 @@ void bzd_hits_narrow(struct bzd_hits *hits, size_t first, size_t second) {
     hits->top = to;
 }
 
-void bzd_hits_negate(struct bzd_hits *hits, size_t first, struct bzd_candidates among) {
+void bzd_hits_negate(struct bzd_hits *hits, size_t first, struct bzd_hit_scope among) {
     const size_t end = hits->top;
     size_t at = first, to = end;
     hits->top = bzd_hits_reserve(hits, among.count) ? end : first;
@@ -92,7 +92,7 @@ static size_t count_before(const struct bzd_hit *list, size_t count, uint32_t do
 }
 
 void bzd_hits_push_from(struct bzd_hits *hits, const struct bzd_hit *list, size_t count,
-                        struct bzd_candidates among) {
+                        struct bzd_hit_scope among) {
     size_t at = count_before(list, count, among.from);
     const size_t end = count_before(list, count, among.to);
     if (at == end || !bzd_hits_reserve(hits, among.count > 0 ? among.count : end - at))
@@ -106,7 +106,7 @@ void bzd_hits_push_from(struct bzd_hits *hits, const struct bzd_hit *list, size_
     }
 }
 
-void bzd_hits_push_all(struct bzd_hits *hits, struct bzd_candidates among) {
+void bzd_hits_push_all(struct bzd_hits *hits, struct bzd_hit_scope among) {
     const struct bzd_documents *documents = &hits->execution->view.text.documents;
     if (!bzd_execution_spend(hits->execution, among.to - among.from) ||
         !bzd_hits_reserve(hits, among.to - among.from))
@@ -129,7 +129,7 @@ static __attribute__((cold)) bool has_expired_field(const struct bzd_view *view,
 /** Adds the postings of a run to the list at `first`, with their weighted frequencies as scores. It drops the
  * candidates that it has passed. Returns false if none is left. */
 static bool push_run(struct bzd_hits *hits, size_t first, struct bzd_posting_run run, uint64_t fields,
-                     struct bzd_candidates *among) {
+                     struct bzd_hit_scope *among) {
     enum { STRIDE = 8 };
     const struct bzd_view *view = &hits->execution->view;
     const double *weights = view->declared->weights;
@@ -164,7 +164,7 @@ static bool push_run(struct bzd_hits *hits, size_t first, struct bzd_posting_run
     return run.at == run.end;
 }
 
-static void push_form(struct bzd_hits *hits, const void *forms, size_t index, struct bzd_candidates among) {
+static void push_form(struct bzd_hits *hits, const void *forms, size_t index, struct bzd_hit_scope among) {
     const struct bzd_form *form = (const struct bzd_form *)forms + index;
     const size_t first = hits->top;
     struct bzd_posting_run run;
@@ -182,7 +182,7 @@ static void push_form(struct bzd_hits *hits, const void *forms, size_t index, st
     }
 }
 
-void bzd_hits_push_term(struct bzd_hits *hits, const struct bzd_term *term, struct bzd_candidates among) {
+void bzd_hits_push_term(struct bzd_hits *hits, const struct bzd_term *term, struct bzd_hit_scope among) {
     static const float k1 = 1.2F, b = 0.75F; /* the usual parameters of BM25 */
     const struct bzd_documents *documents = &hits->execution->view.text.documents;
     const uint32_t scorer = hits->execution->query.scorer;

@@ -23,15 +23,15 @@ struct bzd_hits {
 
 /** The documents that an operation considers: a range of numbers, or a list on the stack that is not empty.
  */
-struct bzd_candidates {
+struct bzd_hit_scope {
     uint32_t from, to;
     size_t first, count; /**< the list; `count` is 0 for a range */
 };
 
 /** Returns the list from the position `first` to the top as candidates. */
-static inline struct bzd_candidates bzd_hits_from(const struct bzd_hits *hits, size_t first) {
-    return (struct bzd_candidates){hits->all[first].document, hits->all[hits->top - 1].document + 1, first,
-                                   hits->top - first};
+static inline struct bzd_hit_scope bzd_hits_from(const struct bzd_hits *hits, size_t first) {
+    return (struct bzd_hit_scope){hits->all[first].document, hits->all[hits->top - 1].document + 1, first,
+                                  hits->top - first};
 }
 
 /** Makes room for `count` more hits. Returns false if the query has failed. */
@@ -39,7 +39,7 @@ bool bzd_hits_reserve(struct bzd_hits *hits, size_t count);
 
 /** Pushes the list of one operand of a union. */
 typedef void (*bzd_operand_fn)(struct bzd_hits *hits, const void *operands, size_t index,
-                               struct bzd_candidates among);
+                               struct bzd_hit_scope among);
 
 /** The operands of a union. */
 struct bzd_union {
@@ -50,18 +50,18 @@ struct bzd_union {
 
 /** Pushes the union of the operands from `begin` up to `end`. */
 void bzd_hits_unite(struct bzd_hits *hits, const struct bzd_union *of, size_t begin, size_t end,
-                    struct bzd_candidates among);
+                    struct bzd_hit_scope among);
 /** Replaces the two lists at `first` and `second` with the second one, whose documents the first one has too.
  * Their scores are added. */
 void bzd_hits_narrow(struct bzd_hits *hits, size_t first, size_t second);
 /** Replaces the list at `first` with the candidates that it lacks. They must be a list too. */
-void bzd_hits_negate(struct bzd_hits *hits, size_t first, struct bzd_candidates among);
+void bzd_hits_negate(struct bzd_hits *hits, size_t first, struct bzd_hit_scope among);
 /** Pushes those hits of a list outside the stack that are among the candidates. */
 void bzd_hits_push_from(struct bzd_hits *hits, const struct bzd_hit *list, size_t count,
-                        struct bzd_candidates among);
+                        struct bzd_hit_scope among);
 /** Pushes every document of a range, with the score 0. */
-void bzd_hits_push_all(struct bzd_hits *hits, struct bzd_candidates among);
+void bzd_hits_push_all(struct bzd_hits *hits, struct bzd_hit_scope among);
 /** Pushes the candidates that have a term, with the term's score. */
-void bzd_hits_push_term(struct bzd_hits *hits, const struct bzd_term *term, struct bzd_candidates among);
+void bzd_hits_push_term(struct bzd_hits *hits, const struct bzd_term *term, struct bzd_hit_scope among);
 
 #endif

@@ -21,10 +21,10 @@ struct text_search {
     float best; /* the highest score of all matches */
 };
 
-static void evaluate(struct bzd_hits *hits, const struct bzd_plan *plan, struct bzd_candidates among);
+static void evaluate(struct bzd_hits *hits, const struct bzd_plan *plan, struct bzd_hit_scope among);
 
-static struct bzd_candidates everything(const struct bzd_hits *hits) {
-    return (struct bzd_candidates){.to = hits->execution->view.text.documents.end};
+static struct bzd_hit_scope everything(const struct bzd_hits *hits) {
+    return (struct bzd_hit_scope){.to = hits->execution->view.text.documents.end};
 }
 
 /** Puts the entries of up to 64 hits, from the position `at` on, into a batch. Returns their number. */
@@ -57,7 +57,7 @@ static __attribute__((noinline)) void keep_by_entries(struct bzd_hits *hits, siz
     }
 }
 
-static void push_terms(struct bzd_hits *hits, const struct bzd_plan *test, struct bzd_candidates among) {
+static void push_terms(struct bzd_hits *hits, const struct bzd_plan *test, struct bzd_hit_scope among) {
     const size_t first = hits->top;
     bzd_hits_push_term(hits, test->terms, among);
     for (const struct bzd_term *term = test->terms->next; term != NULL && hits->top > first;
@@ -72,7 +72,7 @@ static void push_terms(struct bzd_hits *hits, const struct bzd_plan *test, struc
 
 /* ---- Entries as documents ---- */
 
-static void push_copy(struct bzd_hits *hits, const void *first, size_t index, struct bzd_candidates among) {
+static void push_copy(struct bzd_hits *hits, const void *first, size_t index, struct bzd_hit_scope among) {
     (void)among;
     if (bzd_hits_reserve(hits, 1))
         hits->all[hits->top++] = hits->all[*(const size_t *)first + index];
@@ -101,7 +101,7 @@ static bool push_keys(void *hits, struct bzd_key_batch *batch, uint64_t keys) {
 
 /** Pushes the candidates that match a plan, from a list of all its matches that the first call computes. */
 static __attribute__((noinline)) void push_cached(struct bzd_hits *hits, struct bzd_plan *plan,
-                                                  struct bzd_candidates among) {
+                                                  struct bzd_hit_scope among) {
     if (plan->cache == NULL) {
         const size_t base = hits->top;
         if (plan->has_text)
@@ -134,7 +134,7 @@ static void require(struct bzd_hits *hits, size_t first, const struct bzd_plan *
     bzd_hits_narrow(hits, first, second);
 }
 
-static void push_and(struct bzd_hits *hits, const struct bzd_plan *all, struct bzd_candidates among) {
+static void push_and(struct bzd_hits *hits, const struct bzd_plan *all, struct bzd_hit_scope among) {
     static const float score_max = 1e20F; /* Nested weights must not overflow. */
     const struct bzd_plan *rarest = NULL, *end = all->parts + all->part_count;
     const size_t first = hits->top;
@@ -155,11 +155,11 @@ static void push_and(struct bzd_hits *hits, const struct bzd_plan *all, struct b
         hits->all[i].score = (hits->all[i].score < score_max ? hits->all[i].score : score_max) * all->weight;
 }
 
-static void push_part(struct bzd_hits *hits, const void *parts, size_t index, struct bzd_candidates among) {
+static void push_part(struct bzd_hits *hits, const void *parts, size_t index, struct bzd_hit_scope among) {
     evaluate(hits, (const struct bzd_plan *)parts + index, among);
 }
 
-static void push_or(struct bzd_hits *hits, const struct bzd_plan *any, struct bzd_candidates among) {
+static void push_or(struct bzd_hits *hits, const struct bzd_plan *any, struct bzd_hit_scope among) {
     const bool takes_best =
         hits->execution->query.scorer == BLITZDB_SCORER_DISMAX && any->filter->test == BLITZDB_TEST_OR;
     const struct bzd_union parts = {push_part, any->parts, takes_best};
@@ -170,7 +170,7 @@ static void push_or(struct bzd_hits *hits, const struct bzd_plan *any, struct bz
 }
 
 /** Pushes the candidates that match a plan, with their scores. */
-static void evaluate(struct bzd_hits *hits, const struct bzd_plan *plan, struct bzd_candidates among) {
+static void evaluate(struct bzd_hits *hits, const struct bzd_plan *plan, struct bzd_hit_scope among) {
     struct bzd_plan *state = (struct bzd_plan *)(uintptr_t)plan; /* Only its cache is changed. */
     const size_t first = hits->top;
     if (plan->cost == 0 || !bzd_execution_step(hits->execution, 1))
@@ -227,7 +227,7 @@ static bool push_next_range(struct bzd_hits *hits, const struct bzd_plan *root, 
     const uint64_t effort = hits->execution->query.effort;
     const uint64_t to = *from + end * (effort - 1 < RANGE_POSTINGS ? effort : RANGE_POSTINGS) /
                                     (root->cost < end ? root->cost : end);
-    const struct bzd_candidates range = {.from = *from, .to = (uint32_t)(to < end ? to : end)};
+    const struct bzd_hit_scope range = {.from = *from, .to = (uint32_t)(to < end ? to : end)};
     evaluate(hits, root, range);
     *from = range.to;
     size_t kept = view->has_expired ? first : hits->top;

@@ -10,10 +10,9 @@
  * A leaf is a sorted sequence of *runs*. A run has postings of one word whose upper half is the same, so each
  * takes four bytes, and a rare word costs little more than its letters:
  *
- *     | sizes and upper half, 4 bytes | the word, padded with zeros to cells of 4 bytes | the lower half of
- * each posting |
+ *     | sizes and upper half | the word, padded with zeros | the lower half of each posting |
  *
- * A word has no zero byte.
+ * All parts consist of *cells* of 4 bytes. A word has no zero byte.
  */
 #ifndef BZD_POSTING_LEAF_H
 #define BZD_POSTING_LEAF_H
