@@ -8,6 +8,7 @@ set(rare
     "check"
     "^api/db_(aliases|changes|consensus|replica|decimal|derive|format|index|keyspace|lcs|open|options|order|read_packed|stemmer|upkeep|value)"
     "^base/(elementary|error|logger|status)"
+    "^dump/json_read"
     "^expression/expression|^expression/.*_functions"
     "history"
     "^index/(alias|build|declaration|filter|indexes|unique)"

@@ -4,7 +4,7 @@
  *
  * Format 7 logs only the bytes that a write changes. Version 0.1.1 and earlier refuse it. A database that is
  * limited to format 4 gives the same results, but logs a whole value for each of these writes. Format 4
- * cannot name the keyspaces from 16 on, so a write to one of them fails with ::BLITZDB_FORMAT_LIMIT.
+ * has no JSON documents and no keyspaces from 16 on, so such writes fail with ::BLITZDB_FORMAT_LIMIT.
  *
  * Unless a function says otherwise, any thread may call it, and each call is atomic.
  */

@@ -59,8 +59,8 @@ BLITZDB_API uint32_t blitzdb_rdb_type(uint32_t encoding, uint32_t version);
 /**
  * @brief Decodes a value element by element, and reports how many bytes it took.
  *
- * A string is one element. A stream is one element too, which holds its serialized bytes; only its structure
- * is checked. Duplicate names are not detected.
+ * A string is one element, and so is the unchecked text of a JSON document. A stream is one element with its
+ * serialized bytes; only its structure is checked. Duplicate names are not detected.
  *
  * @param[in] env supplies memory for compressed strings; NULL selects the default.
  * @param[in] value the value; other bytes may follow it.
@@ -69,7 +69,7 @@ BLITZDB_API uint32_t blitzdb_rdb_type(uint32_t encoding, uint32_t version);
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_CORRUPT the value is malformed.
  * @retval BLITZDB_BUFFER_TOO_SMALL the bytes end before the value does.
- * @retval BLITZDB_VERSION the encoding is not supported.
+ * @retval BLITZDB_VERSION the encoding is not supported, or the value belongs to a module other than JSON.
  * @retval BLITZDB_CANCELED `see` returned something other than 0.
  * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_INVALID an argument is invalid.
@@ -109,7 +109,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_rdb_load(blitzdb *db, const
  *
  * @param[in] env supplies the memory; NULL selects the default, which is malloc().
  * @param[in] type the ::blitzdb_type.
- * @param[in] count,elements at least one; exactly one for a string. Duplicate names are not detected.
+ * @param[in] count,elements at least one; one for a string or JSON text. Duplicate names are not detected.
  * @param[in] flags 0 or ::BLITZDB_DUMP_FOR_VALKEY.
  * @param[out] payload_out,size_out the payload and its size.
  * @retval BLITZDB_OK success.

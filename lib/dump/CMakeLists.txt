@@ -5,6 +5,7 @@ target_sources(
             cursor.c
             packed.c
             stream_read.c
+            json_read.c
             unpack.c
             payload.c
             stream_write.c

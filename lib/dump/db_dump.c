@@ -32,6 +32,8 @@ static blitzdb_status dump_value(struct dump_job *job, blitzdb *value) {
     blitzdb_status status = blitzdb_type_of(value, NULL, 0, &job->outline.type);
     if (status == BLITZDB_OK && job->outline.type == BLITZDB_TYPE_STREAM)
         return bzd_rdb_stream_write(&job->payload, value, &job->options);
+    if (status == BLITZDB_OK && job->outline.type == BLITZDB_TYPE_JSON)
+        return bzd_rdb_payload_of_json(&job->payload, value);
     if (status == BLITZDB_OK)
         status = show_all(value, bzd_rdb_outline_add, &job->outline);
     if (status != BLITZDB_OK)

@@ -1,5 +1,6 @@
 /** The calls of rdb.h that need no database. */
 #include "dump/payload.h"
+#include "dump/unpack.h"
 #include "os/env_table.h"
 #include "write/core.h"
 

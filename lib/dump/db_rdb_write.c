@@ -66,7 +66,7 @@ static blitzdb_status check_key(const blitzdb_rdb_key *key) {
     if (key == NULL || key->reserved != 0 || key->expire_at_ms < 0)
         return BLITZDB_INVALID;
     const blitzdb *collection = key->collection;
-    if (collection != NULL && (key->type <= BLITZDB_TYPE_STRING || key->type > BLITZDB_TYPE_STREAM ||
+    if (collection != NULL && (key->type <= BLITZDB_TYPE_STRING || key->type > BLITZDB_TYPE_JSON ||
                                collection->scope == NULL || collection->scope->value == NULL))
         return BLITZDB_INVALID;
     return bzd_check_bytes(key->key, key->key_size);
@@ -83,9 +83,12 @@ blitzdb_status blitzdb_rdb_write(const blitzdb_rdb_key *key, uint32_t version, b
     char buffer[BZD_RDB_OUTPUT_SIZE];
     struct bzd_rdb_output to = {key, output, user, buffer, false};
     struct bzd_rdb_payload payload = {.output = &to};
-    status = key->type == BLITZDB_TYPE_STREAM && key->collection != NULL
-                 ? write_stream(&payload, key->collection, version)
-                 : write_elements(&payload, key, version);
+    if (key->collection == NULL || key->type < BLITZDB_TYPE_STREAM)
+        status = write_elements(&payload, key, version);
+    else if (key->type == BLITZDB_TYPE_STREAM)
+        status = write_stream(&payload, key->collection, version);
+    else
+        status = bzd_rdb_payload_of_json(&payload, key->collection);
     if (status == BLITZDB_OK)
         bzd_rdb_payload_flush(&payload);
     bzd_rdb_payload_discard(&payload);

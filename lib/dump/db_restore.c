@@ -1,4 +1,6 @@
 /** Restores a value. A collection is decoded into a value without a key, so no lock is held meanwhile. */
+#include <blitzdb/json.h>
+
 #include "base/struct_size.h"
 #include "collections/call.h"
 #include "dump/stream_read.h"
@@ -11,9 +13,14 @@ static blitzdb_status status_of(const struct bzd_rdb_cursor *from) {
                                                                                        : from->status;
 }
 
-/** Returns CORRUPT if the name of the element is in the collection already. */
+/** Returns CORRUPT if the name of the element is in the collection already, or a document is invalid. */
 static blitzdb_status add_new(blitzdb *collection, uint32_t type, const blitzdb_element *element) {
     blitzdb_outcome outcome;
+    if (type == BLITZDB_TYPE_JSON) {
+        blitzdb_status status =
+            blitzdb_json_set(collection, NULL, 0, NULL, element->data, element->size, NULL);
+        return status == BLITZDB_INVALID ? BLITZDB_CORRUPT : status;
+    }
     blitzdb_status status = blitzdb_collection_add(collection, NULL, 0, type, 1, element, 0, &outcome);
     if (status != BLITZDB_OK || outcome.added == 1)
         return status;

@@ -30,7 +30,7 @@ enum bzd_rdb_encoding {
     BZD_RDB_SORTED_TEXT = 3,
     BZD_RDB_HASH = 4,   /**< n times: field, value */
     BZD_RDB_SORTED = 5, /**< n times: member, a double */
-    BZD_RDB_MODULE = 7,
+    BZD_RDB_MODULE = 7, /**< see json_read.h */
     BZD_RDB_HASH_ZIPMAP = 9,
     BZD_RDB_LIST_ZIPLIST = 10,
     BZD_RDB_SET_INTSET = 11,
@@ -54,6 +54,12 @@ enum bzd_rdb_encoding {
     BZD_RDB_STREAM_5 = 27,
     BZD_RDB_ARRAY = 28,
 };
+
+/** The identifier of the type `ReJSON-RL` in version 0: six bits for each letter, and ten for the version. */
+#define BZD_RDB_JSON_TYPE UINT64_C(0x45E25238DF912C00)
+
+/** The length that comes before an item of a module's value. */
+enum bzd_rdb_module_item { BZD_RDB_MODULE_END = 0, BZD_RDB_MODULE_UNSIGNED = 2, BZD_RDB_MODULE_STRING = 5 };
 
 /** In a file, this byte and 8 bytes of Unix time in milliseconds come before a key that expires. */
 enum { BZD_RDB_EXPIRY_MS = 0xFC };

@@ -3,6 +3,8 @@
 #include <math.h>
 #include <string.h>
 
+#include <blitzdb/json.h>
+
 #include "write/core.h"
 
 enum { PAYLOAD_CAPACITY = 256 };
@@ -29,8 +31,9 @@ static blitzdb_status check_element(uint32_t type, const blitzdb_element *elemen
 blitzdb_status bzd_rdb_outline_add_all(struct bzd_rdb_outline *outline, size_t count,
                                        const blitzdb_element elements[]) {
     const uint32_t type = outline->type;
-    if (type < BLITZDB_TYPE_STRING || type > BLITZDB_TYPE_LIST || count == 0 ||
-        (type == BLITZDB_TYPE_STRING && count > 1) || elements == NULL)
+    const bool is_text = type == BLITZDB_TYPE_STRING || type == BLITZDB_TYPE_JSON;
+    if (elements == NULL ||
+        (is_text ? count != 1 : type < BLITZDB_TYPE_HASH || type > BLITZDB_TYPE_LIST || count == 0))
         return BLITZDB_INVALID;
     for (size_t i = 0; i < count; i++) {
         blitzdb_status status = check_element(type, &elements[i]);
@@ -153,7 +156,7 @@ void bzd_rdb_payload_begin(struct bzd_rdb_payload *payload, const struct bzd_rdb
     static const enum bzd_rdb_encoding plain[] = {
         [BLITZDB_TYPE_STRING] = BZD_RDB_STRING, [BLITZDB_TYPE_HASH] = BZD_RDB_HASH,
         [BLITZDB_TYPE_SET] = BZD_RDB_SET,       [BLITZDB_TYPE_SORTED_SET] = BZD_RDB_SORTED,
-        [BLITZDB_TYPE_LIST] = BZD_RDB_LIST,
+        [BLITZDB_TYPE_LIST] = BZD_RDB_LIST,     [BLITZDB_TYPE_JSON] = BZD_RDB_MODULE,
     };
     enum bzd_rdb_encoding encoding = outline->earliest_ms == 0 ? plain[outline->type]
                                      : outline->is_for_valkey  ? BZD_RDB_HASH_VALKEY
@@ -165,8 +168,12 @@ void bzd_rdb_payload_begin(struct bzd_rdb_payload *payload, const struct bzd_rdb
     payload->outline = *outline;
     if (encoding == BZD_RDB_HASH_EXPIRING)
         bzd_rdb_put_number(payload, (uint64_t)outline->earliest_ms, 8);
-    if (encoding != BZD_RDB_STRING)
+    if (encoding == BZD_RDB_MODULE) {
+        bzd_rdb_put_length(payload, BZD_RDB_JSON_TYPE + 3);
+        bzd_rdb_put_length(payload, BZD_RDB_MODULE_STRING);
+    } else if (encoding != BZD_RDB_STRING) {
         bzd_rdb_put_length(payload, outline->count);
+    }
 }
 
 int bzd_rdb_payload_add(void *payload, const blitzdb_element *element) {
@@ -182,7 +189,19 @@ int bzd_rdb_payload_add(void *payload, const blitzdb_element *element) {
         bzd_rdb_put_number(self, expiry != 0 ? expiry : UINT64_MAX, 8);
     if (self->encoding == BZD_RDB_SORTED)
         bzd_rdb_put_number(self, score, 8);
+    if (self->encoding == BZD_RDB_MODULE)
+        bzd_rdb_put_length(self, BZD_RDB_MODULE_END);
     return self->data == NULL;
+}
+
+static int add_text(void *payload, const blitzdb_json_value *value) {
+    bzd_rdb_payload_begin(payload, &(struct bzd_rdb_outline){.type = BLITZDB_TYPE_JSON});
+    return bzd_rdb_payload_add(payload, &(blitzdb_element){.data = value->data, .size = value->size});
+}
+
+blitzdb_status bzd_rdb_payload_of_json(struct bzd_rdb_payload *payload, blitzdb *document) {
+    const blitzdb_json_request request = {sizeof request, .operation = BLITZDB_JSON_TEXTS};
+    return blitzdb_json_read(document, NULL, 0, &request, add_text, payload, NULL);
 }
 
 blitzdb_status bzd_rdb_payload_end(struct bzd_rdb_payload *payload, void **data_out, size_t *size_out) {

@@ -18,7 +18,7 @@
 #ifndef BZD_RDB_PAYLOAD_H
 #define BZD_RDB_PAYLOAD_H
 
-#include "dump/unpack.h"
+#include "dump/packed.h"
 
 /** The facts about a value that must be known before its first element is written. */
 struct bzd_rdb_outline {
@@ -67,6 +67,9 @@ void bzd_rdb_payload_begin_as(struct bzd_rdb_payload *payload, enum bzd_rdb_enco
 
 /** Writes the next element, or the string. It is a ::blitzdb_element_fn. */
 int bzd_rdb_payload_add(void *payload, const blitzdb_element *element);
+
+/** Begins the payload and writes the JSON document of a value's handle. */
+blitzdb_status bzd_rdb_payload_of_json(struct bzd_rdb_payload *payload, blitzdb *document);
 
 /** Writes the footer and hands the payload out. Returns NO_MEMORY if any write has failed. */
 blitzdb_status bzd_rdb_payload_end(struct bzd_rdb_payload *payload, void **data_out, size_t *size_out);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/real.h"
+#include "dump/json_read.h"
 #include "dump/stream_read.h"
 
 static const struct {
@@ -30,6 +31,7 @@ static const struct {
     [BZD_RDB_HASH_VALKEY] = {BLITZDB_TYPE_HASH, BZD_RDB_PLAIN, true},
     [BZD_RDB_HASH_EXPIRING] = {BLITZDB_TYPE_HASH, BZD_RDB_PLAIN, true},
     [BZD_RDB_HASH_EXPIRING_LISTPACK] = {BLITZDB_TYPE_HASH, BZD_RDB_LISTPACK, false},
+    [BZD_RDB_MODULE] = {BLITZDB_TYPE_JSON, BZD_RDB_PLAIN, false},
     [BZD_RDB_STREAM] = {BLITZDB_TYPE_STREAM, BZD_RDB_PLAIN, false},
     [BZD_RDB_STREAM_2] = {BLITZDB_TYPE_STREAM, BZD_RDB_PLAIN, false},
     [BZD_RDB_STREAM_3] = {BLITZDB_TYPE_STREAM, BZD_RDB_PLAIN, false},
@@ -153,8 +155,13 @@ static void take_rest_of_field(struct bzd_rdb_unpack *unpack, blitzdb_element *f
     }
 }
 
-static struct bzd_slice take_stream(struct bzd_rdb_unpack *unpack) {
+/** Reads the name of an element, or a value that is one element. */
+static struct bzd_slice take_name(struct bzd_rdb_unpack *unpack) {
     const char *begin = unpack->from.at;
+    if (unpack->type == BLITZDB_TYPE_JSON)
+        return bzd_rdb_json_read(&unpack->from, &unpack->name, &unpack->value);
+    if (unpack->type != BLITZDB_TYPE_STREAM)
+        return take_item(unpack, &unpack->name);
     bzd_rdb_stream_read(&unpack->from, unpack->encoding, NULL);
     return (struct bzd_slice){begin, (size_t)(unpack->from.at - begin)};
 }
@@ -163,8 +170,7 @@ bool bzd_rdb_unpack_next(struct bzd_rdb_unpack *unpack, blitzdb_element *element
     if (!bzd_rdb_is_good(&unpack->from) || !advance(unpack))
         return false;
     int64_t expire_at_ms = take_expiry_before(unpack);
-    struct bzd_slice name =
-        unpack->type == BLITZDB_TYPE_STREAM ? take_stream(unpack) : take_item(unpack, &unpack->name);
+    struct bzd_slice name = take_name(unpack);
     *element_out = (blitzdb_element){.data = name.data, .size = name.size, .expire_at_ms = expire_at_ms};
     if (unpack->type == BLITZDB_TYPE_HASH)
         take_rest_of_field(unpack, element_out);

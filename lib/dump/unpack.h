@@ -1,7 +1,7 @@
 /**
  * @file
  * @brief Returns the elements of an RDB value one by one, whatever its encoding. A string is one element, and
- * so are the bytes of a stream (stream_read.h).
+ * so are the bytes of a stream (stream_read.h) and the text of a JSON document (json_read.h).
  *
  * The elements are valid for the library: they have no NaN, no negative time, and nothing larger than
  * ::BLITZDB_SIZE_MAX. Duplicate names are not detected here.

@@ -138,7 +138,7 @@ static inline bool bzd_record_is_map(enum bzd_record_type type) {
  * collection.
  */
 static inline uint32_t bzd_record_format_of(const struct bzd_record *record) {
-    if (record->keyspace >= BZD_NARROW_KEYSPACES ||
+    if (record->keyspace >= BZD_NARROW_KEYSPACES || record->collection == BLITZDB_TYPE_JSON ||
         (bzd_record_is_copy(record->type) && record->number >= BZD_NARROW_KEYSPACES))
         return 7;
     return record->collection == BLITZDB_TYPE_STREAM ? 4 : bzd_record_format(record->type);

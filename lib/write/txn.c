@@ -223,6 +223,8 @@ blitzdb_status bzd_txn_expire_at(struct bzd_txn *txn, struct bzd_txn_key *txn_ke
 blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *record, bool is_all) {
     if (!txn->core->logging)
         return BLITZDB_OK;
+    if (record->collection == BLITZDB_TYPE_JSON && !bzd_txn_may_log_parts(txn))
+        return BLITZDB_FORMAT_LIMIT;
     size_t size = bzd_record_size(record);
     blitzdb_status status = bzd_buffer_reserve(&txn->records, size);
     return status == BLITZDB_OK && is_all ? bzd_txn_log_promise(txn->db, size, 1, &txn->promised) : status;

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include <blitzdb/json.h>
 #include <blitzdb/rdb.h>
 
 #include "backup/chunks.h"
@@ -171,14 +172,24 @@ static blitzdb_status put_stream(struct encoder *self, blitzdb *stream) {
     return blitzdb_rdb_write(&key, BLITZDB_RDB_REDIS_8_8, put_stream_bytes, &record, &outcome);
 }
 
+static int put_text(void *encoder, const blitzdb_json_value *value) {
+    return !put_bytes(encoder, value->data, value->size);
+}
+
+static blitzdb_status put_value(struct encoder *self, const blitzdb_read_view_entry *entry) {
+    const blitzdb_json_request text = {sizeof text, .operation = BLITZDB_JSON_TEXTS};
+    if (entry->type == BLITZDB_TYPE_JSON)
+        return blitzdb_json_read(entry->collection, NULL, 0, &text, put_text, self, NULL);
+    if (entry->type == BLITZDB_TYPE_STREAM)
+        return put_stream(self, entry->collection);
+    return blitzdb_collection_range(entry->collection, NULL, 0, entry->type, NULL, put_element, self, NULL);
+}
+
 static bool pass_over(struct encoder *self, const blitzdb_read_view_entry *entry, bool is_second_pass) {
     self->type = entry->type;
     self->is_second_pass = is_second_pass;
     self->value_size = 0;
-    blitzdb_status status = entry->type == BLITZDB_TYPE_STREAM
-                                ? put_stream(self, entry->collection)
-                                : blitzdb_collection_range(entry->collection, NULL, 0, entry->type, NULL,
-                                                           put_element, self, NULL);
+    blitzdb_status status = put_value(self, entry);
     return status == BLITZDB_OK || status == BLITZDB_NOT_FOUND ||
            bzs_backup_fail(self->backup, "a %s could not be read: %s", blitzdb_type_name(entry->type),
                            blitzdb_status_text(status));

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Validates UTF-8, and decodes JSON escape sequences into it.
+ * @brief Validates UTF-8.
  */
 #ifndef BLITZDB_SERVER_UTF8_H
 #define BLITZDB_SERVER_UTF8_H
@@ -18,12 +18,5 @@ size_t bzs_utf8_size(const void *text, size_t size);
  * Returns 3 if the text begins with a UTF-8 byte order mark, as Windows programs write it, and 0 otherwise.
  */
 size_t bzs_utf8_mark(const void *text, size_t size);
-
-/**
- * Decodes the escape sequence after a backslash in a JSON string (RFC 8259, section 7). Returns the size of
- * the sequence, or 0 if it is invalid. The character, at most four bytes, is written at `*to`, and `*to` is
- * advanced past it.
- */
-size_t bzs_utf8_unescape(const uint8_t *text, size_t size, uint8_t **to);
 
 #endif

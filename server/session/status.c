@@ -42,8 +42,9 @@ void bzs_reply_status(struct bzs_call *call, blitzdb_status status) {
                         blitzdb_status_text(status));
         break;
     case BLITZDB_FORMAT_LIMIT:
-        bzs_reply_error(call->reply, "ERR databases 16 and above accept writes only after every member of "
-                                     "the group has been seen running 0.1.2 or later");
+        bzs_reply_error(call->reply,
+                        "ERR JSON documents and databases 16 and above accept writes only after every "
+                        "member of the group has been seen running 0.1.2 or later");
         break;
     default:
         bzs_reply_error(call->reply, "ERR %s", blitzdb_status_text(status));

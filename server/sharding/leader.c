@@ -43,6 +43,8 @@ bool bzs_leader_refuse(struct bzs_leader *leader, const char *error) {
 }
 
 bool bzs_leader_check(struct bzs_leader *leader, blitzdb_status status) {
+    if (status == BLITZDB_FORMAT_LIMIT)
+        return bzs_leader_refuse(leader, BZS_JSON_NEEDS_UPGRADE);
     return status == BLITZDB_OK || bzs_leader_refuse(leader, blitzdb_status_text(status));
 }
 

@@ -17,6 +17,9 @@
  */
 enum { BZS_PAUSED_WAIT_TIMEOUTS = 2, BZS_NORMAL_WAIT_TIMEOUTS = 20 };
 
+/** The reason why a migration is refused. */
+#define BZS_JSON_NEEDS_UPGRADE "JSON documents can move only to a group whose members all run 0.1.2 or later"
+
 struct bzs_leader {
     struct bzs_cluster *cluster;
     uint64_t role_epoch;

@@ -132,7 +132,13 @@ static bool send_key(struct source *source, struct bzs_slice key) {
     struct bzs_cluster *cluster = source->leader->cluster;
     struct bzs_migrated_key record = {.key = key};
     void *payload = NULL;
+    uint32_t type = BLITZDB_TYPE_NONE;
     cluster->migrated_keys++;
+    /* Version 0.1.1 reports no abilities, and would take a document for damaged data. */
+    if (source->abilities == 0 &&
+        blitzdb_type_of(cluster->host.db, key.data, key.size, &type) == BLITZDB_OK &&
+        type == BLITZDB_TYPE_JSON)
+        return bzs_leader_refuse(source->leader, BZS_JSON_NEEDS_UPGRADE);
     if (needs_pieces(source, key))
         return send_pieces(source, key);
     bzs_large_keys_forget(&source->large_keys, key);

@@ -122,7 +122,7 @@ static bool store_piece(struct bzs_leader *leader, const struct bzs_migrated_key
     struct piece_import piece_import = {record, BLITZDB_OK};
     if (bzs_leader_write(leader, &record->key, try_piece, &piece_import))
         return true;
-    if (piece_import.status == BLITZDB_FORMAT_LIMIT) {
+    if (piece_import.status == BLITZDB_FORMAT_LIMIT && record->payload.data[1] == BLITZDB_TYPE_STRING) {
         leader->needs_whole_strings = true;
         return bzs_leader_fail(leader, "it cannot take a string in pieces until all its members run 0.1.2");
     }

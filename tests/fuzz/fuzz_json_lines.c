@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include <blitzdb/json.h>
+
 #include "json_source.h"
 #include "text_encoding.h"
 
@@ -41,14 +43,20 @@ static void check_base64(const uint8_t *data, size_t size) {
     bzx_byte_buffer_deinit(&again);
 }
 
+static int keep_string(void *string, const blitzdb_json_value *value) {
+    *(blitzdb_json_value *)string = *value;
+    return 0;
+}
+
 static void check_string(const uint8_t *data, size_t size) {
     struct bzx_byte_buffer text = {NULL, 0, 0};
-    size_t taken = 0, decoded = 0;
+    blitzdb_json_value string = {0};
     if (!bzx_is_utf8(data, size))
         return;
     require(bzx_json_string_encode(&text, data, size));
-    require(bzx_json_string_decode(text.data, text.size, &taken, &decoded));
-    require(taken == text.size && decoded == size && (size == 0 || memcmp(text.data + 1, data, size) == 0));
+    const blitzdb_json_parser parser = {sizeof parser, .scratch = (char *)text.data};
+    require(blitzdb_json_parse(parser.scratch, text.size, &parser, keep_string, &string, NULL) == BLITZDB_OK);
+    require(string.size == size && (size == 0 || memcmp(string.data, data, size) == 0));
     bzx_byte_buffer_deinit(&text);
 }
 
@@ -63,6 +71,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         require(entry.type != BLITZDB_TYPE_STRING ||
                 (value > line && value + entry.value_size < line + size));
         require(bzx_entry_measure(&entry).is_valid);
+        require(entry.type != BLITZDB_TYPE_JSON ||
+                blitzdb_json_parse(entry.value, entry.value_size, NULL, NULL, NULL, NULL) == BLITZDB_OK);
         require(entry.expire_at_ms >= 0 && entry.keyspace <= UINT16_MAX);
     }
     bzx_byte_buffer_deinit(&elements.bytes);

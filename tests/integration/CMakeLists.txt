@@ -120,8 +120,8 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             integration 300 text_files ${run} configuration/text_files.py ${server} --cli $<TARGET_FILE:blitzdb-cli>)
     endif()
     # These modules are loaded into the server before the C library. With the first a test decides when a sync ends, and
-    # how. With the second it simulates a suspend of the machine.
-    foreach(name IN ITEMS sync_gate suspend_clock)
+    # how. With the second it simulates a suspend of the machine. The third is a module for Redis instead.
+    foreach(name IN ITEMS sync_gate suspend_clock json_module)
         add_library(${name} MODULE support/${name}.c)
         target_compile_options(${name} PRIVATE -fno-sanitize=all)
         target_link_options(${name} PRIVATE -fno-sanitize=all)
@@ -202,6 +202,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         if(TARGET blitzdb-cli)
             blitzdb_add_script(integration 300 backup_groups ${run} tools/backup.py ${server} members cut_off clusters)
             blitzdb_add_script(integration 300 backup_other_servers ${run} tools/backup.py ${server} ${old_server} other_servers)
+            blitzdb_add_script(
+                integration 300 json_documents ${run} persistence/json_documents.py ${server}
+                --scripts $<BOOL:${BLITZDB_HAS_LUA}>)
             blitzdb_add_script(integration 300 backup_campaign ${run} tools/backup_campaign.py ${server} --backups 3)
         endif()
         blitzdb_add_script(integration 600 conversion ${run} replication/conversion.py ${server} ${old_server})
@@ -369,6 +372,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             if(BLITZDB_HAS_LUA AND BLITZDB_HAS_GROUP)
                 blitzdb_add_script(integration 600 rdb_sync ${run} tools/rdb_sync.py ${cli} ${builds})
             endif()
+            blitzdb_add_script(
+                integration 300 transfer_json ${run} tools/transfer_json.py ${cli} ${builds}
+                --module $<TARGET_FILE:json_module>)
             blitzdb_add_script(integration 300 backup ${run} tools/backup.py ${server})
             if(BLITZDB_HAS_TLS)
                 blitzdb_add_script(integration 300 backup_tls ${run} tools/backup.py ${server} tls)

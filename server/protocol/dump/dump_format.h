@@ -29,7 +29,8 @@
  *
  * Entry:
  *
- *     varint   keyspace, 0 to 65535, + 65536 * type: 0 string, 1 hash, 2 set, 3 sorted set, 4 list, 5 stream
+ *     varint   keyspace, 0 to 65535, + 65536 * type: 0 string, 1 hash, 2 set, 3 sorted set, 4 list,
+ *              5 stream, 6 JSON
  *     varint   expiry, Unix time in milliseconds, at most 2^63 - 1; 0: never
  *     varint   key size, at most 2^29
  *     varint   value size; of a string at most 2^29
@@ -43,8 +44,9 @@
  *     varint   hash only: the field's expiry
  *     8        sorted set only: the score, IEEE 754, no NaN
  *
- * The value of a stream is the payload of DUMP without its last 10 bytes, in an encoding up to 27. Type 15 is
- * a library of functions: keyspace 0, no expiry, an empty key, and its code as the value.
+ * The value of a stream is the payload of DUMP without its last 10 bytes, in an encoding up to 27. The value
+ * of a JSON document is its text, which version 0.1.1 takes for damage. Type 15 is a library of functions:
+ * keyspace 0, no expiry, an empty key, and its code as the value.
  *
  * A block holds entries of at most 1 MiB together; a larger entry is cut into blocks of its own. The end
  * block's payload is 8 bytes: the number of all entries. The stream ends with it.

@@ -97,11 +97,19 @@ void bzs_rdb_file_begin(struct bzs_rdb_file *file, struct bzs_slice bytes) {
         bzs_rdb_fail(&file->cursor, BZS_RDB_UNKNOWN);
 }
 
+/** Returns true if the library can read the value at the cursor. Of the modules' types it knows only JSON. */
+static bool is_supported(const struct bzs_rdb_file *file, unsigned encoding) {
+    struct bzs_rdb_cursor probe = file->cursor;
+    if (encoding == ENCODING_MODULE)
+        bzs_rdb_take_value(&probe, encoding, file->version, NULL, NULL);
+    return blitzdb_rdb_type(encoding, file->version) != BLITZDB_TYPE_NONE && probe.result != BZS_RDB_UNKNOWN;
+}
+
 static void take_key(struct bzs_rdb_file *file, unsigned encoding) {
     file->has_key = true;
     file->key = bzs_rdb_take_string(&file->cursor, &file->key_scratch);
     bzs_rdb_require(&file->cursor, file->key.size <= BLITZDB_SIZE_MAX);
-    if (blitzdb_rdb_type(encoding, file->version) == BLITZDB_TYPE_NONE) {
+    if (!is_supported(file, encoding)) {
         skip_record(file, encoding);
         return;
     }

@@ -97,6 +97,7 @@ bool bzs_rdb_writer_add_key(struct bzs_rdb_writer *writer, unsigned keyspace, co
         blitzdb_rdb_write(key, targets[writer->target].version, put_bytes, writer, &outcome);
     if (is_good(writer) && status != BLITZDB_NOT_FOUND)
         writer->status = status;
+    writer->documents += key->type == BLITZDB_TYPE_JSON;
     writer->keys_for_7_4 += outcome.version == BLITZDB_RDB_REDIS_7_4;
     writer->keys_for_8_8 += outcome.version == BLITZDB_RDB_REDIS_8_8;
     for (unsigned i = 0; outcome.losses >> i != 0; i++)
@@ -138,6 +139,14 @@ void bzs_rdb_writer_advise(const struct bzs_rdb_writer *writer, const char *opti
                        "Redis and Valkey load this RDB file only with the setting 'databases %u' or higher, "
                        "because it has keys in database %u",
                        writer->highest_keyspace + 1, writer->highest_keyspace);
+        tell(user, text);
+    }
+    if (writer->documents > 0) {
+        (void)snprintf(
+            text, sizeof text,
+            "Redis and Valkey load this RDB file only with their JSON module, because it has %" PRIu64
+            " JSON document%s",
+            writer->documents, writer->documents == 1 ? "" : "s");
         tell(user, text);
     }
     if (writer->target == BZS_RDB_AUTO && writer->keys_for_7_4 > 0) {

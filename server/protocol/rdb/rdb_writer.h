@@ -46,6 +46,7 @@ struct bzs_rdb_writer {
     unsigned keyspace, highest_keyspace;
     uint64_t losses[BZS_RDB_LOSS_COUNT]; /**< The number of keys that had each loss. */
     uint64_t keys_for_7_4, keys_for_8_8; /**< The keys whose encoding that version of Redis introduced. */
+    uint64_t documents;                  /**< The keys that need a JSON module. */
 };
 
 /*

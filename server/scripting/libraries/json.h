@@ -3,8 +3,7 @@
  * @brief The JSON encoder and decoder of `cjson`.
  *
  * The lua-cjson package is not used, because its buffers do not count towards a script's limit, need a
- * finalizer, and abort the process if they cannot grow. Other JSON parsers accept different texts and report
- * different errors.
+ * finalizer, and abort the process if they cannot grow.
  */
 #ifndef BLITZDB_SERVER_JSON_H
 #define BLITZDB_SERVER_JSON_H

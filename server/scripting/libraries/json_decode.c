@@ -1,250 +1,205 @@
 /*
- * Implements cjson.decode(). The text ends at its first zero byte, and every Lua string is followed by one.
+ * Implements cjson.decode() with the library's parser. It accepts the texts that lua-cjson accepts, and words
+ * its errors in the same way. The text ends at its first zero byte, and every Lua string is followed by one.
  */
-#include <stdlib.h>
+#include <blitzdb/json.h>
 
 #include "base/slice.h"
-#include "base/utf8.h"
 #include "scripting/libraries/json.h"
-
-/** The tokens before SCALARS are values, which are pushed as they are read. */
-enum token {
-    STRING,
-    NUMBER,
-    BOOLEAN,
-    NOTHING,
-    SCALARS,
-    OBJECT_BEGIN,
-    OBJECT_END,
-    ARRAY_BEGIN,
-    ARRAY_END,
-    COLON,
-    COMMA,
-    END,
-    BAD_TOKEN,
-    BAD_NUMBER,
-    BAD_END,
-    BAD_ESCAPE,
-    BAD_UNICODE,
-};
-
-static const char *const token_names[] = {
-    [STRING] = "T_STRING",
-    [NUMBER] = "T_NUMBER",
-    [BOOLEAN] = "T_BOOLEAN",
-    [NOTHING] = "T_NULL",
-    [OBJECT_BEGIN] = "T_OBJ_BEGIN",
-    [OBJECT_END] = "T_OBJ_END",
-    [ARRAY_BEGIN] = "T_ARR_BEGIN",
-    [ARRAY_END] = "T_ARR_END",
-    [COLON] = "T_COLON",
-    [COMMA] = "T_COMMA",
-    [END] = "T_END",
-    [BAD_TOKEN] = "invalid token",
-    [BAD_NUMBER] = "invalid number",
-    [BAD_END] = "unexpected end of string",
-    [BAD_ESCAPE] = "invalid escape code",
-    [BAD_UNICODE] = "invalid unicode escape code",
-};
 
 struct decoder {
     lua_State *lua;
     const int *settings;
     struct bzs_slice text;
-    const char *at;
-    const char *token_at;
-    enum token token; /**< The last token that was read. */
     int depth;
-    struct bzs_lua_buffer unescaped;
+    bool expects_name;
+    /** For each open table: the length of an array, or -1 for an object, whose last name is on the stack. */
+    int lengths[BZS_CODING_DEPTH_MAX + 1];
 };
 
-static void push_value(struct decoder *decoder);
-
-/** Reads an escape sequence, starting at its backslash. Returns STRING if it is valid. */
-static enum token read_escape(struct decoder *decoder) {
-    const char *escape = decoder->at + 1;
-    size_t left = decoder->text.size - (size_t)(escape - decoder->text.data);
-    uint8_t character[4];
-    uint8_t *end = character;
-    size_t size = bzs_utf8_unescape((const uint8_t *)escape, left, &end);
-    if (size == 0)
-        return *escape == 'u' ? BAD_UNICODE : BAD_ESCAPE;
-    bzs_lua_buffer_add(&decoder->unescaped, character, (size_t)(end - character));
-    decoder->at = escape + size;
-    return STRING;
-}
-
-static enum token read_string(struct decoder *decoder) {
-    enum token token = STRING;
-    decoder->unescaped.size = 0;
-    decoder->at++;
-    while (token == STRING) {
-        size_t size = strcspn(decoder->at, "\"\\");
-        bzs_lua_buffer_add(&decoder->unescaped, decoder->at, size);
-        decoder->at += size;
-        if (*decoder->at == '"') {
-            decoder->at++;
-            bzs_lua_buffer_push(&decoder->unescaped);
-            return STRING;
-        }
-        token = *decoder->at == '\0' ? BAD_END : read_escape(decoder);
-    }
-    decoder->token_at = decoder->at;
-    return token;
-}
+/** Numbers are checked by push_number(), and the depth by begin_table(). */
+static const blitzdb_json_parser lenient = {sizeof lenient, BLITZDB_JSON_ANY_BYTES | BLITZDB_JSON_ANY_NUMBERS,
+                                            UINT32_MAX, NULL};
 
 static bool is_digit(char c) {
     return c >= '0' && c <= '9';
 }
 
-/** Reads a number as strtod() does. Short integers take a much faster path without it. */
-static bool take_number(struct decoder *decoder) {
-    const char *begin = decoder->at;
-    const char *at = begin;
-    double number = 0;
-    for (; is_digit(*at) && at - begin < 15; at++)
-        number = 10 * number + (*at - '0');
-    if (*at != ',' && *at != '}' && *at != ']') {
-        char *end = NULL;
-        locale_t former = bzs_json_use_c_locale();
-        number = strtod(begin, &end);
-        uselocale(former);
-        at = end;
-    }
-    lua_pushnumber(decoder->lua, number);
-    decoder->at = at;
-    return at > begin;
+/** Returns the name of a token that is neither a sign nor a valid value. */
+static const char *name_bad_token(const struct decoder *decoder, char first) {
+    const bool is_lenient = decoder->settings[BZS_JSON_DECODE_INVALID];
+    return is_digit(first) || first == '-' || (is_lenient && first == '+') ? "invalid number"
+                                                                           : "invalid token";
 }
 
 /**
- * Returns true for the forms that need decode_invalid_numbers: inf and nan, leading zeros and hexadecimal
- * digits. The caller handles a leading plus sign.
+ * Returns true if a number that strtod() reads is allowed. Infinity, NaN, a plus sign, leading zeros and
+ * hexadecimal digits need decode_invalid_numbers.
  */
-static bool is_unusual_number(const char *at) {
-    at += *at == '-';
+static bool is_allowed_number(const struct decoder *decoder, const char *text) {
+    const char *at = text + (*text == '-');
+    if (decoder->settings[BZS_JSON_DECODE_INVALID])
+        return is_digit(*text) || strchr("+-iInN", *text) != NULL;
     if (*at == '0')
-        return is_digit(at[1]) || bzs_lower(at[1]) == 'x';
-    return !is_digit(*at) && *at != '.';
+        return !is_digit(at[1]) && bzs_lower(at[1]) != 'x';
+    return is_digit(*at) || (*at == '.' && at > text);
 }
 
-static bool take_word(struct decoder *decoder, const char *word) {
-    bool is_there = strncmp(decoder->at, word, strlen(word)) == 0;
-    decoder->at += is_there ? strlen(word) : 0;
-    return is_there;
+static bool is_number(uint32_t kind) {
+    return kind >= BLITZDB_JSON_INTEGER && kind <= BLITZDB_JSON_DOUBLE;
 }
 
-static enum token read_scalar(struct decoder *decoder) {
-    char first = *decoder->at;
-    bool is_lenient = decoder->settings[BZS_JSON_DECODE_INVALID];
-    if (first == '"')
-        return read_string(decoder);
-    if (is_digit(first) || first == '-' || (is_lenient && first == '+'))
-        return (is_lenient || !is_unusual_number(decoder->at)) && take_number(decoder) ? NUMBER : BAD_NUMBER;
-    if (take_word(decoder, "true") || take_word(decoder, "false")) {
-        lua_pushboolean(decoder->lua, first == 't');
-        return BOOLEAN;
+/* ---- Errors ---- */
+
+static int keep_kind(void *kind, const blitzdb_json_value *value) {
+    *(uint32_t *)kind = value->kind;
+    return 1;
+}
+
+/** Returns the name of an error inside a string, or NULL for any other problem. */
+static const char *name_string_problem(uint32_t problem) {
+    return problem == BLITZDB_JSON_OPEN_STRING   ? "unexpected end of string"
+           : problem == BLITZDB_JSON_BAD_ESCAPE  ? "invalid escape code"
+           : problem == BLITZDB_JSON_BAD_UNICODE ? "invalid unicode escape code"
+                                                 : NULL;
+}
+
+/** Returns lua-cjson's name for the token at `*offset`. An error inside a string moves the offset there. */
+static const char *name_token(const struct decoder *decoder, size_t *offset) {
+    static const char signs[] = "{}[]:,";
+    static const char *const names[] = {"T_OBJ_BEGIN", "T_OBJ_END", "T_ARR_BEGIN", "T_ARR_END",
+                                        "T_COLON",     "T_COMMA",   "T_END"};
+    const struct bzs_slice rest = bzs_slice_from(decoder->text, *offset);
+    const char first = decoder->text.data[*offset], *sign = strchr(signs, first);
+    blitzdb_json_error error = {0};
+    uint32_t kind = BLITZDB_JSON_END;
+    if (sign != NULL)
+        return names[sign - signs];
+    if (first == '"') {
+        if (blitzdb_json_parse(rest.data, rest.size, &lenient, NULL, NULL, &error) == BLITZDB_OK ||
+            name_string_problem(error.problem) == NULL)
+            return "T_STRING";
+        *offset += error.problem == BLITZDB_JSON_OPEN_STRING ? rest.size : error.offset;
+        return name_string_problem(error.problem);
     }
-    if (take_word(decoder, "null")) {
-        lua_pushlightuserdata(decoder->lua, NULL);
-        return NOTHING;
-    }
-    bool may_be_number = bzs_lower(first) == 'i' || bzs_lower(first) == 'n'; /* inf, nan */
-    return is_lenient && may_be_number && take_number(decoder) ? NUMBER : BAD_TOKEN;
+    /* Without a scratch buffer, the parser calls back only for a text that has no backslash. */
+    const blitzdb_status status =
+        blitzdb_json_parse(rest.data, strcspn(rest.data, "\\"), &lenient, keep_kind, &kind, NULL);
+    if (status == BLITZDB_CANCELED && !is_number(kind))
+        return kind == BLITZDB_JSON_NULL ? "T_NULL" : "T_BOOLEAN";
+    return status == BLITZDB_CANCELED && is_allowed_number(decoder, rest.data)
+               ? "T_NUMBER"
+               : name_bad_token(decoder, first);
 }
 
-/** Reads the next token. It must not be called again after END. */
-static enum token next(struct decoder *decoder) {
-    static const uint8_t signs[256] = {
-        ['{'] = OBJECT_BEGIN, ['}'] = OBJECT_END, ['['] = ARRAY_BEGIN, [']'] = ARRAY_END,
-        [':'] = COLON,        [','] = COMMA,      ['\0'] = END};
-    const char *at = decoder->at;
-    while (*at == ' ' || *at == '\n' || *at == '\t' || *at == '\r')
-        at++;
-    uint8_t sign = signs[(uint8_t)*at];
-    decoder->token_at = at;
-    decoder->at = at + (sign != 0);
-    decoder->token = sign != 0 ? (enum token)sign : read_scalar(decoder);
-    return decoder->token;
+static int fail(const struct decoder *decoder, const char *expected, const char *found, size_t offset) {
+    return luaL_error(decoder->lua, "Expected %s but found %s at character %d", expected, found,
+                      (int)offset + 1);
 }
 
-static int position(const struct decoder *decoder) {
-    return (int)(decoder->token_at - decoder->text.data) + 1;
+static int fail_to_parse(const struct decoder *decoder, const blitzdb_json_error *error) {
+    static const char *const expectations[] = {[BLITZDB_JSON_EXPECTED_COLON] = "colon",
+                                               [BLITZDB_JSON_EXPECTED_ARRAY_END] = "comma or array end",
+                                               [BLITZDB_JSON_EXPECTED_OBJECT_END] = "comma or object end",
+                                               [BLITZDB_JSON_EXPECTED_END] = "the end"};
+    const char *expected = decoder->expects_name ? "object key string" : "value";
+    if (error->problem >= BLITZDB_JSON_EXPECTED_COLON && error->problem <= BLITZDB_JSON_EXPECTED_END)
+        expected = expectations[error->problem];
+    size_t offset = error->problem == BLITZDB_JSON_OPEN_STRING ? decoder->text.size : error->offset;
+    const char *found = name_string_problem(error->problem);
+    if (found == NULL)
+        found = name_token(decoder, &offset);
+    return fail(decoder, expected, found, offset);
 }
 
-static void expect(const struct decoder *decoder, bool is_there, const char *what) {
-    if (!is_there)
-        luaL_error(decoder->lua, "Expected %s but found %s at character %d", what,
-                   token_names[decoder->token], position(decoder));
+/* ---- Values ---- */
+
+static void push_number(const struct decoder *decoder, const blitzdb_json_value *value) {
+    const char *text = decoder->text.data + value->index;
+    if (!is_allowed_number(decoder, text))
+        (void)fail(decoder, "value", name_bad_token(decoder, *text), value->index);
+    lua_pushnumber(decoder->lua, value->number == 0 && *text == '-' ? -0.0 : value->number);
 }
 
-/**
- * Reads on after an element. Returns true if another element follows, whose first token has then been read.
- */
-static bool has_next_element(struct decoder *decoder, enum token end, const char *expected) {
-    if (next(decoder) == end)
-        return false;
-    expect(decoder, decoder->token == COMMA, expected);
-    next(decoder);
-    return true;
-}
-
-static void push_object(struct decoder *decoder) {
-    lua_createtable(decoder->lua, 0, 4);
-    if (next(decoder) == OBJECT_END)
-        return;
-    do {
-        expect(decoder, decoder->token == STRING, "object key string");
-        expect(decoder, next(decoder) == COLON, "colon");
-        next(decoder);
-        push_value(decoder);
-        lua_rawset(decoder->lua, -3);
-    } while (has_next_element(decoder, OBJECT_END, "comma or object end"));
-}
-
-static void push_array(struct decoder *decoder) {
+static void begin_table(struct decoder *decoder, const blitzdb_json_value *value) {
     lua_State *lua = decoder->lua;
-    lua_newtable(lua);
-    if (decoder->settings[BZS_JSON_MARK_ARRAYS]) {
+    const bool is_object = value->kind == BLITZDB_JSON_OBJECT;
+    const int depth = ++decoder->depth;
+    if (depth > decoder->settings[BZS_JSON_DECODE_DEPTH] || !bzs_coding_has_room(lua, depth))
+        luaL_error(lua, "Found too many nested data structures (%d) at character %d", depth,
+                   (int)value->index + 1);
+    decoder->lengths[depth] = is_object ? -1 : 0;
+    decoder->expects_name = is_object;
+    lua_createtable(lua, 0, is_object ? 4 : 0);
+    if (!is_object && decoder->settings[BZS_JSON_MARK_ARRAYS]) {
         lua_createtable(lua, 0, 1); /* Each array gets its own metatable, because a script can change it. */
         lua_pushboolean(lua, true);
         lua_setfield(lua, -2, BZS_JSON_ARRAY_MARK);
         lua_setmetatable(lua, -2);
     }
-    if (next(decoder) == ARRAY_END)
-        return;
-    int count = 0;
-    do {
-        push_value(decoder);
-        lua_rawseti(lua, -2, ++count);
-    } while (has_next_element(decoder, ARRAY_END, "comma or array end"));
 }
 
-/** Reads the rest of the value that starts with the last token, and leaves the value on the stack. */
-static void push_value(struct decoder *decoder) {
+/** Moves the value on top of the stack into the innermost open table. */
+static void end_value(struct decoder *decoder) {
+    int *length = &decoder->lengths[decoder->depth];
     bzs_lua_count_work(decoder->lua, 8);
-    if (decoder->token < SCALARS)
-        return;
-    expect(decoder, decoder->token == OBJECT_BEGIN || decoder->token == ARRAY_BEGIN, "value");
-    int depth = ++decoder->depth;
-    if (depth > decoder->settings[BZS_JSON_DECODE_DEPTH] || !bzs_coding_has_room(decoder->lua, depth))
-        luaL_error(decoder->lua, "Found too many nested data structures (%d) at character %d", depth,
-                   position(decoder));
-    if (decoder->token == OBJECT_BEGIN)
-        push_object(decoder);
-    else
-        push_array(decoder);
-    decoder->depth--;
+    decoder->expects_name = *length < 0;
+    if (*length < 0)
+        lua_rawset(decoder->lua, -3);
+    else if (decoder->depth > 0)
+        lua_rawseti(decoder->lua, -2, ++*length);
+}
+
+static int push(void *user, const blitzdb_json_value *value) {
+    struct decoder *decoder = user;
+    switch (value->kind) {
+    case BLITZDB_JSON_ARRAY:
+    case BLITZDB_JSON_OBJECT:
+        begin_table(decoder, value);
+        return 0;
+    case BLITZDB_JSON_NAME:
+        decoder->expects_name = false;
+        lua_pushlstring(decoder->lua, value->data, value->size);
+        return 0;
+    case BLITZDB_JSON_END:
+        decoder->depth--;
+        break;
+    case BLITZDB_JSON_STRING:
+        lua_pushlstring(decoder->lua, value->data, value->size);
+        break;
+    case BLITZDB_JSON_BOOLEAN:
+        lua_pushboolean(decoder->lua, value->integer != 0);
+        break;
+    case BLITZDB_JSON_NULL:
+        lua_pushlightuserdata(decoder->lua, NULL);
+        break;
+    default:
+        push_number(decoder, value);
+        break;
+    }
+    end_value(decoder);
+    return 0;
 }
 
 int bzs_json_decode(lua_State *lua, const int settings[]) {
-    struct decoder decoder = {.lua = lua, .settings = settings};
-    decoder.at = decoder.text.data = luaL_checklstring(lua, 1, &decoder.text.size);
-    if (decoder.text.size >= 2 && memchr(decoder.at, 0, 2) != NULL)
+    struct decoder decoder; /* Only the lengths that are in use are initialized. */
+    struct bzs_lua_buffer scratch;
+    blitzdb_json_parser parser = lenient;
+    blitzdb_json_error error;
+    size_t size = 0;
+    const char *text = luaL_checklstring(lua, 1, &size);
+    if (size >= 2 && memchr(text, 0, 2) != NULL)
         return luaL_error(lua, "JSON parser does not support UTF-16 or UTF-32");
-    bzs_lua_count_work(lua, decoder.text.size / 8);
-    bzs_lua_buffer_init(&decoder.unescaped, lua);
-    next(&decoder);
-    push_value(&decoder);
-    expect(&decoder, next(&decoder) == END, "the end");
-    return 1;
+    bzs_lua_count_work(lua, size / 8);
+    decoder.lua = lua;
+    decoder.settings = settings;
+    decoder.text = bzs_slice_of(text);
+    decoder.depth = decoder.lengths[0] = 0;
+    decoder.expects_name = false;
+    bzs_lua_buffer_init(&scratch, lua);
+    if (strchr(text, '\\') != NULL)
+        parser.scratch = bzs_lua_buffer_extend(&scratch, decoder.text.size);
+    return blitzdb_json_parse(text, decoder.text.size, &parser, push, &decoder, &error) == BLITZDB_OK
+               ? 1
+               : fail_to_parse(&decoder, &error);
 }

@@ -12,13 +12,14 @@
 struct kind {
     const char *name;    /**< as TYPE answers */
     const char *command; /**< that measures one */
+    const char *subcommand;
     const char *unit;
     uint64_t count, sum, largest;
     char *key; /**< the largest one */
     size_t key_size;
 };
 
-enum { KINDS = 6 };
+enum { KINDS = 7 };
 
 /** One walk. */
 struct survey {
@@ -38,6 +39,7 @@ static const struct kind kinds[KINDS] = {
     {.name = "hash", .command = "HLEN", .unit = "fields"},
     {.name = "zset", .command = "ZCARD", .unit = "members"},
     {.name = "stream", .command = "XLEN", .unit = "entries"},
+    {.name = "ReJSON-RL", .command = "MEMORY", .subcommand = "USAGE", .unit = "bytes"},
 };
 
 static struct kind *kind_of(struct survey *survey, const struct bzt_reply *type) {
@@ -100,9 +102,10 @@ static void keep_largest(struct kind *kind, const struct bzt_reply *key, uint64_
 /** Asks for the size of each key of a known type. */
 static bool ask_sizes(struct survey *survey, const struct bzt_reply *keys, struct kind *const found[]) {
     for (size_t i = 0; i < keys->count; i++) {
-        const char *command = survey->by_memory ? "MEMORY" : found[i] != NULL ? found[i]->command : NULL;
+        static const struct kind memory = {.command = "MEMORY", .subcommand = "USAGE"};
+        const struct kind *how = survey->by_memory ? &memory : found[i];
         if (found[i] != NULL &&
-            !cli_walk_ask(survey->session, command, survey->by_memory ? "USAGE" : NULL, &keys->elements[i]))
+            !cli_walk_ask(survey->session, how->command, how->subcommand, &keys->elements[i]))
             return false;
     }
     for (size_t i = 0; i < keys->count; i++) {
@@ -152,7 +155,7 @@ static void count_keys(struct survey *survey) {
 
 static void print_kind(const struct survey *survey, const struct kind *kind, FILE *out) {
     fprintf(out,
-            "  %-7s %10" PRIu64 " keys  %5.1f %%  %14" PRIu64 " %-8s average %.1f, largest %" PRIu64 ": ",
+            "  %-9s %10" PRIu64 " keys  %5.1f %%  %14" PRIu64 " %-8s average %.1f, largest %" PRIu64 ": ",
             kind->name, kind->count, 100 * (double)kind->count / (double)survey->keys, kind->sum,
             unit_of(survey, kind), (double)kind->sum / (double)kind->count, kind->largest);
     cli_format_quoted(out, kind->key, kind->key_size);

@@ -16,6 +16,8 @@ add_library(
     entry_commands.c
     library_entry.c
     stream_entry.c
+    json_entry.c
+    json_line.c
     stream_json.c
     dump_writer.c
     dump_reader.c

@@ -24,7 +24,7 @@ static const struct foreign {
     const char *names; /* whole names, or the part of a name before its dot */
     size_t first, last, step;
 } foreign_commands[] = {
-    {"JSON.MSET TS.MADD", 1, SIZE_MAX, 3},
+    {"TS.MADD", 1, SIZE_MAX, 3},
     {"TS.CREATERULE TS.DELETERULE", 1, 2, 1},
     {"FT.SUGADD FT.SUGDEL", 1, 1, 1},
     {"FT.ADD FT.SAFEADD FT.DEL", 2, 2, 1},
@@ -107,12 +107,24 @@ static size_t translate_set(struct bzx_aof_command command, size_t key, size_t o
     return count;
 }
 
+/* Copies a JSON.SET without the option FPHA and its argument, so the numbers keep their full precision. */
+static size_t drop_precision(struct bzx_aof_command command, struct bzs_slice words[BZX_AOF_WORDS_MAX]) {
+    const size_t option = bzx_aof_find_option(command, 4, "FPHA");
+    size_t count = 0;
+    for (size_t i = 0; option > 0 && i < command.argc && count < BZX_AOF_WORDS_MAX; i++)
+        if (i != option && i != option + 1)
+            words[count++] = command.argv[i];
+    return count;
+}
+
 size_t bzx_aof_translate(struct bzx_aof_command command, size_t part,
                          struct bzs_slice words_out[BZX_AOF_WORDS_MAX]) {
     size_t argc = command.argc;
     if (argc > 4 && part == 0 && bzx_aof_is(command, "SET") &&
         bzx_aof_find_option(command, 3, COMPARISONS) > 0)
         return translate_set(command, 1, 3, words_out);
+    if (argc > 5 && part == 0 && bzx_aof_is(command, "JSON.SET"))
+        return drop_precision(command, words_out);
     if (argc > 3 && bzx_aof_is(command, "MSETEX")) {
         size_t keys = bzx_aof_number_at(command, 1);
         return part < keys && keys <= (argc - 2) / 2

@@ -9,6 +9,7 @@
 #include "base/clock.h"
 #include "base/stemmer.h"
 #include "check_directory.h"
+#include "json_entry.h"
 #include "library_entry.h"
 #include "stream_entry.h"
 
@@ -103,8 +104,10 @@ static blitzdb_status take_entry(struct database_source *self, struct bzx_entry 
     if (entry->type == BLITZDB_TYPE_STREAM)
         return take_stream(self, entry);
     bzx_packing_begin(&self->elements, entry->type);
-    status = blitzdb_collection_range(self->handle, found.key, found.key_size, entry->type, NULL,
-                                      bzx_packing_add, &self->elements, NULL);
+    status = entry->type == BLITZDB_TYPE_JSON
+                 ? bzx_packing_of_document(&self->elements, self->handle, found.key, found.key_size)
+                 : blitzdb_collection_range(self->handle, found.key, found.key_size, entry->type, NULL,
+                                            bzx_packing_add, &self->elements, NULL);
     return bzx_packing_end(&self->elements, entry) ? status : BLITZDB_NO_MEMORY;
 }
 
@@ -227,6 +230,7 @@ static blitzdb_status load_elements(const struct bzx_entry *entry, blitzdb *hand
 static blitzdb_status store_collection(blitzdb *handle, const struct bzx_entry *entry, bool keeps_existing) {
     blitzdb_value *value = NULL;
     blitzdb_status status = entry->type == BLITZDB_TYPE_STREAM ? bzx_stream_read(entry, handle, &value)
+                            : entry->type == BLITZDB_TYPE_JSON ? bzx_document_read(entry, handle, &value)
                                                                : load_elements(entry, handle, &value);
     if (status == BLITZDB_OK)
         status = blitzdb_value_store(handle, entry->key, entry->key_size, value, entry->expire_at_ms,
@@ -255,6 +259,8 @@ static enum bzx_stored store_entry(const struct bzx_store *store, const struct b
         store->tally->existing++;
     else if (status == BLITZDB_INVALID && is_library)
         bzx_tally_skip(store->tally, "library without a name", 1);
+    else if (status == BLITZDB_CORRUPT && entry->type == BLITZDB_TYPE_JSON)
+        (void)(bzx_document_check(entry, failure) && fail_status(store->name, status, failure));
     else if (status == BLITZDB_CORRUPT && !is_library)
         (void)(entry->type == BLITZDB_TYPE_STREAM ? bzx_fail_stream(failure) : bzx_fail_duplicate(failure));
     else

@@ -67,8 +67,7 @@ static bool parse_entry(struct bzx_cursor *from, struct bzx_entry *entry_out) {
     uint64_t value_size = bzx_cursor_varint(from);
     bool is_library =
         type == BZX_TYPE_LIBRARY && ((first & BZS_DUMP_KEYSPACE_MAX) | expire_at_ms | key_size) == 0;
-    if ((type > BLITZDB_TYPE_STREAM && !is_library) || expire_at_ms > INT64_MAX ||
-        key_size > BZS_DUMP_TEXT_MAX)
+    if ((type > BLITZDB_TYPE_JSON && !is_library) || expire_at_ms > INT64_MAX || key_size > BZS_DUMP_TEXT_MAX)
         return false;
     const uint8_t *key = bzx_cursor_bytes(from, key_size);
     const uint8_t *value = bzx_cursor_bytes(from, value_size);

@@ -44,9 +44,10 @@ struct bzx_measure bzx_entry_measure(const struct bzx_entry *entry) {
         measure.is_valid = entry->value_size <= BLITZDB_SIZE_MAX;
         return measure;
     }
-    if (entry->type == BLITZDB_TYPE_STREAM) {
+    if (entry->type == BLITZDB_TYPE_STREAM || entry->type == BLITZDB_TYPE_JSON) {
         measure.bytes += entry->value_size;
-        measure.is_valid = bzx_stream_is_well_formed(entry);
+        measure.is_valid =
+            entry->type == BLITZDB_TYPE_JSON ? entry->value_size > 0 : bzx_stream_is_well_formed(entry);
         return measure;
     }
     size_t offset = 0;
@@ -83,7 +84,7 @@ static void add_varint(struct bzx_packing *packing, uint64_t number) {
 
 int bzx_packing_add(void *packing, const blitzdb_element *element) {
     struct bzx_packing *self = packing;
-    if (self->type != BLITZDB_TYPE_STRING && self->type != BLITZDB_TYPE_STREAM)
+    if (self->type >= BLITZDB_TYPE_HASH && self->type <= BLITZDB_TYPE_LIST)
         add_varint(self, element->size);
     add_bytes(self, element->data, element->size);
     if (self->type == BLITZDB_TYPE_HASH) {

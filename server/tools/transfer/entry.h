@@ -3,7 +3,7 @@
  * @brief An entry is one key that is being transferred, with its whole value.
  *
  * The value of a collection is its elements, at least one, packed as in a dump (dump_format.h). For streams
- * see stream_entry.h.
+ * see stream_entry.h, and for JSON documents json_entry.h.
  */
 #ifndef BLITZDB_TRANSFER_ENTRY_H
 #define BLITZDB_TRANSFER_ENTRY_H

@@ -108,7 +108,10 @@ bool bzx_entry_commands(const struct bzx_entry *entry, blitzdb *stream, unsigned
     const struct bzs_slice expire[] = {
         {"PEXPIREAT", 9}, key, {time, bzs_format_integer(entry->expire_at_ms, time)}};
     bool is_taken = take(user, (struct bzs_slice[]){{"DEL", 3}, key}, 2);
-    if (stream != NULL)
+    const struct bzs_slice set[] = {{"JSON.SET", 8}, key, {"$", 1}, {entry->value, entry->value_size}};
+    if (entry->type == BLITZDB_TYPE_JSON)
+        is_taken = is_taken && take(user, set, 4);
+    else if (stream != NULL)
         is_taken = is_taken && build_stream((struct appending){key, take, user, true}, stream, version);
     else
         for (size_t offset = 0; is_taken && offset < entry->value_size;)

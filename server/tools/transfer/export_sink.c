@@ -9,7 +9,8 @@
 #include "base/floating.h"
 #include "entry_commands.h"
 #include "file_out.h"
-#include "json_source.h"
+#include "json_entry.h"
+#include "json_line.h"
 #include "stream_json.h"
 #include "text_encoding.h"
 
@@ -19,6 +20,7 @@ struct export_sink {
     enum bzx_export_format format;
     struct bzx_byte_buffer line; /**< one entry as it will stand in the file */
     blitzdb *stream;             /**< the loaded entry if it is a stream */
+    struct bzx_packing document; /**< the text of the entry if it is a JSON document */
     bool has_keyspace;
     unsigned keyspace; /**< of the commands */
 };
@@ -45,6 +47,8 @@ static bool add_json_element(struct bzx_byte_buffer *line, uint32_t type, const 
 }
 
 static bool add_json_elements(struct bzx_byte_buffer *line, const struct bzx_entry *entry, blitzdb *stream) {
+    if (entry->type == BLITZDB_TYPE_JSON)
+        return bzx_byte_buffer_append(line, entry->value, entry->value_size);
     if (stream != NULL)
         return bzx_stream_json_encode(line, stream);
     blitzdb_element element;
@@ -58,7 +62,7 @@ static bool add_json_elements(struct bzx_byte_buffer *line, const struct bzx_ent
 static bool add_json_value(struct bzx_byte_buffer *line, const struct bzx_entry *entry, blitzdb *stream) {
     if (entry->type == BLITZDB_TYPE_STRING)
         return bzx_json_member_encode(line, "value", entry->value, entry->value_size);
-    return bzx_print(line, "\"%s\":", blitzdb_type_name(entry->type)) &&
+    return bzx_print(line, "\"%s\":", bzx_json_type_name(entry->type)) &&
            add_json_elements(line, entry, stream);
 }
 
@@ -105,7 +109,7 @@ static bool add_csv_value(struct bzx_byte_buffer *line, const struct bzx_entry *
     struct bzx_byte_buffer json = {NULL, 0, 0};
     bool is_added = add_json_elements(&json, entry, stream) && bzx_print(line, ",") &&
                     add_quoted(line, json.data, json.size) &&
-                    bzx_print(line, ",%s", blitzdb_type_name(entry->type));
+                    bzx_print(line, ",%s", bzx_json_type_name(entry->type));
     bzx_byte_buffer_deinit(&json);
     return is_added;
 }
@@ -144,11 +148,14 @@ static bool write_command(struct export_sink *self, const struct bzx_entry *entr
     return bzx_command_encode(&self->line, set, entry->expire_at_ms != 0 ? 5 : 3);
 }
 
-static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx_failure *failure) {
+static bool put(struct bzx_sink *sink, const struct bzx_entry *given, struct bzx_failure *failure) {
     static bool (*const writers[])(struct export_sink *, const struct bzx_entry *) = {write_json, write_csv,
                                                                                       write_command};
     enum { KEEP_MAX = 1 << 20 };
     struct export_sink *self = (struct export_sink *)sink;
+    struct bzx_entry copy = *given, *entry = &copy;
+    if (entry->type == BLITZDB_TYPE_JSON && !bzx_document_normalize(entry, &self->document, failure))
+        return false;
     if (entry->type == BZX_TYPE_LIBRARY && writers[self->format] != write_command)
         return true; /* A table of keys has no place for a library. */
     bzx_byte_buffer_clear(&self->line, KEEP_MAX);
@@ -180,6 +187,7 @@ static bool finish(struct bzx_sink *sink, struct bzx_failure *failure) {
 static void close_sink(struct bzx_sink *sink) {
     struct export_sink *self = (struct export_sink *)sink;
     bzx_byte_buffer_deinit(&self->line);
+    bzx_byte_buffer_deinit(&self->document.bytes);
     bzx_file_out_close(&self->out);
     free(self);
 }

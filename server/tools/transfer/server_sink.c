@@ -8,6 +8,7 @@
 #include <blitzdb/keyspace.h>
 
 #include "entry_commands.h"
+#include "json_entry.h"
 #include "server_reply.h"
 #include "stream_entry.h"
 #include "target/pipeline.h"
@@ -23,6 +24,7 @@ struct server_sink {
     bool has_slots;
     bool has_keyspace;
     bool is_blitzdb; /* known together with the dialect */
+    enum { JSON_NOT_ASKED, JSON_SUPPORTED, JSON_UNSUPPORTED } json;
     unsigned keyspace, highest_keyspace;
     enum dialect dialect;
     unsigned stream_version;    /* the latest RDB version in which the server accepts streams */
@@ -71,12 +73,16 @@ static bool put_string(struct server_sink *self, const struct bzx_entry *entry, 
     return bzx_pipeline_send(&self->pipeline, owed, words, count);
 }
 
-/* Makes the payload of the current entry, which has `count` elements unless it is a stream. */
+/* Makes the payload of the current entry, which has `count` elements unless it is a stream or JSON. */
 static bool pack(const struct server_sink *self, const struct bzx_entry *entry, size_t count,
                  void **payload_out, size_t *size_out) {
     if (self->stream != NULL)
         return bzx_stream_dump(self->stream, (blitzdb_dump_options){.stream_version = self->stream_version},
                                payload_out, size_out);
+    if (entry->type == BLITZDB_TYPE_JSON)
+        return blitzdb_rdb_encode(NULL, entry->type, 1,
+                                  &(blitzdb_element){.data = entry->value, .size = entry->value_size}, 0,
+                                  payload_out, size_out) == BLITZDB_OK;
     const unsigned flags = self->dialect == DIALECT_VALKEY ? BLITZDB_DUMP_FOR_VALKEY : 0;
     blitzdb_element *elements = malloc(count * sizeof *elements);
     if (elements == NULL)
@@ -247,6 +253,29 @@ static bool put_stream(struct server_sink *self, const struct bzx_entry *entry, 
     return is_put;
 }
 
+/* Finds out whether the server has JSON. Redis before 8.0 and Valkey need a module for it. */
+static bool ask_json(struct server_sink *self, const struct bzx_entry *entry) {
+    const struct bzs_slice probe[] = {{"JSON.TYPE", 9}, {entry->key, entry->key_size}};
+    if (!bzx_pipeline_await(&self->pipeline, 0) || !bzx_pipeline_append(&self->pipeline, probe, 2))
+        return false;
+    struct bzt_reply *reply = bzx_pipeline_read(&self->pipeline, "JSON.TYPE");
+    if (reply == NULL)
+        return false;
+    self->json = says(reply, "unknown command") ? JSON_UNSUPPORTED : JSON_SUPPORTED;
+    bzt_reply_destroy(reply);
+    return true;
+}
+
+/* Writes a document with one command, whatever its size. */
+static bool put_document(struct server_sink *self, const struct bzx_entry *entry, struct bzx_owed owed) {
+    if (self->json == JSON_NOT_ASKED && !ask_json(self, entry))
+        return false;
+    if (self->json == JSON_SUPPORTED)
+        return bzx_document_check(entry, self->pipeline.failure) && put_small(self, entry, owed, 1);
+    bzx_tally_skip_key(self->sink.tally, "document that needs a JSON module", entry);
+    return true;
+}
+
 static bool put_library(struct server_sink *self, const struct bzx_entry *entry) {
     struct bzs_slice words[4] = {{"FUNCTION", 8}, {"LOAD", 4}, {"REPLACE", 7}};
     size_t count = self->keeps_existing ? 3 : 4;
@@ -308,6 +337,8 @@ static bool put_entry(struct server_sink *self, const struct bzx_entry *given) {
         return put_string(self, entry, owed);
     if (entry->type == BLITZDB_TYPE_STREAM)
         return put_stream(self, entry, owed);
+    if (entry->type == BLITZDB_TYPE_JSON)
+        return put_document(self, entry, owed);
     if (entry->type != BLITZDB_TYPE_LIST && !check_names(entry, measure.count, self->pipeline.failure))
         return false;
     return entry->value_size <= SMALL_MAX ? put_small(self, entry, owed, measure.count)

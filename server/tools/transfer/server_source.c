@@ -137,7 +137,7 @@ static bool append_key(struct server_source *self, const char *command, const st
 }
 
 static bool is_known_type(const struct bzt_reply *name) {
-    for (uint32_t type = BLITZDB_TYPE_STRING; type <= BLITZDB_TYPE_STREAM; type++)
+    for (uint32_t type = BLITZDB_TYPE_STRING; type <= BLITZDB_TYPE_JSON; type++)
         if (bzt_reply_is(name, blitzdb_type_name(type)))
             return true;
     return false;

@@ -36,6 +36,8 @@ static uint64_t certain_size(const struct bzx_entry *entry) {
         return 0;
     if (entry->type == BLITZDB_TYPE_STRING)
         return size + least_size(entry->value, entry->value_size);
+    if (entry->type == BLITZDB_TYPE_JSON) /* Blanks, escapes and digits may take no memory. */
+        return size;
     if (entry->type == BLITZDB_TYPE_STREAM) /* Servers encode streams in different ways. */
         return size + entry->value_size / 2;
     for (size_t offset = 0; bzx_entry_next(entry, &offset, &element);)
@@ -110,13 +112,14 @@ static void warn_of_version(const char *info, const char *name) {
             name, is_valkey ? "Valkey" : "Redis", release / 100, release % 100);
 }
 
-/* Valkey's scripting engine is a module that stores no keys. */
+/* Valkey's scripting engine is a module that stores no keys, and the keys of the JSON modules are supported.
+ */
 static void warn_of_modules(const char *info, const char *name) {
     char module[64];
     bool has_any = false;
     for (struct bzt_info_line line; bzt_info_next(&info, &line);) {
         if (!bzt_info_is(&line, "module") || sscanf(line.value, "name=%63[^,\r\n]", module) != 1 ||
-            strcmp(module, "lua") == 0)
+            bzs_slice_is_among(bzs_slice_of(module), "lua ReJSON json"))
             continue;
         if (has_any)
             (void)fprintf(stderr, ", %s", module);

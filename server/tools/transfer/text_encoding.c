@@ -133,30 +133,6 @@ bool bzx_json_member_encode(struct bzx_byte_buffer *out, const char *name, const
            bzx_print(out, "\"");
 }
 
-bool bzx_json_string_decode(uint8_t *text, size_t size, size_t *taken_out, size_t *size_out) {
-    if (size < 2 || text[0] != '"')
-        return false;
-    uint8_t *to = text + 1;
-    size_t at = 1;
-    while (at < size && text[at] != '"') {
-        if (text[at] < 0x20)
-            return false;
-        if (text[at] != '\\') {
-            *to++ = text[at++];
-            continue;
-        }
-        size_t taken = bzs_utf8_unescape(text + at + 1, size - at - 1, &to);
-        if (taken == 0)
-            return false;
-        at += 1 + taken;
-    }
-    if (at == size)
-        return false;
-    *taken_out = at + 1;
-    *size_out = (size_t)(to - (text + 1));
-    return bzx_is_utf8(text + 1, *size_out);
-}
-
 /* Writes a line such as `$5`, and returns its end. */
 static char *put_length(char *at, char kind, size_t length) {
     *at++ = kind;

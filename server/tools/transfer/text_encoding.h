@@ -1,7 +1,6 @@
 /**
  * @file
- * @brief Encodes bytes as text and decodes them: UTF-8, base64 and the contents of a JSON string. Also
- * encodes commands.
+ * @brief Encodes bytes as base64, as a JSON string or as a command. Also decodes base64 and checks UTF-8.
  */
 #ifndef BLITZDB_TRANSFER_TEXT_ENCODING_H
 #define BLITZDB_TRANSFER_TEXT_ENCODING_H
@@ -28,14 +27,6 @@ bool bzx_base64_decode(uint8_t *text, size_t size, size_t *size_out);
 
 /** Appends UTF-8 as a JSON string with its quotes; false: no memory. */
 bool bzx_json_string_encode(struct bzx_byte_buffer *out, const void *text, size_t size);
-
-/**
- * Decodes the JSON string that begins at `text`, with its quote, in place.
- * @param[out] taken_out bytes of the string with both quotes
- * @param[out] size_out bytes of the decoded text, which begins behind the first quote
- * @return false if it is not well-formed, its UTF-8 included.
- */
-bool bzx_json_string_decode(uint8_t *text, size_t size, size_t *taken_out, size_t *size_out);
 
 /** Appends formatted text of up to 127 bytes. Returns false if memory runs out. */
 bool bzx_print(struct bzx_byte_buffer *out, const char *format, ...) __attribute__((format(printf, 2, 3)));

@@ -104,6 +104,7 @@ def fill(client):
         client.ask("XADD", "shop:orders", "%d-0" % (1700000000000 + i), "item", "item-%d" % i, "amount", i % 4 + 1)
         client.ask("SET", "many:%02d" % i, i)
     client.ask("HSET", "shop:customer:7", "name", "Zoë Martin", "city", "Lyon", "orders", 12, "note", MARKUP)
+    client.ask("JSON.SET", "cart:7", "$", '{"items":[%s]}' % ",".join('{"sku":"item-%d"}' % i for i in range(150)))
     client.ask("SADD", "shop:tags", "new", "sale")
     client.ask("SET", "shop:session:41", "x" + "é" * 2048 + "the end", "EX", 3 * 86400)
     client.ask("SET", "shop:logo", b"\x89PNG\0\xff")
@@ -148,6 +149,7 @@ def case_types(page, _):
         ("shop:bestsellers", "zset", "49.5", "50.5"),
         ("shop:jobs", "list", "job-49", "job-50"),
         ("shop:orders", "stream", "item-10", "item-9"),
+        ("cart:7", "ReJSON-RL", '"sku": "item-0"', "item-149"),
     ):
         page.open_key(key)
         page.sees("#found", row)

@@ -235,9 +235,42 @@ def slots_move_to_an_old_group(options):
         until(lambda: target.ask("GET", "probe") == value, "the old group has the value")
 
 
+def json_waits_for_every_member(options):
+    with Group(options.server, size=1, election_ms=ELECTION_MS) as group:
+        leader, old = group.leader(), group.new_member("--group-join", group.leader().address)
+        old.program = options.old
+        group.members.append(old)
+        old.start()
+        for text in ("[1]", '"%s"' % ("x" * 5 * SIZE)):
+            until(lambda: "0.1.2 or later" in str(group.settle().ask("JSON.SET", "doc", "$", text)), "JSON is refused")
+        expect(group.leader().ask("EXISTS", "doc") == 0 and not is_raised(leader), "a refused write has an effect")
+        restart_as(group, old, options.server)
+        until(lambda: group.leader().ask("JSON.SET", "doc", "$", "[1]") == b"OK", "JSON is accepted")
+        until(lambda: all(map(is_raised, group.members)), "the group is raised")
+        group.digest()
+
+
+def json_stays_away_from_an_old_version(options):
+    with stopped_at_end(ServerProcess(options.server, "--dir", "DATA")) as server:
+        for command in (("JSON.SET", "doc", "$", "[1]"), ("SAVE",)):
+            expect(Client(server).ask(*command) == b"OK", "the document is written")
+            server.signal(15)
+            expect_refusal([options.old, "--port", "0", "--bind", "127.0.0.1", "--dir", server.data], server.data)
+            server.start()
+    with Group(options.server, size=1, election_ms=ELECTION_MS) as new, \
+            Group(options.old, size=1, election_ms=ELECTION_MS) as old:
+        source, target = new.leader(), old.leader()
+        until(lambda: source.ask("JSON.SET", "doc", "$", "[1]") == b"OK", "the document is stored")
+        source.ask("CLUSTER", "MEET", target.host, target.port)
+        until(lambda: source.ask("CLUSTER", "MOVE", 0, 16383, target.address) == b"OK", "the move begins")
+        until(lambda: b"JSON documents can move only" in source.ask("CLUSTER", "INFO"), "the move is refused")
+        until(lambda: source.ask("JSON.GET", "doc") == b"[1]", "the document stays")
+
+
 CASES = [a_directory_is_raised_when_it_has_to_be, a_rolling_upgrade_under_load,
          a_downgrade_before_the_first_partial_write, an_old_member_joins_before_the_first_partial_write,
-         indexes_of_the_old_version_keep_their_matches, a_raised_group_stays_raised, slots_move_to_an_old_group]
+         indexes_of_the_old_version_keep_their_matches, a_raised_group_stays_raised, slots_move_to_an_old_group,
+         json_waits_for_every_member, json_stays_away_from_an_old_version]
 
 
 def main():

@@ -238,9 +238,9 @@ def a_failed_export_leaves_no_file(place):
     same("--format wins", header(place, "x.rdb"), b'{"keyspac')
 
 
-def main(cases):
+def main(cases, *more_paths):
     parser = argparse.ArgumentParser()
-    for name in ("--server", "--cli", "--builds"):
+    for name in ("--server", "--cli", "--builds", *more_paths):
         parser.add_argument(name, required=True, type=os.path.abspath)
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()

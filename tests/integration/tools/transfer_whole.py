@@ -37,7 +37,7 @@ LOGS = (
     ("MULTI|DEL bad|SADD bad 1|SFUTURE good|EXEC", "bad", "good"),
     ("RPUSH list 1|LPOP list 1 FUTURE|XADD x 1-1 f v|XGROUP CREATE x g 0 FUTURE|XADD x 2-1 f v", "good", "bad list x"),
     ("MOVE good 9999", "", "bad good"),
-    ("JSON.SET doc $ 1|BF.ADD filter good|TS.MADD t1 1 1 t2 1 1|FT.CREATE good SCHEMA f TEXT", "good", "bad doc filter t1 t2"),
+    ("JSON.SET doc $ 1|JSON.FUTURE doc|BF.ADD filter good|TS.MADD t1 1 1 t2 1 1|FT.CREATE good SCHEMA f TEXT", "good", "bad doc filter t1 t2"),
     ("FUTURE.MOVE from good to unused|RPUSH to 1", "", "bad good from to"),
     ("EVAL script 1 good|PUBLISH other 1|SET other 1", "other", "bad good"),
     ("XADD x NOMKSTREAM 1-1 f v|XADD x MAXLEN = 9 IDMP p i 1-1 f v|XADD x IDMPAUTO p 2-1 IDMP v|XCFGSET x IDMP-DURATION 9",

@@ -2,7 +2,7 @@
 
 import { element, pager, stored, table } from "./dom.js";
 import { pairs } from "./resp.js";
-import { boundary, hexDump, printable, toText } from "./text.js";
+import { boundary, hexDump, printable, size, toText } from "./text.js";
 
 /** @typedef {import("./session.js").Session} Session */
 /** @typedef {(session: Session, key: string, start: any) => Promise<import("./dom.js").Page>} View */
@@ -10,6 +10,8 @@ import { boundary, hexDump, printable, toText } from "./text.js";
 /** The rows on a page. Views that read by range fetch one more row, to know whether another page follows. */
 export const PAGE_ROWS = 50;
 const PAGE_BYTES = 4096;
+/** A JSON document is fetched as a whole, so a larger one is not shown. */
+const DOCUMENT_BYTES = 4e6;
 
 /** @type {View} */
 async function string(session, key, start = 0) {
@@ -61,8 +63,26 @@ async function stream(session, key, start = "+") {
 }
 
 /**
- * Maps the reply of TYPE to the view and to the command that returns the length.
- * @type {Record<string, [View, string]>}
+ * A page is the rest of the indented text, so only the first page asks the server.
+ * @type {View}
+ */
+async function json(session, key, rest) {
+    if (rest === undefined) {
+        const bytes = await session.request("JSON.DEBUG", "MEMORY", key);
+        if (bytes > DOCUMENT_BYTES) {
+            const advice = `This document takes ${size(bytes)}. Use JSON.GET with a path to see a part of it.`;
+            return [element("p.quiet", advice), null];
+        }
+        rest = await session.request("JSON.GET", key, "INDENT", "  ", "NEWLINE", "\n", "SPACE", " ") ?? "";
+    }
+    const lineEnd = rest.length > PAGE_BYTES ? rest.lastIndexOf("\n", PAGE_BYTES) + 1 : rest.length;
+    const end = lineEnd || boundary(rest, PAGE_BYTES);
+    return [element("pre", printable(rest.slice(0, end), end)), rest.slice(end) || null];
+}
+
+/**
+ * Maps the reply of TYPE to the view and to the command that returns the length, if the type has one.
+ * @type {Record<string, [View, string?]>}
  */
 const TYPES = {
     string: [string, "STRLEN"],
@@ -71,6 +91,7 @@ const TYPES = {
     zset: [zset, "ZCARD"],
     list: [list, "LLEN"],
     stream: [stream, "XLEN"],
+    "ReJSON-RL": [json],
 };
 
 /** @param {Session} session @param {string} key */
@@ -78,6 +99,7 @@ export async function viewOf(session, key) {
     const type = await session.request("TYPE", key);
     if (type === "none") return element("p.quiet", "This key no longer exists.");
     const [view, measure] = TYPES[type];
-    const about = await session.request(measure, key).then((length) => `${type} of length ${length}`, () => type);
+    const about = measure === undefined ? "JSON document"
+        : await session.request(measure, key).then((length) => `${type} of length ${length}`, () => type);
     return element("div", element("p.quiet", about), pager((start) => view(session, key, start)));
 }

@@ -22,7 +22,7 @@ static const struct {
     const char *names;
     enum treatment treatment;
 } special_commands[] = {
-    {"SET MSETEX DELEX DELIFEQ XADD", TRANSLATE},
+    {"SET MSETEX DELEX DELIFEQ XADD JSON.SET", TRANSLATE},
     {"PUBLISH SPUBLISH SCRIPT", DROP},
     {"MULTI", BEGIN_TRANSACTION},
     {"EXEC", END_TRANSACTION},
@@ -37,7 +37,9 @@ static enum treatment find_treatment(struct bzs_slice name) {
     for (size_t i = 0; i < sizeof special_commands / sizeof special_commands[0]; i++)
         if (bzs_slice_is_among(name, special_commands[i].names))
             return special_commands[i].treatment;
-    bool is_of_module = memchr(name.data, '.', name.size) != NULL; /* Indexes are not transferred either. */
+    const char *dot = memchr(name.data, '.', name.size);
+    const bool is_of_module = /* Indexes are not transferred either. */
+        dot != NULL && !bzs_slice_is((struct bzs_slice){name.data, (size_t)(dot - name.data)}, "JSON");
     return !is_of_module && bzs_replay_knows(name.data, name.size) ? PASS : UNSUPPORTED;
 }
 

@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "file_out.h"
+#include "json_entry.h"
 #include "rdb_export/seen_keys.h"
 #include "stream_entry.h"
 #include "text_encoding.h"
@@ -69,7 +70,9 @@ static bool write_stream(struct rdb_sink *self, const struct bzx_entry *entry) {
 
 static bool write_elements(struct rdb_sink *self, const struct bzx_entry *entry) {
     blitzdb_element element = {.data = entry->value, .size = entry->value_size};
-    if (entry->type == BLITZDB_TYPE_STRING)
+    if (entry->type == BLITZDB_TYPE_JSON && !bzx_document_check(entry, self->failure))
+        return false;
+    if (entry->type == BLITZDB_TYPE_STRING || entry->type == BLITZDB_TYPE_JSON)
         return write_key(self, entry, (blitzdb_rdb_key){.count = 1, .elements = &element});
     struct bzx_byte_buffer *elements = &self->scratch;
     bzx_byte_buffer_clear(elements, KEEP_MAX);

@@ -8,6 +8,7 @@
 #include <blitzdb/blitzdb.h>
 #include <blitzdb/checksum.h>
 
+#include "json_entry.h"
 #include "put_mode.h"
 #include "stream_entry.h"
 
@@ -165,6 +166,9 @@ bool bzx_fingerprint_of(struct bzs_slice payload, int64_t expire_at_ms, struct b
         if (cursor.result == BZS_RDB_NO_MEMORY)
             return bzx_fail_memory(failure);
     }
+    /* Servers print the same document in different ways. */
+    if (is_readable && entry.type == BLITZDB_TYPE_JSON && !bzx_document_normalize(&entry, scratch, failure))
+        return false;
     (void)bzx_entry_clamp_key(&entry);
     *print_out = (struct bzx_fingerprint){.type = is_readable ? entry.type : BZX_TYPE_UNREADABLE,
                                           .expire_at_ms = entry.expire_at_ms};
@@ -172,7 +176,7 @@ bool bzx_fingerprint_of(struct bzs_slice payload, int64_t expire_at_ms, struct b
         print_out->hashes[BZX_ASPECT_CONTENTS] = mix(0, payload.data, payload.size);
     else if (entry.type == BLITZDB_TYPE_STREAM)
         return hash_stream(&entry, print_out, failure);
-    else if (entry.type == BLITZDB_TYPE_STRING)
+    else if (entry.type == BLITZDB_TYPE_STRING || entry.type == BLITZDB_TYPE_JSON)
         hash_string(&entry, print_out);
     else
         hash_elements(&entry, print_out);
