@@ -17,12 +17,13 @@
 static struct operation swept; /**< by do_operation() */
 
 /**
- * Adds a stream, or one collection of each type with the elements 0 to 3. The collection of the swept
- * operation is large if its elements are.
+ * Adds a stream, a document, or one collection of each type with the elements 0 to 3. The collection of the
+ * swept operation is large if its elements are.
  */
 static void add_collections(struct probe *probe) {
-    struct operation small = swept.steps[0].type == BLITZDB_TYPE_STREAM
-                                 ? operation_queue(OPERATION_BATCH)
+    struct operation small = swept.steps[0].type == BLITZDB_TYPE_STREAM ? operation_queue(OPERATION_BATCH)
+                             : swept.steps[0].type == BLITZDB_TYPE_JSON
+                                 ? operation_document(OPERATION_BATCH)
                                  : operation_each_type(OPERATION_BATCH, STEP_ADD, 0, 4);
     expect(probe, operation_run(probe->db, &small), "add");
     if (swept.steps[0].first >= OPERATION_LONG) {
@@ -35,7 +36,7 @@ static void add_collections(struct probe *probe) {
 static void check_pages(struct probe *probe) {
     struct bzd_heap *heap = &probe->db->core->store.heap;
     for (unsigned i = 0; i < 2 * OPERATION_ALL_TYPES; i++) {
-        blitzdb_status status = blitzdb_del(probe->db, (char[]){"hszlx"[i / 2], "01"[i % 2]}, 2);
+        blitzdb_status status = blitzdb_del(probe->db, (char[]){"hszlxj"[i / 2], "01"[i % 2]}, 2);
         expect(probe, status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status, "del");
     }
     bzd_heap_collect_bytes(heap, UINT64_MAX);
@@ -352,7 +353,7 @@ static void sweep_collections(void (*sweep)(const struct world *, const struct c
         sweep_in_turn(do_operation, kind, sweep);
     }
     for (enum step_kind kind = STEP_ADD; kind < STEP_KINDS; kind++)
-        for (uint32_t type = BLITZDB_TYPE_HASH; type <= BLITZDB_TYPE_STREAM; type++) {
+        for (uint32_t type = BLITZDB_TYPE_HASH; type <= BLITZDB_TYPE_JSON; type++) {
             struct rng dice = {seed + (uint64_t)kind * OPERATION_ALL_TYPES + type};
             bool is_large = kind >= STEP_STORE && rng_below(&dice, 2) == 0;
             swept = is_large ? operation_large(kind, type)

@@ -152,6 +152,7 @@ static void do_collections(struct sweep *sweep) {
         operation_large(STEP_STORE, type),
         {.kind = OPERATION_SNAPSHOT},
         type == BLITZDB_TYPE_STREAM ? operation_queue(OPERATION_TXN)
+        : type == BLITZDB_TYPE_JSON ? operation_document(OPERATION_TXN)
                                     : operation_each_type(OPERATION_TXN, STEP_ADD, 2, 2),
         operation_large(STEP_RENAME, type),
     };

@@ -213,6 +213,7 @@ static void open_databases(struct run *run) {
                                .shard_count = 1u << rng_below(&run->rng, 4),
                                .env = mem_env_table(run->env)};
     OK(blitzdb_open(run->world == REPLICA ? "db" : NULL, &options, &run->db));
+    OK(blitzdb_format_limit(run->db, BLITZDB_FORMAT_PARTIAL_WRITES));
     run->viewed = run->db;
     options.flags = run->world == REPLICA ? BLITZDB_OPEN_REPLICA : options.flags;
     if (run->world >= REPLICA)

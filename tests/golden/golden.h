@@ -5,13 +5,16 @@
  * The text has a line for each entry, in the order of keyspaces and keys: keyspace, expiry (Unix time in
  * milliseconds, 0: never), key, value. In keys and values every byte but letters and digits is written as %
  * and two hexadecimal digits; nothing at all is "-". A collection has no value, and a line for each element
- * (model_rows_print()); a stream one for all that it has. The attachment "v" comes last.
+ * (model_rows_print()); a stream one for all that it has, and a JSON document one with its text. The
+ * attachment "v" comes last.
  */
 #ifndef BLITZDB_TESTS_GOLDEN_H
 #define BLITZDB_TESTS_GOLDEN_H
 
 #include <inttypes.h>
 #include <stdio.h>
+
+#include <blitzdb/json.h>
 
 #include "mem_env.h"
 #include "model.h"
@@ -101,8 +104,13 @@ static inline blitzdb_status golden_print_stream(FILE *out, blitzdb *db, const s
     return status;
 }
 
+static inline int golden_print_text(void *out, const blitzdb_json_value *value) {
+    return fprintf(out, "  %.*s\n", (int)value->size, value->data) < 0;
+}
+
 /** Writes a database as text; answers the first status that is not OK. */
 static inline blitzdb_status golden_print(FILE *out, blitzdb *db) {
+    const blitzdb_json_request text = {sizeof text, .operation = BLITZDB_JSON_TEXTS};
     struct model model = {0};
     blitzdb_status status = model_read_database(&model, db);
     for (size_t i = 0; i < model.count && status == BLITZDB_OK; i++) {
@@ -114,6 +122,8 @@ static inline blitzdb_status golden_print(FILE *out, blitzdb *db) {
         (void)fputc('\n', out);
         if (entry->collection == BLITZDB_TYPE_STREAM)
             status = golden_print_stream(out, db, entry);
+        else if (entry->collection == BLITZDB_TYPE_JSON)
+            status = blitzdb_json_read(db, entry->key, entry->key_size, &text, golden_print_text, out, NULL);
         else
             model_rows_print(entry, out);
     }

@@ -13,6 +13,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include <blitzdb/json.h>
+
 #include "golden.h"
 #include "operation.h"
 #include "tmpdir.h"
@@ -330,6 +332,23 @@ static blitzdb *make_partial_writes(const char *path) {
     return db;
 }
 
+/** A small document and one of several pieces in the snapshot, and in the log every step on the latter. */
+static blitzdb *make_json(const char *path) {
+    static const char small[] =
+        "{\"z\":[null,true,false,-1,18446744073709551615,1.0,0.1,\"\\u00e9\",{}],\"a\":[]}";
+    blitzdb *db = open_golden(path, 0);
+    need_ok(blitzdb_json_set(db, "small", 5, NULL, small, sizeof small - 1, NULL), "set");
+    run(db, operation_elements(STEP_SET_ROOT, BLITZDB_TYPE_JSON, OPERATION_LONG, 40));
+    need_ok(blitzdb_snapshot(db, NULL), "snapshot");
+    for (enum step_kind kind = STEP_ADD; kind < STEP_STORE; kind++)
+        if (step_takes(kind, BLITZDB_TYPE_JSON) && kind != STEP_SET_ROOT)
+            run(db, operation_elements(kind, BLITZDB_TYPE_JSON,
+                                       kind == STEP_CUT ? 1 : OPERATION_LONG + 20 + kind, 2));
+    run(db, operation_elements(STEP_CONCAT, BLITZDB_TYPE_JSON, 9000, 1));
+    note(db);
+    return db;
+}
+
 /** Overwrites the middle of the last group with zeros, as if a sector had not been written. */
 static void tear(const char *dir) {
     static uint8_t bytes[8192];
@@ -395,6 +414,7 @@ static const struct {
     {"ranges", make_ranges, false, false},
     {"partial_writes", make_partial_writes, false, false},
     {"many_keyspaces", make_many_keyspaces, false, false},
+    {"json", make_json, false, false},
 };
 
 static void write_directory(const char *base, size_t index) {

@@ -25,7 +25,7 @@ static void operate(struct rng *rng) {
 }
 
 static void operate_beside_view(struct rng *rng) {
-    const char key[] = {"hszlx"[rng_below(rng, 5)], "01"[rng_below(rng, 2)]};
+    const char key[] = {"hszlxj"[rng_below(rng, OPERATION_ALL_TYPES)], "01"[rng_below(rng, 2)]};
     struct model_entry before = {0}, after = {0};
     blitzdb_value *view;
     blitzdb_status status = blitzdb_value_freeze(db, key, sizeof key, BLITZDB_TYPE_NONE, &view);
@@ -60,7 +60,7 @@ static void leave_gaps(void) {
 
 /** A block has 1 MiB. The list spans at least three blocks, and each other collection spans two. */
 static void store_huge(void) {
-    for (uint32_t type = BLITZDB_TYPE_HASH; type <= BLITZDB_TYPE_STREAM; type++) {
+    for (uint32_t type = BLITZDB_TYPE_HASH; type <= BLITZDB_TYPE_JSON; type++) {
         struct operation store =
             operation_elements(STEP_STORE, type, 3000, type == BLITZDB_TYPE_LIST ? 900 : 350);
         check(operation_run(db, &store), "store");

@@ -60,6 +60,7 @@ static void *look_on(void *third) {
 
 static void run_epoch(blitzdb *leader, blitzdb *follower) {
     static uint8_t piece[8192];
+    OK(blitzdb_format_limit(leader, BLITZDB_FORMAT_PARTIAL_WRITES));
     OK(blitzdb_consensus_lead(leader));
     for (unsigned frames = 0; frames < FRAMES;) {
         size_t size;

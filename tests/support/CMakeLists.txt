@@ -17,6 +17,7 @@ set(support_sources
     model_rows.c
     operation.c
     operation_elements.c
+    operation_json.c
     operation_model.c
     operation_random.c
     operation_rows.c

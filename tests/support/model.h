@@ -40,7 +40,7 @@ struct model_entry {
     size_t value_size;
     int64_t expire_at_ms; /**< Unix time in milliseconds, 0: never */
     uint32_t collection;  /**< its ::blitzdb_type, 0 for a string; without a live row it counts as expired */
-    struct model_row *rows; /**< of a list in its order, of the others by score and name */
+    struct model_row *rows; /**< of a list or a document in its order, of the others by score and name */
     size_t row_count;
 };
 
@@ -113,6 +113,8 @@ bool model_rows_equal(const struct model_entry *left, const struct model_entry *
 blitzdb_status model_rows_read(struct model_entry *entry, blitzdb *db);
 /** Its part for streams; operation_streams.c says what their rows are. */
 blitzdb_status model_stream_read(struct model_entry *rows, blitzdb *db);
+/** Its part for JSON documents; operation_json.c says what their rows are. */
+blitzdb_status model_json_read(struct model_entry *rows, blitzdb *db);
 /** A line for each: type, name, value, score, expiry. */
 void model_rows_print(const struct model_entry *entry, FILE *out);
 

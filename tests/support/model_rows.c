@@ -42,7 +42,8 @@ static int compare_rows(const void *first, const void *second) {
 }
 
 void model_rows_sort(struct model_entry *entry) {
-    if (entry->collection != BLITZDB_TYPE_LIST && entry->row_count > 1)
+    if (entry->collection != BLITZDB_TYPE_LIST && entry->collection != BLITZDB_TYPE_JSON &&
+        entry->row_count > 1)
         qsort(entry->rows, entry->row_count, sizeof *entry->rows, compare_rows);
 }
 
@@ -98,6 +99,8 @@ blitzdb_status model_rows_read(struct model_entry *entry, blitzdb *db) {
     entry->collection = type;
     if (type == BLITZDB_TYPE_STREAM)
         return model_stream_read(entry, db);
+    if (type == BLITZDB_TYPE_JSON)
+        return model_json_read(entry, db);
     status = blitzdb_collection_range(db, entry->key, entry->key_size, type, NULL, add_row, &arrival,
                                       &arrival.count);
     if (type != BLITZDB_TYPE_SORTED_SET)

@@ -26,8 +26,8 @@
 
 /** Types of collections, from ::BLITZDB_TYPE_HASH on. */
 #define OPERATION_TYPES 4
-/** Those and streams. */
-#define OPERATION_ALL_TYPES 5
+/** Those, streams and JSON documents. */
+#define OPERATION_ALL_TYPES 6
 /** An element is a number in decimal; from this one on, filled up with dots to as many bytes as it says. */
 #define OPERATION_LONG 240
 
@@ -55,6 +55,8 @@ enum step_kind {
     STEP_DELIVER,
     STEP_CLAIM,
     STEP_ACKNOWLEDGE,
+    STEP_SET_ROOT, /**< replaces a JSON document; operation_json.c says what the other steps do to one */
+    STEP_CONCAT,
     STEP_STORE, /**< a value of the elements; the first that no batch or transaction takes */
     STEP_MOVE,  /**< the first element, or the head of a list; the first that has another key */
     STEP_COPY,
@@ -123,7 +125,7 @@ struct operation operation_sized(struct operation operation, size_t value_size);
 /** A batch or transaction of the first steps of two operations. */
 struct operation operation_joined(enum operation_kind kind, struct operation first, struct operation second);
 
-/** A step on the key "h0", "s0", "z0", "l0" or "x0", as the type says; the other key ends in 1. */
+/** A step on the key "h0", "s0", "z0", "l0", "x0" or "j0", as the type says; the other key ends in 1. */
 struct operation operation_elements(enum step_kind kind, uint32_t type, unsigned first, unsigned count);
 
 /** The same with four elements that take two PART records. */
@@ -135,6 +137,10 @@ struct operation operation_each_type(enum operation_kind kind, enum step_kind st
 
 /** A batch, transaction or section that gives a stream a group and two entries, and delivers one. */
 struct operation operation_queue(enum operation_kind kind);
+
+/** A batch, transaction or section that writes a JSON document of several pieces, and changes three of them.
+ */
+struct operation operation_document(enum operation_kind kind);
 
 /** Makes the call; `db` is the handle of keyspace 0. */
 blitzdb_status operation_run(blitzdb *db, const struct operation *operation);
@@ -168,7 +174,7 @@ static inline blitzdb_key step_other(const struct step *step) {
 }
 
 static inline char operation_initial(uint32_t type) {
-    return "hszlx"[type - BLITZDB_TYPE_HASH];
+    return "hszlxj"[type - BLITZDB_TYPE_HASH];
 }
 
 bool step_takes(enum step_kind kind, uint32_t type);
@@ -185,5 +191,11 @@ blitzdb_status step_fill_stream(blitzdb *value, const struct step *step, const b
 blitzdb_status step_run_stream(blitzdb *db, const struct step *step, const blitzdb_element *fields);
 blitzdb_status step_apply_stream(struct model_entry *rows, const struct step *step,
                                  const blitzdb_element *fields, int64_t now_ms);
+
+/* Their parts for JSON documents. STEP_STORE fills the handle of a value. */
+
+blitzdb_status step_run_json(blitzdb *db, const struct step *step, const blitzdb_element *elements);
+blitzdb_status step_apply_json(struct model_entry *rows, const struct step *step,
+                               const blitzdb_element *elements);
 
 #endif

@@ -36,6 +36,16 @@ struct operation operation_queue(enum operation_kind kind) {
     return operation;
 }
 
+struct operation operation_document(enum operation_kind kind) {
+    static const enum step_kind steps[] = {STEP_RAISE, STEP_ADD, STEP_PUSH};
+    struct operation operation = operation_elements(STEP_SET_ROOT, BLITZDB_TYPE_JSON, 1000, 8);
+    operation.kind = kind;
+    for (unsigned i = 0; i < 3; i++)
+        operation.steps[operation.step_count++] =
+            operation_elements(steps[i], BLITZDB_TYPE_JSON, i, 2).steps[0];
+    return operation;
+}
+
 blitzdb_element *step_elements(const struct step *step) {
     size_t room = OPERATION_TEXT_MAX + step->first + step->count;
     size_t text_size = strlen(step->text);
@@ -67,6 +77,8 @@ static blitzdb_status store(blitzdb *db, const struct step *step, const blitzdb_
     blitzdb_status status = blitzdb_value_create(db, &value);
     if (status == BLITZDB_OK && step->type == BLITZDB_TYPE_STREAM)
         status = step_fill_stream(blitzdb_value_handle(value), step, elements);
+    else if (status == BLITZDB_OK && step->type == BLITZDB_TYPE_JSON)
+        status = step_run_json(blitzdb_value_handle(value), step, elements);
     else if (status == BLITZDB_OK)
         status = blitzdb_collection_add(blitzdb_value_handle(value), NULL, 0, step->type, step->count,
                                         elements, 0, NULL);
@@ -128,15 +140,19 @@ static blitzdb_status run(blitzdb *db, const struct step *step, const blitzdb_el
 blitzdb_status step_run_elements(blitzdb *db, const struct step *step) {
     blitzdb_element *elements = step_elements(step);
     bool is_on_stream = step->type == BLITZDB_TYPE_STREAM && step->kind < STEP_STORE;
-    blitzdb_status status = (is_on_stream ? step_run_stream : run)(db, step, elements);
+    bool is_on_json = step->type == BLITZDB_TYPE_JSON && step->kind < STEP_STORE;
+    blitzdb_status status = (is_on_stream ? step_run_stream
+                             : is_on_json ? step_run_json
+                                          : run)(db, step, elements);
     free(elements);
     return status;
 }
 
 bool step_takes(enum step_kind kind, uint32_t type) {
     static const char *const initials[STEP_KINDS] = {
-        [STEP_RAISE] = "hz",      [STEP_EXPIRE_FIELDS] = "h", [STEP_PUSH] = "l",    [STEP_REPLACE] = "l",
-        [STEP_CUT] = "zlx",       [STEP_GROUP] = "x",         [STEP_DELIVER] = "x", [STEP_CLAIM] = "x",
-        [STEP_ACKNOWLEDGE] = "x", [STEP_MOVE] = "sl",         [STEP_UNITE] = "sz"};
+        [STEP_RAISE] = "hzj",     [STEP_EXPIRE_FIELDS] = "h", [STEP_PUSH] = "lj",   [STEP_REPLACE] = "lj",
+        [STEP_CUT] = "zlxj",      [STEP_GROUP] = "x",         [STEP_DELIVER] = "x", [STEP_CLAIM] = "x",
+        [STEP_ACKNOWLEDGE] = "x", [STEP_SET_ROOT] = "j",      [STEP_CONCAT] = "j",  [STEP_MOVE] = "sl",
+        [STEP_UNITE] = "sz"};
     return initials[kind] == NULL || strchr(initials[kind], operation_initial(type)) != NULL;
 }

@@ -182,7 +182,7 @@ static blitzdb_status apply_step(struct model *model, const struct step *step, i
 
 /** In a batch deleting an absent key is no error, and an absent key fails a check like a present one. */
 static blitzdb_status batch_status(enum step_kind kind, blitzdb_status status) {
-    if (status == BLITZDB_NOT_FOUND && kind == STEP_DEL)
+    if (status == BLITZDB_NOT_FOUND && (kind == STEP_DEL || kind == STEP_REMOVE))
         return BLITZDB_OK;
     if (status == BLITZDB_NOT_FOUND && kind == STEP_CHECK_PRESENT)
         return BLITZDB_CONDITION_FAILED;

@@ -261,8 +261,9 @@ void operation_print(const struct operation *operation, FILE *out) {
                                         "persist", "check present", "check absent",  "add",
                                         "remove",  "raise",         "expire fields", "push",
                                         "replace", "cut",           "group",         "deliver",
-                                        "claim",   "acknowledge",   "store",         "move",
-                                        "copy",    "rename",        "unite"};
+                                        "claim",   "acknowledge",   "set root",      "concat",
+                                        "store",   "move",          "copy",          "rename",
+                                        "unite"};
     (void)fprintf(out, "%s (durability %" PRIu32 ")", kinds[operation->kind], operation->durability);
     if (operation->is_optimistic)
         (void)fprintf(out, " optimistic, pauses %#x", operation->pauses);

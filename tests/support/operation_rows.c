@@ -98,8 +98,10 @@ static blitzdb_status change(struct work *work, struct model *model) {
         work->own.expire_at_ms = step->expire_at_ms;
     else if (!take(work, model, step_key(step), &work->own))
         return BLITZDB_WRONG_TYPE;
-    if (step->type == BLITZDB_TYPE_STREAM) {
-        blitzdb_status status = step_apply_stream(&work->own, step, work->elements, work->now_ms);
+    if (step->type >= BLITZDB_TYPE_STREAM) {
+        blitzdb_status status = step->type == BLITZDB_TYPE_JSON
+                                    ? step_apply_json(&work->own, step, work->elements)
+                                    : step_apply_stream(&work->own, step, work->elements, work->now_ms);
         return status == BLITZDB_OK ? put_back(model, step_key(step), &work->own) : status;
     }
     if (step->kind == STEP_REPLACE && step->count > work->own.row_count)

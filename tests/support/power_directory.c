@@ -87,10 +87,13 @@ void power_check_directory(const struct power_sight *sight, struct mem_env *env,
         directory.fault = "too many spare segments";
     if (directory.bytes > bytes_allowed(sight->run))
         directory.fault = "the files are too large";
-    for (size_t i = 0; i < state->count; i++)
-        if (state->entries[i].collection != 0 &&
-            directory.format < (state->entries[i].collection == BLITZDB_TYPE_STREAM ? 4 : 2))
+    for (size_t i = 0; i < state->count; i++) {
+        const uint32_t type = state->entries[i].collection;
+        if (type != 0 && directory.format < (type == BLITZDB_TYPE_JSON     ? 7
+                                             : type == BLITZDB_TYPE_STREAM ? 4
+                                                                           : 2))
             directory.fault = "a collection stands in files of an earlier format";
+    }
     if (directory.fault != NULL)
         power_report(sight, &sight->run->counts->failures, directory.fault);
 }

@@ -75,6 +75,8 @@ static struct operation of_letter(unsigned letter, size_t position, uint64_t see
     case 14:
         if (type == BLITZDB_TYPE_STREAM)
             return operation_queue(position % 2 == 0 ? OPERATION_SECTION : OPERATION_TXN);
+        if (type == BLITZDB_TYPE_JSON)
+            return operation_document((enum operation_kind)(OPERATION_BATCH + position % 3));
         return operation_each_type((enum operation_kind)(OPERATION_BATCH + (seed + position) % 3), STEP_ADD,
                                    (unsigned)position, 2);
     case 15:

@@ -42,6 +42,7 @@ static void begin(void) {
                                          .log_buffer_bytes = 100,
                                          .env = mem_env_table(members[i].env)};
         OK(blitzdb_open(NULL, &options, &members[i].db));
+        OK(blitzdb_format_limit(members[i].db, BLITZDB_FORMAT_PARTIAL_WRITES));
     }
     leader = members;
     OK(blitzdb_consensus_lead(leader->db));

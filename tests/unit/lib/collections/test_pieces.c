@@ -1,4 +1,6 @@
 /* A key that is copied in pieces, to a database with another hash secret, while it is written. */
+#include <blitzdb/json.h>
+
 #include "collections/reading.h"
 
 #include "collection_fixture.h"
@@ -6,7 +8,7 @@
 
 #define IS(call, name) cr_assert_eq((call), BLITZDB_##name)
 
-enum { STRING = BLITZDB_TYPE_STRING, STREAM = BLITZDB_TYPE_STREAM, NAMES = 6000 };
+enum { STRING = BLITZDB_TYPE_STRING, STREAM = BLITZDB_TYPE_STREAM, JSON = BLITZDB_TYPE_JSON, NAMES = 6000 };
 
 static blitzdb *source; /* The fixture's `db` receives the copy. */
 static blitzdb_piece_reader *reader;
@@ -77,6 +79,27 @@ static blitzdb_status write_stream(const blitzdb_element *element, bool grows) {
     }
 }
 
+static blitzdb_status write_json(const blitzdb_element *element, bool grows) {
+    char path[32], text[512];
+    const bool is_member = below(2) == 0;
+    const blitzdb_element value = {.data = text,
+                                   .size = (size_t)sprintf(text, "\"%*s\"", (int)element->value_size, "")};
+    blitzdb_json_request request = {sizeof request,
+                                    BLITZDB_JSON_INSERT,
+                                    .path = "$.a",
+                                    .path_size = 3,
+                                    .count = 1,
+                                    .values = &value,
+                                    .start = grows ? 0 : below(NAMES)};
+    if (blitzdb_exists(source, T("k")) != BLITZDB_OK)
+        return blitzdb_json_set(source, T("k"), NULL, T("{\"a\":[]}"), NULL);
+    sprintf(path, is_member ? "$.m%u" : "$.a[%u]", below(NAMES));
+    if (!grows && below(2) == 0)
+        return blitzdb_json_del(source, T("k"), path, NULL);
+    return is_member ? blitzdb_json_set(source, T("k"), path, text, value.size, NULL)
+                     : blitzdb_json_update(source, T("k"), &request, NULL, NULL, NULL);
+}
+
 static blitzdb_status write_once(unsigned type, bool grows) {
     static const char filling[400];
     char name[16];
@@ -88,6 +111,8 @@ static blitzdb_status write_once(unsigned type, bool grows) {
         return grows || below(4) == 0
                    ? blitzdb_append(source, T("k"), name, element.size, NULL)
                    : blitzdb_set_range(source, T("k"), below(NAMES), name, element.size, NULL);
+    if (type == JSON)
+        return write_json(&element, grows);
     if (type == LIST || type == STREAM)
         return (type == LIST ? write_list : write_stream)(&element, grows);
     if (grows || below(2) == 0)
@@ -122,6 +147,8 @@ static void pass(unsigned type) {
            (status = blitzdb_piece_reader_next(reader, &piece, &size)) == BLITZDB_OK) {
         if (size > 0)
             OK(blitzdb_piece_apply(db, T("k"), piece, size));
+        if (type == JSON && below(64) == 0) /* An index or a backup may read the incomplete copy. */
+            cr_assert_neq(blitzdb_json_get(db, T("k"), NULL, NULL, 0, NULL), BLITZDB_INVALID);
         sent_bytes += size;
         largest_piece = size > largest_piece ? size : largest_piece;
         write_some(type, type != 0 && below(16) == 0);
@@ -174,7 +201,7 @@ static void expect_same(void) {
 Test(pieces, the_copy_follows_random_writes) {
     for (size_t bytes = 40; bytes < 100000; bytes *= 30) {
         read_in_pieces_of(bytes);
-        for (unsigned type = STRING; type <= STREAM; type++) {
+        for (unsigned type = STRING; type <= JSON; type++) {
             make(type, 5000);
             pass(type);
             for (unsigned writes = 1; writes < 2000; writes *= 3) {

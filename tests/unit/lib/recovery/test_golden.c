@@ -134,7 +134,7 @@ Test(golden, every_version_is_read) {
     cr_assert_geq(check_version("v1"), 10);
     cr_assert_geq(check_version("v2"), 4);
     cr_assert_geq(check_version("v4"), 2);
-    cr_assert_geq(check_version("v7"), 3);
+    cr_assert_geq(check_version("v7"), 4);
 }
 
 /** Returns the newest format among the segments and snapshots of a directory. */

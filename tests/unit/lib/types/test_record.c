@@ -179,12 +179,12 @@ Test(record, edits_fit_their_type) {
         size_t size;
         const char *types; /* the numbers of the types that accept it */
     } edits[] = {
-        {"\1\1a", 3, "2345"},
+        {"\1\1a", 3, "23457"},
         {"\2\1a", 3, "234"},
-        {"\3\0\1a", 4, "5"},
-        {"\4\0\1a", 4, "5"},
-        {"\5\0\1", 3, "456"},
-        {"\1\0", 2, "2345"},
+        {"\3\0\1a", 4, "57"},
+        {"\4\0\1a", 4, "57"},
+        {"\5\0\1", 3, "4567"},
+        {"\1\0", 2, "23457"},
         {"\x11\7\xf0\0\0\0\0\1\5\1v", 11, "26"},
         {"\2\10\xf0\0\0\0\0\1\xc0\5", 10, "234"}, /* the same id, not in its shortest form */
         {"\x11\1a\1v", 5, "2"},
@@ -199,7 +199,7 @@ Test(record, edits_fit_their_type) {
         {"\1\2a", 3, ""},
     };
     for (size_t i = 0; i < sizeof edits / sizeof edits[0]; i++)
-        for (unsigned type = 0; type <= BLITZDB_TYPE_STREAM + 1; type++) {
+        for (unsigned type = 0; type <= BLITZDB_TYPE_JSON + 1; type++) {
             bool fits = strchr(edits[i].types, '0' + (int)type) != NULL;
             bool is_put = (edits[i].bytes[0] & 0x0f) == 1;
             cr_assert(takes(BZD_RECORD_EDIT, type, edits[i].bytes, edits[i].size) == fits, "%zu, %u", i,
