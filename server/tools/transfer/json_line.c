@@ -354,7 +354,7 @@ static bool has_all(struct decoder *decoder, const struct object *object) {
 static bool end_level(struct decoder *decoder) {
     struct object *object = current_object(decoder);
     const blitzdb_element field = {.data = &object->parts, .size = sizeof object->parts};
-    if (decoder->level == IN_ELEMENTS && decoder->value != NULL)
+    if (decoder->level == IN_ELEMENTS && decoder->value != NULL && !decoder->is_empty)
         bzx_packing_of_stream(decoder->elements, decoder->value, 0);
     if (decoder->level % 2 == 0)
         return !decoder->is_empty;
