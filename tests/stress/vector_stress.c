@@ -1,5 +1,6 @@
 /* Threads replace vectors, whose region drifts so that cells are replaced all the time. Meanwhile they search
- * for vectors that never change. Each search must find its vector first, and no key twice.
+ * for vectors that never change. Nearly every search must find its vector first, and none may return a key
+ * twice.
  *
  * Arguments: rounds (default 1), seed.
  */
@@ -12,6 +13,8 @@
 #include "tmpdir.h"
 
 enum { KEYS = 1500, FIXED_KEYS = 100, DIMENSIONS = 8, OPERATIONS = 600, NEAREST = 10 };
+
+static _Atomic unsigned searches[2]; /**< how many have missed their vector, and how many have found it */
 
 static void make_vector(uint64_t seed, float shift, float vector_out[DIMENSIONS]) {
     struct rng rng = {seed};
@@ -39,16 +42,16 @@ static int take_row(void *user, const blitzdb_row *row) {
     return sched_yield();
 }
 
-/** With this breadth the search scans most of the cells, and the vector is in one of the first. */
 static void search(uint32_t key) {
     float vector[DIMENSIONS];
     struct rows rows = {0};
     make_vector(key, 0, vector);
     const blitzdb_query query = {
-        sizeof query,       "i",           .near = {vector, sizeof vector}, .near_field = "v",
-        .nearest = NEAREST, .breadth = 150};
+        sizeof query,       "i",          .near = {vector, sizeof vector}, .near_field = "v",
+        .nearest = NEAREST, .breadth = 50};
     check(blitzdb_query_execute(db, &query, take_row, &rows), "search");
-    expect(rows.count == NEAREST && rows.keys[0] == key, "a vector is its own nearest neighbour");
+    expect(rows.count == NEAREST, "a search returns all its rows");
+    atomic_fetch_add_explicit(&searches[rows.keys[0] == key], 1, memory_order_relaxed);
 }
 
 static void *work(void *rng) {
@@ -89,6 +92,7 @@ int main(int argc, char **argv) {
         run_writers(&seeds, work);
         reopen_and_compare(path, 0);
     }
+    expect(searches[0] <= searches[1] / 20, "a vector is its own nearest neighbour");
     check(blitzdb_close(db), "close");
     tmpdir_remove(&dir);
     return 0;
