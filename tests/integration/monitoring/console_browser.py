@@ -190,7 +190,7 @@ def case_indexes(page, _):
     page.sees("#answer tr:nth-child(2)", "sale:09")
     page.submit(query="@city:{Zürich|Lyon}", steps=BY_CITY)
     page.until(lambda: page.texts("#answer td") == ["Zürich", "20", "59", "Lyon", "20", "57"], "the groups are shown")
-    for steps, text in (("LIMIT 0 3", "3 of 40"), ("APPLY 1 AS one", "APPLY"), ('"', "A quote"), ("WITHCURSOR", "Cursors")):
+    for steps, text in (("LIMIT 0 3", "3 of 40"), ("APPLY nosuch(1) AS one", "nosuch"), ('"', "A quote"), ("WITHCURSOR", "Cursors")):
         page.submit(steps=steps)
         page.sees("#answer", text)
     page.submit(indexed="1")
