@@ -114,7 +114,7 @@ BZD_WITH_AVX2 static inline __m256i look_up_avx2(const uint8_t *row, const uint8
 BZD_WITH_AVX2 static void sum_avx2(const uint8_t *rows, const uint8_t *tables, size_t count,
                                    uint16_t sums_out[]) {
     __m256i both[2] = {{0}}, odd[2] = {{0}};
-    for (; count > 0; count -= 2, rows += 128, tables += 64)
+    for (; count > 0; count -= 2, rows += 128, tables += 64) {
 #pragma GCC unroll 2
         for (size_t i = 0; i < 2; i++) {
             __builtin_prefetch(rows + AHEAD + 64 * i);
@@ -123,6 +123,7 @@ BZD_WITH_AVX2 static void sum_avx2(const uint8_t *rows, const uint8_t *tables, s
             both[i] = _mm256_add_epi16(both[i], sum);
             odd[i] = _mm256_add_epi16(odd[i], _mm256_srli_epi16(sum, 8));
         }
+    }
 #pragma GCC unroll 2
     for (size_t i = 0; i < 2; i++) {
         _mm256_storeu_si256((void *)(sums_out + 16 * i),

@@ -257,6 +257,11 @@ static int replace_once(void *is_done) {
     return 0;
 }
 
+static int add_distance(void *sum, const blitzdb_row *row) {
+    *(double *)sum += row->columns->real;
+    return 0;
+}
+
 /* The callback that can cancel a query runs in the middle of the search, and replaces every cell. */
 Test(nearest, searches_its_own_view, .fini = tear_down) {
     double vector[DIMENSIONS];
@@ -265,15 +270,16 @@ Test(nearest, searches_its_own_view, .fini = tear_down) {
     fill(KEYS);
     draw_vector(GROUPS, vector);
     blitzdb_query query = query_near(vector);
-    query.breadth = 300;
-    const struct found before = find(query);
+    double before = 0, during = 0;
+    query.nearest = 300;
+    OK(blitzdb_query_execute(db, &query, add_distance, &before));
     query.cancel = replace_once;
     query.cancel_user = &is_done;
 
-    const struct found during = find(query);
+    OK(blitzdb_query_execute(db, &query, add_distance, &during));
 
     cr_assert(is_done);
-    cr_assert_eq(count_hits(&during, &before), NEAREST);
+    cr_assert(during == before);
     expect_recall(NULL, KEYS / 4);
 }
 
