@@ -1,7 +1,7 @@
 /* Threads move amounts between accounts, rename accounts and compete for unique tickets. Meanwhile they run
  * queries, build and drop indexes, swap keyspaces and write snapshots. Every result must show one point in
  * time: each account appears once, the sum is unchanged, and no ticket has two holders. Half of the rounds
- * evict.
+ * evict. index_stress_texts.h adds ranked text and JSON.
  *
  * Arguments: rounds (default 2), seed.
  */
@@ -10,6 +10,7 @@
 
 #include <blitzdb/query.h>
 
+#include "index_stress_texts.h"
 #include "shared_database.h"
 #include "tmpdir.h"
 
@@ -253,7 +254,8 @@ static void audit(struct rng *rng) {
 
 static void look(void *unused, const blitzdb_index_info *info) {
     (void)unused;
-    expect(info->percent <= 100 && info->keys <= 256 && *info->index->fields->name == 'n', "a description");
+    expect(info->percent <= 100 && info->keys <= 256 && strchr("nt", *info->index->fields->name) != NULL,
+           "a description");
 }
 
 static void administer(struct rng *rng) {
@@ -266,6 +268,9 @@ static void administer(struct rng *rng) {
         allow(declare(handle, name, lot % 2 ? BLITZDB_INDEX_BACKGROUND : 0), BLITZDB_OK, "declare");
     else if (lot < 12 && name[1] != 0)
         allow(blitzdb_index_drop(handle, name), BLITZDB_NOT_FOUND, "drop");
+    else if (lot >= 30)
+        allow(declare_notes(random_notes(rng), lot % 2 ? BLITZDB_INDEX_BACKGROUND : 0), BLITZDB_OK,
+              "declare");
     else
         OK(lot % 2 ? blitzdb_pump(db, NULL) : blitzdb_index_describe(handle, NULL, look, NULL));
 }
@@ -280,8 +285,9 @@ static void *race(void *rng) {
 }
 
 static void *work(void *rng) {
-    static void (*const acts[])(struct rng *) = {move_amount, move_amount, rename_account, compete,   compete,
-                                                 litter,      audit,       audit,          administer};
+    static void (*const acts[])(struct rng *) = {move_amount, move_amount, rename_account, compete,
+                                                 compete,     litter,      audit,          audit,
+                                                 administer,  pass_token,  pass_token,     audit_notes};
     for (unsigned i = 0; i < OPERATIONS; i++) {
         acts[rng_below(rng, sizeof acts / sizeof *acts)](rng);
         pass_time();
@@ -319,8 +325,10 @@ int main(int argc, char **argv) {
     printf("seed %" PRIu64 "\n", seeds.state);
     tmpdir_create(&dir);
     tmpdir_join(&dir, "db", path, sizeof path);
+    stemmer = strip_plural;
     open_database(path, 0);
     furnish();
+    furnish_notes(&seeds);
     for (uint64_t round = 0; round < rounds; round++) {
         OK(blitzdb_set_memory_limit(db, round % 2 * 400000, BLITZDB_EVICTION_VOLATILE_RANDOM));
         run_writers(&seeds, work);

@@ -16,6 +16,7 @@
 enum { WRITERS = 4 };
 
 static blitzdb *db;
+static blitzdb_stem_fn stemmer;            /**< A test may set it before it opens the database. */
 static _Atomic int64_t clock_ms = 1000000; /* relaxed, so that it does not synchronize the threads */
 
 static int64_t now_ms(void *user) {
@@ -36,6 +37,7 @@ static void open_database(const char *path, uint32_t flags) {
     env.sync = yield_instead;
     options.env = &env;
     options.flags = flags;
+    options.stem = stemmer;
     options.shard_count = 8;
     options.recovery_threads = 4;
     options.log_segment_bytes = 256 * 1024;
