@@ -145,7 +145,8 @@ static void plan_loads(struct planning *planning) {
     for (; planning->step < pipeline->step_count; planning->step++) {
         const blitzdb_step *step = &pipeline->steps[planning->step];
         planning->loads_all |= step->kind == BLITZDB_STEP_LOAD && step->term_count == 0;
-        for (size_t i = 0; step->kind == BLITZDB_STEP_LOAD && i < step->term_count; i++)
+        const size_t count = step->kind == BLITZDB_STEP_LOAD ? step->term_count : 0;
+        for (size_t i = 0; i < count && bzd_execution_step(planning->execution, 1); i++)
             load(planning, name_of(&step->terms[i]), step->terms[i].source);
     }
     planning->step = 0;
@@ -227,7 +228,7 @@ static void plan_groups(struct planning *planning, struct bzd_stage *stage) {
         if (term->reducer == BLITZDB_REDUCE_RANDOM_SAMPLE &&
             !(term->argument >= 0 && term->argument <= SAMPLE_MAX))
             refuse(planning, term->source, "needs a RANDOM_SAMPLE size from 0 to 1000");
-        /* These terms return values of their source, which are sorted and written as before. */
+        /* These terms return values of their source, which keep its sort order and its number format. */
         const bool passes = term->reducer == BLITZDB_REDUCE_NONE || term->reducer >= BLITZDB_REDUCE_TOLIST;
         const bool is_computed =
             term->reducer == BLITZDB_REDUCE_STDDEV || (passes && source->origin == BZD_FROM_EXPRESSION);

@@ -325,8 +325,8 @@ static const uint8_t *filtered(struct bzd_index *index, const uint8_t *entry) {
     return status == BLITZDB_OK ? entry : NULL;
 }
 
-/** Replaces the entries that a partial index leaves out by NULL. A key that is left out stays so while its
- * value is the same, because an entry also changes when it is moved. */
+/** Replaces the entries that a partial index leaves out by NULL. An update also happens when an entry is
+ * only moved, so a key that is left out stays out as long as its value is the same. */
 static void select_members(struct bzd_index *index, const uint8_t **before, const uint8_t **after) {
     if (!bzd_index_is_built(index)) {
         *before = filtered(index, *before);

@@ -115,7 +115,8 @@ static blitzdb_status pass_bytes(struct value_walk *walk, const struct bzd_json_
     return walk->fn(walk->user, bytes) ? BLITZDB_OK : BLITZDB_CANCELED;
 }
 
-/** A path that uses up its budget has the values that it has found until then. */
+/** Returns false if memory has run out. If the path exceeds its work limit, the field has only the values
+ * that were found before that. */
 static bool read_values(struct value_walk *walk, const uint8_t *entry) {
     struct bzd_json_document document;
     bzd_json_document_init(&document, walk->field->heap, entry);

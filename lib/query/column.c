@@ -4,8 +4,7 @@
 
 #include "query/datum.h"
 #include "query/json_column.h"
-
-enum { FILTER_DEPTH_MAX = 64 };
+#include "query/planner.h"
 
 /** Describes a hash field or a JSON path that the index does not declare. Returns NULL if the query has
  * failed. */
@@ -27,24 +26,23 @@ static const struct bzd_field *undeclared(struct bzd_execution *execution, const
     return field;
 }
 
-static const blitzdb_filter *find_distance(const blitzdb_filter *filter, struct bzd_slice name,
-                                           unsigned levels) {
+/** A pipeline calls this before the planner has validated the filter. */
+static const blitzdb_filter *find_distance(struct bzd_execution *execution, const blitzdb_filter *filter,
+                                           struct bzd_slice name, unsigned depth) {
     const blitzdb_filter *found = NULL;
     if (filter->test == BLITZDB_TEST_WITHIN && filter->field != NULL && filter->upper.bytes.data != NULL)
-        return bzd_slice_equal(bzd_slice_of(filter->upper.bytes.data, filter->upper.bytes.size), name)
-                   ? filter
-                   : NULL;
-    if (filter->test < BLITZDB_TEST_AND || filter->parts == NULL || levels == 1)
+        return bzd_slice_equal(bzd_datum_bytes(&filter->upper), name) ? filter : NULL;
+    if (filter->test < BLITZDB_TEST_AND || filter->parts == NULL || !bzd_plan_check_depth(execution, depth))
         return NULL;
-    for (size_t i = 0; found == NULL && i < filter->part_count; i++)
-        found = find_distance(&filter->parts[i], name, levels - 1);
+    for (size_t i = 0; found == NULL && i < filter->part_count && bzd_execution_step(execution, 1); i++)
+        found = find_distance(execution, &filter->parts[i], name, depth + 1);
     return found;
 }
 
-const blitzdb_filter *bzd_column_find_distance(const struct bzd_execution *execution, const char *name) {
+const blitzdb_filter *bzd_column_find_distance(struct bzd_execution *execution, const char *name) {
     const blitzdb_filter *filter = execution->query.filter;
     return filter != NULL && bzd_execution_field(execution, name) == NULL
-               ? find_distance(filter, bzd_slice_of(name, strlen(name)), FILTER_DEPTH_MAX)
+               ? find_distance(execution, filter, bzd_slice_of(name, strlen(name)), 1)
                : NULL;
 }
 
@@ -137,13 +135,13 @@ bool bzd_columns_init(struct bzd_columns *columns, struct bzd_execution *executi
 }
 
 void bzd_column_read(const struct bzd_column *column, struct bzd_execution *execution, const uint8_t *entry,
-                     blitzdb_datum *datum_out) {
+                     struct bzd_buffer *text, blitzdb_datum *datum_out) {
     const struct bzd_field *field = column->field;
     if (field != NULL && field->json != NULL) {
         if (column->measure != NULL)
             bzd_datum_of_real(bzd_field_distance_of_document(column->measure, execution, entry), datum_out);
         else
-            bzd_json_column_value(execution, field, entry, datum_out);
+            bzd_json_column_value(execution, field, entry, text, datum_out);
         return;
     }
     const struct bzd_slice bytes =

@@ -45,11 +45,12 @@ bool bzd_columns_init(struct bzd_columns *columns, struct bzd_execution *executi
 bool bzd_column_init(struct bzd_column *column, struct bzd_execution *execution, uint32_t kind,
                      const char *name);
 
-/** Returns the WITHIN filter that gives this name to its distance, or NULL. */
-const blitzdb_filter *bzd_column_find_distance(const struct bzd_execution *execution, const char *name);
+/** Returns the WITHIN filter that gives this name to its distance, or NULL. The search can fail the query. */
+const blitzdb_filter *bzd_column_find_distance(struct bzd_execution *execution, const char *name);
 
-/** Reads the value by which a key is sorted and grouped. Its bytes are valid until the query ends. */
+/** Reads the value by which a key is sorted and grouped. A value from a JSON document may be in `text`, as
+ * with bzd_json_column_value(). */
 void bzd_column_read(const struct bzd_column *column, struct bzd_execution *execution, const uint8_t *entry,
-                     blitzdb_datum *datum_out);
+                     struct bzd_buffer *text, blitzdb_datum *datum_out);
 
 #endif

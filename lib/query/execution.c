@@ -61,6 +61,7 @@ blitzdb_status bzd_execution_begin(struct bzd_execution *execution, const blitzd
         query->timeout_ms != 0 ? env->monotonic_ns(env->user) + (uint64_t)query->timeout_ms * 1000000 : 0;
     execution->steps = execution->postings = 0;
     execution->text = NULL;
+    execution->json_text = (struct bzd_buffer){0};
     execution->allowed_words = query->max_memory_bytes != 0 ? query->max_memory_bytes / 8 : UINT64_MAX;
     execution->spare = execution->inline_memory;
     execution->spare_words = BZD_EXECUTION_INLINE_WORDS;

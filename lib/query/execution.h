@@ -31,6 +31,7 @@ struct bzd_execution {
     uint64_t postings;                 /**< the work of a text search so far, in postings */
     const struct bzd_text_hooks *text; /**< NULL unless the filter uses the inverted index */
     const void *emitted;               /**< the entry or group of the row that the callback is receiving */
+    struct bzd_buffer json_text;       /**< room in the arena for a JSON value that is not kept */
     uint64_t *spare;
     size_t spare_words;
     struct bzd_chunk *chunks;

@@ -261,7 +261,7 @@ void bzd_grouping_read(const struct bzd_grouping *grouping, const struct bzd_row
     const struct bzd_column *column = &grouping->columns->all[index];
     const struct bzd_accumulator *accumulator = &group->accumulators[index];
     if (column->kind == BLITZDB_COLUMN_GROUP)
-        bzd_column_read(column, grouping->execution, group->entry, datum_out);
+        bzd_column_read(column, grouping->execution, group->entry, &(struct bzd_buffer){0}, datum_out);
     else if (column->kind == BLITZDB_COLUMN_COUNT)
         bzd_datum_of_code(BLITZDB_NUMBER_UNSIGNED, accumulator->count, datum_out);
     else if (accumulator->count == 0 && column->kind != BLITZDB_COLUMN_SUM)

@@ -142,13 +142,14 @@ static bool take_first_value(void *user, struct bzd_slice bytes) {
 }
 
 void bzd_json_column_value(struct bzd_execution *execution, const struct bzd_field *field,
-                           const uint8_t *entry, blitzdb_datum *datum_out) {
+                           const uint8_t *entry, struct bzd_buffer *text, blitzdb_datum *datum_out) {
     const blitzdb_env arena = arena_of(execution);
-    struct bzd_buffer kept = {.env = &arena};
+    text->env = &arena;
     *datum_out = blitzdb_datum_none();
     if (field->json->takes_any_kind || field->is.kind == BLITZDB_FIELD_VECTOR)
-        show_matches(execution, field, entry, FIRST_MATCH, &kept, datum_out);
-    else if (!bzd_json_field_read(field->json, entry, &kept, take_first_value,
+        show_matches(execution, field, entry, FIRST_MATCH, text, datum_out);
+    else if (!bzd_json_field_read(field->json, entry, text, take_first_value,
                                   &(struct first_value){field, datum_out}))
         check_read(execution, field, BLITZDB_NO_MEMORY);
+    text->env = NULL;
 }

@@ -13,9 +13,10 @@
 /** Makes an undeclared field read the path that is its name. Returns false if the query has failed. */
 bool bzd_json_column_init(struct bzd_execution *execution, struct bzd_field *field);
 
-/** Reads the value by which a key is sorted and grouped. Its bytes are valid until the query ends. */
+/** Reads the value by which a key is sorted and grouped. The bytes may be in `text`, which starts
+ * zeroed. They are valid until that buffer is used again, or else until the query ends. */
 void bzd_json_column_value(struct bzd_execution *execution, const struct bzd_field *field,
-                           const uint8_t *entry, blitzdb_datum *datum_out);
+                           const uint8_t *entry, struct bzd_buffer *text, blitzdb_datum *datum_out);
 
 /** Reads what a row shows, or with `is_text` always JSON text. The bytes may be in `text`, which starts
  * zeroed, is reused for each row, and is freed with the query. */

@@ -61,7 +61,8 @@ static uint64_t read_documents(struct bzd_key_batch *batch, uint64_t keys, const
     for (uint64_t left = keys; left != 0;) {
         const unsigned i = bzd_key_batch_next(&left);
         blitzdb_datum value;
-        bzd_json_column_value(batch->execution, field, batch->pairs[i].entry, &value);
+        bzd_json_column_value(batch->execution, field, batch->pairs[i].entry, &(struct bzd_buffer){0},
+                              &value);
         keys ^= (uint64_t)(value.kind == BLITZDB_DATUM_NONE) << i;
         if (bytes_out != NULL)
             bytes_out[i] = bzd_slice_of(value.bytes.data, value.bytes.size);
@@ -71,11 +72,19 @@ static uint64_t read_documents(struct bzd_key_batch *batch, uint64_t keys, const
     return keys;
 }
 
-static uint64_t documents_with_vector(const struct bzd_key_batch *batch, uint64_t keys,
-                                      const struct bzd_field *field) {
+/** Returns the documents that have a value for a field. The values are not kept, so they share one buffer. */
+static uint64_t documents_having(struct bzd_key_batch *batch, uint64_t keys, const struct bzd_field *field) {
+    struct bzd_execution *execution = batch->execution;
+    bzd_key_batch_load(batch, keys, true);
     for (uint64_t left = keys; left != 0;) {
         const unsigned i = bzd_key_batch_next(&left);
-        keys ^= (uint64_t)!bzd_json_field_vector(field->json, batch->pairs[i].entry, NULL) << i;
+        blitzdb_datum value;
+        if (field->is.kind == BLITZDB_FIELD_VECTOR) {
+            keys ^= (uint64_t)!bzd_json_field_vector(field->json, batch->pairs[i].entry, NULL) << i;
+        } else {
+            bzd_json_column_value(execution, field, batch->pairs[i].entry, &execution->json_text, &value);
+            keys ^= (uint64_t)(value.kind == BLITZDB_DATUM_NONE) << i;
+        }
     }
     return keys;
 }
@@ -113,8 +122,8 @@ uint64_t bzd_key_batch_having(struct bzd_key_batch *batch, uint64_t keys, const 
         return keys;
     if (field->is.kind == BLITZDB_FIELD_NUMBER)
         return bzd_key_batch_numbers(batch, keys, field, codes);
-    if (field->json != NULL && field->is.kind == BLITZDB_FIELD_VECTOR)
-        return documents_with_vector(batch, keys, field);
+    if (field->json != NULL)
+        return documents_having(batch, keys, field);
     uint64_t having = bzd_key_batch_bytes(batch, keys, field, bytes);
     for (uint64_t left = having; field->is.kind == BLITZDB_FIELD_POINT && left != 0;) {
         unsigned i = bzd_key_batch_next(&left);

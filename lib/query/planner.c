@@ -308,12 +308,17 @@ static bool read_weight(struct bzd_execution *execution, struct bzd_plan *whole)
     return true;
 }
 
+bool bzd_plan_check_depth(struct bzd_execution *execution, unsigned depth) {
+    return depth <= DEPTH_MAX ||
+           bzd_execution_fail(execution, BLITZDB_INVALID, NULL,
+                              "the filter is deeper than 64 levels; give AND and OR more parts each");
+}
+
 /** Validates a filter, and builds its plan in the zeroed node `whole`. */
 static bool plan_filter(struct bzd_execution *execution, struct bzd_plan *whole, const blitzdb_filter *filter,
                         unsigned depth) {
-    if (depth > DEPTH_MAX)
-        return bzd_execution_fail(execution, BLITZDB_INVALID, NULL,
-                                  "the filter is deeper than 64 levels; give AND and OR more parts each");
+    if (!bzd_plan_check_depth(execution, depth))
+        return false;
     if (!is_complete(filter))
         return bzd_execution_fail(execution, BLITZDB_INVALID, NULL,
                                   "a filter needs a known test and flags, and its field or its parts");

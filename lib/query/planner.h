@@ -65,6 +65,9 @@ static inline bool bzd_has_one_pair(const struct bzd_field *field) {
            !bzd_field_has_several(field);
 }
 
+/** Fails the query and returns false if a filter is nested too deeply. The whole filter has the depth 1. */
+bool bzd_plan_check_depth(struct bzd_execution *execution, unsigned depth);
+
 /** Plans the filter of the query. Returns NULL if the query has failed. */
 const struct bzd_plan *bzd_plan_create(struct bzd_execution *execution);
 

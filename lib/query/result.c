@@ -24,11 +24,14 @@ bool bzd_result_init(struct bzd_result *result, struct bzd_execution *execution,
                                       .sort_keys = columns->sort_keys,
                                       .sort_key_count = columns->sort_key_count,
                                       .wanted = result->end};
+    /* The sort keys of a JSON document may need buffers, which are reused together with their row. */
+    if (execution->view.declared->type == BLITZDB_TYPE_JSON)
+        result->kept.extra_size = columns->sort_key_count * sizeof(struct bzd_buffer);
     return true;
 }
 
 static void read_datum(const struct bzd_result *result, const void *subject, size_t column,
-                       blitzdb_datum *datum_out) {
+                       struct bzd_buffer *text, blitzdb_datum *datum_out) {
     if (result->grouping != NULL)
         bzd_grouping_read(result->grouping, subject, column, datum_out);
     else if (result->columns.all[column].kind == BLITZDB_COLUMN_SCORE)
@@ -36,7 +39,7 @@ static void read_datum(const struct bzd_result *result, const void *subject, siz
     else if (result->columns.all[column].kind == BLITZDB_COLUMN_TAG)
         *datum_out = *(const blitzdb_datum *)subject;
     else
-        bzd_column_read(&result->columns.all[column], result->execution, subject, datum_out);
+        bzd_column_read(&result->columns.all[column], result->execution, subject, text, datum_out);
 }
 
 /** Reads a column of the row that is emitted. */
@@ -46,7 +49,7 @@ static void show_datum(struct bzd_result *result, const void *subject, size_t in
         bzd_json_column_show(result->execution, column->field, subject, column->kind == BLITZDB_COLUMN_VALUE,
                              &column->text, &result->data[index]);
     else
-        read_datum(result, subject, index, &result->data[index]);
+        read_datum(result, subject, index, &column->text, &result->data[index]);
     if (column->kind == BLITZDB_COLUMN_HIGHLIGHT)
         bzd_highlight(&column->highlight, result->execution, column->field, &result->data[index]);
 }
@@ -130,8 +133,10 @@ bool bzd_result_keep(struct bzd_result *result, const void *subject) {
     struct bzd_top_n_row *row = result->end > 0 ? bzd_top_n_prepare(&result->kept, subject) : NULL;
     if (row == NULL)
         return false;
+    struct bzd_buffer *texts = (struct bzd_buffer *)(void *)(row->data + result->kept.sort_key_count);
     for (size_t i = 0; i < result->kept.sort_key_count; i++)
-        read_datum(result, subject, result->kept.sort_keys[i].column, &row->data[i]);
+        read_datum(result, subject, result->kept.sort_keys[i].column,
+                   result->kept.extra_size > 0 ? &texts[i] : NULL, &row->data[i]);
     bzd_top_n_offer(&result->kept);
     return result->kept.sort_key_count > 0 || result->kept.count < result->end;
 }

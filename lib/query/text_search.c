@@ -7,16 +7,16 @@ enum {
     RANGE_POSTINGS = 2048, /* the expected number of candidates in a range of documents */
     SEEK_POSTINGS = 64,    /* Finding a word costs about as much as reading this many postings. */
     LOOKUP_POSTINGS = 8,   /* An AND prefers this many postings to one candidate from another tree. */
-    FORMS_MANY = 8,
-    BEST_MAX = 4096,
+    FORMS_MANY = 8,        /* The matches of a term with more forms may be cached. */
+    BEST_MAX = 4096,       /* If a query wants at most this many rows, low scores are dropped early. */
 };
 
 struct text_search {
     struct bzd_text_hooks hooks;
     struct bzd_hits hits;
-    const struct bzd_key_batch
-        *scored; /* the batch being passed on, whose codes are the bits of its scores */
-    unsigned scored_at;
+    /* The batch that is being passed on, or NULL. The code of each pair has the bits of that key's score. */
+    const struct bzd_key_batch *scored;
+    unsigned scored_at; /* the key of that batch whose score was read last */
     bool has_best;
     float best; /* the highest score of all matches */
 };
@@ -104,13 +104,14 @@ static __attribute__((noinline)) void push_cached(struct bzd_hits *hits, struct 
                                                   struct bzd_hit_scope among) {
     if (plan->cache == NULL) {
         const size_t base = hits->top;
+        struct bzd_index_scan scan = {
+            .execution = hits->execution, .root = plan, .take = push_keys, .user = hits};
         if (plan->has_text)
             push_terms(hits, plan, everything(hits));
         else
-            bzd_index_scan(
-                &(struct bzd_index_scan){
-                    .execution = hits->execution, .root = plan, .take = push_keys, .user = hits},
-                NULL);
+            bzd_index_scan(&scan, NULL);
+        /* Each scan is limited by the effort, and this limits their sum. */
+        bzd_execution_spend(hits->execution, scan.examined * BZD_POSTINGS_PER_KEY);
         const size_t first = plan->has_text ? base : push_sorted(hits, base), count = hits->top - first;
         hits->top = base;
         plan->cache = bzd_execution_alloc(hits->execution, count + 1, sizeof *plan->cache);
@@ -171,7 +172,7 @@ static void push_or(struct bzd_hits *hits, const struct bzd_plan *any, struct bz
 
 /** Pushes the candidates that match a plan, with their scores. */
 static void evaluate(struct bzd_hits *hits, const struct bzd_plan *plan, struct bzd_hit_scope among) {
-    struct bzd_plan *state = (struct bzd_plan *)(uintptr_t)plan; /* Only its cache is changed. */
+    struct bzd_plan *state = (struct bzd_plan *)(uintptr_t)plan; /* Only its cache and `seeks` change. */
     const size_t first = hits->top;
     if (plan->cost == 0 || !bzd_execution_step(hits->execution, 1))
         return;
@@ -191,8 +192,8 @@ static void evaluate(struct bzd_hits *hits, const struct bzd_plan *plan, struct 
     } else if (among.count == 0) {
         push_cached(hits, state, among);
     } else {
-        bzd_hits_negate(hits, first,
-                        among); /* The complement of an empty list is a copy of the candidates. */
+        /* This copies the candidates, because they are the complement of an empty list. */
+        bzd_hits_negate(hits, first, among);
         if (plan->field != NULL || plan->part_count > 0)
             keep_by_entries(hits, first, plan);
     }
@@ -289,7 +290,7 @@ static void scan_matches(struct bzd_index_scan *scan) {
     struct text_search *search = (struct text_search *)scan->execution->text;
     struct bzd_hits *hits = &search->hits;
     const uint32_t scorer = scan->execution->query.scorer;
-    /* These two scorers can give equal results for different scores in the lists. */
+    /* Two scorers map different raw scores to equal results, so a lower raw score may still tie. */
     const bool prunes = scan->best_count - 1 < BEST_MAX && scorer != BLITZDB_SCORER_BM25_TANH &&
                         scorer != BLITZDB_SCORER_CONSTANT;
     float *best =
@@ -359,7 +360,7 @@ double bzd_text_search_score(struct bzd_execution *execution, const uint8_t *ent
     if (scorer == BLITZDB_SCORER_CONSTANT || search == NULL)
         return scorer == BLITZDB_SCORER_CONSTANT;
     const uint64_t effort = execution->query.effort, postings = execution->postings;
-    execution->query.effort = 0; /* The effort must not run out after the first row. */
+    execution->query.effort = 0; /* A query must not fail for its effort once it has returned a row. */
     double score = score_of(search, entry);
     if (scorer == BLITZDB_SCORER_BM25_NORM && score > 0)
         score /= best_score(search);

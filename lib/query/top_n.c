@@ -69,8 +69,8 @@ struct bzd_top_n_row *bzd_top_n_prepare(struct bzd_top_n *top, const void *subje
         return NULL;
     struct bzd_top_n_row **row = &top->rows[top->count];
     if (*row == NULL)
-        *row = bzd_execution_alloc(top->execution, 1,
-                                   sizeof **row + top->sort_key_count * sizeof(blitzdb_datum));
+        *row = bzd_execution_alloc(
+            top->execution, 1, sizeof **row + top->sort_key_count * sizeof(blitzdb_datum) + top->extra_size);
     if (*row != NULL)
         (*row)->subject = subject;
     return *row;

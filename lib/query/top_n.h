@@ -16,13 +16,16 @@ struct bzd_top_n_row {
     blitzdb_datum data[]; /**< one value for each sort key */
 };
 
-/** The caller sets the first four members and zeroes the others. Without sort keys, rows keep the order in
+/** The caller sets the first five members and zeroes the others. Without sort keys, rows keep the order in
  * which they arrive. */
 struct bzd_top_n {
     struct bzd_execution *execution;
     const struct bzd_sort_key *sort_keys;
     size_t sort_key_count;
     uint64_t wanted; /**< n, which is not 0 */
+    /** The number of bytes after the `data` of each row that are the caller's. They start as zeros, and keep
+     * their contents when the row is reused. */
+    size_t extra_size;
     /**
      * The slots from `count` on hold reusable rows. Those from `capacity` on are scratch space for the merge.
      */

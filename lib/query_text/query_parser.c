@@ -2,9 +2,11 @@
  *     query       expression [ "=>[" KNN ]
  *     expression  in dialect 1, an AND of ORs of factors; in later dialects, an OR of ANDs of factors
  *     factor      bare factor [ "=>{" attributes "}" ]
- *     bare factor "-" factor | "~" factor | "(" expression ")" | "@" field operand | "*" | phrase | fuzzy |
- * words words       in dialect 1, a sequence of words; in later dialects, a single word word        [ "*" ]
- * letters [ "*" ] | "w'" pattern "'" fuzzy       letters with one to three "%" on each side
+ *     bare factor "-" factor | "~" factor | "(" expression ")" | "@" field operand | "*" | phrase
+ *                 | fuzzy | words
+ *     words       in dialect 1, a sequence of words; in later dialects, a single word
+ *     word        [ "*" ] letters [ "*" ] | "w'" pattern "'"
+ *     fuzzy       letters with one to three "%" on each side
  */
 #include "query_text/query_parser.h"
 

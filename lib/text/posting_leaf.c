@@ -46,7 +46,7 @@ static struct bzd_posting_run run_at(const uint32_t *run, const uint32_t *leaf_e
         {run + 1, head.word_size}, (uint64_t)head.upper << 32, first, first + head.count, leaf_end};
 }
 
-/** Returns up to the first 8 of some bytes as a big-endian number, padded with zeros. */
+/** Returns the first 8 bytes of a string as a big-endian number, padded with zeros. */
 static uint64_t load_padded(const uint8_t *bytes, size_t size) {
     if (size >= 8)
         return __builtin_bswap64(bzd_load_u64(bytes));
@@ -95,7 +95,7 @@ static inline int compare_run(const uint32_t *run, const struct bzd_posting_key 
     return order != 0 ? order : (int)head.upper - (int)(key->posting >> 32);
 }
 
-/** Where a key is, or belongs, in a leaf. The members are the numbers of cells. */
+/** Where a key is, or belongs, in a leaf. Both members are offsets in cells. */
 struct position {
     size_t run;
     size_t at; /* the first posting of that run that does not sort before the key; 0 if a new run is needed */

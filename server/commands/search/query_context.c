@@ -438,7 +438,8 @@ bool bzs_query_execute(struct bzs_query_context *context, blitzdb_row_fn fn, voi
         return restart_offloaded(context);
     if (cancellation.error != NULL)
         return bzs_refuse(context->call, cancellation.error);
-    if (status == BLITZDB_TOO_LARGE)
+    /* The library's message names its own option, and clients know that limit as a setting. */
+    if (status == BLITZDB_TOO_LARGE && strstr(error.text, "max_memory_bytes") != NULL)
         return bzs_refuse(
             context->call,
             "ERR The query needs more than search-memory-limit: ask for fewer rows, groups or fields");

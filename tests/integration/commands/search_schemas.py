@@ -142,6 +142,12 @@ def json_documents(server, client, _):
     refuses(client, "FT.CREATE x ON JSON SCHEMA $.[ AS x TAG", "offset")
 
 
+def costly_paths(_, client, __):
+    answers(client, "FT.CREATE i ON JSON SCHEMA $.n AS n NUMERIC")
+    client.ask("JSON.SET", "deep", "$", "[" * 100 + "]" * 100)
+    refuses(client, "FT.SEARCH i * RETURN 1 $..*..*..*..*..*..absent", "use a simpler path")
+
+
 def filtered_indexes(server, client, _):
     ask_all(client, [("HSET", "old", "n", 5)])
     run_all(client, "FT.CREATE some FILTER '@n > 1' SCHEMA n NUMERIC", "FT.CREATE later SKIPINITIALSCAN SCHEMA n NUMERIC")
@@ -197,7 +203,7 @@ def main():
     parser.add_argument("--stemming", type=int, default=1)
     options = parser.parse_args()
     cases = [aliases, aliases_in_transactions, aliases_need_the_rights_to_both_indexes, aliases_are_dumped, settings, languages,
-             json_documents, filtered_indexes, vector_types, several_distances, glide_gets_arrays]
+             json_documents, costly_paths, filtered_indexes, vector_types, several_distances, glide_gets_arrays]
     with stopped_at_end(ServerProcess(options.server, *"--dir DATA --appendonly yes --search-timeout 0".split())) as server:
         for case in cases:
             print(case.__name__, flush=True)

@@ -208,6 +208,21 @@ Test(aggregate, cancellation) {
     cr_assert_eq(status, BLITZDB_CANCELED);
 }
 
+/* A property may name a distance in the filter. The search for that name has the limits of the planner. */
+Test(aggregate, large_filters) {
+    static blitzdb_filter parts[1000];
+    for (size_t i = 0; i < 1000; i++)
+        parts[i].test = BLITZDB_TEST_AND;
+    query.filter = &(blitzdb_filter){.test = BLITZDB_TEST_AND, .parts = parts, .part_count = 1000};
+    query.cancel = cancel_at_once;
+    RUN(LOAD({.source = "__key"}), FILTER("@typo"));
+    cr_assert_eq(status, BLITZDB_CANCELED);
+
+    parts[0] = parts[1] = (blitzdb_filter){.test = BLITZDB_TEST_AND, .parts = parts, .part_count = 2};
+    query.cancel = NULL;
+    cr_assert_not_null(strstr(RUN(LOAD({.source = "__key"})), "deeper than 64 levels"));
+}
+
 /* Every allocation may fail. The fixture checks that nothing leaks. */
 Test(aggregate, allocation_failures) {
     add_sales(1500);

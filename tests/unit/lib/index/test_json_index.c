@@ -230,6 +230,44 @@ Test(json_index, sorts_and_groups) {
     cr_assert_str_eq(ROWS(COLUMNS(COLUMN(GROUP, "$.x", 0), COLUMN(COUNT, NULL, 0))), ":-:1 :10:2 :9:1");
 }
 
+static void put_long_texts(void) {
+    static char json[10000];
+    for (int i = 100; i < 400; i++) {
+        char key[16];
+        (void)sprintf(key, "%d", i);
+        (void)sprintf(json, "{'x':%d,'text':'%d%*s'}", i, i, 9000, "end");
+        put(key, json);
+    }
+}
+
+/** A long string is stored in pieces. A query does not keep a copy of each one that it has looked at. */
+Test(json_index, finds_missing_texts_in_little_memory) {
+    const blitzdb_filter present = {.test = BLITZDB_TEST_PRESENT, .field = "text"};
+    const blitzdb_filter missing = {.test = BLITZDB_TEST_NOT, .parts = &present, .part_count = 1};
+    put_long_texts();
+    put("none", "{'text':5}");
+
+    cr_assert_str_eq(ROWS(.filter = &missing, .max_memory_bytes = 100000), "none");
+    cr_assert_str_eq(
+        ROWS(COLUMNS(COLUMN(COUNT, "text", 0), COLUMN(COUNT, "$.text", 0), COLUMN(COUNT, "$.x", 0)),
+             .max_memory_bytes = 100000),
+        ":300:301:300");
+}
+
+/** The memory of a sort follows its limit, and not the number of documents. */
+Test(json_index, sorts_in_little_memory) {
+    put_long_texts();
+
+    cr_assert_str_eq(ROWS(COLUMNS(COLUMN(FIELD, "$.x", -1)), .limit = 2, .max_memory_bytes = 10000),
+                     "399:399 398:398");
+    for (int order = -1; order <= 1; order += 2) {
+        const char *rows =
+            ROWS(COLUMNS(COLUMN(FIELD, "text", order)), .limit = 2, .max_memory_bytes = 200000);
+        cr_assert_eq(strncmp(rows, order > 0 ? "100:100 " : "399:399 ", 8), 0, "%s", rows);
+        cr_assert_not_null(strstr(rows, order > 0 ? " 101:101 " : " 398:398 "));
+    }
+}
+
 /** A filter reads the first value of a declared field, or of any path. */
 Test(json_index, follows_its_filter) {
     declared.filter = "@t == 'true' && @$.o.x > 9 && @$.o.s != 'no'";

@@ -240,6 +240,10 @@ Test(text, long_lists_are_combined_and_paged) {
     cr_assert_str_eq(run("%u11999x%", (blitzdb_query){.effort = 1500}), "11999",
                      "most of the dictionary is skipped");
     cr_assert_str_eq(run("all", (blitzdb_query){.limit = 1, .effort = 100}), "TOO_LARGE");
+    const char *two_scans = "absent | (@n:[0 49] -@n:[0 49]) | (@n:[50 99] -@n:[50 99])";
+    cr_assert_str_eq(run(two_scans, (blitzdb_query){.effort = 60}), "TOO_LARGE",
+                     "the parts share the effort");
+    cr_assert_str_eq(run(two_scans, (blitzdb_query){.effort = 110}), "");
     OK(blitzdb_flush_all(db));
     cr_assert_eq(count("all"), 0);
 }
