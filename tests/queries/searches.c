@@ -150,13 +150,13 @@ static void make_term(struct node *node, bool may_repeat) {
 }
 
 /** Most phrases are taken from a document. */
-static void make_phrase(struct node *node) {
+static void draw_phrase(struct node *node) {
     struct corpus *corpus = made.corpus;
     const unsigned field = draw(corpus, TEXTS), start = draw(corpus, 3);
     const struct passage *passage = corpus->documents[draw(corpus, corpus->count)].texts[field];
     size_t size = 0;
     node->kind = PHRASE;
-    node->has_field[field] = true;
+    node->has_field[BODY] = field == BODY;
     node->word_count = 2 + draw(corpus, PHRASE_MAX - 1);
     for (unsigned i = 0; i < node->word_count; i++) {
         node->words[i] = start + i < passage->count ? passage->words[start + i] : random_word(corpus);
@@ -164,6 +164,14 @@ static void make_phrase(struct node *node) {
     }
     node->filter =
         (blitzdb_filter){BLITZDB_TEST_EQUAL, 0, text_names[field], .value = datum_of(node->operand)};
+}
+
+/** Like a term, a phrase differs from the one before it. */
+static void make_phrase(struct node *node) {
+    do
+        draw_phrase(node);
+    while (made.last_term != NULL && strcmp(made.last_term->operand, node->operand) == 0);
+    made.last_term = node;
 }
 
 static void make_other(struct node *node) {
