@@ -61,12 +61,13 @@ static bool change_posting(struct bzd_text_index *text, struct bzd_slice word, u
                                               : outcome != BZD_POSTING_NO_MEMORY;
 }
 
-/** The state of counting the words of one field in one version of a document. */
+/** The state of counting the words of some fields in both versions of a document. */
 struct counting {
     struct bzd_term_counts *counts;
     const blitzdb_field *field;
-    unsigned number, version;
-    uint64_t length; /* the words of the new version so far */
+    unsigned number, version; /* the field and the version that are being read */
+    uint64_t lengths[2];      /* the words of each version so far */
+    unsigned tops[2];         /* the highest frequency in each version */
     bool has_failed;
 };
 
@@ -78,7 +79,7 @@ static bool count_words(void *user, struct bzd_slice value) {
         counting->has_failed =
             !bzd_term_counts_add(counting->counts, bzd_slice_of("", 0), counting->number, counting->version);
     for (size_t at = 0; !counting->has_failed && bzd_words_next(counting->field, value, &at, &word);) {
-        counting->length += counting->version;
+        counting->lengths[counting->version]++;
         counting->has_failed =
             !bzd_term_counts_add(counting->counts, bzd_words_fold_into(folded, sizeof folded, word),
                                  counting->number, counting->version);
@@ -86,57 +87,110 @@ static bool count_words(void *user, struct bzd_slice value) {
     return !counting->has_failed;
 }
 
-/** Replaces the postings that differ between the versions, and computes the new statistics. */
-static bool update_postings(struct bzd_text_index *text, const struct bzd_field *fields,
-                            const struct bzd_document_change *change, struct bzd_document_stats *stats_out) {
-    struct counting counting = {.counts = &text->counts};
-    for (uint64_t left = text->state.fields; left != 0; left &= left - 1) {
-        counting.number = (unsigned)__builtin_ctzll(left);
-        counting.field = &fields[counting.number].is;
-        for (counting.version = 0; counting.version < 2; counting.version++) {
-            const uint8_t *entry = change->versions[counting.version];
+/** Counts the words of the fields that have a bit in `numbers`. Returns false if there is no memory. */
+static bool count_fields(struct counting *counting, const struct bzd_field *fields, uint64_t numbers,
+                         const uint8_t *const versions[2]) {
+    for (; numbers != 0; numbers &= numbers - 1) {
+        counting->number = (unsigned)__builtin_ctzll(numbers);
+        counting->field = &fields[counting->number].is;
+        for (counting->version = 0; counting->version < 2; counting->version++) {
+            const uint8_t *entry = versions[counting->version];
             if (entry != NULL &&
-                (!bzd_field_each_value(&fields[counting.number], entry, 0, count_words, &counting) ||
-                 counting.has_failed))
+                (!bzd_field_each_value(&fields[counting->number], entry, 0, count_words, counting) ||
+                 counting->has_failed))
                 return false;
         }
     }
-    stats_out->length =
-        (counting.length < BZD_DOCUMENT_LENGTH_MAX ? counting.length : BZD_DOCUMENT_LENGTH_MAX) &
-        BZD_DOCUMENT_LENGTH_MAX;
-    for (size_t i = 0; i < bzd_term_counts_size(&text->counts); i++) {
-        const struct bzd_term_count *term = bzd_term_counts_at(&text->counts, i);
-        const struct bzd_slice word = bzd_term_counts_word(&text->counts, term);
-        const uint64_t was = bzd_term_count_posting(term, change->number, 0),
-                       is = bzd_term_count_posting(term, change->number, 1);
-        if (term->frequencies[1] > stats_out->top_frequency)
-            stats_out->top_frequency = term->frequencies[1];
-        if (was != is && (!change_posting(text, word, is, true) || !change_posting(text, word, was, false)))
-            return false;
+    for (size_t i = 0; i < 2 * bzd_term_counts_size(counting->counts); i++) {
+        const unsigned frequency = bzd_term_counts_at(counting->counts, i / 2)->frequencies[i % 2];
+        counting->tops[i % 2] = frequency > counting->tops[i % 2] ? frequency : counting->tops[i % 2];
     }
     return true;
 }
 
-static bool has_same_text(uint64_t numbers, const struct bzd_field *fields,
-                          const uint8_t *const versions[2]) {
-    if (versions[0] == NULL || versions[1] == NULL)
+static unsigned field_of(uint64_t posting) {
+    return (unsigned)(posting >> BZD_POSTING_FIELD_SHIFT) % BLITZDB_INDEX_FIELDS_MAX;
+}
+
+/** Returns the first posting that a document has for a word in another field than this one, or 0. */
+static uint64_t find_other_posting(const struct bzd_text_index *text, struct bzd_slice word,
+                                   uint32_t document, unsigned field) {
+    struct bzd_posting_run run;
+    for (uint64_t posting = (uint64_t)document << BZD_POSTING_DOCUMENT_SHIFT;
+         bzd_postings_seek(text->state.postings, word, posting, &run); posting++) {
+        posting = run.upper | *run.at;
+        if (posting >> BZD_POSTING_DOCUMENT_SHIFT != document || !bzd_slice_equal(run.word, word))
+            break;
+        if (field_of(posting) != field)
+            return posting;
+    }
+    return 0;
+}
+
+/** Replaces the posting of a term if it differs between the versions. Only the first field that has a word
+ * lacks ::BZD_POSTING_REPEATS. If some fields were not counted, the tree tells which field that is. */
+static bool update_term(struct bzd_text_index *text, struct bzd_term_count *term, uint32_t document,
+                        bool has_counted_all) {
+    const struct bzd_slice word = bzd_term_counts_word(&text->counts, term);
+    uint64_t other = 0;
+    if (!has_counted_all) {
+        if (term->frequencies[0] != term->frequencies[1])
+            other = find_other_posting(text, word, document, term->field);
+        term->repeats[0] = term->repeats[1] = other != 0 && field_of(other) < term->field;
+    }
+    const uint64_t was = bzd_term_count_posting(term, document, 0),
+                   is = bzd_term_count_posting(term, document, 1);
+    if (was != is && (!change_posting(text, word, is, true) || !change_posting(text, word, was, false)))
         return false;
-    for (; numbers != 0; numbers &= numbers - 1)
-        if (!bzd_field_is_unchanged(&fields[__builtin_ctzll(numbers)], versions[0], versions[1]))
+    /* A later field becomes the first one that has the word, or ceases to be that. */
+    return other == 0 || term->repeats[0] || (was != 0 && is != 0) ||
+           (change_posting(text, word, other ^ BZD_POSTING_REPEATS, true) &&
+            change_posting(text, word, other, false));
+}
+
+/** Updates the postings of the fields that have a bit in `changed`. If those are not all fields, `stats` has
+ * the old statistics, and otherwise zeros. It receives the new statistics. */
+static bool update_postings(struct bzd_text_index *text, const struct bzd_field *fields, uint64_t changed,
+                            const struct bzd_document_change *change, struct bzd_document_stats *stats) {
+    const bool counts_all = changed == text->state.fields;
+    struct counting counting = {.counts = &text->counts};
+    if (!count_fields(&counting, fields, changed, change->versions))
+        return false;
+    /* In these two cases the new statistics do not follow from the old ones, so every field is read. */
+    if (!counts_all && (stats->length == BZD_DOCUMENT_LENGTH_MAX ||
+                        (counting.tops[0] == stats->top_frequency && counting.tops[1] < counting.tops[0]))) {
+        bzd_term_counts_clear(&text->counts, false);
+        *stats = (struct bzd_document_stats){0};
+        return update_postings(text, fields, text->state.fields, change, stats);
+    }
+    const uint64_t length = counting.lengths[1] + (counts_all ? 0 : stats->length - counting.lengths[0]);
+    stats->length =
+        (length < BZD_DOCUMENT_LENGTH_MAX ? length : BZD_DOCUMENT_LENGTH_MAX) & BZD_DOCUMENT_LENGTH_MAX;
+    if (counting.tops[1] > stats->top_frequency)
+        stats->top_frequency = counting.tops[1] & BZD_FREQUENCY_MAX;
+    for (size_t i = 0; i < bzd_term_counts_size(&text->counts); i++)
+        if (!update_term(text, bzd_term_counts_at(&text->counts, i), change->number, counts_all))
             return false;
     return true;
+}
+
+/** Returns those of the fields in `numbers` that may differ between the versions, a bit each. */
+static uint64_t find_changed(uint64_t numbers, const struct bzd_field *fields,
+                             const uint8_t *const versions[2]) {
+    for (uint64_t left = numbers; left != 0 && versions[0] != NULL && versions[1] != NULL; left &= left - 1)
+        if (bzd_field_is_unchanged(&fields[__builtin_ctzll(left)], versions[0], versions[1]))
+            numbers ^= (uint64_t)1 << __builtin_ctzll(left);
+    return numbers;
 }
 
 bool bzd_text_index_update(struct bzd_text_index *text, const struct bzd_field *fields,
                            const struct bzd_document_change *change) {
+    const uint64_t changed = find_changed(text->state.fields, fields, change->versions);
     struct bzd_document_stats stats = {0};
-    bool is_done = true;
-    if (has_same_text(text->state.fields, fields, change->versions)) {
+    if (changed != text->state.fields)
         stats = bzd_documents_stats(&text->state.documents, change->number);
-    } else {
-        is_done = update_postings(text, fields, change, &stats);
-        bzd_term_counts_clear(&text->counts, false);
-    }
+    const bool is_done = changed == 0 || update_postings(text, fields, changed, change, &stats);
+    bzd_term_counts_clear(&text->counts, false);
     stats.may_expire = change->may_expire;
     return is_done &&
            bzd_documents_set(&text->state.documents, &text->memory, change->number, change->address, stats);

@@ -24,20 +24,21 @@ static blitzdb_field fields[] = {
     {.name = "n", .kind = BLITZDB_FIELD_NUMBER},
     {.name = "tag", .kind = BLITZDB_FIELD_WORD, .flags = BLITZDB_FIELD_IGNORE_CASE}};
 
-static void begin(void) {
+static void declare(void) {
     static const double weights[] = {3, 1, 1, 1, 1};
-    const blitzdb_index index = {sizeof index,
-                                 "i",
-                                 BLITZDB_TYPE_HASH,
-                                 .fields = fields,
-                                 .field_count = LENGTH(fields),
-                                 .weights = weights,
-                                 .language = "toy"};
+    const blitzdb_index index = {sizeof index,       "i",
+                                 BLITZDB_TYPE_HASH,  BLITZDB_INDEX_REPLACE,
+                                 .fields = fields,   .field_count = LENGTH(fields),
+                                 .weights = weights, .language = "toy"};
+    OK(blitzdb_index_create(db, &index, NULL));
+}
+
+static void begin(void) {
     fixture_open();
     blitzdb_options options = fixture_options();
     options.stem = drop_s;
     fixture_reopen(&options);
-    OK(blitzdb_index_create(db, &index, NULL));
+    declare();
 }
 
 TestSuite(text, .init = begin, .fini = fixture_close);
@@ -106,6 +107,48 @@ Test(text, scores_follow_their_formulas) {
     cr_assert_str_eq(scores("hen ~(owl)=>{$weight: 10}", BLITZDB_SCORER_DISMAX), "a:11 c:3");
     cr_assert_str_eq(scores("hen -owl", BLITZDB_SCORER_CONSTANT), "c:1");
     cr_assert_str_eq(ranked("hen"), "c a");
+}
+
+/** A change of one field keeps the counts and the scores that a new index would have. */
+Test(text, updates_of_single_fields_agree_with_a_rebuild) {
+    static const char *const values[] = {"", "fox", "fox fox fox", "hen fox", "hen hen", "owl"};
+    static const char *const scored[] = {"fox", "hen", "@code:fox"};
+    char seen[LENGTH(scored)][2][ROW_SIZE];
+    for (unsigned step = 0, random = 1; step < 200; step++) {
+        for (unsigned i = 0; i < 3; i++) {
+            random = random * 1103515245 + 12345;
+            put(random >> 30 != 0 ? "a" : "b", fields[(random >> 8) % 3].name,
+                values[(random >> 16) % LENGTH(values)]);
+        }
+        for (int is_rebuilt = 0; is_rebuilt < 2; is_rebuilt++) {
+            for (size_t i = 0; i < 2 * LENGTH(scored); i++) {
+                const char *rows = scores(scored[i / 2], i % 2 ? BLITZDB_SCORER_TFIDF : BLITZDB_SCORER_BM25);
+                if (is_rebuilt)
+                    cr_assert_str_eq(seen[i / 2][i % 2], rows, "step %u", step);
+                (void)snprintf(seen[i / 2][i % 2], ROW_SIZE, "%.200s", rows);
+            }
+            declare();
+        }
+    }
+}
+
+/** Counting the words of a long text would take memory. */
+Test(text, an_update_does_not_count_the_words_of_other_fields) {
+    static char body[100000];
+    uint64_t allocations[2];
+    for (size_t size = 0; size < sizeof body - 10;)
+        size += (size_t)sprintf(body + size, "w%zu ", size);
+    for (size_t i = 0; i < 2; i++) {
+        put("a", "body", i == 0 ? "short" : body);
+        put("a", "title", "old");
+        allocations[i] = mem_env_calls(disk, MEM_CALL_REALLOC);
+        for (int round = 0; round < 20; round++)
+            put("a", "title", round % 2 ? "old" : "new");
+        allocations[i] = mem_env_calls(disk, MEM_CALL_REALLOC) - allocations[i];
+    }
+
+    cr_assert_lt(allocations[1], allocations[0] + 50);
+    cr_assert_str_eq(found("old w0"), "a");
 }
 
 Test(text, stems_connect_words_and_leave_with_them) {
