@@ -1,7 +1,7 @@
 #include "query/nearest.h"
 
 #include "query/top_n.h"
-#include "vector/probe.h"
+#include "vector/ivf_probe.h"
 
 enum {
     EXACT_KEYS = 1024,   /**< up to so many keys are always measured exactly */
@@ -14,7 +14,7 @@ struct nearest {
     struct bzd_index_scan scan;
     const struct bzd_field_distance *measure;
     struct bzd_top_n top;
-    struct bzd_probe *probe;                       /**< NULL in an exact search */
+    struct bzd_ivf_probe *probe;                   /**< NULL in an exact search */
     struct bzd_candidate taken[BZD_KEY_BATCH_MAX]; /**< the candidate of each key of the batch */
 };
 
@@ -24,7 +24,7 @@ static bool take_nearest(void *user, struct bzd_key_batch *batch, uint64_t keys)
     for (keys = bzd_field_distance_of_keys(nearest->measure, batch, keys, distances); keys != 0;) {
         unsigned i = bzd_key_batch_next(&keys);
         if (nearest->probe != NULL)
-            bzd_probe_report(nearest->probe, nearest->taken[i], distances[i]);
+            bzd_ivf_probe_report(nearest->probe, nearest->taken[i], distances[i]);
         if (nearest->top.last != NULL && distances[i] > nearest->top.last->data->real)
             continue;
         struct bzd_top_n_row *row = bzd_top_n_prepare(&nearest->top, batch->pairs[i].entry);
@@ -66,16 +66,16 @@ static unsigned check_taken(struct nearest *nearest, unsigned count) {
  */
 static bool probe_cells(struct nearest *nearest) {
     struct bzd_index_scan *scan = &nearest->scan;
-    struct bzd_probe *probe = nearest->probe;
+    struct bzd_ivf_probe *probe = nearest->probe;
     unsigned most = SHORT_BATCH;
     for (uint32_t steps = 0;
-         bzd_probe_scan(probe) && examine(scan, probe->blocks / BLOCKS_PER_STEP - steps);) {
+         bzd_ivf_probe_scan(probe) && examine(scan, probe->blocks / BLOCKS_PER_STEP - steps);) {
         steps = probe->blocks / BLOCKS_PER_STEP;
         if (scan->examined > scan->root->cost)
             return false;
         for (;;) {
             unsigned count = 0;
-            while (count < most && bzd_probe_take(probe, &nearest->taken[count]))
+            while (count < most && bzd_ivf_probe_take(probe, &nearest->taken[count]))
                 count++;
             if (count == 0)
                 break;
@@ -100,7 +100,7 @@ static void check_irregular(struct nearest *nearest) {
 
 /** Starts an approximate search, or returns NULL if the exact search is required or is about as fast. With a
  * filter, the cells yield more candidates the fewer keys match, so the two costs meet at a square root. */
-static struct bzd_probe *begin_probe(const struct nearest *nearest) {
+static struct bzd_ivf_probe *begin_probe(const struct nearest *nearest) {
     struct bzd_execution *execution = nearest->scan.execution;
     const blitzdb_query *query = &execution->query;
     const struct bzd_field *field = nearest->measure->field;
@@ -112,8 +112,8 @@ static struct bzd_probe *begin_probe(const struct nearest *nearest) {
     if (cells == NULL || (query->flags & BLITZDB_QUERY_EXACT) != 0 || keys <= EXACT_KEYS ||
         keys / 4 / wanted <= all / keys)
         return NULL;
-    void *memory = bzd_execution_alloc(execution, 1, bzd_probe_size(cells, &field->is, (size_t)wanted));
-    return memory != NULL ? bzd_probe_begin(memory, cells, &field->is, query->near.data, (size_t)wanted)
+    void *memory = bzd_execution_alloc(execution, 1, bzd_ivf_probe_size(cells, &field->is, (size_t)wanted));
+    return memory != NULL ? bzd_ivf_probe_begin(memory, cells, &field->is, query->near.data, (size_t)wanted)
                           : NULL;
 }
 

@@ -3,7 +3,7 @@
  * @brief Finds the matching keys that are nearest to a vector or a point.
  *
  * The exact search measures every key that matches. The approximate search probes the cells of the field
- * (vector/probe.h), and measures only the candidates that match. Both return exact distances.
+ * (vector/ivf_probe.h), and measures only the candidates that match. Both return exact distances.
  */
 #ifndef BZD_NEAREST_H
 #define BZD_NEAREST_H

@@ -103,7 +103,7 @@ static void sum_portable(const uint8_t *rows, const uint8_t *tables, size_t coun
 }
 
 #ifdef __x86_64__
-BZD_WITH_AVX2 static inline __m256i look_up_avx2(const uint8_t *row, const uint8_t *tables) {
+BZD_FOR_AVX2 static inline __m256i look_up_avx2(const uint8_t *row, const uint8_t *tables) {
     const __m256i signs = _mm256_loadu_si256((const void *)row), nibble = _mm256_set1_epi8(15);
     const __m256i low = _mm256_broadcastsi128_si256(_mm_loadu_si128((const void *)tables));
     const __m256i high = _mm256_broadcastsi128_si256(_mm_loadu_si128((const void *)(tables + 16)));
@@ -111,8 +111,8 @@ BZD_WITH_AVX2 static inline __m256i look_up_avx2(const uint8_t *row, const uint8
                            _mm256_shuffle_epi8(high, _mm256_srli_epi16(signs, 4) & nibble));
 }
 
-BZD_WITH_AVX2 static void sum_avx2(const uint8_t *rows, const uint8_t *tables, size_t count,
-                                   uint16_t sums_out[]) {
+BZD_FOR_AVX2 static void sum_avx2(const uint8_t *rows, const uint8_t *tables, size_t count,
+                                  uint16_t sums_out[]) {
     __m256i both[2] = {{0}}, odd[2] = {{0}};
     for (; count > 0; count -= 2, rows += 128, tables += 64) {
 #pragma GCC unroll 2
@@ -132,7 +132,7 @@ BZD_WITH_AVX2 static void sum_avx2(const uint8_t *rows, const uint8_t *tables, s
     }
 }
 
-BZD_WITH_AVX512 static inline __m512i look_up_avx512(const uint8_t *row, const uint8_t *tables) {
+BZD_FOR_AVX512 static inline __m512i look_up_avx512(const uint8_t *row, const uint8_t *tables) {
     const __m512i signs = _mm512_loadu_si512(row), nibble = _mm512_set1_epi8(15);
     const __m512i low = _mm512_broadcast_i32x4(_mm_loadu_si128((const void *)tables));
     const __m512i high = _mm512_broadcast_i32x4(_mm_loadu_si128((const void *)(tables + 16)));
@@ -140,8 +140,8 @@ BZD_WITH_AVX512 static inline __m512i look_up_avx512(const uint8_t *row, const u
                            _mm512_shuffle_epi8(high, _mm512_srli_epi16(signs, 4) & nibble));
 }
 
-BZD_WITH_AVX512 static void sum_avx512(const uint8_t *rows, const uint8_t *tables, size_t count,
-                                       uint16_t sums_out[]) {
+BZD_FOR_AVX512 static void sum_avx512(const uint8_t *rows, const uint8_t *tables, size_t count,
+                                      uint16_t sums_out[]) {
     __m512i both = {0}, odd = {0};
     for (; count > 0; count -= 2, rows += 128, tables += 64) {
         __builtin_prefetch(rows + AHEAD);
@@ -223,9 +223,9 @@ static inline __attribute__((always_inline)) uint64_t bound_slots(const struct b
 }
 
 #ifdef __x86_64__
-BZD_WITH_AVX2 static uint64_t bound_avx2(const struct bzd_estimator *estimator,
-                                         const struct bzd_code_block *restrict block, float limit,
-                                         float *restrict bounds_out) {
+BZD_FOR_AVX2 static uint64_t bound_avx2(const struct bzd_estimator *estimator,
+                                        const struct bzd_code_block *restrict block, float limit,
+                                        float *restrict bounds_out) {
     return bound_slots(estimator, block, limit, bounds_out);
 }
 #endif

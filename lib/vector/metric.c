@@ -30,7 +30,7 @@ static inline size_t stepped_size(const struct bzd_origin *origin, enum bzd_comp
 }
 
 #ifdef __x86_64__
-BZD_WITH_AVX2 static inline __m256 load_eight(enum bzd_component type, const uint8_t *at) {
+BZD_FOR_AVX2 static inline __m256 load_eight(enum bzd_component type, const uint8_t *at) {
     if (type == BZD_FLOAT32)
         return _mm256_loadu_ps((const void *)at);
     const __m128i halves = _mm_loadu_si128((const void *)at);
@@ -38,11 +38,11 @@ BZD_WITH_AVX2 static inline __m256 load_eight(enum bzd_component type, const uin
                                : _mm256_castsi256_ps(_mm256_slli_epi32(_mm256_cvtepu16_epi32(halves), 16));
 }
 
-BZD_WITH_AVX2 static inline float sum_eight(__m256 lanes) {
+BZD_FOR_AVX2 static inline float sum_eight(__m256 lanes) {
     return bzd_quad_sum(_mm256_castps256_ps128(lanes) + _mm256_extractf128_ps(lanes, 1));
 }
 
-BZD_WITH_AVX2 static inline __attribute__((always_inline)) struct sums
+BZD_FOR_AVX2 static inline __attribute__((always_inline)) struct sums
 sum_steps(const struct bzd_origin *origin, const uint8_t *vector, const uint8_t *ahead,
           enum bzd_component type, bool is_l2) {
     const size_t size = stepped_size(origin, type), eight = 8 * bzd_component_size(type);
@@ -63,8 +63,8 @@ sum_steps(const struct bzd_origin *origin, const uint8_t *vector, const uint8_t 
     return (struct sums){sum_eight(squares[0] + squares[1]), sum_eight(products[0] + products[1])};
 }
 
-BZD_WITH_AVX2 static struct sums sum_avx2(const struct bzd_origin *origin, const uint8_t *vector,
-                                          const uint8_t *ahead) {
+BZD_FOR_AVX2 static struct sums sum_avx2(const struct bzd_origin *origin, const uint8_t *vector,
+                                         const uint8_t *ahead) {
     const bool is_l2 = origin->metric == BLITZDB_METRIC_L2;
     if (origin->type != BZD_FLOAT32)
         return sum_steps(origin, vector, ahead, origin->type, is_l2);
@@ -72,7 +72,7 @@ BZD_WITH_AVX2 static struct sums sum_avx2(const struct bzd_origin *origin, const
                  : sum_steps(origin, vector, ahead, BZD_FLOAT32, false);
 }
 
-BZD_WITH_AVX512 static inline __m512 load_sixteen(enum bzd_component type, const uint8_t *at) {
+BZD_FOR_AVX512 static inline __m512 load_sixteen(enum bzd_component type, const uint8_t *at) {
     if (type == BZD_FLOAT32)
         return _mm512_loadu_ps(at);
     const __m256i halves = _mm256_loadu_si256((const void *)at);
@@ -80,8 +80,8 @@ BZD_WITH_AVX512 static inline __m512 load_sixteen(enum bzd_component type, const
                                : _mm512_castsi512_ps(_mm512_slli_epi32(_mm512_cvtepu16_epi32(halves), 16));
 }
 
-BZD_WITH_AVX512 static struct sums sum_avx512(const struct bzd_origin *origin, const uint8_t *vector,
-                                              const uint8_t *ahead) {
+BZD_FOR_AVX512 static struct sums sum_avx512(const struct bzd_origin *origin, const uint8_t *vector,
+                                             const uint8_t *ahead) {
     const size_t size = stepped_size(origin, origin->type), step = STEP * bzd_component_size(origin->type);
     const __m512 weight = _mm512_set1_ps(weight_of(origin));
     __m512 squares = {0}, products = {0};

@@ -3,15 +3,15 @@
  * @brief Chooses the vector instructions at run time. The choice is passed to each kernel as a value, so a
  * test can compare all kernels that the processor can run.
  */
-#ifndef BZD_SIMD_H
-#define BZD_SIMD_H
+#ifndef BZD_VECTOR_SIMD_H
+#define BZD_VECTOR_SIMD_H
 
 #include <stdint.h>
 
 #ifdef __x86_64__
 #include <immintrin.h>
-#define BZD_WITH_AVX2 __attribute__((target("avx2,fma,f16c")))
-#define BZD_WITH_AVX512 __attribute__((target("avx2,fma,f16c,avx512f,avx512bw")))
+#define BZD_FOR_AVX2 __attribute__((target("avx2,fma,f16c")))
+#define BZD_FOR_AVX512 __attribute__((target("avx2,fma,f16c,avx512f,avx512bw")))
 #elif defined(__aarch64__)
 #include <arm_neon.h>
 #endif

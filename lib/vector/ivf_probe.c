@@ -1,4 +1,4 @@
-#include "vector/probe.h"
+#include "vector/ivf_probe.h"
 
 #include <math.h>
 
@@ -31,7 +31,7 @@ static struct bzd_candidate pop(struct bzd_candidates *heap) {
     return first;
 }
 
-static float distance_to(const struct bzd_probe *probe, const struct bzd_ivf_cell *cell) {
+static float distance_to(const struct bzd_ivf_probe *probe, const struct bzd_ivf_cell *cell) {
     const struct bzd_estimator *estimator = &probe->estimator;
     const float sum =
         bzd_metric_of_floats(estimator->point, cell->centre, estimator->width, estimator->is_inner);
@@ -39,18 +39,18 @@ static float distance_to(const struct bzd_probe *probe, const struct bzd_ivf_cel
 }
 
 /** Returns the distance within which a point is a neighbour. */
-static float limit_of(const struct bzd_probe *probe) {
+static float limit_of(const struct bzd_ivf_probe *probe) {
     return probe->neighbours.count < probe->wanted ? INFINITY : -probe->neighbours.all->key;
 }
 
-static void begin_cell(struct bzd_probe *probe, const struct bzd_ivf_cell *cell) {
+static void begin_cell(struct bzd_ivf_probe *probe, const struct bzd_ivf_cell *cell) {
     probe->cell = cell;
     probe->at = 0;
     probe->position = probe->blocks + cell->count / BZD_CODE_SLOTS / 2 + 1;
     bzd_estimator_aim(&probe->estimator, cell->centre, distance_to(probe, cell));
 }
 
-static void scan_block(struct bzd_probe *probe, struct bzd_candidates *found) {
+static void scan_block(struct bzd_ivf_probe *probe, struct bzd_candidates *found) {
     float bounds[BZD_CODE_SLOTS];
     const struct bzd_code_block *block = bzd_ivf_cell_block(probe->cell, probe->estimator.width, probe->at);
     uint64_t slots = bzd_estimator_bound(&probe->estimator, block, limit_of(probe), bounds);
@@ -63,13 +63,14 @@ static void scan_block(struct bzd_probe *probe, struct bzd_candidates *found) {
     probe->blocks++;
 }
 
-static const struct bzd_ivf_cell *cell_of(const struct bzd_probe *probe, const struct bzd_candidate *listed) {
+static const struct bzd_ivf_cell *cell_of(const struct bzd_ivf_probe *probe,
+                                          const struct bzd_candidate *listed) {
     return probe->cells->all[(uintptr_t)listed->entry];
 }
 
 /** Orders the cells by the bounds that the directory gives. Their `position` stays 0 until the key is exact.
  */
-static void list_cells(struct bzd_probe *probe) {
+static void list_cells(struct bzd_ivf_probe *probe) {
     begin_cell(probe, probe->cells->all[0]);
     probe->position = 0;
     while (probe->at < probe->cell->count)
@@ -81,7 +82,7 @@ static void list_cells(struct bzd_probe *probe) {
 }
 
 /** Begins the cell with the nearest centre, if one is left. */
-static bool next_cell(struct bzd_probe *probe) {
+static bool next_cell(struct bzd_ivf_probe *probe) {
     struct bzd_candidates *heap = &probe->unscanned;
     if (heap->count == 0)
         return false;
@@ -95,14 +96,14 @@ static bool next_cell(struct bzd_probe *probe) {
     return true;
 }
 
-size_t bzd_probe_size(const struct bzd_ivf_cells *cells, const blitzdb_field *field, size_t wanted) {
-    return sizeof(struct bzd_probe) + 2 * bzd_point_width(field) * sizeof(float) +
+size_t bzd_ivf_probe_size(const struct bzd_ivf_cells *cells, const blitzdb_field *field, size_t wanted) {
+    return sizeof(struct bzd_ivf_probe) + 2 * bzd_point_width(field) * sizeof(float) +
            (cells->all[0]->count + CANDIDATES_MAX + wanted) * sizeof(struct bzd_candidate);
 }
 
-struct bzd_probe *bzd_probe_begin(void *memory, const struct bzd_ivf_cells *cells, const blitzdb_field *field,
-                                  const void *vector, size_t wanted) {
-    struct bzd_probe *probe = memory;
+struct bzd_ivf_probe *bzd_ivf_probe_begin(void *memory, const struct bzd_ivf_cells *cells,
+                                          const blitzdb_field *field, const void *vector, size_t wanted) {
+    struct bzd_ivf_probe *probe = memory;
     const size_t width = bzd_point_width(field);
     probe->unscanned.all = (struct bzd_candidate *)(probe + 1);
     probe->candidates.all = probe->unscanned.all + cells->all[0]->count;
@@ -129,7 +130,7 @@ struct bzd_probe *bzd_probe_begin(void *memory, const struct bzd_ivf_cells *cell
 
 /** Returns true if the centre of the current cell is farther than a multiple of the limit. Inner products can
  * be negative, so their ratio means nothing. */
-static bool is_beyond(const struct bzd_probe *probe, float multiple) {
+static bool is_beyond(const struct bzd_ivf_probe *probe, float multiple) {
     return !probe->estimator.is_inner && probe->estimator.base > multiple * limit_of(probe);
 }
 
@@ -138,7 +139,7 @@ static bool is_beyond(const struct bzd_probe *probe, float multiple) {
  * vectors and random data. While the centres are hardly farther than the neighbours, their order says little,
  * so the search then scans a tenth of the cells at least, and waits longer for another neighbour.
  */
-static bool has_settled(const struct bzd_probe *probe) {
+static bool has_settled(const struct bzd_ivf_probe *probe) {
     const size_t cells = probe->cells->all[0]->count;
     if (probe->neighbours.count < probe->wanted || probe->at < probe->cell->count ||
         (!is_beyond(probe, 1.2F) &&
@@ -152,7 +153,7 @@ static bool has_settled(const struct bzd_probe *probe) {
     return late <= probe->wanted / 64;
 }
 
-bool bzd_probe_scan(struct bzd_probe *probe) {
+bool bzd_ivf_probe_scan(struct bzd_ivf_probe *probe) {
     const uint32_t more = probe->blocks / 3;
     const uint32_t end = probe->blocks + (more < ROUND_BLOCKS_MAX ? more : ROUND_BLOCKS_MAX) + 1;
     const uint32_t begin = probe->blocks;
@@ -168,14 +169,14 @@ bool bzd_probe_scan(struct bzd_probe *probe) {
     return probe->blocks > begin;
 }
 
-bool bzd_probe_take(struct bzd_probe *probe, struct bzd_candidate *candidate_out) {
+bool bzd_ivf_probe_take(struct bzd_ivf_probe *probe, struct bzd_candidate *candidate_out) {
     if (probe->candidates.count == 0 || probe->candidates.all->key > limit_of(probe))
         return false;
     *candidate_out = pop(&probe->candidates);
     return true;
 }
 
-void bzd_probe_report(struct bzd_probe *probe, struct bzd_candidate candidate, double distance) {
+void bzd_ivf_probe_report(struct bzd_ivf_probe *probe, struct bzd_candidate candidate, double distance) {
     struct bzd_candidates *neighbours = &probe->neighbours;
     /* The bounds are those of the negated inner product, or of the L2 distance between unit vectors. */
     candidate.key = -(float)(probe->metric == BLITZDB_METRIC_INNER    ? distance - 1

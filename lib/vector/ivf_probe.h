@@ -10,8 +10,8 @@
  * The search ends when the later part of the scan has found no more neighbours. It therefore needs no tuning:
  * it stops early on clustered data, and it scans everything if the data has no structure or few keys match.
  */
-#ifndef BZD_PROBE_H
-#define BZD_PROBE_H
+#ifndef BZD_IVF_PROBE_H
+#define BZD_IVF_PROBE_H
 
 #include "vector/ivf.h"
 
@@ -26,7 +26,7 @@ struct bzd_candidates {
     size_t count;
 };
 
-struct bzd_probe {
+struct bzd_ivf_probe {
     const struct bzd_ivf_cells *cells;
     struct bzd_estimator estimator;
     uint32_t metric;
@@ -42,17 +42,17 @@ struct bzd_probe {
 };
 
 /** Returns the size of the memory that a search needs. */
-size_t bzd_probe_size(const struct bzd_ivf_cells *cells, const blitzdb_field *field, size_t wanted);
+size_t bzd_ivf_probe_size(const struct bzd_ivf_cells *cells, const blitzdb_field *field, size_t wanted);
 /** Starts a search for `wanted` neighbours, in zeroed memory of that size. Returns NULL if the vector is
  * irregular (rotation.h). */
-struct bzd_probe *bzd_probe_begin(void *memory, const struct bzd_ivf_cells *cells, const blitzdb_field *field,
-                                  const void *vector, size_t wanted);
+struct bzd_ivf_probe *bzd_ivf_probe_begin(void *memory, const struct bzd_ivf_cells *cells,
+                                          const blitzdb_field *field, const void *vector, size_t wanted);
 
 /** Scans the next round. Returns false if the search has ended. */
-bool bzd_probe_scan(struct bzd_probe *probe);
+bool bzd_ivf_probe_scan(struct bzd_ivf_probe *probe);
 /** Takes the next candidate of the round. Returns false if there is none. */
-bool bzd_probe_take(struct bzd_probe *probe, struct bzd_candidate *candidate_out);
+bool bzd_ivf_probe_take(struct bzd_ivf_probe *probe, struct bzd_candidate *candidate_out);
 /** Reports the exact distance of a candidate that matches. */
-void bzd_probe_report(struct bzd_probe *probe, struct bzd_candidate candidate, double distance);
+void bzd_ivf_probe_report(struct bzd_ivf_probe *probe, struct bzd_candidate candidate, double distance);
 
 #endif
