@@ -122,7 +122,7 @@ enum blitzdb_query_flags {
     BLITZDB_QUERY_RANKED = 2,
     BLITZDB_QUERY_EXACT = 4, /**< searches an approximate vector field exactly; since 0.1.2 */
     /** A column of a JSON document is the text of an array of all matches of its path. Otherwise it is the
-     * first match: a string, a number, or the JSON text of anything else. Since 0.1.2 */
+     * first match: a string, a number (1 or 0 for a boolean), or else its JSON text. Since 0.1.2 */
     BLITZDB_QUERY_ALL_MATCHES = 8,
 };
 

@@ -122,10 +122,12 @@ static bool read_property(struct filter_run *run, const uint8_t *entry) {
         return true;
     }
     *run->value = blitzdb_datum_none();
-    if (field->json != NULL && field->json->takes_any_kind) {
+    if (field->json != NULL && field->is.kind == BLITZDB_FIELD_WORD) {
         bzd_json_document_init(&document, field->heap, entry);
-        if (bzd_json_path_first(&field->json->path, &document.root, &match) == BLITZDB_OK &&
-            bzd_json_is_number(&match))
+        const bool is_found = bzd_json_path_first(&field->json->path, &document.root, &match) == BLITZDB_OK;
+        if (is_found && match.kind == BLITZDB_JSON_BOOLEAN)
+            *run->value = blitzdb_datum_real(match.integer != 0);
+        else if (is_found && field->json->takes_any_kind && bzd_json_is_number(&match))
             *run->value = blitzdb_datum_real(bzd_json_number(&match));
     }
     return run->value->kind != BLITZDB_DATUM_NONE ||

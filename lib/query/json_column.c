@@ -55,6 +55,11 @@ static blitzdb_status show_node(const struct bzd_json_node *node, bool is_text, 
     blitzdb_status status;
     if (node->kind == BLITZDB_JSON_NULL && !is_text)
         return BLITZDB_OK;
+    if (node->kind == BLITZDB_JSON_BOOLEAN && !is_text) { /* Redis loads a boolean as a number too. */
+        *datum_out = blitzdb_datum_real(node->integer != 0);
+        datum_out->bytes = (blitzdb_bytes){node->integer != 0 ? "1" : "0", 1};
+        return BLITZDB_OK;
+    }
     if (node->kind == BLITZDB_JSON_STRING && !is_text) {
         status = bzd_json_string(node, text, &bytes);
     } else {

@@ -53,6 +53,7 @@ target_sources(
             search/schema.c
             search/explain.c
             search/query_context.c
+            search/summary.c
             search/search.c
             search/cursor.c
             search/aggregate_steps.c

@@ -2,10 +2,13 @@
  * @file
  * @brief FT.SEARCH, and FT.EXPLAIN, which takes the same arguments.
  */
+#include <stdlib.h>
+
 #include "commands/search/explain.h"
 #include "commands/search/query_context.h"
+#include "commands/search/summary.h"
 
-enum { DEFAULT_LIMIT = 10 };
+enum { DEFAULT_LIMIT = 10, DEFAULT_FRAGMENTS = 3, DEFAULT_FRAGMENT_WORDS = 20 };
 
 /** How a column appears in the reply. */
 struct label {
@@ -19,7 +22,13 @@ struct search {
     bool is_keys_only, is_descending, has_scores, has_sort_keys;
     const struct bzs_slice *sort_by, *returns; /**< NULL if not given */
     size_t return_count;
-    uint64_t highlighted; /**< a bit for each field of the index */
+    uint64_t highlighted, summarized; /**< a bit for each field of the index */
+    struct bzs_slice tags[2];
+    struct bzs_summary summary;
+    bool has_slop, is_in_order;
+    struct bzs_slice *keys; /**< the sorted keys of INKEYS, or NULL */
+    size_t key_count;
+    uint64_t offset, limit; /**< the page; with INKEYS it is selected here and not by the query */
     size_t sort_column, score_column;
     blitzdb_search_condition *conditions; /**< the last one parsed, which is the first of the array */
     blitzdb_column *columns;              /**< the labelled columns, then the score and the sort column */
@@ -81,42 +90,88 @@ static bool read_infields(struct bzs_query_context *context) {
     return fields != NULL;
 }
 
-static bool read_highlighted_fields(struct search *search) {
-    struct bzs_query_context *context = search->context;
+static bool read_field_set(struct bzs_query_context *context, uint64_t *fields_out) {
     const blitzdb_index *index = context->info->index;
     const struct bzs_slice *names;
     size_t count;
     if (!bzs_query_read_list(context, &names, &count))
         return false;
-    search->highlighted = count > 0 ? 0 : UINT64_MAX;
+    *fields_out = count > 0 ? 0 : UINT64_MAX;
     for (size_t i = 0; i < count; i++) {
         const blitzdb_field *field = bzs_query_field(context, names[i]);
         if (field == NULL)
             return refuse_property(context, names[i]);
-        search->highlighted |= UINT64_C(1) << (field - index->fields);
+        *fields_out |= UINT64_C(1) << (field - index->fields);
     }
     return true;
 }
 
 static bool read_highlight(struct search *search) {
     struct bzs_query_context *context = search->context;
-    blitzdb_bytes *tags = context->query.highlight;
     search->highlighted = UINT64_MAX;
-    tags[0] = bzs_bytes_of_slice(bzs_slice_of("<b>"));
-    tags[1] = bzs_bytes_of_slice(bzs_slice_of("</b>"));
+    search->tags[0] = bzs_slice_of("<b>");
+    search->tags[1] = bzs_slice_of("</b>");
     for (bool is_fine = true; is_fine;) {
         if (bzs_query_accept(context, "fields")) {
-            is_fine = read_highlighted_fields(search);
+            is_fine = read_field_set(context, &search->highlighted);
         } else if (bzs_query_accept(context, "tags")) {
             const struct bzs_slice *given = bzs_query_read_several(context, 2);
             is_fine = given != NULL;
             for (size_t i = 0; is_fine && i < 2; i++)
-                tags[i] = bzs_bytes_of_slice(given[i]);
+                search->tags[i] = given[i];
         } else {
             return true;
         }
     }
     return false;
+}
+
+static bool read_positive(struct bzs_query_context *context, uint64_t *number_out) {
+    return bzs_query_read_number(context, UINT32_MAX, number_out) &&
+           (*number_out > 0 || bzs_query_refuse(context, "Expected a number above 0"));
+}
+
+static bool read_summarize(struct search *search) {
+    struct bzs_query_context *context = search->context;
+    search->summarized = UINT64_MAX;
+    search->summary = (struct bzs_summary){DEFAULT_FRAGMENTS, DEFAULT_FRAGMENT_WORDS, bzs_slice_of("... ")};
+    for (bool is_fine = true; is_fine;)
+        if (bzs_query_accept(context, "fields"))
+            is_fine = read_field_set(context, &search->summarized);
+        else if (bzs_query_accept(context, "frags"))
+            is_fine = read_positive(context, &search->summary.fragments);
+        else if (bzs_query_accept(context, "len"))
+            is_fine = read_positive(context, &search->summary.words);
+        else if (bzs_query_accept(context, "separator"))
+            is_fine = bzs_query_read_text(context, &search->summary.separator);
+        else
+            return true;
+    return false;
+}
+
+static int compare_keys(const void *left, const void *right) {
+    const struct bzs_slice *a = left, *b = right;
+    if (a->size != b->size)
+        return a->size < b->size ? -1 : 1;
+    return a->size > 0 ? memcmp(a->data, b->data, a->size) : 0;
+}
+
+static bool read_inkeys(struct search *search) {
+    const struct bzs_slice *given;
+    if (!bzs_query_read_list(search->context, &given, &search->key_count))
+        return false;
+    search->keys = bzs_query_alloc(search->context, search->key_count + 1, sizeof(*given));
+    if (search->keys == NULL)
+        return false;
+    memcpy(search->keys, given, search->key_count * sizeof(*given));
+    qsort(search->keys, search->key_count, sizeof(*given), compare_keys);
+    return true;
+}
+
+static bool read_slop(struct search *search) {
+    uint64_t slop;
+    search->has_slop = !bzs_query_accept(search->context, "-1");
+    return !search->has_slop || bzs_query_read_number(search->context, INT64_MAX, &slop);
 }
 
 static bool accept_switch(struct bzs_query_context *context, const char *word, bool *is_on) {
@@ -128,8 +183,8 @@ static bool accept_switch(struct bzs_query_context *context, const char *word, b
 static bool read_option(struct search *search) {
     struct bzs_query_context *context = search->context;
     if (bzs_query_accept(context, "limit"))
-        return bzs_query_read_number(context, INT64_MAX, &context->query.offset) &&
-               bzs_query_read_number(context, INT64_MAX, &context->query.limit);
+        return bzs_query_read_number(context, INT64_MAX, &search->offset) &&
+               bzs_query_read_number(context, INT64_MAX, &search->limit);
     if (bzs_query_accept(context, "return"))
         return bzs_query_read_list(context, &search->returns, &search->return_count);
     if (bzs_query_accept(context, "sortby")) {
@@ -139,10 +194,17 @@ static bool read_option(struct search *search) {
     }
     if (accept_switch(context, "nocontent", &search->is_keys_only) ||
         accept_switch(context, "withscores", &search->has_scores) ||
+        accept_switch(context, "inorder", &search->is_in_order) ||
         accept_switch(context, "withsortkeys", &search->has_sort_keys))
         return true;
     if (bzs_query_accept(context, "highlight"))
         return read_highlight(search);
+    if (bzs_query_accept(context, "summarize"))
+        return read_summarize(search);
+    if (bzs_query_accept(context, "inkeys"))
+        return read_inkeys(search);
+    if (bzs_query_accept(context, "slop"))
+        return read_slop(search);
     if (bzs_query_accept(context, "filter"))
         return read_condition(search, 2);
     if (bzs_query_accept(context, "geofilter"))
@@ -150,14 +212,45 @@ static bool read_option(struct search *search) {
     return bzs_query_accept(context, "infields") ? read_infields(context) : bzs_query_read_option(context);
 }
 
+/** Returns the largest number of words and phrases that a key can have to match together. */
+static size_t count_joined_words(const blitzdb_index *index, const blitzdb_filter *filter) {
+    const blitzdb_field *field =
+        filter->field != NULL ? bzs_schema_field(index, bzs_slice_of(filter->field)) : NULL;
+    size_t count = field != NULL && field->kind == BLITZDB_FIELD_TEXT;
+    for (size_t i = 0; i < filter->part_count; i++) {
+        const size_t part = count_joined_words(index, &filter->parts[i]);
+        if (filter->test != BLITZDB_TEST_OR)
+            count += part;
+        else if (part > count)
+            count = part;
+    }
+    return count;
+}
+
+/** Refuses the options that the parsed query cannot honor. The index has no positions of words. */
+static bool check_options(const struct search *search) {
+    struct bzs_query_context *context = search->context;
+    if (search->keys != NULL && context->query.nearest > 0)
+        return bzs_query_unsupported(context, bzs_slice_of("INKEYS with KNN"));
+    if ((search->has_slop || search->is_in_order) && context->query.filter != NULL &&
+        count_joined_words(context->info->index, context->query.filter) > 1)
+        return bzs_query_unsupported(
+            context, bzs_slice_of(search->has_slop ? "SLOP between words" : "INORDER between words"));
+    return true;
+}
+
 static bool read_arguments(struct search *search) {
     struct bzs_query_context *context = search->context;
-    context->query.limit = DEFAULT_LIMIT;
+    search->limit = DEFAULT_LIMIT;
     for (context->at = 3; context->at < context->call->argc;)
         if (!read_option(search))
             return false;
     search->is_keys_only |= search->returns != NULL && search->return_count == 0;
-    return bzs_query_parse(context);
+    context->query.highlight[0] =
+        bzs_bytes_of_slice(search->summarized != 0 ? bzs_slice_of(BZS_SUMMARY_OPEN) : search->tags[0]);
+    context->query.highlight[1] =
+        bzs_bytes_of_slice(search->summarized != 0 ? bzs_slice_of(BZS_SUMMARY_CLOSE) : search->tags[1]);
+    return bzs_query_parse(context) && check_options(search);
 }
 
 /* ---- Columns ---- */
@@ -166,9 +259,14 @@ static struct bzs_slice without_at(struct bzs_slice name) {
     return bzs_slice_from(name, name.size > 0 && name.data[0] == '@');
 }
 
-static bool is_highlighted(const struct search *search, const blitzdb_field *field) {
+static bool is_text_in(const struct search *search, const blitzdb_field *field, uint64_t fields) {
     return field != NULL && field->kind == BLITZDB_FIELD_TEXT &&
-           (search->highlighted >> (field - search->context->info->index->fields) & 1) != 0;
+           (fields >> (field - search->context->info->index->fields) & 1) != 0;
+}
+
+/** Returns true if the query has to mark the matching words of this field. */
+static bool is_highlighted(const struct search *search, const blitzdb_field *field) {
+    return is_text_in(search, field, search->highlighted | search->summarized);
 }
 
 static bool show(struct search *search, struct bzs_slice name, struct bzs_slice label) {
@@ -284,6 +382,22 @@ static bool has_content(const blitzdb_datum *datum) {
     return datum->kind != BLITZDB_DATUM_NONE || datum->bytes.data != NULL;
 }
 
+/** Writes a text that has the marks of summary.h. */
+static void put_marked(struct search *search, const blitzdb_field *field, struct bzs_slice text) {
+    static const struct bzs_slice no_tags[2];
+    const struct bzs_slice *tags = is_text_in(search, field, search->highlighted) ? search->tags : no_tags;
+    struct bzs_reply shown = {0};
+    if (is_text_in(search, field, search->summarized))
+        bzs_summary_put(&shown, text, tags, &search->summary);
+    else
+        bzs_summary_put_tagged(&shown, text, tags);
+    if (shown.failed)
+        search->rows.failed = true;
+    else
+        bzs_reply_bulk(&search->rows, shown.size > 0 ? shown.data : "", shown.size);
+    bzs_reply_deinit(&shown);
+}
+
 static void put_content(struct search *search, const blitzdb_row *row) {
     struct bzs_reply *rows = &search->rows;
     const size_t hash_start = search->context->query.column_count;
@@ -301,6 +415,9 @@ static void put_content(struct search *search, const blitzdb_row *row) {
         if (datum->kind == BLITZDB_DATUM_NONE)
             bzs_query_reply_datum(search->context, rows, NULL,
                                   &(blitzdb_datum){BLITZDB_DATUM_BYTES, .bytes = datum->bytes});
+        else if (search->summarized != 0 && search->columns[i].kind == BLITZDB_COLUMN_HIGHLIGHT &&
+                 datum->bytes.size > 0)
+            put_marked(search, search->labels[i].field, bzs_slice_of_bytes(datum->bytes));
         else
             bzs_query_reply_datum(search->context, rows, search->labels[i].field, datum);
     }
@@ -361,12 +478,30 @@ static int put_row(void *user, const blitzdb_row *row) {
     return bzs_query_is_full(search->context, rows);
 }
 
+/** Counts a row whose key is among those of INKEYS, and writes it if it is on the page. */
+static int put_listed_row(void *user, const blitzdb_row *row) {
+    struct search *search = user;
+    const struct bzs_slice key = bzs_slice_of_bytes(row->key);
+    if (bsearch(&key, search->keys, search->key_count, sizeof(key), compare_keys) == NULL)
+        return 0;
+    const bool is_on_page = search->total++ >= search->offset && search->row_count < search->limit;
+    return (is_on_page && put_row(search, row) != 0) || search->total == search->key_count;
+}
+
+static bool execute(struct search *search) {
+    struct bzs_query_context *context = search->context;
+    if (search->keys != NULL)
+        return bzs_query_execute(context, put_listed_row, search);
+    context->query.total_out = &search->total;
+    context->query.offset = search->offset;
+    context->query.limit = search->limit;
+    return bzs_query_execute(context, search->limit > 0 ? put_row : NULL, search);
+}
+
 static void search_index(struct bzs_query_context *context) {
     struct bzs_reply *reply = context->call->reply;
     struct search search = {.context = context, .rows.protocol = reply->protocol};
-    context->query.total_out = &search.total;
-    if (read_arguments(&search) && choose_columns(&search) &&
-        bzs_query_execute(context, context->query.limit > 0 ? put_row : NULL, &search) &&
+    if (read_arguments(&search) && choose_columns(&search) && execute(&search) &&
         bzs_query_fits(context, &search.rows)) {
         bzs_query_reply_head(reply, search.total,
                              search.row_count * (reply->protocol == 2 ? count_parts(&search) : 1));
@@ -408,7 +543,10 @@ const struct bzs_command bzs_commands_search[] = {
          "?withscores=WITHSCORES ?withsortkeys=WITHSORTKEYS "
          "?*+filter=FILTER{field min:double max:double} "
          "?*+geofilter=GEOFILTER{field longitude:double latitude:double radius:double unit} "
+         "?inkeys=INKEYS{count:integer *name} "
          "?infields=INFIELDS{count:integer *field} ?return=RETURN{count:integer *field} "
+         "?summarize{summarize=SUMMARIZE ?fields=FIELDS{count:integer *field} ?fragments:integer=FRAGS "
+         "?words:integer=LEN ?separator:string=SEPARATOR} "
          "?highlight{highlight=HIGHLIGHT ?fields=FIELDS{count:integer *field} ?tags=TAGS{open close}} "
          "?language:string=LANGUAGE ?scorer:string=SCORER "
          "?sortby=SORTBY{field ?order(asc=ASC desc=DESC)} ?limit=LIMIT{offset:integer count:integer} "

@@ -207,7 +207,7 @@ def case_documents(_, client):
         ("*", "GROUPBY 1 @tag REDUCE SUM 1 @n AS s SORTBY 1 @tag", [b"tag", b"a", b"s", b"11"], [b"tag", b"b", b"s", b"20"],
          [b"tag", None, b"s", b"2.5"]),
         ("*", "LOAD 3 $.tags AS all GROUPBY 1 @all REDUCE COUNT 0 AS c FILTER @c>1", [b"all", b"b", b"c", b"2"]),
-        ("*", "SORTBY 1 @__key GROUPBY 0 REDUCE TOLIST 1 $.more AS m", [b"m", [b"true", b'{"x":1}', b"2.5", b"y" * 9000]]),
+        ("*", "SORTBY 1 @__key GROUPBY 0 REDUCE TOLIST 1 $.more AS m", [b"m", [b"1", b'{"x":1}', b"2.5", b"y" * 9000]]),
         ("*", "SORTBY 2 @n DESC MAX 2", [b"n", b"[10,1]"], [b"n", b"9"]),
         ("*", "FILTER 1 SORTBY 2 @n DESC MAX 2", [b"n", b"[10,1]"], [b"n", b"9"]),
         ("dog", "LOAD * APPLY @n*2 AS x", [b"$", b'{"tags":[],"n":2.5,"text":"dog"}', b"n", b"2.5", b"x", b"5"]),

@@ -75,8 +75,8 @@ BAD_COMMANDS = {
     "FT.CREATE x SCHEMA a VECTOR FLAT 2 TYPE INT8": "INT8 is not", "FT.CREATE x SCHEMA a VECTOR FLAT 2 DIM 2": "Missing",
     "FT.CREATE x PREFIX 9 a SCHEMA a TAG": "for PREFIX", "FT.CREATE x PREFIX 1 a": "No schema", "FT.CREATE x SCHEMA a b": "type",
     "FT.CREATE x SCHEMA" + "".join(" f%d TAG" % i for i in range(65)): "limited to 64", "FT.INFO i\0": "zero byte",
-    "FT.ALTER i SCHEMA ADD n TAG": "Duplicate field in schema - n", "FT.SEARCH i * INKEYS 1 x": "INKEYS is not",
-    "FT.SEARCH i * SUMMARIZE": "SUMMARIZE is not", "FT.SEARCH i * LIMIT 0 -1": "for LIMIT", "FT.SEARCH i * SORTBY x": "`x`",
+    "FT.ALTER i SCHEMA ADD n TAG": "Duplicate field in schema - n", "FT.SEARCH i * INKEYS 2 x": "for INKEYS",
+    "FT.SEARCH i * EXPANDER x": "EXPANDER is not", "FT.SEARCH i * LIMIT 0 -1": "for LIMIT", "FT.SEARCH i * SORTBY x": "`x`",
     "FT.SEARCH i * DIALECT 5": "for DIALECT", "FT.SEARCH i * PARAMS 1 a": "for PARAMS", "FT.SEARCH i * FILTER n 1": "for FILTER",
 }
 COUNT = "FT.SEARCH i * LIMIT 0 0"

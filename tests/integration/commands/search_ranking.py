@@ -86,6 +86,45 @@ def highlights(_, client):
     refuses(client, "FT.SEARCH i dog HIGHLIGHT TAGS [", "for TAGS")
 
 
+def summaries(_, client):
+    client.ask("HSET", "e", "title", "fox news", "body", " a b c fox d e f g h\n foxes, fox i j fox k", "code", " x y  z w")
+    for options, title, text, code in (
+            ("", "fox news... ", "a b c fox d e f g h\n foxes, fox i j fox k... ", "x y  z w"),
+            ("LEN 3 SEPARATOR | HIGHLIGHT TAGS [ ]", "[fox] news|", "c [fox] d|h\n [foxes], [fox]|j [fox] k|", "x y  z"),
+            ("FIELDS 1 text FRAGS 2 LEN 1 HIGHLIGHT FIELDS 1 title", "<b>fox</b> news", "fox... foxes,... ", " x y  z w")):
+        answers(client, "FT.SEARCH i fox SUMMARIZE " + options, [1, "e", ["title", title, "body", text, "code", code]])
+    answers(client, "FT.SEARCH i nothing RETURN 1 title SUMMARIZE", [1, "d", ["title", ""]])
+    refuses(client, "FT.SEARCH i fox SUMMARIZE LEN 0", "for LEN")
+
+
+def listed_keys(_, client):
+    for options, wanted in (("4 d c a missing", [2, "a", "c"]), ("3 c a a", [2, "a", "c"]), ("2 b c LIMIT 1 1", [2, "c"]),
+                            ("2 a c SORTBY n LIMIT 0 1", [2, "c"]), ("1 b LIMIT 0 0", [1]), ("0", [0])):
+        answers(client, "FT.SEARCH i dog NOCONTENT INKEYS " + options, wanted)
+    answers(client, "FT.CREATE v SCHEMA v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2")
+    refuses(client, "FT.SEARCH v '*=>[KNN 1 @v $v]' PARAMS 2 v abcd INKEYS 1 a", "INKEYS with KNN is not")
+
+
+def word_order(_, client):
+    """SLOP and INORDER are accepted where they cannot change the matches."""
+    for query in ("*", "dog @n:[2 3]", "cats | birds", '"dog runs"'):
+        same(keys(client, query, "SLOP", 0, "INORDER"), keys(client, query), query)
+    same(keys(client, "home dog", "SLOP", -1), "a")
+    refuses(client, "FT.SEARCH i 'home dog' INORDER", "INORDER between words is not")
+    refuses(client, "FT.SEARCH i 'cats | (home dog)' SLOP 1", "SLOP between words is not")
+
+
+def booleans(_, client):
+    answers(client, "FT.CREATE j ON JSON SCHEMA $.on AS on TAG")
+    for key, value in (("x", "true"), ("y", "false"), ("z", '"true"')):
+        client.ask("JSON.SET", key, "$", '{"on":%s}' % value)
+    answers(client, "FT.SEARCH j * RETURN 1 on SORTBY on", [3, "y", ["on", "0"], "x", ["on", "1"], "z", ["on", "true"]])
+    answers(client, "FT.SEARCH j @on:{false} RETURN 1 on DIALECT 3", [1, "y", ["on", "[false]"]])
+    answers(client, "FT.AGGREGATE j * LOAD 2 @__key @on FILTER @on==1", [1, ["__key", "x", "on", "1"]])
+    answers(client, "FT.CREATE off ON JSON FILTER @on==0 SCHEMA $.on AS on TAG")
+    answers(client, "FT.SEARCH off * NOCONTENT", [1, "y"])
+
+
 def declarations(server, client):
     answers(client, "FT.ALTER i SKIPINITIALSCAN SCHEMA ADD more TEXT WEIGHT 0.5")
     fields = run(Client(server, 3), "FT.INFO i")["attributes"]
@@ -135,7 +174,8 @@ def main():
     parser.add_argument("--server", required=True)
     options = parser.parse_args()
     with stopped_at_end(ServerProcess(options.server, "--search-timeout", "0")) as server:
-        for case in (order, scorers, stems, highlights, declarations, beside_redisearch):
+        for case in (order, scorers, stems, highlights, summaries, listed_keys, word_order, booleans, declarations,
+                     beside_redisearch):
             print(case.__name__, flush=True)
             case(server, fill(Client(server)))
 

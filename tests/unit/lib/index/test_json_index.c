@@ -208,7 +208,7 @@ Test(json_index, returns_columns) {
     cr_assert_str_eq(ROWS(COLUMNS(COLUMN(FIELD, "n", 0), COLUMN(FIELD, "t", 0), COLUMN(FIELD, "$.t[*]", 0),
                                   COLUMN(FIELD, "$.o.b", 0), COLUMN(FIELD, "$..s", 0),
                                   COLUMN(FIELD, "$.z", 0), COLUMN(FIELD, "o", 0))),
-                     "a:9007199254740993:[\"x\",\"y\"]:x:false:q\n:-:- b:-:-:-:-:-:-:-");
+                     "a:9007199254740993:[\"x\",\"y\"]:x:0:q\n:-:- b:-:-:-:-:-:-:-");
     erase("a", "$['n','o','z']");
     cr_assert_str_eq(ROWS(COLUMNS(COLUMN(VALUE, NULL, 0), COLUMN(FIELD, "$", 0))),
                      "a:{\"t\":[\"x\",\"y\"]}:{\"t\":[\"x\",\"y\"]} b:\"bare\":bare");
@@ -225,7 +225,7 @@ Test(json_index, sorts_and_groups) {
     put("d", "{}");
 
     cr_assert_str_eq(ROWS(COLUMNS(COLUMN(FIELD, "$.x", 1))), "b:9 a:10 c:10 d:-");
-    cr_assert_str_eq(ROWS(COLUMNS(COLUMN(FIELD, "t", 1))), "c:false a:[\"y\",\"a\"] b:y d:-");
+    cr_assert_str_eq(ROWS(COLUMNS(COLUMN(FIELD, "t", 1))), "c:0 a:[\"y\",\"a\"] b:y d:-");
     cr_assert_str_eq(ROWS(COLUMNS(COLUMN(GROUP, "t", 0), COLUMN(SUM, "$.x", 0))), ":-:0 :false:10 :y:19");
     cr_assert_str_eq(ROWS(COLUMNS(COLUMN(GROUP, "$.x", 0), COLUMN(COUNT, NULL, 0))), ":-:1 :10:2 :9:1");
 }
@@ -268,9 +268,9 @@ Test(json_index, sorts_in_little_memory) {
     }
 }
 
-/** A filter reads the first value of a declared field, or of any path. */
+/** A filter reads the first value of a declared field, or of any path. A lone boolean is a number. */
 Test(json_index, follows_its_filter) {
-    declared.filter = "@t == 'true' && @$.o.x > 9 && @$.o.s != 'no'";
+    declared.filter = "(@t == 1 || @t == 'true') && @$.o.x > 9 && @$.o.s != 'no'";
     put("a", "{'t':true,'o':{'x':10,'s':''}}");
     put("b", "{'t':[true,false],'o':{'x':9,'s':'yes'},'n':1}");
     OK(blitzdb_index_create(db, &declared, NULL));
