@@ -51,9 +51,11 @@ static size_t open_in(struct bzd_json_editor *editor, struct bzd_buffer *buffer)
 
 static void close_in(struct bzd_json_editor *editor, struct bzd_buffer *buffer, size_t offset,
                      unsigned kind) {
+    const size_t begin = offset + BZD_JSON_HEAD_MAX;
     if (editor->status == BLITZDB_OK)
-        buffer->size =
-            (size_t)(bzd_json_close(buffer->data + offset, kind, buffer->data + buffer->size) - buffer->data);
+        buffer->size = (size_t)(bzd_json_close(buffer->data + offset, kind,
+                                               bzd_slice_of(buffer->data + begin, buffer->size - begin)) -
+                                buffer->data);
 }
 
 static void append_string(struct bzd_json_editor *editor, struct bzd_buffer *buffer,
@@ -79,21 +81,28 @@ void bzd_json_editor_close(struct bzd_json_editor *editor, size_t offset, unsign
     close_in(editor, &editor->work, offset, kind);
 }
 
-/** Holds an edit that writes a row as it is. */
-static void put_row(struct bzd_json_editor *editor, enum bzd_edit_kind kind, uint64_t rank,
-                    const struct bzd_json_row *row) {
+uint8_t *bzd_json_editor_hold(struct bzd_json_editor *editor, enum bzd_edit_kind kind, uint64_t rank,
+                              const struct bzd_json_row *row) {
     const size_t size_max = 2 * BZD_VARINT_MAX + row->body.size;
     apply_held(editor, false);
     if (!bzd_json_editor_note(editor, size_max <= BLITZDB_SIZE_MAX
                                           ? bzd_buffer_reserve(&editor->row, size_max)
                                           : BLITZDB_TOO_LARGE))
-        return;
+        return NULL;
     uint8_t *to = bzd_put_varint(bzd_put_varint(editor->row.data, row->run), row->number);
-    memcpy(to, row->body.data, row->body.size);
     editor->held = (struct bzd_edit){
         .kind = kind,
         .rank = rank,
         .element = {.data = editor->row.data, .size = (size_t)(to - editor->row.data) + row->body.size}};
+    return to;
+}
+
+/** Holds an edit that writes a row as it is. */
+static void put_row(struct bzd_json_editor *editor, enum bzd_edit_kind kind, uint64_t rank,
+                    const struct bzd_json_row *row) {
+    uint8_t *to = bzd_json_editor_hold(editor, kind, rank, row);
+    if (to != NULL)
+        memcpy(to, row->body.data, row->body.size);
 }
 
 static void put_index_row(struct bzd_json_editor *editor, enum bzd_edit_kind kind, uint64_t rank,

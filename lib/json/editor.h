@@ -46,6 +46,12 @@ void bzd_json_editor_close(struct bzd_json_editor *editor, size_t offset, unsign
  */
 void bzd_json_editor_store(struct bzd_json_editor *editor, enum bzd_edit_kind kind, uint64_t rank,
                            const struct bzd_json_row *row);
+/**
+ * Inserts or replaces a row whose body needs no new run, and takes only the size of that body from `row`. The
+ * caller writes the body to the returned address before the next call. It returns NULL after a failure.
+ */
+uint8_t *bzd_json_editor_hold(struct bzd_json_editor *editor, enum bzd_edit_kind kind, uint64_t rank,
+                              const struct bzd_json_row *row);
 /** Removes the rows from `begin` to before `end`, but not the runs to which they refer. */
 void bzd_json_editor_cut(struct bzd_json_editor *editor, uint64_t begin, uint64_t end);
 /** Removes the runs to which a value or anything in it refers. */

@@ -37,9 +37,17 @@ static inline uint64_t bzd_json_specials(const uint8_t *block) {
 
 /** Returns the first special byte, or else `end`. */
 static inline const uint8_t *bzd_json_skip_plain(const uint8_t *at, const uint8_t *end) {
-    for (uint64_t mask; end - at >= BZD_JSON_BLOCK; at += BZD_JSON_BLOCK)
-        if ((mask = bzd_json_specials(at)) != 0)
-            return at + __builtin_ctzll(mask);
+    if (end - at >= BZD_JSON_BLOCK) {
+        /* The last block may overlap the one before it, whose bytes are known to be plain. */
+        for (const uint8_t *last = end - BZD_JSON_BLOCK;;
+             at = last - at > BZD_JSON_BLOCK ? at + BZD_JSON_BLOCK : last) {
+            const uint64_t mask = bzd_json_specials(at);
+            if (mask != 0)
+                return at + __builtin_ctzll(mask);
+            if (at == last)
+                return end;
+        }
+    }
     while (at < end && *at >= ' ' && *at < 0x80 && *at != '"' && *at != '\\')
         at++;
     return at;

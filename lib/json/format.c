@@ -80,19 +80,14 @@ uint8_t *bzd_json_put_scalar(uint8_t *to, const struct bzd_json_node *node) {
         return put_tagged(to, BZD_JSON_TAG_FALSE + (unsigned)bits, 0, 0);
     if (node->kind == BLITZDB_JSON_UNSIGNED)
         return put_tagged(to, BZD_JSON_TAG_UINT64, bits, 8);
-    if (bits < 32)
-        return put_tagged(to, BZD_JSON_TAG_SMALL + (unsigned)bits, 0, 0);
-    const unsigned width = bits + 0x8000 <= UINT16_MAX ? 0 : bits + 0x80000000 <= UINT32_MAX ? 1 : 2;
-    return put_tagged(to, BZD_JSON_TAG_INT16 + width, bits, 2u << width);
+    return bzd_json_put_integer(to, node->integer);
 }
 
-uint8_t *bzd_json_close(uint8_t *at, unsigned kind, const uint8_t *end) {
-    const uint8_t *content = at + BZD_JSON_HEAD_MAX;
-    const size_t size = (size_t)(end - content);
-    uint8_t *to = bzd_json_put_head(at, kind, size);
-    if (to != content)
-        memmove(to, content, size);
-    return to + size;
+uint8_t *bzd_json_close(uint8_t *at, unsigned kind, struct bzd_slice content) {
+    uint8_t *to = bzd_json_put_head(at, kind, content.size);
+    if (to != content.data)
+        memmove(to, content.data, content.size);
+    return to + content.size;
 }
 
 void bzd_json_sort(uint64_t items[], size_t count,

@@ -118,18 +118,36 @@ static inline uint64_t bzd_json_row_limit(const struct bzd_json_node *node) {
     return node->tree != NULL ? bzd_tree_count(node->tree->home.heap, node->tree->root) + 1 : 1;
 }
 
+/**
+ * Prefetches the start of a text or a row. Each value is found from the end of the previous one, so a reader
+ * would otherwise wait for one cache line at a time.
+ */
+static inline __attribute__((always_inline)) void bzd_json_prefetch(struct bzd_slice bytes) {
+    const size_t size = bytes.size < 1024 ? bytes.size : 1024;
+    for (size_t at = 64; at < size; at += 64)
+        __builtin_prefetch((const uint8_t *)bytes.data + at);
+}
+
 /** Returns the hash of a name in the name index. */
 uint32_t bzd_json_hash(struct bzd_slice name);
 
-/* The next three functions write to memory that has room, and return the end of what they wrote. */
+/* The next four functions write to memory that has room, and return the end of what they wrote. */
 
 /** Writes the tag and the size of a string, an array or an object. */
 uint8_t *bzd_json_put_head(uint8_t *to, unsigned kind, size_t size);
 /** Writes a null, a boolean or a number, for which it needs only the kind and the value of the node. */
 uint8_t *bzd_json_put_scalar(uint8_t *to, const struct bzd_json_node *node);
-/** Writes the head of a value whose content starts ::BZD_JSON_HEAD_MAX bytes after `at`, and closes the gap.
- */
-uint8_t *bzd_json_close(uint8_t *at, unsigned kind, const uint8_t *end);
+/** Writes the head of a value into the room before its content, and closes the gap if one is left. */
+uint8_t *bzd_json_close(uint8_t *at, unsigned kind, struct bzd_slice content);
+
+/** Writes a signed integer. It needs room for ::BZD_JSON_SCALAR_MAX bytes. */
+static inline uint8_t *bzd_json_put_integer(uint8_t *to, int64_t integer) {
+    const uint64_t bits = (uint64_t)integer;
+    const unsigned width = (unsigned)(bits + 0x8000 > UINT16_MAX) + (bits + 0x80000000 > UINT32_MAX);
+    *to++ = (uint8_t)(bits < 32 ? BZD_JSON_TAG_SMALL + bits : BZD_JSON_TAG_INT16 + width);
+    (void)bzd_put_u64(to, bits);
+    return bits < 32 ? to : to + (2u << width);
+}
 
 /**
  * Sorts numbers stably, by their values or with `is_before` if that is not NULL. The array must have room for

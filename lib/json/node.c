@@ -95,10 +95,7 @@ void bzd_json_root(const struct bzd_tree *tree, struct bzd_json_node *root_out) 
     struct bzd_json_row row = {.body = {"", 0}};
     if (tree->root != 0) {
         const struct bzd_slice item = bzd_tree_first(tree->home.heap, tree->root);
-        /* A search finds each value from the size of the previous one, and would wait for one line at a time.
-         */
-        for (size_t at = 64; at < item.size && at < 1024; at += 64)
-            __builtin_prefetch((const uint8_t *)item.data + at);
+        bzd_json_prefetch(item);
         bzd_json_row_decode(item, &row);
     }
     bzd_json_of_packed(row.body, root_out);

@@ -11,6 +11,8 @@
 
 /** While it packs, the parser keeps room for the rest of the text and this many more bytes. */
 enum { SPARE_BYTES = 48, SHORT_STRING = 32 };
+/** Long steps make their number predictable. The margin is for one step and the signs around it. */
+enum { VALUE_STEP = 2 * BZD_JSON_BLOCK, MARGIN = VALUE_STEP + 4 };
 /** The names of a larger object are checked for repeats by sorting them. */
 enum { FILTERED_MAX = 64 };
 
@@ -33,6 +35,7 @@ struct names {
     size_t count;
     uint64_t filter[8]; /**< a Bloom filter with one cheap hash */
     bool may_repeat;
+    enum { NEXT_NAME, NEXT_VALUE, NEXT_SIGN } next; /**< what the fast path has stopped at */
 };
 
 static const uint8_t *read_value(struct parser *parser, const uint8_t *at);
@@ -107,8 +110,8 @@ __attribute__((noinline)) static const uint8_t *read_any_string(struct parser *p
     return unescaping.at + 1;
 }
 
-static inline __attribute__((always_inline)) const uint8_t *read_string(struct parser *parser,
-                                                                        const uint8_t *at, unsigned kind) {
+__attribute__((noinline)) static const uint8_t *read_string(struct parser *parser, const uint8_t *at,
+                                                            unsigned kind) {
     if (parser->packed == NULL)
         return read_any_string(parser, at, kind, NULL);
     uint8_t *to = make_room(parser, at);
@@ -182,63 +185,104 @@ static inline void note_name(const struct parser *parser, struct names *names) {
 }
 
 /**
- * Packs a string of less than 128 bytes, none of them special, and returns its size. For anything else it
- * returns SIZE_MAX. It takes `step` bytes at a time, and starts no step at or after `limit`.
+ * Copies bytes, `step` at a time, and returns how many come before the first special one. It starts no
+ * further step at or after `limit`, and then returns the number of bytes so far.
  */
-static inline __attribute__((always_inline)) size_t pack_short_string(const uint8_t *at, const uint8_t *limit,
-                                                                      uint8_t *to, size_t step) {
-    for (size_t size = 0; size < 128 && at + 1 + size < limit; size += step) {
-        uint64_t mask = 0;
-#pragma GCC unroll 4
-        for (size_t i = 0; i < step; i += BZD_JSON_BLOCK)
-            mask |= bzd_json_specials(at + 1 + size + i) << i;
-        memcpy(to + 1 + size, at + 1 + size, step);
-        if (mask != 0) {
-            size += (size_t)__builtin_ctzll(mask);
-            *to = (uint8_t)size;
-            return at[0] == '"' && at[1 + size] == '"' ? size : SIZE_MAX;
-        }
-    }
-    return SIZE_MAX;
+static inline __attribute__((always_inline)) size_t copy_plain(const uint8_t *from, const uint8_t *limit,
+                                                               uint8_t *to, size_t step) {
+    size_t size = 0;
+    do {
+        uint32_t mask = (uint32_t)bzd_json_specials(from + size);
+        if (step > BZD_JSON_BLOCK)
+            mask |= (uint32_t)bzd_json_specials(from + size + BZD_JSON_BLOCK) << BZD_JSON_BLOCK;
+        memcpy(to + size, from + size, step);
+        if (mask != 0)
+            return size + (unsigned)__builtin_ctz(mask);
+        size += step;
+    } while (from + size < limit);
+    return size;
 }
 
 /**
- * The fast path for the most common members, which have two short strings and are followed by a comma. It
- * packs as many as it can, and returns the next member.
+ * Packs a string without special bytes or a positive integer, and advances `*to` and `*at`. For any other
+ * value it returns false. `*at` is before `limit`.
+ */
+static inline __attribute__((always_inline)) bool pack_simple_value(const uint8_t **at, const uint8_t *limit,
+                                                                    uint8_t **to) {
+    enum { DIGITS_MAX = 18 };
+    const uint8_t *from = *at;
+    size_t size = 0;
+    if (__builtin_expect(*from == '"', true)) {
+        size = copy_plain(++from, limit, *to + 1, VALUE_STEP);
+        if (from[size] != '"')
+            return false;
+        if (__builtin_expect(size < 128, true))
+            *(*to)++ = (uint8_t)size;
+        else
+            *to = memcpy(bzd_json_put_head(*to, BLITZDB_JSON_STRING, size), from, size);
+        *to += size;
+        *at = from + size + 1;
+        return true;
+    }
+    int64_t integer = 0;
+    for (unsigned digit; (digit = from[size] - (unsigned)'0') <= 9; integer = integer * 10 + digit)
+        if (++size > DIGITS_MAX)
+            return false;
+    if (size == 0 || *from == '0' || from[size] == '.' || (from[size] | 0x20) == 'e')
+        return false;
+    *to = bzd_json_put_integer(*to, integer);
+    *at = from + size;
+    return true;
+}
+
+/**
+ * The fast path for the most common members, which have a short name and a simple value. It packs as much as
+ * it can, and leaves the rest, including every error, to the general code. Such a member takes no more room
+ * than its text and its comma, so one check of the room is enough.
  */
 __attribute__((noinline)) static const uint8_t *pack_simple_members(struct parser *parser, const uint8_t *at,
                                                                     struct names *names) {
-    /* Long steps make the number of steps predictable. The margin is for a step, a sign, a blank and a quote.
-     */
-    enum { VALUE_STEP = 2 * BZD_JSON_BLOCK, MARGIN = VALUE_STEP + 4 };
     uint8_t *to = make_room(parser, at);
     if (to == NULL || parser->end - at <= MARGIN)
         return to != NULL ? at : NULL;
     const uint8_t *limit = parser->end - MARGIN;
     size_t count = names->count;
-    for (size_t name_size, size; (name_size = pack_short_string(at, limit, to, BZD_JSON_BLOCK)) != SIZE_MAX;
-         count++) {
-        const uint8_t *colon = at + name_size + 2, *value = colon + 1 + (colon[1] == ' ');
-        const uint32_t bit = filter_bit(at + 1, name_size);
+    while (at < limit && *at == '"') {
+        const size_t size = copy_plain(at + 1, limit, to + 1, BZD_JSON_BLOCK);
+        const uint32_t bit = filter_bit(at + 1, size);
         const uint64_t word = names->filter[bit / 64];
-        if (*colon != ':' || *value != '"' || (word >> bit % 64 & 1) != 0 ||
-            (size = pack_short_string(value, limit, to + 1 + name_size, VALUE_STEP)) == SIZE_MAX ||
-            value[size + 2] != ',')
+        if (size >= 128 || memcmp(at + 1 + size, "\":", 2) != 0 || (word >> bit % 64 & 1) != 0)
             break;
         names->filter[bit / 64] = word | (uint64_t)1 << bit % 64;
-        to += name_size + size + 2;
-        at = value + size + 3;
-        at += *at == ' ';
+        count++;
+        *to = (uint8_t)size;
+        to += size + 1;
+        at += size + 3;
+        while (__builtin_expect(at < limit && *at == ' ', false))
+            at++;
+        if (at >= limit || !pack_simple_value(&at, limit, &to)) {
+            names->next = NEXT_VALUE;
+            break;
+        }
+        if (*at != ',') {
+            names->next = NEXT_SIGN;
+            break;
+        }
+        for (at++; __builtin_expect(*at != '"', false) && at < limit && (*at == ' ' || *at == '\n');)
+            at++;
     }
     names->count = count;
     parser->packed->size = (size_t)(to - parser->packed->data);
     return skip_blanks(parser, at);
 }
 
-/** Reads the name of a member and its colon. */
-static inline const uint8_t *read_name(struct parser *parser, const uint8_t *at, struct names *names) {
+/** Reads one member, or several if the values are packed. */
+static inline const uint8_t *read_member(struct parser *parser, const uint8_t *at, struct names *names) {
+    names->next = NEXT_NAME;
     if (parser->packed != NULL && (at = pack_simple_members(parser, at, names)) == NULL)
         return NULL;
+    if (names->next != NEXT_NAME)
+        return names->next == NEXT_VALUE ? read_value(parser, at) : at;
     if (!is_at(parser, at, '"'))
         return refuse(parser, BLITZDB_JSON_EXPECTED_NAME, at);
     if ((at = read_string(parser, at, BLITZDB_JSON_NAME)) == NULL)
@@ -246,7 +290,7 @@ static inline const uint8_t *read_name(struct parser *parser, const uint8_t *at,
     if (parser->packed != NULL)
         note_name(parser, names);
     at = skip_blanks(parser, at);
-    return is_at(parser, at, ':') ? skip_blanks(parser, at + 1)
+    return is_at(parser, at, ':') ? read_value(parser, skip_blanks(parser, at + 1))
                                   : refuse(parser, BLITZDB_JSON_EXPECTED_COLON, at);
 }
 
@@ -256,9 +300,7 @@ static inline const uint8_t *read_children(struct parser *parser, const uint8_t 
     if (is_at(parser, at, closing))
         return at;
     for (;; at = skip_blanks(parser, at + 1)) {
-        if (names != NULL && (at = read_name(parser, at, names)) == NULL)
-            return NULL;
-        at = is_at(parser, at, '"') ? read_string(parser, at, BLITZDB_JSON_STRING) : read_value(parser, at);
+        at = names != NULL ? read_member(parser, at, names) : read_value(parser, at);
         if (at == NULL)
             return NULL;
         at = skip_blanks(parser, at);
@@ -274,13 +316,16 @@ static inline const uint8_t *read_children(struct parser *parser, const uint8_t 
 __attribute__((noinline)) static const uint8_t *read_container(struct parser *parser, const uint8_t *at) {
     const unsigned kind = *at == '{' ? BLITZDB_JSON_OBJECT : BLITZDB_JSON_ARRAY;
     struct bzd_buffer *packed = parser->packed;
+    /* No value takes four times the room of its text. The content stays in place if its head has this size.
+     */
+    const size_t head_size = parser->end - at <= UINT16_MAX / 4 ? 3 : BZD_JSON_HEAD_MAX;
     struct names names = {0};
     if (parser->depth == parser->options.depth_max)
         return refuse(parser, BLITZDB_JSON_TOO_DEEP, at);
     if (packed != NULL ? make_room(parser, at) == NULL : report(parser, kind, NULL, at, at + 1) == NULL)
         return NULL;
     if (packed != NULL)
-        names.begin = packed->size += BZD_JSON_HEAD_MAX;
+        names.begin = packed->size += head_size;
     if (++parser->depth > parser->deepest)
         parser->deepest = parser->depth;
     at = read_children(parser, skip_blanks(parser, at + 1), kind == BLITZDB_JSON_OBJECT ? &names : NULL);
@@ -290,8 +335,10 @@ __attribute__((noinline)) static const uint8_t *read_container(struct parser *pa
     if (names.may_repeat &&
         (parser->status = bzd_json_drop_repeats(packed, names.begin, names.count)) != BLITZDB_OK)
         return NULL;
-    uint8_t *head = packed->data + names.begin - BZD_JSON_HEAD_MAX;
-    packed->size = (size_t)(bzd_json_close(head, kind, packed->data + packed->size) - packed->data);
+    uint8_t *content = packed->data + names.begin;
+    packed->size = (size_t)(bzd_json_close(content - head_size, kind,
+                                           bzd_slice_of(content, packed->size - names.begin)) -
+                            packed->data);
     return at + 1;
 }
 
@@ -300,10 +347,7 @@ static const uint8_t *read_value(struct parser *parser, const uint8_t *at) {
         return refuse(parser, BLITZDB_JSON_EXPECTED_VALUE, at);
     if (*at == '{' || *at == '[')
         return read_container(parser, at);
-    if (*at != '"')
-        return read_scalar(parser, at);
-    uint8_t *to = parser->packed != NULL ? make_room(parser, at) : NULL;
-    return parser->status == BLITZDB_OK ? read_any_string(parser, at, BLITZDB_JSON_STRING, to) : NULL;
+    return *at == '"' ? read_string(parser, at, BLITZDB_JSON_STRING) : read_scalar(parser, at);
 }
 
 blitzdb_status bzd_json_refuse(blitzdb_json_error *error_out, unsigned problem, struct bzd_slice text,
@@ -345,8 +389,7 @@ blitzdb_status bzd_json_pack(struct bzd_slice text, struct bzd_buffer *packed, u
                              blitzdb_json_error *error_out) {
     struct parser parser = {.packed = packed};
     const size_t size = packed->size;
-    for (size_t at = 64; at < text.size && at < 1024; at += 64)
-        __builtin_prefetch((const uint8_t *)text.data + at);
+    bzd_json_prefetch(text);
     blitzdb_status status =
         text.size <= BLITZDB_SIZE_MAX ? parse(&parser, text, error_out) : BLITZDB_TOO_LARGE;
     if (status != BLITZDB_OK)

@@ -11,7 +11,41 @@ struct update {
     const uint64_t *order; /**< the indexes of the targets, in the order of their addresses */
     size_t next, row_end;  /**< the positions in `order` of the targets that are left in the current row */
     struct bzd_buffer spare;
+    bool is_single_set; /**< The operation is SET, and the path has at most one match. */
+    bool is_done;       /**< That match has already been replaced. */
 };
+
+/**
+ * The fast path for the most common update, which replaces one scalar or string in the first row. It applies
+ * if all containers around the match keep the size of their heads, and returns false otherwise.
+ */
+static bool replace_directly(struct update *update, const struct bzd_json_match *match) {
+    const struct bzd_json_node *node = &match->value;
+    const struct bzd_slice old = bzd_json_bytes(node), value = update->operation->values;
+    const struct bzd_json_match *root = match;
+    if (match->is_missing || node->address.run != 0 || bzd_json_is_container(node) || bzd_json_has_run(node))
+        return false;
+    while (root->parent != NULL) {
+        root = root->parent;
+        if (root->value.head_size != (root->value.size - old.size + value.size < 32 ? 1 : 3))
+            return false;
+    }
+    const struct bzd_slice body = bzd_json_bytes(&root->value);
+    const struct bzd_json_row row = {.body.size = body.size - old.size + value.size};
+    if (row.body.size > BZD_JSON_INLINE_MAX || bzd_slice_equal(old, value))
+        return false;
+    uint8_t *to = bzd_json_editor_hold(&update->editor, BZD_EDIT_REPLACE, 0, &row);
+    if (to == NULL)
+        return true;
+    const size_t offset = node->address.offset;
+    memcpy(to, body.data, offset);
+    memcpy(to + offset, value.data, value.size);
+    memcpy(to + offset + value.size, node->data + node->size, body.size - offset - old.size);
+    while ((match = match->parent) != NULL)
+        (void)bzd_json_put_head(to + match->value.address.offset, match->value.kind,
+                                match->value.size - old.size + value.size);
+    return true;
+}
 
 static blitzdb_status add_target(void *user, const struct bzd_json_match *match) {
     struct update *update = user;
@@ -28,6 +62,7 @@ static blitzdb_status add_target(void *user, const struct bzd_json_match *match)
     /* Each match gets a copy of the values, so a short request could ask for any amount of memory. */
     if (update->list->size / sizeof target * operation->values.size > BLITZDB_SIZE_MAX)
         return BLITZDB_TOO_LARGE;
+    update->is_done = target.is_changed = update->is_single_set && replace_directly(update, match);
     return bzd_buffer_append(update->list, &target, sizeof target);
 }
 
@@ -228,8 +263,12 @@ static void update_matches(struct update *update, const struct bzd_json_path *pa
     struct bzd_json_node root;
     uint64_t only = 0;
     bzd_json_root(&update->original, &root);
-    editor->status = bzd_json_path_evaluate(
-        path, &root, number <= BLITZDB_JSON_MERGE ? BZD_JSON_PATH_MISSING : 0, add_target, update);
+    update->is_single_set = number == BLITZDB_JSON_SET && path->is_definite;
+    update->is_done = false;
+    const unsigned flags = number <= BLITZDB_JSON_MERGE ? BZD_JSON_PATH_MISSING : 0;
+    if (!bzd_json_editor_note(editor, bzd_json_path_evaluate(path, &root, flags, add_target, update)) ||
+        update->is_done)
+        return;
     update->targets = (void *)update->list->data;
     update->count = update->list->size / sizeof *update->targets;
     if (!bzd_json_editor_note(editor, update->count == 0 && number <= BLITZDB_JSON_MERGE

@@ -311,6 +311,10 @@ blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, 
     struct bzd_page *page = bzd_heap_at(home.heap, *ref);
     if (replaces && cell.size != BZD_BLOB_MARK && cell.size == bzd_page_sizes(page)[index]) {
         bzd_copy_short(page->bytes + (bzd_page_body(page, index) - page->bytes), body, cell.size);
+    } else if (replaces && cell.size == bzd_page_sizes(page)[index]) {
+        uint8_t *stub = page->bytes + (bzd_page_body(page, index) - page->bytes);
+        bzd_heap_release_blobs(home.heap, &cell.size, 1, stub);
+        memcpy(stub, body, BZD_STUB_SIZE);
     } else if (!exchange(home, ref, index, replaces, &cell)) {
         bzd_heap_release_blobs(home.heap, &cell.size, 1, body);
         return BLITZDB_NO_MEMORY;
