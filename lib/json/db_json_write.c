@@ -1,5 +1,6 @@
 /* The calls of json.h that change a document. */
 #include "collections/request.h"
+#include "table/table_lookup.h"
 #include "json/arguments.h"
 #include "json/numeral.h"
 #include "json/text.h"
@@ -70,10 +71,32 @@ static void deliver(const struct caller *caller, blitzdb_json_fn see, void *user
     }
 }
 
+/**
+ * Starts to load the key's bucket if a long text has to be parsed first, so that the lookup does not wait for
+ * memory. The arguments have not been checked yet.
+ */
+static void prefetch_bucket(const blitzdb *db, struct bzd_slice key, const blitzdb_json_request *request) {
+    enum { LONG_TEXT = 256 };
+    if (request == NULL || request->struct_size != sizeof *request || request->count == 0 ||
+        request->values == NULL || request->values->size < LONG_TEXT || bzd_enter_any(db) != BLITZDB_OK ||
+        db->scope != NULL || db->section != NULL || bzd_check_bytes(key.data, key.size) != BLITZDB_OK)
+        return;
+    struct bzd_store *store = &db->core->store;
+    const unsigned keyspace = bzd_store_keyspace(store, db->keyspace);
+    const uint64_t hash = bzd_store_hash(store, keyspace, key);
+    struct bzd_shard *shard = &store->shards[bzd_store_shard_index(store, hash)];
+    struct bzd_probe probe;
+    if (!bzd_rwlock_read_try(&shard->lock))
+        return;
+    bzd_probe_begin(&probe, bzd_shard_table(shard, keyspace), hash);
+    bzd_rwlock_read_release(&shard->lock);
+}
+
 blitzdb_status blitzdb_json_update(blitzdb *db, const void *key, size_t key_size,
                                    const blitzdb_json_request *request, blitzdb_json_fn see, void *user,
                                    blitzdb_json_error *error_out) {
     struct bzd_json_arguments arguments;
+    prefetch_bucket(db, bzd_slice_of(key, key_size), request);
     blitzdb_status status = bzd_json_arguments_init(&arguments, db, request, true, error_out);
     if (status != BLITZDB_OK)
         return status;

@@ -145,7 +145,9 @@ static inline uint8_t *bzd_json_put_integer(uint8_t *to, int64_t integer) {
     const uint64_t bits = (uint64_t)integer;
     const unsigned width = (unsigned)(bits + 0x8000 > UINT16_MAX) + (bits + 0x80000000 > UINT32_MAX);
     *to++ = (uint8_t)(bits < 32 ? BZD_JSON_TAG_SMALL + bits : BZD_JSON_TAG_INT16 + width);
-    (void)bzd_put_u64(to, bits);
+#pragma GCC unroll 8
+    for (unsigned i = 0; i < 8; i++)
+        to[i] = (uint8_t)(bits >> 8 * i);
     return bits < 32 ? to : to + (2u << width);
 }
 

@@ -25,6 +25,16 @@ static inline size_t measure(const uint8_t *at, size_t left, size_t *head_out) {
     return size < left ? size + 1 : 0;
 }
 
+/** Works like measure() on at least one byte, but leaves it to the caller to check that a short string fits.
+ */
+static inline size_t measure_part(const uint8_t *at, size_t left, size_t *head_out) {
+    size_t head = 1;
+    const size_t size =
+        __builtin_expect(*at < BZD_JSON_TAG_ARRAY, true) ? *at + 1u : measure(at, left, &head);
+    *head_out = head;
+    return size;
+}
+
 static void decode_scalar(const uint8_t *at, struct bzd_json_node *node) {
     const unsigned tag = *at++;
     if (tag >= BZD_JSON_TAG_FLOAT) {
@@ -205,16 +215,18 @@ bool bzd_json_member(const struct bzd_json_node *object, struct bzd_slice name, 
     if (object->run != 0)
         return bzd_json_find_name(object->tree, object->run, name, &rank, &row) &&
                enter_row(object, &row, 0, &name, out);
-    for (size_t at = 0, head, size;; at += measure(object->data + at, object->size - at, &head)) {
-        for (size_t end;
-             (end = end_of_simple_member(object, at)) < object->size && object->data[at] != name.size;)
-            at = end;
-        if ((size = measure(object->data + at, object->size - at, &head)) == 0)
-            return false;
-        at += size;
-        if (bzd_slice_equal(bzd_slice_of(object->data + at - size + head, size - head), name))
+    const uint8_t *data = object->data;
+    for (size_t at = 0, end = object->size, head, size; at < end; at += size) {
+        if ((size = measure_part(data + at, end - at, &head)) == 0 || (at += size) >= end)
+            break;
+        if (size - head == name.size &&
+            (name.size == 0 || data[at - name.size] == *(const uint8_t *)name.data) &&
+            bzd_slice_equal(bzd_slice_of(data + at - name.size, name.size), name))
             return enter(object, at, out) != 0;
+        if ((size = measure_part(data + at, end - at, &head)) == 0)
+            break;
     }
+    return false;
 }
 
 bool bzd_json_element(const struct bzd_json_node *array, size_t index, struct bzd_json_node *out) {

@@ -405,7 +405,7 @@ static bool compile_names(struct bzd_json_path *path, const char *text, size_t s
         if (text[at] != '.' || count == BZD_JSON_PATH_INLINE_TERMS)
             return false;
         const size_t first = ++at;
-        while (at < size && is_in_name(text[at]))
+        while (at < size && ((unsigned)(text[at] | 0x20) - 'a' < 26 || is_in_name(text[at])))
             at++;
         if (at == first)
             return false;

@@ -55,6 +55,21 @@ static const char *apply(unsigned operation, const char *path, const char *value
     return call(REQUEST(.operation = operation), path, values);
 }
 
+Test(json_calls, a_nested_string_can_be_replaced_by_one_of_any_size) {
+    const int sizes[] = {1, 18, 19, 20, 28, 29, 30, 127, 128, 300, 3050, 3060, 3072, 3073, 70000};
+    enum { COUNT = sizeof sizes / sizeof *sizes };
+    static char value[70010], expected[70100];
+    OK(set("$", "{\"a\":[1,{\"s\":null},2],\"z\":3}"));
+    for (size_t i = 0; i < 2 * COUNT * COUNT; i++) {
+        (void)sprintf(value, "\"%0*d\"", sizes[i % 2 == 0 ? i / 2 / COUNT : i / 2 % COUNT], (int)(i % 2));
+        (void)sprintf(expected, "{\"a\":[1,{\"s\":%s},2],\"z\":3}", value);
+        OK(set("$.a[1].s", value));
+        cr_assert_str_eq(get("$"), expected);
+        if (i % 2 == 1) /* This moves the containers back into the first row. */
+            OK(set("$", expected));
+    }
+}
+
 Test(json_calls, the_everyday_reads_give_text_strings_and_numbers) {
     int64_t integer = 0;
     double number = 0;

@@ -1,6 +1,7 @@
 /* Tests the parser and the printer: round trips, numbers, errors and events. */
 #include <criterion/criterion.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "rng.h"
 #include "json/numeral.h"
@@ -70,7 +71,7 @@ Test(json_text, a_repeated_name_keeps_its_first_position_and_its_last_value) {
     cr_assert_str_eq(printed(text, NULL), expected);
 }
 
-/* Members of two short strings take a fast path if enough text follows them. */
+/* Members with a short name and a simple value take a fast path if enough text follows them. */
 Test(json_text, simple_members_are_parsed_like_all_others) {
     const char *members[] = {"\"a\":\"1\",", "\"a\": \"1\", ", "\"a\" :\"1\" ,\n", "\"a\":\"0\",\"a\":\"1\",",
                              "\"\\u0061\":\"\\u0031\","};
@@ -91,6 +92,68 @@ Test(json_text, simple_members_are_parsed_like_all_others) {
                      wrong[i]);
     }
     bzd_buffer_deinit(&packed);
+}
+
+/** Packs a copy that ends with its block, and returns the status. */
+static blitzdb_status pack_exactly(const char *text, size_t size, struct bzd_buffer *packed,
+                                   blitzdb_json_error *error_out) {
+    char *copy = memcpy(malloc(size), text, size);
+    const blitzdb_status status = bzd_json_pack(bzd_slice_of(copy, size), packed, NULL, error_out);
+    free(copy);
+    return status;
+}
+
+Test(json_text, the_fast_path_agrees_with_the_general_code_at_every_distance_from_the_end) {
+    const char *values[] = {"0",
+                            "31",
+                            "32",
+                            "32767",
+                            "32768",
+                            "2147483647",
+                            "2147483648",
+                            "999999999999999999",
+                            "9999999999999999999",
+                            "-5",
+                            "12.5",
+                            "12e1",
+                            "12E1",
+                            "012",
+                            "12x",
+                            "12 ",
+                            "",
+                            "\"\"",
+                            "\"a\\n\"",
+                            "\"a\"b",
+                            "\"\x01\"",
+                            "[1]",
+                            "\"%0127d\"",
+                            "\"%0128d\""};
+    for (size_t i = 0; i < sizeof values / sizeof *values; i++) {
+        char value[200], text[500];
+        if (strchr(values[i], '%') != NULL)
+            (void)sprintf(value, "\"%0*d\"", atoi(values[i] + 2), 1);
+        else
+            (void)sprintf(value, "%s", values[i]);
+        for (int blanks = 0; blanks < 80; blanks++) {
+            const size_t size = (size_t)sprintf(text, "{\"a\":%s,\n \"b\": %s}%*s", value, value, blanks, "");
+            struct bzd_buffer packed = {.env = blitzdb_env_default()}, alone = packed;
+            blitzdb_json_error error = {0}, expected = {0};
+            struct bzd_json_node object, member;
+            const blitzdb_status status = pack_exactly(text, size, &packed, &error);
+            cr_assert_eq(status, blitzdb_json_parse(text, size, NULL, NULL, NULL, &expected), "%s", text);
+            cr_assert(error.problem == expected.problem && error.offset == expected.offset, "%s", text);
+            for (const char *name = "ab"; status == BLITZDB_OK && *name != '\0'; name++) {
+                alone.size = 0;
+                cr_assert_eq(pack_exactly(value, strlen(value), &alone, NULL), BLITZDB_OK);
+                bzd_json_of_packed(bzd_slice_of(packed.data, packed.size), &object);
+                cr_assert(bzd_json_member(&object, bzd_slice_of(name, 1), &member));
+                cr_assert(bzd_slice_equal(bzd_json_bytes(&member), bzd_slice_of(alone.data, alone.size)),
+                          "%s", text);
+            }
+            bzd_buffer_deinit(&packed);
+            bzd_buffer_deinit(&alone);
+        }
+    }
 }
 
 Test(json_text, a_style_lays_out_containers_that_have_children) {
