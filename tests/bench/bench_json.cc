@@ -1,6 +1,10 @@
 // Measures JSON documents beside SQLite's JSONB, on Debian's package records, and then the cost of small
 // calls on large documents. Times are medians of processor time. SQLite must be 3.45 or later.
 //
+// By key, both sides find the document and store the result. Without a key, BlitzDB still stores the result
+// in its value, while SQLite's result is dropped. Only BlitzDB checks UTF-8, decodes escapes and numbers, and
+// removes repeated names when it parses.
+//
 // usage: apt-cache dumpavail | bench_json [RECORDS]
 #include <algorithm>
 #include <cstring>

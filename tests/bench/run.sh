@@ -70,7 +70,7 @@ fi
 
 # The newest Redis and Valkey, which are faster than Debian's Redis.
 peers=build/peers
-if [ ! -x "$peers/valkey/bin/valkey-server" ] && command -v micromamba >/dev/null; then
+if [ "$wanted" != --json ] && [ ! -x "$peers/valkey/bin/valkey-server" ] && command -v micromamba >/dev/null; then
     echo "== installing redis-server and valkey-server from conda-forge"
     micromamba create -y -q -p "$peers/redis" -c conda-forge redis-server
     micromamba create -y -q -p "$peers/valkey" -c conda-forge valkey-server
@@ -82,8 +82,11 @@ valkey=$peers/valkey/bin/valkey-server
 build=build/bench
 echo "== building"
 mkdir -p "$build" "$results"
+target=all
+[ "$wanted" != --json ] || target=bench_json
 build_all() {
-    cmake -S tests/bench -B "$build" -DCMAKE_BUILD_TYPE=Release && cmake --build "$build" --parallel "$(nproc)"
+    cmake -S tests/bench -B "$build" -DCMAKE_BUILD_TYPE=Release &&
+        cmake --build "$build" --parallel "$(nproc)" --target "$target"
 }
 if ! build_all >"$build/output.txt" 2>&1; then
     tail -n 60 "$build/output.txt"
@@ -142,7 +145,12 @@ case $wanted in
     exit
     ;;
 --json)
-    apt-cache dumpavail | "$build/bin/bench_json" >"$results/json.md"
+    # JSONB came with SQLite 3.45, which is newer than that of Debian 12.
+    if [ ! -e "$peers/sqlite/lib/libsqlite3.so.0" ] && command -v micromamba >/dev/null; then
+        micromamba create -y -q -p "$peers/sqlite" -c conda-forge 'libsqlite>=3.45'
+    fi
+    apt-cache dumpavail |
+        LD_LIBRARY_PATH="${LD_LIBRARY_PATH:+$LD_LIBRARY_PATH:}$PWD/$peers/sqlite/lib" "$build/bin/bench_json" >"$results/json.md"
     cat "$results/json.md"
     exit
     ;;
