@@ -34,7 +34,7 @@ set(folders
     sort
     dump)
 
-# Compiled once; the shared and the static library are made of the same objects.
+# The objects of the static library, and of the shared one unless it is a release build (see release_size.cmake).
 add_library(blitzdb_internal OBJECT)
 foreach(folder IN LISTS folders)
     add_subdirectory(${folder})
@@ -79,7 +79,11 @@ list(GET libraries -1 usual_library)
 add_library(blitzdb::blitzdb ALIAS ${usual_library})
 add_library(blitzdb::blitzdb_static ALIAS ${static_library})
 foreach(library IN LISTS libraries)
-    target_sources(${library} PRIVATE $<TARGET_OBJECTS:blitzdb_internal>)
+    if(CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT library STREQUAL static_library)
+        blitzdb_compile_small(${library})
+    else()
+        target_sources(${library} PRIVATE $<TARGET_OBJECTS:blitzdb_internal>)
+    endif()
     target_link_libraries(${library} PRIVATE Threads::Threads)
     target_include_directories(
         ${library}

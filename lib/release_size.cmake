@@ -1,4 +1,6 @@
-# Keeps the stripped library of a release build under 700 KiB, by compiling each file for what it is used for.
+# Compiles each file of a release build for what it is used for. The stripped shared library must stay under 700 KiB,
+# so it has objects of its own, which are optimized for size unless they are `hot`. The static library and the server
+# have no such limit.
 
 # Look-ups and pages: only these are worth what -O3 adds.
 set(fastest "^api/db_(string[.]|read_many)|^pages/p|^base/hash")
@@ -26,19 +28,62 @@ set(rare
     "^write/(assignment|core|fast_path|upkeep)")
 set(compact -fno-align-jumps -fno-align-functions -fno-align-loops -fno-inline-functions -fno-reorder-blocks-and-partition
             -freorder-blocks-algorithm=simple)
+set(hot
+    "${fastest}"
+    "^api/db_(read|write)[.]"
+    "^base/crc32c"
+    "^collections/(editing|request|db_collection_write)"
+    "^index/(pairs|words)"
+    "^json/(parser|node)"
+    "^log/log"
+    "^memory/arena[.]"
+    "^os/rwlock"
+    "^query/(hits|key_batch|field_distance)"
+    "^store/shard[.]"
+    "^strings/(bit_|hyperloglog_registers)"
+    "^table/table[.]"
+    "^text/(post|term)"
+    "^types/(entry|type_hash)"
+    "^vector/(code_block|component|metric|probe|rotation|training)"
+    "^write/txn(_log)?[.]")
 # What is on the stack while a function of the caller sees data. Other frames are described for debuggers only.
-set(unwound "^aggregate/db_|^json/parser|^json/node|^json/db_json|^index/alias|^(query|order|geo|sort|dump)/|^api/db_(combine|index|order|pop|query_del|search|aliases|read|stream_cursors|string)|_read[.]|reading|scan|deliver|db_list|tree_common|request|/call|hyperloglog|lock_posix")
+set(unwound
+    "^aggregate/db_"
+    "^api/db_(combine|index|order|pop|query_del|search|aliases|read|stream_cursors|string)"
+    "^index/alias"
+    "^json/(parser|node|db_json)"
+    "^(order|geo|sort|dump)/"
+    "^query/(db_query|index_scan|nearest|result|text_search)"
+    "_read[.]|reading|scan|deliver|db_list|tree_common|request|/call|hyperloglog|lock_posix")
+
+include(CheckCCompilerFlag)
+check_c_compiler_flag(-Oz BLITZDB_HAS_OZ)
+set(smallest -Os)
+if(BLITZDB_HAS_OZ)
+    set(smallest -Oz)
+endif()
+if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
+    list(APPEND smallest -fno-move-loop-invariants -fno-tree-loop-optimize -fno-tree-sra)
+endif()
+
+# Sets `is_<list>` to whether a name matches a pattern of the list. The patterns cannot be joined, because a CMake
+# expression has at most nine groups.
+function(blitzdb_match name list)
+    set(is_${list} FALSE PARENT_SCOPE)
+    foreach(pattern IN LISTS ${list})
+        if(name MATCHES "${pattern}")
+            set(is_${list} TRUE PARENT_SCOPE)
+        endif()
+    endforeach()
+endfunction()
 
 get_target_property(sources blitzdb_internal SOURCES)
 foreach(source IN LISTS sources)
     cmake_path(RELATIVE_PATH source OUTPUT_VARIABLE name)
-    set(flags -ffunction-sections) # the linker drops unused ones
-    set(is_rare FALSE)
-    foreach(pattern IN LISTS rare) # They cannot be joined, because a CMake expression has at most nine groups.
-        if(name MATCHES "${pattern}")
-            set(is_rare TRUE)
-        endif()
+    foreach(list IN ITEMS rare hot unwound)
+        blitzdb_match(${name} ${list})
     endforeach()
+    set(flags -ffunction-sections) # the linker drops unused ones
     if(is_rare)
         list(APPEND flags -Os)
     elseif(NOT name MATCHES "${fastest}")
@@ -47,9 +92,32 @@ foreach(source IN LISTS sources)
             list(APPEND flags ${compact})
         endif()
     endif()
-    if(NOT name MATCHES "${unwound}")
+    set(smaller "")
+    if(NOT is_hot)
+        set(smaller ${smallest})
+    elseif(name MATCHES "^pages/")
+        set(smaller -O2)
+    endif()
+    list(TRANSFORM smaller REPLACE ".+" "$<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,SHARED_LIBRARY>:\\0>")
+    list(APPEND flags ${smaller})
+    if(NOT is_unwound)
         list(APPEND flags -fno-asynchronous-unwind-tables -fno-unwind-tables -g1)
     endif()
     list(TRANSFORM flags REPLACE ".+" "$<$<CONFIG:Release>:\\0>")
     set_property(SOURCE ${source} APPEND PROPERTY COMPILE_OPTIONS ${flags})
 endforeach()
+
+# Gives the shared library of a release build its own objects. lld, if it is installed, keeps a single copy of the
+# inline functions that several files have.
+function(blitzdb_compile_small library)
+    include(CheckLinkerFlag)
+    target_sources(${library} PRIVATE $<TARGET_PROPERTY:blitzdb_internal,SOURCES>)
+    target_include_directories(${library} PRIVATE $<TARGET_PROPERTY:blitzdb_internal,INCLUDE_DIRECTORIES>)
+    target_compile_definitions(${library} PRIVATE $<TARGET_PROPERTY:blitzdb_internal,COMPILE_DEFINITIONS>)
+    target_compile_options(${library} PRIVATE $<TARGET_PROPERTY:blitzdb_internal,COMPILE_OPTIONS>)
+    set(folding -fuse-ld=lld -Wl,--icf=all -Wl,-O2)
+    check_linker_flag(C "${folding}" BLITZDB_CAN_FOLD)
+    if(BLITZDB_CAN_FOLD)
+        target_link_options(${library} PRIVATE ${folding})
+    endif()
+endfunction()
