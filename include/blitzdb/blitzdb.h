@@ -48,6 +48,7 @@
 #include <blitzdb/collection.h> /* shared by all types: bulk calls, ranges, iteration */
 #include <blitzdb/geo.h>        /* members with a position on the earth */
 #include <blitzdb/hash.h>       /* maps from fields to values */
+#include <blitzdb/json.h>       /* documents, read and changed by path */
 #include <blitzdb/list.h>       /* sequences of elements */
 #include <blitzdb/set.h>        /* sets of distinct members */
 #include <blitzdb/sort.h>       /* elements sorted by themselves or by other keys */
@@ -64,12 +65,14 @@
 #include <blitzdb/string_update.h> /* read or compare, then delete or expire */
 
 /* Now and then: more than one key, more than one moment. */
+#include <blitzdb/aggregate.h>    /* pipelines with expressions, as in FT.AGGREGATE */
+#include <blitzdb/alias.h>        /* other names for indexes */
 #include <blitzdb/attachment.h>   /* named bytes outside the keyspaces */
 #include <blitzdb/batch.h>        /* changes done together or not at all */
 #include <blitzdb/buffer.h>       /* store a large string without copying it */
 #include <blitzdb/dump.h>         /* one value in the format of DUMP and RESTORE */
 #include <blitzdb/expiry.h>       /* keys that end by themselves */
-#include <blitzdb/index.h>        /* secondary indexes over structs and hashes */
+#include <blitzdb/index.h>        /* secondary indexes over hashes, documents and structs */
 #include <blitzdb/keyspace.h>     /* count, empty or exchange keyspaces */
 #include <blitzdb/optimistic.h>   /* optimistic transactions, with rollback */
 #include <blitzdb/order.h>        /* keys in order: ranges and prefixes */
@@ -80,6 +83,7 @@
 #include <blitzdb/scan.h>         /* walk over the keys, glob patterns */
 #include <blitzdb/search.h>       /* queries as text, in the language of FT.SEARCH */
 #include <blitzdb/section.h>      /* many calls as one, watched keys */
+#include <blitzdb/stemmer.h>      /* libstemmer through function pointers, for bindings */
 #include <blitzdb/string_range.h> /* read and write a part of a string */
 #include <blitzdb/transaction.h>  /* read and change named keys in one step */
 
