@@ -52,7 +52,7 @@ set(unwound
     "^api/db_(combine|index|order|pop|query_del|search|aliases|read|stream_cursors|string)"
     "^index/alias"
     "^json/(parser|node|db_json)"
-    "^(order|geo|sort|dump)/"
+    "^(order/(key_tree|orders)|geo/db_|sort/|dump/)"
     "^query/(db_query|index_scan|nearest|result|text_search)"
     "_read[.]|reading|scan|deliver|db_list|tree_common|request|/call|hyperloglog|lock_posix")
 
@@ -64,6 +64,7 @@ if(BLITZDB_HAS_OZ)
 endif()
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
     list(APPEND smallest -fno-move-loop-invariants -fno-tree-loop-optimize -fno-tree-sra)
+    set(unaligned -fno-align-functions -fno-align-jumps)
 endif()
 
 # Sets `is_<list>` to whether a name matches a pattern of the list. The patterns cannot be joined, because a CMake
@@ -92,11 +93,11 @@ foreach(source IN LISTS sources)
             list(APPEND flags ${compact})
         endif()
     endif()
-    set(smaller "")
+    set(smaller ${unaligned})
     if(NOT is_hot)
         set(smaller ${smallest})
     elseif(name MATCHES "^pages/")
-        set(smaller -O2)
+        list(APPEND smaller -O2)
     endif()
     list(TRANSFORM smaller REPLACE ".+" "$<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,SHARED_LIBRARY>:\\0>")
     list(APPEND flags ${smaller})
