@@ -34,7 +34,7 @@ static void expect_long_work(struct bzd_reading *reading) {
     bzd_reading_expect(reading, bzd_value_count(&reading->value));
 }
 
-/** Does so before a value is read as a whole, unless it is certainly small. */
+/** Calls expect_long_work() before a whole value is read, unless the value is certainly small. */
 static void expect_value(struct bzd_reading *reading, const struct bzd_json_node *node) {
     if (bzd_json_is_container(node) || bzd_json_has_run(node))
         expect_long_work(reading);

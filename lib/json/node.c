@@ -152,13 +152,14 @@ size_t bzd_json_skip_to(struct bzd_json_children *children, size_t offset) {
     }
 }
 
-size_t bzd_json_length(const struct bzd_json_node *node) {
+/** Works like bzd_json_length(), but may stop counting at `enough`. */
+static size_t length_up_to(const struct bzd_json_node *node, size_t enough) {
     struct bzd_json_row last;
     uint32_t offset = 0;
     if (node->kind != BLITZDB_JSON_STRING && !has_children(node))
         return 0;
     if (node->run == 0)
-        return node->kind == BLITZDB_JSON_STRING ? node->size : skip(node, SIZE_MAX, &offset);
+        return node->kind == BLITZDB_JSON_STRING ? node->size : skip(node, enough, &offset);
     const uint64_t end = bzd_json_rank(node->tree, node->run + 1, 0);
     if (node->kind != BLITZDB_JSON_STRING) {
         const uint64_t begin = bzd_json_rank(node->tree, node->run, 1);
@@ -167,6 +168,10 @@ size_t bzd_json_length(const struct bzd_json_node *node) {
     if (!bzd_json_row_at(node->tree, end - 1, node->run, &last) || last.number - 1 > BLITZDB_SIZE_MAX)
         return 0;
     return (size_t)last.number - 1 + last.body.size;
+}
+
+size_t bzd_json_length(const struct bzd_json_node *node) {
+    return length_up_to(node, SIZE_MAX);
 }
 
 /** Decodes the child at an offset of a container without a run. `out` may be `parent`. */
@@ -349,8 +354,12 @@ static bool are_equal_strings(const struct bzd_json_node *a, const struct bzd_js
     }
 }
 
-bool bzd_json_equal(const struct bzd_json_node *a, const struct bzd_json_node *b) {
-    if (a->kind != b->kind || bzd_json_length(a) != bzd_json_length(b))
+/** Compares two values. It gives up after `rows_left` rows, which only a damaged document can reach. */
+static bool are_equal(const struct bzd_json_node *a, const struct bzd_json_node *b, uint64_t *rows_left) {
+    if (a->kind != b->kind)
+        return false;
+    const size_t length = bzd_json_length(a);
+    if (length != length_up_to(b, length + 1))
         return false;
     if (a->kind < BLITZDB_JSON_STRING)
         return a->kind == BLITZDB_JSON_DOUBLE ? a->real == b->real : a->integer == b->integer;
@@ -366,8 +375,13 @@ bool bzd_json_equal(const struct bzd_json_node *a, const struct bzd_json_node *b
     while (bzd_json_next(&children, &name, &child)) {
         const bool is_there = name.data != NULL ? bzd_json_member(searched, name, &other)
                                                 : bzd_json_next(&others, NULL, &other);
-        if (!is_there || !bzd_json_equal(&child, &other))
+        if (!is_there || (searched->run != 0 && --*rows_left == 0) || !are_equal(&child, &other, rows_left))
             return false;
     }
     return true;
+}
+
+bool bzd_json_equal(const struct bzd_json_node *a, const struct bzd_json_node *b) {
+    uint64_t rows_left = bzd_json_row_limit(a) + bzd_json_row_limit(b);
+    return are_equal(a, b, &rows_left);
 }

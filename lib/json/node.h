@@ -83,7 +83,10 @@ typedef blitzdb_status (*bzd_json_visit_fn)(void *user, struct bzd_slice name,
  */
 blitzdb_status bzd_json_walk(const struct bzd_json_node *node, bzd_json_visit_fn visit, void *user);
 
-/** Returns true if two values are equal. The order of members does not count, and 1 differs from 1.0. */
+/**
+ * Returns true if two values are equal. The order of members does not count, and 1 differs from 1.0. The time
+ * depends on the size of `a`, however large `b` is.
+ */
 bool bzd_json_equal(const struct bzd_json_node *a, const struct bzd_json_node *b);
 
 /* The remaining functions are for code that edits rows. */

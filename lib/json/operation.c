@@ -13,7 +13,10 @@ struct step {
     struct bzd_json_target *target;
 };
 
-/** A change of an array: new elements replace those from `begin` to `end`, and those from `tail` on go. */
+/**
+ * A change of an array of `length` elements. New elements replace those from `begin` to before `end`, and the
+ * elements from `tail` on are removed.
+ */
 struct splice {
     size_t begin, end, tail, length;
 };

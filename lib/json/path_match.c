@@ -12,7 +12,8 @@ enum {
 struct evaluation {
     const blitzdb_env *env;
     struct bzd_json_match root;
-    int64_t work;
+    const struct walk *outermost; /**< the walk of the path itself, and not of an operand in a filter */
+    int64_t work, matches_left;
     unsigned recursion;
     bool reports_missing;
 };
@@ -35,10 +36,6 @@ struct comparison {
 
 static blitzdb_status follow(const struct walk *walk, const struct bzd_json_term *step,
                              const struct bzd_json_match *at);
-
-static bool is_in_pieces(const struct bzd_json_node *node) {
-    return node->kind >= BLITZDB_JSON_STRING && node->run != 0;
-}
 
 /** Returns the stored size of the document that a value belongs to. */
 static int64_t document_bytes(const struct bzd_json_node *node) {
@@ -93,7 +90,7 @@ static blitzdb_status visit_right(void *user, const struct bzd_json_match *match
     else if (bzd_json_equal(a, b))
         found = BZD_JSON_EQUAL;
     /* The size of a large container is not known, so comparing two is charged as reading the document. */
-    if (is_in_pieces(a) && is_in_pieces(b))
+    if (bzd_json_has_run(a) && bzd_json_has_run(b))
         comparison->evaluation->work -= document_bytes(a) / BYTES_PER_UNIT;
     return (found & comparison->test->relation) != 0 ? BLITZDB_CANCELED : BLITZDB_OK;
 }
@@ -211,11 +208,15 @@ static __attribute__((noinline)) blitzdb_status follow_children(const struct wal
     struct bzd_json_children children;
     struct bzd_json_match child = {.parent = at};
     blitzdb_status status = BLITZDB_OK;
-    for (int64_t index = start; status == BLITZDB_OK && index < end; index += stride) {
-        if (index == start || stride > 1)
+    /* Only an array in a run can seek an index quickly. In any other, every element is read. */
+    const int64_t advance = at->value.run != 0 ? stride : 1;
+    for (int64_t index = start; status == BLITZDB_OK && index < end; index += advance) {
+        if (index == start || advance > 1)
             bzd_json_children_init(&children, &at->value, (size_t)index);
         if (!bzd_json_next(&children, &child.name, &child.value))
             break;
+        if (advance != stride && (index - start) % stride != 0)
+            continue;
         child.index = (size_t)index;
         status = selector->kind == BZD_JSON_TERM_FILTER ? follow_filter(walk, selector, &child)
                                                         : follow(walk, next, &child);
@@ -245,8 +246,9 @@ static blitzdb_status follow(const struct walk *walk, const struct bzd_json_term
     if (!charge(evaluation, &at->value) || evaluation->recursion > RECURSION_MAX)
         return BLITZDB_TOO_LARGE;
     if (step == walk->end) {
-        evaluation->work -= is_in_pieces(&at->value) ? LARGE_VALUE_UNITS : 0;
-        return walk->visit(walk->user, at);
+        evaluation->work -= bzd_json_has_run(&at->value) ? LARGE_VALUE_UNITS : 0;
+        evaluation->matches_left -= walk == evaluation->outermost;
+        return evaluation->matches_left >= 0 ? walk->visit(walk->user, at) : BLITZDB_TOO_LARGE;
     }
     const struct bzd_json_term *next = step + step->span;
     blitzdb_status status = BLITZDB_OK;
@@ -268,15 +270,16 @@ static blitzdb_status follow(const struct walk *walk, const struct bzd_json_term
 
 blitzdb_status bzd_json_path_evaluate(const struct bzd_json_path *path, const struct bzd_json_node *root,
                                       unsigned flags, bzd_json_match_fn visit, void *user) {
+    const int64_t bytes = path->is_definite ? 0 : document_bytes(root);
     struct evaluation evaluation = {
         .env = path->env,
         .root = {.value = *root},
-        .work = path->is_definite
-                    ? INT64_MAX
-                    : BZD_JSON_PATH_WORK_BASE + BZD_JSON_PATH_WORK_PER_BYTE * document_bytes(root),
+        .work = path->is_definite ? INT64_MAX : BZD_JSON_PATH_WORK_BASE + BZD_JSON_PATH_WORK_PER_BYTE * bytes,
+        .matches_left = BZD_JSON_PATH_MATCHES_BASE + bytes,
         .reports_missing = path->is_definite && (flags & BZD_JSON_PATH_MISSING) != 0};
     const struct bzd_json_term *terms = bzd_json_path_terms(path);
     struct walk walk = {&evaluation, terms + path->term_count, visit, user};
+    evaluation.outermost = &walk;
     return follow(&walk, terms, &evaluation.root);
 }
 

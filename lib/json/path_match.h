@@ -20,6 +20,11 @@
 
 /** The budget of an evaluation. A unit is a visited value, or about as much work. */
 enum { BZD_JSON_PATH_WORK_BASE = 1 << 20, BZD_JSON_PATH_WORK_PER_BYTE = 32 };
+/**
+ * A path may have this many matches, and one more for each byte of the document. Callers keep every match in
+ * memory, and only a path that matches values repeatedly can exceed the limit.
+ */
+enum { BZD_JSON_PATH_MATCHES_BASE = 1 << 16 };
 
 /** A match and its ancestors. They are valid only during the callback. */
 struct bzd_json_match {

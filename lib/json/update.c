@@ -1,5 +1,8 @@
 #include "json/update.h"
 
+#include "write/evict.h"
+#include "write/section.h"
+
 struct update {
     struct bzd_json_editor editor;
     const struct bzd_json_operation *operation;
@@ -8,6 +11,7 @@ struct update {
     struct bzd_buffer *list;
     struct bzd_json_target *targets;
     size_t count;
+    size_t growth;         /**< the bytes of all the copies of the operation's values that the targets get */
     const uint64_t *order; /**< the indexes of the targets, in the order of their addresses */
     size_t next, row_end;  /**< the positions in `order` of the targets that are left in the current row */
     struct bzd_buffer spare;
@@ -60,7 +64,10 @@ static blitzdb_status add_target(void *user, const struct bzd_json_match *match)
     if (depth > BLITZDB_JSON_DEPTH_MAX && (is_set || target.node.kind == BLITZDB_JSON_ARRAY))
         return BLITZDB_INVALID;
     /* Each match gets a copy of the values, so a short request could ask for any amount of memory. */
-    if (update->list->size / sizeof target * operation->values.size > BLITZDB_SIZE_MAX)
+    if (is_set || target.node.kind ==
+                      (operation->number == BLITZDB_JSON_CONCAT ? BLITZDB_JSON_STRING : BLITZDB_JSON_ARRAY))
+        update->growth += operation->values.size;
+    if (update->growth > BLITZDB_SIZE_MAX)
         return BLITZDB_TOO_LARGE;
     update->is_done = target.is_changed = update->is_single_set && replace_directly(update, match);
     return bzd_buffer_append(update->list, &target, sizeof target);
@@ -91,7 +98,7 @@ static struct bzd_json_target *target_at(const struct update *update, size_t pos
     return &update->targets[update->order[position]];
 }
 
-/** Hides the next target if one of its ancestors is a target too. */
+/** Marks the next target as hidden, so that it is skipped, if one of its ancestors is a target too. */
 static blitzdb_status hide_if_nested(void *user, const struct bzd_json_match *match) {
     struct update *update = user;
     struct bzd_json_target *target = &update->targets[update->next++];
@@ -232,8 +239,10 @@ static void rewrite_row(struct update *update, const struct bzd_json_node *first
     bzd_json_editor_write(editor, bzd_slice_of(row.body.data, node.address.offset));
     const enum bzd_json_effect effect = rewrite(update, &node, name.data != NULL);
     const struct bzd_slice body = bzd_slice_of(editor->work.data, editor->work.size);
-    if (editor->status != BLITZDB_OK || effect == BZD_JSON_KEPT ||
-        (effect == BZD_JSON_WRITTEN && bzd_slice_equal(body, row.body)))
+    /* A SET is a write even if the value stays the same, so that a watch of the key notices it. */
+    const bool is_same = effect == BZD_JSON_WRITTEN && update->operation->number != BLITZDB_JSON_SET &&
+                         bzd_slice_equal(body, row.body);
+    if (editor->status != BLITZDB_OK || effect == BZD_JSON_KEPT || is_same)
         return;
     rank = current_rank(update, &address, rank);
     row.body = body;
@@ -257,6 +266,20 @@ static void rewrite_rows(struct update *update) {
     }
 }
 
+/** Refuses a SET or a MERGE without targets, and copies of the values that exceed the memory limit. */
+static blitzdb_status check_targets(const struct update *update) {
+    const struct bzd_editing *editing = update->editor.editing;
+    const struct bzd_txn *txn = editing->subject.txn;
+    if (update->count == 0 && update->operation->number <= BLITZDB_JSON_MERGE)
+        return BLITZDB_CONDITION_FAILED;
+    /* The call was admitted for one copy. Locks are held now, so eviction has to wait until it has ended. */
+    const bool fits = update->growth <= update->operation->values.size ||
+                      (txn != NULL && txn->db->section != NULL && txn->db->section->passes_limit) ||
+                      bzd_evict_has_room(editing->core, update->growth) ||
+                      bzd_evict_can_make_room(editing->core, update->growth);
+    return fits ? BLITZDB_OK : BLITZDB_MEMORY_LIMIT;
+}
+
 static void update_matches(struct update *update, const struct bzd_json_path *path) {
     struct bzd_json_editor *editor = &update->editor;
     const unsigned number = update->operation->number;
@@ -265,15 +288,14 @@ static void update_matches(struct update *update, const struct bzd_json_path *pa
     bzd_json_root(&update->original, &root);
     update->is_single_set = number == BLITZDB_JSON_SET && path->is_definite;
     update->is_done = false;
+    update->growth = 0;
     const unsigned flags = number <= BLITZDB_JSON_MERGE ? BZD_JSON_PATH_MISSING : 0;
     if (!bzd_json_editor_note(editor, bzd_json_path_evaluate(path, &root, flags, add_target, update)) ||
         update->is_done)
         return;
     update->targets = (void *)update->list->data;
     update->count = update->list->size / sizeof *update->targets;
-    if (!bzd_json_editor_note(editor, update->count == 0 && number <= BLITZDB_JSON_MERGE
-                                          ? BLITZDB_CONDITION_FAILED
-                                          : BLITZDB_OK))
+    if (!bzd_json_editor_note(editor, check_targets(update)))
         return;
     uint64_t *order =
         update->count > 1 ? bzd_alloc(editor->work.env, 2 * update->count * sizeof *order) : &only;

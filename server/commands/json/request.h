@@ -34,7 +34,8 @@ struct bzs_json_command {
     const char *complaint;    /**< the end of the error for BZS_JSON_NO_SUCH_KIND */
     bool has_no_legacy_reply; /**< a legacy path gets the reply of a JSONPath */
     enum bzs_json_failure no_key;
-    /** The failures that a legacy path has. */
+    /** The replies for a legacy path if the key is absent, nothing matches, or no match has the right kind.
+     */
     struct {
         enum bzs_json_failure no_key, no_match, wrong_kind;
     } legacy;

@@ -1,6 +1,7 @@
 /* Tests the results, the refusals and the costs of the calls of json.h. */
 #include <blitzdb/json.h>
 
+#include "collections/scope.h"
 #include "db_fixture.h"
 
 TestSuite(json_calls, .init = fixture_open, .fini = fixture_close, .timeout = 300);
@@ -251,6 +252,66 @@ Test(json_calls, an_update_that_would_add_gigabytes_is_refused) {
     (void)sprintf(text, "\"%0100000d\"", 0);
     cr_assert_eq(set("$.array[*]", text), BLITZDB_TOO_LARGE);
     cr_assert_str_eq(get("$.array[1]"), "1");
+}
+
+Test(json_calls, every_copy_of_a_value_counts_towards_the_memory_limit) {
+    set_large();
+    OK(set_text(db, "other", "value"));
+    (void)sprintf(text, "\"%01000d\"", 0);
+    for (unsigned policy = BLITZDB_EVICTION_NONE; policy <= BLITZDB_EVICTION_ALLKEYS_LRU; policy++) {
+        OK(blitzdb_set_memory_limit(db, 20 << 20, policy));
+        cr_assert_eq(set("$.array[*]", text), BLITZDB_MEMORY_LIMIT);
+        OK(set("$.array[0:10]", text));
+    }
+    OK(exists_text(db, "other"));
+    cr_assert_str_eq(get("$.array[10]"), "10");
+}
+
+Test(json_calls, a_skipped_match_needs_no_room_for_the_value) {
+    set_large();
+    blitzdb_element value = {.data = text, .size = (size_t)sprintf(text, "\"%0100000d\"", 0)};
+    OK(blitzdb_json_update(db, "doc", 3,
+                           REQUEST(.operation = BLITZDB_JSON_APPEND, .path = "$..*", .path_size = 4,
+                                   .count = 1, .values = &value),
+                           NULL, NULL, NULL));
+    cr_assert_str_eq(apply(BLITZDB_JSON_LENGTHS, "$.array", NULL), "50001");
+}
+
+Test(json_calls, setting_the_same_value_is_a_write) {
+    OK(set("$", "{\"a\":1}"));
+    const uint64_t before = blitzdb_log_position(db);
+    OK(set("$.a", "1"));
+    cr_assert_gt(blitzdb_log_position(db), before);
+}
+
+/** Writes an array of equal elements to `text`. */
+static const char *array_of(const char *element, int count) {
+    char *end = text;
+    for (int i = 0; i < count; i++)
+        end = stpcpy(stpcpy(end, i == 0 ? "[" : ","), element);
+    (void)stpcpy(end, "]");
+    return text;
+}
+
+/* If the wanted array were counted again for each element, this would exceed the timeout. */
+Test(json_calls, searching_for_a_large_value_takes_linear_time) {
+    OK(set("$", array_of("[]", 400000)));
+    cr_assert_str_eq(apply(BLITZDB_JSON_FIND, "$", array_of("1", 1000000)), "-1");
+}
+
+Test(json_calls, comparing_a_damaged_array_that_contains_itself_ends) {
+    /* The root refers to run 2, and so do both elements of that run. */
+    static const uint8_t rows[][9] = {{0, 0, 0xF9, 2}, {2, 0}, {2, 1, 0xF9, 2}, {2, 1, 0xF9, 2}};
+    blitzdb_value *document;
+    OK(blitzdb_value_create(db, &document));
+    bzd_value_init(&document->value, document->value.trees->home, &bzd_type_json);
+    for (size_t i = 0; i < 4; i++) {
+        const struct bzd_edit put = {.kind = BZD_EDIT_PUT, .element = {.data = rows[i], .size = 9}};
+        OK(bzd_type_json.apply(document->value.trees, &put, NULL));
+    }
+    cr_assert_eq(blitzdb_json_get(blitzdb_value_handle(document), NULL, 0, "$[?(@==@)]", NULL, 0, NULL),
+                 BLITZDB_NOT_FOUND);
+    blitzdb_value_destroy(document);
 }
 
 Test(json_calls, a_frozen_value_keeps_its_document) {

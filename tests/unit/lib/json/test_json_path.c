@@ -227,6 +227,14 @@ Test(json_path, work_is_bounded) {
     cr_assert_str_eq(evaluate(deep, repeated("$..[0]", "[?@==1]", 255, ""), 0, print_match), "1 1");
 }
 
+/* Callers keep every match in memory, so a union cannot multiply the values of a document without limit. */
+Test(json_path, matches_are_bounded) {
+    const char *ones = repeated("[1", ",1", 8999, "]");
+    cr_assert_str_eq(evaluate(ones, repeated("$[:", ",:", 7, "]"), 0, ignore), "");
+    cr_assert_str_eq(evaluate(ones, repeated("$[:", ",:", 8, "]"), 0, ignore),
+                     blitzdb_status_text(BLITZDB_TOO_LARGE));
+}
+
 static blitzdb_status search(const char *pattern, const char *text) {
     int64_t work = 1000000;
     blitzdb_status status = bzd_json_regex_search(slice(pattern), slice(text), &work);
