@@ -1,6 +1,7 @@
 #include "json/arguments.h"
 
 #include "collections/scope.h"
+#include "json/escape.h"
 #include "json/text.h"
 
 /** The values that an operation takes. */
@@ -51,6 +52,17 @@ static blitzdb_status pack_values(struct bzd_json_arguments *arguments, blitzdb_
     return bzd_json_refuse(error_out, BLITZDB_JSON_BAD_OPERAND, bzd_slice_of(NULL, 0), 0);
 }
 
+/** Checks a path that may name a new member. A document with invalid UTF-8 could not be parsed again. */
+static blitzdb_status check_new_name(struct bzd_slice path, blitzdb_json_error *error_out) {
+    const size_t valid = bzd_json_utf8_prefix(path);
+    if (valid == path.size)
+        return BLITZDB_OK;
+    (void)bzd_json_refuse(error_out, BLITZDB_JSON_BAD_UTF8, path, valid);
+    if (error_out != NULL)
+        error_out->problem = BLITZDB_JSON_BAD_PATH;
+    return BLITZDB_INVALID;
+}
+
 blitzdb_status bzd_json_arguments_init(struct bzd_json_arguments *arguments, const blitzdb *db,
                                        const blitzdb_json_request *request, bool is_update,
                                        blitzdb_json_error *error_out) {
@@ -67,10 +79,12 @@ blitzdb_status bzd_json_arguments_init(struct bzd_json_arguments *arguments, con
         copy->path = ".";
         copy->path_size = 1;
     }
+    const struct bzd_slice path = bzd_slice_of(copy->path, copy->path_size);
+    if (is_update && copy->operation <= BLITZDB_JSON_MERGE && check_new_name(path, error_out) != BLITZDB_OK)
+        return BLITZDB_INVALID;
     arguments->values = (struct bzd_buffer){.env = bzd_stack_memory_init(&arguments->memory, &db->core->env)};
     arguments->depth = 0;
-    status = bzd_json_path_init(&arguments->path, &db->core->env, bzd_slice_of(copy->path, copy->path_size),
-                                error_out);
+    status = bzd_json_path_init(&arguments->path, &db->core->env, path, error_out);
     if (status == BLITZDB_OK && copy->count > 0 && (status = pack_values(arguments, error_out)) != BLITZDB_OK)
         bzd_json_arguments_deinit(arguments);
     return status;

@@ -14,6 +14,15 @@ static size_t sequence_size(const uint8_t *at, const uint8_t *end) {
     return at[1] >= low && at[1] <= high ? size : 0;
 }
 
+size_t bzd_json_utf8_prefix(struct bzd_slice text) {
+    const uint8_t *bytes = text.data;
+    size_t at = 0, size;
+    while (at < text.size &&
+           (size = bytes[at] < 0x80 ? 1 : sequence_size(bytes + at, bytes + text.size)) != 0)
+        at += size;
+    return at;
+}
+
 /** Returns the code unit of a Unicode escape, or UINT32_MAX if there is no such escape. */
 static uint32_t read_unit(const uint8_t *at, const uint8_t *end) {
     uint32_t unit = 0;

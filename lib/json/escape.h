@@ -53,6 +53,9 @@ static inline const uint8_t *bzd_json_skip_plain(const uint8_t *at, const uint8_
     return at;
 }
 
+/** Returns the number of bytes at the start of a text that are valid UTF-8. */
+size_t bzd_json_utf8_prefix(struct bzd_slice text);
+
 /** A string that is being decoded. */
 struct bzd_json_unescaping {
     const uint8_t *at;  /**< first the byte after the opening quote; finally the closing quote or the error */

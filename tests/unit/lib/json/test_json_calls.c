@@ -277,6 +277,15 @@ Test(json_calls, a_skipped_match_needs_no_room_for_the_value) {
     cr_assert_str_eq(apply(BLITZDB_JSON_LENGTHS, "$.array", NULL), "50001");
 }
 
+Test(json_calls, the_name_of_a_new_member_must_be_utf8) {
+    OK(set("$", "{}"));
+    cr_assert_eq(set("$.a\xFF", "1"), BLITZDB_INVALID);
+    cr_assert(error.problem == BLITZDB_JSON_BAD_PATH && error.offset == 3);
+    cr_assert_str_eq(apply(BLITZDB_JSON_MERGE, "$['\xC3']", "1"), blitzdb_status_name(BLITZDB_INVALID));
+    OK(set("$.\xC3\xA9", "1"));
+    cr_assert_str_eq(get("$"), "{\"\xC3\xA9\":1}");
+}
+
 Test(json_calls, setting_the_same_value_is_a_write) {
     OK(set("$", "{\"a\":1}"));
     const uint64_t before = blitzdb_log_position(db);
