@@ -9,10 +9,10 @@
  * repeated in an object, the last value counts. A large document is stored in pieces, so the time and the log
  * bytes of a call depend on what the call reads or changes, not on the size of the document.
  *
- * Any thread may call these functions, and each call is atomic. A write keeps the expiry of the key and is as
- * durable as its handle (see durability.h). Besides the statuses that it lists, a call with a handle may
- * return ::BLITZDB_WRONG_TYPE if the key holds another type, ::BLITZDB_DAMAGED_VALUE if the stored document
- * is damaged, and the common statuses of status.h.
+ * Unless a function says otherwise, any thread may call it, and each call is atomic. A write is as durable as
+ * its handle (see durability.h), and keeps the expiry of the key. Besides the statuses that it lists, a call
+ * with a handle may return ::BLITZDB_WRONG_TYPE if the key holds another type, ::BLITZDB_DAMAGED_VALUE if the
+ * stored document is damaged, and the common statuses of status.h.
  */
 #ifndef BLITZDB_JSON_H
 #define BLITZDB_JSON_H
@@ -107,6 +107,7 @@ typedef int (*blitzdb_json_fn)(void *user, const blitzdb_json_value *value);
  * @retval BLITZDB_NOT_FOUND the key does not exist, and the path is not the root.
  * @retval BLITZDB_CONDITION_FAILED the document has no place for the value.
  * @retval BLITZDB_INVALID the text or the path is invalid, or the document would be too deep.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the size of the text and of the values that it replaces.
  * @since 0.1.2
@@ -128,6 +129,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_json_set(blitzdb *db, const
  * @retval BLITZDB_NOT_FOUND the key does not exist, or the path matches nothing.
  * @retval BLITZDB_BUFFER_TOO_SMALL only the first bytes were copied.
  * @retval BLITZDB_INVALID the path is invalid.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the size of the value.
  * @since 0.1.2
@@ -145,6 +147,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_json_get(blitzdb *db, const
  * @retval BLITZDB_OK copied.
  * @retval BLITZDB_NOT_FOUND, BLITZDB_BUFFER_TOO_SMALL, BLITZDB_INVALID as in blitzdb_json_get().
  * @retval BLITZDB_WRONG_TYPE the value is not a string.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the size of the string.
  * @since 0.1.2
@@ -163,6 +166,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_json_get_string(blitzdb *db
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_NOT_FOUND, BLITZDB_INVALID as in blitzdb_json_get().
  * @retval BLITZDB_NOT_A_NUMBER the value has another kind, or `integer_out` is given and cannot hold it.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the size of the document, for each step of the path.
  * @since 0.1.2
@@ -180,6 +184,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_json_get_number(blitzdb *db
  * @retval BLITZDB_OK success, even if the path matches nothing.
  * @retval BLITZDB_NOT_FOUND the key does not exist.
  * @retval BLITZDB_INVALID the path is invalid.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * at most linear in the size of the values.
  * @since 0.1.2
@@ -257,6 +262,7 @@ typedef struct blitzdb_json_request {
  * @retval BLITZDB_OK success, even if the path matches nothing or the callback has stopped the call.
  * @retval BLITZDB_NOT_FOUND the key does not exist.
  * @retval BLITZDB_INVALID the path, a value or another argument is invalid.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in what the path visits and the operation reads.
  * @since 0.1.2
@@ -282,6 +288,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_json_read(blitzdb *db, cons
  * @retval BLITZDB_OUT_OF_RANGE the index of an insertion is outside an array, or a result is not finite.
  * @retval BLITZDB_INVALID the path, a value or another argument is invalid, or the document would be too
  * deep.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in what the path visits, and in the size of the values that are added and removed.
  * @since 0.1.2

@@ -37,6 +37,7 @@ typedef struct blitzdb_stemmer {
  * @param[in,out] stem_size the size of `stem_out`; receives the size of the stem.
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_UNSUPPORTED libstemmer does not know the language, or `user` is NULL.
+ * @retval BLITZDB_INVALID `language`, `stem_out` or `stem_size` is NULL.
  * @retval BLITZDB_NO_MEMORY an allocation of libstemmer failed.
  * @par Threads
  * safe from any thread, because it keeps no state between calls.

@@ -15,6 +15,8 @@ static blitzdb_status reason_for_refusal(const blitzdb_stemmer *functions, const
 blitzdb_status blitzdb_stemmer_stem(void *user, const char *language, const char *word, size_t word_size,
                                     char *stem_out, size_t *stem_size) {
     const blitzdb_stemmer *functions = user;
+    if (language == NULL || stem_out == NULL || stem_size == NULL)
+        return BLITZDB_INVALID;
     if (functions == NULL)
         return BLITZDB_UNSUPPORTED;
     struct sb_stemmer *stemmer = functions->create(language, NULL);
