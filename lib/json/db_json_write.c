@@ -90,6 +90,8 @@ static void prefetch_bucket(const blitzdb *db, struct bzd_slice key, const blitz
         return;
     bzd_probe_begin(&probe, bzd_shard_table(shard, keyspace), hash);
     bzd_rwlock_read_release(&shard->lock);
+    /* The compiler drops a probe that is never used, together with its own prefetch. */
+    __builtin_prefetch(probe.bucket);
 }
 
 blitzdb_status blitzdb_json_update(blitzdb *db, const void *key, size_t key_size,
