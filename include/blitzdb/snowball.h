@@ -9,12 +9,9 @@
 #ifndef BLITZDB_SNOWBALL_H
 #define BLITZDB_SNOWBALL_H
 
-#include <limits.h>
-#include <string.h>
-
 #include <libstemmer.h>
 
-#include <blitzdb/options.h>
+#include <blitzdb/stemmer.h>
 
 /**
  * @brief Reduces a word to its stem. It is a ::blitzdb_stem_fn.
@@ -27,7 +24,6 @@
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_UNSUPPORTED libstemmer does not know the language.
  * @retval BLITZDB_NO_MEMORY an allocation failed.
- * @retval BLITZDB_INVALID an argument other than `user` is NULL.
  * @par Threads
  * safe from any thread, because it keeps no state between calls.
  * @par Complexity
@@ -36,26 +32,10 @@
  */
 static inline blitzdb_status blitzdb_snowball_stem(void *user, const char *language, const char *word,
                                                    size_t word_size, char *stem_out, size_t *stem_size) {
+    static blitzdb_stemmer functions = {sb_stemmer_list, sb_stemmer_new, sb_stemmer_stem, sb_stemmer_length,
+                                        sb_stemmer_delete};
     (void)user;
-    if (language == NULL || word == NULL || stem_out == NULL || stem_size == NULL)
-        return BLITZDB_INVALID;
-    struct sb_stemmer *stemmer = sb_stemmer_new(language, NULL);
-    if (stemmer == NULL) {
-        const char **known = sb_stemmer_list();
-        while (*known != NULL && strcmp(*known, language) != 0)
-            known++;
-        return *known != NULL ? BLITZDB_NO_MEMORY : BLITZDB_UNSUPPORTED;
-    }
-    const sb_symbol *stem =
-        sb_stemmer_stem(stemmer, (const sb_symbol *)word, word_size < INT_MAX ? (int)word_size : INT_MAX);
-    const blitzdb_status status = stem != NULL ? BLITZDB_OK : BLITZDB_NO_MEMORY;
-    if (stem != NULL) {
-        const size_t size = (size_t)sb_stemmer_length(stemmer);
-        *stem_size = size < *stem_size ? size : *stem_size;
-        memcpy(stem_out, stem, *stem_size);
-    }
-    sb_stemmer_delete(stemmer);
-    return status;
+    return blitzdb_stemmer_stem(&functions, language, word, word_size, stem_out, stem_size);
 }
 
 #endif

@@ -1,6 +1,8 @@
-/* The stemmer of the server, which is blitzdb/snowball.h over the loaded libstemmer. */
+/* The stemmer of the server, which loads libstemmer, and that of blitzdb/snowball.h, which links it. */
 #include <criterion/criterion.h>
 #include <string.h>
+
+#include <blitzdb/snowball.h>
 
 #include "base/stemmer.h"
 
@@ -28,4 +30,13 @@ Test(stemmer, refuses_an_unknown_language) {
     char stem[8];
     size_t size = sizeof stem;
     cr_assert_eq(bzs_stem(NULL, "klingon", "word", 4, stem, &size), BLITZDB_UNSUPPORTED);
+}
+
+/* The table in snowball.h names the right function for each purpose. */
+Test(stemmer, works_with_a_linked_libstemmer) {
+    char stem[8] = "";
+    size_t size = sizeof stem;
+    cr_assert_eq(blitzdb_snowball_stem(NULL, "english", "running", 7, stem, &size), BLITZDB_OK);
+    cr_assert(size == 3 && strcmp(stem, "run") == 0);
+    cr_assert_eq(blitzdb_snowball_stem(NULL, "klingon", "word", 4, stem, &size), BLITZDB_UNSUPPORTED);
 }
