@@ -90,8 +90,7 @@ static bool put_index(struct bzx_copy *copy, const struct bzs_listed_index *list
                                            failure);
     if (copy->sink->put_index != NULL)
         return copy->sink->put_index(copy->sink, listed, failure);
-    if (copy->names_indexes)
-        bzx_tally_skip_index(copy->tally, listed->index.name);
+    bzx_tally_skip_index(copy->omitted_indexes, listed->index.name, bzs_index_list_alias_of(listed) != NULL);
     return true;
 }
 
@@ -108,13 +107,17 @@ static bool move_indexes(struct bzx_copy *copy, struct bzx_failure *failure) {
 
 /* Reports the indexes that the source cannot deliver. A user who relies on the copy must know about them. */
 static bool name_indexes(struct bzx_copy *copy, struct bzx_failure *failure) {
-    if (!copy->names_indexes || copy->source->name_indexes == NULL)
+    if (copy->pattern != NULL || copy->source->name_indexes == NULL)
         return true;
+    /* If the indexes do not count for the exit status, neither does a failure to list them. */
+    const bool is_required = copy->omitted_indexes == copy->tally;
+    struct bzx_failure ignored = {BZX_EXIT_OK, ""};
     enum bzx_step step = BZX_STEP_ENTRY;
     for (int keyspace = 0; keyspace < BLITZDB_KEYSPACES_MAX && step == BZX_STEP_ENTRY; keyspace++)
         if (copy->keyspace < 0 || copy->keyspace == keyspace)
-            step = copy->source->name_indexes(copy->source, (unsigned)keyspace, copy->tally, failure);
-    return step != BZX_STEP_FAILED;
+            step = copy->source->name_indexes(copy->source, (unsigned)keyspace, copy->omitted_indexes,
+                                              is_required ? failure : &ignored);
+    return step != BZX_STEP_FAILED || !is_required;
 }
 
 /* Writes down how far a run came that failed; false: it put nothing for certain, so there is nothing to go on

@@ -23,7 +23,7 @@ struct bzx_copy {
     const char *pattern;               /**< only entries whose keys match this pattern; NULL: all */
     struct bzx_deployment *deployment; /**< the servers behind the sink, which get the indexes; may be NULL */
     bool keeps_existing;               /**< an index of the deployment is not replaced */
-    bool names_indexes;                /**< reports the indexes that are not copied as left out */
+    struct bzx_tally *omitted_indexes; /**< counts the indexes that are not copied; it may be `tally` */
 };
 
 /**

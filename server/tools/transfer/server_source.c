@@ -481,7 +481,7 @@ static enum bzx_step name_indexes(struct bzx_source *source, unsigned keyspace, 
             selected->type != BZT_ERROR && bzt_type_has_elements(names->type) ? BZX_STEP_ENTRY : BZX_STEP_END;
     for (size_t i = 0; step == BZX_STEP_ENTRY && i < names->count; i++)
         if (bzt_type_has_text(names->elements[i].type))
-            bzx_tally_skip_index(tally, names->elements[i].text);
+            bzx_tally_skip_index(tally, names->elements[i].text, false);
     bzt_reply_destroy(selected);
     bzt_reply_destroy(names);
     return step;

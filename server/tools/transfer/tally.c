@@ -48,9 +48,9 @@ void bzx_print_key(FILE *out, const char *label, const char *reason, const struc
     bzx_byte_buffer_deinit(&name);
 }
 
-void bzx_tally_skip_index(struct bzx_tally *tally, const char *index) {
+void bzx_tally_skip_index(struct bzx_tally *tally, const char *index, bool is_alias) {
     char name[BZX_TALLY_NAME_SIZE];
-    (void)snprintf(name, sizeof name, "index %.33s", index);
+    (void)snprintf(name, sizeof name, "%s %.33s", is_alias ? "alias" : "index", index);
     for (char *at = name; *at != '\0'; at++)
         if (*at < ' ' || *at > '~')
             *at = '?';

@@ -54,10 +54,10 @@ void bzx_tally_skip_key(struct bzx_tally *tally, const char *reason, const struc
 void bzx_print_key(FILE *out, const char *label, const char *reason, const struct bzx_entry *entry);
 
 /**
- * Counts an index as left out. Each name counts once, because a server may show the same index in all its
- * keyspaces.
+ * Counts an index or an alias as left out. Each name counts once, because a server may show the same index in
+ * all its keyspaces.
  */
-void bzx_tally_skip_index(struct bzx_tally *tally, const char *index);
+void bzx_tally_skip_index(struct bzx_tally *tally, const char *index, bool is_alias);
 
 /** How many could not be moved. */
 uint64_t bzx_tally_skipped(const struct bzx_tally *tally);

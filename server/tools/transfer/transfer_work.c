@@ -252,22 +252,27 @@ bool bzx_work_check_output(struct bzx_work *work) {
 }
 
 bool bzx_work_move(struct bzx_work *work, const char *verb) {
-    struct bzx_copy copy = {
-        .source = work->source,
-        .sink = work->sink,
-        .tally = &work->tally,
-        .progress = &work->progress,
-        .state = &work->state,
-        .save_period_ms = work->options.save_period_ms,
-        .keyspace = work->options.keyspace,
-        .pattern = work->options.pattern,
-        .deployment = work->deployment,
-        .keeps_existing = work->options.mode == BZX_PUT_SKIP_EXISTING,
-        .names_indexes = work->options.pattern == NULL &&
-                         (strcmp(work->name, "export") != 0 || work->options.format == BZX_EXPORT_RDB)};
+    /* Scripts rely on the status 0 of an export as text, so its indexes are counted apart from the keys. */
+    const bool is_text = strcmp(work->name, "export") == 0 && work->options.format != BZX_EXPORT_RDB;
+    struct bzx_tally indexes = {0};
+    struct bzx_copy copy = {.source = work->source,
+                            .sink = work->sink,
+                            .tally = &work->tally,
+                            .progress = &work->progress,
+                            .state = &work->state,
+                            .save_period_ms = work->options.save_period_ms,
+                            .keyspace = work->options.keyspace,
+                            .pattern = work->options.pattern,
+                            .deployment = work->deployment,
+                            .keeps_existing = work->options.mode == BZX_PUT_SKIP_EXISTING,
+                            .omitted_indexes = is_text ? &indexes : &work->tally};
     bzx_progress_begin(&work->progress, verb, "keys", work->options.is_quiet);
     if (!bzx_copy(&copy, &work->failure))
         return false;
+    for (unsigned kind = 0; kind < indexes.kinds; kind++)
+        (void)fprintf(stderr,
+                      "notice: this format holds no indexes, so it lacks %s; use dump to keep indexes\n",
+                      indexes.skipped[kind].name);
     if (work->deployment != NULL)
         bzx_target_report_evictions(work->deployment, &work->baseline, &work->tally);
     return true;

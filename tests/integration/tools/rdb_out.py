@@ -214,6 +214,21 @@ def indexes_and_databases_are_named(place):
 
 
 @case
+def every_format_names_indexes_and_aliases(place):
+    source = place.blitzdb()
+    run_all(source, "SET a 1|FT.CREATE users SCHEMA age NUMERIC|FT.ALIASADD people users")
+    place.run(3, "export", "-s", source.socket, "-o", "x.rdb")
+    expect_said(place, "left out: 1 x index users", "left out: 1 x alias people")
+    for form in ("jsonl", "csv", "resp"):
+        expect(b"users" not in place.run(0, "export", "-s", source.socket, "--format", form), "the output has only keys")
+        expect_said(place, "lacks index users", "lacks alias people")
+    place.run(0, "export", "-s", source.socket, "--scan")
+    expect_said(place, "lacks index users")
+    place.run(0, "export", "-s", source.socket, "--pattern", "a")
+    expect("notice" not in place.said, place.said)
+
+
+@case
 def a_failed_export_leaves_no_file(place):
     source = place.blitzdb()
     client_of(source).ask("SET", "large", "x" * 1000000)

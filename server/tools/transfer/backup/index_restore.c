@@ -10,7 +10,7 @@
 
 static void leave_out(const struct bzs_listed_index *listed, const char *reason, struct bzx_tally *tally) {
     (void)fprintf(stderr, "an index of database %u was not created: %.200s\n", listed->keyspace, reason);
-    bzx_tally_skip_index(tally, listed->index.name);
+    bzx_tally_skip_index(tally, listed->index.name, bzs_index_list_alias_of(listed) != NULL);
 }
 
 /** Returns the reply to FT._RESTORE, or the error of SELECT, or NULL with a failure. */
