@@ -6,6 +6,9 @@
 #include "base/error.h"
 #include "expression/expression.h"
 
+enum { FILTER_COST_MAX = 256, FILTER_COPY_COST = 8 };
+_Static_assert(BZD_OP_PROPERTY < 64, "a set of operations must fit into 64 bits");
+
 struct bzd_index_filter {
     const blitzdb_env *env;
     struct bzd_expression *expression;
@@ -32,6 +35,28 @@ static blitzdb_status init_property(struct bzd_field *field, const char *name, c
     return status;
 }
 
+/**
+ * Returns how often an evaluation can pass over the longest property. A filter runs under the lock of the
+ * indexes and must give every key an answer, so its cost is limited here instead of while it runs.
+ */
+static uint32_t cost_of(const struct bzd_expression *expression) {
+#define BIT(name) ((uint64_t)1 << BZD_OP_##name)
+    const uint64_t copying = BIT(UPPER) | BIT(LOWER) | BIT(FORMAT) | BIT(SPLIT) | BIT(GEODISTANCE);
+    const uint64_t passing_on = (copying ^ BIT(GEODISTANCE)) | BIT(CASE) | BIT(TO_STR) | BIT(SUBSTR);
+#undef BIT
+    /* For each value on the stack, this is the number of properties that it can contain. */
+    uint32_t sizes[BZD_EVALUATION_STACK_MAX], *top = sizes, cost = 0;
+    for (size_t i = 0; i < expression->instruction_count; i++) {
+        const unsigned operation = expression->instructions[i].operation;
+        uint32_t size = 0;
+        for (unsigned left = expression->instructions[i].count; left > 0; left--)
+            size += *--top;
+        cost += (copying >> operation & 1) != 0 ? size * FILTER_COPY_COST : size;
+        *top++ = (passing_on >> operation & 1) != 0 ? size : operation == BZD_OP_PROPERTY;
+    }
+    return cost;
+}
+
 __attribute__((cold)) blitzdb_status bzd_index_filter_create(const blitzdb_index *declared,
                                                              struct bzd_heap *heap, const blitzdb_env *env,
                                                              struct bzd_index_filter **filter_out,
@@ -50,6 +75,9 @@ __attribute__((cold)) blitzdb_status bzd_index_filter_create(const blitzdb_index
     filter->env = env;
     filter->expression = expression;
     *filter_out = filter;
+    if (cost_of(expression) > FILTER_COST_MAX)
+        return bzd_error_set(error, BLITZDB_INVALID, 0,
+                             "the filter reads or copies fields too often; simplify it");
     for (size_t i = 0; i < expression->property_count && status == BLITZDB_OK; i++)
         if (strcmp(expression->properties[i], "__key") != 0) {
             filter->fields[i].heap = heap;

@@ -199,6 +199,31 @@ Test(partial, refuses_a_bad_filter) {
     cr_assert_str_eq(all_keys(db), blitzdb_status_name(BLITZDB_NOT_FOUND));
 }
 
+static blitzdb_status create_with_terms(const char *term, int count) {
+    static char text[8192];
+    blitzdb_error error;
+    size_t size = 0;
+    for (int i = 0; i < count; i++)
+        size += (size_t)snprintf(text + size, sizeof text - size, "%s%s", i > 0 ? "||" : "", term);
+    declared.filter = text;
+    declared.flags = BLITZDB_INDEX_REPLACE;
+    const blitzdb_status status = blitzdb_index_create(db, &declared, &error);
+    cr_assert(status == BLITZDB_OK || strstr(error.text, "too often") != NULL);
+    return status;
+}
+
+/** A filter can pass over a field only so often. Copies count more, and so do copies of joined fields. */
+Test(partial, refuses_a_costly_filter) {
+    OK(create_with_terms("@t=='x'", 256));
+    cr_assert_eq(create_with_terms("@t=='x'", 257), BLITZDB_INVALID);
+    cr_assert_eq(create_with_terms("upper(@t)=='X'", 29), BLITZDB_INVALID);
+    cr_assert_eq(create_with_terms("upper(lower(upper(format('%s%s%s',@t,@t,@t))))", 3), BLITZDB_INVALID);
+    OK(create_with_terms("upper(@t)=='X'", 28));
+    put("a", "tag", "x");
+    put("b", "tag", "y");
+    cr_assert_str_eq(all_keys(db), "a");
+}
+
 /** With INDEX_EMPTY, every empty or blank part of a list is the empty tag. */
 Test(partial, finds_empty_tags) {
     const char *lists[] = {"", " ", "x,", ",x", "x, ,y", " x , y "};
