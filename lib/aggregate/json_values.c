@@ -46,9 +46,12 @@ blitzdb_datum bzd_json_values_read(struct bzd_json_values *values, const struct 
     values->items = NULL;
     values->count = values->capacity = 0;
     values->wanted = wants_first ? 1 : SIZE_MAX;
-    if (bzd_json_path_evaluate(&field->json->path, &document.root, 0, add_match, values) == BLITZDB_TOO_LARGE)
-        bzd_execution_fail(values->execution, BLITZDB_TOO_LARGE, field->is.name,
-                           "visits too many values; use a simpler path");
+    const blitzdb_status status =
+        bzd_json_path_evaluate(&field->json->path, &document.root, 0, add_match, values);
+    if (status != BLITZDB_OK && status != BLITZDB_CANCELED)
+        bzd_execution_fail(values->execution, status, field->is.name,
+                           status == BLITZDB_TOO_LARGE ? "visits too many values; use a simpler path"
+                                                       : "could not be read");
     if (values->count == 0)
         return blitzdb_datum_none();
     return wants_first ? values->items[0] : bzd_operand_list(values->items, values->count);

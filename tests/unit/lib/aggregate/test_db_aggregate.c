@@ -254,6 +254,26 @@ Test(aggregate, documents) {
           ":tag=0 SUM=0.5 :tag=a SUM=15 :tag=b SUM=15.5 ");
 }
 
+/* The filter of a declared path needs memory to compare a long string. Without it, the pipeline fails. */
+Test(aggregate, allocation_failures_in_a_path) {
+    static const blitzdb_field tag = {
+        .name = "tag", .source = "$.a[?(@.s>'a')].t", .kind = BLITZDB_FIELD_WORD};
+    const blitzdb_index index = {sizeof index, "docs", BLITZDB_TYPE_JSON, .fields = &tag, .field_count = 1};
+    static char text[100100];
+    const int size = snprintf(text, sizeof text, "{\"a\":[{\"t\":\"x\",\"s\":\"b%100000d\"}]}", 0);
+    cr_assert_eq(blitzdb_index_create(db, &index, NULL), BLITZDB_OK);
+    cr_assert_eq(blitzdb_json_set(db, "x", 1, "$", text, (size_t)size, NULL), BLITZDB_OK);
+    query.index = "docs";
+    for (uint64_t nth = 1, faults = 1; faults > 0; nth++) {
+        mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = nth, .error = ENOMEM});
+        const char *rows = RUN(GROUP({.source = "tag"}));
+        faults = mem_env_faults(disk);
+        mem_env_disarm(disk);
+        if (faults == 0 || status != BLITZDB_NO_MEMORY)
+            check(rows, ":tag=x ");
+    }
+}
+
 /* A mistake is refused with its reason before any row is returned. */
 Test(aggregate, refusals) {
     check(RUN(GROUP({.source = "city"}), FILTER("@n")), "Property `n` not loaded nor in schema");
