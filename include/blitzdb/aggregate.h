@@ -18,18 +18,25 @@
  * | `to_number(s)`, `to_str(x)` | the converted value; a fraction is written with 12 digits |
  * | `upper(s)`, `lower(s)`, `strlen(s)` | these count bytes, and change only ASCII letters |
  * | `startswith(s, t)`, `contains(s, t)` | 1 or 0; the number of occurrences |
- * | `substr(s, offset, count)` | a negative offset counts from the end; a count of -n drops the last n bytes
- * | | `format(f, x...)` | f, with the next argument in place of each `%%s` | | `split(s, separators = ",",
- * trimmed = " ")` | a list of the parts that are not empty | | `timefmt(t, f)`, `parsetime(s, f)` |
- * strftime() and strptime() in UTC; f is ISO 8601 by default | | `minute hour day month` | the Unix time at
- * which that period began | | `dayofweek dayofmonth dayofyear monthofyear year` | the member of `struct tm`,
- * but the full year | | `geodistance(a, b)` | metres between two points, each `"longitude,latitude"` or two
- * numbers |
+ * | `substr(s, offset, count)` | a negative offset counts from the end; a count of -n drops the last n |
+ * | `format(f, x...)` | f, with the next argument in place of each `%%s` |
+ * | `split(s, separators = ",", trimmed = " ")` | a list of the parts that are not empty |
+ * | `timefmt(t, f)`, `parsetime(s, f)` | strftime() and strptime() in UTC; f is ISO 8601 by default |
+ * | `minute hour day month` | the Unix time at which that period began |
+ * | `dayofweek dayofmonth dayofyear monthofyear year` | the member of `struct tm`, but the full year |
+ * | `geodistance(a, b)` | metres between two points, each `"longitude,latitude"` or two numbers |
  *
- * A string is converted where a number is needed. An operator or function returns null if an operand is
- * missing or has the wrong type, except that `x == NULL` tests for null. Null, 0, the empty string and the
- * empty list are false. An expression is limited to 64 KiB, 8,192 operands and operators, 128 properties, 64
- * levels of nesting and 32 arguments of a function. A time format is limited to 256 bytes.
+ * A string is converted where a number is needed. A missing property is null. Null, 0, the empty string and
+ * the empty list are false, and `!`, `&&` and `||` always return 1 or 0. `exists(x)`, `x == NULL` and
+ * `x != NULL` test for null, and `case` accepts it. `to_str(x)` and `format(f, x...)` write an x that is null
+ * as `(null)`. Otherwise, the result is null if an operand is null or has the wrong type.
+ *
+ * An expression is limited to 64 KiB, 8,192 operands and operators, 128 properties, 64 levels of nesting and
+ * 32 arguments of a function. A time format is limited to 256 bytes.
+ *
+ * The filter of an index is also limited to a cost of 256. An operator or function costs 1 for each property
+ * that it receives, either directly or within a computed string. `upper`, `lower`, `format`, `split` and
+ * `geodistance` cost 8 instead, because they allocate memory.
  */
 #ifndef BLITZDB_AGGREGATE_H
 #define BLITZDB_AGGREGATE_H

@@ -104,8 +104,7 @@ Test(expression, operators) {
                                        {NULL}});
 }
 
-/* A missing operand, or one of the wrong type, gives null. Only a comparison with NULL itself tests for null.
- */
+/* A missing operand, or one of the wrong type, gives null, with the exceptions that aggregate.h lists. */
 Test(expression, nulls) {
     check_all((const char *const[][2]){{"@no+1", "null"},
                                        {"@s*2", "null"},
@@ -116,6 +115,11 @@ Test(expression, nulls) {
                                        {"@n!=NULL", "1"},
                                        {"!@no", "1"},
                                        {"@no||@s", "1"},
+                                       {"@no||@no", "0"},
+                                       {"@s&&@no", "0"},
+                                       {"to_str(@no)", "'(null)'"},
+                                       {"format('%s',@no)", "'(null)'"},
+                                       {"format(@no)", "null"},
                                        {"exists(@no)", "0"},
                                        {"exists('')", "1"},
                                        {"case(@no,1,'b')", "'b'"},
