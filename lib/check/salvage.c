@@ -1,3 +1,12 @@
+/*
+ * An EDIT depends on all earlier edits. If salvage skips a damaged part of the WAL, a collection that was
+ * changed there keeps its earlier state until a record replaces it. If the damaged part held a record that
+ * replaced the collection, salvage may apply the later edits to the old collection.
+ *
+ * A PATCH also depends on earlier records. After a damaged part, salvage skips and counts the PATCHes for
+ * each key until a record replaces that key's whole value. If the damage is between the snapshot's start and
+ * end positions, salvage also skips the earlier patches, because the snapshot may be newer than they are.
+ */
 #include "check/salvage.h"
 
 #include <errno.h>

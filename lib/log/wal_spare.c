@@ -1,3 +1,5 @@
+/* To reuse a spare file, the writer writes and syncs a new header, renames the file, and syncs the
+ * directory. */
 #include "log/wal_spare.h"
 
 #include "log/wal_format.h"

@@ -4,7 +4,8 @@
 
 /*
  * Saved values may outlive their keys. They may take this much memory, plus a quarter of the size of the
- * data.
+ * data. Beyond that, the WAL records the whole value of a copy instead of the names. It also does so while
+ * the snapshot is just starting, and if an optimistic transaction has changed the source.
  */
 enum { ROOM_BYTES_MIN = 16 << 20 };
 

@@ -1,3 +1,18 @@
+/*
+ * These rules apply to configuration files, ACL files and the text that the tools read:
+ *
+ * - LF, CRLF and CR line endings are accepted, and a UTF-8 byte order mark is skipped.
+ * - UTF-16, UTF-32 and zero bytes are refused.
+ * - Unicode spaces, invisible characters and control characters are allowed only inside straight quotes. An
+ *   unquoted value must not start with a typographic quote or dash.
+ * - A comment is refused if it continues after a Unicode line separator, form feed or byte order mark,
+ *   because it might hide a setting.
+ *
+ * Commands on the standard input of blitzdb-cli carry data, so they may also contain control characters,
+ * dashes and guillemets. Unicode spaces are allowed there if they are between non-ASCII characters. A
+ * refused line ends the run with status 1. With --pipe and --eval, only two rules apply: a byte order mark
+ * is skipped, and UTF-16 is refused.
+ */
 #include "base/line_check.h"
 
 #include <stdio.h>

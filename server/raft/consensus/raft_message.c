@@ -1,3 +1,20 @@
+/*
+ * The bytes of a message. Integers are little-endian, and raft_message.h defines the kinds and flags.
+ *
+ *     offset  size   field
+ *     0       4 x 1  version (1), kind, flags, kind of the entry or 0
+ *     4       4 x 8  group id, sender id, receiver id, the sender's term
+ *     36      2 x 8  the sender's clock, and the last clock value that it received from the receiver, in ms
+ *     52      2 x 8  an index and its term
+ *     68      8      the commit index, a rejected index, or the index of a snapshot's membership
+ *     76      2 x 8  term and position of the entry, or the position that a follower has applied
+ *     92      8      a snapshot's size, an offset in it, or a duration in milliseconds
+ *     100     8      a snapshot's checksum, or a member id
+ *     108     ..     the sender's address and a zero byte; then up to 1 MiB of an entry, a snapshot or its
+ *                    member list
+ *
+ * The flag 32 means that the sender can apply format 7, and the flag 64 that its hard state has version 2.
+ */
 #include "raft/consensus/raft_message.h"
 
 #include <endian.h>

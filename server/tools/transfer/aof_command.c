@@ -1,3 +1,14 @@
+/*
+ * The import leaves out these keys after it has skipped a command:
+ *
+ * - For a command that BlitzDB refuses, or a known command of Redis 8.8 or its modules, the keys that the
+ *   command writes.
+ * - For a script, which Redis before 7.0 can log, its declared keys and the keys that its arguments name.
+ * - For any other command, its first argument and the existing keys that its other arguments name.
+ *
+ * SORT ... STORE with a BY or GET pattern can read any key, so its result is left out if any earlier command
+ * was skipped.
+ */
 #include "aof_command.h"
 
 #include <limits.h>

@@ -226,6 +226,7 @@ static bool check_names(const struct bzx_entry *entry, size_t count, struct bzx_
 static bool is_small_stream(const struct server_sink *self, const struct bzx_entry *entry) {
     /*
      * The smallest size of a field that Redis up to 8.6 encodes differently from later versions and Valkey.
+     * The other two sizes are 2097146 and 268435450.
      */
     enum { DISPUTED_SIZE = 16378 };
     void *payload = NULL;
