@@ -134,7 +134,11 @@ class Comparison:
         commands = [("AUTH", "u", "any")]
         for name in self.chance.sample(self.harmless, REAL_RUNS):
             may_wait = "@blocking" in self.commands.table[name]["categories"]
-            commands += self.chance.choice(ways(self.commands.make(name))[may_wait:])
+            words = self.commands.make(name)
+            # With several streams, the known difference of XREADGROUP can show in the log alone. Dry runs cover that form.
+            while name == "xreadgroup" and self.commands.times > 1:
+                words = self.commands.make(name)
+            commands += self.chance.choice(ways(words)[may_wait:])
         users = clients_of(self.servers)
         known = self.verdicts.total()
         for row in zip(commands, *(map(refusal, ask_all(user, commands)) for user in users)):

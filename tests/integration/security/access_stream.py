@@ -18,6 +18,7 @@ MAKERS = {
     "geo": "GEOADD K 1 1 m 1 1 V",
     "hyperloglog": "PFADD K V",
     "stream": "XADD K 1 f V|XADD K 2 f V|XGROUP CREATE K m 0|XREADGROUP GROUP m m COUNT 1 STREAMS K >",
+    "json": 'JSON.SET K $ {"secret":"V","list":[1,2,3],"number":2,"flag":true}',
 }
 # Sample words for an argument, by its name or else by its type. No command blocks for longer than a millisecond.
 WORDS = {
@@ -28,6 +29,7 @@ WORDS = {
     "min-idle-time": "0", "encoding": "u8", "group": "m m m new", "function": "call", "script": "return",
     "host": "127.0.0.1", "ip": "127.0.0.1", "port": "0", "subcommand": "todense",
 }
+JSON_WORDS = {"path": "$ $.* $.* $..*", "value": '"x" 3 3'}
 COUNTS = ("numkeys", "numfields", "numids")
 
 
@@ -44,7 +46,7 @@ def must(client, *commands):
 
 def making(prefix, value):
     """The commands that make a key of each kind."""
-    return [[{"K": prefix + kind, "V": value}.get(word, word) for word in line.split()]
+    return [[{"K": prefix + kind, "V": value}.get(word, word.replace('"V"', '"%s"' % value)) for word in line.split()]
             for kind, lines in MAKERS.items() for line in lines.split("|")]
 
 
@@ -107,6 +109,8 @@ class Commands:
             return [choice(("a:", "b:")) + (self.group if fits else choice((*MAKERS, "bitmap", "new", "new", "new")))]
         if kind == "pattern" and self.group == "pubsub":
             return [choice(CHANNELS)]
+        if self.group == "json" and name in JSON_WORDS:
+            return [choice(JSON_WORDS[name].split())]
         return [choice(self.words.get(name) or self.words[kind])]
 
 
