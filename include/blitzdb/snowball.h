@@ -23,6 +23,7 @@
  * @param[in,out] stem_size the size of `stem_out`; receives the size of the stem.
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_UNSUPPORTED libstemmer does not know the language.
+ * @retval BLITZDB_INVALID an argument is NULL.
  * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @par Threads
  * safe from any thread, because it keeps no state between calls.
