@@ -97,8 +97,9 @@ static struct value comparison(struct generator *g, unsigned depth) {
     const struct value a = has_strings ? string(g, depth) : number(g, depth, SUM);
     text_add(g->text, " %s ", operators[which]);
     const struct value b = has_strings ? string(g, depth) : number(g, depth, SUM);
-    const double order = has_strings ? strcmp(a.string, b.string) : a.number - b.number;
-    const bool results[] = {order == 0, order != 0, order<0, order <= 0, order> 0, order >= 0};
+    const int text_order = has_strings ? strcmp(a.string, b.string) : 0;
+    const double order = has_strings ? (double)text_order : a.number - b.number;
+    const bool results[] = {order == 0, order != 0, (order < 0), order <= 0, (order > 0), order >= 0};
     return unless_null(a, b, results[which]);
 }
 
