@@ -179,8 +179,11 @@ def words_of(step, people):
 
 
 def normal(thing, people):
-    """What may differ between the servers: numbers of connections, time and address in the lines of MONITOR."""
+    """What may differ between the servers: numbers of connections, time and address in the lines of MONITOR, and the
+    list of modules at the end of HELLO's reply.
+    """
     if isinstance(thing, list):
+        thing = thing[:-1] if thing[-2:-1] == [b"modules"] else thing
         return [normal(each, people) for each in thing]
     if isinstance(thing, Push):
         return Push(normal(each, people) for each in thing)
