@@ -25,10 +25,10 @@ struct update {
  */
 static bool replace_directly(struct update *update, const struct bzd_json_match *match) {
     const struct bzd_json_node *node = &match->value;
-    const struct bzd_slice old = bzd_json_bytes(node), value = update->operation->values;
     const struct bzd_json_match *root = match;
     if (match->is_missing || node->address.run != 0 || bzd_json_is_container(node) || bzd_json_has_run(node))
         return false;
+    const struct bzd_slice old = bzd_json_bytes(node), value = update->operation->values;
     while (root->parent != NULL) {
         root = root->parent;
         if (root->value.head_size != (root->value.size - old.size + value.size < 32 ? 1 : 3))
