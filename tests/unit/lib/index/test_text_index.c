@@ -245,7 +245,7 @@ enum { MANY = 12000 };
 
 /** Key i has the words `all`, `m` + i % 7, `u` + i, and i % 5 fillers. */
 static void put_many(void) {
-    for (int i = 0; i < MANY; i++) {
+    for (int i = MANY - 1; i >= 0; i--) { /* The first keys in a tie are the last documents. */
         char key[16], text[64];
         (void)snprintf(key, sizeof key, "%05d", i);
         (void)snprintf(text, sizeof text, "all m%d u%d%.*s", i % 7, i, i % 5 * 2, " f f f f");
