@@ -145,7 +145,7 @@ static uint64_t walk_by_rank(struct walk *walk, uint64_t rank, size_t count) {
 
 static uint64_t walk_on(struct walk *walk, uint64_t cursor, size_t count) {
     const struct bzd_value *value = &walk->reading.value;
-    if (bzd_tree_is_compact(value->trees)) {
+    if (bzd_tree_is_compact(value->trees) || bzd_tree_is_intset(value->trees)) {
         bzd_reading_expect(&walk->reading, bzd_value_count(value));
         return walk_by_rank(walk, 0, SIZE_MAX);
     }

@@ -213,28 +213,42 @@ blitzdb_status blitzdb_list_trim(blitzdb *db, const void *key, size_t key_size, 
 
 /* -- By value ---------------------------------------------------------------------------------------- */
 
-/**
- * Moves `*rank` to the nearest element that equals `wanted`. Returns false if there is none, or if the rank
- * does not exist.
- */
-static bool find_equal(const struct bzd_value *list, const blitzdb_element *wanted, bool backwards,
-                       uint64_t *rank) {
+/** A search for the elements that equal a name. It must not be copied. */
+struct list_search {
+    struct bzd_item name;
+    uint8_t scratch[BZD_INTEGER_ITEM_MAX];
+    bool backwards;
+    uint64_t rank; /**< the next element to look at, or the match that was found */
+    uint64_t left; /**< the number of elements that may still be looked at */
+};
+
+static void begin_search(struct list_search *search, const struct bzd_value *list, struct bzd_slice name,
+                         bool backwards) {
+    bzd_item_of_name(name, search->scratch, &search->name);
+    search->backwards = backwards;
+    search->left = bzd_value_count(list);
+    search->rank = backwards ? search->left - 1 : 0;
+}
+
+/** Moves `rank` to the nearest match. Returns false if there is none. */
+static bool find_equal(struct list_search *search, const struct bzd_value *list) {
     struct bzd_place place;
-    if (*rank >= bzd_value_count(list))
+    const uint64_t left = search->left;
+    if (left == 0)
         return false;
-    bzd_place_at_rank(&place, list->trees, *rank);
-    while (!bzd_slice_equal(bzd_place_item(&place), bzd_element_name(wanted)))
-        if (!bzd_place_step(&place, backwards))
-            return false;
-    *rank = bzd_place_rank(&place);
-    return true;
+    bzd_place_at_rank(&place, list->trees, search->rank);
+    const bool is_found = bzd_place_find(&place, &search->name, search->backwards, &search->left);
+    const uint64_t passed = left - search->left - 1;
+    search->rank += search->backwards ? 0 - passed : passed;
+    return is_found;
 }
 
 static blitzdb_status run_insert(struct bzd_editing *editing, const struct bzd_request *request) {
-    uint64_t rank = 0;
-    if (!find_equal(&editing->value, &request->elements[0], false, &rank))
+    struct list_search search;
+    begin_search(&search, &editing->value, bzd_element_name(request->elements), false);
+    if (!find_equal(&search, &editing->value))
         return bzd_value_count(&editing->value) == 0 ? BLITZDB_NOT_FOUND : BLITZDB_CONDITION_FAILED;
-    return write_at(editing, BZD_EDIT_INSERT, rank + (request->number == BLITZDB_LIST_TAIL),
+    return write_at(editing, BZD_EDIT_INSERT, search.rank + (request->number == BLITZDB_LIST_TAIL),
                     &request->elements[1], true);
 }
 
@@ -252,17 +266,19 @@ blitzdb_status blitzdb_list_insert(blitzdb *db, const void *key, size_t key_size
     return side <= BLITZDB_LIST_TAIL ? bzd_request_submit(&request, db, key, key_size) : BLITZDB_INVALID;
 }
 
+/** The search stays one match ahead, because the last removal can be made in place if it is the only one. */
 static blitzdb_status run_remove(struct bzd_editing *editing, const struct bzd_request *request) {
-    bool backwards = request->number < 0;
-    uint64_t most = backwards ? 0 - (uint64_t)request->number : (uint64_t)request->number;
-    uint64_t rank = backwards ? bzd_value_count(&editing->value) - 1 : 0;
+    const bool backwards = request->number < 0;
+    const uint64_t most = backwards ? 0 - (uint64_t)request->number : (uint64_t)request->number;
+    struct list_search search;
     blitzdb_status status = BLITZDB_OK;
-    bool is_last = false;
-    while (status == BLITZDB_OK && !is_last &&
-           find_equal(&editing->value, request->elements, backwards, &rank)) {
-        is_last = editing->outcome.removed + 1 == most;
-        status = bzd_editing_cut(editing, rank, 1, is_last);
-        rank -= backwards;
+    begin_search(&search, &editing->value, bzd_element_name(request->elements), backwards);
+    for (bool has_match = find_equal(&search, &editing->value); has_match && status == BLITZDB_OK;) {
+        const uint64_t rank = search.rank;
+        search.rank += backwards ? UINT64_MAX : 1;
+        has_match = editing->outcome.removed + 1 != most && find_equal(&search, &editing->value);
+        status = bzd_editing_cut(editing, rank, 1, !has_match);
+        search.rank -= !backwards;
     }
     return status;
 }
@@ -279,26 +295,6 @@ blitzdb_status blitzdb_list_remove(blitzdb *db, const void *key, size_t key_size
     return bzd_request_submit(&request, db, key, key_size);
 }
 
-struct list_search {
-    struct bzd_slice wanted;
-    uint64_t to_skip; /**< the matches that are yet to be skipped */
-    uint64_t index;   /**< the index of the next element */
-    bool backwards;
-    blitzdb_list_index_fn see;
-    void *user;
-};
-
-static int report_match(void *user, const blitzdb_element *element) {
-    struct list_search *search = user;
-    const uint64_t index = search->backwards ? --search->index : search->index++;
-    if (element->size != search->wanted.size || !bzd_slice_equal(bzd_element_name(element), search->wanted))
-        return 0;
-    if (search->to_skip == 0)
-        return search->see(search->user, index);
-    search->to_skip--;
-    return 0;
-}
-
 blitzdb_status blitzdb_list_find(blitzdb *db, const void *key, size_t key_size, const void *element,
                                  size_t element_size, int64_t rank, uint64_t scan_max,
                                  blitzdb_list_index_fn see, void *user) {
@@ -309,19 +305,23 @@ blitzdb_status blitzdb_list_find(blitzdb *db, const void *key, size_t key_size, 
         status = bzd_reading_begin(&reading, db, bzd_slice_of(key, key_size), BLITZDB_TYPE_LIST);
     if (status != BLITZDB_OK)
         return status;
-    const bool backwards = rank < 0;
-    const uint64_t length = bzd_value_count(&reading.value);
-    const uint64_t count = scan_max != 0 && scan_max < length ? scan_max : length;
-    const struct bzd_rank_range ranks = {
-        .rank = backwards ? length - count : 0, .count = count, .backwards = backwards};
-    struct list_search search = {bzd_slice_of(element, element_size),
-                                 (uint64_t)(backwards ? -(rank + 1) : rank - 1),
-                                 backwards ? length : 0,
-                                 backwards,
-                                 see,
-                                 user};
+    struct list_search search;
+    struct bzd_place place;
+    begin_search(&search, &reading.value, bzd_slice_of(element, element_size), rank < 0);
+    if (scan_max != 0 && scan_max < search.left)
+        search.left = scan_max;
+    const uint64_t count = search.left;
+    uint64_t to_skip = (uint64_t)(rank < 0 ? -(rank + 1) : rank - 1);
     bzd_reading_expect(&reading, count);
-    (void)bzd_rank_range_show(&reading.value, &ranks, report_match, &search);
+    bzd_place_at_rank(&place, reading.value.trees, search.rank);
+    while (search.left > 0 && bzd_place_find(&place, &search.name, search.backwards, &search.left)) {
+        const uint64_t passed = count - search.left - 1;
+        if (to_skip > 0)
+            to_skip--;
+        else if (see(user, search.backwards ? search.rank - passed : passed) != 0)
+            break;
+        (void)bzd_place_step(&place, search.backwards);
+    }
     bzd_reading_end(&reading);
     return BLITZDB_OK;
 }

@@ -3,6 +3,8 @@ target_sources(
     blitzdb_internal
     PRIVATE heap.c
             heap_spare.c
+            integer_item.c
+            intset.c
             page.c
             place.c
             shared_runs.c

@@ -4,14 +4,15 @@
 
 /* The most blocks that one call frees, plus all blobs of the last page that it frees. */
 enum { BLOCKS_AT_ONCE = 48 };
-enum { LARGE_BLOCK_MIN = 4096 };
+enum { LARGE_BLOCK_MIN = 4096, MAPPED_BLOB_MIN = 512 * 1024 + 1, SURPLUS_UNIT = 4096 };
 
 /** What one call has freed. */
 struct freeing {
     struct bzd_heap *heap;
     unsigned blocks;
     uint64_t bytes;
-    bool is_new_tree; /**< None of the tree's nodes has been dropped yet. */
+    bool keeps_spares; /**< An edit frees the blobs, so another edit will probably need as much soon. */
+    bool is_new_tree;  /**< None of the tree's nodes has been dropped yet. */
 };
 
 blitzdb_status bzd_heap_init(struct bzd_heap *heap, struct bzd_arena *arenas,
@@ -60,6 +61,18 @@ void *bzd_heap_alloc(struct bzd_heap *heap, unsigned arena, size_t size, bzd_ref
     return head;
 }
 
+struct bzd_head *bzd_heap_alloc_blob(struct bzd_heap *heap, unsigned arena, size_t item_size,
+                                     bzd_ref *ref_out) {
+    const size_t size = sizeof(struct bzd_head) + item_size, block_size = bzd_arena_block_size(size);
+    struct bzd_spare spare = {.size = block_size};
+    if (size < MAPPED_BLOB_MIN || !bzd_heap_take_spare(heap, &spare))
+        return bzd_heap_alloc(heap, arena, size, ref_out);
+    *ref_out = spare.ref;
+    struct bzd_head *head = bzd_heap_head(heap, spare.ref);
+    *head = (struct bzd_head){.owners = 1, .size = (uint16_t)((spare.size - block_size) / SURPLUS_UNIT)};
+    return head;
+}
+
 void bzd_heap_free(struct bzd_heap *heap, bzd_ref ref, size_t size) {
     bzd_arena_free(&heap->arenas[bzd_heap_arena_of(ref)], bzd_heap_in_arena(ref), size);
 }
@@ -85,7 +98,14 @@ static void release_blob(struct freeing *freeing, bzd_ref ref, size_t item_size)
     const bzd_ref blob = bzd_alias_blob(&alias->head);
     if (blob != 0)
         release_blob(freeing, blob, alias->blob_item_size);
-    free_block(freeing, ref, blob != 0 ? sizeof *alias : sizeof(struct bzd_head) + item_size);
+    const size_t size = blob != 0
+                            ? sizeof *alias
+                            : sizeof(struct bzd_head) + item_size + (size_t)alias->head.size * SURPLUS_UNIT;
+    if (freeing->keeps_spares && size >= MAPPED_BLOB_MIN)
+        bzd_heap_keep_spare(freeing->heap,
+                            (struct bzd_spare){.ref = ref, .size = bzd_arena_block_size(size)});
+    else
+        free_block(freeing, ref, size);
 }
 
 static void release_blobs(struct freeing *freeing, const uint8_t *sizes, unsigned count,
@@ -97,7 +117,7 @@ static void release_blobs(struct freeing *freeing, const uint8_t *sizes, unsigne
 
 void bzd_heap_release_blobs(struct bzd_heap *heap, const uint8_t *sizes, unsigned count,
                             const uint8_t *body) {
-    release_blobs(&(struct freeing){.heap = heap}, sizes, count, body);
+    release_blobs(&(struct freeing){.heap = heap, .keeps_spares = true}, sizes, count, body);
 }
 
 static void drop(struct freeing *freeing, bzd_ref ref) {

@@ -1,9 +1,10 @@
 /**
  * @file
- * @brief The layout of the four kinds of blocks in a tree. They are never written to disk.
+ * @brief The layout of the five kinds of blocks in a tree. They are never written to disk.
  *
  *     node   up to 32 children, all nodes or all pages: where each begins, its items, bytes, first deadline
  *     page   | head | a tag for each item, if hashed | a size for each | their bytes, without gaps |
+ *     intset a root page that holds only integers, in a few bits each; see intset.h
  *     blob   one item that is too long for a page, which has the size 255 and a stub for it: reference, size
  *     alias  takes the place of a blob whose first bytes, the *front*, have changed in size, or while it was
  * shared
@@ -30,6 +31,7 @@ enum bzd_head_flags {
     BZD_HAS_DEADLINES = 8, /**< at least one item has a deadline */
     BZD_IS_COMPACT = 16,   /**< set in all pages of a compact tree; see place.h */
     BZD_IS_ALIAS = 32,
+    BZD_IS_INTSET = 64,
 };
 
 /** The deadline of something that does not expire. */
@@ -40,8 +42,11 @@ struct bzd_head {
     _Atomic uint32_t owners;
     uint8_t flags;
     uint8_t count; /**< the number of items or children */
-    uint16_t
-        size; /**< In a page, the bytes in use after the head. In a node, the levels of nodes below it. */
+    /**
+     * In a page, the bytes in use after the head. In a node, the levels of nodes below it. In an intset, the
+     * number of integers. In a blob, its surplus (bzd_heap_alloc_blob()).
+     */
+    uint16_t size;
 };
 
 struct bzd_page {
@@ -49,6 +54,32 @@ struct bzd_page {
     uint16_t block_size;
     uint8_t bytes[];
 };
+
+/** An intset begins like a page that has one item without a tag. */
+struct __attribute__((may_alias)) bzd_intset {
+    struct bzd_head head;
+    uint16_t block_size;
+    uint8_t item_size;
+    uint8_t width;   /**< the bits of each distance */
+    uint8_t base[8]; /**< Distances are added to it modulo 2^64. */
+    uint8_t distances[];
+};
+
+static inline uint64_t bzd_intset_mask(const struct bzd_intset *set) {
+    return UINT64_MAX >> (64 - set->width);
+}
+
+/** Returns the integer at a rank of an intset. */
+static inline int64_t bzd_intset_at(const struct bzd_page *page, unsigned rank) {
+    const struct bzd_intset *set = (const void *)page;
+    const size_t bit = (size_t)rank * set->width;
+    return (int64_t)(bzd_load_u64(set->base) +
+                     (bzd_load_u64(set->distances + bit / 8) >> bit % 8 & bzd_intset_mask(set)));
+}
+
+static inline bool bzd_page_is_intset(const struct bzd_page *page) {
+    return (page->head.flags & BZD_IS_INTSET) != 0;
+}
 
 enum { BZD_FRONT_SIZE = 12 };
 

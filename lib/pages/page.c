@@ -36,7 +36,9 @@ static inline size_t sum_of(const uint8_t *sizes, size_t count) {
 
 const uint8_t *bzd_page_body(const struct bzd_page *page, unsigned index) {
     const uint8_t *sizes = bzd_page_sizes(page);
-    const uint8_t *body = bzd_page_bodies(page);
+    const uint8_t *body = bzd_page_bodies(page), *end = page->bytes + page->head.size;
+    if (index + 1 >= page->head.count) /* This is a shortcut for the tail of a queue. */
+        return index == page->head.count ? end : end - bzd_body_size(sizes[index]);
     if ((page->head.flags & BZD_HAS_BLOBS) == 0)
         return body + sum_of(sizes, index);
     for (unsigned i = 0; i < index; i++)
@@ -139,75 +141,74 @@ bzd_ref bzd_page_create(struct bzd_home home, unsigned flags, const struct bzd_c
 /* -- Changing ---------------------------------------------------------------------------------------- */
 
 /**
- * A range of a page's bytes that is replaced. Each change has three: in the tags, the sizes and the bodies.
- */
-struct gap {
-    size_t at, old_size, new_size;
-};
-
-enum { GAPS = 3 };
-
-/** Moves the bytes around the gaps, either to another page or within the same page. */
-static void move_around(struct bzd_page *to, const struct bzd_page *from, const struct gap gaps[GAPS]) {
-    struct {
-        size_t to, from, size;
-    } moves[GAPS + 1] = {{0, 0, gaps[0].at}};
-    for (unsigned i = 0; i < GAPS; i++) {
-        moves[i + 1].to = moves[i].to + moves[i].size + gaps[i].new_size;
-        moves[i + 1].from = gaps[i].at + gaps[i].old_size;
-        moves[i + 1].size = (i + 1 < GAPS ? gaps[i + 1].at : from->head.size) - moves[i + 1].from;
-    }
-    bool grows = moves[GAPS].to > moves[GAPS].from; /* If the page grows, the last part has to move first. */
-    for (unsigned step = 0; step <= GAPS; step++) {
-        unsigned i = grows ? GAPS - step : step;
-        if (to != from || moves[i].to != moves[i].from)
-            memmove(to->bytes + moves[i].to, from->bytes + moves[i].from, moves[i].size);
-    }
-}
-
-/**
  * Returns the block for a page that changes its size, or NULL if there is no memory. A page that still fits
  * keeps its block if the page grows, if it leaves little of the block unused, or if no smaller block is
- * available.
+ * available. So a queue that grows and shrinks by a few items does not move.
  */
-static struct bzd_page *block_for(struct bzd_home home, bzd_ref *ref, size_t size) {
-    struct bzd_page *page = bzd_heap_at(home.heap, *ref);
+static inline struct bzd_page *block_for(struct bzd_home home, bzd_ref *ref, struct bzd_page *page,
+                                         size_t size) {
+    enum { SLACK = 64 };
     bool fits = HEAD_SIZE + size <= page->block_size;
-    if (fits && (size > page->head.size || page->block_size - HEAD_SIZE - size <= page->block_size / 8u))
+    if (fits &&
+        (size > page->head.size || page->block_size - HEAD_SIZE - size <= SLACK + page->block_size / 8u))
         return page;
     struct bzd_page *other = allocate(home, size, ref);
     return other == NULL && fits ? page : other;
+}
+
+static inline void move_bytes(uint8_t *to, const uint8_t *from, size_t size) {
+    if (size > 0 && to != from)
+        memmove(to, from, size);
 }
 
 /** Removes some items, and puts at most one new item in their place. Returns false if there is no memory. */
 static bool exchange(struct bzd_home home, bzd_ref *ref, unsigned index, unsigned removed,
                      const struct bzd_cell *cell) {
     const bzd_ref old_ref = *ref;
-    const struct bzd_page *old = bzd_heap_at(home.heap, old_ref);
-    const unsigned flags = old->head.flags, added = cell != NULL;
+    struct bzd_page *old = bzd_heap_at(home.heap, old_ref);
+    const unsigned flags = old->head.flags, count = old->head.count, added = cell != NULL;
     const size_t tags = index_size(flags) - 1;
+    const uint8_t *from = old->bytes, *sizes = from + count * tags;
     const uint8_t *body = bzd_page_body(old, index);
-    const struct gap gaps[GAPS] = {{index * tags, removed * tags, added * tags},
-                                   {old->head.count * tags + index, removed, added},
-                                   {(size_t)(body - old->bytes),
-                                    removed > 0 ? (size_t)(bzd_page_body(old, index + removed) - body) : 0,
-                                    cell != NULL ? bzd_body_size(cell->size) : 0}};
-    const size_t at = gaps[2].at + added * (tags + 1) - removed * (tags + 1);
-    const size_t size = at + gaps[2].new_size + (old->head.size - gaps[2].at - gaps[2].old_size);
+    const uint8_t *rest = removed == 1   ? body + bzd_body_size(sizes[index])
+                          : removed == 0 ? body
+                                         : bzd_page_body(old, index + removed);
+    /* Three ranges move: from the tags after the change, from the sizes after it, and the bodies after it. */
+    const size_t more = (size_t)added - removed, tags_size = tags * (count - removed);
+    const size_t sizes_at = (count + more) * tags + index + added,
+                 at = (size_t)(body - from) + more * (tags + 1);
+    const size_t rest_at = at + (added ? bzd_body_size(cell->size) : 0);
+    const size_t rest_size = (size_t)(from + old->head.size - rest), size = rest_at + rest_size;
     if (tags > 0) /* A search by hash has loaded little of the page. */
         bzd_page_prefetch(old);
-    struct bzd_page *page = block_for(home, ref, size);
+    struct bzd_page *page = block_for(home, ref, old, size);
     if (page == NULL)
         return false;
     if ((flags & BZD_HAS_BLOBS) != 0)
-        bzd_heap_release_blobs(home.heap, bzd_page_sizes(old) + index, removed, body);
-    move_around(page, old, gaps);
-    write_head(page, flags, old->head.count + added - removed, size);
+        bzd_heap_release_blobs(home.heap, sizes + index, removed, body);
+    uint8_t *to = page->bytes;
+    move_bytes(to, from, index);
+    if (added > removed) { /* The last range has to move first. */
+        move_bytes(to + rest_at, rest, rest_size);
+        move_bytes(to + sizes_at, sizes + index, at - sizes_at);
+        move_bytes(to + index + 1, from + index, tags_size);
+    } else {
+        move_bytes(to + index + added, from + index + removed, tags_size);
+        move_bytes(to + sizes_at, sizes + index + removed, at - sizes_at);
+        move_bytes(to + rest_at, rest, rest_size);
+    }
+    write_head(page, flags, count + added - removed, size);
     if (cell != NULL)
         write_cell(page, index, at, cell);
     if (page != old)
         bzd_heap_free(home.heap, old_ref, old->block_size);
     return true;
+}
+
+static inline void concatenate(const struct bzd_item *item, uint8_t *to) {
+    for (unsigned i = 0; i < 3; to += item->parts[i++].size)
+        if (item->parts[i].size > 0)
+            memcpy(to, item->parts[i].data, item->parts[i].size);
 }
 
 /**
@@ -221,15 +222,13 @@ static bool assemble(struct bzd_home home, const struct bzd_item *item, uint8_t 
         (struct bzd_cell){body, size < BZD_BLOB_MARK ? (uint8_t)size : BZD_BLOB_MARK, (uint8_t)item->hash};
     if (size >= BZD_BLOB_MARK) {
         bzd_ref ref;
-        struct bzd_head *blob = bzd_heap_alloc(home.heap, home.arena, sizeof *blob + size, &ref);
+        struct bzd_head *blob = bzd_heap_alloc_blob(home.heap, home.arena, size, &ref);
         if (blob == NULL)
             return false;
         (void)bzd_put_u32(bzd_put_u48(body, ref), (uint32_t)size);
         body = (uint8_t *)(blob + 1);
     }
-    for (unsigned i = 0; i < 3; body += item->parts[i++].size)
-        if (item->parts[i].size > 0)
-            memcpy(body, item->parts[i].data, item->parts[i].size);
+    concatenate(item, body);
     return true;
 }
 
@@ -279,22 +278,22 @@ bzd_ref bzd_page_create_of(struct bzd_home home, unsigned flags, const struct bz
 }
 
 /**
- * Overwrites the blob of an item if nothing else owns it, and if the new item has one part that needs a block
- * of the same size. Returns false otherwise.
+ * Overwrites the blob of an item if nothing else owns it, and if the new item needs a block of the same size
+ * and has no part in the blob. Returns false otherwise.
  */
 static bool overwrite_blob(struct bzd_heap *heap, struct bzd_page *page, unsigned index,
                            const struct bzd_item *item) {
-    const size_t size = item->parts[0].size;
-    if (bzd_page_sizes(page)[index] != BZD_BLOB_MARK || item->parts[1].size + item->parts[2].size > 0 ||
-        item->deadline_ms != 0)
-        return false;
+    const size_t size = item->parts[0].size + item->parts[1].size + item->parts[2].size;
     uint8_t *stub = page->bytes + (bzd_page_body(page, index) - page->bytes);
     struct bzd_head *blob = bzd_heap_head(heap, bzd_stub_ref(stub));
-    if (bzd_arena_block_size(sizeof *blob + size) !=
-            bzd_arena_block_size(sizeof *blob + bzd_stub_size(stub)) ||
-        blob->flags != 0 || bzd_head_is_shared(blob))
+    const size_t block_size = bzd_arena_block_size(sizeof *blob + bzd_stub_size(stub));
+    if (size < BZD_BLOB_MARK || bzd_arena_block_size(sizeof *blob + size) != block_size || blob->flags != 0 ||
+        bzd_head_is_shared(blob))
         return false;
-    memmove(blob + 1, item->parts[0].data, size);
+    for (unsigned i = 0; i < 3; i++)
+        if ((uintptr_t)item->parts[i].data - (uintptr_t)blob < block_size)
+            return false;
+    concatenate(item, (uint8_t *)(blob + 1));
     (void)bzd_put_u32(stub + 6, (uint32_t)size);
     return true;
 }
@@ -303,12 +302,12 @@ blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, 
                             const struct bzd_item *item) {
     uint8_t body[BZD_BLOB_MARK];
     struct bzd_cell cell;
-    if (replaces && item->parts[0].size >= BZD_BLOB_MARK &&
-        overwrite_blob(home.heap, bzd_heap_at(home.heap, *ref), index, item))
+    struct bzd_page *page = bzd_heap_at(home.heap, *ref);
+    if (replaces && bzd_page_sizes(page)[index] == BZD_BLOB_MARK && item->deadline_ms == 0 &&
+        overwrite_blob(home.heap, page, index, item))
         return BLITZDB_OK;
     if (!assemble(home, item, body, &cell))
         return BLITZDB_NO_MEMORY;
-    struct bzd_page *page = bzd_heap_at(home.heap, *ref);
     if (replaces && cell.size != BZD_BLOB_MARK && cell.size == bzd_page_sizes(page)[index]) {
         bzd_copy_short(page->bytes + (bzd_page_body(page, index) - page->bytes), body, cell.size);
     } else if (replaces && cell.size == bzd_page_sizes(page)[index]) {

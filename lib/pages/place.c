@@ -3,8 +3,11 @@
 uint64_t bzd_tree_count(const struct bzd_heap *heap, bzd_ref root) {
     if (root == 0)
         return 0;
-    const struct bzd_node *node = bzd_node_at(heap, root);
-    return node != NULL ? node->items : bzd_heap_head(heap, root)->count;
+    const struct bzd_head *head = bzd_heap_head(heap, root);
+    if ((head->flags & (BZD_IS_NODE | BZD_IS_INTSET)) == 0)
+        return head->count;
+    return (head->flags & BZD_IS_NODE) != 0 ? ((const struct bzd_node *)(const void *)head)->items
+                                            : head->size;
 }
 
 uint64_t bzd_tree_bytes(const struct bzd_heap *heap, bzd_ref root) {
@@ -135,6 +138,15 @@ static void go_to(struct bzd_place *place, unsigned index) {
     place->body = bzd_page_body(place->page, index);
 }
 
+/** Moves to a rank of an intset. Returns false, and does not move, if the intset has no such rank. */
+static __attribute__((noinline)) bool go_to_integer(struct bzd_place *place, unsigned rank) {
+    if (rank >= place->page->head.size)
+        return false;
+    place->intset_rank = rank;
+    place->body = bzd_item_of_integer(bzd_intset_at(place->page, rank), place->intset_item).data;
+    return true;
+}
+
 void bzd_place_at_rank(struct bzd_place *place, const struct bzd_tree *tree, uint64_t rank) {
     for (struct bzd_node *node = enter_root(place, tree); node != NULL;) {
         unsigned slot = node->head.count - 1u;
@@ -146,7 +158,9 @@ void bzd_place_at_rank(struct bzd_place *place, const struct bzd_tree *tree, uin
                 rank -= node->counts[slot];
         node = enter_child(place, node, slot);
     }
-    if (place->page != NULL)
+    if (place->page != NULL && bzd_page_is_intset(place->page))
+        (void)go_to_integer(place, (unsigned)rank);
+    else if (place->page != NULL)
         go_to(place, (unsigned)rank);
 }
 
@@ -256,7 +270,8 @@ uint64_t bzd_place_next_hash(const struct bzd_place *place) {
 }
 
 uint64_t bzd_place_rank(const struct bzd_place *place) {
-    uint64_t rank = place->index;
+    uint64_t rank =
+        place->page != NULL && bzd_page_is_intset(place->page) ? place->intset_rank : place->index;
     for (unsigned level = 0; level < place->depth; level++)
         for (unsigned slot = 0; slot < place->slots[level]; slot++)
             rank += place->nodes[level]->counts[slot];
@@ -288,12 +303,44 @@ static bool enter_neighbour(struct bzd_place *place, bool backwards) {
 }
 
 bool bzd_place_turn_page(struct bzd_place *place, bool backwards) {
+    if (bzd_page_is_intset(place->page))
+        return go_to_integer(place, backwards ? place->intset_rank - 1 : place->intset_rank + 1);
     if (!enter_neighbour(place, backwards))
         return false;
     bzd_page_prefetch(place->page);
     if (backwards)
         go_to(place, place->page->head.count - 1u);
     return true;
+}
+
+bool bzd_place_find(struct bzd_place *place, const struct bzd_item *name, bool backwards, uint64_t *left) {
+    const struct bzd_slice bytes = name->parts[1];
+    const size_t size = name->parts[0].size + bytes.size;
+    const uint8_t size_byte = size < BZD_BLOB_MARK ? (uint8_t)size : BZD_BLOB_MARK;
+    /* Numbered names differ at their end, and encoded integers at their beginning. */
+    const bool has_probe = size - 1 < BZD_BLOB_MARK - 1 && bytes.size == size;
+    const size_t probe = bzd_item_is_integer(bytes) ? 0 : size - 1;
+    const uint8_t probed = has_probe ? ((const uint8_t *)bytes.data)[probe] : 0;
+    do {
+        const uint8_t *sizes = bzd_page_sizes(place->page), *body = place->body;
+        const unsigned in_page = backwards ? place->index + 1 : place->page->head.count - place->index;
+        const unsigned count = *left < in_page ? (unsigned)*left : in_page;
+        for (unsigned seen = 1, i = place->index; seen <= count; seen++) {
+            if ((sizes[i] == size_byte && (!has_probe || body[probe] == probed)) &&
+                bzd_item_is_name(bzd_cell_bytes(place->heap, body, sizes[i]), name)) {
+                place->index = i;
+                place->body = body;
+                *left -= seen;
+                return true;
+            }
+            if (!backwards)
+                body += bzd_body_size(sizes[i++]);
+            else if (i > 0)
+                body -= bzd_body_size(sizes[--i]);
+        }
+        *left -= count;
+    } while (*left > 0 && bzd_place_turn_page(place, backwards));
+    return false;
 }
 
 bool bzd_place_match(struct bzd_place *place, unsigned index, uint32_t hash) {

@@ -19,7 +19,7 @@
 #ifndef BZD_PLACE_H
 #define BZD_PLACE_H
 
-#include "pages/page.h"
+#include "pages/integer_item.h"
 
 enum { BZD_TREE_DEPTH_MAX = 12 };
 
@@ -46,11 +46,18 @@ struct bzd_place {
     unsigned depth; /**< the number of nodes on the path */
     uint8_t slots[BZD_TREE_DEPTH_MAX];
     struct bzd_node *nodes[BZD_TREE_DEPTH_MAX];
+    /* In an intset, `index` is always 0 and `body` points to `intset_item`. */
+    unsigned intset_rank;
+    uint8_t intset_item[BZD_INTEGER_ITEM_MAX];
 };
 
 /** Returns the node that a reference points to, or NULL if it points to a page. */
 static inline struct bzd_node *bzd_node_at(const struct bzd_heap *heap, bzd_ref ref) {
     return (bzd_heap_head(heap, ref)->flags & BZD_IS_NODE) != 0 ? bzd_heap_at(heap, ref) : NULL;
+}
+
+static inline bool bzd_tree_is_intset(const struct bzd_tree *tree) {
+    return tree->root != 0 && (bzd_heap_head(tree->home.heap, tree->root)->flags & BZD_IS_INTSET) != 0;
 }
 
 /*
@@ -107,6 +114,12 @@ uint64_t bzd_tree_count_before(const struct bzd_tree *tree, const struct bzd_bou
  * none. In a compact tree the search continues in the earlier pages.
  */
 bool bzd_place_match(struct bzd_place *place, unsigned index, uint32_t hash);
+/**
+ * Moves to the nearest item in one direction that equals a name of bzd_item_of_name(), beginning with the
+ * place's own item. It looks at no more than `*left` items, and subtracts their number. Returns false if it
+ * finds none.
+ */
+bool bzd_place_find(struct bzd_place *place, const struct bzd_item *name, bool backwards, uint64_t *left);
 /** Returns the smallest hash of the next page, or 0 if this is the last page. */
 uint64_t bzd_place_next_hash(const struct bzd_place *place);
 uint64_t bzd_place_rank(const struct bzd_place *place);

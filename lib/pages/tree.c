@@ -1,5 +1,6 @@
 #include "pages/tree.h"
 
+#include "pages/intset.h"
 #include "pages/tree_balance.h"
 
 blitzdb_status bzd_tree_own(struct bzd_tree *tree, struct bzd_place *place) {
@@ -221,7 +222,9 @@ static uint64_t remove_some(struct bzd_tree *tree, const struct bzd_place *place
 
 blitzdb_status bzd_tree_remove(struct bzd_tree *tree, struct bzd_place *place) {
     blitzdb_status status = bzd_tree_own(tree, place);
-    if (status == BLITZDB_OK)
+    if (status == BLITZDB_OK && bzd_page_is_intset(place->page))
+        bzd_intset_remove(tree, place->intset_rank);
+    else if (status == BLITZDB_OK)
         (void)remove_some(tree, place, 1);
     return status;
 }

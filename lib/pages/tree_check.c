@@ -8,12 +8,19 @@ struct claim {
     bool is_compact;
 };
 
+static const uint8_t *bodies_end(const struct bzd_page *page) {
+    const uint8_t *end = bzd_page_bodies(page);
+    for (unsigned i = 0; i < page->head.count; i++)
+        end += bzd_body_size(bzd_page_sizes(page)[i]);
+    return end;
+}
+
 static bool page_is_valid(const struct bzd_tree *tree, const struct bzd_page *page, struct claim claim) {
     const struct bzd_shape *shape = tree->shape;
     const struct bzd_head *head = &page->head;
     bool is_valid = head->count > 0 && head->count <= BZD_PAGE_ITEMS &&
                     bzd_page_is_compact(page) == claim.is_compact &&
-                    bzd_page_body(page, head->count) == page->bytes + head->size &&
+                    bodies_end(page) == page->bytes + head->size &&
                     offsetof(struct bzd_page, bytes) + head->size <= page->block_size;
     bool has_deadlines = false;
     for (unsigned i = 0; is_valid && shape->key != NULL && i < head->count; i++) {
@@ -30,6 +37,13 @@ static bool page_is_valid(const struct bzd_tree *tree, const struct bzd_page *pa
         has_deadlines |= deadline_ms != 0;
     }
     return is_valid && has_deadlines == ((head->flags & BZD_HAS_DEADLINES) != 0);
+}
+
+static bool intset_is_valid(const struct bzd_page *page) {
+    bool is_valid = page->head.size > 0;
+    for (unsigned i = 1; i < page->head.size; i++)
+        is_valid &= bzd_intset_at(page, i - 1) < bzd_intset_at(page, i);
+    return is_valid;
 }
 
 static struct claim claim_on_child(const struct bzd_tree *tree, const struct bzd_node *node, unsigned slot,
@@ -64,6 +78,8 @@ static bool is_valid(const struct bzd_tree *tree, bzd_ref ref, struct claim clai
 }
 
 bool bzd_tree_is_valid(const struct bzd_tree *tree) {
+    if (bzd_tree_is_intset(tree))
+        return intset_is_valid(bzd_heap_at(tree->home.heap, tree->root));
     return tree->root == 0 ||
            is_valid(tree, tree->root, (struct claim){0, UINT64_MAX, 0, bzd_tree_is_compact(tree)});
 }

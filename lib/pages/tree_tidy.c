@@ -53,7 +53,8 @@ static size_t move_blobs(struct bzd_heap *heap, struct bzd_page *page) {
             bytes += move_alias(heap, body);
             continue;
         }
-        bytes += move_block(heap, &ref, sizeof(struct bzd_head) + bzd_stub_size(body));
+        if (bzd_heap_head(heap, ref)->size == 0) /* A blob with a surplus has its own mapping. */
+            bytes += move_block(heap, &ref, sizeof(struct bzd_head) + bzd_stub_size(body));
         (void)bzd_put_u48(body, ref);
     }
     return bytes;
@@ -64,7 +65,8 @@ size_t bzd_tree_tidy(struct bzd_tree *tree, uint64_t *rank) {
     struct bzd_place place;
     size_t bytes = 0;
     bzd_place_at_rank(&place, tree, *rank);
-    *rank += place.page->head.count - place.index;
+    *rank +=
+        bzd_page_is_intset(place.page) ? place.page->head.size - *rank : place.page->head.count - place.index;
     for (unsigned level = 0; level <= place.depth; level++) {
         bzd_ref *link = bzd_tree_link(tree, &place, level);
         if (bzd_head_is_shared(bzd_heap_head(heap, *link)))

@@ -81,6 +81,9 @@ struct bzd_type {
 extern const struct bzd_type bzd_type_string, bzd_type_hash, bzd_type_set, bzd_type_sorted_set, bzd_type_list,
     bzd_type_stream, bzd_type_json;
 
+/** The `decode` of sets and lists, whose items are those of pages/integer_item.h. */
+void bzd_type_decode_name(struct bzd_slice item, struct bzd_decoded *out);
+
 /** Returns true if users cannot read the elements of a type directly. `type` may be NULL. */
 static inline bool bzd_type_hides_elements(const struct bzd_type *type) {
     return type != NULL && type->length != NULL;

@@ -1,18 +1,27 @@
 /**
- * A list is a tree whose items are the bytes of its elements, in the order of their indexes. A JSON document
- * is stored as a list whose elements users do not see; json/format.h gives them their meaning.
+ * A list is a tree of its elements in the order of their indexes, encoded as integer_item.h describes. A JSON
+ * document is stored like a list of plain bytes that users do not see; json/format.h gives them their
+ * meaning.
  */
 #include "types/load.h"
 
-static void decode(struct bzd_slice item, struct bzd_decoded *out) {
+static void decode_row(struct bzd_slice item, struct bzd_decoded *out) {
     out->element = (blitzdb_element){.data = item.data, .size = item.size};
+}
+
+static struct bzd_item item_of(const blitzdb_element *element, bool is_row, uint8_t *scratch) {
+    struct bzd_item item = {.parts = {bzd_element_name(element)}};
+    if (!is_row)
+        bzd_item_of_name(bzd_element_name(element), scratch, &item);
+    return item;
 }
 
 static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, struct bzd_found *found) {
     (void)found;
     if (edit->kind == BZD_EDIT_CUT)
         return bzd_tree_cut(tree, edit->rank, edit->count);
-    const struct bzd_item item = {.parts = {bzd_element_name(&edit->element)}};
+    uint8_t scratch[BZD_INTEGER_ITEM_MAX];
+    const struct bzd_item item = item_of(&edit->element, tree->shape == bzd_type_json.shapes, scratch);
     struct bzd_place place;
     bzd_place_at_rank(&place, tree,
                       edit->kind == BZD_EDIT_PUT ? bzd_tree_count(tree->home.heap, tree->root) : edit->rank);
@@ -22,12 +31,17 @@ static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, 
 }
 
 static struct bzd_item item_at(const void *load, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH]) {
-    (void)scratch;
-    return (struct bzd_item){.parts = {bzd_element_name(bzd_load_element(load, index))}};
+    return item_of(bzd_load_element(load, index), false, scratch);
+}
+
+static struct bzd_item row_at(const void *load, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH]) {
+    return item_of(bzd_load_element(load, index), true, scratch);
 }
 
 static blitzdb_status load_all(struct bzd_tree *tree, struct bzd_load *load) {
-    return bzd_tree_load(tree, &(struct bzd_item_source){.count = load->count, .at = item_at, .user = load});
+    const struct bzd_item_source source = {
+        .count = load->count, .at = tree->shape == bzd_type_json.shapes ? row_at : item_at, .user = load};
+    return bzd_tree_load(tree, &source);
 }
 
 const struct bzd_type bzd_type_list = {
@@ -35,7 +49,7 @@ const struct bzd_type bzd_type_list = {
     .number = BLITZDB_TYPE_LIST,
     .edits = 1 << BZD_EDIT_PUT | 1 << BZD_EDIT_INSERT | 1 << BZD_EDIT_REPLACE | 1 << BZD_EDIT_CUT,
     .tree_count = 1,
-    .decode = decode,
+    .decode = bzd_type_decode_name,
     .apply = apply,
     .load = load_all,
 };
@@ -50,7 +64,7 @@ const struct bzd_type bzd_type_json = {
     .number = BLITZDB_TYPE_JSON,
     .edits = 1 << BZD_EDIT_PUT | 1 << BZD_EDIT_INSERT | 1 << BZD_EDIT_REPLACE | 1 << BZD_EDIT_CUT,
     .tree_count = 1,
-    .decode = decode,
+    .decode = decode_row,
     .apply = apply,
     .load = load_all,
     .length = length_of_document,

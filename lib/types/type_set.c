@@ -1,98 +1,168 @@
 /**
- * A set is a hashed tree whose items are its members. Two first bytes, which no UTF-8 text has, are special:
+ * A set is a hashed tree whose items are its members, encoded as integer_item.h describes. The escape of an
+ * item is not hashed.
  *
- *     0xFE   an integer follows, in up to 8 bytes, lowest first, with its sign in the lowest bit
- *     0xFF   a member follows that begins with one of these two
+ * A set of integers is an intset (intset.h) as long as that does not change the order that users may rely on:
+ * either the integers came in ascending order, or the set has outgrown both its compact form and one page.
  */
+#include "pages/integer_item.h"
+#include "pages/intset.h"
 #include "types/load.h"
 
-enum { MARK_NUMBER = 0xFE, MARK_ESCAPE = 0xFF };
-
-/** An item, split into its mark and the rest. Only the rest is hashed. */
-struct member {
-    uint8_t mark; /**< 0 if there is none */
-    struct bzd_slice rest;
-};
-
-static inline struct member member_of_item(struct bzd_slice item) {
-    const uint8_t *bytes = item.data;
-    if (item.size == 0 || bytes[0] < MARK_NUMBER)
-        return (struct member){0, item};
-    return (struct member){bytes[0], {bytes + 1, item.size - 1}};
-}
-
-/** Encodes a name as a member. `digits` receives the bytes of an integer. */
-static struct member member_of_name(struct bzd_slice name, uint8_t digits[8]) {
-    const uint8_t first = name.size > 0 ? *(const uint8_t *)name.data : 0;
-    int64_t number;
-    if (first > '9' || !bzd_parse_integer(name, &number))
-        return (struct member){first >= MARK_NUMBER ? MARK_ESCAPE : 0, name};
-    size_t size = 0;
-    for (uint64_t bits = number < 0 ? ~((uint64_t)number << 1) : (uint64_t)number << 1; bits != 0; bits >>= 8)
-        digits[size++] = (uint8_t)bits;
-    return (struct member){MARK_NUMBER, {digits, size}};
-}
-
-static void decode(struct bzd_slice item, struct bzd_decoded *out) {
-    struct member member = member_of_item(item);
-    out->element = (blitzdb_element){.data = member.rest.data, .size = member.rest.size};
-    if (member.mark != MARK_NUMBER)
-        return;
-    uint64_t bits = 0;
-    for (size_t i = member.rest.size; i-- > 0;)
-        bits = bits << 8 | ((const uint8_t *)member.rest.data)[i];
-    out->element.data = out->text;
-    out->element.size = bzd_format_integer((int64_t)((bits & 1) != 0 ? ~(bits >> 1) : bits >> 1), out->text);
+void bzd_type_decode_name(struct bzd_slice item, struct bzd_decoded *out) {
+    const struct bzd_slice name =
+        bzd_item_is_integer(item)
+            ? bzd_slice_of(out->text, bzd_format_integer(bzd_item_integer(item), out->text))
+            : bzd_item_unescaped(item);
+    out->element = (blitzdb_element){.data = name.data, .size = name.size};
 }
 
 static uint64_t hash_of_item(const struct bzd_heap *heap, struct bzd_slice item) {
-    return bzd_heap_hash(heap, member_of_item(item).rest);
+    return bzd_heap_hash(heap, bzd_item_unescaped(item));
 }
 
 static void find(const struct bzd_tree *tree, struct bzd_slice name, struct bzd_found *out) {
     struct bzd_place *place = out->places;
-    uint8_t digits[8];
-    struct member wanted = member_of_name(name, digits);
-    out->hash = bzd_heap_hash(tree->home.heap, wanted.rest);
+    uint8_t scratch[BZD_INTEGER_ITEM_MAX];
+    struct bzd_item wanted;
+    bzd_item_of_name(name, scratch, &wanted);
+    out->hash = bzd_heap_hash(tree->home.heap, wanted.parts[1]);
     out->is_there = false;
     out->it.element = (blitzdb_element){.data = name.data, .size = name.size};
     bzd_place_at_hash(place, tree, out->hash);
-    for (unsigned i = 0; !out->is_there && bzd_place_match(place, i, out->hash); i = place->index + 1) {
-        struct member member = member_of_item(bzd_place_item(place));
-        out->is_there = member.mark == wanted.mark && bzd_slice_equal(member.rest, wanted.rest);
+    if (place->page != NULL && bzd_page_is_intset(place->page)) {
+        place->intset_rank = 0;
+        if (wanted.parts[1].data == scratch)
+            place->intset_rank =
+                bzd_intset_rank(place->page, bzd_item_integer(wanted.parts[1]), &out->is_there);
+        return;
     }
+    for (unsigned i = 0; !out->is_there && bzd_place_match(place, i, out->hash); i = place->index + 1)
+        out->is_there = bzd_item_is_name(bzd_place_item(place), &wanted);
+}
+
+/** Turns a set into an intset if it has only integers, and returns whether it did. */
+static __attribute__((noinline)) bool to_intset(struct bzd_tree *tree, bool is_compact) {
+    int64_t numbers[BZD_INTSET_MAX];
+    struct bzd_place place;
+    unsigned count = 0;
+    bzd_place_at_rank(&place, tree, 0);
+    do {
+        const struct bzd_slice item = bzd_place_item(&place);
+        if (count == BZD_INTSET_MAX || !bzd_item_is_integer(item))
+            return false;
+        numbers[count++] = bzd_item_integer(item);
+    } while (bzd_place_step(&place, false));
+    return bzd_intset_create(tree, numbers, count, is_compact);
+}
+
+/** Turns an intset into ordinary pages. After NO_MEMORY it is unchanged. */
+static blitzdb_status from_intset(struct bzd_tree *tree) {
+    const struct bzd_page *page = bzd_heap_at(tree->home.heap, tree->root);
+    struct bzd_shape shape = *tree->shape;
+    struct bzd_tree paged = {tree->home, &shape, 0};
+    blitzdb_status status = BLITZDB_OK;
+    shape.starts_compact = bzd_page_is_compact(page);
+    for (unsigned i = 0; i < page->head.size && status == BLITZDB_OK; i++) {
+        uint8_t scratch[BZD_INTEGER_ITEM_MAX];
+        struct bzd_place place;
+        struct bzd_item item = {.parts = {bzd_item_of_integer(bzd_intset_at(page, i), scratch)}};
+        item.hash = bzd_heap_hash(tree->home.heap, item.parts[0]);
+        bzd_place_at_hash(&place, &paged, item.hash);
+        status = bzd_tree_insert(&paged, &place, &item);
+    }
+    bzd_heap_release(tree->home.heap, status == BLITZDB_OK ? tree->root : paged.root);
+    if (status == BLITZDB_OK)
+        tree->root = paged.root;
+    return status;
+}
+
+/** Adds a member to an intset. Returns CONDITION_FAILED if the set cannot stay an intset. */
+static blitzdb_status add_to_intset(struct bzd_tree *tree, const blitzdb_element *member,
+                                    struct bzd_place *place) {
+    const unsigned count = place->page->head.size;
+    const bool outgrows = bzd_outgrows_compact(tree, BLITZDB_TYPE_SET, 1, member);
+    const bool keeps_order =
+        outgrows ? count >= BZD_PAGE_ITEMS : !bzd_page_is_compact(place->page) || place->intset_rank == count;
+    int64_t number;
+    if (!keeps_order || count == BZD_INTSET_MAX || !bzd_parse_integer(bzd_element_name(member), &number))
+        return BLITZDB_CONDITION_FAILED;
+    blitzdb_status status = bzd_tree_own(tree, place);
+    if (status != BLITZDB_OK)
+        return status;
+    const uint8_t flags = place->page->head.flags;
+    if (outgrows)
+        bzd_heap_head(tree->home.heap, tree->root)->flags = BZD_IS_INTSET;
+    status = bzd_intset_insert(tree, place->intset_rank, number);
+    if (status != BLITZDB_OK)
+        bzd_heap_head(tree->home.heap, tree->root)->flags = flags;
+    return status;
+}
+
+static blitzdb_status add_to_pages(struct bzd_tree *tree, const blitzdb_element *member,
+                                   struct bzd_found *found) {
+    uint8_t scratch[BZD_INTEGER_ITEM_MAX];
+    struct bzd_item item;
+    bzd_item_of_name(bzd_element_name(member), scratch, &item);
+    item.hash = found->hash;
+    blitzdb_status status = bzd_tree_insert(tree, found->places, &item);
+    if (status != BLITZDB_OK || !bzd_tree_is_compact(tree))
+        return status;
+    const uint64_t count = bzd_tree_count(tree->home.heap, tree->root);
+    if (!bzd_outgrows_compact(tree, BLITZDB_TYPE_SET, 0, member))
+        (void)(count == BZD_INTSET_MIN && to_intset(tree, true));
+    else if (count <= BZD_PAGE_ITEMS || !to_intset(tree, false))
+        bzd_tree_rehash(tree);
+    return BLITZDB_OK;
 }
 
 static blitzdb_status apply(struct bzd_tree *tree, const struct bzd_edit *edit, struct bzd_found *found) {
     if (edit->kind == BZD_EDIT_REMOVE)
         return bzd_tree_remove(tree, found->places);
-    uint8_t digits[8];
-    struct member member = member_of_name(bzd_element_name(&edit->element), digits);
-    const struct bzd_item item = {.parts = {{&member.mark, member.mark != 0}, member.rest},
-                                  .hash = found->hash};
     if (found->is_there)
         return BLITZDB_OK;
-    blitzdb_status status = bzd_tree_insert(tree, found->places, &item);
-    if (status == BLITZDB_OK && bzd_outgrows_compact(tree, BLITZDB_TYPE_SET, 0, &edit->element))
-        bzd_tree_rehash(tree);
-    return status;
+    if (bzd_tree_is_intset(tree)) {
+        blitzdb_status status = add_to_intset(tree, &edit->element, found->places);
+        if (status != BLITZDB_CONDITION_FAILED)
+            return status;
+        if (from_intset(tree) != BLITZDB_OK)
+            return BLITZDB_NO_MEMORY;
+        bzd_place_at_hash(found->places, tree, found->hash);
+    }
+    return add_to_pages(tree, &edit->element, found);
 }
 
 static uint32_t hash_of_name(const struct bzd_heap *heap, struct bzd_slice name) {
-    uint8_t digits[8];
-    return bzd_heap_hash(heap, member_of_name(name, digits).rest);
+    uint8_t scratch[BZD_INTEGER_ITEM_MAX];
+    struct bzd_item item;
+    bzd_item_of_name(name, scratch, &item);
+    return bzd_heap_hash(heap, item.parts[1]);
 }
 
 static struct bzd_item item_at(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH]) {
     const struct bzd_load *load = user;
-    const struct member member = member_of_name(bzd_element_name(load->order[index]), scratch + 1);
-    scratch[0] = member.mark;
-    return (struct bzd_item){.parts = {{scratch, member.mark != 0}, member.rest},
-                             .hash = load->hashes[bzd_load_index(load, load->order[index])]};
+    struct bzd_item item;
+    bzd_item_of_name(bzd_element_name(load->order[index]), scratch, &item);
+    item.hash = load->hashes[bzd_load_index(load, load->order[index])];
+    return item;
+}
+
+/** Loads an empty set as an intset if the members allow that, and returns whether it did. */
+static __attribute__((noinline)) bool load_intset(struct bzd_tree *tree, const struct bzd_load *load) {
+    const struct bzd_compact_limit *limit = &tree->home.heap->set_limit;
+    const bool is_compact = load->taken <= limit->length_max;
+    int64_t numbers[BZD_INTSET_MAX];
+    if (tree->root != 0 || load->taken < BZD_INTSET_MIN || load->taken > BZD_INTSET_MAX ||
+        limit->size_max < BZD_INTEGER_TEXT_MAX || (!is_compact && load->taken <= BZD_PAGE_ITEMS))
+        return false;
+    for (size_t i = 0; i < load->taken; i++)
+        if (!bzd_parse_integer(bzd_element_name(load->order[i]), &numbers[i]))
+            return false;
+    return bzd_intset_create(tree, numbers, (unsigned)load->taken, is_compact);
 }
 
 static blitzdb_status load_all(struct bzd_tree *tree, struct bzd_load *load) {
-    return bzd_load_hashed(tree, BLITZDB_TYPE_SET, load, item_at);
+    return load_intset(tree, load) ? BLITZDB_OK : bzd_load_hashed(tree, BLITZDB_TYPE_SET, load, item_at);
 }
 
 const struct bzd_type bzd_type_set = {
@@ -101,7 +171,7 @@ const struct bzd_type bzd_type_set = {
     .edits = 1 << BZD_EDIT_PUT | 1 << BZD_EDIT_REMOVE,
     .tree_count = 1,
     .shapes = {{.is_hashed = true, .starts_compact = true, .key = hash_of_item}},
-    .decode = decode,
+    .decode = bzd_type_decode_name,
     .find = find,
     .apply = apply,
     .load = load_all,

@@ -197,6 +197,41 @@ static void run_lpos(struct bzs_call *call) {
     bzs_elements_read(call, key, search.found > 0);
 }
 
+static int note_match(void *is_found, uint64_t index) {
+    (void)index;
+    *(bool *)is_found = true;
+    return 1;
+}
+
+/**
+ * Returns true if a search passes many elements before it reaches the match with this rank, as LPOS counts
+ * them. A rank of 0 stands for a search that never ends early.
+ */
+static bool searches_far(const struct bzs_call *call, struct bzs_slice wanted, int64_t rank) {
+    struct bzs_slice key = call->argv[1];
+    bool is_found = false;
+
+    if (!bzs_long_keys(call))
+        return false;
+    return blitzdb_list_find(call->db, key.data, key.size, wanted.data, wanted.size, rank, BZS_LONG_ELEMENTS,
+                             note_match, &is_found) != BLITZDB_OK ||
+           !is_found;
+}
+
+static bool linsert_is_long(const struct bzs_call *call) {
+    return searches_far(call, call->argv[3], 1);
+}
+
+static bool lrem_is_long(const struct bzs_call *call) {
+    int64_t count;
+
+    return bzs_parse_integer(call->argv[2], &count) && searches_far(call, call->argv[3], count);
+}
+
+static bool lpos_is_long(const struct bzs_call *call) {
+    return searches_far(call, call->argv[2], call->argc == 3);
+}
+
 const struct bzs_command bzs_commands_list[] = {
     {.name = "lpush",
      .handler = run_lpush,
@@ -294,7 +329,7 @@ const struct bzs_command bzs_commands_list[] = {
      .arguments = "key:key start:integer stop:integer"},
     {.name = "linsert",
      .handler = run_linsert,
-     .is_long = bzs_long_keys,
+     .is_long = linsert_is_long,
      .arity = 5,
      .flags = BZS_WRITE | BZS_DENYOOM,
      .keys = {{BZS_RW | BZS_INSERT, .first = 1}},
@@ -305,7 +340,7 @@ const struct bzs_command bzs_commands_list[] = {
      .arguments = "key:key where(before=BEFORE after=AFTER) pivot element"},
     {.name = "lrem",
      .handler = run_lrem,
-     .is_long = bzs_long_keys,
+     .is_long = lrem_is_long,
      .arity = 4,
      .flags = BZS_WRITE,
      .keys = {{BZS_RW | BZS_DELETE, .first = 1}},
@@ -316,7 +351,7 @@ const struct bzs_command bzs_commands_list[] = {
      .arguments = "key:key count:integer element"},
     {.name = "lpos",
      .handler = run_lpos,
-     .is_long = bzs_long_keys,
+     .is_long = lpos_is_long,
      .arity = -3,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1}},

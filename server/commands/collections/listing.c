@@ -48,8 +48,11 @@ static int by_number(const void *a, const void *b) {
 /** Writes the integers that were held back. The elements after them are written as they come. */
 static void write_held(struct bzs_listing *listing, bool sorts) {
     char text[BZS_DECIMAL_SIZE];
+    size_t ascending = 1;
 
-    if (sorts)
+    while (ascending < listing->held && listing->integers[ascending - 1] < listing->integers[ascending])
+        ascending++;
+    if (sorts && ascending < listing->held)
         qsort(listing->integers, listing->held, sizeof(*listing->integers), by_number);
     for (size_t i = 0; i < listing->held; i++)
         bzs_reply_bulk(listing->call->reply, text, bzs_format_integer(listing->integers[i], text));

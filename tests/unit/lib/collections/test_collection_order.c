@@ -112,3 +112,100 @@ Test(order, names_in_order_are_found_whatever_their_scores) {
         cr_assert_eq(run.next, first + 201 - first % 2);
     }
 }
+
+/** Adds `count` integers that are `step` apart with one call. */
+static void add_integers(const char *key, uint32_t type, long long first, long long step, unsigned count) {
+    static char texts[512][24];
+    static blitzdb_element elements[512];
+    for (unsigned i = 0; i < count; i++)
+        elements[i] =
+            (blitzdb_element){.data = texts[i], .size = (size_t)sprintf(texts[i], "%lld", first + i * step)};
+    OK(blitzdb_collection_add(db, T(key), type, count, elements, 0, NULL));
+}
+
+static uint64_t memory_of(const char *key) {
+    blitzdb_key_info info = BLITZDB_KEY_INFO_INIT;
+    OK(blitzdb_inspect(db, T(key), &info));
+    return info.memory_bytes;
+}
+
+/* An intset is sorted, so it has to give way to a member that would break the insertion order. */
+Test(order, a_compact_set_of_integers_keeps_its_insertion_order) {
+    add_integers("up", SET, 1, 1, 16);
+    add_integers("down", SET, 16, -1, 16);
+    cr_assert_lt(memory_of("up"), memory_of("down"));
+
+    OK(add(db, "up", SET, "17 0", 0));
+
+    cr_assert_str_eq(all(db, "up"), "1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 16 17 0");
+    cr_assert_str_eq(all(db, "down"), "16 15 14 13 12 11 10 9 8 7 6 5 4 3 2 1");
+}
+
+Test(order, integers_take_few_bytes_also_after_a_restart) {
+    add_integers("set", SET, 10499, -1, 500);
+    add_integers("list", LIST, 1700000000000, 1, 128);
+
+    for (unsigned restarts = 0; restarts < 2; restarts++, reopen()) {
+        cr_assert_lt(memory_of("set"), 500 * 3 / 2);
+        cr_assert_lt(memory_of("list"), 128 * 8);
+        cr_assert(!is_compact("set"));
+        cr_assert_str_eq(part(db, "list", (blitzdb_range){.offset = 127}), "1700000000127");
+    }
+}
+
+Test(order, intsets_intersect_with_each_other_and_with_pages) {
+    const blitzdb_key keys[] = {{T("mixed"), 0}, {T("twos"), 0}, {T("threes"), 0}, {T("mixed"), 0}};
+    const blitzdb_combine_options options = {sizeof options, .kind = BLITZDB_INTERSECTION};
+    const uint64_t lengths[] = {100, 100, 67};
+    add_integers("twos", SET, -300, 2, 300);
+    add_integers("threes", SET, -300, 3, 200);
+    add_integers("mixed", SET, 0, 1, 200);
+    OK(add(db, "mixed", SET, "text", 0));
+
+    for (unsigned i = 0; i < 3; i++) {
+        OK(blitzdb_combine(db, 2, keys + i, &options, NULL, NULL, &outcome));
+        cr_assert_eq(outcome.length, lengths[i]);
+    }
+}
+
+static int add_up_index(void *sum, uint64_t index) {
+    *(uint64_t *)sum += index;
+    return 0;
+}
+
+/* The names are an integer, its encoding, the escape of that encoding, and texts that look like integers. */
+Test(order, a_search_in_a_list_tells_integers_from_similar_names) {
+    const char *names[] = {"1", "\x82", "\xC1\x82", "\xC1", "", "01", "-0", "9223372036854775808"};
+    for (unsigned i = 0; i < 8 * 50; i++)
+        OK(blitzdb_list_push(db, T("l"), BLITZDB_LIST_TAIL, T(names[i % 8])));
+
+    for (uint64_t i = 0; i < 8; i++) {
+        uint64_t sums[2] = {0};
+        OK(blitzdb_list_find(db, T("l"), T(names[i]), 2, 0, add_up_index, &sums[0]));
+        OK(blitzdb_list_find(db, T("l"), T(names[i]), -1, 8 * 49, add_up_index, &sums[1]));
+        cr_assert(sums[0] == 49 * i + 8 * 49 * 25 && sums[1] == sums[0]);
+    }
+    for (unsigned i = 0; i < 8; i++) {
+        OK(blitzdb_list_remove(db, T("l"), i % 2 == 0 ? 49 : -49, T(names[i]), &outcome));
+        cr_assert_eq(outcome.removed, 49);
+    }
+    cr_assert_str_eq(all(db, "l"), "\x82 \xC1 01 9223372036854775808 1 \xC1\x82  -0");
+}
+
+/* The second element takes the larger block of the first, and the third overwrites the second in place. */
+Test(order, a_large_element_reuses_the_block_of_a_removed_one) {
+    enum { SIZE = 1 << 20 };
+    static char bytes[SIZE], copy[SIZE];
+    size_t size;
+    OK(add(db, "l", LIST, "first", 0));
+    OK(blitzdb_list_push(db, T("l"), BLITZDB_LIST_TAIL, bytes, SIZE));
+    OK(blitzdb_list_pop(db, T("l"), BLITZDB_LIST_TAIL, copy, SIZE, &size));
+    OK(blitzdb_list_push(db, T("l"), BLITZDB_LIST_TAIL, bytes, SIZE - 100000));
+    memset(bytes, 0xC1, SIZE);
+    OK(blitzdb_list_set(db, T("l"), 1, bytes, SIZE - 100001));
+
+    OK(blitzdb_list_get(db, T("l"), 1, copy, SIZE, &size));
+
+    cr_assert(size == SIZE - 100001 && memcmp(bytes, copy, size) == 0);
+    OK(blitzdb_del(db, T("l")));
+}

@@ -56,8 +56,8 @@ static void invent_names(void) {
     for (unsigned i = 1; i < NAMES; i++) {
         sizes[i] = (size_t)sprintf(texts[i], "%lld", (long long)i * (i % 2 ? 1 : -3074457345618258));
         if (i % 3 != 0) {
-            sprintf(texts[i], "%c:%u", 250 + i % 8, i);
-            sizes[i] = 8 + rng_below(&rng, i % 7 == 0 ? TEXT_MAX - 8 : 200);
+            sprintf(texts[i], "%c:%u", "\x80\xBF\xC1\xFF"[i % 5], i);
+            sizes[i] = i % 11 == 0 ? 8 : 8 + rng_below(&rng, i % 7 == 0 ? TEXT_MAX - 8 : 200);
         }
     }
 }
@@ -248,6 +248,57 @@ Test(value, a_compact_hash_agrees_with_an_array) {
 Test(value, a_compact_set_agrees_with_an_array) {
     bzd_heap_set_compact_limit(&store.heap, BLITZDB_TYPE_SET, NAMES, TEXT_MAX);
     grow_and_shrink(&bzd_type_set);
+}
+
+/** Renames the first names to ascending integers that are `gap` apart. */
+static void invent_integers(unsigned count, int64_t first, uint64_t gap) {
+    for (unsigned i = 0; i < count; i++)
+        sizes[i] = (size_t)sprintf(texts[i], "%lld", (long long)((uint64_t)first + i * gap));
+}
+
+/** Adds or removes a member. Every few edits, it checks the set and renews the read view. */
+static bool edit_integers(unsigned name, bool adds) {
+    edit_by_name((struct row){.name = name}, adds || live.count == 0);
+    if (rng_below(&rng, 40) == 0) {
+        compare(&live);
+        compare(&frozen);
+        bzd_value_release(&frozen.value);
+        frozen.value = live.value;
+        frozen.count = live.count;
+        memcpy(frozen.rows, live.rows, live.count * sizeof *live.rows);
+        bzd_value_retain(&frozen.value);
+    }
+    return bzd_tree_is_intset(live.value.trees);
+}
+
+/* The sets grow in ascending, descending and random order, beyond the size of an intset or not, and shrink.
+ */
+Test(value, a_set_of_integers_agrees_with_an_array) {
+    static const uint64_t gaps[] = {1, 3, 1000, UINT64_C(1) << 46, UINT64_C(1) << 48, UINT64_MAX / 600};
+    unsigned compact_intsets = 0, other_intsets = 0;
+    bzd_value_init(&live.value, store.shards->home, &bzd_type_set);
+    frozen = live;
+    for (unsigned round = 0; round < 18; round++) {
+        const unsigned count = round % 4 == 3 ? 600 : 100 + 130 * (round % 4);
+        invent_integers(count, round < 9 ? -50 : INT64_MIN, gaps[round / 3]);
+        for (unsigned i = 0; i < count; i++) {
+            const unsigned names[] = {i, count - 1 - i, (unsigned)rng_below(&rng, count)};
+            if (edit_integers(names[round % 3], rng_below(&rng, 20) > 0))
+                ++*(bzd_tree_is_compact(live.value.trees) ? &compact_intsets : &other_intsets);
+        }
+        if (round % 5 == 4) /* This name is a text. */
+            (void)edit_integers(NAMES - 1, true);
+        compare(&live);
+        while (live.count > 0)
+            (void)edit_integers(0, false);
+        compare(&frozen);
+        bzd_value_release(&frozen.value);
+        frozen = live;
+        bzd_store_clear_away(&store);
+        cr_assert_eq(bzd_store_data_bytes(&store), 0, "no block is lost");
+    }
+    cr_assert_gt(compact_intsets, 100);
+    cr_assert_gt(other_intsets, 100);
 }
 
 /* Half of the members share eight scores. */

@@ -1,0 +1,34 @@
+/**
+ * @file
+ * @brief An *intset* is a tree that consists of one page of distinct integers, in ascending order.
+ *
+ * Each integer is stored as its distance from a base, and all distances have the same number of bits (frame
+ * of reference encoding). The integers are not items of the page. A place therefore decodes one at a time,
+ * and shows it as an item of integer_item.h that is padded to its full size. Such a tree can be read by rank,
+ * copied and freed like any other, but only the functions of this file may search or change it.
+ */
+#ifndef BZD_INTSET_H
+#define BZD_INTSET_H
+
+#include "pages/place.h"
+
+/** An intset is made of at least the first number of integers, and never holds more than the second. */
+enum { BZD_INTSET_MIN = 16, BZD_INTSET_MAX = 512 };
+
+/**
+ * Replaces a tree, which may be empty, with an intset of distinct integers, which it sorts. A compact intset
+ * has to keep their order too. Returns false if that is impossible, or if there is no memory.
+ */
+bool bzd_intset_create(struct bzd_tree *tree, int64_t numbers[], unsigned count, bool is_compact);
+/** Returns the rank of an integer, or the rank that it would have. */
+unsigned bzd_intset_rank(const struct bzd_page *page, int64_t number, bool *is_there_out);
+/** Inserts an integer at its rank into an unshared intset that is not full. It may return NO_MEMORY. */
+blitzdb_status bzd_intset_insert(struct bzd_tree *tree, unsigned rank, int64_t number);
+/** Removes an integer from an unshared intset. */
+void bzd_intset_remove(struct bzd_tree *tree, unsigned rank);
+
+/** Works like bzd_tree_show_common() for an intset and any other set. */
+int bzd_intset_show_common(const struct bzd_tree *intset, const struct bzd_tree *other,
+                           int (*see)(void *user, struct bzd_slice item), void *user);
+
+#endif
