@@ -4,7 +4,7 @@
 
 # Look-ups and pages: only these are worth what -O3 adds.
 set(fastest "^api/db_(string[.]|read_many)|^pages/p|^base/hash")
-set(writing "^json/parser|^json/node|^write/txn|^store/shard|^store/read_view[.]|^collections/editing|request|db_collection_write|^types/value|^api/db_write|^types/type_hash")
+set(writing "^json/parser|^json/node|^write/txn|^write/direct|^store/shard|^store/read_view[.]|^collections/editing|request|db_collection_write|^types/value|^api/db_write|^types/type_hash")
 set(rare
     "^aggregate/stage_planner|^aggregate/json_values"
     "check"
@@ -45,6 +45,7 @@ set(hot
     "^text/(post|term)"
     "^types/(entry|type_hash)"
     "^vector/(code_block|component|metric|probe|rotation|training)"
+    "^write/direct"
     "^write/txn(_log)?[.]")
 # What is on the stack while a function of the caller sees data. Other frames are described for debuggers only.
 set(unwound

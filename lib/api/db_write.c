@@ -1,5 +1,5 @@
 /** The calls that write one key. Each is a transaction of one key on the stack, except for the fast paths of
- * a plain SET and DEL. */
+ * a plain SET and DEL, and the direct writes of direct_write.h. */
 #include "api/db_write.h"
 
 #include "api/scoped.h"
@@ -7,6 +7,7 @@
 #include "types/string_buffer.h"
 #include "write/admit.h"
 #include "write/change.h"
+#include "write/direct_write.h"
 #include "write/evict.h"
 #include "write/large_string.h"
 #include "write/optimistic.h"
@@ -20,12 +21,15 @@ struct writing {
     struct bzd_txn_key txn_key;
 };
 
+static inline blitzdb_status enter_with_key(const blitzdb *db, const void *key, size_t key_size) {
+    blitzdb_status status = bzd_enter(db);
+    return status == BLITZDB_OK ? bzd_check_bytes(key, key_size) : status;
+}
+
 /** Checks, locks and looks up. On OK the caller must end with write_end(). */
 static blitzdb_status write_begin(blitzdb *db, const void *key, size_t key_size, size_t growth,
                                   struct writing *writing) {
-    blitzdb_status status = bzd_enter(db);
-    if (status == BLITZDB_OK)
-        status = bzd_check_bytes(key, key_size);
+    blitzdb_status status = enter_with_key(db, key, key_size);
     if (status != BLITZDB_OK)
         return status;
     writing->txn_key.key = bzd_slice_of(key, key_size);
@@ -48,38 +52,6 @@ static blitzdb_status write_end(struct writing *writing, blitzdb_status status, 
     return status;
 }
 
-/** Copies the value that is about to be replaced, if the caller wants it. */
-static blitzdb_status hand_out_old(const struct writing *writing, const blitzdb_set_options *options) {
-    if (options->old_value_out == NULL)
-        return BLITZDB_OK;
-    if (bzd_txn_key_is_collection(&writing->txn_key))
-        return BLITZDB_WRONG_TYPE;
-    void *copy = NULL;
-    size_t size = 0;
-    if (writing->txn_key.present) {
-        size = writing->txn_key.now.value.size;
-        copy = bzd_alloc(&writing->txn.core->env, size + 1);
-        if (copy == NULL)
-            return BLITZDB_NO_MEMORY;
-        memcpy(copy, writing->txn_key.now.value.data, size);
-        ((char *)copy)[size] = '\0';
-    }
-    *options->old_value_out = copy;
-    *options->old_size_out = size;
-    return BLITZDB_OK;
-}
-
-/** Takes the old value back if the key still has it for another reason than the condition. */
-static void take_back_old(const struct writing *writing, blitzdb_status status,
-                          const blitzdb_set_options *options) {
-    bool keeps = writing->txn.published || status == BLITZDB_OK || status == BLITZDB_CONDITION_FAILED;
-    if (options->old_value_out == NULL || keeps)
-        return;
-    bzd_free(&writing->txn.core->env, *options->old_value_out);
-    *options->old_value_out = NULL;
-    *options->old_size_out = 0;
-}
-
 /** Sets a key whose arguments are checked. `large` is NULL unless the value was prepared. */
 static inline blitzdb_status set_checked(blitzdb *db, struct bzd_slice key, struct bzd_slice value,
                                          const blitzdb_set_options *options, struct bzd_large_string *large) {
@@ -88,13 +60,15 @@ static inline blitzdb_status set_checked(blitzdb *db, struct bzd_slice key, stru
         write_begin(db, key.data, key.size, key.size + (large == NULL ? value.size : 0), &writing);
     if (status != BLITZDB_OK)
         return status;
-    status = hand_out_old(&writing, options);
+    status = bzd_set_options_copy_old(options, &db->core->env,
+                                      writing.txn_key.present ? &writing.txn_key.now : NULL);
     if (status != BLITZDB_OK)
         return write_end(&writing, status, 0);
     status = large != NULL ? bzd_large_string_stage(large, &writing.txn, &writing.txn_key, options)
                            : bzd_change_set(&writing.txn, &writing.txn_key, value, options);
     status = write_end(&writing, status, options->durability);
-    take_back_old(&writing, status, options);
+    if (!writing.txn.published && status != BLITZDB_OK && status != BLITZDB_CONDITION_FAILED)
+        bzd_set_options_free_old(options, &db->core->env);
     if (large != NULL)
         large->is_joined &= writing.txn.published;
     return status;
@@ -103,15 +77,12 @@ static inline blitzdb_status set_checked(blitzdb *db, struct bzd_slice key, stru
 static __attribute__((cold)) blitzdb_status
 set_large(blitzdb *db, struct bzd_slice key, struct bzd_slice value, const blitzdb_set_options *options) {
     struct bzd_large_string large = {0};
-    blitzdb_status status = bzd_check_bytes(key.data, key.size);
-    if (status != BLITZDB_OK)
-        return status;
     const bool is_likely_to_fail =
         options->condition ==
         (blitzdb_exists(db, key.data, key.size) == BLITZDB_OK ? BLITZDB_IF_ABSENT : BLITZDB_IF_PRESENT);
     if (!is_likely_to_fail)
         bzd_large_string_prepare(&large, db, key, value);
-    status = set_checked(db, key, value, options, large.blob != NULL ? &large : NULL);
+    blitzdb_status status = set_checked(db, key, value, options, large.blob != NULL ? &large : NULL);
     bzd_large_string_end(&large, db->core);
     return status;
 }
@@ -129,12 +100,15 @@ blitzdb_status blitzdb_set_with(blitzdb *db, const void *key, size_t key_size, c
     if (status == BLITZDB_OK)
         status = bzd_check_bytes(value, value_size);
     if (status == BLITZDB_OK)
-        status = bzd_enter(db);
+        status = enter_with_key(db, key, key_size);
     if (status != BLITZDB_OK)
         return status;
     const struct bzd_slice name = {key, key_size}, bytes = {value, value_size};
-    return bzd_large_string_applies(db, value_size) ? set_large(db, name, bytes, &options)
-                                                    : set_checked(db, name, bytes, &options, NULL);
+    if (bzd_large_string_applies(db, value_size))
+        return set_large(db, name, bytes, &options);
+    return bzd_direct_write_set(db, name, bytes, &options, &status)
+               ? status
+               : set_checked(db, name, bytes, &options, NULL);
 }
 
 /** Appends the record of a SET if writes are logged. `position_out` receives the position after the record,
@@ -264,18 +238,8 @@ static blitzdb_status set_at_limit(blitzdb *db, struct bzd_slice key, struct bzd
 
 /** A SET of any value. */
 static blitzdb_status set_grown(blitzdb *db, struct bzd_slice key, struct bzd_slice value) {
-    if (bzd_large_string_applies(db, value.size)) {
-        blitzdb_status status = blitzdb_set_with(db, key.data, key.size, value.data, value.size, NULL);
-        return status == BLITZDB_MEMORY_LIMIT ? set_at_limit(db, key, value) : status;
-    }
-    struct writing writing;
-    blitzdb_status status = write_begin(db, key.data, key.size, key.size + value.size, &writing);
-    if (status == BLITZDB_MEMORY_LIMIT)
-        return set_at_limit(db, key, value);
-    if (status != BLITZDB_OK)
-        return status;
-    status = bzd_txn_set(&writing.txn, &writing.txn_key, value, 0);
-    return write_end(&writing, status, BLITZDB_DURABILITY_DEFAULT);
+    blitzdb_status status = blitzdb_set_with(db, key.data, key.size, value.data, value.size, NULL);
+    return status == BLITZDB_MEMORY_LIMIT ? set_at_limit(db, key, value) : status;
 }
 
 blitzdb_status bzd_set_any(blitzdb *db, const void *key, size_t key_size, const void *value,
@@ -326,7 +290,7 @@ static blitzdb_status del_any(blitzdb *db, const void *key, size_t key_size) {
     return write_end(&writing, status, BLITZDB_DURABILITY_DEFAULT);
 }
 
-/** Removes an entry that cannot have expired, with a record if writes are logged. Its shard is locked. */
+/** Removes an entry that has not expired, with a record if writes are logged. Its shard is locked. */
 static inline blitzdb_status del_at(blitzdb *db, const struct bzd_spot *spot, bzd_ref ref,
                                     struct bzd_slice key, uint64_t *position_out) {
     struct bzd_shard *shard = spot->shard;
@@ -359,13 +323,14 @@ blitzdb_status blitzdb_del(blitzdb *db, const void *key, size_t key_size) {
     const uint8_t *block;
     bzd_spot_lock_outside(db, name, bzd_rwlock_write_acquire, bzd_rwlock_write_release, &spot);
     bzd_ref ref = bzd_table_look_up(bzd_spot_table(&spot), spot.hash, name, &block);
-    bool may_have_expired = ref != 0 && bzd_shard_may_expire(spot.shard, block);
+    bool has_expired = ref != 0 && bzd_shard_may_expire(spot.shard, block) &&
+                       bzd_shard_has_expired(spot.shard, block, bzd_now_ms(db->core));
     if (ref == 0)
         status = BLITZDB_NOT_FOUND;
-    else if (!may_have_expired)
+    else if (!has_expired)
         status = del_at(db, &spot, ref, name, &position);
     bzd_rwlock_write_release(&spot.shard->lock);
-    return may_have_expired ? del_any(db, key, key_size) : settle(db, status, position);
+    return has_expired ? del_any(db, key, key_size) : settle(db, status, position);
 }
 
 blitzdb_status blitzdb_increment(blitzdb *db, const void *key, size_t key_size, int64_t delta,
@@ -373,7 +338,11 @@ blitzdb_status blitzdb_increment(blitzdb *db, const void *key, size_t key_size, 
     if (bzd_is_scoped(db))
         return bzd_scoped_increment(db, key, key_size, delta, result_out);
     struct writing writing;
-    blitzdb_status status = write_begin(db, key, key_size, key_size + sizeof delta, &writing);
+    blitzdb_status status = enter_with_key(db, key, key_size);
+    if (status != BLITZDB_OK ||
+        bzd_direct_write_increment(db, bzd_slice_of(key, key_size), delta, result_out, &status))
+        return status;
+    status = write_begin(db, key, key_size, key_size + sizeof delta, &writing);
     if (status != BLITZDB_OK)
         return status;
     int64_t result = 0;
@@ -453,7 +422,11 @@ blitzdb_status blitzdb_expire_at(blitzdb *db, const void *key, size_t key_size, 
         return BLITZDB_INVALID;
     if (bzd_is_scoped(db))
         return bzd_scoped_expire_at(db, key, key_size, expire_at_ms, flags);
-    blitzdb_status status = write_begin(db, key, key_size, 0, &writing);
+    blitzdb_status status = enter_with_key(db, key, key_size);
+    if (status != BLITZDB_OK ||
+        bzd_direct_write_expire(db, bzd_slice_of(key, key_size), expire_at_ms, flags, &status))
+        return status;
+    status = write_begin(db, key, key_size, 0, &writing);
     if (status != BLITZDB_OK)
         return status;
     status = bzd_change_expire_at(&writing.txn, &writing.txn_key, expire_at_ms, flags);

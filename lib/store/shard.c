@@ -418,7 +418,10 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
         count_in_slot(partition, block, 1);
     if (!bzd_entry_is_string(block))
         count_new_collection(shard, new_ref);
-    if ((block[0] & BZD_ENTRY_HAS_EXPIRY) != 0)
+    /* The index already covers a deadline that is only postponed, and reading it would be a cache miss. */
+    if ((block[0] & BZD_ENTRY_HAS_EXPIRY) != 0 &&
+        (old_ref == 0 ||
+         bzd_entry_expire_at(block) < bzd_shard_deadline_of(shard, old_ref, BZD_KEY_DEADLINES)))
         add_deadline(shard, hash, new_ref, BZD_KEY_DEADLINES);
     bzd_table_expect_size(&partition->table, size);
     if (is_followed(shard, partition)) {
@@ -440,6 +443,17 @@ void bzd_shard_overwrite(struct bzd_shard *shard, uint64_t hash, bzd_ref ref, st
     bzd_rwlock_assert_write_held(&shard->lock);
     bzd_shard_note_put(shard, hash);
     bzd_entry_overwrite(bzd_arena_at(shard->arena, ref), value);
+}
+
+void bzd_shard_change_expiry(struct bzd_shard *shard, uint64_t hash, bzd_ref ref,
+                             const struct bzd_entry *entry, int64_t expire_at_ms) {
+    bzd_rwlock_assert_write_held(&shard->lock);
+    BZD_ASSERT(entry->expire_at_ms != 0 && expire_at_ms > 0);
+    (void)bzd_put_u48((uint8_t *)(uintptr_t)entry->key.data - BZD_ENTRY_EXPIRY_SIZE, (uint64_t)expire_at_ms);
+    bzd_counter_add(&bzd_shard_partition(shard, entry->keyspace)->expiry_sum,
+                    (uint64_t)expire_at_ms / EXPIRY_UNIT_MS - (uint64_t)entry->expire_at_ms / EXPIRY_UNIT_MS);
+    if (expire_at_ms < entry->expire_at_ms)
+        add_deadline(shard, hash, ref, BZD_KEY_DEADLINES);
 }
 
 void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {

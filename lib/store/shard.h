@@ -217,6 +217,9 @@ bzd_ref bzd_shard_end_edit(struct bzd_shard *shard, bzd_ref ref, bzd_ref edited,
 void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref);
 /** Writes a value over the one of an entry, which has the same size. */
 void bzd_shard_overwrite(struct bzd_shard *shard, uint64_t hash, bzd_ref ref, struct bzd_slice value);
+/** Overwrites the expiry of an entry that has one. `entry` is the decoded entry. Watchers are not told. */
+void bzd_shard_change_expiry(struct bzd_shard *shard, uint64_t hash, bzd_ref ref,
+                             const struct bzd_entry *entry, int64_t expire_at_ms);
 /** Removes an entry and frees its block. */
 void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref);
 /** Counts a caller's change. */

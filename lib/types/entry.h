@@ -1,7 +1,7 @@
 /**
  * @file
  * @brief The layout of an entry, which holds one key and its value in a single block. Once an entry is
- * published, only its value may change: it can be overwritten with one of the same size, under the write
+ * published, only its expiry and its value, which keeps its size, may be overwritten, under the write
  * lock. A large string is stored apart from its entry: see string_blob.h.
  *
  *     offset  size  what

@@ -18,5 +18,6 @@ target_sources(
             large_string.c
             distinct.c
             change.c
+            direct_write.c
             expire.c sweep.c
             upkeep.c)

@@ -19,7 +19,10 @@ blitzdb_status bzd_set_options_read(const blitzdb_set_options *given, blitzdb_se
         return BLITZDB_OK;
     if (!bzd_struct_size_is_known(given->struct_size, sizeof *options_out))
         return BLITZDB_INVALID;
-    memcpy(options_out, given, given->struct_size);
+    if (given->struct_size == sizeof *options_out) /* A copy of a constant size needs no call. */
+        *options_out = *given;
+    else
+        memcpy(options_out, given, given->struct_size);
     const blitzdb_set_options *options = options_out;
     int expiries = (options->ttl_ms != 0) + (options->expire_at_ms != 0) + (options->keep_ttl != 0);
     if (expiries > 1 || options->condition > BLITZDB_IF_NOT_EQUAL ||
@@ -32,6 +35,30 @@ blitzdb_status bzd_set_options_read(const blitzdb_set_options *given, blitzdb_se
     if (options->ttl_ms > BLITZDB_EXPIRE_MAX_MS || options->expire_at_ms > BLITZDB_EXPIRE_MAX_MS)
         return BLITZDB_OUT_OF_RANGE;
     return BLITZDB_OK;
+}
+
+blitzdb_status bzd_set_options_copy_old(const blitzdb_set_options *options, const blitzdb_env *env,
+                                        const struct bzd_entry *old) {
+    if (options->old_value_out == NULL || old == NULL)
+        return BLITZDB_OK;
+    if (old->collection != 0)
+        return BLITZDB_WRONG_TYPE;
+    char *copy = bzd_alloc(env, old->value.size + 1);
+    if (copy == NULL)
+        return BLITZDB_NO_MEMORY;
+    memcpy(copy, old->value.data, old->value.size);
+    copy[old->value.size] = '\0';
+    *options->old_value_out = copy;
+    *options->old_size_out = old->value.size;
+    return BLITZDB_OK;
+}
+
+void bzd_set_options_free_old(const blitzdb_set_options *options, const blitzdb_env *env) {
+    if (options->old_value_out == NULL)
+        return;
+    bzd_free(env, *options->old_value_out);
+    *options->old_value_out = NULL;
+    *options->old_size_out = 0;
 }
 
 static bool condition_holds(const struct bzd_txn_key *txn_key, const blitzdb_set_options *options) {

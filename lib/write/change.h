@@ -14,6 +14,12 @@
 /** Checks set options on their own: INVALID or OUT_OF_RANGE. Completes missing fields with defaults. */
 blitzdb_status bzd_set_options_read(const blitzdb_set_options *given, blitzdb_set_options *options_out);
 
+/** Copies the value that a SET replaces, if the options ask for it. `old` is NULL for an absent key. */
+blitzdb_status bzd_set_options_copy_old(const blitzdb_set_options *options, const blitzdb_env *env,
+                                        const struct bzd_entry *old);
+/** Frees that copy after a SET has failed for another reason than its condition. */
+void bzd_set_options_free_old(const blitzdb_set_options *options, const blitzdb_env *env);
+
 /** Tells whether flags of EXPIRE allow the change; without an expiry a key counts as living for ever. */
 bool bzd_expiry_is_allowed(int64_t present_ms, int64_t wanted_ms, unsigned flags);
 

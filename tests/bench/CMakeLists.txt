@@ -145,6 +145,12 @@ target_compile_features(bench_doors PRIVATE c_std_11)
 target_compile_definitions(bench_doors PRIVATE _GNU_SOURCE)
 target_link_libraries(bench_doors PRIVATE blitzdb::blitzdb blitzdb_warnings)
 
+# A SET with an expiry beside a plain one.
+add_executable(bench_expiry bench_expiry.c)
+target_compile_features(bench_expiry PRIVATE c_std_11)
+target_compile_definitions(bench_expiry PRIVATE _GNU_SOURCE)
+target_link_libraries(bench_expiry PRIVATE blitzdb::blitzdb blitzdb_warnings)
+
 # The clients of bench_group.py.
 add_executable(bench_writers bench_writers.c)
 target_compile_features(bench_writers PRIVATE c_std_11)
