@@ -1,17 +1,5 @@
 #include "base/codec.h"
 
-uint8_t *bzd_put_u32(uint8_t *to, uint32_t number) {
-    for (unsigned i = 0; i < 4; i++)
-        to[i] = (uint8_t)(number >> (8 * i));
-    return to + 4;
-}
-
-uint8_t *bzd_put_u64(uint8_t *to, uint64_t number) {
-    for (unsigned i = 0; i < 8; i++)
-        to[i] = (uint8_t)(number >> (8 * i));
-    return to + 8;
-}
-
 uint8_t *bzd_put_varint(uint8_t *to, uint64_t number) {
     while (number >= 0x80) {
         *to++ = (uint8_t)(number | 0x80);

@@ -18,28 +18,52 @@
 /** Longest encoding of a varint. */
 enum { BZD_VARINT_MAX = 10 };
 
-/* Fixed width, unaligned; each returns the address behind the number. */
-uint8_t *bzd_put_u32(uint8_t *to, uint32_t number);
-uint8_t *bzd_put_u64(uint8_t *to, uint64_t number);
+/** Converts a number between little-endian and the processor's byte order. */
+#if __BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__
+#define BZD_LITTLE_ENDIAN(bits, number) (number)
+#else
+#define BZD_LITTLE_ENDIAN(bits, number) __builtin_bswap##bits(number)
+#endif
+
+/* Numbers of a fixed width need no alignment. Each memcpy() becomes one instruction, even in code that is
+ * optimized for size. The bzd_put functions return the address after the number. */
 static inline uint16_t bzd_load_u16(const uint8_t *from) {
-    return (uint16_t)(from[0] | from[1] << 8);
+    uint16_t number;
+    memcpy(&number, from, sizeof number);
+    return BZD_LITTLE_ENDIAN(16, number);
 }
 
 static inline uint32_t bzd_load_u32(const uint8_t *from) {
-    return (uint32_t)from[0] | (uint32_t)from[1] << 8 | (uint32_t)from[2] << 16 | (uint32_t)from[3] << 24;
+    uint32_t number;
+    memcpy(&number, from, sizeof number);
+    return BZD_LITTLE_ENDIAN(32, number);
 }
 
 static inline uint64_t bzd_load_u64(const uint8_t *from) {
-    return (uint64_t)bzd_load_u32(from) | (uint64_t)bzd_load_u32(from + 4) << 32;
+    uint64_t number;
+    memcpy(&number, from, sizeof number);
+    return BZD_LITTLE_ENDIAN(64, number);
 }
 
 static inline uint64_t bzd_load_u48(const uint8_t *from) {
     return (uint64_t)bzd_load_u32(from) | (uint64_t)bzd_load_u16(from + 4) << 32;
 }
 
+static inline uint8_t *bzd_put_u32(uint8_t *to, uint32_t number) {
+    const uint32_t stored = BZD_LITTLE_ENDIAN(32, number);
+    memcpy(to, &stored, sizeof stored);
+    return to + sizeof stored;
+}
+
+static inline uint8_t *bzd_put_u64(uint8_t *to, uint64_t number) {
+    const uint64_t stored = BZD_LITTLE_ENDIAN(64, number);
+    memcpy(to, &stored, sizeof stored);
+    return to + sizeof stored;
+}
+
 static inline uint8_t *bzd_put_u48(uint8_t *to, uint64_t number) {
-    for (unsigned i = 0; i < 6; i++)
-        to[i] = (uint8_t)(number >> 8 * i);
+    const uint64_t stored = BZD_LITTLE_ENDIAN(64, number);
+    memcpy(to, &stored, 6);
     return to + 6;
 }
 
