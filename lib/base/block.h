@@ -12,6 +12,8 @@
 #include <stdint.h>
 #include <string.h>
 
+#include "base/cpu.h"
+
 #if defined(__x86_64__)
 #define BZD_HAS_BLOCKS 1
 #define BZD_WITH_AES __attribute__((target("aes,sse4.1")))
@@ -21,7 +23,7 @@
 typedef __m128i bzd_block;
 
 static inline bool bzd_cpu_has_aes(void) {
-    return __builtin_cpu_supports("aes") != 0 && __builtin_cpu_supports("sse4.1") != 0;
+    return BZD_CPU_HAS(AES, "aes") && BZD_CPU_HAS(SSE4_1, "sse4.1");
 }
 
 BZD_WITH_AES static inline bzd_block bzd_block_load(const void *from) {

@@ -1,13 +1,14 @@
 #include "base/crc32c.h"
 
 #include "base/codec.h"
+#include "base/cpu.h"
 
 /* A test compiles this file once more with BZD_CRC32C_PORTABLE, to check the tables on a machine that has the
  * instruction. */
 #if !defined(BZD_CRC32C_PORTABLE) && defined(__x86_64__)
 #include <nmmintrin.h>
 #define HARDWARE_TARGET __attribute__((target("sse4.2")))
-#define HARDWARE_PRESENT() (__builtin_cpu_supports("sse4.2") != 0)
+#define HARDWARE_PRESENT() BZD_CPU_HAS(SSE4_2, "sse4.2")
 #define STEP_8(crc, bytes) ((uint32_t)_mm_crc32_u64((crc), (bytes)))
 #define STEP_1(crc, byte) (_mm_crc32_u8((crc), (byte)))
 #elif !defined(BZD_CRC32C_PORTABLE) && defined(__ARM_FEATURE_CRC32)

@@ -1,5 +1,6 @@
 /** Computes the CRC-64 of RDB, whose polynomial is 0xad93d23594c935a9. */
 #include "base/codec.h"
+#include "base/cpu.h"
 #include "dump/format.h"
 
 /* A CRC is linear, so the entry for four bits is the XOR of the entries for each of them. The macros expand
@@ -64,7 +65,7 @@ __attribute__((target("pclmul"))) static uint64_t update_by_folding(uint64_t crc
 uint64_t blitzdb_rdb_crc(uint64_t crc, const void *data, size_t size) {
     const uint8_t *bytes = data;
 #ifdef __x86_64__
-    if (size >= 32 && __builtin_cpu_supports("pclmul"))
+    if (size >= 32 && BZD_CPU_HAS(PCLMULQDQ, "pclmul"))
         return update_by_table(update_by_folding(crc, bytes, size - size % 16), bytes + size - size % 16,
                                size % 16);
 #endif

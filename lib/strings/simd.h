@@ -7,14 +7,16 @@
 
 #include <stdint.h>
 
+#include "base/cpu.h"
+
 /* A test compiles this folder once more with BZD_SIMD_PORTABLE, to check the code for other processors. */
 #if !defined(BZD_SIMD_PORTABLE) && defined(__x86_64__)
 #include <immintrin.h>
 #define BZD_SIMD_X86 1
 #define BZD_WITH_AVX2 __attribute__((target("avx2")))
-#define BZD_HAS_AVX2() (__builtin_cpu_supports("avx2") != 0)
+#define BZD_HAS_AVX2() BZD_CPU_HAS(AVX2, "avx2")
 #define BZD_WITH_POPCNT __attribute__((target("popcnt")))
-#define BZD_HAS_POPCNT() (__builtin_cpu_supports("popcnt") != 0)
+#define BZD_HAS_POPCNT() BZD_CPU_HAS(POPCNT, "popcnt")
 #else
 #define BZD_SIMD_X86 0
 #define BZD_WITH_AVX2

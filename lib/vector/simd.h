@@ -8,6 +8,8 @@
 
 #include <stdint.h>
 
+#include "base/cpu.h"
+
 #ifdef __x86_64__
 #include <immintrin.h>
 #define BZD_FOR_AVX2 __attribute__((target("avx2,fma,f16c")))
@@ -34,9 +36,9 @@ static inline float bzd_quad_sum(bzd_quad lanes) {
 static inline enum bzd_simd bzd_simd_best(void) {
 #ifdef __x86_64__
     /* Every processor with AVX2 and FMA has F16C, which not every compiler can ask for. */
-    if (!__builtin_cpu_supports("avx2") || !__builtin_cpu_supports("fma"))
+    if (!BZD_CPU_HAS(AVX2, "avx2") || !BZD_CPU_HAS(FMA, "fma"))
         return BZD_SIMD_PORTABLE;
-    return __builtin_cpu_supports("avx512bw") ? BZD_SIMD_AVX512 : BZD_SIMD_BASIC;
+    return BZD_CPU_HAS(AVX512BW, "avx512bw") ? BZD_SIMD_AVX512 : BZD_SIMD_BASIC;
 #elif defined(__aarch64__)
     return BZD_SIMD_BASIC;
 #else
