@@ -58,14 +58,29 @@ set(unwound
     "_read[.]|reading|scan|deliver|db_list|tree_common|request|/call|hyperloglog|lock_posix")
 
 include(CheckCCompilerFlag)
+include(CheckLinkerFlag)
 check_c_compiler_flag(-Oz BLITZDB_HAS_OZ)
 set(smallest -Os)
 if(BLITZDB_HAS_OZ)
     set(smallest -Oz)
 endif()
+set(no_tables -fno-asynchronous-unwind-tables -fno-unwind-tables -g1)
+set(folding_linker lld)
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
-    list(APPEND smallest -fno-move-loop-invariants -fno-tree-loop-optimize -fno-tree-sra)
+    list(APPEND smallest -fconserve-stack -fno-caller-saves -fno-inline-functions-called-once -fno-move-loop-invariants
+         -fno-reorder-blocks -fno-tree-dominator-opts -fno-tree-loop-optimize -fno-tree-sra)
     set(unaligned -fno-align-functions -fno-align-jumps)
+    set(folding_linker gold) # lld cannot run the link-time optimizer of gcc.
+    check_linker_flag(C -flto BLITZDB_HAS_LTO)
+endif()
+
+# gcc optimizes the files that are not `hot` as one unit at link time. The assembler would write unwind tables for all
+# functions of that unit, so gcc writes them itself, for the functions that were compiled with -fexceptions and can
+# reach a callback. The assembler compacts such tables only if they have the format of DWARF 2.
+if(BLITZDB_HAS_LTO)
+    list(APPEND smallest -flto ${no_tables})
+    set(lto_options -flto -flto-partition=one -ffunction-sections -fexceptions -fno-dwarf2-cfi-asm -gdwarf-2 ${no_tables}
+                    -static-libgcc) # Otherwise gold takes the 128-bit division from libgcc_s.so.
 endif()
 
 # Sets `is_<list>` to whether a name matches a pattern of the list. The patterns cannot be joined, because a CMake
@@ -97,29 +112,32 @@ foreach(source IN LISTS sources)
     set(smaller ${unaligned})
     if(NOT is_hot)
         set(smaller ${smallest})
+        if(is_unwound)
+            list(APPEND smaller -fexceptions)
+        endif()
     elseif(name MATCHES "^pages/")
         list(APPEND smaller -O2)
     endif()
     list(TRANSFORM smaller REPLACE ".+" "$<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,SHARED_LIBRARY>:\\0>")
     list(APPEND flags ${smaller})
     if(NOT is_unwound)
-        list(APPEND flags -fno-asynchronous-unwind-tables -fno-unwind-tables -g1)
+        list(APPEND flags ${no_tables})
     endif()
     list(TRANSFORM flags REPLACE ".+" "$<$<CONFIG:Release>:\\0>")
     set_property(SOURCE ${source} APPEND PROPERTY COMPILE_OPTIONS ${flags})
 endforeach()
 
-# Gives the shared library of a release build its own objects. lld, if it is installed, keeps a single copy of the
-# inline functions that several files have.
+# Gives the shared library of a release build its own objects. gold or lld, if it is installed, keeps a single copy of
+# the inline functions that several files have.
 function(blitzdb_compile_small library)
-    include(CheckLinkerFlag)
     target_sources(${library} PRIVATE $<TARGET_PROPERTY:blitzdb_internal,SOURCES>)
     target_include_directories(${library} PRIVATE $<TARGET_PROPERTY:blitzdb_internal,INCLUDE_DIRECTORIES>)
     target_compile_definitions(${library} PRIVATE $<TARGET_PROPERTY:blitzdb_internal,COMPILE_DEFINITIONS>)
     target_compile_options(${library} PRIVATE $<TARGET_PROPERTY:blitzdb_internal,COMPILE_OPTIONS>)
-    set(folding -fuse-ld=lld -Wl,--icf=all -Wl,-O2)
-    check_linker_flag(C "${folding}" BLITZDB_CAN_FOLD)
-    if(BLITZDB_CAN_FOLD)
+    target_link_options(${library} PRIVATE ${lto_options})
+    set(folding -fuse-ld=${folding_linker} -Wl,--icf=all -Wl,-O2)
+    check_linker_flag(C "${folding}" BLITZDB_CAN_FOLD_WITH_${folding_linker})
+    if(BLITZDB_CAN_FOLD_WITH_${folding_linker})
         target_link_options(${library} PRIVATE ${folding})
     endif()
 endfunction()
