@@ -19,6 +19,9 @@
  */
 enum { RUN_OUTPUT_MAX = 64 * 1024 };
 
+/* Fewer GETs are cheaper one by one, and prefetching fewer keys does not pay. */
+enum { RUN_MIN = 2, PREFETCH_MIN = 4 };
+
 /** A run being answered. */
 struct run {
     struct bzs_call call; /**< of its first command */
@@ -101,18 +104,29 @@ static struct bzs_slice likely_key(const struct bzs_batch_command *command) {
                                                                                                  : argv[1];
 }
 
+/** Most keys differ in their last byte, which saves the call of memcmp(). */
+static bool is_repeated(struct bzs_slice key, struct bzs_slice previous) {
+    return key.size > 0 && key.size == previous.size &&
+           key.data[key.size - 1] == previous.data[key.size - 1] && bzs_slice_equals(key, previous);
+}
+
 /**
- * Collects the guessed key of each command from `begin` to `end` (see likely_key()), and returns the number
- * of keys.
+ * Collects the guessed keys (see likely_key()) of the commands from `begin` on, and returns their number. A
+ * key that repeats the previous one is left out, because pipelines often work on one collection.
  */
-static size_t collect_keys(const struct bzs_resp_batch *batch, size_t begin, size_t end,
-                           const void *keys_out[], size_t sizes_out[]) {
+static size_t collect_keys_ahead(const struct bzs_resp_batch *batch, size_t begin, const void *keys_out[],
+                                 size_t sizes_out[]) {
+    struct bzs_slice previous = {"", 0};
     size_t count = 0;
-    for (size_t i = begin; i < end; i++) {
-        if (batch->commands[i].argc > 1) {
-            keys_out[count] = likely_key(&batch->commands[i]).data;
-            sizes_out[count++] = likely_key(&batch->commands[i]).size;
-        }
+    for (size_t i = begin; i < batch->count; i++) {
+        if (batch->commands[i].argc == 1)
+            continue;
+        const struct bzs_slice key = likely_key(&batch->commands[i]);
+        if (is_repeated(key, previous))
+            continue;
+        keys_out[count] = key.data;
+        sizes_out[count++] = key.size;
+        previous = key;
     }
     return count;
 }
@@ -127,7 +141,9 @@ static void account(const struct run *run) {
     bzs_timing_batch_add(&session->worker->account->batch, &run->call, run->answered);
 }
 
-size_t bzs_get_run(struct bzs_session *session, const struct bzs_resp_batch *batch, size_t from) {
+/** Does the work of bzs_get_run(), where `alike` commands in a row may be GETs. */
+__attribute__((noinline)) static size_t
+answer_run(struct bzs_session *session, const struct bzs_resp_batch *batch, size_t from, size_t alike) {
     struct run run = {.call = {.server = session->worker->server,
                                .session = session,
                                .db = session->db,
@@ -135,19 +151,20 @@ size_t bzs_get_run(struct bzs_session *session, const struct bzs_resp_batch *bat
                                .argv = batch->commands[from].argv,
                                .reply = session->reply},
                       .commands = &batch->commands[from],
-                      .count = count_alike(batch, from),
+                      .count = alike,
                       .output_max = bzs_reply_stream_end(session->reply) + RUN_OUTPUT_MAX};
-    if (from > 0 && run.count < 2)
-        return 0;
     if (run.count > 0 && !is_plain(&run.call))
         run.count = 0;
     if (!bzs_rights_are_all(session))
         run.count = count_permitted(&run);
     const void *keys[BZS_BATCH_COMMANDS_MAX];
     size_t sizes[BZS_BATCH_COMMANDS_MAX];
-    size_t end = from == 0 ? batch->count : from + run.count;
-    size_t ahead = collect_keys(batch, from, end, keys, sizes) - run.count;
-    if (run.count + ahead == 0)
+    for (size_t i = 0; i < run.count; i++) {
+        keys[i] = run.commands[i].argv[1].data;
+        sizes[i] = run.commands[i].argv[1].size;
+    }
+    size_t ahead = from == 0 ? collect_keys_ahead(batch, run.count, keys + run.count, sizes + run.count) : 0;
+    if (run.count < RUN_MIN && run.count + ahead < PREFETCH_MIN)
         return 0;
     if (blitzdb_view_ahead(session->db, run.count, ahead, keys, sizes, answer, &run) != BLITZDB_OK)
         return 0; /* by itself the command is told why */
@@ -155,4 +172,10 @@ size_t bzs_get_run(struct bzs_session *session, const struct bzs_resp_batch *bat
         bzs_read_position_note_keys(session->worker, run.answered, keys, sizes);
     account(&run);
     return run.answered;
+}
+
+size_t bzs_get_run(struct bzs_session *session, const struct bzs_resp_batch *batch, size_t from) {
+    const size_t alike = count_alike(batch, from);
+    const bool may_prefetch = from == 0 && batch->count >= PREFETCH_MIN;
+    return alike >= RUN_MIN || may_prefetch ? answer_run(session, batch, from, alike) : 0;
 }
