@@ -13,6 +13,11 @@
  * those of many clients in every turn hands their memory back to the system, which costs ten times the
  * answers. */
 enum { FIRST_CAPACITY = 16 * 1024, POOLED_MAX = 128 * 1024 };
+/*
+ * The first places of a pool may hold larger buffers. A client that keeps fetching large replies then does
+ * not pay for growing a buffer, and for its page faults, each time.
+ */
+enum { LARGE_PLACES = 2, LARGE_POOLED_MAX = 512 * 1024 };
 
 void bzs_reply_init(struct bzs_reply *reply) {
     *reply = (struct bzs_reply){.protocol = 2};
@@ -120,7 +125,8 @@ void bzs_reply_borrow(struct bzs_reply *reply, struct bzs_reply_pool *pool) {
 void bzs_reply_give_back(struct bzs_reply *reply, struct bzs_reply_pool *pool) {
     if (reply->data == NULL || bzs_reply_pending(reply) > 0)
         return;
-    if (reply->capacity <= POOLED_MAX && pool->count < BZS_REPLY_POOL_MAX)
+    size_t capacity_max = pool->count < LARGE_PLACES ? LARGE_POOLED_MAX : POOLED_MAX;
+    if (reply->capacity <= capacity_max && pool->count < BZS_REPLY_POOL_MAX)
         pool->buffers[pool->count++] = (struct bzs_reply_buffer){reply->data, reply->capacity};
     else
         free(reply->data);

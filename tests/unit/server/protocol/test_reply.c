@@ -154,6 +154,20 @@ Test(reply, pool) {
     bzs_reply_pool_deinit(&pool);
 }
 
+/* A pool keeps two buffers of several hundred KiB, and releases any further ones. */
+Test(reply, pool_keeps_few_large_buffers) {
+    static const char value[400 * 1000];
+    struct bzs_reply_pool pool = {.count = 0};
+    for (size_t given = 1; given <= 4; given++) {
+        bzs_reply_bulk(&reply, value, sizeof(value));
+        bzs_reply_consume(&reply, bzs_reply_pending(&reply));
+        bzs_reply_give_back(&reply, &pool);
+        cr_assert_null(reply.data);
+        cr_assert_eq(pool.count, given < 2 ? given : 2);
+    }
+    bzs_reply_pool_deinit(&pool);
+}
+
 static int released;
 
 static void release(void *owner) {
