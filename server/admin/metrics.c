@@ -196,7 +196,7 @@ static void put_memory(struct bzs_server *server, const blitzdb_stats_info *stat
         {"redis_allocator_allocated_bytes", "Memory of entries", memory.dataset},
         {"redis_allocator_active_bytes", "Memory held for entries", memory.active},
         {"redis_allocator_resident_bytes", "Memory of the process in RAM", memory.resident},
-        {"redis_mem_clients_normal", "Memory of connections", memory.clients},
+        {"redis_mem_clients_normal", "Memory of connections", memory.clients.memory},
     };
     for (size_t i = 0; i < sizeof(metrics) / sizeof(metrics[0]); i++)
         bzs_metrics_put(text, metrics[i].name, GAUGE, metrics[i].help, (double)metrics[i].bytes);

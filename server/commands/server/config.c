@@ -4,6 +4,7 @@
  */
 #include "commands/server/config.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "acl/user_file.h"
@@ -24,35 +25,62 @@ static bool is_pattern(struct bzs_slice word) {
             memchr(word.data, '[', word.size) != NULL);
 }
 
-/**
- * True if the first argument that fits the setting says so; `shown_out` is the setting's name, or the name as
- * it was asked for, because clients look for that one in the answer.
- */
-static bool is_asked_for(const struct bzs_call *call, const char *name, struct bzs_slice *shown_out) {
-    struct bzs_slice own = {name, strlen(name)};
-    for (size_t i = 2; i < call->argc; i++) {
-        struct bzs_slice word = call->argv[i];
-        if (is_pattern(word) ? bzs_glob_matches(word, own) : bzs_arg_is(word, name)) {
-            *shown_out = is_pattern(word) ? own : word;
-            return true;
-        }
+/** Returns the index of the setting with this name, or bzs_config_count() if there is none. */
+static size_t find_setting(struct bzs_slice name) {
+    const size_t count = bzs_config_count();
+    const char initial = name.size > 0 ? bzs_lower(name.data[0]) : '\0';
+    size_t i = 0;
+    for (; i < count; i++) {
+        const char *own = bzs_config_name(i);
+        if (own[0] == initial && bzs_arg_is(name, own))
+            break;
     }
-    return false;
+    return i;
 }
 
-static void run_config_get(struct bzs_call *call) {
-    size_t count = 0;
-    struct bzs_slice name;
-    char buffer[BZS_CONFIG_VALUE_SIZE];
-    for (size_t i = 0; i < bzs_config_count(); i++)
-        count += is_asked_for(call, bzs_config_name(i), &name);
-    bzs_reply_map(call->reply, count);
-    for (size_t i = 0; i < bzs_config_count(); i++) {
-        if (is_asked_for(call, bzs_config_name(i), &name)) {
-            bzs_reply_bulk(call->reply, name.data, name.size);
-            bzs_reply_text(call->reply, bzs_config_value(call->server->config, i, buffer, sizeof(buffer)));
+/**
+ * Notes for each setting the first argument that selects it, and returns the number of selected settings.
+ * `arguments` has a zeroed element for each setting.
+ */
+static size_t select_settings(const struct bzs_call *call, size_t arguments[]) {
+    const size_t count = bzs_config_count();
+    size_t selected = 0;
+    for (size_t argument = 2; argument < call->argc; argument++) {
+        const struct bzs_slice word = call->argv[argument];
+        const bool is_glob = is_pattern(word);
+        const size_t begin = is_glob ? 0 : find_setting(word);
+        const size_t end = is_glob || begin == count ? count : begin + 1;
+        for (size_t i = begin; i < end; i++) {
+            if (arguments[i] == 0 && (!is_glob || bzs_glob_matches(word, bzs_slice_of(bzs_config_name(i))))) {
+                arguments[i] = argument;
+                selected++;
+            }
         }
     }
+    return selected;
+}
+
+/** A setting that was asked for by name is shown as it was written, because clients look for that spelling.
+ */
+static void run_config_get(struct bzs_call *call) {
+    char buffer[BZS_CONFIG_VALUE_SIZE];
+    size_t *arguments = calloc(bzs_config_count(), sizeof(*arguments));
+    if (arguments == NULL) {
+        bzs_reply_status(call, BLITZDB_NO_MEMORY);
+        return;
+    }
+    size_t left = select_settings(call, arguments);
+    bzs_reply_map(call->reply, left);
+    for (size_t i = 0; left > 0; i++) {
+        if (arguments[i] == 0)
+            continue;
+        const struct bzs_slice word = call->argv[arguments[i]];
+        const struct bzs_slice name = is_pattern(word) ? bzs_slice_of(bzs_config_name(i)) : word;
+        bzs_reply_bulk(call->reply, name.data, name.size);
+        bzs_reply_text(call->reply, bzs_config_value(call->server->config, i, buffer, sizeof(buffer)));
+        left--;
+    }
+    free(arguments);
 }
 
 /** Answers why a change was refused; `name` is the setting as the client wrote it. */

@@ -23,8 +23,9 @@
 struct report {
     struct bzs_call *call;
     struct bzs_server *server;
-    struct bzs_save_status saves;
-    struct bzs_totals totals;
+    struct bzs_save_status saves;    /**< It is filled in for the sections that need ::STATS. */
+    struct bzs_memory_report memory; /**< It is filled in for the sections that need ::MEMORY. */
+    struct bzs_totals totals;        /**< It is filled in for the sections that need ::TOTALS. */
     struct bzs_reply text;
 };
 
@@ -80,11 +81,7 @@ static void put_clients(struct report *report) {
     put_number(report, "connected_clients", atomic_load(&report->server->client_count));
     put_number(report, "cluster_connections", 0);
     put_number(report, "maxclients", report->server->clients_max);
-    struct bzs_session *own = report->call->session;
-    struct bzs_clients_report clients;
-    /* Updates this connection's statistics, because it may have just run WATCH. */
-    own->worker->owner->measure(own);
-    bzs_clients_report(report->server, &clients);
+    const struct bzs_clients_report clients = report->memory.clients;
     put_number(report, "client_recent_max_input_buffer", clients.largest_input);
     put_number(report, "client_recent_max_output_buffer", clients.largest_output);
     put_number(report, "blocked_clients", clients.blocked);
@@ -99,7 +96,7 @@ static void put_clients(struct report *report) {
 
 static void put_memory(struct report *report) {
     struct bzs_function_counts counts = bzs_function_count(report->call);
-    bzs_info_put_memory(report->server, &report->saves.stats, &report->text);
+    bzs_info_put_memory(report->server, &report->memory, &report->text);
     bzs_info_put_number(&report->text, "number_of_functions", counts.functions);
     bzs_info_put_number(&report->text, "number_of_libraries", counts.libraries);
     put_number(report, "lazyfree_pending_objects", report->saves.stats.lazy_free_pending);
@@ -180,8 +177,8 @@ static void put_persistence(struct report *report) {
     bzs_info_put(&report->text, "current_cow_peak:0\r\ncurrent_cow_size:0\r\ncurrent_cow_size_age:0\r\n");
     put_number(report, "current_save_keys_processed", stats->snapshot_entries);
     put_number(report, "current_save_keys_total", stats->snapshot_entries_total);
-    bzs_info_put(&report->text, "current_fork_perc:%.2f\r\n",
-                 percent(stats->snapshot_bytes, stats->snapshot_bytes_total));
+    bzs_info_put_fraction(&report->text, "current_fork_perc",
+                          percent(stats->snapshot_bytes, stats->snapshot_bytes_total), 0);
     put_number(report, "blitzdb_snapshot_bytes", stats->snapshot_bytes);
     put_number(report, "blitzdb_last_snapshot_bytes", stats->last_snapshot_bytes);
     put_backups(report);
@@ -208,7 +205,7 @@ static void put_persistence(struct report *report) {
 }
 
 static void put_rate(struct report *report, const char *name, uint64_t bytes_per_second) {
-    bzs_info_put(&report->text, "%s:%.2f\r\n", name, (double)bytes_per_second / 1024);
+    bzs_info_put_fraction(&report->text, name, (double)bytes_per_second / 1024, 0);
 }
 
 static void put_tls(struct report *report) {
@@ -320,26 +317,30 @@ enum audience {
     BY_NAME,    /**< nobody else: it is long, and not for people */
 };
 
+/** The costly numbers that a section may need, as flags. They are gathered once, and only on demand. */
+enum { STATS = 1, MEMORY = 2, TOTALS = 4 };
+
 /** The sections in their order. */
 static const struct section {
     const char *name;
     enum audience audience;
     void (*put)(struct report *report);
+    unsigned needs;
 } sections[] = {
-    {"Server", BY_DEFAULT, put_server},
-    {"Clients", BY_DEFAULT, put_clients},
-    {"Memory", BY_DEFAULT, put_memory},
-    {"Persistence", BY_DEFAULT, put_persistence},
-    {"Stats", BY_DEFAULT, put_stats},
-    {"Replication", BY_DEFAULT, put_replication},
-    {"CPU", BY_DEFAULT, put_cpu},
-    {"Modules", BY_DEFAULT, put_modules},
-    {"Commandstats", WITH_ALL, put_commandstats},
-    {"Errorstats", BY_DEFAULT, put_errorstats},
-    {"Latencystats", WITH_ALL, put_latencystats},
-    {"Blitzdb_histograms", BY_NAME, put_histograms},
-    {"Cluster", BY_DEFAULT, put_cluster},
-    {"Keyspace", BY_DEFAULT, put_keyspace},
+    {"Server", BY_DEFAULT, put_server, 0},
+    {"Clients", BY_DEFAULT, put_clients, STATS | MEMORY},
+    {"Memory", BY_DEFAULT, put_memory, STATS | MEMORY},
+    {"Persistence", BY_DEFAULT, put_persistence, STATS},
+    {"Stats", BY_DEFAULT, put_stats, STATS | TOTALS},
+    {"Replication", BY_DEFAULT, put_replication, 0},
+    {"CPU", BY_DEFAULT, put_cpu, 0},
+    {"Modules", BY_DEFAULT, put_modules, 0},
+    {"Commandstats", WITH_ALL, put_commandstats, 0},
+    {"Errorstats", BY_DEFAULT, put_errorstats, 0},
+    {"Latencystats", WITH_ALL, put_latencystats, 0},
+    {"Blitzdb_histograms", BY_NAME, put_histograms, 0},
+    {"Cluster", BY_DEFAULT, put_cluster, 0},
+    {"Keyspace", BY_DEFAULT, put_keyspace, 0},
 };
 
 static bool is_asked_for(const struct bzs_call *call, const struct section *section) {
@@ -354,21 +355,43 @@ static bool is_asked_for(const struct bzs_call *call, const struct section *sect
     return false;
 }
 
+enum { SECTION_COUNT = sizeof(sections) / sizeof(sections[0]) };
+
+static blitzdb_status gather(struct report *report, unsigned needs) {
+    struct bzs_session *own = report->call->session;
+    blitzdb_status status = BLITZDB_OK;
+    if ((needs & (STATS | MEMORY)) != 0)
+        status = bzs_replication_stats(report->server, report->call->db, &report->saves);
+    if ((needs & MEMORY) != 0 && status == BLITZDB_OK) {
+        /* Updates this connection's statistics, because it may have just run WATCH. */
+        own->worker->owner->measure(own);
+        bzs_memory_report(report->server, &report->saves.stats, &report->memory);
+    }
+    if ((needs & TOTALS) != 0)
+        report->totals = bzs_totals_since_reset(report->server);
+    return status;
+}
+
 static void run_info(struct bzs_call *call) {
     if (call->session->is_sentinel) {
         bzs_sentinel_report_info(call);
         return;
     }
     struct report report = {.call = call, .server = call->server};
-    blitzdb_status status = bzs_replication_stats(call->server, call->db, &report.saves);
+    bool is_wanted[SECTION_COUNT];
+    unsigned needs = 0;
+    for (size_t i = 0; i < SECTION_COUNT; i++) {
+        is_wanted[i] = is_asked_for(call, &sections[i]);
+        needs |= is_wanted[i] ? sections[i].needs : 0;
+    }
+    blitzdb_status status = gather(&report, needs);
     if (status != BLITZDB_OK) {
         bzs_reply_status(call, status);
         return;
     }
-    report.totals = bzs_totals_since_reset(call->server);
     bzs_reply_init(&report.text);
-    for (size_t i = 0; i < sizeof(sections) / sizeof(sections[0]); i++) {
-        if (is_asked_for(call, &sections[i])) {
+    for (size_t i = 0; i < SECTION_COUNT; i++) {
+        if (is_wanted[i]) {
             bzs_info_put(&report.text, "%s# %s\r\n", report.text.size > 0 ? "\r\n" : "", sections[i].name);
             sections[i].put(&report);
         }

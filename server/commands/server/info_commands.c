@@ -1,9 +1,11 @@
 #include "commands/server/info_commands.h"
 
+#include <math.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "base/decimal.h"
 #include "catalog/catalog.h"
 #include "session/dispatch/accounting.h"
 #include "session/shared/shared.h"
@@ -13,14 +15,43 @@
 void bzs_info_put(struct bzs_reply *text, const char *format, ...) {
     char line[1024];
     va_list arguments;
+    if (strchr(format, '%') == NULL) {
+        bzs_reply_raw(text, format, strlen(format));
+        return;
+    }
     va_start(arguments, format);
     vsnprintf(line, sizeof(line), format, arguments);
     va_end(arguments);
     bzs_reply_raw(text, line, strlen(line));
 }
 
+/* INFO has some 200 fields, so the following functions avoid printf(), which would take most of its time. */
+
+void bzs_info_put_field(struct bzs_reply *text, const char *name, struct bzs_slice value) {
+    bzs_reply_raw(text, name, strlen(name));
+    bzs_reply_raw(text, ":", 1);
+    bzs_reply_raw(text, value.data, value.size);
+    bzs_reply_raw(text, "\r\n", 2);
+}
+
 void bzs_info_put_number(struct bzs_reply *text, const char *name, uint64_t number) {
-    bzs_info_put(text, "%s:%llu\r\n", name, (unsigned long long)number);
+    char digits[BZS_DECIMAL_SIZE];
+    if (number > INT64_MAX)
+        bzs_info_put(text, "%s:%llu\r\n", name, (unsigned long long)number);
+    else
+        bzs_info_put_field(text, name,
+                           (struct bzs_slice){digits, bzs_format_integer((int64_t)number, digits)});
+}
+
+void bzs_info_put_fraction(struct bzs_reply *text, const char *name, double number, char unit) {
+    char value[BZS_DECIMAL_SIZE + sizeof(".00K")];
+    int64_t hundredths = number < 1e16 ? llrint(number * 100) : INT64_MAX;
+    size_t size = bzs_format_integer(hundredths / 100, value);
+    value[size++] = '.';
+    value[size++] = (char)('0' + hundredths / 10 % 10);
+    value[size++] = (char)('0' + hundredths % 10);
+    value[size] = unit;
+    bzs_info_put_field(text, name, (struct bzs_slice){value, size + (unit != '\0')});
 }
 
 static void put_commandstat(const struct bzs_server *server, const struct bzs_command *command,

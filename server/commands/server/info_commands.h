@@ -11,11 +11,19 @@
 
 #include "protocol/reply.h"
 
+struct bzs_memory_report;
 struct bzs_server;
 struct bzs_session;
 
 /** Adds a formatted piece of at most 1 KiB. */
 void bzs_info_put(struct bzs_reply *text, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
+/** Adds a field with any value. */
+void bzs_info_put_field(struct bzs_reply *text, const char *name, struct bzs_slice value);
+
+/** Adds a field that is a non-negative number with two decimals. `unit` follows the number, unless it is 0.
+ */
+void bzs_info_put_fraction(struct bzs_reply *text, const char *name, double number, char unit);
 
 /** Adds a field that is a number. */
 void bzs_info_put_number(struct bzs_reply *text, const char *name, uint64_t number);
@@ -33,7 +41,8 @@ void bzs_info_put_histograms(const struct bzs_server *server, struct bzs_reply *
 /** How the program was made and how it runs, in the section Server. */
 void bzs_info_put_process(const struct bzs_server *server, int64_t now_ms, struct bzs_reply *text);
 /** The section Memory. */
-void bzs_info_put_memory(struct bzs_server *server, const blitzdb_stats_info *stats, struct bzs_reply *text);
+void bzs_info_put_memory(struct bzs_server *server, const struct bzs_memory_report *report,
+                         struct bzs_reply *text);
 /** What the section Stats has for parts that are not here. */
 void bzs_info_put_absent_stats(struct bzs_reply *text);
 /** The section Replication. */

@@ -3,13 +3,14 @@
  * @brief The section Memory of INFO.
  */
 
+#include "base/decimal.h"
 #include "commands/server/info_commands.h"
 #include "commands/server/memory_report.h"
 #include "scripting/scripts.h"
 #include "session/shared/shared.h"
 
-/** Adds a size twice: in bytes and, as name_human, in a unit for people. */
-static void put_size(struct bzs_reply *text, const char *name, uint64_t size) {
+/** Adds a size twice: in bytes, and under `human_name` in a unit for people. */
+static void put_size_as(struct bzs_reply *text, const char *name, const char *human_name, uint64_t size) {
     static const char units[] = "BKMGTPE";
     double scaled = (double)size;
     size_t unit = 0;
@@ -18,24 +19,35 @@ static void put_size(struct bzs_reply *text, const char *name, uint64_t size) {
         unit++;
     }
     bzs_info_put_number(text, name, size);
-    bzs_info_put(text, unit == 0 ? "%s_human:%.0f%c\r\n" : "%s_human:%.2f%c\r\n", name, scaled, units[unit]);
+    if (unit == 0)
+        bzs_info_put(text, "%s:%uB\r\n", human_name, (unsigned)size);
+    else
+        bzs_info_put_fraction(text, human_name, scaled, units[unit]);
 }
 
 /** Adds how much larger one amount is than the other, as a ratio and in bytes. */
-static void put_growth(struct bzs_reply *text, const char *name, uint64_t larger, uint64_t smaller) {
-    bzs_info_put(text, "%s_ratio:%.2f\r\n%s_bytes:%lld\r\n", name, bzs_ratio(larger, smaller), name,
-                 (long long)larger - (long long)smaller);
+static void put_growth_as(struct bzs_reply *text, const char *ratio_name, const char *bytes_name,
+                          uint64_t larger, uint64_t smaller) {
+    char digits[BZS_DECIMAL_SIZE];
+    size_t size = bzs_format_integer((int64_t)larger - (int64_t)smaller, digits);
+    bzs_info_put_fraction(text, ratio_name, bzs_ratio(larger, smaller), 0);
+    bzs_info_put_field(text, bytes_name, (struct bzs_slice){digits, size});
 }
+
+/* These derive the names of both fields from a string literal. */
+#define PUT_SIZE(text, name, size) put_size_as(text, name, name "_human", size)
+#define PUT_GROWTH(text, name, larger, smaller)                                                              \
+    put_growth_as(text, name "_ratio", name "_bytes", larger, smaller)
 
 /**
  * Writes the memory of scripts. Functions run in the same interpreters, so they are not counted separately.
  */
 static void put_scripts(struct bzs_reply *text, struct bzs_script_stats scripts) {
-    put_size(text, "used_memory_lua", scripts.interpreter_bytes);
-    put_size(text, "used_memory_vm_total", scripts.interpreter_bytes);
+    PUT_SIZE(text, "used_memory_lua", scripts.interpreter_bytes);
+    PUT_SIZE(text, "used_memory_vm_total", scripts.interpreter_bytes);
     bzs_info_put_number(text, "used_memory_vm_eval", scripts.interpreter_bytes);
     bzs_info_put_number(text, "used_memory_vm_functions", 0);
-    put_size(text, "used_memory_scripts", scripts.cache_bytes);
+    PUT_SIZE(text, "used_memory_scripts", scripts.cache_bytes);
     bzs_info_put_number(text, "used_memory_scripts_eval", scripts.cache_bytes);
     bzs_info_put_number(text, "number_of_cached_scripts", scripts.cached);
 }
@@ -61,32 +73,32 @@ static void put_absent(struct bzs_reply *text) {
         bzs_info_put_number(text, numbers[i], 0);
 }
 
-void bzs_info_put_memory(struct bzs_server *server, const blitzdb_stats_info *stats, struct bzs_reply *text) {
-    struct bzs_memory_report report;
+void bzs_info_put_memory(struct bzs_server *server, const struct bzs_memory_report *report,
+                         struct bzs_reply *text) {
     char policy[BZS_CONFIG_VALUE_SIZE];
-    bzs_memory_report(server, stats, &report);
-    put_size(text, "used_memory", report.used);
-    put_size(text, "used_memory_rss", report.resident);
-    put_size(text, "used_memory_peak", report.peak);
-    bzs_info_put(text, "used_memory_peak_perc:%.2f%%\r\n", 100 * bzs_ratio(report.used, report.peak));
-    bzs_info_put_number(text, "used_memory_overhead", report.overhead);
+    PUT_SIZE(text, "used_memory", report->used);
+    PUT_SIZE(text, "used_memory_rss", report->resident);
+    PUT_SIZE(text, "used_memory_peak", report->peak);
+    bzs_info_put_fraction(text, "used_memory_peak_perc", 100 * bzs_ratio(report->used, report->peak), '%');
+    bzs_info_put_number(text, "used_memory_overhead", report->overhead);
     bzs_info_put_number(text, "used_memory_startup", 0);
-    bzs_info_put_number(text, "used_memory_dataset", report.dataset);
-    bzs_info_put(text, "used_memory_dataset_perc:%.2f%%\r\n", 100 * bzs_ratio(report.dataset, report.used));
-    bzs_info_put_number(text, "allocator_allocated", report.dataset);
-    bzs_info_put_number(text, "allocator_active", report.active);
-    bzs_info_put_number(text, "allocator_resident", report.resident);
-    put_size(text, "total_system_memory", report.system);
-    put_size(text, "maxmemory", (uint64_t)server->config->memory_limit);
+    bzs_info_put_number(text, "used_memory_dataset", report->dataset);
+    bzs_info_put_fraction(text, "used_memory_dataset_perc", 100 * bzs_ratio(report->dataset, report->used),
+                          '%');
+    bzs_info_put_number(text, "allocator_allocated", report->dataset);
+    bzs_info_put_number(text, "allocator_active", report->active);
+    bzs_info_put_number(text, "allocator_resident", report->resident);
+    PUT_SIZE(text, "total_system_memory", report->system);
+    PUT_SIZE(text, "maxmemory", (uint64_t)server->config->memory_limit);
     bzs_info_put(text, "maxmemory_policy:%s\r\n",
                  bzs_config_value_of(server->config, "maxmemory-policy", policy, sizeof(policy)));
-    put_growth(text, "allocator_frag", report.active, report.dataset);
-    put_growth(text, "allocator_rss", report.resident, report.active);
-    put_growth(text, "rss_overhead", report.resident, report.used);
-    put_growth(text, "mem_fragmentation", report.resident, report.used);
-    bzs_info_put_number(text, "blitzdb_table_bytes", report.tables);
-    bzs_info_put_number(text, "mem_clients_normal", report.clients);
-    bzs_info_put_number(text, "mem_aof_buffer", report.log_buffer);
+    PUT_GROWTH(text, "allocator_frag", report->active, report->dataset);
+    PUT_GROWTH(text, "allocator_rss", report->resident, report->active);
+    PUT_GROWTH(text, "rss_overhead", report->resident, report->used);
+    PUT_GROWTH(text, "mem_fragmentation", report->resident, report->used);
+    bzs_info_put_number(text, "blitzdb_table_bytes", report->tables);
+    bzs_info_put_number(text, "mem_clients_normal", report->clients.memory);
+    bzs_info_put_number(text, "mem_aof_buffer", report->log_buffer);
     bzs_info_put(text, "mem_allocator:blitzdb\r\n");
     put_scripts(text, bzs_scripts_stats(server));
     put_absent(text);

@@ -94,7 +94,7 @@ void bzs_info_put_absent_stats(struct bzs_reply *text) {
         "reply_buffer_expands",
     };
     for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-        bzs_info_put(text, "%s:0\r\n", names[i]);
+        bzs_info_put_number(text, names[i], 0);
     bzs_info_put(text, "instantaneous_input_repl_kbps:0.00\r\ninstantaneous_output_repl_kbps:0.00\r\n"
                        "expired_stale_perc:0.00\r\n");
 }

@@ -78,7 +78,7 @@ static void run_stats(struct bzs_call *call) {
         {"startup.allocated", false, 0},
         {"replication.backlog", false, 0},
         {"clients.slaves", false, 0},
-        {"clients.normal", false, (double)report.clients},
+        {"clients.normal", false, (double)report.clients.memory},
         {"cluster.links", false, 0},
         {"aof.buffer", false, (double)report.log_buffer},
         {"lua.caches", false, (double)bzs_scripts_stats(call->server).cache_bytes},
@@ -126,7 +126,7 @@ static void run_doctor(struct bzs_call *call) {
                "fit the free blocks.");
     if (limit > 0 && report.used > (uint64_t)limit / 10 * 9)
         advise(text, sizeof(text), "More than 90 % of maxmemory is in use.");
-    if (report.clients > report.used && report.clients > SMALL)
+    if (report.clients.memory > report.used && report.clients.memory > SMALL)
         advise(text, sizeof(text),
                "Connections hold more memory than the data. Look for clients that do not read their replies: "
                "omem in CLIENT LIST.");

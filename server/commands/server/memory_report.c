@@ -32,8 +32,6 @@ void bzs_clients_report(struct bzs_server *server, struct bzs_clients_report *re
 
 void bzs_memory_report(struct bzs_server *server, const blitzdb_stats_info *stats,
                        struct bzs_memory_report *report_out) {
-    struct bzs_clients_report clients;
-    bzs_clients_report(server, &clients);
     bzs_rates_note_memory(&server->rates, stats->memory_bytes);
     *report_out = (struct bzs_memory_report){
         .used = stats->memory_bytes,
@@ -43,9 +41,9 @@ void bzs_memory_report(struct bzs_server *server, const blitzdb_stats_info *stat
         .resident = atomic_load(&server->rates.resident_bytes),
         .active = stats->arena_bytes,
         .tables = stats->table_bytes,
-        .clients = clients.memory,
         .system = (uint64_t)sysconf(_SC_PHYS_PAGES) * (uint64_t)sysconf(_SC_PAGESIZE),
         .log_buffer = stats->log_buffer_bytes,
         .keys = stats->keys,
     };
+    bzs_clients_report(server, &report_out->clients);
 }

@@ -218,6 +218,17 @@ evicted_keys keyspace_hits keyspace_misses role connected_slaves used_cpu_sys us
 SECTIONS = "Server Clients Memory Persistence Stats Replication CPU Modules Errorstats Cluster Keyspace".split()
 
 
+def check_info_fractions(client):
+    """Sizes for people have a unit, and two decimals from 1 KiB on."""
+    for size, text in ((1023, "1023B"), (1024, "1.00K"), (1152, "1.12K"), (1048570, "1023.99K"), (1048575, "1024.00K"),
+                       (53 << 30, "53.00G"), (3250586, "3.10M"), (0, "0B")):
+        client.ask("CONFIG", "SET", "maxmemory", size)
+        fields = client.info("memory")
+        expect(fields["maxmemory_human"] == text, "%d bytes are shown as %s" % (size, fields["maxmemory_human"]))
+    expect(re.fullmatch(r"\d+\.\d\d%", fields["used_memory_peak_perc"]), fields["used_memory_peak_perc"])
+    expect(re.fullmatch(r"\d+\.\d\d", fields["mem_fragmentation_ratio"]), fields["mem_fragmentation_ratio"])
+
+
 def case_info(server):
     """INFO is lines of key:value under headings, with what monitoring programs look for."""
     for protocol in (2, 3):
@@ -241,6 +252,7 @@ def case_info(server):
         for name, difference in (("keyspace_hits", 1), ("keyspace_misses", 1), ("total_commands_processed", 3)):
             expect(int(after[name]) - int(before[name]) == difference, "%s counts" % name)
         client.ask("DEL", "info:1", "info:2")
+        check_info_fractions(client)
 
 
 def case_saving_in_memory(server):
