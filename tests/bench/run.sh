@@ -1,5 +1,5 @@
 #!/bin/sh
-# Measures BlitzDB beside its peers: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts | --group | --queries | --text | --json | --vectors | --tls]
+# Measures BlitzDB beside its peers: sh tests/bench/run.sh FOLDER [--full | --sweep | --stock | --server | --matrix | --doors | --collections | --scripts | --group | --queries | --text | --json | --vectors | --tls]
 #
 # Installs the peers that are missing: Debian's packages, which needs root or sudo, and where micromamba is, the
 # newest Redis and Valkey in build/peers. Builds everything in build/bench, measures the stores in one process and
@@ -10,7 +10,8 @@
 # --group three servers beside etcd and Redis, three minutes; --queries order and indexes beside LMDB and SQLite, one;
 # --text ranked search beside Xapian and FTS5, one; --json documents beside SQLite 3.45 or later, one;
 # --vectors approximate search beside hnswlib, three;
-# --tls the encrypted port beside that of Redis, three.
+# --tls the encrypted port beside that of Redis, three;
+# --sweep workloads of all command families beside Redis, five; --stock GET and SET under redis-benchmark, two.
 # Nothing else should run on the machine; the tables say how much of the processors the measured threads really got.
 set -eu
 
@@ -18,13 +19,13 @@ items=100000,1000000
 recovered=1000000
 wanted=${2:-}
 case $#$wanted in
-1 | 2--server | 2--matrix | 2--doors | 2--collections | 2--scripts | 2--group | 2--queries | 2--text | 2--json | 2--vectors | 2--tls) ;;
+1 | 2--sweep | 2--stock | 2--server | 2--matrix | 2--doors | 2--collections | 2--scripts | 2--group | 2--queries | 2--text | 2--json | 2--vectors | 2--tls) ;;
 2--full)
     items=$items,10000000
     recovered=10000000
     ;;
 *)
-    echo "usage: sh tests/bench/run.sh FOLDER [--full | --server | --matrix | --doors | --collections | --scripts | --group | --queries | --text | --json | --vectors | --tls]" >&2
+    echo "usage: sh tests/bench/run.sh FOLDER [--full | --sweep | --stock | --server | --matrix | --doors | --collections | --scripts | --group | --queries | --text | --json | --vectors | --tls]" >&2
     exit 2
     ;;
 esac
@@ -67,6 +68,7 @@ if [ "$wanted" = --group ]; then
 nghttp2-client command -v h2load"
     install_libraft
 fi
+[ "$wanted" != --sweep ] || install_libraft # The cluster commands need a Raft group.
 
 # The newest Redis and Valkey, which are faster than Debian's Redis.
 peers=build/peers
@@ -84,6 +86,7 @@ echo "== building"
 mkdir -p "$build" "$results"
 target=all
 [ "$wanted" != --json ] || target=bench_json
+[ "$wanted" != --sweep ] || target=blitzdb-server
 build_all() {
     cmake -S tests/bench -B "$build" -DCMAKE_BUILD_TYPE=Release &&
         cmake --build "$build" --parallel "$(nproc)" --target "$target"
@@ -113,6 +116,19 @@ measure_servers() {
 }
 
 case $wanted in
+--sweep)
+    PYTHONPATH=tests/bench /usr/bin/python3 -B -m sweep "$results" --server "$build/bin/blitzdb-server" \
+        --redis "$redis" --dir "$build" >"$results/sweep.txt"
+    cat "$results/sweep.txt"
+    exit
+    ;;
+--stock)
+    set -- --server "$build/bin/blitzdb-server" --redis "$redis" --floor "$build/bin/network_floor"
+    [ ! -x "$valkey" ] || set -- "$@" --valkey "$valkey"
+    /usr/bin/python3 tests/bench/bench_stock.py "$@" >"$results/stock.md"
+    cat "$results/stock.md"
+    exit
+    ;;
 --server)
     measure_servers --parts goals --rounds 5 --seconds 2
     exit

@@ -84,6 +84,9 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     blitzdb_add_script(
         integration 600 benchmark_tool ${run} tools/benchmark_tool.py ${server}
         --benchmark $<TARGET_FILE:blitzdb-benchmark>)
+    blitzdb_add_script(
+        integration 300 sweep_workloads ${run} tools/sweep_workloads.py ${server}
+        --without $<IF:$<BOOL:${BLITZDB_HAS_LUA}>,none,scripting> --without $<IF:$<BOOL:${BLITZDB_HAS_GROUP}>,none,cluster>)
     # With --dir, blitzdb-cli runs the server's threads in its own process.
     if(TARGET blitzdb-cli)
         set(cli ${server} --cli $<TARGET_FILE:blitzdb-cli>)
