@@ -20,8 +20,32 @@
 #endif
 
 #ifdef HARDWARE_TARGET
-/** The processor's own instruction, eight bytes a step. */
+enum { STRAND_BYTES = 4096 };
+
+/** Returns what a remainder becomes after ::STRAND_BYTES zeros, by a multiplication modulo the polynomial. */
+static __attribute__((noinline)) uint32_t skip_strand(uint32_t crc) {
+    uint32_t product = 0;
+    for (uint32_t power = 0x35d73a62; crc != 0; crc <<= 1) { /* x^(8 * STRAND_BYTES), in reversed bits */
+        product ^= power & (0 - (crc >> 31));
+        power = power >> 1 ^ (0x82f63b78 & (0 - (power & 1)));
+    }
+    return product;
+}
+
+/**
+ * The processor's own instruction, eight bytes a step. A step takes three cycles, but one can start in each
+ * cycle, so long inputs are processed as three independent strands.
+ */
 HARDWARE_TARGET static uint32_t update_hardware(uint32_t crc, const uint8_t *at, size_t size) {
+    for (; size >= 3 * STRAND_BYTES; at += 2 * STRAND_BYTES, size -= 3 * STRAND_BYTES) {
+        uint32_t second = 0, third = 0;
+        for (const uint8_t *end = at + STRAND_BYTES; at < end; at += 8) {
+            crc = STEP_8(crc, bzd_load_u64(at));
+            second = STEP_8(second, bzd_load_u64(at + STRAND_BYTES));
+            third = STEP_8(third, bzd_load_u64(at + 2 * STRAND_BYTES));
+        }
+        crc = skip_strand(skip_strand(crc) ^ second) ^ third;
+    }
     for (; size >= 8; at += 8, size -= 8)
         crc = STEP_8(crc, bzd_load_u64(at));
     for (; size > 0; at++, size--)

@@ -69,6 +69,17 @@ Test(crc32c, every_size_and_alignment) {
     check_sizes(portable_crc32c);
 }
 
+/* Long inputs, which the processor takes in three strands of 4 KiB, agree with the definition. */
+Test(crc32c, long_inputs) {
+    enum { STRANDS = 3 * 4096 };
+    static uint8_t bytes[3 * STRANDS + 10];
+    for (size_t i = 0; i < sizeof bytes; i++)
+        bytes[i] = (uint8_t)(i * i >> 7);
+
+    for (size_t size = STRANDS - 1; size < sizeof bytes; size += STRANDS / 2 + 1)
+        cr_assert_eq(bzd_crc32c(5, bytes + 1, size), bitwise(5, bytes + 1, size), "%zu", size);
+}
+
 static void check_pieces(crc_fn *crc) {
     const char text[] = "The checksum of the whole is that of its pieces, fed in order.";
     const uint32_t whole = crc(0, text, sizeof text);
