@@ -334,6 +334,18 @@ static void close_with_thread(void *argument) {
                          blitzdb_status_text(ended != BLITZDB_OK ? ended : closed));
 }
 
+/** Returns a zeroed core that is aligned as its log requires, or NULL. */
+static struct bzd_core *allocate_core(const blitzdb_env *env, size_t keyspace_count) {
+    enum { ALIGNMENT = _Alignof(struct bzd_core) };
+    const size_t handles_size = sizeof(struct blitzdb) * BZD_DURABILITIES * keyspace_count;
+    uint8_t *allocation = bzd_alloc_zeroed(env, sizeof(struct bzd_core) + handles_size + ALIGNMENT);
+    if (allocation == NULL)
+        return NULL;
+    struct bzd_core *core = (void *)(allocation + (0 - (uintptr_t)allocation) % ALIGNMENT);
+    core->allocation = allocation;
+    return core;
+}
+
 /** Opens with the options as they were given. */
 static blitzdb_status open_given(const char *path, const blitzdb_options *given, blitzdb **db_out) {
     blitzdb_options options;
@@ -348,8 +360,7 @@ static blitzdb_status open_given(const char *path, const blitzdb_options *given,
     if (bzd_env_complete(options.env, &env) != BLITZDB_OK)
         return bzd_error_set(options.error, BLITZDB_INVALID, 0,
                              "option env has a struct_size this library does not know");
-    struct bzd_core *core = bzd_alloc_zeroed(&env, sizeof *core + sizeof *core->handle_room *
-                                                                      BZD_DURABILITIES * options.keyspaces);
+    struct bzd_core *core = allocate_core(&env, options.keyspaces);
     if (core == NULL)
         return bzd_error_set(options.error, BLITZDB_NO_MEMORY, 0, "allocating the handle");
     core->env = env;
@@ -359,7 +370,7 @@ static blitzdb_status open_given(const char *path, const blitzdb_options *given,
         status = open_core(core, path, &options);
     if (status != BLITZDB_OK) {
         bzd_thread_end_deinit(&core->owner);
-        bzd_free(&env, core);
+        bzd_free(&env, core->allocation);
         return bzd_error_set(options.error, status, 0, "opening %s: %s", path != NULL ? path : "in memory",
                              blitzdb_status_text(status));
     }
@@ -425,7 +436,7 @@ blitzdb_status blitzdb_close(blitzdb *db) {
     bzd_mutex_deinit(&core->reclaim.mutex);
     bzd_orders_deinit(&core->orders);
     bzd_fast_paths_destroy(&env, core->fast_paths);
-    bzd_free(&env, core);
+    bzd_free(&env, core->allocation);
     bzd_cancel_restore(cancel);
     return status;
 }

@@ -14,7 +14,7 @@ void bzd_consensus_log_lead(struct bzd_log *log) {
 }
 
 void bzd_consensus_log_step_down(struct bzd_log *log) {
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
     log->status = BLITZDB_LOG_FAILED;
     log->written = INT64_MAX;
     log->position = (log->position + BZD_LOG_POSITION_MAX + 1) & INT64_MAX;
@@ -23,19 +23,19 @@ void bzd_consensus_log_step_down(struct bzd_log *log) {
     log->collecting_records = 0;
     log->is_fresh = true;
     log->format = 1;
-    bzd_condition_signal_all(&log->changed);
-    bzd_mutex_release(&log->mutex);
+    bzd_log_signal(log);
+    bzd_log_unlock(log);
 }
 
 void bzd_consensus_log_move(struct bzd_log *log, uint64_t position) {
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
     bzd_mutex_acquire(&log->commit_mutex);
     log->taken = position;
     atomic_store_explicit(&log->position, (log->position & ~BZD_LOG_POSITION_MAX) | position,
                           memory_order_release);
     atomic_store_explicit(&log->durable, position, memory_order_release);
     bzd_mutex_release(&log->commit_mutex);
-    bzd_mutex_release(&log->mutex);
+    bzd_log_unlock(log);
 }
 
 static void exchange(struct bzd_buffer *one, struct bzd_buffer *other) {
@@ -66,10 +66,10 @@ static blitzdb_status cut(struct bzd_log *log, struct bzd_buffer *into) {
 }
 
 blitzdb_status bzd_consensus_log_refresh(struct bzd_log *log) {
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
     blitzdb_status status = cut(log, &log->group);
     log->is_fresh |= status == BLITZDB_OK;
-    bzd_mutex_release(&log->mutex);
+    bzd_log_unlock(log);
     return status;
 }
 
@@ -90,7 +90,7 @@ static void make_header(const struct bzd_log *log, struct bzd_proposal *proposal
 
 /** Acquires the log's mutex. Returns false instead of waiting for the append of a large record. */
 static bool acquire_briefly(struct bzd_log *log) {
-    while (!bzd_mutex_try_acquire(&log->mutex)) {
+    while (!bzd_spin_mutex_try_acquire(&log->mutex)) {
         if (log->large_record_at == log->position)
             return false;
         bzd_thread_yield();
@@ -110,7 +110,7 @@ blitzdb_status bzd_consensus_log_take(struct bzd_log *log, struct bzd_proposal *
     if (proposal->wal_group.size > 0)
         log->taken = proposal->end = bzd_log_position(log) - log->collecting.size;
     bzd_mutex_release(&log->commit_mutex);
-    bzd_mutex_release(&log->mutex);
+    bzd_log_unlock(log);
     if (proposal->wal_group.size > 0)
         make_header(log, proposal);
     return status;
@@ -143,9 +143,9 @@ blitzdb_status bzd_consensus_log_commit(struct bzd_log *log, uint64_t position) 
     bzd_mutex_release(&log->commit_mutex);
     /* A waiter counts itself before it reads `durable`, so it sees the new value or is signaled. */
     if (advances && log->commit_waiters > 0) {
-        bzd_mutex_acquire(&log->mutex);
-        bzd_condition_signal_all(&log->changed);
-        bzd_mutex_release(&log->mutex);
+        bzd_log_lock(log);
+        bzd_log_signal(log);
+        bzd_log_unlock(log);
     }
     return is_taken ? BLITZDB_OK : BLITZDB_INVALID;
 }
@@ -154,14 +154,14 @@ blitzdb_status bzd_consensus_log_await(struct bzd_log *log, uint64_t position) {
     bool is_committed = false;
     int cancel = bzd_cancel_disable();
     log->commit_waiters++;
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
     while ((log->position ^ position) <= BZD_LOG_POSITION_MAX) {
         is_committed = log->durable >= (position & BZD_LOG_POSITION_MAX);
         if (is_committed || log->status != BLITZDB_OK)
             break;
-        bzd_condition_wait(&log->changed, &log->mutex);
+        bzd_log_wait(log, 0);
     }
-    bzd_mutex_release(&log->mutex);
+    bzd_log_unlock(log);
     log->commit_waiters--;
     bzd_cancel_restore(cancel);
     return is_committed ? BLITZDB_OK : BLITZDB_LOG_FAILED;

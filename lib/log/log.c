@@ -41,14 +41,11 @@ blitzdb_status bzd_log_init(struct bzd_log *log, const struct bzd_wal_writer *wr
     atomic_init(&log->written, writer->position);
     atomic_init(&log->durable, writer->durable);
     atomic_init(&log->last_sync_ns, log->env->monotonic_ns(log->env->user));
-    blitzdb_status status = bzd_mutex_init(&log->mutex);
-    if (status != BLITZDB_OK)
-        return status;
-    status = bzd_mutex_init(&log->commit_mutex);
+    blitzdb_status status = bzd_mutex_init(&log->commit_mutex);
     if (status == BLITZDB_OK && (status = bzd_condition_init(&log->changed)) != BLITZDB_OK)
         bzd_mutex_deinit(&log->commit_mutex);
-    if (status != BLITZDB_OK)
-        bzd_mutex_deinit(&log->mutex);
+    if (status == BLITZDB_OK)
+        bzd_spin_mutex_init(&log->mutex);
     return status;
 }
 
@@ -59,7 +56,32 @@ void bzd_log_deinit(struct bzd_log *log) {
     bzd_buffer_deinit(&log->group);
     bzd_condition_deinit(&log->changed);
     bzd_mutex_deinit(&log->commit_mutex);
-    bzd_mutex_deinit(&log->mutex);
+    bzd_spin_mutex_deinit(&log->mutex);
+}
+
+__attribute__((noinline)) void bzd_log_lock(struct bzd_log *log) {
+    bzd_spin_mutex_acquire(&log->mutex);
+}
+
+__attribute__((noinline)) void bzd_log_unlock(struct bzd_log *log) {
+    bzd_spin_mutex_release(&log->mutex);
+}
+
+__attribute__((noinline)) void bzd_log_wait(struct bzd_log *log, uint64_t timeout_ns) {
+    bzd_mutex_acquire(&log->commit_mutex); /* No signal can come between the unlocking and the wait. */
+    bzd_log_unlock(log);
+    if (timeout_ns == 0)
+        bzd_condition_wait(&log->changed, &log->commit_mutex);
+    else
+        bzd_condition_wait_ns(&log->changed, &log->commit_mutex, timeout_ns);
+    bzd_mutex_release(&log->commit_mutex);
+    bzd_log_lock(log);
+}
+
+__attribute__((noinline)) void bzd_log_signal(struct bzd_log *log) {
+    bzd_mutex_acquire(&log->commit_mutex);
+    bzd_mutex_release(&log->commit_mutex);
+    bzd_condition_signal_all(&log->changed);
 }
 
 /* ---- Appending ---- */
@@ -75,18 +97,18 @@ static blitzdb_status make_room(struct bzd_log *log, size_t size) {
 }
 
 blitzdb_status bzd_log_promise(struct bzd_log *log, size_t size) {
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
     blitzdb_status status = make_room(log, BZD_WAL_GROUP_HEADER_SIZE + size);
     if (status == BLITZDB_OK)
         log->promised += size;
-    bzd_mutex_release(&log->mutex);
+    bzd_log_unlock(log);
     return status;
 }
 
 void bzd_log_withdraw(struct bzd_log *log, size_t promised) {
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
     log->promised -= promised;
-    bzd_mutex_release(&log->mutex);
+    bzd_log_unlock(log);
 }
 
 blitzdb_status bzd_log_append_begin(struct bzd_log *log, size_t size, uint8_t **to_out) {
@@ -107,27 +129,27 @@ static uint8_t *open_wal_group(struct bzd_log *log, size_t size) {
 }
 
 blitzdb_status bzd_log_append_promised(struct bzd_log *log, size_t promised, size_t size, uint8_t **to_out) {
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
     log->promised -= promised;
     size_t header = log->collecting.size == 0 ? BZD_WAL_GROUP_HEADER_SIZE : 0;
     blitzdb_status status = size > BZD_LOG_RECORD_MAX ? BLITZDB_TOO_LARGE : make_room(log, header + size);
     if (status == BLITZDB_OK)
         *to_out = open_wal_group(log, size);
     else
-        bzd_mutex_release(&log->mutex);
+        bzd_log_unlock(log);
     return status;
 }
 
 uint8_t *bzd_log_append_anyway(struct bzd_log *log, size_t promised) {
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
     log->promised -= promised;
     return open_wal_group(log, promised);
 }
 
 uint64_t bzd_log_group_start(struct bzd_log *log) {
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
     uint64_t start = load(&log->position) - log->collecting.size;
-    bzd_mutex_release(&log->mutex);
+    bzd_log_unlock(log);
     return start;
 }
 
@@ -179,16 +201,16 @@ static blitzdb_status write_group(struct bzd_log *log, blitzdb_error *error) {
         return BLITZDB_OK;
     log->rotating = bzd_wal_writer_will_sync(&log->writer, log->group.size);
     while (log->rotating && log->syncing)
-        bzd_condition_wait(&log->changed, &log->mutex);
+        bzd_log_wait(log, 0);
     if (log->rotating && status_of(log) == BLITZDB_LOG_FAILED) { /* by that sync: it must not be repeated */
         log->rotating = false;
         return BLITZDB_LOG_FAILED;
     }
-    bzd_mutex_release(&log->mutex);
+    bzd_log_unlock(log);
     blitzdb_status status = write_or_free_space(log, error);
     if (status == BLITZDB_OK)
         bzd_buffer_clear(&log->group, log->keep_max);
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
     log->rotating = false;
     log->kept_bytes = kept_capacity(log, &log->collecting) + kept_capacity(log, &log->group);
     note_result(log, status);
@@ -210,7 +232,7 @@ static blitzdb_status write_collected(struct bzd_log *log, blitzdb_error *error)
         status = write_group(log, error);
     }
     log->writing = false;
-    bzd_condition_signal_all(&log->changed);
+    bzd_log_signal(log);
     return status;
 }
 
@@ -227,15 +249,15 @@ blitzdb_status bzd_log_write_out(struct bzd_log *log, uint64_t position) {
     blitzdb_status status = BLITZDB_OK;
     blitzdb_error error = {0};
     int cancel = bzd_cancel_disable();
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
     while (status == BLITZDB_OK && load(&log->written) < position)
         if (status_of(log) == BLITZDB_LOG_FAILED)
             status = BLITZDB_LOG_FAILED;
         else if (log->writing)
-            bzd_condition_wait(&log->changed, &log->mutex);
+            bzd_log_wait(log, 0);
         else
             status = write_collected(log, &error);
-    bzd_mutex_release(&log->mutex);
+    bzd_log_unlock(log);
     report(log, &error);
     bzd_cancel_restore(cancel);
     return status;
@@ -246,27 +268,27 @@ blitzdb_status bzd_log_write_out(struct bzd_log *log, uint64_t position) {
 /** Syncs what is written. Mutex held as above; leader only. */
 static blitzdb_status sync_written(struct bzd_log *log, blitzdb_error *error) {
     while (log->rotating)
-        bzd_condition_wait(&log->changed, &log->mutex);
+        bzd_log_wait(log, 0);
     if (status_of(log) == BLITZDB_LOG_FAILED) /* beginning a segment syncs: it must not be repeated */
         return BLITZDB_LOG_FAILED;
     log->syncing = true;
-    bzd_mutex_release(&log->mutex);
+    bzd_log_unlock(log);
     blitzdb_status status = bzd_wal_writer_sync(&log->writer, error);
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
     log->syncing = false;
     note_result(log, status == BLITZDB_OK ? status_of(log) : status); /* a write may have failed beside it */
     atomic_fetch_add_explicit(&log->syncs, 1, memory_order_relaxed);
     atomic_store_explicit(&log->last_sync_ns, log->env->monotonic_ns(log->env->user), memory_order_relaxed);
-    bzd_condition_signal_all(&log->changed);
+    bzd_log_signal(log);
     return status;
 }
 
 /** Gives those a chance to append again whom the last round has served. Mutex held as above. */
 static void gather(struct bzd_log *log) {
     for (unsigned i = 0; i < GATHER_YIELDS && log->waiting + 1 < log->served; i++) {
-        bzd_mutex_release(&log->mutex);
+        bzd_log_unlock(log);
         bzd_thread_yield();
-        bzd_mutex_acquire(&log->mutex);
+        bzd_log_lock(log);
     }
 }
 
@@ -318,11 +340,11 @@ static void end_round(struct bzd_log *log, blitzdb_status status) {
     log->served = 1;
     struct bzd_log_waiter *served = take_served(log, status != BLITZDB_OK);
     struct bzd_log_waiter *leader = take_leader(log);
-    bzd_condition_signal_all(&log->changed);
-    bzd_mutex_release(&log->mutex);
+    bzd_log_signal(log);
+    bzd_log_unlock(log);
     wake(leader);
     wake(served);
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
 }
 
 /** Leads a round. Mutex held as above; no round has a leader. The status names the cause. */
@@ -330,7 +352,7 @@ static blitzdb_status lead(struct bzd_log *log, blitzdb_error *error) {
     log->committing = true;
     gather(log);
     while (log->writing)
-        bzd_condition_wait(&log->changed, &log->mutex);
+        bzd_log_wait(log, 0);
     blitzdb_status status = status_of(log) == BLITZDB_LOG_FAILED ? BLITZDB_LOG_FAILED : BLITZDB_OK;
     if (status == BLITZDB_OK)
         status = write_collected(log, error);
@@ -350,17 +372,17 @@ static bool follow(struct bzd_log *log, uint64_t position) {
     bzd_wakeup_init(&waiter.woken);
     log->waiters = &waiter;
     log->waiting++;
-    bzd_mutex_release(&log->mutex);
+    bzd_log_unlock(log);
     bzd_wakeup_wait(&waiter.woken);
     bzd_wakeup_deinit(&waiter.woken);
     bool served = atomic_load_explicit(&log->durable, memory_order_acquire) >= position;
     if (served && !waiter.leads)
         return true;
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
     if (!served)
         return false;
     struct bzd_log_waiter *leader = log->committing ? NULL : take_leader(log);
-    bzd_mutex_release(&log->mutex);
+    bzd_log_unlock(log);
     wake(leader);
     return true;
 }
@@ -372,14 +394,14 @@ blitzdb_status bzd_log_sync(struct bzd_log *log, uint64_t position) {
     blitzdb_error error = {0};
     bool served = false;
     int cancel = bzd_cancel_disable();
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
     while (status == BLITZDB_OK && !served && load(&log->durable) < position)
         if (log->committing)
             served = follow(log, position);
         else
             status = lead(log, &error); /* of a failed log, too: it wakes all who wait for a round */
     if (!served)
-        bzd_mutex_release(&log->mutex);
+        bzd_log_unlock(log);
     report(log, &error);
     bzd_cancel_restore(cancel);
     return status;
@@ -392,6 +414,11 @@ blitzdb_status bzd_log_admit(struct bzd_log *log) {
         return BLITZDB_OK;
     if (status_of(log) == BLITZDB_LOG_FAILED)
         return BLITZDB_LOG_FAILED;
+    bzd_log_lock(log);
+    log->is_full = bzd_log_waiting_bytes(log, load(&log->position)) > (int64_t)log->buffer_limit;
+    bzd_log_unlock(log);
+    if (bzd_log_is_ready(log))
+        return BLITZDB_OK;
     return bzd_log_write_out(log, atomic_load_explicit(&log->position, memory_order_acquire));
 }
 
@@ -400,10 +427,10 @@ void bzd_log_relieve(struct bzd_log *log) {
         return;
     blitzdb_error error = {0};
     int cancel = bzd_cancel_disable();
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
     if (!log->writing && status_of(log) == BLITZDB_OK)
         (void)write_collected(log, &error); /* a failure is noted in the status and met by the next writer */
-    bzd_mutex_release(&log->mutex);
+    bzd_log_unlock(log);
     report(log, &error);
     bzd_cancel_restore(cancel);
 }
@@ -412,7 +439,7 @@ struct bzd_log_mark bzd_log_await(struct bzd_log *log, uint64_t position, uint32
     const blitzdb_env *env = log->env;
     int64_t now_ms = env->now_ms(env->user);
     uint64_t now_ns = env->monotonic_ns(env->user), end_ns = now_ns + wait_ms * UINT64_C(1000000);
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
     /*
      * A wait is repeated only if the log was written meanwhile. The deadline alone might never end the loop,
      * because the environment's clock is not guaranteed to advance.
@@ -420,7 +447,7 @@ struct bzd_log_mark bzd_log_await(struct bzd_log *log, uint64_t position, uint32
     for (uint64_t seen = UINT64_MAX;
          load(&log->durable) == position && load(&log->written) != seen && now_ns < end_ns;) {
         seen = load(&log->written);
-        bzd_condition_wait_ns(&log->changed, &log->mutex, end_ns - now_ns);
+        bzd_log_wait(log, end_ns - now_ns);
         now_ns = env->monotonic_ns(env->user);
     }
     if (log->mark.position <= load(&log->durable)) {
@@ -428,7 +455,7 @@ struct bzd_log_mark bzd_log_await(struct bzd_log *log, uint64_t position, uint32
         log->mark = (struct bzd_log_mark){load(&log->position), now_ms};
     }
     struct bzd_log_mark durable = {load(&log->durable), log->durable_ms};
-    bzd_mutex_release(&log->mutex);
+    bzd_log_unlock(log);
     return durable;
 }
 
@@ -468,7 +495,7 @@ blitzdb_status bzd_log_seal(struct bzd_log *log, bool *is_sealed_out) {
 /** Waits for those who write or sync for others, and drops what was not written. Mutex held. */
 static void halt(struct bzd_log *log) {
     while (log->writing || log->committing)
-        bzd_condition_wait(&log->changed, &log->mutex);
+        bzd_log_wait(log, 0);
     bzd_buffer_clear(&log->collecting, 0);
     bzd_buffer_clear(&log->group, 0);
     log->collecting_records = 0;
@@ -484,7 +511,7 @@ static void settle_at(struct bzd_log *log, uint64_t position) {
 
 blitzdb_status bzd_log_restart(struct bzd_log *log, const char *dir, const uint8_t *database_id,
                                blitzdb_error *error) {
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
     halt(log);
     log->writer.dir = dir;
     memcpy(log->writer.database_id, database_id, BZD_DATABASE_ID_SIZE);
@@ -493,22 +520,22 @@ blitzdb_status bzd_log_restart(struct bzd_log *log, const char *dir, const uint8
         atomic_store(&log->writer.sync_failed, false);
         settle_at(log, log->taken);
     }
-    bzd_mutex_release(&log->mutex);
+    bzd_log_unlock(log);
     return status;
 }
 
 void bzd_log_clear(struct bzd_log *log) {
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
     atomic_store_explicit(&log->status, BLITZDB_OK, memory_order_relaxed);
     atomic_store_explicit(&log->told, BLITZDB_OK, memory_order_relaxed);
-    bzd_mutex_release(&log->mutex);
+    bzd_log_unlock(log);
 }
 
 void bzd_log_stop(struct bzd_log *log) {
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
     halt(log);
     settle_at(log, log->taken);
-    bzd_mutex_release(&log->mutex);
+    bzd_log_unlock(log);
 }
 
 void bzd_log_follow_memory_limit(struct bzd_log *log, uint64_t limit_bytes) {
@@ -522,10 +549,10 @@ void bzd_log_follow_memory_limit(struct bzd_log *log, uint64_t limit_bytes) {
 }
 
 uint64_t bzd_log_buffer_bytes(struct bzd_log *log) {
-    bzd_mutex_acquire(&log->mutex);
+    bzd_log_lock(log);
     uint64_t bytes = log->collecting.capacity + (log->writing ? 0 : log->group.capacity);
     if (log->writing && bytes < log->kept_bytes)
         bytes = log->kept_bytes;
-    bzd_mutex_release(&log->mutex);
+    bzd_log_unlock(log);
     return bytes;
 }

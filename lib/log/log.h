@@ -29,7 +29,7 @@
 #include "base/logger.h"
 #include "log/key_positions.h"
 #include "log/wal_writer.h"
-#include "os/lock.h"
+#include "os/spin_mutex.h"
 
 struct bzd_log_waiter;
 
@@ -41,20 +41,19 @@ struct bzd_log_mark {
 
 struct bzd_log {
     /* constant after init */
-    const blitzdb_env *env;
+    _Alignas(64) const blitzdb_env *env;
     const struct bzd_logger *logger;
     uint64_t buffer_limit;                   /**< unwritten bytes at which writers wait at the door */
     struct bzd_key_positions *key_positions; /**< owned; NULL except in consensus mode */
-    /** Frees disk space for a WAL group, or returns false. It may be NULL. */
-    bool (*make_room)(void *user);
-    void *make_room_user;
+    /* One cache line holds all that an append writes, from the state of `mutex` to `collecting_records`. */
+    struct bzd_spin_mutex mutex;
+    _Atomic uint64_t position; /**< end of the newest record; changed under `mutex`, read without */
     /* guarded by `mutex` */
-    struct bzd_mutex mutex;
     struct bzd_buffer collecting;
-    uint32_t collecting_records;
     size_t promised; /**< room in `collecting` that bzd_log_promise() keeps free */
-    uint64_t taken;  /**< end of the newest record that is not in `collecting` any more */
-    bool writing;    /**< somebody writes; it alone uses the three fields below */
+    uint32_t collecting_records;
+    uint64_t taken; /**< end of the newest record that is not in `collecting` any more */
+    bool writing;   /**< somebody writes; it alone uses the three fields below */
     struct bzd_buffer group;
     uint32_t group_records;
     struct bzd_wal_writer writer;   /**< the leader of a round may sync beside one who writes */
@@ -66,14 +65,16 @@ struct bzd_log {
     unsigned waiting;               /**< their number */
     unsigned served;                /**< threads that the last round has served, its leader included */
     /* changed under `mutex`, read without */
-    _Atomic uint64_t position; /**< end of the newest record */
+    /** Set when more than `buffer_limit` bytes wait, so that admission need not read the line of `position`.
+     */
+    _Atomic bool is_full;
     _Atomic uint64_t written;
     _Atomic uint64_t durable;
     /** Equals `position` while a thread holds `mutex` to append a large record. */
     _Atomic uint64_t large_record_at;
     /**
      * In consensus mode, `taken` and `durable` change only under this mutex, so that a commit need not wait
-     * for an append. It may be taken under `mutex`.
+     * for an append. It may be taken under `mutex`. It is also the mutex of `changed`.
      */
     struct bzd_mutex commit_mutex;
     _Atomic uint32_t commit_waiters; /**< the threads in bzd_consensus_log_await() */
@@ -84,6 +85,9 @@ struct bzd_log {
     _Atomic size_t keep_max;     /**< A buffer with a larger capacity is freed when it is emptied. */
     _Atomic uint64_t syncs;
     _Atomic uint64_t last_sync_ns; /**< monotonic time of the last sync */
+    /** Frees disk space for a WAL group, or returns false. It may be NULL, and is constant after open. */
+    bool (*make_room)(void *user);
+    void *make_room_user;
     /* These fields are guarded by `mutex`, and serve replication. */
     struct bzd_log_mark mark; /**< the mark that waits to become durable */
     int64_t durable_ms;       /**< the time of the last mark that became durable */
@@ -102,6 +106,14 @@ enum { BZD_LOG_KEPT_BYTES = 1024 * 1024 };
 static inline uint64_t bzd_log_position(const struct bzd_log *log) {
     return atomic_load_explicit(&log->position, memory_order_acquire) & BZD_LOG_POSITION_MAX;
 }
+
+/* These functions take and release `mutex`. Only the fast path of an append does that inline. */
+void bzd_log_lock(struct bzd_log *log);
+void bzd_log_unlock(struct bzd_log *log);
+/** Releases `mutex` until `changed` is signaled, for at most `timeout_ns` unless that is 0. */
+void bzd_log_wait(struct bzd_log *log, uint64_t timeout_ns);
+/** Signals `changed`. The caller holds `mutex`. */
+void bzd_log_signal(struct bzd_log *log);
 
 /** Takes over an open or a fresh writer at its position. */
 blitzdb_status bzd_log_init(struct bzd_log *log, const struct bzd_wal_writer *writer, uint64_t buffer_limit,
@@ -125,9 +137,8 @@ static inline int64_t bzd_log_waiting_bytes(const struct bzd_log *log, uint64_t 
 
 /** Returns true if bzd_log_admit() has nothing to wait for. */
 static inline bool bzd_log_is_ready(const struct bzd_log *log) {
-    int64_t waiting = bzd_log_waiting_bytes(log, atomic_load_explicit(&log->position, memory_order_relaxed));
     return atomic_load_explicit(&log->status, memory_order_relaxed) == BLITZDB_OK &&
-           ((uint64_t)waiting <= log->buffer_limit || waiting < 0);
+           !atomic_load_explicit(&log->is_full, memory_order_relaxed);
 }
 
 /**
@@ -149,13 +160,13 @@ blitzdb_status bzd_log_append_begin(struct bzd_log *log, size_t size, uint8_t **
  */
 static inline uint8_t *bzd_log_append_try(struct bzd_log *log, size_t size) {
     const struct bzd_buffer *buffer = &log->collecting;
-    bzd_mutex_acquire(&log->mutex);
+    bzd_spin_mutex_acquire(&log->mutex);
     size_t end = buffer->size + log->promised + size;
     if (__builtin_expect(buffer->size > 0 && end <= buffer->capacity && end <= BZD_WAL_PAYLOAD_MAX &&
                              atomic_load_explicit(&log->status, memory_order_relaxed) == BLITZDB_OK,
                          1))
         return buffer->data + buffer->size;
-    bzd_mutex_release(&log->mutex);
+    bzd_spin_mutex_release(&log->mutex);
     return NULL;
 }
 
@@ -168,11 +179,13 @@ static inline uint64_t bzd_log_append_end(struct bzd_log *log, size_t size, uint
     log->collecting.size += size;
     log->collecting_records += records;
     atomic_store_explicit(&log->position, position, memory_order_release);
+    if (__builtin_expect(bzd_log_waiting_bytes(log, position) > (int64_t)log->buffer_limit, 0))
+        atomic_store_explicit(&log->is_full, true, memory_order_relaxed);
     if (__builtin_expect(log->key_positions != NULL, 0))
         bzd_key_positions_note(log->key_positions,
                                bzd_slice_of(log->collecting.data + log->collecting.size - size, size),
                                records, position & BZD_LOG_POSITION_MAX);
-    bzd_mutex_release(&log->mutex);
+    bzd_spin_mutex_release(&log->mutex);
     return position;
 }
 

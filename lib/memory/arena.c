@@ -171,7 +171,7 @@ static void release_spare_run(struct bzd_arena *arena, unsigned class_index) {
 
 bool bzd_arena_release_spare_runs(struct bzd_arena *arena) {
     unsigned class_index = 0;
-    bzd_mutex_acquire(&arena->mutex);
+    bzd_spin_mutex_acquire(&arena->mutex);
     uint64_t mappings = bzd_arena_mappings(arena);
     while (class_index < BZD_ARENA_CLASSES && bzd_arena_mappings(arena) == mappings)
         release_spare_run(arena, class_index++);
@@ -230,13 +230,14 @@ blitzdb_status bzd_arena_init(struct bzd_arena *arena, const blitzdb_env *env) {
     arena->env = env;
     arena->lender = arena;
     arena->page_parts = (uint32_t)(bzd_page_size() / BZD_PAGE_SIZE);
-    return bzd_mutex_init(&arena->mutex);
+    bzd_spin_mutex_init(&arena->mutex);
+    return BLITZDB_OK;
 }
 
 void bzd_arena_deinit(struct bzd_arena *arena) {
     BZD_INVARIANT(bzd_arena_is_valid(arena));
     bzd_region_destroy_all(arena);
-    bzd_mutex_deinit(&arena->mutex);
+    bzd_spin_mutex_deinit(&arena->mutex);
 }
 
 static blitzdb_status alloc_any(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
@@ -249,7 +250,7 @@ static blitzdb_status alloc_any(struct bzd_arena *arena, size_t size, bzd_ref *r
 
 blitzdb_status bzd_arena_alloc(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
     BZD_ASSERT(size > 0 && size <= (size_t)1 << 31);
-    bzd_mutex_acquire(&arena->mutex);
+    bzd_spin_mutex_acquire(&arena->mutex);
     blitzdb_status status = alloc_any(arena, size, ref_out);
     if (status != BLITZDB_OK && (arena->drained_regions != 0 || arena->is_evacuating)) {
         bzd_drain_end(arena); /* the room in the regions that were to leave is needed after all */
@@ -263,23 +264,23 @@ blitzdb_status bzd_arena_alloc(struct bzd_arena *arena, size_t size, bzd_ref *re
 bool bzd_arena_alloc_in_run(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
     if (size > SMALL_MAX || atomic_load_explicit(&arena->used_bytes, memory_order_relaxed) == 0)
         return false;
-    bzd_mutex_acquire(&arena->mutex);
+    bzd_spin_mutex_acquire(&arena->mutex);
     bool is_allocated =
         arena->partial_runs[bzd_class_of(size)] != 0 && alloc_small(arena, size, ref_out) == BLITZDB_OK;
-    bzd_mutex_release(&arena->mutex);
+    bzd_spin_mutex_release(&arena->mutex);
     return is_allocated;
 }
 
 blitzdb_status bzd_arena_lend(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
     BZD_ASSERT(size >= BZD_LEND_MIN && size <= BZD_LEND_MAX && (size & (size - 1)) == 0);
     unsigned span;
-    bzd_mutex_acquire(&arena->mutex);
+    bzd_spin_mutex_acquire(&arena->mutex);
     struct bzd_region *region = bzd_region_take(arena, BZD_REGION_LENT, spans_for(size), 0, &span);
     if (region != NULL) {
         region->spans[span].class_index = BZD_CLASS_LENT;
         *ref_out = make_ref(region, bzd_span_unit(span));
     }
-    bzd_mutex_release(&arena->mutex);
+    bzd_spin_mutex_release(&arena->mutex);
     return region != NULL ? BLITZDB_OK : BLITZDB_NO_MEMORY;
 }
 
@@ -292,7 +293,7 @@ void bzd_arena_take_back(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     const bool has_own_pages = arena->page_parts <= BZD_SPAN_PAGES;
     if (has_own_pages)
         arena->env->discard(arena->env->user, bzd_arena_at(arena, ref), size);
-    bzd_mutex_acquire(&arena->mutex);
+    bzd_spin_mutex_acquire(&arena->mutex);
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
     struct bzd_run *run = run_of(region, ref);
     BZD_ASSERT(run->class_index == BZD_CLASS_LENT && run->span_count == spans_for(size));
@@ -344,10 +345,10 @@ bzd_ref bzd_arena_next_evacuated(struct bzd_arena *arena, bzd_ref ref) {
     bzd_ref found = 0;
     bool has_region = true;
     for (uint32_t index = ref != 0 ? ref_region(ref) : 1; has_region && found == 0; index++) {
-        bzd_mutex_acquire(&arena->mutex);
+        bzd_spin_mutex_acquire(&arena->mutex);
         has_region = arena->is_evacuating && index < arena->index_end;
         found = has_region ? find_evacuated(bzd_region_find(arena, index), ref) : 0;
-        bzd_mutex_release(&arena->mutex);
+        bzd_spin_mutex_release(&arena->mutex);
     }
     return found;
 }
@@ -371,12 +372,12 @@ static bool visit_part(const struct bzd_region *region, const struct bzd_run *ru
 
 bool bzd_arena_visit_run(struct bzd_arena *arena, bzd_ref ref, unsigned part,
                          void (*visit)(void *user, bzd_ref ref), void *user) {
-    bzd_mutex_acquire(&arena->mutex);
+    bzd_spin_mutex_acquire(&arena->mutex);
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
     const struct bzd_run *run = region != NULL && !region->is_large ? run_of(region, ref) : NULL;
     const bool has_more = run != NULL && run->span_count > 0 && run->class_index < BZD_ARENA_CLASSES &&
                           visit_part(region, run, part, visit, user);
-    bzd_mutex_release(&arena->mutex);
+    bzd_spin_mutex_release(&arena->mutex);
     return has_more;
 }
 
@@ -386,15 +387,15 @@ bool bzd_arena_should_move(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     bool is_drained = bzd_arena_drain(arena) != 0;
     if (size > RUN_MAX || (!is_drained && (size > SMALL_MAX || !bzd_arena_wants_tidying(arena))))
         return false;
-    bzd_mutex_acquire(&arena->mutex);
+    bzd_spin_mutex_acquire(&arena->mutex);
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
     bool should_move = is_drained ? region->is_drained : run_is_sparse(arena, region, run_of(region, ref));
-    bzd_mutex_release(&arena->mutex);
+    bzd_spin_mutex_release(&arena->mutex);
     return should_move;
 }
 
 void bzd_arena_free(struct bzd_arena *arena, bzd_ref ref, size_t size) {
-    bzd_mutex_acquire(&arena->mutex);
+    bzd_spin_mutex_acquire(&arena->mutex);
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
     if (region->is_large) {
         BZD_ASSERT(region->size == bzd_region_large_size(size));
@@ -419,15 +420,15 @@ void bzd_arena_free(struct bzd_arena *arena, bzd_ref ref, size_t size) {
 struct bzd_region *bzd_arena_pin(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     if (size <= RUN_MAX)
         return NULL;
-    bzd_mutex_acquire(&arena->mutex);
+    bzd_spin_mutex_acquire(&arena->mutex);
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
     region->pin_count++;
-    bzd_mutex_release(&arena->mutex);
+    bzd_spin_mutex_release(&arena->mutex);
     return region;
 }
 
 void bzd_arena_unpin(struct bzd_arena *arena, struct bzd_region *region) {
-    bzd_mutex_acquire(&arena->mutex);
+    bzd_spin_mutex_acquire(&arena->mutex);
     bzd_region_unpin(arena, region);
     bzd_arena_unlock(arena);
 }
@@ -435,15 +436,15 @@ void bzd_arena_unpin(struct bzd_arena *arena, struct bzd_region *region) {
 bool bzd_arena_is_pinned(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     if (size <= RUN_MAX)
         return false;
-    bzd_mutex_acquire(&arena->mutex);
+    bzd_spin_mutex_acquire(&arena->mutex);
     bool is_pinned = bzd_region_find(arena, ref_region(ref))->pin_count > 0;
-    bzd_mutex_release(&arena->mutex);
+    bzd_spin_mutex_release(&arena->mutex);
     return is_pinned;
 }
 
 bzd_ref bzd_arena_ref_end(struct bzd_arena *arena) {
-    bzd_mutex_acquire(&arena->mutex);
+    bzd_spin_mutex_acquire(&arena->mutex);
     const bzd_ref end = (bzd_ref)arena->index_end << BZD_REF_OFFSET_BITS;
-    bzd_mutex_release(&arena->mutex);
+    bzd_spin_mutex_release(&arena->mutex);
     return end;
 }

@@ -25,7 +25,7 @@
 #include <blitzdb/env.h>
 #include <blitzdb/status.h>
 
-#include "os/lock.h"
+#include "os/spin_mutex.h"
 
 struct bzd_region;
 
@@ -75,7 +75,7 @@ struct bzd_arena {
     /** Keeps the fields that every lookup reads out of cache lines that are often written. */
     uint8_t apart[64];
     /* guarded by `mutex` */
-    struct bzd_mutex mutex;
+    struct bzd_spin_mutex mutex;
     /**
      * Table k describes regions 2^k to 2^(k+1) - 1, and is followed by the addresses of all regions up to
      * there. `bases` points to the addresses in the last table. Earlier tables are kept, because readers may

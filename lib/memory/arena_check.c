@@ -178,8 +178,8 @@ static bool totals_agree(const struct bzd_arena *arena, const struct totals *tot
 
 bool bzd_arena_is_valid(struct bzd_arena *arena) {
     struct totals totals = {0};
-    bzd_mutex_acquire(&arena->mutex);
+    bzd_spin_mutex_acquire(&arena->mutex);
     bool is_valid = arena->destroyed == NULL && check_regions(arena, &totals) && totals_agree(arena, &totals);
-    bzd_mutex_release(&arena->mutex);
+    bzd_spin_mutex_release(&arena->mutex);
     return is_valid;
 }

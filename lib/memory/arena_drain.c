@@ -160,9 +160,9 @@ bool bzd_arena_begin_drain(struct bzd_arena *arena) {
         return true;
     if (!may_be_worth_it(arena) || arena->scarcity == BZD_NEARLY_FULL)
         return false;
-    bzd_mutex_acquire(&arena->mutex);
+    bzd_spin_mutex_acquire(&arena->mutex);
     bool goes_on = bzd_arena_drain(arena) != 0 || (!has_pause(arena) && begin(arena));
-    bzd_mutex_release(&arena->mutex);
+    bzd_spin_mutex_release(&arena->mutex);
     return goes_on;
 }
 
@@ -178,7 +178,7 @@ void bzd_drain_end(struct bzd_arena *arena) {
 }
 
 void bzd_arena_end_drain(struct bzd_arena *arena, uint32_t number) {
-    bzd_mutex_acquire(&arena->mutex);
+    bzd_spin_mutex_acquire(&arena->mutex);
     if (bzd_arena_drain(arena) == number)
         bzd_drain_end(arena);
     bzd_arena_unlock(arena);

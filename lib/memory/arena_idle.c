@@ -86,7 +86,7 @@ void bzd_arena_end_sweep(struct bzd_arena *arena) {
 }
 
 bool bzd_arena_trim(struct bzd_arena *arena) {
-    bzd_mutex_acquire(&arena->mutex);
+    bzd_spin_mutex_acquire(&arena->mutex);
     uint64_t before = arena->idle_bytes;
     for (unsigned i = 0; i < SWEEP_REGIONS && has_too_much_idle(arena, BZD_IDLE_SHIFT); i++) {
         if (before - arena->idle_bytes >= SWEEP_BYTES)
@@ -98,7 +98,7 @@ bool bzd_arena_trim(struct bzd_arena *arena) {
         arena->ready_was_useless = true;
     }
     bool trimmed = arena->idle_bytes < before;
-    bzd_mutex_release(&arena->mutex);
+    bzd_spin_mutex_release(&arena->mutex);
     return trimmed;
 }
 
@@ -115,7 +115,7 @@ static uint64_t discard_from(struct bzd_arena *arena, struct bzd_region *region,
 
 uint64_t bzd_arena_discard_idle(struct bzd_arena *arena, uint64_t wanted) {
     uint64_t bytes = 0;
-    bzd_mutex_acquire(&arena->mutex);
+    bzd_spin_mutex_acquire(&arena->mutex);
     if (!bzd_arena_wants_huge_pages(arena)) {
         bytes = arena->ready_count * bzd_region_ready_size();
         bzd_region_drop_ready(arena);
@@ -127,6 +127,6 @@ uint64_t bzd_arena_discard_idle(struct bzd_arena *arena, uint64_t wanted) {
         if (region != NULL && region->room > 0)
             bytes += discard_from(arena, region, wanted - bytes);
     }
-    bzd_mutex_release(&arena->mutex);
+    bzd_spin_mutex_release(&arena->mutex);
     return bytes;
 }

@@ -214,7 +214,7 @@ static void unmap_later(struct bzd_arena *arena, struct bzd_region *region) {
 void bzd_region_unlock_and_unmap(struct bzd_arena *arena) {
     struct bzd_region *region = arena->destroyed;
     arena->destroyed = NULL;
-    bzd_mutex_release(&arena->mutex);
+    bzd_spin_mutex_release(&arena->mutex);
     for (struct bzd_region *next; region != NULL; region = next) {
         next = region->next_destroyed;
         unmap_region(arena, region);
@@ -309,12 +309,15 @@ unsigned bzd_region_next_stretch(const struct bzd_region *region, unsigned *begi
 }
 
 unsigned bzd_region_longest_stretch(const struct bzd_region *region) {
-    unsigned longest = 0;
-    unsigned end;
-    for (unsigned begin = 0; begin < BZD_REGION_SPANS; begin = end) {
-        end = bzd_region_next_stretch(region, &begin);
-        if (end - begin > longest)
-            longest = end - begin;
+    unsigned longest = 0, unseen = BZD_REGION_SPANS - region->used_spans; /* the free spans from `span` on */
+    for (unsigned span = 0, length = 0; length + unseen > longest && span < BZD_REGION_SPANS;) {
+        if (span + unseen == BZD_REGION_SPANS) /* The rest of the region is free. */
+            return length + unseen;
+        const unsigned used = region->spans[span].span_count;
+        length = used == 0 ? length + 1 : 0;
+        unseen -= used == 0;
+        span += used == 0 ? 1 : used;
+        longest = length > longest ? length : longest;
     }
     return longest;
 }
@@ -322,10 +325,10 @@ unsigned bzd_region_longest_stretch(const struct bzd_region *region) {
 /** The first stretch that is long enough; the caller knows that there is one. */
 static unsigned first_fit(const struct bzd_region *region, unsigned span_count) {
     unsigned begin = 0;
-    unsigned end = bzd_region_next_stretch(region, &begin);
-    while (end - begin < span_count) {
-        begin = end;
-        end = bzd_region_next_stretch(region, &begin);
+    for (unsigned end = 0; end - begin < span_count;) {
+        const unsigned used = region->spans[end].span_count;
+        end += used == 0 ? 1 : used;
+        begin = used == 0 ? begin : end;
     }
     return begin;
 }
@@ -400,9 +403,9 @@ static void look_ahead(struct bzd_arena *arena, enum bzd_region_use use) {
 }
 
 void bzd_arena_set_call(struct bzd_arena *arena, struct bzd_condition *call) {
-    bzd_mutex_acquire(&arena->mutex);
+    bzd_spin_mutex_acquire(&arena->mutex);
     arena->call = call;
-    bzd_mutex_release(&arena->mutex);
+    bzd_spin_mutex_release(&arena->mutex);
 }
 
 bool bzd_arena_prepare(struct bzd_arena *arena) {
@@ -413,7 +416,7 @@ bool bzd_arena_prepare(struct bzd_arena *arena) {
         return false;
     for (size_t page = 0; page < BZD_REGION_SIZE; page += BZD_PAGE_SIZE)
         *(volatile uint8_t *)(region->base + page) = 0;
-    bzd_mutex_acquire(&arena->mutex);
+    bzd_spin_mutex_acquire(&arena->mutex);
     bool is_kept = arena->ready_count < BZD_REGION_USES;
     if (is_kept) {
         arena->ready[arena->ready_count++] = region;
@@ -421,7 +424,7 @@ bool bzd_arena_prepare(struct bzd_arena *arena) {
         bzd_arena_count(&arena->held_bytes, bzd_region_ready_size());
         arena->wants_region = false; /* This region also serves any request that came meanwhile. */
     }
-    bzd_mutex_release(&arena->mutex);
+    bzd_spin_mutex_release(&arena->mutex);
     if (!is_kept)
         unmap_region(arena, region);
     return true;

@@ -107,7 +107,7 @@ void bzd_region_unlock_and_unmap(struct bzd_arena *arena);
  */
 static inline void bzd_arena_unlock(struct bzd_arena *arena) {
     if (arena->destroyed == NULL)
-        bzd_mutex_release(&arena->mutex);
+        bzd_spin_mutex_release(&arena->mutex);
     else
         bzd_region_unlock_and_unmap(arena);
 }

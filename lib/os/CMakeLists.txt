@@ -9,6 +9,7 @@ target_sources(
             lock_posix.c
             mapping_posix.c
             rwlock.c
+            spin_mutex.c
             path.c
             listing.c
             file_reader.c

@@ -110,6 +110,7 @@ struct bzd_large_changes {
 
 struct bzd_core {
     /* constant after open */
+    void *allocation; /**< the block in which the core was aligned to a cache line */
     blitzdb_env env;
     struct bzd_logger logger;
     blitzdb_stem_fn stem; /**< may be NULL */

@@ -388,8 +388,8 @@ static size_t unmaps;
 static size_t locked_calls; /* the discards and unmaps that ran under the arena's mutex */
 
 static void note_lock(void) {
-    if (pthread_mutex_trylock(&arena.mutex.native) == 0)
-        pthread_mutex_unlock(&arena.mutex.native);
+    if (bzd_spin_mutex_try_acquire(&arena.mutex))
+        bzd_spin_mutex_release(&arena.mutex);
     else
         locked_calls++;
 }
