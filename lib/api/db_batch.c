@@ -4,7 +4,7 @@
 #include "collections/request.h"
 #include "write/admit.h"
 #include "write/change.h"
-#include "write/distinct.h"
+#include "write/set_all.h"
 
 enum operation_kind {
     OPERATION_SET,
@@ -105,7 +105,7 @@ size_t blitzdb_batch_count(const blitzdb_batch *batch) {
 }
 
 /** Appends bytes to a buffer that has room for them. */
-static void put(struct bzd_buffer *buffer, const void *data, size_t size) {
+static inline void put(struct bzd_buffer *buffer, const void *data, size_t size) {
     if (size > 0)
         memcpy(buffer->data + buffer->size, data, size);
     buffer->size += size;
@@ -399,6 +399,18 @@ static void name_keys(const blitzdb_batch *batch, struct bzd_distinct *distinct)
     }
 }
 
+/** Returns true if all operations are plain SETs, and then gives each key its last value for set_all.h. */
+static bool has_only_sets(const blitzdb_batch *batch, const struct bzd_distinct *distinct) {
+    for (size_t i = 0, count = blitzdb_batch_count(batch); i < count; i++) {
+        const struct operation *operation = operation_at(batch, i);
+        if (operation->kind != OPERATION_SET || !bzd_set_all_applies(&operation->set))
+            return false;
+        bzd_distinct_txn_key(distinct, i)->now.value =
+            bytes_at(batch, operation->value_at, operation->value_size);
+    }
+    return true;
+}
+
 blitzdb_status blitzdb_batch_commit(blitzdb_batch *batch, unsigned durability, size_t *failed_index_out) {
     if (batch == NULL || durability > BLITZDB_DURABILITY_ALWAYS)
         return BLITZDB_INVALID;
@@ -410,13 +422,15 @@ blitzdb_status blitzdb_batch_commit(blitzdb_batch *batch, unsigned durability, s
         return status;
     struct bzd_distinct distinct;
     status = bzd_distinct_init(&distinct, &core->store, count + batch->source_count);
-    if (status == BLITZDB_OK)
-        name_keys(batch, &distinct);
     struct bzd_txn txn;
-    if (status == BLITZDB_OK)
-        status = bzd_txn_begin(&txn, batch->db, distinct.txn_keys, distinct.txn_key_count,
-                               growth_of(batch, &distinct));
-    if (status == BLITZDB_OK)
+    if (status == BLITZDB_OK) {
+        name_keys(batch, &distinct);
+        const size_t growth = growth_of(batch, &distinct);
+        status = has_only_sets(batch, &distinct)
+                     ? bzd_set_all_begin(&txn, batch->db, &distinct, growth, durability)
+                     : bzd_txn_begin(&txn, batch->db, distinct.txn_keys, distinct.txn_key_count, growth);
+    }
+    if (status == BLITZDB_OK && !txn.published)
         status = run_all(batch, &txn, &distinct, durability, &failed_index);
     if (status == BLITZDB_OK)
         bzd_admit_after_write(

@@ -1,5 +1,7 @@
 /** Deletes several keys in one transaction. */
 #include "collections/call.h"
+#include "write/change.h"
+#include "write/distinct.h"
 
 struct deletion_results {
     uint8_t *deleted; /**< may be NULL */
@@ -31,13 +33,25 @@ static blitzdb_status run(const struct bzd_call *call, blitzdb *inside) {
  */
 static blitzdb_status delete_alone(blitzdb *db, size_t count, const blitzdb_key keys[],
                                    struct deletion_results *results) {
-    blitzdb_txn *txn;
-    blitzdb_status status = blitzdb_txn_begin(db, keys, count, &txn);
+    struct bzd_distinct distinct;
+    struct bzd_txn txn;
+    blitzdb_status status = bzd_enter(db);
     if (status != BLITZDB_OK)
         return status;
-    for (size_t i = 0; i < count; i++)
-        note(results, i, blitzdb_txn_del(txn, i) == BLITZDB_OK);
-    return blitzdb_txn_commit(txn, BLITZDB_DURABILITY_DEFAULT);
+    status = bzd_distinct_init(&distinct, &db->core->store, count);
+    for (size_t i = 0; i < count && status == BLITZDB_OK; i++) {
+        status = bzd_check_key(db->core, &keys[i]);
+        if (status == BLITZDB_OK)
+            bzd_distinct_add(&distinct, keys[i].keyspace, bzd_slice_of(keys[i].data, keys[i].size));
+    }
+    if (status == BLITZDB_OK)
+        status = bzd_txn_begin(&txn, db, distinct.txn_keys, distinct.txn_key_count, 0);
+    for (size_t i = 0; i < count && status == BLITZDB_OK; i++)
+        note(results, i, bzd_change_del(bzd_distinct_txn_key(&distinct, i)) == BLITZDB_OK);
+    if (status == BLITZDB_OK)
+        status = bzd_txn_commit(&txn, BLITZDB_DURABILITY_DEFAULT);
+    bzd_distinct_deinit(&distinct);
+    return status;
 }
 
 blitzdb_status blitzdb_del_many(blitzdb *db, size_t count, const blitzdb_key keys[], uint8_t deleted_out[],

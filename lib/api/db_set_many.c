@@ -4,6 +4,7 @@
 #include "collections/call.h"
 #include "write/admit.h"
 #include "write/change.h"
+#include "write/set_all.h"
 
 /**
  * Returns the transaction key for the call's key number `index`. The first key is the target of the call, and
@@ -45,8 +46,13 @@ static blitzdb_status run(const struct bzd_call *call, blitzdb *inside) {
 static blitzdb_status commit(const struct bzd_call *call, blitzdb *db, const struct bzd_distinct *keys,
                              unsigned durability) {
     struct bzd_txn txn;
-    blitzdb_status status = bzd_txn_begin(&txn, db, keys->txn_keys, keys->txn_key_count, call->growth);
-    if (status != BLITZDB_OK)
+    for (size_t i = 0; i < call->element_count; i++)
+        bzd_distinct_txn_key(keys, i)->now.value =
+            bzd_slice_of(call->elements[i].data, call->elements[i].size);
+    blitzdb_status status = bzd_set_all_applies((const void *)call->arguments.data)
+                                ? bzd_set_all_begin(&txn, db, keys, call->growth, durability)
+                                : bzd_txn_begin(&txn, db, keys->txn_keys, keys->txn_key_count, call->growth);
+    if (status != BLITZDB_OK || txn.published)
         return status;
     blitzdb inside;
     const struct bzd_scope scope = {.txn = &txn, .keys = keys};

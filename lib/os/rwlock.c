@@ -1,11 +1,15 @@
 #include "os/rwlock.h"
 
+#include "os/spin_mutex.h"
+
 /*
  * A lock is usually held for less time than it takes to sleep and be woken, so a thread first spins for a few
  * microseconds. If that is not enough, the holder has probably been descheduled. The waiters must then sleep
  * so that the holder gets a processor; if they only yielded, they would use up their time slices.
+ * A batch holds its locks for longer than a single write, and the limit is chosen to outlast a small batch.
+ * Spinning ends earlier if another thread has already given up and queued.
  */
-enum { TRIES_MAX = 50 };
+enum { TRIES_MAX = 400, QUEUED_TRIES = 8 };
 
 blitzdb_status bzd_rwlock_init(struct bzd_rwlock *lock, struct bzd_rwlock_waiters *waiters) {
     *lock = (struct bzd_rwlock){.waiters = waiters};
@@ -18,21 +22,19 @@ void bzd_rwlock_deinit(struct bzd_rwlock *lock) {
     bzd_wakeup_deinit(&lock->waiters->left);
 }
 
-/** Tells the processor that this thread waits for another one. */
-static inline void relax(void) {
-#if defined(__x86_64__) || defined(__i386__)
-    __builtin_ia32_pause();
-#elif defined(__aarch64__)
-    __asm__ volatile("yield");
-#endif
-}
-
-/** Spins for a while, and returns true if it got the lock. */
-static bool try_again(struct bzd_rwlock *lock, uint32_t free_below, bool (*attempt)(struct bzd_rwlock *)) {
-    for (unsigned tries = 0; tries < TRIES_MAX; tries++) {
-        relax();
-        if (atomic_load_explicit(&lock->state, memory_order_relaxed) < free_below && attempt(lock))
+/**
+ * Spins while one of the `blocking` bits is set, and then adds `wanted` to the state. Returns false if that
+ * takes too long.
+ */
+static bool try_again(struct bzd_rwlock *lock, uint64_t blocking, uint64_t wanted) {
+    for (unsigned tries = 0; tries < TRIES_MAX;) {
+        uint64_t state = atomic_load_explicit(&lock->state, memory_order_relaxed);
+        if ((state & blocking) == 0 &&
+            atomic_compare_exchange_strong_explicit(&lock->state, &state, state + wanted,
+                                                    memory_order_acquire, memory_order_relaxed))
             return true;
+        bzd_spin_pause();
+        tries += (state & BZD_RWLOCK_QUEUE) != 0 ? QUEUED_TRIES : 1;
     }
     return false;
 }
@@ -55,12 +57,13 @@ void bzd_rwlock_wake(struct bzd_rwlock *lock) {
     bzd_wakeup_post(&lock->waiters->left);
 }
 
-/** Takes the lock for reading on behalf of the first waiter. Returns false if a writer holds it. */
+/** Takes the lock for reading on behalf of the first waiter. Returns false if a writer or a stripe is in the
+ * way. */
 static bool enter_reading(struct bzd_rwlock *lock) {
-    uint32_t state = atomic_load_explicit(&lock->state, memory_order_relaxed);
-    while ((state & BZD_RWLOCK_WRITER) == 0)
+    uint64_t state = atomic_load_explicit(&lock->state, memory_order_relaxed);
+    while (state < BZD_RWLOCK_WRITER)
         if (atomic_compare_exchange_weak_explicit(&lock->state, &state,
-                                                  (state + 1) & ~(uint32_t)BZD_RWLOCK_QUEUE,
+                                                  (state + 1) & ~(uint64_t)BZD_RWLOCK_QUEUE,
                                                   memory_order_acquire, memory_order_relaxed))
             return true;
     return false;
@@ -68,22 +71,29 @@ static bool enter_reading(struct bzd_rwlock *lock) {
 
 /** Takes the lock for writing on behalf of the first waiter. Returns false if another thread holds it. */
 static bool enter_writing(struct bzd_rwlock *lock) {
-    uint32_t only_queue = BZD_RWLOCK_QUEUE;
+    uint64_t only_queue = BZD_RWLOCK_QUEUE;
     return atomic_compare_exchange_strong_explicit(&lock->state, &only_queue, BZD_RWLOCK_WRITER,
                                                    memory_order_acquire, memory_order_relaxed);
 }
 
 void bzd_rwlock_read_wait(struct bzd_rwlock *lock) {
-    if (!try_again(lock, BZD_RWLOCK_QUEUE, bzd_rwlock_read_try))
+    if (!try_again(lock, ~(uint64_t)(BZD_RWLOCK_QUEUE - 1), 1))
         wait_in_queue(lock, enter_reading);
 }
 
 void bzd_rwlock_write_wait(struct bzd_rwlock *lock) {
-    if (try_again(lock, 1, bzd_rwlock_write_try))
-        return;
-    wait_in_queue(lock, enter_writing);
+    if (!try_again(lock, UINT64_MAX, BZD_RWLOCK_WRITER))
+        wait_in_queue(lock, enter_writing);
 #ifndef NDEBUG
     lock->writer = bzd_thread_id();
     lock->write_held = true;
 #endif
+}
+
+void bzd_rwlock_stripes_wait(struct bzd_rwlock *lock, uint64_t stripes) {
+    if (try_again(lock, stripes | UINT32_MAX, stripes))
+        return;
+    wait_in_queue(lock, enter_writing);
+    /* Nobody is woken, because the stripes still keep every queued thread out. */
+    (void)atomic_fetch_add_explicit(&lock->state, stripes - BZD_RWLOCK_WRITER, memory_order_acq_rel);
 }

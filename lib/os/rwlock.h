@@ -3,12 +3,15 @@
  * @brief The reader-writer lock of a shard: its state is one word, so that it shares a cache line with the
  * fields that a lookup needs.
  *
- *     state: | writer | queue | count of readers that hold the lock or try to |
+ *     state: | 32 stripes | writer | queue | count of readers that hold the lock or try to |
  *
  * Acquiring and releasing are one atomic operation each. A thread that cannot get the lock spins for some
  * microseconds, and then queues on the mutex of the lock's waiters. The thread that holds this mutex is first
  * in the queue. It sets the queue bit, which stops all readers and writers from overtaking it, and sleeps
  * until the lock is released. So readers cannot starve a writer, and writers cannot starve a reader.
+ *
+ * A thread may also hold some *stripes* of the lock. That excludes readers and writers, and the threads that
+ * want one of the same stripes. A thread that has to queue for stripes does so as a writer.
  *
  * Builds with assertions remember which thread holds the lock for writing. Waiting cannot fail.
  */
@@ -31,7 +34,7 @@ struct bzd_rwlock_waiters {
 };
 
 struct bzd_rwlock {
-    _Atomic uint32_t state;
+    _Atomic uint64_t state;
 #ifndef NDEBUG
     _Bool write_held; /**< changed by the holder only */
     uintptr_t writer; /**< valid while `write_held` */
@@ -46,6 +49,7 @@ void bzd_rwlock_deinit(struct bzd_rwlock *lock);
 /* These are the slow paths, which wait for the lock and wake the first waiter. */
 void bzd_rwlock_read_wait(struct bzd_rwlock *lock);
 void bzd_rwlock_write_wait(struct bzd_rwlock *lock);
+void bzd_rwlock_stripes_wait(struct bzd_rwlock *lock, uint64_t stripes);
 void bzd_rwlock_wake(struct bzd_rwlock *lock);
 
 /** Asserts that this thread holds the lock for writing. */
@@ -56,14 +60,14 @@ static inline void bzd_rwlock_assert_write_held(const struct bzd_rwlock *lock) {
 }
 
 static inline void bzd_rwlock_read_release(struct bzd_rwlock *lock) {
-    uint32_t before = atomic_fetch_sub_explicit(&lock->state, 1, memory_order_release);
+    uint64_t before = atomic_fetch_sub_explicit(&lock->state, 1, memory_order_release);
     if (__builtin_expect(before == (BZD_RWLOCK_QUEUE | 1), 0))
         bzd_rwlock_wake(lock);
 }
 
 /** Takes it only if it can be had at once; false: it cannot. */
 static inline bool bzd_rwlock_read_try(struct bzd_rwlock *lock) {
-    uint32_t before = atomic_fetch_add_explicit(&lock->state, 1, memory_order_acquire);
+    uint64_t before = atomic_fetch_add_explicit(&lock->state, 1, memory_order_acquire);
     if (__builtin_expect(before < BZD_RWLOCK_QUEUE, 1))
         return true;
     bzd_rwlock_read_release(lock);
@@ -75,10 +79,9 @@ static inline void bzd_rwlock_read_acquire(struct bzd_rwlock *lock) {
         bzd_rwlock_read_wait(lock);
 }
 
-/** Takes the lock for writing if that needs no waiting, and returns whether it did. */
-static inline bool bzd_rwlock_write_try(struct bzd_rwlock *lock) {
-    uint32_t is_free = 0;
-    if (!atomic_compare_exchange_strong_explicit(&lock->state, &is_free, BZD_RWLOCK_WRITER,
+/** Exchanges the stripes that the thread holds for the write lock. Returns false if that needs waiting. */
+static inline bool bzd_rwlock_upgrade_try(struct bzd_rwlock *lock, uint64_t stripes) {
+    if (!atomic_compare_exchange_strong_explicit(&lock->state, &stripes, BZD_RWLOCK_WRITER,
                                                  memory_order_acquire, memory_order_relaxed))
         return false;
 #ifndef NDEBUG
@@ -86,6 +89,11 @@ static inline bool bzd_rwlock_write_try(struct bzd_rwlock *lock) {
     lock->write_held = true;
 #endif
     return true;
+}
+
+/** Takes the lock for writing if that needs no waiting, and returns whether it did. */
+static inline bool bzd_rwlock_write_try(struct bzd_rwlock *lock) {
+    return bzd_rwlock_upgrade_try(lock, 0);
 }
 
 static inline void bzd_rwlock_write_acquire(struct bzd_rwlock *lock) {
@@ -98,9 +106,38 @@ static inline void bzd_rwlock_write_release(struct bzd_rwlock *lock) {
 #ifndef NDEBUG
     lock->write_held = false;
 #endif
-    uint32_t before = atomic_fetch_sub_explicit(&lock->state, BZD_RWLOCK_WRITER, memory_order_release);
+    uint64_t before = atomic_fetch_sub_explicit(&lock->state, BZD_RWLOCK_WRITER, memory_order_release);
     if (__builtin_expect((before & BZD_RWLOCK_QUEUE) != 0, 0))
         bzd_rwlock_wake(lock);
+}
+
+/** Returns the stripe of a hash as a bit of the state. Several stripes are combined with a bitwise or. */
+static inline uint64_t bzd_rwlock_stripe_of(uint64_t hash) {
+    return UINT64_C(1) << (32 + hash % 32);
+}
+
+/** Takes stripes of a lock of which the thread holds nothing. */
+static inline void bzd_rwlock_stripes_acquire(struct bzd_rwlock *lock, uint64_t stripes) {
+    uint64_t is_free = 0;
+    if (!atomic_compare_exchange_strong_explicit(&lock->state, &is_free, stripes, memory_order_acquire,
+                                                 memory_order_relaxed))
+        bzd_rwlock_stripes_wait(lock, stripes);
+}
+
+static inline void bzd_rwlock_stripes_release(struct bzd_rwlock *lock, uint64_t stripes) {
+    uint64_t before = atomic_fetch_sub_explicit(&lock->state, stripes, memory_order_release);
+    if (__builtin_expect((before & BZD_RWLOCK_QUEUE) != 0, 0))
+        bzd_rwlock_wake(lock);
+}
+
+/** Starts to fetch the lock's cache line for writing, so that the fetches of several locks overlap. */
+static inline void bzd_rwlock_prefetch(const struct bzd_rwlock *lock) {
+#if defined(__x86_64__)
+    /* Every x86-64 processor accepts this instruction, but compilers use it only with -mprfchw. */
+    __asm__("prefetchw %0" : : "m"(*(const char *)lock));
+#else
+    __builtin_prefetch(lock, 1);
+#endif
 }
 
 #endif

@@ -17,6 +17,7 @@ target_sources(
             assignment.c
             large_string.c
             distinct.c
+            set_all.c
             change.c
             direct_write.c
             expire.c sweep.c

@@ -56,8 +56,12 @@ void bzd_distinct_add(struct bzd_distinct *distinct, unsigned selected, struct b
     uint64_t hash = bzd_hash(distinct->hash_key, selected, key);
     uint32_t at = place_of(distinct, selected, key, hash);
     if (distinct->table[at] == 0) {
-        distinct->txn_keys[distinct->txn_key_count] =
-            (struct bzd_txn_key){.key = key, .selected = selected, .is_hashed = true, .hash = hash};
+        struct bzd_txn_key *txn_key = &distinct->txn_keys[distinct->txn_key_count];
+        txn_key->key = key;
+        txn_key->selected = selected;
+        txn_key->is_hashed = true;
+        txn_key->hash = hash;
+        txn_key->present = false; /* bzd_txn_begin() fills in the other fields. */
         distinct->table[at] = (uint32_t)++distinct->txn_key_count;
     }
     distinct->txn_key_of[distinct->count++] = distinct->table[at] - 1;

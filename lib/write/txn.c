@@ -8,6 +8,7 @@
 #include "write/optimistic.h"
 #include "write/txn_events.h"
 #include "write/txn_log.h"
+#include "write/txn_steps.h"
 
 enum { PROBES_MAX = 64 }; /* look-ups whose memory is loaded together */
 
@@ -17,29 +18,19 @@ int64_t bzd_txn_now_ms(struct bzd_txn *txn) {
     return txn->now_ms;
 }
 
-/** Finds the hash and the shard of a key under the current keyspace map, and returns the shard's index. */
-static uint32_t place_txn_key(struct bzd_store *store, struct bzd_txn_key *txn_key) {
-    txn_key->keyspace = bzd_store_keyspace(store, txn_key->selected);
-    if (!txn_key->is_hashed || txn_key->keyspace != txn_key->selected) {
-        txn_key->hash = bzd_store_hash(store, txn_key->keyspace, txn_key->key);
-        txn_key->is_hashed = txn_key->keyspace == txn_key->selected;
-    }
-    uint32_t index = bzd_store_shard_index(store, txn_key->hash);
-    txn_key->shard = &store->shards[index];
-    return index;
-}
-
 /** Finds the shards of all keys and locks them. */
 static void acquire(struct bzd_txn *txn) {
     struct bzd_store *store = &txn->core->store;
     if (txn->count == 1) {
-        (void)place_txn_key(store, &txn->txn_keys[0]);
+        (void)bzd_txn_place(store, &txn->txn_keys[0]);
         bzd_rwlock_write_acquire(&txn->txn_keys[0].shard->lock);
         return;
     }
     memset(&txn->shards, 0, sizeof txn->shards);
-    for (size_t i = 0; i < txn->count; i++)
-        bzd_shard_set_add(&txn->shards, place_txn_key(store, &txn->txn_keys[i]));
+    for (size_t i = 0; i < txn->count; i++) {
+        bzd_shard_set_add(&txn->shards, bzd_txn_place(store, &txn->txn_keys[i]));
+        bzd_rwlock_prefetch(&txn->txn_keys[i].shard->lock);
+    }
     bzd_store_write_acquire(store, &txn->shards);
 }
 
@@ -56,7 +47,7 @@ static inline void unlock(struct bzd_txn *txn) {
 static blitzdb_status find_txn_keys(struct bzd_txn *txn) {
     struct bzd_store *store = &txn->core->store;
     for (size_t i = 0; i < txn->count; i++)
-        if (!bzd_shard_set_has(&txn->db->section->shards, place_txn_key(store, &txn->txn_keys[i])))
+        if (!bzd_shard_set_has(&txn->db->section->shards, bzd_txn_place(store, &txn->txn_keys[i])))
             return bzd_section_refuse_key(txn->db);
     return BLITZDB_OK;
 }
@@ -83,7 +74,7 @@ static inline void release(struct bzd_txn *txn) {
     unlock(txn);
     if (txn->held_guard != NULL)
         txn->held_guard->release(txn->held_guard);
-    if (txn->records.data != NULL)
+    if (txn->records.data != NULL && txn->records.data != txn->short_records)
         bzd_buffer_deinit(&txn->records);
 }
 
@@ -114,8 +105,7 @@ static void look_up_one(struct bzd_txn *txn, struct bzd_txn_key *txn_key) {
     show(txn, txn_key);
 }
 
-/** Looks up all keys, several at a time so that their cache misses overlap. */
-static void look_up_all(struct bzd_txn *txn) {
+void bzd_txn_look_up_all(const struct bzd_txn *txn) {
     struct bzd_probe probes[PROBES_MAX];
     for (size_t begin = 0, count; begin < txn->count; begin += count) {
         struct bzd_txn_key *txn_keys = txn->txn_keys + begin;
@@ -124,15 +114,18 @@ static void look_up_all(struct bzd_txn *txn) {
             bzd_probe_begin(&probes[i], bzd_shard_table(txn_keys[i].shard, txn_keys[i].keyspace),
                             txn_keys[i].hash);
         bzd_probe_entries(probes, count);
-        for (size_t i = 0; i < count; i++) {
+        for (size_t i = 0; i < count; i++)
             txn_keys[i].old_ref = bzd_probe_finish(&probes[i], txn_keys[i].key, &txn_keys[i].old_block);
-            show(txn, &txn_keys[i]);
-        }
     }
 }
 
-blitzdb_status bzd_txn_begin(struct bzd_txn *txn, const blitzdb *db, struct bzd_txn_key *txn_keys,
-                             size_t count, size_t growth) {
+void bzd_txn_read_all(struct bzd_txn *txn) {
+    for (size_t i = 0; i < txn->count; i++)
+        show(txn, &txn->txn_keys[i]);
+}
+
+blitzdb_status bzd_txn_init(struct bzd_txn *txn, const blitzdb *db, struct bzd_txn_key *txn_keys,
+                            size_t count, size_t growth) {
     struct bzd_core *core = db->core;
     blitzdb_status status = bzd_admit(db, growth);
     if (status != BLITZDB_OK)
@@ -150,14 +143,26 @@ blitzdb_status bzd_txn_begin(struct bzd_txn *txn, const blitzdb *db, struct bzd_
     txn->record_count = txn->format = 0;
     txn->promised = 0;
     txn->held_guard = NULL;
-    status = lock_txn_keys(txn);
+    return BLITZDB_OK;
+}
+
+blitzdb_status bzd_txn_lock_and_read(struct bzd_txn *txn) {
+    blitzdb_status status = lock_txn_keys(txn);
     if (status != BLITZDB_OK)
         return status;
-    if (count == 1)
-        look_up_one(txn, txn_keys);
-    else
-        look_up_all(txn);
+    if (txn->count == 1) {
+        look_up_one(txn, txn->txn_keys);
+    } else {
+        bzd_txn_look_up_all(txn);
+        bzd_txn_read_all(txn);
+    }
     return BLITZDB_OK;
+}
+
+blitzdb_status bzd_txn_begin(struct bzd_txn *txn, const blitzdb *db, struct bzd_txn_key *txn_keys,
+                             size_t count, size_t growth) {
+    blitzdb_status status = bzd_txn_init(txn, db, txn_keys, count, growth);
+    return status == BLITZDB_OK ? bzd_txn_lock_and_read(txn) : status;
 }
 
 void bzd_txn_stage(struct bzd_txn_key *txn_key, bzd_ref ref, enum bzd_change change) {
@@ -220,13 +225,26 @@ blitzdb_status bzd_txn_expire_at(struct bzd_txn *txn, struct bzd_txn_key *txn_ke
     return bzd_txn_stage_entry(txn_key, entry, change);
 }
 
+/** Makes room for records. If `is_all`, no other record will follow, so short ones need no allocation. */
+static blitzdb_status reserve_records(struct bzd_txn *txn, size_t size, bool is_all) {
+    if (txn->records.data == txn->short_records) { /* An earlier reservation was not used. */
+        BZD_ASSERT(txn->records.size == 0);
+        bzd_buffer_init(&txn->records, &txn->core->env);
+    }
+    if (!is_all || txn->records.data != NULL || size > sizeof txn->short_records)
+        return bzd_buffer_reserve(&txn->records, size);
+    txn->records.data = txn->short_records;
+    txn->records.capacity = sizeof txn->short_records;
+    return BLITZDB_OK;
+}
+
 blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *record, bool is_all) {
     if (!txn->core->logging)
         return BLITZDB_OK;
     if (record->collection == BLITZDB_TYPE_JSON && !bzd_txn_may_log_parts(txn))
         return BLITZDB_FORMAT_LIMIT;
     size_t size = bzd_record_size(record);
-    blitzdb_status status = bzd_buffer_reserve(&txn->records, size);
+    blitzdb_status status = reserve_records(txn, size, is_all);
     return status == BLITZDB_OK && is_all ? bzd_txn_log_promise(txn->db, size, 1, &txn->promised) : status;
 }
 
@@ -246,7 +264,7 @@ blitzdb_status bzd_txn_reserve_move(struct bzd_txn *txn, const struct bzd_record
     if (status != BLITZDB_OK || !txn->core->logging)
         return status;
     size_t size = bzd_record_size(&records[0]) + bzd_record_size(&records[1]);
-    status = bzd_buffer_reserve(&txn->records, size);
+    status = reserve_records(txn, size, true);
     return status == BLITZDB_OK ? bzd_txn_log_promise(txn->db, size, 2, &txn->promised) : status;
 }
 
@@ -373,16 +391,18 @@ blitzdb_status bzd_txn_record_set(struct bzd_txn *txn, struct bzd_txn_key *txn_k
 /** Makes sure that publishing cannot fail: every insert of a shard has room in its table. */
 static blitzdb_status reserve_room(struct bzd_txn *txn) {
     blitzdb_status status = BLITZDB_OK;
+    bool has_inserts = false;
     for (size_t i = 0; i < txn->count; i++) {
         struct bzd_txn_key *txn_key = &txn->txn_keys[i];
         bool inserts = txn_key->staged != 0 && txn_key->old_ref == 0;
+        has_inserts |= inserts;
         if (txn_key->keyspace >= BZD_NARROW_KEYSPACES && txn_key->change != BZD_CHANGE_NONE &&
             status == BLITZDB_OK)
             status = bzd_txn_log_need_format(txn->db, BLITZDB_FORMAT_PARTIAL_WRITES);
         if (inserts && status == BLITZDB_OK)
             status = bzd_shard_reserve(txn_key->shard, txn_key->keyspace, ++txn_key->shard->pending_inserts);
     }
-    for (size_t i = 0; i < txn->count; i++)
+    for (size_t i = 0; has_inserts && i < txn->count; i++)
         txn->txn_keys[i].shard->pending_inserts = 0;
     return status;
 }
@@ -427,11 +447,7 @@ static void encode_records(const struct bzd_txn *txn, uint8_t *to) {
     }
 }
 
-/**
- * Appends all changes to the log as one batch, and sets `position_out` to the position after it if it is
- * logged.
- */
-static blitzdb_status append_records(struct bzd_txn *txn, uint64_t *position_out) {
+blitzdb_status bzd_txn_append_records(struct bzd_txn *txn, uint64_t *position_out) {
     uint32_t count;
     uint8_t *to;
     size_t size = measure_records(txn, &count);
@@ -447,10 +463,12 @@ static blitzdb_status append_records(struct bzd_txn *txn, uint64_t *position_out
 /** Makes the changes visible; cannot fail. The tables are resized behind all of them: that may use reserved
  * room. */
 static void publish(struct bzd_txn *txn) {
+    bool changes_tables = false;
     for (size_t i = 0; i < txn->count; i++) {
         struct bzd_txn_key *txn_key = &txn->txn_keys[i];
         if (txn_key->change == BZD_CHANGE_NONE)
             continue;
+        changes_tables |= txn_key->staged != 0 || !txn_key->present;
         if (bzd_txn_events_are_possible(txn_key))
             bzd_txn_events_report(txn->db, txn_key, txn->now_ms);
         if (txn_key->staged != 0)
@@ -464,7 +482,7 @@ static void publish(struct bzd_txn *txn) {
         txn_key->staged = 0;
         bzd_shard_count_write(txn_key->shard);
     }
-    for (size_t i = 0; i < txn->count; i++)
+    for (size_t i = 0; changes_tables && i < txn->count; i++)
         if (txn->txn_keys[i].change != BZD_CHANGE_NONE)
             bzd_shard_maintain(txn->txn_keys[i].shard, txn->txn_keys[i].keyspace);
 }
@@ -493,8 +511,7 @@ static bool has_changes(const struct bzd_txn *txn) {
     return false;
 }
 
-/** Waits, without locks, for what the durability of a commit or else of the handle asks. */
-static blitzdb_status settle(const struct bzd_txn *txn, uint64_t position, unsigned durability) {
+blitzdb_status bzd_txn_settle(const struct bzd_txn *txn, uint64_t position, unsigned durability) {
     if (position == 0)
         return BLITZDB_OK; /* nothing was logged */
     bool says = durability != BLITZDB_DURABILITY_DEFAULT;
@@ -515,7 +532,7 @@ blitzdb_status bzd_txn_commit(struct bzd_txn *txn, unsigned durability) {
     if (status == BLITZDB_OK && bzd_is_optimistic(txn->db))
         status = save_rollback_state(txn);
     if (status == BLITZDB_OK && core->logging)
-        status = append_records(txn, &position);
+        status = bzd_txn_append_records(txn, &position);
     if (status != BLITZDB_OK) {
         bzd_txn_abort(txn);
         return status;
@@ -523,7 +540,7 @@ blitzdb_status bzd_txn_commit(struct bzd_txn *txn, unsigned durability) {
     publish(txn);
     txn->published = true;
     release(txn);
-    return settle(txn, position, durability);
+    return bzd_txn_settle(txn, position, durability);
 }
 
 blitzdb_status bzd_txn_end(struct bzd_txn *txn, blitzdb_status status) {

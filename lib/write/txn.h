@@ -42,6 +42,7 @@ struct bzd_txn {
     size_t promised;              /**< the bytes that are reserved in the log */
     struct bzd_guard *held_guard; /**< the guard to release when the transaction ends, or NULL */
     uint8_t short_value[24];      /**< the value of a SET that will overwrite the entry in place */
+    uint8_t short_records[256];   /**< the memory of `records` if they are short and known to be complete */
     /** The locked shards; unused if there is a single key, which knows its shard. */
     struct bzd_shard_set shards;
 };

@@ -26,6 +26,7 @@ struct bzd_txn_key {
     /* bzd_txn_begin() fills in these fields, and also `hash` unless the given one is valid. */
     unsigned keyspace; /**< keyspace as stored */
     struct bzd_shard *shard;
+    uint64_t held;   /**< the stripes of the shard's lock that this key releases; see set_all.h */
     bzd_ref old_ref; /**< in the table; 0: none. An expired entry may be there that is not `present`. */
     const uint8_t *old_block; /**< its address */
     /* what the transaction sees */

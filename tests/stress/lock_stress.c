@@ -4,6 +4,7 @@
 
 #include "expect.h"
 #include "os/rwlock.h"
+#include "os/spin_mutex.h"
 
 enum { THREADS = 8, ROUNDS = 20000, WRITES_AMONG_READERS = 200 };
 
@@ -14,6 +15,9 @@ struct shared {
     uint64_t right;           /* guarded by `lock` */
     _Atomic unsigned readers; /* that have begun */
     atomic_bool has_written;
+    uint64_t striped[2]; /* each guarded by one stripe of `lock` */
+    struct bzd_spin_mutex spin_mutex;
+    uint64_t spun; /* guarded by `spin_mutex` */
     struct bzd_mutex mutex;
     struct bzd_condition turned;
     unsigned turn;     /* guarded by `mutex`: whose turn it is */
@@ -48,6 +52,35 @@ static void read_and_write(void *argument) {
             count_up(worker->shared);
         else
             compare(worker);
+}
+
+/** Adds one to a counter. It sometimes yields in between, so that waiters go to sleep. */
+static void add_slowly(uint64_t *counter, unsigned round) {
+    const uint64_t before = *counter;
+    if (round % 1024 == 0)
+        bzd_thread_yield();
+    *counter = before + 1;
+}
+
+/** Stripes exclude the same stripe and writers, and the spin mutex excludes everybody. */
+static void count_under_small_locks(void *argument) {
+    struct worker *worker = argument;
+    struct shared *shared = worker->shared;
+    const uint64_t stripe = bzd_rwlock_stripe_of(worker->number % 2);
+    for (unsigned i = 0; i < ROUNDS; i++) {
+        bzd_rwlock_stripes_acquire(&shared->lock, stripe);
+        add_slowly(&shared->striped[worker->number % 2], i);
+        if (i % 8 == 0 && bzd_rwlock_upgrade_try(&shared->lock, stripe)) {
+            shared->striped[0]--;
+            shared->striped[1]++;
+            bzd_rwlock_write_release(&shared->lock);
+        } else {
+            bzd_rwlock_stripes_release(&shared->lock, stripe);
+        }
+        bzd_spin_mutex_acquire(&shared->spin_mutex);
+        add_slowly(&shared->spun, i);
+        bzd_spin_mutex_release(&shared->spin_mutex);
+    }
 }
 
 /** Some reader holds the lock at every moment: a writer that lets them overtake never gets it. */
@@ -107,6 +140,11 @@ int main(void) {
 
     run_all(&shared, read_and_write);
     expect(shared.left == (uint64_t)THREADS * ROUNDS / 4, "every write counts");
+    bzd_spin_mutex_init(&shared.spin_mutex);
+    run_all(&shared, count_under_small_locks);
+    bzd_spin_mutex_deinit(&shared.spin_mutex);
+    expect(shared.striped[0] + shared.striped[1] == (uint64_t)THREADS * ROUNDS, "stripes lose no write");
+    expect(shared.spun == (uint64_t)THREADS * ROUNDS, "the spin mutex loses no write");
     run_all(&shared, write_among_readers);
     run_all(&shared, pass_the_turn);
     expect(shared.finished == THREADS, "the turn went round");

@@ -135,3 +135,71 @@ Test(db_batch, without_memory) {
     }
     cr_assert_eq(status, BLITZDB_OK);
 }
+
+static void overwrite_both(const char *value) {
+    blitzdb_batch_clear(batch);
+    add_set("a", "replaced by the next", BLITZDB_IF_ANY);
+    add_set("a", value, BLITZDB_IF_ANY);
+    add_set("b", value, BLITZDB_IF_ANY);
+    cr_assert_eq(blitzdb_batch_commit(batch, BLITZDB_DURABILITY_DEFAULT, NULL), BLITZDB_OK);
+    cr_assert_str_eq(get_text(db, "a"), value);
+    cr_assert_str_eq(get_text(db, "b"), value);
+}
+
+static void count_call(void *user) {
+    ++*(unsigned *)user;
+}
+
+/* Values of the same size are overwritten in place. That is counted, watched and logged like any SET, and it
+ * removes an expiry. */
+Test(db_batch, overwrites_in_place) {
+    blitzdb_stats_info stats = {.struct_size = sizeof stats};
+    blitzdb_watch *watch;
+    unsigned calls = 0;
+    overwrite_both("1");
+    overwrite_both("2");
+    cr_assert_eq(blitzdb_stats(db, &stats), BLITZDB_OK);
+    cr_assert_eq(stats.writes, 4);
+
+    cr_assert_eq(blitzdb_watch_create(db, "b", 1, &watch), BLITZDB_OK);
+    cr_assert_eq(blitzdb_watch_notify(watch, count_call, &calls), BLITZDB_OK);
+    overwrite_both("3");
+    cr_assert_eq(calls, 1);
+    blitzdb_watch_destroy(watch);
+
+    cr_assert_eq(blitzdb_expire(db, "b", 1, 10), BLITZDB_OK);
+    overwrite_both("4");
+    mem_env_advance_ms(disk, 10);
+    cr_assert_str_eq(get_text(db, "b"), "4");
+
+    overwrite_both("5");
+    blitzdb_batch_destroy(batch);
+    batch = NULL;
+    const blitzdb_options options = fixture_options();
+    fixture_reopen(&options);
+    cr_assert_str_eq(get_text(db, "a"), "5");
+    cr_assert_str_eq(get_text(db, "b"), "5");
+}
+
+/* If the log has no memory for the records, no value is overwritten. */
+Test(db_batch, overwrites_nothing_without_memory) {
+    static char old[2000], new[2000];
+    memset(old, 'o', sizeof old - 1);
+    memset(new, 'n', sizeof new - 1);
+    overwrite_both(old);
+    blitzdb_batch_clear(batch);
+    add_set("a", new, BLITZDB_IF_ANY);
+    add_set("b", new, BLITZDB_IF_ANY);
+    blitzdb_status status = BLITZDB_NO_MEMORY;
+    uint64_t nth = 0;
+    while (status == BLITZDB_NO_MEMORY) {
+        struct mem_env_fault fault = {.call = MEM_CALL_ANY_MEMORY, .nth = ++nth};
+        mem_env_fail(disk, &fault);
+        status = blitzdb_batch_commit(batch, 0, NULL);
+        mem_env_disarm(disk);
+        cr_assert_str_eq(get_text(db, "a"), status == BLITZDB_OK ? new : old);
+        cr_assert_str_eq(get_text(db, "b"), status == BLITZDB_OK ? new : old);
+    }
+    cr_assert_eq(status, BLITZDB_OK);
+    cr_assert_eq(nth, 3, "the list of keys and the log's buffer have failed");
+}
