@@ -151,6 +151,12 @@ target_compile_features(bench_expiry PRIVATE c_std_11)
 target_compile_definitions(bench_expiry PRIVATE _GNU_SOURCE)
 target_link_libraries(bench_expiry PRIVATE blitzdb::blitzdb blitzdb_warnings)
 
+# Writes on two threads beside writes on one: SETs and batches, with and without the WAL.
+add_executable(bench_scaling bench_scaling.c)
+target_compile_features(bench_scaling PRIVATE c_std_11)
+target_compile_definitions(bench_scaling PRIVATE _GNU_SOURCE)
+target_link_libraries(bench_scaling PRIVATE blitzdb::blitzdb blitzdb_warnings Threads::Threads)
+
 # The clients of bench_group.py.
 add_executable(bench_writers bench_writers.c)
 target_compile_features(bench_writers PRIVATE c_std_11)

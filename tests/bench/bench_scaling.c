@@ -1,0 +1,177 @@
+/**
+ * @file
+ * @brief Compares writes on two threads with writes on one: bench_scaling [KEYS [ROUNDS [MS [WORKLOAD]]]]
+ *
+ * Every thread writes values of 100 bytes to keys of 16 bytes, which it draws from all keys of one database.
+ * A round runs one thread and then two, for MS milliseconds each. The figures are medians over the rounds,
+ * and count keys, not batches. The WAL is written below the current directory, and synced each second.
+ */
+#include <err.h>
+#include <ftw.h>
+#include <poll.h>
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <time.h>
+
+#include <blitzdb/blitzdb.h>
+
+enum { KEY_SIZE = 16, VALUE_SIZE = 100, ROUNDS_MAX = 99 };
+
+struct workload {
+    const char *name;
+    unsigned batch_size; /**< 1 stands for a SET without a batch. */
+    bool resizes;        /**< The values have 85 to 100 bytes, so that most writes need a new entry. */
+    bool is_logged;
+};
+
+static const struct workload workloads[] = {
+    {"set", 1, false, false},    {"batch", 16, false, false},    {"batch-resize", 16, true, false},
+    {"set-wal", 1, false, true}, {"batch-wal", 16, false, true},
+};
+
+static uint64_t key_count = 1000000;
+static long round_count = 5, visit_ms = 300;
+static const char value[VALUE_SIZE] = "value";
+static atomic_bool is_stopping;
+
+struct writer {
+    pthread_t thread;
+    blitzdb *db;
+    const struct workload *workload;
+    uint64_t seed, written;
+};
+
+/** The figures of the visits with one number of threads, by round. */
+struct figures {
+    double rate[ROUNDS_MAX], cpu_ns[ROUNDS_MAX], sleeps[ROUNDS_MAX];
+};
+
+static void check(blitzdb_status status) {
+    if (status != BLITZDB_OK)
+        errx(1, "%s", blitzdb_status_text(status));
+}
+
+static void *write_until_stopped(void *argument) {
+    struct writer *writer = argument;
+    const struct workload *workload = writer->workload;
+    uint64_t random = writer->seed, written = 0;
+    blitzdb_batch *batch;
+    check(blitzdb_batch_create(writer->db, &batch));
+    while (!atomic_load_explicit(&is_stopping, memory_order_relaxed)) {
+        random = random * UINT64_C(6364136223846793005) + UINT64_C(1442695040888963407);
+        const uint64_t key[KEY_SIZE / 8] = {(random >> 32) * key_count >> 32};
+        const size_t size = VALUE_SIZE - (workload->resizes ? random >> 28 & 15 : 0);
+        check(workload->batch_size == 1 ? blitzdb_set(writer->db, key, sizeof key, value, size)
+                                        : blitzdb_batch_set(batch, key, sizeof key, value, size, NULL));
+        written++;
+        if (workload->batch_size > 1 && blitzdb_batch_count(batch) == workload->batch_size) {
+            check(blitzdb_batch_commit(batch, BLITZDB_DURABILITY_DEFAULT, NULL));
+            blitzdb_batch_clear(batch);
+        }
+    }
+    blitzdb_batch_destroy(batch);
+    writer->written = written;
+    return NULL;
+}
+
+static double clock_ns(clockid_t clock) {
+    struct timespec now;
+    clock_gettime(clock, &now);
+    return (double)now.tv_sec * 1e9 + (double)now.tv_nsec;
+}
+
+static double sleeps_so_far(void) {
+    struct rusage usage;
+    getrusage(RUSAGE_SELF, &usage);
+    return (double)usage.ru_nvcsw;
+}
+
+static void visit(blitzdb *db, const struct workload *workload, unsigned threads, long round,
+                  struct figures *figures) {
+    static uint64_t seed;
+    struct writer writers[2];
+    const double began_ns = clock_ns(CLOCK_MONOTONIC), cpu_ns = clock_ns(CLOCK_PROCESS_CPUTIME_ID);
+    const double sleeps = sleeps_so_far();
+    double written = 0;
+    is_stopping = false;
+    for (unsigned i = 0; i < threads; i++) {
+        writers[i] = (struct writer){.db = db, .workload = workload, .seed = ++seed};
+        if (pthread_create(&writers[i].thread, NULL, write_until_stopped, &writers[i]) != 0)
+            errx(1, "cannot start a thread");
+    }
+    poll(NULL, 0, (int)visit_ms);
+    is_stopping = true;
+    for (unsigned i = 0; i < threads; i++) {
+        pthread_join(writers[i].thread, NULL);
+        written += (double)writers[i].written;
+    }
+    figures->rate[round] = written * 1e3 / (clock_ns(CLOCK_MONOTONIC) - began_ns);
+    if (workload->is_logged)
+        check(blitzdb_sync(db));
+    figures->cpu_ns[round] = (clock_ns(CLOCK_PROCESS_CPUTIME_ID) - cpu_ns) / written;
+    figures->sleeps[round] = (sleeps_so_far() - sleeps) * 1e6 / written;
+}
+
+static int compare(const void *left, const void *right) {
+    const double difference = *(const double *)left - *(const double *)right;
+    return (difference > 0) - (difference < 0);
+}
+
+static double median(double values[]) {
+    qsort(values, (size_t)round_count, sizeof *values, compare);
+    return values[round_count / 2];
+}
+
+static int remove_file(const char *path, const struct stat *info, int kind, struct FTW *walk) {
+    (void)info, (void)kind, (void)walk;
+    return remove(path);
+}
+
+static void measure(const struct workload *workload) {
+    char dir[] = "bench-scaling-XXXXXX";
+    blitzdb_options options = BLITZDB_OPTIONS_INIT;
+    blitzdb *db;
+    struct figures one, two;
+    double ratios[ROUNDS_MAX];
+    if (workload->is_logged) {
+        if (mkdtemp(dir) == NULL)
+            err(1, "cannot make a directory");
+        options.durability = BLITZDB_DURABILITY_INTERVAL;
+        options.background = BLITZDB_BACKGROUND_THREAD;
+    }
+    check(blitzdb_open(workload->is_logged ? dir : NULL, &options, &db));
+    for (uint64_t key[KEY_SIZE / 8] = {0}; key[0] < key_count; key[0]++)
+        check(blitzdb_set(db, key, sizeof key, value, sizeof value));
+    for (long round = 0; round < round_count; round++) {
+        visit(db, workload, 1, round, &one);
+        visit(db, workload, 2, round, &two);
+        ratios[round] = two.rate[round] / one.rate[round];
+    }
+    printf("%-13s%9.2f%9.2f%12.2f%11.0f%11.0f%14.0f\n", workload->name, median(one.rate), median(two.rate),
+           median(ratios), median(one.cpu_ns), median(two.cpu_ns), median(two.sleeps));
+    check(blitzdb_close(db));
+    if (workload->is_logged)
+        nftw(dir, remove_file, 8, FTW_DEPTH | FTW_PHYS);
+}
+
+int main(int argc, char **argv) {
+    if (argc > 1)
+        key_count = strtoull(argv[1], NULL, 10);
+    if (argc > 2)
+        round_count = strtol(argv[2], NULL, 10);
+    if (argc > 3)
+        visit_ms = strtol(argv[3], NULL, 10);
+    if (key_count < 1 || key_count > UINT32_MAX || round_count < 1 || round_count > ROUNDS_MAX ||
+        visit_ms < 1)
+        errx(2, "usage: bench_scaling [KEYS [ROUNDS [MS [WORKLOAD]]]]");
+    puts("workload      M/s of 1 M/s of 2  two to one  CPU ns, 1  CPU ns, 2  sleeps per M");
+    for (size_t i = 0; i < sizeof workloads / sizeof *workloads; i++)
+        if (argc <= 4 || strcmp(argv[4], workloads[i].name) == 0)
+            measure(&workloads[i]);
+    return 0;
+}
