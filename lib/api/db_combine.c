@@ -1,10 +1,15 @@
-/** Unions, intersections and differences of sets and sorted sets. */
+/**
+ * Unions, intersections and differences of sets and sorted sets. The members of the result are collected in
+ * an array, which is then bulk loaded, or is passed to the caller if it needs neither a key nor an order.
+ */
 #include <math.h>
 #include <stdlib.h>
 
 #include "base/struct_size.h"
 #include "collections/call.h"
+#include "collections/members.h"
 #include "collections/rank_range.h"
+#include "types/type_sorted_set.h"
 
 enum { ENOUGH = 1 }; /* ends an iteration early; it is not a status */
 
@@ -24,8 +29,8 @@ struct combining {
     const struct source *walked;
     size_t known; /**< this many of the first sources are known to have the current member */
     struct bzd_value *result;
-    bool is_row; /**< the result only goes to the caller, ordered and distinct, so it needs no tree */
-    struct bzd_buffer row; /**< if `is_row` is set, the members of the result as PUT edits */
+    struct bzd_members members; /**< the members that are to be added to `result` */
+    struct bzd_members second;  /**< a hash table of the second source, unless its trees are searched */
     uint64_t length;
 };
 
@@ -51,23 +56,25 @@ static double aggregate(const struct combining *job, double so_far, double score
                                                                                                : so_far;
 }
 
-static blitzdb_status add(struct combining *job, struct bzd_slice name, double score) {
-    struct bzd_edit edit = {.kind = BZD_EDIT_PUT, .element = {.data = name.data, .size = name.size}};
-    if (job->is_row) {
-        job->length++;
-        return job->see != NULL ? bzd_edit_append(&job->row, &edit) : BLITZDB_OK;
-    }
-    struct bzd_found found;
-    const blitzdb_element *old = bzd_value_find(job->result, name, 0, &found);
-    job->length += old == NULL;
-    if (has_scores(job->result))
-        edit.element.score = old != NULL ? aggregate(job, old->score, score) : score;
-    return job->result->type->apply(job->result->trees, &edit, &found);
-}
-
 static int unite(void *user, const blitzdb_element *element) {
     struct combining *job = user;
-    return add(job, bzd_element_name(element), or_zero(score_in(job, job->walked, element)));
+    blitzdb_element member = {.data = element->data, .size = element->size}, *old;
+    if (has_scores(job->result))
+        member.score = or_zero(score_in(job, job->walked, element));
+    const blitzdb_status status = bzd_members_put(&job->members, &member, &old);
+    if (status == BLITZDB_OK && old != NULL)
+        old->score = aggregate(job, old->score, member.score);
+    job->length = job->members.count;
+    return status;
+}
+
+static const blitzdb_element *find_in(const struct combining *job, size_t index, struct bzd_slice name,
+                                      struct bzd_found *found) {
+    const struct bzd_value *value = job->sources[index].value;
+    if (index == 1 && job->second.count > 0)
+        return bzd_members_find(&job->second, name);
+    return value->type == &bzd_type_sorted_set ? bzd_sorted_set_look_up(value->trees, name, found)
+                                               : bzd_value_find(value, name, 0, found);
 }
 
 /**
@@ -79,15 +86,17 @@ static int sift(void *user, const blitzdb_element *element) {
     double score = or_zero(score_in(job, job->sources, element));
     for (size_t i = job->known; i < job->count; i++) {
         struct bzd_found found;
-        const blitzdb_element *other =
-            bzd_value_find(job->sources[i].value, bzd_element_name(element), 0, &found);
+        const blitzdb_element *other = find_in(job, i, bzd_element_name(element), &found);
         if ((other != NULL) != (job->options.kind == BLITZDB_INTERSECTION))
             return 0;
         if (other != NULL)
             score = aggregate(job, score, score_in(job, &job->sources[i], other));
     }
-    blitzdb_status status = add(job, bzd_element_name(element), score);
-    return status == BLITZDB_OK && job->length == job->options.limit ? ENOUGH : status;
+    const blitzdb_element member = {
+        .data = element->data, .size = element->size, .score = has_scores(job->result) ? score : 0};
+    const bool is_wanted = job->see != NULL || job->options.target != NULL;
+    const int status = is_wanted ? bzd_members_append(&job->members, &member) : BLITZDB_OK;
+    return status == BLITZDB_OK && ++job->length == job->options.limit ? ENOUGH : status;
 }
 
 static int show_all(const struct bzd_value *value, blitzdb_element_fn see, void *user) {
@@ -140,26 +149,75 @@ static bool goes_by_pages(const struct combining *job) {
            has_hash_order(job->sources[0].value) && has_hash_order(job->sources[1].value);
 }
 
+static int put_second(void *job, const blitzdb_element *element) {
+    blitzdb_element *old;
+    return bzd_members_put(&((struct combining *)job)->second, element, &old);
+}
+
+/** Returns true if the second source is a sorted set that is cheaper to read once than to search repeatedly.
+ */
+static bool needs_second_table(const struct combining *job) {
+    enum { PUTS_FOR_SEARCH = 3 };
+    return job->count > 1 && job->sources[1].value->type == &bzd_type_sorted_set && job->options.limit == 0 &&
+           bzd_value_count(job->sources[1].value) < PUTS_FOR_SEARCH * bzd_value_count(job->sources->value);
+}
+
+/**
+ * Begins a stored union of sets with a copy-on-write copy of the source that has at least half of all
+ * members, and returns that source or NULL. A source that is small enough to be compact is not copied,
+ * because the result may have to be compact.
+ */
+static const struct source *copy_largest(struct combining *job) {
+    const struct source *largest = job->sources;
+    uint64_t total = 0;
+    for (const struct source *source = job->sources; source < job->sources + job->count; source++) {
+        total += bzd_value_count(source->value);
+        largest = bzd_value_count(source->value) > bzd_value_count(largest->value) ? source : largest;
+    }
+    const uint64_t count = bzd_value_count(largest->value);
+    if (job->options.target == NULL || has_scores(job->result) || 2 * count < total ||
+        count <= job->members.heap->set_limit.length_max || bzd_tree_is_compact(largest->value->trees))
+        return NULL;
+    job->result->trees->root = largest->value->trees->root;
+    bzd_value_retain(job->result);
+    return largest;
+}
+
+/** Keeps a member that the copied source lacks. */
+static int unite_new(void *user, const blitzdb_element *element) {
+    struct combining *job = user;
+    struct bzd_found found;
+    return bzd_value_find(job->result, bzd_element_name(element), 0, &found) == NULL ? unite(job, element)
+                                                                                     : 0;
+}
+
 static int gather(struct combining *job) {
+    int answer = 0;
     job->known = goes_by_pages(job) ? 2 : 1;
     if (job->known == 2)
         return bzd_tree_show_common(job->sources[0].value->trees, job->sources[1].value->trees, sift_item,
                                     job);
-    if (job->options.kind != BLITZDB_UNION)
-        return show_all(job->sources->value, sift, job);
-    int answer = 0;
+    if (job->options.kind != BLITZDB_UNION) {
+        if (needs_second_table(job))
+            answer = show_all(job->sources[1].value, put_second, job);
+        return answer == 0 ? show_all(job->sources->value, sift, job) : answer;
+    }
+    const struct source *copied = copy_largest(job);
     for (job->walked = job->sources; answer == 0 && job->walked < job->sources + job->count; job->walked++)
-        answer = show_all(job->walked->value, unite, job);
+        if (job->walked != copied)
+            answer = show_all(job->walked->value, copied != NULL ? unite_new : unite, job);
     return answer;
 }
 
+/** Passes the result to the caller. It is in the array unless it had to be sorted. */
 static void show_result(const struct combining *job) {
     if (job->outcome_out != NULL)
         *job->outcome_out = (blitzdb_outcome){.length = job->length};
-    if (job->is_row)
-        bzd_edits_show(&job->row, job->see, job->user);
-    else if (job->see != NULL)
+    if (job->see != NULL && has_scores(job->result))
         (void)show_all(job->result, job->see, job->user);
+    else if (job->see != NULL)
+        for (size_t i = 0; i < job->members.count && job->see(job->user, &job->members.elements[i]) == 0;)
+            i++;
 }
 
 static blitzdb_status combine(void *user, size_t count, blitzdb *const sources[], blitzdb *result) {
@@ -169,12 +227,16 @@ static blitzdb_status combine(void *user, size_t count, blitzdb *const sources[]
     job->length = 0;
     job->result = &result->scope->value->value;
     bzd_value_init(job->result, job->result->trees->home, bzd_type_at(options->type));
-    job->is_row = options->target == NULL && options->kind != BLITZDB_UNION && !has_scores(job->result);
+    job->members = job->second = (struct bzd_members){.heap = job->result->trees->home.heap};
     int answer = take_sources(job, sources);
     if (answer == BLITZDB_OK)
         answer = gather(job);
+    bzd_members_deinit(&job->second);
+    if (answer >= 0 && (options->target != NULL || (job->see != NULL && has_scores(job->result))))
+        answer = bzd_members_store(&job->members, job->result);
     if (answer >= 0 && options->target == NULL)
         show_result(job);
+    bzd_members_deinit(&job->members);
     return answer < 0 ? answer : BLITZDB_OK;
 }
 
@@ -228,10 +290,8 @@ blitzdb_status blitzdb_combine(blitzdb *db, size_t count, const blitzdb_key sour
     job.sources = bzd_alloc(&db->core->env, count * sizeof *job.sources);
     if (job.sources == NULL)
         return BLITZDB_NO_MEMORY;
-    bzd_buffer_init(&job.row, &db->core->env);
     status = blitzdb_derive(db, count, sources, job.options.target, combine, &job,
                             job.options.target != NULL ? outcome_out : NULL);
-    bzd_buffer_deinit(&job.row);
     bzd_free(&db->core->env, job.sources);
     return status;
 }

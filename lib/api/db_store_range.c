@@ -1,24 +1,26 @@
 /** Copies a range of a sorted set to another key. */
 #include "collections/call.h"
+#include "collections/members.h"
 #include "collections/rank_range.h"
 
-struct range_copy {
-    blitzdb *result;
-    blitzdb_status status;
-};
-
-static int copy_member(void *user, const blitzdb_element *member) {
-    struct range_copy *copy = user;
-    copy->status = blitzdb_sorted_set_add(copy->result, NULL, 0, member->data, member->size, member->score);
-    return copy->status != BLITZDB_OK;
-}
-
 static blitzdb_status copy_range(void *range, size_t count, blitzdb *const sources[], blitzdb *result) {
-    struct range_copy copy = {result, BLITZDB_OK};
-    blitzdb_status status = blitzdb_collection_range(sources[0], NULL, 0, BLITZDB_TYPE_SORTED_SET, range,
-                                                     copy_member, &copy, NULL);
+    const struct bzd_value *source = &sources[0]->scope->value->value;
+    struct bzd_value *copy = &result->scope->value->value;
+    struct bzd_members members = {.heap = copy->trees->home.heap};
+    struct bzd_rank_range ranks;
     (void)count;
-    return status != BLITZDB_OK ? status : copy.status;
+    blitzdb_status status = bzd_check_type(source, BLITZDB_TYPE_SORTED_SET);
+    if (status == BLITZDB_OK)
+        status = bzd_rank_range_find(source, range, 0, &ranks);
+    if (status != BLITZDB_OK || ranks.count == 0)
+        return status;
+    ranks.backwards = false; /* The loader then finds the members sorted. */
+    bzd_value_init(copy, copy->trees->home, source->type);
+    status = bzd_rank_range_show(source, &ranks, bzd_members_append, &members);
+    if (status == BLITZDB_OK)
+        status = bzd_members_store(&members, copy);
+    bzd_members_deinit(&members);
+    return status;
 }
 
 static blitzdb_status run_batched(const struct bzd_call *call, blitzdb *inside) {

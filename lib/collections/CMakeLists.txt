@@ -2,6 +2,7 @@
 target_sources(
     blitzdb_internal
     PRIVATE reading.c
+            members.c
             rank_range.c
             editing.c
             request.c

@@ -1,6 +1,7 @@
 /** The reading calls of collection.h. */
 #include "collections/rank_range.h"
 #include "collections/reading.h"
+#include "types/type_sorted_set.h"
 
 const char *blitzdb_type_name(uint32_t type) {
     const struct bzd_type *known = bzd_type_at(type);
@@ -82,10 +83,13 @@ blitzdb_status blitzdb_collection_find(blitzdb *db, const void *key, size_t key_
         status = BLITZDB_WRONG_TYPE;
     if (count > 1 || db->scope != NULL)
         bzd_reading_expect(&reading, count);
-    for (size_t i = 0; i < count && status == BLITZDB_OK; i++)
-        if (see(user, bzd_value_find(&reading.value, bzd_element_name(&names[i]), reading.now_ms, &found)) !=
-            0)
+    for (size_t i = 0; i < count && status == BLITZDB_OK; i++) {
+        const struct bzd_slice name = bzd_element_name(&names[i]);
+        if (see(user, reading.value.type == &bzd_type_sorted_set
+                          ? bzd_sorted_set_look_up(reading.value.trees, name, &found)
+                          : bzd_value_find(&reading.value, name, reading.now_ms, &found)) != 0)
             break;
+    }
     bzd_reading_end(&reading);
     return status;
 }

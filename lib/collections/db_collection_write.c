@@ -47,9 +47,9 @@ static inline blitzdb_status add_one(struct bzd_editing *editing, const struct b
 blitzdb_status bzd_run_add(struct bzd_editing *editing, const struct bzd_request *request) {
     struct bzd_load load = {.elements = request->elements, .count = request->count};
     blitzdb_status status = BLITZDB_OK;
-    if (editing->value.trees->root == 0 && (request->flags & BLITZDB_ONLY_EXISTING) == 0)
+    if (request->count > 1 && (request->flags & BLITZDB_ONLY_EXISTING) == 0)
         status = bzd_editing_load(editing, &load);
-    for (size_t i = 0; i < request->count && status == BLITZDB_OK; i++)
+    for (size_t i = 0; i < request->count && load.taken < load.count && status == BLITZDB_OK; i++)
         if (!bzd_load_has_taken(&load, i))
             status = add_one(editing, request, i);
     bzd_value_load_end(&editing->value, &load);
@@ -80,12 +80,9 @@ blitzdb_status blitzdb_collection_add(blitzdb *db, const void *key, size_t key_s
 }
 
 static blitzdb_status run_remove(struct bzd_editing *editing, const struct bzd_request *request) {
-    blitzdb_status status =
-        bzd_type_refuses(editing->value.type, BZD_EDIT_REMOVE) ? BLITZDB_WRONG_TYPE : BLITZDB_OK;
-    for (size_t i = 0; i < request->count && status == BLITZDB_OK; i++)
-        status =
-            bzd_editing_remove(editing, bzd_element_name(&request->elements[i]), i + 1 == request->count);
-    return status;
+    if (bzd_type_refuses(editing->value.type, BZD_EDIT_REMOVE))
+        return BLITZDB_WRONG_TYPE;
+    return bzd_editing_remove_all(editing, request->elements, request->count);
 }
 
 blitzdb_status blitzdb_collection_remove(blitzdb *db, const void *key, size_t key_size, uint32_t type,

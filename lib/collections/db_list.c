@@ -25,7 +25,7 @@ static blitzdb_status run_push(struct bzd_editing *editing, const struct bzd_req
         return BLITZDB_OK;
     struct bzd_load load = {
         .elements = request->elements, .count = request->count, .is_reversed = kind == BZD_EDIT_INSERT};
-    if (editing->value.trees->root == 0)
+    if (request->count > 1)
         status = bzd_editing_load(editing, &load);
     bzd_value_load_end(&editing->value, &load);
     for (size_t i = load.taken; i < request->count && status == BLITZDB_OK; i++)

@@ -1,5 +1,7 @@
 #include "collections/editing.h"
 
+#include "pages/tree_bulk.h"
+#include "types/type_sorted_set.h"
 #include "write/optimistic.h"
 
 blitzdb_status bzd_editing_begin(struct bzd_editing *editing, struct bzd_subject subject, unsigned type) {
@@ -61,17 +63,38 @@ static uint64_t length_of(struct bzd_editing *editing) {
                             bzd_value_has_deadlines(&editing->value) ? bzd_editing_now_ms(editing) : 0);
 }
 
-/**
- * Returns true if the only edit of a call can be applied in place: the edit is atomic, does not remove the
- * key, and will not have to be rolled back.
+/** Returns true if the collection exists, and its change will not have to be rolled back. */
+static inline bool may_edit_in_place(const struct bzd_editing *editing) {
+    const struct bzd_subject *subject = &editing->subject;
+    return !editing->has_read_view && editing->value.trees->root != 0 &&
+           (subject->txn == NULL || subject->txn_key->staged != 0 ||
+            (subject->is_all && !bzd_txn_key_is_guarded(subject->txn_key, editing->value.type->number)));
+}
+
+/** An optimistic transaction records the reverse of an edit that changes a single element. */
+static bool may_edit_several_in_place(const struct bzd_editing *editing) {
+    const struct bzd_subject *subject = &editing->subject;
+    return may_edit_in_place(editing) &&
+           (subject->txn == NULL || subject->txn_key->staged != 0 || !bzd_is_optimistic(subject->txn->db));
+}
+
+/** Returns true if a CUT of several elements leaves some, and cannot fail. */
+static bool can_cut_in_place(const struct bzd_editing *editing, const struct bzd_edit *cut) {
+    const struct bzd_value *value = &editing->value;
+    const bool is_sorted_set = value->type == &bzd_type_sorted_set;
+    return (is_sorted_set || value->type == &bzd_type_list) && cut->count <= BZD_FEW_ELEMENTS &&
+           cut->count < bzd_value_count(value) && may_edit_several_in_place(editing) &&
+           bzd_tree_owns_range(value->trees, cut->rank, cut->count) &&
+           (!is_sorted_set || bzd_sorted_set_owns_names(value->trees, cut->rank, cut->count));
+}
+
+/** Returns true if the only edit of a call can be applied in place: it is atomic and does not remove the key.
  */
 static bool fits_in_place(struct bzd_editing *editing, const struct bzd_edit *edit) {
-    const struct bzd_subject *subject = &editing->subject;
-    bool removes = edit->kind == BZD_EDIT_REMOVE || edit->kind == BZD_EDIT_CUT;
-    if (editing->value.trees->root == 0 || edit->count > 1 || (removes && length_of(editing) <= 1))
-        return false;
-    return subject->txn == NULL || subject->txn_key->staged != 0 ||
-           (subject->is_all && !bzd_txn_key_is_guarded(subject->txn_key, editing->value.type->number));
+    const bool removes = edit->kind == BZD_EDIT_REMOVE || edit->kind == BZD_EDIT_CUT;
+    if (edit->count > 1)
+        return can_cut_in_place(editing, edit);
+    return may_edit_in_place(editing) && !(removes && length_of(editing) <= 1);
 }
 
 bool bzd_editing_piggyback(struct bzd_editing *editing, const struct bzd_edit *edit) {
@@ -108,36 +131,56 @@ static blitzdb_status log_edits(struct bzd_editing *editing, const struct bzd_ed
     return status;
 }
 
-/** Applies an edit in place, after room for its record was reserved. */
-static inline blitzdb_status apply_reserved(struct bzd_editing *editing, const struct bzd_edit *edit,
-                                            struct bzd_found *found, const struct bzd_record *record) {
+static bool is_logged(const struct bzd_editing *editing) {
+    return editing->subject.txn != NULL && editing->core->logging;
+}
+
+/** Reserves room for the record of the edits that are about to be made in place. */
+static inline blitzdb_status begin_in_place(struct bzd_editing *editing, struct bzd_record *record_out) {
+    if (editing->subject.txn == NULL)
+        return BLITZDB_OK;
+    *record_out = record_of(editing);
+    return bzd_txn_reserve(editing->subject.txn, record_out, editing->subject.is_all);
+}
+
+/** Records the edits if `status` is OK. The roots are stored in any case, because a failure may replace them.
+ */
+static blitzdb_status end_in_place(struct bzd_editing *editing, const struct bzd_record *record,
+                                   blitzdb_status status) {
     struct bzd_txn_key *txn_key = editing->subject.txn_key;
-    blitzdb_status status = bzd_txn_edit(editing->subject.txn, txn_key, &editing->value, edit, found);
+    if (editing->subject.txn == NULL) {
+        editing->subject.keyless->value = editing->value;
+        return status;
+    }
     if (status == BLITZDB_OK) {
-        if (editing->piggyback_count > 0)
-            (void)apply_piggybacks(editing);
         editing->value.version += editing->core->logging;
         bzd_txn_record(editing->subject.txn, txn_key, record);
     }
     bzd_shard_anchor(txn_key->shard, txn_key->staged != 0 ? txn_key->staged : txn_key->old_ref,
                      &editing->value);
-    if (txn_key->staged == 0)
+    if (txn_key->staged == 0 && editing->value.trees->shape->deadline != NULL)
         bzd_shard_recount(txn_key->shard, txn_key->old_ref, &editing->value);
     return status;
 }
 
-static blitzdb_status apply_in_place(struct bzd_editing *editing, const struct bzd_edit *edit,
-                                     struct bzd_found *found) {
+/** Applies an edit in place, after room for its record was reserved. */
+static inline blitzdb_status apply_reserved(struct bzd_editing *editing, const struct bzd_edit *edit,
+                                            struct bzd_found *found, const struct bzd_record *record) {
     const struct bzd_subject *subject = &editing->subject;
     struct bzd_value *value = &editing->value;
-    if (subject->txn == NULL) {
-        blitzdb_status status = value->type->apply(value->trees, edit, found);
-        subject->keyless->value = *value;
-        return status;
-    }
-    struct bzd_record record = record_of(editing);
-    blitzdb_status status = bzd_txn_reserve(subject->txn, &record, subject->is_all);
-    return status == BLITZDB_OK ? apply_reserved(editing, edit, found, &record) : status;
+    const blitzdb_status status = subject->txn != NULL
+                                      ? bzd_txn_edit(subject->txn, subject->txn_key, value, edit, found)
+                                      : value->type->apply(value->trees, edit, found);
+    if (status == BLITZDB_OK && editing->piggyback_count > 0)
+        (void)apply_piggybacks(editing);
+    return end_in_place(editing, record, status);
+}
+
+/** Makes the following edits copy the pages that they change. */
+static void take_read_view(struct bzd_editing *editing) {
+    if (!editing->has_read_view)
+        bzd_value_retain(&editing->value);
+    editing->has_read_view = true;
 }
 
 bool bzd_editing_can_move(const struct bzd_editing *editing, uint64_t rank) {
@@ -164,43 +207,119 @@ blitzdb_status bzd_editing_move(struct bzd_editing *from, uint64_t rank, struct 
 
 blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_edit *edit,
                                  struct bzd_found *found, bool is_last) {
-    if (editing->subject.txn != NULL && editing->core->logging && log_edits(editing, edit) != BLITZDB_OK)
+    if (is_logged(editing) && log_edits(editing, edit) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
     editing->ways += 1 + (editing->value.trees[1].shape->is_hashed ? edit->count : 0);
-    if (!editing->has_read_view && is_last && fits_in_place(editing, edit))
-        return apply_in_place(editing, edit, found);
-    if (!editing->has_read_view)
-        bzd_value_retain(&editing->value);
-    editing->has_read_view = true;
+    if (is_last && fits_in_place(editing, edit)) {
+        struct bzd_record record;
+        const blitzdb_status reserved = begin_in_place(editing, &record);
+        return reserved == BLITZDB_OK ? apply_reserved(editing, edit, found, &record) : reserved;
+    }
+    take_read_view(editing);
     blitzdb_status status = editing->value.type->apply(editing->value.trees, edit, found);
     return status == BLITZDB_OK && editing->piggyback_count > 0 ? apply_piggybacks(editing) : status;
 }
 
-blitzdb_status bzd_editing_load(struct bzd_editing *editing, struct bzd_load *load) {
-    blitzdb_status status = bzd_value_load(&editing->value, load);
-    if (status != BLITZDB_OK || load->taken == 0)
-        return status;
-    editing->has_read_view = true;
-    editing->ways += load->taken;
-    editing->outcome.added += load->taken;
-    const bool is_logged = editing->subject.txn != NULL && editing->core->logging;
-    for (size_t i = 0; i < load->count && is_logged && status == BLITZDB_OK; i++) {
-        const struct bzd_edit put = {
-            .kind = BZD_EDIT_PUT,
-            .element = bzd_element_with_parts(bzd_load_element(load, i), editing->value.type->parts)};
+static blitzdb_status log_load(struct bzd_editing *editing, const struct bzd_load *load) {
+    const bool is_at_head = load->is_reversed && editing->value.trees->root != 0;
+    blitzdb_status status = BLITZDB_OK;
+    for (size_t i = 0; i < load->count && status == BLITZDB_OK; i++) {
+        const blitzdb_element *element = is_at_head ? &load->elements[i] : bzd_load_element(load, i);
+        const struct bzd_edit edit = {.kind = is_at_head ? BZD_EDIT_INSERT : BZD_EDIT_PUT,
+                                      .element = bzd_element_with_parts(element, editing->value.type->parts)};
         if (bzd_load_has_taken(load, i))
-            status = bzd_edit_append(&editing->edits, &put);
+            status = bzd_edit_append(&editing->edits, &edit);
     }
     return status;
+}
+
+blitzdb_status bzd_editing_load(struct bzd_editing *editing, struct bzd_load *load) {
+    struct bzd_record record;
+    blitzdb_status status = bzd_value_load_begin(&editing->value, load);
+    if (status != BLITZDB_OK || load->taken == 0)
+        return status;
+    if (is_logged(editing) && log_load(editing, load) != BLITZDB_OK)
+        return BLITZDB_NO_MEMORY;
+    editing->ways += load->taken;
+    editing->outcome.added += load->taken;
+    if (load->taken < load->count || !may_edit_several_in_place(editing)) {
+        take_read_view(editing);
+        return bzd_value_load(&editing->value, load);
+    }
+    status = begin_in_place(editing, &record);
+    return status == BLITZDB_OK ? end_in_place(editing, &record, bzd_value_load(&editing->value, load))
+                                : status;
+}
+
+static struct bzd_edit removal_of(const void *name, size_t size) {
+    return (struct bzd_edit){.kind = BZD_EDIT_REMOVE, .element = {.data = name, .size = size}};
 }
 
 blitzdb_status bzd_editing_remove(struct bzd_editing *editing, struct bzd_slice name, bool is_last) {
     struct bzd_found found;
     if (bzd_editing_find(editing, name, &found) == NULL)
         return BLITZDB_OK;
-    const struct bzd_edit edit = {.kind = BZD_EDIT_REMOVE, .element = {.data = name.data, .size = name.size}};
+    const struct bzd_edit edit = removal_of(name.data, name.size);
     editing->outcome.removed++;
     return bzd_editing_apply(editing, &edit, &found, is_last);
+}
+
+/**
+ * Logs the removal of the names that exist, and returns NOT_FOUND if there is none, or BUSY if a page is
+ * shared. A name that is given twice is logged twice, which is harmless, because a replay skips names that do
+ * not exist.
+ */
+static blitzdb_status log_removals(struct bzd_editing *editing, const blitzdb_element names[], size_t count) {
+    const struct bzd_value *value = &editing->value;
+    blitzdb_status status = BLITZDB_NOT_FOUND;
+    for (size_t i = 0; i < count && status != BLITZDB_NO_MEMORY; i++) {
+        const struct bzd_edit edit = removal_of(names[i].data, names[i].size);
+        struct bzd_found found;
+        if (!bzd_value_can_apply(value, &edit, &found))
+            continue;
+        if (bzd_place_is_shared(&found.places[0]) ||
+            (value->trees[1].root != 0 && bzd_place_is_shared(&found.places[1])))
+            return BLITZDB_BUSY;
+        status = is_logged(editing) ? log_edits(editing, &edit) : BLITZDB_OK;
+    }
+    return status;
+}
+
+/** Searches for each name twice, which is cheaper than copying nodes. Returns BUSY if a page is shared. */
+static blitzdb_status remove_in_place(struct bzd_editing *editing, const blitzdb_element names[],
+                                      size_t count) {
+    struct bzd_value *value = &editing->value;
+    struct bzd_record record;
+    blitzdb_status status = log_removals(editing, names, count);
+    if (status == BLITZDB_OK)
+        status = begin_in_place(editing, &record);
+    if (status != BLITZDB_OK)
+        return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
+    for (size_t i = 0; i < count; i++) {
+        const struct bzd_edit edit = removal_of(names[i].data, names[i].size);
+        struct bzd_found found;
+        editing->outcome.removed += bzd_value_can_apply(value, &edit, &found) &&
+                                    value->type->apply(value->trees, &edit, &found) == BLITZDB_OK;
+    }
+    return end_in_place(editing, &record, BLITZDB_OK);
+}
+
+blitzdb_status bzd_editing_remove_all(struct bzd_editing *editing, const blitzdb_element names[],
+                                      size_t count) {
+    /* If many names share each page, copying the pages costs less than searching twice. */
+    enum { ELEMENTS_FOR_NAME = 32 };
+    const struct bzd_value *value = &editing->value;
+    blitzdb_status status = BLITZDB_BUSY;
+    if (count > 1 && count < bzd_value_count(value) / ELEMENTS_FOR_NAME && !bzd_value_has_deadlines(value) &&
+        may_edit_several_in_place(editing))
+        status = remove_in_place(editing, names, count);
+    if (status != BLITZDB_BUSY)
+        return status;
+    editing->edits.size = 0;
+    status = BLITZDB_OK;
+    for (size_t i = 0; i < count && status == BLITZDB_OK; i++)
+        status = bzd_editing_remove(editing, bzd_element_name(&names[i]), i + 1 == count);
+    return status;
 }
 
 blitzdb_status bzd_editing_cut(struct bzd_editing *editing, uint64_t rank, uint64_t count, bool is_last) {

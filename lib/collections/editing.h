@@ -5,7 +5,8 @@
  * In general the edits are applied to a copy-on-write copy of the collection, which is staged at the end.
  * Most calls make a single edit, which is atomic by itself, so it is applied *in place* once its record has
  * room. The same holds for a PUT with *piggybacked* edits, which follow it and cannot fail because they need
- * no memory.
+ * no memory. Several edits are also made in place if they all add new elements, which can be removed again
+ * without memory, or if they all remove elements from pages that are not shared.
  */
 #ifndef BZD_EDITING_H
 #define BZD_EDITING_H
@@ -62,7 +63,10 @@ int bzd_editing_keep(void *editing, const blitzdb_element *element);
  */
 blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_edit *edit,
                                  struct bzd_found *found, bool is_last);
-/** Fills an empty collection with the elements that bzd_value_load() takes, as one PUT for each. */
+/**
+ * Adds the elements that bzd_value_load_begin() takes, as the first edits of a call. If it takes all of them,
+ * no further edit may follow.
+ */
 blitzdb_status bzd_editing_load(struct bzd_editing *editing, struct bzd_load *load);
 /**
  * Queues an edit to be applied right after the next one, and borrows its bytes. The next edit must not change
@@ -79,6 +83,9 @@ bool bzd_editing_piggyback(struct bzd_editing *editing, const struct bzd_edit *e
  */
 blitzdb_status bzd_editing_remove(struct bzd_editing *editing, struct bzd_slice name, bool is_last);
 blitzdb_status bzd_editing_cut(struct bzd_editing *editing, uint64_t rank, uint64_t count, bool is_last);
+/** Removes the names that exist, as the only edits of a call. */
+blitzdb_status bzd_editing_remove_all(struct bzd_editing *editing, const blitzdb_element names[],
+                                      size_t count);
 /** Makes a CUT the only edit of a key. The caller has already applied it to the copy `result`. */
 blitzdb_status bzd_editing_cut_to(struct bzd_editing *editing, uint64_t rank, uint64_t count,
                                   const struct bzd_value *result);

@@ -6,10 +6,12 @@ target_sources(
             integer_item.c
             intset.c
             page.c
+            page_splice.c
             place.c
             shared_runs.c
             tree.c
             tree_balance.c
+            tree_bulk.c
             tree_check.c
             tree_common.c
             tree_load.c

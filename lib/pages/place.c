@@ -215,24 +215,44 @@ static unsigned last_before(const struct bzd_heap *heap, const struct bzd_node *
     return search_children(heap, node, low, high, bound);
 }
 
+/** Returns the bytes of the bodies of `count` items from a place on. `count` is a power of two. */
+static inline size_t bytes_of_bodies(const struct bzd_place *place, const uint8_t *sizes, unsigned count) {
+    const uint64_t even = UINT64_C(0x00FF00FF00FF00FF);
+    uint64_t sums = 0;
+    if (count < 8 || (place->page->head.flags & BZD_HAS_BLOBS) != 0) {
+        for (unsigned i = 0; i < count; i++)
+            sums += bzd_body_size(sizes[i]);
+        return (size_t)sums;
+    }
+    for (unsigned i = 0; i < count; i += 8) {
+        const uint64_t word = bzd_load_u64(sizes + i);
+        sums += (word & even) + (word >> 8 & even);
+    }
+    return (size_t)(sums * UINT64_C(0x0001000100010001) >> 48);
+}
+
 bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, const struct bzd_bound *bound) {
     for (struct bzd_node *node = enter_root(place, tree); node != NULL;)
         node = enter_child(place, node, last_before(place->heap, node, bound));
     if (place->page == NULL)
         return false;
     bzd_page_prefetch(place->page);
-    unsigned low = 0;
-    for (unsigned high = place->page->head.count; low < high;) {
-        go_to(place, (low + high) / 2);
-        struct bzd_slice item = bzd_place_item(place);
-        uint64_t key = tree->shape->key(place->heap, item);
-        if (key < bound->key || (key == bound->key && bound->is_before(bound, item)))
-            low = place->index + 1;
-        else
-            high = place->index;
+    const uint8_t *sizes = bzd_page_sizes(place->page);
+    const unsigned count = place->page->head.count;
+    /* The binary search advances in halving steps, so that it adds up only the sizes within each step. */
+    for (unsigned step = 1u << (31 - __builtin_clz(count)); step > 0; step /= 2) {
+        if (place->index + step > count)
+            continue;
+        const uint8_t *end = place->body + bytes_of_bodies(place, sizes + place->index, step);
+        const uint8_t size = sizes[place->index + step - 1];
+        const struct bzd_slice item = bzd_cell_bytes(place->heap, end - bzd_body_size(size), size);
+        const uint64_t key = tree->shape->key(place->heap, item);
+        if (key < bound->key || (key == bound->key && bound->is_before(bound, item))) {
+            place->index += step;
+            place->body = end;
+        }
     }
-    go_to(place, low);
-    return low < place->page->head.count || bzd_place_turn_page(place, false);
+    return place->index < count || bzd_place_turn_page(place, false);
 }
 
 uint64_t bzd_tree_count_before(const struct bzd_tree *tree, const struct bzd_bound *bound) {

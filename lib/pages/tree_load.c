@@ -1,5 +1,7 @@
 #include "pages/tree_load.h"
 
+#include "pages/page_splice.h"
+#include "pages/tree.h"
 #include "pages/tree_balance.h"
 
 struct load {
@@ -53,7 +55,11 @@ static unsigned gather(const struct load *load, struct page_items *page) {
  */
 static __attribute__((noinline)) struct subtree load_page(struct load *load) {
     struct page_items page;
-    const unsigned count = gather(load, &page);
+    unsigned count = gather(load, &page);
+    if (load->is_one_page && count < load->source->count) {
+        load->is_one_page = false;
+        count = gather(load, &page);
+    }
     if (count == 0)
         return (struct subtree){0};
     load->next += count;
@@ -95,8 +101,51 @@ bool bzd_tree_load_fits_page(const struct bzd_tree *tree, const struct bzd_item_
     return source->count <= BZD_PAGE_ITEMS && gather(&load, &page) == source->count;
 }
 
+/** Inserts the next items that belong at the same place, as far as its page has room for them. */
+static __attribute__((noinline)) blitzdb_status insert_run(struct bzd_tree *tree, struct load *load) {
+    const struct bzd_item_source *source = load->source;
+    struct page_items page;
+    struct bzd_place place;
+    struct bzd_item *items = page.items;
+    size_t most = source->count - load->next;
+    items[0] = source->at(source->user, load->next, page.scratch[0]);
+    uint64_t last_hash = UINT64_MAX;
+    if (tree->shape->is_hashed) {
+        bzd_place_at_hash(&place, tree, items[0].hash);
+        place.index = place.page->head.count;
+        last_hash = bzd_place_next_hash(&place) - 1;
+    } else if ((most = source->seek(source->user, load->next, &place)) == 0) {
+        return BLITZDB_NO_MEMORY;
+    }
+    const size_t full = bzd_tree_page_bytes(tree->shape, place.depth == 0, false);
+    unsigned count = 1;
+    for (size_t size = place.page->head.size; count < most && place.page->head.count + count < BZD_PAGE_ITEMS;
+         count++) {
+        size += bzd_item_size_in_page(&items[count - 1], page_flags(load));
+        items[count] = source->at(source->user, load->next + count, page.scratch[count]);
+        if (size >= full || items[count].hash > last_hash ||
+            (items[count].hash < items->hash && place.depth > 0))
+            break;
+    }
+    load->next += count;
+    if (count == 1) /* This also splits a full page. */
+        return bzd_tree_insert(tree, &place, items);
+    if (bzd_tree_own(tree, &place) != BLITZDB_OK ||
+        !bzd_page_insert_many(tree->home, bzd_tree_link(tree, &place, place.depth), place.index, items,
+                              count))
+        return BLITZDB_NO_MEMORY;
+    bzd_tree_note_change(tree, &place, place.depth);
+    return BLITZDB_OK;
+}
+
 blitzdb_status bzd_tree_load(struct bzd_tree *tree, const struct bzd_item_source *source) {
-    struct load load = {tree, source, 0, bzd_tree_load_fits_page(tree, source)};
+    struct load load = {tree, source, 0, source->count <= BZD_PAGE_ITEMS};
+    if (tree->root != 0) {
+        blitzdb_status status = BLITZDB_OK;
+        while (status == BLITZDB_OK && load.next < source->count)
+            status = insert_run(tree, &load);
+        return status;
+    }
     struct subtree root = load_page(&load);
     root.hash_min = 0; /* Every lower hash belongs to the first page too. */
     for (unsigned levels = 0; root.ref != 0 && load.next < source->count; levels++)

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Bulk loading: makes a tree from items that are already in their order, writing each page once.
+ * @brief Bulk loading: adds items that are already in their order to a tree, a page at a time.
  */
 #ifndef BZD_TREE_LOAD_H
 #define BZD_TREE_LOAD_H
@@ -10,19 +10,27 @@
 /** The bytes of an item that a source may have to compute, because they are not stored anywhere. */
 enum { BZD_ITEM_SCRATCH = 16 };
 
-/** The items of a new tree. None has a deadline. */
+/** The items to add. None has a deadline. */
 struct bzd_item_source {
     size_t count;    /**< from 1 to 2^32 - 1 */
     bool is_compact; /**< The tree is to be a compact hashed tree; see place.h. */
     /** Returns an item, whose parts may point into `scratch`. It may be asked for the same index again. */
     struct bzd_item (*at)(const void *user, size_t index, uint8_t scratch[BZD_ITEM_SCRATCH]);
     const void *user;
+    /**
+     * Moves to the place of an item in a tree that is neither empty nor hashed. Returns how many items from
+     * that one on belong there, or 0 if there is no memory.
+     */
+    size_t (*seek)(const void *user, size_t index, struct bzd_place *place_out);
 };
 
 /** Returns true if bzd_tree_load() would put all items into one page. */
 bool bzd_tree_load_fits_page(const struct bzd_tree *tree, const struct bzd_item_source *source);
-/** Fills an empty tree. The items of a hashed tree come in the order of their hashes, unless the tree is
- * compact or they fit into one page. After NO_MEMORY the tree is empty. */
+/**
+ * Adds the items to a tree that is empty or not compact. The items of a hashed tree come in the order of
+ * their hashes, unless the tree is compact or they fit into one page. After NO_MEMORY an empty tree is still
+ * empty. Any other tree may have some of the items, in pages that are not shared.
+ */
 blitzdb_status bzd_tree_load(struct bzd_tree *tree, const struct bzd_item_source *source);
 
 #endif

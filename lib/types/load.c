@@ -13,9 +13,15 @@ static bool is_compact(const struct bzd_heap *heap, unsigned type, const struct 
 blitzdb_status bzd_load_hashed(struct bzd_tree *tree, unsigned type, struct bzd_load *load,
                                struct bzd_item (*item_at)(const void *load, size_t index,
                                                           uint8_t scratch[BZD_ITEM_SCRATCH])) {
-    const struct bzd_item_source source = {load->taken, is_compact(tree->home.heap, type, load), item_at,
-                                           load};
-    if (!source.is_compact && !bzd_tree_load_fits_page(tree, &source))
+    const uint64_t old_count = bzd_tree_count(tree->home.heap, tree->root);
+    const struct bzd_item_source source = {.count = load->taken,
+                                           .is_compact =
+                                               old_count == 0 && is_compact(tree->home.heap, type, load),
+                                           .at = item_at,
+                                           .user = load};
+    /* A single page keeps the order of insertion. */
+    if (old_count > 0 ? old_count + load->taken > BZD_PAGE_ITEMS
+                      : !source.is_compact && !bzd_tree_load_fits_page(tree, &source))
         load->order = load->by_hash;
     return bzd_tree_load(tree, &source);
 }

@@ -12,18 +12,20 @@
 struct bzd_load {
     const blitzdb_element *elements; /**< Only the parts that the type uses are looked at. */
     size_t count;
-    bool is_reversed; /**< A list takes the last element first. */
-    size_t taken;     /**< the number of elements that are loaded */
+    bool is_reversed;       /**< A list takes the last element first. */
+    struct bzd_tree *trees; /**< the trees that are being loaded */
+    size_t taken;           /**< the number of elements that are loaded */
     /*
      * The arrays exist only for a type that has `find`, and share one allocation. The first two list the
      * loaded elements.
      */
     const blitzdb_element **by_hash; /**< in the order of their hashes */
     const blitzdb_element **order;   /**< in the order in which they came; `load` may change that */
+    const blitzdb_element **spare;   /**< free for `load` to use */
     /* The remaining arrays have one slot for each of `elements`. */
     uint32_t *hashes; /**< the hashes of the names */
     uint32_t *marks;  /**< free for `load` to use */
-    bool *is_repeat;
+    bool *is_repeat;  /**< An earlier element or the collection has the name. */
 };
 
 /** Returns true if the load has put the element with this index into the collection. */

@@ -38,9 +38,19 @@ static struct bzd_item row_at(const void *load, size_t index, uint8_t scratch[BZ
     return item_of(bzd_load_element(load, index), true, scratch);
 }
 
+static size_t seek_item(const void *user, size_t index, struct bzd_place *place_out) {
+    const struct bzd_load *load = user;
+    const struct bzd_tree *tree = load->trees;
+    bzd_place_at_rank(place_out, tree,
+                      load->is_reversed ? index : bzd_tree_count(tree->home.heap, tree->root));
+    return load->count - index;
+}
+
 static blitzdb_status load_all(struct bzd_tree *tree, struct bzd_load *load) {
-    const struct bzd_item_source source = {
-        .count = load->count, .at = tree->shape == bzd_type_json.shapes ? row_at : item_at, .user = load};
+    const struct bzd_item_source source = {.count = load->count,
+                                           .at = tree->shape == bzd_type_json.shapes ? row_at : item_at,
+                                           .user = load,
+                                           .seek = seek_item};
     return bzd_tree_load(tree, &source);
 }
 

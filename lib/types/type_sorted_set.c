@@ -9,12 +9,16 @@
  * An index item includes the name if another member has, or had, the same score. So each item identifies
  * exactly one member, which a scan in the order of the hashes relies on.
  */
-#include <stdlib.h>
+#include "types/type_sorted_set.h"
 
+#include "pages/tree_bulk.h"
 #include "types/load.h"
 
 enum { MEMBERS, NAME_INDEX }; /* the indexes of the two trees */
 enum { HASH_SIZE = 4, NAME_AT = HASH_SIZE + 9, UNINDEXED_MAX = 128 };
+/* A CUT of more than a few members reads the whole name index if it removes at least one member in this many.
+ */
+enum { FEW_MEMBERS = 64, FILTERED_SHARE = 10 };
 
 struct member {
     uint64_t bits; /**< the bits of the score */
@@ -125,25 +129,63 @@ static bool find_by_scan(const struct bzd_tree *trees, struct bzd_slice name, st
     return is_member;
 }
 
-static bool find_by_index(const struct bzd_tree *trees, struct bzd_slice name, struct bzd_found *out) {
+/**
+ * Searches the name index. An item without a name is verified in the ordered tree. With `needs_place`, the
+ * member is sought there in any case.
+ */
+static bool find_by_index(const struct bzd_tree *trees, struct bzd_slice name, bool needs_place,
+                          struct bzd_found *out) {
     struct bzd_place *place = &out->places[NAME_INDEX];
     out->hash = bzd_heap_hash(trees->home.heap, name);
     bzd_place_at_hash(place, &trees[NAME_INDEX], out->hash);
     for (unsigned i = 0; bzd_place_match(place, i, out->hash); i = place->index + 1) {
-        struct bzd_slice index_item = bzd_place_item(place);
-        if (bzd_load_u32(index_item.data) == out->hash &&
-            seek(&out->places[MEMBERS], trees, member_of_index_item(index_item)) &&
-            has_name(&out->places[MEMBERS], name))
+        const struct bzd_slice item = bzd_place_item(place);
+        if (bzd_load_u32(item.data) != out->hash)
+            continue;
+        const struct member member = member_of_index_item(item);
+        if (!needs_place && item.size >= NAME_AT
+                ? bzd_slice_equal(member.name, name)
+                : seek(&out->places[MEMBERS], trees, member) && has_name(&out->places[MEMBERS], name)) {
+            out->it.element = (blitzdb_element){
+                .data = name.data, .size = name.size, .score = bzd_double_of_bits(member.bits)};
             return true;
+        }
     }
     return false;
 }
 
+/** Finds the index item of a member that is in the ordered tree. Only a failed load or CUT can leave it
+ * without one. */
+static bool find_index_item(const struct bzd_tree *trees, struct member member, struct bzd_found *out) {
+    struct bzd_place *place = &out->places[NAME_INDEX];
+    out->hash = bzd_heap_hash(trees->home.heap, member.name);
+    bzd_place_at_hash(place, &trees[NAME_INDEX], out->hash);
+    for (unsigned i = 0; (out->is_there = bzd_place_match(place, i, out->hash)); i = place->index + 1) {
+        const struct bzd_slice item = bzd_place_item(place);
+        if (bzd_load_u32(item.data) != out->hash)
+            continue;
+        const struct member indexed = member_of_index_item(item);
+        if (indexed.bits == member.bits &&
+            (item.size < NAME_AT || bzd_slice_equal(indexed.name, member.name)))
+            break;
+    }
+    return out->is_there;
+}
+
 static void find(const struct bzd_tree *trees, struct bzd_slice name, struct bzd_found *out) {
-    out->is_there = trees[NAME_INDEX].root != 0 ? find_by_index(trees, name, out)
+    out->is_there = trees[NAME_INDEX].root != 0 ? find_by_index(trees, name, true, out)
                                                 : find_by_scan(trees, name, &out->places[MEMBERS]);
     if (out->is_there)
         decode(bzd_place_item(&out->places[MEMBERS]), &out->it);
+}
+
+const blitzdb_element *bzd_sorted_set_look_up(const struct bzd_tree *trees, struct bzd_slice name,
+                                              struct bzd_found *found_out) {
+    if (trees[NAME_INDEX].root != 0)
+        found_out->is_there = find_by_index(trees, name, false, found_out);
+    else
+        find(trees, name, found_out);
+    return found_out->is_there ? &found_out->it.element : NULL;
 }
 
 /** Counts the members whose score has a lower key than this one. */
@@ -239,48 +281,58 @@ static blitzdb_status prepare_tie(struct bzd_tree *trees, struct bzd_place place
         return BLITZDB_OK;
     struct member other = member_of(bzd_place_item(&place));
     struct bzd_found found;
-    found.is_there = find_by_index(trees, other.name, &found);
+    if (find_index_item(trees, other, &found) && bzd_place_item(&found.places[NAME_INDEX]).size >= NAME_AT)
+        return BLITZDB_OK;
     return put_index_item(trees, other, true, &found);
 }
 
 /* -- Changing ---------------------------------------------------------------------------------------- */
 
-/**
- * Adds a member, and writes its rank to `rank_out`. An old member of the same name stays in the ordered tree.
- */
-static blitzdb_status add(struct bzd_tree *trees, struct member member, struct bzd_found *found,
-                          uint64_t *rank_out) {
-    uint8_t front[1 + 8];
-    const struct bzd_item item = item_of(member, front);
+/** Removes a member again from the ordered tree, if it is there. This cannot fail, because its path is not
+ * shared. */
+static __attribute__((cold)) bool take_back(struct bzd_tree *trees, struct member member) {
     struct bzd_place place;
-    (void)seek(&place, trees, member);
-    *rank_out = bzd_place_rank(&place);
-    if (trees[NAME_INDEX].root == 0)
-        return bzd_tree_insert(&trees[MEMBERS], &place, &item);
-    bool is_tied;
-    blitzdb_status status = prepare_tie(trees, place, member.bits, &is_tied);
-    if (status == BLITZDB_OK)
-        status = bzd_tree_insert(&trees[MEMBERS], &place, &item);
-    if (status != BLITZDB_OK)
-        return status;
-    status = put_index_item(trees, member, is_tied, found);
-    if (status != BLITZDB_OK)
-        (void)bzd_tree_cut(&trees[MEMBERS], *rank_out,
-                           1); /* This cannot fail, because the path is not shared. */
-    return status;
+    return seek(&place, trees, member) && has_name(&place, member.name) &&
+           bzd_tree_remove(&trees[MEMBERS], &place) == BLITZDB_OK;
+}
+
+/** Returns true if a member's item can move to a place without leaving its page or changing its size. */
+static bool stays_in_page(const struct bzd_place *old, const struct bzd_place *place,
+                          const struct bzd_item *item) {
+    const uint8_t size = bzd_page_sizes(old->page)[old->index];
+    return place->page == old->page && size != BZD_BLOB_MARK &&
+           size == item->parts[0].size + item->parts[1].size;
 }
 
 /**
- * Changes the score of a member. It adds the new item before it removes the old one, because only adding can
- * fail.
+ * Adds a member or changes its score. It adds the new item before it removes the old one, because only adding
+ * can fail.
  */
-static blitzdb_status move(struct bzd_tree *trees, struct member member, struct bzd_found *found) {
-    uint64_t old_rank = bzd_place_rank(&found->places[MEMBERS]);
-    uint64_t rank = 0;
-    blitzdb_status status = bzd_tree_own(&trees[MEMBERS], &found->places[MEMBERS]);
-    if (status == BLITZDB_OK)
-        status = add(trees, member, found, &rank);
-    return status == BLITZDB_OK ? bzd_tree_cut(&trees[MEMBERS], old_rank + (rank <= old_rank), 1) : status;
+static blitzdb_status put(struct bzd_tree *trees, struct member member, struct bzd_found *found) {
+    uint8_t front[1 + 8];
+    const struct bzd_item item = item_of(member, front);
+    const bool has_index = trees[NAME_INDEX].root != 0;
+    struct bzd_place place, *old = &found->places[MEMBERS];
+    bool is_tied = false;
+    if (found->is_there && bzd_tree_own(&trees[MEMBERS], old) != BLITZDB_OK)
+        return BLITZDB_NO_MEMORY;
+    (void)seek(&place, trees, member);
+    if (has_index && prepare_tie(trees, place, member.bits, &is_tied) != BLITZDB_OK)
+        return BLITZDB_NO_MEMORY;
+    if (found->is_there && stays_in_page(old, &place, &item)) {
+        if (has_index && put_index_item(trees, member, is_tied, found) != BLITZDB_OK)
+            return BLITZDB_NO_MEMORY;
+        bzd_tree_move_in_page(&trees[MEMBERS], old, place.index, item.parts[0]);
+        return BLITZDB_OK;
+    }
+    const uint64_t old_rank =
+        found->is_there ? bzd_place_rank(old) + (bzd_double_of_bits(member.bits) < found->it.element.score)
+                        : 0;
+    blitzdb_status status = bzd_tree_insert(&trees[MEMBERS], &place, &item);
+    if (status == BLITZDB_OK && has_index &&
+        (status = put_index_item(trees, member, is_tied, found)) != BLITZDB_OK)
+        (void)take_back(trees, member);
+    return status == BLITZDB_OK && found->is_there ? bzd_tree_cut(&trees[MEMBERS], old_rank, 1) : status;
 }
 
 static blitzdb_status take_out(struct bzd_tree *trees, struct bzd_found *found) {
@@ -290,21 +342,72 @@ static blitzdb_status take_out(struct bzd_tree *trees, struct bzd_found *found) 
     return status == BLITZDB_OK ? bzd_tree_remove(&trees[MEMBERS], &found->places[MEMBERS]) : status;
 }
 
+/** Compares the member of an index item with a member. An item without a name is the only one with its score.
+ */
+static inline int compare_indexed(struct bzd_slice item, struct member indexed, struct member member) {
+    if (indexed.bits != member.bits)
+        return key_of_bits(indexed.bits) < key_of_bits(member.bits) ? -1 : 1;
+    return item.size < NAME_AT ? 0 : bzd_slice_compare(indexed.name, member.name);
+}
+
+/** Returns true if an index item belongs to one of two members, or to a member between them. */
+static bool is_between(const void *user, struct bzd_slice item) {
+    const struct member *ends = user, indexed = member_of_index_item(item);
+    return compare_indexed(item, indexed, ends[0]) >= 0 && compare_indexed(item, indexed, ends[1]) <= 0;
+}
+
+/** Removes the index items of `count` members from `place` on, which is at `rank`. */
+static blitzdb_status cut_names(struct bzd_tree *trees, struct bzd_place *place, uint64_t rank,
+                                uint64_t count) {
+    if (count > FEW_MEMBERS && count >= bzd_tree_count(place->heap, trees[MEMBERS].root) / FILTERED_SHARE) {
+        struct member ends[2] = {member_of(bzd_place_item(place))};
+        bzd_place_at_rank(place, &trees[MEMBERS], rank + count - 1);
+        ends[1] = member_of(bzd_place_item(place));
+        return bzd_tree_filter(&trees[NAME_INDEX], is_between, ends);
+    }
+    for (;; (void)bzd_place_step(place, false)) {
+        struct bzd_found found;
+        blitzdb_status status = BLITZDB_OK;
+        if (find_index_item(trees, member_of(bzd_place_item(place)), &found))
+            status = bzd_tree_remove(&trees[NAME_INDEX], &found.places[NAME_INDEX]);
+        if (status != BLITZDB_OK || --count == 0)
+            return status;
+    }
+}
+
 static blitzdb_status cut(struct bzd_tree *trees, uint64_t rank, uint64_t count) {
     if (count == bzd_tree_count(trees->home.heap, trees[MEMBERS].root)) {
         bzd_heap_release(trees->home.heap, trees[NAME_INDEX].root);
         trees[NAME_INDEX].root = 0;
     }
-    if (trees[NAME_INDEX].root == 0)
+    if (trees[NAME_INDEX].root == 0 || count == 0)
         return bzd_tree_cut(&trees[MEMBERS], rank, count);
-    blitzdb_status status = BLITZDB_OK;
-    for (; count > 0 && status == BLITZDB_OK; count--) {
-        struct bzd_found found;
-        bzd_place_at_rank(&found.places[MEMBERS], &trees[MEMBERS], rank);
-        (void)find_by_index(trees, member_of(bzd_place_item(&found.places[MEMBERS])).name, &found);
-        status = take_out(trees, &found);
+    struct bzd_found found;
+    struct bzd_place *place = &found.places[MEMBERS];
+    bzd_place_at_rank(place, &trees[MEMBERS], rank);
+    if (count == 1 && find_index_item(trees, member_of(bzd_place_item(place)), &found))
+        return take_out(trees, &found);
+    const blitzdb_status status = cut_names(trees, place, rank, count);
+    return status == BLITZDB_OK ? bzd_tree_cut(&trees[MEMBERS], rank, count) : status;
+}
+
+bool bzd_sorted_set_owns_names(const struct bzd_tree *trees, uint64_t rank, uint64_t count) {
+    struct bzd_place place;
+    struct bzd_found found;
+    if (trees[NAME_INDEX].root == 0 || count > FEW_MEMBERS)
+        return trees[NAME_INDEX].root == 0;
+    for (bzd_place_at_rank(&place, &trees[MEMBERS], rank); count > 0; count--) {
+        if (find_index_item(trees, member_of(bzd_place_item(&place)), &found) &&
+            bzd_place_is_shared(&found.places[NAME_INDEX]))
+            return false;
+        (void)bzd_place_step(&place, false);
     }
-    return status;
+    return true;
+}
+
+static void index_if_large(struct bzd_tree *trees) {
+    if (trees[NAME_INDEX].root == 0 && bzd_tree_count(trees->home.heap, trees[MEMBERS].root) > UNINDEXED_MAX)
+        build_name_index(trees);
 }
 
 static blitzdb_status apply(struct bzd_tree *trees, const struct bzd_edit *edit, struct bzd_found *found) {
@@ -313,34 +416,44 @@ static blitzdb_status apply(struct bzd_tree *trees, const struct bzd_edit *edit,
     if (edit->kind == BZD_EDIT_REMOVE)
         return take_out(trees, found);
     struct member member = member_of_element(&edit->element);
-    if (found->is_there)
-        return member.bits == bits_of(found->it.element.score) ? BLITZDB_OK : move(trees, member, found);
-    uint64_t rank;
-    blitzdb_status status = add(trees, member, found, &rank);
-    if (trees[NAME_INDEX].root == 0 && bzd_tree_count(trees->home.heap, trees[MEMBERS].root) > UNINDEXED_MAX)
-        build_name_index(trees);
+    if (found->is_there && member.bits == bits_of(found->it.element.score))
+        return BLITZDB_OK;
+    const blitzdb_status status = put(trees, member, found);
+    if (!found->is_there)
+        index_if_large(trees);
     return status;
 }
 
 /* -- Bulk loading ------------------------------------------------------------------------------------ */
 
-/** Compares two pointers to elements by score, and then by name. */
-static int compare_elements(const void *left_place, const void *right_place) {
-    const blitzdb_element *left = *(const blitzdb_element *const *)left_place;
-    const blitzdb_element *right = *(const blitzdb_element *const *)right_place;
+static inline bool precedes(const blitzdb_element *left, const blitzdb_element *right) {
     if (left->score != right->score)
-        return left->score < right->score ? -1 : 1;
-    return bzd_slice_compare(bzd_element_name(left), bzd_element_name(right));
+        return left->score < right->score;
+    return bzd_slice_compare(bzd_element_name(left), bzd_element_name(right)) < 0;
+}
+
+/** Sorts by score, and then by name. Halves that are already in order are not merged. */
+static void merge_sort(const blitzdb_element **order, size_t count, const blitzdb_element **spare) {
+    const size_t half = count / 2;
+    if (half > 1)
+        merge_sort(order, half, spare);
+    if (count - half > 1)
+        merge_sort(order + half, count - half, spare);
+    if (half == 0 || precedes(order[half - 1], order[half]))
+        return;
+    memcpy((void *)spare, (const void *)order, half * sizeof(const blitzdb_element *));
+    for (size_t left = 0, right = half, to = 0; left < half;)
+        order[to++] = right < count && precedes(order[right], spare[left]) ? order[right++] : spare[left++];
 }
 
 /** Sorts the members unless they came in order, and marks those that share their score with another. */
 static void sort_members(struct bzd_load *load) {
     const blitzdb_element **order = load->order;
     size_t sorted = 1;
-    while (sorted < load->taken && compare_elements(&order[sorted - 1], &order[sorted]) < 0)
+    while (sorted < load->taken && precedes(order[sorted - 1], order[sorted]))
         sorted++;
     if (sorted < load->taken)
-        qsort(order, load->taken, sizeof(const blitzdb_element *), compare_elements);
+        merge_sort(order, load->taken, load->spare);
     for (size_t i = 0; i < load->taken; i++)
         load->marks[bzd_load_index(load, order[i])] =
             (i > 0 && order[i - 1]->score == order[i]->score) ||
@@ -359,14 +472,54 @@ static struct bzd_item index_item_at(const void *user, size_t index, uint8_t scr
                          scratch);
 }
 
-/** As in build_name_index(), lack of memory for the index is harmless. */
+/**
+ * Seeks a new member, and counts the members that follow it before the next old score. So the first new
+ * member with an old score is always sought, and can prepare the tie.
+ */
+static size_t seek_run(const void *user, size_t index, struct bzd_place *place_out) {
+    const struct bzd_load *load = user;
+    const blitzdb_element *const *run = load->order + index;
+    const struct member member = member_of_element(run[0]);
+    const bool is_last = !seek(place_out, load->trees, member);
+    bool is_tied = false;
+    if (load->trees[NAME_INDEX].root != 0 && (index == 0 || run[-1]->score != run[0]->score) &&
+        prepare_tie(load->trees, *place_out, member.bits, &is_tied) != BLITZDB_OK)
+        return 0;
+    load->marks[bzd_load_index(load, run[0])] |= is_tied;
+    if (is_last)
+        return load->taken - index;
+    const double next_score = bzd_double_of_bits(member_of(bzd_place_item(place_out)).bits);
+    size_t count = 1;
+    while (count < BZD_PAGE_ITEMS && index + count < load->taken && run[count]->score < next_score)
+        count++;
+    return count;
+}
+
+/** Removes the members of a failed load from both trees, because the index may lack some of them. */
+static __attribute__((cold)) void take_all_back(struct bzd_tree *trees, const struct bzd_load *load) {
+    for (size_t i = 0; i < load->taken; i++) {
+        const struct member member = member_of_element(load->order[i]);
+        struct bzd_found found;
+        if (take_back(trees, member) && find_index_item(trees, member, &found))
+            (void)bzd_tree_remove(&trees[NAME_INDEX], &found.places[NAME_INDEX]);
+    }
+}
+
+/** As in build_name_index(), lack of memory for a new index is harmless. */
 static blitzdb_status load_all(struct bzd_tree *trees, struct bzd_load *load) {
-    struct bzd_item_source source = {.count = load->taken, .at = member_at, .user = load};
+    struct bzd_item_source source = {.count = load->taken, .at = member_at, .user = load, .seek = seek_run};
+    const bool was_empty = trees[MEMBERS].root == 0;
     sort_members(load);
     blitzdb_status status = bzd_tree_load(&trees[MEMBERS], &source);
     source.at = index_item_at;
-    if (status == BLITZDB_OK && load->taken > UNINDEXED_MAX)
+    if (trees[NAME_INDEX].root != 0) {
+        if (status != BLITZDB_OK || (status = bzd_tree_load(&trees[NAME_INDEX], &source)) != BLITZDB_OK)
+            take_all_back(trees, load);
+    } else if (status == BLITZDB_OK && !was_empty) {
+        index_if_large(trees);
+    } else if (status == BLITZDB_OK && load->taken > UNINDEXED_MAX) {
         (void)bzd_tree_load(&trees[NAME_INDEX], &source);
+    }
     return status;
 }
 

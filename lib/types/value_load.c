@@ -3,12 +3,27 @@
 #include <math.h>
 
 /*
- * Below the minimum, adding the elements one by one is faster. A tree could not count more than the maximum.
+ * Below the minimum, filling an empty collection one by one is faster. A tree could not count more than the
+ * maximum.
  */
 enum { LOAD_COUNT_MIN = 8, LOAD_COUNT_MAX = INT32_MAX };
 
-static bool can_load(const struct bzd_type *type, const struct bzd_load *load) {
-    if (type->load == NULL || load->count < LOAD_COUNT_MIN || load->count > LOAD_COUNT_MAX)
+static bool has_element(const struct bzd_value *value, const blitzdb_element *element) {
+    struct bzd_found found;
+    return value->trees->root != 0 && value->type->find != NULL &&
+           bzd_value_find(value, bzd_element_name(element), 0, &found) != NULL;
+}
+
+static bool can_load(const struct bzd_value *value, const struct bzd_load *load) {
+    const struct bzd_type *type = value->type;
+    if (load->count < (value->trees->root == 0 ? LOAD_COUNT_MIN : 2) || type->load == NULL ||
+        load->count + bzd_value_count(value) > LOAD_COUNT_MAX)
+        return false;
+    if (type->shapes->starts_compact &&
+        (bzd_tree_is_compact(value->trees) || bzd_tree_is_intset(value->trees)))
+        return false;
+    /* If the first name exists, the call probably updates elements, and each would be searched for twice. */
+    if (has_element(value, load->elements))
         return false;
     for (size_t i = 0; i < load->count; i++)
         if (((type->parts & BZD_PART_SCORE) != 0 && isnan(load->elements[i].score)) ||
@@ -55,13 +70,14 @@ static bool insert_by_hash(struct bzd_load *load, const blitzdb_element *element
 /** Allocates and fills the arrays of a load whose elements have names. Returns false if there is no memory.
  */
 static bool sort_names(const struct bzd_value *value, struct bzd_load *load) {
-    enum { BYTES_PER_ELEMENT = 2 * sizeof(void *) + 2 * sizeof(uint32_t) + sizeof(bool) };
+    enum { BYTES_PER_ELEMENT = 3 * sizeof(void *) + 2 * sizeof(uint32_t) + sizeof(bool) };
     const struct bzd_heap *heap = value->trees->home.heap;
     load->by_hash = bzd_alloc(heap->arenas->env, load->count * BYTES_PER_ELEMENT);
     if (load->by_hash == NULL)
         return false;
     load->order = load->by_hash + load->count;
-    load->hashes = (void *)(load->order + load->count);
+    load->spare = load->order + load->count;
+    load->hashes = (void *)(load->spare + load->count);
     load->marks = load->hashes + load->count;
     load->is_repeat = (void *)(load->marks + load->count);
     for (size_t i = 0; i < load->count; i++) {
@@ -72,7 +88,8 @@ static bool sort_names(const struct bzd_value *value, struct bzd_load *load) {
     distribute(load);
     for (size_t i = 0; i < load->count; i++) {
         const blitzdb_element *element = load->by_hash[i];
-        load->is_repeat[bzd_load_index(load, element)] = !insert_by_hash(load, element);
+        load->is_repeat[bzd_load_index(load, element)] =
+            (element != load->elements && has_element(value, element)) || !insert_by_hash(load, element);
     }
     for (size_t i = 0, listed = 0; i < load->count; i++)
         if (!load->is_repeat[i])
@@ -80,12 +97,34 @@ static bool sort_names(const struct bzd_value *value, struct bzd_load *load) {
     return true;
 }
 
-blitzdb_status bzd_value_load(struct bzd_value *value, struct bzd_load *load) {
-    if (!can_load(value->type, load))
+blitzdb_status bzd_value_load_begin(const struct bzd_value *value, struct bzd_load *load) {
+    if (!can_load(value, load))
         return BLITZDB_OK;
+    if (value->type->find != NULL)
+        return sort_names(value, load) ? BLITZDB_OK : BLITZDB_NO_MEMORY;
+    load->taken = load->count;
+    return BLITZDB_OK;
+}
+
+/** Removes what a failed load has added. This cannot fail, because those pages are not shared. */
+static __attribute__((cold)) void unload(struct bzd_value *value, const struct bzd_load *load,
+                                         uint64_t old_count) {
+    struct bzd_found found;
     if (value->type->find == NULL)
-        load->taken = load->count;
-    else if (!sort_names(value, load))
-        return BLITZDB_NO_MEMORY;
-    return value->type->load(value->trees, load);
+        (void)bzd_tree_cut(value->trees, load->is_reversed ? 0 : old_count,
+                           bzd_value_count(value) - old_count);
+    for (size_t i = 0; bzd_value_count(value) > old_count; i++) {
+        const struct bzd_edit removal = {.kind = BZD_EDIT_REMOVE, .element = *load->by_hash[i]};
+        if (bzd_value_can_apply(value, &removal, &found))
+            (void)value->type->apply(value->trees, &removal, &found);
+    }
+}
+
+blitzdb_status bzd_value_load(struct bzd_value *value, struct bzd_load *load) {
+    const uint64_t old_count = bzd_value_count(value);
+    load->trees = value->trees;
+    const blitzdb_status status = value->type->load(value->trees, load);
+    if (status != BLITZDB_OK)
+        unload(value, load, old_count);
+    return status;
 }

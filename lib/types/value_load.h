@@ -1,11 +1,11 @@
 /**
  * @file
- * @brief Bulk loading of an empty collection: the elements are sorted once, and each page is written once.
+ * @brief Bulk loading: the new elements of a collection are sorted once, and are written a page at a time.
  *
- * A load takes the first element of each name. Once the caller has added the repeats one by one, the result
- * has the elements, the order and the compact form that adding all of them one by one would give. This module
- * finds the repeats and orders the elements by hash. The `load` function of the type (type.h) turns the
- * elements into the items of its trees.
+ * A load takes the first element of each new name. Once the caller has added the repeats one by one, the
+ * result has the elements, the order and the compact form that adding all of them one by one would give. This
+ * module finds the repeats and orders the elements by hash. The `load` function of the type (type.h) turns
+ * the elements into the items of its trees.
  */
 #ifndef BZD_VALUE_LOAD_H
 #define BZD_VALUE_LOAD_H
@@ -15,9 +15,12 @@
 #include "types/value.h"
 
 /**
- * Fills an empty value, which then owns its trees. It loads nothing if there are few elements, a score is NaN
- * or an element expires. After NO_MEMORY the value is still empty. The caller must call bzd_value_load_end()
- * in any case.
+ * Chooses the elements to load, and counts them in `taken`. It takes none if adding them one by one is likely
+ * to be faster, if a score is NaN or if an element expires. The caller must call bzd_value_load_end() in any
+ * case.
+ */
+blitzdb_status bzd_value_load_begin(const struct bzd_value *value, struct bzd_load *load);
+/** Adds the chosen elements, which are at least one. NO_MEMORY changes no element, but may replace the roots.
  */
 blitzdb_status bzd_value_load(struct bzd_value *value, struct bzd_load *load);
 

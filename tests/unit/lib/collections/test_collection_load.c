@@ -1,5 +1,5 @@
-/* One call that fills an empty collection gives the same result as a call for each element. The linker sends
- * bzd_arena_alloc() here, so that blocks can be counted and refused. */
+/* One call that adds or removes many elements gives the same result as a call for each element. The linker
+ * sends bzd_arena_alloc() here, so that blocks can be counted and refused. */
 #include "write/core.h" /* before the fixture, whose `db` its parameters would shadow */
 
 #include <math.h>
@@ -58,6 +58,23 @@ static bool are_equal(const blitzdb_element *left, const blitzdb_element *right)
                            bzd_slice_of(right->value, right->value_size));
 }
 
+/** Checks that each item of the name index leads to its own member. */
+static void expect_exact_index(const struct bzd_value *value) {
+    const struct bzd_tree *index = &value->trees[1];
+    struct bzd_place place;
+    if (index->root == 0)
+        return;
+    cr_assert_eq(bzd_tree_count(index->home.heap, index->root), bzd_value_count(value));
+    bzd_place_at_rank(&place, index, 0);
+    do {
+        struct bzd_decoded member;
+        value->type->decode(value->type->follow(value->trees, bzd_place_item(&place)), &member);
+        if (bzd_heap_hash(place.heap, bzd_element_name(&member.element)) !=
+            bzd_load_u32(bzd_place_item(&place).data))
+            cr_assert_fail("an index item leads to another member");
+    } while (bzd_place_step(&place, false));
+}
+
 /** The order is compared wherever it does not depend on the hashes. */
 static void expect_same(const char *key, const char *model_key) {
     const struct bzd_value value = value_of(key), model = value_of(model_key);
@@ -66,6 +83,7 @@ static void expect_same(const char *key, const char *model_key) {
     cr_assert(bzd_tree_is_valid(&value.trees[0]) && bzd_tree_is_valid(&value.trees[1]));
     cr_assert_eq(bzd_value_count(&value), bzd_value_count(&model));
     cr_assert_eq(bzd_tree_is_compact(value.trees), bzd_tree_is_compact(model.trees));
+    expect_exact_index(&value);
     for (uint64_t rank = 0; rank < bzd_value_count(&model); rank++) {
         struct bzd_decoded wanted, got;
         struct bzd_found found;
@@ -186,5 +204,171 @@ Test(collection_load, survives_every_refused_allocation) {
             mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = nth});
             add_despite_fault(type, 200);
         }
+    }
+}
+
+/* -- Collections that already have elements ---------------------------------------------------------- */
+
+enum step_kind { ADDS, ADDS_AT_HEAD, REMOVES, CUTS };
+
+struct step {
+    enum step_kind kind;
+    uint32_t type;
+    size_t first, count; /**< indexes of `elements`, or ranks */
+};
+
+static blitzdb_status run_step(const char *key, struct step step) {
+    const blitzdb_element *some = elements + step.first;
+    const blitzdb_range range = {sizeof range, .offset = step.first, .limit = step.count};
+    if (step.kind == ADDS)
+        return blitzdb_collection_add(db, T(key), step.type, step.count, some, 0, &outcome);
+    if (step.kind == ADDS_AT_HEAD)
+        return blitzdb_list_push_many(db, T(key), BLITZDB_LIST_HEAD, step.count, some, 0, &outcome);
+    if (step.kind == REMOVES)
+        return blitzdb_collection_remove(db, T(key), step.type, step.count, some, &outcome);
+    return blitzdb_collection_take(db, T(key), step.type, &range, NULL, NULL, &outcome);
+}
+
+/** Runs a step at once on "bulk", with every allocation refused in turn, and singly on "model". */
+static void compare_step(struct step step, bool has_faults) {
+    blitzdb_status status = BLITZDB_NO_MEMORY;
+    for (unsigned nth = 1; status == BLITZDB_NO_MEMORY; nth += 1 + nth / 4) {
+        blocks = 0;
+        refused_block = has_faults ? nth : 0;
+        status = run_step("bulk", step);
+        refused_block = 0;
+        if (status != BLITZDB_OK)
+            expect_same("bulk", "model");
+    }
+    OK(status);
+    blitzdb_outcome left = outcome;
+    for (size_t i = 0; i < step.count; i++) {
+        if (run_step("model", (struct step){step.kind, step.type, step.first + (step.kind == CUTS ? 0 : i),
+                                            1}) != BLITZDB_OK)
+            cr_assert_fail("element %zu was refused", i);
+        left.added -= outcome.added;
+        left.updated -= outcome.updated;
+        left.removed -= outcome.removed;
+    }
+    cr_assert(left.added == 0 && left.updated == 0 && left.removed == 0);
+    expect_same("bulk", "model");
+}
+
+/** Invents distinct names, a few of them blobs. The scores ascend in runs, which overlap and have ties. */
+static void invent_distinct(void) {
+    size_t score = 0;
+    for (size_t i = 0; i < COUNT_MAX; i++) {
+        memset(names[i], '.', NAME_SIZE_MAX);
+        const size_t size = (size_t)sprintf(names[i], "n%zu", i * 7919 % COUNT_MAX);
+        score = rng_below(&rng, 40) == 0 ? rng_below(&rng, 8 * i + 1) : score + rng_below(&rng, 4);
+        elements[i] = (blitzdb_element){names[i], i % 97 == 0 ? 300 : size, names[i], size, (double)score, 0};
+    }
+}
+
+static struct step invent_step(uint32_t type, size_t *used) {
+    static const size_t counts[] = {2, 3, 9, 60, 250};
+    struct step step = {(enum step_kind)rng_below(&rng, 4), type, *used, counts[rng_below(&rng, 5)]};
+    const uint64_t count = length(db, "model");
+    if (step.kind == CUTS && (type == LIST || type == SORTED) && count > step.count + 150) {
+        step.first = rng_below(&rng, count - step.count);
+    } else if (step.kind == REMOVES && type != LIST && count > step.count + 150) {
+        step.first = rng_below(&rng, *used - step.count);
+    } else {
+        step.kind = type == LIST && step.kind == ADDS_AT_HEAD ? ADDS_AT_HEAD : ADDS;
+        *used += step.count;
+        if (rng_below(&rng, 4) == 0) { /* The last element updates an earlier one. */
+            const blitzdb_element *earlier = &elements[rng_below(&rng, *used)];
+            elements[*used - 1].data = earlier->data;
+            elements[*used - 1].size = earlier->size;
+        }
+    }
+    return step;
+}
+
+/* A copy shares the pages during every third step, and must not change. */
+Test(collection_load, several_edits_are_atomic_and_are_replayed) {
+    for (uint32_t type = HASH; type <= LIST; type++) {
+        size_t used = type == SORTED ? 100 : 600;
+        invent_distinct();
+        compare_with_single_calls(type, used, 0);
+        for (unsigned round = 0; round < 60 && used + 250 <= COUNT_MAX; round++) {
+            const struct bzd_value view = value_of("bulk");
+            const uint64_t count = bzd_value_count(&view);
+            if (round % 3 == 2)
+                bzd_value_retain(&view);
+            compare_step(invent_step(type, &used), round % 4 < 2);
+            if (round % 3 != 2)
+                continue;
+            cr_assert(bzd_value_count(&view) == count && bzd_tree_is_valid(view.trees));
+            expect_exact_index(&view);
+            bzd_value_release(&view);
+        }
+        reopen();
+        expect_same("bulk", "model");
+    }
+}
+
+/* A copy-on-write copy would need a new root node and a new entry. */
+Test(collection_load, a_few_edits_are_made_in_place) {
+    invent_distinct();
+    for (uint32_t type = HASH; type <= LIST; type++) {
+        const struct step steps[] = {{ADDS, type, 1000, 3},
+                                     {type == LIST ? CUTS : REMOVES, type, 500, 3},
+                                     {type == SORTED ? CUTS : ADDS, type, 500, 3}};
+        compare_with_single_calls(type, 1000, 0);
+        for (size_t i = 0; i < sizeof steps / sizeof *steps; i++) {
+            const bzd_ref root = value_of("bulk").trees->root;
+            compare_step(steps[i], false);
+            cr_assert_eq(value_of("bulk").trees->root, root);
+        }
+    }
+}
+
+/* Small changes of a score move the member within its page, and large ones move it to another. */
+Test(collection_load, changed_scores_give_the_order_of_a_load) {
+    enum { COUNT = 700 };
+    invent_distinct();
+    OK(blitzdb_collection_add(db, T("changed"), SORTED, COUNT, elements, 0, NULL));
+    for (unsigned i = 0; i < 4000; i++) {
+        blitzdb_element *member = &elements[rng_below(&rng, COUNT)];
+        member->score += ((double)rng_below(&rng, 21) - 10) * (i % 8 == 0 ? 100 : 1);
+        if (blitzdb_collection_add(db, T("changed"), SORTED, 1, member, 0, NULL) != BLITZDB_OK)
+            cr_assert_fail("change %u was refused", i);
+    }
+    OK(blitzdb_collection_add(db, T("loaded"), SORTED, COUNT, elements, 0, NULL));
+    expect_same("changed", "loaded");
+}
+
+/* The sizes select a copy of the larger source or a new tree, and a table of the second source or its trees.
+ */
+Test(collection_load, combinations_agree_with_single_calls) {
+    static const size_t sizes[][2] = {{900, 5}, {100, 900}, {600, 600}, {90, 90}};
+    const blitzdb_key keys[] = {{T("first"), 0}, {T("second"), 0}, {T("second"), 0}}, target = {T("bulk"), 0};
+    for (size_t i = 0; i < 1500; i++)
+        elements[i] = (blitzdb_element){names[i], (size_t)sprintf(names[i], i % 2 ? "%zu" : "n%zu", i),
+                                        .score = (double)(i % 311)};
+    for (unsigned round = 0; round < 2 * 3 * 4; round++) {
+        const blitzdb_combine_options options = {sizeof options, .kind = round % 3,
+                                                 .type = round / 3 % 2 ? SET : SORTED,
+                                                 .aggregate = BLITZDB_AGGREGATE_MAX, .target = &target};
+        const size_t *size = sizes[round / 6], shared = 3 + size[1] / 20, start = size[0] - shared;
+        const size_t ends[][2] = {{0, start + size[1]}, {start, size[0]}, {0, start}},
+                     *end = ends[options.kind];
+        OK(blitzdb_collection_add(db, T("first"), options.type, size[0], elements, 0, NULL));
+        OK(blitzdb_collection_add(db, T("second"), options.type, size[1], elements + start, 0, NULL));
+        OK(blitzdb_collection_add(db, T("model"), options.type, end[1] - end[0], elements + end[0], 0, NULL));
+
+        OK(blitzdb_combine(db, 2 + (round >= 18), keys, &options, NULL, NULL, &outcome));
+
+        cr_assert(outcome.length == end[1] - end[0] && length(db, "first") == size[0] &&
+                  length(db, "second") == size[1]);
+        if (options.type == SORTED)
+            expect_same("bulk", "model");
+        OK(blitzdb_collection_remove(db, T("bulk"), options.type, end[1] - end[0], elements + end[0],
+                                     &outcome));
+        cr_assert_eq(outcome.length, 0);
+        OK(del_text(db, "first"));
+        OK(del_text(db, "second"));
+        OK(del_text(db, "model"));
     }
 }

@@ -1,0 +1,122 @@
+#include "collections/members.h"
+
+#include "types/value_load.h"
+
+/** Holds the copies of short names. */
+struct bzd_number_block {
+    struct bzd_number_block *previous;
+    size_t size;
+    uint8_t bytes[1000];
+};
+
+void bzd_members_deinit(struct bzd_members *members) {
+    const blitzdb_env *env = members->heap->arenas->env;
+    for (struct bzd_number_block *block; (block = members->numbers) != NULL; bzd_free(env, block))
+        members->numbers = block->previous;
+    bzd_free(env, members->elements);
+    *members = (struct bzd_members){.heap = members->heap};
+}
+
+/** Returns the slot that has a name, or else the empty slot for it. */
+static uint64_t *find_slot(const struct bzd_members *members, struct bzd_slice name, uint32_t hash) {
+    for (size_t at = hash;; at++) {
+        uint64_t *slot = &members->slots[at & (2 * members->capacity - 1)];
+        if (*slot == 0 || (*slot >> 32 == hash &&
+                           bzd_slice_equal(bzd_element_name(&members->elements[(uint32_t)*slot - 1]), name)))
+            return slot;
+    }
+}
+
+/** Doubles the capacity. The elements and the slots share one allocation. */
+static blitzdb_status grow(struct bzd_members *members, bool has_table) {
+    enum { CAPACITY_MIN = 16 };
+    const struct bzd_members old = *members;
+    const size_t capacity = old.capacity > 0 ? 2 * old.capacity : CAPACITY_MIN;
+    const size_t table_size = has_table ? 2 * capacity * sizeof *old.slots : 0;
+    if (old.capacity > INT32_MAX)
+        return BLITZDB_TOO_LARGE;
+    blitzdb_element *elements = bzd_alloc(old.heap->arenas->env, capacity * sizeof *elements + table_size);
+    if (elements == NULL)
+        return BLITZDB_NO_MEMORY;
+    if (old.count > 0)
+        memcpy(elements, old.elements, old.count * sizeof *elements);
+    members->elements = elements;
+    members->capacity = capacity;
+    members->slots = memset(elements + capacity, 0, table_size);
+    for (size_t i = 0; has_table && i < 2 * old.capacity; i++) {
+        size_t at = (size_t)(old.slots[i] >> 32);
+        if (old.slots[i] == 0)
+            continue;
+        while (members->slots[at & (2 * capacity - 1)] != 0)
+            at++;
+        members->slots[at & (2 * capacity - 1)] = old.slots[i];
+    }
+    bzd_free(old.heap->arenas->env, old.elements);
+    return BLITZDB_OK;
+}
+
+/** Appends a member to an array that has room for it. */
+static blitzdb_status append(struct bzd_members *members, const blitzdb_element *member) {
+    const uint8_t *name = member->data;
+    if (member->size > 0 && member->size <= BZD_INTEGER_TEXT_MAX && name[0] <= '9') {
+        struct bzd_number_block *block = members->numbers;
+        if (block == NULL || block->size + member->size > sizeof block->bytes) {
+            block = bzd_alloc(members->heap->arenas->env, sizeof *block);
+            if (block == NULL)
+                return BLITZDB_NO_MEMORY;
+            block->previous = members->numbers;
+            block->size = 0;
+            members->numbers = block;
+        }
+        name = memcpy(block->bytes + block->size, name, member->size);
+        block->size += member->size;
+    }
+    members->elements[members->count++] =
+        (blitzdb_element){.data = name, .size = member->size, .score = member->score};
+    return BLITZDB_OK;
+}
+
+int bzd_members_append(void *user, const blitzdb_element *member) {
+    struct bzd_members *members = user;
+    const blitzdb_status status = members->count == members->capacity ? grow(members, false) : BLITZDB_OK;
+    return status == BLITZDB_OK ? append(members, member) : status;
+}
+
+static blitzdb_element *member_in(const struct bzd_members *members, uint64_t slot) {
+    return slot != 0 ? &members->elements[(uint32_t)slot - 1] : NULL;
+}
+
+blitzdb_status bzd_members_put(struct bzd_members *members, const blitzdb_element *member,
+                               blitzdb_element **old_out) {
+    blitzdb_status status = members->count == members->capacity ? grow(members, true) : BLITZDB_OK;
+    if (status != BLITZDB_OK)
+        return status;
+    const uint32_t hash = bzd_heap_hash(members->heap, bzd_element_name(member));
+    uint64_t *slot = find_slot(members, bzd_element_name(member), hash);
+    *old_out = member_in(members, *slot);
+    if (*slot != 0)
+        return BLITZDB_OK;
+    status = append(members, member);
+    if (status == BLITZDB_OK)
+        *slot = (uint64_t)hash << 32 | members->count;
+    return status;
+}
+
+blitzdb_element *bzd_members_find(const struct bzd_members *members, struct bzd_slice name) {
+    return member_in(members, *find_slot(members, name, bzd_heap_hash(members->heap, name)));
+}
+
+blitzdb_status bzd_members_store(const struct bzd_members *members, struct bzd_value *value) {
+    struct bzd_load load = {.elements = members->elements, .count = members->count};
+    blitzdb_status status = bzd_value_load_begin(value, &load);
+    if (status == BLITZDB_OK && load.taken > 0)
+        status = bzd_value_load(value, &load);
+    for (size_t i = 0; i < members->count && load.taken < load.count && status == BLITZDB_OK; i++) {
+        const struct bzd_edit put = {.kind = BZD_EDIT_PUT, .element = members->elements[i]};
+        struct bzd_found found;
+        value->type->find(value->trees, bzd_element_name(&put.element), &found);
+        status = value->type->apply(value->trees, &put, &found);
+    }
+    bzd_value_load_end(value, &load);
+    return status;
+}

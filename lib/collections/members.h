@@ -1,0 +1,39 @@
+/**
+ * @file
+ * @brief Collects the members of a new set or sorted set in an array, so that its trees can be bulk loaded.
+ *
+ * The names are borrowed from the pages of read views, which must outlive the array. Only names that may have
+ * been decoded from a number are copied. An array that is filled with bzd_members_put() also has a hash table
+ * with linear probing, which finds the members by name.
+ */
+#ifndef BZD_MEMBERS_H
+#define BZD_MEMBERS_H
+
+#include "types/value.h"
+
+struct bzd_number_block;
+
+/** An empty array has only its `heap` set. */
+struct bzd_members {
+    const struct bzd_heap *heap;
+    blitzdb_element *elements;
+    size_t count, capacity;
+    /** Twice `capacity` slots. A slot has a hash in its upper half and an index plus 1 in its lower half. */
+    uint64_t *slots;
+    struct bzd_number_block *numbers;
+};
+
+void bzd_members_deinit(struct bzd_members *members);
+
+/** Appends a member whose name is known to be new. It is a ::blitzdb_element_fn that returns a status. */
+int bzd_members_append(void *members, const blitzdb_element *member);
+/** Appends a member unless its name is there. `old_out` receives the member that has the name, or NULL. */
+blitzdb_status bzd_members_put(struct bzd_members *members, const blitzdb_element *member,
+                               blitzdb_element **old_out);
+/** Returns the member with a name, or NULL. At least one member must have been put. */
+blitzdb_element *bzd_members_find(const struct bzd_members *members, struct bzd_slice name);
+
+/** Adds the members to a value that has a type. After a failure it may have some of them. */
+blitzdb_status bzd_members_store(const struct bzd_members *members, struct bzd_value *value);
+
+#endif

@@ -1,0 +1,23 @@
+/**
+ * @file
+ * @brief Changes to an unshared page that replace several inserts, or an insert and a removal.
+ */
+#ifndef BZD_PAGE_SPLICE_H
+#define BZD_PAGE_SPLICE_H
+
+#include "pages/page.h"
+
+/**
+ * Inserts items without deadlines before the one at `index`, and moves the page. Returns false, and changes
+ * nothing, if there is no memory.
+ */
+bool bzd_page_insert_many(struct bzd_home home, bzd_ref *ref, unsigned index, const struct bzd_item *items,
+                          unsigned count);
+
+/**
+ * Overwrites the first bytes of the item at `from`, and moves it before the item that is now at `to`. The
+ * page has no tags, and the item is not a blob.
+ */
+void bzd_page_move_item(struct bzd_page *page, unsigned from, unsigned to, struct bzd_slice front);
+
+#endif

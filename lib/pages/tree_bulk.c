@@ -1,0 +1,61 @@
+#include "pages/tree_bulk.h"
+
+#include "pages/page_splice.h"
+#include "pages/tree_balance.h"
+
+bool bzd_tree_owns_range(const struct bzd_tree *tree, uint64_t rank, uint64_t count) {
+    struct bzd_place place;
+    bzd_place_at_rank(&place, tree, rank);
+    for (count += place.index; !bzd_place_is_shared(&place); (void)bzd_place_turn_page(&place, false)) {
+        if (count <= place.page->head.count)
+            return true;
+        count -= place.page->head.count;
+    }
+    return false;
+}
+
+/** Replaces the page of a place with one that has only the given cells, which are at least one. */
+static blitzdb_status shrink_page(struct bzd_tree *tree, struct bzd_place *place,
+                                  const struct bzd_cell *cells, unsigned count) {
+    const bzd_ref ref = bzd_page_create(tree->home, place->page->head.flags, cells, count);
+    if (ref == 0 || bzd_tree_own(tree, place) != BLITZDB_OK) {
+        bzd_heap_release(tree->home.heap, ref);
+        return BLITZDB_NO_MEMORY;
+    }
+    bzd_ref *link = bzd_tree_link(tree, place, place->depth);
+    bzd_heap_release(tree->home.heap, *link);
+    *link = ref;
+    bzd_tree_note_change(tree, place, place->depth);
+    bzd_tree_merge(tree, place, place->depth);
+    return BLITZDB_OK;
+}
+
+blitzdb_status bzd_tree_filter(struct bzd_tree *tree,
+                               bool (*is_removed)(const void *user, struct bzd_slice item),
+                               const void *user) {
+    const struct bzd_heap *heap = tree->home.heap;
+    blitzdb_status status = BLITZDB_OK;
+    for (uint64_t rank = 0; status == BLITZDB_OK && rank < bzd_tree_count(heap, tree->root);) {
+        struct bzd_place place;
+        struct bzd_cell cells[BZD_PAGE_ITEMS];
+        bzd_place_at_rank(&place, tree, rank);
+        const unsigned count = bzd_page_cells(place.page, cells);
+        unsigned kept = place.index; /* After a merge, the page begins with items that were already kept. */
+        for (unsigned i = kept; i < count; i++) {
+            cells[kept] = cells[i];
+            kept += !is_removed(user, bzd_cell_bytes(heap, cells[i].body, cells[i].size));
+        }
+        rank += kept - place.index;
+        if (kept < count)
+            status = kept > 0 ? shrink_page(tree, &place, cells, kept) : bzd_tree_cut(tree, rank, count);
+    }
+    return status;
+}
+
+void bzd_tree_move_in_page(struct bzd_tree *tree, const struct bzd_place *place, unsigned to,
+                           struct bzd_slice front) {
+    bzd_page_move_item(bzd_heap_at(place->heap, *bzd_tree_link(tree, place, place->depth)), place->index, to,
+                       front);
+    if (place->index == 0 || to == 0)
+        bzd_tree_note_change(tree, place, place->depth);
+}

@@ -1,0 +1,20 @@
+/**
+ * @file
+ * @brief Operations on the trees of a sorted set, beyond those that every type has (type.h).
+ */
+#ifndef BZD_TYPE_SORTED_SET_H
+#define BZD_TYPE_SORTED_SET_H
+
+#include "types/type.h"
+
+/**
+ * Returns the member with a name, or NULL. It is faster than the type's `find` for members that share their
+ * score, but it leaves the places of `found_out` undefined.
+ */
+const blitzdb_element *bzd_sorted_set_look_up(const struct bzd_tree *trees, struct bzd_slice name,
+                                              struct bzd_found *found_out);
+
+/** Returns true if a CUT of these ranks needs no memory for the name index, if there is one. */
+bool bzd_sorted_set_owns_names(const struct bzd_tree *trees, uint64_t rank, uint64_t count);
+
+#endif
