@@ -19,7 +19,7 @@ struct blitzdb_section {
     struct bzd_optimistic optimistic;
     struct bzd_section section;
     struct bzd_parts_log parts; /**< the parts that blitzdb_section_log_ahead() has logged */
-    struct blitzdb handles[];   /**< one for each keyspace */
+    struct blitzdb handles[];   /**< one for each keyspace, followed by the room of `optimistic` */
 };
 
 /* ---- Watches ---- */
@@ -248,11 +248,12 @@ static blitzdb_status create(blitzdb *db, const blitzdb_section_options *given, 
     if (!is_optimistic && options.whole == 0 && options.key_count == 0 && options.watch_count == 0)
         return BLITZDB_INVALID;
     const blitzdb_env *env = &db->core->env;
-    blitzdb_section *section =
-        bzd_alloc(env, sizeof *section + db->core->keyspace_count * sizeof *section->handles);
+    const size_t size = sizeof(blitzdb_section) + db->core->keyspace_count * sizeof(struct blitzdb);
+    blitzdb_section *section = bzd_alloc(env, size + (is_optimistic ? BZD_OPTIMISTIC_ROOM_BYTES : 0));
     if (section == NULL)
         return BLITZDB_NO_MEMORY;
     memset(section, 0, sizeof *section);
+    section->optimistic.room = (uint8_t *)section + size;
     section->section.handles = section->handles;
     section->section.optimistic = is_optimistic ? &section->optimistic : NULL;
     status = begin(&section->section, db, &options);

@@ -3,11 +3,8 @@
 #include "base/alloc.h"
 #include "table/table_lookup.h"
 
-struct bzd_tracked_key *bzd_tracked_key_create(const blitzdb_env *env, const struct bzd_spot *spot,
-                                               struct bzd_slice key) {
-    struct bzd_tracked_key *tracked = bzd_alloc(env, sizeof *tracked + key.size);
-    if (tracked == NULL)
-        return NULL;
+void bzd_tracked_key_init(struct bzd_tracked_key *tracked, const blitzdb_env *env,
+                          const struct bzd_spot *spot, struct bzd_slice key) {
     *tracked = (struct bzd_tracked_key){.name.hash = spot->hash,
                                         .watch.hash = spot->hash,
                                         .spot = *spot,
@@ -15,7 +12,6 @@ struct bzd_tracked_key *bzd_tracked_key_create(const blitzdb_env *env, const str
                                         .key = {tracked + 1, key.size}};
     if (key.size > 0)
         memcpy(tracked + 1, key.data, key.size);
-    return tracked;
 }
 
 static void value_of(const struct bzd_tracked_key *tracked, const uint8_t *copy,
@@ -31,12 +27,11 @@ static void free_copy(const struct bzd_tracked_key *tracked, uint8_t *copy) {
     bzd_free(tracked->edits.env, copy);
 }
 
-void bzd_tracked_key_destroy(struct bzd_tracked_key *tracked) {
+void bzd_tracked_key_deinit(struct bzd_tracked_key *tracked) {
     const blitzdb_env *env = tracked->edits.env;
     free_copy(tracked, tracked->other);
     bzd_undo_clear(&tracked->undo, env);
     bzd_free(env, tracked->edits.data);
-    bzd_free(env, tracked);
 }
 
 static bzd_ref look_up(const struct bzd_tracked_key *tracked, const uint8_t **block_out) {

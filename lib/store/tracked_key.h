@@ -39,10 +39,10 @@ struct bzd_tracked_key {
     struct bzd_slice key;
 };
 
-/** Creates a tracked key, or returns NULL if there is no memory. */
-struct bzd_tracked_key *bzd_tracked_key_create(const blitzdb_env *env, const struct bzd_spot *spot,
-                                               struct bzd_slice key);
-void bzd_tracked_key_destroy(struct bzd_tracked_key *tracked);
+/** Initializes a tracked key. The structure must be followed by room for the bytes of the key. */
+void bzd_tracked_key_init(struct bzd_tracked_key *tracked, const blitzdb_env *env,
+                          const struct bzd_spot *spot, struct bzd_slice key);
+void bzd_tracked_key_deinit(struct bzd_tracked_key *tracked);
 
 static inline bool bzd_tracked_key_is_changed(const struct bzd_tracked_key *tracked) {
     return tracked->has_other || tracked->edits.size > 0;

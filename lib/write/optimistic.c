@@ -29,24 +29,67 @@ static void unlist_up_to(struct bzd_optimistic *optimistic, const struct bzd_tra
         optimistic->in_use->is_in_use = false;
 }
 
+static bool is_same_key(const struct bzd_tracked_key *tracked, const struct bzd_spot *spot,
+                        struct bzd_slice key) {
+    return tracked->name.hash == spot->hash && tracked->spot.keyspace == spot->keyspace &&
+           bzd_slice_equal(tracked->key, key);
+}
+
+static bool has_hash_table(const struct bzd_optimistic *optimistic) {
+    return optimistic->room_used == SIZE_MAX;
+}
+
+static struct bzd_tracked_key *find(const struct bzd_optimistic *optimistic, const struct bzd_spot *spot,
+                                    struct bzd_slice key) {
+    const bool is_hashed = has_hash_table(optimistic);
+    struct bzd_tracked_key *tracked =
+        is_hashed ? (struct bzd_tracked_key *)bzd_watchers_chain(optimistic->names, spot->hash)
+                  : optimistic->keys;
+    while (tracked != NULL && !is_same_key(tracked, spot, key))
+        tracked = is_hashed ? (struct bzd_tracked_key *)tracked->name.next : tracked->next;
+    return tracked;
+}
+
+/** Creates a tracked key in the transaction's room, or else on the heap. Returns NULL if there is no memory.
+ */
+static struct bzd_tracked_key *create(struct bzd_optimistic *optimistic, const blitzdb_env *env,
+                                      const struct bzd_spot *spot, struct bzd_slice key) {
+    struct bzd_tracked_key *tracked;
+    const size_t alignment = _Alignof(struct bzd_tracked_key);
+    const size_t size = (sizeof *tracked + key.size + alignment - 1) & ~(alignment - 1);
+    if (!has_hash_table(optimistic) && size <= BZD_OPTIMISTIC_ROOM_BYTES - optimistic->room_used) {
+        tracked = (void *)(optimistic->room + optimistic->room_used);
+        optimistic->room_used += size;
+        bzd_tracked_key_init(tracked, env, spot, key);
+        return tracked;
+    }
+    for (tracked = optimistic->keys; !has_hash_table(optimistic) && tracked != NULL; tracked = tracked->next)
+        if (tracked->name.link == NULL &&
+            bzd_watchers_add(&optimistic->names, env, &tracked->name) != BLITZDB_OK)
+            return NULL;
+    optimistic->room_used = SIZE_MAX;
+    tracked = bzd_alloc(env, size);
+    if (tracked == NULL)
+        return NULL;
+    bzd_tracked_key_init(tracked, env, spot, key);
+    if (bzd_watchers_add(&optimistic->names, env, &tracked->name) == BLITZDB_OK)
+        return tracked;
+    bzd_free(env, tracked);
+    return NULL;
+}
+
 /** Returns the tracked key for a key, or NULL if there is no memory. A key that is new starts out in use. */
 static struct bzd_tracked_key *find_or_add(struct bzd_section *section, const struct bzd_spot *spot,
                                            struct bzd_slice key) {
     struct bzd_optimistic *optimistic = section->optimistic;
-    for (struct bzd_watch *name = bzd_watchers_chain(optimistic->names, spot->hash); name != NULL;
-         name = name->next) {
-        struct bzd_tracked_key *tracked = (struct bzd_tracked_key *)name;
-        if (name->hash == spot->hash && tracked->spot.keyspace == spot->keyspace &&
-            bzd_slice_equal(tracked->key, key))
-            return tracked;
-    }
-    struct bzd_tracked_key *tracked = bzd_tracked_key_create(&section->core->env, spot, key);
+    const uint64_t bit = UINT64_C(1) << spot->hash % 64;
+    struct bzd_tracked_key *tracked = (optimistic->hash_bits & bit) != 0 ? find(optimistic, spot, key) : NULL;
+    if (tracked != NULL)
+        return tracked;
+    optimistic->hash_bits |= bit;
+    tracked = create(optimistic, &section->core->env, spot, key);
     if (tracked == NULL)
         return NULL;
-    if (bzd_watchers_add(&optimistic->names, &section->core->env, &tracked->name) != BLITZDB_OK) {
-        bzd_tracked_key_destroy(tracked);
-        return NULL;
-    }
     /* This prefetches the key's bucket. */
     bzd_probe_begin(&(struct bzd_probe){0}, bzd_spot_table(spot), spot->hash);
     tracked->next = optimistic->keys;
@@ -232,20 +275,27 @@ static struct bzd_spot spot_of(const struct bzd_section *section, const blitzdb_
     return spot;
 }
 
+enum { SPOTS_KEPT = 16 };
+
 /**
- * Locks the shards of the keys. A transaction that has seen nothing cannot conflict, so it retries after a
- * swap of keyspaces.
+ * Locks the shards of the keys, and returns the spots of the first ones. A transaction that has seen nothing
+ * cannot conflict, so it retries after a swap of keyspaces.
  */
-static blitzdb_status lock_keys(struct bzd_section *section, const blitzdb_key *keys, size_t count) {
+static blitzdb_status lock_keys(struct bzd_section *section, const blitzdb_key *keys, size_t count,
+                                struct bzd_spot spots_out[SPOTS_KEPT]) {
     struct bzd_optimistic *optimistic = section->optimistic;
     const struct bzd_store *store = &section->core->store;
     for (;;) {
         if (!has_seen_something(optimistic))
             optimistic->map_version = bzd_store_map_version(store);
-        for (size_t i = 0; i < (keys != NULL ? count : store->shard_count); i++)
+        for (uint32_t i = 0; keys == NULL && i < store->shard_count; i++)
+            bzd_shard_set_add(&optimistic->shards, i);
+        /* The order is descending, so that the first keys overwrite the spots of later ones. */
+        for (size_t i = keys != NULL ? count : 0; i-- > 0;) {
+            spots_out[i % SPOTS_KEPT] = spot_of(section, &keys[i]);
             bzd_shard_set_add(&optimistic->shards,
-                              keys != NULL ? bzd_store_shard_index(store, spot_of(section, &keys[i]).hash)
-                                           : (uint32_t)i);
+                              bzd_store_shard_index(store, spots_out[i % SPOTS_KEPT].hash));
+        }
         blitzdb_status status = work(section);
         if (status != BLITZDB_CONDITION_FAILED || has_seen_something(optimistic))
             return status;
@@ -281,11 +331,12 @@ blitzdb_status bzd_optimistic_add_keys(struct bzd_section *section, const blitzd
     struct bzd_optimistic *optimistic = section->optimistic;
     if (keys != NULL && (count == 0 || (count == 1 && is_recent_key(section, keys))))
         return BLITZDB_OK;
-    blitzdb_status status = lock_keys(section, keys, count);
+    struct bzd_spot spots[SPOTS_KEPT];
+    blitzdb_status status = lock_keys(section, keys, count, spots);
     bool wants_all = keys == NULL;
     if (status == BLITZDB_OK && !wants_all && !section->whole && needs_all_shards(section, keys, count)) {
         wants_all = true;
-        status = lock_keys(section, NULL, 0);
+        status = lock_keys(section, NULL, 0, spots);
     }
     if (status == BLITZDB_OK && wants_all && !section->whole) {
         optimistic->has_seen_all = true;
@@ -293,7 +344,8 @@ blitzdb_status bzd_optimistic_add_keys(struct bzd_section *section, const blitzd
         section->whole = status == BLITZDB_OK;
     }
     for (size_t i = 0; keys != NULL && i < count && status == BLITZDB_OK; i++) {
-        struct bzd_spot spot = spot_of(section, &keys[i]);
+        /* Keyspaces may have been swapped between two calls of lock_keys(). */
+        struct bzd_spot spot = i < SPOTS_KEPT && !wants_all ? spots[i] : spot_of(section, &keys[i]);
         struct bzd_tracked_key *tracked =
             find_or_add(section, &spot, bzd_slice_of(keys[i].data, keys[i].size));
         status = tracked != NULL ? use(optimistic, tracked) : BLITZDB_NO_MEMORY;
@@ -326,7 +378,10 @@ static void become_ordinary(struct bzd_section *section) {
         /* Another thread may have read the count of writes during a pause. */
         if (is_final && optimistic->resumed_ms != 0)
             bzd_shard_count_write(shard);
-        bzd_tracked_key_destroy(tracked);
+        if (tracked->has_other || tracked->edits.data != NULL || tracked->undo != NULL)
+            bzd_tracked_key_deinit(tracked);
+        if ((uintptr_t)tracked - (uintptr_t)optimistic->room >= BZD_OPTIMISTIC_ROOM_BYTES)
+            bzd_free(env, tracked);
     }
     bzd_free(env, optimistic->names);
     section->optimistic = NULL;

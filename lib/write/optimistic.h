@@ -20,11 +20,18 @@
 
 struct bzd_parts_log;
 
+/** The bytes for tracked keys that are allocated together with a transaction. */
+enum { BZD_OPTIMISTIC_ROOM_BYTES = 6144 };
+
 struct bzd_optimistic {
     struct bzd_tracked_key *keys;   /**< all keys that the transaction has added */
     struct bzd_tracked_key *in_use; /**< the keys that it has used since the last pause */
-    struct bzd_watchers *names;     /**< a hash table of all its keys */
-    struct bzd_shard_set shards;    /**< the shards of all its keys */
+    /** A hash table of its keys. It is needed only when `room` is full; until then, `keys` is searched. */
+    struct bzd_watchers *names;
+    uint8_t *room;      /**< ::BZD_OPTIMISTIC_ROOM_BYTES for its first keys, which are not freed one by one */
+    size_t room_used;   /**< SIZE_MAX once `names` has all keys */
+    uint64_t hash_bits; /**< a Bloom filter of its keys, with one bit for each */
+    struct bzd_shard_set shards; /**< the shards of all its keys */
     /** The transaction may wait for shards from this index on without breaking the lock order. */
     uint32_t locked_end;
     bool is_working;
@@ -45,7 +52,8 @@ struct bzd_optimistic {
     uint32_t unique_indexes_made;
 };
 
-/** Implements blitzdb_section_add_keys(). A zeroed structure with `due_ms` set is paused and has no keys. */
+/** Implements blitzdb_section_add_keys(). A zeroed structure with `due_ms` and `room` set is paused and has
+ * no keys. */
 blitzdb_status bzd_optimistic_add_keys(struct bzd_section *section, const blitzdb_key *keys, size_t count);
 /** Implements blitzdb_section_pause(). */
 blitzdb_status bzd_optimistic_pause(struct bzd_section *section);

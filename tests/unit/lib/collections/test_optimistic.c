@@ -195,6 +195,30 @@ Test(optimistic, outlives_what_does_not_concern_it) {
 }
 
 /* Every kind of change to a key that the transaction has read causes a conflict. */
+/* The first keys are in the transaction's own room and the others in a hash table. */
+Test(optimistic, finds_each_of_many_keys_again) {
+    enum { COUNT = 60 };
+    char names[COUNT][16];
+    blitzdb_key all[COUNT];
+    for (int i = 0; i < COUNT; i++)
+        all[i] = (blitzdb_key){names[i], (size_t)sprintf(names[i], "key%d", i), 0};
+    for (size_t declared = 0; declared <= COUNT; declared += 20) {
+        OK(begin());
+        OK(blitzdb_section_add_keys(section, all, declared));
+        for (int i = 0; i < 3 * COUNT; i++) {
+            int64_t number;
+            OK(reach(names[i % COUNT]));
+            OK(blitzdb_increment(inside, T(names[i % COUNT]), 1, &number));
+            cr_assert_eq(number, 1 + i / COUNT);
+            if (i % 50 == 9)
+                OK(blitzdb_section_pause(section));
+        }
+        OK(blitzdb_section_rollback(section));
+        for (int i = 0; i < COUNT; i++)
+            cr_assert_eq(exists_text(db, names[i]), BLITZDB_NOT_FOUND);
+    }
+}
+
 Test(optimistic, loses_to_every_change) {
     for (unsigned way = 0; way < 7; way++) {
         OK(blitzdb_flush_all(db));
