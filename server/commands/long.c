@@ -30,6 +30,28 @@ bool bzs_long_keys(const struct bzs_call *call) {
     return elements >= BZS_LONG_ELEMENTS;
 }
 
+/** Returns true if it is long to look up the members of the first or the smallest source in all sources. */
+static bool has_many_lookups(const struct bzs_call *call, bool uses_smallest) {
+    struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
+    size_t count = bzs_keys_find(call->command, call->argv, call->argc, ranges);
+    if (count == 0 || (ranges[count - 1].flags & BZS_OW) != 0)
+        return false;
+    const struct bzs_key_range *sources = &ranges[count - 1];
+    const int64_t source_count = (int64_t)(sources->last - sources->first) + 1;
+    for (size_t key = sources->first; key <= (uses_smallest ? sources->last : sources->first); key++)
+        if (length_of(call, call->argv[key]) * source_count < BZS_LONG_ELEMENTS)
+            return false;
+    return bzs_long_keys(call);
+}
+
+bool bzs_long_intersection(const struct bzs_call *call) {
+    return has_many_lookups(call, true);
+}
+
+bool bzs_long_difference(const struct bzs_call *call) {
+    return has_many_lookups(call, false);
+}
+
 /** Converts a rank, which may be negative, into an index from 0 to `length`. */
 static int64_t index_of(int64_t rank, int64_t length) {
     if (rank < 0)

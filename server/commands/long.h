@@ -20,6 +20,12 @@ enum { BZS_LONG_ELEMENTS = 4096 };
  */
 bool bzs_long_keys(const struct bzs_call *call);
 
+/** Works like bzs_long_keys() for an intersection, which looks up only the members of its smallest key. */
+bool bzs_long_intersection(const struct bzs_call *call);
+
+/** Works like bzs_long_keys() for a difference, which looks up only the members of its first key. */
+bool bzs_long_difference(const struct bzs_call *call);
+
 /**
  * Returns true if the ranks in arguments 2 and 3 span ::BZS_LONG_ELEMENTS elements of the key in argument 1.
  */

@@ -362,6 +362,22 @@ def gone_while_queued(stage):
         same((stage.run("GET behind"), listener.read()[2]), (None, b"behind"))
 
 
+def little_work_on_large_keys(stage):
+    """An intersection or a difference that looks up only a few members needs no pool thread."""
+    stage.own.ask("SADD", "large", *LONG)
+    stage.own.ask("SADD", "small", LONG[0], "own")
+    with stage.pool_held():
+        waiting = [send(stage.client(), line) for line in ("SINTERCARD 2 large large", "SDIFFSTORE rest large small")]
+        for line in "SINTER large small", "ZINTER 2 small large":
+            same(stage.run(line), [LONG[0]])
+        for line in "SDIFF small large", "ZDIFF 2 small large":
+            same(stage.run(line), [b"own"])
+        for line in "SINTERSTORE to large small", "ZDIFFSTORE to 2 small large", "SINTERCARD 2 large small":
+            same(stage.run(line), 1)
+        expect(all(is_silent(client) for client in waiting), "long commands wait for the pool")
+    same([client.read() for client in waiting], [len(LONG), len(LONG) - 1])
+
+
 def queued_at_shutdown(stage):
     """Writes that have not begun when the last worker ends are still executed and stored."""
     stage.fill()
@@ -400,6 +416,7 @@ IN_ONE_THREAD = [
     answered_after_sync,
     shutdown,
     gone_while_queued,
+    little_work_on_large_keys,
     queued_at_shutdown,
 ]
 
