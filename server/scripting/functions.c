@@ -13,13 +13,13 @@ enum { LOAD_LIMIT_MS = 500, RELOAD_LIMIT_MS = 5000 };
 /**
  * A set of libraries is a Lua table with these slots. An interpreter keeps its current set in the registry.
  */
-enum { LIBRARIES = 1, FUNCTIONS, VERSION };
+enum { LIBRARIES = 1, FUNCTIONS, VERSION, LIBRARY_COUNT, FUNCTION_COUNT };
 #define CURRENT "functions"
 
 /* ---- Sets ---- */
 
 static int push_new_set(lua_State *lua) {
-    lua_createtable(lua, VERSION, 0);
+    lua_createtable(lua, FUNCTION_COUNT, 0);
     for (int slot = LIBRARIES; slot <= FUNCTIONS; slot++) {
         lua_newtable(lua);
         lua_rawseti(lua, -2, slot);
@@ -43,6 +43,22 @@ static uint32_t count(lua_State *lua, int index, int slot) {
 
 static struct bzs_function_counts counts_of(lua_State *lua, int set) {
     return (struct bzs_function_counts){count(lua, set, LIBRARIES), count(lua, set, FUNCTIONS)};
+}
+
+/** Records that a set equals the stored libraries of this version. */
+static void mark_stored(lua_State *lua, int set, uint64_t version, struct bzs_function_counts counts) {
+    const lua_Number numbers[] = {(lua_Number)version, counts.libraries, counts.functions};
+    for (int slot = VERSION; slot <= FUNCTION_COUNT; slot++) {
+        lua_pushnumber(lua, numbers[slot - VERSION]);
+        lua_rawseti(lua, set, slot);
+    }
+}
+
+static uint32_t recorded_count(lua_State *lua, int set, int slot) {
+    lua_rawgeti(lua, set, slot);
+    uint32_t recorded = (uint32_t)lua_tonumber(lua, -1);
+    lua_pop(lua, 1);
+    return recorded;
 }
 
 /** Pushes the set's library that has the same name as the library on top of the stack, or nil. */
@@ -159,9 +175,9 @@ static bool reload(lua_State *lua, struct bzs_call *call, uint64_t version) {
     for (int i = 1; lua_rawgeti(lua, -1, i), !lua_isnil(lua, -1); i++)
         add_stored(lua, call, set, old);
     lua_settop(lua, set);
-    bzs_function_store_cache_counts(call->server, counts_of(lua, set));
-    lua_pushnumber(lua, (lua_Number)version);
-    lua_rawseti(lua, set, VERSION);
+    const struct bzs_function_counts counts = counts_of(lua, set);
+    bzs_function_store_cache_counts(call->server, counts);
+    mark_stored(lua, set, version, counts);
     lua_pushvalue(lua, set);
     lua_setfield(lua, LUA_REGISTRYINDEX, CURRENT);
     lua_replace(lua, old);
@@ -267,6 +283,51 @@ static void reply_changed(lua_State *lua, struct bzs_call *call, const struct bz
         bzs_reply_simple(call->reply, "OK");
 }
 
+/** Returns true if OLD has none of the function names of the library on top of the stack, nor its name. */
+static bool is_all_new(lua_State *lua) {
+    const int library = lua_gettop(lua);
+    bool is_new = !has_same_name(lua, OLD);
+    lua_rawgeti(lua, OLD, FUNCTIONS);
+    for (begin_iteration(lua, library, BZS_LIBRARY_FUNCTIONS); is_new && lua_next(lua, -2) != 0;) {
+        lua_getfield(lua, library + 1, lua_tostring(lua, -2));
+        is_new = lua_isnil(lua, -1);
+        lua_pop(lua, 2);
+    }
+    lua_settop(lua, library);
+    return is_new;
+}
+
+/**
+ * Adds the library of FUNCTION LOAD to OLD and to the end of the stored payload, without visiting the other
+ * libraries. Returns false, and changes nothing, if the library has a name in common with one of them.
+ */
+static bool append(lua_State *lua, struct bzs_call *call, struct bzs_functions_change *change,
+                   uint64_t version) {
+    begin_iteration(lua, INCOMING, LIBRARIES);
+    if (lua_next(lua, -2) == 0 || !is_all_new(lua))
+        return false;
+    struct bzs_function_update update = {
+        .counts = {recorded_count(lua, OLD, LIBRARY_COUNT) + 1,
+                   recorded_count(lua, OLD, FUNCTION_COUNT) + count(lua, -1, BZS_LIBRARY_FUNCTIONS)},
+        .version = &version,
+        .grows = true};
+    lua_pushnil(lua); /* After any failure from here on, the set is reloaded. */
+    lua_rawseti(lua, OLD, VERSION);
+    (void)add(lua, OLD);
+    struct bzs_rdb_payload payload;
+    change->status = BLITZDB_NO_MEMORY;
+    if (!bzs_rdb_libraries_extend_stored(&payload, call->db, change->argument))
+        return true;
+    update.payload = (struct bzs_slice){payload.data, payload.size};
+    change->status = bzs_function_store_put(call, &update);
+    free(payload.data);
+    if (change->status == BLITZDB_OK) {
+        mark_stored(lua, OLD, version + 1, update.counts);
+        reply_changed(lua, call, change);
+    }
+    return true;
+}
+
 static bool try_change(lua_State *lua, struct bzs_call *call, void *context) {
     struct bzs_functions_change *change = context;
     uint64_t version = call->server->functions_version;
@@ -274,7 +335,11 @@ static bool try_change(lua_State *lua, struct bzs_call *call, void *context) {
         return false;
     while (lua_gettop(lua) < NEW)
         push_new_set(lua);
-    if (!take_argument(lua, call, change) || !merge(lua, call))
+    if (!take_argument(lua, call, change))
+        return false;
+    if (change->kind == BZS_FUNCTIONS_LOAD && append(lua, call, change, version))
+        return true;
+    if (!merge(lua, call))
         return false;
     /*
      * The new set has no version, so it is still reloaded. Keeping it only saves compiling its libraries

@@ -5,6 +5,7 @@
 
 #include <blitzdb/blitzdb.h>
 
+#include "base/byte_order.h"
 #include "base/words.h"
 
 /* Payloads are written with the RDB version of Redis 7.0, which introduced functions. */
@@ -66,6 +67,43 @@ bool bzs_rdb_libraries_end(struct bzs_rdb_payload *payload) {
     if (payload->data != NULL)
         bzs_rdb_put_number(payload, blitzdb_rdb_crc(0, payload->data, payload->size), 8);
     return payload->data != NULL;
+}
+
+/**
+ * Returns the checksum of a payload whose first `kept` bytes are all of `old` except its footer. The old
+ * checksum includes the two bytes of the version. Since the CRC is linear, the CRC of a difference exchanges
+ * them for the bytes that are there now.
+ */
+static uint64_t continue_crc(const struct bzs_rdb_payload *payload, const uint8_t *old, size_t kept) {
+    const uint8_t *data = (const uint8_t *)payload->data;
+    const uint64_t old_crc = kept > 0 ? bzs_load_u64(old + kept + 2) : 0;
+    if (old_crc == 0)
+        return blitzdb_rdb_crc(0, data, payload->size);
+    const uint8_t difference[2] = {old[kept] ^ data[kept], old[kept + 1] ^ data[kept + 1]};
+    return blitzdb_rdb_crc(old_crc ^ blitzdb_rdb_crc(0, difference, 2), data + kept + 2,
+                           payload->size - kept - 2);
+}
+
+bool bzs_rdb_libraries_extend_stored(struct bzs_rdb_payload *payload_out, blitzdb *db,
+                                     struct bzs_slice code) {
+    enum { ADDED_BYTES_MAX = 1 + 9 + BLITZDB_RDB_FOOTER_SIZE };
+    void *stored = NULL;
+    size_t size = 0;
+    blitzdb_status status = blitzdb_attachment_get(db, BZS_LIBRARIES_ATTACHMENT, &stored, &size);
+    if (status != BLITZDB_OK && status != BLITZDB_NOT_FOUND)
+        return false;
+    const bool has_footer = status == BLITZDB_OK && size >= BLITZDB_RDB_FOOTER_SIZE;
+    const size_t kept = has_footer ? size - BLITZDB_RDB_FOOTER_SIZE : 0;
+    const size_t capacity = kept + code.size + ADDED_BYTES_MAX;
+    *payload_out = (struct bzs_rdb_payload){.data = malloc(capacity), .capacity = capacity};
+    bzs_rdb_put_bytes(payload_out, stored, kept);
+    bzs_rdb_libraries_add(payload_out, code);
+    bzs_rdb_put_number(payload_out, VERSION, 2);
+    if (payload_out->data != NULL)
+        bzs_rdb_put_number(payload_out, continue_crc(payload_out, stored, kept), 8);
+    if (status == BLITZDB_OK)
+        blitzdb_free(db, stored);
+    return payload_out->data != NULL;
 }
 
 size_t bzs_library_head_size(struct bzs_slice code) {

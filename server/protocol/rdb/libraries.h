@@ -44,6 +44,13 @@ void bzs_rdb_libraries_begin(struct bzs_rdb_payload *payload);
 void bzs_rdb_libraries_add(struct bzs_rdb_payload *payload, struct bzs_slice code);
 bool bzs_rdb_libraries_end(struct bzs_rdb_payload *payload);
 
+/**
+ * Writes a complete payload with the libraries that are stored in a database, followed by one more. The
+ * stored bytes are copied, but neither parsed nor checked, so the caller must have read them successfully
+ * before. Returns false if memory ran out.
+ */
+bool bzs_rdb_libraries_extend_stored(struct bzs_rdb_payload *payload_out, blitzdb *db, struct bzs_slice code);
+
 /** The parsed first line of a library, such as `#!lua name=mine`. */
 struct bzs_library_head {
     struct bzs_slice engine, name;

@@ -178,9 +178,26 @@ def stored_code_that_does_not_load(ours, _):
     same([len(each[b"functions"]) for each in listed(ours)], [0, 1])
 
 
+def appended_one_by_one(ours, theirs):
+    """FUNCTION LOAD extends the stored payload and its checksum, which a restart verifies."""
+    for server in ours, theirs:
+        client = client_of(server)
+        for i in range(40):
+            code = library("l%d" % i, "f%d" % i, "g%d" % i) + "\n--" + "x" * i ** 3
+            same(client.ask(*load(code)), b"l%d" % i)
+            same(client.ask(*load(library("other", "new", "f%d" % i))), "ERR Function f%d already exists" % i)
+            if i % 10 == 0:
+                same(client.ask("FUNCTION", "DELETE", "l%d" % i), b"OK")
+        same(client.ask("FUNCTION", "STATS")[b"engines"][b"LUA"], {b"libraries_count": 36, b"functions_count": 72})
+    same(listed(ours), listed(theirs))
+    same(ours.signal(signal.SIGTERM), 0)
+    ours.start()
+    same(listed(ours), listed(theirs))
+
+
 CASES = [answers_as_redis, payloads_both_ways, kept_over_restarts, threads_follow_and_lose_nothing,
          endless_code_ends, scripts_from_files, moved_by_the_tools, namesakes_in_the_target,
-         stored_code_that_does_not_load]
+         stored_code_that_does_not_load, appended_one_by_one]
 
 if __name__ == "__main__":
     SERVER, CLI, REDIS = os.path.abspath(sys.argv[1]), os.path.abspath(sys.argv[2]), need_redis(sys.argv[3])
