@@ -87,8 +87,14 @@ static void scan_comment(struct scanner *scanner) {
 
 /** Skips a number. If it is invalid in Lua 5.1, it pushes its text and returns false without advancing. */
 static bool scan_number(struct scanner *scanner) {
-    char *read = NULL;
-    (void)strtod(scanner->at, &read);
+    const char *read = scanner->at;
+    while (isdigit((unsigned char)*read))
+        read++;
+    if (is_name_byte(*read) || *read == '.') { /* The number is not a plain integer. */
+        char *parsed = NULL;
+        (void)strtod(scanner->at, &parsed);
+        read = parsed;
+    }
     const char *end = read;
     while (is_name_byte(*end) || *end == '.')
         end++;

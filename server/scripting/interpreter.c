@@ -9,9 +9,12 @@ enum {
     TICK_WORK_SLOW = 50, /* Replaces TICK_WORK while large blocks exist. */
     LARGE_BYTES = 256 * 1024,
     HUGE_BYTES = 4 * 1024 * 1024, /* Filling a block of this size takes a millisecond. */
+    SPARE_BYTES_MAX = 1024 * 1024,
     KEPT_BYTES_MAX = 32 * 1024 * 1024,
     STACK_BYTES_MAX = 400 * 1024, /* A thread has at least 1 MiB. Commands and Lua's parser use the rest. */
 };
+
+_Thread_local struct bzs_interpreter *bzs_current_interpreter;
 
 static void on_count(lua_State *lua, lua_Debug *where);
 
@@ -59,7 +62,7 @@ void bzs_lua_check_stop(lua_State *lua, enum bzs_script_action action) {
     }
 }
 
-static void tick(lua_State *lua, struct bzs_interpreter *interpreter) {
+static __attribute__((noinline)) void tick(lua_State *lua, struct bzs_interpreter *interpreter) {
     const struct bzs_lua_run *run = &interpreter->run;
     interpreter->work = 0;
     if (exceeds(interpreter, run->memory_max)) {
@@ -116,8 +119,8 @@ static __attribute__((cold)) bool check_allocation(struct bzs_interpreter *inter
     return true;
 }
 
-static void *allocate(void *context, void *block, size_t old_size, size_t size) {
-    struct bzs_interpreter *interpreter = context;
+static __attribute__((noinline)) void *allocate_in_heap(struct bzs_interpreter *interpreter, void *block,
+                                                        size_t old_size, size_t size) {
     interpreter->used += size - old_size;
     bool is_ordinary = (size | old_size) < LARGE_BYTES && !exceeds(interpreter, interpreter->run.memory_max);
     void *new_block = NULL;
@@ -154,9 +157,42 @@ static lua_State *new_malloc_state(void) {
     return lua;
 }
 #define NEW_STATE() new_malloc_state()
+#define HAS_FREE_LISTS false
 #else
 #define NEW_STATE() luaL_newstate()
+#define HAS_FREE_LISTS true
 #endif
+
+static void *take_spare(struct bzs_interpreter *interpreter, size_t size) {
+    void **block = interpreter->spare[size];
+    interpreter->spare[size] = *block;
+    interpreter->spare_bytes -= size;
+    return block;
+}
+
+/** Empties all free lists, so that sizes which scripts no longer need do not keep their room. */
+static __attribute__((cold, noinline)) void *free_spare(struct bzs_interpreter *interpreter) {
+    for (size_t size = 0; size <= BZS_LUA_SMALL_BYTES_MAX; size++)
+        while (interpreter->spare[size] != NULL)
+            interpreter->allocate(interpreter->heap, take_spare(interpreter, size), size, 0);
+    return NULL;
+}
+
+static void *allocate(void *context, void *block, size_t old_size, size_t size) {
+    struct bzs_interpreter *interpreter = context;
+    if (block == NULL && size <= BZS_LUA_SMALL_BYTES_MAX && interpreter->spare[size] != NULL &&
+        interpreter->used + size <= interpreter->run.used_before + interpreter->run.memory_max) {
+        interpreter->used += size;
+        return take_spare(interpreter, size);
+    }
+    if (!HAS_FREE_LISTS || size > 0 || old_size < sizeof(void *) || old_size > BZS_LUA_SMALL_BYTES_MAX)
+        return allocate_in_heap(interpreter, block, old_size, size);
+    *(void **)block = interpreter->spare[old_size];
+    interpreter->spare[old_size] = block;
+    interpreter->spare_bytes += old_size;
+    interpreter->used -= old_size;
+    return interpreter->spare_bytes > SPARE_BYTES_MAX ? free_spare(interpreter) : NULL;
+}
 
 static void destroy(struct bzs_interpreter *interpreter) {
     lua_setallocf(interpreter->lua, interpreter->allocate, interpreter->heap);
@@ -192,6 +228,8 @@ struct bzs_interpreter *bzs_interpreter_acquire(struct bzs_call *call) {
         bzs_reply_error(call->reply, BZS_SCRIPT_NO_MEMORY);
         return NULL;
     }
+    interpreter->outer = bzs_current_interpreter;
+    bzs_current_interpreter = interpreter;
     interpreter->run_number++;
     interpreter->run = (struct bzs_lua_run){
         .server = call->server,
@@ -219,6 +257,7 @@ void bzs_interpreter_release(struct bzs_interpreter *interpreter, struct bzs_cal
     struct bzs_scripts *scripts = call->server->scripts;
     struct bzs_idle *idle = &scripts->idle[call->session->worker->index];
     bool is_kept = !interpreter->is_poisoned && interpreter->used <= KEPT_BYTES_MAX;
+    bzs_current_interpreter = interpreter->outer;
     report(interpreter, scripts);
     for (size_t i = 0; is_kept && i < BZS_IDLE_MAX; i++) {
         struct bzs_interpreter *none = NULL;

@@ -8,6 +8,9 @@
  * A script that exceeds its memory limit still gets its allocation. It is stopped at the next instruction,
  * unless garbage collection frees enough. An allocation is refused only beyond twice the limit, and that
  * interpreter is not used again.
+ *
+ * Each run of a script creates the same closures, tables and strings as the last one. Small blocks that the
+ * garbage collector frees are therefore kept in one free list for each size, and are used again.
  */
 #ifndef BLITZDB_SERVER_INTERPRETER_H
 #define BLITZDB_SERVER_INTERPRETER_H
@@ -39,6 +42,9 @@ struct bzs_lua_run {
     bool speaks_resp3;
 };
 
+/** The size of the largest block that is kept in a free list. */
+enum { BZS_LUA_SMALL_BYTES_MAX = 512 };
+
 struct bzs_interpreter {
     lua_State *lua;
     lua_Alloc allocate; /**< LuaJIT's own allocator, which frees everything when the state is closed. */
@@ -49,6 +55,10 @@ struct bzs_interpreter {
     bool is_poisoned;      /**< The interpreter ran out of memory, and must not be used again. */
     uint64_t run_number, cache_epoch;
     struct bzs_lua_run run;
+    struct bzs_interpreter *outer; /**< The interpreter that the thread was using before this one, or NULL. */
+    size_t spare_bytes;            /**< The bytes in the free lists. They are not part of `used`. */
+    /** The free lists, indexed by the exact size. A block begins with a pointer to the next one. */
+    void *spare[BZS_LUA_SMALL_BYTES_MAX + 1];
 };
 
 /**
@@ -57,11 +67,13 @@ struct bzs_interpreter {
 struct bzs_interpreter *bzs_interpreter_acquire(struct bzs_call *call);
 void bzs_interpreter_release(struct bzs_interpreter *interpreter, struct bzs_call *call);
 
-/** Returns the interpreter that a Lua state or coroutine belongs to. */
+/** The interpreter that this thread has acquired last and not yet released. */
+extern _Thread_local struct bzs_interpreter *bzs_current_interpreter;
+
+/** Returns the interpreter that a running Lua state or coroutine belongs to. */
 static inline struct bzs_interpreter *bzs_interpreter_of(lua_State *lua) {
-    void *interpreter = NULL;
-    lua_getallocf(lua, &interpreter);
-    return interpreter;
+    (void)lua;
+    return bzs_current_interpreter;
 }
 
 /** Raises an error if `action` or an earlier event has stopped the script. */

@@ -1,6 +1,7 @@
 #include "scripting/invoke.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "base/decimal.h"
 #include "scripting/interpreter.h"
@@ -53,14 +54,20 @@ static int describe(lua_State *lua) {
  */
 enum { LOCATE = 1, RUN_TASK, DESCRIBE };
 
+/** The upvalues of run_task(): the real table of globals, and two of its keys. */
+enum { GLOBALS = 1, KEYS_NAME, ARGV_NAME };
+
 static int init_state(lua_State *lua) {
     static const lua_CFunction functions[] = {
         [LOCATE] = locate, [RUN_TASK] = run_task, [DESCRIBE] = describe};
+    bzs_sandbox_open(lua);
     for (int i = LOCATE; i <= DESCRIBE; i++) {
-        lua_pushcfunction(lua, functions[i]);
+        lua_rawgeti(lua, LUA_REGISTRYINDEX, BZS_LUA_GLOBALS);
+        lua_pushliteral(lua, "KEYS");
+        lua_pushliteral(lua, "ARGV");
+        lua_pushcclosure(lua, functions[i], ARGV_NAME);
         lua_rawseti(lua, LUA_REGISTRYINDEX, i);
     }
-    bzs_sandbox_open(lua);
     return 0;
 }
 
@@ -126,13 +133,59 @@ static void push_list(lua_State *lua, const struct bzs_slice *words, size_t coun
     }
 }
 
-/** Pops two values into KEYS and ARGV. */
-static void set_arguments(lua_State *lua) {
-    lua_rawgeti(lua, LUA_REGISTRYINDEX, BZS_LUA_GLOBALS);
-    lua_insert(lua, -3);
-    lua_setfield(lua, -3, "ARGV");
-    lua_setfield(lua, -2, "KEYS");
-    lua_pop(lua, 1);
+/** Sets KEYS or ARGV to a list, or to nil if `words` is NULL. */
+static void set_global(lua_State *lua, int name, const struct bzs_slice *words, size_t count) {
+    lua_pushvalue(lua, lua_upvalueindex(name));
+    if (words != NULL)
+        push_list(lua, words, count);
+    else
+        lua_pushnil(lua);
+    lua_rawset(lua, lua_upvalueindex(GLOBALS));
+}
+
+/** Passes the keys and arguments of the call to the function on top of the stack, and calls it. */
+static void call_with_arguments(lua_State *lua, const struct bzs_call *call, bool is_function) {
+    int64_t key_count = 0;
+    bzs_parse_integer(call->argv[2], &key_count);
+    const struct bzs_slice *keys = call->argv + 3, *arguments = keys + key_count;
+    const size_t argument_count = call->argc - 3 - (size_t)key_count;
+    if (is_function) {
+        push_list(lua, keys, (size_t)key_count);
+        push_list(lua, arguments, argument_count);
+    } else {
+        set_global(lua, KEYS_NAME, keys, (size_t)key_count);
+        set_global(lua, ARGV_NAME, arguments, argument_count);
+    }
+    lua_call(lua, is_function ? 2 : 0, 1);
+}
+
+/*
+ * A script that turns out to be long on a worker is rolled back and runs again in the job pool. To avoid that
+ * waste, a script whose last two runs were long starts in the job pool, until one of its runs is short. A
+ * slot of `long_scripts` holds a hash of the script's name. Its lowest bit is set after the second long run.
+ * A collision or a race costs only time.
+ */
+
+static uint64_t hash_of_name(const char *name) {
+    const size_t size = strlen(name);
+    uint64_t first = 0, last = 0;
+    if (size >= sizeof(first)) {
+        memcpy(&first, name, sizeof(first));
+        memcpy(&last, name + size - sizeof(last), sizeof(last));
+    } else {
+        memcpy(&first, name, size);
+    }
+    return ((first + 3 * last) * 0x9e3779b97f4a7c15 | 2) & ~UINT64_C(1);
+}
+
+static _Atomic uint64_t *long_script_slot(const struct bzs_call *call, uint64_t hash) {
+    return &call->server->scripts->long_scripts[(hash >> 48) % BZS_LONG_SCRIPT_SLOTS];
+}
+
+static void note_duration(_Atomic uint64_t *slot, uint64_t hash, bool is_long) {
+    const bool was_long = (*slot | 1) == (hash | 1);
+    if (is_long || was_long)
+        *slot = is_long ? hash | was_long : 0;
 }
 
 static unsigned execution_flags(unsigned flags, bool is_function) {
@@ -152,8 +205,8 @@ static bool invoke(lua_State *lua, struct bzs_call *call, void *context) {
     struct bzs_lua_run *run = &bzs_interpreter_of(lua)->run;
     struct task *task = run->task;
     if (invocation->is_function) { /* A function must not see KEYS and ARGV of the previous script. */
-        lua_settop(lua, 2);
-        set_arguments(lua);
+        set_global(lua, KEYS_NAME, NULL, 0);
+        set_global(lua, ARGV_NAME, NULL, 0);
     }
     if (!invocation->find(lua, call, &task->target))
         return false;
@@ -161,14 +214,13 @@ static bool invoke(lua_State *lua, struct bzs_call *call, void *context) {
     run->execution = bzs_execution_begin(call, execution_flags(task->target.flags, invocation->is_function));
     if (run->execution == NULL)
         return false;
-    int64_t key_count = 0;
-    bzs_parse_integer(call->argv[2], &key_count);
-    push_list(lua, call->argv + 3, (size_t)key_count);
-    push_list(lua, call->argv + 3 + key_count, call->argc - 3 - (size_t)key_count);
-    if (!invocation->is_function)
-        set_arguments(lua);
-    lua_call(lua, invocation->is_function ? 2 : 0, 1);
+    const uint64_t hash = hash_of_name(task->target.name);
+    _Atomic uint64_t *slot = long_script_slot(call, hash);
+    if (*slot == (hash | 1) && bzs_execution_offload_at_once(run->execution))
+        return false;
+    call_with_arguments(lua, call, invocation->is_function);
     bzs_lua_reply(lua, call->reply);
+    note_duration(slot, hash, run->execution->run.is_long);
     return true;
 }
 

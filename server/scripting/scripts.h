@@ -19,6 +19,8 @@ struct bzs_interpreter;
 /** The maximum number of idle interpreters per worker. Pool threads share those of the first worker. */
 enum { BZS_IDLE_MAX = 3 };
 
+enum { BZS_LONG_SCRIPT_SLOTS = 64 };
+
 /** The scripting state of a server, which is created for its first script. */
 struct bzs_scripts {
     struct bzs_script_cache cache;
@@ -28,6 +30,8 @@ struct bzs_scripts {
     _Atomic size_t interpreter_bytes;
     /** It is set when an interpreter is created, so that this module needs no Lua. */
     void (*_Atomic destroy_interpreter)(struct bzs_interpreter *interpreter);
+    /** A hash table of the scripts whose last runs were long; see invoke.c. */
+    _Atomic uint64_t long_scripts[BZS_LONG_SCRIPT_SLOTS];
     struct bzs_idle {
         _Alignas(64) _Atomic(struct bzs_interpreter *) interpreters[BZS_IDLE_MAX];
     } idle[BZS_THREADS_MAX];

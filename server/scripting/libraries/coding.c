@@ -99,21 +99,39 @@ static struct bzs_sort_key sort_key_of(lua_State *lua, int index) {
     return key;
 }
 
-static int compare_keys(const void *left, const void *right) {
+static inline int compare_keys(const void *left, const void *right) {
     const struct bzs_sort_key *a = left;
     const struct bzs_sort_key *b = right;
     if (a->rank != b->rank)
         return a->rank < b->rank ? -1 : 1;
     if (a->number != b->number)
         return a->number < b->number ? -1 : 1;
+    if (a->text[0] != b->text[0]) /* Even an empty text has its terminating zero. */
+        return (unsigned char)a->text[0] - (unsigned char)b->text[0];
     int order = memcmp(a->text, b->text, a->size < b->size ? a->size : b->size);
     return order != 0 ? order : (a->size > b->size) - (a->size < b->size);
+}
+
+enum { FEW_KEYS_MAX = 16 };
+
+static void sort_keys(struct bzs_sort_key *keys, int count) {
+    if (count > FEW_KEYS_MAX) {
+        qsort(keys, (size_t)count, sizeof *keys, compare_keys);
+        return;
+    }
+    for (int i = 1; i < count; i++) {
+        const struct bzs_sort_key key = keys[i];
+        int at = i;
+        for (; at > 0 && compare_keys(&keys[at - 1], &key) > 0; at--)
+            keys[at] = keys[at - 1];
+        keys[at] = key;
+    }
 }
 
 void bzs_table_iterator_begin(struct bzs_table_iterator *iterator, lua_State *lua) {
     int table = lua_gettop(lua);
     int count = 0;
-    lua_createtable(lua, 8, 0);
+    lua_createtable(lua, FEW_KEYS_MAX, 0);
     for (lua_pushnil(lua); lua_next(lua, table); lua_pop(lua, 1)) {
         bzs_lua_count_work(lua, 32); /* This includes the key's share of the sorting. */
         lua_pushvalue(lua, -2);
@@ -125,7 +143,7 @@ void bzs_table_iterator_begin(struct bzs_table_iterator *iterator, lua_State *lu
         sorted[i] = sort_key_of(lua, i + 1);
         lua_pop(lua, 1);
     }
-    qsort(sorted, (size_t)count, sizeof *sorted, compare_keys);
+    sort_keys(sorted, count);
     *iterator = (struct bzs_table_iterator){.lua = lua, .sorted = sorted, .table = table, .count = count};
 }
 

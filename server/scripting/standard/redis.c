@@ -68,7 +68,7 @@ static const char *read_arguments(lua_State *lua, struct arguments *arguments) {
     for (size_t i = 0; i < arguments->argc; i++) {
         int index = (int)i + 1, type = lua_type(lua, index);
         if (type == LUA_TSTRING)
-            arguments->argv[i] = bzs_lua_check_text(lua, index);
+            arguments->argv[i].data = lua_tolstring(lua, index, &arguments->argv[i].size);
         else if (type == LUA_TNUMBER)
             arguments->argv[i] = format_argument(lua_tonumber(lua, index), numbers + i * BZS_DOUBLE_SIZE);
         else

@@ -213,6 +213,8 @@ static void add_quoted(luaL_Buffer *result, struct bzs_slice text) {
 
 /** Returns the number of characters between a `%` and its conversion letter, which is at most ten. */
 static size_t measure_options(lua_State *lua, const char *options) {
+    if (options[0] >= 'A') /* Most conversions have no options. */
+        return 0;
     size_t flags = strspn(options, " #+-0"), width = strspn(options + flags, "0123456789");
     size_t precision =
         options[flags + width] == '.' ? 1 + strspn(options + flags + width + 1, "0123456789") : 0;
@@ -282,7 +284,7 @@ static void add_formatted(luaL_Buffer *result, struct bzs_slice options, int ind
     bzs_lua_count_work(lua, 32);
     if (letter[0] == 's')
         add_text(result, options, index);
-    else if (strspn(letter, "diouxX") > 0)
+    else if (letter[0] == 'd' || strspn(letter, "iouxX") > 0)
         add_integer(result, options, letter[0], luaL_checknumber(lua, index));
     else if (strspn(letter, "eEfgG") > 0)
         add_printed(result, options, letter, luaL_checknumber(lua, index));

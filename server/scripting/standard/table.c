@@ -1,5 +1,6 @@
 /** Functions of `table`. */
 #include <limits.h>
+#include <math.h>
 
 #include "scripting/sandbox.h"
 #include "scripting/standard/standard.h"
@@ -68,6 +69,51 @@ static int compare_counted(lua_State *lua) {
     return 1;
 }
 
+/** Sorts numbers by merging, with room for as many more. Returns the one of the two arrays with the result.
+ */
+static lua_Number *merge_sort(lua_State *lua, lua_Number *from, lua_Number *to, size_t count) {
+    for (size_t width = 1; width < count; width *= 2) {
+        bzs_lua_count_work(lua, count);
+        for (size_t out = 0; out < count;) {
+            const size_t middle = out + width < count ? out + width : count;
+            const size_t end = middle + width < count ? middle + width : count;
+            for (size_t left = out, right = middle; out < end; out++)
+                to[out] = right == end || (left < middle && from[left] <= from[right]) ? from[left++]
+                                                                                       : from[right++];
+        }
+        lua_Number *merged = to;
+        to = from;
+        from = merged;
+    }
+    return from;
+}
+
+/**
+ * Sorts the table at index 1 in a C array, if it holds only numbers. Returns false for other tables, and also
+ * if there is a NaN or a negative zero, whose places depend on the algorithm.
+ */
+static bool sort_numbers(lua_State *lua, size_t length) {
+    enum { LENGTH_MAX = 32768 }; /* This limits the extra memory, and the time between two ticks. */
+    lua_rawgeti(lua, 1, 1);
+    if (length > LENGTH_MAX || lua_type(lua, -1) != LUA_TNUMBER)
+        return false;
+    lua_Number *numbers = lua_newuserdata(lua, 2 * length * sizeof(*numbers));
+    bzs_lua_count_work(lua, 4 * length);
+    for (size_t i = 0; i < length; i++) {
+        lua_rawgeti(lua, 1, (int)i + 1);
+        numbers[i] = lua_type(lua, -1) == LUA_TNUMBER ? lua_tonumber(lua, -1) : (lua_Number)NAN;
+        if (isnan(numbers[i]) || (numbers[i] == 0 && signbit(numbers[i])))
+            return false;
+        lua_pop(lua, 1);
+    }
+    const lua_Number *sorted = merge_sort(lua, numbers, numbers + length, length);
+    for (size_t i = 0; i < length; i++) {
+        lua_pushnumber(lua, sorted[i]);
+        lua_rawseti(lua, 1, (int)i + 1);
+    }
+    return true;
+}
+
 /**
  * Implements table.sort(). Quicksort takes quadratic time on crafted input, and the hook sees only
  * comparisons written in Lua. Other comparisons are therefore wrapped in compare_counted().
@@ -76,6 +122,9 @@ static int table_sort(lua_State *lua) {
     enum { SHORT_MAX = 128 };
     luaL_checktype(lua, 1, LUA_TTABLE);
     size_t length = lua_objlen(lua, 1);
+    lua_settop(lua, 2);
+    if (lua_isnil(lua, 2) && sort_numbers(lua, length))
+        return 0;
     lua_settop(lua, 2);
     if (!lua_isnil(lua, 2))
         luaL_checktype(lua, 2, LUA_TFUNCTION);

@@ -28,6 +28,15 @@
 struct bzs_execution *bzs_execution_begin(struct bzs_call *call, unsigned flags);
 
 /**
+ * Moves a script that has just begun to the job pool, if it may go there. If this returns true, the handler
+ * must return at once.
+ */
+static inline bool bzs_execution_offload_at_once(struct bzs_execution *execution) {
+    return execution->may_offload && execution->queue == NULL &&
+           bzs_execution_roll_back(execution, BZS_RUN_OFFLOAD);
+}
+
+/**
  * Runs a command for the script. `argc` is at least 1.
  * @param[out] reply_out With ::BZS_SCRIPT_CONTINUE, one complete RESP reply, which may be an error. It is
  * valid until the next call.

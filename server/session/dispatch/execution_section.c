@@ -5,12 +5,13 @@
 #include "session/shared/offloaded_scripts.h"
 
 enum {
-    SHORT_NS = 2000000,  /* how long a run may take before it first yields */
-    SLICE_NS = 100000,   /* the time between later yields */
-    DOUBLINGS_MAX = 16,  /* The slice doubles with each conflict that a claim did not prevent. */
-    PAUSE_SHARE = 4,     /* A slice lasts at least this many times as long as the last pause took. */
-    POLL_NS = 5000000,   /* how often a waiting script checks for kills and CLIENT PAUSE */
-    STOP_GRACE_MS = 500, /* At shutdown, a script may continue until it is this old. */
+    SHORT_NS = 2000000,    /* how long a run may take before it first yields */
+    UNMETERED_NS = 250000, /* After this part of SHORT_NS, only processor time counts. */
+    SLICE_NS = 100000,     /* the time between later yields */
+    DOUBLINGS_MAX = 16,    /* The slice doubles with each conflict that a claim did not prevent. */
+    PAUSE_SHARE = 4,       /* A slice lasts at least this many times as long as the last pause took. */
+    POLL_NS = 5000000,     /* how often a waiting script checks for kills and CLIENT PAUSE */
+    STOP_GRACE_MS = 500,   /* At shutdown, a script may continue until it is this old. */
 };
 
 static const char killed[] = "ERR Script killed by user with SCRIPT KILL...";
@@ -79,7 +80,7 @@ bool bzs_execution_begin_section(struct bzs_execution *execution, struct bzs_sco
     blitzdb_status status = execution->borrowed == NULL ? begin_section(execution, scope, flags) : BLITZDB_OK;
     bzs_deferred_capture(&execution->run.actions);
     run->begin_ns = run->now_ns = bzs_clock_ns(CLOCK_MONOTONIC);
-    run->due_ns = run->begin_ns + SHORT_NS;
+    run->due_ns = run->begin_ns + UNMETERED_NS;
     bzs_worker_move_time(worker, run->now_ns);
     execution->worker.now_ms = worker->now_ms;
     execution->worker.tick_ms = worker->tick_ms;
@@ -156,6 +157,23 @@ enum bzs_script_action bzs_execution_yield(struct bzs_execution *execution) {
     else if (!execution->may_offload || !bzs_execution_roll_back(execution, BZS_RUN_OFFLOAD))
         abort_if_overdue(execution);
     begin_slice(execution);
+    return bzs_execution_action(execution);
+}
+
+/**
+ * A run is not long merely because its thread had to wait for a processor, and a restart would make such an
+ * overload worse. Reading the processor time needs a system call, so most runs end before the first reading.
+ */
+enum bzs_script_action bzs_execution_yield_if_long(struct bzs_execution *execution) {
+    struct bzs_execution_run *run = &execution->run;
+    if (run->is_long)
+        return bzs_execution_yield(execution);
+    const int64_t cpu_ns = bzs_clock_ns(CLOCK_THREAD_CPUTIME_ID);
+    if (run->due_cpu_ns == 0)
+        run->due_cpu_ns = cpu_ns + SHORT_NS - UNMETERED_NS;
+    if (cpu_ns >= run->due_cpu_ns)
+        return bzs_execution_yield(execution);
+    run->due_ns = run->now_ns + run->due_cpu_ns - cpu_ns;
     return bzs_execution_action(execution);
 }
 

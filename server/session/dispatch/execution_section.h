@@ -66,6 +66,7 @@ struct bzs_execution {
         blitzdb_status log_status; /**< the WAL failure that forbids writes, or UNSUPPORTED on a follower */
         int64_t begin_ns, now_ns;  /**< the first and the latest reading of the clock */
         int64_t due_ns;            /**< when the run must next yield */
+        int64_t due_cpu_ns;        /**< the thread's processor time at which the run is long, or 0 */
         int64_t pausing_ns;        /**< the processor time that the last pause took */
         size_t written_bytes;      /**< an estimate of the memory that the writes take */
         bool is_paused, is_long, wrote;
@@ -99,10 +100,13 @@ enum bzs_script_action bzs_execution_tick(struct bzs_execution *execution);
  */
 enum bzs_script_action bzs_execution_yield(struct bzs_execution *execution);
 
+/** Yields after `due_ns`, unless the run has not yet had the processor for long enough. */
+enum bzs_script_action bzs_execution_yield_if_long(struct bzs_execution *execution);
+
 /** Works like bzs_execution_tick(), but uses the last reading of the clock. */
 static inline enum bzs_script_action bzs_execution_yield_if_due(struct bzs_execution *execution) {
     return execution->run.now_ns < execution->run.due_ns ? bzs_execution_action(execution)
-                                                         : bzs_execution_yield(execution);
+                                                         : bzs_execution_yield_if_long(execution);
 }
 
 /** Begins the transaction of a run on the keys of a scope. Returns false if the run is refused. */

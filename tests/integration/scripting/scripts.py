@@ -45,6 +45,50 @@ def case_clock_goes_on(_, client):
     expect(client.ask("EVAL", script, 0) == 1, "also beyond the move to another thread")
 
 
+def case_numbers_are_sorted(_, client):
+    script = """for length = 0, 140 do
+        local ours, reference = {}, {}
+        for i = 1, length do ours[i] = math.random(-40, 40) / 4 + 0 reference[i] = ours[i] end
+        table.sort(ours)
+        table.sort(reference, function(a, b) return a < b end)
+        if table.concat(ours, ' ') ~= table.concat(reference, ' ') then return length end
+    end return 'same'"""
+    expect(client.ask("EVAL", script, 0) == b"same", "the order is that of a comparison function")
+    expect_error(client.ask("EVAL", "table.sort({2, 1, '3'})", 0), "attempt to compare")
+
+
+def case_freed_blocks_are_reused(_, client):
+    """The garbage has every small size, and is several times as large as the free lists may become."""
+    script = """local kept = {}
+    for round = 1, 4 do
+        local garbage = {}
+        for i = 1, 8000 do garbage[i] = ('x'):rep(i % 600) .. i .. round end
+        for i = 1, 600 do kept[i] = garbage[i] end
+    end
+    for i = 1, 600 do if kept[i] ~= ('x'):rep(i % 600) .. i .. 4 then return i end end return 'intact'"""
+    for _ in range(2):
+        expect(client.ask("EVAL", script, 0) == b"intact", "live strings keep their bytes")
+
+
+def check_long_script_runs_once(program):
+    """A rollback does not undo the upvalue that counts the runs. With one thread there is only one interpreter."""
+    code = """#!lua name=counting
+    local runs = 0
+    redis.register_function('spin', function(keys, seconds)
+        runs = runs + 1
+        redis.call('incr', keys[1])
+        local begin = os.clock()
+        while os.clock() < begin + seconds[1] do end
+        return runs
+    end)"""
+    with stopped_at_end(ServerProcess(program, "--threads", "1")) as server:
+        client = Client(server)
+        client.ask("FUNCTION", "LOAD", code)
+        runs = [client.ask("FCALL", "spin", 1, "k", seconds) for seconds in ["0.02"] * 4 + ["0", "0.02"]]
+        expect(runs == [2, 4, 5, 6, 7, 9], "only the first two of consecutive long runs are repeated: %r" % runs)
+        expect(client.ask("GET", "k") == b"6", "each call has written once")
+
+
 def case_waiting_answers_at_once(_, client):
     script = "return {redis.call('wait', 1, 0), redis.call('waitaof', 0, 1, 0)}"
     expect(client.ask("EVAL", script, 0) == [0, [0, 0]], "as in a transaction")
@@ -169,6 +213,7 @@ def main():
         print(case.__name__, flush=True)
         with stopped_at_end(ServerProcess(sys.argv[1], "--threads", "2")) as server:
             case(server, Client(server))
+    check_long_script_runs_once(sys.argv[1])
     check_turned_off(sys.argv[1])
     check_overhead_is_bounded(sys.argv[1])
 
