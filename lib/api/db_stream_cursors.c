@@ -77,7 +77,9 @@ static blitzdb_status read_all(struct bzd_operation *operation, blitzdb *db) {
     struct read_call *call = (struct read_call *)operation;
     blitzdb_status status = BLITZDB_OK;
     bool has_result = false;
-    for (size_t i = 0; i < operation->key_count; i++) {
+    /* A delivery from a single stream fails by itself if the group is missing. */
+    const bool checks_first = operation->key_count > 1 || call->options.reader == NULL || db->scope != NULL;
+    for (size_t i = 0; checks_first && i < operation->key_count; i++) {
         status = locate(call, db, &call->cursors[i]);
         if (status != BLITZDB_OK)
             return status;

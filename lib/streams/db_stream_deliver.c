@@ -13,8 +13,9 @@ struct delivering {
     uint64_t left;                 /**< how many more entries the limit allows */
     int64_t now_ms;
     bool has_moved; /**< The group has changed, and its row has yet to be written. */
-    /** A pending row that has yet to be written, if its `deliveries` is not 0. */
+    bool holds;     /**< `held` has yet to be written. */
     struct bzd_stream_pending held;
+    uint64_t held_rank; /**< the rank of its row, or 0 if that is new or unknown */
 };
 
 /* -- Results ----------------------------------------------------------------------------------------- */
@@ -62,6 +63,30 @@ static bool can_continue(const struct delivering *delivering) {
     return delivering->left > 0 && delivering->update->status == BLITZDB_OK;
 }
 
+static void put_held(struct delivering *delivering) {
+    if (!delivering->holds)
+        return;
+    delivering->holds = false;
+    delivering->update->next_rank = delivering->held_rank;
+    bzd_stream_update_put_pending(delivering->update, &delivering->held);
+}
+
+/** Writes a pending row later, because the last write of a call can be made in place. */
+static void hold(struct delivering *delivering, const struct bzd_stream_pending *pending, uint64_t rank) {
+    put_held(delivering);
+    delivering->holds = true;
+    delivering->held = *pending;
+    delivering->held_rank = rank;
+}
+
+/** Returns the row of an entry, or NULL if it was removed. `found` is used as in bzd_row_find_next(). */
+static const blitzdb_element *find_entry(const struct delivering *delivering, blitzdb_stream_id id,
+                                         struct bzd_found *found) {
+    const struct bzd_row_name name = bzd_name_of_entry(id);
+    bzd_row_find_next(delivering->update->before.trees, &name, found);
+    return found->is_there ? &found->it.element : NULL;
+}
+
 static void deliver_new(struct delivering *delivering) {
     struct bzd_stream_update *update = delivering->update;
     struct bzd_stream_group *group = &update->group;
@@ -81,10 +106,8 @@ static void deliver_new(struct delivering *delivering) {
         save_result(delivering, id, &row);
         if (bzd_stream_update_has(update, BLITZDB_STREAM_NO_ACK))
             continue;
-        if (delivering->held.deliveries > 0)
-            bzd_stream_update_put_pending(update, &delivering->held);
-        delivering->held =
-            (struct bzd_stream_pending){id, delivering->consumer.number, delivering->now_ms, 1};
+        hold(delivering, &(struct bzd_stream_pending){id, delivering->consumer.number, delivering->now_ms, 1},
+             0);
         delivering->consumer.active_ms = delivering->now_ms;
     }
     delivering->has_moved = true;
@@ -94,25 +117,27 @@ static void deliver_again(struct delivering *delivering) {
     struct bzd_stream_update *update = delivering->update;
     blitzdb_stream_id id = delivering->options->after;
     struct bzd_rows rows;
+    struct bzd_found entry, row;
     if (!bzd_id_advance(&id))
         return;
     bzd_rows_of_pending(&rows, &update->before, update->group.number, &delivering->consumer, id, BZD_ID_MAX);
+    entry.is_there = row.is_there = false;
     for (; can_continue(delivering) && bzd_rows_next(&rows); update->outcome.delivered++) {
-        struct bzd_found found;
         struct bzd_stream_pending pending;
         id = bzd_rows_id(&rows);
-        save_result(delivering, id, bzd_rows_find(&update->before, bzd_name_of_entry(id), &found));
-        if (!found.is_there || !bzd_rows_pending(update->now, update->group.number, id, &pending))
+        save_result(delivering, id, find_entry(delivering, id, &entry));
+        if (!entry.is_there || !bzd_rows_pending(&update->before, update->group.number, id, &row, &pending))
             continue;
         pending.delivered_ms = delivering->now_ms;
         pending.deliveries += pending.deliveries < INT64_MAX;
-        bzd_stream_update_put_pending(update, &pending);
+        /* Rows are only replaced, so they keep their ranks, unless a new consumer has added a row. */
+        hold(delivering, &pending, update->outcome.new_consumers == 0 ? bzd_place_rank(row.places) : 0);
     }
 }
 
 /* -- Claiming ---------------------------------------------------------------------------------------- */
 
-static void take_over(struct delivering *delivering, struct bzd_stream_pending pending) {
+static void take_over(struct delivering *delivering, struct bzd_stream_pending pending, uint64_t rank) {
     struct bzd_stream_update *update = delivering->update;
     const int64_t given_ms =
         bzd_stream_update_has(update, BLITZDB_STREAM_GIVEN_TIME) ? delivering->options->delivered_ms : -1;
@@ -122,22 +147,24 @@ static void take_over(struct delivering *delivering, struct bzd_stream_pending p
         pending.deliveries = delivering->options->deliveries;
     else if (!bzd_stream_update_has(update, BLITZDB_STREAM_UNCOUNTED))
         pending.deliveries += pending.deliveries < INT64_MAX;
-    bzd_stream_update_put_pending(update, &pending);
+    hold(delivering, &pending, rank);
     delivering->consumer.active_ms = delivering->now_ms;
     update->outcome.delivered++;
 }
 
-static void claim_one(struct delivering *delivering, blitzdb_stream_id id) {
+static void claim_one(struct delivering *delivering, blitzdb_stream_id id, struct bzd_found *entry) {
     struct bzd_stream_update *update = delivering->update;
     struct bzd_stream_pending pending = {.id = id, .deliveries = 1};
     struct bzd_found found;
-    const bool is_pending = bzd_rows_pending(update->now, update->group.number, id, &pending);
-    const blitzdb_element *row = bzd_rows_find(&update->before, bzd_name_of_entry(id), &found);
+    put_held(delivering);
+    found.is_there = false;
+    const bool is_pending = bzd_rows_pending(update->now, update->group.number, id, &found, &pending);
+    const blitzdb_element *row = find_entry(delivering, id, entry);
     const bool is_free =
         is_pending ? bzd_pending_is_idle(&pending, delivering->options->min_idle_ms, delivering->now_ms)
                    : bzd_stream_update_has(update, BLITZDB_STREAM_FORCE);
     if (row != NULL && is_free)
-        take_over(delivering, pending);
+        take_over(delivering, pending, is_pending ? bzd_place_rank(found.places) : 0);
     else if (row == NULL && is_pending)
         update->outcome.settled +=
             bzd_stream_update_remove(update, bzd_name_of_pending(update->group.number, id));
@@ -146,7 +173,7 @@ static void claim_one(struct delivering *delivering, blitzdb_stream_id id) {
     save_result(delivering, id, row);
 }
 
-static void search_and_claim(struct delivering *delivering) {
+static void search_and_claim(struct delivering *delivering, struct bzd_found *entry) {
     enum { LOOKS_FOR_ONE = 10 };
     struct bzd_stream_update *update = delivering->update;
     const uint64_t limit = delivering->left;
@@ -155,22 +182,24 @@ static void search_and_claim(struct delivering *delivering) {
                         BZD_ID_MAX);
     for (uint64_t looks = 0;
          looks / LOOKS_FOR_ONE < limit && can_continue(delivering) && bzd_rows_next(&rows); looks++)
-        claim_one(delivering, bzd_rows_id(&rows));
+        claim_one(delivering, bzd_rows_id(&rows), entry);
     if (bzd_rows_next(&rows))
         update->outcome.id = bzd_rows_id(&rows);
 }
 
 static void claim(struct delivering *delivering) {
     struct bzd_stream_update *update = delivering->update;
+    struct bzd_found entry;
+    entry.is_there = false;
     if (bzd_id_is_less(update->group.last_id, delivering->options->last_id)) {
         update->group.last_id = delivering->options->last_id;
         delivering->has_moved = true;
     }
     if (update->call.ids == NULL)
-        search_and_claim(delivering);
+        search_and_claim(delivering, &entry);
     else
         for (size_t i = 0; i < update->call.count; i++)
-            claim_one(delivering, update->call.ids[i]);
+            claim_one(delivering, update->call.ids[i], &entry);
 }
 
 /* -- The calls --------------------------------------------------------------------------------------- */
@@ -178,7 +207,9 @@ static void claim(struct delivering *delivering) {
 /** Writes the remaining rows, in an order that lets the delivery of a single entry happen in place. */
 static void end_delivery(struct delivering *delivering, bool puts_consumer) {
     struct bzd_stream_update *update = delivering->update;
-    const bool puts_pending = delivering->held.deliveries > 0;
+    const bool puts_pending = delivering->holds;
+    if (update->outcome.new_consumers > 0) /* The row of the consumer moves all pending rows. */
+        delivering->held_rank = 0;
     update->next_edit = puts_consumer || puts_pending ? BZD_THEN_A_PUT : BZD_THEN_NOTHING;
     if (delivering->has_moved)
         bzd_stream_update_put_group(update);
@@ -186,8 +217,7 @@ static void end_delivery(struct delivering *delivering, bool puts_consumer) {
     if (puts_consumer)
         bzd_stream_update_put_consumer(update, &delivering->consumer);
     update->next_edit = BZD_THEN_NOTHING;
-    if (puts_pending)
-        bzd_stream_update_put_pending(update, &delivering->held);
+    put_held(delivering);
 }
 
 static blitzdb_status run_for_consumer(struct bzd_stream_update *update,

@@ -77,24 +77,21 @@ blitzdb_status blitzdb_stream_describe(blitzdb *db, const void *key, size_t key_
 
 /* -- Groups and consumers ---------------------------------------------------------------------------- */
 
-/** Narrows `rows` to the row with a name, unless the name's `rest` is NULL, and prepares to read them. */
+/**
+ * Prepares to read the groups, or the consumers of one group. `name` selects a single row, unless its `rest`
+ * is NULL.
+ */
 static void pick(struct bzd_reading *reading, struct bzd_rows *rows, struct bzd_row_name name,
                  uint64_t *count_out) {
-    if (name.rest.data != NULL) {
-        struct bzd_found found;
-        bzd_row_find(rows->tree, &name, &found);
-        rows->ranks.begin = bzd_place_rank(found.places);
-        rows->ranks.end = rows->ranks.begin + found.is_there;
-    }
+    bzd_rows_of_name(rows, reading->value.trees, name);
     if (count_out != NULL)
         *count_out = bzd_rows_left(rows);
     bzd_reading_expect(reading, SEARCHING * bzd_rows_left(rows));
 }
 
-static uint64_t count_pending(const struct bzd_value *stream, uint64_t group,
-                              const struct bzd_stream_consumer *consumer) {
+static uint64_t count_pending(const struct bzd_value *stream, uint64_t group) {
     struct bzd_rows rows;
-    bzd_rows_of_pending(&rows, stream, group, consumer, BZD_ID_MIN, BZD_ID_MAX);
+    bzd_rows_of_pending(&rows, stream, group, NULL, BZD_ID_MIN, BZD_ID_MAX);
     return bzd_rows_left(&rows);
 }
 
@@ -112,7 +109,7 @@ static void show_groups(const struct bzd_value *stream, struct bzd_rows *rows, b
                                             .entries_read = group.entries_read,
                                             .lag = bzd_group_lag(&group, &info),
                                             .consumers = bzd_rows_left(&consumers),
-                                            .pending = count_pending(stream, group.number, NULL)};
+                                            .pending = count_pending(stream, group.number)};
         if (see(user, &shown) != 0)
             return;
     }
@@ -128,7 +125,6 @@ blitzdb_status blitzdb_stream_list_groups(blitzdb *db, const void *key, size_t k
         status = begin(&reading, db, key, key_size);
     if (status != BLITZDB_OK)
         return status;
-    bzd_rows_of_groups(&rows, &reading.value);
     pick(&reading, &rows, bzd_name_of_group(bzd_slice_of(group, group_size)), count_out);
     if (reading.value.type == NULL || (group != NULL && bzd_rows_left(&rows) == 0))
         return end(&reading, BLITZDB_NOT_FOUND);
@@ -164,23 +160,40 @@ static blitzdb_status begin_visit(struct visit *visit, const blitzdb *db, const 
     return BLITZDB_OK;
 }
 
+/** Where the ids of a consumer begin in the second tree. A zeroed structure is not valid for any consumer. */
+struct owned_start {
+    uint64_t consumer, rank;
+};
+
+/** Counts the pending entries of a consumer. Its ids end where those of the next number begin, which saves a
+ * search if that consumer is counted next. */
+static uint64_t count_owned(const struct visit *visit, uint64_t consumer, struct owned_start *known) {
+    const struct bzd_tree *index = &visit->reading.value.trees[1];
+    struct bzd_row_name owner = bzd_row_owner(visit->group.number, consumer);
+    const uint64_t first =
+        known->consumer == consumer && consumer != 0 ? known->rank : bzd_row_rank(index, &owner);
+    owner = bzd_row_owner(visit->group.number, consumer + 1);
+    *known = (struct owned_start){consumer + 1, bzd_row_rank(index, &owner)};
+    return known->rank > first ? known->rank - first : 0;
+}
+
 blitzdb_status blitzdb_stream_list_consumers(blitzdb *db, const void *key, size_t key_size,
                                              const blitzdb_stream_reader *reader,
                                              blitzdb_stream_consumer_fn see, void *user,
                                              uint64_t *count_out) {
     struct visit visit;
     struct bzd_rows *rows = &visit.rows;
+    struct owned_start known = {0};
     blitzdb_status status = begin_visit(&visit, db, key, key_size, reader);
     if (status != BLITZDB_OK)
         return status;
-    bzd_rows_of_consumers(rows, &visit.reading.value, BZD_ROW_CONSUMER, visit.group.number);
     pick(&visit.reading, rows, bzd_name_of_consumer(visit.group.number, visit.consumer), count_out);
     while (see != NULL && bzd_rows_next(rows)) {
         const blitzdb_element row = bzd_row_at(&rows->place);
         const struct bzd_stream_consumer consumer = bzd_consumer_of_row(&row);
         const blitzdb_stream_consumer shown = {
             (const uint8_t *)row.data + rows->prefix_size, row.size - rows->prefix_size, consumer.seen_ms,
-            consumer.active_ms, count_pending(&visit.reading.value, visit.group.number, &consumer)};
+            consumer.active_ms, count_owned(&visit, consumer.number, &known)};
         if (see(user, &shown) != 0)
             break;
     }
@@ -190,14 +203,14 @@ blitzdb_status blitzdb_stream_list_consumers(blitzdb *db, const void *key, size_
 /* -- Pending entries --------------------------------------------------------------------------------- */
 
 /** Moves to the next pending entry that is idle enough. Returns false if there is none. */
-static bool next_pending(const struct visit *visit, struct bzd_rows *rows,
+static bool next_pending(const struct visit *visit, struct bzd_rows *rows, struct bzd_found *last,
                          struct bzd_stream_pending *pending_out) {
     while (bzd_rows_next(rows)) {
         if (visit->consumer.data == NULL) {
             const blitzdb_element row = bzd_row_at(&rows->place);
             *pending_out = bzd_pending_of_row(&row, bzd_rows_id(rows));
         } else {
-            (void)bzd_rows_pending(&visit->reading.value, visit->group.number, bzd_rows_id(rows),
+            (void)bzd_rows_pending(&visit->reading.value, visit->group.number, bzd_rows_id(rows), last,
                                    pending_out);
         }
         if (bzd_pending_is_idle(pending_out, visit->span.min_idle_ms, visit->now_ms))
@@ -212,7 +225,9 @@ static uint64_t show_pending(const struct visit *visit, blitzdb_stream_pending_f
     struct bzd_stream_pending pending = {0};
     struct bzd_slice name = {0};
     uint64_t count = 0, named = 0;
-    for (; count < visit->span.limit && next_pending(visit, &rows, &pending); count++) {
+    struct bzd_found last;
+    last.is_there = false;
+    for (; count < visit->span.limit && next_pending(visit, &rows, &last, &pending); count++) {
         if (see != NULL && pending.consumer != named) {
             struct bzd_found found;
             named = pending.consumer;
@@ -260,7 +275,7 @@ blitzdb_status blitzdb_stream_list_pending(blitzdb *db, const void *key, size_t 
     bzd_reading_expect(&visit.reading, SEARCHING * (filters ? bzd_rows_left(&visit.rows) : most));
     if (count_out != NULL)
         *count_out = filters ? show_pending(&visit, NULL, NULL) : most;
-    if (see != NULL)
+    if (see != NULL && (count_out == NULL || *count_out > 0))
         (void)show_pending(&visit, see, user);
     return end(&visit.reading, BLITZDB_OK);
 }

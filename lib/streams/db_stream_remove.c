@@ -199,16 +199,20 @@ blitzdb_status blitzdb_stream_trim(blitzdb *db, const void *key, size_t key_size
 
 /* -- By id ------------------------------------------------------------------------------------------- */
 
-static int32_t remove_entry(struct bzd_stream_update *update, struct bzd_stream_head *head,
-                            blitzdb_stream_id id) {
-    if (release(update, id) != HOLD_NONE)
-        return BLITZDB_ENTRY_KEPT;
-    if (!bzd_stream_update_remove(update, bzd_name_of_entry(id)))
-        return BLITZDB_ENTRY_ABSENT;
+static int32_t count_removed(struct bzd_stream_update *update, struct bzd_stream_head *head,
+                             blitzdb_stream_id id) {
     update->outcome.removed++;
     if (bzd_id_is_less(head->max_removed_id, id))
         head->max_removed_id = id;
     return BLITZDB_ENTRY_DONE;
+}
+
+static int32_t remove_entry(struct bzd_stream_update *update, struct bzd_stream_head *head,
+                            blitzdb_stream_id id) {
+    if (release(update, id) != HOLD_NONE)
+        return BLITZDB_ENTRY_KEPT;
+    return bzd_stream_update_remove(update, bzd_name_of_entry(id)) ? count_removed(update, head, id)
+                                                                   : BLITZDB_ENTRY_ABSENT;
 }
 
 static int32_t acknowledge(struct bzd_stream_update *update, struct bzd_stream_head *head,
@@ -221,13 +225,39 @@ static int32_t acknowledge(struct bzd_stream_update *update, struct bzd_stream_h
     return is_kept ? BLITZDB_ENTRY_KEPT : BLITZDB_ENTRY_DONE;
 }
 
+/** Returns false for an absent stream, and for one from a file that lacks the head row. */
+static bool has_head(const struct bzd_value *stream) {
+    struct bzd_decoded first;
+    if (stream->trees->root == 0)
+        return false;
+    bzd_value_at(stream, 0, &first);
+    return first.element.size == 1 && *(const uint8_t *)first.element.data == BZD_ROW_HEAD;
+}
+
+/** Removes one entry in place: its removal is piggybacked on the PUT of the head row, which keeps all ranks.
+ */
+static int32_t remove_only_entry(struct bzd_stream_update *update, struct bzd_stream_head *head,
+                                 blitzdb_stream_id id) {
+    struct bzd_found found;
+    if (bzd_rows_find(update->now, bzd_name_of_entry(id), &found) == NULL)
+        return BLITZDB_ENTRY_ABSENT;
+    const uint64_t rank = bzd_place_rank(found.places);
+    update->next_edit = BZD_THEN_A_PUT;
+    bzd_stream_update_cut(update, (struct bzd_ranks){rank, rank + 1});
+    update->next_edit = BZD_THEN_NOTHING;
+    return count_removed(update, head, id);
+}
+
 static blitzdb_status run_by_id(struct bzd_stream_update *update) {
     const struct bzd_stream_call *call = &update->call;
     const bool removes = bzd_stream_update_has(update, BLITZDB_STREAM_REMOVE);
     struct bzd_stream_head head = removes ? bzd_rows_head(update->now) : (struct bzd_stream_head){0};
+    const bool is_only_edit =
+        removes && call->count == 1 && !bzd_stream_update_has(update, MINDS_GROUPS) && has_head(update->now);
     for (size_t i = 0; i < call->count; i++) {
         update->next_edit = !removes && i + 1 == call->count ? BZD_THEN_NOTHING : BZD_THEN_ANYTHING;
         int32_t result = call->operation->needs_group ? acknowledge(update, &head, call->ids[i])
+                         : is_only_edit               ? remove_only_entry(update, &head, call->ids[i])
                                                       : remove_entry(update, &head, call->ids[i]);
         if (call->results != NULL)
             call->results[i] = result;

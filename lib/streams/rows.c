@@ -43,11 +43,19 @@ struct bzd_row_name bzd_name_of_consumer_number(uint64_t group, uint64_t consume
 
 /* -- Single rows ------------------------------------------------------------------------------------- */
 
-/** Decodes the numbers that a row has, and leaves the remaining ones unchanged. */
+/** Decodes the varints that a row has, and leaves the remaining ones unchanged. */
 static void read_numbers(const blitzdb_element *row, uint64_t *numbers, size_t count) {
-    struct bzd_cursor cursor = bzd_cursor_over(bzd_row_value(row));
-    for (size_t i = 0; i < count && cursor.at != cursor.end; i++)
-        numbers[i] = bzd_cursor_varint(&cursor);
+    const uint8_t *bytes = row->value;
+    uint64_t number = 0;
+    for (size_t at = 0, shift = 0; at < row->value_size && count > 0; at++) {
+        number |= (uint64_t)(bytes[at] & 0x7F) << shift % 64;
+        shift += 7;
+        if (bytes[at] < 0x80) {
+            *numbers++ = number;
+            number = shift = 0;
+            count--;
+        }
+    }
 }
 
 struct bzd_stream_group bzd_group_of_row(const blitzdb_element *row) {
@@ -92,12 +100,12 @@ bool bzd_rows_consumer(const struct bzd_value *stream, uint64_t group, struct bz
 }
 
 bool bzd_rows_pending(const struct bzd_value *stream, uint64_t group, blitzdb_stream_id id,
-                      struct bzd_stream_pending *out) {
-    struct bzd_found found;
-    const blitzdb_element *row = bzd_rows_find(stream, bzd_name_of_pending(group, id), &found);
-    if (row != NULL)
-        *out = bzd_pending_of_row(row, id);
-    return row != NULL;
+                      struct bzd_found *found, struct bzd_stream_pending *out) {
+    const struct bzd_row_name name = bzd_name_of_pending(group, id);
+    bzd_row_find_next(stream->trees, &name, found);
+    if (found->is_there)
+        *out = bzd_pending_of_row(&found->it.element, id);
+    return found->is_there;
 }
 
 struct bzd_stream_head bzd_rows_head(const struct bzd_value *stream) {
@@ -198,6 +206,17 @@ static void begin_with(struct bzd_rows *rows, const struct bzd_tree *tree, struc
         behind.size--;
     begin(rows, tree, prefix.size,
           (struct bzd_ranks){bzd_row_rank(tree, &prefix), bzd_row_rank(tree, &behind)});
+}
+
+void bzd_rows_of_name(struct bzd_rows *rows, const struct bzd_tree *tree, struct bzd_row_name name) {
+    struct bzd_found found;
+    if (name.rest.data == NULL) {
+        begin_with(rows, tree, name);
+        return;
+    }
+    bzd_row_find(tree, &name, &found);
+    const uint64_t rank = bzd_place_rank(found.places);
+    begin(rows, tree, name.size, (struct bzd_ranks){rank, rank + found.is_there});
 }
 
 void bzd_rows_of_groups(struct bzd_rows *rows, const struct bzd_value *stream) {

@@ -92,8 +92,9 @@ const blitzdb_element *bzd_rows_find(const struct bzd_value *stream, struct bzd_
 bool bzd_rows_group(const struct bzd_value *stream, struct bzd_slice name, struct bzd_stream_group *out);
 bool bzd_rows_consumer(const struct bzd_value *stream, uint64_t group, struct bzd_slice name,
                        struct bzd_stream_consumer *out);
+/** `found` is used as in bzd_row_find_next(). */
 bool bzd_rows_pending(const struct bzd_value *stream, uint64_t group, blitzdb_stream_id id,
-                      struct bzd_stream_pending *out);
+                      struct bzd_found *found, struct bzd_stream_pending *out);
 struct bzd_stream_head bzd_rows_head(const struct bzd_value *stream);
 
 /** Returns the stream's information, without the number of consumer groups. */
@@ -119,6 +120,8 @@ void bzd_rows_of_entries(struct bzd_rows *rows, const struct bzd_value *stream, 
 void bzd_rows_of_pending(struct bzd_rows *rows, const struct bzd_value *stream, uint64_t group,
                          const struct bzd_stream_consumer *consumer, blitzdb_stream_id min,
                          blitzdb_stream_id max);
+/** Iterates over the row with a name or, if the name's `rest` is NULL, over all rows with that prefix. */
+void bzd_rows_of_name(struct bzd_rows *rows, const struct bzd_tree *tree, struct bzd_row_name name);
 void bzd_rows_of_groups(struct bzd_rows *rows, const struct bzd_value *stream);
 /** Iterates over the consumers of a group. `section` is BZD_ROW_CONSUMER or BZD_ROW_CONSUMER_NAME. */
 void bzd_rows_of_consumers(struct bzd_rows *rows, const struct bzd_value *stream, unsigned section,

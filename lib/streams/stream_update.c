@@ -24,6 +24,7 @@ static blitzdb_status run(struct bzd_editing *editing, const struct bzd_request 
     update.now = &editing->value;
     update.status = BLITZDB_OK;
     update.next_edit = BZD_THEN_ANYTHING;
+    update.next_rank = 0;
     update.outcome = (blitzdb_stream_outcome){0};
     if (update.call.operation->needs_group && !bzd_rows_group(update.now, update.call.group, &update.group))
         return BLITZDB_NOT_FOUND;
@@ -83,11 +84,15 @@ static bool piggyback(struct bzd_stream_update *update, struct bzd_edit edit, co
 static blitzdb_status put_row(struct bzd_stream_update *update, const struct bzd_row_name *name,
                               const struct bzd_edit *edit) {
     struct bzd_found found;
-    found.is_there = false;
-    if (name->bytes[0] >= BZD_ROW_ENTRY)
-        bzd_place_at_rank(found.places, update->now->trees, bzd_value_count(update->now));
+    found.is_there = update->next_rank != 0;
+    if (found.is_there || name->bytes[0] >= BZD_ROW_ENTRY)
+        bzd_place_at_rank(found.places, update->now->trees,
+                          found.is_there ? update->next_rank : bzd_value_count(update->now));
     else
         bzd_row_find(update->now->trees, name, &found);
+    if (update->next_rank != 0)
+        found.it.element = bzd_row_at(found.places);
+    update->next_rank = 0;
     if (update->next_edit == BZD_THEN_A_PUT && piggyback(update, *edit, &found))
         return BLITZDB_OK;
     return bzd_editing_apply(update->editing, edit, &found, update->next_edit == BZD_THEN_NOTHING);

@@ -52,7 +52,8 @@ struct bzd_stream_call {
 enum bzd_next_edit {
     BZD_THEN_ANYTHING,
     /**
-     * A PUT of a later row follows, on which the edit may piggyback (editing.h). Nothing is read before that.
+     * A PUT follows that keeps the rank of this row, so the edit may piggyback on it (editing.h). Nothing is
+     * read before that.
      */
     BZD_THEN_A_PUT,
     BZD_THEN_NOTHING,
@@ -66,6 +67,7 @@ struct bzd_stream_update {
     struct bzd_stream_group group;
     blitzdb_status status; /**< the first failure of an edit */
     enum bzd_next_edit next_edit;
+    uint64_t next_rank; /**< the rank of the row that the next PUT replaces, or 0 if it has to search */
     blitzdb_stream_outcome outcome;
     uint8_t piggybacks[BZD_PIGGYBACKS_MAX][BZD_BLOB_MARK / 2]; /**< the bytes of the piggybacked edits */
 };

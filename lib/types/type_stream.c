@@ -184,6 +184,23 @@ void bzd_row_find(const struct bzd_tree *trees, const struct bzd_row_name *name,
     note_found(out, seek(trees, name, out->places));
 }
 
+void bzd_row_find_next(const struct bzd_tree *trees, const struct bzd_row_name *name,
+                       struct bzd_found *found) {
+    enum { STEPS_MAX = 12 }; /* A few consumers that take turns leave this many rows between their own. */
+    const struct bzd_slice bytes = {name->bytes, name->size};
+    const struct search search = {{key_of(NULL, bytes), is_before, bytes}, name->rest};
+    for (unsigned i = 0; found->is_there && i < STEPS_MAX && bzd_place_step(found->places, false); i++) {
+        const struct bzd_slice item = bzd_place_item(found->places);
+        if (key_of(NULL, item) < search.bound.key)
+            continue;
+        if (compare(&search, item) != 0)
+            break;
+        decode(item, &found->it);
+        return;
+    }
+    bzd_row_find(trees, name, found);
+}
+
 uint64_t bzd_row_rank(const struct bzd_tree *tree, const struct bzd_row_name *name) {
     struct bzd_place place;
     (void)seek(tree, name, &place);
@@ -245,6 +262,8 @@ static blitzdb_status put_pending(struct bzd_tree *trees, const blitzdb_element 
     const struct bzd_row_name index_item = index_item_of(row),
                               old = found->is_there ? index_item_of(&found->it.element) : index_item;
     struct bzd_place place;
+    if (found->is_there && old.size == index_item.size && memcmp(old.bytes, index_item.bytes, old.size) == 0)
+        return put_row(trees, row, found);
     if (found->is_there && seek(&trees[1], &old, &place) && bzd_tree_own(&trees[1], &place) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
     if (seek(&trees[1], &index_item, &place))

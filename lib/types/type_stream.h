@@ -63,6 +63,12 @@ blitzdb_stream_id bzd_row_id(struct bzd_slice item, size_t offset);
 
 /** Searches for a row, as the `find` of type.h does. */
 void bzd_row_find(const struct bzd_tree *trees, const struct bzd_row_name *name, struct bzd_found *out);
+/**
+ * Searches for a row with an id, and first tries the rows that follow `found`. That is the result of an
+ * earlier search in the same unchanged tree, unless its `is_there` is false.
+ */
+void bzd_row_find_next(const struct bzd_tree *trees, const struct bzd_row_name *name,
+                       struct bzd_found *found);
 /** Returns the number of items before a name, in either tree. */
 uint64_t bzd_row_rank(const struct bzd_tree *tree, const struct bzd_row_name *name);
 /**

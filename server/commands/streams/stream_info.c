@@ -29,6 +29,7 @@ struct list {
 
 /** Returns false if the stream cannot be read. The caller must call end() in either case. */
 static bool begin(struct report *report, struct bzs_call *call, struct bzs_slice key) {
+    uint32_t type = BLITZDB_TYPE_NONE;
     *report = (struct report){.call = call,
                               .reply = call->reply,
                               .span = BLITZDB_STREAM_SPAN_INIT,
@@ -37,7 +38,9 @@ static bool begin(struct report *report, struct bzs_call *call, struct bzs_slice
     report->db = blitzdb_value_handle(report->value);
     report->now_ms = bzs_clock_ms(CLOCK_REALTIME);
     if (report->status == BLITZDB_OK)
-        report->status = blitzdb_stream_describe(report->db, NULL, 0, &report->info);
+        report->status = blitzdb_type_of(report->db, NULL, 0, &type);
+    if (report->status == BLITZDB_OK && type == BLITZDB_TYPE_NONE)
+        report->status = BLITZDB_NOT_FOUND;
     bzs_data_looked_up(call, key, report->status != BLITZDB_NOT_FOUND);
     return report->status == BLITZDB_OK;
 }
@@ -59,6 +62,7 @@ static void note(struct report *report, blitzdb_status status) {
 
 static void begin_list(struct list *list, struct report *report, unsigned shape) {
     list->report = report;
+    list->count = 0;
     bzs_listing_begin(&list->listing, report->call, shape, shape == BZS_AS_ONE ? NULL : &list->count);
 }
 
@@ -73,27 +77,27 @@ static struct report *next_item(struct list *list) {
 }
 
 static void list_entries(struct report *report, unsigned shape) {
-    struct list list = {0};
+    struct list list;
     begin_list(&list, report, shape);
     end_list(&list, blitzdb_stream_range(report->db, NULL, 0, &report->span, bzs_stream_show_entry,
                                          &list.listing, &list.count));
 }
 
 static void list_groups(struct report *report, blitzdb_stream_group_fn show) {
-    struct list list = {0};
+    struct list list;
     begin_list(&list, report, 0);
     end_list(&list, blitzdb_stream_list_groups(report->db, NULL, 0, NULL, 0, show, &list, &list.count));
 }
 
 static void list_consumers(struct report *report, blitzdb_stream_consumer_fn show) {
     blitzdb_stream_reader group = report->reader;
-    struct list list = {0};
+    struct list list;
     begin_list(&list, report, 0);
     end_list(&list, blitzdb_stream_list_consumers(report->db, NULL, 0, &group, show, &list, &list.count));
 }
 
 static void list_pending(struct report *report, unsigned shape, blitzdb_stream_pending_fn show) {
-    struct list list = {0};
+    struct list list;
     begin_list(&list, report, shape);
     end_list(&list, blitzdb_stream_list_pending(report->db, NULL, 0, &report->reader, &report->span, show,
                                                 &list, &list.count));
@@ -266,8 +270,10 @@ static void show_full_stream(struct report *report) {
 
 static void run_stream(struct bzs_call *call) {
     struct report report;
-    if (begin(&report, call, call->argv[2]))
+    if (begin(&report, call, call->argv[2])) {
+        note(&report, blitzdb_stream_describe(report.db, NULL, 0, &report.info));
         (call->argc == 3 ? show_stream : show_full_stream)(&report);
+    }
     end_info(&report);
 }
 
@@ -289,41 +295,55 @@ static void run_help(struct bzs_call *call) {
 
 /* ---- XPENDING ---- */
 
-static int show_id(void *list, const blitzdb_stream_pending *pending) {
-    bzs_reply_stream_id(next_item(list)->reply, pending->id);
-    return 0;
+/** The parts of a summary, which are gathered before its reply can begin. */
+struct summary {
+    blitzdb_stream_id id;
+    struct bzs_reply busy; /**< the consumers that have pending entries */
+    size_t busy_count;
+};
+
+static int take_id(void *summary, const blitzdb_stream_pending *pending) {
+    ((struct summary *)summary)->id = pending->id;
+    return 1;
 }
 
-static int count_busy(void *count, const blitzdb_stream_consumer *consumer) {
-    *(uint64_t *)count += consumer->pending > 0;
-    return 0;
-}
-
-static int show_busy(void *list, const blitzdb_stream_consumer *consumer) {
+static int take_busy(void *user, const blitzdb_stream_consumer *consumer) {
+    struct summary *summary = user;
     char count[BZS_DECIMAL_SIZE];
     if (consumer->pending == 0)
         return 0;
-    struct bzs_reply *reply = next_item(list)->reply;
-    bzs_reply_array(reply, 2);
-    bzs_reply_bulk(reply, consumer->name, consumer->name_size);
-    bzs_reply_bulk(reply, count, bzs_format_integer((int64_t)consumer->pending, count));
-    return reply->failed;
+    summary->busy_count++;
+    bzs_reply_array(&summary->busy, 2);
+    bzs_reply_bulk(&summary->busy, consumer->name, consumer->name_size);
+    bzs_reply_bulk(&summary->busy, count, bzs_format_integer((int64_t)consumer->pending, count));
+    return summary->busy.failed;
 }
 
 static void show_summary(struct report *report) {
     const blitzdb_stream_reader *group = &report->reader;
-    struct list busy = {.count = 0};
+    struct bzs_reply *reply = report->reply;
+    struct summary summary = {.busy.protocol = reply->protocol};
     uint64_t pending = 0;
-    note(report, blitzdb_stream_list_pending(report->db, NULL, 0, group, NULL, NULL, NULL, &pending));
-    note(report, blitzdb_stream_list_consumers(report->db, NULL, 0, group, count_busy, &busy.count, NULL));
-    bzs_reply_array(report->reply, 4);
-    bzs_reply_integer(report->reply, (int64_t)pending);
-    report->span.limit = 1;
-    list_pending(report, BZS_AS_ONE, show_id);
+    note(report, blitzdb_stream_list_pending(report->db, NULL, 0, group, NULL, take_id, &summary, &pending));
+    bzs_reply_array(reply, 4);
+    bzs_reply_integer(reply, (int64_t)pending);
+    if (pending == 0) {
+        bzs_reply_null(reply);
+        bzs_reply_null(reply);
+        bzs_reply_null_array(reply);
+        return;
+    }
+    bzs_reply_stream_id(reply, summary.id);
     report->span.flags = BLITZDB_STREAM_REVERSE;
-    list_pending(report, BZS_AS_ONE, show_id);
-    begin_list(&busy, report, BZS_NULL_IF_NONE);
-    end_list(&busy, blitzdb_stream_list_consumers(report->db, NULL, 0, group, show_busy, &busy, NULL));
+    note(report,
+         blitzdb_stream_list_pending(report->db, NULL, 0, group, &report->span, take_id, &summary, NULL));
+    bzs_reply_stream_id(reply, summary.id);
+    note(report, blitzdb_stream_list_consumers(report->db, NULL, 0, group, take_busy, &summary, NULL));
+    if (summary.busy_count > 0)
+        bzs_reply_array(reply, summary.busy_count);
+    else
+        bzs_reply_null_array(reply);
+    bzs_reply_take(reply, &summary.busy);
 }
 
 static int show_idle(void *list, const blitzdb_stream_pending *pending) {
