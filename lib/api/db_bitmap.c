@@ -170,6 +170,45 @@ static blitzdb_status read_sources(const struct bzd_call *call, const blitzdb *i
     return BLITZDB_OK;
 }
 
+/**
+ * Lists the blocks in which a result differs from the old one of the same size. Returns false if that is more
+ * than a quarter of them, or if there is no memory.
+ */
+static bool find_changed_blocks(struct bzd_buffer *patches, const uint8_t *old, struct bzd_slice result) {
+    enum { BLOCK_SIZE = 256 };
+    const uint8_t *bytes = result.data;
+    /* The first byte is always written, because an equal result is still a write for watchers. */
+    struct bzd_patch patch = {0, {bytes, 1}};
+    for (size_t left = result.size / 4 / BLOCK_SIZE; left > 0; left--) {
+        if (bzd_buffer_append(patches, &patch, sizeof patch) != BLITZDB_OK)
+            return false;
+        const size_t at = bzd_differences_skip(old, bytes, bzd_patch_end(patch), result.size);
+        if (at == result.size)
+            return true;
+        patch = (struct bzd_patch){
+            at, {bytes + at, result.size - at < BLOCK_SIZE ? result.size - at : BLOCK_SIZE}};
+    }
+    return false;
+}
+
+/** Stages a large result. If it differs little from the target's string, only the differences are logged. */
+static blitzdb_status stage_large(const blitzdb *inside, struct bzd_txn_key *txn_key,
+                                  struct bzd_string_blob *blob) {
+    const struct bzd_txn *txn = bzd_call_txn(inside);
+    const struct bzd_entry *old = &txn_key->now,
+                           result = {.value = bzd_string_blob_value(blob), .blob = blob};
+    struct bzd_buffer patches = {.env = &txn->core->env};
+    /* Patches can fail halfway, which a transaction of the caller could not recover from. */
+    const bool is_patched = bzd_txn_may_log_parts(txn) && inside->scope->failure == NULL &&
+                            txn_key->present && old->blob != NULL && old->value.size == blob->size &&
+                            old->expire_at_ms == 0 &&
+                            find_changed_blocks(&patches, old->value.data, result.value);
+    blitzdb_status status = is_patched ? bzd_differences_stage(&patches, inside, txn_key)
+                                       : bzd_txn_stage_entry(txn_key, result, BZD_CHANGE_SET);
+    bzd_buffer_deinit(&patches);
+    return status;
+}
+
 /** Stages a result that is not empty. A large one is computed in its blob, which saves a copy. */
 static blitzdb_status stage_combined(const struct bzd_call *call, const blitzdb *inside,
                                      const struct bzd_slice *strings, size_t size) {
@@ -191,9 +230,8 @@ static blitzdb_status stage_combined(const struct bzd_call *call, const blitzdb 
         return BLITZDB_NO_MEMORY;
     bzd_bits_combine(blob->bytes, size, *operation, strings, call->count);
     blob->size = (uint32_t)size;
-    blitzdb_status status = bzd_txn_stage_entry(
-        txn_key, (struct bzd_entry){.value = bzd_string_blob_value(blob), .blob = blob}, BZD_CHANGE_SET);
-    bzd_string_blob_release(txn_key->shard->home.heap, blob);
+    blitzdb_status status = stage_large(inside, txn_key, blob);
+    bzd_string_blob_recycle(txn_key->shard->home.heap, blob);
     return status;
 }
 

@@ -39,10 +39,13 @@ struct hll_write_results {
 
 static blitzdb_status stage(const struct hll_write *write) {
     struct bzd_txn *txn = bzd_call_txn(write->inside);
-    const struct bzd_slice stored = bzd_txn_key_string(write->txn_key),
-                           wanted = {write->hll.bytes, write->hll.size};
+    const struct bzd_slice wanted = {write->hll.bytes, write->hll.size};
+    struct bzd_slice stored = bzd_txn_key_string(write->txn_key);
     if (wanted.size < stored.size)
         return bzd_txn_set(txn, write->txn_key, wanted, write->txn_key->now.expire_at_ms);
+    /* A run that was inserted has moved all later bytes, so those are written without a comparison. */
+    if (wanted.size > stored.size && stored.size > 0)
+        stored.size = bzd_differences_skip(stored.data, wanted.data, BZD_HLL_HEAD_SIZE, stored.size);
     struct bzd_buffer patches = {.env = &txn->core->env};
     blitzdb_status status = bzd_differences_find(&patches, stored, (struct bzd_patch){0, wanted}, write->gap);
     if (status == BLITZDB_OK)

@@ -10,7 +10,11 @@
 /** Returns the capacity for a string that a patch takes from `old_size` to `size` bytes. A string that grows
  * gets spare room, so that a series of appends copies each byte a constant number of times. */
 static inline size_t bzd_patched_capacity(size_t old_size, size_t size) {
-    return old_size > 0 && size > old_size && size > BZD_INLINE_STRING_MAX ? size + size / 4 : size;
+    enum { QUARTER_MAX = 256 * 1024 }; /* Beyond this, spare room grows more slowly, to a sixteenth. */
+    const size_t spare = size / 4 < QUARTER_MAX    ? size / 4
+                         : size / 16 > QUARTER_MAX ? size / 16
+                                                   : QUARTER_MAX;
+    return old_size > 0 && size > old_size && size > BZD_INLINE_STRING_MAX ? size + spare : size;
 }
 
 /** Patches the private blob of an entry in the table, which has the capacity for it. Returns false and does

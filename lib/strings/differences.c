@@ -1,8 +1,7 @@
 #include "strings/differences.h"
 
-/** Returns the first position from `at` on at which two arrays differ, or `end`. */
-static size_t skip_equal(const uint8_t *one, const uint8_t *other, size_t at, size_t end) {
-    for (size_t step = 1024; step > 1; step /= 32)
+size_t bzd_differences_skip(const uint8_t *one, const uint8_t *other, size_t at, size_t end) {
+    for (size_t step = 1024; step > 1 && at < end && one[at] == other[at]; step /= 32)
         while (at + step <= end && memcmp(one + at, other + at, step) == 0)
             at += step;
     while (at < end && one[at] == other[at])
@@ -18,11 +17,11 @@ blitzdb_status bzd_differences_find(struct bzd_buffer *patches, struct bzd_slice
     const size_t common = left < size ? left : size;
     const uint8_t *old = common > 0 ? (const uint8_t *)stored.data + wanted.offset : bytes;
     blitzdb_status status = BLITZDB_OK;
-    for (size_t at = skip_equal(old, bytes, 0, common); at < size && status == BLITZDB_OK;) {
+    for (size_t at = bzd_differences_skip(old, bytes, 0, common); at < size && status == BLITZDB_OK;) {
         size_t begin = at, end;
         do {
             end = at < common ? at + 1 : size;
-            at = skip_equal(old, bytes, end, common);
+            at = bzd_differences_skip(old, bytes, end, common);
         } while (at < size && at - end <= gap);
         const struct bzd_patch patch = {wanted.offset + begin, {bytes + begin, end - begin}};
         status = bzd_buffer_append(patches, &patch, sizeof patch);

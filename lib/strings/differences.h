@@ -23,6 +23,9 @@ static inline blitzdb_status bzd_txn_key_string_status(const struct bzd_txn_key 
     return bzd_txn_key_is_collection(txn_key) ? BLITZDB_WRONG_TYPE : BLITZDB_OK;
 }
 
+/** Returns the first position from `at` on at which two arrays differ, or `end`. */
+size_t bzd_differences_skip(const uint8_t *one, const uint8_t *other, size_t at, size_t end);
+
 /**
  * Appends to `patches`, an array of struct bzd_patch, the parts of `wanted` that differ from `stored` or lie
  * after its end. Parts with at most `gap` equal bytes between them are joined. The patches point into

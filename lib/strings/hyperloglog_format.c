@@ -1,5 +1,9 @@
 #include "strings/hyperloglog_format.h"
 
+#if defined(__SSE2__)
+#include <emmintrin.h>
+#endif
+
 #include "base/codec.h"
 
 enum { HLL_ENCODING_AT = 4, HLL_ESTIMATE_AT = 8 };
@@ -65,9 +69,58 @@ void bzd_hll_init(struct bzd_hll *hll, size_t sparse_size_max) {
     hll->sparse_size_max = sparse_size_max;
 }
 
+/** The offset of a run, and the index of its first register. */
+struct run_position {
+    size_t at;
+    unsigned index;
+};
+
+/** Skips a few runs at once. At least 16 bytes must follow the position; they need not be valid. */
+static inline struct run_position step_over_runs(const uint8_t *bytes, struct run_position place) {
+#if defined(__SSE2__)
+    const __m128i runs = _mm_loadu_si128((const void *)(bytes + place.at)), zero = _mm_setzero_si128();
+    if (_mm_movemask_epi8(_mm_cmpgt_epi8(runs, _mm_set1_epi8(63))) == 0) { /* All runs have one byte. */
+        const __m128i masks = _mm_set1_epi8(63) ^ (_mm_cmplt_epi8(runs, zero) & _mm_set1_epi8(60));
+        const __m128i sums = _mm_sad_epu8(runs & masks, zero);
+        return (struct run_position){place.at + 16, place.index + 16 + (unsigned)(sums[0] + sums[1])};
+    }
+#endif
+    const uint64_t ones = UINT64_C(0x0101010101010101), even = UINT64_C(0x00FF00FF00FF00FF);
+    const uint64_t word = bzd_load_u64(bytes + place.at), has_value = word >> 7 & ones;
+    const uint64_t is_long = word >> 6 & ones & ~has_value;
+    /* The step takes the runs of one byte up to the first long run of zeros, and then that run. */
+    const uint64_t lengths = ((word & (ones * 63 - has_value * 60)) + ones) & ((is_long & -is_long) - 1);
+    const uint64_t pairs = (lengths & even) + (lengths >> 8 & even);
+    place.index += (unsigned)(pairs * UINT64_C(0x0001000100010001) >> 48);
+    if (is_long == 0)
+        return (struct run_position){place.at + 8, place.index};
+    place.at += (unsigned)__builtin_ctzll(is_long) / 8;
+    return (struct run_position){place.at + 2,
+                                 place.index + ((bytes[place.at] & 63U) << 8 | bytes[place.at + 1]) + 1};
+}
+
+/**
+ * Skips runs, and stops before the last step that ends at or before register `limit`. So that register is not
+ * in the run at the result, unless nothing was skipped.
+ */
+static struct run_position skip_runs(const uint8_t *bytes, size_t size, struct run_position place,
+                                     unsigned limit) {
+    struct run_position before = place;
+    while (place.at + 16 <= size) {
+        const struct run_position next = step_over_runs(bytes, place);
+        if (next.index > limit)
+            break;
+        before = place;
+        place = next;
+    }
+    return before;
+}
+
 static bool runs_are_whole(const uint8_t *bytes, size_t size) {
-    size_t at = BZD_HLL_HEAD_SIZE;
-    unsigned count = 0;
+    const struct run_position skipped =
+        skip_runs(bytes, size, (struct run_position){BZD_HLL_HEAD_SIZE, 0}, BLITZDB_HYPERLOGLOG_REGISTERS);
+    size_t at = skipped.at;
+    unsigned count = skipped.index;
     while (at < size && at + run_size(bytes[at]) <= size && count < BLITZDB_HYPERLOGLOG_REGISTERS) {
         blitzdb_hyperloglog_run run = run_at(bytes + at);
         count += run.length;
@@ -170,18 +223,12 @@ static void join_runs(struct bzd_hll *hll, size_t at) {
     }
 }
 
-/** The offset of a run, and the index of its first register. */
-struct run_position {
-    size_t at;
-    unsigned index;
-};
-
 /** Finds the run of a register, and advances `from` to the run before it, which a change does not move.
  */
-static struct run_position seek(const uint8_t *bytes, struct run_position *from, unsigned index) {
-    struct run_position place = *from;
+static struct run_position seek(const struct bzd_hll *hll, struct run_position *from, unsigned index) {
+    struct run_position place = skip_runs(hll->bytes, hll->size, *from, index);
     for (;;) {
-        blitzdb_hyperloglog_run run = run_at(bytes + place.at);
+        blitzdb_hyperloglog_run run = run_at(hll->bytes + place.at);
         if (index < place.index + run.length)
             return place;
         *from = place;
@@ -192,7 +239,7 @@ static struct run_position seek(const uint8_t *bytes, struct run_position *from,
 /** Raises a register to `value`. Returns true if the register was less than that. */
 static bool raise_register(struct bzd_hll *hll, struct run_position *from, unsigned index, unsigned value) {
     if (bzd_hll_is_sparse(hll->bytes) && value <= HLL_RUN_VALUE_MAX) {
-        struct run_position place = seek(hll->bytes, from, index);
+        struct run_position place = seek(hll, from, index);
         blitzdb_hyperloglog_run run = run_at(hll->bytes + place.at);
         if (run.value >= value)
             return false;

@@ -36,6 +36,30 @@ BZD_WITH_AVX2 static void pack_with_avx2(const uint8_t *registers, uint8_t *pack
         _mm_storel_epi64((void *)(packed + 16), _mm256_extracti128_si256(bytes, 1));
     }
 }
+
+/** Counts four values in each pass, and stops after the pass that has found the last register. */
+BZD_WITH_AVX2 static void count_with_avx2(const uint8_t *registers, unsigned counts_out[64]) {
+    enum { AT_ONCE = 4, PART = 128 * 32 }; /* A counter of one byte does not overflow within a part. */
+    memset(counts_out, 0, 64 * sizeof *counts_out);
+    for (unsigned first = 0, found = 0; first < 64 && found < BLITZDB_HYPERLOGLOG_REGISTERS; first += AT_ONCE)
+        for (size_t part = 0; part < BLITZDB_HYPERLOGLOG_REGISTERS; part += PART) {
+            __m256i counters[AT_ONCE] = {0};
+            for (size_t i = part; i < part + PART; i += 32) {
+                const __m256i values = _mm256_loadu_si256((const void *)(registers + i));
+#pragma GCC unroll 4
+                for (unsigned k = 0; k < AT_ONCE; k++)
+                    counters[k] = _mm256_sub_epi8(
+                        counters[k], _mm256_cmpeq_epi8(values, _mm256_set1_epi8((char)(first + k))));
+            }
+#pragma GCC unroll 4
+            for (unsigned k = 0; k < AT_ONCE; k++) {
+                const bzd_wide sums = (bzd_wide)_mm256_sad_epu8(counters[k], _mm256_setzero_si256());
+                const unsigned count = (unsigned)(sums[0] + sums[1] + sums[2] + sums[3]);
+                counts_out[first + k] += count;
+                found += count;
+            }
+        }
+}
 #endif
 
 void bzd_hll_registers_merge(uint8_t *registers, const uint8_t *packed) {
@@ -99,6 +123,12 @@ static double tau(double share) {
 
 /** Counts the registers of each value. Four tables keep an increment from waiting for the one before it. */
 static void count_values(const uint8_t *registers, unsigned counts_out[64]) {
+#if BZD_SIMD_X86
+    if (BZD_HAS_AVX2()) {
+        count_with_avx2(registers, counts_out);
+        return;
+    }
+#endif
     uint32_t tables[4][64] = {{0}};
     for (size_t i = 0; i < BLITZDB_HYPERLOGLOG_REGISTERS; i += 4) {
         tables[0][registers[i]]++;

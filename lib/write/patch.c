@@ -1,7 +1,7 @@
 /*
  * A partial write copies the whole string once in these cases:
  *
- * - The string outgrows its allocation. The new allocation has 25 % spare room.
+ * - The string outgrows its allocation. The new allocation has 25 % spare room, and less above 1 MiB.
  * - The string is pinned, or is shared with a copy, a running query or a running snapshot.
  * - The write changes a unique field of an indexed struct.
  * - An optimistic transaction writes the string many times, or writes a string that a secondary index covers

@@ -74,6 +74,26 @@ Test(bitmap, combine_replaces_or_deletes_the_target) {
     cr_assert(outcome.length == 0 && outcome.removed == 1 && exists_text(db, "k") == BLITZDB_NOT_FOUND);
 }
 
+/* A large result that differs little from the target logs only that, and any other result is logged whole. */
+Test(bitmap, combine_logs_the_differences) {
+    const blitzdb_key source = {"b", 1, 0};
+    const uint64_t offsets[] = {3, 8 * 256, 8 * 257 + 1, far / 2, far + 7};
+    OK(blitzdb_bitmap_set(db, T("k"), far, 1, NULL, NULL));
+    OK(blitzdb_bitmap_set(db, T("k"), far / 4, 1, NULL, NULL));
+    for (size_t i = 0; i < sizeof offsets / sizeof *offsets; i++)
+        OK(blitzdb_bitmap_set(db, T("b"), offsets[i], 1, NULL, NULL));
+    const uint64_t position = log_position();
+
+    OK(blitzdb_bitmap_combine(db, BLITZDB_BITMAP_OR, 1, &source, &k, NULL, NULL));
+
+    cr_assert_lt(log_position() - position, 2048);
+    cr_assert_eq(checksum_of(db, "k"), checksum_of(db, "b"));
+    assert_recovers("k");
+    OK(blitzdb_bitmap_combine(db, BLITZDB_BITMAP_NOT, 1, &source, &k, NULL, NULL));
+    cr_assert(bit_at(db, 0) == 1 && bit_at(db, far / 2) == 0 && bit_at(db, far - 1) == 1);
+    assert_recovers("k");
+}
+
 /* Runs an operation on a plain array, and returns its result. */
 static blitzdb_bitfield_result run_in_model(const blitzdb_bitfield *field, uint8_t *model, size_t *size) {
     const struct bzd_bits_type type = {field->width, field->is_signed};

@@ -125,3 +125,14 @@ Test(simd, pack_and_merge_registers) {
         cr_assert_eq(wrong, 0);
     }
 }
+
+/* The registers are all equal, have a few small values, or have any values, with a large one at the end. */
+Test(simd, estimate) {
+    static uint8_t registers[BLITZDB_HYPERLOGLOG_REGISTERS];
+    for (unsigned mask = 0; mask < 32; mask++)
+        for (uint8_t last = 0; last <= 51; last += 17) {
+            fill(registers, sizeof registers, mask);
+            registers[sizeof registers - 1] = last;
+            cr_assert_eq(bzd_hll_registers_estimate(registers), portable_estimate(registers));
+        }
+}
