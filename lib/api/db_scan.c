@@ -7,6 +7,8 @@
 #include "base/struct_size.h"
 #include "write/section.h"
 
+enum { SCAN_LOADED_MAX = 32 };
+
 /** One scan: what it wants and how far it is. */
 struct scanning {
     const blitzdb *db;
@@ -20,22 +22,39 @@ struct scanning {
     size_t seen; /**< entries of the keyspace looked at */
     blitzdb_scan_fn fn;
     void *user;
+    size_t loaded_count;
+    const uint8_t *loaded[SCAN_LOADED_MAX]; /**< entries that were seen, and have yet to be shown */
 };
 
-static void visit(void *user, bzd_ref ref) {
-    struct scanning *scanning = user;
+static void show(struct scanning *scanning, const uint8_t *block) {
     struct bzd_entry entry;
-    const uint8_t *block = bzd_arena_at(scanning->shard->arena, ref);
     bzd_entry_decode(block, &entry);
-    scanning->seen++;
     if ((scanning->strings_only && entry.collection != 0) ||
-        bzd_shard_has_expired(scanning->shard, block, scanning->now_ms))
+        (bzd_shard_may_expire(scanning->shard, block) &&
+         bzd_shard_has_expired(scanning->shard, block, scanning->now_ms)))
         return;
     if (scanning->has_pattern && !bzd_glob_match(scanning->pattern, entry.key))
         return;
     blitzdb_scan_entry shown = {entry.key.data, entry.key.size, entry.value.data,
                                 entry.collection == 0 ? entry.value.size : 0, entry.expire_at_ms};
     scanning->fn(scanning->user, &shown);
+}
+
+static void show_loaded(struct scanning *scanning) {
+    for (size_t i = 0; i < scanning->loaded_count; i++)
+        show(scanning, scanning->loaded[i]);
+    scanning->loaded_count = 0;
+}
+
+/** Starts loading an entry and shows it later, so that the cache misses of several entries overlap. */
+static void visit(void *user, bzd_ref ref) {
+    struct scanning *scanning = user;
+    const uint8_t *block = bzd_arena_at(scanning->shard->arena, ref);
+    if (scanning->loaded_count == SCAN_LOADED_MAX)
+        show_loaded(scanning);
+    __builtin_prefetch(block);
+    scanning->loaded[scanning->loaded_count++] = block;
+    scanning->seen++;
 }
 
 /** Goes on in one shard for some buckets or until enough was seen. Returns the cursor in the shard, 0: done.
@@ -50,6 +69,7 @@ static uint64_t scan_shard(struct scanning *scanning, uint64_t at, size_t count)
     do
         at = bzd_table_scan(bzd_shard_table(scanning->shard, scanning->keyspace), at, visit, scanning);
     while (at != 0 && scanning->seen < count && ++buckets < BUCKETS_AT_ONCE);
+    show_loaded(scanning);
     if (locks)
         bzd_rwlock_read_release(&scanning->shard->lock);
     return at;

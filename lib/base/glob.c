@@ -127,6 +127,14 @@ enum bzd_glob_result bzd_glob_compare(struct bzd_slice pattern, struct bzd_slice
 }
 
 bool bzd_glob_match(struct bzd_slice pattern, struct bzd_slice text) {
+    const uint8_t *wanted = pattern.data, *bytes = text.data;
     size_t steps = bzd_glob_steps(text.size);
+    /* Most keys of a scan fail at a literal byte near the start of the pattern. */
+    for (size_t i = 0; i < pattern.size && i < text.size; i++) {
+        if (wanted[i] == '*' || wanted[i] == '?' || wanted[i] == '[' || wanted[i] == '\\')
+            break;
+        if (wanted[i] != bytes[i])
+            return false;
+    }
     return bzd_glob_compare(pattern, text, false, &steps) == BZD_GLOB_MATCH;
 }
