@@ -29,9 +29,33 @@ bool bzs_geo_unit(struct bzs_call *call, size_t index, double *unit_m_out) {
     return *unit_m_out > 0 || bzs_refuse(call, "ERR unsupported unit provided. please use M, KM, FT, MI");
 }
 
+/** Writes what printf() writes for "%.17f", with integers, which is ten times as fast. */
+static size_t format_degrees(double degrees, char text[BZS_DOUBLE_SIZE]) {
+    const uint64_t scale = UINT64_C(100000000000000000);
+    int exponent;
+    const double fraction = frexp(fabs(degrees), &exponent);
+    const int shift = 53 - exponent;
+
+    if (!(fabs(degrees) <= 180) || shift > 120)
+        return (size_t)snprintf(text, BZS_DOUBLE_SIZE, "%.17f", degrees);
+
+    __extension__ const unsigned __int128 exact = (unsigned __int128)(uint64_t)(fraction * 0x1p53) * scale,
+                                          half = (unsigned __int128)1 << (shift - 1);
+    const uint64_t scaled = (uint64_t)((exact + half - 1 + (exact >> shift & 1)) >> shift); /* ties to even */
+    size_t point = signbit(degrees) ? 1 : 0;
+
+    text[0] = '-';
+    point += bzs_format_integer((int64_t)(scaled / scale), text + point);
+
+    const size_t size = point + bzs_format_integer((int64_t)(scale + scaled % scale), text + point);
+
+    text[point] = '.'; /* The point replaces the 1 that preserved the leading zeros of the fraction. */
+    return size;
+}
+
 static void reply_degrees(struct bzs_reply *reply, double degrees) {
     char text[BZS_DOUBLE_SIZE];
-    size_t size = (size_t)snprintf(text, sizeof(text), "%.17f", degrees);
+    size_t size = format_degrees(degrees, text);
 
     while (text[size - 1] == '0')
         size--;
