@@ -53,8 +53,10 @@ static blitzdb_status write_end(struct writing *writing, blitzdb_status status, 
 }
 
 /** Sets a key whose arguments are checked. `large` is NULL unless the value was prepared. */
-static inline blitzdb_status set_checked(blitzdb *db, struct bzd_slice key, struct bzd_slice value,
-                                         const blitzdb_set_options *options, struct bzd_large_string *large) {
+static __attribute__((cold)) blitzdb_status set_checked(blitzdb *db, struct bzd_slice key,
+                                                        struct bzd_slice value,
+                                                        const blitzdb_set_options *options,
+                                                        struct bzd_large_string *large) {
     struct writing writing;
     blitzdb_status status =
         write_begin(db, key.data, key.size, key.size + (large == NULL ? value.size : 0), &writing);
@@ -169,10 +171,9 @@ static bool should_overwrite_blob(struct bzd_heap *heap, const uint8_t *block, s
  * and it logs the write. The caller has locked the shard. Returns NOT_FOUND, without a change, if the general
  * path is needed. `position_out` is set as by append_set().
  */
-static inline __attribute__((always_inline)) blitzdb_status set_at(blitzdb *db, const struct bzd_spot *spot,
-                                                                   struct bzd_slice key,
-                                                                   struct bzd_slice value, bool may_grow,
-                                                                   uint64_t *position_out) {
+static __attribute__((noinline)) blitzdb_status set_at(blitzdb *db, const struct bzd_spot *spot,
+                                                       struct bzd_slice key, struct bzd_slice value,
+                                                       bool may_grow, uint64_t *position_out) {
     struct bzd_shard *shard = spot->shard;
     const uint8_t *block;
     if (bzd_shard_guards_key(shard, spot->keyspace, key, BLITZDB_TYPE_STRING))
@@ -196,11 +197,17 @@ static inline __attribute__((always_inline)) blitzdb_status set_at(blitzdb *db, 
     return status;
 }
 
-/** The same, with the shard locked for it; the handle is no section's. */
+/** Locks the shard of a key for writing. The handle is no section's. */
+static __attribute__((noinline)) void lock_outside(const blitzdb *db, struct bzd_slice key,
+                                                   struct bzd_spot *spot_out) {
+    bzd_spot_lock_outside(db, key, bzd_rwlock_write_acquire, bzd_rwlock_write_release, spot_out);
+}
+
+/** Works like set_at(), with the shard locked for it; the handle is no section's. */
 static inline blitzdb_status set_outside(blitzdb *db, struct bzd_slice key, struct bzd_slice value,
                                          bool may_grow, uint64_t *position_out) {
     struct bzd_spot spot;
-    bzd_spot_lock_outside(db, key, bzd_rwlock_write_acquire, bzd_rwlock_write_release, &spot);
+    lock_outside(db, key, &spot);
     blitzdb_status status = set_at(db, &spot, key, value, may_grow, position_out);
     bzd_rwlock_write_release(&spot.shard->lock);
     return status;
@@ -229,7 +236,8 @@ static blitzdb_status set_inside(blitzdb *db, struct bzd_slice key, struct bzd_s
 }
 
 /** There is no room for another value, but one of the same size needs none. */
-static blitzdb_status set_at_limit(blitzdb *db, struct bzd_slice key, struct bzd_slice value) {
+static __attribute__((cold)) blitzdb_status set_at_limit(blitzdb *db, struct bzd_slice key,
+                                                         struct bzd_slice value) {
     uint64_t position = 0;
     blitzdb_status status = db->section == NULL ? set_outside(db, key, value, false, &position)
                                                 : set_inside(db, key, value, &position);
@@ -321,7 +329,7 @@ blitzdb_status blitzdb_del(blitzdb *db, const void *key, size_t key_size) {
     struct bzd_spot spot;
     uint64_t position = 0;
     const uint8_t *block;
-    bzd_spot_lock_outside(db, name, bzd_rwlock_write_acquire, bzd_rwlock_write_release, &spot);
+    lock_outside(db, name, &spot);
     bzd_ref ref = bzd_table_look_up(bzd_spot_table(&spot), spot.hash, name, &block);
     bool has_expired = ref != 0 && bzd_shard_may_expire(spot.shard, block) &&
                        bzd_shard_has_expired(spot.shard, block, bzd_now_ms(db->core));
