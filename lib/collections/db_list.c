@@ -99,17 +99,36 @@ static blitzdb_status run_take(struct bzd_editing *editing, const struct bzd_req
     return pop(editing, request->number, bzd_editing_keep, editing);
 }
 
-static blitzdb_status move_directly(struct bzd_editing *from, int64_t end, struct bzd_editing *to,
-                                    int64_t to_end) {
-    uint64_t rank = end == BLITZDB_LIST_HEAD ? 0 : bzd_value_count(&from->value) - 1;
-    struct bzd_decoded decoded;
-    if (!bzd_editing_can_move(from, rank))
-        return BLITZDB_CONDITION_FAILED;
-    bzd_value_at(&from->value, rank, &decoded);
-    const struct bzd_edit put = {.kind = to_end == BLITZDB_LIST_HEAD ? BZD_EDIT_INSERT : BZD_EDIT_PUT,
-                                 .element = decoded.element};
-    blitzdb_status status = bzd_editing_keep(from, &decoded.element);
-    return status == BLITZDB_OK ? bzd_editing_move(from, rank, to, &put) : status;
+static blitzdb_status plan_move(struct bzd_editing *from, const struct bzd_request *request,
+                                const struct bzd_value *target, int64_t to_end, struct bzd_move *move_out) {
+    const uint64_t length = bzd_value_count(&from->value);
+    const uint64_t rank = request->number == BLITZDB_LIST_HEAD ? 0 : length - 1;
+    (void)target;
+    if (length == 0)
+        return BLITZDB_NOT_FOUND;
+    bzd_place_at_rank(move_out->source.places, from->value.trees, rank);
+    bzd_type_decode_name(bzd_place_item(move_out->source.places), &move_out->source.it);
+    move_out->take = (struct bzd_edit){.kind = BZD_EDIT_CUT, .rank = rank, .count = 1};
+    move_out->put = (struct bzd_edit){.kind = to_end == BLITZDB_LIST_HEAD ? BZD_EDIT_INSERT : BZD_EDIT_PUT,
+                                      .element = move_out->source.it.element};
+    move_out->target.is_there = false;
+    return bzd_editing_keep(from, &move_out->put.element);
+}
+
+/** Moves an element within a list, to the end in `flags`. It adds a copy, and then cuts at the other end. */
+static blitzdb_status run_rotate(struct bzd_editing *editing, const struct bzd_request *request) {
+    struct bzd_move move;
+    blitzdb_status status = plan_move(editing, request, NULL, request->flags, &move);
+    if (status != BLITZDB_OK)
+        return status;
+    /* The insert may free the page of the element, so the bytes come from the end of its copy. */
+    move.put.element.data = editing->taken.data + editing->taken.size - move.put.element.size;
+    move.take.rank += request->number == BLITZDB_LIST_TAIL && request->flags == BLITZDB_LIST_HEAD;
+    editing->outcome.added = editing->outcome.removed = 1;
+    const bool is_piggybacked = bzd_editing_piggyback(editing, &move.take);
+    status = bzd_editing_apply(editing, &move.put, NULL, is_piggybacked);
+    return status == BLITZDB_OK && !is_piggybacked ? bzd_editing_apply(editing, &move.take, NULL, true)
+                                                   : status;
 }
 
 blitzdb_status blitzdb_list_move(blitzdb *db, const void *key, size_t key_size, unsigned end, const void *to,
@@ -117,13 +136,20 @@ blitzdb_status blitzdb_list_move(blitzdb *db, const void *key, size_t key_size, 
                                  blitzdb_outcome *outcome_out) {
     if (end > BLITZDB_LIST_TAIL || to_end > BLITZDB_LIST_TAIL)
         return BLITZDB_INVALID;
-    const struct bzd_request take = {.run = run_take,
-                                     .move_directly = move_directly,
-                                     .type = BLITZDB_TYPE_LIST,
-                                     .number = end,
-                                     .results = {.outcome = outcome_out, .see = see, .user = user}};
+    struct bzd_request take = {.run = run_take,
+                               .plan_move = plan_move,
+                               .type = BLITZDB_TYPE_LIST,
+                               .number = end,
+                               .results = {.outcome = outcome_out, .see = see, .user = user}};
     const struct bzd_request put = {
         .run = run_push, .type = BLITZDB_TYPE_LIST, .grows = true, .number = to_end};
+    if (db != NULL && db->scope == NULL && key != NULL && to != NULL && key_size <= BLITZDB_SIZE_MAX &&
+        bzd_slice_equal(bzd_slice_of(key, key_size), bzd_slice_of(to, to_size))) {
+        take.run = run_rotate;
+        take.grows = true;
+        take.flags = to_end;
+        return bzd_request_submit(&take, db, key, key_size);
+    }
     return bzd_request_move(&take, &put, db, bzd_slice_of(key, key_size), bzd_slice_of(to, to_size));
 }
 

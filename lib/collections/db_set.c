@@ -1,5 +1,6 @@
 /** The calls of set.h. */
 #include "collections/db_collection_write.h"
+#include "collections/rank_range.h"
 #include "collections/reading.h"
 
 blitzdb_status blitzdb_set_add(blitzdb *db, const void *key, size_t key_size, const void *member,
@@ -25,17 +26,44 @@ blitzdb_status blitzdb_set_remove(blitzdb *db, const void *key, size_t key_size,
                           bzd_slice_of(member, member_size));
 }
 
-static blitzdb_status run_pop(struct bzd_editing *editing, const struct bzd_request *request) {
-    uint64_t length = bzd_value_count(&editing->value);
-    bool takes_all = (uint64_t)request->number >= length;
+enum { DRAWN_MAX = 64 };
+
+/** Draws distinct members, keeps them in that order, and lists their ranks in descending order. */
+static blitzdb_status draw(struct bzd_editing *editing, size_t count, uint32_t ranks[DRAWN_MAX],
+                           struct bzd_decoded *last_out) {
+    const uint64_t length = bzd_value_count(&editing->value);
     blitzdb_status status = BLITZDB_OK;
-    for (uint64_t left = takes_all ? length : (uint64_t)request->number; left > 0 && status == BLITZDB_OK;
-         left--) {
-        struct bzd_decoded drawn;
-        bzd_value_at(&editing->value, takes_all ? 0 : bzd_random(editing->core) % length--, &drawn);
-        status = bzd_editing_keep(editing, &drawn.element);
+    for (size_t drawn = 0; drawn < count && status == BLITZDB_OK; drawn++) {
+        uint32_t rank = (uint32_t)(bzd_random(editing->core) % (length - drawn));
+        size_t at = drawn;
+        for (; at > 0 && ranks[at - 1] <= rank; at--, rank++) /* The rank counts only the other members. */
+            ranks[at] = ranks[at - 1];
+        ranks[at] = rank;
+        bzd_value_at(&editing->value, rank, last_out);
+        status = bzd_editing_keep(editing, &last_out->element);
+    }
+    return status;
+}
+
+static blitzdb_status run_pop(struct bzd_editing *editing, const struct bzd_request *request) {
+    const struct bzd_rank_range all = {.count = bzd_value_count(&editing->value)};
+    blitzdb_status status = BLITZDB_OK;
+    if ((uint64_t)request->number >= all.count && all.count > 0) {
+        status = bzd_rank_range_show(&editing->value, &all, bzd_editing_keep, editing);
+        editing->outcome.removed = editing->ways = all.count;
+        bzd_editing_clear(editing);
+        return status;
+    }
+    for (uint64_t left = all.count > 0 ? (uint64_t)request->number : 0; left > 0 && status == BLITZDB_OK;) {
+        const size_t count = left < DRAWN_MAX ? (size_t)left : DRAWN_MAX;
+        uint32_t ranks[DRAWN_MAX];
+        struct bzd_decoded last;
+        left -= count;
+        status = draw(editing, count, ranks, &last);
+        /* An optimistic transaction can remove a single member in place, but only by its name. */
         if (status == BLITZDB_OK)
-            status = bzd_editing_remove(editing, bzd_element_name(&drawn.element), left == 1);
+            status = request->number == 1 ? bzd_editing_remove(editing, bzd_element_name(&last.element), true)
+                                          : bzd_editing_remove_ranks(editing, ranks, count, left == 0);
     }
     return status;
 }
@@ -61,10 +89,24 @@ static blitzdb_status run_take(struct bzd_editing *editing, const struct bzd_req
     return status == BLITZDB_OK && request->flags == 0 ? bzd_editing_remove(editing, name, true) : status;
 }
 
+static blitzdb_status plan_move(struct bzd_editing *from, const struct bzd_request *request,
+                                const struct bzd_value *target, int64_t to_number,
+                                struct bzd_move *move_out) {
+    const struct bzd_slice name = bzd_element_name(request->elements);
+    (void)to_number;
+    if (bzd_editing_find(from, name, &move_out->source) == NULL)
+        return BLITZDB_NOT_FOUND;
+    bzd_type_set.find(target->trees, name, &move_out->target);
+    move_out->take = move_out->put = (struct bzd_edit){.kind = BZD_EDIT_PUT, .element = *request->elements};
+    move_out->take.kind = BZD_EDIT_REMOVE;
+    return BLITZDB_OK;
+}
+
 blitzdb_status blitzdb_set_move(blitzdb *db, const void *key, size_t key_size, const void *to, size_t to_size,
                                 const void *member, size_t member_size, blitzdb_outcome *outcome_out) {
     const blitzdb_element element = {.data = member, .size = member_size};
     const struct bzd_request take = {.run = run_take,
+                                     .plan_move = plan_move,
                                      .type = BLITZDB_TYPE_SET,
                                      .count = 1,
                                      .elements = &element,

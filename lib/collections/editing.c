@@ -183,26 +183,12 @@ static void take_read_view(struct bzd_editing *editing) {
     editing->has_read_view = true;
 }
 
-bool bzd_editing_can_move(const struct bzd_editing *editing, uint64_t rank) {
-    struct bzd_place place;
-    if (bzd_value_count(&editing->value) <= 1)
-        return false;
-    bzd_place_at_rank(&place, editing->value.trees, rank);
-    return !bzd_place_is_shared(&place);
-}
-
-blitzdb_status bzd_editing_move(struct bzd_editing *from, uint64_t rank, struct bzd_editing *to,
-                                const struct bzd_edit *put) {
-    const struct bzd_edit cut = {.kind = BZD_EDIT_CUT, .rank = rank, .count = 1};
-    if (from->core->logging && (log_edits(from, &cut) != BLITZDB_OK || log_edits(to, put) != BLITZDB_OK))
-        return BLITZDB_NO_MEMORY;
-    const struct bzd_record records[2] = {record_of(to), record_of(from)};
-    from->ways = from->outcome.removed = from->outcome.added = 1;
-    blitzdb_status status =
-        bzd_txn_reserve_move(from->subject.txn, records, from->subject.txn_key, put->element.size);
-    if (status == BLITZDB_OK)
-        status = apply_reserved(to, put, NULL, &records[0]);
-    return status == BLITZDB_OK ? apply_reserved(from, &cut, NULL, &records[1]) : status;
+void bzd_editing_clear(struct bzd_editing *editing) {
+    if (editing->has_read_view)
+        bzd_value_release(&editing->value);
+    for (unsigned i = 0; i < BZD_TREES_MAX; i++)
+        editing->value.trees[i].root = 0;
+    editing->has_read_view = true;
 }
 
 blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_edit *edit,
@@ -214,6 +200,11 @@ blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_e
         struct bzd_record record;
         const blitzdb_status reserved = begin_in_place(editing, &record);
         return reserved == BLITZDB_OK ? apply_reserved(editing, edit, found, &record) : reserved;
+    }
+    if (edit->count + (edit->kind == BZD_EDIT_REMOVE) == bzd_value_count(&editing->value) &&
+        editing->value.trees->root != 0 && editing->piggyback_count == 0) {
+        bzd_editing_clear(editing);
+        return BLITZDB_OK;
     }
     take_read_view(editing);
     blitzdb_status status = editing->value.type->apply(editing->value.trees, edit, found);
@@ -322,6 +313,36 @@ blitzdb_status bzd_editing_remove_all(struct bzd_editing *editing, const blitzdb
     return status;
 }
 
+blitzdb_status bzd_editing_remove_ranks(struct bzd_editing *editing, const uint32_t ranks[], size_t count,
+                                        bool is_last) {
+    struct bzd_tree *tree = editing->value.trees;
+    struct bzd_place place;
+    struct bzd_record record;
+    bool is_in_place = is_last && may_edit_several_in_place(editing);
+    blitzdb_status status = BLITZDB_OK;
+    for (size_t i = 0; i < count && status == BLITZDB_OK; i++) {
+        struct bzd_decoded member;
+        bzd_place_at_rank(&place, tree, ranks[i]);
+        is_in_place = is_in_place && !bzd_place_is_shared(&place);
+        if (!is_logged(editing))
+            continue;
+        editing->value.type->decode(bzd_place_item(&place), &member);
+        const struct bzd_edit edit = removal_of(member.element.data, member.element.size);
+        status = log_edits(editing, &edit);
+    }
+    if (!is_in_place)
+        take_read_view(editing);
+    else if (status == BLITZDB_OK)
+        status = begin_in_place(editing, &record);
+    for (size_t i = 0; i < count && status == BLITZDB_OK; i++) {
+        bzd_place_at_rank(&place, tree, ranks[i]);
+        status = bzd_tree_remove(tree, &place);
+    }
+    editing->ways += count;
+    editing->outcome.removed += count;
+    return is_in_place ? end_in_place(editing, &record, status) : status;
+}
+
 blitzdb_status bzd_editing_cut(struct bzd_editing *editing, uint64_t rank, uint64_t count, bool is_last) {
     const struct bzd_edit edit = {.kind = BZD_EDIT_CUT, .rank = rank, .count = count};
     editing->outcome.removed += count;
@@ -374,4 +395,47 @@ blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status statu
     if (editing->edits.data != NULL)
         bzd_buffer_deinit(&editing->edits);
     return status;
+}
+
+/** Stages a new collection of one element. */
+static blitzdb_status stage_target(struct bzd_editing *to, struct bzd_move *move) {
+    blitzdb_status status = bzd_editing_end(to, bzd_editing_apply(to, &move->put, &move->target, true));
+    bzd_value_init(&to->value, to->value.trees->home, NULL);
+    to->has_read_view = false;
+    return status;
+}
+
+/*
+ * A key that appears or disappears is staged first. The other keys are edited in place once the commit cannot
+ * fail. Only the first of two such edits may need memory.
+ */
+blitzdb_status bzd_editing_move(struct bzd_editing *from, struct bzd_editing *to, struct bzd_move *move) {
+    struct bzd_txn *txn = from->subject.txn;
+    const bool creates = to->value.trees->root == 0, takes = bzd_value_count(&from->value) > 1;
+    const bool puts = !creates && !move->target.is_there;
+    if ((creates || !takes) && txn->core->unique_indexes_made > 0)
+        return BLITZDB_CONDITION_FAILED;
+    /* To roll back the removal from a set, its page may have to be copied. */
+    if (puts && takes &&
+        (bzd_place_is_shared(move->source.places) ||
+         (move->take.kind == BZD_EDIT_REMOVE && bzd_is_optimistic(txn->db))))
+        return BLITZDB_CONDITION_FAILED;
+    if (txn->core->logging &&
+        (log_edits(from, &move->take) != BLITZDB_OK || (puts && log_edits(to, &move->put) != BLITZDB_OK)))
+        return BLITZDB_NO_MEMORY;
+    const struct bzd_record records[2] = {record_of(to), record_of(from)};
+    from->ways = from->outcome.removed = 1;
+    from->outcome.added = creates || puts;
+    blitzdb_status status = creates ? stage_target(to, move) : BLITZDB_OK;
+    if (!takes) {
+        bzd_txn_del(from->subject.txn_key);
+        from->value.trees->root = 0;
+    }
+    if (status == BLITZDB_OK)
+        status = bzd_txn_reserve_move(txn, records + !puts, (uint32_t)puts + takes, from->subject.txn_key,
+                                      move->put.element.size);
+    if (status == BLITZDB_OK && puts)
+        status = apply_reserved(to, &move->put, &move->target, &records[0]);
+    return status == BLITZDB_OK && takes ? apply_reserved(from, &move->take, &move->source, &records[1])
+                                         : status;
 }

@@ -86,6 +86,14 @@ blitzdb_status bzd_editing_cut(struct bzd_editing *editing, uint64_t rank, uint6
 /** Removes the names that exist, as the only edits of a call. */
 blitzdb_status bzd_editing_remove_all(struct bzd_editing *editing, const blitzdb_element names[],
                                       size_t count);
+/**
+ * Removes the members of a set at distinct ranks, which are in descending order. With `is_last`, the caller
+ * promises the same as for bzd_editing_apply().
+ */
+blitzdb_status bzd_editing_remove_ranks(struct bzd_editing *editing, const uint32_t ranks[], size_t count,
+                                        bool is_last);
+/** Drops all elements. Further edits may follow only if the removal was logged. */
+void bzd_editing_clear(struct bzd_editing *editing);
 /** Makes a CUT the only edit of a key. The caller has already applied it to the copy `result`. */
 blitzdb_status bzd_editing_cut_to(struct bzd_editing *editing, uint64_t rank, uint64_t count,
                                   const struct bzd_value *result);
@@ -95,12 +103,16 @@ blitzdb_status bzd_editing_cut_to(struct bzd_editing *editing, uint64_t rank, ui
  */
 blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status status);
 
-/** Returns true if an element of a collection without names can be removed in place, without allocating. */
-bool bzd_editing_can_move(const struct bzd_editing *editing, uint64_t rank);
+/** The two edits of a move. `source.places[0]` is at the element, even in a type without names. */
+struct bzd_move {
+    struct bzd_edit take, put;
+    struct bzd_found source, target;
+};
+
 /**
- * Moves that element in place to another collection that is not empty. The transaction must do nothing else.
+ * Moves an element to another key without copying pages. The transaction must do nothing else, and must abort
+ * after a failure. It returns CONDITION_FAILED, and changes nothing, if both halves have to be staged.
  */
-blitzdb_status bzd_editing_move(struct bzd_editing *from, uint64_t rank, struct bzd_editing *to,
-                                const struct bzd_edit *put);
+blitzdb_status bzd_editing_move(struct bzd_editing *from, struct bzd_editing *to, struct bzd_move *move);
 
 #endif

@@ -274,11 +274,15 @@ static blitzdb_status move_in_place(const struct bzd_request *take, const struct
     const struct bzd_subject from = {.txn = txn, .txn_key = txn->txn_keys},
                              to = {.txn = txn, .txn_key = txn->txn_keys + 1};
     struct bzd_editing putting;
-    if (take->move_directly == NULL || txn->count < 2 || !to.txn_key->present ||
-        bzd_editing_begin(taking, from, take->type) != BLITZDB_OK ||
+    struct bzd_move move;
+    if (txn->count < 2 || bzd_editing_begin(taking, from, take->type) != BLITZDB_OK ||
         bzd_editing_begin(&putting, to, put->type) != BLITZDB_OK)
         return BLITZDB_CONDITION_FAILED;
-    blitzdb_status status = take->move_directly(taking, take->number, &putting, put->number);
+    blitzdb_status status = take->plan_move(taking, take, &putting.value, put->number, &move);
+    if (status == BLITZDB_OK)
+        status = bzd_editing_move(taking, &putting, &move);
+    if (status == BLITZDB_CONDITION_FAILED)
+        bzd_buffer_deinit(&taking->taken);
     return bzd_editing_end(taking, bzd_editing_end(&putting, status));
 }
 

@@ -23,11 +23,11 @@ struct bzd_results {
 struct bzd_request {
     blitzdb_status (*run)(struct bzd_editing *editing, const struct bzd_request *request);
     /**
-     * Does both halves of a move in place; it is set in the request that takes the element. If it is NULL or
-     * returns CONDITION_FAILED, both halves are staged.
+     * Fills in a move for bzd_editing_move(), and may return NOT_FOUND. It is set in the request that takes
+     * the element. `target` is the collection that receives it, and `to_number` the `number` of that request.
      */
-    blitzdb_status (*move_directly)(struct bzd_editing *from, int64_t number, struct bzd_editing *to,
-                                    int64_t to_number);
+    blitzdb_status (*plan_move)(struct bzd_editing *from, const struct bzd_request *request,
+                                const struct bzd_value *target, int64_t to_number, struct bzd_move *move_out);
     unsigned type;   /**< a ::blitzdb_type, or NONE for any collection */
     bool grows;      /**< The request may add its elements, so it is refused at the memory limit. */
     bool has_values; /**< The elements have values as well as names. */

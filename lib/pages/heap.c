@@ -146,6 +146,8 @@ static void count_collected(struct bzd_heap *heap) {
 
 static void free_page(struct freeing *freeing, bzd_ref ref) {
     const struct bzd_page *page = bzd_heap_at(freeing->heap, ref);
+    /* A queue that runs empty frees its last element in this way. */
+    freeing->keeps_spares = page->head.count == 1 && freeing->blocks == 0;
     if ((page->head.flags & BZD_HAS_BLOBS) != 0)
         release_blobs(freeing, bzd_page_sizes(page), page->head.count, bzd_page_bodies(page));
     free_block(freeing, ref, page->block_size);

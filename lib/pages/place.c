@@ -122,6 +122,7 @@ static inline struct bzd_node *enter_root(struct bzd_place *place, const struct 
     place->body = NULL;
     place->index = 0;
     place->depth = 0;
+    place->intset_rank = 0;
     return tree->root != 0 ? enter(place, tree->root, PAGE_SEARCHED) : NULL;
 }
 
@@ -290,8 +291,7 @@ uint64_t bzd_place_next_hash(const struct bzd_place *place) {
 }
 
 uint64_t bzd_place_rank(const struct bzd_place *place) {
-    uint64_t rank =
-        place->page != NULL && bzd_page_is_intset(place->page) ? place->intset_rank : place->index;
+    uint64_t rank = place->index + place->intset_rank;
     for (unsigned level = 0; level < place->depth; level++)
         for (unsigned slot = 0; slot < place->slots[level]; slot++)
             rank += place->nodes[level]->counts[slot];

@@ -31,7 +31,6 @@ static void find(const struct bzd_tree *tree, struct bzd_slice name, struct bzd_
     out->it.element = (blitzdb_element){.data = name.data, .size = name.size};
     bzd_place_at_hash(place, tree, out->hash);
     if (place->page != NULL && bzd_page_is_intset(place->page)) {
-        place->intset_rank = 0;
         if (wanted.parts[1].data == scratch)
             place->intset_rank =
                 bzd_intset_rank(place->page, bzd_item_integer(wanted.parts[1]), &out->is_there);

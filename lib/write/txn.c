@@ -252,22 +252,6 @@ static struct bzd_spot spot_of(const struct bzd_txn_key *txn_key) {
     return (struct bzd_spot){txn_key->shard, txn_key->keyspace, txn_key->hash};
 }
 
-blitzdb_status bzd_txn_reserve_move(struct bzd_txn *txn, const struct bzd_record records[2],
-                                    const struct bzd_txn_key *from, size_t element_size) {
-    const struct bzd_spot spot = spot_of(from);
-    struct bzd_tracked_key *tracked = NULL;
-    blitzdb_status status = bzd_is_optimistic(txn->db)
-                                ? bzd_optimistic_find(txn->db->section, &spot, from->key, &tracked)
-                                : BLITZDB_OK;
-    if (status == BLITZDB_OK && tracked != NULL)
-        status = bzd_tracked_key_reserve(tracked, element_size);
-    if (status != BLITZDB_OK || !txn->core->logging)
-        return status;
-    size_t size = bzd_record_size(&records[0]) + bzd_record_size(&records[1]);
-    status = reserve_records(txn, size, true);
-    return status == BLITZDB_OK ? bzd_txn_log_promise(txn->db, size, 2, &txn->promised) : status;
-}
-
 blitzdb_status bzd_txn_edit(struct bzd_txn *txn, const struct bzd_txn_key *txn_key, struct bzd_value *value,
                             const struct bzd_edit *edit, struct bzd_found *found) {
     if (!bzd_is_optimistic(txn->db) || txn_key->staged != 0)
@@ -431,6 +415,27 @@ static size_t measure_records(const struct bzd_txn *txn, uint32_t *count_out) {
         ++*count_out;
     }
     return size;
+}
+
+blitzdb_status bzd_txn_reserve_move(struct bzd_txn *txn, const struct bzd_record records[], uint32_t count,
+                                    const struct bzd_txn_key *from, size_t element_size) {
+    const struct bzd_spot spot = spot_of(from);
+    struct bzd_tracked_key *tracked = NULL;
+    blitzdb_status status = count < 2 ? reserve_room(txn) : BLITZDB_OK;
+    if (status == BLITZDB_OK && bzd_is_optimistic(txn->db))
+        status = count < 2 ? save_rollback_state(txn)
+                           : bzd_optimistic_find(txn->db->section, &spot, from->key, &tracked);
+    if (status == BLITZDB_OK && tracked != NULL)
+        status = bzd_tracked_key_reserve(tracked, element_size);
+    if (status != BLITZDB_OK || !txn->core->logging || count == 0)
+        return status;
+    uint32_t staged_count;
+    const size_t staged_size = measure_records(txn, &staged_count);
+    const size_t size = bzd_record_size(&records[0]) + (count > 1 ? bzd_record_size(&records[1]) : 0);
+    status = reserve_records(txn, size, true);
+    return status == BLITZDB_OK
+               ? bzd_txn_log_promise(txn->db, staged_size + size, staged_count + count, &txn->promised)
+               : status;
 }
 
 static void encode_records(const struct bzd_txn *txn, uint8_t *to) {

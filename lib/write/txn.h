@@ -84,10 +84,11 @@ blitzdb_status bzd_txn_expire_at(struct bzd_txn *txn, struct bzd_txn_key *txn_ke
  */
 blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *record, bool is_all);
 /**
- * Reserves room for the two records of a move, which are the transaction's only records, and for the rollback
- * state of the element that is moved.
+ * Reserves all that a move needs to commit, after its staged changes and before it edits up to two keys in
+ * place with these records. That includes the rollback state of the element. If anything is staged, the
+ * database must have no unique index.
  */
-blitzdb_status bzd_txn_reserve_move(struct bzd_txn *txn, const struct bzd_record records[2],
+blitzdb_status bzd_txn_reserve_move(struct bzd_txn *txn, const struct bzd_record records[], uint32_t count,
                                     const struct bzd_txn_key *from, size_t element_size);
 /** Edits one element of the key's collection in place, as the `apply` function of its type does. */
 blitzdb_status bzd_txn_edit(struct bzd_txn *txn, const struct bzd_txn_key *txn_key, struct bzd_value *value,

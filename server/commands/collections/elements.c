@@ -143,8 +143,10 @@ static blitzdb_status gather(struct bzs_call call, uint32_t type, uint64_t lengt
     matches.pattern = scan->pattern;
     bzs_listing_begin(&matches.listing, &call, shape, NULL);
 
+    /* One step returns all of such a set anyway, and the listing sorts its integers. */
+    bool is_small_set = type == BLITZDB_TYPE_SET && length <= scan->count;
     blitzdb_status status =
-        scan->cursor == 0 && bzs_encoding_is_sorted(&call, key, type, (int64_t)length)
+        scan->cursor == 0 && !is_small_set && bzs_encoding_is_sorted(&call, key, type, (int64_t)length)
             ? blitzdb_collection_range(call.db, key.data, key.size, type, NULL, add_match, &matches, NULL)
             : blitzdb_collection_walk(call.db, key.data, key.size, type, &scan->cursor, scan->count,
                                       add_match, &matches);
