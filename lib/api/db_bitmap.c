@@ -171,40 +171,53 @@ static blitzdb_status read_sources(const struct bzd_call *call, const blitzdb *i
 }
 
 /**
- * Lists the blocks in which a result differs from the old one of the same size. Returns false if that is more
- * than a quarter of them, or if there is no memory.
+ * Lists the blocks in which a result differs from the old one of the same size. Returns CONDITION_FAILED if
+ * that is more than a quarter of them, or NO_MEMORY.
  */
-static bool find_changed_blocks(struct bzd_buffer *patches, const uint8_t *old, struct bzd_slice result) {
+static blitzdb_status find_changed_blocks(struct bzd_buffer *patches, const uint8_t *old,
+                                          struct bzd_slice result) {
     enum { BLOCK_SIZE = 256 };
     const uint8_t *bytes = result.data;
     /* The first byte is always written, because an equal result is still a write for watchers. */
     struct bzd_patch patch = {0, {bytes, 1}};
     for (size_t left = result.size / 4 / BLOCK_SIZE; left > 0; left--) {
         if (bzd_buffer_append(patches, &patch, sizeof patch) != BLITZDB_OK)
-            return false;
+            return BLITZDB_NO_MEMORY;
         const size_t at = bzd_differences_skip(old, bytes, bzd_patch_end(patch), result.size);
         if (at == result.size)
-            return true;
+            return BLITZDB_OK;
         patch = (struct bzd_patch){
             at, {bytes + at, result.size - at < BLOCK_SIZE ? result.size - at : BLOCK_SIZE}};
     }
-    return false;
+    return BLITZDB_CONDITION_FAILED;
+}
+
+/** Stages all patches or none, because the caller's transaction may continue after a failure. */
+static blitzdb_status stage_patches(struct bzd_txn *txn, struct bzd_txn_key *txn_key,
+                                    const struct bzd_buffer *patches) {
+    const struct bzd_patch *list = (const void *)patches->data;
+    const struct bzd_savepoint before = bzd_txn_save(txn, txn_key);
+    blitzdb_status status = BLITZDB_OK;
+    for (size_t i = 0; i < patches->size / sizeof *list && status == BLITZDB_OK; i++)
+        status = bzd_patch_stage(txn, txn_key, list[i]);
+    return bzd_txn_keep_or_restore(txn, txn_key, &before, status);
 }
 
 /** Stages a large result. If it differs little from the target's string, only the differences are logged. */
 static blitzdb_status stage_large(const blitzdb *inside, struct bzd_txn_key *txn_key,
                                   struct bzd_string_blob *blob) {
-    const struct bzd_txn *txn = bzd_call_txn(inside);
+    struct bzd_txn *txn = bzd_call_txn(inside);
     const struct bzd_entry *old = &txn_key->now,
                            result = {.value = bzd_string_blob_value(blob), .blob = blob};
     struct bzd_buffer patches = {.env = &txn->core->env};
-    /* Patches can fail halfway, which a transaction of the caller could not recover from. */
-    const bool is_patched = bzd_txn_may_log_parts(txn) && inside->scope->failure == NULL &&
-                            txn_key->present && old->blob != NULL && old->value.size == blob->size &&
-                            old->expire_at_ms == 0 &&
-                            find_changed_blocks(&patches, old->value.data, result.value);
-    blitzdb_status status = is_patched ? bzd_differences_stage(&patches, inside, txn_key)
-                                       : bzd_txn_stage_entry(txn_key, result, BZD_CHANGE_SET);
+    blitzdb_status status = BLITZDB_CONDITION_FAILED;
+    if (bzd_txn_may_log_parts(txn) && txn_key->present && old->blob != NULL &&
+        old->value.size == blob->size && old->expire_at_ms == 0)
+        status = find_changed_blocks(&patches, old->value.data, result.value);
+    if (status == BLITZDB_OK)
+        status = stage_patches(txn, txn_key, &patches);
+    else if (status == BLITZDB_CONDITION_FAILED)
+        status = bzd_txn_stage_entry(txn_key, result, BZD_CHANGE_SET);
     bzd_buffer_deinit(&patches);
     return status;
 }

@@ -94,6 +94,32 @@ Test(bitmap, combine_logs_the_differences) {
     assert_recovers("k");
 }
 
+/* If one of those differences cannot be staged, none is, and the transaction can still commit. */
+Test(bitmap, combine_fails_cleanly_in_a_transaction) {
+    const blitzdb_key keys[] = {{"b", 1, 0}, k};
+    OK(blitzdb_bitmap_set(db, T("k"), far, 1, NULL, NULL));
+    for (uint64_t offset = 0; offset <= far; offset += far / 4)
+        OK(blitzdb_bitmap_set(db, T("b"), offset, 1, NULL, NULL));
+    const uint32_t before = checksum_of(db, "k");
+    const uint64_t position = log_position();
+    blitzdb_status status = BLITZDB_NO_MEMORY;
+    for (uint64_t nth = 1; status != BLITZDB_OK; nth++) {
+        blitzdb_txn *txn;
+        blitzdb *handle;
+        cr_assert(status == BLITZDB_NO_MEMORY && checksum_of(db, "k") == before &&
+                  log_position() == position);
+        OK(blitzdb_txn_begin(db, keys, 2, &txn));
+        OK(blitzdb_txn_handle(txn, 0, &handle));
+        mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = nth});
+        status = blitzdb_bitmap_combine(handle, BLITZDB_BITMAP_OR, 1, keys, &k, NULL, NULL);
+        mem_env_disarm(disk);
+        OK(blitzdb_txn_commit(txn, BLITZDB_DURABILITY_DEFAULT));
+    }
+    cr_assert_lt(log_position() - position, 2048);
+    cr_assert_eq(checksum_of(db, "k"), checksum_of(db, "b"));
+    assert_recovers("k");
+}
+
 /* Runs an operation on a plain array, and returns its result. */
 static blitzdb_bitfield_result run_in_model(const blitzdb_bitfield *field, uint8_t *model, size_t *size) {
     const struct bzd_bits_type type = {field->width, field->is_signed};
