@@ -4,6 +4,8 @@
 #include "types/type_sorted_set.h"
 #include "write/optimistic.h"
 
+/* The functions that run once for several edits are marked as cold, so that they are compiled for size. */
+
 blitzdb_status bzd_editing_begin(struct bzd_editing *editing, struct bzd_subject subject, unsigned type) {
     struct bzd_value *value = &editing->value;
     editing->subject = subject;
@@ -39,9 +41,28 @@ const blitzdb_element *bzd_editing_find(struct bzd_editing *editing, struct bzd_
     return element;
 }
 
-int bzd_editing_keep(void *editing, const blitzdb_element *element) {
-    return bzd_edit_append(&((struct bzd_editing *)editing)->taken,
-                           &(struct bzd_edit){.kind = BZD_EDIT_PUT, .element = *element});
+/** Appends an edit to a buffer that uses `room` for as long as that is large enough. */
+static __attribute__((noinline)) blitzdb_status
+append_edit(struct bzd_buffer *buffer, uint8_t room[BZD_EDITING_ROOM], const struct bzd_edit *edit) {
+    const size_t size_max =
+        buffer->size + BZD_EDIT_NUMBERS_MAX + edit->element.size + edit->element.value_size;
+    if (buffer->data == NULL && size_max <= BZD_EDITING_ROOM) {
+        buffer->data = room;
+        buffer->capacity = BZD_EDITING_ROOM;
+    } else if (buffer->data == room && size_max > BZD_EDITING_ROOM) {
+        struct bzd_buffer larger = {.env = buffer->env};
+        if (bzd_buffer_reserve(&larger, size_max) != BLITZDB_OK)
+            return BLITZDB_NO_MEMORY;
+        buffer->data = memcpy(larger.data, room, buffer->size);
+        buffer->capacity = larger.capacity;
+    }
+    return bzd_edit_append(buffer, edit);
+}
+
+int bzd_editing_keep(void *user, const blitzdb_element *element) {
+    struct bzd_editing *editing = user;
+    return append_edit(&editing->taken, editing->taken_room,
+                       &(struct bzd_edit){.kind = BZD_EDIT_PUT, .element = *element});
 }
 
 static struct bzd_record record_of(const struct bzd_editing *editing) {
@@ -79,7 +100,8 @@ static bool may_edit_several_in_place(const struct bzd_editing *editing) {
 }
 
 /** Returns true if a CUT of several elements leaves some, and cannot fail. */
-static bool can_cut_in_place(const struct bzd_editing *editing, const struct bzd_edit *cut) {
+static __attribute__((cold)) bool can_cut_in_place(const struct bzd_editing *editing,
+                                                   const struct bzd_edit *cut) {
     const struct bzd_value *value = &editing->value;
     const bool is_sorted_set = value->type == &bzd_type_sorted_set;
     return (is_sorted_set || value->type == &bzd_type_list) && cut->count <= BZD_FEW_ELEMENTS &&
@@ -124,10 +146,11 @@ static blitzdb_status apply_piggybacks(struct bzd_editing *editing) {
     return status;
 }
 
-static blitzdb_status log_edits(struct bzd_editing *editing, const struct bzd_edit *edit) {
-    blitzdb_status status = bzd_edit_append(&editing->edits, edit);
+static __attribute__((noinline)) blitzdb_status log_edits(struct bzd_editing *editing,
+                                                          const struct bzd_edit *edit) {
+    blitzdb_status status = append_edit(&editing->edits, editing->edits_room, edit);
     for (unsigned i = 0; i < editing->piggyback_count && status == BLITZDB_OK; i++)
-        status = bzd_edit_append(&editing->edits, &editing->piggybacks[i]);
+        status = append_edit(&editing->edits, editing->edits_room, &editing->piggybacks[i]);
     return status;
 }
 
@@ -136,7 +159,8 @@ static bool is_logged(const struct bzd_editing *editing) {
 }
 
 /** Reserves room for the record of the edits that are about to be made in place. */
-static inline blitzdb_status begin_in_place(struct bzd_editing *editing, struct bzd_record *record_out) {
+static __attribute__((noinline)) blitzdb_status begin_in_place(struct bzd_editing *editing,
+                                                               struct bzd_record *record_out) {
     if (editing->subject.txn == NULL)
         return BLITZDB_OK;
     *record_out = record_of(editing);
@@ -211,7 +235,8 @@ blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_e
     return status == BLITZDB_OK && editing->piggyback_count > 0 ? apply_piggybacks(editing) : status;
 }
 
-static blitzdb_status log_load(struct bzd_editing *editing, const struct bzd_load *load) {
+static __attribute__((cold)) blitzdb_status log_load(struct bzd_editing *editing,
+                                                     const struct bzd_load *load) {
     const bool is_at_head = load->is_reversed && editing->value.trees->root != 0;
     blitzdb_status status = BLITZDB_OK;
     for (size_t i = 0; i < load->count && status == BLITZDB_OK; i++) {
@@ -219,12 +244,12 @@ static blitzdb_status log_load(struct bzd_editing *editing, const struct bzd_loa
         const struct bzd_edit edit = {.kind = is_at_head ? BZD_EDIT_INSERT : BZD_EDIT_PUT,
                                       .element = bzd_element_with_parts(element, editing->value.type->parts)};
         if (bzd_load_has_taken(load, i))
-            status = bzd_edit_append(&editing->edits, &edit);
+            status = append_edit(&editing->edits, editing->edits_room, &edit);
     }
     return status;
 }
 
-blitzdb_status bzd_editing_load(struct bzd_editing *editing, struct bzd_load *load) {
+__attribute__((cold)) blitzdb_status bzd_editing_load(struct bzd_editing *editing, struct bzd_load *load) {
     struct bzd_record record;
     blitzdb_status status = bzd_value_load_begin(&editing->value, load);
     if (status != BLITZDB_OK || load->taken == 0)
@@ -260,7 +285,8 @@ blitzdb_status bzd_editing_remove(struct bzd_editing *editing, struct bzd_slice 
  * shared. A name that is given twice is logged twice, which is harmless, because a replay skips names that do
  * not exist.
  */
-static blitzdb_status log_removals(struct bzd_editing *editing, const blitzdb_element names[], size_t count) {
+static __attribute__((cold)) blitzdb_status log_removals(struct bzd_editing *editing,
+                                                         const blitzdb_element names[], size_t count) {
     const struct bzd_value *value = &editing->value;
     blitzdb_status status = BLITZDB_NOT_FOUND;
     for (size_t i = 0; i < count && status != BLITZDB_NO_MEMORY; i++) {
@@ -277,8 +303,8 @@ static blitzdb_status log_removals(struct bzd_editing *editing, const blitzdb_el
 }
 
 /** Searches for each name twice, which is cheaper than copying nodes. Returns BUSY if a page is shared. */
-static blitzdb_status remove_in_place(struct bzd_editing *editing, const blitzdb_element names[],
-                                      size_t count) {
+static __attribute__((cold)) blitzdb_status remove_in_place(struct bzd_editing *editing,
+                                                            const blitzdb_element names[], size_t count) {
     struct bzd_value *value = &editing->value;
     struct bzd_record record;
     blitzdb_status status = log_removals(editing, names, count);
@@ -392,7 +418,7 @@ blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status statu
     }
     if (editing->expired_fields > 0 && status == BLITZDB_OK && editing->subject.txn != NULL)
         editing->subject.txn_key->expired_fields += editing->expired_fields;
-    if (editing->edits.data != NULL)
+    if (editing->edits.data != NULL && editing->edits.data != editing->edits_room)
         bzd_buffer_deinit(&editing->edits);
     return status;
 }

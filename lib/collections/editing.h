@@ -22,7 +22,7 @@ struct bzd_subject {
     struct blitzdb_value *keyless;
 };
 
-enum { BZD_PIGGYBACKS_MAX = 2 };
+enum { BZD_PIGGYBACKS_MAX = 2, BZD_EDITING_ROOM = 256 };
 
 struct bzd_editing {
     struct bzd_subject subject;
@@ -41,6 +41,8 @@ struct bzd_editing {
         int64_t integer;
         double real;
     } sum; /**< the result of an increment */
+    /** Most calls log and keep so few bytes that the two buffers need no allocation. */
+    uint8_t edits_room[BZD_EDITING_ROOM], taken_room[BZD_EDITING_ROOM];
 };
 
 /**
@@ -54,7 +56,10 @@ int64_t bzd_editing_timestamp_ms(struct bzd_editing *editing);
 /** Searches for a name. Returns its element, or NULL if it is absent or has expired. */
 const blitzdb_element *bzd_editing_find(struct bzd_editing *editing, struct bzd_slice name,
                                         struct bzd_found *found_out);
-/** Keeps a copy of an element in `taken`. It is a ::blitzdb_element_fn that returns a status. */
+/**
+ * Keeps a copy of an element in `taken`, which may then point to `taken_room`. It is a ::blitzdb_element_fn
+ * that returns a status.
+ */
 int bzd_editing_keep(void *editing, const blitzdb_element *element);
 
 /**
@@ -99,9 +104,15 @@ blitzdb_status bzd_editing_cut_to(struct bzd_editing *editing, uint64_t rank, ui
                                   const struct bzd_value *result);
 
 /**
- * Stages the edits if `status` is OK. Otherwise it drops them and returns `status`. The caller frees `taken`.
+ * Stages the edits if `status` is OK. Otherwise it drops them and returns `status`. The caller frees `taken`
+ * with bzd_editing_free_taken().
  */
 blitzdb_status bzd_editing_end(struct bzd_editing *editing, blitzdb_status status);
+
+static inline void bzd_editing_free_taken(struct bzd_editing *editing) {
+    if (editing->taken.data != editing->taken_room)
+        bzd_buffer_deinit(&editing->taken);
+}
 
 /** The two edits of a move. `source.places[0]` is at the element, even in a type without names. */
 struct bzd_move {

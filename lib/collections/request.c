@@ -120,7 +120,7 @@ static blitzdb_status deliver(const struct bzd_request *request, struct bzd_edit
         memcpy(results->sum, &editing->sum, sizeof editing->sum);
     if (editing->taken.data != NULL) {
         bzd_edits_show(&editing->taken, status == BLITZDB_OK ? results->see : NULL, results->user);
-        bzd_buffer_deinit(&editing->taken);
+        bzd_editing_free_taken(editing);
     }
     /*
      * Free more than the call may have added or copied, so that memory stays bounded even without
@@ -282,7 +282,7 @@ static blitzdb_status move_in_place(const struct bzd_request *take, const struct
     if (status == BLITZDB_OK)
         status = bzd_editing_move(taking, &putting, &move);
     if (status == BLITZDB_CONDITION_FAILED)
-        bzd_buffer_deinit(&taking->taken);
+        bzd_editing_free_taken(taking);
     return bzd_editing_end(taking, bzd_editing_end(&putting, status));
 }
 

@@ -6,9 +6,9 @@ target_sources(
             integer_item.c
             intset.c
             page.c
-            page_splice.c
             place.c
             shared_runs.c
+            splice.c
             tree.c
             tree_balance.c
             tree_bulk.c

@@ -216,20 +216,27 @@ static unsigned last_before(const struct bzd_heap *heap, const struct bzd_node *
     return search_children(heap, node, low, high, bound);
 }
 
-/** Returns the bytes of the bodies of `count` items from a place on. `count` is a power of two. */
-static inline size_t bytes_of_bodies(const struct bzd_place *place, const uint8_t *sizes, unsigned count) {
+/** Returns the bytes of the bodies of items, whose number is a power of two. */
+static inline size_t bytes_of_bodies(const uint8_t *sizes, unsigned count, bool has_blobs) {
     const uint64_t even = UINT64_C(0x00FF00FF00FF00FF);
     uint64_t sums = 0;
-    if (count < 8 || (place->page->head.flags & BZD_HAS_BLOBS) != 0) {
-        for (unsigned i = 0; i < count; i++)
+    if (has_blobs) {
+        for (unsigned i = 0; i < count; i++) {
             sums += bzd_body_size(sizes[i]);
+            __asm__("" : "+r"(sums)); /* The loops are too short to gain from vector instructions. */
+        }
         return (size_t)sums;
     }
-    for (unsigned i = 0; i < count; i += 8) {
-        const uint64_t word = bzd_load_u64(sizes + i);
+    uint64_t word = count >= 8   ? bzd_load_u64(sizes)
+                    : count == 4 ? bzd_load_u32(sizes)
+                    : count == 2 ? bzd_load_u16(sizes)
+                                 : *sizes;
+    for (unsigned i = 8;; word = bzd_load_u64(sizes + i), i += 8) {
         sums += (word & even) + (word >> 8 & even);
+        __asm__("" : "+r"(sums));
+        if (i >= count)
+            return (size_t)(sums * UINT64_C(0x0001000100010001) >> 48);
     }
-    return (size_t)(sums * UINT64_C(0x0001000100010001) >> 48);
 }
 
 bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, const struct bzd_bound *bound) {
@@ -239,21 +246,26 @@ bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, co
         return false;
     bzd_page_prefetch(place->page);
     const uint8_t *sizes = bzd_page_sizes(place->page);
+    const uint8_t *body = place->body;
     const unsigned count = place->page->head.count;
+    const bool has_blobs = (place->page->head.flags & BZD_HAS_BLOBS) != 0;
+    unsigned index = 0;
     /* The binary search advances in halving steps, so that it adds up only the sizes within each step. */
     for (unsigned step = 1u << (31 - __builtin_clz(count)); step > 0; step /= 2) {
-        if (place->index + step > count)
+        if (index + step > count)
             continue;
-        const uint8_t *end = place->body + bytes_of_bodies(place, sizes + place->index, step);
-        const uint8_t size = sizes[place->index + step - 1];
+        const uint8_t *end = body + bytes_of_bodies(sizes + index, step, has_blobs);
+        const uint8_t size = sizes[index + step - 1];
         const struct bzd_slice item = bzd_cell_bytes(place->heap, end - bzd_body_size(size), size);
         const uint64_t key = tree->shape->key(place->heap, item);
         if (key < bound->key || (key == bound->key && bound->is_before(bound, item))) {
-            place->index += step;
-            place->body = end;
+            index += step;
+            body = end;
         }
     }
-    return place->index < count || bzd_place_turn_page(place, false);
+    place->index = index;
+    place->body = body;
+    return index < count || bzd_place_turn_page(place, false);
 }
 
 uint64_t bzd_tree_count_before(const struct bzd_tree *tree, const struct bzd_bound *bound) {

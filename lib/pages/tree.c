@@ -4,16 +4,44 @@
 #include "pages/tree_balance.h"
 
 blitzdb_status bzd_tree_own(struct bzd_tree *tree, struct bzd_place *place) {
-    for (unsigned level = 0; level <= place->depth; level++) {
-        bzd_ref *link = bzd_tree_link(tree, place, level);
-        if (bzd_head_is_shared(bzd_heap_head(place->heap, *link)) && !bzd_tree_unshare(tree, link))
-            return BLITZDB_NO_MEMORY;
-        if (level < place->depth)
-            place->nodes[level] = bzd_heap_at(place->heap, *link);
-        else
-            place->page = bzd_heap_at(place->heap, *link);
+    bzd_ref *link = &tree->root;
+    for (unsigned level = 0;; level++) {
+        void *block = bzd_heap_at(place->heap, *link);
+        if (__builtin_expect(bzd_head_is_shared(block), 0)) {
+            if (!bzd_tree_unshare(tree, link))
+                return BLITZDB_NO_MEMORY;
+            block = bzd_heap_at(place->heap, *link);
+        }
+        if (level == place->depth) {
+            place->page = block;
+            return BLITZDB_OK;
+        }
+        place->nodes[level] = block;
+        link = &place->nodes[level]->refs[place->slots[level]];
     }
-    return BLITZDB_OK;
+}
+
+/** Updates the nodes above a page that has changed at a place. Their keys change only with its first item. */
+static void note_page_change(const struct bzd_tree *tree, const struct bzd_place *place) {
+    if (place->depth == 0)
+        return;
+    if (place->index == 0 && !tree->shape->is_hashed && tree->shape->key != NULL) {
+        bzd_tree_note_change(tree, place, place->depth);
+        return;
+    }
+    const struct bzd_node *parent = place->nodes[place->depth - 1];
+    const unsigned slot = place->slots[place->depth - 1];
+    const struct bzd_page *page = bzd_heap_at(place->heap, parent->refs[slot]);
+    /* The differences are added modulo 2^64. */
+    const uint64_t items = (uint64_t)page->head.count - parent->counts[slot];
+    const uint64_t bytes = bzd_page_bytes(page) - parent->children[slot].bytes;
+    for (unsigned level = 0; level < place->depth; level++) {
+        struct bzd_node *node = place->nodes[level];
+        node->items += items;
+        node->bytes += bytes;
+        node->counts[place->slots[level]] += (uint32_t)items;
+        node->children[place->slots[level]].bytes += bytes;
+    }
 }
 
 static void note_deadline(const struct bzd_place *place, int64_t deadline_ms) {
@@ -63,7 +91,7 @@ static blitzdb_status put(struct bzd_tree *tree, const struct bzd_place *place, 
     if (status != BLITZDB_OK)
         return status;
     if (!replaces || *link != before || (bzd_heap_head(place->heap, before)->flags & BZD_HAS_BLOBS) != 0)
-        bzd_tree_note_change(tree, place, place->depth);
+        note_page_change(tree, place);
     if (item->deadline_ms != 0)
         note_deadline(place, item->deadline_ms);
     else if (loses_deadline)
@@ -215,8 +243,9 @@ static uint64_t remove_some(struct bzd_tree *tree, const struct bzd_place *place
     bzd_page_remove(tree->home, bzd_tree_link(tree, place, place->depth), place->index, removed);
     if (loses_deadline)
         note_lost_deadline(tree, place);
-    bzd_tree_note_change(tree, place, place->depth);
-    bzd_tree_merge(tree, place, place->depth);
+    note_page_change(tree, place);
+    if (place->depth > 0)
+        bzd_tree_merge(tree, place, place->depth);
     return removed;
 }
 

@@ -1,6 +1,6 @@
 #include "pages/tree_bulk.h"
 
-#include "pages/page_splice.h"
+#include "pages/splice.h"
 #include "pages/tree_balance.h"
 
 bool bzd_tree_owns_range(const struct bzd_tree *tree, uint64_t rank, uint64_t count) {

@@ -1,6 +1,6 @@
 #include "pages/tree_load.h"
 
-#include "pages/page_splice.h"
+#include "pages/splice.h"
 #include "pages/tree.h"
 #include "pages/tree_balance.h"
 

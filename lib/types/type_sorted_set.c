@@ -7,7 +7,8 @@
  *              | 4 bytes: hash of the name | score and zeros: 9 bytes | name |
  *
  * An index item includes the name if another member has, or had, the same score. So each item identifies
- * exactly one member, which a scan in the order of the hashes relies on.
+ * exactly one member, which a scan in the order of the hashes relies on. A short name stays in its item when
+ * the score changes, so that the item keeps its size, and the next tie need not rewrite it.
  */
 #include "types/type_sorted_set.h"
 
@@ -15,7 +16,7 @@
 #include "types/load.h"
 
 enum { MEMBERS, NAME_INDEX }; /* the indexes of the two trees */
-enum { HASH_SIZE = 4, NAME_AT = HASH_SIZE + 9, UNINDEXED_MAX = 128 };
+enum { HASH_SIZE = 4, NAME_AT = HASH_SIZE + 9, UNINDEXED_MAX = 128, SHORT_NAME_MAX = 24 };
 /* A CUT of more than a few members reads the whole name index if it removes at least one member in this many.
  */
 enum { FEW_MEMBERS = 64, FILTERED_SHARE = 10 };
@@ -34,17 +35,18 @@ static uint64_t key_of_bits(uint64_t bits) {
     return bits >> 63 != 0 ? ~bits : bits | (uint64_t)1 << 63;
 }
 
+/** Writes all 8 bytes of a score, and returns its size without the zeros at its end. */
 static size_t put_score(uint8_t *to, uint64_t bits) {
-    size_t size = 0;
-    for (; bits != 0; bits <<= 8)
-        to[size++] = (uint8_t)(bits >> 56);
-    return size;
+    (void)bzd_put_u64(to, __builtin_bswap64(bits));
+    return bits != 0 ? 8 - (size_t)__builtin_ctzll(bits) / 8 : 0;
 }
 
 /** Reads a score of `size` bytes. At least `room` bytes are readable at `from`. */
 static inline uint64_t load_score(const uint8_t *from, size_t size, size_t room) {
     if (room >= 8)
         return __builtin_bswap64(bzd_load_u64(from)) & ~(UINT64_MAX >> 4 * size >> 4 * size);
+    if (room >= 4 && size <= 4)
+        return (uint64_t)__builtin_bswap32(bzd_load_u32(from)) << 32 & ~(UINT64_MAX >> 8 * size);
     uint64_t bits = 0;
     for (size_t i = 0; i < size; i++)
         bits |= (uint64_t)from[i] << (56 - 8 * i);
@@ -220,7 +222,7 @@ static void locate(const struct bzd_tree *trees, const blitzdb_range *range, uin
 
 static inline struct bzd_item index_item_of(struct member member, uint32_t hash, bool is_tied,
                                             uint8_t front[NAME_AT]) {
-    memset(front, 0, NAME_AT);
+    front[NAME_AT - 1] = 0;
     size_t size = HASH_SIZE + put_score(bzd_put_u32(front, hash), member.bits);
     struct bzd_item item = {.parts = {{front, is_tied ? NAME_AT : size}}, .hash = hash};
     if (is_tied)
@@ -316,9 +318,13 @@ static blitzdb_status put(struct bzd_tree *trees, struct member member, struct b
     bool is_tied = false;
     if (found->is_there && bzd_tree_own(&trees[MEMBERS], old) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
+    const bool keeps_name =
+        has_index && found->is_there && member.name.size <= SHORT_NAME_MAX &&
+        bzd_page_sizes(found->places[NAME_INDEX].page)[found->places[NAME_INDEX].index] >= NAME_AT;
     (void)seek(&place, trees, member);
     if (has_index && prepare_tie(trees, place, member.bits, &is_tied) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
+    is_tied |= keeps_name;
     if (found->is_there && stays_in_page(old, &place, &item)) {
         if (has_index && put_index_item(trees, member, is_tied, found) != BLITZDB_OK)
             return BLITZDB_NO_MEMORY;

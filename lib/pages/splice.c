@@ -1,4 +1,4 @@
-#include "pages/page_splice.h"
+#include "pages/splice.h"
 
 /** A page consists of the tags, the sizes and the bodies of its items. */
 enum { SECTIONS = 3 };

@@ -2,8 +2,8 @@
  * @file
  * @brief Changes to an unshared page that replace several inserts, or an insert and a removal.
  */
-#ifndef BZD_PAGE_SPLICE_H
-#define BZD_PAGE_SPLICE_H
+#ifndef BZD_SPLICE_H
+#define BZD_SPLICE_H
 
 #include "pages/page.h"
 
