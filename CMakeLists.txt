@@ -51,6 +51,10 @@ find_package(Threads REQUIRED)
 # (as errors only where a preset says so). A project around BlitzDB that makes errors of warnings chose its own.
 add_library(blitzdb_warnings INTERFACE)
 target_compile_definitions(blitzdb_warnings INTERFACE _GNU_SOURCE)
+# The loop optimizer of gcc 12 may compute an address from a base of 0. A later pass takes that for the dereference of a
+# null pointer, concludes that the function has no effect, and removes its calls. This option turns that conclusion off.
+target_compile_options(
+    blitzdb_warnings INTERFACE $<$<AND:$<COMPILE_LANG_AND_ID:C,GNU>,$<NOT:$<CONFIG:Debug>>>:-fno-delete-null-pointer-checks>)
 if(stands_alone)
     target_compile_options(
         blitzdb_warnings

@@ -69,6 +69,10 @@ SOURCE_HEAD = """\
 #if !defined(BLITZDB_DEBUG) && !defined(NDEBUG)
 #define NDEBUG
 #endif
+#if defined(__GNUC__) && !defined(__clang__)
+/* Otherwise gcc 12 mistakes an address in some optimized loops for a null pointer, and removes needed calls. */
+#pragma GCC optimize("no-delete-null-pointer-checks")
+#endif
 
 #include "blitzdb.h"
 """

@@ -235,6 +235,9 @@ check_release() {
     quietly "$cmake" --install "$scratch/release"
     export PKG_CONFIG_LIBDIR="$far/lib64/pkgconfig"
     use_pkgconfig "$far/lib64"
+    # shellcheck disable=SC2086
+    with_flags --cflags --libs -- "$cc" $warnings "$consumer/large_hash.c" -o "$scratch/large_hash"
+    LD_LIBRARY_PATH=$far/lib64 "$scratch/large_hash"
     use_cmake -Dblitzdb_DIR="$far/lib64/cmake/blitzdb"
 }
 
