@@ -47,6 +47,8 @@ set(hot
     "^vector/(code_block|component|metric|probe|rotation|training)"
     "^write/direct"
     "^write/txn(_log)?[.]")
+# Every insertion or collection read runs these files. They are optimized for size, but with more inlining.
+set(warm "^(pages|table)/|^types/value[.]|^collections/reading|^store/partition")
 # What is on the stack while a function of the caller sees data. Other frames are described for debuggers only.
 set(unwound
     "^aggregate/db_"
@@ -112,6 +114,9 @@ foreach(source IN LISTS sources)
     set(smaller ${unaligned})
     if(NOT is_hot)
         set(smaller ${smallest})
+        if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND name MATCHES "${warm}")
+            list(APPEND smaller -finline-functions-called-once)
+        endif()
         if(is_unwound)
             list(APPEND smaller -fexceptions)
         endif()
