@@ -27,6 +27,15 @@ size_t bzd_arena_block_size(size_t size) {
 
 /* -- References ----------------------------------------------------------------------------------- */
 
+/* These two functions keep a dozen inline copies out of the library. */
+static __attribute__((noinline)) void acquire_mutex(struct bzd_arena *arena) {
+    bzd_spin_mutex_acquire(&arena->mutex);
+}
+
+static __attribute__((noinline)) void release_mutex(struct bzd_arena *arena) {
+    bzd_spin_mutex_release(&arena->mutex);
+}
+
 static bzd_ref make_ref(const struct bzd_region *region, size_t unit) {
     return (bzd_ref)region->index << BZD_REF_OFFSET_BITS | unit;
 }
@@ -171,7 +180,7 @@ static void release_spare_run(struct bzd_arena *arena, unsigned class_index) {
 
 bool bzd_arena_release_spare_runs(struct bzd_arena *arena) {
     unsigned class_index = 0;
-    bzd_spin_mutex_acquire(&arena->mutex);
+    acquire_mutex(arena);
     uint64_t mappings = bzd_arena_mappings(arena);
     while (class_index < BZD_ARENA_CLASSES && bzd_arena_mappings(arena) == mappings)
         release_spare_run(arena, class_index++);
@@ -250,7 +259,7 @@ static blitzdb_status alloc_any(struct bzd_arena *arena, size_t size, bzd_ref *r
 
 blitzdb_status bzd_arena_alloc(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
     BZD_ASSERT(size > 0 && size <= (size_t)1 << 31);
-    bzd_spin_mutex_acquire(&arena->mutex);
+    acquire_mutex(arena);
     blitzdb_status status = alloc_any(arena, size, ref_out);
     if (status != BLITZDB_OK && (arena->drained_regions != 0 || arena->is_evacuating)) {
         bzd_drain_end(arena); /* the room in the regions that were to leave is needed after all */
@@ -264,23 +273,23 @@ blitzdb_status bzd_arena_alloc(struct bzd_arena *arena, size_t size, bzd_ref *re
 bool bzd_arena_alloc_in_run(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
     if (size > SMALL_MAX || atomic_load_explicit(&arena->used_bytes, memory_order_relaxed) == 0)
         return false;
-    bzd_spin_mutex_acquire(&arena->mutex);
+    acquire_mutex(arena);
     bool is_allocated =
         arena->partial_runs[bzd_class_of(size)] != 0 && alloc_small(arena, size, ref_out) == BLITZDB_OK;
-    bzd_spin_mutex_release(&arena->mutex);
+    release_mutex(arena);
     return is_allocated;
 }
 
 blitzdb_status bzd_arena_lend(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
     BZD_ASSERT(size >= BZD_LEND_MIN && size <= BZD_LEND_MAX && (size & (size - 1)) == 0);
     unsigned span;
-    bzd_spin_mutex_acquire(&arena->mutex);
+    acquire_mutex(arena);
     struct bzd_region *region = bzd_region_take(arena, BZD_REGION_LENT, spans_for(size), 0, &span);
     if (region != NULL) {
         region->spans[span].class_index = BZD_CLASS_LENT;
         *ref_out = make_ref(region, bzd_span_unit(span));
     }
-    bzd_spin_mutex_release(&arena->mutex);
+    release_mutex(arena);
     return region != NULL ? BLITZDB_OK : BLITZDB_NO_MEMORY;
 }
 
@@ -293,7 +302,7 @@ void bzd_arena_take_back(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     const bool has_own_pages = arena->page_parts <= BZD_SPAN_PAGES;
     if (has_own_pages)
         arena->env->discard(arena->env->user, bzd_arena_at(arena, ref), size);
-    bzd_spin_mutex_acquire(&arena->mutex);
+    acquire_mutex(arena);
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
     struct bzd_run *run = run_of(region, ref);
     BZD_ASSERT(run->class_index == BZD_CLASS_LENT && run->span_count == spans_for(size));
@@ -345,10 +354,10 @@ bzd_ref bzd_arena_next_evacuated(struct bzd_arena *arena, bzd_ref ref) {
     bzd_ref found = 0;
     bool has_region = true;
     for (uint32_t index = ref != 0 ? ref_region(ref) : 1; has_region && found == 0; index++) {
-        bzd_spin_mutex_acquire(&arena->mutex);
+        acquire_mutex(arena);
         has_region = arena->is_evacuating && index < arena->index_end;
         found = has_region ? find_evacuated(bzd_region_find(arena, index), ref) : 0;
-        bzd_spin_mutex_release(&arena->mutex);
+        release_mutex(arena);
     }
     return found;
 }
@@ -372,12 +381,12 @@ static bool visit_part(const struct bzd_region *region, const struct bzd_run *ru
 
 bool bzd_arena_visit_run(struct bzd_arena *arena, bzd_ref ref, unsigned part,
                          void (*visit)(void *user, bzd_ref ref), void *user) {
-    bzd_spin_mutex_acquire(&arena->mutex);
+    acquire_mutex(arena);
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
     const struct bzd_run *run = region != NULL && !region->is_large ? run_of(region, ref) : NULL;
     const bool has_more = run != NULL && run->span_count > 0 && run->class_index < BZD_ARENA_CLASSES &&
                           visit_part(region, run, part, visit, user);
-    bzd_spin_mutex_release(&arena->mutex);
+    release_mutex(arena);
     return has_more;
 }
 
@@ -387,15 +396,15 @@ bool bzd_arena_should_move(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     bool is_drained = bzd_arena_drain(arena) != 0;
     if (size > RUN_MAX || (!is_drained && (size > SMALL_MAX || !bzd_arena_wants_tidying(arena))))
         return false;
-    bzd_spin_mutex_acquire(&arena->mutex);
+    acquire_mutex(arena);
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
     bool should_move = is_drained ? region->is_drained : run_is_sparse(arena, region, run_of(region, ref));
-    bzd_spin_mutex_release(&arena->mutex);
+    release_mutex(arena);
     return should_move;
 }
 
 void bzd_arena_free(struct bzd_arena *arena, bzd_ref ref, size_t size) {
-    bzd_spin_mutex_acquire(&arena->mutex);
+    acquire_mutex(arena);
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
     if (region->is_large) {
         BZD_ASSERT(region->size == bzd_region_large_size(size));
@@ -420,15 +429,15 @@ void bzd_arena_free(struct bzd_arena *arena, bzd_ref ref, size_t size) {
 struct bzd_region *bzd_arena_pin(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     if (size <= RUN_MAX)
         return NULL;
-    bzd_spin_mutex_acquire(&arena->mutex);
+    acquire_mutex(arena);
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
     region->pin_count++;
-    bzd_spin_mutex_release(&arena->mutex);
+    release_mutex(arena);
     return region;
 }
 
 void bzd_arena_unpin(struct bzd_arena *arena, struct bzd_region *region) {
-    bzd_spin_mutex_acquire(&arena->mutex);
+    acquire_mutex(arena);
     bzd_region_unpin(arena, region);
     bzd_arena_unlock(arena);
 }
@@ -436,15 +445,15 @@ void bzd_arena_unpin(struct bzd_arena *arena, struct bzd_region *region) {
 bool bzd_arena_is_pinned(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     if (size <= RUN_MAX)
         return false;
-    bzd_spin_mutex_acquire(&arena->mutex);
+    acquire_mutex(arena);
     bool is_pinned = bzd_region_find(arena, ref_region(ref))->pin_count > 0;
-    bzd_spin_mutex_release(&arena->mutex);
+    release_mutex(arena);
     return is_pinned;
 }
 
 bzd_ref bzd_arena_ref_end(struct bzd_arena *arena) {
-    bzd_spin_mutex_acquire(&arena->mutex);
+    acquire_mutex(arena);
     const bzd_ref end = (bzd_ref)arena->index_end << BZD_REF_OFFSET_BITS;
-    bzd_spin_mutex_release(&arena->mutex);
+    release_mutex(arena);
     return end;
 }

@@ -18,6 +18,17 @@ int64_t bzd_txn_now_ms(struct bzd_txn *txn) {
     return txn->now_ms;
 }
 
+__attribute__((noinline)) uint32_t bzd_txn_place(struct bzd_store *store, struct bzd_txn_key *txn_key) {
+    txn_key->keyspace = bzd_store_keyspace(store, txn_key->selected);
+    if (!txn_key->is_hashed || txn_key->keyspace != txn_key->selected) {
+        txn_key->hash = bzd_store_hash(store, txn_key->keyspace, txn_key->key);
+        txn_key->is_hashed = txn_key->keyspace == txn_key->selected;
+    }
+    uint32_t index = bzd_store_shard_index(store, txn_key->hash);
+    txn_key->shard = &store->shards[index];
+    return index;
+}
+
 /** Finds the shards of all keys and locks them. */
 static void acquire(struct bzd_txn *txn) {
     struct bzd_store *store = &txn->core->store;

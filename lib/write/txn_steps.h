@@ -22,15 +22,6 @@ blitzdb_status bzd_txn_append_records(struct bzd_txn *txn, uint64_t *position_ou
 blitzdb_status bzd_txn_settle(const struct bzd_txn *txn, uint64_t position, unsigned durability);
 
 /** Finds the hash and the shard of a key under the current keyspace map, and returns the shard's index. */
-static inline uint32_t bzd_txn_place(struct bzd_store *store, struct bzd_txn_key *txn_key) {
-    txn_key->keyspace = bzd_store_keyspace(store, txn_key->selected);
-    if (!txn_key->is_hashed || txn_key->keyspace != txn_key->selected) {
-        txn_key->hash = bzd_store_hash(store, txn_key->keyspace, txn_key->key);
-        txn_key->is_hashed = txn_key->keyspace == txn_key->selected;
-    }
-    uint32_t index = bzd_store_shard_index(store, txn_key->hash);
-    txn_key->shard = &store->shards[index];
-    return index;
-}
+uint32_t bzd_txn_place(struct bzd_store *store, struct bzd_txn_key *txn_key);
 
 #endif

@@ -209,6 +209,9 @@ echo "== eviction"
 cat "$results/eviction.txt"
 # On the disk of the build: TMPDIR may be memory.
 measure durable "$build/bin/bench_durable" --dir "$build"
+echo "== scaling"
+(cd "$build" && bin/bench_scaling) >"$results/scaling.txt"
+cat "$results/scaling.txt"
 /usr/bin/python3 tests/bench/plot.py "$results" "$results/store.csv" "$results/memory.csv"
 
 measure_servers --parts goals,durable --pipelines 1,16 --rounds 5 --seconds 2
