@@ -68,6 +68,21 @@ function(blitzdb_add_program label seconds path)
     blitzdb_add_test(${label} ${seconds} ${name} ${name} ${ARGN})
 endfunction()
 
+# Links a program once more, with compression forced on in every database; see support/forced_compression.c.
+function(blitzdb_force_compression name program has_threads)
+    add_executable(${name} $<TARGET_OBJECTS:${program}> ${tests}/support/forced_compression.c)
+    get_target_property(libraries ${program} LINK_LIBRARIES)
+    target_compile_definitions(${name} PRIVATE HAS_THREADS=${has_threads})
+    target_link_libraries(${name} PRIVATE ${libraries} blitzdb_test_support)
+    target_link_options(${name} PRIVATE -Wl,--wrap=blitzdb_open,--wrap=blitzdb_close,--wrap=operation_run)
+endfunction()
+
+# blitzdb_add_compressed(<label> <seconds> <program> [argument...]) repeats a test program with compression forced on.
+function(blitzdb_add_compressed label seconds program)
+    blitzdb_force_compression(${program}_compressed ${program} $<STREQUAL:${label},stress>)
+    blitzdb_add_test(${label} ${seconds} ${program}_compressed ${program}_compressed ${ARGN})
+endfunction()
+
 # blitzdb_add_script(<label> <seconds> <name> <command> [argument...]): exit status 77 says that a program the
 # script needs is not there. A server holds the locks of all 128 shards when it takes over its database, and
 # ThreadSanitizer's search for deadlocks follows 64 at most.

@@ -26,6 +26,8 @@ libgnutls28-dev pkg-config --exists gnutls
 libssl-dev pkg-config --exists libcrypto
 libmicrohttpd-dev pkg-config --exists libmicrohttpd
 libxxhash-dev pkg-config --exists libxxhash
+liblz4-1 dpkg -s liblz4-1
+libzstd1 dpkg -s libzstd1
 libstemmer-dev echo '#include <libstemmer.h>' | cc -E -
 liburing-dev pkg-config --exists liburing
 libedit-dev pkg-config --exists libedit

@@ -91,6 +91,7 @@
 #include <blitzdb/changes.h>      /* asynchronous replication */
 #include <blitzdb/check.h>        /* verify and salvage a directory */
 #include <blitzdb/checksum.h>     /* CRC-32C and SipHash */
+#include <blitzdb/compression.h>  /* compressed values in memory */
 #include <blitzdb/consensus.h>    /* a state machine for Raft */
 #include <blitzdb/durability.h>   /* when a write is safe, sync, pump */
 #include <blitzdb/env.h>          /* your own allocator, clock or files */

@@ -10,6 +10,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include <blitzdb/codec.h>
 #include <blitzdb/durability.h>
 #include <blitzdb/env.h>
 #include <blitzdb/eviction.h>
@@ -162,6 +163,9 @@ typedef struct blitzdb_options {
     /** The stemmer for indexes that have a language; default none. snowball.h provides one. Since 0.1.2 */
     blitzdb_stem_fn stem;
     void *stem_user; /**< the argument of `stem` */
+
+    /** Compresses values in memory; default none. blitzdb_codec_find() provides codecs. Since 0.1.2 */
+    const blitzdb_codec *codec;
 } blitzdb_options;
 
 /** Initializer for blitzdb_options: everything at its default. */

@@ -127,8 +127,8 @@ typedef void (*blitzdb_view_fn)(void *user, const blitzdb_view_entry *entry);
  * @param[in] view called once for every key, absent ones included.
  * @param[in] user handed to `view`.
  * @retval BLITZDB_OK every key was shown.
- * @retval BLITZDB_NO_MEMORY no room for the hashes of the keys (only with more than 64 keys); nothing was
- * shown.
+ * @retval BLITZDB_NO_MEMORY no room for the hashes of the keys (only with more than 64 keys), and nothing
+ * was shown; or a value could not be decompressed, and only the keys before it were shown.
  * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads

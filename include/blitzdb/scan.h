@@ -100,6 +100,7 @@ typedef void (*blitzdb_scan_fn)(void *user, const blitzdb_scan_entry *entry);
  * @param[in] scan called for each match.
  * @param[in] user handed to `scan`.
  * @retval BLITZDB_OK go on while `*cursor` is not 0.
+ * @retval BLITZDB_NO_MEMORY a value could not be decompressed; the cursor has not moved.
  * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Threads
@@ -116,6 +117,28 @@ typedef void (*blitzdb_scan_fn)(void *user, const blitzdb_scan_entry *entry);
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_scan(blitzdb *db, uint64_t *cursor, const void *pattern,
                                                           size_t pattern_size, size_t count,
                                                           blitzdb_scan_fn scan, void *user);
+
+/**
+ * @brief Works like blitzdb_scan(), but shows every value as empty, so it decompresses nothing.
+ *
+ * @param[in] db handle.
+ * @param[in,out] cursor as for blitzdb_scan().
+ * @param[in] pattern,pattern_size,count,scan,user as for blitzdb_scan().
+ * @retval BLITZDB_OK go on while `*cursor` is not 0.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
+ * @par Threads
+ * as for blitzdb_scan().
+ * @par Complexity
+ * that of blitzdb_scan().
+ * @par Without a callback
+ * blitzdb_scan_packed() with ::BLITZDB_SCAN_KEYS_ONLY.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_scan_keys(blitzdb *db, uint64_t *cursor,
+                                                               const void *pattern, size_t pattern_size,
+                                                               size_t count, blitzdb_scan_fn scan,
+                                                               void *user);
 
 /** For blitzdb_glob_match(): capital and small letters of ASCII are the same. */
 #define BLITZDB_GLOB_IGNORE_CASE ((uint32_t)1)

@@ -4,6 +4,7 @@ target_sources(
     PRIVATE db_options.c
             db_open.c
             db_string.c
+            entry_read.c
             db_read.c
             db_read_many.c
             db_read_packed.c
@@ -30,6 +31,8 @@ target_sources(
             db_combine.c
             db_del_many.c
             db_stemmer.c
+            db_codecs.c
+            db_compression.c
             db_store_range.c
             db_section.c
             db_set_many.c

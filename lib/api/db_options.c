@@ -47,6 +47,11 @@ static uint32_t default_threads(const blitzdb_options *options) {
     return processors < DEFAULT_RECOVERY_THREADS ? processors : DEFAULT_RECOVERY_THREADS;
 }
 
+bool bzd_codec_is_valid(const blitzdb_codec *codec) {
+    return codec == NULL || (codec->struct_size == sizeof *codec && codec->train != NULL &&
+                             codec->compress != NULL && codec->decompress != NULL && codec->destroy != NULL);
+}
+
 /** Refuses what is out of range and puts the defaults in. */
 static blitzdb_status complete_options(blitzdb_options *options) {
     uint32_t flags = BLITZDB_OPEN_MUST_EXIST | BLITZDB_OPEN_MUST_CREATE | BLITZDB_OPEN_NO_LOG |
@@ -104,5 +109,7 @@ blitzdb_status bzd_options_read(const blitzdb_options *given, blitzdb_options *o
     blitzdb_status status = copy_options(given, options);
     if (status != BLITZDB_OK)
         return status;
+    if (!bzd_codec_is_valid(options->codec))
+        return invalid(options, "codec lacks a function, or has a wrong struct_size");
     return complete_options(options);
 }

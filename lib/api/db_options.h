@@ -5,6 +5,8 @@
 #ifndef BZD_DB_OPTIONS_H
 #define BZD_DB_OPTIONS_H
 
+#include <stdbool.h>
+
 #include <blitzdb/options.h>
 
 /**
@@ -17,5 +19,8 @@ blitzdb_status bzd_options_read(const blitzdb_options *given, blitzdb_options *o
 
 /** Returns the caller's error structure or NULL, even if the options will be refused. */
 blitzdb_error *bzd_options_error(const blitzdb_options *given);
+
+/** Returns true if a codec is NULL or complete. */
+bool bzd_codec_is_valid(const blitzdb_codec *codec);
 
 #endif

@@ -6,6 +6,7 @@
  */
 #include "api/db_order.h"
 
+#include "api/entry_read.h"
 #include "base/struct_size.h"
 #include "write/spot.h"
 
@@ -86,10 +87,9 @@ static void show_fetched(struct fetching *fetching) {
         }
         struct bzd_entry entry;
         bzd_entry_decode(block, &entry);
-        size_t size = fetching->with_values && entry.collection == 0 ? entry.value.size : 0;
-        blitzdb_scan_entry shown = {entry.key.data, entry.key.size, entry.value.data, size,
-                                    entry.expire_at_ms};
-        fetching->wanted->fn(fetching->wanted->user, &shown);
+        if (fetching->walk.status == BLITZDB_OK)
+            fetching->walk.status = bzd_scan_entry(shard, &entry, fetching->with_values, fetching->wanted->fn,
+                                                   fetching->wanted->user);
     }
     fetching->count = 0;
 }
@@ -122,6 +122,7 @@ static void walk_with_entries(const blitzdb *db, unsigned keyspace, bool with_va
     bzd_key_tree_walk(&db->core->orders.trees[keyspace], &fetching.walk);
     show_fetched(&fetching);
     walk->left = fetching.walk.left;
+    walk->status = fetching.walk.status;
 }
 
 /** Checks whether nothing in a keyspace can expire, and remembers if so. The caller has locked every
@@ -189,7 +190,7 @@ static blitzdb_status walk_in_order(const blitzdb *db, uint32_t flags, struct bz
         if (!orders->is_wanted[db->keyspace])
             return BLITZDB_UNSUPPORTED;
         if ((locks && !with_values && walk_tree_alone(db, walk)) || walk_under_shards(db, with_values, walk))
-            break;
+            return walk->status;
         status = bzd_orders_sort(orders, (flags & BLITZDB_KEYS_NO_WAIT) != 0 ? 0 : SIZE_MAX, locks);
     }
     return status;

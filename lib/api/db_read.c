@@ -49,11 +49,13 @@ static inline __attribute__((always_inline)) void read_end(struct reading *readi
 struct found {
     struct reading reading; /**< `db` is NULL in a transaction, which holds the lock itself */
     struct bzd_entry entry;
+    struct bzd_plain plain;
 };
 
 /** Works like read_begin(). After BLITZDB_OK, the caller must call found_end(). */
 static blitzdb_status find(blitzdb *db, const void *key, size_t key_size, struct found *found) {
     found->reading.db = NULL;
+    found->plain.is_used = false;
     if (bzd_is_scoped(db)) {
         struct bzd_scoped_entry scoped;
         blitzdb_status status = bzd_scoped_find(db, bzd_slice_of(key, key_size), &scoped);
@@ -70,6 +72,7 @@ static blitzdb_status find(blitzdb *db, const void *key, size_t key_size, struct
 }
 
 static void found_end(struct found *found) {
+    bzd_plain_deinit(&found->plain);
     if (found->reading.db != NULL)
         read_end(&found->reading);
 }
@@ -77,10 +80,16 @@ static void found_end(struct found *found) {
 /** Works like find(), for a call that needs a string. */
 static blitzdb_status find_string(blitzdb *db, const void *key, size_t key_size, struct found *found) {
     blitzdb_status status = find(db, key, key_size, found);
-    if (status != BLITZDB_OK || found->entry.collection == 0)
+    if (status != BLITZDB_OK)
         return status;
-    found_end(found);
-    return BLITZDB_WRONG_TYPE;
+    status = found->entry.collection != 0 ? BLITZDB_WRONG_TYPE : BLITZDB_OK;
+    if (status == BLITZDB_OK && found->entry.dictionary != 0) {
+        bzd_shard_vote(found->reading.shard, &found->entry);
+        status = bzd_plain_decompress(&found->plain, found->reading.shard->home, &found->entry);
+    }
+    if (status != BLITZDB_OK)
+        found_end(found);
+    return status;
 }
 
 blitzdb_status bzd_get_any(blitzdb *db, const void *key, size_t key_size, void *buffer, size_t buffer_size,
@@ -93,9 +102,7 @@ blitzdb_status bzd_get_any(blitzdb *db, const void *key, size_t key_size, void *
     blitzdb_status status = read_begin(db, key, key_size, &reading);
     if (status != BLITZDB_OK)
         return status;
-    status = bzd_entry_is_string(reading.block)
-                 ? bzd_copy_value(bzd_entry_value(reading.block), buffer, buffer_size, value_size_out)
-                 : BLITZDB_WRONG_TYPE;
+    status = bzd_copy_string(reading.shard, reading.block, buffer, buffer_size, value_size_out);
     read_end(&reading);
     return status;
 }
@@ -265,16 +272,27 @@ blitzdb_status blitzdb_expire_time(blitzdb *db, const void *key, size_t key_size
 }
 
 /** Fills in everything about an entry except `use`. The caller has locked its shard. */
-static void describe(const struct bzd_shard *shard, const uint8_t *block, blitzdb_key_info *info_out) {
+static blitzdb_status describe(const struct bzd_shard *shard, const uint8_t *block,
+                               blitzdb_key_info *info_out) {
     struct bzd_entry entry;
     struct bzd_value value;
+    struct bzd_plain plain;
     bzd_entry_decode_general(block, &entry);
     bzd_value_of_entry(&value, shard->home, &entry);
-    info_out->value_size = entry.collection == 0 ? entry.value.size : bzd_value_shown_count(&value);
     info_out->memory_bytes = bzd_arena_block_size(bzd_entry_block_size(block)) + bzd_value_bytes(&value) +
                              bzd_string_blob_bytes(entry.blob);
     info_out->expire_at_ms = entry.expire_at_ms;
+    if (entry.collection == 0) {
+        info_out->value_size = entry.dictionary != 0 ? bzd_compressed_plain_size(&entry) : entry.value.size;
+        return BLITZDB_OK;
+    }
+    if (bzd_plain_init(&plain, shard->home, &entry) != BLITZDB_OK)
+        return BLITZDB_NO_MEMORY;
+    bzd_value_of_entry(&value, shard->home, &entry);
+    info_out->value_size = bzd_value_shown_count(&value);
     info_out->is_compact = bzd_tree_is_compact(value.trees);
+    bzd_plain_deinit(&plain);
+    return BLITZDB_OK;
 }
 
 /** Inspects a key without marking it as used. */
@@ -285,12 +303,11 @@ static blitzdb_status inspect(const blitzdb *db, struct bzd_slice key, blitzdb_k
     if (status != BLITZDB_OK)
         return status;
     bzd_ref ref = bzd_spot_find(db, &spot, key, &block);
-    if (ref != 0) {
-        describe(spot.shard, block, info_out);
+    status = ref != 0 ? describe(spot.shard, block, info_out) : BLITZDB_NOT_FOUND;
+    if (ref != 0)
         info_out->use = bzd_table_marks(bzd_spot_table(&spot), spot.hash, ref);
-    }
     bzd_spot_unlock(db, spot.shard, bzd_rwlock_read_release);
-    return ref != 0 ? BLITZDB_OK : BLITZDB_NOT_FOUND;
+    return status;
 }
 
 /** Inspects a key in a transaction or a read view. `use` stays 0. */
@@ -299,9 +316,9 @@ static blitzdb_status inspect_scoped(const blitzdb *db, struct bzd_slice key, bl
     blitzdb_status status = bzd_scoped_find(db, key, &found);
     if (status != BLITZDB_OK)
         return status;
-    describe(found.shard, found.block, info_out);
+    status = describe(found.shard, found.block, info_out);
     bzd_scoped_end(&found);
-    return BLITZDB_OK;
+    return status;
 }
 
 blitzdb_status blitzdb_inspect(blitzdb *db, const void *key, size_t key_size, blitzdb_key_info *info) {
@@ -343,16 +360,14 @@ blitzdb_status bzd_view_one(blitzdb *db, const void *key, size_t key_size, blitz
     if (bzd_is_scoped(db))
         return view_scoped(db, key, key_size, view, user);
     struct reading reading;
-    blitzdb_view_entry shown = {0};
     blitzdb_status status = read_begin(db, key, key_size, &reading);
     if (status == BLITZDB_NOT_FOUND) {
-        view(user, &shown);
+        view(user, &(blitzdb_view_entry){0});
         return BLITZDB_OK;
     }
     if (status != BLITZDB_OK)
         return status;
-    shown = bzd_shown_entry(0, reading.block);
-    view(user, &shown);
+    status = bzd_show_block(reading.shard, 0, reading.block, view, user);
     read_end(&reading);
-    return BLITZDB_OK;
+    return status;
 }

@@ -6,13 +6,25 @@
 #define BZD_DB_READ_H
 
 #include "api/scoped.h"
+#include "types/plain.h"
 #include "write/spot.h"
 
-/** Returns an entry in the form that a view callback receives. */
-static inline blitzdb_view_entry bzd_shown_entry(size_t index, const uint8_t *block) {
+/** Shows an entry of a locked shard to a view callback. It may return NO_MEMORY. */
+static inline blitzdb_status bzd_show_block(struct bzd_shard *shard, size_t index, const uint8_t *block,
+                                            blitzdb_view_fn view, void *user) {
     struct bzd_entry entry;
     bzd_entry_decode(block, &entry);
-    return bzd_view_entry_of(index, &entry);
+    return bzd_show_entry(shard, index, &entry, view, user);
+}
+
+/** Copies the string of an entry as bzd_copy_value() does, or returns WRONG_TYPE. Its shard is locked. */
+static inline blitzdb_status bzd_copy_string(struct bzd_shard *shard, const uint8_t *block, void *buffer,
+                                             size_t buffer_size, size_t *value_size_out) {
+    struct bzd_entry entry;
+    if (bzd_entry_is_plain_string(block))
+        return bzd_copy_value(bzd_entry_value(block), buffer, buffer_size, value_size_out);
+    bzd_entry_decode_general(block, &entry);
+    return bzd_copy_entry(shard, &entry, buffer, buffer_size, value_size_out);
 }
 
 /** The general path of blitzdb_get(). The fast path is in db_string.c. */

@@ -222,9 +222,7 @@ static __attribute__((noinline)) blitzdb_status copy_one_of(struct reading_many 
     const uint8_t *block = find_one_of(many, i);
     if (block == NULL)
         return BLITZDB_NOT_FOUND;
-    if (!bzd_entry_is_string(block))
-        return BLITZDB_WRONG_TYPE;
-    return bzd_copy_value(bzd_entry_value(block), buffer, buffer_size, value_size_out);
+    return bzd_copy_string(shard_of(many, i), block, buffer, buffer_size, value_size_out);
 }
 
 static void read_many_end(struct reading_many *many) {
@@ -239,20 +237,21 @@ static void prefetch_marks(const struct reading_many *many, size_t count) {
         bzd_read_views_prefetch(shard_of(many, i)->views, shard_of(many, i)->arena, many->probes[i].ref);
 }
 
-/** Shows the first keys in their order. */
-static void show_many(struct reading_many *many, size_t count, blitzdb_view_fn view, void *user) {
+/** Shows the first keys in their order. It may return NO_MEMORY. */
+static blitzdb_status show_many(struct reading_many *many, size_t count, blitzdb_view_fn view, void *user) {
     size_t probed = probe_some(many, 0);
     if (count == 0 && probed > 0 && bzd_shard_has_views(shard_of(many, 0)))
         prefetch_marks(many, probed);
     for (size_t i = 0; i < count; i++) {
         if (i == probed)
             probed = probe_some(many, probed);
-        blitzdb_view_entry shown = {.index = i};
         const uint8_t *block = find_one_of(many, i);
-        if (block != NULL)
-            shown = bzd_shown_entry(i, block);
-        view(user, &shown);
+        if (block == NULL)
+            view(user, &(blitzdb_view_entry){.index = i});
+        else if (bzd_show_block(shard_of(many, i), i, block, view, user) != BLITZDB_OK)
+            return BLITZDB_NO_MEMORY;
     }
+    return BLITZDB_OK;
 }
 
 blitzdb_status blitzdb_view(blitzdb *db, size_t count, const void *const keys[], const size_t key_sizes[],
@@ -278,9 +277,9 @@ blitzdb_status blitzdb_view_ahead(blitzdb *db, size_t count, size_t ahead, const
         read_many_begin(&many, db, count + (ahead < room ? ahead : room), keys, key_sizes);
     if (status != BLITZDB_OK)
         return status;
-    show_many(&many, count, view, user);
+    status = show_many(&many, count, view, user);
     read_many_end(&many);
-    return BLITZDB_OK;
+    return status;
 }
 
 blitzdb_status blitzdb_mget(blitzdb *db, size_t count, const void *const keys[], const size_t key_sizes[],

@@ -8,6 +8,7 @@
 #include "index/alias.h"
 #include "index/declaration.h"
 #include "store/read_view_access.h"
+#include "types/plain.h"
 #include "write/section.h"
 
 enum { DEFAULT_LIMIT_BYTES_MIN = 64 << 20, DEFAULT_SCAN_COUNT = 256 };
@@ -169,10 +170,8 @@ blitzdb_status blitzdb_read_view_describe(blitzdb_read_view *view, blitzdb_read_
 
 /* -- Scanning ---------------------------------------------------------------------------------------- */
 
-static int show(const blitzdb_read_view *view, const uint8_t *block, blitzdb_read_view_fn fn, void *user) {
-    struct bzd_entry entry;
+static int show(const blitzdb_read_view *view, struct bzd_entry entry, blitzdb_read_view_fn fn, void *user) {
     struct blitzdb_value collection;
-    bzd_entry_decode(block, &entry);
     blitzdb_read_view_entry shown = {.key = entry.key.data,
                                      .key_size = entry.key.size,
                                      .expire_at_ms = entry.expire_at_ms,
@@ -193,13 +192,25 @@ static int show(const blitzdb_read_view *view, const uint8_t *block, blitzdb_rea
     return result;
 }
 
+static blitzdb_status show_block(const blitzdb_read_view *view, const uint8_t *block, blitzdb_read_view_fn fn,
+                                 void *user) {
+    struct bzd_entry entry;
+    struct bzd_plain plain;
+    bzd_entry_decode(block, &entry);
+    blitzdb_status status = bzd_plain_init(&plain, view->core->store.shards->home, &entry);
+    if (status == BLITZDB_OK && show(view, entry, fn, user) != 0)
+        status = BLITZDB_CANCELED;
+    bzd_plain_deinit(&plain);
+    return status;
+}
+
 /** Shows the entries of a batch as long as the status is OK, and releases all of them. */
 static blitzdb_status show_batch(const blitzdb_read_view *view, const struct bzd_buffer *batch,
                                  blitzdb_status status, blitzdb_read_view_fn fn, void *user) {
     for (size_t at = 0; at < batch->size; at += bzd_entry_block_size(batch->data + at)) {
         const uint8_t *block = batch->data + at;
-        if (status == BLITZDB_OK && show(view, block, fn, user) != 0)
-            status = BLITZDB_CANCELED;
+        if (status == BLITZDB_OK)
+            status = show_block(view, block, fn, user);
         if (bzd_entry_has_anchor(block))
             bzd_value_release_anchor(view->core->store.shards->home, block);
     }

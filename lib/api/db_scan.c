@@ -3,6 +3,7 @@
 #include <blitzdb/packed.h>
 
 #include "api/db_order.h"
+#include "api/entry_read.h"
 #include "base/glob.h"
 #include "base/struct_size.h"
 #include "write/section.h"
@@ -17,7 +18,9 @@ struct scanning {
     unsigned keyspace; /**< as stored */
     struct bzd_slice pattern;
     bool strings_only;
+    bool keys_only;
     bool has_pattern;
+    blitzdb_status status; /**< NO_MEMORY if a value could not be decompressed */
     int64_t now_ms;
     size_t seen; /**< entries of the keyspace looked at */
     blitzdb_scan_fn fn;
@@ -35,9 +38,9 @@ static void show(struct scanning *scanning, const uint8_t *block) {
         return;
     if (scanning->has_pattern && !bzd_glob_match(scanning->pattern, entry.key))
         return;
-    blitzdb_scan_entry shown = {entry.key.data, entry.key.size, entry.value.data,
-                                entry.collection == 0 ? entry.value.size : 0, entry.expire_at_ms};
-    scanning->fn(scanning->user, &shown);
+    if (bzd_scan_entry(scanning->shard, &entry, !scanning->keys_only, scanning->fn, scanning->user) !=
+        BLITZDB_OK)
+        scanning->status = BLITZDB_NO_MEMORY;
 }
 
 static void show_loaded(struct scanning *scanning) {
@@ -111,32 +114,44 @@ static blitzdb_status scan_begin(struct scanning *scanning, const blitzdb *db, c
     return BLITZDB_OK;
 }
 
-blitzdb_status blitzdb_scan(blitzdb *db, uint64_t *cursor, const void *pattern, size_t pattern_size,
-                            size_t count, blitzdb_scan_fn scan, void *user) {
+static blitzdb_status scan_with(blitzdb *db, uint64_t *cursor, struct bzd_slice pattern, size_t count,
+                                blitzdb_scan_fn scan, void *user, bool keys_only) {
     enum { DEFAULT_COUNT = 10 };
     struct scanning scanning;
-    blitzdb_status status = scan_begin(&scanning, db, pattern, pattern_size);
+    blitzdb_status status = scan_begin(&scanning, db, pattern.data, pattern.size);
     if (status != BLITZDB_OK)
         return status;
     if (cursor == NULL || scan == NULL)
         return BLITZDB_INVALID;
     scanning.fn = scan;
     scanning.user = user;
-    *cursor = scan_from(&scanning, *cursor, count > 0 ? count : DEFAULT_COUNT);
-    return BLITZDB_OK;
+    scanning.keys_only = keys_only;
+    const uint64_t next = scan_from(&scanning, *cursor, count > 0 ? count : DEFAULT_COUNT);
+    if (scanning.status == BLITZDB_OK)
+        *cursor = next;
+    return scanning.status;
+}
+
+blitzdb_status blitzdb_scan(blitzdb *db, uint64_t *cursor, const void *pattern, size_t pattern_size,
+                            size_t count, blitzdb_scan_fn scan, void *user) {
+    return scan_with(db, cursor, (struct bzd_slice){pattern, pattern_size}, count, scan, user, false);
+}
+
+blitzdb_status blitzdb_scan_keys(blitzdb *db, uint64_t *cursor, const void *pattern, size_t pattern_size,
+                                 size_t count, blitzdb_scan_fn scan, void *user) {
+    return scan_with(db, cursor, (struct bzd_slice){pattern, pattern_size}, count, scan, user, true);
 }
 
 /** Entries being packed into a buffer of the caller. */
 struct packing {
     uint8_t *buffer;
     size_t room;
-    size_t size;    /**< bytes that belong into the buffer; they do as long as there is room */
-    bool keys_only; /**< values are left out */
+    size_t size; /**< bytes that belong into the buffer; they do as long as there is room */
 };
 
 static void pack_entry(void *user, const blitzdb_scan_entry *entry) {
     struct packing *packing = user;
-    size_t value_size = packing->keys_only ? 0 : entry->value_size;
+    size_t value_size = entry->value_size;
     blitzdb_packed_entry head = {(uint32_t)entry->key_size, (uint32_t)value_size, entry->expire_at_ms};
     size_t at = packing->size;
     size_t bytes = sizeof head + entry->key_size + value_size;
@@ -157,9 +172,11 @@ static blitzdb_status pack_steps(struct scanning *scanning, uint64_t *cursor, si
     do {
         size_t before = packing->size;
         uint64_t next = scan_from(scanning, *cursor, scanning->seen + 1);
+        if (scanning->status != BLITZDB_OK && before == 0)
+            return scanning->status;
         if (packing->size > packing->room && before == 0)
             return BLITZDB_BUFFER_TOO_SMALL;
-        if (packing->size > packing->room) {
+        if (packing->size > packing->room || scanning->status != BLITZDB_OK) {
             packing->size = before;
             return BLITZDB_OK;
         }
@@ -195,8 +212,8 @@ blitzdb_status blitzdb_scan_packed(blitzdb *db, uint64_t *cursor, const blitzdb_
         status = scan_begin(&scanning, db, chosen.pattern, chosen.pattern_size);
     if (status != BLITZDB_OK)
         return status;
-    bool keys_only = (chosen.flags & BLITZDB_SCAN_KEYS_ONLY) != 0;
-    struct packing packing = {.buffer = buffer, .room = buffer_size, .keys_only = keys_only};
+    scanning.keys_only = (chosen.flags & BLITZDB_SCAN_KEYS_ONLY) != 0;
+    struct packing packing = {.buffer = buffer, .room = buffer_size};
     scanning.strings_only = (chosen.flags & BLITZDB_SCAN_STRINGS_ONLY) != 0;
     scanning.fn = pack_entry;
     scanning.user = &packing;

@@ -3,6 +3,7 @@
 #include "index/indexes.h"
 #include "store/apply.h"
 #include "store/apply_large.h"
+#include "store/compression.h"
 #include "store/flush.h"
 #include "table/table_lookup.h"
 
@@ -274,6 +275,8 @@ static blitzdb_status apply_next(struct bzd_core *core, struct bzd_cursor *recor
 
 blitzdb_status bzd_replica_apply(struct bzd_core *core, struct bzd_slice payload) {
     blitzdb_status status = BLITZDB_OK;
+    if (core->replica.complete_to == 0) /* A snapshot arrives faster than maintenance compresses. */
+        bzd_compression_catch_up(&core->store);
     for (struct bzd_cursor records = bzd_cursor_over(payload);
          bzd_cursor_left(&records) > 0 && status == BLITZDB_OK;)
         status = apply_next(core, &records);

@@ -8,18 +8,11 @@
 #ifndef BZD_SCOPED_H
 #define BZD_SCOPED_H
 
+#include "api/entry_read.h"
 #include "collections/scope.h"
 
 static inline bool bzd_is_scoped(const blitzdb *db) {
     return db != NULL && __builtin_expect(db->scope != NULL, 0);
-}
-
-/** What a view callback sees of an entry. */
-static inline blitzdb_view_entry bzd_view_entry_of(size_t index, const struct bzd_entry *entry) {
-    if (entry->collection != 0)
-        return (blitzdb_view_entry){index, NULL, 0, entry->expire_at_ms, entry->collection};
-    return (blitzdb_view_entry){index, entry->value.data, entry->value.size, entry->expire_at_ms,
-                                BLITZDB_TYPE_STRING};
 }
 
 /** A key as a transaction or a read view sees it. */

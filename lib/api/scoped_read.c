@@ -31,9 +31,7 @@ blitzdb_status bzd_scoped_get(blitzdb *db, const void *key, size_t key_size, voi
     blitzdb_status status = bzd_scoped_find(db, bzd_slice_of(key, key_size), &found);
     if (status != BLITZDB_OK)
         return status;
-    status = found.entry.collection == 0
-                 ? bzd_copy_value(found.entry.value, buffer, buffer_size, value_size_out)
-                 : BLITZDB_WRONG_TYPE;
+    status = bzd_copy_entry(found.shard, &found.entry, buffer, buffer_size, value_size_out);
     bzd_scoped_end(&found);
     return status;
 }
@@ -60,8 +58,7 @@ blitzdb_status bzd_scoped_view(blitzdb *db, size_t count, const void *const keys
         struct bzd_scoped_entry found;
         status = bzd_scoped_find(db, bzd_slice_of(keys[i], key_sizes[i]), &found);
         if (status == BLITZDB_OK) {
-            const blitzdb_view_entry shown = bzd_view_entry_of(i, &found.entry);
-            view(user, &shown);
+            status = bzd_show_entry(found.shard, i, &found.entry, view, user);
             bzd_scoped_end(&found);
         } else if (status == BLITZDB_NOT_FOUND) {
             view(user, &(blitzdb_view_entry){.index = i});

@@ -235,8 +235,8 @@ blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_e
     return status == BLITZDB_OK && editing->piggyback_count > 0 ? apply_piggybacks(editing) : status;
 }
 
-static __attribute__((cold)) blitzdb_status log_load(struct bzd_editing *editing,
-                                                     const struct bzd_load *load) {
+static __attribute__((cold)) blitzdb_status record_load(struct bzd_editing *editing,
+                                                        const struct bzd_load *load) {
     const bool is_at_head = load->is_reversed && editing->value.trees->root != 0;
     blitzdb_status status = BLITZDB_OK;
     for (size_t i = 0; i < load->count && status == BLITZDB_OK; i++) {
@@ -254,7 +254,7 @@ __attribute__((cold)) blitzdb_status bzd_editing_load(struct bzd_editing *editin
     blitzdb_status status = bzd_value_load_begin(&editing->value, load);
     if (status != BLITZDB_OK || load->taken == 0)
         return status;
-    if (is_logged(editing) && log_load(editing, load) != BLITZDB_OK)
+    if (is_logged(editing) && record_load(editing, load) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
     editing->ways += load->taken;
     editing->outcome.added += load->taken;

@@ -1,26 +1,41 @@
 #include "collections/reading.h"
 
+#include "types/plain.h"
 #include "write/spot.h"
+
+/** Gives the reading its own reference to the collection of an entry, which may be compressed. */
+static __attribute__((noinline)) blitzdb_status
+take_value(struct bzd_reading *reading, struct bzd_shard *shard, const uint8_t *block, bool is_use) {
+    struct bzd_entry entry;
+    struct bzd_plain plain;
+    bzd_entry_decode_general(block, &entry);
+    if (entry.collection == 0)
+        entry.dictionary = 0; /* Only the type of a string is read. */
+    if (entry.dictionary != 0 && is_use)
+        bzd_shard_vote(shard, &entry);
+    const blitzdb_status status = bzd_plain_init(&plain, shard->home, &entry);
+    bzd_value_of_entry(&reading->value, shard->home, &entry);
+    bzd_value_retain(&reading->value);
+    reading->has_read_view = true;
+    bzd_plain_deinit(&plain);
+    return status;
+}
 
 /** Takes a read view of the collection, so that no lock is held while the caller reads it. */
 static blitzdb_status begin_in_view(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key) {
     struct bzd_shard *shard;
     const uint8_t *block;
-    struct bzd_entry entry;
     blitzdb_status status = bzd_scope_view_find(db, key, &shard, &block);
     reading->now_ms = 0;
     if (status != BLITZDB_OK) {
         bzd_value_init(&reading->value, db->core->store.shards->home, NULL);
         return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
     }
-    bzd_entry_decode(block, &entry);
-    bzd_value_of_entry(&reading->value, shard->home, &entry);
-    bzd_value_retain(&reading->value);
+    status = take_value(reading, shard, block, false);
     bzd_rwlock_read_release(&shard->lock);
-    reading->has_read_view = true;
     if (bzd_value_has_deadlines(&reading->value))
         reading->now_ms = db->scope->txn->now_ms;
-    return BLITZDB_OK;
+    return status;
 }
 
 static blitzdb_status begin_in_scope(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key) {
@@ -53,10 +68,14 @@ static blitzdb_status begin(struct bzd_reading *reading, const blitzdb *db, stru
         return status;
     reading->lock = db->section == NULL ? &spot.shard->lock : NULL;
     bzd_ref ref = bzd_spot_find(db, &spot, key, &block);
-    if (ref != 0)
-        bzd_shard_value(spot.shard, ref, &reading->value);
-    else
+    if (ref == 0) {
         bzd_value_init(&reading->value, spot.shard->home, NULL);
+    } else if (!bzd_entry_is_compressed(block)) {
+        bzd_shard_value(spot.shard, ref, &reading->value);
+    } else if (take_value(reading, spot.shard, block, is_use) != BLITZDB_OK) {
+        bzd_reading_end(reading);
+        return BLITZDB_NO_MEMORY;
+    }
     if (ref != 0 && is_use)
         bzd_touch(db->core, spot.shard, spot.keyspace, spot.hash, ref);
     reading->now_ms =

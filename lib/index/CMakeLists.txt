@@ -5,7 +5,7 @@ target_sources(
             words.c
             json_field.c
             field.c
-            declaration.c
+            declaration.c plain_values.c
             alias.c
             text_index.c
             filter.c

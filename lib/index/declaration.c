@@ -310,3 +310,14 @@ __attribute__((cold)) blitzdb_status bzd_declaration_decode(const blitzdb_env *e
     *declaration_out = made;
     return BLITZDB_OK;
 }
+
+bool bzd_declaration_has_key(const struct bzd_declaration *declaration, struct bzd_slice key) {
+    const blitzdb_index *declared = &declaration->index;
+    for (size_t i = 0; i < declared->prefix_count; i++) {
+        const blitzdb_bytes *prefix = &declared->prefixes[i];
+        if (prefix->size == 0 ||
+            (prefix->size <= key.size && memcmp(prefix->data, key.data, prefix->size) == 0))
+            return true;
+    }
+    return declared->prefix_count == 0;
+}

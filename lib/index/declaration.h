@@ -58,4 +58,7 @@ blitzdb_status bzd_declaration_copy(const blitzdb_env *env, const blitzdb_index 
 blitzdb_status bzd_declaration_decode(const blitzdb_env *env, const struct bzd_record *record,
                                       struct bzd_declaration **declaration_out);
 
+/** Returns true if a key has one of the declared prefixes, or if there are none. */
+bool bzd_declaration_has_key(const struct bzd_declaration *declaration, struct bzd_slice key);
+
 #endif

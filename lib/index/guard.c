@@ -194,6 +194,7 @@ __attribute__((cold)) void bzd_guard_update(struct bzd_indexes *all) {
         if (is_garbage(index)) {
             *link = index->next;
             bzd_index_destroy(index);
+            core->store.dictionaries.has_leftover = true; /* Its values may be compressed now. */
         } else {
             is_guarded[index->declaration->keyspace] = true;
             has_structs[index->declaration->keyspace] |=

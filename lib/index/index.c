@@ -31,13 +31,7 @@ bool bzd_index_covers_key(const struct bzd_index *index, unsigned keyspace, stru
     const blitzdb_index *declared = &index->declaration->index;
     if (index->declaration->keyspace != keyspace || (type != 0 ? type != declared->type : index->unique == 0))
         return false;
-    for (size_t i = 0; i < declared->prefix_count; i++) {
-        const blitzdb_bytes *prefix = &declared->prefixes[i];
-        if (prefix->size == 0 ||
-            (prefix->size <= key.size && memcmp(prefix->data, key.data, prefix->size) == 0))
-            return true;
-    }
-    return declared->prefix_count == 0;
+    return bzd_declaration_has_key(index->declaration, key);
 }
 
 const uint8_t *bzd_index_covered(const struct bzd_index *index, const uint8_t *entry) {

@@ -3,6 +3,7 @@
 #include "index/alias.h"
 #include "index/build.h"
 #include "index/guard.h"
+#include "index/plain_values.h"
 
 /** Creates the structure that holds all indexes. Returns NULL without memory. */
 static struct bzd_indexes *create_all(struct bzd_core *core) {
@@ -160,6 +161,15 @@ static blitzdb_status declare_attached(struct bzd_core *core, const struct bzd_r
         bzd_logger_write(&core->logger, BLITZDB_LOG_WARNING, "index",
                          "there is no stemmer for %.32s, so a word in the index %.64s matches only itself",
                          declaration->index.language, declaration->index.name);
+    if (sorts) /* The database is being opened, so the caller holds no lock. */
+        bzd_store_write_acquire_all(&core->store);
+    status = bzd_index_decompress(core, declaration, NULL);
+    if (sorts)
+        bzd_store_write_release_all(&core->store);
+    if (status != BLITZDB_OK) {
+        bzd_free(&core->env, declaration);
+        return status;
+    }
     struct bzd_index *index;
     status = bzd_indexes_add(core, declaration, &index, NULL);
     if (status != BLITZDB_OK)

@@ -28,6 +28,7 @@ struct bzd_key_walk {
     size_t left;
     blitzdb_scan_fn fn; /**< The bytes of a long key stay valid until the tree changes. */
     void *user;
+    blitzdb_status status; /**< The caller sets this if it could not show a value. */
 };
 
 /** Adds a key unless it is there. If it returns NO_MEMORY, the keys are unchanged. */

@@ -8,6 +8,7 @@ target_sources(
             fork_posix.c
             lock_posix.c
             mapping_posix.c
+            symbols_posix.c
             rwlock.c
             spin_mutex.c
             path.c

@@ -2,7 +2,6 @@
 target_sources(
     blitzdb_internal
     PRIVATE heap.c
-            heap_spare.c
             integer_item.c
             intset.c
             page.c

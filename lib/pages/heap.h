@@ -30,12 +30,14 @@ struct bzd_compact_limit {
     _Atomic uint32_t size_max;   /**< the most bytes of each name and of each value */
 };
 
+struct bzd_dictionary;
 struct bzd_string_buffer;
 
 struct bzd_heap {
     /* constant after init */
     struct bzd_arena *arenas; /**< ::BZD_HEAP_ARENAS of them, borrowed */
     const struct bzd_hash_key *hash_key;
+    struct bzd_dictionary *dictionaries; /**< borrowed; see types/compressed.h */
     struct bzd_mutex mutex;
     /* changed under `mutex` */
     _Atomic bzd_ref dropped;

@@ -3,6 +3,7 @@
 #include "base/alloc.h"
 #include "base/invariant.h"
 #include "store/apply.h"
+#include "store/compression.h"
 #include "table/table_lookup.h"
 
 enum { TOGETHER = 32 }; /* records whose memory is loaded together */
@@ -112,5 +113,6 @@ blitzdb_status bzd_bulk_apply_part(const struct bzd_bulk *bulk, uint32_t part, b
     for (uint32_t shard = part; shard < bulk->store->shard_count && status == BLITZDB_OK;
          shard += BZD_BULK_PARTS)
         status = apply_to_shard(bulk, shard, may_shrink);
+    bzd_compression_catch_up(bulk->store);
     return status;
 }

@@ -2,6 +2,7 @@
 
 #include "base/alloc.h"
 #include "base/error.h"
+#include "types/plain.h"
 
 enum { BUCKETS_AT_ONCE = 32, BYTES_AT_ONCE = 128 * 1024, LOCKED_STRING_MAX = 4 * 1024 * 1024 };
 
@@ -64,15 +65,23 @@ static blitzdb_status add_entry(struct walk *walk, const struct bzd_entry *entry
     return status == BLITZDB_OK ? bzd_snapshot_writer_add(walk->writer, &record) : status;
 }
 
-static void visit(void *user, bzd_ref ref) {
-    struct walk *walk = user;
+static void add_block(struct walk *walk, const uint8_t *block) {
     struct bzd_entry entry;
-    const uint8_t *block = bzd_arena_at(walk->shard->arena, ref);
-    if (walk->sources != NULL && bzd_copy_sources_cover(walk->sources, walk->shard, block))
+    struct bzd_plain plain;
+    if (walk->status != BLITZDB_OK)
         return;
     bzd_entry_decode(block, &entry);
+    walk->status = bzd_plain_init(&plain, walk->shard->home, &entry);
     if (walk->status == BLITZDB_OK)
         walk->status = add_entry(walk, &entry);
+    bzd_plain_deinit(&plain);
+}
+
+static void visit(void *user, bzd_ref ref) {
+    struct walk *walk = user;
+    const uint8_t *block = bzd_arena_at(walk->shard->arena, ref);
+    if (walk->sources == NULL || !bzd_copy_sources_cover(walk->sources, walk->shard, block))
+        add_block(walk, block);
 }
 
 /** Adds the entries of a few buckets. Returns the cursor at which to continue, or 0 at the end. */
@@ -126,10 +135,7 @@ static void add_frozen(struct walk *walk) {
 static void add_copy_sources(struct walk *walk) {
     struct bzd_copy_source *source = bzd_copy_sources_take(walk->sources, walk->shard);
     for (; source != NULL; source = bzd_copy_sources_release(walk->sources, walk->shard, source)) {
-        struct bzd_entry entry;
-        bzd_entry_decode(source->entry, &entry);
-        if (walk->status == BLITZDB_OK)
-            walk->status = add_entry(walk, &entry);
+        add_block(walk, source->entry);
         if (walk->waiting != NULL)
             add_frozen(walk);
         end_piece(walk);

@@ -3,18 +3,24 @@ target_sources(
     blitzdb_internal
     PRIVATE watch.c
             deadlines.c
+            candidates.c
+            dictionaries.c
             partition.c
             keyspaces.c
             ref_marks.c
             old_versions.c
             read_view.c
             shard.c
+            shard_watch.c
             shard_deadlines.c
             attachment.c
             store.c
             flush.c
             read_view_access.c
             observer.c
+            compressible.c
+            dictionary_training.c
+            compression.c
             tracked_key.c
             patched.c
             apply.c apply_large.c

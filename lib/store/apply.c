@@ -1,6 +1,8 @@
 #include "store/apply.h"
 
 #include "base/alloc.h"
+#include "store/compressible.h"
+#include "store/compression.h"
 #include "store/flush.h"
 #include "store/patched.h"
 
@@ -28,7 +30,8 @@ static blitzdb_status remove_entry(struct target target) {
 /** Returns an entry for the record's key that holds a string or the anchor of a collection. */
 static struct bzd_entry entry_of(const struct bzd_record *record, struct bzd_slice value,
                                  unsigned collection) {
-    return (struct bzd_entry){record->keyspace, record->key, value, record->expire_at_ms, collection, NULL};
+    return (struct bzd_entry){record->keyspace, record->key, value, record->expire_at_ms,
+                              collection,       0,           NULL};
 }
 
 /** Stores a collection under the record's key, or removes the key if the collection is empty. */
@@ -129,9 +132,13 @@ static blitzdb_status put_ranges(struct bzd_shard *shard, uint64_t hash, const s
 
 blitzdb_status bzd_store_apply_to_shard(struct bzd_shard *shard, uint64_t hash,
                                         const struct bzd_record *record) {
+    struct target target = target_of(shard, hash, record);
+    if ((record->type == BZD_RECORD_PATCH || record->type == BZD_RECORD_EDIT) && target.ref != 0 &&
+        bzd_entry_is_compressed(bzd_arena_at(shard->arena, target.ref)) &&
+        bzd_shard_decompress_for_write(shard, hash, &target.ref) != BLITZDB_OK)
+        return BLITZDB_NO_MEMORY;
     if (bzd_record_is_patch(record->type))
         return put_ranges(shard, hash, record);
-    struct target target = target_of(shard, hash, record);
     if (record->type == BZD_RECORD_SET || record->type == BZD_RECORD_SET_EXPIRING) {
         const struct bzd_entry entry = entry_of(record, record->value, 0);
         return put_entry(target, &entry);
@@ -289,6 +296,7 @@ static blitzdb_status apply_any(struct bzd_store *store, const struct bzd_record
 
 blitzdb_status bzd_store_apply(struct bzd_store *store, const struct bzd_record *record) {
     bzd_heap_collect_bytes(&store->heap, UINT64_MAX);
+    bzd_compression_catch_up(store);
     return apply_any(store, record, true);
 }
 

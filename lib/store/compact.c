@@ -42,6 +42,8 @@ static bool tidy_value(struct piece *piece, bzd_ref ref) {
     struct bzd_compaction *at = piece->at;
     struct bzd_value value;
     uint8_t *block = bzd_arena_at(piece->shard->arena, ref);
+    if (bzd_entry_is_compressed(block))
+        return true;
     if (bzd_entry_is_string(block))
         return tidy_string(piece, block);
     bzd_shard_value(piece->shard, ref, &value);

@@ -1,5 +1,6 @@
 #include "store/partition.h"
 
+#include "base/alloc.h"
 #include "base/invariant.h"
 
 void bzd_partition_init(struct bzd_partition *partition, struct bzd_arena *arena,
@@ -24,7 +25,7 @@ static bool is_as_noted(const struct bzd_partition *partition) {
  * that a write at the memory limit need not look at every shard. */
 static bool note_table(struct bzd_partition *partition) {
     const struct bzd_table *table = &partition->table;
-    uint64_t index_bytes = 0, index_claim = 0;
+    uint64_t index_bytes = bzd_candidates_bytes(partition->candidates), index_claim = index_bytes;
     for (unsigned kind = 0; kind < BZD_DEADLINE_KINDS; kind++) {
         index_bytes += bzd_deadlines_bytes(&partition->deadlines[kind]);
         index_claim += bzd_deadlines_bytes_claimed(&partition->deadlines[kind], table->bucket_count);
@@ -45,6 +46,13 @@ static bool note_table(struct bzd_partition *partition) {
     return true;
 }
 
+void bzd_partition_set_candidates(struct bzd_partition *partition, struct bzd_candidates *candidates) {
+    bzd_free(partition->table.env, partition->candidates);
+    partition->candidates = candidates;
+    partition->table_rests = false;
+    (void)note_table(partition);
+}
+
 void bzd_partition_clear(struct bzd_partition *partition) {
     for (enum bzd_total total = 0; total < BZD_TOTAL_TABLE_BYTES; total++)
         bzd_partition_add(partition, total, 0 - bzd_partition_total(partition, total));
@@ -55,8 +63,7 @@ void bzd_partition_clear(struct bzd_partition *partition) {
     bzd_table_deinit(&partition->table);
     partition->collections = 0;
     memset(partition->anchors, 0, sizeof partition->anchors);
-    partition->table_rests = false;
-    (void)note_table(partition);
+    bzd_partition_set_candidates(partition, NULL);
 }
 
 void bzd_partition_count_anchor(struct bzd_partition *partition, uint64_t hash, uint64_t sign) {

@@ -15,6 +15,7 @@
 
 #include <stdatomic.h>
 
+#include "store/candidates.h"
 #include "store/deadlines.h"
 #include "table/table.h"
 
@@ -27,7 +28,7 @@ struct bzd_noted_table {
     uint32_t bucket_count;
     uint32_t overflow_count;
     uint32_t overflow_free_count;
-    uint64_t index_bytes, index_claim; /**< the memory of the indexes of deadlines */
+    uint64_t index_bytes, index_claim; /**< the memory of the indexes of deadlines and of candidates */
 };
 
 /** Entries with an anchor are counted in this many ranges, by the low bits of their hashes. */
@@ -69,6 +70,7 @@ struct bzd_partition {
     uint64_t collections;   /**< entries with an anchor: collections and large strings */
     uint64_t claimed_bytes; /**< this partition's part of `*table_claim` */
     struct bzd_noted_table noted;
+    struct bzd_candidates *candidates; /**< for compression; if it is NULL, every key is a candidate */
     struct bzd_deadlines deadlines[BZD_DEADLINE_KINDS];
     /**
      * The entries with an anchor in each range. A count that reaches UINT8_MAX stays there until the
@@ -82,6 +84,9 @@ void bzd_partition_init(struct bzd_partition *partition, struct bzd_arena *arena
                         const struct bzd_hash_key *hash_key, _Atomic uint64_t *table_claim);
 /** Frees the table and the indexes of deadlines, but no entry, and sets all counters to zero. */
 void bzd_partition_clear(struct bzd_partition *partition);
+
+/** Replaces the candidates, frees the old ones, and notes their memory. */
+void bzd_partition_set_candidates(struct bzd_partition *partition, struct bzd_candidates *candidates);
 
 /** Returns the next partition of the same shard, or NULL. It needs no lock. */
 static inline struct bzd_partition *bzd_partition_next(const struct bzd_partition *partition) {

@@ -3,6 +3,7 @@
 #include "base/alloc.h"
 #include "base/invariant.h"
 #include "base/slot.h"
+#include "types/plain.h"
 #include "types/string_buffer.h"
 
 /* Expiry times are added up in this unit, so that the sum does not overflow. They count from the creation of
@@ -86,6 +87,28 @@ static inline void note_deadlines(struct bzd_shard *shard, const struct bzd_valu
         atomic_store_explicit(&order->has_no_deadlines[keyspace], false, memory_order_relaxed);
 }
 
+void bzd_shard_vote(struct bzd_shard *shard, const struct bzd_entry *entry) {
+    struct bzd_candidates *candidates = bzd_shard_partition(shard, entry->keyspace)->candidates;
+    if (candidates != NULL &&
+        bzd_candidates_vote(candidates, bzd_hash(shard->first.table.hash_key, entry->keyspace, entry->key)))
+        shard->compression.has_candidates = true;
+}
+
+/** Makes a written entry a candidate for compression. Replacing a compressed entry counts as a use of it. */
+static __attribute__((noinline)) void mark_candidate(struct bzd_shard *shard, bzd_ref old_ref, bzd_ref ref) {
+    struct bzd_entry entry;
+    bzd_entry_decode_general(bzd_arena_at(shard->arena, ref), &entry);
+    if (entry.collection != 0 ? entry.collection != BLITZDB_TYPE_JSON
+                              : entry.dictionary == 0 && entry.value.size < BZD_COMPRESSED_SIZE_MIN)
+        return;
+    struct bzd_candidates *candidates = bzd_shard_partition(shard, entry.keyspace)->candidates;
+    if (candidates != NULL)
+        bzd_candidates_add(candidates, bzd_hash(shard->first.table.hash_key, entry.keyspace, entry.key));
+    atomic_store_explicit(&shard->compression.has_candidates, true, memory_order_relaxed);
+    if (old_ref != 0 && bzd_entry_is_compressed(bzd_arena_at(shard->arena, old_ref)))
+        bzd_shard_vote(shard, &entry);
+}
+
 void bzd_shard_anchor(struct bzd_shard *shard, bzd_ref ref, const struct bzd_value *value) {
     uint8_t room[BZD_ANCHOR_SIZE_MAX], *block = bzd_arena_at(shard->arena, ref);
     struct bzd_slice anchor = bzd_value_anchor(value, room);
@@ -96,6 +119,8 @@ void bzd_shard_anchor(struct bzd_shard *shard, bzd_ref ref, const struct bzd_val
     if (memcmp(bzd_entry_value(block).data, anchor.data, anchor.size) != 0)
         bzd_entry_overwrite(block, anchor);
     note_deadlines(shard, value);
+    if (shard->marks_candidates && value->type->number == BLITZDB_TYPE_JSON)
+        mark_candidate(shard, 0, ref);
 }
 
 uint64_t bzd_shard_memory_of(const struct bzd_shard *shard, bzd_ref ref) {
@@ -114,7 +139,8 @@ bool bzd_shard_has_expired(const struct bzd_shard *shard, const uint8_t *block, 
     bzd_entry_decode(block, &entry);
     if (!bzd_entry_is_live(entry.expire_at_ms, now_ms))
         return true;
-    if (entry.collection == 0 || !atomic_load_explicit(&shard->has_deadlines, memory_order_relaxed))
+    if (entry.collection == 0 || entry.dictionary != 0 ||
+        !atomic_load_explicit(&shard->has_deadlines, memory_order_relaxed))
         return false;
     bzd_value_of_entry(&value, shard->home, &entry);
     return bzd_value_is_spent(&value, now_ms);
@@ -151,8 +177,29 @@ static blitzdb_status make_large_string(struct bzd_shard *shard, struct bzd_entr
     return status;
 }
 
+static __attribute__((noinline)) blitzdb_status make_compressed(struct bzd_shard *shard,
+                                                                struct bzd_entry entry, bzd_ref *ref_out) {
+    struct bzd_plain plain;
+    blitzdb_status status;
+    if (bzd_shard_guards_key(shard, entry.keyspace, entry.key, bzd_entry_type(&entry))) {
+        status = bzd_plain_init(&plain, shard->home, &entry);
+        if (status == BLITZDB_OK)
+            status = bzd_shard_make_entry(shard, &entry, ref_out);
+        bzd_plain_deinit(&plain);
+        return status;
+    }
+    status = bzd_arena_alloc(shard->arena, bzd_entry_size(&entry), ref_out);
+    if (status == BLITZDB_OK) {
+        bzd_entry_encode(bzd_arena_at(shard->arena, *ref_out), &entry);
+        bzd_compressed_count(shard->home.heap, &entry, 1);
+    }
+    return status;
+}
+
 blitzdb_status bzd_shard_make_entry(struct bzd_shard *shard, const struct bzd_entry *entry,
                                     bzd_ref *ref_out) {
+    if (entry->dictionary != 0)
+        return make_compressed(shard, *entry, ref_out);
     if (entry->value.size > BZD_INLINE_STRING_MAX)
         return make_large_string(shard, *entry, ref_out);
     bzd_ref ref;
@@ -408,6 +455,8 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
     bzd_rwlock_assert_write_held(&shard->lock);
     bzd_shard_note_put(shard, hash);
     before_replace(shard, hash, old_ref, new_ref);
+    if (__builtin_expect(shard->marks_candidates, 0))
+        mark_candidate(shard, old_ref, new_ref);
     if (put_plain(shard, hash, old_ref, new_ref))
         return;
     const uint8_t *block = bzd_arena_at(shard->arena, new_ref);
@@ -437,6 +486,22 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
         free_replaced_entry(shard, partition, hash, old_ref);
     else
         free_entry(shard, partition, hash, old_ref);
+}
+
+void bzd_shard_substitute(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref) {
+    const uint8_t *block = bzd_arena_at(shard->arena, new_ref);
+    struct bzd_partition *partition = partition_of(shard, new_ref);
+    bzd_rwlock_assert_write_held(&shard->lock);
+    if (!bzd_entry_is_compressed(block))
+        mark_candidate(shard, 0, new_ref);
+    count_entry(shard, partition, hash, block, bzd_entry_block_size(block), 1);
+    before_move(shard, hash, old_ref, new_ref);
+    if (is_followed(shard, partition)) {
+        (void)change_observed(shard, hash, old_ref, new_ref, false);
+        return;
+    }
+    bzd_table_replace(&partition->table, hash, old_ref, new_ref);
+    free_entry(shard, partition, hash, old_ref);
 }
 
 void bzd_shard_overwrite(struct bzd_shard *shard, uint64_t hash, bzd_ref ref, struct bzd_slice value) {
@@ -523,34 +588,4 @@ bool bzd_shard_maintain(struct bzd_shard *shard, unsigned keyspace) {
     bool has_more = bzd_partition_maintain(partition);
     bzd_shard_schedule(shard, partition);
     return has_more;
-}
-
-/**
- * Returns true if this is the only watch on its key that a user has created. Watches with an alarm belong to
- * optimistic transactions, and do not count.
- */
-static bool is_only_watch(const struct bzd_shard *shard, const struct bzd_watch *watch) {
-    if (watch->alarm != NULL)
-        return false;
-    const struct bzd_watch *other = bzd_watchers_chain(shard->watchers, watch->hash);
-    while (other != NULL && (other == watch || other->hash != watch->hash || other->alarm != NULL))
-        other = other->next;
-    return other == NULL;
-}
-
-blitzdb_status bzd_shard_watch(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_watch *watch) {
-    blitzdb_status status = bzd_watchers_add(&shard->watchers, env, watch);
-    if (status != BLITZDB_OK)
-        return status;
-    shard->watched |= UINT64_C(1) << watch->hash % 64;
-    bzd_counter_add(&shard->watched_keys, is_only_watch(shard, watch));
-    return BLITZDB_OK;
-}
-
-void bzd_shard_unwatch(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_watch *watch) {
-    if (is_only_watch(shard, watch))
-        bzd_counter_add(&shard->watched_keys, (uint64_t)-1);
-    bzd_watchers_remove(&shard->watchers, env, watch);
-    if (shard->watchers == NULL)
-        shard->watched = 0;
 }

@@ -25,6 +25,15 @@
 /** A shard remembers this many expired keys that reads have met. */
 enum { BZD_REPORTED_MAX = 4 };
 
+/** The pass of compression.h over the candidates of a shard. */
+struct bzd_shard_compression {
+    struct bzd_partition *partition; /**< where the pass is, or NULL between two passes */
+    uint32_t cell;
+    /* changed under the lock, and read without it */
+    _Atomic bool is_passing;
+    _Atomic bool has_candidates; /**< A key has become a candidate since the last pass began. */
+};
+
 struct bzd_shard {
     /*
      * One cache line holds the lock, the count of writes, and the fields of the first table that a lookup
@@ -48,6 +57,7 @@ struct bzd_shard {
     const struct bzd_observers *observers; /**< the observers of the store, or NULL if there are none */
     struct bzd_home home;                  /**< where writes to its collections allocate pages */
     uint32_t pending_inserts;              /**< of the transaction that holds the write lock */
+    bool marks_candidates;                 /**< Written keys become candidates for compression. */
     struct bzd_partition *sweep_partition; /**< where the sweep is, or NULL between two passes */
     uint32_t sweep_bucket;                 /**< the sweep's pass has yet to see the buckets below this one */
     uint32_t sweep_seen;                   /**< entries it has seen */
@@ -77,6 +87,7 @@ struct bzd_shard {
     /* Readers write these fields too, while they hold `lock`. */
     _Atomic bool has_reports;
     _Atomic uint64_t reported[BZD_REPORTED_MAX]; /**< see bzd_shard_report_expired(); 0 in a free slot */
+    struct bzd_shard_compression compression;
     /* guarded by `lock`, and used only outside keyspace 0 */
     uint32_t group_totals[BLITZDB_KEYSPACES_MAX / BZD_GROUP_KEYSPACES][BZD_GROUP_TOTALS];
 };
@@ -112,7 +123,8 @@ blitzdb_status bzd_shard_reserve(struct bzd_shard *shard, unsigned keyspace, siz
 
 /**
  * Allocates and fills the block of an entry that is not in the table yet. The entry becomes one more owner of
- * its collection or blob. A large string without a blob is copied into a new blob.
+ * its collection or blob. A large string without a blob is copied into a new blob. A compressed value is
+ * decompressed if the guard covers its key.
  */
 blitzdb_status bzd_shard_make_entry(struct bzd_shard *shard, const struct bzd_entry *entry, bzd_ref *ref_out);
 /** Frees a block that is not in the table. 0 is allowed. */
@@ -215,6 +227,10 @@ bzd_ref bzd_shard_end_edit(struct bzd_shard *shard, bzd_ref ref, bzd_ref edited,
  * old block, or the new one if the guard has exchanged their bytes.
  */
 void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref);
+/** Puts an entry with the same key and content in the place of another, which the guard does not cover. */
+void bzd_shard_substitute(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref);
+/** Counts a use of a compressed entry; see candidates.h. A read lock is enough. */
+void bzd_shard_vote(struct bzd_shard *shard, const struct bzd_entry *entry);
 /** Writes a value over the one of an entry, which has the same size. */
 void bzd_shard_overwrite(struct bzd_shard *shard, uint64_t hash, bzd_ref ref, struct bzd_slice value);
 /** Overwrites the expiry of an entry that has one. `entry` is the decoded entry. Watchers are not told. */

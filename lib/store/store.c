@@ -32,6 +32,14 @@ static blitzdb_status create_shards(struct bzd_store *store) {
     return BLITZDB_OK;
 }
 
+static blitzdb_status init_dictionaries_and_shards(struct bzd_store *store) {
+    store->heap.dictionaries = store->dictionaries.slots;
+    blitzdb_status status = bzd_dictionaries_init(&store->dictionaries);
+    if (status == BLITZDB_OK && (status = create_shards(store)) != BLITZDB_OK)
+        bzd_dictionaries_deinit(&store->dictionaries);
+    return status;
+}
+
 static void deinit_memory(struct bzd_store *store, unsigned count) {
     bzd_keyspaces_deinit(&store->keyspaces);
     bzd_mutex_deinit(&store->detached.mutex);
@@ -69,7 +77,7 @@ blitzdb_status bzd_store_init(struct bzd_store *store, const blitzdb_env *env, u
         store->arenas[arenas].keeps_spare_runs = arenas >= BZD_ENTRY_ARENAS;
     }
     if (status == BLITZDB_OK)
-        status = create_shards(store);
+        status = init_dictionaries_and_shards(store);
     if (status != BLITZDB_OK)
         deinit_memory(store, arenas);
     return status;
@@ -82,6 +90,7 @@ void bzd_store_deinit(struct bzd_store *store) {
     for (uint32_t i = 0; i < store->shard_count; i++)
         bzd_shard_deinit(&store->shards[i]);
     bzd_free(store->env, store->shards_memory);
+    bzd_dictionaries_deinit(&store->dictionaries);
     deinit_memory(store, BZD_ARENAS);
 }
 

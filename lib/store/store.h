@@ -12,6 +12,7 @@
 #define BZD_STORE_H
 
 #include "store/attachment.h"
+#include "store/dictionaries.h"
 #include "store/shard.h"
 
 enum {
@@ -59,6 +60,7 @@ struct bzd_store {
         _Atomic uint64_t table_bytes, keys;
         _Atomic uint64_t freed_keys;
     } detached;
+    struct bzd_dictionaries dictionaries; /**< those of compression.h, with their own locks */
 };
 
 /** Which shards an operation locks. */

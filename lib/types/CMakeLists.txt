@@ -10,7 +10,9 @@ target_sources(
             type_set.c
             type_sorted_set.c
             type_stream.c
+            compressed.c
             value.c
+            plain.c
             load.c
             value_diff.c
             value_load.c

@@ -14,7 +14,7 @@ static struct bzd_slice stored_value(const struct bzd_entry *entry) {
 }
 
 static bool has_anchor(const struct bzd_entry *entry) {
-    return entry->collection != 0 || entry->blob != NULL;
+    return (entry->collection | entry->dictionary) != 0 || entry->blob != NULL;
 }
 
 /** The narrowest class that holds both sizes. */
@@ -43,8 +43,8 @@ static uint8_t *put_bytes(uint8_t *to, struct bzd_slice bytes) {
 
 /** Returns true for most entries: short strings without an expiry, whose keyspace fits into the flags. */
 static inline bool has_small_header(const struct bzd_entry *entry) {
-    return entry->expire_at_ms == 0 && entry->collection == 0 && entry->keyspace < BZD_ENTRY_KEYSPACE_MASK &&
-           (entry->key.size | entry->value.size) <= UINT8_MAX;
+    return entry->expire_at_ms == 0 && (entry->collection | entry->dictionary) == 0 &&
+           entry->keyspace < BZD_ENTRY_KEYSPACE_MASK && (entry->key.size | entry->value.size) <= UINT8_MAX;
 }
 
 size_t bzd_entry_size(const struct bzd_entry *entry) {
@@ -78,7 +78,7 @@ void bzd_entry_encode(uint8_t *to, const struct bzd_entry *entry) {
         flags |= BZD_ENTRY_HAS_EXPIRY;
     *to++ = (uint8_t)(flags | (unsigned)has_anchor(entry) << BZD_ENTRY_TYPE_SHIFT);
     if (has_anchor(entry))
-        *to++ = (uint8_t)bzd_entry_type(entry);
+        *to++ = (uint8_t)(bzd_entry_type(entry) | entry->dictionary << BZD_ENTRY_DICTIONARY_SHIFT);
     to = put_number(to, entry->key.size, key_width);
     to = put_number(to, stored_value(entry).size, width_sizes[width] - key_width);
     if (entry->expire_at_ms != 0)
@@ -113,7 +113,9 @@ void bzd_entry_decode_general(const uint8_t *block, struct bzd_entry *entry_out)
     size_t key_size, value_size;
     const uint8_t *at = load_sizes(block, &key_size, &value_size);
     entry_out->keyspace = block[0] & BZD_ENTRY_KEYSPACE_MASK;
-    entry_out->collection = bzd_entry_is_string(block) ? 0 : block[1] & ~(unsigned)BZD_ENTRY_HAS_DEADLINES;
+    entry_out->collection = bzd_entry_is_string(block) ? 0 : block[1] & BZD_ENTRY_TYPE_MASK;
+    entry_out->dictionary =
+        bzd_entry_has_anchor(block) ? block[1] >> BZD_ENTRY_DICTIONARY_SHIFT & BZD_ENTRY_DICTIONARIES : 0;
     entry_out->expire_at_ms = 0;
     if ((block[0] & BZD_ENTRY_HAS_EXPIRY) != 0) {
         entry_out->expire_at_ms = bzd_entry_load_expiry(at);

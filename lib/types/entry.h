@@ -8,7 +8,8 @@
  *     0       1     flags: bits 0-3 keyspace, bit 4 has expiry, bits 5-6 width class, bit 7 has type byte
  *     1       0..1  type, only if bit 7 is set; then the value is an anchor: that of a collection
  *                   (value.h), or the address of the blob of a large string.
- *                   Bit 7 of this byte is ::BZD_ENTRY_HAS_DEADLINES.
+ *                   Bit 7 of this byte is ::BZD_ENTRY_HAS_DEADLINES. If bits 4-6 are not 0, they name a
+ *                   dictionary, and the value is compressed instead (compressed.h).
  *     ..      1..4  key size    by width class: 0: u8   1: u8    2: u8    3: u32
  *     ..      1..4  value size                  0: u8   1: u16   2: u32   3: u32
  *     ..      0..6  expiry, Unix time in milliseconds, 48 bits, only if bit 4 is set; one that does not fit
@@ -41,6 +42,9 @@ enum {
     BZD_ENTRY_TYPE_SHIFT = 7,
     /** in the type byte: the shard counts the entry as having expiring elements */
     BZD_ENTRY_HAS_DEADLINES = 0x80,
+    BZD_ENTRY_TYPE_MASK = 0x0F,     /**< in the type byte */
+    BZD_ENTRY_DICTIONARY_SHIFT = 4, /**< in the type byte */
+    BZD_ENTRY_DICTIONARIES = 7,     /**< the highest number of a dictionary, and its mask */
     BZD_ENTRY_EXPIRY_SIZE = 6,
     /** The header of a string without an expiry whose sizes take one byte each. */
     BZD_ENTRY_SMALL_HEADER = 3,
@@ -54,6 +58,7 @@ struct bzd_entry {
     struct bzd_slice value;
     int64_t expire_at_ms;         /**< 0: never */
     unsigned collection;          /**< the ::blitzdb_type of a collection, or 0 for a string */
+    unsigned dictionary;          /**< 0, or the dictionary with which `value` is compressed */
     struct bzd_string_blob *blob; /**< the blob that holds `value`, or NULL if the entry holds it */
 };
 
@@ -71,12 +76,22 @@ static inline size_t bzd_entry_trailer_size(const uint8_t *block) {
     return (block[0] & BZD_ENTRY_KEYSPACE_MASK) == BZD_ENTRY_KEYSPACE_MASK ? BZD_ENTRY_KEYSPACE_SIZE : 0;
 }
 
-/** Returns true if the entry owns blocks of the heap: it is a collection or a large string. */
+/** Returns true if the entry refers to other memory: it is a collection, a large string or compressed. */
 static inline bool bzd_entry_has_anchor(const uint8_t *block) {
     return block[0] >> BZD_ENTRY_TYPE_SHIFT != 0;
 }
 
 static inline bool bzd_entry_is_string(const uint8_t *block) {
+    return !bzd_entry_has_anchor(block) || (block[1] & BZD_ENTRY_TYPE_MASK) == BLITZDB_TYPE_STRING;
+}
+
+static inline bool bzd_entry_is_compressed(const uint8_t *block) {
+    return bzd_entry_has_anchor(block) &&
+           (block[1] >> BZD_ENTRY_DICTIONARY_SHIFT & BZD_ENTRY_DICTIONARIES) != 0;
+}
+
+/** Returns true for a string that is not compressed. */
+static inline bool bzd_entry_is_plain_string(const uint8_t *block) {
     return !bzd_entry_has_anchor(block) || block[1] == BLITZDB_TYPE_STRING;
 }
 
@@ -128,19 +143,20 @@ static inline void bzd_entry_decode(const uint8_t *block, struct bzd_entry *entr
     }
     const uint8_t *key = bzd_entry_small_key(block);
     entry_out->keyspace = block[0] & BZD_ENTRY_KEYSPACE_MASK;
-    entry_out->collection = 0;
+    entry_out->collection = entry_out->dictionary = 0;
     entry_out->blob = NULL;
     entry_out->key = bzd_slice_of(key, block[1]);
     entry_out->value = bzd_slice_of(key + block[1], block[2]);
     entry_out->expire_at_ms = (block[0] & BZD_ENTRY_HAS_EXPIRY) != 0 ? bzd_entry_load_expiry(block + 3) : 0;
 }
 
-/** The value alone. */
+/** Returns the value alone, of an entry that is not compressed. */
 static inline struct bzd_slice bzd_entry_value(const uint8_t *block) {
     if (bzd_entry_is_small(block))
         return bzd_slice_of(bzd_entry_small_key(block) + block[1], block[2]);
     struct bzd_entry entry;
     bzd_entry_decode_general(block, &entry);
+    BZD_ASSERT(entry.dictionary == 0);
     return entry.value;
 }
 
@@ -148,7 +164,7 @@ static inline struct bzd_slice bzd_entry_value(const uint8_t *block) {
  * Returns true if the entry can be overwritten in place: it is a string of the same size, without an expiry.
  */
 static inline bool bzd_entry_can_take(const uint8_t *block, size_t value_size) {
-    return (block[0] & BZD_ENTRY_HAS_EXPIRY) == 0 && bzd_entry_is_string(block) &&
+    return (block[0] & BZD_ENTRY_HAS_EXPIRY) == 0 && bzd_entry_is_plain_string(block) &&
            bzd_entry_value(block).size == value_size;
 }
 

@@ -1,5 +1,7 @@
 #include "types/value.h"
 
+#include "types/compressed.h"
+
 static const struct bzd_type *const all_types[] = {
     [BLITZDB_TYPE_STRING] = &bzd_type_string, [BLITZDB_TYPE_HASH] = &bzd_type_hash,
     [BLITZDB_TYPE_SET] = &bzd_type_set,       [BLITZDB_TYPE_SORTED_SET] = &bzd_type_sorted_set,
@@ -37,8 +39,9 @@ void bzd_value_of_entry(struct bzd_value *value, struct bzd_home home, const str
     const struct bzd_type *type = all_types[bzd_entry_type(entry)];
     const uint8_t *anchor = entry->value.data;
     bzd_value_init(value, home, type);
-    if (type->tree_count > 0)
-        value->version = bzd_load_u48(anchor);
+    if (type->tree_count == 0 || entry->dictionary != 0)
+        return;
+    value->version = bzd_load_u48(anchor);
     for (size_t i = 0; i < type->tree_count; i++)
         value->trees[i].root = bzd_load_u48(anchor + 6 + 6 * i);
 }
@@ -68,6 +71,8 @@ void bzd_value_retain_anchor(struct bzd_home home, const uint8_t *block) {
     bzd_value_retain(&value);
     if (entry.blob != NULL)
         bzd_string_blob_retain(entry.blob);
+    if (entry.dictionary != 0)
+        bzd_compressed_count(home.heap, &entry, 1);
 }
 
 void bzd_value_release_anchor(struct bzd_home home, const uint8_t *block) {
@@ -78,6 +83,8 @@ void bzd_value_release_anchor(struct bzd_home home, const uint8_t *block) {
     bzd_value_release(&value);
     if (entry.blob != NULL)
         bzd_string_blob_release(home.heap, entry.blob);
+    if (entry.dictionary != 0)
+        bzd_compressed_count(home.heap, &entry, (uint64_t)-1);
 }
 
 uint64_t bzd_value_bytes(const struct bzd_value *value) {

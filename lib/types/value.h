@@ -40,14 +40,14 @@ bool bzd_edits_are_valid(const struct bzd_type *type, struct bzd_slice edits, bo
 
 /** Initializes an empty value. */
 void bzd_value_init(struct bzd_value *value, struct bzd_home home, const struct bzd_type *type);
-/** Borrows the value of an entry. The value of a string has no trees and no elements. */
+/** Borrows the value of an entry. The value of a string or of a compressed entry has no elements. */
 void bzd_value_of_entry(struct bzd_value *value, struct bzd_home home, const struct bzd_entry *entry);
 /** Encodes the anchor of a value into `room`, and returns it. */
 struct bzd_slice bzd_value_anchor(const struct bzd_value *value, uint8_t room[BZD_ANCHOR_SIZE_MAX]);
 
 void bzd_value_retain(const struct bzd_value *value);
 void bzd_value_release(const struct bzd_value *value);
-/* These retain and release the collection or the large string that an entry with an anchor owns. */
+/* These retain and release the collection, large string or dictionary of an entry with an anchor. */
 void bzd_value_retain_anchor(struct bzd_home home, const uint8_t *block);
 void bzd_value_release_anchor(struct bzd_home home, const uint8_t *block);
 

@@ -68,7 +68,8 @@ static inline bool fits_in_place(const struct direct_write *write, const struct 
                                  bool has_value) {
     const struct bzd_entry *old = &write->entry;
     return write->ref != 0 && (old->expire_at_ms != 0) == (next->expire_at_ms != 0) &&
-           (!has_value || (old->collection == 0 && old->blob == NULL && old->value.size == next->value.size));
+           (!has_value || ((old->collection | old->dictionary) == 0 && old->blob == NULL &&
+                           old->value.size == next->value.size));
 }
 
 /** Does all that can fail. `ref_out` receives the new entry, unless the old one is changed in place. */
@@ -165,7 +166,8 @@ bool bzd_direct_write_set(blitzdb *db, struct bzd_slice key, struct bzd_slice va
         next.expire_at_ms = write.entry.expire_at_ms;
     else
         next.expire_at_ms = options->ttl_ms != 0 ? write.now_ms + options->ttl_ms : options->expire_at_ms;
-    if (sets_expiry && !is_ahead(&write, next.expire_at_ms))
+    if ((sets_expiry && !is_ahead(&write, next.expire_at_ms)) ||
+        (options->old_value_out != NULL && write.entry.dictionary != 0))
         return decline(&write);
     if (options->old_value_out != NULL && write.ref != 0)
         write.status = bzd_set_options_copy_old(options, &db->core->env, &write.entry);
@@ -206,6 +208,8 @@ bool bzd_direct_write_increment(blitzdb *db, struct bzd_slice key, int64_t delta
     int64_t result = 0;
     if (!begin(&write, db, key, key.size + sizeof delta, false))
         return (*status_out = write.status) != BLITZDB_OK;
+    if (write.entry.dictionary != 0)
+        return decline(&write);
     write.status =
         write.entry.collection != 0
             ? BLITZDB_WRONG_TYPE

@@ -1,6 +1,7 @@
 #include "write/evict.h"
 
 #include "memory/arena_class.h"
+#include "store/compression.h"
 #include "store/flush.h"
 #include "store/key_events.h"
 #include "store/run_entries.h"
@@ -77,6 +78,11 @@ static bool fits(const struct bzd_core *core, uint64_t limit, uint64_t demand) {
 bool bzd_evict_has_room(const struct bzd_core *core, size_t growth) {
     uint64_t limit = atomic_load_explicit(&core->memory_limit, memory_order_relaxed);
     return limit == 0 || fits(core, limit, demand_of(limit, growth));
+}
+
+uint64_t bzd_evict_ceiling(const struct bzd_core *core) {
+    const uint64_t limit = core->memory_limit, overhead = core->reclaim.overhead_bytes;
+    return limit == 0 ? UINT64_MAX : limit > overhead ? limit - overhead : 0;
 }
 
 static bool can_make_room(uint32_t eviction, uint64_t limit, uint64_t demand) {
@@ -254,15 +260,37 @@ static bool collect_dropped(struct bzd_core *core, uint64_t limit, uint64_t dema
 }
 
 /**
+ * Compresses values, and returns true if the write fits now, or if it has freed as much as it demands. If the
+ * write may evict instead, this gives up after a few pieces that have freed nothing, and spares hot values.
+ */
+static bool compress_for(struct bzd_core *core, uint64_t limit, uint64_t demand, bool may_evict) {
+    enum { FRUITLESS_MAX = 8 };
+    struct bzd_store *store = &core->store;
+    uint64_t freed = 0;
+    for (unsigned fruitless = 0; freed <= demand && !fits(core, limit, demand);) {
+        const uint64_t before = bzd_store_claimed_bytes(store);
+        if ((may_evict && fruitless == FRUITLESS_MAX) ||
+            (!bzd_compression_step(store) && (may_evict || !bzd_compression_cool(store))))
+            return false;
+        const uint64_t after = bzd_store_claimed_bytes(store);
+        freed += before > after ? before - after : 0;
+        fruitless = before > after ? 0 : fruitless + 1;
+    }
+    return true;
+}
+
+/**
  * Why the limit holds: a write is let in if its demand fits, or if it has freed as much itself. So the first
  * that finds no room keeps the sum as it is, and only writes that looked at the same moment and found the
  * same room can pass the limit, each by what it adds. Tables count before they grow.
  */
 static blitzdb_status evict_for(struct bzd_core *core, uint64_t limit, uint64_t demand) {
     bzd_reclaim_review_overhead(core, limit);
-    if (core->is_replica || collect_dropped(core, limit, demand))
-        return BLITZDB_OK;
     uint32_t eviction = atomic_load(&core->eviction); /* once: it may change meanwhile */
+    if (core->is_replica || collect_dropped(core, limit, demand) ||
+        (bzd_compression_is_active(&core->store) &&
+         compress_for(core, limit, demand, eviction != BLITZDB_EVICTION_NONE)))
+        return BLITZDB_OK;
     if (!can_make_room(eviction, limit, demand))
         return BLITZDB_MEMORY_LIMIT;
     struct hunt hunt = {.core = core};

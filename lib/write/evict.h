@@ -18,5 +18,7 @@ bool bzd_evict_has_room(const struct bzd_core *core, size_t growth);
 bool bzd_evict_can_make_room(const struct bzd_core *core, size_t growth);
 /** Evicts until `growth` bytes fit. Returns MEMORY_LIMIT if nothing more may be evicted. */
 blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth);
+/** Returns the claimed bytes up to which the store stays within the limit, or UINT64_MAX without a limit. */
+uint64_t bzd_evict_ceiling(const struct bzd_core *core);
 
 #endif

@@ -1,6 +1,6 @@
 #include "write/set_all.h"
 
-#include "write/txn_steps.h"
+#include "write/txn.h"
 
 static void release_stripes(const struct bzd_txn *txn) {
     for (struct bzd_txn_key *key = txn->txn_keys, *end = key + txn->count; key < end; key++)

@@ -1,6 +1,8 @@
 #include "write/txn.h"
 
 #include "base/invariant.h"
+#include "store/compressible.h"
+#include "store/compression.h"
 #include "store/patched.h"
 #include "table/table_lookup.h"
 #include "write/admit.h"
@@ -8,7 +10,6 @@
 #include "write/optimistic.h"
 #include "write/txn_events.h"
 #include "write/txn_log.h"
-#include "write/txn_steps.h"
 
 enum { PROBES_MAX = 64 }; /* look-ups whose memory is loaded together */
 
@@ -157,6 +158,21 @@ blitzdb_status bzd_txn_init(struct bzd_txn *txn, const blitzdb *db, struct bzd_t
     return BLITZDB_OK;
 }
 
+/** Makes the compressed entries of the keys plain. If that fails, it ends the transaction. */
+static __attribute__((noinline)) blitzdb_status decompress_keys(struct bzd_txn *txn) {
+    for (struct bzd_txn_key *at = txn->txn_keys; at < txn->txn_keys + txn->count; at++) {
+        if (!at->present || at->now.dictionary == 0)
+            continue;
+        if (bzd_shard_decompress_for_write(at->shard, at->hash, &at->old_ref) != BLITZDB_OK) {
+            unlock(txn);
+            return BLITZDB_NO_MEMORY;
+        }
+        at->old_block = bzd_arena_at(at->shard->arena, at->old_ref);
+        bzd_entry_decode_general(at->old_block, &at->now);
+    }
+    return BLITZDB_OK;
+}
+
 blitzdb_status bzd_txn_lock_and_read(struct bzd_txn *txn) {
     blitzdb_status status = lock_txn_keys(txn);
     if (status != BLITZDB_OK)
@@ -167,7 +183,7 @@ blitzdb_status bzd_txn_lock_and_read(struct bzd_txn *txn) {
         bzd_txn_look_up_all(txn);
         bzd_txn_read_all(txn);
     }
-    return BLITZDB_OK;
+    return bzd_compression_is_active(&txn->core->store) ? decompress_keys(txn) : BLITZDB_OK;
 }
 
 blitzdb_status bzd_txn_begin(struct bzd_txn *txn, const blitzdb *db, struct bzd_txn_key *txn_keys,

@@ -197,6 +197,9 @@ static void put_memory(struct bzs_server *server, const blitzdb_stats_info *stat
         {"redis_allocator_active_bytes", "Memory held for entries", memory.active},
         {"redis_allocator_resident_bytes", "Memory of the process in RAM", memory.resident},
         {"redis_mem_clients_normal", "Memory of connections", memory.clients.memory},
+        {"blitzdb_compressed_values", "Values that are compressed", memory.compression.values},
+        {"blitzdb_compressed_bytes", "Size of the compressed values", memory.compression.compressed_bytes},
+        {"blitzdb_compression_saved_bytes", "Memory that compression saves", memory.saved},
     };
     for (size_t i = 0; i < sizeof(metrics) / sizeof(metrics[0]); i++)
         bzs_metrics_put(text, metrics[i].name, GAUGE, metrics[i].help, (double)metrics[i].bytes);

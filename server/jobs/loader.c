@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "base/stemmer.h"
 #include "settings/compact_limits.h"
+#include "settings/compression.h"
 
 bool bzs_loader_init(struct bzs_loader *loader, struct bzs_job_pool *jobs, struct bzs_config *config,
                      struct bzs_messages *messages) {
@@ -113,6 +114,7 @@ static void open_database(struct bzs_loader *loader) {
         .progress_user = &report,
         .keyspaces = (uint32_t)config->databases,
         .stem = bzs_stem,
+        .codec = bzs_compression_codec(config),
     };
     bzs_compact_limits_fill(config, &options);
     bool is_member = config->group.address != NULL;

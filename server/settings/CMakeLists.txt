@@ -21,6 +21,7 @@ target_sources(
             config_options.c
             config_paths.c
             config_source.c
+            compression.c
             compact_limits.c
             config_guest.c
             config_change.c

@@ -187,7 +187,7 @@ struct bzs_inert_use {
 struct bzs_config {
     /* Atomic */
     _Atomic int64_t port, tcp_backlog, tcp_keepalive, timeout_s, clients_max, threads, databases;
-    _Atomic int64_t unixsocket_mode, bulk_size_max, query_buffer_max, memory_limit, eviction;
+    _Atomic int64_t unixsocket_mode, bulk_size_max, query_buffer_max, memory_limit, eviction, compression;
     _Atomic int64_t appendonly, appendfsync, protected_mode, daemonize, log_level, uses_uring;
     _Atomic int64_t log_format, syslog_enabled, syslog_facility, supervised;
     _Atomic int64_t backup_memory_max, backup_timeout_s;

@@ -4,6 +4,7 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "settings/compression.h"
 #include "settings/config_check.h"
 #include "settings/config_place.h"
 
@@ -85,6 +86,10 @@ bool bzs_config_complete(struct bzs_config *config, const struct bzs_config_plac
         const struct bzs_config_place said = bzs_config_place_of(config, name, place);
         return bzs_config_refuse(&said, "%s", why);
     }
+    const struct bzs_config_place compression = bzs_config_place_of(config, "value-compression", place);
+    const blitzdb_codec *codec;
+    if (!bzs_compression_find(config->compression, &compression, &codec))
+        return false;
     if (!bzs_config_resolve_paths(config, place) || !bzs_config_complete_group(config, place))
         return false;
     if (config->dir != NULL && !config->appendonly_was_set)

@@ -27,6 +27,7 @@ static const char *const supervised_names[] = {"no", "systemd", "upstart", "auto
 static const char *const eviction_names[] = {"noeviction",     "allkeys-lru",     "volatile-lru",
                                              "allkeys-random", "volatile-random", "volatile-ttl",
                                              "allkeys-lfu",    "volatile-lfu",    NULL};
+const char *const bzs_compression_names[] = {"no", "lz4", "zstd", NULL};
 
 #define AT(member) offsetof(struct bzs_config, member)
 #define MEBIBYTE (1024 * 1024)
@@ -259,6 +260,8 @@ const struct bzs_setting bzs_settings[] = {
      "What to evict at the limit: noeviction, allkeys-lru, allkeys-lfu, allkeys-random, volatile-lru, "
      "volatile-lfu, volatile-random or volatile-ttl.",
      BZS_CHANGES},
+    {"value-compression", BZS_CHOICE, AT(compression), 0, 0, bzs_compression_names, "no", NULL, "no|lz4|zstd",
+     "Compress strings and JSON documents in memory.", BZS_CHANGES},
     {"ordered-databases", BZS_NUMBER_SET, AT(ordered_databases), 0, 15, NULL, NULL, NULL, "NUMBERS",
      "Databases from 0 to 15 that keep their keys sorted for SCAN and KEYS, such as 0,3.", BZS_CHANGES},
     {"notify-keyspace-events", BZS_EVENTS, AT(notify_events), 0, 0, NULL, NULL, NULL, "LETTERS",

@@ -73,4 +73,7 @@ static inline char **bzs_setting_text(struct bzs_config *config, const struct bz
     return (char **)(void *)((char *)config + setting->offset);
 }
 
+/** The choices of `value-compression`, which are the names of the library's codecs. */
+extern const char *const bzs_compression_names[];
+
 #endif

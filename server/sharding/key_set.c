@@ -59,7 +59,7 @@ static void visit_key(void *user, const blitzdb_scan_entry *entry) {
 }
 
 blitzdb_status bzs_key_set_scan(struct bzs_key_set *set, struct bzs_slot_scan *scan) {
-    blitzdb_status status = blitzdb_scan(scan->db, &scan->cursor, NULL, 0, STEP_KEYS, visit_key,
-                                         &(struct scan_context){set, scan});
+    blitzdb_status status = blitzdb_scan_keys(scan->db, &scan->cursor, NULL, 0, STEP_KEYS, visit_key,
+                                              &(struct scan_context){set, scan});
     return set->is_incomplete ? BLITZDB_NO_MEMORY : status;
 }

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Measures BlitzDB beside its peers: sh tests/bench/run.sh FOLDER [--full | --sweep | --stock | --server | --matrix | --doors | --collections | --scripts | --group | --queries | --text | --json | --vectors | --tls]
+# Measures BlitzDB beside its peers: sh tests/bench/run.sh FOLDER [--full | --sweep | --stock | --compression | --server | --matrix | --doors | --collections | --scripts | --group | --queries | --text | --json | --vectors | --tls]
 #
 # Installs the peers that are missing: Debian's packages, which needs root or sudo, and where micromamba is, the
 # newest Redis and Valkey in build/peers. Builds everything in build/bench, measures the stores in one process and
@@ -11,7 +11,8 @@
 # --text ranked search beside Xapian and FTS5, one; --json documents beside SQLite 3.45 or later, one;
 # --vectors approximate search beside hnswlib, three;
 # --tls the encrypted port beside that of Redis, three;
-# --sweep workloads of all command families beside Redis, five; --stock GET and SET under redis-benchmark, two.
+# --sweep workloads of all command families beside Redis, five; --stock GET and SET under redis-benchmark, two;
+# --compression compressed values beside plain ones, three.
 # Nothing else should run on the machine; the tables say how much of the processors the measured threads really got.
 set -eu
 
@@ -19,7 +20,7 @@ items=100000,1000000
 recovered=1000000
 wanted=${2:-}
 case $#$wanted in
-1 | 2--sweep | 2--stock | 2--server | 2--matrix | 2--doors | 2--collections | 2--scripts | 2--group | 2--queries | 2--text | 2--json | 2--vectors | 2--tls) ;;
+1 | 2--sweep | 2--stock | 2--compression | 2--server | 2--matrix | 2--doors | 2--collections | 2--scripts | 2--group | 2--queries | 2--text | 2--json | 2--vectors | 2--tls) ;;
 2--full)
     items=$items,10000000
     recovered=10000000
@@ -120,6 +121,12 @@ case $wanted in
     PYTHONPATH=tests/bench /usr/bin/python3 -B -m sweep "$results" --server "$build/bin/blitzdb-server" \
         --redis "$redis" --dir "$build" >"$results/sweep.txt"
     cat "$results/sweep.txt"
+    exit
+    ;;
+--compression)
+    apt-cache dumpavail | /usr/bin/python3 tests/bench/bench_compression.py --server "$build/bin/blitzdb-server" \
+        >"$results/compression.md"
+    cat "$results/compression.md"
     exit
     ;;
 --stock)

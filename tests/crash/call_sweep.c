@@ -5,7 +5,6 @@
  * A call is made on a small database while its n-th allocation (or mapping) fails: once, once with what
  * failed made again, and for good. Then the status is right, the database shows what it showed before or what
  * the call was to bring about, it works, and closing it gives everything back.
- *
  * tests/crash/check_call_sweep.sh proves that no public function is missing here.
  *
  * Usage: call_sweep [SHARE [SEED]]; of the allocations every SHARE-th fails, beginning with one that the seed
@@ -511,6 +510,7 @@ static const struct call calls[] = {
     {"salvage", do_salvage},
     {"history", do_history},
     {"scan", do_scan},
+    {"compression", do_compression},
     {"packed batch", do_batch_packed},
     {"packed reads", do_read_packed},
     {"callbacks for bindings", do_callbacks},

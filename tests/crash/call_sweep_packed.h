@@ -89,4 +89,21 @@ static blitzdb_status do_read_packed(struct probe *probe) {
     return is_right ? status : BLITZDB_CORRUPT;
 }
 
+static void ignore_key(void *user, const blitzdb_scan_entry *entry) {
+    (void)user, (void)entry;
+}
+
+/** Compresses what can be compressed, which may fail silently, and scans the keys. */
+static blitzdb_status do_compression(struct probe *probe) {
+    blitzdb_compression_info info = BLITZDB_COMPRESSION_INFO_INIT;
+    const blitzdb_codec *codec;
+    uint64_t cursor = 0;
+    uint32_t next_ms;
+    expect(probe, blitzdb_codec_find("lz4", &codec, NULL), "find a codec");
+    expect(probe, blitzdb_set_codec(probe->db, codec), "set the codec");
+    expect(probe, blitzdb_pump(probe->db, &next_ms), "compress");
+    expect(probe, blitzdb_compression_stats(probe->db, &info), "read the statistics");
+    return blitzdb_scan_keys(probe->db, &cursor, NULL, 0, 1000, ignore_key, NULL);
+}
+
 #endif

@@ -141,6 +141,10 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         integration 300 partial_writes ${run} commands/partial_writes.py ${server}
         --scripts $<BOOL:${BLITZDB_HAS_LUA}>)
     blitzdb_add_script(integration 300 large_values ${run} commands/large_values.py ${server})
+    if(TARGET blitzdb-cli)
+        blitzdb_add_script(
+            integration 600 compression ${run} commands/compression.py ${server} --cli $<TARGET_FILE:blitzdb-cli>)
+    endif()
     blitzdb_add_script(integration 600 pushes ${run} commands/pushes.py ${server})
     blitzdb_add_script(
         integration 600 json_commands ${run} commands/json_commands.py ${server}
@@ -244,6 +248,10 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         integration 600 hashes_and_sets ${run} commands/hashes_and_sets.py $<TARGET_FILE:blitzdb-server>)
     blitzdb_add_script(
         integration 900 differential ${run} differential/differential.py ${server} --commands ${commands})
+    blitzdb_force_compression(server_compressed blitzdb-server 1)
+    blitzdb_add_script(
+        integration 900 differential_compressed ${run} differential/differential.py
+        --server $<TARGET_FILE:server_compressed> --commands 15000)
     if(BLITZDB_HAS_LUA)
         set(scripting ${run} scripting/scripts.py $<TARGET_FILE:blitzdb-server>)
         blitzdb_add_script(integration 600 scripts ${scripting})

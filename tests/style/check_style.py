@@ -37,6 +37,7 @@ STANDARD_HEADERS = set(
     "stdint stdio stdlib string time".split()
 )
 PROCESSOR_HEADERS = set("emmintrin.h smmintrin.h nmmintrin.h wmmintrin.h immintrin.h arm_acle.h arm_neon.h sys/auxv.h".split())
+PROCESSOR_HEADERS.add("sys/platform/x86.h")
 # The only door to the threads.
 HEADER_EXCEPTIONS = {"lib/os/lock.h": {"pthread.h", "semaphore.h"}, "include/blitzdb/snowball.h": {"libstemmer.h"}}
 

@@ -37,7 +37,7 @@ target_compile_definitions(
 target_link_libraries(blitzdb_test_support PUBLIC blitzdb_static PRIVATE blitzdb_warnings)
 
 # The tests that need kernel.c, old_kernel.c or qemu_exec.c compile them themselves, because these files replace
-# functions of the C library.
+# functions of the C library. The same goes for forced_compression.c, which wraps functions of BlitzDB.
 
 if(with_criterion)
     add_library(blitzdb_assert_values STATIC assert_values.c)

@@ -103,6 +103,9 @@ static void compare_view(void *user, const blitzdb_view_entry *view) {
         is_same(entry, view->value, view->value_size) && view->expire_at_ms == entry->expire_at_ms;
 }
 
+/** This exists only if forced_compression.c is linked. A value may then take less memory than its size. */
+extern const char forced_compression __attribute__((weak));
+
 static const char *check_expiry(struct reading *reading, blitzdb *db, const blitzdb_key *key,
                                 const struct model_entry *entry) {
     int64_t ttl_ms = 0;
@@ -117,8 +120,9 @@ static const char *check_expiry(struct reading *reading, blitzdb *db, const blit
         return "inspect";
     if (entry == NULL)
         return NULL;
+    const uint64_t least_memory = key->size + (&forced_compression != NULL ? 0 : info.value_size);
     if ((entry->collection == 0 && info.value_size != entry->value_size) ||
-        info.expire_at_ms != entry->expire_at_ms || info.memory_bytes < key->size + info.value_size)
+        info.expire_at_ms != entry->expire_at_ms || info.memory_bytes < least_memory)
         return "what inspect tells";
     bool is_good = expire_at_ms == entry->expire_at_ms &&
                    ttl_ms == (expire_at_ms == 0 ? -1 : expire_at_ms - reading->now_ms);

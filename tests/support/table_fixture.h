@@ -70,8 +70,13 @@ static inline uint32_t number_of(bzd_ref ref) {
 static inline bzd_ref make_entry(uint32_t number, size_t value_size) {
     uint32_t bytes = number / 2;
     uint8_t value[64] = {0};
-    struct bzd_entry entry = {
-        keyspace_of(number), bzd_slice_of(&bytes, sizeof bytes), bzd_slice_of(value, value_size), 0, 0, NULL};
+    struct bzd_entry entry = {keyspace_of(number),
+                              bzd_slice_of(&bytes, sizeof bytes),
+                              bzd_slice_of(value, value_size),
+                              0,
+                              0,
+                              0,
+                              NULL};
     bzd_ref ref;
     cr_assert_eq(bzd_arena_alloc(&arena, bzd_entry_size(&entry), &ref), BLITZDB_OK);
     bzd_entry_encode(bzd_arena_at(&arena, ref), &entry);

@@ -108,6 +108,10 @@ struct options : blitzdb_options {
     options() noexcept : blitzdb_options() {
         struct_size = sizeof(blitzdb_options);
     }
+    /** Compresses values in memory with "lz4" or "zstd". `detail` names the package if it is missing. */
+    blitzdbpp::status compression(const char *name, blitzdb_error *detail = nullptr) noexcept {
+        return blitzdb_codec_find(name, &codec, detail);
+    }
 };
 
 /** How to set: the fields of blitzdb_set_options, and words for the usual ones. */

@@ -174,6 +174,9 @@ static void keyspaces() {
     EXPECT_STATUS(db.select(16).status(), BLITZDB_INVALID);
     EXPECT(db.clear_all().ok() && db.stats()->keys == 0);
     EXPECT(db.set_memory_limit(1 << 20, BLITZDB_EVICTION_NONE).ok() && db.pump().ok());
+    blitzdbpp::options how;
+    EXPECT_STATUS(how.compression("gzip"), BLITZDB_INVALID);
+    EXPECT(how.compression("zstd").ok() && how.codec != nullptr);
 }
 
 static void directory(const std::string &folder) {

@@ -48,7 +48,7 @@ local FLUSH_OPTIONS, FLUSH_ALL, FLUSH_ASYNC = option_names "lazy", 1, 2
 local SCAN_OPTIONS = option_names "keys_only"
 local OPEN_OPTIONS = option_names [[library must_exist must_create no_log count_slots background durability eviction
   memory_limit_bytes sync_interval_ms snapshot_interval_s snapshot_min_changes snapshot_log_bytes shard_count
-  log_segment_bytes log_buffer_bytes recovery_threads keyspaces]]
+  log_segment_bytes log_buffer_bytes recovery_threads keyspaces compression]]
 
 -- The library.
 
@@ -178,6 +178,11 @@ function blitzdb.open(path, options)
       chosen.durability = number_of(DURABILITIES, value, name)
     elseif name == "eviction" then
       chosen.eviction = number_of(EVICTIONS, value, name)
+    elseif name == "compression" then
+      local codec = ffi.new("const blitzdb_codec *[1]")
+      local status = lib.blitzdb_codec_find(tostring(value), codec, detail)
+      if status ~= OK then fail(lib, status, detail) end
+      chosen.codec = codec[0]
     elseif name ~= "library" then
       chosen[name] = in_range(name, value, type(chosen[name]) == "number" and "uint32_t" or "uint64_t")
     end

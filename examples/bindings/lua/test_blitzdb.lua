@@ -486,6 +486,14 @@ function tests.memory_limit()
   end)
 end
 
+function tests.compression()
+  with({ memory_limit_bytes = 1048576, compression = "lz4" }, function(db)
+    for i = 1, 1000 do db:set(tostring(i), ("x"):rep(10000)) end
+    equal(db:get("7"), ("x"):rep(10000))
+  end)
+  raises("INVALID", blitzdb.open, nil, { compression = "gzip" })
+end
+
 function tests.error_text()
   local problem = raises("IO", blitzdb.open, "/dev/null/db")
   equal(problem.status, -10)

@@ -598,7 +598,7 @@ const OPTION_NAMES = {
 };
 
 const OPEN_OPTIONS = [
-  'library', ...Object.keys(FLAGS), 'background', 'durability', 'eviction', ...Object.keys(OPTION_NAMES),
+  'library', ...Object.keys(FLAGS), 'background', 'durability', 'eviction', 'compression', ...Object.keys(OPTION_NAMES),
 ];
 
 function fillOpenOptions(options, detail) {
@@ -610,7 +610,7 @@ function fillOpenOptions(options, detail) {
     else if (name === 'background') chosen.set('background', value ? 1 : 0);
     else if (name === 'durability') chosen.set('durability', numberOf(DURABILITIES, value, name));
     else if (name === 'eviction') chosen.set('eviction', numberOf(EVICTIONS, value, name));
-    else chosen.set(OPTION_NAMES[name], value);
+    else if (name !== 'compression') chosen.set(OPTION_NAMES[name], value);
   }
   chosen.set('flags', flags);
   chosen.set('error', address(detail));
@@ -626,6 +626,9 @@ function open(path = null, options = {}) {
     chosen.set('stem', library.stem);
     chosen.set('stem_user', library.stemmer);
   }
+  const found = library.codec_find(String(options.compression ?? 'no'), pointer, detail);
+  if (found !== OK) throw library.error(found, detail);
+  chosen.set('codec', pointer[0]);
   const status = library.open(path === null ? null : String(path), chosen.bytes, pointer);
   if (status !== OK) throw library.error(status, detail);
   const core = new Core(library, pointer[0], chosen.get('keyspaces') || KEYSPACES);

@@ -45,6 +45,8 @@ export interface OpenOptions {
   background?: boolean;
   durability?: Durability;
   eviction?: Eviction;
+  /** Compresses strings and JSON documents in memory, in the background thread or in pump(). */
+  compression?: 'no' | 'lz4' | 'zstd';
   memoryLimitBytes?: Integer;
   syncIntervalMs?: number;
   snapshotIntervalS?: number;

@@ -73,6 +73,7 @@ int blitzdb_pump(void *db, void *next_ms_out);
 int blitzdb_snapshot(void *db, void *error);
 int blitzdb_snapshot_to(void *db, const char *dir, void *error);
 int blitzdb_set_memory_limit(void *db, uint64_t limit_bytes, unsigned int eviction);
+int blitzdb_codec_find(const char *name, void *codec_out, void *error);
 int blitzdb_stats(void *db, void *stats);
 int blitzdb_type_of(void *db, void *key, size_t key_size, void *type_out);
 const char *blitzdb_type_name(uint32_t type);
@@ -183,7 +184,7 @@ const STRUCTURES = {
     shard_count:u32 reserved:u32 log_segment_bytes:u64 log_buffer_bytes:u64 env:ptr log:ptr log_user:ptr
     log_level:u32 reserved2:u32 error:ptr progress:ptr progress_user:ptr recovery_threads:u32 reserved3:u32
     compact_hash_length:u32 compact_hash_size:u32 compact_set_length:u32 compact_set_size:u32 keyspaces:u32
-    reserved4:u32 stem:ptr stem_user:ptr`,
+    reserved4:u32 stem:ptr stem_user:ptr codec:ptr`,
   blitzdb_set_options: `struct_size:u64 condition:u32 durability:u32 ttl_ms:i64 expire_at_ms:i64 keep_ttl:u32
     reserved:u32 expected:ptr expected_size:u64 old_value_out:ptr old_size_out:ptr`,
   blitzdb_scan_options: 'struct_size:u64 pattern:ptr pattern_size:u64 count:u64 flags:u32 reserved:u32',

@@ -447,6 +447,12 @@ onMemory('the memory limit', (db) => {
   fill();
 }, { memoryLimitBytes: 1 << 20 });
 
+onMemory('compression fits more under the limit', (db) => {
+  for (let i = 0; i < 1000; i++) db.set(String(i), 'x'.repeat(10000));
+  assert.equal(String(db.get('7')), 'x'.repeat(10000));
+  assert.throws(() => open(null, { compression: 'gzip' }), is('INVALID', "no codec 'gzip'"));
+}, { memoryLimitBytes: 1 << 20, compression: 'lz4' });
+
 test('errors say what and why', () => {
   assert.throws(() => open('/dev/null/db'), (error) => is('IO', 'input/output error: ')(error) &&
     error.status === -10 && error.errno === 20 && error.detail.includes('/dev/null/db'));

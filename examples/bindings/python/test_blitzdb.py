@@ -580,6 +580,14 @@ class Ends(unittest.TestCase):
             db.set_memory_limit(0)
             db[b"more"] = b"x" * 10000
 
+    def test_compression(self):
+        with blitzdb.open(memory_limit_bytes=1 << 20, compression="lz4") as db:
+            for i in range(1000):
+                db[b"%d" % i] = b"x" * 10000
+            self.assertEqual(db[b"7"], b"x" * 10000)
+        with self.assertRaisesRegex(blitzdb.Error, "no codec 'gzip'"):
+            blitzdb.open(compression="gzip")
+
     def test_fork(self):
         db = blitzdb.open()
         db[b"k"] = b"v"

@@ -66,6 +66,12 @@ void session_store_limit(struct session_store *store, uint64_t bytes, const char
 }
 //! [limit]
 
+bool session_store_compress(struct session_store *store, const char *codec) {
+    const blitzdb_codec *found;
+    return blitzdb_codec_find(codec, &found, NULL) == BLITZDB_OK &&
+           blitzdb_set_codec(store->db, found) == BLITZDB_OK;
+}
+
 void session_store_clear(struct session_store *store) {
     check(blitzdb_flush_all(store->db), "removing all sessions");
 }
@@ -84,12 +90,16 @@ uint64_t session_store_count(struct session_store *store) {
     return read_stats(store).keys;
 }
 
-/** All sessions have the same size, so one of them, and the tables, tell what counts. */
+/** Plain sessions all have the same size, so one of them, and the tables, tell what counts. */
 uint64_t session_store_bounded(struct session_store *store) {
     void *key;
     size_t size;
     blitzdb_key_info info = BLITZDB_KEY_INFO_INIT;
     blitzdb_stats_info stats = read_stats(store);
+    blitzdb_compression_info compression = BLITZDB_COMPRESSION_INFO_INIT;
+    check(blitzdb_compression_stats(store->db, &compression), "reading the statistics");
+    if (compression.values > 0)
+        return stats.entry_bytes + stats.table_bytes;
     if (blitzdb_random_key(store->db, &key, &size) == BLITZDB_OK) {
         check(blitzdb_inspect(store->db, key, size, &info), "looking at a session");
         blitzdb_free(store->db, key);

@@ -56,6 +56,13 @@ void session_store_limit(struct session_store *store, uint64_t bytes, const char
     redis_do(store->control, "CONFIG SET maxmemory %llu maxmemory-policy %s", limit, policy);
 }
 
+bool session_store_compress(struct session_store *store, const char *codec) {
+    redisReply *reply = redisCommand(store->control, "CONFIG SET value-compression %s", codec);
+    bool is_set = reply != NULL && reply->type != REDIS_REPLY_ERROR;
+    freeReplyObject(reply);
+    return is_set;
+}
+
 void session_store_clear(struct session_store *store) {
     redis_do(store->control, "FLUSHALL");
 }

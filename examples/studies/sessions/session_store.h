@@ -43,6 +43,9 @@ void session_use(struct session_client *client, struct session *sessions, bool *
 /** Bounds the memory; `policy` is one of Redis's names. 0: no bound. */
 void session_store_limit(struct session_store *store, uint64_t bytes, const char *policy);
 
+/** Compresses the sessions with "lz4" or "zstd", or with "no" codec. Returns false if the store cannot. */
+bool session_store_compress(struct session_store *store, const char *codec);
+
 /** Removes all sessions. */
 void session_store_clear(struct session_store *store);
 

@@ -77,15 +77,27 @@ static void make_key(char key[SESSION_KEY_SIZE], uint32_t visitor) {
         key[i] = "0123456789abcdef"[token & 15];
 }
 
-/** What the site knows after a login: here the key once more, so that it can be told whose data it is. */
+/** What the site knows after a login, as JSON that is padded with blanks. It follows from the key. */
 static void make_data(struct session *session) {
-    memset(session->data, '.', SESSION_DATA_SIZE);
-    memcpy(session->data, session->key, SESSION_KEY_SIZE);
+    static const char *const browsers[] = {"Firefox/128.0", "Chrome/126.0", "Safari/17.5", "Edge/126.0"};
+    static const char *const languages[] = {"en-US", "en-GB", "de-DE", "fr-FR"};
+    struct study_random random;
+    memcpy(&random.state, session->key + 8, sizeof random.state);
+    uint64_t token = study_random_next(&random), dice = study_random_next(&random);
+    int size = snprintf(
+        session->data, SESSION_DATA_SIZE,
+        "{\"user_id\":%u,\"csrf_token\":\"%016" PRIx64 "\",\"login_at\":%u,\"browser\":\"%s\","
+        "\"language\":\"%s\",\"roles\":[\"customer\"],\"basket\":[%u,%u],\"accepts_cookies\":true}",
+        (unsigned)(dice % 9000000), token, 1780000000u + (unsigned)(dice >> 48), browsers[dice >> 24 & 3],
+        languages[dice >> 26 & 3], (unsigned)(dice >> 28 & 1023), (unsigned)(dice >> 38 & 1023));
+    memset(session->data + size, ' ', (size_t)(SESSION_DATA_SIZE - size));
+    memcpy(session->data + SESSION_DATA_SIZE - 4, session->key + SESSION_KEY_SIZE - 4, 4);
 }
 
+/** The data ends with the last digits of its key, so that it is cheap to tell whose data it is. */
 static bool has_own_data(const struct session *session) {
-    return memcmp(session->data, session->key, SESSION_KEY_SIZE) == 0 &&
-           session->data[SESSION_DATA_SIZE - 1] == '.';
+    return session->data[0] == '{' &&
+           memcmp(session->data + SESSION_DATA_SIZE - 4, session->key + SESSION_KEY_SIZE - 4, 4) == 0;
 }
 
 /* -- What a thread of the web server does ---------------------------------------------------------------- */
@@ -252,6 +264,13 @@ static void compare_policies(struct site *site) {
     double lfu = try_policy(site, "allkeys-lfu");
     try_policy(site, "volatile-ttl");
     try_policy(site, "noeviction");
+    for (const char *const *codec = (const char *const[]){"lz4", "zstd", NULL}; *codec != NULL; codec++) {
+        if (!session_store_compress(site->store, *codec))
+            continue;
+        printf("compressed with %s\n", *codec);
+        try_policy(site, "allkeys-lru");
+    }
+    (void)session_store_compress(site->store, "no");
     study_expect(lfu > random, "to know what is used often is better than to throw dice");
     /* Redis counts seconds for its LRU, and the run may be over before one has passed. */
     study_expect(lru > random || !session_store_is_local(), "to know what was used lately is better, too");

@@ -110,8 +110,8 @@ static void add_finding(void *user, const blitzdb_scan_entry *entry) {
 
 static blitzdb_status walk_tables(const struct bzs_call *call, struct bzs_scan *scan, blitzdb_scan_fn show,
                                   void *user) {
-    return blitzdb_scan(call->db, &scan->cursor, scan->pattern.data, scan->pattern.size, scan->count, show,
-                        user);
+    return blitzdb_scan_keys(call->db, &scan->cursor, scan->pattern.data, scan->pattern.size, scan->count,
+                             show, user);
 }
 
 static blitzdb_status find_keys(const struct bzs_call *call, struct bzs_scan *scan, blitzdb_scan_fn show,

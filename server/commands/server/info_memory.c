@@ -73,6 +73,14 @@ static void put_absent(struct bzs_reply *text) {
         bzs_info_put_number(text, numbers[i], 0);
 }
 
+static void put_compression(struct bzs_reply *text, const struct bzs_memory_report *report) {
+    bzs_info_put_number(text, "blitzdb_compressed_values", report->compression.values);
+    bzs_info_put_number(text, "blitzdb_compressed_bytes", report->compression.compressed_bytes);
+    bzs_info_put_number(text, "blitzdb_compression_saved_bytes", report->saved);
+    bzs_info_put_number(text, "blitzdb_compression_dictionaries", report->compression.dictionaries);
+    bzs_info_put_number(text, "blitzdb_compression_running", report->compression.is_busy);
+}
+
 void bzs_info_put_memory(struct bzs_server *server, const struct bzs_memory_report *report,
                          struct bzs_reply *text) {
     char policy[BZS_CONFIG_VALUE_SIZE];
@@ -97,6 +105,7 @@ void bzs_info_put_memory(struct bzs_server *server, const struct bzs_memory_repo
     PUT_GROWTH(text, "rss_overhead", report->resident, report->used);
     PUT_GROWTH(text, "mem_fragmentation", report->resident, report->used);
     bzs_info_put_number(text, "blitzdb_table_bytes", report->tables);
+    put_compression(text, report);
     bzs_info_put_number(text, "mem_clients_normal", report->clients.memory);
     bzs_info_put_number(text, "mem_aof_buffer", report->log_buffer);
     bzs_info_put(text, "mem_allocator:blitzdb\r\n");

@@ -30,6 +30,15 @@ void bzs_clients_report(struct bzs_server *server, struct bzs_clients_report *re
         report_out->blocked += atomic_load_explicit(&server->workers[i]->blocked_count, memory_order_relaxed);
 }
 
+static void report_compression(blitzdb *db, struct bzs_memory_report *report) {
+    blitzdb_compression_info *info = &report->compression;
+    info->struct_size = sizeof(*info);
+    if (blitzdb_compression_stats(db, info) != BLITZDB_OK)
+        return;
+    const uint64_t cost = info->compressed_bytes + info->dictionary_bytes;
+    report->saved = larger(info->plain_bytes, cost) - cost;
+}
+
 void bzs_memory_report(struct bzs_server *server, const blitzdb_stats_info *stats,
                        struct bzs_memory_report *report_out) {
     bzs_rates_note_memory(&server->rates, stats->memory_bytes);
@@ -46,4 +55,5 @@ void bzs_memory_report(struct bzs_server *server, const blitzdb_stats_info *stat
         .keys = stats->keys,
     };
     bzs_clients_report(server, &report_out->clients);
+    report_compression(server->db, report_out);
 }

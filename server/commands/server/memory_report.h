@@ -40,6 +40,8 @@ struct bzs_memory_report {
     uint64_t system;     /**< memory of the machine */
     uint64_t log_buffer; /**< buffers of the log */
     uint64_t keys;
+    uint64_t saved; /**< by compression, less the memory of its dictionaries */
+    blitzdb_compression_info compression;
     struct bzs_clients_report clients;
 };
 

@@ -2,6 +2,7 @@
 
 #include "session/shared/server.h"
 #include "settings/compact_limits.h"
+#include "settings/compression.h"
 #include "telemetry/telemetry.h"
 
 /** Writes why a setting cannot be changed; always false. */
@@ -136,6 +137,18 @@ static bool change_set_limits(struct bzs_server *server, struct bzs_config_chang
     return status == BLITZDB_OK || refuse(change, blitzdb_status_text(status));
 }
 
+static bool check_compression(struct bzs_server *server, struct bzs_config_change *change) {
+    const struct bzs_config_place place = {.error = &change->error};
+    const blitzdb_codec *codec;
+    (void)server;
+    return bzs_compression_find(change->staged.compression, &place, &codec);
+}
+
+static bool change_compression(struct bzs_server *server, struct bzs_config_change *change) {
+    blitzdb_status status = blitzdb_set_codec(server->db, bzs_compression_codec(&change->staged));
+    return status == BLITZDB_OK || refuse(change, blitzdb_status_text(status));
+}
+
 /* The changes that can fail come first, so that little has to be undone. */
 static const struct {
     const char *name;
@@ -148,6 +161,7 @@ static const struct {
     {"shutdown-on-sigterm", change_shutdown},
     {"shutdown-on-sigint", change_shutdown},
     {"tcp-keepalive", change_keepalive},
+    {"value-compression", check_compression},
     {"maxclients", change_clients_max},
     {"maxmemory", change_memory},
     {"maxmemory-policy", change_memory},
@@ -155,6 +169,7 @@ static const struct {
     {"history-seconds", change_history},
     {"history-size", change_history},
     {"notify-keyspace-events", change_events},
+    {"value-compression", change_compression},
     {"loglevel", change_log_level},
     {"slowlog-log-slower-than", change_telemetry},
     {"slowlog-max-len", change_telemetry},

@@ -196,7 +196,12 @@ static void run_get(struct bzs_call *call) {
 }
 
 static void run_mget(struct bzs_call *call) {
-    (void)bzs_data_succeeded(call, bzs_data_view(call, call->argc - 1, reply_array_of_values, call));
+    const uint64_t start = bzs_reply_stream_end(call->reply);
+    const blitzdb_status status = bzs_data_view(call, call->argc - 1, reply_array_of_values, call);
+
+    if (status != BLITZDB_OK) /* Some values may have been shown before one could not be decompressed. */
+        bzs_reply_truncate(call->reply, start);
+    (void)bzs_data_succeeded(call, status);
 }
 
 /** A command that replies with a string and then changes its key. */

@@ -19,6 +19,7 @@
 #include "raft/storage/files.h"
 #include "raft/storage/raft_history.h"
 #include "settings/compact_limits.h"
+#include "settings/compression.h"
 #include "telemetry/messages.h"
 
 _Static_assert(BZS_CONTACTS_MAX == BZS_MEMBERS_MAX, "settings and member agree");
@@ -427,6 +428,7 @@ static bool open_member(struct bzs_group_thread *group, blitzdb_error *error) {
         .history = &group->history,
     };
     bzs_compact_limits_fill(group->context.config, &setup.single_options);
+    setup.single_options.codec = bzs_compression_codec(group->context.config);
     memcpy(setup.contacts, settings->contacts, sizeof(setup.contacts));
     if (succeeds(prepare_dir(group, setup.env), "'dir'", error))
         group->member = bzs_member_open(&setup, error);
@@ -509,6 +511,7 @@ bool bzs_group_recover(struct bzs_config *config, struct bzs_messages *messages,
         .struct_size = sizeof(options), .flags = BLITZDB_OPEN_CONSENSUS, .error = error, .stem = bzs_stem};
     blitzdb *db = NULL;
     bzs_compact_limits_fill(config, &options);
+    options.codec = bzs_compression_codec(config);
     messages->to_terminal = config->logfile != NULL;
     if (blitzdb_open(NULL, &options, &db) != BLITZDB_OK)
         return false;

@@ -166,8 +166,9 @@ answer_run(struct bzs_session *session, const struct bzs_resp_batch *batch, size
     size_t ahead = from == 0 ? collect_keys_ahead(batch, run.count, keys + run.count, sizes + run.count) : 0;
     if (run.count < RUN_MIN && run.count + ahead < PREFETCH_MIN)
         return 0;
-    if (blitzdb_view_ahead(session->db, run.count, ahead, keys, sizes, answer, &run) != BLITZDB_OK)
-        return 0; /* by itself the command is told why */
+    if (blitzdb_view_ahead(session->db, run.count, ahead, keys, sizes, answer, &run) != BLITZDB_OK &&
+        run.answered == 0)
+        return 0; /* The first command without an answer runs by itself, and is told why. */
     if (session->worker->role_epoch.leads)
         bzs_read_position_note_keys(session->worker, run.answered, keys, sizes);
     account(&run);

@@ -20,6 +20,7 @@
 #include "session/shared/totals.h"
 #include "session/shared/worker.h"
 #include "settings/compact_limits.h"
+#include "settings/compression.h"
 #include "settings/config_guest.h"
 #include "sharding/cluster.h"
 #include "sharding/directory.h"
@@ -269,6 +270,8 @@ blitzdb_status bzs_server_attach(struct bzs_server *server) {
         status = blitzdb_set_memory_limit(db, (uint64_t)config->memory_limit, (unsigned)config->eviction);
     if (status == BLITZDB_OK)
         status = bzs_compact_limits_apply(config, db);
+    if (status == BLITZDB_OK && !bzs_config_guest_leaves(config, "value-compression"))
+        status = blitzdb_set_codec(db, bzs_compression_codec(config));
     if (status == BLITZDB_OK && watches_keys(config))
         status = blitzdb_watch_keys(db, bzs_events_of_library, server);
     if (status == BLITZDB_OK)

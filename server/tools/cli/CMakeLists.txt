@@ -35,6 +35,7 @@ target_sources(
             cli_walk.c
             cli_scan.c
             cli_keys.c
+            cli_estimate.c
             cli_indexes.c
             cli_stat.c
             cli_latency.c

@@ -53,28 +53,13 @@ static const char *unit_of(const struct survey *survey, const struct kind *kind)
     return survey->by_memory ? "bytes" : kind->unit;
 }
 
-/**
- * Returns the next reply, or NULL with an error. An error reply is also a failure unless it concerns only one
- * key.
- */
-static struct bzt_reply *next_reply(struct survey *survey) {
-    struct bzt_reply *reply = bzt_client_read(survey->session->client, &survey->error);
-    if (reply == NULL || reply->type != BZT_ERROR || bzt_reply_is_error(reply, "WRONGTYPE") ||
-        bzt_reply_is_error(reply, "NOPERM"))
-        return reply;
-    bzt_error_set(&survey->error, "%s answers with %s", bzt_client_name(survey->session->client),
-                  reply->text);
-    bzt_reply_destroy(reply);
-    return NULL;
-}
-
 /** Requests the type of each key. Returns false on failure. */
 static bool ask_types(struct survey *survey, const struct bzt_reply *keys, struct kind **kinds_out) {
     for (size_t i = 0; i < keys->count; i++)
         if (!cli_walk_ask(survey->session, "TYPE", NULL, &keys->elements[i]))
             return false;
     for (size_t i = 0; i < keys->count; i++) {
-        struct bzt_reply *type = next_reply(survey);
+        struct bzt_reply *type = cli_walk_read(survey->session, &survey->error);
         if (type == NULL)
             return false;
         kinds_out[i] = kind_of(survey, type);
@@ -113,7 +98,7 @@ static bool ask_sizes(struct survey *survey, const struct bzt_reply *keys, struc
             survey->unknown++; /* gone meanwhile, or of a type of its own */
             continue;
         }
-        struct bzt_reply *size = next_reply(survey);
+        struct bzt_reply *size = cli_walk_read(survey->session, &survey->error);
         int64_t number;
         if (size == NULL)
             return false;
@@ -140,17 +125,6 @@ static bool take_keys(void *user, const struct bzt_reply *keys) {
     snprintf(detail, sizeof detail, "%" PRIu64 " keys", survey->keys);
     progress_line_show(&survey->progress, share, detail);
     return !survey->has_failed;
-}
-
-/** How many keys there are, to tell how far the walk is; with a pattern nobody knows. */
-static void count_keys(struct survey *survey) {
-    if (survey->session->settings->pattern != NULL)
-        return;
-    struct bzt_reply *reply = bzt_client_call(survey->session->client, NULL, "DBSIZE", NULL);
-    int64_t keys;
-    if (reply != NULL && bzt_reply_number(reply, &keys))
-        survey->expected = (uint64_t)keys;
-    bzt_reply_destroy(reply);
 }
 
 static void print_kind(const struct survey *survey, const struct kind *kind, FILE *out) {
@@ -182,7 +156,7 @@ int cli_keys(struct cli_session *session) {
     memcpy(survey.kinds, kinds, sizeof kinds);
     if (!cli_walk_connect(session, &survey.error))
         return cli_mode_fail(&survey.error);
-    count_keys(&survey);
+    survey.expected = cli_walk_count_keys(session);
     progress_line_begin(&survey.progress, "scanning", false);
     enum cli_walked walked = cli_walk(session, take_keys, &survey, &survey.error);
     progress_line_clear(&survey.progress);

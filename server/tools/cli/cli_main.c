@@ -25,6 +25,8 @@ static int run_mode(struct cli_session *session) {
     case CLI_MODE_BIGKEYS:
     case CLI_MODE_MEMKEYS:
         return cli_keys(session);
+    case CLI_MODE_ESTIMATE:
+        return cli_estimate(session);
     case CLI_MODE_INDEXES:
         return cli_indexes(session);
     case CLI_MODE_LATENCY:

@@ -16,6 +16,8 @@ int cli_stat(struct cli_session *session);
 int cli_scan(struct cli_session *session);
 /** --bigkeys and --memkeys: the largest keys of each type. */
 int cli_keys(struct cli_session *session);
+/** Runs --estimate-compression, which tells what `value-compression` would save. */
+int cli_estimate(struct cli_session *session);
 /** Runs --indexes, which lists the indexes. */
 int cli_indexes(struct cli_session *session);
 /** --latency and --latency-history. */

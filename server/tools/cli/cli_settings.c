@@ -28,6 +28,7 @@ static bool take_option(struct cli_settings *settings, const char **repeat, stru
         {"--scan", NULL, BZT_OPTION_CHOICE, &settings->mode, .least = CLI_MODE_SCAN},
         {"--bigkeys", NULL, BZT_OPTION_CHOICE, &settings->mode, .least = CLI_MODE_BIGKEYS},
         {"--memkeys", NULL, BZT_OPTION_CHOICE, &settings->mode, .least = CLI_MODE_MEMKEYS},
+        {"--estimate-compression", NULL, BZT_OPTION_CHOICE, &settings->mode, .least = CLI_MODE_ESTIMATE},
         {"--indexes", NULL, BZT_OPTION_CHOICE, &settings->mode, .least = CLI_MODE_INDEXES},
         {"--pattern", NULL, BZT_OPTION_TEXT, .target = &settings->pattern},
         {"--type", NULL, BZT_OPTION_TEXT, .target = &settings->type},
@@ -189,6 +190,7 @@ void cli_settings_print_help(FILE *out) {
           "  --scan                     list keys\n"
           "  --bigkeys                  find the largest keys of each type by length\n"
           "  --memkeys                  find the largest keys of each type by memory\n"
+          "  --estimate-compression     estimate what value-compression would save, also on Redis\n"
           "    --pattern GLOB           limit these three modes to matching keys\n"
           "    --type TYPE              limit --scan to keys of this type\n"
           "    --count NUMBER           number of keys to scan in each step\n"

@@ -91,3 +91,23 @@ enum cli_walked cli_walk(struct cli_session *session, cli_walk_fn *take, void *u
     } while (strcmp(cursor, "0") != 0);
     return CLI_WALKED;
 }
+
+struct bzt_reply *cli_walk_read(struct cli_session *session, struct bzt_error *error) {
+    struct bzt_reply *reply = bzt_client_read(session->client, error);
+    if (reply == NULL || reply->type != BZT_ERROR || bzt_reply_is_error(reply, "WRONGTYPE") ||
+        bzt_reply_is_error(reply, "NOPERM"))
+        return reply;
+    bzt_error_set(error, "%s answers with %s", bzt_client_name(session->client), reply->text);
+    bzt_reply_destroy(reply);
+    return NULL;
+}
+
+uint64_t cli_walk_count_keys(struct cli_session *session) {
+    if (session->settings->pattern != NULL)
+        return 0;
+    struct bzt_reply *reply = bzt_client_call(session->client, NULL, "DBSIZE", NULL);
+    int64_t keys;
+    const bool is_known = reply != NULL && bzt_reply_number(reply, &keys);
+    bzt_reply_destroy(reply);
+    return is_known ? (uint64_t)keys : 0;
+}

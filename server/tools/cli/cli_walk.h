@@ -27,4 +27,11 @@ bool cli_walk_connect(struct cli_session *session, struct bzt_error *error);
 bool cli_walk_ask(struct cli_session *session, const char *command, const char *subcommand,
                   const struct bzt_reply *key);
 
+/** Returns the next reply, or NULL with an error. An error reply is a failure too, unless it concerns one
+ * key. */
+struct bzt_reply *cli_walk_read(struct cli_session *session, struct bzt_error *error);
+
+/** Returns the number of keys that a walk will see, or 0 if that is not known, as with a pattern. */
+uint64_t cli_walk_count_keys(struct cli_session *session);
+
 #endif

@@ -10,6 +10,7 @@ typedef struct blitzdb_section blitzdb_section;
 typedef struct blitzdb_watch blitzdb_watch;
 typedef struct blitzdb_env blitzdb_env;
 typedef struct blitzdb_progress blitzdb_progress;
+typedef struct blitzdb_codec blitzdb_codec;
 typedef void (*blitzdb_log_fn)(void *user, int level, const char *module, const char *message);
 typedef int (*blitzdb_progress_fn)(void *user, const blitzdb_progress *progress);
 typedef blitzdb_status (*blitzdb_stem_fn)(void *user, const char *language, const char *word, size_t word_size,
@@ -30,7 +31,7 @@ typedef struct blitzdb_options { size_t struct_size; uint32_t flags; uint32_t du
     blitzdb_error *error; blitzdb_progress_fn progress; void *progress_user; uint32_t recovery_threads;
     uint32_t reserved3; uint32_t compact_hash_length; uint32_t compact_hash_size; uint32_t compact_set_length;
     uint32_t compact_set_size; uint32_t keyspaces; uint32_t reserved4; blitzdb_stem_fn stem; void *stem_user;
-    } blitzdb_options;
+    const blitzdb_codec *codec; } blitzdb_options;
 typedef struct blitzdb_set_options { size_t struct_size; uint32_t condition; uint32_t durability;
     int64_t ttl_ms; int64_t expire_at_ms; uint32_t keep_ttl; uint32_t reserved; const void *expected;
     size_t expected_size; void **old_value_out; size_t *old_size_out; } blitzdb_set_options;
@@ -130,6 +131,7 @@ blitzdb_status blitzdb_pump(blitzdb *db, uint32_t *next_ms_out);
 blitzdb_status blitzdb_snapshot(blitzdb *db, blitzdb_error *error);
 blitzdb_status blitzdb_snapshot_to(blitzdb *db, const char *dir, blitzdb_error *error);
 blitzdb_status blitzdb_set_memory_limit(blitzdb *db, uint64_t limit_bytes, unsigned eviction);
+blitzdb_status blitzdb_codec_find(const char *name, const blitzdb_codec **codec_out, blitzdb_error *error);
 blitzdb_status blitzdb_stats(blitzdb *db, blitzdb_stats_info *stats);
 typedef struct blitzdb_element { const void *data; size_t size; const void *value; size_t value_size; double
     score; int64_t expire_at_ms; } blitzdb_element;

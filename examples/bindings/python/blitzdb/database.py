@@ -370,20 +370,27 @@ def open(
     background: bool = False,
     durability: Durability | str = Durability.DEFAULT,
     eviction: Eviction | str = Eviction.NONE,
+    compression: str = "no",
     library: str | os.PathLike[str] | None = None,
     **numbers: int,
 ) -> Database:
     """Opens a database: a directory, which is created if it is not there, or memory only without a path.
 
-    `background`: a thread of the library syncs and expires; without it, call pump() now and then. `library`: the
+    `background`: a thread of the library syncs and expires; without it, call pump() now and then. `compression`:
+    "lz4" or "zstd" lets the same work compress strings and JSON documents in memory. `library`: the
     shared library, otherwise the environment's BLITZDB_LIBRARY, otherwise the installed one. Further options by
     their names in blitzdb_options: memory_limit_bytes, sync_interval_ms, snapshot_interval_s, snapshot_min_changes,
     snapshot_log_bytes, shard_count, log_segment_bytes, log_buffer_bytes, recovery_threads, keyspaces (1 to 1,024; default 16).
     """
     loaded = lib.load(library)
     detail = lib.ErrorDetail()
+    codec = ctypes.c_void_p()
+    status = loaded.codec_find(compression.encode(), byref(codec), byref(detail))
+    if status != OK:
+        raise loaded.error(status, detail)
     options = Options(
         struct_size=ctypes.sizeof(Options),
+        codec=codec,
         flags=must_exist | must_create << 1 | no_log << 2 | count_slots << 7,
         durability=term(Durability, durability),
         eviction=term(Eviction, eviction),

@@ -59,6 +59,7 @@ class Options(ctypes.Structure):
         ("reserved4", c_uint32),
         ("stem", c_void_p),
         ("stem_user", c_void_p),
+        ("codec", c_void_p),
     ]
 
 
@@ -468,6 +469,7 @@ FUNCTIONS: tuple[tuple[str, object, tuple], ...] = (
     ("snapshot_to", c_int, (c_void_p, c_char_p, POINTER(ErrorDetail))),
     ("pump", c_int, (c_void_p, POINTER(c_uint32))),
     ("set_memory_limit", c_int, (c_void_p, c_uint64, c_uint)),
+    ("codec_find", c_int, (c_char_p, POINTER(c_void_p), POINTER(ErrorDetail))),
     ("stats", c_int, (c_void_p, POINTER(StatsInfo))),
     ("type_of", c_int, (*_KEY, POINTER(c_uint32))),
     ("type_name", c_char_p, (c_uint32,)),

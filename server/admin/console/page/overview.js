@@ -79,6 +79,7 @@ function facts(now) {
         ["Clients", now.connected_clients],
         ["Resident memory", size(+now.used_memory_rss)],
         ["Memory limit", +now.maxmemory ? size(+now.maxmemory) : "none"],
+        ["Saved by compression", +now.blitzdb_compressed_values ? size(+now.blitzdb_compression_saved_bytes) : "nothing"],
         ["Running for", seconds(+now.uptime_in_seconds)],
         ["Version", now.blitzdb_version],
     ]);

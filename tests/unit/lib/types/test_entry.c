@@ -22,7 +22,7 @@ static const uint8_t *some_bytes(void) {
 static struct bzd_entry make_entry(size_t key_size, size_t value_size, int64_t expire_at_ms) {
     const uint8_t *bytes = some_bytes();
     struct bzd_entry entry = {
-        5, bzd_slice_of(bytes, key_size), bzd_slice_of(bytes + 1, value_size), expire_at_ms, 0, NULL};
+        5, bzd_slice_of(bytes, key_size), bzd_slice_of(bytes + 1, value_size), expire_at_ms, 0, 0, NULL};
     return entry;
 }
 
@@ -72,7 +72,7 @@ Test(entry, keeps_the_keyspace) {
 
 /* The layout of a small entry, byte by byte. */
 Test(entry, small_layout) {
-    struct bzd_entry entry = {3, bzd_slice_of("ab", 2), bzd_slice_of("xyz", 3), 0, 0, NULL};
+    struct bzd_entry entry = {3, bzd_slice_of("ab", 2), bzd_slice_of("xyz", 3), 0, 0, 0, NULL};
     const uint8_t expected[] = {0x03, 2, 3, 'a', 'b', 'x', 'y', 'z'};
 
     uint8_t *block = encode(&entry);
@@ -85,8 +85,8 @@ Test(entry, small_layout) {
 /* The layout of one with an expiry and a value of two size bytes. */
 Test(entry, expiring_layout) {
     uint8_t value[258] = {0};
-    struct bzd_entry entry = {14,  bzd_slice_of("k", 1), bzd_slice_of(value, sizeof value), 0x060504030201, 0,
-                              NULL};
+    struct bzd_entry entry = {
+        14, bzd_slice_of("k", 1), bzd_slice_of(value, sizeof value), 0x060504030201, 0, 0, NULL};
     const uint8_t expected[] = {0x3E, 1, 2, 1, 1, 2, 3, 4, 5, 6, 'k'};
 
     uint8_t *block = encode(&entry);
@@ -151,7 +151,7 @@ Test(entry, tells_keys_apart) {
 
 /* An empty key is a key; its slice may be NULL. */
 Test(entry, empty_key) {
-    struct bzd_entry entry = {0, bzd_slice_of(NULL, 0), bzd_slice_of("v", 1), 0, 0, NULL};
+    struct bzd_entry entry = {0, bzd_slice_of(NULL, 0), bzd_slice_of("v", 1), 0, 0, 0, NULL};
     uint8_t *block = encode(&entry);
 
     cr_assert(bzd_entry_has_key(block, bzd_slice_of(NULL, 0)));

@@ -1,0 +1,41 @@
+/**
+ * @file
+ * @brief Hands the value of an entry to a caller, and decompresses it if necessary. Its shard is locked.
+ */
+#ifndef BZD_ENTRY_READ_H
+#define BZD_ENTRY_READ_H
+
+#include "store/shard.h"
+
+/** What a view callback sees of an entry. */
+static inline blitzdb_view_entry bzd_view_entry_of(size_t index, const struct bzd_entry *entry) {
+    if (entry->collection != 0)
+        return (blitzdb_view_entry){index, NULL, 0, entry->expire_at_ms, entry->collection};
+    return (blitzdb_view_entry){index, entry->value.data, entry->value.size, entry->expire_at_ms,
+                                BLITZDB_TYPE_STRING};
+}
+
+/** The part of bzd_show_entry() for a compressed string. It takes a copy, so the caller's stays in registers.
+ */
+blitzdb_status bzd_show_compressed(struct bzd_shard *shard, size_t index, struct bzd_entry entry,
+                                   blitzdb_view_fn view, void *user);
+
+/** Shows an entry to a view callback. It may return NO_MEMORY. */
+static inline blitzdb_status bzd_show_entry(struct bzd_shard *shard, size_t index,
+                                            const struct bzd_entry *entry, blitzdb_view_fn view, void *user) {
+    if (__builtin_expect(entry->dictionary != 0, 0) && entry->collection == 0)
+        return bzd_show_compressed(shard, index, *entry, view, user);
+    const blitzdb_view_entry shown = bzd_view_entry_of(index, entry);
+    view(user, &shown);
+    return BLITZDB_OK;
+}
+
+/** Copies the string of an entry as bzd_copy_value() does. It may also return WRONG_TYPE or NO_MEMORY. */
+blitzdb_status bzd_copy_entry(struct bzd_shard *shard, struct bzd_entry *entry, void *buffer,
+                              size_t buffer_size, size_t *value_size_out);
+
+/** Shows an entry to a scan callback, which is not a use of it. It may return NO_MEMORY. */
+blitzdb_status bzd_scan_entry(const struct bzd_shard *shard, struct bzd_entry *entry, bool with_value,
+                              blitzdb_scan_fn scan, void *user);
+
+#endif

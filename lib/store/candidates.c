@@ -1,0 +1,91 @@
+#include "store/candidates.h"
+
+#include "base/alloc.h"
+
+enum {
+    VOTES_MASK = 0x7F,
+    IS_HOT = 0x80,
+    NAME_MASK = 0xFF00,
+    LEAD_WHEN_HOT = 4,
+    /* A hot key gets no more votes, because it is plain. It starts with these instead. */
+    VOTES_OF_HOT = 60,
+};
+
+struct bzd_candidates *bzd_candidates_create(const blitzdb_env *env, uint32_t bucket_count) {
+    size_t count = 2;
+    while (count < bucket_count)
+        count *= 2;
+    struct bzd_candidates *candidates = bzd_alloc_zeroed(env, sizeof *candidates + 2 * count);
+    if (candidates == NULL)
+        return NULL;
+    candidates->cell_count = (uint32_t)count;
+    candidates->pending = memset((uint8_t *)(candidates + 1) + count, UINT8_MAX, count);
+    atomic_init(&candidates->has_pending, true);
+    return candidates;
+}
+
+static void set_pending(struct bzd_candidates *candidates, uint64_t cell, uint8_t bits) {
+    atomic_fetch_or_explicit(&candidates->pending[cell & (candidates->cell_count - 1)], bits,
+                             memory_order_relaxed);
+    atomic_store_explicit(&candidates->has_pending, true, memory_order_relaxed);
+}
+
+void bzd_candidates_add(struct bzd_candidates *candidates, uint64_t hash) {
+    set_pending(candidates, hash, bzd_candidate_bit(hash));
+}
+
+static size_t counter_of(const struct bzd_candidates *candidates, uint64_t hash) {
+    return hash & (candidates->cell_count / 2 - 1);
+}
+
+static unsigned name_of(uint64_t hash) {
+    return (unsigned)(hash >> 24) & NAME_MASK;
+}
+
+/** Replaces the key of a counter. Returns true if that key was hot, and is pending now. */
+static bool displace(struct bzd_candidates *candidates, size_t counter, unsigned replacement) {
+    _Atomic uint16_t *votes = &candidates->votes[counter];
+    const bool was_hot = (atomic_load_explicit(votes, memory_order_relaxed) & IS_HOT) != 0;
+    atomic_store_explicit(votes, (uint16_t)replacement, memory_order_relaxed);
+    if (was_hot) {
+        set_pending(candidates, counter, UINT8_MAX);
+        set_pending(candidates, counter + candidates->cell_count / 2, UINT8_MAX);
+    }
+    return was_hot;
+}
+
+bool bzd_candidates_vote(struct bzd_candidates *candidates, uint64_t hash) {
+    const size_t counter = counter_of(candidates, hash);
+    const unsigned name = name_of(hash);
+    unsigned votes = atomic_load_explicit(&candidates->votes[counter], memory_order_relaxed);
+    const bool leads = (votes & NAME_MASK) == name;
+    if (!leads && (votes & VOTES_MASK) == 0)
+        return displace(candidates, counter, name | 1);
+    if (leads && (votes & IS_HOT) != 0)
+        return false;
+    votes = leads ? votes + 1 : votes - 1;
+    const bool becomes_hot = votes == (name | LEAD_WHEN_HOT);
+    if (becomes_hot) {
+        votes = name | IS_HOT | VOTES_OF_HOT;
+        bzd_candidates_add(candidates, hash);
+    }
+    atomic_store_explicit(&candidates->votes[counter], (uint16_t)votes, memory_order_relaxed);
+    return becomes_hot;
+}
+
+bool bzd_candidates_is_hot(const struct bzd_candidates *candidates, uint64_t hash) {
+    const unsigned votes =
+        atomic_load_explicit(&candidates->votes[counter_of(candidates, hash)], memory_order_relaxed);
+    return (votes & ~(unsigned)VOTES_MASK) == (name_of(hash) | IS_HOT);
+}
+
+void bzd_candidates_forget(struct bzd_candidates *candidates, uint64_t hash) {
+    atomic_store_explicit(&candidates->votes[counter_of(candidates, hash)], 0, memory_order_relaxed);
+}
+
+bool bzd_candidates_cool(struct bzd_candidates *candidates) {
+    bool had_hot = false;
+    for (size_t counter = 0; counter < candidates->cell_count / 2; counter++)
+        had_hot |= displace(candidates, counter, 0);
+    return had_hot;
+}

@@ -1,0 +1,61 @@
+/**
+ * @file
+ * @brief The keys of a partition that compression has yet to examine, and the keys that are used often.
+ *
+ * The hashes are divided into *cells* by their low bits, at least one cell for each bucket. A cell has eight
+ * *pending* bits, of which three more bits of the hash choose one. A write sets the bit of its key, so the
+ * work of compression follows the writes, and not the size of the database.
+ *
+ * Two cells share a counter that finds their most used key by a majority vote (Boyer and Moore, "MJRTY",
+ * 1981). Only uses of compressed values vote, so reading a plain value costs nothing. A key that leads by a
+ * few votes becomes *hot*, and is kept plain until many votes for other keys have displaced it. About one key
+ * in ten can be hot, so no load can undo the saving.
+ *
+ * Readers change all this under the shard's read lock. A vote that is lost in a race does no harm.
+ */
+#ifndef BZD_CANDIDATES_H
+#define BZD_CANDIDATES_H
+
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#include <blitzdb/env.h>
+
+struct bzd_candidates {
+    uint32_t cell_count;      /**< a power of two, at least 2 */
+    _Atomic bool has_pending; /**< A bit has been set since the last pass over the cells began. */
+    _Atomic uint8_t *pending;
+    _Atomic uint16_t votes[]; /**< eight bits of a hash, above its votes */
+};
+
+/** Makes candidates for a table, in which every key is pending. Returns NULL if there is no memory. */
+struct bzd_candidates *bzd_candidates_create(const blitzdb_env *env, uint32_t bucket_count);
+
+/** Returns the memory of the candidates. NULL is allowed. */
+static inline uint64_t bzd_candidates_bytes(const struct bzd_candidates *candidates) {
+    return candidates != NULL ? sizeof *candidates + 2 * (uint64_t)candidates->cell_count : 0;
+}
+
+/** Returns true if the candidates suit a table of this size. NULL is allowed. */
+static inline bool bzd_candidates_fit(const struct bzd_candidates *candidates, uint32_t bucket_count) {
+    return candidates != NULL && candidates->cell_count >= bucket_count &&
+           candidates->cell_count / 8 <= bucket_count;
+}
+
+/** Returns the pending bit of a hash within its cell. */
+static inline uint8_t bzd_candidate_bit(uint64_t hash) {
+    return (uint8_t)(1u << (hash >> 48 & 7));
+}
+
+/** Makes a key pending. */
+void bzd_candidates_add(struct bzd_candidates *candidates, uint64_t hash);
+/** Counts a use of a compressed value, and returns true if that has made any key pending. */
+bool bzd_candidates_vote(struct bzd_candidates *candidates, uint64_t hash);
+bool bzd_candidates_is_hot(const struct bzd_candidates *candidates, uint64_t hash);
+/** Drops the votes of the counter that a key shares. */
+void bzd_candidates_forget(struct bzd_candidates *candidates, uint64_t hash);
+/** Drops all votes, and makes the hot keys pending. Returns true if there were any. */
+bool bzd_candidates_cool(struct bzd_candidates *candidates);
+
+#endif

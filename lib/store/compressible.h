@@ -1,0 +1,44 @@
+/**
+ * @file
+ * @brief Converts one entry of a shard between its plain and its compressed form.
+ *
+ * A conversion is not a change. It is not logged, and neither watchers nor read views notice it.
+ */
+#ifndef BZD_COMPRESSIBLE_H
+#define BZD_COMPRESSIBLE_H
+
+#include "store/dictionaries.h"
+#include "store/shard.h"
+
+/** The plain bytes of a value that may be compressed. `buffer` is reused from one value to the next. */
+struct bzd_compressible {
+    struct bzd_slice bytes;
+    uint64_t version; /**< of a document */
+    struct bzd_buffer buffer;
+};
+
+/**
+ * Gets the plain bytes of an entry in either form. Returns false if its type or size is not compressed, if an
+ * index covers it, or if there is no memory. The shard is locked.
+ */
+bool bzd_compressible_read(struct bzd_compressible *value, const struct bzd_shard *shard,
+                           const struct bzd_entry *entry);
+
+/** Returns the most bytes that a codec may produce, so that compressing `size` bytes is worth it. */
+static inline size_t bzd_compressible_room(size_t size) {
+    return size - size / 16 - BZD_COMPRESSED_HEAD - BZD_COMPRESSED_VERSION;
+}
+
+/**
+ * Replaces an entry with a compressed one, and uses `scratch` for the result. Returns CONDITION_FAILED if the
+ * value does not shrink or the codec fails, and otherwise OK or NO_MEMORY. The shard is locked for writing.
+ */
+blitzdb_status bzd_shard_compress(struct bzd_shard *shard, uint64_t hash, bzd_ref ref,
+                                  const struct bzd_compressible *value, unsigned dictionary,
+                                  struct bzd_buffer *scratch);
+/** Replaces a compressed entry with a plain one. It may return NO_MEMORY. The shard is locked for writing. */
+blitzdb_status bzd_shard_decompress(struct bzd_shard *shard, uint64_t hash, bzd_ref *ref);
+/** Works like bzd_shard_decompress(), and counts as a use of the key. */
+blitzdb_status bzd_shard_decompress_for_write(struct bzd_shard *shard, uint64_t hash, bzd_ref *ref);
+
+#endif

@@ -1,0 +1,310 @@
+#include "store/compression.h"
+
+#include "base/alloc.h"
+#include "store/compressible.h"
+#include "store/dictionary_training.h"
+
+enum {
+    /* Work is measured in bytes that are converted. A piece takes at most half a millisecond or so. */
+    COST_PER_PIECE = 32 * 1024,
+    COST_OF_ENTRY = 32,
+    COST_OF_CONVERSION = 256,
+    CELLS_PER_COST = 4,
+    PIECES_PER_ROUND = 8,
+    BUCKETS_PER_STEP = 8,
+    CHAIN_MAX = 64, /* The hash is keyed, so no bucket has more entries in practice. */
+    RETRY_S = 10,
+    COOLING_S = 60,
+};
+
+/** The entries of a bucket. They are collected first, because a visit must not change the table. */
+struct chain {
+    const struct bzd_arena *arena;
+    size_t count;
+    bzd_ref refs[CHAIN_MAX];
+};
+
+static void add_to_chain(void *user, bzd_ref ref) {
+    struct chain *chain = user;
+    __builtin_prefetch(bzd_arena_at(chain->arena, ref));
+    if (chain->count < CHAIN_MAX)
+        chain->refs[chain->count++] = ref;
+}
+
+/** Collects the bucket at a cursor of bzd_table_scan(), and returns the next cursor. */
+static uint64_t collect_chain(struct chain *chain, const struct bzd_table *table, uint64_t cursor) {
+    chain->arena = table->arena;
+    chain->count = 0;
+    return bzd_table_scan(table, cursor, add_to_chain, chain);
+}
+
+/* -- One piece --------------------------------------------------------------------------------------- */
+
+struct compression_piece {
+    struct bzd_store *store;
+    struct bzd_shard *shard;
+    struct bzd_dictionary_use use;
+    uint64_t ceiling_bytes;
+    size_t cost;
+    struct bzd_compressible value;
+    struct bzd_buffer scratch;
+};
+
+/** Returns true if another key or a reader shares the value, so that compressing it would free nothing. */
+static bool is_shared_value(const struct bzd_shard *shard, const struct bzd_entry *entry) {
+    struct bzd_value value;
+    if (entry->blob != NULL)
+        return !bzd_string_blob_is_private(shard->home.heap, entry->blob, 1);
+    bzd_value_of_entry(&value, shard->home, entry);
+    return value.trees->root != 0 && bzd_head_is_shared(bzd_heap_head(shard->home.heap, value.trees->root));
+}
+
+/** Compresses an entry with the current dictionary. It returns CONDITION_FAILED if that gains nothing. */
+static blitzdb_status try_to_compress(struct compression_piece *piece, uint64_t hash, bzd_ref ref,
+                                      const struct bzd_entry *entry) {
+    if (!bzd_compressible_read(&piece->value, piece->shard, entry))
+        return BLITZDB_CONDITION_FAILED;
+    piece->cost += COST_OF_CONVERSION + piece->value.bytes.size;
+    return is_shared_value(piece->shard, entry) ? BLITZDB_BUSY
+                                                : bzd_shard_compress(piece->shard, hash, ref, &piece->value,
+                                                                     piece->use.number, &piece->scratch);
+}
+
+static blitzdb_status try_to_decompress(struct compression_piece *piece, uint64_t hash, bzd_ref ref,
+                                        const struct bzd_entry *entry) {
+    const size_t size = bzd_compressed_plain_size(entry);
+    if (bzd_store_claimed_bytes(piece->store) + size > piece->ceiling_bytes)
+        return BLITZDB_MEMORY_LIMIT;
+    piece->cost += COST_OF_CONVERSION + size / 4;
+    return bzd_shard_decompress(piece->shard, hash, &ref);
+}
+
+/** Gives an entry the form that it should have. */
+static void examine(struct compression_piece *piece, struct bzd_candidates *candidates, uint64_t hash,
+                    bzd_ref ref, const struct bzd_entry *entry) {
+    struct bzd_dictionaries *all = &piece->store->dictionaries;
+    blitzdb_status status = BLITZDB_CONDITION_FAILED;
+    if (piece->use.codec.train != NULL && bzd_candidates_is_hot(candidates, hash)) {
+        all->has_hot = true;
+        if (entry->dictionary != 0 && try_to_decompress(piece, hash, ref, entry) != BLITZDB_OK)
+            bzd_candidates_forget(candidates, hash); /* Further uses will ask again. */
+        return;
+    }
+    if (piece->use.codec.train != NULL && (piece->use.number == 0 || piece->use.number == entry->dictionary))
+        return;
+    if (piece->use.number != 0)
+        status = try_to_compress(piece, hash, ref, entry);
+    if (status == BLITZDB_CONDITION_FAILED && entry->dictionary != 0)
+        status = try_to_decompress(piece, hash, ref, entry);
+    if (status != BLITZDB_OK && status != BLITZDB_CONDITION_FAILED && status != BLITZDB_BUSY)
+        all->has_leftover = true;
+}
+
+static void examine_cell(struct compression_piece *piece, const struct bzd_partition *partition,
+                         uint32_t cell) {
+    struct bzd_candidates *candidates = partition->candidates;
+    const uint8_t bits = atomic_exchange_explicit(&candidates->pending[cell], 0, memory_order_relaxed);
+    struct chain chain;
+    (void)collect_chain(&chain, &partition->table, cell);
+    for (size_t i = 0; i < chain.count; i++) {
+        struct bzd_entry entry;
+        bzd_entry_decode_general(bzd_arena_at(chain.arena, chain.refs[i]), &entry);
+        const uint64_t hash = bzd_store_hash(piece->store, entry.keyspace, entry.key);
+        piece->cost += COST_OF_ENTRY;
+        if ((hash & (candidates->cell_count - 1)) == cell && (bzd_candidate_bit(hash) & bits) != 0)
+            examine(piece, candidates, hash, chain.refs[i], &entry);
+    }
+}
+
+/** Makes the candidates of a partition suit its table. Returns false if it has none to examine. */
+static bool begin_partition(struct compression_piece *piece, struct bzd_partition *partition) {
+    uint32_t *cell = &piece->shard->compression.cell;
+    const struct bzd_table *table = &partition->table;
+    if (table->entry_count == 0)
+        return false;
+    if (!bzd_candidates_fit(partition->candidates, table->bucket_count)) {
+        bzd_partition_set_candidates(partition, bzd_candidates_create(table->env, table->bucket_count));
+        *cell = 0;
+    }
+    if (partition->candidates == NULL) {
+        piece->store->dictionaries.has_leftover = true;
+        return false;
+    }
+    return *cell > 0 || atomic_exchange(&partition->candidates->has_pending, false);
+}
+
+/** Continues the pass over a partition, and returns true when it has ended. */
+static bool continue_partition(struct compression_piece *piece, struct bzd_partition *partition) {
+    uint32_t *cell = &piece->shard->compression.cell;
+    piece->cost += COST_OF_ENTRY;
+    if (!begin_partition(piece, partition))
+        return true;
+    const struct bzd_candidates *candidates = partition->candidates;
+    do {
+        piece->cost += *cell % CELLS_PER_COST == 0;
+        if (atomic_load_explicit(&candidates->pending[*cell], memory_order_relaxed) != 0)
+            examine_cell(piece, partition, *cell);
+    } while (++*cell < candidates->cell_count && piece->cost < COST_PER_PIECE);
+    return *cell == candidates->cell_count;
+}
+
+static void continue_shard(struct compression_piece *piece) {
+    struct bzd_shard_compression *pass = &piece->shard->compression;
+    if (pass->partition == NULL && atomic_exchange(&pass->has_candidates, false)) {
+        pass->partition = &piece->shard->first;
+        pass->cell = 0;
+    }
+    while (pass->partition != NULL && piece->cost < COST_PER_PIECE &&
+           continue_partition(piece, pass->partition)) {
+        pass->partition = bzd_partition_next(pass->partition);
+        pass->cell = 0;
+    }
+    pass->is_passing = pass->partition != NULL;
+}
+
+static bool has_candidates(const struct bzd_shard *shard) {
+    return shard->compression.has_candidates || shard->compression.is_passing;
+}
+
+/** Does a piece in the next shard that has candidates, and returns false if there is none. */
+static bool do_piece(struct bzd_store *store, uint64_t ceiling_bytes) {
+    struct bzd_dictionaries *all = &store->dictionaries;
+    struct compression_piece piece = {.store = store,
+                                      .ceiling_bytes = ceiling_bytes,
+                                      .value.buffer.env = store->env,
+                                      .scratch.env = store->env};
+    for (uint32_t i = 0, first = all->next_shard; i < store->shard_count && piece.shard == NULL; i++)
+        if (has_candidates(&store->shards[(first + i) % store->shard_count]))
+            piece.shard = &store->shards[(first + i) % store->shard_count];
+    if (piece.shard == NULL)
+        return false;
+    all->next_shard = piece.shard->index + 1;
+    (void)bzd_arena_prepare(piece.shard->arena); /* Mapping memory is too slow for the time under the lock. */
+    bzd_rwlock_write_acquire(&piece.shard->lock);
+    const bool may_work = all->holds == 0;
+    bzd_dictionaries_acquire(all, &piece.use);
+    if (may_work)
+        continue_shard(&piece);
+    bzd_rwlock_write_release(&piece.shard->lock);
+    bzd_dictionaries_release(all, &piece.use);
+    bzd_buffer_deinit(&piece.value.buffer);
+    bzd_buffer_deinit(&piece.scratch);
+    return may_work;
+}
+
+/* -- All shards -------------------------------------------------------------------------------------- */
+
+/** Makes every key a candidate, or stops marking candidates. The caller holds the `training` mutex. */
+static void restart_shards(struct bzd_store *store, bool marks) {
+    store->dictionaries.shards_mark = marks;
+    store->dictionaries.has_leftover = false;
+    for (struct bzd_shard *shard = store->shards; shard < store->shards + store->shard_count; shard++) {
+        bzd_rwlock_write_acquire(&shard->lock);
+        for (struct bzd_partition *at = &shard->first; at != NULL; at = bzd_partition_next(at))
+            bzd_partition_set_candidates(at, NULL);
+        shard->marks_candidates = marks;
+        shard->compression.has_candidates = marks;
+        shard->compression.is_passing = false;
+        shard->compression.partition = NULL;
+        bzd_rwlock_write_release(&shard->lock);
+    }
+}
+
+/** Returns true, and notes the time, if some seconds have passed since the time that was noted last. */
+static bool has_passed(const blitzdb_env *env, uint64_t *noted_ns, unsigned seconds) {
+    const uint64_t now_ns = env->monotonic_ns(env->user);
+    if (now_ns - *noted_ns < seconds * UINT64_C(1000000000))
+        return false;
+    *noted_ns = now_ns;
+    return true;
+}
+
+/** Trains and frees dictionaries, and restarts the shards if the dictionaries ask for it. */
+static void renew(struct bzd_store *store, bool only_urgent, bool may_retry) {
+    struct bzd_dictionaries *all = &store->dictionaries;
+    bool has_any;
+    bzd_mutex_acquire(&all->training);
+    bool restarts = bzd_dictionary_train_if_due(store, only_urgent);
+    const uint64_t freed = bzd_dictionaries_collect(all, &has_any);
+    store->table_claim -= freed;
+    store->observer_bytes -= freed;
+    restarts |= may_retry && has_passed(store->env, &all->retried_ns, RETRY_S);
+    if (has_any != all->shards_mark || (has_any && restarts))
+        restart_shards(store, has_any);
+    const bool cools = !only_urgent && has_passed(store->env, &all->cooled_ns, COOLING_S);
+    bzd_mutex_release(&all->training);
+    if (cools)
+        (void)bzd_compression_cool(store);
+}
+
+static bool must_train(const struct bzd_store *store) {
+    const uint64_t urgent_bytes = store->dictionaries.urgent_bytes;
+    return urgent_bytes != UINT64_MAX && bzd_store_data_bytes(store) >= urgent_bytes;
+}
+
+bool bzd_compression_has_work(const struct bzd_store *store) {
+    if (!bzd_compression_is_active(store))
+        return false;
+    for (uint32_t i = 0; i < store->shard_count; i++)
+        if (has_candidates(&store->shards[i]))
+            return true;
+    return must_train(store);
+}
+
+bool bzd_compression_round(struct bzd_store *store, uint64_t ceiling_bytes) {
+    if (!bzd_compression_is_active(store))
+        return false;
+    const uint64_t claimed = bzd_store_claimed_bytes(store);
+    const bool may_retry = store->dictionaries.has_leftover && claimed + claimed / 64 < ceiling_bytes &&
+                           !bzd_compression_has_work(store);
+    renew(store, false, may_retry);
+    unsigned pieces = 0;
+    while (pieces < PIECES_PER_ROUND && do_piece(store, ceiling_bytes))
+        pieces++;
+    return pieces == PIECES_PER_ROUND;
+}
+
+bool bzd_compression_step(struct bzd_store *store) {
+    if (!bzd_compression_is_active(store))
+        return false;
+    if (must_train(store))
+        renew(store, true, false);
+    return store->dictionaries.current != 0 && do_piece(store, 0);
+}
+
+void bzd_compression_catch_up(struct bzd_store *store) {
+    while (bzd_compression_step(store))
+        continue;
+}
+
+bool bzd_compression_cool(struct bzd_store *store) {
+    if (!atomic_exchange(&store->dictionaries.has_hot, false))
+        return false;
+    for (struct bzd_shard *shard = store->shards; shard < store->shards + store->shard_count; shard++) {
+        bzd_rwlock_read_acquire(&shard->lock);
+        for (struct bzd_partition *at = &shard->first; at != NULL; at = bzd_partition_next(at))
+            if (at->candidates != NULL && bzd_candidates_cool(at->candidates))
+                shard->compression.has_candidates = true;
+        bzd_rwlock_read_release(&shard->lock);
+    }
+    return true;
+}
+
+blitzdb_status bzd_compression_uncover(struct bzd_shard *shard, const struct bzd_coverage *coverage,
+                                       uint64_t *cursor) {
+    const struct bzd_table *table = bzd_shard_table(shard, coverage->keyspace);
+    blitzdb_status status = BLITZDB_OK;
+    unsigned buckets = 0;
+    do {
+        struct chain chain;
+        *cursor = collect_chain(&chain, table, *cursor);
+        for (size_t i = 0; i < chain.count && status == BLITZDB_OK; i++) {
+            struct bzd_entry entry;
+            bzd_entry_decode_general(bzd_arena_at(shard->arena, chain.refs[i]), &entry);
+            if (entry.dictionary != 0 && coverage->covers(coverage->user, &entry))
+                status = bzd_shard_decompress(shard, bzd_hash(table->hash_key, entry.keyspace, entry.key),
+                                              &chain.refs[i]);
+        }
+    } while (*cursor != 0 && ++buckets < BUCKETS_PER_STEP && status == BLITZDB_OK);
+    return status;
+}

@@ -1,0 +1,52 @@
+/**
+ * @file
+ * @brief Compresses the stored values a piece at a time, and decompresses those that must be plain.
+ *
+ * A write always stores a plain value, and marks its key as a candidate (candidates.h). A transaction that
+ * finds a compressed entry makes it plain first, so no writer knows about compression. A *piece* examines a
+ * few candidates of one shard under its write lock, and gives each the form that it should have:
+ *
+ *     plain        if the key is hot, if an index covers it, or if there is no codec
+ *     compressed   otherwise, with the current dictionary (dictionaries.h), provided that it shrinks
+ *
+ * The caller of these functions holds no lock, unless a function says otherwise.
+ */
+#ifndef BZD_COMPRESSION_H
+#define BZD_COMPRESSION_H
+
+#include "store/store.h"
+
+static inline bool bzd_compression_is_active(const struct bzd_store *store) {
+    return __builtin_expect(atomic_load_explicit(&store->dictionaries.is_active, memory_order_relaxed), 0);
+}
+
+/** Returns true if a dictionary must be trained or candidates are left. It takes no lock. */
+bool bzd_compression_has_work(const struct bzd_store *store);
+
+/**
+ * Does a round of maintenance, and returns true if there is more to do. It decompresses values only while
+ * the claimed bytes of the store stay below `ceiling_bytes`.
+ */
+bool bzd_compression_round(struct bzd_store *store, uint64_t ceiling_bytes);
+/** Compresses one piece, and decompresses nothing. Returns false if nothing was left to examine. */
+bool bzd_compression_step(struct bzd_store *store);
+/** Examines all candidates that are left, as a load must do before it reads more. */
+void bzd_compression_catch_up(struct bzd_store *store);
+/** Lets the hot values be compressed too, and returns true if there were any. */
+bool bzd_compression_cool(struct bzd_store *store);
+
+/** The entries that an index is about to cover. */
+struct bzd_coverage {
+    unsigned keyspace; /**< as stored */
+    bool (*covers)(const void *user, const struct bzd_entry *entry);
+    const void *user;
+};
+
+/**
+ * Decompresses the covered entries in some buckets of a shard, and advances a cursor that begins and ends at
+ * 0. It may return NO_MEMORY. The caller has locked the shard for writing.
+ */
+blitzdb_status bzd_compression_uncover(struct bzd_shard *shard, const struct bzd_coverage *coverage,
+                                       uint64_t *cursor);
+
+#endif

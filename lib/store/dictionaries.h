@@ -1,0 +1,65 @@
+/**
+ * @file
+ * @brief The codec of a store and its dictionaries, which are trained on samples of the stored values.
+ *
+ * New values are compressed with the *current* dictionary. There is none while the samples do not shrink,
+ * and compression then costs nothing. An older dictionary lives as long as its last value.
+ */
+#ifndef BZD_DICTIONARIES_H
+#define BZD_DICTIONARIES_H
+
+#include "types/compressed.h"
+
+struct bzd_dictionaries {
+    /* guarded by `mutex`, under which no other lock is taken */
+    struct bzd_mutex mutex;
+    blitzdb_codec codec; /**< zeroed while compression is off */
+    uint64_t codec_changes;
+    struct bzd_dictionary slots[BZD_ENTRY_DICTIONARIES];
+    uint32_t users[BZD_ENTRY_DICTIONARIES]; /**< the threads that compress with each dictionary */
+    /* changed under `mutex`, and read without it */
+    _Atomic unsigned current; /**< the number of the current dictionary from 1 on, or 0 */
+    _Atomic bool is_active;   /**< There is a codec or a dictionary, or the shards still mark candidates. */
+    /** Training cannot wait for maintenance once the data has this many bytes. */
+    _Atomic uint64_t urgent_bytes;
+    /* guarded by `training`, which is taken before any other lock */
+    struct bzd_mutex training;
+    bool shards_mark;         /**< Writers mark their keys as candidates. */
+    uint64_t trained_changes; /**< `codec_changes` at the last training */
+    uint64_t trained_writes, trained_bytes, trained_ns;
+    uint64_t pause_ns; /**< the least time between the last training and the next */
+    uint64_t cooled_ns, retried_ns;
+    /* atomic */
+    _Atomic uint32_t holds; /**< No value is compressed while this is above 0. */
+    _Atomic uint32_t next_shard;
+    _Atomic bool has_leftover; /**< Some values may have the wrong form, so all must be examined again. */
+    _Atomic bool has_hot;      /**< A key has been kept plain since the votes were last dropped. */
+};
+
+blitzdb_status bzd_dictionaries_init(struct bzd_dictionaries *all);
+void bzd_dictionaries_deinit(struct bzd_dictionaries *all);
+
+/** Sets the codec, which may be NULL. If it differs from the last one, there is no current dictionary. */
+void bzd_dictionaries_set_codec(struct bzd_dictionaries *all, const blitzdb_codec *codec);
+
+/** What a thread compresses with. */
+struct bzd_dictionary_use {
+    unsigned number; /**< the current dictionary, or 0 */
+    blitzdb_codec codec;
+    uint64_t codec_changes;
+};
+
+/** Keeps the current dictionary alive until bzd_dictionaries_release(). */
+void bzd_dictionaries_acquire(struct bzd_dictionaries *all, struct bzd_dictionary_use *use_out);
+void bzd_dictionaries_release(struct bzd_dictionaries *all, const struct bzd_dictionary_use *use);
+
+/**
+ * Makes a trained dictionary the current one, or leaves none if `handle` is NULL. It returns false if the
+ * codec has changed since `use` was acquired, or if no slot is free. The caller then still owns `handle`.
+ */
+bool bzd_dictionaries_adopt(struct bzd_dictionaries *all, const struct bzd_dictionary_use *use, void *handle,
+                            size_t memory_bytes);
+/** Frees the dictionaries that nothing uses, and returns their memory. Sets `any_out` if any is left. */
+uint64_t bzd_dictionaries_collect(struct bzd_dictionaries *all, bool *any_out);
+
+#endif

@@ -1,0 +1,32 @@
+/** Adds watches to a shard and removes them. */
+#include "store/shard.h"
+
+/**
+ * Returns true if this is the only watch on its key that a user has created. Watches with an alarm belong to
+ * optimistic transactions, and do not count.
+ */
+static bool is_only_watch(const struct bzd_shard *shard, const struct bzd_watch *watch) {
+    if (watch->alarm != NULL)
+        return false;
+    const struct bzd_watch *other = bzd_watchers_chain(shard->watchers, watch->hash);
+    while (other != NULL && (other == watch || other->hash != watch->hash || other->alarm != NULL))
+        other = other->next;
+    return other == NULL;
+}
+
+blitzdb_status bzd_shard_watch(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_watch *watch) {
+    blitzdb_status status = bzd_watchers_add(&shard->watchers, env, watch);
+    if (status != BLITZDB_OK)
+        return status;
+    shard->watched |= UINT64_C(1) << watch->hash % 64;
+    bzd_counter_add(&shard->watched_keys, is_only_watch(shard, watch));
+    return BLITZDB_OK;
+}
+
+void bzd_shard_unwatch(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_watch *watch) {
+    if (is_only_watch(shard, watch))
+        bzd_counter_add(&shard->watched_keys, (uint64_t)-1);
+    bzd_watchers_remove(&shard->watchers, env, watch);
+    if (shard->watchers == NULL)
+        shard->watched = 0;
+}

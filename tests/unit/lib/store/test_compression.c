@@ -1,0 +1,298 @@
+/** Compression with the ready-made codecs: what it saves, and when a value stays plain. */
+#include <stdlib.h>
+
+#include "db_fixture.h"
+#include "rng.h"
+
+enum { KEYS = 3000, TEXT_MAX = 1024 };
+
+static const blitzdb_codec *codec_named(const char *name) {
+    const blitzdb_codec *codec = NULL;
+    cr_assert_eq(blitzdb_codec_find(name, &codec, NULL), BLITZDB_OK);
+    return codec;
+}
+
+static void open_with_lz4(void) {
+    fixture_open();
+    cr_assert_eq(blitzdb_set_codec(db, codec_named("lz4")), BLITZDB_OK);
+}
+
+TestSuite(compression, .init = open_with_lz4, .fini = fixture_close);
+
+static const char *key_of(unsigned number) {
+    static char key[32];
+    snprintf(key, sizeof key, "key:%u", number);
+    return key;
+}
+
+/** Returns a JSON text that repeats nothing within itself, so only a dictionary can shrink it. */
+static const char *record_of(unsigned number) {
+    static char text[TEXT_MAX];
+    snprintf(text, sizeof text,
+             "{\"id\":%u,\"browser\":\"Mozilla/5.0 (X11; Linux x86_64; rv:128.0) Gecko/20100101 Firefox\","
+             "\"permissions\":[\"read\",\"write\",\"export\"],\"language\":\"en-GB\",\"basket\":%u,"
+             "\"landing_page\":\"https://example.org/catalog/kitchen?utm_source=newsletter\"}",
+             number, number * 7919);
+    return text;
+}
+
+static void set_records(unsigned first, unsigned end) {
+    for (unsigned i = first; i < end; i++)
+        cr_assert_eq(set_text(db, key_of(i), record_of(i)), BLITZDB_OK, "key %u", i);
+}
+
+static void expect_records(unsigned count) {
+    for (unsigned i = 0; i < count; i++)
+        cr_assert_str_eq(get_text(db, key_of(i)), record_of(i));
+}
+
+static blitzdb_compression_info info(void) {
+    blitzdb_compression_info found = BLITZDB_COMPRESSION_INFO_INIT;
+    cr_assert_eq(blitzdb_compression_stats(db, &found), BLITZDB_OK);
+    return found;
+}
+
+/** Runs maintenance until compression rests, and once more, which frees unused dictionaries. */
+static blitzdb_compression_info settle(void) {
+    uint32_t next_ms;
+    do
+        cr_assert_eq(blitzdb_pump(db, &next_ms), BLITZDB_OK);
+    while (info().is_busy);
+    cr_assert_eq(blitzdb_pump(db, &next_ms), BLITZDB_OK);
+    return info();
+}
+
+static blitzdb_stats_info stats(void) {
+    blitzdb_stats_info found = BLITZDB_STATS_INFO_INIT;
+    cr_assert_eq(blitzdb_stats(db, &found), BLITZDB_OK);
+    return found;
+}
+
+static uint64_t memory_of(const char *key) {
+    blitzdb_key_info found = BLITZDB_KEY_INFO_INIT;
+    cr_assert_eq(blitzdb_inspect(db, key, strlen(key), &found), BLITZDB_OK);
+    return found.memory_bytes;
+}
+
+static bool is_compressed(unsigned number) {
+    return memory_of(key_of(number)) < strlen(record_of(number)) / 2;
+}
+
+Test(compression, each_codec_shrinks_small_values_and_none_restores_them) {
+    set_records(0, KEYS);
+    const uint64_t plain_bytes = stats().entry_bytes;
+    for (const char *const *name = (const char *const[]){"lz4", "zstd", NULL}; *name != NULL; name++) {
+        cr_assert_eq(blitzdb_set_codec(db, codec_named(*name)), BLITZDB_OK);
+        const blitzdb_compression_info found = settle();
+        cr_assert_eq(found.values, KEYS, "%s", *name);
+        cr_assert_eq(found.dictionaries, 1, "the dictionary of the other codec is freed");
+        cr_assert_lt(found.compressed_bytes, found.plain_bytes / 3);
+        cr_assert_lt(stats().entry_bytes, plain_bytes / 3);
+        expect_records(KEYS);
+    }
+    cr_assert_eq(blitzdb_set_codec(db, NULL), BLITZDB_OK);
+    cr_assert_eq(settle().dictionaries, 0);
+    cr_assert_eq(stats().entry_bytes, plain_bytes);
+    cr_assert_eq(stats().writes, KEYS, "a conversion is not a write");
+    expect_records(KEYS);
+}
+
+Test(compression, only_values_from_64_bytes_to_64_kib_are_compressed) {
+    static char value[64 * 1024 + 1], read[sizeof value];
+    const size_t sizes[] = {63, 64, 4096, 4097, 64 * 1024, sizeof value};
+    memset(value, 'x', sizeof value);
+    for (unsigned i = 0; i < 6; i++)
+        cr_assert_eq(blitzdb_set(db, key_of(i), 5, value, sizes[i]), BLITZDB_OK);
+    cr_assert_eq(settle().plain_bytes, 64 + 4096 + 4097 + 64 * 1024);
+    for (unsigned i = 0; i < 6; i++) {
+        size_t size;
+        cr_assert_eq(blitzdb_get(db, key_of(i), 5, read, sizeof read, &size), BLITZDB_OK);
+        cr_assert(size == sizes[i] && memcmp(read, value, size) == 0);
+    }
+}
+
+Test(compression, random_data_gets_no_dictionary_until_the_data_changes) {
+    struct rng rng = {1};
+    for (unsigned i = 0; i < KEYS; i++) {
+        uint64_t noise[32];
+        for (unsigned k = 0; k < 32; k++)
+            noise[k] = rng_next(&rng);
+        cr_assert_eq(blitzdb_set(db, key_of(i), strlen(key_of(i)), noise, sizeof noise), BLITZDB_OK);
+    }
+    cr_assert_eq(settle().dictionaries, 0);
+    set_records(0, KEYS);
+    mem_env_advance_ms(disk, 64000);
+    cr_assert_eq(settle().values, KEYS);
+}
+
+Test(compression, the_dictionary_is_renewed_when_the_data_changes) {
+    char text[TEXT_MAX];
+    set_records(0, KEYS);
+    cr_assert_eq(settle().values, KEYS);
+    for (unsigned i = 0; i < KEYS; i++) {
+        const char *record = record_of(i);
+        const size_t size = strlen(record);
+        for (size_t k = 0; k < size; k++)
+            text[k] = record[size - 1 - k];
+        cr_assert_eq(blitzdb_set(db, key_of(i), strlen(key_of(i)), text, size), BLITZDB_OK);
+    }
+    cr_assert_eq(settle().values, 0, "the old dictionary does not help");
+    mem_env_advance_ms(disk, 64000);
+    cr_assert_eq(settle().values, KEYS);
+    cr_assert_eq(info().dictionaries, 1);
+}
+
+Test(compression, a_value_is_plain_while_it_is_used_often) {
+    set_records(0, KEYS);
+    (void)settle();
+    for (unsigned i = 0; i < 8; i++) {
+        (void)get_text(db, key_of(1));
+        (void)settle();
+    }
+    cr_assert_eq(info().values, KEYS - 1);
+    cr_assert_not(is_compressed(1));
+    mem_env_advance_ms(disk, 60000);
+    cr_assert_eq(settle().values, KEYS);
+    for (unsigned round = 0; round < 20; round++)
+        expect_records(KEYS);
+    cr_assert_gt(settle().values, KEYS * 9 / 10, "reading every key does not undo the saving");
+}
+
+Test(compression, a_document_is_read_changed_and_compressed_again) {
+    char text[TEXT_MAX];
+    size_t size;
+    for (unsigned i = 0; i < KEYS; i++) /* It grows in place from a size that is not compressed. */
+        cr_assert_eq(blitzdb_json_set(db, key_of(i), strlen(key_of(i)), "$", "{}", 2, NULL), BLITZDB_OK);
+    cr_assert_eq(blitzdb_json_set(db, "first", 5, "$", record_of(0), strlen(record_of(0)), NULL), BLITZDB_OK);
+    (void)settle();
+    for (unsigned i = 0; i < KEYS; i++)
+        cr_assert_eq(blitzdb_json_set(db, key_of(i), strlen(key_of(i)), "$.a", record_of(i),
+                                      strlen(record_of(i)), NULL),
+                     BLITZDB_OK);
+    cr_assert_eq(settle().values, KEYS + 1);
+    cr_assert_eq(blitzdb_json_set(db, "key:7", 5, "$.b", "1", 1, NULL), BLITZDB_OK);
+    cr_assert_eq(info().values, KEYS);
+    cr_assert_eq(settle().values, KEYS + 1);
+    cr_assert_eq(blitzdb_json_get(db, "key:7", 5, "$.a", text, sizeof text, &size), BLITZDB_OK);
+    cr_assert_str_eq(text, record_of(7));
+}
+
+Test(compression, data_that_fits_only_compressed_is_neither_evicted_nor_refused_and_loads_again) {
+    enum { MANY = 20000, LIMIT = 3 << 20 };
+    for (unsigned eviction = BLITZDB_EVICTION_NONE; eviction <= BLITZDB_EVICTION_ALLKEYS_LRU; eviction++) {
+        blitzdb_options options = fixture_options();
+        options.codec = codec_named("lz4");
+        options.memory_limit_bytes = LIMIT;
+        options.eviction = eviction;
+        cr_assert_eq(blitzdb_flush_all(db), BLITZDB_OK);
+        fixture_reopen(&options);
+        set_records(0, MANY / 2);
+        cr_assert_eq(blitzdb_snapshot(db, NULL), BLITZDB_OK);
+        set_records(MANY / 2, MANY);
+        cr_assert_gt(MANY * strlen(record_of(1)), LIMIT);
+        fixture_reopen(&options);
+        cr_assert_gt(info().values, MANY * 9 / 10);
+        cr_assert_lt(stats().entry_bytes + stats().table_bytes, LIMIT);
+        expect_records(MANY);
+    }
+    cr_assert_eq(blitzdb_set_codec(db, NULL), BLITZDB_OK);
+    cr_assert_gt(settle().values, 0, "decompression stops at the limit");
+    cr_assert_leq(stats().entry_bytes + stats().table_bytes, LIMIT);
+    cr_assert_eq(blitzdb_set_memory_limit(db, 0, BLITZDB_EVICTION_NONE), BLITZDB_OK);
+    mem_env_advance_ms(disk, 10000);
+    cr_assert_eq(settle().values, 0);
+}
+
+Test(compression, an_index_makes_the_values_under_it_plain) {
+    const blitzdb_field field = {
+        .name = "first", .kind = BLITZDB_FIELD_NUMBER, .format = BLITZDB_NUMBER_UNSIGNED, .size = 1};
+    blitzdb_index index = BLITZDB_INDEX_INIT;
+    index.name = "ones";
+    index.type = BLITZDB_TYPE_STRING;
+    index.prefix_count = index.field_count = 1;
+    index.prefixes = &(blitzdb_bytes){"key:10", 6};
+    index.fields = &field;
+    set_records(0, KEYS);
+    (void)settle();
+    cr_assert_eq(blitzdb_index_create(db, &index, NULL), BLITZDB_OK);
+    cr_assert_eq(settle().values, KEYS - 111);
+    blitzdb_options options = fixture_options();
+    options.codec = codec_named("lz4");
+    fixture_reopen(&options);
+    cr_assert(!is_compressed(10) && !is_compressed(1099));
+    cr_assert_eq(settle().values, KEYS - 111);
+    cr_assert_eq(blitzdb_index_drop(db, "ones"), BLITZDB_OK);
+    mem_env_advance_ms(disk, 10000);
+    cr_assert_eq(settle().values, KEYS);
+}
+
+static void expect_record(void *count, const blitzdb_scan_entry *entry) {
+    const char *record = record_of((unsigned)strtoul((const char *)entry->value + 6, NULL, 10));
+    cr_assert(entry->value_size == strlen(record) && memcmp(entry->value, record, entry->value_size) == 0);
+    ++*(size_t *)count;
+}
+
+Test(compression, an_ordered_scan_shows_plain_values) {
+    const blitzdb_key_range range = {
+        .struct_size = sizeof range, .limit = KEYS, .flags = BLITZDB_KEYS_WITH_VALUES};
+    size_t count = 0;
+    set_records(0, KEYS);
+    cr_assert_eq(blitzdb_order_set(db, BLITZDB_ORDER_ON), BLITZDB_OK);
+    cr_assert_eq(settle().values, KEYS);
+    cr_assert_eq(blitzdb_order_scan(db, &range, expect_record, &count, NULL), BLITZDB_OK);
+    cr_assert_eq(count, KEYS);
+}
+
+static bool codec_fails;
+
+static size_t compress_or_fail(void *dictionary, const void *value, size_t size, void *to, size_t room) {
+    return codec_fails ? 0 : codec_named("lz4")->compress(dictionary, value, size, to, room);
+}
+
+static size_t decompress_or_fail(void *dictionary, const void *from, size_t from_size, void *to,
+                                 size_t size) {
+    return codec_fails ? 0 : codec_named("lz4")->decompress(dictionary, from, from_size, to, size);
+}
+
+static void count_key(void *count, const blitzdb_scan_entry *entry) {
+    *(size_t *)count += entry->value_size == 0;
+}
+
+Test(compression, a_failing_codec_leaves_every_value_as_it_was) {
+    blitzdb_codec codec = *codec_named("lz4");
+    char text[TEXT_MAX];
+    size_t size, count = 0;
+    uint64_t cursor = 0;
+    codec.compress = compress_or_fail;
+    codec.decompress = decompress_or_fail;
+    cr_assert_eq(blitzdb_set_codec(db, &codec), BLITZDB_OK);
+    set_records(0, KEYS);
+    (void)settle();
+    codec_fails = true;
+    set_records(KEYS, KEYS + 10);
+    cr_assert_eq(settle().values, KEYS);
+    cr_assert_eq(blitzdb_get(db, "key:1", 5, text, sizeof text, &size), BLITZDB_NO_MEMORY);
+    cr_assert_eq(blitzdb_append(db, "key:1", 5, "x", 1, NULL), BLITZDB_NO_MEMORY);
+    cr_assert_eq(blitzdb_snapshot(db, NULL), BLITZDB_NO_MEMORY);
+    cr_assert_eq(blitzdb_scan(db, &cursor, NULL, 0, 100, count_key, &count), BLITZDB_NO_MEMORY);
+    cr_assert_eq(blitzdb_scan_keys(db, &cursor, NULL, 0, 2 * KEYS, count_key, &count), BLITZDB_OK);
+    cr_assert_eq(count, KEYS + 10);
+    cr_assert_eq(blitzdb_set_codec(db, NULL), BLITZDB_OK);
+    cr_assert_eq(settle().values, KEYS);
+    codec_fails = false;
+    expect_records(KEYS + 10);
+}
+
+Test(compression, a_wrong_codec_is_refused) {
+    blitzdb_codec incomplete = *codec_named("zstd");
+    blitzdb_options options = BLITZDB_OPTIONS_INIT;
+    blitzdb_error error;
+    blitzdb *other;
+    incomplete.destroy = NULL;
+    options.codec = &incomplete;
+    cr_assert_eq(blitzdb_set_codec(db, &incomplete), BLITZDB_INVALID);
+    cr_assert_eq(blitzdb_open(NULL, &options, &other), BLITZDB_INVALID);
+    cr_assert_eq(blitzdb_codec_find("gzip", &options.codec, &error), BLITZDB_INVALID);
+    cr_assert_str_eq(error.text, "there is no codec 'gzip'; use no, lz4 or zstd");
+    cr_assert_null(codec_named("no"));
+}
