@@ -39,11 +39,13 @@ extern "C" {
  * linked program cannot load libraries, and must fill in a ::blitzdb_codec itself.
  *
  * @param[in] name "lz4", "zstd", or "no" for no codec.
- * @param[out] codec_out receives a table that is never freed, or NULL for "no".
+ * @param[out] codec_out receives the table, or NULL for "no".
  * @param[out] error receives the reason for a failure; may be NULL.
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_UNSUPPORTED the library is not installed; `error` names the package.
  * @retval BLITZDB_INVALID the name is unknown, or an argument is NULL.
+ * @par Ownership
+ * the table belongs to the library, and is never freed.
  * @par Threads
  * safe from any thread.
  * @par Complexity

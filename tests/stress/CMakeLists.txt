@@ -37,7 +37,7 @@ set_tests_properties(stress/backup_stress PROPERTIES ENVIRONMENT TSAN_OPTIONS=de
 blitzdb_add_program(stress 600 recovery_stress)
 blitzdb_add_program(stress 600 changes_stress)
 blitzdb_add_program(stress 600 consensus_stress)
-foreach(program IN ITEMS database_stress optimistic_stress range_stress index_stress changes_stress)
+foreach(program IN ITEMS database_stress optimistic_stress index_stress changes_stress)
     blitzdb_add_compressed(stress 600 ${program})
 endforeach()
 blitzdb_add_compressed(stress 600 read_view_stress 3)

@@ -265,7 +265,9 @@ static void compare_policies(struct site *site) {
     try_policy(site, "volatile-ttl");
     try_policy(site, "noeviction");
     for (const char *const *codec = (const char *const[]){"lz4", "zstd", NULL}; *codec != NULL; codec++) {
-        if (!session_store_compress(site->store, *codec))
+        /* A dictionary of zstd alone would fill the memory of a quick run. */
+        if ((site->study.is_quick && strcmp(*codec, "zstd") == 0) ||
+            !session_store_compress(site->store, *codec))
             continue;
         printf("compressed with %s\n", *codec);
         try_policy(site, "allkeys-lru");
