@@ -102,11 +102,12 @@ static struct codec_dictionary *create_dictionary(const void *samples, const siz
                            ? dictionary->zstd.train(dictionary->bytes, room, samples, sizes, (unsigned)count)
                            : SIZE_MAX;
     if (dictionary->size > room) {
-        /* The first byte stays zero, so that zstd cannot mistake the samples for a trained dictionary. */
+        /* The first byte is zero, so that zstd cannot mistake the samples for a trained dictionary. */
         dictionary->size = room;
-        if (room > 0)
+        if (room > 0) {
+            dictionary->bytes[0] = 0;
             memcpy(dictionary->bytes + 1, samples, room - 1);
-        memset(dictionary->bytes, 0, room > 0);
+        }
     }
     return dictionary;
 }

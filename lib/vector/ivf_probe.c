@@ -9,7 +9,7 @@
 enum { CANDIDATES_MAX = 1024, ROUND_BLOCKS_MAX = 1024 };
 
 /** Puts an item at the position `at` of a heap, or as far below it as its key requires. */
-static void sift_down(struct bzd_candidates *heap, size_t at, struct bzd_candidate item) {
+static void sift_down(struct bzd_query_candidates *heap, size_t at, struct bzd_candidate item) {
     for (size_t child; (child = 2 * at + 1) < heap->count; at = child) {
         child += child + 1 < heap->count && heap->all[child + 1].key < heap->all[child].key;
         if (item.key <= heap->all[child].key)
@@ -19,12 +19,12 @@ static void sift_down(struct bzd_candidates *heap, size_t at, struct bzd_candida
     heap->all[at] = item;
 }
 
-static void make_heap(struct bzd_candidates *heap) {
+static void make_heap(struct bzd_query_candidates *heap) {
     for (size_t at = heap->count / 2; at-- > 0;)
         sift_down(heap, at, heap->all[at]);
 }
 
-static struct bzd_candidate pop(struct bzd_candidates *heap) {
+static struct bzd_candidate pop(struct bzd_query_candidates *heap) {
     const struct bzd_candidate first = heap->all[0];
     heap->count--;
     sift_down(heap, 0, heap->all[heap->count]);
@@ -50,7 +50,7 @@ static void begin_cell(struct bzd_ivf_probe *probe, const struct bzd_ivf_cell *c
     bzd_estimator_aim(&probe->estimator, cell->centre, distance_to(probe, cell));
 }
 
-static void scan_block(struct bzd_ivf_probe *probe, struct bzd_candidates *found) {
+static void scan_block(struct bzd_ivf_probe *probe, struct bzd_query_candidates *found) {
     float bounds[BZD_CODE_SLOTS];
     const struct bzd_code_block *block = bzd_ivf_cell_block(probe->cell, probe->estimator.width, probe->at);
     uint64_t slots = bzd_estimator_bound(&probe->estimator, block, limit_of(probe), bounds);
@@ -83,7 +83,7 @@ static void list_cells(struct bzd_ivf_probe *probe) {
 
 /** Begins the cell with the nearest centre, if one is left. */
 static bool next_cell(struct bzd_ivf_probe *probe) {
-    struct bzd_candidates *heap = &probe->unscanned;
+    struct bzd_query_candidates *heap = &probe->unscanned;
     if (heap->count == 0)
         return false;
     while (heap->all->position == 0) {
@@ -177,7 +177,7 @@ bool bzd_ivf_probe_take(struct bzd_ivf_probe *probe, struct bzd_candidate *candi
 }
 
 void bzd_ivf_probe_report(struct bzd_ivf_probe *probe, struct bzd_candidate candidate, double distance) {
-    struct bzd_candidates *neighbours = &probe->neighbours;
+    struct bzd_query_candidates *neighbours = &probe->neighbours;
     /* The bounds are those of the negated inner product, or of the L2 distance between unit vectors. */
     candidate.key = -(float)(probe->metric == BLITZDB_METRIC_INNER    ? distance - 1
                              : probe->metric == BLITZDB_METRIC_COSINE ? 2 * distance

@@ -21,7 +21,7 @@ struct bzd_candidate {
     const uint8_t *entry;
 };
 
-struct bzd_candidates {
+struct bzd_query_candidates {
     struct bzd_candidate *all;
     size_t count;
 };
@@ -31,14 +31,14 @@ struct bzd_ivf_probe {
     struct bzd_estimator estimator;
     uint32_t metric;
     size_t wanted;
-    float spread;                     /**< for the inner product, how much a cell's radius counts */
-    struct bzd_candidates unscanned;  /**< a heap of cells */
-    struct bzd_candidates candidates; /**< a heap of points */
-    struct bzd_candidates neighbours; /**< a heap of the nearest points, with the farthest first */
-    const struct bzd_ivf_cell *cell;  /**< the cell that is being scanned */
-    uint32_t at;                      /**< the next point of that cell */
-    uint32_t position;                /**< the position of the points of that cell */
-    uint32_t blocks;                  /**< the number of scanned blocks */
+    float spread;                           /**< for the inner product, how much a cell's radius counts */
+    struct bzd_query_candidates unscanned;  /**< a heap of cells */
+    struct bzd_query_candidates candidates; /**< a heap of points */
+    struct bzd_query_candidates neighbours; /**< a heap of the nearest points, with the farthest first */
+    const struct bzd_ivf_cell *cell;        /**< the cell that is being scanned */
+    uint32_t at;                            /**< the next point of that cell */
+    uint32_t position;                      /**< the position of the points of that cell */
+    uint32_t blocks;                        /**< the number of scanned blocks */
 };
 
 /** Returns the size of the memory that a search needs. */

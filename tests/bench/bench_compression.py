@@ -100,7 +100,7 @@ def compare_cpu(name: str, servers: list[ServerProcess], command: Callable[[], b
         times.append([play(server, batches) for server in servers])
     ratios = [statistics.median(turn[i] / turn[0] for turn in times[3:]) for i in range(1, len(servers))]
     print("| %s | %.2f µs | %s |" % (name, statistics.median(turn[0] for turn in times[3:]),
-                                    " | ".join("%.2f" % ratio for ratio in ratios)), flush=True)
+                                     " | ".join("%.2f" % ratio for ratio in ratios)), flush=True)
 
 
 def compare_memory(name: str, servers: list[ServerProcess]) -> None:

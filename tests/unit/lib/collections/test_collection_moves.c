@@ -80,7 +80,7 @@ static void check_move(const struct move *move, unsigned fault, bool has_view) {
     char before[64];
     blitzdb_value *view = NULL;
     for (unsigned i = 0; i < 2; i++) {
-        (void)!blitzdb_del(db, "ab" + i, 1);
+        (void)!blitzdb_del(db, i == 0 ? "a" : "b", 1);
         OK(add(db, i == 0 ? "a" : "b", move->type, move->before[i], 0));
     }
     strcpy(before, both());
