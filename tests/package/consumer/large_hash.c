@@ -15,7 +15,7 @@ static int64_t read_clock(void *user) {
 
 /** Returns the length of the hash after one of its fields has expired, or 0 if a call has failed. */
 static uint64_t length_after_expiry(blitzdb *db) {
-    const blitzdb_element field = {.data = "1234", .size = 4};
+    const blitzdb_element field = {"1234", 4, NULL, 0, 0, 0};
     uint64_t length;
     int32_t result;
     for (int i = 0; i < FIELDS; i++) {
