@@ -153,6 +153,12 @@ static INLINE uint64_t append(struct bzd_log *log, unsigned keyspace, struct bzd
     return bzd_log_append_end(log, size, 1);
 }
 
+/** The less common paths share this copy, which keeps the library small. */
+static __attribute__((noinline)) uint64_t append_shared(struct bzd_log *log, unsigned keyspace,
+                                                        struct bzd_slice key, struct bzd_slice value) {
+    return append(log, keyspace, key, value);
+}
+
 /**
  * Overwrites a value of the same size, if nothing else is needed except the log record.
  */
@@ -190,9 +196,12 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
             __builtin_prefetch(block + (key_size + value_size) / 2);
             __builtin_prefetch(block + key_size + value_size + BZD_ENTRY_SMALL_HEADER - 1);
         }
-        if (fits && has_log)
-            position = append(&core->log, fast_path->keyspace, bzd_slice_of(kept_key, key_size),
-                              bzd_slice_of(value, value_size));
+        if (fits && has_log) {
+            const struct bzd_slice name = {kept_key, key_size}, bytes = {value, value_size};
+            position = is_first && is_name(key_size)
+                           ? append(&core->log, 0, name, bytes)
+                           : append_shared(&core->log, fast_path->keyspace, name, bytes);
+        }
         if (fits && (!has_log || LIKELY(position != 0))) {
             bzd_copy_short(block + BZD_ENTRY_SMALL_HEADER + key_size, value, value_size);
             bzd_shard_count_write(shard);

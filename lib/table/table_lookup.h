@@ -73,7 +73,9 @@ static inline bzd_ref bzd_probe_finish(const struct bzd_probe *probe, struct bzd
         *block_out = probe->block;
         return probe->ref;
     }
-    return bzd_table_look_up(probe->table, probe->hash, key, block_out);
+    const bzd_ref ref = bzd_table_find(probe->table, probe->hash, key); /* Another key has the same tag. */
+    *block_out = ref != 0 ? bzd_arena_at(probe->table->arena, ref) : NULL;
+    return ref;
 }
 
 #endif
