@@ -177,7 +177,6 @@ static void init_constants(struct bzd_core *core, const blitzdb_options *options
     core->snapshot_interval_s = options->snapshot_interval_s;
     core->snapshot_min_changes = options->snapshot_min_changes;
     core->snapshot_log_bytes = options->snapshot_log_bytes;
-    bzd_evict_set_limit(core, options->memory_limit_bytes, options->eviction);
     core->keyspace_count = options->keyspaces;
     for (unsigned i = 0; i < BZD_DURABILITIES; i++) {
         core->handles[i] = &core->handle_room[(size_t)i * core->keyspace_count];
@@ -236,6 +235,7 @@ static blitzdb_status init_store(struct bzd_core *core, const blitzdb_options *o
     bzd_heap_set_compact_limit(heap, BLITZDB_TYPE_SET, options->compact_set_length,
                                options->compact_set_size);
     bzd_dictionaries_set_codec(&core->store.dictionaries, options->codec);
+    bzd_evict_set_limit(core, options->memory_limit_bytes, options->eviction);
     return BLITZDB_OK;
 err_mutex:
     bzd_mutex_deinit(&core->reclaim.mutex);

@@ -433,3 +433,11 @@ Test(reclaim, no_memory_during_a_pass) {
 
     expect_intact_strings();
 }
+
+/* A limit in the options bounds the blocks that are kept for reuse, like a limit that is set later. */
+Test(reclaim, the_limit_of_the_options_bounds_the_spares) {
+    blitzdb_options options = fixture_options();
+    options.memory_limit_bytes = 8 << 20;
+    fixture_reopen(&options);
+    cr_assert_leq(db->core->store.heap.spare_bytes_max, options.memory_limit_bytes / 32);
+}
