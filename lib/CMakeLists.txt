@@ -5,6 +5,7 @@ include(GenerateExportHeader)
 set(folders
     base
     os
+    codecs
     memory
     pages
     types

@@ -8,7 +8,7 @@ set(writing "^json/parser|^json/node|^write/txn|^write/direct|^store/shard|^stor
 set(rare
     "^aggregate/stage_planner|^aggregate/json_values"
     "check"
-    "^api/db_(aliases|changes|consensus|replica|decimal|derive|format|index|keyspace|lcs|open|options|order|read_packed|stemmer|upkeep|value)"
+    "^api/db_(aliases|changes|consensus|replica|decimal|derive|format|index|keyspace|lcs|open|options|read_packed|stemmer|upkeep|value)"
     "^base/(elementary|error|logger|status)"
     "^dump/json_read"
     "^expression/expression|^expression/.*_functions"
@@ -71,7 +71,7 @@ set(folding_linker lld)
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
     list(APPEND smallest -fconserve-stack -fno-caller-saves -fno-inline-functions-called-once -fno-move-loop-invariants
          -fno-reorder-blocks -fno-tree-dominator-opts -fno-tree-loop-optimize -fno-tree-sra)
-    set(unaligned -fno-align-functions -fno-align-jumps)
+    set(unaligned -fno-align-functions -fno-align-jumps -fno-align-loops)
     set(folding_linker gold) # lld cannot run the link-time optimizer of gcc.
     check_linker_flag(C -flto BLITZDB_HAS_LTO)
 endif()
@@ -120,7 +120,7 @@ foreach(source IN LISTS sources)
         if(is_unwound)
             list(APPEND smaller -fexceptions)
         endif()
-    elseif(name MATCHES "^pages/")
+    elseif(name MATCHES "^pages/|^api/")
         list(APPEND smaller -O2)
     endif()
     list(TRANSFORM smaller REPLACE ".+" "$<$<STREQUAL:$<TARGET_PROPERTY:TYPE>,SHARED_LIBRARY>:\\0>")

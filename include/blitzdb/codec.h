@@ -32,6 +32,11 @@ typedef struct blitzdb_codec {
                          size_t size);
     /** Frees a dictionary that no value uses any more. */
     void (*destroy)(void *dictionary);
+    /**
+     * Works like `compress`, but takes more time for a smaller result. It may be NULL. The database calls it
+     * for compressed values of 256 bytes or more, when maintenance has time or nothing else can make room.
+     */
+    size_t (*recompress)(void *dictionary, const void *value, size_t size, void *compressed_out, size_t room);
 } blitzdb_codec;
 
 #ifdef __cplusplus

@@ -31,7 +31,6 @@ target_sources(
             db_combine.c
             db_del_many.c
             db_stemmer.c
-            db_codecs.c
             db_compression.c
             db_store_range.c
             db_section.c

@@ -1,5 +1,6 @@
 /** Reading calls about several keys, at one moment under the read locks of all their shards. */
 #include "api/db_read.h"
+#include "store/compression.h"
 
 /** Look-ups whose memory is loaded together: what they need fits the first-level cache. */
 enum { PROBES_MAX = 64 };
@@ -237,11 +238,26 @@ static void prefetch_marks(const struct reading_many *many, size_t count) {
         bzd_read_views_prefetch(shard_of(many, i)->views, shard_of(many, i)->arena, many->probes[i].ref);
 }
 
+/** A decoder reads byte by byte, so unlike a copy it would wait for each cache line of a value in turn. */
+static __attribute__((cold)) void prefetch_compressed(const struct reading_many *many, size_t count) {
+    enum { PREFETCHED_MAX = 1024 };
+    for (const struct bzd_probe *probe = many->probes; probe < many->probes + count; probe++) {
+        const size_t size = probe->block != NULL && bzd_entry_is_compressed(probe->block)
+                                ? bzd_entry_block_size(probe->block)
+                                : 0;
+        for (size_t at = 128; at < size + 63 && at < PREFETCHED_MAX; at += 64)
+            __builtin_prefetch(probe->block + at);
+        __asm__ volatile(""); /* gcc removes the call of a function that only prefetches. */
+    }
+}
+
 /** Shows the first keys in their order. It may return NO_MEMORY. */
 static blitzdb_status show_many(struct reading_many *many, size_t count, blitzdb_view_fn view, void *user) {
     size_t probed = probe_some(many, 0);
     if (count == 0 && probed > 0 && bzd_shard_has_views(shard_of(many, 0)))
         prefetch_marks(many, probed);
+    if (bzd_compression_is_active(&many->core->store))
+        prefetch_compressed(many, count < probed ? count : probed);
     for (size_t i = 0; i < count; i++) {
         if (i == probed)
             probed = probe_some(many, probed);

@@ -19,7 +19,7 @@ blitzdb_status bzd_index_decompress(struct bzd_core *core, const struct bzd_decl
         struct bzd_shard *shard = &core->store.shards[i];
         if (db != NULL)
             bzd_rwlock_write_acquire(&shard->lock);
-        status = bzd_compression_uncover(shard, &coverage, &cursor);
+        status = bzd_compression_decompress_covered(shard, &coverage, &cursor);
         if (db != NULL)
             bzd_rwlock_write_release(&shard->lock);
         if (db != NULL && status == BLITZDB_OK)

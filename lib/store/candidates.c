@@ -8,30 +8,42 @@ enum {
     NAME_MASK = 0xFF00,
     LEAD_WHEN_HOT = 4,
     /* A hot key gets no more votes, because it is plain. It starts with these instead. */
-    VOTES_OF_HOT = 60,
+    VOTES_OF_HOT = VOTES_MASK,
 };
 
 struct bzd_candidates *bzd_candidates_create(const blitzdb_env *env, uint32_t bucket_count) {
     size_t count = 2;
     while (count < bucket_count)
         count *= 2;
-    struct bzd_candidates *candidates = bzd_alloc_zeroed(env, sizeof *candidates + 2 * count);
+    struct bzd_candidates *candidates =
+        bzd_alloc_zeroed(env, sizeof *candidates + (1 + BZD_COMPRESSION_STAGES) * count);
     if (candidates == NULL)
         return NULL;
     candidates->cell_count = (uint32_t)count;
-    candidates->pending = memset((uint8_t *)(candidates + 1) + count, UINT8_MAX, count);
-    atomic_init(&candidates->has_pending, true);
+    for (unsigned stage = 0; stage < BZD_COMPRESSION_STAGES; stage++) {
+        candidates->pending[stage] =
+            memset((uint8_t *)(candidates + 1) + (1 + stage) * count, UINT8_MAX, count);
+        atomic_init(&candidates->has_pending[stage], true);
+    }
     return candidates;
 }
 
 static void set_pending(struct bzd_candidates *candidates, uint64_t cell, uint8_t bits) {
-    atomic_fetch_or_explicit(&candidates->pending[cell & (candidates->cell_count - 1)], bits,
+    atomic_fetch_or_explicit(&candidates->pending[BZD_COMPRESS][cell & (candidates->cell_count - 1)], bits,
                              memory_order_relaxed);
-    atomic_store_explicit(&candidates->has_pending, true, memory_order_relaxed);
+    atomic_store_explicit(&candidates->has_pending[BZD_COMPRESS], true, memory_order_relaxed);
 }
 
 void bzd_candidates_add(struct bzd_candidates *candidates, uint64_t hash) {
     set_pending(candidates, hash, bzd_candidate_bit(hash));
+    candidates->pending[BZD_RECOMPRESS][hash & (candidates->cell_count - 1)] |= bzd_candidate_bit(hash);
+}
+
+uint8_t bzd_candidates_take(struct bzd_candidates *candidates, enum bzd_compression_stage stage,
+                            uint32_t cell) {
+    const uint8_t kept = stage == BZD_RECOMPRESS ? candidates->pending[BZD_COMPRESS][cell] : 0;
+    return atomic_fetch_and_explicit(&candidates->pending[stage][cell], kept, memory_order_relaxed) &
+           (uint8_t)~kept;
 }
 
 static size_t counter_of(const struct bzd_candidates *candidates, uint64_t hash) {
@@ -67,7 +79,7 @@ bool bzd_candidates_vote(struct bzd_candidates *candidates, uint64_t hash) {
     const bool becomes_hot = votes == (name | LEAD_WHEN_HOT);
     if (becomes_hot) {
         votes = name | IS_HOT | VOTES_OF_HOT;
-        bzd_candidates_add(candidates, hash);
+        set_pending(candidates, hash, bzd_candidate_bit(hash));
     }
     atomic_store_explicit(&candidates->votes[counter], (uint16_t)votes, memory_order_relaxed);
     return becomes_hot;

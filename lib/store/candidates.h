@@ -4,7 +4,8 @@
  *
  * The hashes are divided into *cells* by their low bits, at least one cell for each bucket. A cell has eight
  * *pending* bits, of which three more bits of the hash choose one. A write sets the bit of its key, so the
- * work of compression follows the writes, and not the size of the database.
+ * work of compression follows the writes, and not the size of the database. Each stage has its own pending
+ * bits.
  *
  * Two cells share a counter that finds their most used key by a majority vote (Boyer and Moore, "MJRTY",
  * 1981). Only uses of compressed values vote, so reading a plain value costs nothing. A key that leads by a
@@ -22,10 +23,14 @@
 
 #include <blitzdb/env.h>
 
+/** The stages of compression.h. A key that stops being hot goes through the first stage only. */
+enum bzd_compression_stage { BZD_COMPRESS, BZD_RECOMPRESS, BZD_COMPRESSION_STAGES };
+
 struct bzd_candidates {
-    uint32_t cell_count;      /**< a power of two, at least 2 */
-    _Atomic bool has_pending; /**< A bit has been set since the last pass over the cells began. */
-    _Atomic uint8_t *pending;
+    uint32_t cell_count; /**< a power of two, at least 2 */
+    /** A bit has been set since the last pass over the cells began. */
+    _Atomic bool has_pending[BZD_COMPRESSION_STAGES];
+    _Atomic uint8_t *pending[BZD_COMPRESSION_STAGES];
     _Atomic uint16_t votes[]; /**< eight bits of a hash, above its votes */
 };
 
@@ -34,7 +39,9 @@ struct bzd_candidates *bzd_candidates_create(const blitzdb_env *env, uint32_t bu
 
 /** Returns the memory of the candidates. NULL is allowed. */
 static inline uint64_t bzd_candidates_bytes(const struct bzd_candidates *candidates) {
-    return candidates != NULL ? sizeof *candidates + 2 * (uint64_t)candidates->cell_count : 0;
+    return candidates != NULL
+               ? sizeof *candidates + (1 + BZD_COMPRESSION_STAGES) * (uint64_t)candidates->cell_count
+               : 0;
 }
 
 /** Returns true if the candidates suit a table of this size. NULL is allowed. */
@@ -48,8 +55,11 @@ static inline uint8_t bzd_candidate_bit(uint64_t hash) {
     return (uint8_t)(1u << (hash >> 48 & 7));
 }
 
-/** Makes a key pending. */
+/** Makes a written key pending for both stages. */
 void bzd_candidates_add(struct bzd_candidates *candidates, uint64_t hash);
+/** Clears and returns the pending bits of a cell, except those that still wait for an earlier stage. */
+uint8_t bzd_candidates_take(struct bzd_candidates *candidates, enum bzd_compression_stage stage,
+                            uint32_t cell);
 /** Counts a use of a compressed value, and returns true if that has made any key pending. */
 bool bzd_candidates_vote(struct bzd_candidates *candidates, uint64_t hash);
 bool bzd_candidates_is_hot(const struct bzd_candidates *candidates, uint64_t hash);

@@ -56,7 +56,7 @@ blitzdb_status bzd_shard_compress(struct bzd_shard *shard, uint64_t hash, bzd_re
                                   const struct bzd_compressible *value, unsigned dictionary,
                                   struct bzd_buffer *scratch) {
     const struct bzd_dictionary *with = &shard->home.heap->dictionaries[dictionary - 1];
-    const size_t size = value->bytes.size, room = bzd_compressible_room(size);
+    const size_t size = value->bytes.size;
     struct bzd_entry entry;
     if (bzd_buffer_reserve(scratch, size) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
@@ -66,7 +66,11 @@ blitzdb_status bzd_shard_compress(struct bzd_shard *shard, uint64_t hash, bzd_re
     *end++ = (uint8_t)((size - 1) >> 8);
     if (entry.collection != 0)
         end = bzd_put_u48(end, value->version);
-    const size_t compressed_size = with->codec.compress(with->handle, value->bytes.data, size, end, room);
+    const bool recompresses = entry.dictionary == dictionary;
+    const size_t room =
+        recompresses ? entry.value.size - (size_t)(end - scratch->data) - 1 : bzd_compressible_room(size);
+    const size_t compressed_size = (recompresses ? with->codec.recompress : with->codec.compress)(
+        with->handle, value->bytes.data, size, end, room);
     if (compressed_size == 0 || compressed_size > room)
         return BLITZDB_CONDITION_FAILED;
     entry.value = bzd_slice_of(scratch->data, (size_t)(end - scratch->data) + compressed_size);

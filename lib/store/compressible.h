@@ -31,7 +31,8 @@ static inline size_t bzd_compressible_room(size_t size) {
 
 /**
  * Replaces an entry with a compressed one, and uses `scratch` for the result. Returns CONDITION_FAILED if the
- * value does not shrink or the codec fails, and otherwise OK or NO_MEMORY. The shard is locked for writing.
+ * value does not shrink or the codec fails, and otherwise OK or NO_MEMORY. An entry that already has this
+ * dictionary is recompressed, which the codec must support. The shard is locked for writing.
  */
 blitzdb_status bzd_shard_compress(struct bzd_shard *shard, uint64_t hash, bzd_ref ref,
                                   const struct bzd_compressible *value, unsigned dictionary,

@@ -9,6 +9,8 @@ enum {
     COST_PER_PIECE = 32 * 1024,
     COST_OF_ENTRY = 32,
     COST_OF_CONVERSION = 256,
+    RECOMPRESSION_SLOWNESS = 4, /* A piece that recompresses converts this part of the bytes. */
+    RECOMPRESSED_SIZE_MIN = 256,
     CELLS_PER_COST = 4,
     PIECES_PER_ROUND = 8,
     BUCKETS_PER_STEP = 8,
@@ -43,6 +45,7 @@ static uint64_t collect_chain(struct chain *chain, const struct bzd_table *table
 struct compression_piece {
     struct bzd_store *store;
     struct bzd_shard *shard;
+    enum bzd_compression_stage stage;
     struct bzd_dictionary_use use;
     uint64_t ceiling_bytes;
     size_t cost;
@@ -64,7 +67,8 @@ static blitzdb_status try_to_compress(struct compression_piece *piece, uint64_t 
                                       const struct bzd_entry *entry) {
     if (!bzd_compressible_read(&piece->value, piece->shard, entry))
         return BLITZDB_CONDITION_FAILED;
-    piece->cost += COST_OF_CONVERSION + piece->value.bytes.size;
+    piece->cost += (COST_OF_CONVERSION + piece->value.bytes.size) *
+                   (piece->stage == BZD_RECOMPRESS ? RECOMPRESSION_SLOWNESS : 1);
     return is_shared_value(piece->shard, entry) ? BLITZDB_BUSY
                                                 : bzd_shard_compress(piece->shard, hash, ref, &piece->value,
                                                                      piece->use.number, &piece->scratch);
@@ -77,6 +81,10 @@ static blitzdb_status try_to_decompress(struct compression_piece *piece, uint64_
         return BLITZDB_MEMORY_LIMIT;
     piece->cost += COST_OF_CONVERSION + size / 4;
     return bzd_shard_decompress(piece->shard, hash, &ref);
+}
+
+static bool is_worth_recompressing(const struct compression_piece *piece, size_t plain_size) {
+    return piece->use.codec.recompress != NULL && plain_size >= RECOMPRESSED_SIZE_MIN;
 }
 
 /** Gives an entry the form that it should have. */
@@ -94,6 +102,10 @@ static void examine(struct compression_piece *piece, struct bzd_candidates *cand
         return;
     if (piece->use.number != 0)
         status = try_to_compress(piece, hash, ref, entry);
+    if (status == BLITZDB_OK && is_worth_recompressing(piece, piece->value.bytes.size)) {
+        candidates->has_pending[BZD_RECOMPRESS] = true;
+        piece->shard->compression[BZD_RECOMPRESS].has_candidates = true;
+    }
     if (status == BLITZDB_CONDITION_FAILED && entry->dictionary != 0)
         status = try_to_decompress(piece, hash, ref, entry);
     if (status != BLITZDB_OK && status != BLITZDB_CONDITION_FAILED && status != BLITZDB_BUSY)
@@ -103,7 +115,7 @@ static void examine(struct compression_piece *piece, struct bzd_candidates *cand
 static void examine_cell(struct compression_piece *piece, const struct bzd_partition *partition,
                          uint32_t cell) {
     struct bzd_candidates *candidates = partition->candidates;
-    const uint8_t bits = atomic_exchange_explicit(&candidates->pending[cell], 0, memory_order_relaxed);
+    const uint8_t bits = bzd_candidates_take(candidates, piece->stage, cell);
     struct chain chain;
     (void)collect_chain(&chain, &partition->table, cell);
     for (size_t i = 0; i < chain.count; i++) {
@@ -111,45 +123,53 @@ static void examine_cell(struct compression_piece *piece, const struct bzd_parti
         bzd_entry_decode_general(bzd_arena_at(chain.arena, chain.refs[i]), &entry);
         const uint64_t hash = bzd_store_hash(piece->store, entry.keyspace, entry.key);
         piece->cost += COST_OF_ENTRY;
-        if ((hash & (candidates->cell_count - 1)) == cell && (bzd_candidate_bit(hash) & bits) != 0)
+        if ((hash & (candidates->cell_count - 1)) != cell || (bzd_candidate_bit(hash) & bits) == 0)
+            continue;
+        if (piece->stage == BZD_COMPRESS)
             examine(piece, candidates, hash, chain.refs[i], &entry);
+        else if (entry.dictionary != 0 && entry.dictionary == piece->use.number &&
+                 is_worth_recompressing(piece, bzd_compressed_plain_size(&entry)))
+            (void)try_to_compress(piece, hash, chain.refs[i], &entry);
     }
 }
 
 /** Makes the candidates of a partition suit its table. Returns false if it has none to examine. */
 static bool begin_partition(struct compression_piece *piece, struct bzd_partition *partition) {
-    uint32_t *cell = &piece->shard->compression.cell;
+    struct bzd_shard_compression *passes = piece->shard->compression;
     const struct bzd_table *table = &partition->table;
     if (table->entry_count == 0)
         return false;
     if (!bzd_candidates_fit(partition->candidates, table->bucket_count)) {
         bzd_partition_set_candidates(partition, bzd_candidates_create(table->env, table->bucket_count));
-        *cell = 0;
+        for (unsigned stage = 0; stage < BZD_COMPRESSION_STAGES; stage++)
+            if (passes[stage].partition == partition)
+                passes[stage].cell = 0;
     }
     if (partition->candidates == NULL) {
         piece->store->dictionaries.has_leftover = true;
         return false;
     }
-    return *cell > 0 || atomic_exchange(&partition->candidates->has_pending, false);
+    return passes[piece->stage].cell > 0 ||
+           atomic_exchange(&partition->candidates->has_pending[piece->stage], false);
 }
 
 /** Continues the pass over a partition, and returns true when it has ended. */
 static bool continue_partition(struct compression_piece *piece, struct bzd_partition *partition) {
-    uint32_t *cell = &piece->shard->compression.cell;
+    uint32_t *cell = &piece->shard->compression[piece->stage].cell;
     piece->cost += COST_OF_ENTRY;
     if (!begin_partition(piece, partition))
         return true;
     const struct bzd_candidates *candidates = partition->candidates;
     do {
         piece->cost += *cell % CELLS_PER_COST == 0;
-        if (atomic_load_explicit(&candidates->pending[*cell], memory_order_relaxed) != 0)
+        if (atomic_load_explicit(&candidates->pending[piece->stage][*cell], memory_order_relaxed) != 0)
             examine_cell(piece, partition, *cell);
     } while (++*cell < candidates->cell_count && piece->cost < COST_PER_PIECE);
     return *cell == candidates->cell_count;
 }
 
 static void continue_shard(struct compression_piece *piece) {
-    struct bzd_shard_compression *pass = &piece->shard->compression;
+    struct bzd_shard_compression *pass = &piece->shard->compression[piece->stage];
     if (pass->partition == NULL && atomic_exchange(&pass->has_candidates, false)) {
         pass->partition = &piece->shard->first;
         pass->cell = 0;
@@ -162,19 +182,20 @@ static void continue_shard(struct compression_piece *piece) {
     pass->is_passing = pass->partition != NULL;
 }
 
-static bool has_candidates(const struct bzd_shard *shard) {
-    return shard->compression.has_candidates || shard->compression.is_passing;
+static bool has_candidates(const struct bzd_shard *shard, enum bzd_compression_stage stage) {
+    return shard->compression[stage].has_candidates || shard->compression[stage].is_passing;
 }
 
 /** Does a piece in the next shard that has candidates, and returns false if there is none. */
-static bool do_piece(struct bzd_store *store, uint64_t ceiling_bytes) {
+static bool do_piece(struct bzd_store *store, enum bzd_compression_stage stage, uint64_t ceiling_bytes) {
     struct bzd_dictionaries *all = &store->dictionaries;
     struct compression_piece piece = {.store = store,
+                                      .stage = stage,
                                       .ceiling_bytes = ceiling_bytes,
                                       .value.buffer.env = store->env,
                                       .scratch.env = store->env};
     for (uint32_t i = 0, first = all->next_shard; i < store->shard_count && piece.shard == NULL; i++)
-        if (has_candidates(&store->shards[(first + i) % store->shard_count]))
+        if (has_candidates(&store->shards[(first + i) % store->shard_count], stage))
             piece.shard = &store->shards[(first + i) % store->shard_count];
     if (piece.shard == NULL)
         return false;
@@ -187,6 +208,7 @@ static bool do_piece(struct bzd_store *store, uint64_t ceiling_bytes) {
         continue_shard(&piece);
     bzd_rwlock_write_release(&piece.shard->lock);
     bzd_dictionaries_release(all, &piece.use);
+    all->work_done += piece.cost;
     bzd_buffer_deinit(&piece.value.buffer);
     bzd_buffer_deinit(&piece.scratch);
     return may_work;
@@ -203,9 +225,12 @@ static void restart_shards(struct bzd_store *store, bool marks) {
         for (struct bzd_partition *at = &shard->first; at != NULL; at = bzd_partition_next(at))
             bzd_partition_set_candidates(at, NULL);
         shard->marks_candidates = marks;
-        shard->compression.has_candidates = marks;
-        shard->compression.is_passing = false;
-        shard->compression.partition = NULL;
+        for (unsigned stage = 0; stage < BZD_COMPRESSION_STAGES; stage++) {
+            struct bzd_shard_compression *pass = &shard->compression[stage];
+            pass->has_candidates = marks && (stage == BZD_COMPRESS || has_candidates(shard, BZD_RECOMPRESS));
+            pass->is_passing = false;
+            pass->partition = NULL;
+        }
         bzd_rwlock_write_release(&shard->lock);
     }
 }
@@ -246,7 +271,8 @@ bool bzd_compression_has_work(const struct bzd_store *store) {
     if (!bzd_compression_is_active(store))
         return false;
     for (uint32_t i = 0; i < store->shard_count; i++)
-        if (has_candidates(&store->shards[i]))
+        if (has_candidates(&store->shards[i], BZD_COMPRESS) ||
+            has_candidates(&store->shards[i], BZD_RECOMPRESS))
             return true;
     return must_train(store);
 }
@@ -259,21 +285,27 @@ bool bzd_compression_round(struct bzd_store *store, uint64_t ceiling_bytes) {
                            !bzd_compression_has_work(store);
     renew(store, false, may_retry);
     unsigned pieces = 0;
-    while (pieces < PIECES_PER_ROUND && do_piece(store, ceiling_bytes))
+    while (pieces < PIECES_PER_ROUND && do_piece(store, BZD_COMPRESS, ceiling_bytes))
         pieces++;
-    return pieces == PIECES_PER_ROUND;
+    const bool has_caught_up_with_writes = pieces > 0 && pieces < PIECES_PER_ROUND;
+    while (pieces < PIECES_PER_ROUND && do_piece(store, BZD_RECOMPRESS, 0))
+        pieces++;
+    return pieces == PIECES_PER_ROUND && !has_caught_up_with_writes;
 }
 
-bool bzd_compression_step(struct bzd_store *store) {
+bool bzd_compression_step(struct bzd_store *store, bool may_recompress) {
     if (!bzd_compression_is_active(store))
         return false;
     if (must_train(store))
         renew(store, true, false);
-    return store->dictionaries.current != 0 && do_piece(store, 0);
+    return store->dictionaries.current != 0 &&
+           (do_piece(store, BZD_COMPRESS, 0) || (may_recompress && do_piece(store, BZD_RECOMPRESS, 0)));
 }
 
 void bzd_compression_catch_up(struct bzd_store *store) {
-    while (bzd_compression_step(store))
+    const uint64_t limit = store->dictionaries.limit_bytes;
+    while (bzd_compression_is_active(store) &&
+           bzd_compression_step(store, limit != 0 && bzd_store_claimed_bytes(store) > limit - limit / 32))
         continue;
 }
 
@@ -284,14 +316,14 @@ bool bzd_compression_cool(struct bzd_store *store) {
         bzd_rwlock_read_acquire(&shard->lock);
         for (struct bzd_partition *at = &shard->first; at != NULL; at = bzd_partition_next(at))
             if (at->candidates != NULL && bzd_candidates_cool(at->candidates))
-                shard->compression.has_candidates = true;
+                shard->compression[BZD_COMPRESS].has_candidates = true;
         bzd_rwlock_read_release(&shard->lock);
     }
     return true;
 }
 
-blitzdb_status bzd_compression_uncover(struct bzd_shard *shard, const struct bzd_coverage *coverage,
-                                       uint64_t *cursor) {
+blitzdb_status bzd_compression_decompress_covered(struct bzd_shard *shard,
+                                                  const struct bzd_coverage *coverage, uint64_t *cursor) {
     const struct bzd_table *table = bzd_shard_table(shard, coverage->keyspace);
     blitzdb_status status = BLITZDB_OK;
     unsigned buckets = 0;

@@ -9,6 +9,9 @@
  *     plain        if the key is hot, if an index covers it, or if there is no codec
  *     compressed   otherwise, with the current dictionary (dictionaries.h), provided that it shrinks
  *
+ * If the codec has a slower mode that saves more, a second stage *recompresses* the values. While keys are
+ * being written, that stage gets only what the first one leaves of a round of maintenance.
+ *
  * The caller of these functions holds no lock, unless a function says otherwise.
  */
 #ifndef BZD_COMPRESSION_H
@@ -29,8 +32,11 @@ bool bzd_compression_has_work(const struct bzd_store *store);
  */
 bool bzd_compression_round(struct bzd_store *store, uint64_t ceiling_bytes);
 /** Compresses one piece, and decompresses nothing. Returns false if nothing was left to examine. */
-bool bzd_compression_step(struct bzd_store *store);
-/** Examines all candidates that are left, as a load must do before it reads more. */
+bool bzd_compression_step(struct bzd_store *store, bool may_recompress);
+/**
+ * Compresses all candidates that are left, as a load must do before it reads more. It recompresses as many
+ * values as the memory limit requires.
+ */
 void bzd_compression_catch_up(struct bzd_store *store);
 /** Lets the hot values be compressed too, and returns true if there were any. */
 bool bzd_compression_cool(struct bzd_store *store);
@@ -46,7 +52,7 @@ struct bzd_coverage {
  * Decompresses the covered entries in some buckets of a shard, and advances a cursor that begins and ends at
  * 0. It may return NO_MEMORY. The caller has locked the shard for writing.
  */
-blitzdb_status bzd_compression_uncover(struct bzd_shard *shard, const struct bzd_coverage *coverage,
-                                       uint64_t *cursor);
+blitzdb_status bzd_compression_decompress_covered(struct bzd_shard *shard,
+                                                  const struct bzd_coverage *coverage, uint64_t *cursor);
 
 #endif

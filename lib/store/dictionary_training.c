@@ -142,8 +142,9 @@ bool bzd_dictionary_train_if_due(struct bzd_store *store, bool only_urgent) {
     else if (all->pause_ns < PAUSE_MAX_NS)
         all->pause_ns *= 2;
     bzd_mutex_acquire(&all->mutex);
+    /* Data that is being loaded must get as good a dictionary as it had before, or it may not fit. */
     if (use.codec_changes == all->codec_changes)
-        all->urgent_bytes = is_full ? UINT64_MAX : 2 * bytes + 1;
+        all->urgent_bytes = is_full && bytes >= SAMPLE_BYTES / 2 ? UINT64_MAX : 2 * bytes + 1;
     bzd_mutex_release(&all->mutex);
     return has_changed;
 }

@@ -91,7 +91,7 @@ void bzd_shard_vote(struct bzd_shard *shard, const struct bzd_entry *entry) {
     struct bzd_candidates *candidates = bzd_shard_partition(shard, entry->keyspace)->candidates;
     if (candidates != NULL &&
         bzd_candidates_vote(candidates, bzd_hash(shard->first.table.hash_key, entry->keyspace, entry->key)))
-        shard->compression.has_candidates = true;
+        shard->compression[BZD_COMPRESS].has_candidates = true;
 }
 
 /** Makes a written entry a candidate for compression. Replacing a compressed entry counts as a use of it. */
@@ -104,7 +104,7 @@ static __attribute__((noinline)) void mark_candidate(struct bzd_shard *shard, bz
     struct bzd_candidates *candidates = bzd_shard_partition(shard, entry.keyspace)->candidates;
     if (candidates != NULL)
         bzd_candidates_add(candidates, bzd_hash(shard->first.table.hash_key, entry.keyspace, entry.key));
-    atomic_store_explicit(&shard->compression.has_candidates, true, memory_order_relaxed);
+    atomic_store_explicit(&shard->compression[BZD_COMPRESS].has_candidates, true, memory_order_relaxed);
     if (old_ref != 0 && bzd_entry_is_compressed(bzd_arena_at(shard->arena, old_ref)))
         bzd_shard_vote(shard, &entry);
 }
@@ -320,6 +320,16 @@ static void free_entry(struct bzd_shard *shard, struct bzd_partition *partition,
     free_block(shard, ref, block, size);
 }
 
+/**
+ * Returns true if the blob that a new entry replaces is worth keeping. A huge string with room to spare has
+ * outgrown its old blob, which no append will ask for again.
+ */
+static __attribute__((cold)) bool should_recycle_for(const uint8_t *block) {
+    enum { HUGE_SIZE = 4 << 20 };
+    const struct bzd_string_blob *blob = bzd_entry_blob(block);
+    return blob != NULL && (blob->size < HUGE_SIZE || blob->capacity - blob->size < blob->size / 16);
+}
+
 /** Frees an entry that a large string has replaced, and keeps its blob for reuse by the next such write. */
 static void free_replaced_entry(struct bzd_shard *shard, struct bzd_partition *partition, uint64_t hash,
                                 bzd_ref ref) {
@@ -482,7 +492,7 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
         return;
     }
     bzd_table_replace(&partition->table, hash, old_ref, new_ref);
-    if (bzd_entry_has_anchor(block) && bzd_entry_is_string(block))
+    if (bzd_entry_has_anchor(block) && should_recycle_for(block))
         free_replaced_entry(shard, partition, hash, old_ref);
     else
         free_entry(shard, partition, hash, old_ref);

@@ -25,7 +25,7 @@
 /** A shard remembers this many expired keys that reads have met. */
 enum { BZD_REPORTED_MAX = 4 };
 
-/** The pass of compression.h over the candidates of a shard. */
+/** The pass of one stage of compression.h over the candidates of a shard. */
 struct bzd_shard_compression {
     struct bzd_partition *partition; /**< where the pass is, or NULL between two passes */
     uint32_t cell;
@@ -87,7 +87,7 @@ struct bzd_shard {
     /* Readers write these fields too, while they hold `lock`. */
     _Atomic bool has_reports;
     _Atomic uint64_t reported[BZD_REPORTED_MAX]; /**< see bzd_shard_report_expired(); 0 in a free slot */
-    struct bzd_shard_compression compression;
+    struct bzd_shard_compression compression[BZD_COMPRESSION_STAGES];
     /* guarded by `lock`, and used only outside keyspace 0 */
     uint32_t group_totals[BLITZDB_KEYSPACES_MAX / BZD_GROUP_KEYSPACES][BZD_GROUP_TOTALS];
 };

@@ -261,7 +261,8 @@ static bool collect_dropped(struct bzd_core *core, uint64_t limit, uint64_t dema
 
 /**
  * Compresses values, and returns true if the write fits now, or if it has freed as much as it demands. If the
- * write may evict instead, this gives up after a few pieces that have freed nothing, and spares hot values.
+ * write may evict instead, this gives up after a few pieces that have freed nothing, spares hot values, and
+ * recompresses nothing.
  */
 static bool compress_for(struct bzd_core *core, uint64_t limit, uint64_t demand, bool may_evict) {
     enum { FRUITLESS_MAX = 8 };
@@ -270,7 +271,7 @@ static bool compress_for(struct bzd_core *core, uint64_t limit, uint64_t demand,
     for (unsigned fruitless = 0; freed <= demand && !fits(core, limit, demand);) {
         const uint64_t before = bzd_store_claimed_bytes(store);
         if ((may_evict && fruitless == FRUITLESS_MAX) ||
-            (!bzd_compression_step(store) && (may_evict || !bzd_compression_cool(store))))
+            (!bzd_compression_step(store, !may_evict) && (may_evict || !bzd_compression_cool(store))))
             return false;
         const uint64_t after = bzd_store_claimed_bytes(store);
         freed += before > after ? before - after : 0;
@@ -329,6 +330,7 @@ blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth) {
 
 void bzd_evict_set_limit(struct bzd_core *core, uint64_t limit_bytes, uint32_t eviction) {
     bzd_heap_limit_spares(&core->store.heap, limit_bytes);
+    core->store.dictionaries.limit_bytes = limit_bytes;
     bzd_log_follow_memory_limit(&core->log, limit_bytes);
     atomic_store(&core->eviction, eviction);
     atomic_store(&core->tracks_use, limit_bytes > 0 && bzd_eviction_tracks_use(eviction));

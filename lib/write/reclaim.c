@@ -1,5 +1,6 @@
 #include "write/reclaim.h"
 
+#include "store/compression.h"
 #include "write/core.h"
 
 enum {
@@ -19,7 +20,9 @@ enum {
     STEP_SHARE = 4,     /* A gain or a growth below this part of the tolerance is not worth a pass. */
     OVERHEAD_SHARE = 3, /* The overhead takes at most this part of the limit. */
     NEARLY_FULL_SHARE = 8,
-    DISCARD_BYTES = 128 * 1024, /* given back in one piece */
+    SLACK_SHARE = 16,            /* After compression, slack above this part of the data starts a pass. */
+    PLANS_AFTER_COMPRESSION = 4, /* A pass empties only the runs that are emptier than the average. */
+    DISCARD_BYTES = 128 * 1024,  /* given back in one piece */
 };
 
 static uint64_t larger(uint64_t left, uint64_t right) {
@@ -263,6 +266,29 @@ static bool work_for_upkeep(struct bzd_core *core) {
     return reclaim->pass.is_passing;
 }
 
+/** Returns true if compression has converted much of the data, and has left slack that is worth a pass. */
+static bool has_slack_from_compression(const struct bzd_core *core) {
+    const uint64_t claimed = bzd_store_claimed_bytes(&core->store);
+    return load(&core->store.dictionaries.work_done) > larger(claimed, LIMIT_MIN) &&
+           !bzd_compression_has_work(&core->store) && slack_of(core) > claimed / SLACK_SHARE;
+}
+
+static bool work_after_compression(struct bzd_core *core) {
+    struct bzd_reclaim *reclaim = &core->reclaim;
+    if (reclaim->pass.is_passing) {
+        continue_pass(core);
+    } else if (has_slack_from_compression(core)) {
+        core->store.dictionaries.work_done = 0;
+        reclaim->plans_left = PLANS_AFTER_COMPRESSION;
+    } else if (reclaim->plans_left == 0) {
+        return false;
+    } else if (!discard_idle(core)) {
+        reclaim->plans_left--;
+        plan(core);
+    }
+    return true;
+}
+
 /* -- Callers ----------------------------------------------------------------------------------------- */
 
 bool bzd_reclaim_is_due(const struct bzd_core *core, uint64_t demand) {
@@ -279,7 +305,7 @@ void bzd_reclaim_for_write(struct bzd_core *core, uint64_t demand) {
 
 bool bzd_reclaim_round(struct bzd_core *core) {
     bzd_mutex_acquire(&core->reclaim.mutex);
-    bool has_more = follow_limit(core) && work_for_upkeep(core);
+    bool has_more = (follow_limit(core) && work_for_upkeep(core)) || work_after_compression(core);
     bzd_mutex_release(&core->reclaim.mutex);
     return has_more;
 }

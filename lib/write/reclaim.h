@@ -15,6 +15,9 @@
  * Maintenance does this work. A write helps when it finds the footprint above a threshold. Each piece of a
  * pass raises that threshold a little, so the work of a write follows the memory that it adds, and the pass
  * ends before the footprint has grown by another percent.
+ *
+ * Compression moves values into other size classes, and leaves much slack. When it has come to rest,
+ * maintenance therefore makes a pass even if the footprint is below the limit, or if there is no limit.
  */
 #ifndef BZD_RECLAIM_H
 #define BZD_RECLAIM_H

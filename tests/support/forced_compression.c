@@ -35,7 +35,8 @@ static void *train(void *user, const void *samples, const size_t sizes[], size_t
 }
 
 /* The counters are relaxed, so that they hide no race from ThreadSanitizer. */
-static size_t compress(void *dictionary, const void *value, size_t size, void *compressed_out, size_t room) {
+static size_t recompress(void *dictionary, const void *value, size_t size, void *compressed_out,
+                         size_t room) {
     struct storage *storage = dictionary;
     const size_t offset = atomic_fetch_add_explicit(&storage->size, size, memory_order_relaxed);
     if (sizeof *storage + offset + size > STORAGE_BYTES || room < sizeof offset)
@@ -45,10 +46,18 @@ static size_t compress(void *dictionary, const void *value, size_t size, void *c
     return sizeof offset;
 }
 
+/** Adds a byte, which recompress() can save. */
+static size_t compress(void *dictionary, const void *value, size_t size, void *compressed_out, size_t room) {
+    const size_t result = recompress(dictionary, value, size, compressed_out, room - 1);
+    ((uint8_t *)compressed_out)[result] = 0;
+    return result > 0 ? result + 1 : 0;
+}
+
 static size_t decompress(void *dictionary, const void *compressed, size_t compressed_size, void *value_out,
                          size_t size) {
     size_t offset;
-    expect(compressed_size == sizeof offset, "the codec gets back what it has made");
+    expect(compressed_size == sizeof offset || compressed_size == sizeof offset + 1,
+           "the codec gets back what it has made");
     memcpy(&offset, compressed, sizeof offset);
     memcpy(value_out, ((const struct storage *)dictionary)->bytes + offset, size);
     atomic_fetch_add_explicit(&decompressed, 1, memory_order_relaxed);
@@ -60,8 +69,9 @@ static void destroy(void *dictionary) {
 }
 
 static char other_user;
-static const blitzdb_codec codecs[] = {{sizeof *codecs, NULL, train, compress, decompress, destroy},
-                                       {sizeof *codecs, &other_user, train, compress, decompress, destroy}};
+static const blitzdb_codec codecs[] = {
+    {sizeof *codecs, NULL, train, compress, decompress, destroy, NULL},
+    {sizeof *codecs, &other_user, train, compress, decompress, destroy, recompress}};
 
 static void convert(struct bzd_store *store, uint64_t round) {
     const uint64_t phase = round / ROUNDS_PER_CODEC;

@@ -243,6 +243,63 @@ Test(compression, an_ordered_scan_shows_plain_values) {
     cr_assert_eq(count, KEYS);
 }
 
+enum { PHRASES = 1500, TEXTS = 12000 };
+
+/** Returns a text of 10 to 49 phrases. There are too many phrases for the fast mode of LZ4 to find them all.
+ */
+static const char *long_text_of(unsigned number) {
+    static char text[TEXT_MAX];
+    struct rng rng = {number};
+    for (size_t i = 0; i < 10 + number % 40; i++)
+        snprintf(text + 16 * i, 17, "%016llx",
+                 (unsigned long long)rng_next(&(struct rng){rng_below(&rng, PHRASES)}));
+    return text;
+}
+
+static void set_long_texts(void) {
+    for (unsigned i = 0; i < TEXTS; i++)
+        cr_assert_eq(set_text(db, key_of(i), long_text_of(i)), BLITZDB_OK, "key %u", i);
+}
+
+static void expect_long_texts(void) {
+    char text[TEXT_MAX];
+    size_t size;
+    for (unsigned i = 0; i < TEXTS; i++) {
+        cr_assert_eq(blitzdb_get(db, key_of(i), strlen(key_of(i)), text, sizeof text, &size), BLITZDB_OK);
+        cr_assert(size == strlen(long_text_of(i)) && memcmp(text, long_text_of(i), size) == 0);
+    }
+}
+
+Test(compression, maintenance_recompresses_values_and_gives_the_memory_back) {
+    blitzdb_codec quick = *codec_named("lz4");
+    quick.recompress = NULL;
+    cr_assert_eq(blitzdb_set_codec(db, &quick), BLITZDB_OK);
+    set_long_texts();
+    const uint64_t quick_bytes = settle().compressed_bytes;
+
+    cr_assert_eq(blitzdb_set_codec(db, codec_named("lz4")), BLITZDB_OK);
+    cr_assert_lt(settle().compressed_bytes, quick_bytes * 4 / 5);
+    set_long_texts();
+    cr_assert_lt(settle().compressed_bytes, quick_bytes * 4 / 5, "a written value is recompressed again");
+    for (uint32_t next_ms = 0; next_ms == 0;)
+        cr_assert_eq(blitzdb_pump(db, &next_ms), BLITZDB_OK);
+    cr_assert_lt(stats().arena_bytes, quick_bytes);
+    expect_long_texts();
+}
+
+Test(compression, data_that_fits_only_recompressed_is_accepted_and_loads_again) {
+    blitzdb_options options = fixture_options();
+    set_long_texts();
+    (void)settle();
+    options.codec = codec_named("lz4");
+    options.memory_limit_bytes = (stats().entry_bytes + stats().table_bytes) * 9 / 8;
+
+    fixture_reopen(&options);
+    cr_assert_lt(stats().entry_bytes + stats().table_bytes, options.memory_limit_bytes);
+    set_long_texts();
+    expect_long_texts();
+}
+
 static bool codec_fails;
 
 static size_t compress_or_fail(void *dictionary, const void *value, size_t size, void *to, size_t room) {

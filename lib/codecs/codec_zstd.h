@@ -1,0 +1,24 @@
+/**
+ * @file
+ * @brief The codec that calls the stable interface of libzstd, and the trainer that both codecs use.
+ */
+#ifndef BZD_CODEC_ZSTD_H
+#define BZD_CODEC_ZSTD_H
+
+#include <blitzdb/codec.h>
+
+#define BZD_ZSTD_LIBRARY "libzstd.so.1"
+
+enum { BZD_DICTIONARY_BYTES = 64 * 1024 }; /* LZ4 cannot refer to more. */
+
+/** Returns the codec, or NULL if its library cannot be loaded. */
+const blitzdb_codec *bzd_codec_zstd_load(void);
+
+/**
+ * Writes the bytes of a dictionary, and returns their number. If libzstd is missing or cannot train on the
+ * samples, the bytes are the first samples themselves.
+ */
+size_t bzd_codec_zstd_train(const void *samples, const size_t sizes[], size_t count,
+                            char bytes_out[BZD_DICTIONARY_BYTES]);
+
+#endif
