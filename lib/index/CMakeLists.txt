@@ -11,6 +11,7 @@ target_sources(
             filter.c
             vectors.c
             index.c
+            parallel_write.c
             unique.c
             build.c
             view.c

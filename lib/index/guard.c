@@ -1,6 +1,7 @@
 #include "index/guard.h"
 
 #include "index/build.h"
+#include "index/parallel_write.h"
 #include "index/unique.h"
 #include "index/vectors.h"
 #include "index/view.h"
@@ -35,30 +36,55 @@ static void exchange(uint8_t *before, uint8_t *after) {
     memcpy(after, room, size);
 }
 
+/** Reports a change without taking the index lock exclusively. Returns false if that is not possible. */
+static bool change_in_parallel(struct bzd_indexes *all, const struct bzd_shard *shard, uint8_t *before,
+                               uint8_t *after, bool exchanges) {
+    struct bzd_parallel_write write; /* It is too large to be cleared. */
+    write.all = all;
+    write.changes.count = 0;
+    write.changes.is_incomplete = false;
+    for (struct bzd_index *index = all->first; index != NULL; index = index->next) {
+        const uint8_t *was = bzd_index_covered(index, before), *is = bzd_index_covered(index, after);
+        if ((was == NULL && is == NULL) || index->state == BZD_INDEX_DROPPED)
+            continue;
+        if (!index->has_only_pairs)
+            return false;
+        bzd_index_plan_update(index, &write.changes, was, is, exchanges ? before : after);
+    }
+    if (write.changes.is_incomplete || !bzd_parallel_write_begin(&write, shard, exchanges ? before : NULL))
+        return false;
+    if (exchanges)
+        exchange(before, after);
+    bzd_parallel_write_end(&write);
+    return true;
+}
+
+static bool covers_entry(const struct bzd_guard *guard, const uint8_t *entry) {
+    struct bzd_entry parts;
+    if (entry == NULL)
+        return false;
+    bzd_entry_decode(entry, &parts);
+    return covers(guard, parts.keyspace, parts.key, bzd_entry_type(&parts));
+}
+
 static enum bzd_disposal change(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref old_ref,
                                 bzd_ref new_ref, bool may_exchange) {
     struct bzd_indexes *all = (struct bzd_indexes *)guard;
     uint8_t *before = old_ref != 0 ? bzd_arena_at(shard->arena, old_ref) : NULL;
     uint8_t *after = new_ref != 0 ? bzd_arena_at(shard->arena, new_ref) : NULL;
-    enum bzd_disposal disposal = BZD_DISPOSAL_FREE;
-    bool is_locked = false;
+    if (!covers_entry(guard, before) && !covers_entry(guard, after))
+        return BZD_DISPOSAL_FREE;
+    enum bzd_disposal disposal = fate_of(before, may_exchange ? after : NULL);
+    if (change_in_parallel(all, shard, before, after, disposal == BZD_DISPOSAL_EXCHANGED))
+        return disposal;
+    bzd_observer_acquire_for(&all->lock, shard);
+    if (all->newest_view != NULL && old_ref != 0 && bzd_view_keeps(all, shard, old_ref, new_ref))
+        disposal = BZD_DISPOSAL_RETIRE;
     for (struct bzd_index *index = all->first; index != NULL; index = index->next) {
         const uint8_t *was = bzd_index_covered(index, before), *is = bzd_index_covered(index, after);
-        if (was == NULL && is == NULL)
-            continue;
-        if (!is_locked) {
-            bzd_observer_acquire_for(&all->lock, shard);
-            disposal =
-                all->newest_view != NULL && old_ref != 0 && bzd_view_keeps(all, shard, old_ref, new_ref)
-                    ? BZD_DISPOSAL_RETIRE
-                    : fate_of(before, may_exchange ? after : NULL);
-            is_locked = true;
-        }
-        if (index->state != BZD_INDEX_DROPPED)
+        if ((was != NULL || is != NULL) && index->state != BZD_INDEX_DROPPED)
             bzd_index_update(index, was, is, disposal == BZD_DISPOSAL_EXCHANGED ? before : after);
     }
-    if (!is_locked)
-        return disposal;
     bzd_index_apply_pending(all); /* This comes first, because it reads the new words from `after`. */
     if (disposal == BZD_DISPOSAL_EXCHANGED)
         exchange(before, after);

@@ -67,7 +67,7 @@ bool bzd_index_is_live(const struct bzd_index *index, const uint8_t *entry, int6
     return borrow_value(index, entry, &value) > now_ms && !bzd_value_is_spent(&value, now_ms);
 }
 
-static bool adds_long_word(const struct bzd_pair_change *change) {
+bool bzd_pair_change_adds_long_word(const struct bzd_pair_change *change) {
     const struct bzd_index *index = change->index;
     return change->source != NULL && change->tree < index->field_count &&
            index->fields[change->tree].is.kind == BLITZDB_FIELD_WORD &&
@@ -86,12 +86,16 @@ static const uint8_t *find_same_code(const struct bzd_pair_change *change) {
     return same_code;
 }
 
-static void compare_words(const struct bzd_pair_change *change, const uint8_t *same_code) {
+bool bzd_pair_change_has_word_of(const struct bzd_pair_change *change, const uint8_t *entry) {
     const struct bzd_field *field = &change->index->fields[change->tree];
     const uint64_t code = change->path.pair.code;
-    if (!bzd_field_has_word(field, (struct bzd_pair){code, same_code},
-                            bzd_field_word(field, change->source, code)))
-        change->index->mixed[change->tree] |= bzd_code_bit(code);
+    return bzd_field_has_word(field, (struct bzd_pair){code, entry},
+                              bzd_field_word(field, change->source, code));
+}
+
+static void compare_words(const struct bzd_pair_change *change, const uint8_t *same_code) {
+    if (!bzd_pair_change_has_word_of(change, same_code))
+        change->index->mixed[change->tree] |= bzd_code_bit(change->path.pair.code);
 }
 
 static void make_change(const struct bzd_pair_change *change) {
@@ -110,10 +114,11 @@ static void make_change(const struct bzd_pair_change *change) {
 /** Descends one level for all pending changes. Returns false when all have reached a leaf. */
 static bool prefetch_level(struct bzd_indexes *all) {
     bool goes_on = false;
-    for (struct bzd_pair_change *change = all->pending; change < all->pending + all->pending_count;
+    for (struct bzd_pair_change *change = all->pending.at; change < all->pending.at + all->pending.count;
          change++) {
         const struct bzd_pair *beside = change->path.node != NULL ? bzd_pairs_prefetch(&change->path) : NULL;
-        if (beside != NULL && beside->code == change->path.pair.code && adds_long_word(change)) {
+        if (beside != NULL && beside->code == change->path.pair.code &&
+            bzd_pair_change_adds_long_word(change)) {
             __builtin_prefetch(beside->entry);
             __builtin_prefetch(beside->entry + 63);
         }
@@ -126,46 +131,55 @@ void bzd_index_apply_pending(struct bzd_indexes *all) {
     const uint8_t *same_code[BZD_PAIR_CHANGES_MAX];
     while (prefetch_level(all))
         continue;
-    const unsigned count = all->pending_count;
+    const unsigned count = all->pending.count;
     for (unsigned i = 0; i < count; i++) {
-        same_code[i] = adds_long_word(&all->pending[i]) ? find_same_code(&all->pending[i]) : NULL;
-        make_change(&all->pending[i]);
+        same_code[i] =
+            bzd_pair_change_adds_long_word(&all->pending.at[i]) ? find_same_code(&all->pending.at[i]) : NULL;
+        make_change(&all->pending.at[i]);
     }
     for (unsigned i = 0; i < count; i++)
         if (same_code[i] != NULL)
-            compare_words(&all->pending[i], same_code[i]);
-    all->pending_count = 0;
+            compare_words(&all->pending.at[i], same_code[i]);
+    all->pending.count = 0;
 }
 
 void bzd_index_add(struct bzd_index *index, unsigned tree, struct bzd_pair pair) {
     const struct bzd_pair_change change = {index, {.pair = pair}, pair.entry, tree};
-    if (adds_long_word(&change))
+    if (bzd_pair_change_adds_long_word(&change))
         compare_words(&change, find_same_code(&change));
     make_change(&change);
 }
 
-static void change_pair(struct bzd_index *index, unsigned tree, struct bzd_pair pair, const uint8_t *source) {
+/** Adds a change to a plan, or to the pending changes, which are applied when they are full. */
+static void change_pair(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned tree,
+                        struct bzd_pair pair, const uint8_t *source) {
     struct bzd_indexes *all = index->all;
     if (pair.entry == NULL)
         return;
+    if (changes != &all->pending) {
+        changes->is_incomplete |= changes->count == BZD_PAIR_CHANGES_MAX;
+        if (!changes->is_incomplete)
+            changes->at[changes->count++] = (struct bzd_pair_change){index, {.pair = pair}, source, tree};
+        return;
+    }
     index->changes++;
     if (index->unsorted != NULL)
         index->has_failed |= bzd_buffer_append(&index->unsorted[tree], &pair, sizeof pair) != BLITZDB_OK;
     else
-        all->pending[all->pending_count++] =
+        all->pending.at[all->pending.count++] =
             (struct bzd_pair_change){index, {.pair = pair, .node = index->trees[tree]}, source, tree};
-    if (all->pending_count == BZD_PAIR_CHANGES_MAX)
+    if (all->pending.count == BZD_PAIR_CHANGES_MAX)
         bzd_index_apply_pending(all);
 }
 
-static void change_field(struct bzd_index *index, unsigned field, struct bzd_slice bytes,
-                         const uint8_t *address, const uint8_t *source) {
+static void change_field(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned field,
+                         struct bzd_slice bytes, const uint8_t *address, const uint8_t *source) {
     struct bzd_codes codes = {.bytes = bytes};
     bool is_listed = field != index->key_list_field;
     for (; bzd_field_next(&index->fields[field], &codes); is_listed = true)
-        change_pair(index, field, (struct bzd_pair){codes.code, address}, source);
+        change_pair(index, changes, field, (struct bzd_pair){codes.code, address}, source);
     if (!is_listed)
-        change_pair(index, index->field_count, (struct bzd_pair){0, address}, source);
+        change_pair(index, changes, index->field_count, (struct bzd_pair){0, address}, source);
 }
 
 void bzd_index_fail(struct bzd_index *index) {
@@ -177,20 +191,21 @@ void bzd_index_fail(struct bzd_index *index) {
 /** The arguments of change_field() for each value of a field in a JSON document. */
 struct value_change {
     struct bzd_index *index;
+    struct bzd_pair_changes *changes;
     unsigned field;
     const uint8_t *address, *source;
 };
 
 static bool change_value(void *user, struct bzd_slice bytes) {
     const struct value_change *change = user;
-    change_field(change->index, change->field, bytes, change->address, change->source);
-    return true;
+    change_field(change->index, change->changes, change->field, bytes, change->address, change->source);
+    return !change->changes->is_incomplete;
 }
 
 /** Values that are only appended leave the other pairs alone. After a removal all values are added again,
  * because one of them may have had the same pair. */
-static void update_json_field(struct bzd_index *index, unsigned number, const uint8_t *before,
-                              const uint8_t *after, const uint8_t *address) {
+static void update_json_field(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned number,
+                              const uint8_t *before, const uint8_t *after, const uint8_t *address) {
     const struct bzd_field *field = &index->fields[number];
     struct bzd_json_difference difference = {0, before != NULL, after != NULL};
     bool has_memory = true;
@@ -198,13 +213,15 @@ static void update_json_field(struct bzd_index *index, unsigned number, const ui
         difference = bzd_json_field_compare(field->json, before, after);
     if (difference.removes)
         has_memory = bzd_json_field_each_value(field->json, before, difference.common, change_value,
-                                               &(struct value_change){index, number, before, NULL});
+                                               &(struct value_change){index, changes, number, before, NULL});
     if (after != NULL && (difference.removes || difference.adds))
-        has_memory &=
-            bzd_json_field_each_value(field->json, after, difference.removes ? 0 : difference.common,
-                                      change_value, &(struct value_change){index, number, address, after});
-    if (!has_memory)
+        has_memory &= bzd_json_field_each_value(
+            field->json, after, difference.removes ? 0 : difference.common, change_value,
+            &(struct value_change){index, changes, number, address, after});
+    if (!has_memory && changes == &index->all->pending)
         bzd_index_fail(index);
+    else if (!has_memory)
+        changes->is_incomplete = true;
 }
 
 static void update_vectors(struct bzd_index *index, unsigned field, const uint8_t *before,
@@ -221,8 +238,8 @@ static void update_vectors(struct bzd_index *index, unsigned field, const uint8_
         bzd_index_fail(index);
 }
 
-static void update_fields(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
-                          const uint8_t *address) {
+static void update_fields(struct bzd_index *index, struct bzd_pair_changes *changes, const uint8_t *before,
+                          const uint8_t *after, const uint8_t *address) {
     for (unsigned i = 0; i < index->field_count; i++) {
         const struct bzd_field *field = &index->fields[i];
         if (bzd_field_is_approximate(field))
@@ -230,16 +247,16 @@ static void update_fields(struct bzd_index *index, const uint8_t *before, const 
         if (!field->is_sorted)
             continue;
         if (field->json != NULL) {
-            update_json_field(index, i, before, after, address);
+            update_json_field(index, changes, i, before, after, address);
             continue;
         }
         struct bzd_slice was = bzd_field_stored(field, before), is = bzd_field_stored(field, after);
         if (before == address && bzd_field_is_same(was, is))
             continue;
         if (before != NULL)
-            change_field(index, i, was, before, NULL);
+            change_field(index, changes, i, was, before, NULL);
         if (after != NULL)
-            change_field(index, i, is, address, after);
+            change_field(index, changes, i, is, address, after);
     }
 }
 
@@ -249,11 +266,12 @@ static struct bzd_pair deadline_of(const struct bzd_index *index, const uint8_t 
     return (struct bzd_pair){(uint64_t)due_ms, due_ms != BZD_NEVER ? address : NULL};
 }
 
-static void replace_pair(struct bzd_index *index, unsigned tree, struct bzd_pair was, struct bzd_pair is) {
+static void replace_pair(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned tree,
+                         struct bzd_pair was, struct bzd_pair is) {
     if (was.code == is.code && was.entry == is.entry)
         return;
-    change_pair(index, tree, was, NULL);
-    change_pair(index, tree, is, is.entry);
+    change_pair(index, changes, tree, was, NULL);
+    change_pair(index, changes, tree, is, is.entry);
 }
 
 static uint64_t free_text_nodes(struct bzd_store *store, uint64_t root) {
@@ -332,19 +350,25 @@ static void select_members(struct bzd_index *index, const uint8_t **before, cons
     *after = filtered(index, *after);
 }
 
-void bzd_index_update(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
-                      const uint8_t *address) {
+void bzd_index_plan_update(struct bzd_index *index, struct bzd_pair_changes *changes, const uint8_t *before,
+                           const uint8_t *after, const uint8_t *address) {
     const unsigned rest = index->field_count;
     if (index->is_partial)
         select_members(index, &before, &after);
     if (after == NULL)
         address = NULL;
-    update_fields(index, before, after, address);
+    update_fields(index, changes, before, after, address);
     if (index->text.state.fields != 0)
         update_document(index, before, after, address);
     else if (index->key_list_field == rest)
-        replace_pair(index, rest, (struct bzd_pair){0, before}, (struct bzd_pair){0, address});
-    replace_pair(index, rest + 1, deadline_of(index, before, before), deadline_of(index, after, address));
+        replace_pair(index, changes, rest, (struct bzd_pair){0, before}, (struct bzd_pair){0, address});
+    replace_pair(index, changes, rest + 1, deadline_of(index, before, before),
+                 deadline_of(index, after, address));
+}
+
+void bzd_index_update(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
+                      const uint8_t *address) {
+    bzd_index_plan_update(index, &index->all->pending, before, after, address);
 }
 
 __attribute__((cold)) void bzd_index_destroy(struct bzd_index *index) {

@@ -16,8 +16,8 @@
  * Adding an existing pair and removing a missing pair do nothing, so writers need not know how far the build
  * has come. An update cannot fail: an index that cannot allocate memory empties itself, and is rebuilt.
  *
- * All indexes of a database share one lock, the *index lock*. While it is held, no entry in a tree is changed
- * or freed.
+ * All indexes of a database share one lock, the *index lock*. While it is held exclusively, no entry in a
+ * tree is changed or freed. Most writes only share the lock, and so run in parallel (parallel_write.h).
  */
 #ifndef BZD_INDEX_H
 #define BZD_INDEX_H
@@ -44,6 +44,7 @@ struct bzd_index {
     unsigned field_count;    /**< also the number of the rest tree; the deadline tree is the next one */
     unsigned key_list_field; /**< the key list field, or `field_count` if there is none */
     bool is_partial;         /**< a filter or SKIP_EXISTING may leave out entries that the index covers */
+    bool has_only_pairs;     /**< it is not partial, and has no unique, text or approximate vector field */
     uint64_t unique;         /**< one bit for each unique field */
     /* Changing these members needs the index lock and all shard locks. */
     struct bzd_index *next;
@@ -82,7 +83,18 @@ struct bzd_retired {
     _Atomic bool is_lent; /**< this is one of the spare records, and it is in use */
 };
 
-enum { BZD_PAIR_CHANGES_MAX = 8, BZD_RETIRED_SPARES = 256 };
+enum { BZD_PAIR_CHANGES_MAX = 16, BZD_RETIRED_SPARES = 256, BZD_ENTRY_LATCH_BITS = 6 };
+
+struct bzd_pair_changes {
+    unsigned count;
+    bool is_incomplete; /**< bzd_index_plan_update() could not list all changes. */
+    struct bzd_pair_change at[BZD_PAIR_CHANGES_MAX];
+};
+
+/** Returns true if the word that a change adds has to be compared with another word of the same code. */
+bool bzd_pair_change_adds_long_word(const struct bzd_pair_change *change);
+/** Returns true if the word that a change adds equals the word of the same code in an entry. */
+bool bzd_pair_change_has_word_of(const struct bzd_pair_change *change, const uint8_t *entry);
 
 /** All indexes of a database. The structure is created with the first index, and lives until the database is
  * closed. */
@@ -94,10 +106,14 @@ struct bzd_indexes {
     /** Held from the check of the unique fields until the change is logged and published. It is taken before
      * `lock`. */
     struct bzd_mutex unique_mutex;
+    char apart[64]; /**< keeps the members that every write reads out of the cache line of the lock */
     struct bzd_observer_lock lock;
     struct bzd_view *newest_view;
-    unsigned pending_count;
-    struct bzd_pair_change pending[BZD_PAIR_CHANGES_MAX];
+    struct bzd_pair_changes pending;
+    struct {
+        _Atomic bool is_latched;
+        char rest_of_cache_line[63];
+    } entry_latches[1 << BZD_ENTRY_LATCH_BITS];    /**< see parallel_write.h */
     struct bzd_retired spares[BZD_RETIRED_SPARES]; /**< used when an allocation fails */
 };
 
@@ -144,6 +160,9 @@ static inline bool bzd_index_lists(const struct bzd_index *index, const struct b
  * a tree is read or the lock is released. */
 void bzd_index_update(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
                       const uint8_t *address);
+/** Lists the changes that bzd_index_update() would make to an index that has only pairs. It needs no lock. */
+void bzd_index_plan_update(struct bzd_index *index, struct bzd_pair_changes *changes, const uint8_t *before,
+                           const uint8_t *after, const uint8_t *address);
 /** Applies the pending changes. */
 void bzd_index_apply_pending(struct bzd_indexes *all);
 /** Adds a pair to one of the trees immediately. */

@@ -4,6 +4,7 @@
 #include "index/build.h"
 #include "index/guard.h"
 #include "index/plain_values.h"
+#include "index/vectors.h"
 
 /** Creates the structure that holds all indexes. Returns NULL without memory. */
 static struct bzd_indexes *create_all(struct bzd_core *core) {
@@ -35,6 +36,7 @@ static void init_field(struct bzd_index *index, unsigned number) {
     if (index->declaration->index.type == BLITZDB_TYPE_HASH)
         bzd_field_set_source(field, given->source != NULL ? given->source : given->name);
     index->unique |= (uint64_t)((given->flags & BLITZDB_FIELD_UNIQUE) != 0) << number;
+    index->has_only_pairs &= index->unique == 0 && !field->is_inverted && !bzd_field_is_approximate(field);
 }
 
 /** Compiles the texts of a declaration. */
@@ -95,6 +97,7 @@ blitzdb_status bzd_indexes_add(struct bzd_core *core, struct bzd_declaration *de
     index->declaration = declaration;
     index->field_count = count;
     index->is_partial = declaration->skips_existing || declaration->index.filter != NULL;
+    index->has_only_pairs = !index->is_partial;
     index->memory.env = &core->env;
     index->trees = (struct bzd_pairs **)(void *)(index->fields + count);
     for (unsigned i = 0; i < count; i++)

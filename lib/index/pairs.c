@@ -21,6 +21,7 @@ struct bzd_pairs {
     uint32_t owners;
     uint16_t count;
     bool is_leaf;
+    _Atomic bool is_latched;
     /** In an inner node, these are the lower bounds of the children. The first pair of the leftmost node is
      * meaningless. */
     struct bzd_pair pairs[WIDTH];
@@ -325,4 +326,35 @@ bool bzd_pairs_change(struct bzd_pairs **root, struct bzd_pair_memory *memory,
         destroy_node(memory, top);
     }
     return is_done;
+}
+
+bool bzd_pairs_approach_leaf(struct bzd_pair_path *path) {
+    return !path->node->is_leaf && bzd_pairs_prefetch(path) == NULL;
+}
+
+static struct bzd_pairs *leaf_of(const struct bzd_pair_path *path) {
+    return (struct bzd_pairs *)(uintptr_t)path->node;
+}
+
+_Atomic bool *bzd_pairs_latch_of(const struct bzd_pair_path *path) {
+    return &leaf_of(path)->is_latched;
+}
+
+bool bzd_pairs_leaf_allows(const struct bzd_pair_path *path, unsigned additions, unsigned removals) {
+    const unsigned count = path->node->count, count_min = path->depth > 0 ? WIDTH_MIN : 1;
+    return count + additions <= WIDTH && count >= count_min + removals;
+}
+
+bool bzd_pairs_find_code_in_leaf(const struct bzd_pair_path *path, const uint8_t **entry_out) {
+    const struct bzd_pairs *leaf = path->node;
+    const uint64_t code = path->pair.code;
+    const unsigned slot = bzd_pair_run_below(&(struct bzd_pair_run){leaf->pairs, 0, leaf->count}, code);
+    *entry_out = slot < leaf->count && leaf->pairs[slot].code == code ? leaf->pairs[slot].entry : NULL;
+    return *entry_out != NULL || (slot > 0 && slot < leaf->count);
+}
+
+void bzd_pairs_change_in_leaf(struct bzd_pairs *root, const struct bzd_pair_path *path, bool adds) {
+    const int difference = change_leaf(leaf_of(path), slot_of(path->node, path->pair), path->pair, adds);
+    for (unsigned depth = 0; depth < path->depth; root = root->below->children[path->slots[depth++]])
+        __atomic_fetch_add(&root->below->counts[path->slots[depth]], (uint64_t)difference, __ATOMIC_RELAXED);
 }

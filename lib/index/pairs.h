@@ -5,7 +5,8 @@
  *
  * A node with several owners never changes, so a thread that has retained a root can read the tree without a
  * lock. All other operations, including retaining and releasing, are for one thread at a time. The empty tree
- * is NULL.
+ * is NULL. As an exception, several threads may change the leaves of a tree that shares no node, if each
+ * thread *latches* the leaves that it reads or changes.
  */
 #ifndef BZD_PAIRS_H
 #define BZD_PAIRS_H
@@ -76,6 +77,17 @@ struct bzd_pair_memory {
  */
 bool bzd_pairs_change(struct bzd_pairs **root, struct bzd_pair_memory *memory,
                       const struct bzd_pair_path *path, bool adds);
+
+/** Works like bzd_pairs_prefetch(), but reads no leaf. Returns false if the path is at a leaf already. */
+bool bzd_pairs_approach_leaf(struct bzd_pair_path *path);
+/** Returns the latch of the leaf that a path has reached. */
+_Atomic bool *bzd_pairs_latch_of(const struct bzd_pair_path *path);
+/** Returns true if a latched leaf can gain and lose so many pairs without being split, merged or freed. */
+bool bzd_pairs_leaf_allows(const struct bzd_pair_path *path, unsigned additions, unsigned removals);
+/** Works like bzd_pairs_find_code() within a latched leaf. Returns false if another leaf has to be read. */
+bool bzd_pairs_find_code_in_leaf(const struct bzd_pair_path *path, const uint8_t **entry_out);
+/** Adds or removes a pair in a latched leaf that allows it, and updates the counts above it atomically. */
+void bzd_pairs_change_in_leaf(struct bzd_pairs *root, const struct bzd_pair_path *path, bool adds);
 
 /** Adds an owner to a tree, and returns its root. */
 struct bzd_pairs *bzd_pairs_retain(struct bzd_pairs *root);

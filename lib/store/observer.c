@@ -1,11 +1,20 @@
 #include "store/observer.h"
 
+static void mark_touched(struct bzd_observer_lock *lock, const struct bzd_shard *shard) {
+    _Atomic uint64_t *word = &lock->touched[shard->index / 64];
+    const uint64_t bit = UINT64_C(1) << shard->index % 64;
+    if ((atomic_load_explicit(word, memory_order_relaxed) & bit) == 0)
+        atomic_fetch_or_explicit(word, bit, memory_order_relaxed);
+}
+
 void bzd_observer_acquire_for(struct bzd_observer_lock *lock, const struct bzd_shard *shard) {
-    size_t index = (size_t)(shard - lock->store->shards);
-    _Atomic uint64_t *word = &lock->touched[index / 64];
     bzd_rwlock_write_acquire(&lock->lock);
-    atomic_store_explicit(word, atomic_load_explicit(word, memory_order_relaxed) | (uint64_t)1 << index % 64,
-                          memory_order_relaxed);
+    mark_touched(lock, shard);
+}
+
+void bzd_observer_share_for(struct bzd_observer_lock *lock, const struct bzd_shard *shard) {
+    bzd_rwlock_read_acquire(&lock->lock);
+    mark_touched(lock, shard);
 }
 
 /**

@@ -30,6 +30,8 @@ static inline blitzdb_status bzd_observer_lock_init(struct bzd_observer_lock *lo
  * Takes the lock for writing, for a change in `shard`. If all shards are locked, any of them may be passed.
  */
 void bzd_observer_acquire_for(struct bzd_observer_lock *lock, const struct bzd_shard *shard);
+/** Works like bzd_observer_acquire_for(), but shares the lock. Readers must then take it exclusively. */
+void bzd_observer_share_for(struct bzd_observer_lock *lock, const struct bzd_shard *shard);
 /**
  * Takes the lock at a moment when no change is partly applied: for reading if `shares`, and otherwise for
  * writing. The caller has locked no shard.

@@ -19,6 +19,7 @@
 #include <time.h>
 
 #include <blitzdb/blitzdb.h>
+#include <blitzdb/index.h>
 
 enum { KEY_SIZE = 16, VALUE_SIZE = 100, ROUNDS_MAX = 99 };
 
@@ -27,16 +28,20 @@ struct workload {
     unsigned batch_size; /**< 1 stands for a SET without a batch. */
     bool resizes;        /**< The values have 85 to 100 bytes, so that most writes need a new entry. */
     bool is_logged;
+    bool is_indexed; /**< The values begin with two random numbers, each of which has an index. */
 };
 
 static const struct workload workloads[] = {
-    {"set", 1, false, false},    {"batch", 16, false, false},    {"batch-resize", 16, true, false},
-    {"set-wal", 1, false, true}, {"batch-wal", 16, false, true},
+    {"set", .batch_size = 1},
+    {"batch", .batch_size = 16},
+    {"batch-resize", 16, .resizes = true},
+    {"set-wal", 1, .is_logged = true},
+    {"batch-wal", 16, .is_logged = true},
+    {"set-indexed", 1, .is_indexed = true},
 };
 
 static uint64_t key_count = 1000000;
 static long round_count = 5, visit_ms = 300;
-static const char value[VALUE_SIZE] = "value";
 static atomic_bool is_stopping;
 
 struct writer {
@@ -59,13 +64,17 @@ static void check(blitzdb_status status) {
 static void *write_until_stopped(void *argument) {
     struct writer *writer = argument;
     const struct workload *workload = writer->workload;
-    uint64_t random = writer->seed, written = 0;
+    uint64_t random = writer->seed, written = 0, value[VALUE_SIZE / 8 + 1] = {0};
     blitzdb_batch *batch;
     check(blitzdb_batch_create(writer->db, &batch));
     while (!atomic_load_explicit(&is_stopping, memory_order_relaxed)) {
         random = random * UINT64_C(6364136223846793005) + UINT64_C(1442695040888963407);
         const uint64_t key[KEY_SIZE / 8] = {(random >> 32) * key_count >> 32};
         const size_t size = VALUE_SIZE - (workload->resizes ? random >> 28 & 15 : 0);
+        if (workload->is_indexed) {
+            value[0] = random >> 24;
+            value[1] = random * random >> 24;
+        }
         check(workload->batch_size == 1 ? blitzdb_set(writer->db, key, sizeof key, value, size)
                                         : blitzdb_batch_set(batch, key, sizeof key, value, size, NULL));
         written++;
@@ -132,6 +141,25 @@ static int remove_file(const char *path, const struct stat *info, int kind, stru
     return remove(path);
 }
 
+static void create_index(blitzdb *db, const char *name, uint32_t offset) {
+    const blitzdb_field field = {name, BLITZDB_FIELD_NUMBER, BLITZDB_NUMBER_UNSIGNED, .offset = offset,
+                                 .size = 8};
+    const blitzdb_index index = {sizeof index, name, BLITZDB_TYPE_STRING, .fields = &field, .field_count = 1};
+    check(blitzdb_index_create(db, &index, NULL));
+}
+
+static void fill(blitzdb *db, const struct workload *workload) {
+    if (workload->is_indexed) {
+        create_index(db, "first", 0);
+        create_index(db, "second", 8);
+    }
+    for (uint64_t key[KEY_SIZE / 8] = {0}; key[0] < key_count; key[0]++) {
+        const uint64_t random = key[0] * UINT64_C(0x9E3779B97F4A7C15);
+        const uint64_t value[VALUE_SIZE / 8 + 1] = {random >> 24, random * random >> 24};
+        check(blitzdb_set(db, key, sizeof key, value, VALUE_SIZE));
+    }
+}
+
 static void measure(const struct workload *workload) {
     char dir[] = "bench-scaling-XXXXXX";
     blitzdb_options options = BLITZDB_OPTIONS_INIT;
@@ -145,8 +173,7 @@ static void measure(const struct workload *workload) {
         options.background = BLITZDB_BACKGROUND_THREAD;
     }
     check(blitzdb_open(workload->is_logged ? dir : NULL, &options, &db));
-    for (uint64_t key[KEY_SIZE / 8] = {0}; key[0] < key_count; key[0]++)
-        check(blitzdb_set(db, key, sizeof key, value, sizeof value));
+    fill(db, workload);
     for (long round = 0; round < round_count; round++) {
         visit(db, workload, 1, round, &one);
         visit(db, workload, 2, round, &two);
