@@ -6,6 +6,7 @@ target_sources(
             connection_input.c
             large_value.c
             network.c
+            balance.c
             admission.c
             certificate_login.c
             suspended.c

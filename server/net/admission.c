@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/epoll.h>
 
+#include "net/balance.h"
 #include "session/address.h"
 #include "session/shared/shared.h"
 
@@ -92,14 +93,6 @@ static unsigned unauthenticated_max(const struct bzs_server *server) {
     return server->clients_max / 2 > FEW ? server->clients_max / 2 : FEW;
 }
 
-static struct bzs_loop *least_busy_loop(const struct bzs_acceptor *acceptor) {
-    struct bzs_loop *best = &acceptor->loops[0];
-    for (unsigned i = 1; i < acceptor->loop_count; i++)
-        if (atomic_load(&acceptor->loops[i].worker.session_count) < atomic_load(&best->worker.session_count))
-            best = &acceptor->loops[i];
-    return best;
-}
-
 void bzs_admission_admit(const struct bzs_loop *loop, struct bzs_stream *stream, int address_fd) {
     struct bzs_server *server = loop->worker.server;
     struct bzs_config *config = server->config;
@@ -123,7 +116,7 @@ void bzs_admission_admit(const struct bzs_loop *loop, struct bzs_stream *stream,
         return;
     }
     atomic_fetch_add(&server->connections_total, 1);
-    if (!bzs_loop_add(least_busy_loop(loop->acceptor), *stream, address_fd))
+    if (!bzs_balance_add(loop->acceptor, *stream, address_fd))
         atomic_fetch_sub(&server->client_count, 1);
 }
 

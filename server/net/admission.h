@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Accepts connections, and either refuses them or gives them to the loop that has the fewest.
+ * @brief Accepts connections, and either refuses them or gives them to a loop (balance.h).
  *
  * Every loop listens on all sockets. A loop that runs out of file descriptors stops listening for a short
  * time, because retrying at once would spin. Unless noted otherwise, only the loop's own thread calls these
@@ -9,20 +9,7 @@
 #ifndef BLITZDB_SERVER_ADMISSION_H
 #define BLITZDB_SERVER_ADMISSION_H
 
-#include "net/loop.h"
-#include "transport/listener.h"
-
-/** The listening sockets, and the loops that can take their connections. */
-struct bzs_acceptor {
-    /* Constant while the threads run */
-    struct bzs_listener listener;
-    struct bzs_loop *loops; /**< loop_count of them */
-    unsigned loop_count;
-    /** Whether `last_fd` is used. It is false if a client closes the database itself (embedded.h). */
-    bool keeps_last;
-    /* Atomic */
-    _Atomic int last_fd; /**< The socket on which SHUTDOWN arrived, or -1. It is closed after the database. */
-};
+#include "net/acceptor.h"
 
 /** Adds the listening sockets to the loop's epoll set. Returns false on failure. */
 bool bzs_admission_begin(struct bzs_loop *loop);

@@ -52,6 +52,7 @@ struct bzs_connection {
     struct bzs_link held;      /**< The link in the loop's list `held`. */
     struct bzs_tunnel *tunnel; /**< This end of the tunnel of a forwarded client, or NULL. */
     bool commands_left;        /**< `input` may hold a complete command, which can run without new input. */
+    bool is_gathered;          /**< It is on the first loop because the load was light (balance.h). */
     char addresses[];          /**< The remote and the local address, as two strings. */
 };
 

@@ -136,6 +136,7 @@ static void report_broken(struct bzs_peer *via, uint64_t redirect) {
 static void deliver(struct bzs_loop *loop, const struct bzs_envelope *envelope) {
     struct bzs_peer *peer = envelope->to;
     struct bzs_session *session = peer->session;
+    peer->delivered++;
     if (envelope->message != NULL)
         atomic_fetch_sub_explicit(&peer->queued_bytes, envelope->message->size, memory_order_relaxed);
     if (envelope->via != NULL && (session == NULL || session->close_now || atomic_load(&peer->dropped)))

@@ -7,6 +7,7 @@
 #include <sys/eventfd.h>
 
 #include "net/admission.h"
+#include "net/balance.h"
 #include "net/delivery.h"
 #include "net/durability.h"
 #include "net/forwarding.h"
@@ -132,6 +133,7 @@ static void iterate(struct bzs_loop *loop) {
     int64_t begin_ns = worker->iteration_begin_ns;
     loop->iteration_ms = worker->tick_ms;
     bzs_admission_retry(loop);
+    bzs_balance_review(loop);
     if (atomic_load_explicit(&server->settings_epoch, memory_order_relaxed) != loop->settings_seen)
         follow_server(loop);
     bzs_broadcast_begin(); /* finish() ends the batch before it sends the replies */

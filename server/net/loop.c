@@ -94,12 +94,13 @@ bool bzs_loop_add_connection(struct bzs_loop *loop, struct bzs_connection *conne
     return join(loop, connection);
 }
 
-bool bzs_loop_add(struct bzs_loop *loop, struct bzs_stream stream, int address_fd) {
+bool bzs_loop_add(struct bzs_loop *loop, struct bzs_stream stream, int address_fd, bool is_gathered) {
     struct bzs_connection *connection = bzs_connection_create_as(&loop->worker, stream, address_fd);
     if (connection == NULL) {
         stream.transport->close(&stream);
         return false;
     }
+    connection->is_gathered = is_gathered;
     bool is_unauthenticated = !connection->session.authenticated || stream.is_handshaking;
     if (!bzs_loop_add_connection(loop, connection)) {
         bzs_connection_destroy(connection);

@@ -8,8 +8,8 @@
  *                --> write the log, hold or release replies (durability.h)
  *                --> add pushes (delivery.h) --> send replies, close connections (send.h)
  *
- * All writes of an iteration share one write of the log, and no reply is sent before it. A connection never
- * moves to another loop. Other threads reach a loop through its worker.
+ * All writes of an iteration share one write of the log, and no reply is sent before it. A connection may
+ * move to another loop between two iterations (balance.h). Other threads reach a loop through its worker.
  */
 #ifndef BLITZDB_SERVER_LOOP_H
 #define BLITZDB_SERVER_LOOP_H
@@ -48,6 +48,16 @@ struct bzs_forwarding_state {
     uint64_t status_changes_seen; /**< The server's `raft_status_changes` at the last review of the links. */
     uint64_t old_leaders_term;    /**< A term whose leader is too old for tunnels, or 0. */
     int64_t review_ms, next_connect_ms, next_warning_ms;
+};
+
+/** How a loop distributes its connections (net/balance.h). */
+struct bzs_balance {
+    int64_t window_begin_ms;
+    uint64_t busy_ns;     /**< The time that all loops had spent in iterations when the window began. */
+    uint64_t last_client; /**< The id of the client that was served last. */
+    unsigned switches;    /**< How often that client has changed in this window. */
+    unsigned turn;        /**< Spreading gives connections to all loops in turn. */
+    bool gathers;
 };
 
 /** One loop. */
@@ -92,6 +102,7 @@ struct bzs_loop {
     uint64_t failures_seen;       /**< failures of the syncer already dealt with */
     int64_t close_writers_ms;     /**< When the clients that wrote to this former leader are closed, or 0. */
     struct bzs_forwarding_state forwarding;
+    struct bzs_balance balance;
 };
 
 /** Returns the loop of a worker. The worker must belong to a loop. */
@@ -122,7 +133,7 @@ bool bzs_loop_watch(const struct bzs_loop *loop, int fd, uint32_t events, void *
  * Gives a connected, non-blocking stream to the loop. Its session gets the addresses of the socket
  * `address_fd`. On failure, closes the stream and returns false.
  */
-bool bzs_loop_add(struct bzs_loop *loop, struct bzs_stream stream, int address_fd);
+bool bzs_loop_add(struct bzs_loop *loop, struct bzs_stream stream, int address_fd, bool is_gathered);
 
 /** Gives a new connection to the loop. On failure, the caller keeps it. */
 bool bzs_loop_add_connection(struct bzs_loop *loop, struct bzs_connection *connection);

@@ -4,6 +4,7 @@
 #include <sys/epoll.h>
 
 #include "net/admission.h"
+#include "net/balance.h"
 #include "net/delivery.h"
 #include "net/tunnel_follower.h"
 #include "net/tunnel_leader.h"
@@ -171,6 +172,7 @@ static void conclude(struct bzs_loop *loop, struct bzs_connection *connection) {
     bzs_connection_update_output_stats(connection);
     if (connection->commands_left && !bzs_connection_is_paused(connection))
         bzs_link_append(&loop->runnable, &connection->active);
+    bzs_balance_release(loop, connection);
 }
 
 void bzs_send_replies(struct bzs_loop *loop) {

@@ -75,7 +75,11 @@ static void put(struct bzs_peer *peer, struct bzs_peer *via, struct bzs_message 
     struct bzs_envelope envelope = {.to = bzs_peer_hold(peer),
                                     .via = via != NULL ? bzs_peer_hold(via) : NULL,
                                     .message = message != NULL ? bzs_message_hold(message) : NULL};
-    bzs_mailbox_put(peer->box, &envelope);
+    pthread_mutex_lock(&peer->mutex);
+    struct bzs_mailbox *box = peer->box;
+    peer->posted++;
+    pthread_mutex_unlock(&peer->mutex);
+    bzs_mailbox_put(box, &envelope);
 }
 
 void bzs_peer_drop(struct bzs_peer *peer) {

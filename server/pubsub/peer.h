@@ -51,7 +51,6 @@ struct bzs_peer {
 
     /* Constant */
     struct bzs_hub *hub;
-    struct bzs_mailbox *box;      /**< of the worker that has the session */
     uint64_t id;                  /**< of the session */
     bool is_sentinel, speaks_tls; /**< as in the session */
 
@@ -60,6 +59,7 @@ struct bzs_peer {
     /** in the worker's list of peers that have new messages */
     struct bzs_link mailed;
     struct bzs_link subscriptions[BZS_SUBSCRIPTION_KINDS]; /**< see topics.h */
+    uint64_t delivered;    /**< the envelopes that were taken out of a mailbox */
     int64_t soft_since_ms; /**< since when it has more unread than the soft limit; 0: it has not */
 
     /* Atomic */
@@ -71,6 +71,8 @@ struct bzs_peer {
 
     pthread_mutex_t mutex;     /**< a leaf, as that of a mailbox */
     struct bzs_peer *redirect; /**< guarded by mutex: who takes the invalidations; NULL: it does itself */
+    struct bzs_mailbox *box;   /**< guarded by mutex: that of the worker that has the session */
+    uint64_t posted;           /**< guarded by mutex: the envelopes that were addressed to a mailbox */
 };
 
 /** Creates a peer with one reference. Returns NULL if memory ran out. */

@@ -252,7 +252,9 @@ void bzs_sessions_of_worker(struct bzs_worker *worker, bzs_session_visitor *visi
     pthread_mutex_unlock(&worker->sessions_mutex);
 }
 
-void bzs_sessions_of_server(const struct bzs_server *server, bzs_session_visitor *visit, void *user) {
+void bzs_sessions_of_server(struct bzs_server *server, bzs_session_visitor *visit, void *user) {
+    pthread_rwlock_rdlock(&server->session_moves);
     for (unsigned i = 0; i < server->worker_count; i++)
         bzs_sessions_of_worker(server->workers[i], visit, user);
+    pthread_rwlock_unlock(&server->session_moves);
 }

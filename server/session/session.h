@@ -59,10 +59,11 @@ enum bzs_session_modes {
 
 /** One session. */
 struct bzs_session {
+    struct bzs_worker *worker; /**< the worker whose thread runs the commands; see net/balance.h */
+
     /* Constant after creation */
-    struct bzs_worker *worker; /**< the worker whose thread runs the commands */
-    struct bzs_reply *reply;   /**< the buffer for the replies */
-    const char *address;       /**< the peer's address (address.h), followed by the local one */
+    struct bzs_reply *reply; /**< the buffer for the replies */
+    const char *address;     /**< the peer's address (address.h), followed by the local one */
     uint64_t id;
     int64_t created_ms; /**< on the clock of the worker's `tick_ms` */
 
@@ -254,6 +255,6 @@ typedef void bzs_session_visitor(void *user, struct bzs_session *session);
 void bzs_sessions_of_worker(struct bzs_worker *worker, bzs_session_visitor *visit, void *user);
 
 /** Visits the sessions of all workers. Only one worker is locked at a time. */
-void bzs_sessions_of_server(const struct bzs_server *server, bzs_session_visitor *visit, void *user);
+void bzs_sessions_of_server(struct bzs_server *server, bzs_session_visitor *visit, void *user);
 
 #endif

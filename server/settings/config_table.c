@@ -101,8 +101,7 @@ const struct bzs_setting bzs_settings[] = {
      "Maximum number of connections, up to 1000000.", BZS_CHANGES},
     {"threads", BZS_NUMBER, AT(threads), 0, BZS_THREADS_MAX, NULL, "0", NULL, "NUMBER",
      "Number of threads that run commands, up to 256. The value 0 means one for each CPU that affinity and "
-     "container "
-     "limits allow.",
+     "container limits allow, and lets one thread serve a light load.",
      BZS_FIXED},
     {"databases", BZS_NUMBER, AT(databases), 1, BLITZDB_KEYSPACES_MAX, NULL, "16", NULL, "NUMBER",
      "Number of databases, up to 1024. Use the same number on all members of a group. A single server does "

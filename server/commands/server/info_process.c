@@ -10,6 +10,7 @@
 #include "base/slice.h"
 #include "commands/server/info_commands.h"
 #include "session/shared/shared.h"
+#include "session/shared/worker.h"
 
 /** Path of the running program; empty if the system does not tell. */
 static void find_program(char *path_out, size_t size) {
@@ -63,6 +64,10 @@ void bzs_info_put_process(const struct bzs_server *server, int64_t now_ms, struc
         bzs_reply_raw(text, server->config->file, strlen(server->config->file));
     bzs_info_put(text, "\r\nio_threads_active:%d\r\nthreads:%u\r\n", server->worker_count > 1,
                  server->worker_count);
+    unsigned threads_in_use = 0;
+    for (unsigned i = 0; i < server->worker_count; i++)
+        threads_in_use += server->workers[i]->session_count > 0;
+    bzs_info_put(text, "blitzdb_threads_in_use:%u\r\n", threads_in_use);
     put_listeners(server, text);
 }
 

@@ -141,6 +141,7 @@ static void init_parts(struct bzs_server *server) {
     bzs_rates_init(&server->rates);
     bzs_syncer_init(&server->syncer, &server->jobs, server->messages, server->telemetry);
     bzs_keeper_init(&server->keeper, &context);
+    pthread_rwlock_init(&server->session_moves, NULL);
     pthread_mutex_init(&server->commit_queue_mutex, NULL);
     bzs_link_init(&server->commit_queue.entries);
     bzs_cursors_init(&server->cursors);
@@ -368,6 +369,7 @@ blitzdb_status bzs_server_destroy(struct bzs_server *server) {
     bzs_cluster_destroy(server->cluster);
     bzs_directory_destroy(server->directory);
     bzs_deferred_truncate(&server->commit_queue, 0);
+    pthread_rwlock_destroy(&server->session_moves);
     pthread_mutex_destroy(&server->commit_queue_mutex);
     bzs_cursors_deinit(&server->cursors);
     bzs_backups_deinit(&server->backups);

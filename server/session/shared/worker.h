@@ -6,8 +6,8 @@
  * commands without a network. The worker reaches its owner through a small table of functions, so nothing
  * here depends on sockets.
  *
- * A session never changes its worker. Other threads may notify a worker, post to its mailbox, and read the
- * list of its sessions under `sessions_mutex`.
+ * A session changes its worker only between two commands. Other threads may notify a worker, post to its
+ * mailbox, and read the list of its sessions under `sessions_mutex`.
  */
 #ifndef BLITZDB_SERVER_WORKER_H
 #define BLITZDB_SERVER_WORKER_H

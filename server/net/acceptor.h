@@ -1,0 +1,25 @@
+/**
+ * @file
+ * @brief The state that all event loops share.
+ */
+#ifndef BLITZDB_SERVER_ACCEPTOR_H
+#define BLITZDB_SERVER_ACCEPTOR_H
+
+#include "net/loop.h"
+#include "transport/listener.h"
+
+/** The listening sockets, and the loops that can take their connections. */
+struct bzs_acceptor {
+    /* Constant while the threads run */
+    struct bzs_listener listener;
+    struct bzs_loop *loops; /**< loop_count of them */
+    unsigned loop_count;
+    /** Whether `last_fd` is used. It is false if a client closes the database itself (embedded.h). */
+    bool keeps_last;
+    bool balances; /**< Connections move between the loops as the load changes (balance.h). */
+    /* Atomic */
+    _Atomic int64_t spreads_until_ms; /**< The load counts as high until this time. */
+    _Atomic int last_fd; /**< The socket on which SHUTDOWN arrived, or -1. It is closed after the database. */
+};
+
+#endif

@@ -1,0 +1,136 @@
+#include "net/balance.h"
+
+#include <sys/epoll.h>
+
+#include "base/clock.h"
+#include "net/acceptor.h"
+#include "pubsub/peer.h"
+#include "session/shared/shared.h"
+
+enum {
+    WINDOW_MS = 100,
+    /* The load is the time that all loops together have spent in iterations, in percent of the window. */
+    SPREADING_LOAD = 70,
+    LIGHT_LOAD = 35,
+    GATHERING_DELAY_MS = 1000, /* The load must stay light for this long. */
+};
+
+static bool should_gather(const struct bzs_acceptor *acceptor, int64_t tick_ms) {
+    return acceptor->balances &&
+           tick_ms >= atomic_load_explicit(&acceptor->spreads_until_ms, memory_order_relaxed);
+}
+
+bool bzs_balance_add(const struct bzs_acceptor *acceptor, struct bzs_stream stream, int address_fd) {
+    const bool gathers = should_gather(acceptor, bzs_clock_ms(CLOCK_MONOTONIC));
+    struct bzs_loop *best = &acceptor->loops[0];
+    for (unsigned i = 1; i < acceptor->loop_count && !gathers; i++)
+        if (atomic_load(&acceptor->loops[i].worker.session_count) < atomic_load(&best->worker.session_count))
+            best = &acceptor->loops[i];
+    return bzs_loop_add(best, stream, address_fd, gathers);
+}
+
+/** Returns the load since the loop's window began, and begins the next window. */
+static uint64_t end_window(struct bzs_loop *loop) {
+    struct bzs_balance *balance = &loop->balance;
+    uint64_t busy_ns = 0;
+    for (unsigned i = 0; i < loop->acceptor->loop_count; i++)
+        busy_ns += atomic_load_explicit(&loop->acceptor->loops[i].worker.counters.iteration_ns,
+                                        memory_order_relaxed);
+    const uint64_t percent_ns = (uint64_t)(loop->iteration_ms - balance->window_begin_ms) * 10000;
+    const uint64_t load = (busy_ns - balance->busy_ns) / percent_ns;
+    balance->busy_ns = busy_ns;
+    balance->switches = 0;
+    balance->window_begin_ms = loop->iteration_ms;
+    return load;
+}
+
+void bzs_balance_review(struct bzs_loop *loop) {
+    struct bzs_acceptor *acceptor = loop->acceptor;
+    const int64_t now_ms = loop->iteration_ms;
+    if (acceptor->balances && now_ms - loop->balance.window_begin_ms >= WINDOW_MS) {
+        const bool has_several_clients = loop->balance.switches > 1; /* One client cannot use two threads. */
+        const uint64_t load = end_window(loop);
+        if (should_gather(acceptor, now_ms) ? has_several_clients && load >= SPREADING_LOAD
+                                            : load >= LIGHT_LOAD)
+            acceptor->spreads_until_ms = now_ms + GATHERING_DELAY_MS;
+    }
+    loop->balance.gathers = should_gather(acceptor, now_ms);
+}
+
+/** Returns true if the connection is in none of the loop's queues, and the loop watches no time limit for it.
+ */
+static bool is_at_rest(const struct bzs_loop *loop, const struct bzs_connection *connection) {
+    const struct bzs_session *session = &connection->session;
+    return bzs_link_is_alone(&connection->active) && bzs_link_is_alone(&connection->held) &&
+           session->suspension.reason == NULL && session->authenticated &&
+           !connection->stream.is_handshaking && !loop->watches_soft_limits && !loop->worker.server->loading;
+}
+
+/** Moves the socket into the epoll set of the target, whose thread may use the connection at once. */
+static bool move_socket(struct bzs_loop *loop, struct bzs_loop *target, struct bzs_connection *connection) {
+    epoll_ctl(loop->epoll_fd, EPOLL_CTL_DEL, connection->stream.fd, NULL);
+    connection->session.worker = &target->worker;
+    connection->is_gathered = loop->balance.gathers;
+    if (bzs_loop_watch(target, connection->stream.fd, connection->stream.interest, connection))
+        return true;
+    connection->session.worker = &loop->worker;
+    if (!bzs_loop_watch(loop, connection->stream.fd, connection->stream.interest, connection))
+        bzs_session_kill(&connection->session, NULL);
+    return false;
+}
+
+/** Pushes must keep their order, so a client moves only while none is waiting in the old mailbox. */
+static bool move_with_pushes(struct bzs_loop *loop, struct bzs_loop *target,
+                             struct bzs_connection *connection) {
+    struct bzs_peer *peer = connection->session.peer;
+    if (peer == NULL)
+        return move_socket(loop, target, connection);
+    pthread_mutex_lock(&peer->mutex);
+    const bool has_moved = peer->posted == peer->delivered && move_socket(loop, target, connection);
+    if (has_moved)
+        peer->box = &target->worker.mailbox;
+    pthread_mutex_unlock(&peer->mutex);
+    return has_moved;
+}
+
+/**
+ * The target cannot free the connection while its `sessions_mutex` is held. A session that has missed a
+ * change of the settings stays, because the target may have applied that change to its sessions already.
+ */
+static bool move_session(struct bzs_loop *loop, struct bzs_loop *target, struct bzs_connection *connection) {
+    struct bzs_worker *from = &loop->worker, *to = &target->worker;
+    pthread_mutex_lock(&(loop < target ? from : to)->sessions_mutex);
+    pthread_mutex_lock(&(loop < target ? to : from)->sessions_mutex);
+    const bool has_moved = !to->closed && !bzs_session_is_over(&connection->session) &&
+                           from->server->settings_epoch == loop->settings_seen &&
+                           move_with_pushes(loop, target, connection);
+    if (has_moved) {
+        bzs_link_append(&to->sessions, &connection->session.all);
+        to->session_count++;
+        from->session_count--;
+    }
+    pthread_mutex_unlock(&to->sessions_mutex);
+    pthread_mutex_unlock(&from->sessions_mutex);
+    return has_moved;
+}
+
+static void move_connection(struct bzs_loop *loop, struct bzs_connection *connection) {
+    struct bzs_server *server = loop->worker.server;
+    struct bzs_balance *balance = &loop->balance;
+    struct bzs_loop *target =
+        &loop->acceptor->loops[balance->gathers ? 0 : balance->turn % loop->acceptor->loop_count];
+    if (target == loop) {
+        connection->is_gathered = balance->gathers;
+        balance->turn++;
+    } else if (is_at_rest(loop, connection) && pthread_rwlock_trywrlock(&server->session_moves) == 0) {
+        balance->turn += move_session(loop, target, connection);
+        pthread_rwlock_unlock(&server->session_moves);
+    }
+}
+
+void bzs_balance_release(struct bzs_loop *loop, struct bzs_connection *connection) {
+    loop->balance.switches += connection->session.id != loop->balance.last_client;
+    loop->balance.last_client = connection->session.id;
+    if (connection->is_gathered != loop->balance.gathers)
+        move_connection(loop, connection);
+}

@@ -1,0 +1,29 @@
+/**
+ * @file
+ * @brief Keeps all connections on the first loop while the load is light, and spreads them when it grows.
+ *
+ * One thread serves a light load with less CPU time than several. It is woken less often, finds the data in
+ * its own cache, and never waits for a lock. A connection moves at the end of an iteration in which it was
+ * active, so idle connections cost nothing.
+ *
+ * Connections are always spread, and never move, if the setting `threads` names a number. The same holds in a
+ * Raft group, where a session belongs to the role epoch and the tunnels of its worker.
+ */
+#ifndef BLITZDB_SERVER_BALANCE_H
+#define BLITZDB_SERVER_BALANCE_H
+
+#include "net/loop.h"
+
+/** Gives a new stream to a suitable loop, as bzs_loop_add() does. Any thread may call this. */
+bool bzs_balance_add(const struct bzs_acceptor *acceptor, struct bzs_stream stream, int address_fd);
+
+/** Measures the load, and decides whether this iteration gathers or spreads connections. */
+void bzs_balance_review(struct bzs_loop *loop);
+
+/**
+ * Notes that the loop has finished with a connection for this iteration, and moves the connection if it
+ * should and can move. Another thread may own the connection when this returns.
+ */
+void bzs_balance_release(struct bzs_loop *loop, struct bzs_connection *connection);
+
+#endif

@@ -1,0 +1,84 @@
+#!/usr/bin/python3
+"""Connections share one thread under a light load, spread under a heavy one, and lose nothing when they move.
+
+balance.py --server PROGRAM
+"""
+
+import argparse
+
+from group_process import until
+from server_process import ServerProcess, stopped_at_end
+from wire import Client, encode, expect
+
+
+def same(got, wanted):
+    expect(got == wanted, "got %r, expected %r" % (got, wanted))
+
+
+def threads_in_use(client):
+    return int(client.info("server")["blitzdb_threads_in_use"])
+
+
+class Users:
+    """Pairs of clients, each of which is in the middle of something whenever it can move."""
+
+    def __init__(self, server):
+        self.control, self.rounds = Client(server), 0
+        self.subscribers, self.queuers, self.stutterers, self.waiters = ([Client(server), Client(server)] for _ in range(4))
+        for client in self.subscribers:
+            client.ask("SUBSCRIBE", "news")
+        for number, client in enumerate(self.queuers):
+            client.ask("SELECT", 1 + number)
+            client.ask("WATCH", "untouched")
+            client.ask("MULTI")
+        for client in self.stutterers:
+            client.connection.sendall(encode("PING")[:-3])
+
+    def play_round(self, busy_s):
+        """Uses every client. DEBUG SLEEP is the load. Returns the number of threads that have clients."""
+        self.rounds += 1
+        messages = [b"%d.%d" % (self.rounds, i) for i in range(4)]
+        for client in self.waiters:
+            client.connection.sendall(encode("BLPOP", "jobs", 0))
+        same(self.control.ask("DEBUG", "SLEEP", busy_s), b"OK")
+        for message in messages:
+            same(self.control.ask("PUBLISH", "news", message), 2)
+        self.control.ask("RPUSH", "jobs", "job", "job")
+        for client in self.stutterers:
+            client.connection.sendall(encode("PING")[-3:] + encode("PING")[:-3])
+        same(len(self.control.ask("CLIENT", "LIST").splitlines()), 9)
+        for subscriber, queuer, stutterer, waiter in zip(self.subscribers, self.queuers, self.stutterers, self.waiters):
+            same([subscriber.read()[2] for _ in messages], messages)
+            same(queuer.ask("INCR", "rounds"), b"QUEUED")
+            same(stutterer.read(), b"PONG")
+            same(waiter.read(), [b"jobs", b"job"])
+        return threads_in_use(self.control)
+
+
+def connections_follow_the_load(server):
+    users = Users(server)
+    several = min(2, int(users.control.info("server")["threads"]))
+    for _ in range(2):
+        until(lambda: users.play_round(0) == 1, "one thread serves the light load", pause_max_s=0.5)
+        until(lambda: users.play_round(0.2) >= several, "the heavy load is spread")
+        users.play_round(0.2)
+    for client in users.queuers:
+        same(client.ask("EXEC"), list(range(1, users.rounds + 1)))
+    same(users.control.ask("CLIENT", "KILL", "TYPE", "pubsub"), 2)
+    for client in users.subscribers:
+        same(client.reader.read(), b"")
+
+
+def main():
+    parser = argparse.ArgumentParser()
+    parser.add_argument("--server", required=True)
+    program = parser.parse_args().server
+    with stopped_at_end(ServerProcess(program, "--enable-debug-command", "yes")) as server:
+        connections_follow_the_load(server)
+    with stopped_at_end(ServerProcess(program, "--threads", "3")) as server:
+        clients = [Client(server) for _ in range(3)]
+        same(threads_in_use(clients[0]), 3)
+
+
+if __name__ == "__main__":
+    main()
