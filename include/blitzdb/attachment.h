@@ -71,6 +71,45 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_attachment_set(blitzdb *db,
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_attachment_get(blitzdb *db, const char *name,
                                                                     void **value_out, size_t *value_size_out);
 
+/**
+ * @brief Replaces the bytes of an attachment from an offset on, and logs only the new bytes.
+ *
+ * With an offset of 0 this is blitzdb_attachment_set(), whose other statuses apply too. Any other offset
+ * raises the directory to format 7.
+ *
+ * @param[in] db,name as for blitzdb_attachment_set().
+ * @param[in] offset the number of bytes to keep.
+ * @param[in] tail,tail_size the bytes that follow the kept ones; copied. NULL only with 0.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_OUT_OF_RANGE the attachment is absent, or has fewer than `offset` bytes.
+ * @retval BLITZDB_FORMAT_LIMIT blitzdb_format_limit() forbids format 7; set the whole attachment instead.
+ * @par Complexity
+ * linear in the tail when amortized; every shard is locked meanwhile.
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_attachment_set_tail(blitzdb *db, const char *name,
+                                                                         size_t offset, const void *tail,
+                                                                         size_t tail_size);
+
+/**
+ * @brief Returns a newly allocated copy of the bytes of an attachment from an offset on.
+ *
+ * With an offset of 0 this is blitzdb_attachment_get(), whose other statuses apply too.
+ *
+ * @param[in] db,name as for blitzdb_attachment_get().
+ * @param[in] offset the number of bytes to skip.
+ * @param[out] tail_out the copy, followed by one zero byte that is not counted.
+ * @param[out] tail_size_out its size in bytes.
+ * @retval BLITZDB_OK success.
+ * @retval BLITZDB_OUT_OF_RANGE the attachment has fewer than `offset` bytes.
+ * @par Ownership
+ * release `*tail_out` with blitzdb_free().
+ * @since 0.1.2
+ */
+BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_attachment_get_tail(blitzdb *db, const char *name,
+                                                                         size_t offset, void **tail_out,
+                                                                         size_t *tail_size_out);
+
 #ifdef __cplusplus
 }
 #endif

@@ -166,20 +166,44 @@ blitzdb_status bzd_attach(const blitzdb *db, const struct bzd_record *record, ui
     return status;
 }
 
-blitzdb_status blitzdb_attachment_set(blitzdb *db, const char *name, const void *value, size_t value_size) {
+static blitzdb_status attach_tail(const blitzdb *db, const struct bzd_record *record,
+                                  uint64_t *position_out) {
+    struct bzd_core *core = db->core;
+    struct bzd_attachment *attachment;
+    blitzdb_status status =
+        bzd_attachment_reserve_tail(&core->env, &core->store.attachments, record, &attachment);
+    if (status == BLITZDB_OK)
+        status = record->number + record->value.size > BLITZDB_SIZE_MAX
+                     ? BLITZDB_TOO_LARGE
+                     : bzd_txn_log_need_format(db, bzd_record_format(record->type));
+    if (status == BLITZDB_OK)
+        status = bzd_txn_log_append(db, record, position_out);
+    if (status == BLITZDB_OK)
+        bzd_attachment_write_tail(attachment, record);
+    return status;
+}
+
+blitzdb_status blitzdb_attachment_set_tail(blitzdb *db, const char *name, size_t offset, const void *tail,
+                                           size_t tail_size) {
     blitzdb_status status = name != NULL ? bzd_enter(db) : BLITZDB_INVALID;
     if (status == BLITZDB_OK)
-        status = strlen(name) > BLITZDB_SIZE_MAX ? BLITZDB_TOO_LARGE : bzd_check_bytes(value, value_size);
+        status = strlen(name) > BLITZDB_SIZE_MAX ? BLITZDB_TOO_LARGE : bzd_check_bytes(tail, tail_size);
     if (status == BLITZDB_OK)
         status =
             bzd_declaration_has_name(bzd_slice_of(name, strlen(name))) ? BLITZDB_INVALID : bzd_lock_all(db);
     if (status != BLITZDB_OK)
         return status;
-    const struct bzd_record record = {
-        .type = BZD_RECORD_ATTACH, .key = {name, strlen(name)}, .value = {value, value_size}};
+    const struct bzd_record record = {.type = offset > 0 ? BZD_RECORD_ATTACH_TAIL : BZD_RECORD_ATTACH,
+                                      .key = {name, strlen(name)},
+                                      .value = {tail, tail_size},
+                                      .number = offset};
     uint64_t position = 0;
-    status = bzd_attach(db, &record, &position);
+    status = (offset > 0 ? attach_tail : bzd_attach)(db, &record, &position);
     return bzd_unlock_all(db, status, position);
+}
+
+blitzdb_status blitzdb_attachment_set(blitzdb *db, const char *name, const void *value, size_t value_size) {
+    return blitzdb_attachment_set_tail(db, name, 0, value, value_size);
 }
 
 /** Copies bytes for the caller, and appends a zero byte. */
@@ -195,20 +219,29 @@ static blitzdb_status hand_out(const struct bzd_core *core, struct bzd_slice byt
     return BLITZDB_OK;
 }
 
-blitzdb_status blitzdb_attachment_get(blitzdb *db, const char *name, void **value_out,
-                                      size_t *value_size_out) {
+blitzdb_status blitzdb_attachment_get_tail(blitzdb *db, const char *name, size_t offset, void **tail_out,
+                                           size_t *tail_size_out) {
     blitzdb_status status =
-        name != NULL && value_out != NULL && value_size_out != NULL ? bzd_enter(db) : BLITZDB_INVALID;
+        name != NULL && tail_out != NULL && tail_size_out != NULL ? bzd_enter(db) : BLITZDB_INVALID;
     if (status != BLITZDB_OK)
         return status;
     struct bzd_store *store = &db->core->store;
     bzd_attachments_lock(db);
     const struct bzd_attachment *found =
         bzd_attachment_find(&store->attachments, bzd_slice_of(name, strlen(name)));
-    status = found != NULL ? hand_out(db->core, found->record.value, value_out, value_size_out)
-                           : BLITZDB_NOT_FOUND;
+    status = found == NULL ? BLITZDB_NOT_FOUND : BLITZDB_OUT_OF_RANGE;
+    if (found != NULL && offset <= found->record.value.size)
+        status = hand_out(
+            db->core,
+            bzd_slice_of((const char *)found->record.value.data + offset, found->record.value.size - offset),
+            tail_out, tail_size_out);
     bzd_attachments_unlock(db);
     return status;
+}
+
+blitzdb_status blitzdb_attachment_get(blitzdb *db, const char *name, void **value_out,
+                                      size_t *value_size_out) {
+    return blitzdb_attachment_get_tail(db, name, 0, value_out, value_size_out);
 }
 
 /** Picks one of the live entries it is shown, each with the same chance. */
@@ -216,16 +249,21 @@ struct draw {
     struct bzd_core *core;
     const struct bzd_shard *shard;
     int64_t now_ms;
-    uint64_t seen;
+    bool may_expire; /**< The shard has deadlines, and `now_ms` is set. */
+    uint64_t dice, highest;
     bzd_ref ref; /**< 0: none yet */
 };
 
 static void consider(void *user, bzd_ref ref) {
     struct draw *draw = user;
-    const uint8_t *block = bzd_arena_at(draw->shard->arena, ref);
-    if (!bzd_shard_has_expired(draw->shard, block, draw->now_ms) &&
-        bzd_random(draw->core) % ++draw->seen == 0)
+    /* This multiplicative generator gives each entry a rank, so most entries need not be read. */
+    draw->dice *= UINT64_C(0xD1342543DE82EF95);
+    if (draw->dice > draw->highest &&
+        (!draw->may_expire ||
+         !bzd_shard_has_expired(draw->shard, bzd_arena_at(draw->shard->arena, ref), draw->now_ms))) {
+        draw->highest = draw->dice;
         draw->ref = ref;
+    }
 }
 
 /** Copies the drawn key, if there is one. The shard is locked. */
@@ -243,12 +281,14 @@ static blitzdb_status draw_from(const blitzdb *db, uint32_t index, bool thorough
     enum { BUCKETS_TRIED = 4 };
     struct bzd_core *core = db->core;
     struct bzd_shard *shard = &core->store.shards[index];
-    struct draw draw = {.core = core, .shard = shard, .now_ms = bzd_clock_ms(db)};
+    struct draw draw = {.core = core, .shard = shard, .dice = bzd_random(core) | 1};
     if (db->section == NULL)
         bzd_rwlock_read_acquire(&shard->lock);
     const struct bzd_table *table = bzd_shard_table(shard, bzd_store_keyspace(&core->store, db->keyspace));
     uint32_t buckets = table->bucket_count;
-    uint64_t first = bzd_random(core);
+    const uint64_t first = draw.dice >> 1;
+    draw.may_expire = shard->has_deadlines || bzd_shard_total(shard, BZD_TOTAL_EXPIRING) > 0;
+    draw.now_ms = draw.may_expire ? bzd_clock_ms(db) : 0;
     for (uint32_t i = 0; i < buckets && draw.ref == 0 && (thorough || i < BUCKETS_TRIED); i++)
         bzd_table_visit_bucket(table, (uint32_t)((first + i) % buckets), consider, &draw);
     blitzdb_status status = copy_key(&draw, key_out, key_size_out);

@@ -66,7 +66,8 @@ blitzdb_status bzd_salvage_take(void *user, const struct bzd_record *record) {
         status = bzd_store_apply(&salvage->intact, &flush);
     salvage->gaps = salvage->check->log_gaps;
     if (status == BLITZDB_OK && salvage->gaps > 0) {
-        if (record->type == BZD_RECORD_PATCH && !is_intact(&salvage->intact, record)) {
+        if (record->type == BZD_RECORD_ATTACH_TAIL ||
+            (record->type == BZD_RECORD_PATCH && !is_intact(&salvage->intact, record))) {
             salvage->patches_skipped++;
             return BLITZDB_OK;
         }

@@ -265,6 +265,15 @@ static blitzdb_status attach(struct bzd_store *store, const struct bzd_record *r
     return BLITZDB_OK;
 }
 
+static blitzdb_status attach_tail(struct bzd_store *store, const struct bzd_record *record) {
+    struct bzd_attachment *attachment;
+    const blitzdb_status status =
+        bzd_attachment_reserve_tail(store->env, &store->attachments, record, &attachment);
+    if (status == BLITZDB_OK)
+        bzd_attachment_write_tail(attachment, record);
+    return status == BLITZDB_OUT_OF_RANGE ? BLITZDB_OK : status;
+}
+
 static blitzdb_status apply_any(struct bzd_store *store, const struct bzd_record *record, bool locks) {
     switch (record->type) {
     case BZD_RECORD_BATCH: /* its records follow and come in one group: nothing to do for the bracket */
@@ -287,6 +296,8 @@ static blitzdb_status apply_any(struct bzd_store *store, const struct bzd_record
         return copy(store, record, locks);
     case BZD_RECORD_ATTACH:
         return attach(store, record);
+    case BZD_RECORD_ATTACH_TAIL:
+        return attach_tail(store, record);
     case BZD_RECORD_JOIN: /* A follower has replaced every valid one with its records (apply_large.h). */
         return BLITZDB_CORRUPT;
     default:

@@ -11,14 +11,20 @@ static struct bzd_slice copied_to(uint8_t *to, struct bzd_slice bytes) {
     return bzd_slice_of(to, bytes.size);
 }
 
-struct bzd_attachment *bzd_attachment_create(const blitzdb_env *env, const struct bzd_record *record) {
-    struct bzd_attachment *made = bzd_alloc(env, sizeof *made + record->key.size + record->value.size);
+static struct bzd_attachment *create_with_room(const blitzdb_env *env, const struct bzd_record *record,
+                                               size_t capacity) {
+    struct bzd_attachment *made = bzd_alloc(env, sizeof *made + record->key.size + capacity);
     if (made == NULL)
         return NULL;
     made->record = *record;
+    made->capacity = capacity;
     made->record.key = copied_to(made->bytes, record->key);
     made->record.value = copied_to(made->bytes + record->key.size, record->value);
     return made;
+}
+
+struct bzd_attachment *bzd_attachment_create(const blitzdb_env *env, const struct bzd_record *record) {
+    return create_with_room(env, record, record->value.size);
 }
 
 /** Returns the link of the tree that points to the attachment with this name, or the empty link for it. */
@@ -75,6 +81,28 @@ void bzd_attachment_put(const blitzdb_env *env, struct bzd_attachments *all,
         join(all, old->previous, old->next);
     }
     bzd_free(env, old);
+}
+
+blitzdb_status bzd_attachment_reserve_tail(const blitzdb_env *env, struct bzd_attachments *all,
+                                           const struct bzd_record *tail,
+                                           struct bzd_attachment **attachment_out) {
+    struct bzd_attachment *attachment = *locate(all, tail->key);
+    const size_t size = tail->number + tail->value.size;
+    if (attachment == NULL || attachment->record.value.size < tail->number)
+        return BLITZDB_OUT_OF_RANGE;
+    if (size > attachment->capacity) {
+        attachment = create_with_room(env, &attachment->record, size + size / 4);
+        if (attachment == NULL)
+            return BLITZDB_NO_MEMORY;
+        bzd_attachment_put(env, all, attachment);
+    }
+    *attachment_out = attachment;
+    return BLITZDB_OK;
+}
+
+void bzd_attachment_write_tail(struct bzd_attachment *attachment, const struct bzd_record *tail) {
+    (void)copied_to(attachment->bytes + attachment->record.key.size + tail->number, tail->value);
+    attachment->record.value.size = tail->number + tail->value.size;
 }
 
 void bzd_attachment_drop_all(const blitzdb_env *env, struct bzd_attachments *all) {

@@ -16,6 +16,7 @@
 struct bzd_attachment {
     struct bzd_attachment *next, *previous, *children[2];
     struct bzd_record record; /**< Its key is the name of the attachment. */
+    size_t capacity;          /**< the room for the value */
     uint8_t bytes[];
 };
 
@@ -38,6 +39,16 @@ const struct bzd_attachment *bzd_attachment_find(struct bzd_attachments *all, st
 /** Adds an attachment, replacing any of the same name. An empty attachment only removes the old one. */
 void bzd_attachment_put(const blitzdb_env *env, struct bzd_attachments *all,
                         struct bzd_attachment *attachment);
+
+/**
+ * Finds the attachment of an ATTACH_TAIL record, and makes room for the record's bytes. It may return
+ * OUT_OF_RANGE or NO_MEMORY.
+ */
+blitzdb_status bzd_attachment_reserve_tail(const blitzdb_env *env, struct bzd_attachments *all,
+                                           const struct bzd_record *tail,
+                                           struct bzd_attachment **attachment_out);
+/** Applies an ATTACH_TAIL record for which room was reserved. */
+void bzd_attachment_write_tail(struct bzd_attachment *attachment, const struct bzd_record *tail);
 
 /** Removes and frees all attachments. */
 void bzd_attachment_drop_all(const blitzdb_env *env, struct bzd_attachments *all);

@@ -38,6 +38,7 @@ static const uint8_t fields_of[] = {
     [BZD_RECORD_WIDE_FLUSH] = HAS_NUMBER,
     [BZD_RECORD_WIDE_MAP] = HAS_VALUE,
     [BZD_RECORD_JOIN] = HAS_NUMBER | HAS_COUNT,
+    [BZD_RECORD_ATTACH_TAIL] = HAS_KEY | HAS_NUMBER | HAS_VALUE,
 };
 
 size_t bzd_record_size(const struct bzd_record *record) {
@@ -163,6 +164,8 @@ static inline bool decode(struct bzd_cursor *cursor, bool checks_edits, struct b
     if ((fields & HAS_RANGES) != 0)
         record.value = take_ranges(cursor);
     record.expire_at_ms = (int64_t)take_number(cursor, fields & HAS_EXPIRY, (uint64_t)BLITZDB_EXPIRE_MAX_MS);
+    if (type == BZD_RECORD_ATTACH_TAIL)
+        cursor->failed |= record.keyspace != 0 || record.number - 1 >= BLITZDB_SIZE_MAX - record.value.size;
     if (cursor->failed || (has_edits && checks_edits && !has_valid_edits(&record)))
         return false;
     *record_out = record;

@@ -33,6 +33,7 @@
  *     18 WIDE_FLUSH   v keyspace to empty
  *     19 WIDE_MAP     v size  pairs of v selected  v stored, for the keyspaces in which the two differ
  *     20 JOIN         v number  v elements
+ *     21 ATTACH_TAIL  0  v name size  name  v offset (not 0)  v size  bytes
  *
  *     range:          v size (not 0)  bytes  v offset
  *
@@ -46,6 +47,9 @@
  * contains the edits, or will be replaced by a later record. So replay may begin before a snapshot. PARTs
  * build a collection without a key, and ADOPT assigns it to a key. COPY reads another key, so a snapshot must
  * not have a later state of that key (snapshot/copy_sources.h).
+ *
+ * ATTACH_TAIL replaces the bytes of an attachment from the offset on. It does nothing to an attachment that
+ * is absent or shorter, which a snapshot can have only if a later record shortens or replaces the attachment.
  *
  * JOIN occurs only in the frames of consensus mode, as the first record of its change. It stands for the
  * records that result from concatenating the elements of a list that PARTs have built.
@@ -89,6 +93,7 @@ enum bzd_record_type {
     BZD_RECORD_WIDE_FLUSH = 18,
     BZD_RECORD_WIDE_MAP = 19,
     BZD_RECORD_JOIN = 20,
+    BZD_RECORD_ATTACH_TAIL = 21,
 };
 
 enum {
@@ -108,8 +113,9 @@ struct bzd_record {
      */
     struct bzd_slice value;
     int64_t expire_at_ms;
-    uint64_t number; /**< The count of a BATCH, the bit set of a FLUSH, the map of a MAP, the keyspace of a
-                        COPY or WIDE_FLUSH, or the number that identifies parts. */
+    uint64_t
+        number; /**< The count of a BATCH, the bit set of a FLUSH, the map of a MAP, the keyspace of a
+                   COPY or WIDE_FLUSH, the offset of an ATTACH_TAIL, or the number that identifies parts. */
     uint64_t version;
     uint32_t count;      /**< the number of elements */
     unsigned collection; /**< the ::blitzdb_type that the edits are for */

@@ -40,8 +40,8 @@ static blitzdb_status put(struct bzs_call *call, const void *user) {
     size_t size = update->counts.libraries > 0 ? update->payload.size : 0;
     if (update->version != NULL && *update->version != server->functions_version)
         return BLITZDB_CONDITION_FAILED;
-    blitzdb_status status =
-        blitzdb_attachment_set(call->db, BZS_LIBRARIES_ATTACHMENT, update->payload.data, size);
+    blitzdb_status status = blitzdb_attachment_set_tail(call->db, BZS_LIBRARIES_ATTACHMENT, update->offset,
+                                                        update->payload.data, size);
     if (status == BLITZDB_OK) {
         server->functions_version++;
         server->functions_counted = pack_counts(update->counts);

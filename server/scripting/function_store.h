@@ -19,6 +19,7 @@ struct bzs_function_counts {
 /** A replacement for all stored libraries. A zeroed update deletes them unconditionally. */
 struct bzs_function_update {
     struct bzs_slice payload;
+    size_t offset; /**< This many stored bytes stay, and `payload` follows them. */
     struct bzs_function_counts counts;
     const uint64_t *version; /**< The version that the update is based on, or NULL for no check. */
     bool grows;              /**< The update is refused at the memory limit. */

@@ -13,13 +13,26 @@ enum { LOAD_LIMIT_MS = 500, RELOAD_LIMIT_MS = 5000 };
 /**
  * A set of libraries is a Lua table with these slots. An interpreter keeps its current set in the registry.
  */
-enum { LIBRARIES = 1, FUNCTIONS, VERSION, LIBRARY_COUNT, FUNCTION_COUNT };
+enum { LIBRARIES = 1, FUNCTIONS, STORED };
 #define CURRENT "functions"
+
+/** The stored libraries that a set equals. It is zeroed if the set may differ from any that was stored. */
+struct stored {
+    bool is_known;
+    uint64_t version;
+    struct bzs_rdb_prefix payload;
+    struct bzs_function_counts counts;
+};
+
+/** A smaller payload is rewritten for each change, which keeps the files readable for release 0.1.1. */
+enum { APPENDED_PAYLOAD_MIN = 16 * 1024 };
 
 /* ---- Sets ---- */
 
 static int push_new_set(lua_State *lua) {
-    lua_createtable(lua, FUNCTION_COUNT, 0);
+    lua_createtable(lua, STORED, 0);
+    memset(lua_newuserdata(lua, sizeof(struct stored)), 0, sizeof(struct stored));
+    lua_rawseti(lua, -2, STORED);
     for (int slot = LIBRARIES; slot <= FUNCTIONS; slot++) {
         lua_newtable(lua);
         lua_rawseti(lua, -2, slot);
@@ -45,20 +58,17 @@ static struct bzs_function_counts counts_of(lua_State *lua, int set) {
     return (struct bzs_function_counts){count(lua, set, LIBRARIES), count(lua, set, FUNCTIONS)};
 }
 
-/** Records that a set equals the stored libraries of this version. */
-static void mark_stored(lua_State *lua, int set, uint64_t version, struct bzs_function_counts counts) {
-    const lua_Number numbers[] = {(lua_Number)version, counts.libraries, counts.functions};
-    for (int slot = VERSION; slot <= FUNCTION_COUNT; slot++) {
-        lua_pushnumber(lua, numbers[slot - VERSION]);
-        lua_rawseti(lua, set, slot);
-    }
+/** Adds the library on top of the stack to some counts. */
+static void count_library(lua_State *lua, struct bzs_function_counts *counts) {
+    counts->libraries++;
+    counts->functions += count(lua, -1, BZS_LIBRARY_FUNCTIONS);
 }
 
-static uint32_t recorded_count(lua_State *lua, int set, int slot) {
-    lua_rawgeti(lua, set, slot);
-    uint32_t recorded = (uint32_t)lua_tonumber(lua, -1);
+static struct stored *stored_of(lua_State *lua, int set) {
+    lua_rawgeti(lua, set, STORED);
+    struct stored *stored = lua_touserdata(lua, -1);
     lua_pop(lua, 1);
-    return recorded;
+    return stored;
 }
 
 /** Pushes the set's library that has the same name as the library on top of the stack, or nil. */
@@ -114,26 +124,25 @@ static int collect_codes(lua_State *lua) {
     return 1;
 }
 
-/** Pushes a list with the code of each library in a payload, or in the store if `payload` is NULL. */
-static bool push_codes(lua_State *lua, struct bzs_call *call, const struct bzs_slice *payload) {
+/** Pushes what finish_codes() needs. This can raise an error, so it comes before the iterator is opened. */
+static void begin_codes(lua_State *lua, struct bzs_rdb_libraries *libraries) {
+    lua_pushcfunction(lua, collect_codes);
+    lua_pushlightuserdata(lua, libraries);
+}
+
+/** Pushes a list with the code of each library of an iterator, and closes the iterator. */
+static bool finish_codes(lua_State *lua, struct bzs_call *call, struct bzs_rdb_libraries *libraries) {
     static const char *const reasons[] = {
         [BZS_RDB_BAD_CHECKSUM] = "DUMP payload version or checksum are wrong",
         [BZS_RDB_BAD_DATA] = "Failed loading library payload",
         [BZS_RDB_TRUNCATED] = "Failed loading library payload",
         [BZS_RDB_UNKNOWN] = "given type is not a function",
     };
-    lua_pushcfunction(lua, collect_codes);
-    struct bzs_rdb_libraries libraries;
-    lua_pushlightuserdata(lua, &libraries);
-    if (payload != NULL)
-        bzs_rdb_libraries_open(&libraries, *payload);
-    else
-        bzs_rdb_libraries_open_stored(&libraries, call->db);
     if (lua_pcall(lua, 1, 1, 0) != 0)
-        bzs_rdb_fail(&libraries.cursor, BZS_RDB_NO_MEMORY);
-    blitzdb_status status = bzs_rdb_libraries_close(&libraries);
+        bzs_rdb_fail(&libraries->cursor, BZS_RDB_NO_MEMORY);
+    blitzdb_status status = bzs_rdb_libraries_close(libraries);
     if (status != BLITZDB_NO_MEMORY)
-        return status == BLITZDB_OK || refuse(call, reasons[libraries.cursor.result]);
+        return status == BLITZDB_OK || refuse(call, reasons[libraries->cursor.result]);
     bzs_lua_count_work(lua, 0); /* This raises if the interpreter's own limit was reached. */
     bzs_reply_error(call->reply, BZS_SCRIPT_NO_MEMORY);
     return false;
@@ -155,32 +164,45 @@ static bool reuse(lua_State *lua, int set) {
  * Pops the code of a stored library and adds it to a set. An offline import may have stored code that does
  * not load. It becomes a library without functions, which can be listed, replaced and deleted.
  */
-static void add_stored(lua_State *lua, struct bzs_call *call, int set, int old) {
+static void add_stored(lua_State *lua, struct bzs_call *call, int set, int old,
+                       struct bzs_function_counts *counts) {
     int library = lua_gettop(lua);
     if (bzs_library_create(lua)) {
         if (!reuse(lua, old) && !bzs_library_run(lua, RELOAD_LIMIT_MS))
             bzs_say(call->server->messages, BZS_WARNING, "library %s has no functions: %s",
                     bzs_library_text(lua, library, BZS_LIBRARY_NAME).data, lua_tostring(lua, -1));
         lua_settop(lua, library);
+        count_library(lua, counts);
         (void)add(lua, set);
     }
     lua_settop(lua, library - 1);
 }
 
-/** Replaces the set on top of the stack, and the one in the registry, by the stored libraries. */
+/**
+ * Makes the set on top of the stack, and the one in the registry, equal to the stored libraries. If libraries
+ * were only appended, it reads only those.
+ */
 static bool reload(lua_State *lua, struct bzs_call *call, uint64_t version) {
-    int old = lua_gettop(lua), set = push_new_set(lua);
-    if (!push_codes(lua, call, NULL))
+    const int old = lua_gettop(lua);
+    struct stored stored = *stored_of(lua, old);
+    struct bzs_rdb_libraries libraries;
+    begin_codes(lua, &libraries);
+    const bool extends = bzs_rdb_libraries_open_after(&libraries, call->db, &stored.payload);
+    if (!finish_codes(lua, call, &libraries))
         return false;
-    for (int i = 1; lua_rawgeti(lua, -1, i), !lua_isnil(lua, -1); i++)
-        add_stored(lua, call, set, old);
-    lua_settop(lua, set);
-    const struct bzs_function_counts counts = counts_of(lua, set);
-    bzs_function_store_cache_counts(call->server, counts);
-    mark_stored(lua, set, version, counts);
+    const int codes = lua_gettop(lua), set = extends ? old : push_new_set(lua);
+    *stored_of(lua, set) = (struct stored){0};
+    for (int i = 1; lua_rawgeti(lua, codes, i), !lua_isnil(lua, -1); i++)
+        add_stored(lua, call, set, old, &stored.counts);
+    if (!extends)
+        stored.counts = counts_of(lua, set);
+    bzs_function_store_cache_counts(call->server, stored.counts);
+    *stored_of(lua, set) = (struct stored){true, version, stored.payload, stored.counts};
     lua_pushvalue(lua, set);
     lua_setfield(lua, LUA_REGISTRYINDEX, CURRENT);
+    lua_pushvalue(lua, set);
     lua_replace(lua, old);
+    lua_settop(lua, old);
     return true;
 }
 
@@ -191,10 +213,8 @@ static bool push_current(lua_State *lua, struct bzs_call *call, void *unused) {
     lua_getfield(lua, LUA_REGISTRYINDEX, CURRENT);
     if (lua_isnil(lua, -1))
         lua_replace(lua, push_new_set(lua) - 1);
-    lua_rawgeti(lua, -1, VERSION);
-    bool is_current = !lua_isnil(lua, -1) && (uint64_t)lua_tonumber(lua, -1) == version;
-    lua_pop(lua, 1);
-    return is_current || reload(lua, call, version);
+    const struct stored *stored = stored_of(lua, -1);
+    return (stored->is_known && stored->version == version) || reload(lua, call, version);
 }
 
 void bzs_functions_compile(struct bzs_call *call) {
@@ -228,7 +248,10 @@ static bool load(lua_State *lua, struct bzs_call *call, const struct bzs_functio
 /** Fills INCOMING from the command's argument. The value false marks a library that is to be deleted. */
 static bool take_argument(lua_State *lua, struct bzs_call *call, const struct bzs_functions_change *change) {
     if (change->kind == BZS_FUNCTIONS_RESTORE) {
-        bool is_ok = push_codes(lua, call, &change->argument);
+        struct bzs_rdb_libraries libraries;
+        begin_codes(lua, &libraries);
+        bzs_rdb_libraries_open(&libraries, change->argument);
+        bool is_ok = finish_codes(lua, call, &libraries);
         for (int i = 1; is_ok && (lua_rawgeti(lua, -1, i), !lua_isnil(lua, -1)); i++)
             is_ok = load(lua, call, change);
         return is_ok;
@@ -297,35 +320,35 @@ static bool is_all_new(lua_State *lua) {
     return is_new;
 }
 
-/**
- * Adds the library of FUNCTION LOAD to OLD and to the end of the stored payload, without visiting the other
- * libraries. Returns false, and changes nothing, if the library has a name in common with one of them.
- */
-static bool append(lua_State *lua, struct bzs_call *call, struct bzs_functions_change *change,
-                   uint64_t version) {
-    begin_iteration(lua, INCOMING, LIBRARIES);
-    if (lua_next(lua, -2) == 0 || !is_all_new(lua))
-        return false;
+/** Appends the library on top of the stack to the stored payload, from which the next reload takes it. */
+static blitzdb_status append(lua_State *lua, struct bzs_call *call, struct bzs_slice code, uint64_t version) {
+    struct stored stored = *stored_of(lua, OLD);
+    struct bzs_rdb_payload tail;
+    count_library(lua, &stored.counts);
     struct bzs_function_update update = {
-        .counts = {recorded_count(lua, OLD, LIBRARY_COUNT) + 1,
-                   recorded_count(lua, OLD, FUNCTION_COUNT) + count(lua, -1, BZS_LIBRARY_FUNCTIONS)},
-        .version = &version,
-        .grows = true};
-    lua_pushnil(lua); /* After any failure from here on, the set is reloaded. */
-    lua_rawseti(lua, OLD, VERSION);
-    (void)add(lua, OLD);
-    struct bzs_rdb_payload payload;
-    change->status = BLITZDB_NO_MEMORY;
-    if (!bzs_rdb_libraries_extend_stored(&payload, call->db, change->argument))
-        return true;
-    update.payload = (struct bzs_slice){payload.data, payload.size};
-    change->status = bzs_function_store_put(call, &update);
-    free(payload.data);
-    if (change->status == BLITZDB_OK) {
-        mark_stored(lua, OLD, version + 1, update.counts);
+        .offset = stored.payload.offset, .counts = stored.counts, .version = &version, .grows = true};
+    if (!bzs_rdb_libraries_write_tail(&tail, &stored.payload, code))
+        return BLITZDB_NO_MEMORY;
+    update.payload = (struct bzs_slice){tail.data, tail.size};
+    const blitzdb_status status = bzs_function_store_put(call, &update);
+    free(tail.data);
+    return status;
+}
+
+/**
+ * Does a FUNCTION LOAD without visiting the other libraries. Returns false, and changes nothing, if one of
+ * its names is in use, or if the whole payload has to be written.
+ */
+static bool load_alone(lua_State *lua, struct bzs_call *call, struct bzs_functions_change *change,
+                       uint64_t version) {
+    begin_iteration(lua, INCOMING, LIBRARIES);
+    if (stored_of(lua, OLD)->payload.offset < APPENDED_PAYLOAD_MIN || lua_next(lua, -2) == 0 ||
+        !is_all_new(lua))
+        return false;
+    change->status = append(lua, call, change->argument, version);
+    if (change->status == BLITZDB_OK)
         reply_changed(lua, call, change);
-    }
-    return true;
+    return change->status != BLITZDB_FORMAT_LIMIT;
 }
 
 static bool try_change(lua_State *lua, struct bzs_call *call, void *context) {
@@ -337,7 +360,7 @@ static bool try_change(lua_State *lua, struct bzs_call *call, void *context) {
         push_new_set(lua);
     if (!take_argument(lua, call, change))
         return false;
-    if (change->kind == BZS_FUNCTIONS_LOAD && append(lua, call, change, version))
+    if (change->kind == BZS_FUNCTIONS_LOAD && load_alone(lua, call, change, version))
         return true;
     if (!merge(lua, call))
         return false;

@@ -166,6 +166,7 @@ static lua_State *new_malloc_state(void) {
 static void *take_spare(struct bzs_interpreter *interpreter, size_t size) {
     void **block = interpreter->spare[size];
     interpreter->spare[size] = *block;
+    __builtin_prefetch(*block, 1); /* The collector freed the next block long ago. */
     interpreter->spare_bytes -= size;
     return block;
 }

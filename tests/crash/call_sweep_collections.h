@@ -139,6 +139,10 @@ static blitzdb_status attach(blitzdb *db) {
     blitzdb_status status = blitzdb_attachment_set(db, "name", "value", 5);
     status = status == BLITZDB_OK ? blitzdb_attachment_get(db, "name", &copy, &size) : status;
     blitzdb_free(db, copy);
+    copy = NULL;
+    status = status == BLITZDB_OK ? blitzdb_attachment_set_tail(db, "name", size - 1, "ation", 5) : status;
+    status = status == BLITZDB_OK ? blitzdb_attachment_get_tail(db, "name", 4, &copy, &size) : status;
+    blitzdb_free(db, copy);
     return status == BLITZDB_OK && size != 5 ? BLITZDB_CORRUPT : status;
 }
 

@@ -296,6 +296,16 @@ static blitzdb *make_ranges(const char *path) {
     return db;
 }
 
+static blitzdb *make_attachment_tail(const char *path) {
+    blitzdb *db = open_golden(path, 0);
+    set(db, "a", "value", 0);
+    need_ok(blitzdb_attachment_set(db, "v", "one.", 4), "attach");
+    need_ok(blitzdb_snapshot(db, NULL), "snapshot");
+    need_ok(blitzdb_attachment_set_tail(db, "v", 3, ", two.", 6), "attach a tail");
+    note(db);
+    return db;
+}
+
 /** All keys end up in the first 16 keyspaces, so the directory opens with the default options. */
 static blitzdb *make_many_keyspaces(const char *path) {
     blitzdb *db = open_golden(path, 0);
@@ -415,6 +425,7 @@ static const struct {
     {"partial_writes", make_partial_writes, false, false},
     {"many_keyspaces", make_many_keyspaces, false, false},
     {"json", make_json, false, false},
+    {"attachment_tail", make_attachment_tail, false, false},
 };
 
 static void write_directory(const char *base, size_t index) {

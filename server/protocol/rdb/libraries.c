@@ -32,6 +32,42 @@ void bzs_rdb_libraries_open_stored(struct bzs_rdb_libraries *libraries, blitzdb 
     libraries->attachment = attachment;
 }
 
+static struct bzs_rdb_prefix advanced(struct bzs_rdb_prefix end, const void *bytes, size_t size) {
+    return (struct bzs_rdb_prefix){end.offset + size, blitzdb_rdb_crc(end.crc, bytes, size)};
+}
+
+/** The checksum in the footer continues that of `end` only if the bytes before the tail are unchanged. */
+static bool open_tail(struct bzs_rdb_libraries *libraries, blitzdb *db, struct bzs_rdb_prefix end) {
+    void *tail;
+    size_t size;
+    if (end.offset == 0 ||
+        blitzdb_attachment_get_tail(db, BZS_LIBRARIES_ATTACHMENT, end.offset, &tail, &size) != BLITZDB_OK)
+        return false;
+    if (size < BLITZDB_RDB_FOOTER_SIZE ||
+        blitzdb_rdb_crc(end.crc, tail, size - 8) != bzs_load_u64((const uint8_t *)tail + size - 8)) {
+        blitzdb_free(db, tail);
+        return false;
+    }
+    *libraries = (struct bzs_rdb_libraries){
+        .cursor = bzs_rdb_cursor_of((struct bzs_slice){tail, size - BLITZDB_RDB_FOOTER_SIZE}),
+        .db = db,
+        .attachment = tail};
+    return true;
+}
+
+bool bzs_rdb_libraries_open_after(struct bzs_rdb_libraries *libraries, blitzdb *db,
+                                  struct bzs_rdb_prefix *end) {
+    const struct bzs_rdb_cursor *cursor = &libraries->cursor;
+    const bool skips = open_tail(libraries, db, *end);
+    if (!skips) {
+        *end = (struct bzs_rdb_prefix){0};
+        bzs_rdb_libraries_open_stored(libraries, db);
+    }
+    if (cursor->at != cursor->end)
+        *end = advanced(*end, cursor->at, (size_t)(cursor->end - cursor->at));
+    return skips;
+}
+
 bool bzs_rdb_libraries_next(struct bzs_rdb_libraries *libraries, struct bzs_slice *code_out) {
     struct bzs_rdb_cursor *cursor = &libraries->cursor;
     if (cursor->at == cursor->end)
@@ -69,41 +105,16 @@ bool bzs_rdb_libraries_end(struct bzs_rdb_payload *payload) {
     return payload->data != NULL;
 }
 
-/**
- * Returns the checksum of a payload whose first `kept` bytes are all of `old` except its footer. The old
- * checksum includes the two bytes of the version. Since the CRC is linear, the CRC of a difference exchanges
- * them for the bytes that are there now.
- */
-static uint64_t continue_crc(const struct bzs_rdb_payload *payload, const uint8_t *old, size_t kept) {
-    const uint8_t *data = (const uint8_t *)payload->data;
-    const uint64_t old_crc = kept > 0 ? bzs_load_u64(old + kept + 2) : 0;
-    if (old_crc == 0)
-        return blitzdb_rdb_crc(0, data, payload->size);
-    const uint8_t difference[2] = {old[kept] ^ data[kept], old[kept + 1] ^ data[kept + 1]};
-    return blitzdb_rdb_crc(old_crc ^ blitzdb_rdb_crc(0, difference, 2), data + kept + 2,
-                           payload->size - kept - 2);
-}
-
-bool bzs_rdb_libraries_extend_stored(struct bzs_rdb_payload *payload_out, blitzdb *db,
-                                     struct bzs_slice code) {
-    enum { ADDED_BYTES_MAX = 1 + 9 + BLITZDB_RDB_FOOTER_SIZE };
-    void *stored = NULL;
-    size_t size = 0;
-    blitzdb_status status = blitzdb_attachment_get(db, BZS_LIBRARIES_ATTACHMENT, &stored, &size);
-    if (status != BLITZDB_OK && status != BLITZDB_NOT_FOUND)
+bool bzs_rdb_libraries_write_tail(struct bzs_rdb_payload *tail_out, struct bzs_rdb_prefix *end,
+                                  struct bzs_slice code) {
+    bzs_rdb_libraries_begin(tail_out);
+    bzs_rdb_libraries_add(tail_out, code);
+    if (tail_out->data == NULL)
         return false;
-    const bool has_footer = status == BLITZDB_OK && size >= BLITZDB_RDB_FOOTER_SIZE;
-    const size_t kept = has_footer ? size - BLITZDB_RDB_FOOTER_SIZE : 0;
-    const size_t capacity = kept + code.size + ADDED_BYTES_MAX;
-    *payload_out = (struct bzs_rdb_payload){.data = malloc(capacity), .capacity = capacity};
-    bzs_rdb_put_bytes(payload_out, stored, kept);
-    bzs_rdb_libraries_add(payload_out, code);
-    bzs_rdb_put_number(payload_out, VERSION, 2);
-    if (payload_out->data != NULL)
-        bzs_rdb_put_number(payload_out, continue_crc(payload_out, stored, kept), 8);
-    if (status == BLITZDB_OK)
-        blitzdb_free(db, stored);
-    return payload_out->data != NULL;
+    *end = advanced(*end, tail_out->data, tail_out->size);
+    bzs_rdb_put_number(tail_out, VERSION, 2);
+    bzs_rdb_put_number(tail_out, blitzdb_rdb_crc(end->crc, (const uint8_t[2]){VERSION}, 2), 8);
+    return tail_out->data != NULL;
 }
 
 size_t bzs_library_head_size(struct bzs_slice code) {

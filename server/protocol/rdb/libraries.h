@@ -15,6 +15,12 @@
 
 enum { BZS_RDB_LIBRARY = 245 };
 
+/** Identifies the bytes of a payload up to the end of a library. A zeroed prefix is empty. */
+struct bzs_rdb_prefix {
+    size_t offset;
+    uint64_t crc; /**< of the bytes before `offset` */
+};
+
 /** An iterator over the libraries of a payload. A zeroed iterator is empty. */
 struct bzs_rdb_libraries {
     /** It records any failure. ::BZS_RDB_UNKNOWN means that a record is not a library. */
@@ -28,6 +34,13 @@ struct bzs_rdb_libraries {
 void bzs_rdb_libraries_open(struct bzs_rdb_libraries *libraries, struct bzs_slice payload);
 /** Starts iterating over the libraries that are stored in a database. */
 void bzs_rdb_libraries_open_stored(struct bzs_rdb_libraries *libraries, blitzdb *db);
+/**
+ * Works like bzs_rdb_libraries_open_stored(), and sets `end` to the end of the stored libraries. If those
+ * still begin with the libraries up to the former `end`, it skips these without reading them, and returns
+ * true.
+ */
+bool bzs_rdb_libraries_open_after(struct bzs_rdb_libraries *libraries, blitzdb *db,
+                                  struct bzs_rdb_prefix *end);
 /**
  * Returns the next library's code, which is valid until the next call. Returns false at the end or on
  * failure.
@@ -45,11 +58,11 @@ void bzs_rdb_libraries_add(struct bzs_rdb_payload *payload, struct bzs_slice cod
 bool bzs_rdb_libraries_end(struct bzs_rdb_payload *payload);
 
 /**
- * Writes a complete payload with the libraries that are stored in a database, followed by one more. The
- * stored bytes are copied, but neither parsed nor checked, so the caller must have read them successfully
- * before. Returns false if memory ran out.
+ * Writes the bytes that replace a payload's footer when a library is appended, and advances `end` past that
+ * library. Returns false if memory ran out. Otherwise the caller frees `data`.
  */
-bool bzs_rdb_libraries_extend_stored(struct bzs_rdb_payload *payload_out, blitzdb *db, struct bzs_slice code);
+bool bzs_rdb_libraries_write_tail(struct bzs_rdb_payload *tail_out, struct bzs_rdb_prefix *end,
+                                  struct bzs_slice code);
 
 /** The parsed first line of a library, such as `#!lua name=mine`. */
 struct bzs_library_head {

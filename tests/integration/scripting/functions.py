@@ -195,9 +195,30 @@ def appended_one_by_one(ours, theirs):
     same(listed(ours), listed(theirs))
 
 
+def a_load_logs_and_reads_only_its_library(ours, _):
+    """The clients are on different threads, each of which must notice appended and replaced libraries."""
+    clients = [client_of(ours) for _ in range(4)]
+
+    def load_and_call(number, result, *options):
+        code = "#!lua name=l%d\nredis.register_function('f%d', function() return %d end)" % (number, number, result)
+        same(clients[number % 4].ask("FUNCTION", "LOAD", *options, code + " " * 1000), b"l%d" % number)
+        same([client.ask("FCALL", "f%d" % number, 0) for client in clients], [result] * 4)
+        return int(clients[0].info("persistence")["aof_current_size"])
+
+    sizes = [load_and_call(number, 1) for number in range(60)]
+    expect(20 * 1000 < sizes[-1] - sizes[-21] < 20 * 1200, "20 loads have logged %d bytes" % (sizes[-1] - sizes[-21]))
+    load_and_call(3, 2, "REPLACE")  # The payload keeps its size.
+    load_and_call(60, 3)
+    same(clients[1].ask("FUNCTION", "STATS")[b"engines"][b"LUA"], {b"libraries_count": 61, b"functions_count": 61})
+    before = listed(ours)
+    ours.signal(signal.SIGKILL)
+    ours.start()
+    same(listed(ours), before)
+
+
 CASES = [answers_as_redis, payloads_both_ways, kept_over_restarts, threads_follow_and_lose_nothing,
          endless_code_ends, scripts_from_files, moved_by_the_tools, namesakes_in_the_target,
-         stored_code_that_does_not_load, appended_one_by_one]
+         stored_code_that_does_not_load, appended_one_by_one, a_load_logs_and_reads_only_its_library]
 
 if __name__ == "__main__":
     SERVER, CLI, REDIS = os.path.abspath(sys.argv[1]), os.path.abspath(sys.argv[2]), need_redis(sys.argv[3])

@@ -2,6 +2,9 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "store/apply.h"
+#include "write/core.h"
+
 #include "db_fixture.h"
 
 TestSuite(db_attachment, .init = fixture_open, .fini = fixture_close);
@@ -179,4 +182,62 @@ Test(db_attachment, many) {
         cr_assert(holds(db, name, text) && holds(copy, name, text), "%s", name);
     }
     cr_assert_eq(blitzdb_close(copy), BLITZDB_OK);
+}
+
+static blitzdb_status attach_tail(size_t offset, const char *text) {
+    return blitzdb_attachment_set_tail(db, "a", offset, text, strlen(text));
+}
+
+/* A tail is logged and read without the bytes before it. */
+Test(db_attachment, tails) {
+    static char large[100000];
+    const blitzdb_options options = fixture_options();
+    void *tail;
+    size_t size;
+    memset(large, 'x', sizeof large - 1);
+    cr_assert_eq(attach_tail(0, large), BLITZDB_OK);
+    const uint64_t position = blitzdb_log_position(db);
+    cr_assert_eq(attach_tail(sizeof large - 2, "yz"), BLITZDB_OK);
+    cr_assert_lt(blitzdb_log_position(db) - position, 64);
+
+    fixture_reopen(&options);
+    cr_assert_eq(blitzdb_attachment_get_tail(db, "a", sizeof large - 3, &tail, &size), BLITZDB_OK);
+    cr_assert(size == 3 && strcmp(tail, "xyz") == 0);
+    blitzdb_free(db, tail);
+    cr_assert_eq(blitzdb_attachment_get_tail(db, "a", sizeof large + 1, &tail, &size), BLITZDB_OUT_OF_RANGE);
+    cr_assert_eq(blitzdb_attachment_set_tail(db, "a", 2, NULL, 0), BLITZDB_OK);
+    cr_assert(holds(db, "a", "xx"));
+}
+
+/* A tail that is refused changes nothing. */
+Test(db_attachment, refused_tails) {
+    cr_assert_eq(attach_tail(1, "x"), BLITZDB_OUT_OF_RANGE);
+    cr_assert_eq(attach(db, "a", "old"), BLITZDB_OK);
+    cr_assert_eq(attach_tail(4, "x"), BLITZDB_OUT_OF_RANGE);
+    cr_assert_eq(attach_tail(SIZE_MAX, "x"), BLITZDB_OUT_OF_RANGE);
+    refuse_allocation(1);
+    cr_assert_eq(attach_tail(3, "er"), BLITZDB_NO_MEMORY);
+    mem_env_disarm(disk);
+    cr_assert_eq(blitzdb_format_limit(db, 4), BLITZDB_OK);
+    cr_assert_eq(attach_tail(3, "er"), BLITZDB_FORMAT_LIMIT);
+    cr_assert(holds(db, "a", "old"));
+}
+
+/* A replay gives the same attachment, whichever of its records the snapshot has already seen. */
+Test(db_attachment, tails_over_a_later_state) {
+    static const struct bzd_record records[] = {
+        {BZD_RECORD_ATTACH_TAIL, .key = {"a", 1}, .value = {"defg", 4}, .number = 3},
+        {BZD_RECORD_ATTACH_TAIL, .key = {"a", 1}, .value = {"G", 1}, .number = 6},
+        {BZD_RECORD_ATTACH_TAIL, .key = {"a", 1}, .value = {"E", 1}, .number = 4},
+        {BZD_RECORD_ATTACH_TAIL, .key = {"a", 1}, .value = {"B", 1}, .number = 1},
+        {BZD_RECORD_ATTACH_TAIL, .key = {"a", 1}, .value = {"CDEFGH", 6}, .number = 2},
+    };
+    static const char *const states[] = {"abc", "abcdefg", "abcdefG", "abcdE", "aB", "aBCDEFGH"};
+    for (size_t count = 1; count <= 5; count++)
+        for (size_t seen = 0; seen <= count; seen++) {
+            cr_assert_eq(attach(db, "a", states[seen]), BLITZDB_OK);
+            for (size_t i = 0; i < count; i++)
+                cr_assert_eq(bzd_store_apply(&db->core->store, &records[i]), BLITZDB_OK);
+            cr_assert(holds(db, "a", states[count]), "%zu of %zu", seen, count);
+        }
 }

@@ -238,6 +238,8 @@ CALL(REFUSED, blitzdb_search_run(h, OPTIONS(query, .index = "i"), T("*"), NULL, 
 CALL(REFUSED, blitzdb_search_parse(h, "i", T("*"), NULL, &(blitzdb_search *){NULL}, NULL))
 CALL(REFUSED, blitzdb_attachment_set(h, "name", T("bytes")))
 CALL(REFUSED, blitzdb_attachment_get(h, "name", &allocated, &out.size))
+CALL(REFUSED, blitzdb_attachment_set_tail(h, "name", 1, T("bytes")))
+CALL(REFUSED, blitzdb_attachment_get_tail(h, "name", 1, &allocated, &out.size))
 CALL(REFUSED, blitzdb_sync(h))
 CALL(REFUSED, blitzdb_write_out(h))
 CALL(REFUSED, blitzdb_pump(h, NULL))

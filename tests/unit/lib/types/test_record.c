@@ -45,6 +45,7 @@ static const struct bzd_record examples[] = {
     {BZD_RECORD_COPY, 1, {"to", 2}, {"from", 4}, 9, .number = 15},
     {BZD_RECORD_FORGET, .number = 300},
     {BZD_RECORD_JOIN, .number = 300, .count = 7},
+    {BZD_RECORD_ATTACH_TAIL, .key = {"name", 4}, .value = {"tail", 4}, .number = 300},
 };
 
 enum { EXAMPLES = sizeof examples / sizeof examples[0], ROOM = 512 };
