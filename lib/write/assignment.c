@@ -46,14 +46,25 @@ bool bzd_assignment_may_name_source(struct bzd_txn *txn, const struct bzd_txn_ke
     return can_freeze && bzd_copy_sources_add(sources, source->shard, source->old_ref) == BLITZDB_OK;
 }
 
+/**
+ * Returns true if a record should name the source of a copy. Such a record interrupts a parallel replay, so a
+ * tiny collection is repeated instead. A replica of release 0.1.1 gets only the copies that it always got.
+ */
+static bool is_worth_naming(const struct bzd_assignment *assignment, const struct bzd_core *core) {
+    enum { SAVED_BYTES_MIN = 128 };
+    return assignment->source != NULL &&
+           (is_large(assignment) ||
+            (!core->logs_whole_values &&
+             bzd_value_bytes(&assignment->value) >= assignment->source->key.size + SAVED_BYTES_MIN));
+}
+
 /** Chooses and completes the record that assigns the collection to the key. */
 static blitzdb_status choose_record(struct bzd_txn *txn, struct bzd_assignment *assignment,
                                     struct bzd_buffer *edits, struct bzd_record *record) {
     const blitzdb *db = txn->db;
     struct bzd_core *core = db->core;
     const struct bzd_checkpoint *checkpoint = &core->checkpoint;
-    if (is_large(assignment) && assignment->source != NULL &&
-        bzd_assignment_may_name_source(txn, assignment->source)) {
+    if (is_worth_naming(assignment, core) && bzd_assignment_may_name_source(txn, assignment->source)) {
         record->type = BZD_RECORD_COPY;
         record->number = assignment->source->keyspace;
         record->value = assignment->source->key;

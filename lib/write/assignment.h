@@ -2,8 +2,8 @@
  * @file
  * @brief Assigns a complete collection to a key, with records that are valid wherever a replay begins.
  *
- *     a small one       MAKE, with all its elements
  *     another key's     COPY, which names that key; a running snapshot gets that key as it is now
+ *     a small one       MAKE, with all its elements
  *     any other         PART records, if possible before any key is locked, and then ADOPT (parts_log.h)
  */
 #ifndef BZD_ASSIGNMENT_H

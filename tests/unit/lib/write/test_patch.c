@@ -177,6 +177,28 @@ Test(patch, a_rename_logs_the_shorter_of_name_and_value) {
     cr_assert_eq(exists_text(db, "k"), BLITZDB_NOT_FOUND);
 }
 
+Test(patch, a_rename_does_not_log_a_small_collection) {
+    uint64_t length;
+    for (uint32_t field = 0; field < 100; field++)
+        OK(blitzdb_hash_set(db, T("k"), &field, sizeof field, T("value")));
+    (void)newly_logged();
+
+    OK(copy_key(db, "k", "new", BLITZDB_COPY_MOVE));
+    cr_assert_leq(newly_logged(), LOG_OVERHEAD_MAX);
+
+    OK(blitzdb_hash_set(db, T("new"), T("one more"), T("value")));
+    reopen();
+    OK(blitzdb_collection_length(db, T("new"), BLITZDB_TYPE_HASH, &length));
+    cr_assert_eq(length, 101);
+}
+
+Test(patch, a_huge_string_frees_the_block_that_it_outgrows) {
+    enum { HUGE_SIZE = 5 << 20 };
+    OK(blitzdb_set_range(db, T("k"), HUGE_SIZE, T("a"), NULL));
+    OK(blitzdb_set_range(db, T("k"), HUGE_SIZE + 10000, T("b"), NULL));
+    cr_assert_eq(bzd_heap_spare_bytes(&db->core->store.heap), 0);
+}
+
 Test(patch, appends_copy_a_few_times_only) {
     static const char piece[500];
     unsigned copies = 0;
