@@ -56,7 +56,7 @@ static void aim_walk(struct bzd_key_walk *walk, const blitzdb_key_range *range) 
     narrow_walk(walk, bzd_slice_of(range->after, range->after_size), walk->is_reverse, true);
 }
 
-enum { FETCHED_AT_ONCE = 24 };
+enum { FETCHED_AT_ONCE = 64 };
 
 /** Keys whose entries are looked up together, so that the cache misses overlap. */
 struct fetching {
@@ -74,13 +74,19 @@ struct fetching {
 
 static void show_fetched(struct fetching *fetching) {
     const struct bzd_store *store = fetching->store;
+    /* Hashing a key right after it was assembled would wait for the stores, and so for earlier cache misses.
+     */
+    for (size_t i = 0; i < fetching->count; i++)
+        fetching->probes[i].hash = bzd_store_hash(store, fetching->keyspace, fetching->keys[i]);
+    for (struct bzd_probe *probe = fetching->probes; probe < fetching->probes + fetching->count; probe++)
+        bzd_probe_begin(probe, bzd_store_table(store, fetching->keyspace, probe->hash), probe->hash);
     bzd_probe_entries(fetching->probes, fetching->count);
     for (size_t i = 0; i < fetching->count; i++) {
         uint64_t hash = fetching->probes[i].hash;
         const struct bzd_shard *shard = &store->shards[bzd_store_shard_index(store, hash)];
-        bzd_ref ref = bzd_table_find(fetching->probes[i].table, hash, fetching->keys[i]);
-        BZD_ASSERT(ref != 0);
-        const uint8_t *block = bzd_arena_at(shard->arena, ref);
+        const uint8_t *block = fetching->probes[i].block;
+        (void)bzd_probe_finish(&fetching->probes[i], fetching->keys[i], &block);
+        BZD_ASSERT(block != NULL);
         if (bzd_shard_may_expire(shard, block) && bzd_shard_has_expired(shard, block, fetching->now_ms)) {
             fetching->walk.left++;
             continue;
@@ -96,11 +102,8 @@ static void show_fetched(struct fetching *fetching) {
 
 static void fetch_key(void *user, const blitzdb_scan_entry *entry) {
     struct fetching *fetching = user;
-    const struct bzd_store *store = fetching->store;
     size_t i = fetching->count++;
     struct bzd_slice key = {entry->key, entry->key_size};
-    uint64_t hash = bzd_store_hash(store, fetching->keyspace, key);
-    bzd_probe_begin(&fetching->probes[i], bzd_store_table(store, fetching->keyspace, hash), hash);
     if (key.size <= BZD_KEY_INLINE)
         key.data = memmove(fetching->copies[i], key.data, key.size);
     fetching->keys[i] = key;

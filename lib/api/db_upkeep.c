@@ -216,9 +216,12 @@ blitzdb_status blitzdb_expiry_stats(blitzdb *db, uint64_t *average_ttl_ms_out, u
     uint64_t expiring = 0, hashes = 0;
     double ttl_sum_ms = 0;
     for (uint32_t i = 0; i < store->shard_count; i++) {
-        expiring += bzd_partition_total(bzd_shard_partition(&store->shards[i], keyspace), BZD_TOTAL_EXPIRING);
-        hashes += bzd_shard_partition(&store->shards[i], keyspace)->with_deadlines;
-        ttl_sum_ms += bzd_shard_ttl_sum_ms(&store->shards[i], keyspace, now_ms);
+        const struct bzd_partition *partition = bzd_shard_partition(&store->shards[i], keyspace);
+        const uint64_t count = bzd_partition_total(partition, BZD_TOTAL_EXPIRING);
+        expiring += count;
+        hashes += partition->with_deadlines;
+        if (count > 0)
+            ttl_sum_ms += bzd_shard_ttl_sum_ms(&store->shards[i], keyspace, now_ms);
     }
     *average_ttl_ms_out = expiring > 0 && ttl_sum_ms > 0 ? (uint64_t)(ttl_sum_ms / (double)expiring) : 0;
     *hashes_out = hashes;

@@ -12,7 +12,8 @@ blitzdb_status bzd_editing_begin(struct bzd_editing *editing, struct bzd_subject
     editing->core = subject.txn != NULL ? subject.txn->core : subject.keyless->handle.core;
     editing->has_read_view = false;
     editing->ways = editing->piggyback_count = editing->expired_fields = 0;
-    editing->edits = editing->taken = (struct bzd_buffer){.env = &editing->core->env};
+    editing->edits = (struct bzd_buffer){.env = &editing->core->env};
+    editing->taken = (struct bzd_buffer){.env = &editing->core->env};
     editing->outcome = (blitzdb_outcome){0};
     if (subject.txn != NULL)
         bzd_txn_key_value(subject.txn_key, value);
@@ -158,10 +159,10 @@ static bool is_logged(const struct bzd_editing *editing) {
     return editing->subject.txn != NULL && editing->core->logging;
 }
 
-/** Reserves room for the record of the edits that are about to be made in place. */
+/** Reserves room for the record of the edits that are about to be made in place, if they are logged. */
 static __attribute__((noinline)) blitzdb_status begin_in_place(struct bzd_editing *editing,
                                                                struct bzd_record *record_out) {
-    if (editing->subject.txn == NULL)
+    if (!is_logged(editing))
         return BLITZDB_OK;
     *record_out = record_of(editing);
     return bzd_txn_reserve(editing->subject.txn, record_out, editing->subject.is_all);

@@ -34,8 +34,10 @@ static blitzdb_status dump_value(struct dump_job *job, blitzdb *value) {
         return bzd_rdb_stream_write(&job->payload, value, &job->options);
     if (status == BLITZDB_OK && job->outline.type == BLITZDB_TYPE_JSON)
         return bzd_rdb_payload_of_json(&job->payload, value);
-    if (status == BLITZDB_OK)
+    if (status == BLITZDB_OK && bzd_value_has_deadlines(&value->scope->value->value))
         status = show_all(value, bzd_rdb_outline_add, &job->outline);
+    else if (status == BLITZDB_OK)
+        job->outline.count = bzd_value_count(&value->scope->value->value);
     if (status != BLITZDB_OK)
         return status;
     if (job->outline.count == 0)

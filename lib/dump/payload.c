@@ -81,6 +81,10 @@ static void grow(struct bzd_rdb_payload *payload, size_t size) {
     payload->data = larger;
 }
 
+static inline bool has_room(const struct bzd_rdb_payload *payload, size_t size) {
+    return payload->data != NULL && size <= payload->capacity - payload->size;
+}
+
 void bzd_rdb_put_bytes(struct bzd_rdb_payload *payload, const void *data, size_t size) {
     if (payload->data != NULL && size > payload->capacity - payload->size) {
         if (payload->output == NULL || payload->is_held)
@@ -101,9 +105,12 @@ void bzd_rdb_put_bytes(struct bzd_rdb_payload *payload, const void *data, size_t
 /** Writes the low bytes of a number, the lowest first. */
 void bzd_rdb_put_number(struct bzd_rdb_payload *payload, uint64_t number, unsigned size) {
     uint8_t bytes[8];
-    for (unsigned i = 0; i < sizeof bytes; i++)
-        bytes[i] = (uint8_t)(number >> (8 * i));
-    bzd_rdb_put_bytes(payload, bytes, size);
+    const bool fits = has_room(payload, sizeof bytes);
+    (void)bzd_put_u64(fits ? (uint8_t *)payload->data + payload->size : bytes, number);
+    if (fits)
+        payload->size += size;
+    else
+        bzd_rdb_put_bytes(payload, bytes, size);
 }
 
 void bzd_rdb_put_length(struct bzd_rdb_payload *payload, uint64_t length) {
@@ -123,12 +130,18 @@ void bzd_rdb_put_length(struct bzd_rdb_payload *payload, uint64_t length) {
 
 void bzd_rdb_put_string(struct bzd_rdb_payload *payload, const void *data, size_t size) {
     int64_t number = 0;
-    if (bzd_parse_integer((struct bzd_slice){data, size}, &number) && number == (int32_t)number) {
+    if (size > 0 && *(const uint8_t *)data <= '9' &&
+        bzd_parse_integer((struct bzd_slice){data, size}, &number) && number == (int32_t)number) {
         unsigned kind = number == (int8_t)number    ? BZD_RDB_INT8
                         : number == (int16_t)number ? BZD_RDB_INT16
                                                     : BZD_RDB_INT32;
         bzd_rdb_put_number(payload, kind, 1);
         bzd_rdb_put_number(payload, (uint64_t)number, 1U << (kind - BZD_RDB_INT8));
+    } else if (size > 0 && size < 1 << 6 && has_room(payload, 1 + size)) {
+        uint8_t *to = (uint8_t *)payload->data + payload->size;
+        payload->size += 1 + size;
+        *to = (uint8_t)size;
+        bzd_copy_short(to + 1, data, size);
     } else {
         bzd_rdb_put_length(payload, size);
         bzd_rdb_put_bytes(payload, data, size);
