@@ -21,17 +21,15 @@ bool bzd_parse_integer(struct bzd_slice text, int64_t *number_out) {
         at++;
         left--;
     }
-    if (left == 0 || (*at == '0' && (left > 1 || negative)))
+    /* Up to 19 digits cannot overflow the magnitude. */
+    if (left == 0 || left > 19 || (*at == '0' && (left > 1 || negative)))
         return false;
 
     uint64_t magnitude = 0;
     for (; left > 0; at++, left--) {
         if (!is_digit(*at))
             return false;
-        const uint64_t digit = (uint64_t)(*at - '0');
-        if (magnitude > (UINT64_MAX - digit) / 10)
-            return false;
-        magnitude = magnitude * 10 + digit;
+        magnitude = magnitude * 10 + (uint64_t)(*at - '0');
     }
     if (magnitude > (uint64_t)INT64_MAX + negative)
         return false;
@@ -41,19 +39,15 @@ bool bzd_parse_integer(struct bzd_slice text, int64_t *number_out) {
 }
 
 size_t bzd_format_integer(int64_t number, char *text) {
-    char reversed[BZD_INTEGER_TEXT_MAX];
     uint64_t magnitude = number < 0 ? 0 - (uint64_t)number : (uint64_t)number;
-    size_t count = 0;
-    do {
-        reversed[count++] = (char)('0' + magnitude % 10);
-        magnitude /= 10;
-    } while (magnitude > 0);
-
-    size_t size = 0;
-    if (number < 0)
-        text[size++] = '-';
-    while (count > 0)
-        text[size++] = reversed[--count];
+    size_t size = number < 0 ? 2 : 1;
+    for (uint64_t power = 10; power <= magnitude; power *= 10) /* No magnitude reaches 10^19. */
+        size++;
+    char *at = text + size;
+    text[0] = '-';
+    for (; magnitude >= 10; magnitude /= 10)
+        *--at = (char)('0' + magnitude % 10);
+    *--at = (char)('0' + magnitude);
     return size;
 }
 

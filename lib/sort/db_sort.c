@@ -142,7 +142,7 @@ static int add_item(void *user, const blitzdb_element *element) {
 
 /* -- Order ------------------------------------------------------------------------------------------- */
 
-static int compare(const struct sorter *sorter, const struct sort_item *a, const struct sort_item *b) {
+static inline int compare(const struct sorter *sorter, const struct sort_item *a, const struct sort_item *b) {
     const uint8_t *a_data = sorter->bytes.data + a->offset, *b_data = sorter->bytes.data + b->offset;
     if (a->score != b->score)
         return a->score < b->score ? -1 : 1;
@@ -165,6 +165,40 @@ static int by_weight(const void *left, const void *right, void *user) {
     if (order != 0)
         return order;
     return a->offset != b->offset ? (a->offset < b->offset ? -1 : 1) : (a->size > 0) - (b->size > 0);
+}
+
+/** Moves the middle one of `count` items to its sorted position, after all smaller ones, and returns that. */
+static size_t partition_items(struct sorter *sorter, struct sort_item *items, size_t count) {
+    const struct sort_item pivot = items[count / 2];
+    size_t position = 0; /* This place is free. */
+    items[count / 2] = items[0];
+    for (size_t i = 1; i < count; i++) {
+        if (by_weight(&items[i], &pivot, sorter) < 0) {
+            items[position++] = items[i];
+            items[i] = items[position];
+        }
+    }
+    items[position] = pivot;
+    return position;
+}
+
+/**
+ * Puts the right items at `count` positions from `first` on. Quickselect first excludes most other items from
+ * the sort. Its rounds are limited, so that bad pivots cannot make it quadratic.
+ */
+static void sort_range(struct sorter *sorter, size_t first, size_t count) {
+    enum { ROUNDS_MAX = 24 };
+    size_t low = 0, high = sorter->count;
+    for (unsigned round = 0; round < ROUNDS_MAX && high - low > 2 * count; round++) {
+        const size_t pivot = low + partition_items(sorter, sorter->items + low, high - low);
+        if (pivot < first)
+            low = pivot + 1;
+        else if (pivot >= first + count)
+            high = pivot;
+        else
+            break;
+    }
+    qsort_r(sorter->items + low, high - low, sizeof *sorter->items, by_weight, sorter);
 }
 
 static int check_integer(void *user, const blitzdb_element *element) {
@@ -191,7 +225,7 @@ static void choose_order_of_set(struct sorter *sorter, blitzdb *source, uint64_t
         sorter->keeps_order = !are_integers;
 }
 
-/** Copies and weighs the `count` elements of a range, and sorts them. */
+/** Copies and weighs the `count` elements of a range. */
 static blitzdb_status gather(struct sorter *sorter, blitzdb *source, const blitzdb_range *range,
                              uint64_t count) {
     if (count == 0)
@@ -203,11 +237,7 @@ static blitzdb_status gather(struct sorter *sorter, blitzdb *source, const blitz
         return BLITZDB_NO_MEMORY;
     blitzdb_status status =
         blitzdb_collection_range(source, NULL, 0, BLITZDB_TYPE_NONE, range, add_item, sorter, NULL);
-    if (status == BLITZDB_OK)
-        status = sorter->status;
-    if (status == BLITZDB_OK && !sorter->keeps_order)
-        qsort_r(sorter->items, sorter->count, sizeof *sorter->items, by_weight, sorter);
-    return status;
+    return status == BLITZDB_OK ? sorter->status : status;
 }
 
 /* -- Results ----------------------------------------------------------------------------------------- */
@@ -255,6 +285,8 @@ static blitzdb_status select_and_deliver(struct sorter *sorter, blitzdb *source,
         first = 0;
     }
     blitzdb_status status = gather(sorter, source, &range, length);
+    if (status == BLITZDB_OK && !sorter->keeps_order && count > 0)
+        sort_range(sorter, first, count);
     return status == BLITZDB_OK ? deliver(sorter, first, count, list) : status;
 }
 

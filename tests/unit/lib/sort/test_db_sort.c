@@ -39,6 +39,19 @@ Test(sort, orders_numbers_and_bytes) {
     cr_assert_eq(outcome.length, 3);
 }
 
+Test(sort, a_limit_selects_the_same_elements_as_a_full_sort) {
+    enum { COUNT = 211 };
+    char text[32];
+    for (int i = 0; i < COUNT; i++) {
+        snprintf(text, sizeof text, "%d", i * 89 % COUNT / 2);
+        OK(add(db, "pairs", LIST, text, 0));
+    }
+    for (unsigned first = 0; first + 3 <= COUNT; first++) {
+        snprintf(text, sizeof text, "%u %u %u", first / 2, (first + 1) / 2, (first + 2) / 2);
+        cr_assert_str_eq(sorted("pairs", WITH(.offset = first, .limit = 3)), text);
+    }
+}
+
 Test(sort, follows_patterns) {
     cr_assert_str_eq(sorted("ids", WITH(.by = "w:*")), "2 10 1");
     cr_assert_str_eq(sorted("ids", WITH(.by = "user:*->name", .flags = BLITZDB_SORT_ALPHA)), "1 10 2");
