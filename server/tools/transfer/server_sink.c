@@ -73,12 +73,16 @@ static bool put_string(struct server_sink *self, const struct bzx_entry *entry, 
     return bzx_pipeline_send(&self->pipeline, owed, words, count);
 }
 
+static bool pack_stream(const struct server_sink *self, void **payload_out, size_t *size_out) {
+    return bzx_stream_dump(self->stream, (blitzdb_dump_options){.stream_version = self->stream_version},
+                           payload_out, size_out);
+}
+
 /* Makes the payload of the current entry, which has `count` elements unless it is a stream or JSON. */
 static bool pack(const struct server_sink *self, const struct bzx_entry *entry, size_t count,
                  void **payload_out, size_t *size_out) {
     if (self->stream != NULL)
-        return bzx_stream_dump(self->stream, (blitzdb_dump_options){.stream_version = self->stream_version},
-                               payload_out, size_out);
+        return pack_stream(self, payload_out, size_out);
     if (entry->type == BLITZDB_TYPE_JSON)
         return blitzdb_rdb_encode(NULL, entry->type, 1,
                                   &(blitzdb_element){.data = entry->value, .size = entry->value_size}, 0,
@@ -231,7 +235,7 @@ static bool is_small_stream(const struct server_sink *self, const struct bzx_ent
     enum { DISPUTED_SIZE = 16378 };
     void *payload = NULL;
     size_t size = 0;
-    bool is_packed = entry->value_size < DISPUTED_SIZE && pack(self, entry, 0, &payload, &size);
+    bool is_packed = entry->value_size < DISPUTED_SIZE && pack_stream(self, &payload, &size);
     free(payload);
     return is_packed && size - BLITZDB_RDB_FOOTER_SIZE < DISPUTED_SIZE;
 }
