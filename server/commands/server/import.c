@@ -8,6 +8,7 @@
 #include "session/dispatch/execution_retry.h"
 
 #define STATE_ATTACHMENT "blitzdb.import"
+#define PARTIAL_ATTACHMENT "blitzdb.import.partial"
 
 /* The progress of the latest import. It is stored as the text "id sequence error". */
 struct state {
@@ -24,13 +25,27 @@ struct step {
     struct state state;
 };
 
-bool bzs_import_is_unfinished(blitzdb *db) {
+static bool has_attachment(blitzdb *db, const char *name) {
     void *value = NULL;
     size_t size = 0;
-    blitzdb_status status = blitzdb_attachment_get(db, BLITZDB_ATTACHMENT_KEEP_EXPIRED, &value, &size);
+    blitzdb_status status = blitzdb_attachment_get(db, name, &value, &size);
     if (status == BLITZDB_OK)
         blitzdb_free(db, value);
     return status == BLITZDB_OK || status == BLITZDB_NO_MEMORY;
+}
+
+bool bzs_import_is_unfinished(blitzdb *db) {
+    return has_attachment(db, BLITZDB_ATTACHMENT_KEEP_EXPIRED);
+}
+
+bool bzs_import_is_partial(blitzdb *db) {
+    return has_attachment(db, PARTIAL_ATTACHMENT);
+}
+
+static blitzdb_status clear_marks(blitzdb *db) {
+    blitzdb_status status = blitzdb_attachment_set(db, PARTIAL_ATTACHMENT, NULL, 0);
+    return status == BLITZDB_OK ? blitzdb_attachment_set(db, BLITZDB_ATTACHMENT_KEEP_EXPIRED, NULL, 0)
+                                : status;
 }
 
 static blitzdb_status load_state(struct step *step) {
@@ -134,13 +149,12 @@ static blitzdb_status end(struct step *step) {
         return BLITZDB_OK;
     bzs_reply_integer(step->call->reply, 0);
     blitzdb_status status = store_state(step);
-    return status == BLITZDB_OK ? blitzdb_attachment_set(step->db, BLITZDB_ATTACHMENT_KEEP_EXPIRED, NULL, 0)
-                                : status;
+    return status == BLITZDB_OK ? clear_marks(step->db) : status;
 }
 
 static blitzdb_status abort_import(struct step *step) {
     bzs_reply_simple(step->call->reply, "OK");
-    return blitzdb_attachment_set(step->db, BLITZDB_ATTACHMENT_KEEP_EXPIRED, NULL, 0);
+    return clear_marks(step->db);
 }
 
 static blitzdb_status read_with_expired_keys(struct step *step) {
@@ -166,6 +180,18 @@ static void run_abort(struct bzs_call *call) {
     run_step(&(struct step){.call = call}, abort_import);
 }
 
+static void run_partial(struct bzs_call *call) {
+    int64_t is_partial = 0;
+    if (!bzs_arg_at_least(call, 2, 0, BZS_NOT_POSITIVE, &is_partial))
+        return;
+    blitzdb_status status =
+        blitzdb_attachment_set(call->db, PARTIAL_ATTACHMENT, "1", is_partial != 0 ? 1 : 0);
+    if (status == BLITZDB_OK)
+        bzs_reply_simple(call->reply, "OK");
+    else
+        bzs_reply_status(call, status);
+}
+
 static void run_read(struct bzs_call *call) {
     run_step(&(struct step){.call = call}, read_with_expired_keys);
 }
@@ -173,7 +199,7 @@ static void run_read(struct bzs_call *call) {
 static void run_help(struct bzs_call *call) {
     static const char *const lines[] = {
         "ABORT", "    Gives up an unfinished import. Its keys stay, and expired keys are removed again.",
-        "BEGIN, APPLY, READ, END", "    Used by blitzdb-cli import --follow.", NULL};
+        "BEGIN, APPLY, READ, END, PARTIAL", "    Used by blitzdb-cli import and restore.", NULL};
     bzs_reply_help(call, lines);
 }
 
@@ -215,6 +241,13 @@ static const struct bzs_command import_commands[] = {
      .flags = BZS_LOADING | BZS_STALE,
      .since = "0.1.2",
      .summary = "Explains the subcommands."},
+    {.name = "import|partial",
+     .handler = run_partial,
+     .arity = 3,
+     .flags = STEP,
+     .since = "0.1.2",
+     .summary = "Records that a copy into this server has begun (1) or is complete (0).",
+     .arguments = "is-partial:integer"},
     {.name = "import|read",
      .handler = run_read,
      .arity = -3,

@@ -24,4 +24,7 @@
 /** Returns true between IMPORT BEGIN and IMPORT END. */
 bool bzs_import_is_unfinished(blitzdb *db);
 
+/** Returns true if a restore, or an import that does not follow its source, has begun and not succeeded. */
+bool bzs_import_is_partial(blitzdb *db);
+
 #endif

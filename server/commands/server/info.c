@@ -115,6 +115,7 @@ static void put_loading(struct report *report) {
     bool loads = report->call->session->worker->loading;
     bzs_info_put(&report->text, "loading:%d\r\nasync_loading:0\r\n", loads);
     put_number(report, "import_unfinished", !loads && bzs_import_is_unfinished(report->call->db));
+    put_number(report, "import_partial", !loads && bzs_import_is_partial(report->call->db));
     if (!loads)
         return;
     put_number(report, "loading_start_time", (uint64_t)loading->begin_ms / 1000);

@@ -267,14 +267,18 @@ bool bzx_work_move(struct bzx_work *work, const char *verb) {
                             .keeps_existing = work->options.mode == BZX_PUT_SKIP_EXISTING,
                             .omitted_indexes = is_text ? &indexes : &work->tally};
     bzx_progress_begin(&work->progress, verb, "keys", work->options.is_quiet);
+    if (work->deployment != NULL)
+        bzx_target_mark_partial(work->deployment, &work->baseline, true);
     if (!bzx_copy(&copy, &work->failure))
         return false;
     for (unsigned kind = 0; kind < indexes.kinds; kind++)
         (void)fprintf(stderr,
                       "notice: this format holds no indexes, so it lacks %s; use dump to keep indexes\n",
                       indexes.skipped[kind].name);
-    if (work->deployment != NULL)
+    if (work->deployment != NULL) {
+        bzx_target_mark_partial(work->deployment, &work->baseline, false);
         bzx_target_report_evictions(work->deployment, &work->baseline, &work->tally);
+    }
     return true;
 }
 

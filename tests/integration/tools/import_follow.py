@@ -208,6 +208,29 @@ def failures(place):
 
 
 @case
+def partial_copy(place):
+    """An import without --follow marks its target until it has succeeded."""
+    source, target = start_redis(place, "redis-8.8"), place.blitzdb()
+    client = client_of(target)
+    command = ("import", "--from", source.url, "-s", target.socket, "--replace", "--no-state")
+
+    def mark_after(status, *rules):
+        same("the new rules", client.ask("ACL", "SETUSER", "default", "+@all", *rules), b"OK")
+        place.run(status, *command)
+        return client.info("persistence")["import_partial"]
+
+    run(source, "SET a 1", "HSET h a 1")
+    same("the mark after a failure", mark_after(1, "-restore"), "1")
+    place.run(0, "dump", "-s", target.socket, "-o", "partial.dump")
+    expect("has not finished, so its data may be incomplete" in place.said, place.said)
+    same("the mark after a success", mark_after(0), "0")
+    same("the mark of a user without IMPORT", mark_after(0, "-import"), "0")
+    expect("warning" not in place.said, place.said)
+    mark_after(1, "-restore")
+    same("ABORT", (client.ask("IMPORT", "ABORT"), client.info("persistence")["import_partial"]), (b"OK", "0"))
+
+
+@case
 def steps(place):
     """The server applies each step of IMPORT once and in order."""
     client = client_of(place.blitzdb())

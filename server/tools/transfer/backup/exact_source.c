@@ -234,7 +234,7 @@ static enum bzx_dump_answer identify(struct exact_source *self, struct bzt_clien
     bzt_info_text(info, "run_id", self->run_id, sizeof self->run_id);
     *is_member_out =
         bzt_info_number(info, "cluster_enabled") != 0 || bzt_info_number(info, "group_members") != 0;
-    if (bzt_info_number(info, "import_unfinished") != 0)
+    if (bzt_info_number(info, "import_unfinished") != 0 || bzt_info_number(info, "import_partial") != 0)
         (void)fprintf(stderr, "warning: an import into %s has not finished, so its data may be incomplete\n",
                       bzt_client_name(client));
     bzt_reply_destroy(reply);

@@ -189,6 +189,24 @@ bool bzx_target_is_in_doubt(struct bzx_deployment *deployment, const struct bzx_
     return is_in_doubt;
 }
 
+void bzx_target_mark_partial(struct bzx_deployment *deployment, const struct bzx_target_baseline *baseline,
+                             bool is_partial) {
+    for (unsigned group = 0; group < bzx_deployment_count(deployment) && !baseline->lacks_import_command;
+         group++) {
+        struct bzx_failure ignored = {BZX_EXIT_OK, ""};
+        struct bzt_client *client = bzx_deployment_connect(deployment, group, &ignored);
+        struct bzt_reply *reply =
+            client != NULL ? bzt_client_call(client, NULL, "IMPORT", "PARTIAL", is_partial ? "1" : "0", NULL)
+                           : NULL;
+        if (!is_partial &&
+            (reply == NULL || (reply->type == BZT_ERROR && !bzt_reply_is_error(reply, "NOPERM"))))
+            (void)fprintf(stderr, "warning: the copy is complete, but the target may still report "
+                                  "import_partial; run IMPORT PARTIAL 0 on it\n");
+        bzt_reply_destroy(reply);
+        bzt_client_close(client);
+    }
+}
+
 /* Each server counts for itself, so after a change of leader the new leader's whole count is taken. */
 static uint64_t evicted_since(const struct bzx_target_baseline *baseline, unsigned group, const char *info) {
     char run_id[sizeof baseline->run_ids[0]];

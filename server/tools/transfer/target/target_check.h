@@ -39,6 +39,13 @@ bool bzx_target_check(struct bzx_deployment *deployment, const struct bzx_survey
 bool bzx_target_is_in_doubt(struct bzx_deployment *deployment, const struct bzx_survey *survey);
 
 /**
+ * Sets or clears `import_partial` in the INFO of each group, so that an interrupted run does not look
+ * complete. A target that lacks the command IMPORT, or forbids it to this user, gets no mark.
+ */
+void bzx_target_mark_partial(struct bzx_deployment *deployment, const struct bzx_target_baseline *baseline,
+                             bool is_partial);
+
+/**
  * Warns if the target has evicted keys since the baseline. If it was empty then, they are keys of this run
  * and are counted as left out.
  */
