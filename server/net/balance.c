@@ -13,6 +13,9 @@ enum {
     SPREADING_LOAD = 70,
     LIGHT_LOAD = 35,
     GATHERING_DELAY_MS = 1000, /* The load must stay light for this long. */
+    /* An iteration that takes this long is a stall. It may happen again, and should not delay everybody. */
+    STALL_MS = 50,
+    GATHERING_DELAY_AFTER_STALL_MS = 10000,
 };
 
 static bool should_gather(const struct bzs_acceptor *acceptor, int64_t tick_ms) {
@@ -20,11 +23,30 @@ static bool should_gather(const struct bzs_acceptor *acceptor, int64_t tick_ms) 
            tick_ms >= atomic_load_explicit(&acceptor->spreads_until_ms, memory_order_relaxed);
 }
 
+static void spread_until(struct bzs_acceptor *acceptor, int64_t end_ms) {
+    if (end_ms > acceptor->spreads_until_ms)
+        acceptor->spreads_until_ms = end_ms;
+}
+
+/** Returns true if the loop is stalled now, and then keeps the connections spread for a while. */
+static bool detect_stall(const struct bzs_loop *loop, int64_t now_ms) {
+    const int64_t since_ms = atomic_load_explicit(&loop->balance.busy_since_ms, memory_order_relaxed);
+    const bool is_stalled = loop->acceptor->balances && since_ms != 0 && now_ms - since_ms >= STALL_MS;
+    if (is_stalled)
+        spread_until(loop->acceptor, now_ms + GATHERING_DELAY_AFTER_STALL_MS);
+    return is_stalled;
+}
+
+static uint64_t occupancy(const struct bzs_loop *loop, int64_t now_ms) {
+    return detect_stall(loop, now_ms) ? UINT64_MAX : atomic_load(&loop->worker.session_count);
+}
+
 bool bzs_balance_add(const struct bzs_acceptor *acceptor, struct bzs_stream stream, int address_fd) {
-    const bool gathers = should_gather(acceptor, bzs_clock_ms(CLOCK_MONOTONIC));
+    const int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
     struct bzs_loop *best = &acceptor->loops[0];
+    const bool gathers = !detect_stall(best, now_ms) && should_gather(acceptor, now_ms);
     for (unsigned i = 1; i < acceptor->loop_count && !gathers; i++)
-        if (atomic_load(&acceptor->loops[i].worker.session_count) < atomic_load(&best->worker.session_count))
+        if (occupancy(&acceptor->loops[i], now_ms) < occupancy(best, now_ms))
             best = &acceptor->loops[i];
     return bzs_loop_add(best, stream, address_fd, gathers);
 }
@@ -44,7 +66,7 @@ static uint64_t end_window(struct bzs_loop *loop) {
     return load;
 }
 
-void bzs_balance_review(struct bzs_loop *loop) {
+void bzs_balance_begin_iteration(struct bzs_loop *loop) {
     struct bzs_acceptor *acceptor = loop->acceptor;
     const int64_t now_ms = loop->iteration_ms;
     if (acceptor->balances && now_ms - loop->balance.window_begin_ms >= WINDOW_MS) {
@@ -52,14 +74,19 @@ void bzs_balance_review(struct bzs_loop *loop) {
         const uint64_t load = end_window(loop);
         if (should_gather(acceptor, now_ms) ? has_several_clients && load >= SPREADING_LOAD
                                             : load >= LIGHT_LOAD)
-            acceptor->spreads_until_ms = now_ms + GATHERING_DELAY_MS;
+            spread_until(acceptor, now_ms + GATHERING_DELAY_MS);
     }
     loop->balance.gathers = should_gather(acceptor, now_ms);
+    atomic_store_explicit(&loop->balance.busy_since_ms, now_ms, memory_order_relaxed);
 }
 
-/** Returns true if the connection is in none of the loop's queues, and the loop watches no time limit for it.
- */
-static bool is_at_rest(const struct bzs_loop *loop, const struct bzs_connection *connection) {
+void bzs_balance_end_iteration(struct bzs_loop *loop, int64_t now_ms) {
+    (void)detect_stall(loop, now_ms);
+    atomic_store_explicit(&loop->balance.busy_since_ms, 0, memory_order_relaxed);
+}
+
+/** Returns true if the connection is in none of the loop's queues, and has no time limit to watch. */
+static bool can_move(const struct bzs_loop *loop, const struct bzs_connection *connection) {
     const struct bzs_session *session = &connection->session;
     return bzs_link_is_alone(&connection->active) && bzs_link_is_alone(&connection->held) &&
            session->suspension.reason == NULL && session->authenticated &&
@@ -118,17 +145,18 @@ static void move_connection(struct bzs_loop *loop, struct bzs_connection *connec
     struct bzs_server *server = loop->worker.server;
     struct bzs_balance *balance = &loop->balance;
     struct bzs_loop *target =
-        &loop->acceptor->loops[balance->gathers ? 0 : balance->turn % loop->acceptor->loop_count];
+        &loop->acceptor->loops[balance->gathers ? 0 : balance->next_loop % loop->acceptor->loop_count];
     if (target == loop) {
         connection->is_gathered = balance->gathers;
-        balance->turn++;
-    } else if (is_at_rest(loop, connection) && pthread_rwlock_trywrlock(&server->session_moves) == 0) {
-        balance->turn += move_session(loop, target, connection);
+        balance->next_loop++;
+    } else if (can_move(loop, connection) && !detect_stall(target, loop->iteration_ms) &&
+               pthread_rwlock_trywrlock(&server->session_moves) == 0) {
+        balance->next_loop += move_session(loop, target, connection);
         pthread_rwlock_unlock(&server->session_moves);
     }
 }
 
-void bzs_balance_release(struct bzs_loop *loop, struct bzs_connection *connection) {
+void bzs_balance_after_serving(struct bzs_loop *loop, struct bzs_connection *connection) {
     loop->balance.switches += connection->session.id != loop->balance.last_client;
     loop->balance.last_client = connection->session.id;
     if (connection->is_gathered != loop->balance.gathers)

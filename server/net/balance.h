@@ -4,7 +4,7 @@
  *
  * One thread serves a light load with less CPU time than several. It is woken less often, finds the data in
  * its own cache, and never waits for a lock. A connection moves at the end of an iteration in which it was
- * active, so idle connections cost nothing.
+ * active, so idle connections cost nothing. A loop that is stalled by a slow command gets no connections.
  *
  * Connections are always spread, and never move, if the setting `threads` names a number. The same holds in a
  * Raft group, where a session belongs to the role epoch and the tunnels of its worker.
@@ -18,12 +18,15 @@
 bool bzs_balance_add(const struct bzs_acceptor *acceptor, struct bzs_stream stream, int address_fd);
 
 /** Measures the load, and decides whether this iteration gathers or spreads connections. */
-void bzs_balance_review(struct bzs_loop *loop);
+void bzs_balance_begin_iteration(struct bzs_loop *loop);
+
+/** Notes that the loop is about to wait for events. */
+void bzs_balance_end_iteration(struct bzs_loop *loop, int64_t now_ms);
 
 /**
  * Notes that the loop has finished with a connection for this iteration, and moves the connection if it
  * should and can move. Another thread may own the connection when this returns.
  */
-void bzs_balance_release(struct bzs_loop *loop, struct bzs_connection *connection);
+void bzs_balance_after_serving(struct bzs_loop *loop, struct bzs_connection *connection);
 
 #endif

@@ -133,7 +133,7 @@ static void iterate(struct bzs_loop *loop) {
     int64_t begin_ns = worker->iteration_begin_ns;
     loop->iteration_ms = worker->tick_ms;
     bzs_admission_retry(loop);
-    bzs_balance_review(loop);
+    bzs_balance_begin_iteration(loop);
     if (atomic_load_explicit(&server->settings_epoch, memory_order_relaxed) != loop->settings_seen)
         follow_server(loop);
     bzs_broadcast_begin(); /* finish() ends the batch before it sends the replies */
@@ -145,7 +145,9 @@ static void iterate(struct bzs_loop *loop) {
     if (loop->stop_by_ms == 0 && atomic_load(&server->stopping))
         begin_stop(loop);
     finish(loop, count == 0);
-    bzs_counter_add(&worker->counters.iteration_ns, (uint64_t)(bzs_clock_ns(CLOCK_MONOTONIC) - begin_ns));
+    const int64_t end_ns = bzs_clock_ns(CLOCK_MONOTONIC);
+    bzs_counter_add(&worker->counters.iteration_ns, (uint64_t)(end_ns - begin_ns));
+    bzs_balance_end_iteration(loop, end_ns / 1000000);
 }
 
 static void *run(void *argument) {

@@ -56,8 +56,9 @@ struct bzs_balance {
     uint64_t busy_ns;     /**< The time that all loops had spent in iterations when the window began. */
     uint64_t last_client; /**< The id of the client that was served last. */
     unsigned switches;    /**< How often that client has changed in this window. */
-    unsigned turn;        /**< Spreading gives connections to all loops in turn. */
-    bool gathers;
+    unsigned next_loop;   /**< Spreading gives connections to all loops in turn. */
+    bool gathers;         /**< In this iteration, connections move to the first loop. */
+    _Atomic int64_t busy_since_ms; /**< When the running iteration began, or 0. Other threads read this. */
 };
 
 /** One loop. */

@@ -172,7 +172,7 @@ static void conclude(struct bzs_loop *loop, struct bzs_connection *connection) {
     bzs_connection_update_output_stats(connection);
     if (connection->commands_left && !bzs_connection_is_paused(connection))
         bzs_link_append(&loop->runnable, &connection->active);
-    bzs_balance_release(loop, connection);
+    bzs_balance_after_serving(loop, connection);
 }
 
 void bzs_send_replies(struct bzs_loop *loop) {

@@ -137,8 +137,7 @@ struct bzs_server {
     struct bzs_hub hub;                         /**< subscriptions, tracking and monitors */
     pthread_mutex_t change_mutex;               /**< serializes CONFIG SET and CONFIG REWRITE */
     pthread_mutex_t commit_queue_mutex; /**< Taken after the locks of keys and before those of topics. */
-    /** A session moves to another worker under the write lock, so a reader finds each session exactly once.
-     */
+    /** A session moves to another worker under the write lock, so a reader finds each session once. */
     pthread_rwlock_t session_moves;
     struct bzs_deferred_queue commit_queue; /**< The actions that wait for a Raft commit. */
     struct bzs_cursors cursors;

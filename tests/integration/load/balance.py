@@ -5,10 +5,12 @@ balance.py --server PROGRAM
 """
 
 import argparse
+import select
+import signal
 
 from group_process import until
 from server_process import ServerProcess, stopped_at_end
-from wire import Client, encode, expect
+from wire import Client, connect, encode, expect
 
 
 def same(got, wanted):
@@ -40,7 +42,8 @@ class Users:
         messages = [b"%d.%d" % (self.rounds, i) for i in range(4)]
         for client in self.waiters:
             client.connection.sendall(encode("BLPOP", "jobs", 0))
-        same(self.control.ask("DEBUG", "SLEEP", busy_s), b"OK")
+        for _ in range(10):
+            same(self.control.ask("DEBUG", "SLEEP", busy_s / 10), b"OK")
         for message in messages:
             same(self.control.ask("PUBLISH", "news", message), 2)
         self.control.ask("RPUSH", "jobs", "job", "job")
@@ -69,12 +72,27 @@ def connections_follow_the_load(server):
         same(client.reader.read(), b"")
 
 
+def new_connections_avoid_a_stalled_thread(server):
+    def is_served_by_another_thread():
+        with connect(server) as connection:
+            connection.sendall(encode("INFO", "server"))
+            return select.select([connection], [], [], 1)[0] and b"threads_in_use:2" in connection.recv(65536)
+
+    sleeper = Client(server)
+    has_one_thread = sleeper.info("server")["threads"] == "1"
+    sleeper.connection.sendall(encode("DEBUG", "SLEEP", 600))
+    until(lambda: has_one_thread or is_served_by_another_thread(), "a new client is served")
+
+
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--server", required=True)
     program = parser.parse_args().server
     with stopped_at_end(ServerProcess(program, "--enable-debug-command", "yes")) as server:
         connections_follow_the_load(server)
+    with stopped_at_end(ServerProcess(program, "--enable-debug-command", "yes")) as server:
+        new_connections_avoid_a_stalled_thread(server)
+        server.signal(signal.SIGKILL)
     with stopped_at_end(ServerProcess(program, "--threads", "3")) as server:
         clients = [Client(server) for _ in range(3)]
         same(threads_in_use(clients[0]), 3)
