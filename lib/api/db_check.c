@@ -148,9 +148,13 @@ static blitzdb_status collect(struct inspection *inspection, struct bzd_salvage 
         return bzd_error_set(check->options.error, status, 0, "no memory for the entries");
     if (status == BLITZDB_OK && salvage->patches_skipped > 0)
         bzd_check_note(check, ".", 0, 0,
-                       "%llu partial writes were left out because earlier writes to their strings may be "
-                       "lost; these strings have an older value",
+                       "%llu partial writes were left out because earlier writes may be lost; their "
+                       "strings or attachments, such as a server's functions, have an older value",
                        (unsigned long long)salvage->patches_skipped);
+    if (status == BLITZDB_OK && salvage->copies_lost > 0)
+        bzd_check_note(check, ".", 0, 0,
+                       "%llu renamed or copied keys may be missing, because their source is lost",
+                       (unsigned long long)salvage->copies_lost);
     check->result.keys += bzd_store_count_all(&salvage->store, NULL);
     return status;
 }

@@ -43,12 +43,19 @@ void bzd_salvage_restart(struct bzd_salvage *salvage, const struct bzd_check *ch
     (void)bzd_store_apply(&salvage->store, &flush); /* a flush cannot fail */
     bzd_store_drop_all_parts(&salvage->store);
     salvage->check = check;
-    salvage->gaps = salvage->patches_taken = salvage->patches_skipped = 0;
+    salvage->gaps = salvage->patches_taken = salvage->patches_skipped = salvage->copies_lost = 0;
 }
 
-static bool is_intact(const struct bzd_store *intact, const struct bzd_record *record) {
-    uint64_t hash = bzd_store_hash(intact, record->keyspace, record->key);
-    return bzd_table_find(bzd_store_table(intact, record->keyspace, hash), hash, record->key) != 0;
+static bool has_key(const struct bzd_store *store, unsigned keyspace, struct bzd_slice key) {
+    uint64_t hash = bzd_store_hash(store, keyspace, key);
+    return bzd_table_find(bzd_store_table(store, keyspace, hash), hash, key) != 0;
+}
+
+/** Returns true if the record changes a part of a value whose other parts may be outdated. */
+static bool is_unsafe_patch(struct bzd_store *intact, const struct bzd_record *record) {
+    if (record->type == BZD_RECORD_ATTACH_TAIL)
+        return bzd_attachment_find(&intact->attachments, record->key) == NULL;
+    return record->type == BZD_RECORD_PATCH && !has_key(intact, record->keyspace, record->key);
 }
 
 static blitzdb_status note_intact(struct bzd_salvage *salvage, const struct bzd_record *record) {
@@ -56,24 +63,29 @@ static blitzdb_status note_intact(struct bzd_salvage *salvage, const struct bzd_
     if (record->type <= BZD_RECORD_SET_EXPIRING || record->type == BZD_RECORD_PATCH_NEW)
         return bzd_store_apply(&salvage->intact, &mark);
     /* A copy is intact if its source is. */
-    return record->type == BZD_RECORD_COPY_STRING ? bzd_store_apply(&salvage->intact, record) : BLITZDB_OK;
+    return record->type == BZD_RECORD_COPY_STRING || record->type == BZD_RECORD_ATTACH
+               ? bzd_store_apply(&salvage->intact, record)
+               : BLITZDB_OK;
 }
 
 blitzdb_status bzd_salvage_take(void *user, const struct bzd_record *record) {
     struct bzd_salvage *salvage = user;
     blitzdb_status status = BLITZDB_OK;
-    if (salvage->gaps != salvage->check->log_gaps)
+    if (salvage->gaps != salvage->check->log_gaps) {
         status = bzd_store_apply(&salvage->intact, &flush);
+        bzd_attachment_drop_all(salvage->check->env, &salvage->intact.attachments);
+    }
     salvage->gaps = salvage->check->log_gaps;
     if (status == BLITZDB_OK && salvage->gaps > 0) {
-        if (record->type == BZD_RECORD_ATTACH_TAIL ||
-            (record->type == BZD_RECORD_PATCH && !is_intact(&salvage->intact, record))) {
+        if (is_unsafe_patch(&salvage->intact, record)) {
             salvage->patches_skipped++;
             return BLITZDB_OK;
         }
+        if (record->type == BZD_RECORD_COPY || record->type == BZD_RECORD_COPY_STRING)
+            salvage->copies_lost += !has_key(&salvage->store, (unsigned)record->number, record->value);
         status = note_intact(salvage, record);
     }
-    salvage->patches_taken += record->type == BZD_RECORD_PATCH;
+    salvage->patches_taken += record->type == BZD_RECORD_PATCH || record->type == BZD_RECORD_ATTACH_TAIL;
     return status == BLITZDB_OK ? bzd_store_apply(&salvage->store, record) : status;
 }
 

@@ -16,11 +16,12 @@
 /** The data that a salvage has collected. It is large, and belongs on the heap. */
 struct bzd_salvage {
     struct bzd_store store;
-    /** The strings that were written whole since the last damage in the log, with empty values. */
+    /** The attachments and (emptied) strings that were written whole since the last damage in the log. */
     struct bzd_store intact;
     const struct bzd_check *check;
     uint64_t gaps; /**< the gaps in the log as of the last record */
     uint64_t patches_taken, patches_skipped;
+    uint64_t copies_lost; /**< the copies whose source was missing after a gap */
 };
 
 /** Initializes a zeroed structure. It may return NO_MEMORY. */

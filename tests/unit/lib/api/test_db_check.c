@@ -183,6 +183,30 @@ Test(db_check, hole_among_the_patches_during_a_snapshot) {
     cr_assert(strstr(findings, "2 partial writes were left out") != NULL, "%s", findings);
 }
 
+Test(db_check, tails_and_copies_after_a_hole) {
+    static const char large[8192];
+    blitzdb_check_result result = BLITZDB_CHECK_RESULT_INIT;
+    void *value;
+    size_t size;
+    cr_assert_eq(blitzdb_set(db, "lost", 4, large, sizeof large), BLITZDB_OK);
+    cr_assert_eq(blitzdb_attachment_set(db, "before", "ab", 2), BLITZDB_OK);
+    cr_assert_eq(blitzdb_sync(db), BLITZDB_OK);
+    cr_assert_eq(blitzdb_attachment_set(db, "after", "ab", 2), BLITZDB_OK);
+    cr_assert_eq(blitzdb_attachment_set_tail(db, "after", 2, "c", 1), BLITZDB_OK);
+    cr_assert_eq(blitzdb_attachment_set_tail(db, "before", 2, "c", 1), BLITZDB_OK);
+    cr_assert_eq(blitzdb_rename(db, "lost", 4, "new", 3), BLITZDB_OK);
+    cr_assert_eq(verify(&result), BLITZDB_OK);
+    damage(LOG, 1000);
+
+    (void)salvage();
+
+    cr_assert_eq(blitzdb_attachment_get(db, "after", &value, &size), BLITZDB_OK);
+    cr_assert(size == 3 && memcmp(value, "abc", 3) == 0);
+    blitzdb_free(db, value);
+    cr_assert(strstr(findings, "1 partial writes were left out") != NULL, "%s", findings);
+    cr_assert(strstr(findings, "1 renamed or copied keys") != NULL, "%s", findings);
+}
+
 /* Groups that moved are found again. */
 Test(db_check, bytes_taken_out_of_the_log) {
     static struct raw_file file;
