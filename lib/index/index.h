@@ -54,7 +54,7 @@ struct bzd_index {
     uint32_t views; /**< how many of the users are views */
     uint32_t built_shards;
     uint64_t cursor;                     /**< the position of the build in the next shard */
-    uint64_t changes;                    /**< the number of changed pairs, as a measure of work */
+    uint64_t changes;                    /**< pairs changed under the exclusive lock; it paces builds */
     bool has_failed;                     /**< an allocation has failed since a builder last checked */
     uint64_t mixed[BZD_INDEX_TREES_MAX]; /**< sets of bzd_code_bit(); only emptying the trees clears them */
     struct bzd_pair_memory memory;
@@ -160,7 +160,9 @@ static inline bool bzd_index_lists(const struct bzd_index *index, const struct b
  * a tree is read or the lock is released. */
 void bzd_index_update(struct bzd_index *index, const uint8_t *before, const uint8_t *after,
                       const uint8_t *address);
-/** Lists the changes that bzd_index_update() would make to an index that has only pairs. It needs no lock. */
+/** Lists the changes that bzd_index_update() would make to an index that has only pairs. It needs no lock and
+ * changes nothing, unless `changes` is the pending list of all indexes, which only bzd_index_update() passes.
+ */
 void bzd_index_plan_update(struct bzd_index *index, struct bzd_pair_changes *changes, const uint8_t *before,
                            const uint8_t *after, const uint8_t *address);
 /** Applies the pending changes. */

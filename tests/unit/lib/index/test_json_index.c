@@ -304,8 +304,10 @@ static void index_only_pairs(void) {
     OK(blitzdb_index_create(db, &declared, NULL));
 }
 
+/** Only writes under the exclusive lock are counted, so this turns parallel writes off. */
 static uint64_t changed_pairs(void) {
     static uint64_t before;
+    bzd_indexes_of(db->core)->first->has_only_pairs = false;
     const uint64_t now = bzd_indexes_of(db->core)->first->changes, changed = now - before;
     before = now;
     return changed;
@@ -335,6 +337,21 @@ Test(json_index, follows_edits) {
     cr_assert_str_eq(keys_with("each", "p"), "");
     OK(set_text(db, "a", "no longer a document"));
     cr_assert_str_eq(all_keys(db), "");
+}
+
+Test(json_index, follows_edits_under_the_shared_lock) {
+    index_only_pairs();
+    put("a", "{'n':1,'t':['x','y','x']}");
+    put("b", "{'n':5,'t':['w']}");
+
+    OK(try_set("a", "$.n", "2"));
+    extend("a", BLITZDB_JSON_APPEND, "$.t", "\"z\"");
+    erase("a", "$.t[2]");
+    erase("a", "$.t[1]");
+
+    cr_assert_str_eq(keys_where(between("n", 1, 1)), "");
+    cr_assert_str_eq(keys_where(between("n", 2, 2)), "a");
+    cr_assert_str_eq(tags_of("t"), ":w :x :z");
 }
 
 /** Changes anywhere in a large array or string are found, and changes beside them cost no pair. */
