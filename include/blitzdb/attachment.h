@@ -83,6 +83,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_attachment_get(blitzdb *db,
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_OUT_OF_RANGE the attachment is absent, or has fewer than `offset` bytes.
  * @retval BLITZDB_FORMAT_LIMIT blitzdb_format_limit() forbids format 7; set the whole attachment instead.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * linear in the tail when amortized; every shard is locked meanwhile.
  * @since 0.1.2
@@ -102,8 +104,12 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_attachment_set_tail(blitzdb
  * @param[out] tail_size_out its size in bytes.
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_OUT_OF_RANGE the attachment has fewer than `offset` bytes.
+ * @retval BLITZDB_INVALID an argument is invalid, or this kind of handle does not support the call.
+ * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Ownership
  * release `*tail_out` with blitzdb_free().
+ * @par Complexity
+ * linear in the tail, and logarithmic in the number of attachments.
  * @since 0.1.2
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_attachment_get_tail(blitzdb *db, const char *name,

@@ -74,8 +74,7 @@ struct fetching {
 
 static void show_fetched(struct fetching *fetching) {
     const struct bzd_store *store = fetching->store;
-    /* Hashing a key right after it was assembled would wait for the stores, and so for earlier cache misses.
-     */
+    /* Reading a key right after assembling it would stall the CPU behind earlier cache misses. */
     for (size_t i = 0; i < fetching->count; i++)
         fetching->probes[i].hash = bzd_store_hash(store, fetching->keyspace, fetching->keys[i]);
     for (struct bzd_probe *probe = fetching->probes; probe < fetching->probes + fetching->count; probe++)

@@ -9,7 +9,7 @@ enum {
     COST_PER_PIECE = 32 * 1024,
     COST_OF_ENTRY = 32,
     COST_OF_CONVERSION = 256,
-    RECOMPRESSION_SLOWNESS = 4, /* A piece that recompresses converts this part of the bytes. */
+    RECOMPRESSION_SLOWNESS = 4, /* Recompressing a byte costs this many times as much. */
     RECOMPRESSED_SIZE_MIN = 256,
     CELLS_PER_COST = 4,
     PIECES_PER_ROUND = 8,
@@ -290,6 +290,7 @@ bool bzd_compression_round(struct bzd_store *store, uint64_t ceiling_bytes) {
     const bool has_caught_up_with_writes = pieces > 0 && pieces < PIECES_PER_ROUND;
     while (pieces < PIECES_PER_ROUND && do_piece(store, BZD_RECOMPRESS, 0))
         pieces++;
+    /* While writes arrive, recompression waits for later rounds, because the values may change again. */
     return pieces == PIECES_PER_ROUND && !has_caught_up_with_writes;
 }
 

@@ -320,10 +320,8 @@ static void free_entry(struct bzd_shard *shard, struct bzd_partition *partition,
     free_block(shard, ref, block, size);
 }
 
-/**
- * Returns true if the blob that a new entry replaces is worth keeping. A huge string with room to spare has
- * outgrown its old blob, which no append will ask for again.
- */
+/** Returns true if the blob that a new entry replaces is worth keeping. A huge string with room to spare has
+ * outgrown its old blob, which no append will ask for again. */
 static __attribute__((cold)) bool should_recycle_for(const uint8_t *block) {
     enum { HUGE_SIZE = 4 << 20 };
     const struct bzd_string_blob *blob = bzd_entry_blob(block);

@@ -94,7 +94,7 @@ struct bzd_reclaim {
     uint64_t piece_credit;  /**< what one piece of the pass adds to the threshold */
     uint64_t credit_left;   /**< what the rest of the pass may add to the threshold */
     bool has_passed;        /**< A pass has ended, and the footprint has not outgrown its gain yet. */
-    unsigned plans_left;    /**< the passes that may still follow the last compression */
+    unsigned plans_left;    /**< the compaction plans that may still follow the last compression */
     unsigned next_arena;    /**< the arena that gives idle pages back next */
     struct bzd_compaction pass;
 };

@@ -16,7 +16,7 @@ enum { LOAD_LIMIT_MS = 500, RELOAD_LIMIT_MS = 5000 };
 enum { LIBRARIES = 1, FUNCTIONS, STORED };
 #define CURRENT "functions"
 
-/** The stored libraries that a set equals. It is zeroed if the set may differ from any that was stored. */
+/** Describes the attachment that a set was built from. It is zeroed once the set may differ from that. */
 struct stored {
     bool is_known;
     uint64_t version;
@@ -339,8 +339,8 @@ static blitzdb_status append(lua_State *lua, struct bzs_call *call, struct bzs_s
  * Does a FUNCTION LOAD without visiting the other libraries. Returns false, and changes nothing, if one of
  * its names is in use, or if the whole payload has to be written.
  */
-static bool load_alone(lua_State *lua, struct bzs_call *call, struct bzs_functions_change *change,
-                       uint64_t version) {
+static bool try_append_library(lua_State *lua, struct bzs_call *call, struct bzs_functions_change *change,
+                               uint64_t version) {
     begin_iteration(lua, INCOMING, LIBRARIES);
     if (stored_of(lua, OLD)->payload.offset < APPENDED_PAYLOAD_MIN || lua_next(lua, -2) == 0 ||
         !is_all_new(lua))
@@ -360,7 +360,7 @@ static bool try_change(lua_State *lua, struct bzs_call *call, void *context) {
         push_new_set(lua);
     if (!take_argument(lua, call, change))
         return false;
-    if (change->kind == BZS_FUNCTIONS_LOAD && load_alone(lua, call, change, version))
+    if (change->kind == BZS_FUNCTIONS_LOAD && try_append_library(lua, call, change, version))
         return true;
     if (!merge(lua, call))
         return false;
