@@ -251,6 +251,13 @@ bool bzx_work_check_output(struct bzx_work *work) {
                     work->options.format == BZX_EXPORT_RDB ? "RDB" : "a dump");
 }
 
+/* Returns true if damaged input has ended the run before anything was written. */
+static bool has_refused_all_input(struct bzx_work *work) {
+    struct bzx_failure ignored = {BZX_EXIT_OK, ""};
+    return work->failure.exit == BZX_EXIT_DAMAGED && work->sink->settle(work->sink, &ignored) &&
+           work->tally.entries + work->tally.libraries + work->tally.indexes == 0;
+}
+
 bool bzx_work_move(struct bzx_work *work, const char *verb) {
     /* Scripts rely on the status 0 of an export as text, so its indexes are counted apart from the keys. */
     const bool is_text = strcmp(work->name, "export") == 0 && work->options.format != BZX_EXPORT_RDB;
@@ -269,16 +276,18 @@ bool bzx_work_move(struct bzx_work *work, const char *verb) {
     bzx_progress_begin(&work->progress, verb, "keys", work->options.is_quiet);
     if (work->deployment != NULL)
         bzx_target_mark_partial(work->deployment, &work->baseline, true);
-    if (!bzx_copy(&copy, &work->failure))
+    const bool is_copied = bzx_copy(&copy, &work->failure);
+    if (work->deployment != NULL &&
+        (is_copied || (!work->baseline.has_partial_import && has_refused_all_input(work))))
+        bzx_target_mark_partial(work->deployment, &work->baseline, false);
+    if (!is_copied)
         return false;
     for (unsigned kind = 0; kind < indexes.kinds; kind++)
         (void)fprintf(stderr,
                       "notice: this format holds no indexes, so it lacks %s; use dump to keep indexes\n",
                       indexes.skipped[kind].name);
-    if (work->deployment != NULL) {
-        bzx_target_mark_partial(work->deployment, &work->baseline, false);
+    if (work->deployment != NULL)
         bzx_target_report_evictions(work->deployment, &work->baseline, &work->tally);
-    }
     return true;
 }
 

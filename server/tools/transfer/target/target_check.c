@@ -48,6 +48,7 @@ bool bzx_target_read_baseline(struct bzx_deployment *deployment, struct bzx_targ
         bzx_server_keyspaces_parse(&keyspaces, leader.info);
         baseline_out->keys += keyspaces.keys;
         baseline_out->has_unfinished_import |= bzt_info_number(leader.info, "import_unfinished") != 0;
+        baseline_out->has_partial_import |= bzt_info_number(leader.info, "import_partial") != 0;
         baseline_out->lacks_import_command |= strstr(leader.info, "\nimport_unfinished:") == NULL;
         baseline_out->evicted[group] = bzt_info_number(leader.info, "evicted_keys");
         memcpy(baseline_out->run_ids[group], keyspaces.run_id, sizeof baseline_out->run_ids[group]);
@@ -200,7 +201,7 @@ void bzx_target_mark_partial(struct bzx_deployment *deployment, const struct bzx
                            : NULL;
         if (!is_partial &&
             (reply == NULL || (reply->type == BZT_ERROR && !bzt_reply_is_error(reply, "NOPERM"))))
-            (void)fprintf(stderr, "warning: the copy is complete, but the target may still report "
+            (void)fprintf(stderr, "warning: the target may wrongly report "
                                   "import_partial; run IMPORT PARTIAL 0 on it\n");
         bzt_reply_destroy(reply);
         bzt_client_close(client);

@@ -20,6 +20,7 @@ struct bzx_target_baseline {
     uint64_t evicted[BZX_GROUPS_MAX];  /**< the keys that each leader had evicted */
     char run_ids[BZX_GROUPS_MAX][64];  /**< the run of each leader, or "-" */
     bool has_unfinished_import;        /**< A run of import --follow has not ended in some group. */
+    bool has_partial_import;           /**< Some group has the mark of bzx_target_mark_partial(). */
     bool lacks_import_command;         /**< Some leader is not BlitzDB 0.1.2 or later. */
 };
 
