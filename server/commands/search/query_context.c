@@ -421,7 +421,7 @@ bool bzs_query_execute(struct bzs_query_context *context, blitzdb_row_fn fn, voi
     query.error = &error;
     if (context->is_inline) {
         query.effort = INLINE_KEYS;
-        query.timeout_ms = INLINE_MS;
+        query.timeout_ms = context->call->session->worker->has_fixed_time ? 0 : INLINE_MS;
     } else {
         cancellation.since_ms = background != NULL ? background->since_ms : bzs_clock_ms(CLOCK_MONOTONIC);
         query.timeout_ms = 0;
