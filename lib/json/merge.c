@@ -11,15 +11,73 @@ static void merge_member(struct bzd_json_editor *editor, struct bzd_slice name,
     }
 }
 
+/** Finds the members of an object that has no run. */
+struct name_table {
+    const struct bzd_json_node *object;
+    struct bzd_buffer
+        sorted; /**< the hash and the offset of each member; while it is empty, the object is scanned */
+};
+
+static void sort_names(struct bzd_json_editor *editor, struct name_table *table) {
+    const size_t count = bzd_json_length(table->object);
+    struct bzd_json_children children;
+    struct bzd_json_node value;
+    struct bzd_slice name;
+    if (count == 0 ||
+        !bzd_json_editor_note(editor, bzd_buffer_reserve(&table->sorted, 2 * count * sizeof(uint64_t))))
+        return;
+    uint64_t *members = (void *)table->sorted.data;
+    size_t found = 0;
+    bzd_json_children_init(&children, table->object, 0);
+    for (uint32_t offset = 0; found < count && bzd_json_next(&children, &name, &value);
+         offset = children.position)
+        members[found++] = (uint64_t)bzd_json_hash(name) << 32 | offset;
+    bzd_json_sort(members, found, NULL, NULL);
+    table->sorted.size = found * sizeof *members;
+}
+
+static bool look_up_name(const struct name_table *table, struct bzd_slice name,
+                         struct bzd_json_node *value_out) {
+    const uint64_t *members = (const void *)table->sorted.data;
+    const size_t count = table->sorted.size / sizeof *members;
+    if (count == 0)
+        return bzd_json_member(table->object, name, value_out);
+    const uint32_t hash = bzd_json_hash(name);
+    size_t low = 0;
+    for (size_t high = count; low < high;) {
+        const size_t middle = (low + high) / 2;
+        if (members[middle] >> 32 < hash)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    for (; low < count && members[low] >> 32 == hash; low++) {
+        struct bzd_json_children children;
+        struct bzd_slice found;
+        bzd_json_children_init(&children, table->object, 0);
+        children.position = (uint32_t)members[low];
+        if (bzd_json_next(&children, &found, value_out) && bzd_slice_equal(found, name))
+            return true;
+    }
+    return false;
+}
+
 static void merge_inline(struct bzd_json_editor *editor, const struct bzd_json_node *object,
                          const struct bzd_json_node *patch) {
+    enum { SCANNED_BYTES_MAX = 256 };
+    struct name_table old_names = {object, {.env = editor->work.env}},
+                      new_names = {patch, {.env = editor->work.env}};
     struct bzd_json_children children;
     struct bzd_json_node value, change;
     struct bzd_slice name;
+    if (object->size > SCANNED_BYTES_MAX && patch->size > SCANNED_BYTES_MAX) {
+        sort_names(editor, &old_names);
+        sort_names(editor, &new_names);
+    }
     const size_t offset = bzd_json_editor_open(editor);
     bzd_json_children_init(&children, object, 0);
     while (bzd_json_next(&children, &name, &value)) {
-        if (bzd_json_member(patch, name, &change)) {
+        if (look_up_name(&new_names, name, &change)) {
             merge_member(editor, name, &value, &change);
         } else {
             bzd_json_editor_write_string(editor, name);
@@ -28,9 +86,11 @@ static void merge_inline(struct bzd_json_editor *editor, const struct bzd_json_n
     }
     bzd_json_children_init(&children, patch, 0);
     while (bzd_json_next(&children, &name, &change))
-        if (!bzd_json_member(object, name, &value))
+        if (!look_up_name(&old_names, name, &value))
             merge_member(editor, name, NULL, &change);
     bzd_json_editor_close(editor, offset, BLITZDB_JSON_OBJECT);
+    bzd_buffer_deinit(&old_names.sorted);
+    bzd_buffer_deinit(&new_names.sorted);
 }
 
 /** Patches one member of an object that has a run. `copy` keeps the old row while edits move the pages. */

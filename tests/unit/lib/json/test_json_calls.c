@@ -293,6 +293,30 @@ Test(json_calls, setting_the_same_value_is_a_write) {
     cr_assert_gt(blitzdb_log_position(db), before);
 }
 
+/** Writes the members `first`, `first + step` and so on below `end`, each followed by a comma. */
+static char *put_members(char *to, int first, int step, int end, const char *value) {
+    for (int i = first; i < end; i += step)
+        to += sprintf(to, "\"m%d\":%s,", i, value);
+    return to;
+}
+
+/** Objects of this size are merged through sorted names, which need memory. */
+Test(json_calls, merging_many_members_keeps_their_order_or_changes_nothing) {
+    static char object[4000], patch[8000], merged[8000];
+    put_members(stpcpy(object, "{"), 0, 1, 200, "1")[-1] = '}';
+    put_members(put_members(stpcpy(patch, "{"), 101, 2, 400, "null"), 100, 2, 400, "2")[-1] = '}';
+    put_members(put_members(stpcpy(merged, "{"), 0, 1, 100, "1"), 100, 2, 400, "2")[-1] = '}';
+    for (uint64_t nth = 1, faults = 1; faults > 0; nth++) {
+        OK(set("$", object));
+        mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = nth});
+        const bool has_failed =
+            strcmp(apply(BLITZDB_JSON_MERGE, "$", patch), blitzdb_status_name(BLITZDB_NO_MEMORY)) == 0;
+        faults = mem_env_faults(disk);
+        mem_env_disarm(disk);
+        cr_assert_str_eq(get("$"), has_failed ? object : merged);
+    }
+}
+
 /** Writes an array of equal elements to `text`. */
 static const char *array_of(const char *element, int count) {
     char *end = text;
