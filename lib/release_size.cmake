@@ -15,7 +15,7 @@ set(rare
     "history"
     "^index/(alias|build|declaration|filter|indexes|unique)"
     "^query/(highlight|text_term)"
-    "^json/(merge|path_regex|repeats)"
+    "^json/(path_regex|repeats)"
     "^log/(consensus_log|feed|frame|wal_reader|wal_segment|wal_spare|wal_writer)"
     "^memory/arena_drain"
     "^order/"
@@ -71,7 +71,8 @@ set(folding_linker lld)
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
     list(APPEND smallest -fconserve-stack -fno-caller-saves -fno-inline-functions-called-once -fno-move-loop-invariants
          -fno-reorder-blocks -fno-tree-dominator-opts -fno-tree-loop-optimize -fno-tree-sra)
-    set(unaligned -fno-align-functions -fno-align-jumps -fno-align-loops)
+    set(dense -fno-align-functions -fno-align-jumps -fno-align-loops -fno-reorder-blocks-and-partition
+              --param=max-grow-copy-bb-insns=1)
     set(folding_linker gold) # lld cannot run the link-time optimizer of gcc.
     check_linker_flag(C -flto BLITZDB_HAS_LTO)
 endif()
@@ -111,7 +112,7 @@ foreach(source IN LISTS sources)
             list(APPEND flags ${compact})
         endif()
     endif()
-    set(smaller ${unaligned})
+    set(smaller ${dense})
     if(NOT is_hot)
         set(smaller ${smallest})
         if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND name MATCHES "${warm}")

@@ -4,6 +4,7 @@
 #include "base/error.h"
 #include "vector/component.h"
 #include "json/format.h"
+#include "json/unchanged.h"
 
 void bzd_json_document_init(struct bzd_json_document *document, struct bzd_heap *heap, const uint8_t *entry) {
     struct bzd_entry parts;
@@ -210,35 +211,11 @@ bool bzd_json_field_vector(struct bzd_json_field *field, const uint8_t *entry, v
     return bzd_json_field_each_vector(field, entry, vector_out, note_vector, &has_vector) && has_vector;
 }
 
-/** Returns true if two nodes refer to runs with the same rows. It skips the pages that the documents share.
+/**
+ * Returns true if the definite start of the path matches the same in both documents, and the other steps read
+ * only that match. A filter may read the root, and other steps may exceed a work limit that depends on the
+ * whole document.
  */
-static bool have_same_rows(const struct bzd_json_node nodes[2]) {
-    const uint64_t run = nodes[0].run;
-    uint64_t ends[2];
-    struct bzd_place places[2];
-    if (!bzd_json_has_run(&nodes[0]) || nodes[1].kind != nodes[0].kind || nodes[1].run != run)
-        return false;
-    for (unsigned i = 0; i < 2; i++)
-        ends[i] = bzd_json_rank(nodes[i].tree, run + 1, 0);
-    uint64_t left = ends[0] - bzd_json_rank(nodes[0].tree, run, 0);
-    bool is_same = left == ends[1] - bzd_json_rank(nodes[1].tree, run, 0);
-    for (bool has_skipped = true; is_same && left > 0;) {
-        for (unsigned i = 0; i < 2; i++)
-            if (has_skipped)
-                bzd_place_at_rank(&places[i], nodes[i].tree, ends[i] - left);
-            else
-                (void)bzd_place_step(&places[i], false);
-        has_skipped = places[0].page == places[1].page && places[0].index == places[1].index;
-        const uint64_t step = has_skipped ? places[0].page->head.count - places[0].index : 1;
-        const struct bzd_slice was = bzd_place_item(&places[0]), is = bzd_place_item(&places[1]);
-        is_same = was.data == is.data || bzd_slice_equal(was, is);
-        left -= step < left ? step : left;
-    }
-    return is_same;
-}
-
-/** Returns true if the path is definite except perhaps for its last step, and that definite part matches the
- * same in both documents. */
 static bool has_same_scope(const struct bzd_json_field *field, const struct bzd_json_document documents[2]) {
     const struct bzd_json_term *terms = bzd_json_path_terms(&field->path);
     struct bzd_json_path scope = field->path;
@@ -248,18 +225,16 @@ static bool has_same_scope(const struct bzd_json_field *field, const struct bzd_
     while (scope.term_count < field->path.term_count && terms[scope.term_count].kind <= BZD_JSON_TERM_INDEX)
         scope.term_count++;
     scope.step_count = scope.term_count;
-    if (scope.term_count + 1 < field->path.term_count)
-        return false;
+    for (uint32_t i = scope.term_count; i < field->path.term_count; i++)
+        if (terms[i].kind > BZD_JSON_TERM_WILDCARD)
+            return false;
     const bool had = bzd_json_path_first(&scope, &documents[0].root, &nodes[0]) == BLITZDB_OK;
     const bool has = bzd_json_path_first(&scope, &documents[1].root, &nodes[1]) == BLITZDB_OK;
     if (!had || !has)
         return had == has;
-    /* The rows of a container do not show a change within a child that has a run of its own. */
-    const uint32_t kind = field->declared->kind;
-    const bool has_only_numbers =
-        field->path.is_definite && (kind == BLITZDB_FIELD_NUMBER || kind == BLITZDB_FIELD_VECTOR);
-    return ((has_only_numbers || nodes[0].kind == BLITZDB_JSON_STRING) && have_same_rows(nodes)) ||
-           bzd_json_equal(&nodes[0], &nodes[1]);
+    /* Before several further steps, it is cheaper to compare only the values that those steps find. */
+    return bzd_json_is_unchanged(&documents[0].root, &nodes[0], &nodes[1], field->env) ||
+           (scope.term_count + 1 >= field->path.term_count && bzd_json_equal(&nodes[0], &nodes[1]));
 }
 
 static blitzdb_status collect_value(struct value_walk *walk, const struct bzd_json_node *value) {

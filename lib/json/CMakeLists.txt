@@ -11,6 +11,7 @@ target_sources(
             path_regex.c
             path_compile.c
             path_match.c
+            unchanged.c
             editor.c
             merge.c
             operation.c

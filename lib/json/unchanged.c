@@ -1,0 +1,108 @@
+#include "json/unchanged.h"
+
+#include "pages/shared_runs.h"
+
+enum {
+    CHILDREN_MAX = 64, /* A search for a run looks at this many children of each container. */
+    STEPS_MAX = 4096,  /* the values and changed rows that all searches together may read */
+};
+
+struct run_search {
+    const struct bzd_json_node *root, *value;
+    uint64_t last_run; /**< No row of the old version refers to a later run. */
+    uint64_t run;      /**< the run that was searched last */
+    int steps_left;
+};
+
+/** Returns true if the run is found in `node`, but not in the value. */
+static bool is_elsewhere(struct run_search *search, const struct bzd_json_node *node) {
+    struct bzd_json_children children;
+    struct bzd_json_node child;
+    if (--search->steps_left < 0 || node->data == search->value->data)
+        return false;
+    if (bzd_json_has_run(node) && node->run == search->run)
+        return true;
+    bzd_json_children_init(&children, node, 0);
+    for (unsigned i = 0; i < CHILDREN_MAX && bzd_json_next(&children, NULL, &child); i++)
+        if (is_elsewhere(search, &child))
+            return true;
+    return false;
+}
+
+/** The rows of one version that lie between two stretches of shared pages. */
+struct row_gap {
+    const struct bzd_tree *tree;
+    uint64_t begin, end;
+};
+
+/** Returns the run of a row. The name index of an object counts as a part of the object's run. */
+static uint64_t run_at(const struct bzd_tree *tree, uint64_t rank) {
+    struct bzd_json_row row = {0};
+    (void)bzd_json_row_at(tree, rank, 0, &row);
+    return row.run & ~(uint64_t)1;
+}
+
+static bool lies_elsewhere(struct run_search *search, const struct row_gap *gap) {
+    for (uint64_t rank = gap->begin; rank < gap->end; rank++) {
+        const uint64_t run = run_at(gap->tree, rank);
+        if (run > search->last_run)
+            break;
+        const bool is_known = run == search->run || run == 0;
+        search->run = run;
+        if (--search->steps_left < 0 || (!is_known && !is_elsewhere(search, search->root)))
+            return false;
+    }
+    return true;
+}
+
+/** Removes the rows that are equal in both versions from one end of their gaps. */
+static void trim_gaps(struct row_gap gaps[2], bool backwards) {
+    struct bzd_place places[2];
+    for (bool is_first = true; gaps[0].begin < gaps[0].end && gaps[1].begin < gaps[1].end; is_first = false) {
+        for (unsigned i = 0; i < 2; i++)
+            if (is_first)
+                bzd_place_at_rank(&places[i], gaps[i].tree, backwards ? gaps[i].end - 1 : gaps[i].begin);
+            else
+                (void)bzd_place_step(&places[i], backwards);
+        const struct bzd_slice was = bzd_place_item(&places[0]), is = bzd_place_item(&places[1]);
+        if (was.data != is.data && !bzd_slice_equal(was, is))
+            return;
+        for (unsigned i = 0; i < 2; i++) {
+            gaps[i].begin += !backwards;
+            gaps[i].end -= backwards;
+        }
+    }
+}
+
+static blitzdb_status stop_at_run(void *user, struct bzd_slice name, const struct bzd_json_node *node) {
+    (void)user;
+    (void)name;
+    return bzd_json_has_run(node) ? BLITZDB_CANCELED : BLITZDB_OK;
+}
+
+bool bzd_json_is_unchanged(const struct bzd_json_node *old_root, const struct bzd_json_node *before,
+                           const struct bzd_json_node *after, const blitzdb_env *env) {
+    if (bzd_json_walk(before, stop_at_run, NULL) != BLITZDB_CANCELED ||
+        !bzd_slice_equal(bzd_json_bytes(before), bzd_json_bytes(after)))
+        return false;
+    const struct bzd_heap *heap = before->tree->home.heap;
+    const struct bzd_shared_run end = {(uint32_t)bzd_tree_count(heap, before->tree->root),
+                                       (uint32_t)bzd_tree_count(heap, after->tree->root), 0};
+    struct run_search search = {old_root, before, run_at(before->tree, end.old_rank - 1), 0, STEPS_MAX};
+    struct row_gap gaps[2] = {{.tree = before->tree}, {.tree = after->tree}};
+    struct bzd_buffer stretches = {.env = env};
+    bool is_unchanged = bzd_shared_runs_find(before->tree, after->tree, &stretches) == BLITZDB_OK &&
+                        bzd_buffer_append(&stretches, &end, sizeof end) == BLITZDB_OK;
+    for (size_t at = 0; is_unchanged && at < stretches.size; at += sizeof end) {
+        const struct bzd_shared_run *shared = (const void *)(stretches.data + at);
+        gaps[0].end = shared->old_rank;
+        gaps[1].end = shared->new_rank;
+        trim_gaps(gaps, false);
+        trim_gaps(gaps, true);
+        is_unchanged = lies_elsewhere(&search, &gaps[0]) && lies_elsewhere(&search, &gaps[1]);
+        gaps[0].begin = shared->old_rank + shared->count;
+        gaps[1].begin = shared->new_rank + shared->count;
+    }
+    bzd_buffer_deinit(&stretches);
+    return is_unchanged;
+}

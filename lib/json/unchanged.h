@@ -1,0 +1,22 @@
+/**
+ * @file
+ * @brief Shows that a large value is the same in two versions of a document, without reading that value.
+ *
+ * The versions share every page that the edit has not touched, so the changed rows are quick to find. Each
+ * run has one parent. A changed run that is found elsewhere in the document is therefore not part of the
+ * value.
+ */
+#ifndef BZD_JSON_UNCHANGED_H
+#define BZD_JSON_UNCHANGED_H
+
+#include "json/node.h"
+
+/**
+ * Returns true if `before`, a value in the document `old_root`, is known to equal `after`. False means only
+ * that the values have to be compared. It is returned for small values, for a changed run far down a long
+ * container, after large edits, and if memory runs out.
+ */
+bool bzd_json_is_unchanged(const struct bzd_json_node *old_root, const struct bzd_json_node *before,
+                           const struct bzd_json_node *after, const blitzdb_env *env);
+
+#endif
