@@ -441,3 +441,19 @@ Test(reclaim, the_limit_of_the_options_bounds_the_spares) {
     fixture_reopen(&options);
     cr_assert_leq(db->core->store.heap.spare_bytes_max, options.memory_limit_bytes / 32);
 }
+
+/* Without a limit, the pages of a large element wait for the next one, until maintenance gives them back. */
+Test(reclaim, freed_pages_are_kept_until_maintenance) {
+    enum { SIZE = 300000 };
+    static const char value[SIZE];
+    uint32_t next_ms = 0;
+    cr_assert_eq(blitzdb_hash_set(db, "h", 1, "f", 1, value, SIZE), BLITZDB_OK);
+    const uint64_t full = stats_now().memory_bytes;
+    cr_assert_eq(blitzdb_hash_set(db, "h", 1, "f", 1, value, 1), BLITZDB_OK);
+    cr_assert_geq(stats_now().memory_bytes, full);
+
+    while (next_ms == 0)
+        cr_assert_eq(blitzdb_pump(db, &next_ms), BLITZDB_OK);
+
+    cr_assert_lt(stats_now().memory_bytes, full - SIZE / 2);
+}
