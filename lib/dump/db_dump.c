@@ -43,7 +43,10 @@ static blitzdb_status dump_value(struct dump_job *job, blitzdb *value) {
     if (job->outline.count == 0)
         return BLITZDB_NOT_FOUND;
     bzd_rdb_payload_begin(&job->payload, &job->outline);
-    return show_all(value, bzd_rdb_payload_add, &job->payload);
+    if (job->outline.type != BLITZDB_TYPE_LIST && job->outline.type != BLITZDB_TYPE_SET)
+        return show_all(value, bzd_rdb_payload_add, &job->payload);
+    bzd_rdb_payload_add_names(&job->payload, value->scope->value->value.trees);
+    return BLITZDB_OK;
 }
 
 /**

@@ -5,6 +5,7 @@
 
 #include <blitzdb/json.h>
 
+#include "pages/integer_item.h"
 #include "write/core.h"
 
 enum { PAYLOAD_CAPACITY = 256 };
@@ -128,15 +129,18 @@ void bzd_rdb_put_length(struct bzd_rdb_payload *payload, uint64_t length) {
     }
 }
 
+static inline void put_integer(struct bzd_rdb_payload *payload, int32_t number) {
+    const unsigned kind = number == (int8_t)number    ? BZD_RDB_INT8
+                          : number == (int16_t)number ? BZD_RDB_INT16
+                                                      : BZD_RDB_INT32;
+    bzd_rdb_put_number(payload, kind | (uint64_t)number << 8, 1 + (1U << (kind - BZD_RDB_INT8)));
+}
+
 void bzd_rdb_put_string(struct bzd_rdb_payload *payload, const void *data, size_t size) {
     int64_t number = 0;
     if (size > 0 && *(const uint8_t *)data <= '9' &&
         bzd_parse_integer((struct bzd_slice){data, size}, &number) && number == (int32_t)number) {
-        unsigned kind = number == (int8_t)number    ? BZD_RDB_INT8
-                        : number == (int16_t)number ? BZD_RDB_INT16
-                                                    : BZD_RDB_INT32;
-        bzd_rdb_put_number(payload, kind, 1);
-        bzd_rdb_put_number(payload, (uint64_t)number, 1U << (kind - BZD_RDB_INT8));
+        put_integer(payload, (int32_t)number);
     } else if (size > 0 && size < 1 << 6 && has_room(payload, 1 + size)) {
         uint8_t *to = (uint8_t *)payload->data + payload->size;
         payload->size += 1 + size;
@@ -205,6 +209,24 @@ int bzd_rdb_payload_add(void *payload, const blitzdb_element *element) {
     if (self->encoding == BZD_RDB_MODULE)
         bzd_rdb_put_length(self, BZD_RDB_MODULE_END);
     return self->data == NULL;
+}
+
+void bzd_rdb_payload_add_names(struct bzd_rdb_payload *payload, const struct bzd_tree *tree) {
+    struct bzd_place place;
+    bzd_place_at_rank(&place, tree, 0);
+    do {
+        char digits[BZD_INTEGER_TEXT_MAX];
+        const struct bzd_slice item = bzd_place_item(&place), name = bzd_item_unescaped(item);
+        if (!bzd_item_is_integer(item)) {
+            bzd_rdb_put_string(payload, name.data, name.size);
+            continue;
+        }
+        const int64_t number = bzd_item_integer(item);
+        if (number == (int32_t)number)
+            put_integer(payload, (int32_t)number);
+        else
+            bzd_rdb_put_string(payload, digits, bzd_format_integer(number, digits));
+    } while (payload->data != NULL && bzd_place_step(&place, false));
 }
 
 static int add_text(void *payload, const blitzdb_json_value *value) {

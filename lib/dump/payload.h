@@ -67,6 +67,9 @@ void bzd_rdb_payload_begin_as(struct bzd_rdb_payload *payload, enum bzd_rdb_enco
 
 /** Writes the next element, or the string. It is a ::blitzdb_element_fn. */
 int bzd_rdb_payload_add(void *payload, const blitzdb_element *element);
+struct bzd_tree;
+/** Adds all elements of a list or a set that is not empty. Small integers are never converted to text. */
+void bzd_rdb_payload_add_names(struct bzd_rdb_payload *payload, const struct bzd_tree *tree);
 
 /** Begins the payload and writes the JSON document of a value's handle. */
 blitzdb_status bzd_rdb_payload_of_json(struct bzd_rdb_payload *payload, blitzdb *document);
