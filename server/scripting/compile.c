@@ -17,6 +17,7 @@
 #include "scripting/sandbox.h"
 
 enum { NESTING_MAX = 256 }; /* Lua's parser fails before this depth. */
+enum { TOKENS_PER_COUNT = 64 };
 
 struct scanner {
     lua_State *lua;
@@ -36,7 +37,8 @@ static void replace(struct scanner *scanner, size_t size, const char *text) {
 }
 
 static bool is_name_byte(char byte) {
-    return isalnum((unsigned char)byte) || byte == '_' || (unsigned char)byte > 127;
+    return (unsigned char)((byte | ' ') - 'a') <= 'z' - 'a' || (byte >= '0' && byte <= '9') || byte == '_' ||
+           (unsigned char)byte > 127;
 }
 
 static const char *skip_name(const char *at) {
@@ -145,10 +147,13 @@ static bool scan(struct scanner *scanner) {
     luaL_buffinit(scanner->lua, &scanner->copy);
     /* The space prevents LuaJIT from reading the text as bytecode or skipping its first line. */
     replace(scanner, 0, " ");
-    while (scanner->at < scanner->end) {
+    for (unsigned tokens = 1; scanner->at < scanner->end; tokens++) {
         const char *at = scanner->at;
-        bzs_lua_count_work(scanner->lua, 1);
-        if (*at == '"' || *at == '\'')
+        if (tokens % TOKENS_PER_COUNT == 0)
+            bzs_lua_count_work(scanner->lua, TOKENS_PER_COUNT);
+        if (*at == ' ')
+            scanner->at++;
+        else if (*at == '"' || *at == '\'')
             scan_string(scanner);
         else if (at[0] == '-' && at[1] == '-')
             scan_comment(scanner);
@@ -156,7 +161,7 @@ static bool scan(struct scanner *scanner) {
             scan_long_string(scanner);
         else if (!is_name_byte(*at))
             scan_punctuation(scanner);
-        else if (!isdigit((unsigned char)*at))
+        else if (*at < '0' || *at > '9')
             scan_name(scanner);
         else if (!scan_number(scanner))
             return false;
