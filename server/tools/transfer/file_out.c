@@ -12,7 +12,7 @@
 
 #include "bzt_interrupt.h"
 
-enum { PENDING_SIZE = 256 * 1024 };
+enum { PENDING_SIZE = 256 * 1024, CACHED_BYTES_MAX = 16 << 20 };
 
 static bool fail_on(const struct bzx_file_out *file, const char *what, struct bzx_failure *failure) {
     return bzx_fail(failure, BZX_EXIT_FAILED, "%s: %s: %s", file->name, what, strerror(errno));
@@ -108,8 +108,23 @@ bool bzx_file_out_open(struct bzx_file_out *file, const char *path, struct bzx_f
     return true;
 }
 
+/*
+ * Syncs what has been written, and drops it from the page cache. Otherwise a backup would fill that cache
+ * with a copy of the database, and its final sync would delay the syncs of a server on the same disk.
+ */
+static bool sync_and_release(struct bzx_file_out *file, struct bzx_failure *failure) {
+    if (fdatasync(file->fd) != 0)
+        return fail_on(file, "cannot sync", failure);
+    (void)posix_fadvise(file->fd, 0, 0, POSIX_FADV_DONTNEED);
+    file->cached_bytes = 0;
+    return true;
+}
+
 static bool write_all(struct bzx_file_out *file, const uint8_t *data, size_t size,
                       struct bzx_failure *failure) {
+    if (file->temporary != NULL && file->cached_bytes >= CACHED_BYTES_MAX && !sync_and_release(file, failure))
+        return false;
+    file->cached_bytes += size;
     while (size > 0) {
         ssize_t done = write(file->fd, data, size);
         if (done < 0 && errno == EINTR && bzt_interrupted())

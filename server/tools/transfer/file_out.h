@@ -24,6 +24,7 @@ struct bzx_file_out {
     char *target;     /**< what the name leads to */
     char *temporary;  /**< the other name; NULL: there is none */
     int fd;
+    size_t cached_bytes; /**< the bytes written since the page cache was last released */
     struct bzx_byte_buffer pending;
 };
 
