@@ -170,6 +170,23 @@ def resyncs(place):
 
 
 @case
+def lost_library(place):
+    """The import notices a target that has lost nothing but a library."""
+    source = start_redis(place, "redis-8.8")
+    target = place.blitzdb("--dir", "DATA", "--appendonly", "no", "--save", "")
+    run(source, "SET a 1")
+    tool = Import(place, source.url, "-s", target.socket).hear("caught up")
+    same("SAVE", client_of(target).ask("SAVE"), b"OK")
+    run(source, ("FUNCTION", "LOAD", LIBRARY % ("late", "late")))
+    await_target(source)
+    target.signal(signal.SIGKILL)
+    target.wait()
+    target.start()
+    tool.finish()
+    same("the function", client_of(target).ask("FCALL", "late", 0), 1)
+
+
+@case
 def failures(place):
     source, target = start_redis(place, "redis-8.8"), place.blitzdb("--databases", "2")
     command = ("import", "--from", source.url, "--follow", "-s", target.socket)

@@ -285,6 +285,21 @@ struct bzt_reply *bzx_writer_call(struct bzx_writer *writer, struct bzx_destinat
     return NULL;
 }
 
+struct bzt_reply *bzx_writer_call_write(struct bzx_writer *writer, struct bzx_destination to,
+                                        const struct bzs_slice words[], size_t count) {
+    for (;;) {
+        struct bzt_reply *reply = bzx_writer_call(writer, to, words, count);
+        const uint64_t connections = writer->connections;
+        const bool is_numbered =
+            reply != NULL && bzx_writer_add_raw(writer, to, bzs_slice_of("")) && bzx_writer_drain(writer);
+        if (is_numbered && connections == writer->connections)
+            return reply;
+        bzt_reply_destroy(reply);
+        if (!is_numbered)
+            return NULL;
+    }
+}
+
 /* Sends IMPORT BEGIN or IMPORT END, with the sequence number after the last batch. */
 static bool call_step(struct bzx_writer *writer, unsigned group, const char *name) {
     struct lane *lane = &writer->lanes[group];

@@ -2,7 +2,7 @@
  * @file
  * @brief Applies commands to the groups of a target exactly once, in pipelined batches.
  *
- * Each batch is one IMPORT APPLY with a sequence number (commands/server/import.h). A batch is kept until its
+ * Each batch is one IMPORT APPLY with a sequence number (commands/server/import.c). A batch is kept until its
  * reply has arrived. After a lost connection or a change of leader the writer reconnects, for as long as that
  * takes, and sends the remaining batches again. The target skips those that it has applied.
  *
@@ -60,6 +60,12 @@ bool bzx_writer_drain(struct bzx_writer *writer);
  */
 struct bzt_reply *bzx_writer_call(struct bzx_writer *writer, struct bzx_destination to,
                                   const struct bzs_slice words[], size_t count);
+/**
+ * Works like bzx_writer_call(), for a repeatable write that cannot be part of a batch. An empty batch follows
+ * it on the same connection, so a target that loses the write in a crash has a gap in its sequence numbers.
+ */
+struct bzt_reply *bzx_writer_call_write(struct bzx_writer *writer, struct bzx_destination to,
+                                        const struct bzs_slice words[], size_t count);
 
 /** Returns the number of connections so far. A cursor of SCAN is valid only while the number stays the same.
  */

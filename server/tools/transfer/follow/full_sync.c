@@ -73,7 +73,7 @@ bool bzx_full_sync_function(struct bzx_applier *applier, const struct bzs_slice 
     applier->has_libraries = true;
     for (unsigned group = 0; group < bzx_deployment_count(applier->deployment) && !is_refused; group++) {
         struct bzt_reply *reply =
-            bzx_writer_call(applier->writer, (struct bzx_destination){group, 0}, words, count);
+            bzx_writer_call_write(applier->writer, (struct bzx_destination){group, 0}, words, count);
         if (reply == NULL)
             return false;
         /* Every master of a cluster deletes the library, and a call may be repeated. */
