@@ -9,7 +9,7 @@ enum {
     STAYS_BUSY_MS = 200,      /* Clients that come in bursts are busy between the bursts too. */
     WAIT_MS = 4,              /* The view's memory is checked this often during a pause. */
     WAITS_MAX = 10,           /* A step pauses no longer, so that the backup notices when it has to end. */
-    /* A view marks the changed keys in up to 1/32 of the data's size, and no scan releases those marks. */
+    /* The view's marks take up to 1/32 of the size of very small entries, and no scan releases them. */
     URGENT_BYTES_MIN = 4 << 20,
     URGENT_DIVISOR = 32,
 };

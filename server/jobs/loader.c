@@ -6,6 +6,7 @@
 
 #include "base/clock.h"
 #include "base/stemmer.h"
+#include "protocol/dump/import_marks.h"
 #include "settings/compact_limits.h"
 #include "settings/compression.h"
 
@@ -69,6 +70,10 @@ static int say_progress(void *user, const blitzdb_progress *progress) {
 /** Says what was loaded, if anything was. */
 static void say_loaded(const struct report *report, blitzdb *db) {
     blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
+    if (bzs_import_is_partial(db, report->loader->config->dir) || bzs_import_is_unfinished(db))
+        bzs_say(report->loader->messages, BZS_WARNING,
+                "an import into this database has not finished, so its data may be incomplete; finish the "
+                "import, or accept the data with IMPORT ABORT");
     if (blitzdb_stats(db, &stats) != BLITZDB_OK || stats.recovered_entries + stats.recovered_records == 0)
         return;
     bzs_say(report->loader->messages, BZS_NOTICE, "loaded %llu keys in %.3f seconds",

@@ -1,14 +1,28 @@
-#include "commands/server/import.h"
-
+/**
+ * @file
+ * @brief The IMPORT command, through which `blitzdb-cli import --follow` applies the writes of another server
+ * exactly once.
+ *
+ *     IMPORT BEGIN id 0 --> IMPORT APPLY id 1 commands --> IMPORT APPLY id 2 commands --> IMPORT END id 3
+ *
+ * Each step has a sequence number, which is stored atomically with its changes. A client that has lost a
+ * reply sends the step again, possibly to a new leader, and the step is skipped if it was applied. A step
+ * that does not follow the last one gets the error IMPORTGAP. Once a command of a batch has failed, every
+ * step but a later BEGIN gets that error.
+ *
+ * As on a replica of Redis, only the source decides when a key expires. The commands of a batch see expired
+ * keys, and maintenance does not remove such keys between BEGIN and END. The deadlines themselves are never
+ * changed, so END takes constant time, and other clients never see an expired key.
+ */
 #include <inttypes.h>
 #include <stdio.h>
 
 #include "commands/command.h"
 #include "commands/server/import_batch.h"
+#include "protocol/dump/import_marks.h"
 #include "session/dispatch/execution_retry.h"
 
 #define STATE_ATTACHMENT "blitzdb.import"
-#define PARTIAL_ATTACHMENT "blitzdb.import.partial"
 
 /* The progress of the latest import. It is stored as the text "id sequence error". */
 struct state {
@@ -25,25 +39,9 @@ struct step {
     struct state state;
 };
 
-static bool has_attachment(blitzdb *db, const char *name) {
-    void *value = NULL;
-    size_t size = 0;
-    blitzdb_status status = blitzdb_attachment_get(db, name, &value, &size);
-    if (status == BLITZDB_OK)
-        blitzdb_free(db, value);
-    return status == BLITZDB_OK || status == BLITZDB_NO_MEMORY;
-}
-
-bool bzs_import_is_unfinished(blitzdb *db) {
-    return has_attachment(db, BLITZDB_ATTACHMENT_KEEP_EXPIRED);
-}
-
-bool bzs_import_is_partial(blitzdb *db) {
-    return has_attachment(db, PARTIAL_ATTACHMENT);
-}
-
-static blitzdb_status clear_marks(blitzdb *db) {
-    blitzdb_status status = blitzdb_attachment_set(db, PARTIAL_ATTACHMENT, NULL, 0);
+static blitzdb_status clear_marks(const struct step *step) {
+    blitzdb *db = step->db;
+    blitzdb_status status = bzs_import_clear_partial(db, step->call->server->config->dir);
     return status == BLITZDB_OK ? blitzdb_attachment_set(db, BLITZDB_ATTACHMENT_KEEP_EXPIRED, NULL, 0)
                                 : status;
 }
@@ -149,12 +147,12 @@ static blitzdb_status end(struct step *step) {
         return BLITZDB_OK;
     bzs_reply_integer(step->call->reply, 0);
     blitzdb_status status = store_state(step);
-    return status == BLITZDB_OK ? clear_marks(step->db) : status;
+    return status == BLITZDB_OK ? clear_marks(step) : status;
 }
 
 static blitzdb_status abort_import(struct step *step) {
     bzs_reply_simple(step->call->reply, "OK");
-    return clear_marks(step->db);
+    return clear_marks(step);
 }
 
 static blitzdb_status read_with_expired_keys(struct step *step) {
@@ -184,8 +182,8 @@ static void run_partial(struct bzs_call *call) {
     int64_t is_partial = 0;
     if (!bzs_arg_at_least(call, 2, 0, BZS_NOT_POSITIVE, &is_partial))
         return;
-    blitzdb_status status =
-        blitzdb_attachment_set(call->db, PARTIAL_ATTACHMENT, "1", is_partial != 0 ? 1 : 0);
+    blitzdb_status status = is_partial != 0 ? bzs_import_mark_partial(call->db)
+                                            : bzs_import_clear_partial(call->db, call->server->config->dir);
     if (status == BLITZDB_OK)
         bzs_reply_simple(call->reply, "OK");
     else

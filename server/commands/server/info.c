@@ -8,10 +8,10 @@
 #include "commands/command.h"
 #include "commands/scripts/function.h"
 #include "commands/sentinel/report.h"
-#include "commands/server/import.h"
 #include "commands/server/info_commands.h"
 #include "commands/server/memory_report.h"
 #include "commands/server/module.h"
+#include "protocol/dump/import_marks.h"
 #include "raft/group/group.h"
 #include "scripting/scripts.h"
 #include "session/session.h"
@@ -115,7 +115,8 @@ static void put_loading(struct report *report) {
     bool loads = report->call->session->worker->loading;
     bzs_info_put(&report->text, "loading:%d\r\nasync_loading:0\r\n", loads);
     put_number(report, "import_unfinished", !loads && bzs_import_is_unfinished(report->call->db));
-    put_number(report, "import_partial", !loads && bzs_import_is_partial(report->call->db));
+    put_number(report, "import_partial",
+               !loads && bzs_import_is_partial(report->call->db, report->call->server->config->dir));
     if (!loads)
         return;
     put_number(report, "loading_start_time", (uint64_t)loading->begin_ms / 1000);

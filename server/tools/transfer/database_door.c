@@ -11,6 +11,7 @@
 #include "check_directory.h"
 #include "json_entry.h"
 #include "library_entry.h"
+#include "protocol/dump/import_marks.h"
 #include "stream_entry.h"
 
 bool bzx_database_is_single(const char *dir, struct bzx_failure *failure) {
@@ -288,7 +289,14 @@ enum bzx_stored bzx_database_store(const struct bzx_store *store, const struct b
 struct database_sink {
     struct bzx_sink sink;
     struct bzx_store store;
+    bool has_marked; /* This run has marked the database as a partial import. */
 };
+
+static bool mark_partial(struct database_sink *self, struct bzx_failure *failure) {
+    blitzdb_status status = bzs_import_mark_directory(self->store.name);
+    self->has_marked = status == BLITZDB_OK;
+    return status == BLITZDB_OK || fail_status(self->store.name, status, failure);
+}
 
 static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx_failure *failure) {
     struct bzx_measure measure = bzx_entry_measure(entry);
@@ -296,7 +304,10 @@ static bool put(struct bzx_sink *sink, const struct bzx_entry *entry, struct bzx
         sink->tally->expired++;
         return true;
     }
-    enum bzx_stored stored = bzx_database_store(&((struct database_sink *)sink)->store, entry, failure);
+    struct database_sink *self = (struct database_sink *)sink;
+    if (!self->has_marked && !mark_partial(self, failure))
+        return false;
+    enum bzx_stored stored = bzx_database_store(&self->store, entry, failure);
     if (stored == BZX_STORED && entry->type == BZX_TYPE_LIBRARY)
         sink->tally->libraries++;
     else if (stored == BZX_STORED)
@@ -320,7 +331,12 @@ static bool settle(struct bzx_sink *sink, struct bzx_failure *failure) {
 
 static bool finish(struct bzx_sink *sink, struct bzx_failure *failure) {
     struct database_sink *self = (struct database_sink *)sink;
-    blitzdb_status status = blitzdb_close(self->store.db);
+    if (!settle(sink, failure))
+        return false;
+    blitzdb_status status = bzs_import_clear_partial(self->store.db, self->store.name);
+    if (status != BLITZDB_OK)
+        return fail_status(self->store.name, status, failure);
+    status = blitzdb_close(self->store.db);
     self->store.db = NULL;
     return status == BLITZDB_OK || fail_status(self->store.name, status, failure);
 }

@@ -19,6 +19,9 @@ static const char *or_standard(const char *path) {
 }
 
 int bzx_work_dump(struct bzx_work *work) {
+    if (work->options.format == BZX_EXPORT_RDB)
+        (void)fprintf(stderr, "warning: dump writes BlitzDB's own format, which Redis cannot load; for an "
+                              "RDB file, use export\n");
     if (bzx_work_check_output(work) && bzx_work_open_source(work, work->options.dir, &work->options.server)) {
         work->sink = bzx_dump_sink_open(or_standard(work->options.output), &work->tally, &work->failure);
         if (work->sink != NULL)

@@ -257,6 +257,18 @@ def killed(place):
     expect(not os.path.exists(place.path("blitzdb-restore.state")), "the state is left over")
 
 
+def expect_partial_directory(place, name):
+    """The tools and a server say that the directory holds an unfinished import, until IMPORT ABORT accepts it."""
+    warning = "has not finished, so its data may be incomplete"
+    place.run(0, "dump", "--dir", name, "-o", "partial.dump")
+    expect(warning in place.said, place.said)
+    server = place.blitzdb("--dir", shutil.copytree(place.path(name), place.path("partial")))
+    expect(warning in server.output, server.output)
+    client = client_of(server)
+    same("the mark", client.info("persistence")["import_partial"], "1")
+    same("ABORT", (client.ask("IMPORT", "ABORT"), client.info("persistence")["import_partial"]), (b"OK", "0"))
+
+
 @case
 def interrupted(place):
     """SIGINT ends a run in order: status 130, the state is there, and the same command goes on."""
@@ -266,6 +278,7 @@ def interrupted(place):
     status, said = signal_midway(place, signal.SIGINT, "blitzdb-import.state", remover(place, "target"), *words)
     same("the status", status, 130)
     expect("interrupted" in said and "continues from there, with blitzdb-import.state" in said, said)
+    expect_partial_directory(place, "target")
     begun = position_of(place, "blitzdb-import.state")
     place.run(1, "import", "--from", "unix://" + source.socket, "--dir", "another")
     expect("belongs to unfinished work from server" in place.said, place.said)
@@ -282,6 +295,8 @@ def interrupted(place):
     place.run(3, *words)
     expect("1 x left out before the interruption" in place.said, place.said)
     same("an interrupted import", place.digest_of_directory("target"), digest(source))
+    place.run(0, "dump", "--dir", "target", "-o", "whole.rdb")
+    expect("has not finished" not in place.said and "for an RDB file, use export" in place.said, place.said)
 
 
 @case

@@ -235,8 +235,7 @@ static enum bzx_dump_answer identify(struct exact_source *self, struct bzt_clien
     *is_member_out =
         bzt_info_number(info, "cluster_enabled") != 0 || bzt_info_number(info, "group_members") != 0;
     if (bzt_info_number(info, "import_unfinished") != 0 || bzt_info_number(info, "import_partial") != 0)
-        (void)fprintf(stderr, "warning: an import into %s has not finished, so its data may be incomplete\n",
-                      bzt_client_name(client));
+        bzx_warn_of_partial_import(bzt_client_name(client));
     bzt_reply_destroy(reply);
     if (version[0] != '\0' || is_forbidden)
         return BZX_DUMP_BEGUN;
@@ -274,4 +273,9 @@ struct bzx_source *bzx_exact_source_open(struct bzt_client **client, struct bzt_
     *(answer == BZX_DUMP_REFUSED ? refusal_out : failure) = reason;
     close_source(&self->source);
     return NULL;
+}
+
+void bzx_warn_of_partial_import(const char *source_name) {
+    (void)fprintf(stderr, "warning: an import into %s has not finished, so its data may be incomplete\n",
+                  source_name);
 }

@@ -1,0 +1,56 @@
+#include "protocol/dump/import_marks.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#define PARTIAL_FILE "import-partial"
+#define PARTIAL_ATTACHMENT "blitzdb.import.partial"
+
+static bool has_attachment(blitzdb *db, const char *name) {
+    void *value = NULL;
+    size_t size = 0;
+    blitzdb_status status = blitzdb_attachment_get(db, name, &value, &size);
+    if (status == BLITZDB_OK)
+        blitzdb_free(db, value);
+    return status == BLITZDB_OK || status == BLITZDB_NO_MEMORY;
+}
+
+bool bzs_import_is_unfinished(blitzdb *db) {
+    return has_attachment(db, BLITZDB_ATTACHMENT_KEEP_EXPIRED);
+}
+
+static bool find_file(const char *dir, char path_out[PATH_MAX]) {
+    return dir != NULL && snprintf(path_out, PATH_MAX, "%s/" PARTIAL_FILE, dir) < PATH_MAX &&
+           access(path_out, F_OK) == 0;
+}
+
+bool bzs_import_is_partial(blitzdb *db, const char *dir) {
+    char path[PATH_MAX];
+    return has_attachment(db, PARTIAL_ATTACHMENT) || find_file(dir, path);
+}
+
+blitzdb_status bzs_import_mark_partial(blitzdb *db) {
+    return blitzdb_attachment_set(db, PARTIAL_ATTACHMENT, "1", 1);
+}
+
+blitzdb_status bzs_import_mark_directory(const char *dir) {
+    const int dir_fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (dir_fd < 0)
+        return BLITZDB_IO;
+    const int fd = openat(dir_fd, PARTIAL_FILE, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
+    /* Some file systems cannot sync a directory. */
+    const bool is_marked = fd >= 0 && close(fd) == 0 && (fsync(dir_fd) == 0 || errno == EINVAL);
+    (void)close(dir_fd);
+    return is_marked ? BLITZDB_OK : BLITZDB_IO;
+}
+
+blitzdb_status bzs_import_clear_partial(blitzdb *db, const char *dir) {
+    char path[PATH_MAX];
+    if (find_file(dir, path) && unlink(path) != 0)
+        return BLITZDB_IO;
+    return has_attachment(db, PARTIAL_ATTACHMENT) ? blitzdb_attachment_set(db, PARTIAL_ATTACHMENT, NULL, 0)
+                                                  : BLITZDB_OK;
+}

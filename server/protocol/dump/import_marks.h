@@ -1,0 +1,27 @@
+/**
+ * @file
+ * @brief Marks a database that holds only part of an import.
+ *
+ * A server uses attachments, which its Raft group replicates. A tool that writes to a directory creates the
+ * file `import-partial` instead, because an attachment would raise the format of a directory that an older
+ * program reads.
+ */
+#ifndef BZS_IMPORT_MARKS_H
+#define BZS_IMPORT_MARKS_H
+
+#include <stdbool.h>
+
+#include <blitzdb/blitzdb.h>
+
+/** Returns true if an `import --follow` has begun, and has neither ended nor been aborted. */
+bool bzs_import_is_unfinished(blitzdb *db);
+/** Returns true if another import or a restore has begun, and has not succeeded. `dir` may be NULL. */
+bool bzs_import_is_partial(blitzdb *db, const char *dir);
+/** Sets that mark as an attachment. */
+blitzdb_status bzs_import_mark_partial(blitzdb *db);
+/** Sets that mark as a file, and syncs the directory. It may return IO. */
+blitzdb_status bzs_import_mark_directory(const char *dir);
+/** Removes both forms of that mark. `dir` may be NULL. */
+blitzdb_status bzs_import_clear_partial(blitzdb *db, const char *dir);
+
+#endif
