@@ -54,7 +54,10 @@ if(NOT stands_alone AND NOT CMAKE_C_FLAGS MATCHES "(^| )-O")
     target_compile_definitions(blitzdb_internal PRIVATE $<$<CONFIG:>:NDEBUG>)
 endif()
 
-include(release_size.cmake)
+# A release build whose flags ask for no optimization, such as Debian's noopt, gets none.
+if("${CMAKE_C_FLAGS} ${CMAKE_C_FLAGS_RELEASE}" MATCHES " -O[^0]|^-O[^0]")
+    include(release_size.cmake)
+endif()
 
 # Both kinds, unless whoever builds asks for static libraries only: then blitzdb::blitzdb is the static one. So it is
 # inside another project that does not ask for shared ones: its programs start wherever they are installed.
@@ -80,7 +83,7 @@ list(GET libraries -1 usual_library)
 add_library(blitzdb::blitzdb ALIAS ${usual_library})
 add_library(blitzdb::blitzdb_static ALIAS ${static_library})
 foreach(library IN LISTS libraries)
-    if(CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT library STREQUAL static_library)
+    if(CMAKE_BUILD_TYPE STREQUAL "Release" AND COMMAND blitzdb_compile_small AND NOT library STREQUAL static_library)
         blitzdb_compile_small(${library})
     else()
         target_sources(${library} PRIVATE $<TARGET_OBJECTS:blitzdb_internal>)
