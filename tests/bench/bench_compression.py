@@ -5,6 +5,7 @@
 
 Each figure compares servers that hold the same data and differ only in the setting. They take turns in short rounds.
 Memory is `used_memory` after compression and compaction have come to rest. CPU is that of all the server's threads.
+A wait in parentheses leaves out the stalls of the machine (client_wait.py).
 """
 
 import argparse
@@ -23,7 +24,7 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "integration/support"))
-from flush_wait import longest_wait_ms  # noqa: E402
+from client_wait import longest_wait  # noqa: E402
 from group_process import until  # noqa: E402
 from server_process import ServerProcess, stopped_at_end  # noqa: E402
 from wire import Client, client_of, connect, encode  # noqa: E402
@@ -114,14 +115,14 @@ def measure_wait(program: str, records: list[bytes], count: int) -> None:
         client, other = client_of(server), client_of(server)
         for codec in ("lz4", "zstd"):
             began = time.perf_counter()
-            client.ask("CONFIG", "SET", "value-compression", codec)
-            during_ms = longest_wait_ms(other, lambda: memory(client)["blitzdb_compression_running"] == 0)
+            during = longest_wait(other, lambda: memory(client)["blitzdb_compression_running"] == 0,
+                                  lambda: client.ask("CONFIG", "SET", "value-compression", codec))
             took_s = time.perf_counter() - began
             memory_at_rest(server)
             end = time.perf_counter() + took_s
-            quiet_ms = longest_wait_ms(other, lambda: time.perf_counter() > end)
-            print("%s converts %d values in %.1f s. A client waits at most %.1f ms, and %.1f ms in as long a time afterwards."
-                  % (codec, count, took_s, during_ms, quiet_ms), flush=True)
+            quiet = longest_wait(other, lambda: time.perf_counter() > end)
+            print("%s converts %d values in %.1f s. A client waits at most %s ms, and %s ms in as long a time afterwards."
+                  % (codec, count, took_s, during, quiet), flush=True)
 
 
 def as_json(record: bytes) -> bytes:

@@ -6,7 +6,7 @@
 
 The other client sends GET, SET and DEL to database 1, from just before FLUSHDB until the memory is free. The column
 "without a flush" is its longest wait during an equally long time afterwards, which shows the noise of the machine.
-Either server may be left out.
+The figures in parentheses leave out the stalls of the machine (client_wait.py). Either server may be left out.
 """
 
 import argparse
@@ -18,20 +18,11 @@ from pathlib import Path
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "integration/support"))
+from client_wait import longest_wait  # noqa: E402
 from expiry_delay import EVERY, add_server_options, fill, servers  # noqa: E402
 from wire import client_of, encode  # noqa: E402
 
 MODES = ("SYNC", "ASYNC")
-
-
-def longest_wait_ms(client, is_over):
-    longest = 0.0
-    while not is_over():
-        for words in (("GET", "k"), ("SET", "k", "v"), ("DEL", "k")) * 10:
-            began = time.perf_counter()
-            client.ask(*words)
-            longest = max(longest, time.perf_counter() - began)
-    return longest * 1000
 
 
 def measure(name, server, keys, mode):
@@ -44,12 +35,10 @@ def measure(name, server, keys, mode):
         return has_replied and int(other.info("memory")["lazyfree_pending_objects"]) == 0
 
     began = time.perf_counter()
-    flusher.connection.sendall(encode("FLUSHDB", mode))
-    first_ms = longest_wait_ms(other, iter((False, True)).__next__)
-    during_ms = max(first_ms, longest_wait_ms(other, is_freed))
+    during = longest_wait(other, is_freed, lambda: flusher.connection.sendall(encode("FLUSHDB", mode)))
     took_s = time.perf_counter() - began
-    quiet_ms = longest_wait_ms(other, lambda: time.perf_counter() > began + 2 * took_s)
-    print("| %s | %s | %.1f | %.1f | %.1f |" % (name, mode, during_ms, quiet_ms, took_s), flush=True)
+    quiet = longest_wait(other, lambda: time.perf_counter() > began + 2 * took_s)
+    print("| %s | %s | %s | %s | %.1f |" % (name, mode, during, quiet, took_s), flush=True)
 
 
 def main():
