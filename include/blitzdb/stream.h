@@ -95,7 +95,7 @@ BLITZDB_API int blitzdb_stream_next_field(blitzdb_stream_entry *entry, blitzdb_e
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length. With DROP_PENDING or ONLY_ACKED, that cost applies for each group and each entry
- * that is removed or skipped.
+ * that is removed. Skipping consecutive pending entries takes linear time.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_trim(blitzdb *db, const void *key,

@@ -135,6 +135,25 @@ struct bzd_ranks bzd_stream_excess(const struct bzd_stream_update *update, const
     return (struct bzd_ranks){first, first + excess};
 }
 
+/** Passes the pending entries that directly follow a pending one, without a search for each. Returns the last
+ * id. */
+static blitzdb_stream_id skip_pending(const struct bzd_stream_update *update, blitzdb_stream_id id,
+                                      blitzdb_stream_id max) {
+    struct bzd_rows groups, entries, pending;
+    for (bzd_rows_of_groups(&groups, &update->before); bzd_rows_next(&groups);) {
+        const blitzdb_element row = bzd_row_at(&groups.place);
+        bzd_rows_of_entries(&entries, update->now, id, max);
+        bzd_rows_of_pending(&pending, update->now, bzd_group_of_row(&row).number, NULL, id, max);
+        while (bzd_rows_next(&entries) && bzd_rows_next(&pending)) {
+            const blitzdb_stream_id next = bzd_rows_id(&entries), held = bzd_rows_id(&pending);
+            if (next.ms != held.ms || next.sequence != held.sequence)
+                break;
+            id = next;
+        }
+    }
+    return id;
+}
+
 /** Trims entry by entry. It skips pending entries, and stops at the first entry that a group has not read. */
 static void trim_one_by_one(struct bzd_stream_update *update, uint64_t excess) {
     const blitzdb_stream_options *options = &update->call.operation->options;
@@ -151,6 +170,10 @@ static void trim_one_by_one(struct bzd_stream_update *update, uint64_t excess) {
         hold = release(update, id);
         if (hold == HOLD_NONE)
             update->outcome.removed += bzd_stream_update_remove(update, bzd_name_of_entry(id));
+        else if (hold == HOLD_PENDING)
+            id = skip_pending(update, id,
+                              bzd_stream_update_has(update, BLITZDB_STREAM_MIN_ID) ? options->min_id
+                                                                                   : BZD_ID_MAX);
     } while (hold != HOLD_UNREAD && update->outcome.removed < excess && bzd_id_advance(&id));
 }
 
