@@ -146,6 +146,12 @@ typedef struct blitzdb_index_info {
     uint64_t entries;      /**< the number of indexed words and numbers */
     uint64_t memory_bytes; /**< its memory, which counts against the memory limit */
     uint32_t percent;      /**< the progress of the build; 100 only when it is complete */
+    /**
+     * For each field, how often a key was indexed without it because its value was malformed, such as a
+     * vector of the wrong size. The counts start at 0 when the database is opened. Libraries before 0.1.2
+     * lack this member.
+     */
+    const uint64_t *failures;
 } blitzdb_index_info;
 
 /** Receives the state of an index. No lock is held, so it may use the database. `info` is valid until it

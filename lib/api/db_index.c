@@ -181,7 +181,9 @@ static blitzdb_status describe_named(void *user, const blitzdb *db, const char *
     bzd_index_lock_for(all, db);
     for (struct bzd_index *index = bzd_index_find(all->first, db, name); index != NULL;
          index = name == NULL ? bzd_index_find(index->next, db, NULL) : NULL) {
-        const blitzdb_index_info info = info_of(index);
+        uint64_t failures[BLITZDB_INDEX_FIELDS_MAX];
+        blitzdb_index_info info = info_of(index);
+        info.failures = memcpy(failures, index->failures, sizeof failures);
         index->users++;
         bzd_index_unlock(all);
         description->fn(description->user, &info);

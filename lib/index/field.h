@@ -100,6 +100,17 @@ bool bzd_field_each_value(const struct bzd_field *field, const uint8_t *entry, i
 const void *bzd_field_vector(const struct bzd_field *field, const uint8_t *entry, int64_t now_ms,
                              void *scratch);
 
+/** Returns true if an entry has a vector of another size, or a JSON value of another kind, than the field
+ * takes. */
+static inline bool bzd_field_has_wrong_type(const struct bzd_field *field, const uint8_t *entry) {
+    if (field->json != NULL)
+        return bzd_json_field_has_wrong_type(field->json, entry);
+    if (field->is.kind != BLITZDB_FIELD_VECTOR || field->source.data == NULL)
+        return false;
+    const struct bzd_slice value = bzd_type_hash_value(field->heap, entry, field->source, field->hash, 0);
+    return value.data != NULL && value.size != field->is.size;
+}
+
 static inline bool bzd_field_is_same(struct bzd_slice a, struct bzd_slice b) {
     return a.data != NULL && b.data != NULL ? bzd_slice_equal(a, b) : a.data == b.data;
 }

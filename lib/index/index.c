@@ -172,14 +172,26 @@ static void change_pair(struct bzd_index *index, struct bzd_pair_changes *change
         bzd_index_apply_pending(all);
 }
 
+/** Counts a malformed value. That needs the exclusive lock, so a plan becomes incomplete instead. */
+static void count_failure(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned field) {
+    if (changes == &index->all->pending)
+        index->failures[field]++;
+    else
+        changes->is_incomplete = true;
+}
+
 static void change_field(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned field,
                          struct bzd_slice bytes, const uint8_t *address, const uint8_t *source) {
     struct bzd_codes codes = {.bytes = bytes};
-    bool is_listed = field != index->key_list_field;
-    for (; bzd_field_next(&index->fields[field], &codes); is_listed = true)
+    bool has_code = false;
+    for (; bzd_field_next(&index->fields[field], &codes); has_code = true)
         change_pair(index, changes, field, (struct bzd_pair){codes.code, address}, source);
-    if (!is_listed)
+    if (has_code)
+        return;
+    if (field == index->key_list_field)
         change_pair(index, changes, index->field_count, (struct bzd_pair){0, address}, source);
+    if (source != NULL && bytes.data != NULL && index->fields[field].is.kind != BLITZDB_FIELD_WORD)
+        count_failure(index, changes, field);
 }
 
 void bzd_index_fail(struct bzd_index *index) {
@@ -242,6 +254,8 @@ static void update_fields(struct bzd_index *index, struct bzd_pair_changes *chan
                           const uint8_t *after, const uint8_t *address) {
     for (unsigned i = 0; i < index->field_count; i++) {
         const struct bzd_field *field = &index->fields[i];
+        if (after != NULL && bzd_field_has_wrong_type(field, after))
+            count_failure(index, changes, i);
         if (bzd_field_is_approximate(field))
             update_vectors(index, i, before, after, address);
         if (!field->is_sorted)

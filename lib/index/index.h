@@ -57,6 +57,7 @@ struct bzd_index {
     uint64_t changes;                    /**< pairs changed under the exclusive lock; it paces builds */
     bool has_failed;                     /**< an allocation has failed since a builder last checked */
     uint64_t mixed[BZD_INDEX_TREES_MAX]; /**< sets of bzd_code_bit(); only emptying the trees clears them */
+    uint64_t failures[BLITZDB_INDEX_FIELDS_MAX]; /**< see blitzdb_index_info::failures */
     struct bzd_pair_memory memory;
     struct bzd_text_index text;
     struct bzd_buffer *unsorted; /**< while the database opens, the pairs that each tree will get */

@@ -62,14 +62,34 @@ struct value_walk {
     void *user;
 };
 
-static blitzdb_status visit_if_suitable(struct value_walk *walk, const struct bzd_json_node *node) {
+static bool is_suitable(const struct bzd_json_field *field, const struct bzd_json_node *node) {
     static const uint8_t suitable_kinds[BLITZDB_FIELD_VECTOR + 1] = {
         [BLITZDB_FIELD_WORD] = 1 << BLITZDB_JSON_STRING | 1 << BLITZDB_JSON_BOOLEAN,
         [BLITZDB_FIELD_NUMBER] =
             1 << BLITZDB_JSON_INTEGER | 1 << BLITZDB_JSON_UNSIGNED | 1 << BLITZDB_JSON_DOUBLE,
         [BLITZDB_FIELD_TEXT] = 1 << BLITZDB_JSON_STRING,
         [BLITZDB_FIELD_POINT] = 1 << BLITZDB_JSON_STRING};
-    if ((suitable_kinds[walk->field->declared->kind] >> node->kind & 1) == 0)
+    return (suitable_kinds[field->declared->kind] >> node->kind & 1) != 0;
+}
+
+bool bzd_json_field_has_wrong_type(const struct bzd_json_field *field, const uint8_t *entry) {
+    struct bzd_json_document document;
+    struct bzd_json_node value;
+    bzd_json_document_init(&document, field->heap, entry);
+    if (!field->path.is_definite || bzd_json_path_first(&field->path, &document.root, &value) != BLITZDB_OK)
+        return false;
+    const bool is_vector = field->declared->kind == BLITZDB_FIELD_VECTOR;
+    if (value.kind == BLITZDB_JSON_ARRAY) {
+        if (is_vector && bzd_json_length(&value) != bzd_component_count(field->declared))
+            return true;
+        if (!bzd_json_element(&value, 0, &value) || (is_vector && bzd_json_is_number(&value)))
+            return false;
+    }
+    return value.kind != BLITZDB_JSON_NULL && !is_suitable(field, &value);
+}
+
+static blitzdb_status visit_if_suitable(struct value_walk *walk, const struct bzd_json_node *node) {
+    if (!is_suitable(walk->field, node))
         return BLITZDB_OK;
     if (walk->count > 0 && !atomic_load_explicit(&walk->field->has_several, memory_order_relaxed))
         atomic_store_explicit(&walk->field->has_several, true, memory_order_relaxed);

@@ -61,6 +61,12 @@ bool bzd_json_field_each_vector(struct bzd_json_field *field, const uint8_t *ent
  * none. */
 bool bzd_json_field_vector(struct bzd_json_field *field, const uint8_t *entry, void *vector_out);
 
+/**
+ * Returns true if the first value of a definite path is neither null nor of a suitable kind. Other paths and
+ * values are not checked, because that would make each write read all of them.
+ */
+bool bzd_json_field_has_wrong_type(const struct bzd_json_field *field, const uint8_t *entry);
+
 /** How the values of a field differ between two documents. */
 struct bzd_json_difference {
     size_t common; /**< the number of values at the start that are known to be the same */

@@ -1,5 +1,7 @@
 #include "commands/search/index_report.h"
 
+#include <stdio.h>
+
 #include "commands/search/cursor.h"
 
 /* Redis's defaults for an HNSW graph. No graph is built, so FT.CREATE does not store the given values. */
@@ -158,8 +160,15 @@ static void put_sizes(struct bzs_reply *reply, const blitzdb_index_info *info) {
     put_double(reply, "offset_bits_per_record_avg", 0);
 }
 
+static uint64_t count_failures(const blitzdb_index_info *info, size_t first, size_t end) {
+    uint64_t count = 0;
+    for (size_t i = first; i < end; i++)
+        count += info->failures[i];
+    return count;
+}
+
 static void put_indexing(struct bzs_reply *reply, const blitzdb_index_info *info) {
-    put_integer(reply, "hash_indexing_failures", 0);
+    put_integer(reply, "hash_indexing_failures", count_failures(info, 0, info->index->field_count));
     put_double(reply, "total_indexing_time", 0);
     put_integer(reply, "indexing", info->percent < 100);
     put_double(reply, "percent_indexed", info->percent / 100.0);
@@ -197,24 +206,28 @@ static void put_dialect_stats(struct bzs_reply *reply) {
         put_integer(reply, names[i], 0);
 }
 
-/**
- * Reports that there were no indexing errors. A hash with a malformed field is indexed without that field, so
- * indexing never fails.
- */
-static void put_errors(struct bzs_reply *reply) {
+/** Reports the malformed values of the fields from `first` to before `end`, and how to find their keys. */
+static void put_errors(struct bzs_reply *reply, const blitzdb_index_info *info, size_t first, size_t end) {
+    char error[256] = "N/A";
+    for (size_t i = first; i < end; i++)
+        if (info->failures[i] > 0)
+            (void)snprintf(error, sizeof error,
+                           "a value has the wrong type or size; find its key with ismissing(@%.128s)",
+                           info->index->fields[i].name);
     put_map(reply, "Index Errors", 3);
-    put_integer(reply, "indexing failures", 0);
-    put_text(reply, "last indexing error", "N/A");
+    put_integer(reply, "indexing failures", count_failures(info, first, end));
+    put_text(reply, "last indexing error", error);
     put_text(reply, "last indexing error key", "N/A");
 }
 
-static void put_field_statistics(struct bzs_reply *reply, const blitzdb_index *index) {
+static void put_field_statistics(struct bzs_reply *reply, const blitzdb_index_info *info) {
+    const blitzdb_index *index = info->index;
     bzs_reply_text(reply, "field statistics");
     bzs_reply_array(reply, index->field_count);
     for (size_t i = 0; i < index->field_count; i++) {
         bzs_reply_map(reply, 3);
         put_names(reply, &index->fields[i]);
-        put_errors(reply);
+        put_errors(reply, info, i, i + 1);
     }
 }
 
@@ -241,6 +254,6 @@ void bzs_index_report(struct bzs_query_context *context) {
     if (has_stop_words)
         put_stop_words(reply, index);
     put_dialect_stats(reply);
-    put_errors(reply);
-    put_field_statistics(reply, index);
+    put_errors(reply, context->info, 0, index->field_count);
+    put_field_statistics(reply, context->info);
 }

@@ -194,6 +194,30 @@ def info_has_the_fields_of_redis(server, client):
     answers(client, "FT.CURSOR DEL i %d" % cursor)
 
 
+def info_counts_malformed_values(_, client):
+    vector = "VECTOR FLAT 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2"
+
+    def failures(index):
+        info = client.as_map(run(client, "FT.INFO " + index))
+        errors = [client.as_map(client.as_map(field)["Index Errors"]) for field in info["field statistics"]]
+        same(info["hash_indexing_failures"], sum(each["indexing failures"] for each in errors))
+        same(client.as_map(info["Index Errors"])["last indexing error"], errors[-1]["last indexing error"])
+        return [each["indexing failures"] for each in errors], errors[-1]["last indexing error"].split()[-1]
+
+    answers(client, "FT.CREATE hashes PREFIX 1 bad: SCHEMA n NUMERIC k TAG g GEO v " + vector)
+    answers(client, "FT.CREATE documents ON JSON PREFIX 1 bad: SCHEMA $.n NUMERIC $.k TAG $.g GEO $.v AS v " + vector)
+    ask_all(client, [("FT.SEARCH", index, "*") for index in ("hashes", "documents")])  # These wait for the builds.
+    client.ask("HSET", "bad:1", "n", 1, "k", "", "v", bytes(8))
+    client.ask("JSON.SET", "bad:2", "$", '{"n":null,"k":[],"g":"1,2","v":[1,2]}')
+    same([failures("hashes"), failures("documents")], [([0, 0, 0, 0], "N/A")] * 2)
+    client.ask("HSET", "bad:3", "n", "one", "g", "north", "v", bytes(16))
+    client.ask("JSON.SET", "bad:4", "$", '{"n":"1","k":[5],"g":"north","v":[1,2,3]}')
+    same(run(client, "FT.SEARCH hashes ismissing(@v) NOCONTENT"), [1, "bad:3"])
+    client.ask("DEL", "bad:3", "bad:4")
+    same(failures("hashes"), ([1, 0, 1, 1], "ismissing(@v)"))
+    same(failures("documents"), ([1, 1, 1, 1], "ismissing(@v)"))
+
+
 def info_shows_the_build(server, client):
     """From the reply on, an index is either being built or complete."""
     ask_all(client, [("HSET", "many:%d" % i, "t", "x") for i in range(3000)])
@@ -377,7 +401,8 @@ def main():
     parser.add_argument("--scripts", type=int, default=1)
     parser.add_argument("--group", type=int, default=1)
     options = parser.parse_args()
-    cases = [language, replies, info_has_the_fields_of_redis, info_shows_the_build, helpers_of_redis_py, large_queries,
+    cases = [language, replies, info_has_the_fields_of_redis, info_counts_malformed_values, info_shows_the_build,
+             helpers_of_redis_py, large_queries,
              endless_queries, dropping_spares_strings, rivals_alter, transactions, rights, restarts]
     with stopped_at_end(ServerProcess(options.server, *"--dir DATA --appendonly yes --threads 2 --search-timeout 0".split())) as server:
         for case in cases + [scripts] * options.scripts:
