@@ -254,7 +254,8 @@ static void update_fields(struct bzd_index *index, struct bzd_pair_changes *chan
                           const uint8_t *after, const uint8_t *address) {
     for (unsigned i = 0; i < index->field_count; i++) {
         const struct bzd_field *field = &index->fields[i];
-        if (after != NULL && bzd_field_has_wrong_type(field, after))
+        if (after != NULL && bzd_field_has_wrong_type(field, after) &&
+            (before == NULL || !bzd_field_has_wrong_type(field, before)))
             count_failure(index, changes, i);
         if (bzd_field_is_approximate(field))
             update_vectors(index, i, before, after, address);

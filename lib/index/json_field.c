@@ -232,9 +232,9 @@ bool bzd_json_field_vector(struct bzd_json_field *field, const uint8_t *entry, v
 }
 
 /**
- * Returns true if the definite start of the path matches the same in both documents, and the other steps read
- * only that match. A filter may read the root, and other steps may exceed a work limit that depends on the
- * whole document.
+ * Returns true if the definite start of the path matches the same in both documents. Only names, indexes,
+ * slices and wildcards may follow it. A filter can read the root, and a descent or a union can exceed a work
+ * limit that depends on the whole document.
  */
 static bool has_same_scope(const struct bzd_json_field *field, const struct bzd_json_document documents[2]) {
     const struct bzd_json_term *terms = bzd_json_path_terms(&field->path);

@@ -42,7 +42,9 @@ static uint64_t run_at(const struct bzd_tree *tree, uint64_t rank) {
     return row.run & ~(uint64_t)1;
 }
 
-static bool lies_elsewhere(struct run_search *search, const struct row_gap *gap) {
+/** Returns true if no row of a gap is in a run of the value. Run 0 holds the root, and so is never one of
+ * those. */
+static bool misses_value(struct run_search *search, const struct row_gap *gap) {
     for (uint64_t rank = gap->begin; rank < gap->end; rank++) {
         const uint64_t run = run_at(gap->tree, rank);
         if (run > search->last_run)
@@ -99,7 +101,7 @@ bool bzd_json_is_unchanged(const struct bzd_json_node *old_root, const struct bz
         gaps[1].end = shared->new_rank;
         trim_gaps(gaps, false);
         trim_gaps(gaps, true);
-        is_unchanged = lies_elsewhere(&search, &gaps[0]) && lies_elsewhere(&search, &gaps[1]);
+        is_unchanged = misses_value(&search, &gaps[0]) && misses_value(&search, &gaps[1]);
         gaps[0].begin = shared->old_rank + shared->count;
         gaps[1].begin = shared->new_rank + shared->count;
     }

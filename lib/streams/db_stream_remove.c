@@ -135,7 +135,7 @@ struct bzd_ranks bzd_stream_excess(const struct bzd_stream_update *update, const
     return (struct bzd_ranks){first, first + excess};
 }
 
-/** Passes the pending entries that directly follow a pending one, without a search for each. Returns the last
+/** Skips the pending entries that directly follow a pending one, without a search for each. Returns the last
  * id. */
 static blitzdb_stream_id skip_pending(const struct bzd_stream_update *update, blitzdb_stream_id id,
                                       blitzdb_stream_id max) {

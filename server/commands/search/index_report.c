@@ -212,7 +212,8 @@ static void put_errors(struct bzs_reply *reply, const blitzdb_index_info *info, 
     for (size_t i = first; i < end; i++)
         if (info->failures[i] > 0)
             (void)snprintf(error, sizeof error,
-                           "a value has the wrong type or size; find its key with ismissing(@%.128s)",
+                           "a value has the wrong type or size; to find keys without a valid one, query "
+                           "ismissing(@%.128s)",
                            info->index->fields[i].name);
     put_map(reply, "Index Errors", 3);
     put_integer(reply, "indexing failures", count_failures(info, first, end));

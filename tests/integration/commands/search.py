@@ -213,6 +213,7 @@ def info_counts_malformed_values(_, client):
     client.ask("HSET", "bad:3", "n", "one", "g", "north", "v", bytes(16))
     client.ask("JSON.SET", "bad:4", "$", '{"n":"1","k":[5],"g":"north","v":[1,2,3]}')
     same(run(client, "FT.SEARCH hashes ismissing(@v) NOCONTENT"), [1, "bad:3"])
+    ask_all(client, [("HSET", "bad:3", "other", 1), ("JSON.SET", "bad:4", "$.other", 1)])
     client.ask("DEL", "bad:3", "bad:4")
     same(failures("hashes"), ([1, 0, 1, 1], "ismissing(@v)"))
     same(failures("documents"), ([1, 1, 1, 1], "ismissing(@v)"))
