@@ -55,7 +55,7 @@ if(NOT stands_alone AND NOT CMAKE_C_FLAGS MATCHES "(^| )-O")
 endif()
 
 # A release build whose flags ask for no optimization, such as Debian's noopt, gets none.
-if("${CMAKE_C_FLAGS} ${CMAKE_C_FLAGS_RELEASE}" MATCHES " -O[^0]|^-O[^0]")
+if(" ${CMAKE_C_FLAGS} ${CMAKE_C_FLAGS_RELEASE} " MATCHES ".* -O(.)" AND NOT CMAKE_MATCH_1 STREQUAL "0")
     include(release_size.cmake)
 endif()
 
