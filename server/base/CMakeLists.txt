@@ -1,8 +1,9 @@
-# Bytes, text, numbers, lists and maps. A library of its own, for the tools. It knows nothing of databases.
+# What the server shares with its tools: bytes, text, numbers, lists, maps and the marks of an import.
 add_library(
     blitzdb_server_base STATIC
     slice.c
     heap.c
+    import_marks.c
     input.c
     decimal.c
     floating.c

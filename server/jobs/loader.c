@@ -5,8 +5,8 @@
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "base/import_marks.h"
 #include "base/stemmer.h"
-#include "protocol/dump/import_marks.h"
 #include "settings/compact_limits.h"
 #include "settings/compression.h"
 

@@ -17,9 +17,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#include "base/import_marks.h"
 #include "commands/command.h"
 #include "commands/server/import_batch.h"
-#include "protocol/dump/import_marks.h"
 #include "session/dispatch/execution_retry.h"
 
 #define STATE_ATTACHMENT "blitzdb.import"

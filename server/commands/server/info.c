@@ -5,13 +5,13 @@
 #include <inttypes.h>
 #include <sys/utsname.h>
 
+#include "base/import_marks.h"
 #include "commands/command.h"
 #include "commands/scripts/function.h"
 #include "commands/sentinel/report.h"
 #include "commands/server/info_commands.h"
 #include "commands/server/memory_report.h"
 #include "commands/server/module.h"
-#include "protocol/dump/import_marks.h"
 #include "raft/group/group.h"
 #include "scripting/scripts.h"
 #include "session/session.h"

@@ -1,2 +1,2 @@
 # The format of dumps, which the server streams and the tools store.
-target_sources(blitzdb_server_core PRIVATE import_marks.c index_list.c)
+target_sources(blitzdb_server_core PRIVATE index_list.c)

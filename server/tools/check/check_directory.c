@@ -9,6 +9,7 @@
 
 #include <blitzdb/check.h>
 
+#include "base/import_marks.h"
 #include "progress_line.h"
 #include "raft/storage/audit.h"
 
@@ -18,13 +19,16 @@ struct request {
     const char *dir;
     const char *out;
     bool is_quiet;
+    bool is_partial_import;
     struct progress_line progress;
 };
 
 static void print_finding(void *user, const blitzdb_finding *finding) {
     struct request *request = user;
     bool is_note = finding->severity == BLITZDB_SEVERITY_NOTE;
-    if (is_note && request->is_quiet)
+    bool is_import_mark = strcmp(finding->file, BZS_IMPORT_PARTIAL_FILE) == 0;
+    request->is_partial_import |= is_import_mark;
+    if (is_import_mark || (is_note && request->is_quiet))
         return;
     progress_line_clear(&request->progress);
     (void)printf("%s: ", finding->file);
@@ -113,6 +117,16 @@ static bool may_read(const struct request *request) {
     return refused == NULL;
 }
 
+/** Warns of an unfinished import, and marks a salvaged copy too. Returns false if that fails. */
+static bool report_partial_import(const struct request *request) {
+    bzs_import_warn(request->dir);
+    if (request->out == NULL || bzs_import_mark_directory(request->out) == BLITZDB_OK)
+        return true;
+    (void)fprintf(stderr, "%s: cannot create %s/%s\n", request->program, request->out,
+                  BZS_IMPORT_PARTIAL_FILE);
+    return false;
+}
+
 static int run(struct request *request) {
     blitzdb_error error = {0};
     blitzdb_check_result result = BLITZDB_CHECK_RESULT_INIT;
@@ -132,7 +146,7 @@ static int run(struct request *request) {
         return BZK_CHECK_TROUBLE;
     }
     print_summary(request, &result);
-    if (fflush(stdout) != 0)
+    if (fflush(stdout) != 0 || (request->is_partial_import && !report_partial_import(request)))
         return BZK_CHECK_TROUBLE;
     return result.damages == 0 ? 0 : BZK_CHECK_DAMAGE;
 }

@@ -7,11 +7,11 @@
 
 #include "backup/index_restore.h"
 #include "base/clock.h"
+#include "base/import_marks.h"
 #include "base/stemmer.h"
 #include "check_directory.h"
 #include "json_entry.h"
 #include "library_entry.h"
-#include "protocol/dump/import_marks.h"
 #include "stream_entry.h"
 
 bool bzx_database_is_single(const char *dir, struct bzx_failure *failure) {

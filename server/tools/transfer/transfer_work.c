@@ -6,10 +6,10 @@
 #include <unistd.h>
 
 #include "backup/exact_source.h"
+#include "base/import_marks.h"
 #include "bzt_group.h"
 #include "bzt_interrupt.h"
 #include "database_door.h"
-#include "protocol/dump/import_marks.h"
 #include "replica/topology_source.h"
 #include "server_source.h"
 #include "target/preflight.h"
@@ -137,7 +137,7 @@ bool bzx_work_open_source(struct bzx_work *work, const char *dir, struct bzt_end
         if (db != NULL)
             tell_torn_tail(work, dir, db);
         if (db != NULL && (bzs_import_is_partial(db, dir) || bzs_import_is_unfinished(db)))
-            bzx_warn_of_partial_import(dir);
+            bzs_import_warn(dir);
         if (db != NULL)
             work->source = bzx_database_source(db, BZX_DATABASE_OWNED, options->keyspace, options->pattern,
                                                &work->failure);

@@ -262,7 +262,9 @@ def expect_partial_directory(place, name):
     warning = "has not finished, so its data may be incomplete"
     place.run(0, "dump", "--dir", name, "-o", "partial.dump")
     expect(warning in place.said, place.said)
-    server = place.blitzdb("--dir", shutil.copytree(place.path(name), place.path("partial")))
+    place.run(0, "check", name, "--salvage", "partial")
+    expect(warning in place.said, place.said)
+    server = place.blitzdb("--dir", place.path("partial"))
     expect(warning in server.output, server.output)
     client = client_of(server)
     same("the mark", client.info("persistence")["import_partial"], "1")

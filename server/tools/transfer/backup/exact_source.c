@@ -7,6 +7,7 @@
 
 #include "backup/dump_stream.h"
 #include "base/clock.h"
+#include "base/import_marks.h"
 #include "bzt_info.h"
 #include "bzt_interrupt.h"
 #include "library_entry.h"
@@ -235,7 +236,7 @@ static enum bzx_dump_answer identify(struct exact_source *self, struct bzt_clien
     *is_member_out =
         bzt_info_number(info, "cluster_enabled") != 0 || bzt_info_number(info, "group_members") != 0;
     if (bzt_info_number(info, "import_unfinished") != 0 || bzt_info_number(info, "import_partial") != 0)
-        bzx_warn_of_partial_import(bzt_client_name(client));
+        bzs_import_warn(bzt_client_name(client));
     bzt_reply_destroy(reply);
     if (version[0] != '\0' || is_forbidden)
         return BZX_DUMP_BEGUN;
@@ -273,9 +274,4 @@ struct bzx_source *bzx_exact_source_open(struct bzt_client **client, struct bzt_
     *(answer == BZX_DUMP_REFUSED ? refusal_out : failure) = reason;
     close_source(&self->source);
     return NULL;
-}
-
-void bzx_warn_of_partial_import(const char *source_name) {
-    (void)fprintf(stderr, "warning: an import into %s has not finished, so its data may be incomplete\n",
-                  source_name);
 }

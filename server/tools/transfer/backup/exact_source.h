@@ -23,7 +23,4 @@ struct bzx_source *bzx_exact_source_open(struct bzt_client **client, struct bzt_
                                          struct bzx_choice choice, struct bzx_failure *refusal_out,
                                          struct bzx_failure *failure);
 
-/** Warns that a server or a directory that is being read holds an unfinished import. */
-void bzx_warn_of_partial_import(const char *source_name);
-
 #endif

@@ -1,4 +1,4 @@
-#include "protocol/dump/import_marks.h"
+#include "base/import_marks.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#define PARTIAL_FILE "import-partial"
 #define PARTIAL_ATTACHMENT "blitzdb.import.partial"
 
 static bool has_attachment(blitzdb *db, const char *name) {
@@ -23,7 +22,7 @@ bool bzs_import_is_unfinished(blitzdb *db) {
 }
 
 static bool find_file(const char *dir, char path_out[PATH_MAX]) {
-    return dir != NULL && snprintf(path_out, PATH_MAX, "%s/" PARTIAL_FILE, dir) < PATH_MAX &&
+    return dir != NULL && snprintf(path_out, PATH_MAX, "%s/" BZS_IMPORT_PARTIAL_FILE, dir) < PATH_MAX &&
            access(path_out, F_OK) == 0;
 }
 
@@ -40,7 +39,7 @@ blitzdb_status bzs_import_mark_directory(const char *dir) {
     const int dir_fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (dir_fd < 0)
         return BLITZDB_IO;
-    const int fd = openat(dir_fd, PARTIAL_FILE, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
+    const int fd = openat(dir_fd, BZS_IMPORT_PARTIAL_FILE, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
     /* Some file systems cannot sync a directory. */
     const bool is_marked = fd >= 0 && close(fd) == 0 && (fsync(dir_fd) == 0 || errno == EINVAL);
     (void)close(dir_fd);
@@ -53,4 +52,9 @@ blitzdb_status bzs_import_clear_partial(blitzdb *db, const char *dir) {
         return BLITZDB_IO;
     return has_attachment(db, PARTIAL_ATTACHMENT) ? blitzdb_attachment_set(db, PARTIAL_ATTACHMENT, NULL, 0)
                                                   : BLITZDB_OK;
+}
+
+void bzs_import_warn(const char *source_name) {
+    (void)fprintf(stderr, "warning: an import into %s has not finished, so its data may be incomplete\n",
+                  source_name);
 }

@@ -13,6 +13,8 @@
 
 #include <blitzdb/blitzdb.h>
 
+#define BZS_IMPORT_PARTIAL_FILE "import-partial"
+
 /** Returns true if an `import --follow` has begun, and has neither ended nor been aborted. */
 bool bzs_import_is_unfinished(blitzdb *db);
 /** Returns true if another import or a restore has begun, and has not succeeded. `dir` may be NULL. */
@@ -23,5 +25,8 @@ blitzdb_status bzs_import_mark_partial(blitzdb *db);
 blitzdb_status bzs_import_mark_directory(const char *dir);
 /** Removes both forms of that mark. `dir` may be NULL. */
 blitzdb_status bzs_import_clear_partial(blitzdb *db, const char *dir);
+
+/** Warns on standard error that a server or a directory holds an unfinished import. */
+void bzs_import_warn(const char *source_name);
 
 #endif
