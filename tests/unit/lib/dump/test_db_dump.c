@@ -130,3 +130,12 @@ Test(dump, works_on_a_value) {
 
     cr_assert_str_eq(all(db, "b"), "f=v");
 }
+
+Test(dump, keeps_integers_of_every_width) {
+    static const char text[] = "127 128 -128 -129 32768 -32769 2147483647 2147483648 -2147483649 "
+                               "-9223372036854775808 007 \x80 \xC1";
+    OK(add(db, "list", LIST, text, 0));
+    dump(db, "list");
+    OK(restore(db, "copy", 0, 0));
+    cr_assert_str_eq(all(db, "copy"), text);
+}
