@@ -70,9 +70,10 @@ set(no_tables -fno-asynchronous-unwind-tables -fno-unwind-tables -g1)
 set(folding_linker lld)
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
     list(APPEND smallest -fconserve-stack -fno-caller-saves -fno-inline-functions-called-once -fno-move-loop-invariants
-         -fno-reorder-blocks -fno-tree-dominator-opts -fno-tree-loop-optimize -fno-tree-sra)
+         -fno-reorder-blocks -fno-tree-dominator-opts -fno-tree-loop-optimize -fno-tree-sra -fno-ipa-sra -fno-thread-jumps)
     set(dense -fno-align-functions -fno-align-jumps -fno-align-loops -fno-reorder-blocks-and-partition
               --param=max-grow-copy-bb-insns=1)
+    set(denser -fno-caller-saves -fno-thread-jumps --param=min-crossjump-insns=1) # not for the files that are `fastest`
     set(folding_linker gold) # lld cannot run the link-time optimizer of gcc.
     check_linker_flag(C -flto BLITZDB_HAS_LTO)
 endif()
@@ -113,6 +114,9 @@ foreach(source IN LISTS sources)
         endif()
     endif()
     set(smaller ${dense})
+    if(NOT name MATCHES "${fastest}")
+        list(APPEND smaller ${denser})
+    endif()
     if(NOT is_hot)
         set(smaller ${smallest})
         if(CMAKE_C_COMPILER_ID STREQUAL "GNU" AND name MATCHES "${warm}")

@@ -113,10 +113,25 @@ void bzd_mapping_destroy(void *memory, size_t size) {
     unmap(memory, whole_pages(size));
 }
 
-void bzd_mapping_discard(void *memory, size_t size) {
+static void advise_whole_pages(void *memory, size_t size, int advice) {
     const uintptr_t mask = bzd_page_size() - 1;
     uint8_t *begin = (uint8_t *)memory + ((0 - (uintptr_t)memory) & mask);
     uint8_t *end = (uint8_t *)memory + size - (((uintptr_t)memory + size) & mask);
     if (begin < end)
-        (void)madvise(begin, (size_t)(end - begin), MADV_DONTNEED);
+        (void)madvise(begin, (size_t)(end - begin), advice);
+}
+
+void bzd_mapping_discard(void *memory, size_t size) {
+    advise_whole_pages(memory, size, MADV_DONTNEED);
+}
+
+void bzd_mapping_prefault(void *memory, size_t size) {
+    enum {
+        POPULATE_WRITE = 23, /* MADV_POPULATE_WRITE, which older C libraries do not define */
+        /* During each call, other threads cannot map or unmap memory. */
+        PIECE_SIZE = 1024 * 1024,
+    };
+    for (size_t done = 0; done < size; done += PIECE_SIZE)
+        advise_whole_pages((uint8_t *)memory + done, size - done < PIECE_SIZE ? size - done : PIECE_SIZE,
+                           POPULATE_WRITE);
 }

@@ -2,9 +2,13 @@
 
 #include <blitzdb/types.h>
 
+#include "os/mapping.h"
+
 /* The most blocks that one call frees, plus all blobs of the last page that it frees. */
 enum { BLOCKS_AT_ONCE = 48 };
 enum { LARGE_BLOCK_MIN = 4096, MAPPED_BLOB_MIN = 512 * 1024 + 1, SURPLUS_UNIT = 4096 };
+/* A smaller block has too few pages to be worth a system call. */
+enum { PREFAULT_MIN = 64 * 1024 };
 
 /** What one call has freed. */
 struct freeing {
@@ -20,7 +24,7 @@ blitzdb_status bzd_heap_init(struct bzd_heap *heap, struct bzd_arena *arenas,
     *heap = (struct bzd_heap){.arenas = arenas, .hash_key = hash_key};
     bzd_heap_set_compact_limit(heap, BLITZDB_TYPE_HASH, 0, 0);
     bzd_heap_set_compact_limit(heap, BLITZDB_TYPE_SET, 0, 0);
-    bzd_heap_limit_spares(heap, 0);
+    bzd_heap_limit_spares(heap, 0, false);
     return bzd_mutex_init(&heap->mutex);
 }
 
@@ -61,12 +65,20 @@ void *bzd_heap_alloc(struct bzd_heap *heap, unsigned arena, size_t size, bzd_ref
     return head;
 }
 
+void bzd_heap_prefault(void *block, size_t size) {
+    if (block != NULL && size >= PREFAULT_MIN)
+        bzd_mapping_prefault(block, size);
+}
+
 struct bzd_head *bzd_heap_alloc_blob(struct bzd_heap *heap, unsigned arena, size_t item_size,
                                      bzd_ref *ref_out) {
     const size_t size = sizeof(struct bzd_head) + item_size, block_size = bzd_arena_block_size(size);
     struct bzd_spare spare = {.size = block_size};
-    if (size < MAPPED_BLOB_MIN || !bzd_heap_take_spare(heap, &spare))
-        return bzd_heap_alloc(heap, arena, size, ref_out);
+    if (size < MAPPED_BLOB_MIN || !bzd_heap_take_spare(heap, &spare)) {
+        struct bzd_head *head = bzd_heap_alloc(heap, arena, size, ref_out);
+        bzd_heap_prefault(head, size);
+        return head;
+    }
     *ref_out = spare.ref;
     struct bzd_head *head = bzd_heap_head(heap, spare.ref);
     *head = (struct bzd_head){.owners = 1, .size = (uint16_t)((spare.size - block_size) / SURPLUS_UNIT)};
@@ -146,8 +158,8 @@ static void count_collected(struct bzd_heap *heap) {
 
 static void free_page(struct freeing *freeing, bzd_ref ref) {
     const struct bzd_page *page = bzd_heap_at(freeing->heap, ref);
-    /* A queue that runs empty frees its last element in this way. */
-    freeing->keeps_spares = page->head.count == 1 && freeing->blocks == 0;
+    /* A small collection is often replaced soon, as in a cache or in a queue that has run empty. */
+    freeing->keeps_spares = freeing->blocks == 0;
     if ((page->head.flags & BZD_HAS_BLOBS) != 0)
         release_blobs(freeing, bzd_page_sizes(page), page->head.count, bzd_page_bodies(page));
     free_block(freeing, ref, page->block_size);
@@ -201,78 +213,4 @@ uint64_t bzd_heap_collect(struct bzd_heap *heap) {
 void bzd_heap_collect_bytes(struct bzd_heap *heap, uint64_t bytes) {
     for (uint64_t freed = 0; freed < bytes && bzd_heap_has_dropped(heap);)
         freed += bzd_heap_collect(heap);
-}
-
-/* -- Spares: large blocks that are kept for reuse ----------------------------------------------------- */
-
-enum {
-    SPARE_SIZE_MIN = 16 * 1024, /* the size classes recycle smaller blocks well enough */
-    SPARE_ROUNDS = 10,          /* the rounds of maintenance for which a spare is kept: about a second */
-};
-
-/** Empties a slot and returns what it held. The mutex is held. */
-static struct bzd_spare take_out(struct bzd_heap *heap, unsigned slot) {
-    const struct bzd_spare spare = heap->spares[slot];
-    heap->spares[slot] = (struct bzd_spare){0};
-    atomic_fetch_sub_explicit(&heap->spare_bytes, spare.size, memory_order_relaxed);
-    return spare;
-}
-
-static void free_spare(struct bzd_heap *heap, struct bzd_spare spare) {
-    if (spare.ref != 0)
-        bzd_heap_free(heap, spare.ref, spare.size);
-}
-
-bool bzd_heap_take_spare(struct bzd_heap *heap, struct bzd_spare *block) {
-    if (block->size < SPARE_SIZE_MIN || bzd_heap_spare_bytes(heap) == 0)
-        return false;
-    unsigned slot = 0;
-    bzd_mutex_acquire(&heap->mutex);
-    while (slot < BZD_HEAP_SPARES &&
-           (heap->spares[slot].size < block->size || heap->spares[slot].size > block->size + block->size / 4))
-        slot++;
-    if (slot < BZD_HEAP_SPARES)
-        *block = take_out(heap, slot);
-    bzd_mutex_release(&heap->mutex);
-    return slot < BZD_HEAP_SPARES;
-}
-
-/** Returns an empty slot, or else the slot of the oldest spare. The mutex is held. */
-static unsigned choose_slot(struct bzd_heap *heap) {
-    unsigned oldest = 0;
-    for (unsigned slot = 0; slot < BZD_HEAP_SPARES; slot++) {
-        if (heap->spares[slot].ref == 0)
-            return slot;
-        if (++heap->spares[slot].age > heap->spares[oldest].age)
-            oldest = slot;
-    }
-    return oldest;
-}
-
-void bzd_heap_keep_spare(struct bzd_heap *heap, struct bzd_spare block) {
-    struct bzd_spare displaced = {0};
-    if (block.size >= SPARE_SIZE_MIN) {
-        bzd_mutex_acquire(&heap->mutex);
-        unsigned slot = choose_slot(heap);
-        displaced = take_out(heap, slot);
-        if (bzd_heap_spare_bytes(heap) + block.size <= heap->spare_bytes_max) {
-            heap->spares[slot] = block;
-            atomic_fetch_add_explicit(&heap->spare_bytes, block.size, memory_order_relaxed);
-            block.ref = 0;
-        }
-        bzd_mutex_release(&heap->mutex);
-    }
-    free_spare(heap, displaced);
-    free_spare(heap, block);
-}
-
-void bzd_heap_free_spares(struct bzd_heap *heap, bool only_old) {
-    for (unsigned slot = 0; slot < BZD_HEAP_SPARES && bzd_heap_spare_bytes(heap) > 0; slot++) {
-        struct bzd_spare spare = {0};
-        bzd_mutex_acquire(&heap->mutex);
-        if (!only_old || ++heap->spares[slot].age > SPARE_ROUNDS)
-            spare = take_out(heap, slot);
-        bzd_mutex_release(&heap->mutex);
-        free_spare(heap, spare);
-    }
 }

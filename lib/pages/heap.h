@@ -15,13 +15,13 @@
 #include "base/hash.h"
 #include "pages/layout.h"
 
-enum { BZD_HEAP_ARENAS = 4, BZD_HEAP_ARENA_SHIFT = 40, BZD_HEAP_SPARES = 4 };
+enum { BZD_HEAP_ARENAS = 4, BZD_HEAP_ARENA_SHIFT = 40, BZD_HEAP_SPARES = 16 };
 
 /** A large block without an owner that is kept for reuse. */
 struct bzd_spare {
-    bzd_ref ref; /**< 0 in an empty slot */
+    bzd_ref ref;
     size_t size;
-    unsigned age;
+    unsigned round; /**< the round of maintenance in which it became a spare */
 };
 
 /** The size up to which a hashed tree stays compact (place.h). It may be changed at any time. */
@@ -44,12 +44,14 @@ struct bzd_heap {
     uint64_t dropped_count;         /**< the nodes that are in the list `dropped` or are being freed */
     _Atomic uint64_t pending_trees; /**< trees that have had nodes dropped since `dropped_count` was last 0 */
     _Atomic uint64_t freed_trees;   /**< trees that were pending earlier and are now completely freed */
-    struct bzd_spare spares[BZD_HEAP_SPARES];
+    struct bzd_spare spares[BZD_HEAP_SPARES]; /**< the oldest first */
+    unsigned spare_count;
     struct bzd_string_buffer *buffers; /**< see types/string_buffer.h */
     _Atomic uint64_t buffer_bytes;
     _Atomic uint64_t spare_bytes; /**< including `buffer_bytes` */
-    _Atomic uint64_t spare_bytes_max;
+    _Atomic uint64_t spare_bytes_max, buffer_bytes_max;
     /* atomic */
+    _Atomic unsigned spare_round;
     struct bzd_compact_limit hash_limit, set_limit;
 };
 
@@ -89,6 +91,8 @@ void *bzd_heap_alloc(struct bzd_heap *heap, unsigned arena, size_t size, bzd_ref
  */
 struct bzd_head *bzd_heap_alloc_blob(struct bzd_heap *heap, unsigned arena, size_t item_size,
                                      bzd_ref *ref_out);
+/** Prepares the first `size` bytes of a new block, all of which are about to be written. */
+void bzd_heap_prefault(void *block, size_t size);
 /** Frees a block, but not the blocks that it refers to. */
 void bzd_heap_free(struct bzd_heap *heap, bzd_ref ref, size_t size);
 
@@ -118,15 +122,19 @@ void bzd_heap_collect_bytes(struct bzd_heap *heap, uint64_t bytes);
 
 /** Replaces `block` with a spare of its size or a little more. Returns false if there is none. */
 bool bzd_heap_take_spare(struct bzd_heap *heap, struct bzd_spare *block);
+/** Returns true if bzd_heap_take_spare() would find a spare for a block of `size` bytes. */
+bool bzd_heap_has_spare(struct bzd_heap *heap, size_t size);
+/** Frees the oldest spare. Returns false if there is none. */
+bool bzd_heap_free_oldest_spare(struct bzd_heap *heap);
 /** Keeps a block as a spare, or frees it. */
 void bzd_heap_keep_spare(struct bzd_heap *heap, struct bzd_spare block);
 /** Frees all spares, or ages them by one round of maintenance and frees the old ones. */
 void bzd_heap_free_spares(struct bzd_heap *heap, bool only_old);
-/** Limits the spares to a small share of `memory_limit`, which is 0 if memory is not limited. */
-static inline void bzd_heap_limit_spares(struct bzd_heap *heap, uint64_t memory_limit) {
-    const uint64_t most = 64 << 20, part = memory_limit / 64;
-    heap->spare_bytes_max = memory_limit != 0 && part < most ? part : most;
-}
+/**
+ * Limits the spares and the string buffers. `memory_limit` is 0 if memory is not limited. The spares get a
+ * large share of it if they are `reclaimed`, which means that a write frees them when it needs their memory.
+ */
+void bzd_heap_limit_spares(struct bzd_heap *heap, uint64_t memory_limit, bool reclaimed);
 
 /** Returns the bytes of the string buffers that no write has stored yet. */
 static inline uint64_t bzd_heap_buffer_bytes(const struct bzd_heap *heap) {

@@ -320,25 +320,6 @@ static void free_entry(struct bzd_shard *shard, struct bzd_partition *partition,
     free_block(shard, ref, block, size);
 }
 
-/** Returns true if the blob that a new entry replaces is worth keeping. A huge string with room to spare has
- * outgrown its old blob, which no append will ask for again. */
-static __attribute__((cold)) bool should_recycle_for(const uint8_t *block) {
-    enum { HUGE_SIZE = 4 << 20 };
-    const struct bzd_string_blob *blob = bzd_entry_blob(block);
-    return blob != NULL && (blob->size < HUGE_SIZE || blob->capacity - blob->size < blob->size / 16);
-}
-
-/** Frees an entry that a large string has replaced, and keeps its blob for reuse by the next such write. */
-static void free_replaced_entry(struct bzd_shard *shard, struct bzd_partition *partition, uint64_t hash,
-                                bzd_ref ref) {
-    struct bzd_string_blob *blob = bzd_entry_blob(bzd_arena_at(shard->arena, ref));
-    if (blob != NULL)
-        bzd_string_blob_retain(blob);
-    free_entry(shard, partition, hash, ref);
-    if (blob != NULL)
-        bzd_string_blob_recycle(shard->home.heap, blob);
-}
-
 static inline bool is_followed(const struct bzd_shard *shard, const struct bzd_partition *partition) {
     const struct bzd_observers *observers = shard->observers;
     return observers != NULL &&
@@ -490,10 +471,7 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
         return;
     }
     bzd_table_replace(&partition->table, hash, old_ref, new_ref);
-    if (bzd_entry_has_anchor(block) && should_recycle_for(block))
-        free_replaced_entry(shard, partition, hash, old_ref);
-    else
-        free_entry(shard, partition, hash, old_ref);
+    free_entry(shard, partition, hash, old_ref);
 }
 
 void bzd_shard_substitute(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref) {

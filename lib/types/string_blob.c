@@ -18,25 +18,46 @@ static struct bzd_arena *arena_of(struct bzd_heap *heap, const struct bzd_string
     return &heap->arenas[bzd_heap_arena_of(ref_of(blob))];
 }
 
-struct bzd_string_blob *bzd_string_blob_create_padded(struct bzd_home home, struct bzd_slice value,
-                                                      size_t size, size_t capacity) {
+/** Allocates a blob of `size` undefined bytes, of which the caller is about to write the first `written`. */
+static struct bzd_string_blob *allocate(struct bzd_home home, size_t written, size_t size, size_t capacity,
+                                        bool *is_spare_out) {
     struct bzd_string_blob *blob;
     struct bzd_spare block = {.size = bzd_arena_block_size(sizeof *blob + capacity)};
-    BZD_ASSERT(value.size <= size);
+    BZD_ASSERT(written <= size);
     BZD_ASSERT(size <= capacity);
-    const bool is_spare = bzd_heap_take_spare(home.heap, &block);
-    if (!is_spare && bzd_heap_alloc(home.heap, home.arena, block.size, &block.ref) == NULL)
+    *is_spare_out = bzd_heap_take_spare(home.heap, &block);
+    /* A growing string is about to leave a spare that it will not need again. Such spares must not pile up.
+     */
+    if (!*is_spare_out && capacity > size)
+        (void)bzd_heap_free_oldest_spare(home.heap);
+    if (!*is_spare_out && bzd_heap_alloc(home.heap, home.arena, block.size, &block.ref) == NULL)
         return NULL;
     blob = bzd_heap_at(home.heap, block.ref);
+    bzd_heap_prefault(blob, *is_spare_out ? 0 : written);
     blob->head = (struct bzd_head){.owners = 1};
     blob->size = (uint32_t)size;
     blob->capacity = (uint32_t)(block.size - sizeof *blob);
     (void)bzd_put_u64(blob->ref, block.ref);
+    return blob;
+}
+
+struct bzd_string_blob *bzd_string_blob_create_unfilled(struct bzd_home home, size_t size) {
+    bool is_spare;
+    /* The bytes may arrive slowly, so the caller does not wait for all pages of a very large blob. */
+    return allocate(home, size < BZD_REGION_SIZE ? size : BZD_REGION_SIZE, size, size, &is_spare);
+}
+
+struct bzd_string_blob *bzd_string_blob_create_padded(struct bzd_home home, struct bzd_slice value,
+                                                      size_t size, size_t capacity) {
+    bool is_spare;
+    struct bzd_string_blob *blob = allocate(home, value.size, size, capacity, &is_spare);
+    if (blob == NULL)
+        return NULL;
     if (value.size > 0)
         memcpy(blob->bytes, value.data, value.size);
     /* A new mapping is left untouched, because faulting in all its pages would hold the caller's lock for
      * long. */
-    if (is_spare || block.size <= BZD_REGION_SIZE)
+    if (is_spare || bzd_string_blob_bytes(blob) <= BZD_REGION_SIZE)
         memset(blob->bytes + value.size, 0, size - value.size);
     return blob;
 }

@@ -48,13 +48,15 @@ struct bzd_string_blob *bzd_string_blob_create(struct bzd_home home, struct bzd_
 /** Works like bzd_string_blob_create(), but extends the value with zeros to `size` bytes. */
 struct bzd_string_blob *bzd_string_blob_create_padded(struct bzd_home home, struct bzd_slice value,
                                                       size_t size, size_t capacity);
+/** Makes a blob of `size` undefined bytes, which the caller fills. Returns NULL if there is no memory. */
+struct bzd_string_blob *bzd_string_blob_create_unfilled(struct bzd_home home, size_t size);
 
 static inline void bzd_string_blob_retain(struct bzd_string_blob *blob) {
     atomic_fetch_add_explicit(&blob->head.owners, 1, memory_order_relaxed);
 }
 
 void bzd_string_blob_release(struct bzd_heap *heap, struct bzd_string_blob *blob);
-/** Releases a blob that another one has replaced. Its memory may be kept for the next replacement. */
+/** Releases a blob whose memory may be kept for the next large value. */
 void bzd_string_blob_recycle(struct bzd_heap *heap, struct bzd_string_blob *blob);
 
 static inline struct bzd_slice bzd_string_blob_value(const struct bzd_string_blob *blob) {

@@ -1,8 +1,8 @@
 #include "types/string_buffer.h"
 
-/** Returns true if another buffer of `bytes` fits. All buffers together get half of the limit for spares. */
+/** Returns true if another buffer of `bytes` fits. */
 static bool has_room(const struct bzd_heap *heap, size_t bytes) {
-    const uint64_t most = heap->spare_bytes_max / 2;
+    const uint64_t most = heap->buffer_bytes_max;
     return bytes <= most && bzd_heap_buffer_bytes(heap) <= most - bytes;
 }
 
@@ -24,10 +24,9 @@ static bool add_to_list(struct bzd_string_buffer *buffer, struct bzd_heap *heap)
 blitzdb_status bzd_string_buffer_init(struct bzd_string_buffer *buffer, struct bzd_home home, size_t size) {
     if (!has_room(home.heap, size))
         return BLITZDB_MEMORY_LIMIT;
-    buffer->blob = bzd_string_blob_create(home, bzd_slice_of(NULL, 0), size);
+    buffer->blob = bzd_string_blob_create_unfilled(home, size);
     if (buffer->blob == NULL)
         return BLITZDB_NO_MEMORY;
-    buffer->blob->size = (uint32_t)size;
     if (!add_to_list(buffer, home.heap)) {
         bzd_string_blob_release(home.heap, buffer->blob);
         return BLITZDB_MEMORY_LIMIT;

@@ -82,7 +82,7 @@ void bzd_value_release_anchor(struct bzd_home home, const uint8_t *block) {
     bzd_value_of_entry(&value, home, &entry);
     bzd_value_release(&value);
     if (entry.blob != NULL)
-        bzd_string_blob_release(home.heap, entry.blob);
+        bzd_string_blob_recycle(home.heap, entry.blob);
     if (entry.dictionary != 0)
         bzd_compressed_count(home.heap, &entry, (uint64_t)-1);
 }

@@ -324,12 +324,12 @@ blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth) {
     uint64_t demand = demand_of(limit, growth);
     blitzdb_status status = fits(core, limit, demand) ? BLITZDB_OK : evict_for(core, limit, demand);
     if (status == BLITZDB_OK && bzd_reclaim_is_due(core, demand))
-        bzd_reclaim_for_write(core, demand);
+        bzd_reclaim_for_write(core, demand, growth);
     return status;
 }
 
 void bzd_evict_set_limit(struct bzd_core *core, uint64_t limit_bytes, uint32_t eviction) {
-    bzd_heap_limit_spares(&core->store.heap, limit_bytes);
+    bzd_heap_limit_spares(&core->store.heap, limit_bytes, limit_bytes > BZD_RECLAIM_LIMIT_MIN);
     core->store.dictionaries.limit_bytes = limit_bytes;
     bzd_log_follow_memory_limit(&core->log, limit_bytes);
     atomic_store(&core->eviction, eviction);

@@ -5,11 +5,6 @@
 
 enum {
     /*
-     * A limit of this size or less is not applied to the footprint, because a few partly filled pages would
-     * be a large share of it.
-     */
-    LIMIT_MIN = 4 * 1024 * 1024,
-    /*
      * The tolerance is this part (1/144) of the limit. Work begins one and a half tolerances above the limit,
      * and the footprint may grow by one more tolerance during a pass.
      */
@@ -74,7 +69,7 @@ static uint64_t slack_of(const struct bzd_core *core) {
 }
 
 static uint64_t overhead_for(uint64_t limit, uint64_t slack) {
-    return smaller(slack + limit / MARGIN_SHARE, minus(limit, LIMIT_MIN) / OVERHEAD_SHARE);
+    return smaller(slack + limit / MARGIN_SHARE, minus(limit, BZD_RECLAIM_LIMIT_MIN) / OVERHEAD_SHARE);
 }
 
 void bzd_reclaim_review_overhead(struct bzd_core *core, uint64_t limit) {
@@ -205,8 +200,9 @@ static bool follow_limit(struct bzd_core *core) {
     uint64_t counted = bzd_store_claimed_bytes(&core->store) + reclaim->overhead_bytes;
     enum bzd_scarcity scarcity = counted > limit - limit / NEARLY_FULL_SHARE ? BZD_NEARLY_FULL : BZD_LIMITED;
     for (unsigned i = 0; i < BZD_ARENAS; i++)
-        bzd_arena_set_scarcity(&core->store.arenas[i], limit > LIMIT_MIN ? scarcity : BZD_UNLIMITED);
-    return limit > LIMIT_MIN;
+        bzd_arena_set_scarcity(&core->store.arenas[i],
+                               limit > BZD_RECLAIM_LIMIT_MIN ? scarcity : BZD_UNLIMITED);
+    return limit > BZD_RECLAIM_LIMIT_MIN;
 }
 
 /** Lets the footprint grow by a step before runs are chosen again. */
@@ -217,16 +213,22 @@ static void rest(struct bzd_core *core, uint64_t demand) {
     core->reclaim.has_passed = false;
 }
 
+/** Predicts the footprint after a write, whose `growth` may fit into the block of a value that it has
+ * evicted. */
+static uint64_t footprint_after(struct bzd_core *core, uint64_t demand, size_t growth) {
+    return footprint_of(core) + demand - (bzd_heap_has_spare(&core->store.heap, growth) ? growth : 0);
+}
+
 /**
  * Frees memory before a write that needs `demand` bytes. If the footprint is far above the threshold because
  * the limit was lowered, each write brings it down by only one step.
  */
-static void work_for_write(struct bzd_core *core, uint64_t demand) {
+static void work_for_write(struct bzd_core *core, uint64_t demand, size_t growth) {
     struct bzd_reclaim *reclaim = &core->reclaim;
     uint64_t enough = minus(reclaim->last_bytes, DISCARD_BYTES);
     bool may_plan = true;
-    while (footprint_of(core) + demand > larger(reclaim->threshold_bytes, enough)) {
-        if (discard_idle(core))
+    while (footprint_after(core, demand, growth) > larger(reclaim->threshold_bytes, enough)) {
+        if (discard_idle(core) || bzd_heap_free_oldest_spare(&core->store.heap))
             continue;
         if (reclaim->pass.is_passing) {
             continue_pass(core);
@@ -237,7 +239,7 @@ static void work_for_write(struct bzd_core *core, uint64_t demand) {
             rest(core, demand);
         }
     }
-    reclaim->last_bytes = footprint_of(core) + demand;
+    reclaim->last_bytes = footprint_after(core, demand, growth);
 }
 
 static bool work_for_upkeep(struct bzd_core *core) {
@@ -252,7 +254,7 @@ static bool work_for_upkeep(struct bzd_core *core) {
         larger(ceiling, smaller(reclaim->threshold_bytes, footprint + step_of(footprint)));
     if (footprint <= ceiling)
         return false;
-    if (discard_idle(core))
+    if (discard_idle(core) || bzd_heap_free_oldest_spare(&core->store.heap))
         return true;
     /* A pass is repeated only after the footprint has grown, or after data has gone. */
     if (footprint > reclaim->threshold_bytes && reclaim->has_passed)
@@ -269,7 +271,7 @@ static bool work_for_upkeep(struct bzd_core *core) {
 /** Returns true if compression has converted much of the data, and has left slack that is worth a pass. */
 static bool has_slack_from_compression(const struct bzd_core *core) {
     const uint64_t claimed = bzd_store_claimed_bytes(&core->store);
-    return load(&core->store.dictionaries.work_done) > larger(claimed, LIMIT_MIN) &&
+    return load(&core->store.dictionaries.work_done) > larger(claimed, BZD_RECLAIM_LIMIT_MIN) &&
            !bzd_compression_has_work(&core->store) && slack_of(core) > claimed / SLACK_SHARE;
 }
 
@@ -292,14 +294,14 @@ static bool work_after_compression(struct bzd_core *core) {
 /* -- Callers ----------------------------------------------------------------------------------------- */
 
 bool bzd_reclaim_is_due(const struct bzd_core *core, uint64_t demand) {
-    return load(&core->memory_limit) > LIMIT_MIN &&
+    return load(&core->memory_limit) > BZD_RECLAIM_LIMIT_MIN &&
            footprint_of(core) + demand > load(&core->reclaim.threshold_bytes);
 }
 
-void bzd_reclaim_for_write(struct bzd_core *core, uint64_t demand) {
+void bzd_reclaim_for_write(struct bzd_core *core, uint64_t demand, size_t growth) {
     bzd_mutex_acquire(&core->reclaim.mutex);
     if (follow_limit(core))
-        work_for_write(core, demand);
+        work_for_write(core, demand, growth);
     bzd_mutex_release(&core->reclaim.mutex);
 }
 

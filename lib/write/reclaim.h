@@ -7,7 +7,7 @@
  * large value can use, and evicting more would only leave more of them. So a footprint above the limit is
  * cured otherwise:
  *
- * 1. Idle pages are given back to the system.
+ * 1. Idle pages and the heap's spare blocks are given back to the system.
  * 2. When there are none, some runs are evacuated: a pass (compact.h) moves their blocks into the free
  *    blocks of other runs, which leaves idle pages again.
  * 3. Slack that no move can remove is the *overhead*. Eviction counts it against the limit.
@@ -24,14 +24,21 @@
 
 #include "write/core.h"
 
+/**
+ * A limit of this size or less is not applied to the footprint, because a few partly filled pages would be a
+ * large share of it.
+ */
+enum { BZD_RECLAIM_LIMIT_MIN = 4 * 1024 * 1024 };
+
 /** Forgets what was measured under the last limit. */
 void bzd_reclaim_reset(struct bzd_reclaim *reclaim);
 
 /** Returns true if a write that allocates `demand` bytes must call bzd_reclaim_for_write(). It takes no lock.
  */
 bool bzd_reclaim_is_due(const struct bzd_core *core, uint64_t demand);
-/** Does the share of the work that falls to a write of `demand` bytes. The caller holds no lock. */
-void bzd_reclaim_for_write(struct bzd_core *core, uint64_t demand);
+/** Does the share of the work that falls to a write of `demand` bytes, of which `growth` are its key and
+ * value. The caller holds no lock. */
+void bzd_reclaim_for_write(struct bzd_core *core, uint64_t demand, size_t growth);
 /** Does one piece of the work for maintenance, and returns true if there is more. The caller holds no lock.
  */
 bool bzd_reclaim_round(struct bzd_core *core);
