@@ -199,6 +199,9 @@ static bool save_in_chunk(const struct change *change, const uint8_t *block) {
     if (chunk != NULL) {
         memcpy(chunk->entries + chunk->size, block, size);
         chunk->size += size;
+        /* Otherwise the shard's next writer would wait for these lines when it releases its lock. */
+        for (size_t at = chunk->size + 64; at <= chunk->size + 128 && at < BZD_VIEW_CHUNK_BYTES; at += 64)
+            __builtin_prefetch(chunk->entries + at, 1);
     }
     return true;
 }

@@ -176,6 +176,7 @@ static void prefetch_entry(void *user, bzd_ref ref) {
     const uint8_t *block = bzd_arena_at(scan->shard->arena, ref);
     __builtin_prefetch(block);
     __builtin_prefetch(block + 64);
+    bzd_ref_marks_prefetch(&scan->view->marks[scan->shard->arena - scan->view->arenas], ref);
 }
 
 static void add_original(void *user, bzd_ref ref) {
