@@ -7,7 +7,8 @@
 #include "os/symbols.h"
 
 enum {
-    LZ4_HIGH_LEVEL = 4, /* Higher levels gain another 1 %. */
+    LZ4_DICTIONARY_BYTES = 64 * 1024, /* LZ4 cannot refer to more. */
+    LZ4_HIGH_LEVEL = 4,               /* Higher levels gain another 1 %. */
     WINDOW_ROOM = 8192, /* The bytes that follow the dictionary in a window; see decompress_lz4(). */
 };
 
@@ -37,7 +38,7 @@ struct lz4_dictionary {
     void *loaded[LZ4_HIGH + 1]; /**< streams that have loaded the dictionary, and are only copied */
     struct bzd_context_pool pools[LZ4_CONTEXTS];
     size_t size;
-    char bytes[BZD_DICTIONARY_BYTES];
+    char bytes[LZ4_DICTIONARY_BYTES];
 };
 
 static bool load_lz4(struct lz4_functions *lz4_out) {
@@ -79,7 +80,8 @@ static void *train_lz4(void *user, const void *samples, const size_t sizes[], si
     (void)user;
     if (dictionary == NULL)
         return NULL;
-    dictionary->size = bzd_codec_zstd_train(samples, sizes, count, dictionary->bytes);
+    dictionary->size =
+        bzd_codec_zstd_train(samples, sizes, count, dictionary->bytes, sizeof dictionary->bytes);
     *memory_out = sizeof *dictionary;
     if (load_lz4(&dictionary->lz4) && load_stream(dictionary, LZ4_FAST, memory_out) &&
         load_stream(dictionary, LZ4_HIGH, memory_out))

@@ -1,35 +1,53 @@
 #include "codecs/codec_zstd.h"
 
 #include "base/alloc.h"
+#include "base/bytes.h"
 #include "codecs/context_pool.h"
 #include "os/symbols.h"
 
 enum {
     SAMPLES_PER_DICTIONARY = 4, /* A small sample gives a dictionary of this part of its size. */
-    ZSTD_LEVEL = 3,
-    ZSTD_WRITES_CONTENT_SIZE = 200,  /* ZSTD_c_contentSizeFlag */
-    ZSTD_WRITES_DICTIONARY_ID = 202, /* ZSTD_c_dictIDFlag */
+    ZSTD_DICTIONARY_BYTES = 112 * 1024,
+    HEADERLESS_SIZE_MAX =
+        4096, /* A value up to this size is stored without its headers; see put_headers(). */
+    FRAME_HEADER_SIZE = 6,
+    HEADERS_SIZE = FRAME_HEADER_SIZE + 3,
+};
+
+/** The kinds of contexts: an encoder for compression, one for recompression, and a decoder. */
+enum zstd_context { ZSTD_FAST, ZSTD_THOROUGH, ZSTD_DECODER, ZSTD_CONTEXTS };
+
+/** The settings of the two encoders. Compression levels with the same results need much larger tables. */
+static const struct {
+    uint8_t number;
+    uint8_t values[ZSTD_THOROUGH + 1];
+} zstd_parameters[] = {
+    {102, {15, 16}}, /* ZSTD_c_hashLog */
+    {103, {6, 16}},  /* ZSTD_c_chainLog */
+    {104, {1, 5}},   /* ZSTD_c_searchLog */
+    {105, {5, 5}},   /* ZSTD_c_minMatch */
+    {107, {1, 5}},   /* ZSTD_c_strategy: ZSTD_fast and ZSTD_lazy2 */
+    {200, {0, 0}},   /* ZSTD_c_contentSizeFlag: the entry knows its size. */
+    {202, {0, 0}},   /* ZSTD_c_dictIDFlag: the entry knows its dictionary. */
 };
 
 #define ZSTD_NAMES                                                                                           \
-    "ZDICT_trainFromBuffer\0ZSTD_createCDict\0ZSTD_freeCDict\0ZSTD_sizeof_CDict\0ZSTD_createDDict\0"         \
-    "ZSTD_freeDDict\0ZSTD_createCCtx\0ZSTD_freeCCtx\0ZSTD_createDCtx\0ZSTD_freeDCtx\0"                       \
-    "ZSTD_CCtx_setParameter\0ZSTD_CCtx_refCDict\0ZSTD_compress2\0ZSTD_decompress_usingDDict\0"
+    "ZDICT_trainFromBuffer\0ZSTD_createDDict\0ZSTD_freeDDict\0ZSTD_createCCtx\0ZSTD_freeCCtx\0"              \
+    "ZSTD_sizeof_CCtx\0ZSTD_createDCtx\0ZSTD_freeDCtx\0ZSTD_CCtx_setParameter\0"                             \
+    "ZSTD_CCtx_loadDictionary\0ZSTD_compress2\0ZSTD_decompress_usingDDict\0"
 
 /** Each size that these functions return is an error code if it is above the room that they were given. */
 struct zstd_functions {
     size_t (*train)(void *dictionary, size_t room, const void *samples, const size_t *sizes, unsigned count);
-    void *(*create_encoder_dictionary)(const void *bytes, size_t size, int level);
-    size_t (*free_encoder_dictionary)(void *dictionary);
-    size_t (*encoder_dictionary_size)(const void *dictionary);
     void *(*create_decoder_dictionary)(const void *bytes, size_t size);
     size_t (*free_decoder_dictionary)(void *dictionary);
     void *(*create_encoder)(void);
     size_t (*free_encoder)(void *context);
+    size_t (*encoder_size)(const void *context);
     void *(*create_decoder)(void);
     size_t (*free_decoder)(void *context);
     size_t (*set_parameter)(void *context, int parameter, int value);
-    size_t (*use_dictionary)(void *context, const void *dictionary);
+    size_t (*load_dictionary)(void *context, const void *bytes, size_t size);
     size_t (*compress)(void *context, void *to, size_t room, const void *from, size_t size);
     size_t (*decompress)(void *context, void *to, size_t room, const void *from, size_t size,
                          const void *dictionary);
@@ -37,23 +55,24 @@ struct zstd_functions {
 
 struct zstd_dictionary {
     struct zstd_functions zstd;
-    void *encoder_dictionary; /**< a ZSTD_CDict */
     void *decoder_dictionary; /**< a ZSTD_DDict */
-    struct bzd_context_pool encoders, decoders;
+    struct bzd_context_pool pools[ZSTD_CONTEXTS];
+    size_t size;
+    char bytes[ZSTD_DICTIONARY_BYTES];
 };
 
 static bool load_zstd(struct zstd_functions *zstd_out) {
     return bzd_symbols_load(BZD_ZSTD_LIBRARY, ZSTD_NAMES, zstd_out);
 }
 
-size_t bzd_codec_zstd_train(const void *samples, const size_t sizes[], size_t count,
-                            char bytes_out[BZD_DICTIONARY_BYTES]) {
+size_t bzd_codec_zstd_train(const void *samples, const size_t sizes[], size_t count, char *bytes_out,
+                            size_t size_max) {
     struct zstd_functions zstd;
     size_t total = 0;
     for (size_t i = 0; i < count; i++)
         total += sizes[i];
     const size_t part = total / SAMPLES_PER_DICTIONARY;
-    const size_t room = part < BZD_DICTIONARY_BYTES ? part : BZD_DICTIONARY_BYTES;
+    const size_t room = part < size_max ? part : size_max;
     if (room == 0)
         return 0;
     const size_t size =
@@ -68,15 +87,40 @@ size_t bzd_codec_zstd_train(const void *samples, const size_t sizes[], size_t co
 static void destroy_zstd(void *handle) {
     struct zstd_dictionary *dictionary = handle;
     const struct zstd_functions *zstd = &dictionary->zstd;
-    for (void *context; (context = bzd_context_pool_take(&dictionary->encoders)) != NULL;)
-        (void)zstd->free_encoder(context);
-    for (void *context; (context = bzd_context_pool_take(&dictionary->decoders)) != NULL;)
-        (void)zstd->free_decoder(context);
-    if (zstd->decompress != NULL) { /* This function is loaded last. */
-        (void)zstd->free_encoder_dictionary(dictionary->encoder_dictionary);
+    for (unsigned kind = 0; kind < ZSTD_CONTEXTS; kind++)
+        for (void *context; (context = bzd_context_pool_take(&dictionary->pools[kind])) != NULL;)
+            (void)(kind == ZSTD_DECODER ? zstd->free_decoder : zstd->free_encoder)(context);
+    if (dictionary->decoder_dictionary != NULL)
         (void)zstd->free_decoder_dictionary(dictionary->decoder_dictionary);
-    }
     bzd_free(blitzdb_env_default(), dictionary);
+}
+
+/** Returns an encoder that has loaded the dictionary, or NULL if there is no memory. */
+static void *create_encoder(const struct zstd_dictionary *dictionary, enum zstd_context kind) {
+    const struct zstd_functions *zstd = &dictionary->zstd;
+    uint8_t frame[64];
+    void *context = zstd->create_encoder();
+    if (context == NULL)
+        return NULL;
+    for (size_t i = 0; i < sizeof zstd_parameters / sizeof *zstd_parameters; i++)
+        (void)zstd->set_parameter(context, zstd_parameters[i].number, zstd_parameters[i].values[kind]);
+    /* An encoder builds its tables for its first frame. */
+    if (zstd->load_dictionary(context, dictionary->bytes, dictionary->size) == 0 &&
+        zstd->compress(context, frame, sizeof frame, "", 1) <= sizeof frame)
+        return context;
+    (void)zstd->free_encoder(context);
+    return NULL;
+}
+
+/** Creates the first encoder of a kind, and adds its size to `*memory`. Returns false if there is no memory.
+ */
+static bool add_encoder(struct zstd_dictionary *dictionary, enum zstd_context kind, size_t *memory) {
+    void *context = create_encoder(dictionary, kind);
+    if (context == NULL)
+        return false;
+    *memory += dictionary->zstd.encoder_size(context);
+    (void)bzd_context_pool_return(&dictionary->pools[kind], context);
+    return true;
 }
 
 static void *train_zstd(void *user, const void *samples, const size_t sizes[], size_t count,
@@ -85,50 +129,90 @@ static void *train_zstd(void *user, const void *samples, const size_t sizes[], s
     (void)user;
     if (dictionary == NULL)
         return NULL;
-    const struct zstd_functions *zstd = &dictionary->zstd;
-    char *bytes = bzd_alloc(blitzdb_env_default(), BZD_DICTIONARY_BYTES);
-    size_t size = 0;
-    if (bytes != NULL && load_zstd(&dictionary->zstd)) {
-        size = bzd_codec_zstd_train(samples, sizes, count, bytes);
-        dictionary->encoder_dictionary = zstd->create_encoder_dictionary(bytes, size, ZSTD_LEVEL);
-        dictionary->decoder_dictionary = zstd->create_decoder_dictionary(bytes, size);
-    }
-    bzd_free(blitzdb_env_default(), bytes);
-    if (dictionary->encoder_dictionary == NULL || dictionary->decoder_dictionary == NULL) {
-        destroy_zstd(dictionary);
-        return NULL;
-    }
-    *memory_out = sizeof *dictionary + size + zstd->encoder_dictionary_size(dictionary->encoder_dictionary);
-    return dictionary;
+    dictionary->size =
+        bzd_codec_zstd_train(samples, sizes, count, dictionary->bytes, sizeof dictionary->bytes);
+    *memory_out = sizeof *dictionary + dictionary->size;
+    if (load_zstd(&dictionary->zstd))
+        dictionary->decoder_dictionary =
+            dictionary->zstd.create_decoder_dictionary(dictionary->bytes, dictionary->size);
+    if (dictionary->decoder_dictionary != NULL && add_encoder(dictionary, ZSTD_FAST, memory_out) &&
+        add_encoder(dictionary, ZSTD_THOROUGH, memory_out))
+        return dictionary;
+    destroy_zstd(dictionary);
+    return NULL;
+}
+
+/**
+ * Writes the headers of a frame that has one compressed block (RFC 8878, section 3.1.1). They follow from the
+ * size of the block, so a small value is stored without them.
+ */
+static void put_headers(uint8_t headers_out[HEADERS_SIZE], size_t block_size) {
+    enum { NO_OPTIONAL_FIELDS = 0, WINDOW_OF_1_MIB = 10 << 3, LAST_AND_COMPRESSED = 1 | 2 << 1 };
+    static const uint8_t frame_header[FRAME_HEADER_SIZE] = {
+        0x28, 0xB5, 0x2F, 0xFD, NO_OPTIONAL_FIELDS, WINDOW_OF_1_MIB};
+    memcpy(headers_out, frame_header, FRAME_HEADER_SIZE);
+    for (unsigned i = 0; i < HEADERS_SIZE - FRAME_HEADER_SIZE; i++)
+        headers_out[FRAME_HEADER_SIZE + i] = (uint8_t)((block_size << 3 | LAST_AND_COMPRESSED) >> 8 * i);
+}
+
+/** Returns true if put_headers() can restore the headers of a frame. The frame may have a smaller window. */
+static bool has_usual_headers(const uint8_t *frame, size_t size) {
+    uint8_t headers[HEADERS_SIZE];
+    put_headers(headers, size - HEADERS_SIZE);
+    headers[FRAME_HEADER_SIZE - 1] = frame[FRAME_HEADER_SIZE - 1];
+    return memcmp(frame, headers, HEADERS_SIZE) == 0;
+}
+
+static size_t encode_frame(struct zstd_dictionary *dictionary, struct bzd_slice value, void *frame_out,
+                           size_t room, enum zstd_context kind) {
+    void *context = bzd_context_pool_take(&dictionary->pools[kind]);
+    if (context == NULL && (context = create_encoder(dictionary, kind)) == NULL)
+        return 0;
+    const size_t size = dictionary->zstd.compress(context, frame_out, room, value.data, value.size);
+    (void)dictionary->zstd.free_encoder(bzd_context_pool_return(&dictionary->pools[kind], context));
+    return size <= room ? size : 0;
+}
+
+static size_t encode_value(struct zstd_dictionary *dictionary, struct bzd_slice value, void *compressed_out,
+                           size_t room, enum zstd_context kind) {
+    uint8_t frame[HEADERS_SIZE + HEADERLESS_SIZE_MAX];
+    if (value.size > HEADERLESS_SIZE_MAX)
+        return encode_frame(dictionary, value, compressed_out, room, kind);
+    const size_t size = encode_frame(dictionary, value, frame, sizeof frame, kind);
+    if (size <= HEADERS_SIZE || size - HEADERS_SIZE > room || !has_usual_headers(frame, size))
+        return 0;
+    memcpy(compressed_out, frame + HEADERS_SIZE, size - HEADERS_SIZE);
+    return size - HEADERS_SIZE;
 }
 
 static size_t compress_zstd(void *handle, const void *value, size_t size, void *compressed_out, size_t room) {
-    struct zstd_dictionary *dictionary = handle;
-    const struct zstd_functions *zstd = &dictionary->zstd;
-    void *context = bzd_context_pool_take(&dictionary->encoders);
-    if (context == NULL) {
-        if ((context = zstd->create_encoder()) == NULL)
-            return 0;
-        /* The entry knows its size and its dictionary, so the frame need not repeat them. */
-        (void)zstd->set_parameter(context, ZSTD_WRITES_CONTENT_SIZE, 0);
-        (void)zstd->set_parameter(context, ZSTD_WRITES_DICTIONARY_ID, 0);
-        (void)zstd->use_dictionary(context, dictionary->encoder_dictionary);
-    }
-    const size_t result = zstd->compress(context, compressed_out, room, value, size);
-    (void)zstd->free_encoder(bzd_context_pool_return(&dictionary->encoders, context));
-    return result <= room ? result : 0;
+    return encode_value(handle, bzd_slice_of(value, size), compressed_out, room, ZSTD_FAST);
+}
+
+static size_t recompress_zstd(void *handle, const void *value, size_t size, void *compressed_out,
+                              size_t room) {
+    return encode_value(handle, bzd_slice_of(value, size), compressed_out, room, ZSTD_THOROUGH);
 }
 
 static size_t decompress_zstd(void *handle, const void *compressed, size_t compressed_size, void *value_out,
                               size_t size) {
     struct zstd_dictionary *dictionary = handle;
     const struct zstd_functions *zstd = &dictionary->zstd;
-    void *context = bzd_context_pool_take(&dictionary->decoders);
+    uint8_t frame[HEADERS_SIZE + HEADERLESS_SIZE_MAX];
+    if (size <= HEADERLESS_SIZE_MAX) {
+        if (compressed_size > HEADERLESS_SIZE_MAX)
+            return 0;
+        put_headers(frame, compressed_size);
+        memcpy(frame + HEADERS_SIZE, compressed, compressed_size);
+        compressed = frame;
+        compressed_size += HEADERS_SIZE;
+    }
+    void *context = bzd_context_pool_take(&dictionary->pools[ZSTD_DECODER]);
     if (context == NULL && (context = zstd->create_decoder()) == NULL)
         return 0;
     const size_t result = zstd->decompress(context, value_out, size, compressed, compressed_size,
                                            dictionary->decoder_dictionary);
-    (void)zstd->free_decoder(bzd_context_pool_return(&dictionary->decoders, context));
+    (void)zstd->free_decoder(bzd_context_pool_return(&dictionary->pools[ZSTD_DECODER], context));
     return result <= size ? result : 0;
 }
 
@@ -137,7 +221,8 @@ const blitzdb_codec *bzd_codec_zstd_load(void) {
                                         .train = train_zstd,
                                         .compress = compress_zstd,
                                         .decompress = decompress_zstd,
-                                        .destroy = destroy_zstd};
+                                        .destroy = destroy_zstd,
+                                        .recompress = recompress_zstd};
     struct zstd_functions zstd;
     return load_zstd(&zstd) ? &codec : NULL;
 }

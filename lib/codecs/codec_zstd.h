@@ -9,8 +9,6 @@
 
 #define BZD_ZSTD_LIBRARY "libzstd.so.1"
 
-enum { BZD_DICTIONARY_BYTES = 64 * 1024 }; /* LZ4 cannot refer to more. */
-
 /** Returns the codec, or NULL if its library cannot be loaded. */
 const blitzdb_codec *bzd_codec_zstd_load(void);
 
@@ -18,7 +16,7 @@ const blitzdb_codec *bzd_codec_zstd_load(void);
  * Writes the bytes of a dictionary, and returns their number. If libzstd is missing or cannot train on the
  * samples, the bytes are the first samples themselves.
  */
-size_t bzd_codec_zstd_train(const void *samples, const size_t sizes[], size_t count,
-                            char bytes_out[BZD_DICTIONARY_BYTES]);
+size_t bzd_codec_zstd_train(const void *samples, const size_t sizes[], size_t count, char *bytes_out,
+                            size_t size_max);
 
 #endif

@@ -8,6 +8,8 @@ enum {
     SAMPLED_VALUE_MAX = 8 << 10, /* A dictionary helps only at the start of a longer value. */
     TEST_SHARE = 8,              /* This part of the sample is not trained on, and rates the dictionaries. */
     GAIN_SHARE = 24,             /* A dictionary must gain this part over the current one, or over none. */
+    /* This part is enough once the keys have grown by half, which is too rare to cause much work. */
+    GAIN_SHARE_AFTER_GROWTH = 128,
     CHANGED_SHARE = 8,
 };
 
@@ -67,8 +69,8 @@ static uint64_t rate(struct training_sample *sample, size_t first, const blitzdb
     return total;
 }
 
-static bool gains(uint64_t bytes, uint64_t other_bytes) {
-    return bytes < other_bytes - other_bytes / GAIN_SHARE;
+static bool gains(uint64_t bytes, uint64_t other_bytes, unsigned share) {
+    return bytes < other_bytes - other_bytes / share;
 }
 
 /** Trains on a sample that is not empty, and returns true if the current dictionary has changed. */
@@ -84,15 +86,19 @@ static bool train_on(struct bzd_store *store, struct training_sample *sample,
                                      tested, &memory_bytes);
     void *current = use->number != 0 ? all->slots[use->number - 1].handle : NULL;
     const uint64_t before = rate(sample, tested, &use->codec, current);
-    if (gains(rate(sample, tested, &use->codec, trained), before) &&
+    const uint64_t keys = bzd_store_count_all(store, NULL);
+    const bool has_grown = current != NULL && keys > all->adopted_keys + all->adopted_keys / 2;
+    if (gains(rate(sample, tested, &use->codec, trained), before,
+              has_grown ? GAIN_SHARE_AFTER_GROWTH : GAIN_SHARE) &&
         bzd_dictionaries_adopt(all, use, trained, memory_bytes)) {
+        all->adopted_keys = keys;
         store->table_claim += memory_bytes;
         store->observer_bytes += memory_bytes;
         return true;
     }
     if (trained != NULL)
         use->codec.destroy(trained);
-    return current != NULL && !gains(before, rate(sample, tested, NULL, NULL)) &&
+    return current != NULL && !gains(before, rate(sample, tested, NULL, NULL), GAIN_SHARE) &&
            bzd_dictionaries_adopt(all, use, NULL, 0);
 }
 

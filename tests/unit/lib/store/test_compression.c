@@ -97,6 +97,33 @@ Test(compression, each_codec_shrinks_small_values_and_none_restores_them) {
     expect_records(KEYS);
 }
 
+/* Small values lose their headers, and large ones keep them. */
+Test(compression, zstd_restores_values_of_all_sizes_and_keeps_to_its_room) {
+    static char text[64 * 1024 + 1024], packed[sizeof text], read[sizeof text];
+    const blitzdb_codec *codec = codec_named("zstd");
+    size_t sizes[50], memory_bytes = 0;
+    for (unsigned i = 0, at = 0; at < 64 * 1024; i++) {
+        sizes[i % 50] = 300;
+        at += (unsigned)snprintf(text + at, sizeof text - at, "%s", record_of(i));
+    }
+    void *dictionary = codec->train(codec->user, text, sizes, 50, &memory_bytes);
+    cr_assert_not_null(dictionary);
+    for (const size_t *size = (const size_t[]){64, 255, 256, 1025, 4096, 4097, 64 * 1024, 0}; *size != 0;
+         size++) {
+        for (int thorough = 0; thorough < 2; thorough++) {
+            const size_t packed_size =
+                (thorough ? codec->recompress : codec->compress)(dictionary, text, *size, packed, *size);
+            cr_assert(packed_size > 0 && packed_size < *size / 2, "%zu", *size);
+            cr_assert_eq(memcmp(packed, "\x28\xB5\x2F\xFD", 4) == 0, *size > 4096);
+            cr_assert_eq(codec->decompress(dictionary, packed, packed_size, read, *size), *size);
+            cr_assert_arr_eq(read, text, *size);
+            cr_assert_eq(codec->decompress(dictionary, packed, 2, read, *size), 0);
+            cr_assert_eq(codec->compress(dictionary, text, *size, packed, 2), 0);
+        }
+    }
+    codec->destroy(dictionary);
+}
+
 Test(compression, only_values_from_64_bytes_to_64_kib_are_compressed) {
     static char value[64 * 1024 + 1], read[sizeof value];
     const size_t sizes[] = {63, 64, 4096, 4097, 64 * 1024, sizeof value};
