@@ -320,6 +320,15 @@ static void free_entry(struct bzd_shard *shard, struct bzd_partition *partition,
     free_block(shard, ref, block, size);
 }
 
+/** Frees the spares if a huge string has outgrown its blob, because no append will ask for that size again.
+ */
+static __attribute__((cold)) void free_outgrown(struct bzd_heap *heap, const uint8_t *new_block) {
+    enum { HUGE_SIZE = 4 << 20 };
+    const struct bzd_string_blob *blob = bzd_entry_blob(new_block);
+    if (blob != NULL && blob->size >= HUGE_SIZE && blob->capacity - blob->size >= blob->size / 16)
+        bzd_heap_free_spares(heap, false);
+}
+
 static inline bool is_followed(const struct bzd_shard *shard, const struct bzd_partition *partition) {
     const struct bzd_observers *observers = shard->observers;
     return observers != NULL &&
@@ -472,6 +481,8 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
     }
     bzd_table_replace(&partition->table, hash, old_ref, new_ref);
     free_entry(shard, partition, hash, old_ref);
+    if (bzd_entry_has_anchor(block))
+        free_outgrown(shard->home.heap, block);
 }
 
 void bzd_shard_substitute(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref) {

@@ -389,6 +389,7 @@ Test(patch, a_rollback_survives_refused_memory) {
     while (fails_in_a_section(fault))
         fault.nth++;
     cr_assert_geq(fault.nth, 4);
+    bzd_heap_free_spares(&db->core->store.heap, false); /* The next copy needs a new mapping. */
     cr_assert(fails_in_a_section((struct mem_env_fault){.call = MEM_CALL_MAP, .nth = 1, .error = ENOMEM}));
 }
 

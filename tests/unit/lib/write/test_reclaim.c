@@ -434,12 +434,56 @@ Test(reclaim, no_memory_during_a_pass) {
     expect_intact_strings();
 }
 
+static const char large_value[1500000];
+
+static void set_large(uint64_t key, size_t size) {
+    cr_assert_eq(blitzdb_set(db, &key, sizeof key, large_value, size), BLITZDB_OK);
+}
+
 /* A limit in the options bounds the blocks that are kept for reuse, like a limit that is set later. */
 Test(reclaim, the_limit_of_the_options_bounds_the_spares) {
     blitzdb_options options = fixture_options();
-    options.memory_limit_bytes = 8 << 20;
+    options.memory_limit_bytes = 4 << 20;
     fixture_reopen(&options);
     cr_assert_leq(db->core->store.heap.spare_bytes_max, options.memory_limit_bytes / 32);
+}
+
+Test(reclaim, a_large_value_takes_over_the_block_of_its_victim) {
+    open_with(NULL, BLITZDB_EVICTION_ALLKEYS_LRU);
+    for (uint64_t key = 0; key < 40; key++)
+        set_large(key, 1000000);
+    const uint64_t mappings = mem_env_calls(disk, MEM_CALL_MAP);
+
+    for (uint64_t key = 40; key < 140; key++) {
+        set_large(key, 1000000);
+        cr_assert_leq(stats_now().memory_bytes, HIGHEST);
+    }
+
+    cr_assert_leq(mem_env_calls(disk, MEM_CALL_MAP) - mappings, 2);
+}
+
+Test(reclaim, spares_of_other_sizes_give_way_to_the_limit) {
+    open_with(NULL, BLITZDB_EVICTION_ALLKEYS_LRU);
+    for (uint64_t key = 0; key < 300; key++) {
+        set_large(key, 20000 + rng_below(&rng, sizeof large_value - 20000));
+        cr_assert_leq(stats_now().memory_bytes, HIGHEST);
+    }
+}
+
+Test(reclaim, the_block_of_a_deleted_value_is_kept_for_a_while) {
+    const uint64_t key = 1;
+    set_large(key, 1000000);
+    const uint64_t mappings = mem_env_calls(disk, MEM_CALL_MAP);
+    cr_assert_eq(blitzdb_del(db, &key, sizeof key), BLITZDB_OK);
+    set_large(key, 900000);
+    cr_assert_eq(mem_env_calls(disk, MEM_CALL_MAP), mappings);
+
+    cr_assert_eq(blitzdb_del(db, &key, sizeof key), BLITZDB_OK);
+    for (uint32_t round = 0, next_ms = 0; round < 20; round++) {
+        cr_assert_eq(blitzdb_pump(db, &next_ms), BLITZDB_OK);
+        mem_env_advance_ms(disk, next_ms);
+    }
+    cr_assert_lt(stats_now().arena_bytes, 500000);
 }
 
 /* Without a limit, the pages of a large element wait for the next one, until maintenance gives them back. */
