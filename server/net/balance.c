@@ -44,7 +44,8 @@ static uint64_t occupancy(const struct bzs_loop *loop, int64_t now_ms) {
 bool bzs_balance_add(const struct bzs_acceptor *acceptor, struct bzs_stream stream, int address_fd) {
     const int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
     struct bzs_loop *best = &acceptor->loops[0];
-    const bool gathers = !detect_stall(best, now_ms) && should_gather(acceptor, now_ms);
+    const bool gathers = !detect_stall(best, now_ms) && should_gather(acceptor, now_ms) &&
+                         best->worker.server->raft_status == NULL;
     for (unsigned i = 1; i < acceptor->loop_count && !gathers; i++)
         if (occupancy(&acceptor->loops[i], now_ms) < occupancy(best, now_ms))
             best = &acceptor->loops[i];
@@ -76,7 +77,8 @@ void bzs_balance_begin_iteration(struct bzs_loop *loop) {
                                             : load >= LIGHT_LOAD)
             spread_until(acceptor, now_ms + GATHERING_DELAY_MS);
     }
-    loop->balance.gathers = should_gather(acceptor, now_ms);
+    loop->balance.gathers = should_gather(acceptor, now_ms) &&
+                            (loop->worker.server->raft_status == NULL || loop->worker.role_epoch.leads);
     atomic_store_explicit(&loop->balance.busy_since_ms, now_ms, memory_order_relaxed);
 }
 
@@ -89,8 +91,9 @@ void bzs_balance_end_iteration(struct bzs_loop *loop, int64_t now_ms) {
 static bool can_move(const struct bzs_loop *loop, const struct bzs_connection *connection) {
     const struct bzs_session *session = &connection->session;
     return bzs_link_is_alone(&connection->active) && bzs_link_is_alone(&connection->held) &&
-           session->suspension.reason == NULL && session->authenticated &&
-           !connection->stream.is_handshaking && !loop->watches_soft_limits && !loop->worker.server->loading;
+           session->suspension.reason == NULL && session->authenticated && connection->tunnel == NULL &&
+           !session->wrote_as_leader && !connection->stream.is_handshaking && !loop->watches_soft_limits &&
+           !loop->worker.server->loading;
 }
 
 /** Moves the socket into the epoll set of the target, whose thread may use the connection at once. */
@@ -121,6 +124,17 @@ static bool move_with_pushes(struct bzs_loop *loop, struct bzs_loop *target,
 }
 
 /**
+ * Returns true if two workers have reviewed their sessions for the same role and slots (role_epoch.h). A
+ * worker notes a role epoch only after its review, so that epoch must also be the current one.
+ */
+static bool are_in_step(const struct bzs_worker *from, const struct bzs_worker *to) {
+    const struct bzs_raft_status *status = from->server->raft_status;
+    return status == NULL || (from->role_epoch.number == to->role_epoch.number &&
+                              from->role_epoch.number == status->role_epoch &&
+                              from->role_epoch.losses == to->role_epoch.losses);
+}
+
+/**
  * The target cannot free the connection while its `sessions_mutex` is held. A session that has missed a
  * change of the settings stays, because the target may have applied that change to its sessions already.
  */
@@ -129,7 +143,7 @@ static bool move_session(struct bzs_loop *loop, struct bzs_loop *target, struct 
     pthread_mutex_lock(&(loop < target ? from : to)->sessions_mutex);
     pthread_mutex_lock(&(loop < target ? to : from)->sessions_mutex);
     const bool has_moved = !to->closed && !bzs_session_is_over(&connection->session) &&
-                           from->server->settings_epoch == loop->settings_seen &&
+                           from->server->settings_epoch == loop->settings_seen && are_in_step(from, to) &&
                            move_with_pushes(loop, target, connection);
     if (has_moved) {
         bzs_link_append(&to->sessions, &connection->session.all);

@@ -6,8 +6,9 @@
  * its own cache, and never waits for a lock. A connection moves at the end of an iteration in which it was
  * active, so idle connections cost nothing. A loop that is stalled by a slow command gets no connections.
  *
- * Connections are always spread, and never move, if the setting `threads` names a number. The same holds in a
- * Raft group, where a session belongs to the role epoch and the tunnels of its worker.
+ * Connections are always spread, and never move, if the setting `threads` names a number. In a Raft group
+ * only the leader gathers them. A new connection is spread there, because it cannot move once it has a
+ * tunnel.
  */
 #ifndef BLITZDB_SERVER_BALANCE_H
 #define BLITZDB_SERVER_BALANCE_H

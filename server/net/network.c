@@ -72,7 +72,7 @@ static void prepare_forwarding(struct bzs_server *server) {
 enum bzs_network_result bzs_network_open(struct bzs_network *network, struct bzs_server *server) {
     unsigned loop_count = wanted_loops(server->config);
     *network = (struct bzs_network){.server = server, .acceptor.last_fd = -1};
-    network->acceptor.balances = server->config->threads == 0 && server->raft_status == NULL;
+    network->acceptor.balances = server->config->threads == 0;
     bzs_server_limit_clients(server, loop_count);
     prepare_forwarding(server);
     bool speaks_tls = server->config->tls.port != 0 || server->config->group.speaks_tls;

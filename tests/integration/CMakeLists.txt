@@ -308,7 +308,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     endif()
     blitzdb_add_script(
         integration 600 crossfire ${run} load/crossfire.py ${server} --batches ${batches})
-    blitzdb_add_script(integration 600 balance ${run} load/balance.py ${server})
+    blitzdb_add_script(integration 600 balance ${run} load/balance.py ${server} --group $<BOOL:${BLITZDB_HAS_GROUP}>)
     # Two seconds of the soak test show leaked descriptors. Memory and latency need a run of an hour.
     blitzdb_add_script(
         integration 600 soak_descriptors ${run} load/soak.py ${server} --seconds 2 --interval 1

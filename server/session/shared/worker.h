@@ -73,9 +73,9 @@ struct bzs_script_buffers {
  * belong.
  */
 struct bzs_role_epoch {
-    uint64_t number;
-    uint64_t committed;           /**< The log is committed at least up to this position. */
-    uint64_t losses;              /**< the count of slot losses when the sessions were last checked */
+    _Atomic uint64_t number; /**< Other workers read this and `losses` before they hand over a session. */
+    uint64_t committed;      /**< The log is committed at least up to this position. */
+    _Atomic uint64_t losses; /**< the count of slot losses when the sessions were last checked */
     uint64_t status_changes_seen; /**< the last value seen of the server's `raft_status_changes` */
     int64_t down_since_ms;        /**< since when commands have found no leader, or 0 */
     /* The replies of the current connection depend on these two fields; see session/read_position.h. */

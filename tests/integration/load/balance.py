@@ -1,14 +1,14 @@
 #!/usr/bin/python3
 """Connections share one thread under a light load, spread under a heavy one, and lose nothing when they move.
 
-balance.py --server PROGRAM
+balance.py --server PROGRAM [--group 1]
 """
 
 import argparse
 import select
 import signal
 
-from group_process import until
+from group_process import Group, until
 from server_process import ServerProcess, stopped_at_end
 from wire import Client, connect, encode, expect
 
@@ -72,6 +72,24 @@ def connections_follow_the_load(server):
         same(client.reader.read(), b"")
 
 
+def only_a_leader_gathers(group):
+    leader, follower = group.leader(), group.followers()[0]
+    connections_follow_the_load(leader)
+    several = min(2, int(follower.info("server")["threads"]))
+    forwarded, watchers = ([Client(member) for _ in range(4)] for member in (follower, leader))
+    for number, client in enumerate(forwarded):
+        same(client.ask("INCR", "forwarded"), number + 1)
+    expect(int(follower.info("server")["blitzdb_threads_in_use"]) >= several, "the follower has gathered its clients")
+    for client in watchers:
+        client.ask("WATCH", "watched")
+    same(leader.ask("CLUSTER", "HANDOVER", follower.address), b"OK")
+    same(group.leader(but=leader).ask("SET", "watched", 1), b"OK")
+    for client in watchers:  # They move again now, and must not miss the change of the role.
+        same([client.ask("PING"), client.ask("MULTI"), client.ask("SET", "watched", 2)], [b"PONG", b"OK", b"QUEUED"])
+        client.ask("EXEC")
+    same(follower.ask("GET", "watched"), b"1")
+
+
 def new_connections_avoid_a_stalled_thread(server):
     def is_served_by_another_thread():
         with connect(server) as connection:
@@ -87,7 +105,12 @@ def new_connections_avoid_a_stalled_thread(server):
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--server", required=True)
-    program = parser.parse_args().server
+    parser.add_argument("--group", type=int, default=0, help="whether the server has Raft groups")
+    options = parser.parse_args()
+    program = options.server
+    if options.group:
+        with Group(program, "--enable-debug-command", "yes", "--group-forward", "yes") as group:
+            only_a_leader_gathers(group)
     with stopped_at_end(ServerProcess(program, "--enable-debug-command", "yes")) as server:
         connections_follow_the_load(server)
     with stopped_at_end(ServerProcess(program, "--enable-debug-command", "yes")) as server:
