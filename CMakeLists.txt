@@ -92,6 +92,11 @@ endfunction()
 add_custom_target(blitzdb-installed)
 
 include(lib/features.cmake)
+# A release build whose flags ask for no optimization, such as Debian's noopt, gets none.
+if(" ${CMAKE_C_FLAGS} ${CMAKE_C_FLAGS_RELEASE} " MATCHES ".* -O(.)" AND NOT CMAKE_MATCH_1 STREQUAL "0")
+    set(blitzdb_tunes_release TRUE)
+endif()
+
 add_subdirectory(lib)
 foreach(part IN ITEMS SERVER DOCS EXAMPLES TESTS)
     string(TOLOWER ${part} folder)

@@ -54,8 +54,7 @@ if(NOT stands_alone AND NOT CMAKE_C_FLAGS MATCHES "(^| )-O")
     target_compile_definitions(blitzdb_internal PRIVATE $<$<CONFIG:>:NDEBUG>)
 endif()
 
-# A release build whose flags ask for no optimization, such as Debian's noopt, gets none.
-if(" ${CMAKE_C_FLAGS} ${CMAKE_C_FLAGS_RELEASE} " MATCHES ".* -O(.)" AND NOT CMAKE_MATCH_1 STREQUAL "0")
+if(blitzdb_tunes_release)
     include(release_size.cmake)
 endif()
 

@@ -73,7 +73,7 @@ if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
          -fno-reorder-blocks -fno-tree-dominator-opts -fno-tree-loop-optimize -fno-tree-sra -fno-ipa-sra -fno-thread-jumps)
     set(dense -fno-align-functions -fno-align-jumps -fno-align-loops -fno-reorder-blocks-and-partition
               --param=max-grow-copy-bb-insns=1)
-    set(denser -fno-caller-saves -fno-thread-jumps --param=min-crossjump-insns=1) # not for the files that are `fastest`
+    set(denser -fno-caller-saves -fno-thread-jumps --param=min-crossjump-insns=1) # not for the paths of GET and SET
     set(folding_linker gold) # lld cannot run the link-time optimizer of gcc.
     check_linker_flag(C -flto BLITZDB_HAS_LTO)
 endif()
@@ -114,7 +114,7 @@ foreach(source IN LISTS sources)
         endif()
     endif()
     set(smaller ${dense})
-    if(NOT name MATCHES "${fastest}")
+    if(NOT name MATCHES "${fastest}|^table/table[.]|^api/db_write[.]")
         list(APPEND smaller ${denser})
     endif()
     if(NOT is_hot)

@@ -80,7 +80,7 @@ static inline uint32_t bzd_places_shelf_of(uint32_t index) {
 }
 
 /** Returns the first place of a shelf. */
-static inline uint32_t bzd_places_shelf_begin(uint32_t shelf) {
+static inline __attribute__((always_inline)) uint32_t bzd_places_shelf_begin(uint32_t shelf) {
     if (shelf > BZD_PLACES_SHIFT)
         return (shelf - BZD_PLACES_SHIFT) << BZD_PLACES_SHIFT;
     return (UINT32_C(1) << shelf) >> 1;

@@ -179,12 +179,12 @@ struct bzs_key_range {
 
 /** A key specification as in Redis: which arguments are keys, and how the command uses them. */
 struct bzs_key_spec {
-    unsigned flags; /**< The ::bzs_key_flags, or 0 if this specification is unused. */
-    int first;      /**< The index of the first key. */
-    int last;       /**< The offset of the last key from the first, or from the end if it is negative. */
-    int step;       /**< The distance between keys, where 0 means 1. */
+    uint16_t flags; /**< The ::bzs_key_flags, or 0 if this specification is unused. */
+    uint8_t first;  /**< The index of the first key. */
+    int8_t last;    /**< The offset of the last key from the first, or from the end if it is negative. */
+    uint8_t step;   /**< The distance between keys, where 0 means 1. */
     /** Tells clients that 1/limit of the remaining arguments are keys. The server relies on `adjust`. */
-    int limit;
+    uint8_t limit;
     bool is_counted; /**< Argument `first` is a count, and that many keys follow it. */
     bool is_unknown; /**< The positions of the keys cannot be described by these fields. */
     /** The key follows the last occurrence of this upper-case word, searching from argument `first`. */

@@ -10,6 +10,7 @@
 
 #include "acl/user_file.h"
 #include "base/clock.h"
+#include "base/heap.h"
 #include "session/shared/deferred.h"
 #include "session/shared/events.h"
 #include "session/shared/group_users.h"
@@ -222,6 +223,8 @@ void bzs_server_note_worker_attached(struct bzs_server *server) {
     if (atomic_fetch_sub(&server->workers_loading, 1) > 1)
         return;
     (void)close_database(atomic_exchange(&server->placeholder, NULL));
+    if (!server->is_guest)
+        bzs_heap_trim(); /* This returns the memory that only the start has needed. */
     server->loading = false;
     eventfd_write(server->ready_fd, 1);
 }
