@@ -1,7 +1,7 @@
 # What collections are made of: packed pages under a tree, shared until one side writes.
 target_sources(
     blitzdb_internal
-    PRIVATE heap.c heap_spares.c
+    PRIVATE heap.c
             integer_item.c
             intset.c
             page.c
