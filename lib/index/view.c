@@ -41,28 +41,77 @@ static void capture(struct bzd_view *view, struct bzd_index *index, const blitzd
     index->views++;
 }
 
-static blitzdb_status open_named(void *view, const blitzdb *db, const char *name) {
+/**
+ * Returns true if a view of the index contains `entry`, which is still in its table. If any view contains it,
+ * the newest one does.
+ */
+static bool is_known(const struct bzd_index *index, const uint8_t *entry) {
+    const struct bzd_view *view = index->all->newest_view;
+    while (view->index != index)
+        view = view->older;
+    if (view->keys[0] != NULL) {
+        const struct bzd_field *key_list_field = &index->fields[index->key_list_field];
+        struct bzd_codes codes = {.bytes = bzd_field_stored(key_list_field, entry)};
+        if (bzd_field_next(key_list_field, &codes))
+            return bzd_pairs_has(view->keys[0], (struct bzd_pair){codes.code, entry});
+    }
+    return bzd_index_lists(index, view->keys[1], entry);
+}
+
+/** Looks keys up for the newest view of an index. All shards have been locked since before it was opened. */
+static void find_listed(const struct bzd_index *index, struct bzd_listed_keys *listed) {
+    const struct bzd_store *store = index->all->lock.store;
+    const unsigned keyspace = index->declaration->keyspace;
+    for (size_t i = 0; i < listed->count; i++) {
+        const struct bzd_slice key = bzd_slice_of(listed->keys[i].data, listed->keys[i].size);
+        const uint64_t hash = bzd_store_hash(store, keyspace, key);
+        const struct bzd_table *table = bzd_store_table(store, keyspace, hash);
+        const bzd_ref ref = bzd_table_find(table, hash, key);
+        const uint8_t *entry = ref != 0 ? bzd_index_covered(index, bzd_arena_at(table->arena, ref)) : NULL;
+        if (entry != NULL && is_known(index, entry))
+            listed->found[listed->found_count++].entry = entry;
+    }
+}
+
+struct view_request {
+    struct bzd_view *view;
+    struct bzd_listed_keys *listed;
+};
+
+static blitzdb_status open_named(void *user, const blitzdb *db, const char *name) {
+    const struct view_request *request = user;
     struct bzd_indexes *all = bzd_indexes_of(db->core);
+    struct bzd_store *store = &db->core->store;
     if (!bzd_may_use_all(db, false))
         return BLITZDB_INVALID;
     if (all == NULL)
         return BLITZDB_NOT_FOUND;
-    bzd_index_lock_for(all, db);
-    struct bzd_index *index = bzd_index_find(all->first, db, name);
-    blitzdb_status status = BLITZDB_OK;
-    if (index == NULL)
-        status = BLITZDB_NOT_FOUND;
-    else if (bzd_index_is_built(index))
-        capture(view, index, db);
+    const uint32_t locked_shards = request->listed != NULL && db->section == NULL ? store->shard_count : 0;
+    for (uint32_t i = 0; i < locked_shards; i++)
+        bzd_rwlock_read_acquire(&store->shards[i].lock);
+    if (locked_shards > 0)
+        bzd_index_lock(all);
     else
-        status =
-            bzd_build_step(index, db->section != NULL, NULL) == BLITZDB_OK ? BLITZDB_BUSY : BLITZDB_NO_MEMORY;
+        bzd_index_lock_for(all, db);
+    struct bzd_index *index = bzd_index_find(all->first, db, name);
+    blitzdb_status status = index == NULL               ? BLITZDB_NOT_FOUND
+                            : bzd_index_is_built(index) ? BLITZDB_OK
+                                                        : BLITZDB_BUSY;
+    if (status == BLITZDB_OK)
+        capture(request->view, index, db);
+    if (status == BLITZDB_OK && request->listed != NULL)
+        find_listed(index, request->listed);
+    for (uint32_t i = 0; i < locked_shards; i++)
+        bzd_rwlock_read_release(&store->shards[i].lock);
+    if (status == BLITZDB_BUSY && bzd_build_step(index, db->section != NULL, NULL) != BLITZDB_OK)
+        status = BLITZDB_NO_MEMORY;
     bzd_index_unlock(all);
     return status;
 }
 
-blitzdb_status bzd_view_open(struct bzd_view *view, const blitzdb *db, const char *name) {
-    return bzd_index_alias_follow(db, name, open_named, view);
+blitzdb_status bzd_view_open(struct bzd_view *view, const blitzdb *db, const char *name,
+                             struct bzd_listed_keys *listed) {
+    return bzd_index_alias_follow(db, name, open_named, &(struct view_request){view, listed});
 }
 
 static void hand_over(struct bzd_view *view, struct bzd_retired *first, struct bzd_retired *last) {
@@ -119,23 +168,6 @@ void bzd_view_close(struct bzd_view *view) {
 
 bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry) {
     return !view->has_expired || bzd_index_is_live(view->index, entry, view->now_ms);
-}
-
-/**
- * Returns true if a view of the index contains `entry`, which is still in its table. If any view contains it,
- * the newest one does.
- */
-static bool is_known(const struct bzd_index *index, const uint8_t *entry) {
-    const struct bzd_view *view = index->all->newest_view;
-    while (view->index != index)
-        view = view->older;
-    if (view->keys[0] != NULL) {
-        const struct bzd_field *key_list_field = &index->fields[index->key_list_field];
-        struct bzd_codes codes = {.bytes = bzd_field_stored(key_list_field, entry)};
-        if (bzd_field_next(key_list_field, &codes))
-            return bzd_pairs_has(view->keys[0], (struct bzd_pair){codes.code, entry});
-    }
-    return bzd_index_lists(index, view->keys[1], entry);
 }
 
 bool bzd_view_may_read(const struct bzd_indexes *all, const uint8_t *entry) {

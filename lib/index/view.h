@@ -37,10 +37,19 @@ struct bzd_view {
     uint64_t left_bytes;
 };
 
+/** Keys that are looked up at the moment at which a view is opened. */
+struct bzd_listed_keys {
+    const blitzdb_bytes *keys;
+    size_t count;
+    struct bzd_pair *found; /**< receives the entries that the view contains, and has room for `count` */
+    unsigned found_count;
+};
+
 /** Opens a view through a handle that has passed bzd_enter(). It allocates nothing if the index is built.
  * Otherwise it does one step of the build and returns BUSY, and the caller tries again. It can also return
- * NOT_FOUND, NO_MEMORY, or INVALID for a section that is not whole. */
-blitzdb_status bzd_view_open(struct bzd_view *view, const blitzdb *db, const char *name);
+ * NOT_FOUND, NO_MEMORY, or INVALID for a section that is not whole. `listed` may be NULL. */
+blitzdb_status bzd_view_open(struct bzd_view *view, const blitzdb *db, const char *name,
+                             struct bzd_listed_keys *listed);
 void bzd_view_close(struct bzd_view *view);
 
 /** Returns true if a code stands for a single word in a sorted WORD field. */

@@ -132,7 +132,8 @@ static void return_tags(struct pipeline *pipeline) {
     scan->user = &tags;
     if (pipeline->near.measure != NULL)
         bzd_nearest_scan(scan, pipeline->near.measure);
-    else if (scan->execution->query.filter != NULL || !bzd_tags_take_from_tree(&tags))
+    else if (scan->execution->query.filter != NULL || scan->root->is_listed ||
+             !bzd_tags_take_from_tree(&tags))
         bzd_index_scan(scan, NULL);
     report_total(scan->execution, tags.table.count);
     for (size_t i = 0; i < tags.table.size && scan->execution->status == BLITZDB_OK; i++)

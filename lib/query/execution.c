@@ -36,10 +36,35 @@ void bzd_execution_read_clock(struct bzd_execution *execution) {
         bzd_execution_fail(execution, BLITZDB_CANCELED, NULL, "the query was canceled by its callback");
 }
 
+/** Checks the keys that the query lists, and makes room for their entries. Returns false if the query has
+ * failed. */
+static bool prepare_listed(struct bzd_execution *execution) {
+    const blitzdb_query *query = &execution->query;
+    bool is_valid = query->key_count <= UINT32_MAX && bzd_size_is_valid(query->keys, query->key_count);
+    for (size_t i = 0; is_valid && i < query->key_count; i++)
+        is_valid = bzd_size_is_valid(query->keys[i].data, query->keys[i].size);
+    if (!is_valid)
+        return bzd_execution_fail(execution, BLITZDB_INVALID, NULL, "a query needs the keys that it counts");
+    execution->listed = (struct bzd_listed_keys){
+        .keys = query->keys,
+        .count = query->key_count,
+        .found = bzd_execution_alloc(execution, query->key_count, sizeof(struct bzd_pair))};
+    return execution->status == BLITZDB_OK;
+}
+
+static void free_chunks(struct bzd_execution *execution) {
+    while (execution->chunks != NULL) {
+        struct bzd_chunk *chunk = execution->chunks;
+        execution->chunks = chunk->next;
+        bzd_free(execution->env, chunk);
+    }
+}
+
 static void open_view(struct bzd_execution *execution, const blitzdb *db) {
     const char *name = execution->query.index;
+    struct bzd_listed_keys *listed = execution->query.keys != NULL ? &execution->listed : NULL;
     blitzdb_status status;
-    while ((status = bzd_view_open(&execution->view, db, name)) == BLITZDB_BUSY) {
+    while ((status = bzd_view_open(&execution->view, db, name, listed)) == BLITZDB_BUSY) {
         if (execution->query.effort != 0)
             bzd_execution_fail(execution, BLITZDB_TOO_LARGE, name,
                                "is being built; set effort to 0 to wait for it");
@@ -66,20 +91,19 @@ blitzdb_status bzd_execution_begin(struct bzd_execution *execution, const blitzd
     execution->spare = execution->inline_memory;
     execution->spare_words = BZD_EXECUTION_INLINE_WORDS;
     execution->chunks = NULL;
-    open_view(execution, db);
+    if (prepare_listed(execution))
+        open_view(execution, db);
     if (execution->status == BLITZDB_OK)
         execution->key_count =
             bzd_pairs_count(execution->view.keys[0]) + bzd_pairs_count(execution->view.keys[1]);
+    else
+        free_chunks(execution);
     return execution->status;
 }
 
 blitzdb_status bzd_execution_end(struct bzd_execution *execution) {
     bzd_view_close(&execution->view);
-    while (execution->chunks != NULL) {
-        struct bzd_chunk *chunk = execution->chunks;
-        execution->chunks = chunk->next;
-        bzd_free(execution->env, chunk);
-    }
+    free_chunks(execution);
     return execution->status;
 }
 

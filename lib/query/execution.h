@@ -35,6 +35,7 @@ struct bzd_execution {
     uint64_t *spare;
     size_t spare_words;
     struct bzd_chunk *chunks;
+    struct bzd_listed_keys listed; /**< the `keys` of the query, if it has any */
     struct bzd_view view;
     uint64_t inline_memory[BZD_EXECUTION_INLINE_WORDS]; /**< enough that a simple query never allocates */
 };

@@ -121,18 +121,23 @@ static bool has_all_keys(const struct bzd_execution *execution, const struct bzd
 }
 
 void bzd_index_scan(struct bzd_index_scan *scan, const struct bzd_field *useful) {
-    if (scan->root->has_text) {
+    struct bzd_lookup_table seen = {0};
+    if (scan->root->is_listed) {
+        const struct bzd_listed_keys *listed = &scan->execution->listed;
+        scan->seen = &seen;
+        scan_range(scan, &(struct span){.count = listed->found_count,
+                                        .run = {listed->found, 0, listed->found_count}});
+    } else if (scan->root->has_text) {
         scan->execution->text->scan(scan);
     } else if (scan->root->cost <= scan->execution->key_count) {
-        struct bzd_lookup_table seen = {0};
         scan->seen = scan->root->repeats ? &seen : NULL;
         scan_candidates(scan, scan->root);
-        scan->seen = NULL;
     } else if (useful != NULL && has_all_keys(scan->execution, useful)) {
         scan_tree(scan, bzd_execution_tree(scan->execution, useful), useful);
     } else {
         scan_all(scan);
     }
+    scan->seen = NULL;
 }
 
 /** Returns a predicate on `field` that every key must pass, or NULL. Inlining the recursion would only add
@@ -152,7 +157,7 @@ bool bzd_index_scan_has_order(const struct bzd_index_scan *scan, const struct bz
      * case that they are all at the end of the order.
      */
     enum { MARGIN = 4 };
-    if (!bzd_has_one_pair(field) || field->is.kind == BLITZDB_FIELD_POINT)
+    if (scan->root->is_listed || !bzd_has_one_pair(field) || field->is.kind == BLITZDB_FIELD_POINT)
         return false;
     const struct bzd_plan *test = test_of(scan->root, field);
     const uint64_t all = scan->execution->key_count;

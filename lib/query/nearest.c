@@ -109,8 +109,8 @@ static struct bzd_ivf_probe *begin_probe(const struct nearest *nearest) {
     const uint64_t keys = cost < all ? cost : all;
     uint64_t wanted = query->breadth > BREADTH_MIN ? query->breadth : BREADTH_MIN;
     wanted = query->nearest > wanted ? query->nearest : wanted;
-    if (cells == NULL || (query->flags & BLITZDB_QUERY_EXACT) != 0 || keys <= EXACT_KEYS ||
-        keys / 4 / wanted <= all / keys)
+    if (cells == NULL || query->keys != NULL || (query->flags & BLITZDB_QUERY_EXACT) != 0 ||
+        keys <= EXACT_KEYS || keys / 4 / wanted <= all / keys)
         return NULL;
     void *memory = bzd_execution_alloc(execution, 1, bzd_ivf_probe_size(cells, &field->is, (size_t)wanted));
     return memory != NULL ? bzd_ivf_probe_begin(memory, cells, &field->is, query->near.data, (size_t)wanted)

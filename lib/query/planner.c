@@ -335,6 +335,9 @@ static bool plan_filter(struct bzd_execution *execution, struct bzd_plan *whole,
 const struct bzd_plan *bzd_plan_create(struct bzd_execution *execution) {
     const blitzdb_filter *filter = execution->query.filter;
     struct bzd_plan *root = bzd_execution_alloc(execution, 1, sizeof *root);
-    return root != NULL && plan_filter(execution, root, filter != NULL ? filter : &everything, 1) ? root
-                                                                                                  : NULL;
+    if (root == NULL || !plan_filter(execution, root, filter != NULL ? filter : &everything, 1))
+        return NULL;
+    root->is_listed = execution->query.keys != NULL;
+    root->count = root->is_listed ? BZD_UNKNOWN : root->count;
+    return root;
 }

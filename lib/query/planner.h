@@ -23,6 +23,7 @@ struct bzd_plan {
     uint64_t count; /**< the number of matching keys */
     bool repeats;   /**< a key may be a candidate more than once */
     bool has_text;  /**< this plan or one of its parts uses the inverted index */
+    bool is_listed; /**< this is the root, and its candidates are the keys that the query lists */
     bool has_score; /**< such a part is not negated */
     /* These members describe a predicate. */
     bool is_exact; /**< every candidate matches */

@@ -101,6 +101,8 @@ on_shop("ranked search", function(db)
     "2{<b>Dogs</b> 2000} 2{[Dogs] 2000}")
   local near, distance = ffi.string(ffi.new("float[2]", 3, 3), 8), { { kind = "distance", field = "v" } }
   equal(found(nil, { near = near, near_field = "v", nearest = 5, columns = distance, exact = true, breadth = 100 }), "2{1}1{18}")
+  equal(found(nil, { near = near, near_field = "v", nearest = 5, columns = distance, keys = { "1", "9" } }), "1{18}")
+  equal(found("dog", { keys = {} }), "")
   says("no such scorer", found, "dog", { scorer = "best" })
   raises("UNSUPPORTED", db.create_index, db, "other", FIELDS, { json = true, language = "klingon" })
 end)

@@ -26,7 +26,7 @@ const COLUMN_KINDS = { field: 0, value: 1, distance: 2, group: 3, count: 4, sum:
 const JOINS = { all: TESTS.and, any: TESTS.or, none: TESTS.not, optional: TESTS.optional };
 const KEY_ENDS = ['prefix', 'low', 'high', 'after'];
 const QUERY_OPTIONS = ['where', 'columns', 'offset', 'limit', 'total', 'near', 'nearField', 'nearest', 'timeoutMs', 'effort',
-  'parameters', 'dialect', 'verbatim', 'scorer', 'highlight', 'exact', 'breadth'];
+  'parameters', 'dialect', 'verbatim', 'scorer', 'highlight', 'exact', 'breadth', 'keys'];
 
 /** Builds an array of structures that point to the Buffers of their rows and keep them alive. Undefined means zero. */
 function linked(name, rows) {
@@ -105,6 +105,13 @@ function rankingOf({ scorer, highlight = ['<b>', '</b>'], exact: isExact, breadt
     flags: flagsOf(QUERY_FLAGS, { ranked: true, exact: isExact }), scorer: numberOf(SCORERS, scorer, 'scorer'), breadth,
     ...bytesOf(highlight[0], 'highlight_0_'), ...bytesOf(highlight[1], 'highlight_1_'),
   };
+}
+
+/** Returns the members of a blitzdb_query that list keys. An empty list needs an address too, so it gets a spare row. */
+function listedOf({ keys }) {
+  if (keys === undefined) return {};
+  if (!Array.isArray(keys)) throw new TypeError('keys is an array');
+  return { keys: linked('blitzdb_bytes', [...keys, ''].map((key) => bytesOf(key, ''))), key_count: keys.length };
 }
 
 function textOptionsOf({ parameters = {}, dialect, verbatim }) {
@@ -207,7 +214,7 @@ class Queries extends Waits {
       index: nameOf(index), filter: where === undefined || isText ? 0 : linked('blitzdb_filter', [filterOf(where)]),
       columns: linked('blitzdb_column', columns), column_count: columns.length, offset,
       limit: limit === Infinity ? 0 : position(limit), ...bytesOf(near, 'near_'), near_field: nameOf(nearField), nearest,
-      timeout_ms: timeoutMs, effort, total_out: total ? counted : 0, error, ...rankingOf(options),
+      timeout_ms: timeoutMs, effort, total_out: total ? counted : 0, error, ...rankingOf(options), ...listedOf(options),
     }]);
     const text = isText ? [...sized(where), textOptionsOf(options)] : [];
     const [status, shown] = shownBy(this, isText ? 'search_run' : 'query_execute', [query, ...text, limit === 0 ? null : this.#library.packRow]);

@@ -118,6 +118,8 @@ export interface Query {
   exact?: boolean;
   /** Makes an approximate vector search look further. */
   breadth?: number;
+  /** Examines only these keys. */
+  keys?: readonly Bytes[];
 }
 
 /** The name of Query in 0.1.1. */

@@ -78,6 +78,7 @@ onMemory('ranked search', (db) => {
   same(db.query('books', { where: inTitle, columns, highlight: ['[', ']'] }), [['b:2', '[Dogs]', 2000]]);
   const near = { near: Float32Array.of(3, 3), nearField: 'v', nearest: 5, columns: [{ kind: 'distance', field: 'v' }] };
   for (const more of [{}, { exact: true }, { breadth: 100 }]) same(db.query('books', { ...near, ...more }), [['b:2', 1], ['b:1', 18]]);
+  same([['b:1', 'b:9'], []].map((listed) => db.query('books', { ...near, keys: listed })), [[['b:1', 18]], []]);
   fails(TypeError, () => keys('dog', { scorer: 'best' }), () => keys('dog', { highlight: '[]' }), () => keys(inTitle, { verbatim: true }));
   fails('UNSUPPORTED', () => db.createIndex('other', FIELDS, { json: true, language: 'klingon' }));
 });

@@ -103,6 +103,10 @@ class Search(Memory):
             rows = self.db.query("books", "@title:dog", columns=[Column("highlight", "title"), "$.year"], **options)
             self.assertEqual(rows, [(b"b:2", wanted, 2000)])
 
+    def test_listed_keys(self):
+        self.assertEqual(self.db.query("books", "dog", keys=["b:1", "b:9"]), [(b"b:1",)])
+        self.assertEqual(self.db.query("books", "dog", keys=[]), [])
+
     def test_vectors(self):
         for options in ({}, {"exact": True}, {"breadth": 100}):
             rows = self.db.query("books", near=[3, 3], near_field="v", nearest=5, columns=[Column("distance", "v")], **options)

@@ -26,9 +26,7 @@ struct search {
     struct bzs_slice tags[2];
     struct bzs_summary summary;
     bool has_slop, is_in_order;
-    struct bzs_slice *keys; /**< the sorted keys of INKEYS, or NULL */
-    size_t key_count;
-    uint64_t offset, limit; /**< the page; with INKEYS it is selected here and not by the query */
+    uint64_t offset, limit; /**< the page */
     size_t sort_column, score_column;
     blitzdb_search_condition *conditions; /**< the last one parsed, which is the first of the array */
     blitzdb_column *columns;              /**< the labelled columns, then the score and the sort column */
@@ -149,23 +147,15 @@ static bool read_summarize(struct search *search) {
     return false;
 }
 
-static int compare_keys(const void *left, const void *right) {
-    const struct bzs_slice *a = left, *b = right;
-    if (a->size != b->size)
-        return a->size < b->size ? -1 : 1;
-    return a->size > 0 ? memcmp(a->data, b->data, a->size) : 0;
-}
-
-static bool read_inkeys(struct search *search) {
+static bool read_inkeys(struct bzs_query_context *context) {
     const struct bzs_slice *given;
-    if (!bzs_query_read_list(search->context, &given, &search->key_count))
+    if (!bzs_query_read_list(context, &given, &context->query.key_count))
         return false;
-    search->keys = bzs_query_alloc(search->context, search->key_count + 1, sizeof(*given));
-    if (search->keys == NULL)
-        return false;
-    memcpy(search->keys, given, search->key_count * sizeof(*given));
-    qsort(search->keys, search->key_count, sizeof(*given), compare_keys);
-    return true;
+    blitzdb_bytes *keys = bzs_query_alloc(context, context->query.key_count + 1, sizeof(*keys));
+    for (size_t i = 0; keys != NULL && i < context->query.key_count; i++)
+        keys[i] = bzs_bytes_of_slice(given[i]);
+    context->query.keys = keys;
+    return keys != NULL;
 }
 
 static bool read_slop(struct search *search) {
@@ -202,7 +192,7 @@ static bool read_option(struct search *search) {
     if (bzs_query_accept(context, "summarize"))
         return read_summarize(search);
     if (bzs_query_accept(context, "inkeys"))
-        return read_inkeys(search);
+        return read_inkeys(context);
     if (bzs_query_accept(context, "slop"))
         return read_slop(search);
     if (bzs_query_accept(context, "filter"))
@@ -230,8 +220,6 @@ static size_t count_joined_words(const blitzdb_index *index, const blitzdb_filte
 /** Refuses the options that the parsed query cannot honor. The index has no positions of words. */
 static bool check_options(const struct search *search) {
     struct bzs_query_context *context = search->context;
-    if (search->keys != NULL && context->query.nearest > 0)
-        return bzs_query_unsupported(context, bzs_slice_of("INKEYS with KNN"));
     if ((search->has_slop || search->is_in_order) && context->query.filter != NULL &&
         count_joined_words(context->info->index, context->query.filter) > 1)
         return bzs_query_unsupported(
@@ -478,20 +466,8 @@ static int put_row(void *user, const blitzdb_row *row) {
     return bzs_query_is_full(search->context, rows);
 }
 
-/** Counts a row whose key is among those of INKEYS, and writes it if it is on the page. */
-static int put_listed_row(void *user, const blitzdb_row *row) {
-    struct search *search = user;
-    const struct bzs_slice key = bzs_slice_of_bytes(row->key);
-    if (bsearch(&key, search->keys, search->key_count, sizeof(key), compare_keys) == NULL)
-        return 0;
-    const bool is_on_page = search->total++ >= search->offset && search->row_count < search->limit;
-    return (is_on_page && put_row(search, row) != 0) || search->total == search->key_count;
-}
-
 static bool execute(struct search *search) {
     struct bzs_query_context *context = search->context;
-    if (search->keys != NULL)
-        return bzs_query_execute(context, put_listed_row, search);
     context->query.total_out = &search->total;
     context->query.offset = search->offset;
     context->query.limit = search->limit;

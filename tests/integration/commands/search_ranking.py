@@ -102,7 +102,9 @@ def listed_keys(_, client):
                             ("2 a c SORTBY n LIMIT 0 1", [2, "c"]), ("1 b LIMIT 0 0", [1]), ("0", [0])):
         answers(client, "FT.SEARCH i dog NOCONTENT INKEYS " + options, wanted)
     answers(client, "FT.CREATE v SCHEMA v VECTOR FLAT 6 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2")
-    refuses(client, "FT.SEARCH v '*=>[KNN 1 @v $v]' PARAMS 2 v abcd INKEYS 1 a", "INKEYS with KNN is not")
+    for key, vector in (("near", "abcA"), ("far", "abcB"), ("farthest", "abcC")):
+        client.ask("HSET", key, "v", vector)
+    answers(client, "FT.SEARCH v '*=>[KNN 1 @v $v]' PARAMS 2 v abcA NOCONTENT INKEYS 2 farthest far", [1, "far"])
 
 
 def word_order(_, client):

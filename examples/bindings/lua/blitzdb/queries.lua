@@ -35,7 +35,7 @@ local FIELD_OPTIONS = option_names [[kind offset size format unique ignore_case 
 local INDEX_OPTIONS = option_names "prefixes replace background json language filter skip_existing"
 local COLUMN_OPTIONS = option_names "kind field order"
 local QUERY_OPTIONS = option_names [[where columns offset limit total near near_field nearest timeout_ms effort parameters
-  dialect verbatim scorer highlight exact breadth]]
+  dialect verbatim scorer highlight exact breadth keys]]
 
 -- Converts a list with convert(), and returns an array of structures, their number and the tables of their members. The
 -- array points into those tables, so keep them in the table of the parent structure. The FFI ignores names there that
@@ -136,6 +136,7 @@ local function query_of(index, options)
     it.filter = ffi.new("blitzdb_filter", it.filter_row)
   end
   it.columns, it.column_count, it.column_rows = linked("blitzdb_column", options.columns or {}, column_of)
+  if options.keys then it.keys, it.key_count, it.key_rows = linked("blitzdb_bytes", options.keys, slice) end
   for _, name in ipairs { "offset", "limit", "nearest", "effort" } do it[name] = in_range(name, options[name] or 0, "uint64_t") end
   return it
 end

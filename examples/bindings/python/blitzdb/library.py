@@ -351,6 +351,8 @@ class Query(ctypes.Structure):
         ("scorer", c_uint32),
         ("breadth", c_uint32),
         ("highlight", Slice * 2),
+        ("keys", POINTER(Slice)),
+        ("key_count", c_size_t),
     ]
 
 

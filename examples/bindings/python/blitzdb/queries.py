@@ -309,7 +309,7 @@ class Queries(Place):
         limit: int | None = None, total: bool = False, near: Vector | Point = b"", near_field: str | None = None,
         nearest: int = 0, timeout_ms: int = 0, effort: int = 0, parameters: Mapping[str, Parameter] | None = None,
         dialect: int = 0, verbatim: bool = False, scorer: str = "bm25", highlight: tuple[Bytes, Bytes] = ("<b>", "</b>"),
-        exact: bool = False, breadth: int = 0,
+        exact: bool = False, breadth: int = 0, keys: Iterable[Bytes] | None = None,
     ) -> Rows:
         """Executes a query on a consistent read view. A column may be given as just the name of its field.
 
@@ -318,7 +318,7 @@ class Queries(Place):
 
         A search for words returns the best matches first, unless a column or `nearest` gives another order. A
         "highlight" column has the two parts of `highlight` around each matching word. An approximate vector field is
-        searched further with a greater `breadth`, and completely with `exact`.
+        searched further with a greater `breadth`, and completely with `exact`. With `keys`, only those are examined.
         """
         if not isinstance(where, str) and (parameters or dialect or verbatim):
             raise TypeError("parameters, dialect and verbatim are for a query that is given as text")
@@ -334,6 +334,8 @@ class Queries(Place):
             flags=_flags(QUERY_FLAGS, ranked=True, exact=exact), scorer=number_of(SCORERS, scorer, "scorer"),
             breadth=in_bits(breadth, 32), highlight=(lib.Slice * 2)(*map(_slice, several(highlight))),
         )
+        if keys is not None:
+            query.keys, query.key_count = _array(lib.Slice, map(_slice, several(keys)))
         text = (*sized(where), _text_options(parameters or {}, dialect, verbatim)) if isinstance(where, str) else ()
         function = self._lib.search_run if text else self._lib.query_execute
         status, shown = gather(self, function, (query, *text, None if limit == 0 else self._lib.pack_row))

@@ -31,7 +31,7 @@ static void fill(int count, int number) {
 static void open_view(struct bzd_view *view, blitzdb *handle) {
     blitzdb_status status;
     do
-        status = bzd_view_open(view, handle, "i");
+        status = bzd_view_open(view, handle, "i", NULL);
     while (status == BLITZDB_BUSY);
     cr_assert_eq(status, BLITZDB_OK);
 }

@@ -171,7 +171,7 @@ Test(text, stems_connect_words_and_leave_with_them) {
         OK(blitzdb_del(db, key, 1));
     put("c", "code", "");
     struct bzd_view view;
-    OK(bzd_view_open(&view, db, "i"));
+    OK(bzd_view_open(&view, db, "i", NULL));
     cr_assert_null(view.text.postings, "no stem link is left");
     bzd_view_close(&view);
     OK(blitzdb_del(db, "c", 1));

@@ -158,6 +158,28 @@ Test(structs, an_and_goes_by_its_cheapest_part) {
     expect(between("half", 1, 1), "TOO_LARGE");
 }
 
+Test(structs, only_the_listed_keys_are_examined) {
+    static blitzdb_bytes keys[1000] = {{"904", 3}, {"none", 4}, {"008", 3}, {"904", 3}, {"005", 3}, {"h", 1}};
+    cr_assert_eq(blitzdb_hash_set(db, "h", 1, "f", 1, "v", 1), BLITZDB_OK);
+    query.keys = keys;
+    query.total_out = &total;
+    query.effort = 4;
+    expect(all, "");
+    query.key_count = LENGTH(keys);
+    expect(is("name", "ann"), "904 008");
+    cr_assert_eq(total, 2);
+    COLUMNS(COLUMN(FIELD, "id", 1));
+    expect(all, "005:5 008:8 904:904");
+    COLUMNS(COLUMN(COUNT, NULL, 0));
+    expect(all, ":3");
+    mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ALLOC, .nth = 1});
+    expect(all, "NO_MEMORY");
+    query.index = "other";
+    expect(all, "NOT_FOUND");
+    keys[9].size = 1;
+    expect_hint(all, "the keys that it counts");
+}
+
 Test(structs, an_or_has_each_key_once) {
     expect(OF(OR, between("id", 1, 2), between("id", 2, 3)), "001 002 003");
     expect(blitzdb_filter_of(BLITZDB_TEST_OR, NULL, 0), "");

@@ -115,8 +115,8 @@ Test(flush, entries_that_a_query_may_read_are_freed_after_it) {
     for (int key = 0; key < 1000; key++)
         OK(blitzdb_hash_set(in(500), &key, sizeof key, "n", 1, "1", 1));
     wide_reopen();
-    OK(bzd_view_open(&older, in(500), "i"));
-    OK(bzd_view_open(&newer, in(500), "i"));
+    OK(bzd_view_open(&older, in(500), "i", NULL));
+    OK(bzd_view_open(&newer, in(500), "i", NULL));
     cr_assert_eq(bzd_pairs_count(older.trees[0]), 1000);
 
     OK(blitzdb_flush_keyspace(in(500)));
