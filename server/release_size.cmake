@@ -1,8 +1,8 @@
 # Most of an empty server's resident memory is its own program, so a release build keeps that program small.
 
-set(rare "^(settings|admin|process|commands/(cluster|sentinel))/")
-# Every command runs these files, which are the only ones that are worth what -O3 adds.
-set(fastest "^(protocol|session/dispatch|commands/strings)/[^/]*$")
+set(rare "^(admin|process|commands/(cluster|sentinel))/")
+# Only the code that runs commands is worth what -O3 adds.
+set(fastest "^(protocol|session/dispatch|scripting|commands)/")
 get_target_property(sources blitzdb_server_core SOURCES)
 foreach(source IN LISTS sources)
     cmake_path(RELATIVE_PATH source OUTPUT_VARIABLE name)
