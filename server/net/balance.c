@@ -155,24 +155,32 @@ static bool move_session(struct bzs_loop *loop, struct bzs_loop *target, struct 
     return has_moved;
 }
 
-static void move_connection(struct bzs_loop *loop, struct bzs_connection *connection) {
+/** Returns true if the connection has left this loop. */
+static bool move_connection(struct bzs_loop *loop, struct bzs_connection *connection) {
     struct bzs_server *server = loop->worker.server;
     struct bzs_balance *balance = &loop->balance;
     struct bzs_loop *target =
         &loop->acceptor->loops[balance->gathers ? 0 : balance->next_loop % loop->acceptor->loop_count];
+    bool has_moved = false;
     if (target == loop) {
         connection->is_gathered = balance->gathers;
         balance->next_loop++;
     } else if (can_move(loop, connection) && !detect_stall(target, loop->iteration_ms) &&
                pthread_rwlock_trywrlock(&server->session_moves) == 0) {
-        balance->next_loop += move_session(loop, target, connection);
+        has_moved = move_session(loop, target, connection);
+        balance->next_loop += has_moved;
         pthread_rwlock_unlock(&server->session_moves);
     }
+    return has_moved;
+}
+
+bool bzs_balance_before_serving(struct bzs_loop *loop, struct bzs_connection *connection) {
+    return connection->is_gathered && !loop->balance.gathers && move_connection(loop, connection);
 }
 
 void bzs_balance_after_serving(struct bzs_loop *loop, struct bzs_connection *connection) {
     loop->balance.switches += connection->session.id != loop->balance.last_client;
     loop->balance.last_client = connection->session.id;
     if (connection->is_gathered != loop->balance.gathers)
-        move_connection(loop, connection);
+        (void)move_connection(loop, connection);
 }

@@ -7,8 +7,8 @@
  * active, so idle connections cost nothing. A loop that is stalled by a slow command gets no connections.
  *
  * Connections are always spread, and never move, if the setting `threads` names a number. In a Raft group
- * only the leader gathers them. A new connection is spread there, because it cannot move once it has a
- * tunnel.
+ * only the leader gathers them. New connections of a member go to the least busy loop, because a connection
+ * cannot move once it has a tunnel.
  */
 #ifndef BLITZDB_SERVER_BALANCE_H
 #define BLITZDB_SERVER_BALANCE_H
@@ -23,6 +23,12 @@ void bzs_balance_begin_iteration(struct bzs_loop *loop);
 
 /** Notes that the loop is about to wait for events. */
 void bzs_balance_end_iteration(struct bzs_loop *loop, int64_t now_ms);
+
+/**
+ * Spreads a gathered connection before its input is read. On a former leader, that input could open a tunnel.
+ * Returns true if another loop now owns the connection, and will get its events.
+ */
+bool bzs_balance_before_serving(struct bzs_loop *loop, struct bzs_connection *connection);
 
 /**
  * Notes that the loop has finished with a connection for this iteration, and moves the connection if it

@@ -36,7 +36,8 @@ static void handle(struct bzs_loop *loop, const struct epoll_event *event) {
         (void)eventfd_read(loop->wake_fd, &count); /* it may have been read before */
     } else if (bzs_listener_has(&loop->acceptor->listener, event->data.ptr)) {
         bzs_admission_accept(loop, event->data.ptr);
-    } else if (!bzs_forwarding_note_events(loop, event->data.ptr, event->events)) {
+    } else if (!bzs_forwarding_note_events(loop, event->data.ptr, event->events) &&
+               !bzs_balance_before_serving(loop, event->data.ptr)) {
         bzs_receive_event(loop, event->data.ptr, event->events);
     }
 }

@@ -90,6 +90,21 @@ def only_a_leader_gathers(group):
     same(follower.ask("GET", "watched"), b"1")
 
 
+def a_former_leader_spreads_its_readers(group):
+    def threads_after_reading():
+        same([client.ask("GET", "absent") for client in readers], [None] * len(readers))
+        return threads_in_use(readers[0])
+
+    leader = group.leader()
+    readers = [Client(leader) for _ in range(8)]
+    several = min(2, int(readers[0].info("server")["threads"]))
+    until(lambda: threads_after_reading() == 1, "the readers are gathered", pause_max_s=0.5)
+    same(leader.ask("CLUSTER", "HANDOVER"), b"OK")
+    group.leader(but=leader)
+    group.settle()
+    expect(threads_after_reading() >= several, "the tunnels have kept all readers on one thread")
+
+
 def new_connections_avoid_a_stalled_thread(server):
     def is_served_by_another_thread():
         with connect(server) as connection:
@@ -111,6 +126,8 @@ def main():
     if options.group:
         with Group(program, "--enable-debug-command", "yes", "--group-forward", "yes") as group:
             only_a_leader_gathers(group)
+        with Group(program, "--group-forward", "yes") as group:
+            a_former_leader_spreads_its_readers(group)
     with stopped_at_end(ServerProcess(program, "--enable-debug-command", "yes")) as server:
         connections_follow_the_load(server)
     with stopped_at_end(ServerProcess(program, "--enable-debug-command", "yes")) as server:
