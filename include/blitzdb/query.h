@@ -176,8 +176,9 @@ typedef struct blitzdb_question {
     uint32_t breadth;
     /** The bytes before and after each matching word of a HIGHLIGHT column; since 0.1.2 */
     blitzdb_bytes highlight[2];
-    /** Unless this is NULL, the query examines only these keys, like INKEYS in Redis. Writers wait while the
-     * keys are looked up. Since 0.1.2 */
+    /** Unless this is NULL, the query examines only these keys, like INKEYS in Redis. Missing and repeated
+     * keys are ignored, and an empty list matches nothing. All writers of the database wait while the keys
+     * are looked up. Since 0.1.2 */
     const blitzdb_bytes *keys;
     size_t key_count; /**< the number of `keys`; since 0.1.2 */
 } blitzdb_query;

@@ -8,8 +8,7 @@
 enum {
     SAMPLES_PER_DICTIONARY = 4, /* A small sample gives a dictionary of this part of its size. */
     ZSTD_DICTIONARY_BYTES = 112 * 1024,
-    HEADERLESS_SIZE_MAX =
-        4096, /* A value up to this size is stored without its headers; see put_headers(). */
+    HEADERLESS_SIZE_MAX = 4096, /* Larger values keep their headers; see put_headers(). */
     FRAME_HEADER_SIZE = 6,
     HEADERS_SIZE = FRAME_HEADER_SIZE + 3,
 };
@@ -112,8 +111,7 @@ static void *create_encoder(const struct zstd_dictionary *dictionary, enum zstd_
     return NULL;
 }
 
-/** Creates the first encoder of a kind, and adds its size to `*memory`. Returns false if there is no memory.
- */
+/** Creates the first encoder of a kind, and adds its size to `*memory`. Returns false on failure. */
 static bool add_encoder(struct zstd_dictionary *dictionary, enum zstd_context kind, size_t *memory) {
     void *context = create_encoder(dictionary, kind);
     if (context == NULL)

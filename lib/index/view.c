@@ -58,7 +58,7 @@ static bool is_known(const struct bzd_index *index, const uint8_t *entry) {
     return bzd_index_lists(index, view->keys[1], entry);
 }
 
-/** Looks keys up for the newest view of an index. All shards have been locked since before it was opened. */
+/** Looks keys up for the newest view of an index. All shards were locked before the view was opened. */
 static void find_listed(const struct bzd_index *index, struct bzd_listed_keys *listed) {
     const struct bzd_store *store = index->all->lock.store;
     const unsigned keyspace = index->declaration->keyspace;

@@ -158,7 +158,7 @@ static void count_collected(struct bzd_heap *heap) {
 
 static void free_page(struct freeing *freeing, bzd_ref ref) {
     const struct bzd_page *page = bzd_heap_at(freeing->heap, ref);
-    /* A small collection is often replaced soon, as in a cache or in a queue that has run empty. */
+    /* The first page is the whole of a small collection, which a cache or a queue soon replaces. */
     freeing->keeps_spares = freeing->blocks == 0;
     if ((page->head.flags & BZD_HAS_BLOBS) != 0)
         release_blobs(freeing, bzd_page_sizes(page), page->head.count, bzd_page_bodies(page));
@@ -241,13 +241,13 @@ static struct bzd_spare take_out(struct bzd_heap *heap, unsigned index) {
     return spare;
 }
 
-/** Finds the smallest spare that has `size` bytes or up to a quarter more, and takes it if `taken_out` is not
+/** Finds the smallest spare that has `size` bytes or up to an eighth more, and takes it if `taken_out` is not
  * NULL. */
 static bool find(struct bzd_heap *heap, size_t size, struct bzd_spare *taken_out) {
     if (size < SPARE_SIZE_MIN || bzd_heap_spare_bytes(heap) == 0)
         return false;
     unsigned best = BZD_HEAP_SPARES;
-    size_t most = size + size / 4;
+    size_t most = size + size / 8;
     bzd_mutex_acquire(&heap->mutex);
     for (unsigned i = 0; i < heap->spare_count; i++) {
         if (heap->spares[i].size >= size && heap->spares[i].size <= most) {

@@ -91,7 +91,7 @@ void *bzd_heap_alloc(struct bzd_heap *heap, unsigned arena, size_t size, bzd_ref
  */
 struct bzd_head *bzd_heap_alloc_blob(struct bzd_heap *heap, unsigned arena, size_t item_size,
                                      bzd_ref *ref_out);
-/** Prepares the first `size` bytes of a new block, all of which are about to be written. */
+/** Faults in the first `size` bytes of a new block, all of which are about to be written. */
 void bzd_heap_prefault(void *block, size_t size);
 /** Frees a block, but not the blocks that it refers to. */
 void bzd_heap_free(struct bzd_heap *heap, bzd_ref ref, size_t size);

@@ -44,7 +44,8 @@ static bool prepare_listed(struct bzd_execution *execution) {
     for (size_t i = 0; is_valid && i < query->key_count; i++)
         is_valid = bzd_size_is_valid(query->keys[i].data, query->keys[i].size);
     if (!is_valid)
-        return bzd_execution_fail(execution, BLITZDB_INVALID, NULL, "a query needs the keys that it counts");
+        return bzd_execution_fail(execution, BLITZDB_INVALID, NULL,
+                                  "keys or one of the keys is NULL, or key_count is too large");
     execution->listed = (struct bzd_listed_keys){
         .keys = query->keys,
         .count = query->key_count,

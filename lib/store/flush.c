@@ -261,6 +261,7 @@ static uint64_t free_rest(struct bzd_store *store, struct bzd_detached *detached
         bzd_table_deinit(&detached->table);
     }
     bzd_free(store->env, detached);
+    bzd_heap_free_spares(&store->heap, false); /* The large values have become spares. */
     store->table_claim -= bytes;
     store->detached.table_bytes -= bytes;
     store->detached.table_count--;

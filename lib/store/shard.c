@@ -320,8 +320,7 @@ static void free_entry(struct bzd_shard *shard, struct bzd_partition *partition,
     free_block(shard, ref, block, size);
 }
 
-/** Frees the spares if a huge string has outgrown its blob, because no append will ask for that size again.
- */
+/** Frees the spares if a huge string has outgrown its blob, whose size it will not need again. */
 static __attribute__((cold)) void free_outgrown(struct bzd_heap *heap, const uint8_t *new_block) {
     enum { HUGE_SIZE = 4 << 20 };
     const struct bzd_string_blob *blob = bzd_entry_blob(new_block);

@@ -26,8 +26,7 @@ static struct bzd_string_blob *allocate(struct bzd_home home, size_t written, si
     BZD_ASSERT(written <= size);
     BZD_ASSERT(size <= capacity);
     *is_spare_out = bzd_heap_take_spare(home.heap, &block);
-    /* A growing string is about to leave a spare that it will not need again. Such spares must not pile up.
-     */
+    /* The old block of a growing string becomes a spare. Freeing one keeps them from piling up. */
     if (!*is_spare_out && capacity > size)
         (void)bzd_heap_free_oldest_spare(home.heap);
     if (!*is_spare_out && bzd_heap_alloc(home.heap, home.arena, block.size, &block.ref) == NULL)

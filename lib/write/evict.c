@@ -334,8 +334,10 @@ void bzd_evict_set_limit(struct bzd_core *core, uint64_t limit_bytes, uint32_t e
     bzd_log_follow_memory_limit(&core->log, limit_bytes);
     atomic_store(&core->eviction, eviction);
     atomic_store(&core->tracks_use, limit_bytes > 0 && bzd_eviction_tracks_use(eviction));
-    if (atomic_exchange(&core->memory_limit, limit_bytes) != limit_bytes)
+    if (atomic_exchange(&core->memory_limit, limit_bytes) != limit_bytes) {
+        bzd_heap_free_spares(&core->store.heap, false);
         bzd_reclaim_reset(&core->reclaim);
+    }
     for (unsigned i = 0; i < BZD_FAST_PATHS; i++) {
         atomic_store(&core->fast_paths->of[i].tracks_use, core->tracks_use);
         do { /* The loop repeats if another thread has set the limit meanwhile. */

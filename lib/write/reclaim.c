@@ -239,6 +239,10 @@ static void work_for_write(struct bzd_core *core, uint64_t demand, size_t growth
             rest(core, demand);
         }
     }
+    /* The threshold may have risen while nothing could be freed, but spares never stay above the ceiling. */
+    while (footprint_after(core, demand, growth) > ceiling_of(reclaim->limit_bytes) &&
+           bzd_heap_free_oldest_spare(&core->store.heap))
+        continue;
     reclaim->last_bytes = footprint_after(core, demand, growth);
 }
 
@@ -294,8 +298,13 @@ static bool work_after_compression(struct bzd_core *core) {
 /* -- Callers ----------------------------------------------------------------------------------------- */
 
 bool bzd_reclaim_is_due(const struct bzd_core *core, uint64_t demand) {
-    return load(&core->memory_limit) > BZD_RECLAIM_LIMIT_MIN &&
-           footprint_of(core) + demand > load(&core->reclaim.threshold_bytes);
+    const struct bzd_heap *heap = &core->store.heap;
+    const uint64_t limit = load(&core->memory_limit);
+    if (limit <= BZD_RECLAIM_LIMIT_MIN)
+        return false;
+    const uint64_t footprint = footprint_of(core) + demand;
+    return footprint > load(&core->reclaim.threshold_bytes) ||
+           (bzd_heap_spare_bytes(heap) > bzd_heap_buffer_bytes(heap) && footprint > ceiling_of(limit));
 }
 
 void bzd_reclaim_for_write(struct bzd_core *core, uint64_t demand, size_t growth) {

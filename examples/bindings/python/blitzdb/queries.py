@@ -318,7 +318,7 @@ class Queries(Place):
 
         A search for words returns the best matches first, unless a column or `nearest` gives another order. A
         "highlight" column has the two parts of `highlight` around each matching word. An approximate vector field is
-        searched further with a greater `breadth`, and completely with `exact`. With `keys`, only those are examined.
+        searched further with a greater `breadth`, and completely with `exact`. With `keys`, only those keys are examined.
         """
         if not isinstance(where, str) and (parameters or dialect or verbatim):
             raise TypeError("parameters, dialect and verbatim are for a query that is given as text")

@@ -177,7 +177,7 @@ Test(structs, only_the_listed_keys_are_examined) {
     query.index = "other";
     expect(all, "NOT_FOUND");
     keys[9].size = 1;
-    expect_hint(all, "the keys that it counts");
+    expect_hint(all, "one of the keys is NULL");
 }
 
 Test(structs, an_or_has_each_key_once) {

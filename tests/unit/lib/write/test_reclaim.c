@@ -3,6 +3,7 @@
 #include "write/core.h"
 
 #include "memory/arena_class.h"
+#include "store/flush.h"
 #include "store/run_entries.h"
 #include "write/evict.h"
 
@@ -468,6 +469,31 @@ Test(reclaim, spares_of_other_sizes_give_way_to_the_limit) {
         set_large(key, 20000 + rng_below(&rng, sizeof large_value - 20000));
         cr_assert_leq(stats_now().memory_bytes, HIGHEST);
     }
+}
+
+/* Maintenance raises the threshold like this if it runs while a transaction exceeds the limit. */
+Test(reclaim, spares_do_not_use_a_raised_threshold) {
+    open_with(NULL, BLITZDB_EVICTION_ALLKEYS_LRU);
+    for (uint64_t key = 0; key < 40; key++)
+        set_large(key, 1000000);
+    db->core->reclaim.threshold_bytes = (uint64_t)2 * LIMIT;
+    for (uint64_t key = 40; key < 45; key++) {
+        set_large(key, 1500000);
+        cr_assert_leq(stats_now().memory_bytes, HIGHEST);
+    }
+}
+
+Test(reclaim, a_flush_and_a_new_limit_leave_no_spares) {
+    const uint64_t key = 1;
+    set_large(key, 1000000);
+    cr_assert_eq(blitzdb_flush_all(db), BLITZDB_OK);
+    bzd_flush_free_all(&db->core->store);
+    cr_assert_eq(bzd_heap_spare_bytes(&db->core->store.heap), 0);
+
+    set_large(key, 1000000);
+    cr_assert_eq(blitzdb_del(db, &key, sizeof key), BLITZDB_OK);
+    bzd_evict_set_limit(db->core, LIMIT, BLITZDB_EVICTION_NONE);
+    cr_assert_eq(bzd_heap_spare_bytes(&db->core->store.heap), 0);
 }
 
 Test(reclaim, the_block_of_a_deleted_value_is_kept_for_a_while) {
