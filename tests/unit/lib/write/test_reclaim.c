@@ -486,6 +486,8 @@ Test(reclaim, spares_do_not_use_a_raised_threshold) {
 Test(reclaim, a_flush_and_a_new_limit_leave_no_spares) {
     const uint64_t key = 1;
     set_large(key, 1000000);
+    for (uint64_t other = 2; other < 20000; other++) /* Small tables would be freed at once. */
+        set_large(other, 1);
     cr_assert_eq(blitzdb_flush_all(db), BLITZDB_OK);
     bzd_flush_free_all(&db->core->store);
     cr_assert_eq(bzd_heap_spare_bytes(&db->core->store.heap), 0);
