@@ -40,6 +40,7 @@ static void check_pages(struct probe *probe) {
         expect(probe, status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status, "del");
     }
     bzd_heap_collect_bytes(heap, UINT64_MAX);
+    bzd_heap_free_spares(heap, false);
     for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++)
         if (atomic_load(&heap->arenas[i].used_bytes) != 0)
             violation(probe, "a page leaks", BLITZDB_OK);
