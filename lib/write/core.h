@@ -151,8 +151,10 @@ struct bzd_core {
     /* atomic */
     struct bzd_guard *_Atomic indexes; /**< NULL until the first index is created */
     _Atomic uint32_t evict_shard;      /**< next shard to search for something to evict */
-    _Atomic uint32_t sweep_shard;      /**< the next shard to search for entries to move */
-    _Atomic uint32_t expire_shard;     /**< next shard to search for expired entries */
+    /** The claimed bytes after the last write that evicted, or UINT64_MAX under a new limit. */
+    _Atomic uint64_t claimed_after_eviction;
+    _Atomic uint32_t sweep_shard;  /**< the next shard to search for entries to move */
+    _Atomic uint32_t expire_shard; /**< next shard to search for expired entries */
     /** The last tick in which the sweep sampled idle shards during a compaction. */
     _Atomic int64_t sweep_tick;
     /** The log position of the newest write that relies on an interval sync; see txn_log.c. */

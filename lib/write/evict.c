@@ -317,12 +317,31 @@ static blitzdb_status evict_for(struct bzd_core *core, uint64_t limit, uint64_t 
     return BLITZDB_OK;
 }
 
+/**
+ * Evicts for `demand`, and for what the data has grown since the last eviction. Sections and some other
+ * writes do not announce their growth. An older excess, as after lowering the limit, is removed only step by
+ * step.
+ */
+static blitzdb_status evict_for_all_growth(struct bzd_core *core, uint64_t limit, uint64_t demand) {
+    const uint64_t expected = core->claimed_after_eviction;
+    uint64_t claimed = UINT64_MAX, previous;
+    blitzdb_status status;
+    do {
+        previous = claimed;
+        status = evict_for(core, limit, demand);
+        claimed = bzd_store_claimed_bytes(&core->store);
+    } while (status == BLITZDB_OK && claimed > expected && claimed < previous && !fits(core, limit, demand));
+    core->claimed_after_eviction = claimed + demand;
+    return status;
+}
+
 blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth) {
     uint64_t limit = atomic_load_explicit(&core->memory_limit, memory_order_relaxed);
     if (limit == 0)
         return BLITZDB_OK;
     uint64_t demand = demand_of(limit, growth);
-    blitzdb_status status = fits(core, limit, demand) ? BLITZDB_OK : evict_for(core, limit, demand);
+    blitzdb_status status =
+        fits(core, limit, demand) ? BLITZDB_OK : evict_for_all_growth(core, limit, demand);
     if (status == BLITZDB_OK && bzd_reclaim_is_due(core, demand))
         bzd_reclaim_for_write(core, demand, growth);
     return status;
@@ -330,6 +349,7 @@ blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth) {
 
 void bzd_evict_set_limit(struct bzd_core *core, uint64_t limit_bytes, uint32_t eviction) {
     bzd_heap_limit_spares(&core->store.heap, limit_bytes, limit_bytes > BZD_RECLAIM_LIMIT_MIN);
+    core->claimed_after_eviction = UINT64_MAX;
     core->store.dictionaries.limit_bytes = limit_bytes;
     bzd_log_follow_memory_limit(&core->log, limit_bytes);
     atomic_store(&core->eviction, eviction);

@@ -2,6 +2,8 @@
  * unless a test says so, so the writes do all the work. */
 #include "write/core.h"
 
+#include <blitzdb/string_range.h>
+
 #include "memory/arena_class.h"
 #include "store/flush.h"
 #include "store/run_entries.h"
@@ -480,6 +482,15 @@ Test(reclaim, spares_do_not_use_a_raised_threshold) {
     for (uint64_t key = 40; key < 45; key++) {
         set_large(key, 1500000);
         cr_assert_leq(stats_now().memory_bytes, HIGHEST);
+    }
+}
+
+Test(reclaim, a_write_that_does_not_announce_its_growth_evicts_as_much) {
+    open_with(NULL, BLITZDB_EVICTION_ALLKEYS_LRU);
+    write_values(write_string, 200, 0, LIMIT);
+    for (unsigned i = 0; i < 8; i++, next_key++) {
+        cr_assert_eq(blitzdb_set_range(db, &next_key, sizeof next_key, 1000000, "x", 1, NULL), BLITZDB_OK);
+        cr_assert_leq(bzd_store_claimed_bytes(&db->core->store), HIGHEST);
     }
 }
 
