@@ -137,6 +137,7 @@ static void note_tail(struct reading *reading) {
     reading->tail->position = bzd_wal_segment_position(segment);
     reading->tail->segment_start = segment->start;
     reading->tail->segment_id = segment->id;
+    reading->tail->format = segment->format;
     bool is_last = reading->segment_end == reading->source->end;
     reading->tail->cut_bytes = is_last ? segment->file.size - segment->offset : 0;
 }

@@ -276,6 +276,7 @@ blitzdb_status bzd_wal_writer_resume(struct bzd_wal_writer *writer, const struct
     }
     writer->segment_id = tail->segment_id;
     writer->segment_start = tail->segment_start;
+    writer->segment_format = tail->format;
     atomic_store(&writer->position, tail->position);
     writer->file_size = offset_of(writer, tail->position);
     blitzdb_status status = BLITZDB_OK;

@@ -36,6 +36,7 @@ struct bzd_wal_tail {
     uint64_t cut_bytes;     /**< bytes behind the position in that segment, to be cut */
     uint64_t torn_bytes;    /**< of these, from the first to the last that a lost write has left */
     uint64_t torn_segment;  /**< start position of a torn last segment to be removed, UINT64_MAX: none */
+    uint32_t format;        /**< the format in the header of the segment with the position */
     bool has_segment;       /**< false: there is no segment at all */
 };
 
