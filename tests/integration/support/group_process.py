@@ -191,8 +191,9 @@ class Member:
     def end(self):
         """Stops the server gracefully, if it is running, and checks the exit status. The data are kept."""
         if self.process:
-            self.process.terminate()
+            # The order matters: a late SIGCONT would cancel the SIGSTOP that LeakSanitizer waits for at the exit.
             self.resume()
+            self.process.terminate()
             status = self.wait()
             expect(status == 0, "%s ended with status %d" % (self, status))
 
