@@ -151,8 +151,8 @@ struct bzd_core {
     /* atomic */
     struct bzd_guard *_Atomic indexes; /**< NULL until the first index is created */
     _Atomic uint32_t evict_shard;      /**< next shard to search for something to evict */
-    /** The claimed bytes after the last write that evicted, or UINT64_MAX under a new limit. */
-    _Atomic uint64_t claimed_after_eviction;
+    /** The claimed bytes that admitted writes account for, or UINT64_MAX under a new limit; see evict.c. */
+    _Atomic uint64_t expected_claim;
     _Atomic uint32_t sweep_shard;  /**< the next shard to search for entries to move */
     _Atomic uint32_t expire_shard; /**< next shard to search for expired entries */
     /** The last tick in which the sweep sampled idle shards during a compaction. */

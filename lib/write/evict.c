@@ -57,6 +57,10 @@ static uint64_t smaller(uint64_t left, uint64_t right) {
     return left < right ? left : right;
 }
 
+static uint64_t minus(uint64_t left, uint64_t right) {
+    return left > right ? left - right : 0;
+}
+
 /** Bytes of blocks and tables that a write of `growth` bytes asks for. */
 static uint64_t demand_of(uint64_t limit, size_t growth) {
     if (growth == 0)
@@ -82,7 +86,7 @@ bool bzd_evict_has_room(const struct bzd_core *core, size_t growth) {
 
 uint64_t bzd_evict_ceiling(const struct bzd_core *core) {
     const uint64_t limit = core->memory_limit, overhead = core->reclaim.overhead_bytes;
-    return limit == 0 ? UINT64_MAX : limit > overhead ? limit - overhead : 0;
+    return limit == 0 ? UINT64_MAX : minus(limit, overhead);
 }
 
 static bool can_make_room(uint32_t eviction, uint64_t limit, uint64_t demand) {
@@ -245,10 +249,10 @@ static blitzdb_status evict_some(struct hunt *hunt) {
 
 /**
  * Frees the remains of flushed keys and of deleted large collections. Returns true if the write fits now, or
- * if it has freed as much as it demands.
+ * if more than `owed` bytes have been freed.
  */
-static bool collect_dropped(struct bzd_core *core, uint64_t limit, uint64_t demand) {
-    for (uint64_t freed = 0; freed <= demand && !fits(core, limit, demand);) {
+static bool collect_dropped(struct bzd_core *core, uint64_t limit, uint64_t demand, uint64_t owed) {
+    for (uint64_t freed = 0; freed <= owed && !fits(core, limit, demand);) {
         uint64_t bytes = bzd_flush_free_piece(&core->store);
         if (bytes == 0)
             bytes = bzd_heap_collect(&core->store.heap);
@@ -260,37 +264,48 @@ static bool collect_dropped(struct bzd_core *core, uint64_t limit, uint64_t dema
 }
 
 /**
- * Compresses values, and returns true if the write fits now, or if it has freed as much as it demands. If the
- * write may evict instead, this gives up after a few pieces that have freed nothing, spares hot values, and
- * recompresses nothing.
+ * Compresses values, and returns true if the write fits now, or if more than `owed` bytes have been freed. If
+ * the write may evict instead, this gives up after a few pieces that have freed nothing, spares hot values,
+ * and recompresses nothing.
  */
-static bool compress_for(struct bzd_core *core, uint64_t limit, uint64_t demand, bool may_evict) {
+static bool compress_for(struct bzd_core *core, uint64_t limit, uint64_t demand, uint64_t owed,
+                         bool may_evict) {
     enum { FRUITLESS_MAX = 8 };
     struct bzd_store *store = &core->store;
     uint64_t freed = 0;
-    for (unsigned fruitless = 0; freed <= demand && !fits(core, limit, demand);) {
+    for (unsigned fruitless = 0; freed <= owed && !fits(core, limit, demand);) {
         const uint64_t before = bzd_store_claimed_bytes(store);
         if ((may_evict && fruitless == FRUITLESS_MAX) ||
             (!bzd_compression_step(store, !may_evict) && (may_evict || !bzd_compression_cool(store))))
             return false;
         const uint64_t after = bzd_store_claimed_bytes(store);
-        freed += before > after ? before - after : 0;
+        freed += minus(before, after);
         fruitless = before > after ? 0 : fruitless + 1;
     }
     return true;
 }
 
 /**
+ * Returns by how much the data has passed the limit since the last eviction. Sections and some other writes
+ * do not announce their growth. An older excess, as after lowering the limit, is removed only step by step.
+ */
+static uint64_t unannounced_growth(const struct bzd_core *core) {
+    const uint64_t claimed = bzd_store_claimed_bytes(&core->store);
+    return smaller(minus(claimed, core->expected_claim), minus(claimed, bzd_evict_ceiling(core)));
+}
+
+/**
+ * Evicts until `demand` fits, or until at least `owed` bytes have been freed.
+ *
  * Why the limit holds: a write is let in if its demand fits, or if it has freed as much itself. So the first
  * that finds no room keeps the sum as it is, and only writes that looked at the same moment and found the
  * same room can pass the limit, each by what it adds. Tables count before they grow.
  */
-static blitzdb_status evict_for(struct bzd_core *core, uint64_t limit, uint64_t demand) {
-    bzd_reclaim_review_overhead(core, limit);
+static blitzdb_status evict_for(struct bzd_core *core, uint64_t limit, uint64_t demand, uint64_t owed) {
     uint32_t eviction = atomic_load(&core->eviction); /* once: it may change meanwhile */
-    if (core->is_replica || collect_dropped(core, limit, demand) ||
+    if (core->is_replica || collect_dropped(core, limit, demand, owed) ||
         (bzd_compression_is_active(&core->store) &&
-         compress_for(core, limit, demand, eviction != BLITZDB_EVICTION_NONE)))
+         compress_for(core, limit, demand, owed, eviction != BLITZDB_EVICTION_NONE)))
         return BLITZDB_OK;
     if (!can_make_room(eviction, limit, demand))
         return BLITZDB_MEMORY_LIMIT;
@@ -298,18 +313,16 @@ static blitzdb_status evict_for(struct bzd_core *core, uint64_t limit, uint64_t 
     hunt.search.eviction = eviction;
     hunt.search.dice = bzd_random(core);
     /* The debt begins at a random amount, which on average makes up for what is left unpaid at the end. */
-    const bool evicts_runs = demand >= RUN_DEMAND_MIN && !bzd_eviction_is_ordered(eviction);
+    const bool evicts_runs = owed >= RUN_DEMAND_MIN && !bzd_eviction_is_ordered(eviction);
     hunt.debt_bytes = evicts_runs ? (int64_t)(hunt.search.dice % BZD_SPAN_SIZE) : DEBT_MAX;
-    while (hunt.evicted < EVICTIONS_MAX || hunt.freed_bytes < demand) {
-        uint64_t missing = counted_bytes(core) + demand;
-        missing = missing > limit ? missing - limit : 0;
-        hunt.wanted_bytes = missing + limit / SPARE_SHARE;
+    while (hunt.evicted < EVICTIONS_MAX || hunt.freed_bytes < owed) {
+        hunt.wanted_bytes = minus(counted_bytes(core) + demand, limit) + limit / SPARE_SHARE;
         blitzdb_status status = evict_some(&hunt);
         /*
          * Another thread may have made room meanwhile. After a flush, for example, there is no victim to
          * find.
          */
-        if (collect_dropped(core, limit, demand))
+        if (collect_dropped(core, limit, demand, owed))
             return BLITZDB_OK;
         if (status != BLITZDB_OK)
             return status;
@@ -317,31 +330,22 @@ static blitzdb_status evict_for(struct bzd_core *core, uint64_t limit, uint64_t 
     return BLITZDB_OK;
 }
 
-/**
- * Evicts for `demand`, and for what the data has grown since the last eviction. Sections and some other
- * writes do not announce their growth. An older excess, as after lowering the limit, is removed only step by
- * step.
- */
-static blitzdb_status evict_for_all_growth(struct bzd_core *core, uint64_t limit, uint64_t demand) {
-    const uint64_t expected = core->claimed_after_eviction;
-    uint64_t claimed = UINT64_MAX, previous;
-    blitzdb_status status;
-    do {
-        previous = claimed;
-        status = evict_for(core, limit, demand);
-        claimed = bzd_store_claimed_bytes(&core->store);
-    } while (status == BLITZDB_OK && claimed > expected && claimed < previous && !fits(core, limit, demand));
-    core->claimed_after_eviction = claimed + demand;
-    return status;
-}
-
 blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth) {
     uint64_t limit = atomic_load_explicit(&core->memory_limit, memory_order_relaxed);
     if (limit == 0)
         return BLITZDB_OK;
     uint64_t demand = demand_of(limit, growth);
-    blitzdb_status status =
-        fits(core, limit, demand) ? BLITZDB_OK : evict_for_all_growth(core, limit, demand);
+    blitzdb_status status = BLITZDB_OK;
+    if (!fits(core, limit, demand)) {
+        bzd_reclaim_review_overhead(core, limit);
+        const uint64_t grown = unannounced_growth(core);
+        status = evict_for(core, limit, demand, demand + grown);
+        core->expected_claim = bzd_store_claimed_bytes(&core->store) + demand;
+        if (status == BLITZDB_OK)
+            bzd_reclaim_note_growth(core, grown);
+    } else if (atomic_load_explicit(&core->expected_claim, memory_order_relaxed) > limit) {
+        core->expected_claim = bzd_evict_ceiling(core);
+    }
     if (status == BLITZDB_OK && bzd_reclaim_is_due(core, demand))
         bzd_reclaim_for_write(core, demand, growth);
     return status;
@@ -349,7 +353,7 @@ blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth) {
 
 void bzd_evict_set_limit(struct bzd_core *core, uint64_t limit_bytes, uint32_t eviction) {
     bzd_heap_limit_spares(&core->store.heap, limit_bytes, limit_bytes > BZD_RECLAIM_LIMIT_MIN);
-    core->claimed_after_eviction = UINT64_MAX;
+    core->expected_claim = UINT64_MAX;
     core->store.dictionaries.limit_bytes = limit_bytes;
     bzd_log_follow_memory_limit(&core->log, limit_bytes);
     atomic_store(&core->eviction, eviction);

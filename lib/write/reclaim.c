@@ -314,6 +314,18 @@ void bzd_reclaim_for_write(struct bzd_core *core, uint64_t demand, size_t growth
     bzd_mutex_release(&core->reclaim.mutex);
 }
 
+void bzd_reclaim_note_growth(struct bzd_core *core, uint64_t bytes) {
+    struct bzd_reclaim *reclaim = &core->reclaim;
+    if (bytes <= tolerance_of(core->memory_limit))
+        return;
+    bzd_mutex_acquire(&reclaim->mutex);
+    if (follow_limit(core)) {
+        end_pass(core);
+        reclaim->has_passed = false;
+    }
+    bzd_mutex_release(&reclaim->mutex);
+}
+
 bool bzd_reclaim_round(struct bzd_core *core) {
     bzd_mutex_acquire(&core->reclaim.mutex);
     bool has_more = (follow_limit(core) && work_for_upkeep(core)) || work_after_compression(core);

@@ -39,6 +39,11 @@ bool bzd_reclaim_is_due(const struct bzd_core *core, uint64_t demand);
 /** Does the share of the work that falls to a write of `demand` bytes, of which `growth` are its key and
  * value. The caller holds no lock. */
 void bzd_reclaim_for_write(struct bzd_core *core, uint64_t demand, size_t growth);
+/**
+ * Reports that `bytes` have been evicted after the write that needed them. If they are many, compaction is
+ * planned anew, because the present pass and threshold date from before the eviction.
+ */
+void bzd_reclaim_note_growth(struct bzd_core *core, uint64_t bytes);
 /** Does one piece of the work for maintenance, and returns true if there is more. The caller holds no lock.
  */
 bool bzd_reclaim_round(struct bzd_core *core);

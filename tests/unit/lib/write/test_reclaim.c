@@ -485,13 +485,33 @@ Test(reclaim, spares_do_not_use_a_raised_threshold) {
     }
 }
 
-Test(reclaim, a_write_that_does_not_announce_its_growth_evicts_as_much) {
+/** SETRANGE learns its growth only while it holds the lock, so it evicts afterwards. */
+static void write_large_ranges(void) {
+    for (unsigned i = 0; i < 8; i++, next_key++) {
+        cr_assert_eq(blitzdb_set_range(db, &next_key, sizeof next_key, 2000000, "x", 1, NULL), BLITZDB_OK);
+        cr_assert_leq(stats_now().memory_bytes, HIGHEST);
+    }
+}
+
+Test(reclaim, a_write_that_does_not_announce_its_growth_frees_as_much) {
     open_with(NULL, BLITZDB_EVICTION_ALLKEYS_LRU);
     write_values(write_string, 200, 0, LIMIT);
-    for (unsigned i = 0; i < 8; i++, next_key++) {
-        cr_assert_eq(blitzdb_set_range(db, &next_key, sizeof next_key, 1000000, "x", 1, NULL), BLITZDB_OK);
-        cr_assert_leq(bzd_store_claimed_bytes(&db->core->store), HIGHEST);
-    }
+    write_large_ranges();
+}
+
+Test(reclaim, the_first_write_beyond_the_limit_frees_its_growth) {
+    open_with(NULL, BLITZDB_EVICTION_ALLKEYS_LRU);
+    while (stats_now().memory_bytes < LOWEST)
+        write_values(write_string, 200, 0, LIMIT / 256);
+    cr_assert_eq(stats_now().evicted, 0);
+    write_large_ranges();
+}
+
+Test(reclaim, growth_is_freed_although_maintenance_has_seen_it) {
+    open_with(NULL, BLITZDB_EVICTION_ALLKEYS_LRU);
+    write_values(write_string, 200, 0, LIMIT);
+    db->core->reclaim.threshold_bytes = LIMIT + 2000000; /* as maintenance sets it during such a write */
+    write_large_ranges();
 }
 
 Test(reclaim, a_flush_and_a_new_limit_leave_no_spares) {
