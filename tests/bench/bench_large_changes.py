@@ -6,13 +6,18 @@
 Another process sets random keys, one at a time. Each row gives the time of the large command, the number of those
 writes, their 99.9th percentile and their longest wait until the followers have caught up, and the number of elections.
 The first row shows the machine's own noise. The members use their default election timeout.
+
+A third process syncs a small file on the same disk. "disk" is its longest sync, and "without stalls" is the longest
+wait after subtracting the time in which that process was stalled too.
 """
 
 import argparse
 import contextlib
 import multiprocessing
+import os
 import random
 import sys
+import tempfile
 import time
 from pathlib import Path
 
@@ -22,6 +27,7 @@ from group_process import Group, ask_all, until  # noqa: E402
 from wire import encode  # noqa: E402
 
 PATIENCE_S = 600
+STALL_S = 0.02  # A sync that takes longer counts as a stall of the disk.
 FILL_SORTED_SET = "for i = ARGV[1] + 1, ARGV[2] + 0 do redis.call('ZADD', KEYS[1], i, 'member:' .. i) end"
 FILL_SET = "for i = ARGV[1] + 1, ARGV[2] + 0 do redis.call('SADD', KEYS[1], 'member:' .. i) end"
 FILL_KEYS = "for i = ARGV[1] + 1, ARGV[2] + 0 do redis.call('SET', 'key:' .. i, i) end"
@@ -34,8 +40,37 @@ def write_others(leader, stop, results):
         while not stop.is_set():
             began = time.monotonic()
             ask_all(client, [("SET", "other:%d" % random.randrange(100000), 1)])
-            waits.append(time.monotonic() - began)
-    results.put(sorted(waits))
+            waits.append((began, time.monotonic()))
+    results.put(waits)
+
+
+def probe_disk(stop, results):
+    syncs = []
+    with tempfile.TemporaryFile() as file:
+        while not stop.wait(0.005):
+            began = time.monotonic()
+            os.pwrite(file.fileno(), b"x", 0)
+            os.fdatasync(file.fileno())
+            syncs.append((began, time.monotonic()))
+    results.put(syncs)
+
+
+@contextlib.contextmanager
+def recorded(function, *arguments):
+    """Runs a function in another process. The list that is yielded receives its intervals when the block ends."""
+    stop, results, intervals = multiprocessing.Event(), multiprocessing.Queue(), []
+    process = multiprocessing.Process(target=function, args=(*arguments, stop, results), daemon=True)
+    process.start()
+    yield intervals
+    stop.set()
+    intervals += results.get()
+    process.join()
+
+
+def durations_ms(intervals, excluded=()):
+    """Returns the sorted lengths of intervals, without their overlap with the excluded intervals."""
+    return sorted(1000 * (end - start - sum(max(0, min(end, last) - max(start, first)) for first, last in excluded))
+                  for start, end in intervals)
 
 
 def catch_up(group):
@@ -61,20 +96,18 @@ def fill(group, script, key, count):
 def measure(group, name, *command):
     leader = catch_up(group)
     term, request = int(leader.info()["group_term"]), encode(*command)
-    stop, results = multiprocessing.Event(), multiprocessing.Queue()
-    writer = multiprocessing.Process(target=write_others, args=(leader, stop, results))
-    writer.start()
-    stop.wait(0.2)
-    began = time.monotonic()
-    reply = run(leader, request)
-    took_s = time.monotonic() - began
-    elections = int(catch_up(group).info()["group_term"]) - term
-    stop.wait(1)
-    stop.set()
-    waits = results.get()
-    writer.join()
-    row = (name, took_s, len(waits), waits[len(waits) * 999 // 1000] * 1000, waits[-1] * 1000, elections, str(reply)[:30])
-    print("%-20s %6.1f s %8d writes  p99.9 %6.1f ms  longest %7.1f ms  %d elections  %s" % row, flush=True)
+    with recorded(probe_disk) as syncs, recorded(write_others, leader) as writes:
+        time.sleep(0.2)
+        began = time.monotonic()
+        reply = run(leader, request)
+        took_s = time.monotonic() - began
+        elections = int(catch_up(group).info()["group_term"]) - term
+        time.sleep(1)
+    waits = durations_ms(writes)
+    stalls = [(start, end) for start, end in syncs if end - start > STALL_S]
+    print(f"{name:20} {took_s:6.1f} s {len(waits):8} writes  p99.9 {waits[len(waits) * 999 // 1000]:5.1f} ms  "
+          f"longest {waits[-1]:5.1f} ms  disk {durations_ms(syncs)[-1]:5.1f} ms  "
+          f"without stalls {durations_ms(writes, stalls)[-1]:5.1f} ms  {elections} elections  {reply!s:.30}", flush=True)
 
 
 def sorted_set(group, options):
