@@ -257,6 +257,19 @@ static blitzdb_status rewrite_unproven(struct bzd_wal_writer *writer, const stru
                         : failed(tail->segment_start, failure, "its end cannot be written again", error);
 }
 
+/**
+ * Writes the format into the segment's header and syncs, so that older programs refuse the segment before it
+ * has a record that they would take for damage. Only one byte changes, and no checksum covers it.
+ */
+static blitzdb_status write_format(struct bzd_wal_writer *writer, uint32_t format, blitzdb_error *error) {
+    const uint8_t byte = (uint8_t)format;
+    int failure = writer->env->write_at(writer->env->user, writer->file, &byte, 1, 8);
+    if (failure != 0)
+        return failed(writer->segment_start, failure, "its format version cannot be written", error);
+    writer->segment_format = format;
+    return bzd_wal_writer_sync(writer, error);
+}
+
 blitzdb_status bzd_wal_writer_resume(struct bzd_wal_writer *writer, const struct bzd_wal_tail *tail,
                                      blitzdb_error *error) {
     BZD_ASSERT(tail->has_segment && writer->file == NULL);
@@ -276,7 +289,6 @@ blitzdb_status bzd_wal_writer_resume(struct bzd_wal_writer *writer, const struct
     }
     writer->segment_id = tail->segment_id;
     writer->segment_start = tail->segment_start;
-    writer->segment_format = tail->format;
     atomic_store(&writer->position, tail->position);
     writer->file_size = offset_of(writer, tail->position);
     blitzdb_status status = BLITZDB_OK;
@@ -287,8 +299,8 @@ blitzdb_status bzd_wal_writer_resume(struct bzd_wal_writer *writer, const struct
     }
     if (status == BLITZDB_OK)
         status = rewrite_unproven(writer, tail, error);
-    if (status == BLITZDB_OK)
-        status = bzd_wal_writer_sync(writer, error);
+    if (status == BLITZDB_OK) /* The format that was read may also be one whose sync has failed. */
+        status = write_format(writer, tail->format, error);
     if (status != BLITZDB_OK)
         bzd_wal_writer_close(writer);
     return status;
@@ -319,19 +331,6 @@ static bool needs_segment(const struct bzd_wal_writer *writer, size_t size) {
 
 bool bzd_wal_writer_will_sync(const struct bzd_wal_writer *writer, size_t size) {
     return needs_segment(writer, size) || writer->segment_format < writer->format;
-}
-
-/**
- * Raises the format in the segment's header, so that older programs refuse the segment before it has a record
- * that they would take for damage. Only one byte changes, and no checksum covers it.
- */
-static blitzdb_status raise_format(struct bzd_wal_writer *writer, blitzdb_error *error) {
-    uint8_t format = (uint8_t)writer->format;
-    int failure = writer->env->write_at(writer->env->user, writer->file, &format, 1, 8);
-    if (failure != 0)
-        return failed(writer->segment_start, failure, "its format version cannot be written", error);
-    writer->segment_format = writer->format;
-    return bzd_wal_writer_sync(writer, error);
 }
 
 /**
@@ -378,7 +377,7 @@ blitzdb_status bzd_wal_writer_write(struct bzd_wal_writer *writer, uint8_t *grou
     if (needs_segment(writer, size))
         status = bzd_wal_writer_begin_segment(writer, writer->position, error);
     else if (writer->segment_format < writer->format)
-        status = raise_format(writer, error);
+        status = write_format(writer, writer->format, error);
     if (status != BLITZDB_OK)
         return status;
 

@@ -340,6 +340,30 @@ Test(wal_writer, resumes_behind_the_last_group) {
     fixture_deinit(&fixture);
 }
 
+Test(wal_writer, resuming_keeps_a_format_whose_sync_has_failed) {
+    struct log_fixture fixture;
+    fixture_init(&fixture, 1 << 20);
+    for (unsigned i = 0; i < 100; i++) /* Later writes must not share a page with the header. */
+        fixture_append(&fixture, 5, true);
+    fixture.writer.format = 7;
+    mem_env_fail(fixture.disk, &(struct mem_env_fault){MEM_CALL_SYNC, 1, EIO, false, MEM_PART_NONE});
+    cr_assert_eq(fixture_group(&fixture, 1), BLITZDB_IO);
+    bzd_wal_writer_close(&fixture.writer);
+
+    struct bzd_wal_tail tail = check_log(&fixture, 500);
+    bzd_wal_writer_init(&fixture.writer, fixture.env, LOG_DIR, fixture.database_id, 1 << 20);
+    cr_assert_eq(bzd_wal_writer_resume(&fixture.writer, &tail, &fixture.error), BLITZDB_OK);
+    fixture.writer.format = 2;
+    fixture_append(&fixture, 1, true);
+
+    struct mem_env *image = mem_env_crash(fixture.disk, MEM_DAMAGE_DROPPED, 0);
+    struct log_seen seen = {0};
+    cr_assert_eq(log_read_of(&fixture, mem_env_table(image), 0, UINT64_MAX, &seen, &tail), BLITZDB_OK);
+    cr_assert_eq(tail.format, 7);
+    mem_env_destroy(image);
+    fixture_deinit(&fixture);
+}
+
 /* Wherever going on fails, nothing is open and a second attempt works. */
 Test(wal_writer, a_failed_resume_can_be_repeated) {
     for (uint64_t nth = 1;; nth++) {
