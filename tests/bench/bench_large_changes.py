@@ -36,6 +36,7 @@ PUSH = "for i = 1, ARGV[1] + 0 do redis.call('RPUSH', KEYS[1], 'element:' .. i) 
 
 def write_others(leader, stop, results):
     waits = []
+    results.put("started")
     with contextlib.closing(leader.client()) as client, contextlib.suppress(OSError, AssertionError):
         while not stop.is_set():
             began = time.monotonic()
@@ -46,6 +47,7 @@ def write_others(leader, stop, results):
 
 def probe_disk(stop, results):
     syncs = []
+    results.put("started")
     with tempfile.TemporaryFile() as file:
         while not stop.wait(0.005):
             began = time.monotonic()
@@ -56,11 +58,12 @@ def probe_disk(stop, results):
 
 
 @contextlib.contextmanager
-def recorded(function, *arguments):
+def recorded(stop, function, *arguments):
     """Runs a function in another process. The list that is yielded receives its intervals when the block ends."""
-    stop, results, intervals = multiprocessing.Event(), multiprocessing.Queue(), []
+    results, intervals = multiprocessing.Queue(), []
     process = multiprocessing.Process(target=function, args=(*arguments, stop, results), daemon=True)
     process.start()
+    results.get()
     yield intervals
     stop.set()
     intervals += results.get()
@@ -96,13 +99,13 @@ def fill(group, script, key, count):
 def measure(group, name, *command):
     leader = catch_up(group)
     term, request = int(leader.info()["group_term"]), encode(*command)
-    with recorded(probe_disk) as syncs, recorded(write_others, leader) as writes:
-        time.sleep(0.2)
+    stop = multiprocessing.Event()
+    with recorded(stop, probe_disk) as syncs, recorded(stop, write_others, leader) as writes:
         began = time.monotonic()
         reply = run(leader, request)
         took_s = time.monotonic() - began
         elections = int(catch_up(group).info()["group_term"]) - term
-        time.sleep(1)
+        stop.wait(1)  # The measurement includes the second after the change.
     waits = durations_ms(writes)
     stalls = [(start, end) for start, end in syncs if end - start > STALL_S]
     print(f"{name:20} {took_s:6.1f} s {len(waits):8} writes  p99.9 {waits[len(waits) * 999 // 1000]:5.1f} ms  "
