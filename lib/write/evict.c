@@ -289,8 +289,7 @@ static bool compress_for(struct bzd_core *core, uint64_t limit, uint64_t demand,
  * Returns by how much the data has passed the limit since the last eviction. Sections and some other writes
  * do not announce their growth. An older excess, as after lowering the limit, is removed only step by step.
  */
-static uint64_t unannounced_growth(const struct bzd_core *core) {
-    const uint64_t claimed = bzd_store_claimed_bytes(&core->store);
+static uint64_t unannounced_growth(const struct bzd_core *core, uint64_t claimed) {
     return smaller(minus(claimed, core->expected_claim), minus(claimed, bzd_evict_ceiling(core)));
 }
 
@@ -299,7 +298,8 @@ static uint64_t unannounced_growth(const struct bzd_core *core) {
  *
  * Why the limit holds: a write is let in if its demand fits, or if it has freed as much itself. So the first
  * that finds no room keeps the sum as it is, and only writes that looked at the same moment and found the
- * same room can pass the limit, each by what it adds. Tables count before they grow.
+ * same room can pass the limit, each by what it adds. Tables count before they grow. `owed` also covers
+ * growth that no write has announced.
  */
 static blitzdb_status evict_for(struct bzd_core *core, uint64_t limit, uint64_t demand, uint64_t owed) {
     uint32_t eviction = atomic_load(&core->eviction); /* once: it may change meanwhile */
@@ -338,13 +338,15 @@ blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth) {
     blitzdb_status status = BLITZDB_OK;
     if (!fits(core, limit, demand)) {
         bzd_reclaim_review_overhead(core, limit);
-        const uint64_t grown = unannounced_growth(core);
+        const uint64_t claimed = bzd_store_claimed_bytes(&core->store);
+        const uint64_t grown = unannounced_growth(core, claimed);
         status = evict_for(core, limit, demand, demand + grown);
-        core->expected_claim = bzd_store_claimed_bytes(&core->store) + demand;
+        /* Whatever other threads have added meanwhile remains unannounced growth. */
+        core->expected_claim = smaller(claimed - grown, bzd_store_claimed_bytes(&core->store)) + demand;
         if (status == BLITZDB_OK)
             bzd_reclaim_note_growth(core, grown);
     } else if (atomic_load_explicit(&core->expected_claim, memory_order_relaxed) > limit) {
-        core->expected_claim = bzd_evict_ceiling(core);
+        core->expected_claim = bzd_evict_ceiling(core); /* The data fits, so any later excess is new. */
     }
     if (status == BLITZDB_OK && bzd_reclaim_is_due(core, demand))
         bzd_reclaim_for_write(core, demand, growth);

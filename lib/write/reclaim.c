@@ -316,7 +316,7 @@ void bzd_reclaim_for_write(struct bzd_core *core, uint64_t demand, size_t growth
 
 void bzd_reclaim_note_growth(struct bzd_core *core, uint64_t bytes) {
     struct bzd_reclaim *reclaim = &core->reclaim;
-    if (bytes <= tolerance_of(core->memory_limit))
+    if (bytes <= tolerance_of(core->memory_limit) / 2)
         return;
     bzd_mutex_acquire(&reclaim->mutex);
     if (follow_limit(core)) {

@@ -40,7 +40,7 @@ bool bzd_reclaim_is_due(const struct bzd_core *core, uint64_t demand);
  * value. The caller holds no lock. */
 void bzd_reclaim_for_write(struct bzd_core *core, uint64_t demand, size_t growth);
 /**
- * Reports that `bytes` have been evicted after the write that needed them. If they are many, compaction is
+ * Reports that `bytes` have been freed after the write that needed them. If they are many, compaction is
  * planned anew, because the present pass and threshold date from before the eviction.
  */
 void bzd_reclaim_note_growth(struct bzd_core *core, uint64_t bytes);

@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include <blitzdb/string_range.h>
+
 #include "expect.h"
 #include "memory/arena.h"
 #include "rng.h"
@@ -132,7 +134,7 @@ static void run(struct round round, unsigned eviction, uint64_t seed) {
     check(blitzdb_close(round.db), "close");
 }
 
-/* What the threads of the last round share. */
+/* What the threads of the last two rounds share. */
 struct changing {
     blitzdb *db;
     _Atomic unsigned running;
@@ -167,6 +169,39 @@ static void change_policy(void) {
     check(blitzdb_close(changing.db), "close");
 }
 
+static void write_small_values(void *argument) {
+    static const char value[100];
+    struct changing *changing = argument;
+    for (uint64_t i = 0; atomic_load(&changing->running) > 0; i++)
+        check(blitzdb_set(changing->db, &i, sizeof i, value, sizeof value), "write beside a large range");
+}
+
+/* SETRANGE evicts after it has grown. Another thread that is evicting must not hide that growth from it. */
+static void grow_beside_small_writes(void) {
+    enum { LIMIT = 2 << 20, RANGES = 50 };
+    struct bzd_thread thread;
+    struct changing changing = {NULL, 1};
+    blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
+    check(blitzdb_open(NULL, NULL, &changing.db), "open");
+    check(blitzdb_set_memory_limit(changing.db, LIMIT, BLITZDB_EVICTION_ALLKEYS_LRU), "limit");
+    check(bzd_thread_start(&thread, write_small_values, &changing), "start a thread");
+    for (unsigned i = 0; i < RANGES; i++) {
+        check(blitzdb_stats(changing.db, &stats), "stats");
+        for (const uint64_t before = stats.evicted; stats.evicted < before + 100;)
+            check(blitzdb_stats(changing.db, &stats), "stats");
+        check(blitzdb_set_range(changing.db, "range", 5, LIMIT / 8, "x", 1, NULL), "write a large range");
+        if (bzd_store_claimed_bytes(&changing.db->core->store) > LIMIT + LIMIT / 32) {
+            fprintf(stderr, "failed: range %u has left the data above the limit\n", i);
+            exit(1);
+        }
+        const blitzdb_status status = blitzdb_del(changing.db, "range", 5);
+        check(status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status, "delete the range");
+    }
+    atomic_store(&changing.running, 0);
+    bzd_thread_join(&thread);
+    check(blitzdb_close(changing.db), "close");
+}
+
 int main(int argc, char **argv) {
     static const struct round rounds[] = {
         {"small entries, many shards", 32, 1 << 19, 16, 100000, 0, NULL, 0},
@@ -182,5 +217,6 @@ int main(int argc, char **argv) {
              eviction++)
             run(rounds[i], eviction, seed + 1000 * eviction + i);
     change_policy();
+    grow_beside_small_writes();
     return 0;
 }

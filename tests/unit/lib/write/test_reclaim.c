@@ -490,6 +490,7 @@ static void write_large_ranges(void) {
     for (unsigned i = 0; i < 8; i++, next_key++) {
         cr_assert_eq(blitzdb_set_range(db, &next_key, sizeof next_key, 2000000, "x", 1, NULL), BLITZDB_OK);
         cr_assert_leq(stats_now().memory_bytes, HIGHEST);
+        expect_data_share(75); /* The last victim may have been one of the large values. */
     }
 }
 
