@@ -7,8 +7,8 @@
  * committed. See docs/library.md.
  *
  * With ::BLITZDB_OPEN_DETACHED and a path, the follower starts with the data of that directory, at log
- * position 1. Other nodes need a blitzdb_consensus_snapshot() of it. blitzdb_format_used() returns 7 at first
- * if that snapshot needs format 7.
+ * position 1. Other nodes need a blitzdb_consensus_snapshot() of it. Afterwards, blitzdb_format_used()
+ * returns the format that the snapshot needs.
  *
  * The *exclusive calls* must not overlap each other. They are blitzdb_consensus_lead(),
  * blitzdb_consensus_follow(), blitzdb_consensus_clear(), blitzdb_consensus_propose() and

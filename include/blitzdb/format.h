@@ -44,7 +44,8 @@ enum blitzdb_format {
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_format_limit(blitzdb *db, uint32_t format);
 
 /**
- * @brief Returns the newest format that a write has needed since the database was opened.
+ * @brief Returns the newest format that a write or consensus snapshot has needed since the database was
+ * opened.
  *
  * A consensus database resets this value each time that it stops being the leader.
  *

@@ -144,6 +144,7 @@ blitzdb_status blitzdb_consensus_snapshot(blitzdb *db, blitzdb_changes_fn fn, vo
         .user = &window, .feed = &feed, .open_window = open_window, .close_window = close_window};
     status = bzd_checkpoint_run(&core->checkpoint, &request, NULL);
     if (status == BLITZDB_OK) {
+        bzd_log_need_format(&core->log, feed.format);
         *begin_out = window.begin;
         *end_out = feed.position;
     }

@@ -87,8 +87,6 @@ static blitzdb_status create(const blitzdb *db, const blitzdb_index *given, blit
         status = build(db, index, error);
     if (status == BLITZDB_OK)
         status = check_name(db->core, index->declaration, given->flags);
-    if (status == BLITZDB_OK && bzd_declaration_is_extended(index->declaration))
-        status = bzd_txn_log_need_format(db, BLITZDB_FORMAT_PARTIAL_WRITES);
     if (status == BLITZDB_OK)
         status = bzd_attach(db, &index->declaration->record, &position);
     if (status == BLITZDB_OK)

@@ -20,10 +20,7 @@ static blitzdb_status store_alias(const blitzdb *db, struct bzd_slice key, const
     memcpy(value + 1 + alias_size, index, index_size);
     const struct bzd_record record = {
         .type = BZD_RECORD_ATTACH, .key = key, .value = {value, 1 + alias_size + index_size}};
-    /* Release 0.1.1 would drop an index and leave its aliases behind. */
-    blitzdb_status status = bzd_txn_log_need_format(db, BLITZDB_FORMAT_PARTIAL_WRITES);
-    if (status == BLITZDB_OK)
-        status = bzd_attach(db, &record, position_out);
+    const blitzdb_status status = bzd_attach(db, &record, position_out);
     bzd_free(&db->core->env, value);
     return status;
 }

@@ -185,22 +185,10 @@ static void init_constants(struct bzd_core *core, const blitzdb_options *options
     }
 }
 
-/** Returns true if a snapshot of the store would name a keyspace that only format 7 can name. */
-static bool has_wide_keyspaces(const struct bzd_store *store) {
-    bool is_wide = store->keyspaces.map_end > BZD_NARROW_KEYSPACES;
-    for (unsigned stored = BZD_NARROW_KEYSPACES; stored < store->keyspaces.end; stored++)
-        is_wide |= bzd_store_count(store, stored, NULL) > 0;
-    for (const struct bzd_attachment *at = store->attachments.first; at != NULL; at = at->next)
-        is_wide |= at->record.keyspace >= BZD_NARROW_KEYSPACES;
-    return is_wide;
-}
-
 /** Gives the loaded data of a consensus database the log position 1, because position 0 means no data. */
 static void follow_loaded_data(struct bzd_core *core) {
     core->replica.reach = core->replica.complete_to = core->replica.position = 1;
     bzd_consensus_log_move(&core->log, 1);
-    if (has_wide_keyspaces(&core->store))
-        core->log.format = BLITZDB_FORMAT_PARTIAL_WRITES;
 }
 
 static blitzdb_status choose_role(struct bzd_core *core, const blitzdb_options *options) {

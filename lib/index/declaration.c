@@ -17,10 +17,6 @@ enum {
     WEIGHT_MAX = 1000000000,
 };
 
-bool bzd_declaration_has_name(struct bzd_slice name) {
-    return name.size > STEM_SIZE && memcmp(name.data, stem, STEM_SIZE) == 0;
-}
-
 static bool is_name(const char *text) {
     return text != NULL && text[0] != '\0' && strlen(text) <= TEXT_MAX;
 }
@@ -277,7 +273,7 @@ static bool take_rest(struct bzd_declaration *made, const struct bzd_record *rec
         prefixes[i] = take_bytes(&cursor);
     for (size_t i = 0; i < index->field_count; i++)
         take_field(&cursor, &made->fields[i]);
-    if (bzd_declaration_is_extended(made))
+    if (bzd_record_is_extended_declaration(record))
         take_extension(&cursor, made, weights);
     return !cursor.failed && !in_name.failed && bzd_cursor_left(&cursor) == 0 &&
            made->keyspace < BLITZDB_KEYSPACES_MAX && strlen(name) == record->key.size;

@@ -21,9 +21,6 @@
 
 #include "types/record.h"
 
-/** The start of the name of every attachment that holds a declaration or an alias. */
-#define BZD_DECLARATION_STEM "blitzdb.index."
-
 /** The declaration of an index. It is a single allocation, which includes everything it points to. */
 struct bzd_declaration {
     blitzdb_index index;
@@ -32,14 +29,6 @@ struct bzd_declaration {
     struct bzd_record record; /**< the ATTACH record that stores the declaration */
     blitzdb_field fields[];
 };
-
-/** Returns true if an attachment of this name is meant to be an index declaration. */
-bool bzd_declaration_has_name(struct bzd_slice name);
-
-/** Returns true if release 0.1.1 cannot read the declaration. */
-static inline bool bzd_declaration_is_extended(const struct bzd_declaration *declaration) {
-    return *(const uint8_t *)declaration->record.value.data != 1;
-}
 
 /** Returns the size in bytes of one component of a vector field. */
 static inline uint32_t bzd_declaration_component_size(const blitzdb_field *field) {

@@ -19,8 +19,10 @@ static blitzdb_status put_frame(struct bzd_feed *feed, struct bzd_frame *frame) 
 
 blitzdb_status bzd_feed_put(struct bzd_feed *feed, enum bzd_frame_kind kind, struct bzd_slice payload,
                             uint32_t record_count) {
-    struct bzd_frame frame = {
-        .kind = kind, .link = feed->link, .group = {feed->position, 0, record_count, payload}};
+    struct bzd_frame frame = {.kind = kind,
+                              .format = feed->format,
+                              .link = feed->link,
+                              .group = {feed->position, 0, record_count, payload}};
     if (kind == BZD_FRAME_BLOCK)
         frame.link = bzd_crc32c(feed->link, payload.data, payload.size);
     return put_frame(feed, &frame);

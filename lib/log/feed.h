@@ -19,6 +19,7 @@ struct bzd_feed {
     void *user;
     uint64_t position; /**< the log position after the last frame */
     uint32_t link;     /**< the link of the last frame */
+    uint32_t format;   /**< the format that the records of a snapshot have needed so far */
     /** If this is false, the link comes from the segment that has the byte before `position`. */
     bool has_link;
 };

@@ -299,7 +299,7 @@ blitzdb_status bzd_wal_writer_resume(struct bzd_wal_writer *writer, const struct
     }
     if (status == BLITZDB_OK)
         status = rewrite_unproven(writer, tail, error);
-    if (status == BLITZDB_OK) /* The format that was read may also be one whose sync has failed. */
+    if (status == BLITZDB_OK) /* The format is written again, because its earlier sync may have failed. */
         status = write_format(writer, tail->format, error);
     if (status != BLITZDB_OK)
         bzd_wal_writer_close(writer);

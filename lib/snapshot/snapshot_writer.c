@@ -77,8 +77,9 @@ static blitzdb_status make_room(struct bzd_snapshot_writer *writer, size_t size)
 
 blitzdb_status bzd_snapshot_writer_add(struct bzd_snapshot_writer *writer, const struct bzd_record *record) {
     BZD_ASSERT(bzd_record_fits_snapshot(record->type));
-    if (bzd_record_format_of(record) > writer->format)
-        writer->format = bzd_record_format_of(record);
+    const uint32_t format = bzd_record_format_of(record);
+    if (format > writer->format)
+        writer->format = format;
     size_t size = bzd_record_size(record);
     blitzdb_status status = make_room(writer, size);
     if (status != BLITZDB_OK)
@@ -109,6 +110,7 @@ static uint8_t *complete_block(struct bzd_snapshot_writer *writer, uint8_t *bloc
 
 static blitzdb_status feed_blocks(struct bzd_snapshot_writer *writer) {
     blitzdb_status status = BLITZDB_OK;
+    writer->feed->format = writer->format;
     for (size_t at = 0; at < writer->block.size && status == BLITZDB_OK;) {
         const uint8_t *header = writer->block.data + at;
         struct bzd_slice payload =

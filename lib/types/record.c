@@ -208,3 +208,13 @@ void bzd_record_adoption(const struct bzd_value *value, struct bzd_record *recor
     record->version = value->version;
     record->count = (uint32_t)bzd_value_count(value);
 }
+
+bool bzd_declaration_has_name(struct bzd_slice name) {
+    const size_t size = sizeof BZD_DECLARATION_STEM - 1;
+    return name.size > size && memcmp(name.data, BZD_DECLARATION_STEM, size) == 0;
+}
+
+bool bzd_record_is_extended_declaration(const struct bzd_record *record) {
+    return bzd_declaration_has_name(record->key) && record->value.size > 0 &&
+           *(const uint8_t *)record->value.data != 1;
+}

@@ -139,13 +139,23 @@ static inline bool bzd_record_is_map(enum bzd_record_type type) {
     return type == BZD_RECORD_MAP || type == BZD_RECORD_WIDE_MAP;
 }
 
+/** The start of the name of every attachment that holds the declaration or an alias of an index. */
+#define BZD_DECLARATION_STEM "blitzdb.index."
+
+/** Returns true if an attachment of this name is meant to be an index declaration or an alias. */
+bool bzd_declaration_has_name(struct bzd_slice name);
+
 /**
- * Returns the oldest format that can hold this record, given its type, its keyspaces and its type of
- * collection.
+ * Returns true if an ATTACH record holds an alias, or a declaration of another version than 1. Release 0.1.1
+ * would not build such an index, and would leave the aliases of a dropped index behind.
  */
+bool bzd_record_is_extended_declaration(const struct bzd_record *record);
+
+/** Returns the oldest format that can hold this record. */
 static inline uint32_t bzd_record_format_of(const struct bzd_record *record) {
     if (record->keyspace >= BZD_NARROW_KEYSPACES || record->collection == BLITZDB_TYPE_JSON ||
-        (bzd_record_is_copy(record->type) && record->number >= BZD_NARROW_KEYSPACES))
+        (bzd_record_is_copy(record->type) && record->number >= BZD_NARROW_KEYSPACES) ||
+        (record->type == BZD_RECORD_ATTACH && bzd_record_is_extended_declaration(record)))
         return 7;
     return record->collection == BLITZDB_TYPE_STREAM ? 4 : bzd_record_format(record->type);
 }

@@ -94,8 +94,8 @@ void bzs_conversion_work(struct bzs_member *member) {
     struct bzs_conversion *conversion = member->conversion;
     blitzdb *db = NULL;
     if (load(conversion, &member->setup, &db) == BLITZDB_OK) {
-        conversion->needs_format_7 = blitzdb_format_used(db) >= BLITZDB_FORMAT_PARTIAL_WRITES;
         conversion->failure = write_snapshot(conversion, &member->setup, db);
+        conversion->needs_format_7 = blitzdb_format_used(db) >= BLITZDB_FORMAT_PARTIAL_WRITES;
         if (blitzdb_close(db) != BLITZDB_OK && conversion->failure == 0)
             conversion->failure = EIO;
     }

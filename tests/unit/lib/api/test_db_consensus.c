@@ -1,6 +1,9 @@
 /* Three members, each with a clock of its own, and the frames that they have committed. */
 #include <criterion/criterion.h>
 
+#include <blitzdb/index.h>
+#include <blitzdb/json.h>
+
 #include "mem_env.h"
 #include "operation.h"
 #include "write/txn_log.h"
@@ -427,8 +430,36 @@ Test(db_consensus, a_key_has_the_position_of_its_last_change) {
     cr_assert(blitzdb_consensus_key_position(leader->db, "a", 1) == 0);
 }
 
+static void write_string(blitzdb *db) {
+    OK(blitzdb_set(db, "k", 1, "1", 1));
+}
+
+static void write_document(blitzdb *db) {
+    OK(blitzdb_json_set(db, "k", 1, "$", "1", 1, NULL));
+}
+
+static void write_with_index(blitzdb *db, const char *filter) {
+    const blitzdb_field field = {.name = "n", .kind = BLITZDB_FIELD_NUMBER};
+    const blitzdb_index index = {.struct_size = sizeof index,
+                                 .name = "i",
+                                 .type = BLITZDB_TYPE_HASH,
+                                 .fields = &field,
+                                 .field_count = 1,
+                                 .filter = filter};
+    OK(blitzdb_index_create(db, &index, NULL));
+    write_string(db);
+}
+
+static void write_with_plain_index(blitzdb *db) {
+    write_with_index(db, NULL);
+}
+
+static void write_with_filtered_index(blitzdb *db) {
+    write_with_index(db, "@n > 1");
+}
+
 /** Opens a directory with one key in this keyspace as a follower, and passes its data on to a member. */
-static void start_from_a_directory(unsigned keyspace, uint32_t format) {
+static void start_from_a_directory(unsigned keyspace, void (*write)(blitzdb *db), uint32_t format) {
     struct member first = {mem_env_create(9), NULL};
     blitzdb_options options = {
         .struct_size = sizeof options, .keyspaces = 32, .env = mem_env_table(first.env)};
@@ -436,25 +467,28 @@ static void start_from_a_directory(unsigned keyspace, uint32_t format) {
     uint64_t begin, end, count = 0;
     OK(blitzdb_open("db", &options, &first.db));
     OK(blitzdb_keyspace(first.db, keyspace, &selected));
-    OK(blitzdb_set(selected, "k", 1, "1", 1));
+    write(selected);
     OK(blitzdb_close(first.db));
 
     options.flags = BLITZDB_OPEN_CONSENSUS | BLITZDB_OPEN_DETACHED;
     IS(blitzdb_open(NULL, &options, &first.db), INVALID);
     OK(blitzdb_open("db", &options, &first.db));
-    cr_assert(blitzdb_format_used(first.db) == format);
     IS(blitzdb_set(first.db, "k", 1, "2", 1), UNSUPPORTED);
     OK(blitzdb_consensus_clear(one->db));
     OK(blitzdb_consensus_snapshot(first.db, deliver, &(struct transfer){.to = one}, &begin, &end));
     OK(blitzdb_count(one->db, &count, NULL));
 
+    cr_assert(blitzdb_format_used(first.db) == format);
     cr_assert(begin == 1 && end == 1 && blitzdb_changes_position(one->db) == 1 && count == (keyspace == 0));
     OK(blitzdb_close(first.db));
     mem_env_destroy(first.env);
 }
 
-/* A detached directory is a follower's first state, and only its high keyspaces need format 7. */
+/* A detached directory is a follower's first state, and its snapshot needs no newer format than its data. */
 Test(db_consensus, starts_from_a_directory) {
-    start_from_a_directory(0, 1);
-    start_from_a_directory(20, 7);
+    start_from_a_directory(0, write_string, 1);
+    start_from_a_directory(20, write_string, 7);
+    start_from_a_directory(0, write_document, 7);
+    start_from_a_directory(0, write_with_plain_index, 4);
+    start_from_a_directory(0, write_with_filtered_index, 7);
 }
