@@ -381,6 +381,11 @@ def case_wait_for_replicas(program, gate):
     try:
         expect(client.ask("SET", "k", "v") == b"OK", "a write")
         expect(client.ask("WAIT", 0, 0) == 0 and client.ask("WAIT", -1, 0) == 0, "none wanted")
+        server.shut()
+        expect(client.ask("WAITAOF", 1, 1, WAITING_MS) == [0, 0], "the timeout expires before the sync ends")
+        server.await_sync()
+        server.open()
+        wait_until(lambda: client.ask("WAITAOF", 0, 0, 0) == [1, 0], "the sync that WAITAOF started has ended")
         began = time.monotonic()
         expect(client.ask("WAIT", 1, WAITING_MS) == 0, "none there")
         expect(client.ask("WAITAOF", 1, 1, WAITING_MS) == [1, 0], "synced meanwhile, and no replica")
