@@ -37,6 +37,7 @@ enum bzs_job_class {
     BZS_JOB_USERS,         /**< follows the users and scripts of a Raft group */
     /* On demand, with normal priority */
     BZS_JOB_LOAD,    /**< opens the database */
+    BZS_JOB_STOP,    /**< prepares the shutdown of a member of a Raft group */
     BZS_JOB_CONSOLE, /**< closes idle console sessions */
     BZS_JOB_BACKUP,  /**< streams a backup to a client; the limit is ::BZS_JOB_BACKUPS_MAX */
     /* On demand, with low priority */

@@ -89,6 +89,12 @@ static void review_outgoing(struct bzs_tunnel_link *link, const struct bzs_group
         link->retire_ms = retire_ms;
 }
 
+/** Makes even the idle tunnels of a link tell the leader that this member is going to stop. */
+static void announce_drain(struct bzs_tunnel_link *link) {
+    while (!bzs_link_is_alone(&link->tunnels))
+        bzs_tunnel_schedule(BZS_LINK_OWNER(link->tunnels.next, struct bzs_tunnel, place));
+}
+
 static void review(struct bzs_loop *loop) {
     struct bzs_forwarding_state *forwarding = &loop->forwarding;
     struct bzs_group_view view;
@@ -98,6 +104,8 @@ static void review(struct bzs_loop *loop) {
     for (struct bzs_link *place = forwarding->links.next; place != &forwarding->links; place = place->next) {
         struct bzs_tunnel_link *link = link_at(place);
         (link->is_outgoing ? review_outgoing : review_incoming)(link, &view);
+        if (link->is_outgoing && loop->worker.server->prepares_stop)
+            announce_drain(link);
         if (link->retire_ms < forwarding->review_ms)
             forwarding->review_ms = link->retire_ms;
     }

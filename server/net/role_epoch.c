@@ -65,8 +65,13 @@ static bool is_between_commands(struct bzs_session *session) {
 
 /** Decides what happens to a client of a member that has just stopped leading. */
 static void step_down(struct bzs_loop *loop, struct bzs_session *session) {
-    /* The subscriber returns through a tunnel, so that the new leader's PUBLISH counts it. */
-    bool must_move = (session->modes & BZS_MODE_SUBSCRIBED) != 0 && bzs_forwarding_applies_to(session);
+    /*
+     * A subscriber returns through a tunnel, so that the new leader's PUBLISH counts it. A drained consumer
+     * must not get a job from the new leader just when its other connections are being closed.
+     */
+    bool is_drained = session->suspension.reason != NULL && session->suspension.consumes;
+    bool must_move =
+        ((session->modes & BZS_MODE_SUBSCRIBED) != 0 || is_drained) && bzs_forwarding_applies_to(session);
     session->close_when_sent |= session->is_forwarded || must_move || listens_to_keys(session);
     if (session->wrote_up_to == 0 || session->finds_leader || session->accepts_lag)
         return;

@@ -2,6 +2,7 @@
 
 #include "blocking/wake.h"
 #include "session/background.h"
+#include "session/drain.h"
 #include "session/suspend.h"
 
 /** Schedules the connection of a session that has just been woken. */
@@ -51,4 +52,17 @@ bool bzs_suspended_retry(struct bzs_loop *loop, struct bzs_session *session) {
         return false;
     schedule(loop, session);
     return true;
+}
+
+void bzs_suspended_drain(struct bzs_loop *loop, struct bzs_session *session) {
+    if (bzs_wake_is_blocked_on_keys(session) && bzs_command_consumes(session->background->queued->command))
+        (void)bzs_suspended_retry(loop, session);
+}
+
+void bzs_suspended_drain_all(struct bzs_loop *loop) {
+    const struct bzs_link *waiting = &loop->worker.waiting;
+    for (struct bzs_link *link = waiting->next, *next; link != waiting; link = next) {
+        next = link->next;
+        bzs_suspended_drain(loop, BZS_LINK_OWNER(link, struct bzs_session, suspension.link));
+    }
 }

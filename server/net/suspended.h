@@ -25,4 +25,10 @@ bool bzs_suspended_retry(struct bzs_loop *loop, struct bzs_session *session);
 /** Ends the wait of a session whose command will be dispatched again, and schedules its connection. */
 void bzs_suspended_wake(struct bzs_loop *loop, struct bzs_session *session);
 
+/** Dispatches the command of a blocked consumer again, so that a drain postpones it (session/drain.h). */
+void bzs_suspended_drain(struct bzs_loop *loop, struct bzs_session *session);
+
+/** Calls bzs_suspended_drain() for all waiting sessions of the loop. */
+void bzs_suspended_drain_all(struct bzs_loop *loop);
+
 #endif

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "net/suspended.h"
 #include "net/tunnel_state.h"
 #include "session/address.h"
 #include "session/background.h"
@@ -244,6 +245,10 @@ static bool receive_for(struct bzs_tunnel *tunnel, const struct bzs_tunnel_recor
         return flows;
     case BZS_TUNNEL_RESUME:
         return receive_resume(tunnel, record->payload);
+    case BZS_TUNNEL_DRAIN:
+        tunnel->connection->session.is_draining = true;
+        bzs_suspended_drain(bzs_loop_of(tunnel->link->worker), &tunnel->connection->session);
+        return true;
     case BZS_TUNNEL_HANGUP:
         tunnel->has_hung_up = true;
         return true;

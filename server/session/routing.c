@@ -5,6 +5,7 @@
 #include "catalog/key_search.h"
 #include "catalog/lookup.h"
 #include "pubsub/peer.h"
+#include "session/drain.h"
 #include "session/endpoint.h"
 #include "session/forwarding.h"
 #include "session/multi.h"
@@ -388,6 +389,8 @@ bool bzs_routing_forward(struct bzs_call *call) {
         command = bzs_command_find_child(command, call->argv[1]);
     call->command = command;
     bool is_valid = command != NULL && bzs_command_fits_arity(command, call->argc);
+    if (is_valid)
+        bzs_drain_note_call(call);
     return bzs_forwarding_pass(call, is_valid ? place_of(call, need_of(call)) : BZS_PLACE_SESSION);
 }
 
@@ -420,11 +423,25 @@ static bool admit_forwarded(struct bzs_call *call, enum need need) {
     return false;
 }
 
+/** Postpones a consumer during a drain, and returns true then. A client that would be redirected need not
+ * wait. */
+static bool awaits_drain(struct bzs_call *call) {
+    const struct bzs_session *session = call->session;
+    bzs_drain_note_call(call);
+    if (!bzs_drain_postpones(session, call->command) ||
+        !(session->worker->role_epoch.leads || bzs_forwarding_applies_to(session)))
+        return false;
+    postpone(call, &for_status, INT64_MAX);
+    return true;
+}
+
 bool bzs_routing_admit(struct bzs_call *call) {
     struct bzs_worker *worker = call->session->worker;
     enum need need = need_of(call);
     call->session->is_on_data = need != NOTHING;
     bzs_forwarding_note_call(call);
+    if (awaits_drain(call))
+        return false;
     if (call->session->is_forwarded ? !admit_forwarded(call, need)
                                     : !worker->role_epoch.leads && begins_forwarding(call, need))
         return false;

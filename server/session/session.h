@@ -101,6 +101,7 @@ struct bzs_session {
     bool ends_server : 1;
     bool has_tunnel : 1;      /**< this member forwards the client to the leader (forwarding.h) */
     bool is_forwarded : 1;    /**< another member forwards the client to this one */
+    bool is_draining : 1;     /**< that member is shutting down (drain.h) */
     bool finds_leader : 1;    /**< the client looks for the leader by itself, and is never forwarded */
     bool wrote_as_leader : 1; /**< the client wrote while this member led, and has to be closed */
     bool repeats_login : 1;   /**< the current login has already waited for new users (dispatch/login.h) */
@@ -225,7 +226,8 @@ static inline bool bzs_session_is_woken(const struct bzs_session *session) {
 /** Returns true if the session may wait without limit, so that it is not kept once its input has ended. */
 static inline bool bzs_session_wait_is_open_ended(const struct bzs_session *session) {
     const struct bzs_suspension *suspension = &session->suspension;
-    return suspension->is_waiting && (suspension->reason->is_open_ended || suspension->replicas > 0);
+    return suspension->is_waiting &&
+           (suspension->reason->is_open_ended || suspension->replicas > 0 || suspension->consumes);
 }
 
 /**

@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "session/drain.h"
 #include "session/shared/shared.h"
 
 const struct bzs_suspend_reason bzs_suspend_for_background = {.resumption = BZS_RESUME_BACKGROUND,
@@ -23,6 +24,7 @@ void bzs_session_suspend(const struct bzs_call *call, struct bzs_suspension susp
     }
     session->suspension = suspension;
     session->suspension.is_waiting = true;
+    session->suspension.consumes = reason->shown_as == BZS_POSTPONED && bzs_command_consumes(call->command);
     bzs_link_init(&session->suspension.link);
     if (reason->shown_as == BZS_NOT_BLOCKED)
         return;

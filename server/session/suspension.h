@@ -72,6 +72,9 @@ struct bzs_suspension {
     bool needs_sync; /**< The event loop has to request a sync of the WAL. */
 
     bool is_waiting;
+    /** A postponed command will take a job. Its wait is open-ended, or a client that has gone would lose the
+     * job. */
+    bool consumes;
     uint8_t login_stage;       /**< The ::bzs_login_stage while a login is being resumed, otherwise 0. */
     struct bzs_queued *queued; /**< A copy of the command if it is going to run again, otherwise NULL. */
     struct bzs_link link;      /**< The link in the worker's list of waiting sessions. */

@@ -19,10 +19,10 @@ Nothing restarts its workers.
 The exit status is 1 if a program stops working or an acknowledged job is lost. The table shows the longest time without a
 finished job during each fault, which is only reported.
 
-Celery pops a job and records it in a second step. If the connection closes in between, Celery drops the job, with any
-server. Its worker therefore also prints "fetched N" when a job arrives. The table counts the jobs that Celery has received and
-then dropped, or deferred for an hour. They do not count as lost, because the server has delivered them. A job does
-count as lost if the leader is killed after it has replicated a worker's BRPOP and before it has replied. That is likely if the
+Celery pops a job and records it in a second step. If the connection closes in between, Celery drops the job. Its worker
+therefore also prints "fetched N" when a job arrives. The table counts the jobs that Celery has received and then dropped, or
+deferred for an hour. That is a failure in a hand-over or a restart, but no server can prevent it in a crash. A job also
+counts as lost if the leader is killed after it has replicated a worker's BRPOP and before it has replied. That is likely if the
 worker is busy at that moment.
 """
 
@@ -161,6 +161,12 @@ def await_work(programs, fault, timeout_s=RESUME_S):
     await_all(programs, lambda program: program.is_steady(now), timeout_s, lambda _: "no work after the " + fault)
 
 
+def await_every_job(programs, history):
+    """Fails the programs that do not finish all jobs that have been acknowledged so far."""
+    now = time.monotonic()
+    await_all(programs, lambda each: not each.missing(now), DRAIN_S, lambda each: each.describe_losses(each.missing(now), history))
+
+
 def hand_over(group, member):
     def leads():
         group.settle().ask("CLUSTER", "HANDOVER", member.address)
@@ -215,6 +221,8 @@ def run_round(server, way, interpreters):
             history = [(0, "start")]
             await_work(programs, "start", START_S)
             for fault, act in faults(group, home):
+                if fault == "kill -9":
+                    await_every_job(programs, history)
                 begin = time.monotonic()
                 history.append((begin, fault))
                 act()

@@ -235,6 +235,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
         blitzdb_add_script(
             integration 600 forwarding ${run} replication/forwarding.py ${server}
             --scripts $<BOOL:${BLITZDB_HAS_LUA}> --tls $<BOOL:${BLITZDB_HAS_TLS}> ${old_leader})
+        blitzdb_add_script(integration 600 drain ${run} replication/drain.py ${server})
         # A sanitizer sees each kind of fault once.
         blitzdb_add_script(
             integration 900 failover ${run} replication/failover.py ${server}

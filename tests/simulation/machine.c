@@ -146,6 +146,7 @@ static void clean_up(struct machine *machine) {
     }
     machine->process = (struct process){0};
     bzs_raft_status_init(&machine->process.raft_status);
+    machine->process.raft_status.has_consumers = world.seed % 3 == 0; /* Its transfers begin with a drain. */
     wake(&machine->tick, world.now);
 }
 

@@ -158,14 +158,16 @@ static void run_shutdown(struct bzs_call *call) {
     enum bzs_final_snapshot how = options.no_save ? BZS_FINAL_SNAPSHOT_NEVER
                                   : options.save  ? BZS_FINAL_SNAPSHOT_ALWAYS
                                                   : BZS_FINAL_SNAPSHOT_DEFAULT;
-    if (!bzs_server_prepare_stop(call->server, how) && !options.force) {
+    const bool stops_later = bzs_server_stop_member(call->server);
+    if (!stops_later && !bzs_server_prepare_stop(call->server, how) && !options.force) {
         bzs_reply_error(call->reply, "ERR Errors trying to SHUTDOWN. Check logs.");
         return;
     }
     bzs_say(call->server->messages, BZS_NOTICE, "a client requested a shutdown");
     call->session->close_when_sent = true;
     call->session->ends_server = true;
-    bzs_server_stop(call->server);
+    if (!stops_later)
+        bzs_server_stop(call->server);
 }
 
 enum { UPKEEP = BZS_ADMIN | BZS_NOSCRIPT | BZS_NO_ASYNC_LOADING };

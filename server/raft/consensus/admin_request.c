@@ -18,11 +18,17 @@ static void set_role(struct bzs_member *member, enum bzs_role role) {
     member->setup.host->notify(member->setup.user, false);
 }
 
+static void set_draining(struct bzs_member *member, bool is_draining) {
+    if (atomic_exchange(&member->setup.raft_status->is_draining, is_draining) != is_draining)
+        member->setup.host->notify(member->setup.user, false);
+}
+
 static void complete_request(struct bzs_member *member, const char *failure) {
     assert(member->request.op != BZS_ADMIN_NONE);
     member->request.op = BZS_ADMIN_NONE;
     if (member->setup.raft_status->role == BZS_ROLE_TRANSFERRING)
         set_role(member, BZS_ROLE_LEADER);
+    set_draining(member, false);
     if (!member->request.is_own)
         member->setup.host->complete_request(member->setup.user, failure);
 }
@@ -107,6 +113,19 @@ static void transfer_to(struct bzs_member *member, uint64_t target) {
     }
 }
 
+/**
+ * Begins the drain before a transfer, and returns false if none is needed. The next stage begins when the
+ * drain ends, so choose_target() finds no member until then.
+ */
+static bool begin_drain(struct bzs_member *member) {
+    const struct bzs_raft_status *raft_status = member->setup.raft_status;
+    if (!raft_status->has_consumers || raft_status->is_draining || raft_status->role != BZS_ROLE_LEADER)
+        return false;
+    member->request.since_ms = member->now_ms + bzs_drain_ms(member->setup.election_ms);
+    set_draining(member, true);
+    return true;
+}
+
 static void transfer_leadership(struct bzs_member *member) {
     const struct raft_server *wanted = bzs_membership_find(member, member->request.address);
     uint64_t target = choose_target(member, wanted);
@@ -119,7 +138,7 @@ static void transfer_leadership(struct bzs_member *member) {
     else if (bzs_configuration_voters(bzs_member_configuration(member)) == 1 ||
              !bzs_member_is_within(member, member->request.since_ms, BZS_ELECTION_HEARTBEATS))
         complete_request(member, "no such member votes, answers and is up to date");
-    else if (target != 0)
+    else if (target != 0 && !begin_drain(member))
         transfer_to(member, target);
 }
 

@@ -104,6 +104,10 @@ struct bzs_raft_status {
     _Atomic(blitzdb *) filled; /**< A follower's database, once changes have been applied to it. */
     /** The highest position that WAIT has waited for. It is changed only under the mutex. */
     _Atomic uint64_t awaited_position;
+    /** A client has used this member as a job queue. The host sets this, and it is never cleared. */
+    _Atomic bool has_consumers;
+    /** The leader hands out no jobs, because it is about to transfer leadership; see session/drain.h. */
+    _Atomic bool is_draining;
     /** Guards the fields below. No other lock is taken while it is held. */
     pthread_mutex_t mutex;
     uint64_t leader_epoch, committed; /**< The last role epoch as leader, and the position committed in it. */
@@ -132,6 +136,11 @@ static inline bool bzs_raft_status_is_fresh(const struct bzs_raft_status *raft_s
     blitzdb *filled = raft_status->filled;
     return (filled == NULL || blitzdb_changes_position(filled) != 0) &&
            now_ms < raft_status->fresh_until_ms && role_epoch == raft_status->role_epoch;
+}
+
+/** Returns the time that consumers get to record their jobs before a member closes their connections. */
+static inline int64_t bzs_drain_ms(int64_t election_ms) {
+    return election_ms / 2;
 }
 
 /** Initializes the status with ::BZS_ROLE_NONE. */

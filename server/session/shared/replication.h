@@ -17,8 +17,8 @@
  */
 bool bzs_replication_start(struct bzs_server *server);
 
-/** If this member is the leader, transfers leadership and waits for the result. */
-void bzs_replication_transfer_leadership(struct bzs_server *server);
+/** Drains the member's consumers (session/drain.h), transfers leadership if it leads, and waits for both. */
+void bzs_replication_prepare_stop(struct bzs_server *server);
 
 /** Stops the group's threads, if there are any. The workers must have stopped. */
 void bzs_replication_stop(struct bzs_server *server);

@@ -39,7 +39,7 @@ bool bzs_sentinel_may_have_misled(struct bzs_server *server, int64_t connected_m
 
 /** Returns how long a client waits for a failover. A leadership transfer gives up sooner. */
 static inline int64_t bzs_sentinel_failover_timeout_ms(const struct bzs_server *server) {
-    return 6 * server->config->group.election_ms;
+    return 7 * server->config->group.election_ms;
 }
 
 /** Asks the leader to transfer leadership. The request may be lost, so the caller has to watch the result. */

@@ -169,7 +169,14 @@ static blitzdb_status close_database(blitzdb *db) {
     return db != NULL ? blitzdb_close(db) : BLITZDB_OK;
 }
 
+static void run_stop_job(struct bzs_job *job) {
+    struct bzs_server *server = BZS_LINK_OWNER(job, struct bzs_server, stop_job);
+    bzs_replication_prepare_stop(server);
+    bzs_server_stop(server);
+}
+
 static bool prepare_raft_status(struct bzs_server *server) {
+    server->stop_job.run = run_stop_job;
     server->raft_status = malloc(sizeof(*server->raft_status));
     if (server->raft_status != NULL)
         bzs_raft_status_init(server->raft_status);
@@ -320,7 +327,7 @@ bool bzs_server_relies_on_snapshots(const struct bzs_server *server) {
 
 bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot how) {
     if (server->group != NULL) { /* The Raft log already has every write. */
-        bzs_replication_transfer_leadership(server);
+        bzs_replication_prepare_stop(server);
         return true;
     }
     struct bzs_config *config = server->config;
@@ -334,6 +341,10 @@ bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot 
     return true;
 }
 
+bool bzs_server_stop_member(struct bzs_server *server) {
+    return server->group != NULL && bzs_job_pool_submit(&server->jobs, BZS_JOB_STOP, &server->stop_job);
+}
+
 bool bzs_server_save_remaining(struct bzs_server *server) {
     bzs_job_pool_stop(&server->jobs, BZS_JOB_SCRIPT);
     bzs_job_pool_stop(&server->jobs, BZS_JOB_COMMAND);
@@ -345,6 +356,7 @@ bool bzs_server_save_remaining(struct bzs_server *server) {
 void bzs_server_end_threads(struct bzs_server *server) {
     /* The cluster thread stops first, because offloaded commands may wait for it. */
     bzs_cluster_stop(server->cluster);
+    bzs_job_pool_stop(&server->jobs, BZS_JOB_STOP);
     bzs_job_pool_stop(&server->jobs, BZS_JOB_BACKUP);
     bzs_job_pool_stop(&server->jobs, BZS_JOB_PASSWORD);
     bzs_job_pool_stop(&server->jobs, BZS_JOB_SCRIPT);

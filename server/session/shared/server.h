@@ -43,6 +43,12 @@ bool bzs_server_relies_on_snapshots(const struct bzs_server *server);
 bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot how);
 
 /**
+ * Has the job pool prepare and begin the stop of a member of a Raft group, so that the calling worker can
+ * serve its clients meanwhile. Returns false if the server is not a member, or if no thread could be created.
+ */
+bool bzs_server_stop_member(struct bzs_server *server);
+
+/**
  * Asks the workers to run the commands that they have received, send the replies and end. Any thread may call
  * it, and it does not wait.
  */

@@ -1,0 +1,103 @@
+#!/usr/bin/python3
+"""Tests that a member stops handing out jobs before it closes connections on purpose, and that no job is lost.
+
+    drain.py --server build/dev/bin/blitzdb-server [CASE ...]
+"""
+
+import argparse
+import concurrent.futures
+import sys
+import time
+
+sys.dont_write_bytecode = True
+from forwarding import OK, block, describe, expect_closed, fails, same, send  # noqa: E402
+from group_process import Group, until  # noqa: E402
+from wire import expect  # noqa: E402
+
+ELECTION_MS = 6000
+DRAIN_S = ELECTION_MS / 2000
+POP = ("BRPOP", "jobs", 0)
+
+
+def await_drain(leader, blocking_keys=0):
+    """Waits until the drained consumers have left the queues of their keys."""
+    until(lambda: leader.client().info("clients")["total_blocking_keys"] == str(blocking_keys), "the drain has begun")
+
+
+def expect_drain(group, members, begin):
+    """Checks that the consumers on these members get no job after `begin`, while their other commands still run."""
+    leader = group.leader()
+    early, late, writers = ([member.client() for member in members] for _ in range(3))
+    for consumer in early:
+        block(leader, consumer, *POP)
+    began = time.monotonic()
+    begin()
+    await_drain(leader)
+    for count, (writer, consumer) in enumerate(zip(writers, late), 1):
+        same(writer.ask("LPUSH", "jobs", "job"), count)
+        send(consumer, POP)
+    for consumer in early + late:
+        expect_closed(consumer)
+    expect(time.monotonic() - began > DRAIN_S - 0.01, "the connections stay open during the drain")
+
+
+def a_transfer(group, leader, follower):
+    admin = leader.client()
+    expect_drain(group, [leader, follower], lambda: send(admin, ("CLUSTER", "HANDOVER")))
+    same(admin.read(), OK)
+    for member in (leader, follower):
+        same(member.ask(*POP), [b"jobs", b"job"])
+
+
+def a_shutdown_of_the_leader(group, leader, follower):
+    admin = leader.client()
+    expect_drain(group, [leader, follower], lambda: send(admin, ("SHUTDOWN",)))
+    same(leader.wait(), 0)
+    same(follower.ask("LLEN", "jobs"), 2)
+
+
+def a_shutdown_of_a_follower(group, leader, follower):
+    expect_drain(group, [follower], follower.process.terminate)
+    same(follower.wait(), 0)
+    same(leader.ask(*POP), [b"jobs", b"job"])
+
+
+def a_failed_transfer(group, leader, follower):
+    """The consumers go on afterwards, except for one that has disconnected. A reader is never held up."""
+    admin, gone, consumer, reader = (leader.client() for _ in range(4))
+    gone_id = block(leader, gone, *POP)
+    block(leader, consumer, *POP)
+    block(leader, reader, "XREAD", "BLOCK", 0, "STREAMS", "events", "$")
+    send(admin, ("CLUSTER", "HANDOVER", follower.address))
+    await_drain(leader, blocking_keys=1)
+    follower.kill()
+    gone.close()
+    same(leader.ask("LPUSH", "jobs", "first", "second"), 2)
+    same(leader.ask("XADD", "events", "1-1", "a", "b"), b"1-1")
+    same(reader.read(), [[b"events", [[b"1-1", [b"a", b"b"]]]]])
+    until(lambda: not describe(leader, gone_id), "the closed connection is gone")
+    fails(admin.read(), "ERR")
+    same(consumer.read(), [b"jobs", b"first"])
+    same(leader.ask("LRANGE", "jobs", 0, -1), [b"second"])
+
+
+def run(case, server):
+    with Group(server, "--group-forward", "yes", "--threads", 1, election_ms=ELECTION_MS) as group:
+        case(group, group.leader(), group.followers()[0])
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--server", required=True)
+    parser.add_argument("cases", nargs="*")
+    options = parser.parse_args()
+    cases = [a_transfer, a_shutdown_of_the_leader, a_shutdown_of_a_follower, a_failed_transfer]
+    chosen = [case for case in cases if not options.cases or case.__name__ in options.cases]
+    with concurrent.futures.ThreadPoolExecutor(len(cases)) as pool:  # The cases mostly wait.
+        for case, outcome in [(case, pool.submit(run, case, options.server)) for case in chosen]:
+            outcome.result()
+            print("%s: passed" % case.__name__, flush=True)
+
+
+if __name__ == "__main__":
+    main()
