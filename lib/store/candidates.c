@@ -1,13 +1,15 @@
 #include "store/candidates.h"
 
 #include "base/alloc.h"
+#include "base/codec.h"
 
 enum {
-    VOTES_MASK = 0x7F,
-    IS_HOT = 0x80,
-    NAME_MASK = 0xFF00,
-    LEAD_WHEN_HOT = 4,
-    /* A hot key gets no more votes, because it is plain. It starts with these instead. */
+    VOTES_MASK = 0x1FF,
+    IS_HOT = 0x200,
+    NAME_MASK = 0xFF0000,
+    LEAD_WHEN_HOT = 6, /* With a smaller lead, uniform reads would make many keys hot by chance. */
+    /* A hot key gets no more votes, because it is plain. It starts with these instead. They are many, because
+     * compressing and restoring a value costs as much as 40 reads of the compressed one. */
     VOTES_OF_HOT = VOTES_MASK,
 };
 
@@ -16,13 +18,13 @@ struct bzd_candidates *bzd_candidates_create(const blitzdb_env *env, uint32_t bu
     while (count < bucket_count)
         count *= 2;
     struct bzd_candidates *candidates =
-        bzd_alloc_zeroed(env, sizeof *candidates + (1 + BZD_COMPRESSION_STAGES) * count);
+        bzd_alloc_zeroed(env, sizeof *candidates + BZD_CANDIDATE_CELL_BYTES * count);
     if (candidates == NULL)
         return NULL;
     candidates->cell_count = (uint32_t)count;
     for (unsigned stage = 0; stage < BZD_COMPRESSION_STAGES; stage++) {
-        candidates->pending[stage] =
-            memset((uint8_t *)(candidates + 1) + (1 + stage) * count, UINT8_MAX, count);
+        candidates->pending[stage] = memset(
+            (uint8_t *)(candidates + 1) + (sizeof *candidates->votes / 2 + stage) * count, UINT8_MAX, count);
         atomic_init(&candidates->has_pending[stage], true);
     }
     return candidates;
@@ -46,19 +48,29 @@ uint8_t bzd_candidates_take(struct bzd_candidates *candidates, enum bzd_compress
            (uint8_t)~kept;
 }
 
+uint32_t bzd_candidates_skip(const struct bzd_candidates *candidates, enum bzd_compression_stage stage,
+                             uint32_t cell, uint32_t end) {
+    const uint8_t *pending = (const void *)candidates->pending[stage];
+    while (cell + 8 <= end && bzd_load_u64(pending + cell) == 0)
+        cell += 8;
+    while (cell < end && pending[cell] == 0)
+        cell++;
+    return cell;
+}
+
 static size_t counter_of(const struct bzd_candidates *candidates, uint64_t hash) {
     return hash & (candidates->cell_count / 2 - 1);
 }
 
 static unsigned name_of(uint64_t hash) {
-    return (unsigned)(hash >> 24) & NAME_MASK;
+    return (unsigned)(hash >> 16) & NAME_MASK;
 }
 
 /** Replaces the key of a counter. Returns true if that key was hot, and is pending now. */
 static bool displace(struct bzd_candidates *candidates, size_t counter, unsigned replacement) {
-    _Atomic uint16_t *votes = &candidates->votes[counter];
+    _Atomic uint32_t *votes = &candidates->votes[counter];
     const bool was_hot = (atomic_load_explicit(votes, memory_order_relaxed) & IS_HOT) != 0;
-    atomic_store_explicit(votes, (uint16_t)replacement, memory_order_relaxed);
+    atomic_store_explicit(votes, replacement, memory_order_relaxed);
     if (was_hot) {
         set_pending(candidates, counter, UINT8_MAX);
         set_pending(candidates, counter + candidates->cell_count / 2, UINT8_MAX);
@@ -81,7 +93,7 @@ bool bzd_candidates_vote(struct bzd_candidates *candidates, uint64_t hash) {
         votes = name | IS_HOT | VOTES_OF_HOT;
         set_pending(candidates, hash, bzd_candidate_bit(hash));
     }
-    atomic_store_explicit(&candidates->votes[counter], (uint16_t)votes, memory_order_relaxed);
+    atomic_store_explicit(&candidates->votes[counter], votes, memory_order_relaxed);
     return becomes_hot;
 }
 

@@ -26,12 +26,15 @@
 /** The stages of compression.h. A key that stops being hot goes through the first stage only. */
 enum bzd_compression_stage { BZD_COMPRESS, BZD_RECOMPRESS, BZD_COMPRESSION_STAGES };
 
+/** A cell has half a counter, and one byte of pending bits for each stage. */
+enum { BZD_CANDIDATE_CELL_BYTES = sizeof(uint32_t) / 2 + BZD_COMPRESSION_STAGES };
+
 struct bzd_candidates {
     uint32_t cell_count; /**< a power of two, at least 2 */
     /** A bit has been set since the last pass over the cells began. */
     _Atomic bool has_pending[BZD_COMPRESSION_STAGES];
     _Atomic uint8_t *pending[BZD_COMPRESSION_STAGES];
-    _Atomic uint16_t votes[]; /**< eight bits of a hash, above its votes */
+    _Atomic uint32_t votes[]; /**< eight bits of a hash, above its votes */
 };
 
 /** Makes candidates for a table, in which every key is pending. Returns NULL if there is no memory. */
@@ -40,7 +43,7 @@ struct bzd_candidates *bzd_candidates_create(const blitzdb_env *env, uint32_t bu
 /** Returns the memory of the candidates. NULL is allowed. */
 static inline uint64_t bzd_candidates_bytes(const struct bzd_candidates *candidates) {
     return candidates != NULL
-               ? sizeof *candidates + (1 + BZD_COMPRESSION_STAGES) * (uint64_t)candidates->cell_count
+               ? sizeof *candidates + BZD_CANDIDATE_CELL_BYTES * (uint64_t)candidates->cell_count
                : 0;
 }
 
@@ -60,6 +63,9 @@ void bzd_candidates_add(struct bzd_candidates *candidates, uint64_t hash);
 /** Clears and returns the pending bits of a cell, except those that still wait for an earlier stage. */
 uint8_t bzd_candidates_take(struct bzd_candidates *candidates, enum bzd_compression_stage stage,
                             uint32_t cell);
+/** Returns the first pending cell from `cell` on, or `end`. The shard is locked for writing. */
+uint32_t bzd_candidates_skip(const struct bzd_candidates *candidates, enum bzd_compression_stage stage,
+                             uint32_t cell, uint32_t end);
 /** Counts a use of a compressed value, and returns true if that has made any key pending. */
 bool bzd_candidates_vote(struct bzd_candidates *candidates, uint64_t hash);
 bool bzd_candidates_is_hot(const struct bzd_candidates *candidates, uint64_t hash);

@@ -11,7 +11,8 @@ enum {
     COST_OF_CONVERSION = 256,
     RECOMPRESSION_SLOWNESS = 4, /* Recompressing a byte costs this many times as much. */
     RECOMPRESSED_SIZE_MIN = 256,
-    CELLS_PER_COST = 4,
+    CELLS_PER_COST = 32,
+    CELLS_PER_STEP = 4096,
     PIECES_PER_ROUND = 8,
     BUCKETS_PER_STEP = 8,
     CHAIN_MAX = 64, /* The hash is keyed, so no bucket has more entries in practice. */
@@ -161,10 +162,14 @@ static bool continue_partition(struct compression_piece *piece, struct bzd_parti
         return true;
     const struct bzd_candidates *candidates = partition->candidates;
     do {
-        piece->cost += *cell % CELLS_PER_COST == 0;
-        if (atomic_load_explicit(&candidates->pending[piece->stage][*cell], memory_order_relaxed) != 0)
-            examine_cell(piece, partition, *cell);
-    } while (++*cell < candidates->cell_count && piece->cost < COST_PER_PIECE);
+        const uint32_t left = candidates->cell_count - *cell;
+        const uint32_t end = *cell + (left < CELLS_PER_STEP ? left : CELLS_PER_STEP);
+        const uint32_t next = bzd_candidates_skip(candidates, piece->stage, *cell, end);
+        piece->cost += 1 + (next - *cell) / CELLS_PER_COST;
+        *cell = next;
+        if (next < end)
+            examine_cell(piece, partition, (*cell)++);
+    } while (*cell < candidates->cell_count && piece->cost < COST_PER_PIECE);
     return *cell == candidates->cell_count;
 }
 

@@ -169,6 +169,27 @@ Test(compression, the_dictionary_is_renewed_when_the_data_changes) {
     cr_assert_eq(info().dictionaries, 1);
 }
 
+Test(compression, uniform_reads_make_almost_no_value_plain) {
+    enum { MANY = 20000, READS = 40 * MANY };
+    struct rng rng = {1};
+    set_records(0, MANY);
+    cr_assert_eq(settle().values, MANY);
+    for (unsigned i = 0; i < READS; i++)
+        (void)get_text(db, key_of((unsigned)(rng_next(&rng) % MANY)));
+    cr_assert_gt(settle().values, MANY - MANY / 100);
+}
+
+Test(compression, a_single_write_is_found_in_a_large_table) {
+    enum { MANY = 20000 };
+    set_records(0, MANY);
+    (void)settle();
+    for (unsigned i = 0; i < 200; i++) {
+        set_records(i, i + 1);
+        cr_assert_eq(info().values, MANY - 1);
+        cr_assert_eq(settle().values, MANY, "key %u", i);
+    }
+}
+
 Test(compression, a_value_is_plain_while_it_is_used_often) {
     set_records(0, KEYS);
     (void)settle();
