@@ -50,6 +50,7 @@ uint8_t bzd_candidates_take(struct bzd_candidates *candidates, enum bzd_compress
 
 uint32_t bzd_candidates_skip(const struct bzd_candidates *candidates, enum bzd_compression_stage stage,
                              uint32_t cell, uint32_t end) {
+    /* The write lock excludes all other threads, so plain loads are safe. */
     const uint8_t *pending = (const void *)candidates->pending[stage];
     while (cell + 8 <= end && bzd_load_u64(pending + cell) == 0)
         cell += 8;

@@ -14,12 +14,11 @@ struct bzs_acceptor {
     struct bzs_listener listener;
     struct bzs_loop *loops; /**< loop_count of them */
     unsigned loop_count;
-    /** Whether `last_fd` is used. It is false if a client closes the database itself (embedded.h). */
+    /** The sockets on which SHUTDOWN arrives stay open until the process ends. Only main() sets this. */
     bool keeps_last;
     bool balances; /**< Connections move between the loops as the load changes (balance.h). */
     /* Atomic */
     _Atomic int64_t spreads_until_ms; /**< The load counts as high until this time. */
-    _Atomic int last_fd; /**< The socket on which SHUTDOWN arrived, or -1. It is closed after the database. */
 };
 
 #endif

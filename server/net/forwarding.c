@@ -104,7 +104,7 @@ static void review(struct bzs_loop *loop) {
     for (struct bzs_link *place = forwarding->links.next; place != &forwarding->links; place = place->next) {
         struct bzs_tunnel_link *link = link_at(place);
         (link->is_outgoing ? review_outgoing : review_incoming)(link, &view);
-        if (link->is_outgoing && loop->worker.server->prepares_stop)
+        if (link->is_outgoing && loop->worker.server->raft_status->prepares_stop)
             announce_drain(link);
         if (link->retire_ms < forwarding->review_ms)
             forwarding->review_ms = link->retire_ms;

@@ -71,7 +71,7 @@ static void prepare_forwarding(struct bzs_server *server) {
 
 enum bzs_network_result bzs_network_open(struct bzs_network *network, struct bzs_server *server) {
     unsigned loop_count = wanted_loops(server->config);
-    *network = (struct bzs_network){.server = server, .acceptor.last_fd = -1};
+    *network = (struct bzs_network){.server = server};
     network->acceptor.balances = server->config->threads == 0;
     bzs_server_limit_clients(server, loop_count);
     prepare_forwarding(server);
@@ -102,8 +102,7 @@ void bzs_network_join(struct bzs_network *network) {
         bzs_loop_join(&network->acceptor.loops[i]);
 }
 
-int bzs_network_close(struct bzs_network *network) {
-    int last_fd = network->acceptor.last_fd;
+void bzs_network_close(struct bzs_network *network) {
     for (unsigned i = 0; i < network->acceptor.loop_count; i++) {
         bzs_forwarding_close(&network->acceptor.loops[i]);
         bzs_loop_deinit(&network->acceptor.loops[i]);
@@ -112,5 +111,4 @@ int bzs_network_close(struct bzs_network *network) {
     network->server->worker_count = 0;
     bzs_listener_close(&network->acceptor.listener);
     *network = (struct bzs_network){0};
-    return last_fd;
 }

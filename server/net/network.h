@@ -34,10 +34,7 @@ bool bzs_network_start(struct bzs_network *network);
 /** Waits for the threads to exit after the server has been stopped. */
 void bzs_network_join(struct bzs_network *network);
 
-/**
- * Closes the connections and sockets and frees the loops. Returns the socket of the client that sent
- * SHUTDOWN, or -1. The caller closes that socket after the database.
- */
-int bzs_network_close(struct bzs_network *network);
+/** Closes all connections and listeners, and frees the loops. Their threads must have ended. */
+void bzs_network_close(struct bzs_network *network);
 
 #endif

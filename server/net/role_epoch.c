@@ -69,9 +69,9 @@ static void step_down(struct bzs_loop *loop, struct bzs_session *session) {
      * A subscriber returns through a tunnel, so that the new leader's PUBLISH counts it. A drained consumer
      * must not get a job from the new leader just when its other connections are being closed.
      */
-    bool is_drained = session->suspension.reason != NULL && session->suspension.consumes;
+    bool awaits_job = session->suspension.reason != NULL && session->suspension.consumes;
     bool must_move =
-        ((session->modes & BZS_MODE_SUBSCRIBED) != 0 || is_drained) && bzs_forwarding_applies_to(session);
+        ((session->modes & BZS_MODE_SUBSCRIBED) != 0 || awaits_job) && bzs_forwarding_applies_to(session);
     session->close_when_sent |= session->is_forwarded || must_move || listens_to_keys(session);
     if (session->wrote_up_to == 0 || session->finds_leader || session->accepts_lag)
         return;

@@ -99,14 +99,13 @@ static void linger(const struct bzs_loop *loop, struct bzs_stream *stream, bool 
 }
 
 /**
- * Keeps the socket of the client that sent SHUTDOWN open until the database is closed. A script that sees the
+ * Keeps the socket of a client that sent SHUTDOWN open until the process ends. A script that sees the
  * socket close can then open the directory at once.
  */
 static void keep_until_shutdown(const struct bzs_loop *loop, struct bzs_stream *stream) {
     /* The socket's epoll events would refer to a freed connection. */
     epoll_ctl(loop->epoll_fd, EPOLL_CTL_DEL, stream->fd, NULL);
-    /* The socket that was kept before, or -1. */
-    stream->fd = atomic_exchange(&loop->acceptor->last_fd, stream->fd);
+    stream->fd = -1;
 }
 
 /**

@@ -296,7 +296,7 @@ void bzs_tunnel_follower_finish(struct bzs_tunnel *tunnel) {
         return;
     if (tunnel->phase == BZS_TUNNEL_IS_NEW)
         send_open(tunnel);
-    if (session->worker->server->prepares_stop)
+    if (session->worker->server->raft_status->prepares_stop)
         bzs_tunnel_put(tunnel, BZS_TUNNEL_DRAIN, no_payload);
     if (session->has_tunnel && connection->stream.has_ended)
         hang_up(tunnel);

@@ -57,8 +57,7 @@ enum bzs_tunnel_record_type {
     BZS_TUNNEL_STATE,  /**< From the leader: a state that has changed, for the follower's CLIENT LIST. */
     BZS_TUNNEL_HANGUP, /**< From the follower, without payload: the client has closed its side. */
     BZS_TUNNEL_CLOSE,  /**< From either side: a ::bzs_tunnel_close_reason (1 byte). */
-    /** From a follower that shuts down, without payload: the client shall get no more jobs (session/drain.h).
-     */
+    /** From a stopping follower, without payload: the client gets no more jobs (session/drain.h). */
     BZS_TUNNEL_DRAIN,
 };
 

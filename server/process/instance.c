@@ -75,10 +75,8 @@ blitzdb_status bzs_instance_close(struct bzs_instance *instance) {
     bzs_server_stop(instance->server);
     bzs_network_join(&instance->network);
     bzs_server_end_threads(instance->server);
-    int last_fd = bzs_network_close(&instance->network);
+    bzs_network_close(&instance->network);
     blitzdb_status status = bzs_server_destroy(instance->server);
-    if (last_fd >= 0)
-        close(last_fd);
     *instance = (struct bzs_instance){0};
     return status;
 }

@@ -11,7 +11,8 @@
  * - A follower that shuts down has the leader drain the clients that it forwards (::BZS_TUNNEL_DRAIN).
  *
  * A consumer that is already blocked is dispatched again, so that routing.h postpones it too. A member that
- * has never seen a consumer skips the drain.
+ * has never seen a consumer skips the drain. If a transfer fails, the consumers block anew, with their full
+ * timeouts.
  */
 #ifndef BLITZDB_SERVER_DRAIN_H
 #define BLITZDB_SERVER_DRAIN_H
@@ -34,7 +35,7 @@ static inline void bzs_drain_note_call(const struct bzs_call *call) {
 static inline bool bzs_drain_postpones(const struct bzs_session *session, const struct bzs_command *command) {
     const struct bzs_server *server = session->worker->server;
     return bzs_command_consumes(command) &&
-           (session->is_draining || server->raft_status->is_draining || server->prepares_stop);
+           (session->is_draining || server->raft_status->is_draining || server->raft_status->prepares_stop);
 }
 
 #endif

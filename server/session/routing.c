@@ -423,12 +423,14 @@ static bool admit_forwarded(struct bzs_call *call, enum need need) {
     return false;
 }
 
-/** Postpones a consumer during a drain, and returns true then. A client that would be redirected need not
- * wait. */
+/**
+ * Postpones a consumer during a drain, and returns true then. A command need not wait if it is only going to
+ * be queued in a transaction, or redirected.
+ */
 static bool awaits_drain(struct bzs_call *call) {
     const struct bzs_session *session = call->session;
     bzs_drain_note_call(call);
-    if (!bzs_drain_postpones(session, call->command) ||
+    if (!bzs_drain_postpones(session, call->command) || bzs_multi_is_open(session->multi) ||
         !(session->worker->role_epoch.leads || bzs_forwarding_applies_to(session)))
         return false;
     postpone(call, &for_status, INT64_MAX);

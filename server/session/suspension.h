@@ -72,8 +72,7 @@ struct bzs_suspension {
     bool needs_sync; /**< The event loop has to request a sync of the WAL. */
 
     bool is_waiting;
-    /** A postponed command will take a job. Its wait is open-ended, or a client that has gone would lose the
-     * job. */
+    /** The postponed command takes a job, so it is canceled if its client disconnects. */
     bool consumes;
     uint8_t login_stage;       /**< The ::bzs_login_stage while a login is being resumed, otherwise 0. */
     struct bzs_queued *queued; /**< A copy of the command if it is going to run again, otherwise NULL. */

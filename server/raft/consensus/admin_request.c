@@ -114,8 +114,8 @@ static void transfer_to(struct bzs_member *member, uint64_t target) {
 }
 
 /**
- * Begins the drain before a transfer, and returns false if none is needed. The next stage begins when the
- * drain ends, so choose_target() finds no member until then.
+ * Begins the drain before a transfer if one is still needed, and returns true then. It moves `since_ms` to
+ * the end of the drain. choose_target() needs an answer after that time, so it finds no member until then.
  */
 static bool begin_drain(struct bzs_member *member) {
     const struct bzs_raft_status *raft_status = member->setup.raft_status;

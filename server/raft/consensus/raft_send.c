@@ -15,7 +15,9 @@ enum { PROMISE_PERCENT = 80 };
 static struct bzs_raft_message make_append_entries_result(const struct bzs_member *member,
                                                           const struct raft_append_entries_result *result) {
     bool is_early = result->rejected == 0 && !bzs_raft_log_is_hard_state_synced(member->log);
-    bool is_ready = bzs_fsm_is_ready(member) && !member->setup.is_replica; /* See read_replica.h. */
+    /* A ready member may be promoted or made the leader; see also read_replica.h. */
+    bool is_ready =
+        bzs_fsm_is_ready(member) && !member->setup.is_replica && !member->setup.raft_status->prepares_stop;
     return (struct bzs_raft_message){.kind = BZS_RAFT_APPEND_ENTRIES_RESULT,
                                      .flags = is_ready ? BZS_RAFT_READY : 0,
                                      .echo_ms = member->leader.timestamp_ms,

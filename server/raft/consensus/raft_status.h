@@ -108,6 +108,8 @@ struct bzs_raft_status {
     _Atomic bool has_consumers;
     /** The leader hands out no jobs, because it is about to transfer leadership; see session/drain.h. */
     _Atomic bool is_draining;
+    /** The host is going to stop, so the member hands out no jobs and is no target for a transfer. */
+    _Atomic bool prepares_stop;
     /** Guards the fields below. No other lock is taken while it is held. */
     pthread_mutex_t mutex;
     uint64_t leader_epoch, committed; /**< The last role epoch as leader, and the position committed in it. */

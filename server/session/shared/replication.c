@@ -156,14 +156,14 @@ bool bzs_replication_start(struct bzs_server *server) {
 }
 
 void bzs_replication_prepare_stop(struct bzs_server *server) {
-    server->prepares_stop = true;
+    server->raft_status->prepares_stop = true;
     bzs_replication_wake_workers(server);
     if (server->raft_status->has_consumers && server->forwarding.clients_out > 0)
         (void)poll(NULL, 0, (int)bzs_drain_ms(server->config->group.election_ms));
     if (!bzs_server_leads(server))
         return;
     const char *failure = bzs_group_admin_request(server->group, BZS_ADMIN_TRANSFER, "");
-    if (failure != NULL)
+    if (failure != NULL && bzs_server_leads(server))
         bzs_say(server->messages, BZS_NOTICE, "stopping without transferring leadership: %s", failure);
 }
 

@@ -342,7 +342,10 @@ bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot 
 }
 
 bool bzs_server_stop_member(struct bzs_server *server) {
-    return server->group != NULL && bzs_job_pool_submit(&server->jobs, BZS_JOB_STOP, &server->stop_job);
+    if (server->group == NULL)
+        return false;
+    server->raft_status->prepares_stop = true;
+    return bzs_job_pool_submit(&server->jobs, BZS_JOB_STOP, &server->stop_job);
 }
 
 bool bzs_server_save_remaining(struct bzs_server *server) {

@@ -174,8 +174,6 @@ struct bzs_server {
     _Atomic uint64_t raft_status_changes; /**< counts changes of the status or of the routing */
     _Atomic int group_status;             /**< the ::blitzdb_status with which the Raft member failed */
     struct bzs_job stop_job;              /**< see bzs_server_stop_member() */
-    _Atomic bool
-        prepares_stop; /**< This member of a Raft group is going to stop, but still serves clients. */
     _Atomic bool stopping;
     _Atomic bool saves_at_end; /**< The last changes must be saved after the workers have ended. */
 };

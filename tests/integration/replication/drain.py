@@ -6,22 +6,24 @@
 
 import argparse
 import concurrent.futures
+import os
 import sys
 import time
 
 sys.dont_write_bytecode = True
-from forwarding import OK, block, describe, expect_closed, fails, same, send  # noqa: E402
+from forwarding import OK, block, describe, expect_closed, fails, same, send, tunneled  # noqa: E402
 from group_process import Group, until  # noqa: E402
 from wire import expect  # noqa: E402
 
-ELECTION_MS = 6000
+ELECTION_MS = 10000  # A drain must outlast a few writes, even on a busy machine.
 DRAIN_S = ELECTION_MS / 2000
 POP = ("BRPOP", "jobs", 0)
 
 
 def await_drain(leader, blocking_keys=0):
     """Waits until the drained consumers have left the queues of their keys."""
-    until(lambda: leader.client().info("clients")["total_blocking_keys"] == str(blocking_keys), "the drain has begun")
+    client = leader.client()
+    until(lambda: client.info("clients")["total_blocking_keys"] == str(blocking_keys), "the drain has begun")
 
 
 def expect_drain(group, members, begin):
@@ -35,6 +37,7 @@ def expect_drain(group, members, begin):
     await_drain(leader)
     for count, (writer, consumer) in enumerate(zip(writers, late), 1):
         same(writer.ask("LPUSH", "jobs", "job"), count)
+        same([writer.ask(*command) for command in (["MULTI"], POP, ["DISCARD"])], [OK, b"QUEUED", OK])
         send(consumer, POP)
     for consumer in early + late:
         expect_closed(consumer)
@@ -60,6 +63,22 @@ def a_shutdown_of_a_follower(group, leader, follower):
     expect_drain(group, [follower], follower.process.terminate)
     same(follower.wait(), 0)
     same(leader.ask(*POP), [b"jobs", b"job"])
+
+
+def a_stopping_follower_is_not_made_the_leader(group, leader, follower):
+    """Only the follower has seen a consumer, so the leader would transfer during the follower's drain."""
+    admin, forwarded, first, second = leader.client(), tunneled(follower), follower.client(), follower.client()
+    same(first.ask("READONLY"), OK)
+    fails(first.ask(*POP), "MOVED")
+    send(first, ("SHUTDOWN",))
+    until(lambda: "requested a shutdown" in follower.said(), "the first SHUTDOWN has run")
+    send(second, ("SHUTDOWN",))
+    send(admin, ("CLUSTER", "HANDOVER", follower.address))
+    expect_closed(first)
+    expect(not os.path.exists(follower.socket), "the first SHUTDOWN returns only when the server has stopped")
+    expect_closed(forwarded)
+    same(follower.wait(), 0)
+    fails(admin.read(), "ERR")
 
 
 def a_failed_transfer(group, leader, follower):
@@ -92,6 +111,7 @@ def main():
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
     cases = [a_transfer, a_shutdown_of_the_leader, a_shutdown_of_a_follower, a_failed_transfer]
+    cases.append(a_stopping_follower_is_not_made_the_leader)
     chosen = [case for case in cases if not options.cases or case.__name__ in options.cases]
     with concurrent.futures.ThreadPoolExecutor(len(cases)) as pool:  # The cases mostly wait.
         for case, outcome in [(case, pool.submit(run, case, options.server)) for case in chosen]:
