@@ -7,11 +7,12 @@
 import argparse
 import concurrent.futures
 import os
+import socket
 import sys
 import time
 
 sys.dont_write_bytecode = True
-from forwarding import OK, block, describe, expect_closed, fails, same, send, tunneled  # noqa: E402
+from forwarding import OK, block, expect_closed, fails, same, send, tunneled  # noqa: E402
 from group_process import Group, until  # noqa: E402
 from wire import expect  # noqa: E402
 
@@ -84,17 +85,17 @@ def a_stopping_follower_is_not_made_the_leader(group, leader, follower):
 def a_failed_transfer(group, leader, follower):
     """The consumers go on afterwards, except for one that has disconnected. A reader is never held up."""
     admin, gone, consumer, reader = (leader.client() for _ in range(4))
-    gone_id = block(leader, gone, *POP)
+    block(leader, gone, *POP)
     block(leader, consumer, *POP)
     block(leader, reader, "XREAD", "BLOCK", 0, "STREAMS", "events", "$")
     send(admin, ("CLUSTER", "HANDOVER", follower.address))
     await_drain(leader, blocking_keys=1)
     follower.kill()
-    gone.close()
+    gone.connection.shutdown(socket.SHUT_WR)
     same(leader.ask("LPUSH", "jobs", "first", "second"), 2)
     same(leader.ask("XADD", "events", "1-1", "a", "b"), b"1-1")
     same(reader.read(), [[b"events", [[b"1-1", [b"a", b"b"]]]]])
-    until(lambda: not describe(leader, gone_id), "the closed connection is gone")
+    expect_closed(gone)
     fails(admin.read(), "ERR")
     same(consumer.read(), [b"jobs", b"first"])
     same(leader.ask("LRANGE", "jobs", 0, -1), [b"second"])
