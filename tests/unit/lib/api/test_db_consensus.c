@@ -458,6 +458,15 @@ static void write_with_filtered_index(blitzdb *db) {
     write_with_index(db, "@n > 1");
 }
 
+/** Keeps the highest format that the header of a frame names. */
+static int note_format(void *user, const void *bytes, size_t size) {
+    uint8_t *highest = user;
+    const uint8_t *header = bytes;
+    if (size > 8 && memcmp(header, "BLITZCHG", 8) == 0 && header[8] > *highest)
+        *highest = header[8];
+    return 0;
+}
+
 /** Opens a directory with one key in this keyspace as a follower, and passes its data on to a member. */
 static void start_from_a_directory(unsigned keyspace, void (*write)(blitzdb *db), uint32_t format) {
     struct member first = {mem_env_create(9), NULL};
@@ -478,6 +487,9 @@ static void start_from_a_directory(unsigned keyspace, void (*write)(blitzdb *db)
     OK(blitzdb_consensus_snapshot(first.db, deliver, &(struct transfer){.to = one}, &begin, &end));
     OK(blitzdb_count(one->db, &count, NULL));
 
+    uint8_t frame_format = 0;
+    OK(blitzdb_consensus_snapshot(first.db, note_format, &frame_format, &begin, &end));
+    cr_assert(frame_format == (format > 4 ? format : 4), "frames exist since format 4");
     cr_assert(blitzdb_format_used(first.db) == format);
     cr_assert(begin == 1 && end == 1 && blitzdb_changes_position(one->db) == 1 && count == (keyspace == 0));
     OK(blitzdb_close(first.db));
