@@ -5,6 +5,7 @@ add_library(
     heap.c
     import_marks.c
     input.c
+    deadlines.c
     decimal.c
     floating.c
     words.c

@@ -90,7 +90,7 @@ static struct bzs_background *claim_next(struct bzs_key_queue *queue,
     if (blitzdb_type_of(db, queue->key, queue->size, &type) != BLITZDB_OK ||
         (type == BLITZDB_TYPE_NONE && queue->consumers == 0))
         return NULL;
-    for (struct bzs_link *entry = queue->entries.next; entry != &queue->entries; entry = entry->next) {
+    for (struct bzs_link *entry = queue->examined->next; entry != &queue->entries; entry = entry->next) {
         struct bzs_background *background = background_at(entry);
         bool is_due =
             background->type == BLITZDB_TYPE_STREAM
@@ -99,6 +99,7 @@ static struct bzs_background *claim_next(struct bzs_key_queue *queue,
         if (is_due && (background == new_client || !is_disconnected(background)) &&
             claim(background->session))
             return background;
+        queue->examined = entry;
     }
     return NULL;
 }
@@ -138,11 +139,9 @@ static void serve(struct bzs_blocked_clients *clients, const struct bzs_key_queu
     }
     (void)bzs_session_unblock(background->session);
     bzs_blocked_clients_remove(clients, &background->client);
-    signal_keys(clients, queued->command, queued->argv, queued->argc,
-                /*
-                 * A command such as BLMOVE has written another key, for which other clients may be waiting.
-                 */
-                true);
+    /* A command such as BLMOVE has written another key, for which other clients may be waiting. */
+    if (bzs_command_may_wake(queued->command))
+        signal_keys(clients, queued->command, queued->argv, queued->argc, true);
     bzs_background_complete(background);
 }
 
@@ -221,13 +220,19 @@ bool bzs_wake_to_retry(struct bzs_session *session) {
     return true;
 }
 
-void bzs_wake_if_stream_is_gone(struct bzs_session *session) {
-    struct bzs_blocked_clients *clients = &session->worker->server->blocked_clients;
-    if (!bzs_wake_is_blocked_on_keys(session) || session->background->type != BLITZDB_TYPE_STREAM)
+void bzs_wake_if_streams_are_gone(struct bzs_server *server, int64_t period) {
+    struct bzs_blocked_clients *clients = &server->blocked_clients;
+    if (clients->consumer_queue_count == 0 || atomic_exchange(&clients->checked_period, period) == period)
         return;
     pthread_mutex_lock(&clients->mutex);
-    if (session->background->client.group.data != NULL)
-        signal_for(clients, session->background);
+    for (struct bzs_link *link = clients->all.next; link != &clients->all; link = link->next) {
+        struct bzs_key_queue *queue = BZS_LINK_OWNER(link, struct bzs_key_queue, all);
+        blitzdb *db;
+        uint32_t type;
+        if (queue->consumers > 0 && blitzdb_keyspace(server->db, queue->keyspace, &db) == BLITZDB_OK &&
+            blitzdb_type_of(db, queue->key, queue->size, &type) == BLITZDB_OK && type != BLITZDB_TYPE_STREAM)
+            bzs_blocked_clients_mark_ready(clients, queue);
+    }
     serve_ready(clients, NULL);
     pthread_mutex_unlock(&clients->mutex);
 }

@@ -44,13 +44,18 @@ bool bzs_wake_is_blocked_on_keys(const struct bzs_session *session);
 bool bzs_wake_to_retry(struct bzs_session *session);
 
 /**
- * Wakes a blocked consumer whose stream has expired or was evicted, which no command reports. Only the
- * session's worker may call it.
+ * Wakes the blocked consumers whose streams have expired or were evicted, which no command reports. Of the
+ * workers that call it with the same number of a period, only the first does the work.
  */
-void bzs_wake_if_stream_is_gone(struct bzs_session *session);
+void bzs_wake_if_streams_are_gone(struct bzs_server *server, int64_t period);
 
 /** Wakes the clients whose keys the host program has written; see blocking/queues/key_watcher.h. */
 void bzs_wake_after_host_writes(struct bzs_server *server);
+
+/** Returns true if a command can make one of its keys ready for a blocked client. */
+static inline bool bzs_command_may_wake(const struct bzs_command *command) {
+    return (command->flags & BZS_WRITE) != 0 && (command->traits & BZS_WAKES_NO_CLIENT) == 0;
+}
 
 /** Does the work of bzs_wake_after_command() when some client is blocked. */
 void bzs_wake_for_keys(struct bzs_blocked_clients *clients, const struct bzs_command *command,
@@ -59,7 +64,7 @@ void bzs_wake_for_keys(struct bzs_blocked_clients *clients, const struct bzs_com
 /** Wakes the clients whose keys a command has written. Any thread that holds no lock may call it. */
 static inline void bzs_wake_after_command(struct bzs_server *server, const struct bzs_command *command,
                                           const struct bzs_slice *argv, size_t argc) {
-    if ((command->flags & BZS_WRITE) != 0 && bzs_blocked_clients_exist(&server->blocked_clients))
+    if (bzs_command_may_wake(command) && bzs_blocked_clients_exist(&server->blocked_clients))
         bzs_wake_for_keys(&server->blocked_clients, command, argv, argc);
 }
 

@@ -100,6 +100,9 @@ enum bzs_command_traits {
     BZS_ON_SENTINEL_PORT = 1 << 28,
     /** The command stores a whole value, which the library logs in pieces by itself if it is large. */
     BZS_STORES_VALUE = 1 << 19,
+    /** The command changes a stream, but gives its readers nothing new, so blocked clients are not examined.
+     */
+    BZS_WAKES_NO_CLIENT = 1 << 20,
     /* These traits matter if a Raft group replicates its users and scripts (session/shared/group_users.h). */
     BZS_CHANGES_USERS = 1 << 21,
     BZS_CHANGES_SETTINGS = 1 << 22, /**< Every other argument names a setting, which may be `requirepass`. */

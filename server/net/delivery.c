@@ -201,6 +201,8 @@ void bzs_delivery_answer_calls(struct bzs_loop *loop) {
         bzs_sessions_of_worker(&loop->worker, close_if_killed, NULL);
     if ((calls & BZS_WORKER_WAITS) != 0)
         loop->worker.wait_until_ms = 0;
+    if ((calls & BZS_WORKER_UNBLOCK) != 0)
+        bzs_suspended_poll_blocked(loop, INT64_MAX);
 }
 
 void bzs_delivery_finish_too(struct bzs_loop *loop) {

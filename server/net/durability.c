@@ -11,7 +11,7 @@
 
 enum { BATCH_ITERATIONS_MAX = 8 }; /* The most iterations in which writes are collected for one sync. */
 
-/** Returns true if the loop has no held replies and no waiting sessions. */
+/** Returns true if the loop has no held replies, and no sessions that may wait for the WAL. */
 static bool awaits_nothing(const struct bzs_loop *loop) {
     return bzs_link_is_alone(&loop->held) && bzs_link_is_alone(&loop->worker.waiting);
 }
@@ -85,14 +85,11 @@ void bzs_durability_note_writes(struct bzs_loop *loop, struct bzs_connection *co
 }
 
 void bzs_durability_note_wait(struct bzs_loop *loop, struct bzs_session *session) {
-    struct bzs_worker *worker = &loop->worker;
     struct bzs_suspension *suspension = &session->suspension;
     if (!suspension->is_waiting || !bzs_link_is_alone(&suspension->link))
         return;
     begin_waiting(loop);
-    bzs_link_append(&worker->waiting, &suspension->link);
-    if (suspension->until_ms < worker->wait_until_ms)
-        worker->wait_until_ms = suspension->until_ms;
+    bzs_suspended_add(loop, session);
     loop->must_sync |= suspension->needs_sync;
 }
 
@@ -199,6 +196,7 @@ static void update_member(struct bzs_loop *loop, bool is_drained) {
 void bzs_durability_update(struct bzs_loop *loop, bool is_drained) {
     struct bzs_worker *worker = &loop->worker;
     struct bzs_syncer *syncer = &worker->server->syncer;
+    bzs_suspended_poll_blocked(loop, loop->stop_by_ms != 0 ? INT64_MAX : worker->tick_ms);
     if (worker->server->raft_status != NULL) {
         update_member(loop, is_drained);
         return;

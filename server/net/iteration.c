@@ -75,6 +75,7 @@ static int wait_ms(const struct bzs_loop *loop) {
         wait = wait < BZS_SWEEP_MS ? wait : BZS_SWEEP_MS;
     if (worker->wait_until_ms != INT64_MAX)
         wait = sooner(loop, wait, worker->wait_until_ms);
+    wait = sooner(loop, wait, loop->blocked.earliest_ms);
     if (loop->stop_by_ms != 0)
         wait = sooner(loop, wait, loop->stop_by_ms);
     if (loop->close_writers_ms != 0)

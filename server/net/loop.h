@@ -18,6 +18,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/deadlines.h"
 #include "base/link.h"
 #include "net/connection.h"
 #include "net/ring.h"
@@ -102,6 +103,7 @@ struct bzs_loop {
     uint64_t advances_seen;       /**< The last value seen of the server's `raft_notifications`. */
     uint64_t failures_seen;       /**< failures of the syncer already dealt with */
     int64_t close_writers_ms;     /**< When the clients that wrote to this former leader are closed, or 0. */
+    struct bzs_deadlines blocked; /**< The sessions that are blocked on keys; see net/suspended.h. */
     struct bzs_forwarding_state forwarding;
     struct bzs_balance balance;
 };

@@ -17,6 +17,44 @@ static void schedule(struct bzs_loop *loop, struct bzs_session *session) {
         bzs_link_append(must_resume ? &loop->runnable : &loop->active, &connection->active);
 }
 
+void bzs_suspended_add(struct bzs_loop *loop, struct bzs_session *session) {
+    struct bzs_worker *worker = &loop->worker;
+    struct bzs_suspension *suspension = &session->suspension;
+    if (bzs_wake_is_blocked_on_keys(session)) {
+        bzs_deadlines_add(&loop->blocked, &suspension->link, suspension->until_ms, worker->tick_ms);
+        return;
+    }
+    bzs_link_append(&worker->waiting, &suspension->link);
+    if (suspension->until_ms < worker->wait_until_ms)
+        worker->wait_until_ms = suspension->until_ms;
+}
+
+/** Calls `visit` for the blocked sessions whose deadlines are at most `until_ms`, and for some others. */
+static void visit_blocked(struct bzs_loop *loop, int64_t until_ms,
+                          void (*visit)(struct bzs_loop *, struct bzs_session *)) {
+    struct bzs_link taken;
+    bzs_link_init(&taken);
+    bzs_deadlines_take(&loop->blocked, until_ms, &taken);
+    while (!bzs_link_is_alone(&taken)) {
+        struct bzs_session *session = BZS_LINK_OWNER(taken.next, struct bzs_session, suspension.link);
+        visit(loop, session);
+        if (bzs_session_is_waiting(session))
+            bzs_deadlines_add(&loop->blocked, &session->suspension.link, session->suspension.until_ms,
+                              loop->worker.tick_ms);
+    }
+}
+
+static void poll_blocked(struct bzs_loop *loop, struct bzs_session *session) {
+    const struct bzs_wait_state state = {&loop->worker, .stopping = loop->stop_by_ms != 0};
+    if (bzs_session_poll(session, &state))
+        schedule(loop, session);
+}
+
+void bzs_suspended_poll_blocked(struct bzs_loop *loop, int64_t until_ms) {
+    if (until_ms >= loop->blocked.earliest_ms)
+        visit_blocked(loop, until_ms, poll_blocked);
+}
+
 void bzs_suspended_poll(struct bzs_loop *loop, uint64_t durable, bool failed) {
     struct bzs_worker *worker = &loop->worker;
     const struct bzs_wait_state state = {worker, durable, failed, .stopping = loop->stop_by_ms != 0};
@@ -60,9 +98,5 @@ void bzs_suspended_drain(struct bzs_loop *loop, struct bzs_session *session) {
 }
 
 void bzs_suspended_drain_all(struct bzs_loop *loop) {
-    const struct bzs_link *waiting = &loop->worker.waiting;
-    for (struct bzs_link *link = waiting->next, *next; link != waiting; link = next) {
-        next = link->next;
-        bzs_suspended_drain(loop, BZS_LINK_OWNER(link, struct bzs_session, suspension.link));
-    }
+    visit_blocked(loop, INT64_MAX, bzs_suspended_drain);
 }

@@ -3,6 +3,10 @@
  * @brief The event loop's side of session/suspend.h: it wakes suspended sessions and schedules their
  *        connections, whose next run resumes them.
  *
+ * Most waits depend on the WAL or on Raft, so their sessions are polled whenever those advance. Sessions that
+ * are blocked on keys can be many, and a writer of the key wakes them. They are kept apart, by their
+ * deadlines.
+ *
  * Threads: these functions are for the loop's own thread.
  */
 #ifndef BLITZDB_SERVER_SUSPENDED_H
@@ -10,7 +14,13 @@
 
 #include "net/loop.h"
 
-/** Wakes the sessions whose wait is over, and notes the earliest deadline of the others. */
+/** Moves a waiting session to the sessions of its kind, and notes its deadline. */
+void bzs_suspended_add(struct bzs_loop *loop, struct bzs_session *session);
+
+/** Polls the sessions that are blocked on keys and whose deadlines are at most `until_ms`. */
+void bzs_suspended_poll_blocked(struct bzs_loop *loop, int64_t until_ms);
+
+/** Polls all other waiting sessions, and wakes those whose wait is over. */
 void bzs_suspended_poll(struct bzs_loop *loop, uint64_t durable, bool failed);
 
 /** Wakes the sessions whose background commands are complete. */
@@ -28,7 +38,7 @@ void bzs_suspended_wake(struct bzs_loop *loop, struct bzs_session *session);
 /** Dispatches the command of a blocked consumer again, so that a drain postpones it (session/drain.h). */
 void bzs_suspended_drain(struct bzs_loop *loop, struct bzs_session *session);
 
-/** Calls bzs_suspended_drain() for all waiting sessions of the loop. */
+/** Calls bzs_suspended_drain() for all sessions of the loop that are blocked on keys. */
 void bzs_suspended_drain_all(struct bzs_loop *loop);
 
 #endif

@@ -11,7 +11,8 @@ static bool may_be_late(const struct bzs_server *server) {
 
 bool bzs_sweep_is_due(const struct bzs_loop *loop) {
     const struct bzs_server *server = loop->worker.server;
-    return loop->watches_soft_limits || may_be_late(server) || !bzs_link_is_alone(&loop->worker.waiting);
+    return loop->watches_soft_limits || may_be_late(server) || loop->worker.blocked_count > 0 ||
+           !bzs_link_is_alone(&loop->worker.waiting);
 }
 
 /** True if a client has not logged in for longer than that may take. */
@@ -52,8 +53,7 @@ void bzs_sweep(struct bzs_loop *loop) {
     loop->swept_ms = loop->iteration_ms;
     if (may_be_late(server))
         bzs_sessions_of_worker(&loop->worker, close_if_late, loop);
-    for (struct bzs_link *link = loop->worker.waiting.next; link != &loop->worker.waiting; link = link->next)
-        bzs_wake_if_stream_is_gone(BZS_LINK_OWNER(link, struct bzs_session, suspension.link));
+    bzs_wake_if_streams_are_gone(loop->worker.server, loop->iteration_ms / BZS_SWEEP_MS);
     bzs_wake_after_host_writes(loop->worker.server); /* This covers keys that could not be watched. */
     bzs_delivery_sweep(loop);
 }

@@ -76,7 +76,7 @@ struct bzs_suspension {
     bool consumes;
     uint8_t login_stage;       /**< The ::bzs_login_stage while a login is being resumed, otherwise 0. */
     struct bzs_queued *queued; /**< A copy of the command if it is going to run again, otherwise NULL. */
-    struct bzs_link link;      /**< The link in the worker's list of waiting sessions. */
+    struct bzs_link link;      /**< The link among the waiting sessions (net/suspended.h). */
 };
 
 #endif

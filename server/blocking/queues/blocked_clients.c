@@ -37,6 +37,7 @@ static struct bzs_key_queue *create_queue(struct bzs_blocked_clients *clients, u
     }
     queue->keyspace = keyspace;
     queue->consumers = 0;
+    queue->examined = &queue->entries;
     queue->size = key.size;
     memcpy(queue->key, key.data, key.size);
     bzs_link_init(&queue->entries);
@@ -77,6 +78,7 @@ static struct bzs_key_queue *queue_of(struct bzs_blocked_clients *clients, unsig
 }
 
 void bzs_blocked_clients_mark_ready(struct bzs_blocked_clients *clients, struct bzs_key_queue *queue) {
+    queue->examined = &queue->entries;
     if (bzs_link_is_alone(&queue->ready))
         bzs_link_append(&clients->ready, &queue->ready);
 }
@@ -114,6 +116,8 @@ void bzs_blocked_clients_remove(struct bzs_blocked_clients *clients, struct bzs_
     for (size_t i = 0; i < client->entry_count; i++) {
         struct bzs_key_queue_entry *entry = &client->entries[i];
         assert(entry->client == client);
+        if (entry->queue->examined == &entry->link)
+            entry->queue->examined = entry->link.previous;
         bzs_link_remove(&entry->link);
         if (client->group.data != NULL && --entry->queue->consumers == 0)
             atomic_fetch_sub(&clients->consumer_queue_count, 1);

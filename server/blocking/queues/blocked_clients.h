@@ -30,6 +30,8 @@ struct bzs_key_queue {
     struct bzs_node node; /**< Hashed by the key's name, without the keyspace. */
     struct bzs_link all, ready;
     struct bzs_link entries;
+    /** The entries up to this link could not be served since the queue was last marked as ready. */
+    struct bzs_link *examined;
     struct bzs_watched_key watched;
     unsigned keyspace;
     /** The number of clients with a consumer group. They are also served when the key is absent. */
@@ -63,6 +65,7 @@ struct bzs_blocked_clients {
     /* Read without the mutex */
     _Alignas(64) _Atomic size_t queue_count;
     _Atomic size_t consumer_queue_count; /**< The number of queues that have `consumers`. */
+    _Atomic int64_t checked_period;      /**< See bzs_wake_if_streams_are_gone(). */
     struct bzs_hash_key hash_key;
     _Atomic unsigned counters[BZS_BLOCKED_CLIENTS_COUNTERS];
 };

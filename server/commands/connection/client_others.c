@@ -287,7 +287,7 @@ static void unblock(void *user, struct bzs_session *session) {
     if (!atomic_compare_exchange_strong(&session->blocked, &expected, (uint8_t)unblocking->how))
         return;
     unblocking->done = true;
-    bzs_worker_notify(session->worker, BZS_WORKER_WAITS);
+    bzs_worker_notify(session->worker, BZS_WORKER_WAITS | BZS_WORKER_UNBLOCK);
 }
 
 void bzs_run_client_unblock(struct bzs_call *call) {

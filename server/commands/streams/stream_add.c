@@ -236,6 +236,7 @@ const struct bzs_command bzs_commands_stream_add[] = {
      .handler = run_xtrim,
      .arity = -4,
      .flags = BZS_WRITE,
+     .traits = BZS_WAKES_NO_CLIENT,
      .keys = {{BZS_RW | BZS_DELETE, .first = 1}},
      .family = BZS_FAMILY_STREAM,
      .since = "5.0.0",

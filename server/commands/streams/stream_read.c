@@ -360,7 +360,7 @@ const struct bzs_command bzs_commands_stream_read[] = {
      .is_long = is_long,
      .arity = -7,
      .flags = BZS_WRITE | BZS_BLOCKING,
-     .traits = BZS_READS_AND_WRITES_KEYS,
+     .traits = BZS_READS_AND_WRITES_KEYS | BZS_WAKES_NO_CLIENT,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 4, .last = -1, .limit = 2, .keyword = "STREAMS",
                .adjust = find_keys}},
      .family = BZS_FAMILY_STREAM,

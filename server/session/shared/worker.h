@@ -40,6 +40,7 @@ enum bzs_worker_events {
     BZS_WORKER_KEYS = 16,      /**< Keys with blocked clients were written, possibly by the host. */
     /** The worker just clears this flag between two commands, which shows that it has passed a barrier. */
     BZS_WORKER_BARRIER = 32,
+    BZS_WORKER_UNBLOCK = 64, /**< CLIENT UNBLOCK has ended the wait of a session. */
 };
 
 /** The services that the owner of a worker provides. */
@@ -104,7 +105,7 @@ struct bzs_worker {
     int64_t lease_offset_ms;    /**< In a group, ::BZS_LEASE_CLOCK is this far ahead of `tick_ms`. */
     int64_t replay_ms;          /**< the Unix time at which a replay began, or 0 */
     uint64_t replay_clamps;     /**< the expiry times that the replay has lowered to the limit */
-    struct bzs_link waiting;    /**< the suspended sessions */
+    struct bzs_link waiting;    /**< the suspended sessions, except those that are blocked on keys */
     int64_t wait_until_ms;      /**< the earliest deadline in `waiting`, or INT64_MAX */
     /** The size of the current input buffer if a background command may take it over, or 0. */
     size_t input_size;

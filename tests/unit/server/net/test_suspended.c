@@ -37,7 +37,7 @@ static void suspend(struct bzs_connection *connection, const char *commands) {
 
 static void poll_at(int64_t tick_ms) {
     loop->worker.tick_ms = tick_ms;
-    bzs_suspended_poll(loop, 0, false);
+    bzs_durability_update(loop, true);
 }
 
 /* A blocked client times out exactly at its deadline, and then runs the rest of its pipeline. */
@@ -46,7 +46,7 @@ Test(suspended, wakes_at_the_deadline) {
     int64_t until_ms = client->session.suspension.until_ms;
 
     poll_at(until_ms - 1);
-    cr_assert_eq(loop->worker.wait_until_ms, until_ms);
+    cr_assert_eq(loop->blocked.earliest_ms, until_ms);
     expect_reply(client, "", "");
     poll_at(until_ms);
 

@@ -1,0 +1,38 @@
+/**
+ * @file
+ * @brief Links that are ordered by deadline, as a radix heap. Adding and removing a link cannot fail, and
+ * take constant time.
+ *
+ * A link is in the bucket of the highest bit in which its deadline differs from the current time. When the
+ * earliest deadline of a bucket has come, the caller takes the whole bucket and adds the links that are not
+ * due again. They go to lower buckets, so a link is taken at most once for each bit of its timeout.
+ *
+ * A link leaves with bzs_link_remove(). There are no locks.
+ */
+#ifndef BLITZDB_SERVER_DEADLINES_H
+#define BLITZDB_SERVER_DEADLINES_H
+
+#include <stdint.h>
+
+#include "base/link.h"
+
+enum { BZS_DEADLINE_BUCKETS = 64 };
+
+struct bzs_deadlines {
+    int64_t earliest_ms; /**< No deadline is earlier. It may be that of a link that has been removed. */
+    struct {
+        struct bzs_link links;
+        int64_t earliest_ms;
+    } buckets[BZS_DEADLINE_BUCKETS];
+};
+
+void bzs_deadlines_init(struct bzs_deadlines *deadlines);
+
+/** Moves a link into the heap. A deadline of INT64_MAX never comes. */
+void bzs_deadlines_add(struct bzs_deadlines *deadlines, struct bzs_link *link, int64_t until_ms,
+                       int64_t now_ms);
+
+/** Appends all links that are due to a list, and with them some that are not. INT64_MAX takes every link. */
+void bzs_deadlines_take(struct bzs_deadlines *deadlines, int64_t now_ms, struct bzs_link *taken);
+
+#endif

@@ -1,0 +1,100 @@
+/* Tests that the work for one command does not grow with the blocked clients that it cannot serve. */
+#include <stdio.h>
+
+#include "blocking/queues/ready_streams.h"
+#include "net/durability.h"
+#include "net/suspended.h"
+#include "server_fixture.h"
+#include "session/suspend.h"
+
+enum { GROUP_COUNT = 40, CLIENT_COUNT = 2 * GROUP_COUNT };
+
+static struct bzs_connection *clients[CLIENT_COUNT], *writer;
+static unsigned checks, polls;
+
+bool __real_bzs_stream_is_ready(blitzdb *db, const struct bzs_key_queue_entry *entry);
+bool __wrap_bzs_stream_is_ready(blitzdb *db, const struct bzs_key_queue_entry *entry);
+bool __wrap_bzs_stream_is_ready(blitzdb *db, const struct bzs_key_queue_entry *entry) {
+    checks++;
+    return __real_bzs_stream_is_ready(db, entry);
+}
+
+bool __real_bzs_session_poll(struct bzs_session *session, const struct bzs_wait_state *state);
+bool __wrap_bzs_session_poll(struct bzs_session *session, const struct bzs_wait_state *state);
+bool __wrap_bzs_session_poll(struct bzs_session *session, const struct bzs_wait_state *state) {
+    polls++;
+    return __real_bzs_session_poll(session, state);
+}
+
+static void block(struct bzs_connection *client, const char *commands) {
+    ask(client, commands);
+    cr_assert(bzs_session_is_waiting(&client->session));
+    bzs_durability_note_wait(loop, &client->session);
+}
+
+/** Blocks two consumers of each group on one stream. */
+static void open_server(void) {
+    char text[] = "bind 127.0.0.1\nport 0\nthreads 1\nloglevel warning\n ";
+    char commands[128];
+    create_server_with(text);
+    writer = connect_client();
+    for (int i = 0; i < CLIENT_COUNT; i++) {
+        (void)snprintf(commands, sizeof commands,
+                 "XGROUP CREATE s %d $ MKSTREAM\r\nXREADGROUP GROUP %d c BLOCK 0 STREAMS s >\r\n", i / 2, i / 2);
+        clients[i] = connect_client();
+        block(clients[i], commands);
+    }
+    checks = 0;
+}
+
+static void close_server(void) {
+    for (int i = 0; i < CLIENT_COUNT; i++)
+        bzs_connection_destroy(clients[i]);
+    bzs_connection_destroy(writer);
+    destroy_server();
+}
+
+TestSuite(many_blocked, .init = open_server, .fini = close_server);
+
+/* A new entry goes to the first consumer of each group, and each consumer is examined once. */
+Test(many_blocked, examines_each_consumer_once) {
+    ask(writer, "XADD s 1 f v\r\n");
+    bzs_suspended_collect(loop);
+
+    cr_assert_eq(checks, CLIENT_COUNT);
+    for (int i = 0; i < CLIENT_COUNT; i++)
+        cr_assert_eq(bzs_session_is_woken(&clients[i]->session), i % 2 == 0);
+    ask(writer, "XADD s 2 f v\r\n");
+    cr_assert_eq(loop->worker.blocked_count, 0);
+}
+
+/* The commands with which consumers process their entries examine no other consumer. */
+Test(many_blocked, examines_nobody_without_new_entries) {
+    ask(writer, "XACK s 0 1\r\nXREADGROUP GROUP 0 c STREAMS s >\r\nXCLAIM s 0 c 0 1\r\nXAUTOCLAIM s 0 c 0 0\r\n"
+                "XDEL s 1\r\nXDELEX s IDS 1 1\r\nXACKDEL s 0 IDS 1 1\r\nXTRIM s MAXLEN 0\r\n");
+
+    cr_assert_eq(checks, 0);
+}
+
+/* The scan goes on correctly after a client that is in the same queue twice. */
+Test(many_blocked, serves_a_client_that_names_a_stream_twice) {
+    struct bzs_connection *reader = connect_client();
+    block(reader, "XREAD BLOCK 0 STREAMS s s 9 0\r\n");
+
+    ask(writer, "XADD s 1 f v\r\n");
+
+    cr_assert_eq(loop->worker.blocked_count, GROUP_COUNT);
+    bzs_connection_destroy(reader);
+}
+
+/* Neither a sync nor the timeout of one client polls the other blocked clients. */
+Test(many_blocked, polls_only_the_client_that_is_due) {
+    block(writer, "BLPOP k 1\r\n");
+
+    bzs_suspended_poll(loop, 1, false);
+    loop->worker.tick_ms = writer->session.suspension.until_ms;
+    bzs_durability_update(loop, true);
+
+    cr_assert(bzs_session_is_woken(&writer->session));
+    cr_assert_eq(polls, 1);
+}
