@@ -299,20 +299,31 @@ bool bzd_compression_round(struct bzd_store *store, uint64_t ceiling_bytes) {
     return pieces == PIECES_PER_ROUND && !has_caught_up_with_writes;
 }
 
-bool bzd_compression_step(struct bzd_store *store, bool may_recompress) {
+static bool step_below(struct bzd_store *store, uint64_t ceiling_bytes, bool may_recompress) {
     if (!bzd_compression_is_active(store))
         return false;
     if (must_train(store))
         renew(store, true, false);
-    return store->dictionaries.current != 0 &&
-           (do_piece(store, BZD_COMPRESS, 0) || (may_recompress && do_piece(store, BZD_RECOMPRESS, 0)));
+    return store->dictionaries.current != 0 && (do_piece(store, BZD_COMPRESS, ceiling_bytes) ||
+                                                (may_recompress && do_piece(store, BZD_RECOMPRESS, 0)));
 }
 
+bool bzd_compression_step(struct bzd_store *store, bool may_recompress) {
+    return step_below(store, 0, may_recompress);
+}
+
+/**
+ * A replaced dictionary counts against the limit. So the few values that do not shrink with the new one are
+ * made plain, and the old one is freed at once.
+ */
 void bzd_compression_catch_up(struct bzd_store *store) {
     const uint64_t limit = store->dictionaries.limit_bytes;
+    bool has_worked = false;
     while (bzd_compression_is_active(store) &&
-           bzd_compression_step(store, limit != 0 && bzd_store_claimed_bytes(store) > limit - limit / 32))
-        continue;
+           step_below(store, UINT64_MAX, limit != 0 && bzd_store_claimed_bytes(store) > limit - limit / 32))
+        has_worked = true;
+    if (has_worked)
+        renew(store, true, false);
 }
 
 bool bzd_compression_cool(struct bzd_store *store) {

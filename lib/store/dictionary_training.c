@@ -3,12 +3,13 @@
 #include "store/compressible.h"
 
 enum {
-    SAMPLE_BYTES = 2 << 20,
+    SAMPLE_BYTES = 4 << 20,
+    SUFFICIENT_SAMPLE_BYTES = 256 << 10,
     SAMPLE_BUCKETS = 1024,       /* in all shards together */
     SAMPLED_VALUE_MAX = 8 << 10, /* A dictionary helps only at the start of a longer value. */
     TEST_SHARE = 8,              /* This part of the sample is not trained on, and rates the dictionaries. */
     GAIN_SHARE = 24,             /* A dictionary must gain this part over the current one, or over none. */
-    /* This part is enough once the keys have grown by half, which is too rare to cause much work. */
+    /* This part is enough once the keys have grown by a quarter, which is too rare to cause much work. */
     GAIN_SHARE_AFTER_GROWTH = 128,
     CHANGED_SHARE = 8,
 };
@@ -73,6 +74,17 @@ static bool gains(uint64_t bytes, uint64_t other_bytes, unsigned share) {
     return bytes < other_bytes - other_bytes / share;
 }
 
+/**
+ * Returns the part that a new dictionary must gain over the current one. It falls as keys are added, because
+ * a dictionary that was trained during a load has not seen the rest of the data.
+ */
+static unsigned required_gain_share(uint64_t keys, uint64_t adopted_keys) {
+    const uint64_t added = keys > adopted_keys ? keys - adopted_keys : 0;
+    if (4 * added >= adopted_keys)
+        return GAIN_SHARE_AFTER_GROWTH;
+    return GAIN_SHARE + (unsigned)(4 * added * (GAIN_SHARE_AFTER_GROWTH - GAIN_SHARE) / adopted_keys);
+}
+
 /** Trains on a sample that is not empty, and returns true if the current dictionary has changed. */
 static bool train_on(struct bzd_store *store, struct training_sample *sample,
                      const struct bzd_dictionary_use *use) {
@@ -87,9 +99,8 @@ static bool train_on(struct bzd_store *store, struct training_sample *sample,
     void *current = use->number != 0 ? all->slots[use->number - 1].handle : NULL;
     const uint64_t before = rate(sample, tested, &use->codec, current);
     const uint64_t keys = bzd_store_count_all(store, NULL);
-    const bool has_grown = current != NULL && keys > all->adopted_keys + all->adopted_keys / 2;
     if (gains(rate(sample, tested, &use->codec, trained), before,
-              has_grown ? GAIN_SHARE_AFTER_GROWTH : GAIN_SHARE) &&
+              current != NULL ? required_gain_share(keys, all->adopted_keys) : GAIN_SHARE) &&
         bzd_dictionaries_adopt(all, use, trained, memory_bytes)) {
         all->adopted_keys = keys;
         store->table_claim += memory_bytes;
@@ -112,7 +123,7 @@ static bool sample_and_train(struct bzd_store *store, const struct bzd_dictionar
         sample.shard = &store->shards[(dice + i) % store->shard_count];
         sample_shard(&sample, SAMPLE_BUCKETS / store->shard_count, dice >> 16);
     }
-    *is_full_out = sample.bytes.size >= SAMPLE_BYTES / 8;
+    *is_full_out = sample.bytes.size >= SUFFICIENT_SAMPLE_BYTES;
     const bool has_changed = sample.bytes.size > 0 && train_on(store, &sample, use);
     bzd_buffer_deinit(&sample.value.buffer);
     bzd_buffer_deinit(&sample.bytes);
