@@ -27,10 +27,11 @@ struct combining {
     size_t count;
     struct source *sources;
     const struct source *walked;
-    size_t known; /**< this many of the first sources are known to have the current member */
+    size_t known; /**< the search for the current member skips this many sources */
     struct bzd_value *result;
     struct bzd_members members; /**< the members that are to be added to `result` */
-    struct bzd_members second;  /**< a hash table of the second source, unless its trees are searched */
+    struct bzd_members table;   /**< a hash table of the sources from the second up to `last_in_table` */
+    size_t last_in_table;       /**< The trees of the later sources are searched instead. */
     uint64_t length;
 };
 
@@ -71,8 +72,8 @@ static int unite(void *user, const blitzdb_element *element) {
 static const blitzdb_element *find_in(const struct combining *job, size_t index, struct bzd_slice name,
                                       struct bzd_found *found) {
     const struct bzd_value *value = job->sources[index].value;
-    if (index == 1 && job->second.count > 0)
-        return bzd_members_find(&job->second, name);
+    if (index == job->last_in_table && job->table.count > 0)
+        return bzd_members_find(&job->table, name);
     return value->type == &bzd_type_sorted_set ? bzd_sorted_set_look_up(value->trees, name, found)
                                                : bzd_value_find(value, name, 0, found);
 }
@@ -121,8 +122,9 @@ static blitzdb_status take_sources(struct combining *job, blitzdb *const handles
             return BLITZDB_WRONG_TYPE;
         job->sources[i] = (struct source){value, options->weights != NULL ? options->weights[i] : 1, i};
     }
-    if (options->kind == BLITZDB_INTERSECTION || (options->kind == BLITZDB_UNION && has_scores(job->result)))
-        qsort(job->sources, job->count, sizeof *job->sources, by_size);
+    const size_t fixed = options->kind == BLITZDB_DIFFERENCE;
+    if (job->count > 1 && (options->kind != BLITZDB_UNION || has_scores(job->result)))
+        qsort(job->sources + fixed, job->count - fixed, sizeof *job->sources, by_size);
     return BLITZDB_OK;
 }
 
@@ -149,17 +151,24 @@ static bool goes_by_pages(const struct combining *job) {
            has_hash_order(job->sources[0].value) && has_hash_order(job->sources[1].value);
 }
 
-static int put_second(void *job, const blitzdb_element *element) {
+static int put_in_table(void *job, const blitzdb_element *element) {
     blitzdb_element *old;
-    return bzd_members_put(&((struct combining *)job)->second, element, &old);
+    return bzd_members_put(&((struct combining *)job)->table, element, &old);
 }
 
-/** Returns true if the second source is a sorted set that is cheaper to read once than to search repeatedly.
+/**
+ * Returns true if a source is cheaper to read once than to search for each member of the first source. A
+ * difference need not know which source has a member, so one table serves for all its small sources.
  */
-static bool needs_second_table(const struct combining *job) {
-    enum { PUTS_FOR_SEARCH = 3 };
-    return job->count > 1 && job->sources[1].value->type == &bzd_type_sorted_set && job->options.limit == 0 &&
-           bzd_value_count(job->sources[1].value) < PUTS_FOR_SEARCH * bzd_value_count(job->sources->value);
+static bool belongs_in_table(const struct combining *job, size_t index) {
+    enum { PUTS_FOR_SEARCH = 3 }; /* in a sorted set */
+    const bool subtracts_several = job->options.kind == BLITZDB_DIFFERENCE && job->count > 2;
+    if (index >= job->count || job->options.limit != 0 || (index > 1 && !subtracts_several))
+        return false;
+    const struct bzd_value *value = job->sources[index].value;
+    const uint64_t searches = bzd_value_count(job->sources->value);
+    return value->type == &bzd_type_sorted_set ? bzd_value_count(value) < PUTS_FOR_SEARCH * searches
+                                               : subtracts_several && bzd_value_count(value) < searches;
 }
 
 /**
@@ -198,8 +207,10 @@ static int gather(struct combining *job) {
         return bzd_tree_show_common(job->sources[0].value->trees, job->sources[1].value->trees, sift_item,
                                     job);
     if (job->options.kind != BLITZDB_UNION) {
-        if (needs_second_table(job))
-            answer = show_all(job->sources[1].value, put_second, job);
+        while (answer == 0 && belongs_in_table(job, job->last_in_table + 1)) {
+            job->known = ++job->last_in_table;
+            answer = show_all(job->sources[job->known].value, put_in_table, job);
+        }
         return answer == 0 ? show_all(job->sources->value, sift, job) : answer;
     }
     const struct source *copied = copy_largest(job);
@@ -227,11 +238,12 @@ static blitzdb_status combine(void *user, size_t count, blitzdb *const sources[]
     job->length = 0;
     job->result = &result->scope->value->value;
     bzd_value_init(job->result, job->result->trees->home, bzd_type_at(options->type));
-    job->members = job->second = (struct bzd_members){.heap = job->result->trees->home.heap};
+    job->last_in_table = 0;
+    job->members = job->table = (struct bzd_members){.heap = job->result->trees->home.heap};
     int answer = take_sources(job, sources);
     if (answer == BLITZDB_OK)
         answer = gather(job);
-    bzd_members_deinit(&job->second);
+    bzd_members_deinit(&job->table);
     if (answer >= 0 && (options->target != NULL || (job->see != NULL && has_scores(job->result))))
         answer = bzd_members_store(&job->members, job->result);
     if (answer >= 0 && options->target == NULL)

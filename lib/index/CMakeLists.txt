@@ -11,6 +11,7 @@ target_sources(
             filter.c
             vectors.c
             index.c
+            prefix_table.c
             parallel_write.c
             unique.c
             build.c

@@ -2,6 +2,7 @@
 
 #include "index/build.h"
 #include "index/parallel_write.h"
+#include "index/prefix_table.h"
 #include "index/unique.h"
 #include "index/vectors.h"
 #include "index/view.h"
@@ -10,9 +11,9 @@
 enum { EXCHANGE_MAX = 4096, STEPS_PER_ROUND = 16 };
 
 static bool covers(const struct bzd_guard *guard, unsigned keyspace, struct bzd_slice key, unsigned type) {
-    const struct bzd_index *index = ((const struct bzd_indexes *)guard)->first;
+    const struct bzd_index *index = bzd_prefix_table_find((const struct bzd_indexes *)guard, key);
     while (index != NULL && !bzd_index_covers_key(index, keyspace, key, type))
-        index = index->next;
+        index = index->enclosing;
     return index != NULL;
 }
 
@@ -37,13 +38,13 @@ static void exchange(uint8_t *before, uint8_t *after) {
 }
 
 /** Reports a change without taking the index lock exclusively. Returns false if that is not possible. */
-static bool change_in_parallel(struct bzd_indexes *all, const struct bzd_shard *shard, uint8_t *before,
+static bool change_in_parallel(struct bzd_index *first, const struct bzd_shard *shard, uint8_t *before,
                                uint8_t *after, bool exchanges) {
     struct bzd_parallel_write write; /* It is too large to be cleared. */
-    write.all = all;
+    write.all = first->all;
     write.changes.count = 0;
     write.changes.is_incomplete = false;
-    for (struct bzd_index *index = all->first; index != NULL; index = index->next) {
+    for (struct bzd_index *index = first; index != NULL; index = index->enclosing) {
         const uint8_t *was = bzd_index_covered(index, before), *is = bzd_index_covered(index, after);
         if ((was == NULL && is == NULL) || index->state == BZD_INDEX_DROPPED)
             continue;
@@ -59,28 +60,24 @@ static bool change_in_parallel(struct bzd_indexes *all, const struct bzd_shard *
     return true;
 }
 
-static bool covers_entry(const struct bzd_guard *guard, const uint8_t *entry) {
-    struct bzd_entry parts;
-    if (entry == NULL)
-        return false;
-    bzd_entry_decode(entry, &parts);
-    return covers(guard, parts.keyspace, parts.key, bzd_entry_type(&parts));
-}
-
 static enum bzd_disposal change(struct bzd_guard *guard, struct bzd_shard *shard, bzd_ref old_ref,
                                 bzd_ref new_ref, bool may_exchange) {
     struct bzd_indexes *all = (struct bzd_indexes *)guard;
     uint8_t *before = old_ref != 0 ? bzd_arena_at(shard->arena, old_ref) : NULL;
     uint8_t *after = new_ref != 0 ? bzd_arena_at(shard->arena, new_ref) : NULL;
-    if (!covers_entry(guard, before) && !covers_entry(guard, after))
+    struct bzd_index *first = bzd_prefix_table_find_entry(all, before != NULL ? before : after);
+    while (first != NULL && bzd_index_covered(first, before) == NULL &&
+           bzd_index_covered(first, after) == NULL)
+        first = first->enclosing;
+    if (first == NULL)
         return BZD_DISPOSAL_FREE;
     enum bzd_disposal disposal = fate_of(before, may_exchange ? after : NULL);
-    if (change_in_parallel(all, shard, before, after, disposal == BZD_DISPOSAL_EXCHANGED))
+    if (change_in_parallel(first, shard, before, after, disposal == BZD_DISPOSAL_EXCHANGED))
         return disposal;
     bzd_observer_acquire_for(&all->lock, shard);
     if (all->newest_view != NULL && old_ref != 0 && bzd_view_keeps(all, shard, old_ref, new_ref))
         disposal = BZD_DISPOSAL_RETIRE;
-    for (struct bzd_index *index = all->first; index != NULL; index = index->next) {
+    for (struct bzd_index *index = first; index != NULL; index = index->enclosing) {
         const uint8_t *was = bzd_index_covered(index, before), *is = bzd_index_covered(index, after);
         if ((was != NULL || is != NULL) && index->state != BZD_INDEX_DROPPED)
             bzd_index_update(index, was, is, disposal == BZD_DISPOSAL_EXCHANGED ? before : after);
@@ -107,7 +104,8 @@ static uint64_t fields_within(const struct bzd_index *index, size_t begin, size_
 
 static bool changes_unique_field(const struct bzd_indexes *all, const uint8_t *entry, size_t begin,
                                  size_t end) {
-    for (const struct bzd_index *index = all->first; index != NULL; index = index->next)
+    for (const struct bzd_index *index = bzd_prefix_table_find_entry(all, entry); index != NULL;
+         index = index->enclosing)
         if (bzd_index_covered(index, entry) != NULL &&
             (fields_within(index, begin, end) & index->unique) != 0)
             return true;
@@ -116,7 +114,8 @@ static bool changes_unique_field(const struct bzd_indexes *all, const uint8_t *e
 
 /** Removes or adds the pairs of an entry, in the indexes that have a field within these bytes. */
 static void update_range(struct bzd_indexes *all, const uint8_t *entry, size_t begin, size_t end, bool adds) {
-    for (struct bzd_index *index = all->first; index != NULL; index = index->next)
+    for (struct bzd_index *index = bzd_prefix_table_find_entry(all, entry); index != NULL;
+         index = index->enclosing)
         if (index->state != BZD_INDEX_DROPPED && bzd_index_covered(index, entry) != NULL &&
             (index->is_partial || fields_within(index, begin, end) != 0))
             bzd_index_update(index, adds ? NULL : entry, adds ? entry : NULL, entry);
@@ -219,6 +218,7 @@ __attribute__((cold)) void bzd_guard_update(struct bzd_indexes *all) {
     for (struct bzd_index **link = &all->first, *index; (index = *link) != NULL;)
         if (is_garbage(index)) {
             *link = index->next;
+            bzd_prefix_table_remove(index);
             bzd_index_destroy(index);
             core->store.dictionaries.has_leftover = true; /* Its values may be compressed now. */
         } else {
@@ -227,6 +227,7 @@ __attribute__((cold)) void bzd_guard_update(struct bzd_indexes *all) {
                 index->declaration->index.type == BLITZDB_TYPE_STRING;
             link = &index->next;
         }
+    bzd_prefix_table_link(all);
     bzd_index_unlock(all);
     for (unsigned i = 0; i < BZD_FAST_PATHS; i++)
         bzd_fast_path_set_slow_reason(&core->fast_paths->of[i], BZD_SLOW_PATH_GUARD, has_structs[i]);

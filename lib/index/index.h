@@ -46,8 +46,10 @@ struct bzd_index {
     bool is_partial;         /**< a filter or SKIP_EXISTING may leave out entries that the index covers */
     bool has_only_pairs;     /**< it is not partial, and has no unique, text or approximate vector field */
     uint64_t unique;         /**< one bit for each unique field */
+    struct bzd_slice common_prefix; /**< see prefix_table.h */
     /* Changing these members needs the index lock and all shard locks. */
     struct bzd_index *next;
+    struct bzd_index *enclosing; /**< the next index in a chain of prefix_table.h */
     enum bzd_index_state state;
     /* The index lock guards these members. */
     uint32_t users; /**< the callers that keep a pointer to the index while they hold no lock */
@@ -102,8 +104,9 @@ bool bzd_pair_change_has_word_of(const struct bzd_pair_change *change, const uin
 struct bzd_indexes {
     struct bzd_guard guard;
     struct bzd_core *core;
-    struct bzd_index *first; /**< protected like bzd_index::next */
-    _Atomic bool has_work;   /**< an index may have to be built or freed; changed under the index lock */
+    struct bzd_index *first;     /**< protected like bzd_index::next */
+    struct bzd_buffer by_prefix; /**< the array of prefix_table.h */
+    _Atomic bool has_work;       /**< an index may have to be built or freed; changed under the index lock */
     /** Held from the check of the unique fields until the change is logged and published. It is taken before
      * `lock`. */
     struct bzd_mutex unique_mutex;

@@ -4,6 +4,7 @@
 #include "index/build.h"
 #include "index/guard.h"
 #include "index/plain_values.h"
+#include "index/prefix_table.h"
 #include "index/vectors.h"
 
 /** Creates the structure that holds all indexes. Returns NULL without memory. */
@@ -14,6 +15,7 @@ static struct bzd_indexes *create_all(struct bzd_core *core) {
     if (bzd_observer_lock_init(&all->lock, &core->store) != BLITZDB_OK)
         goto err_mutex;
     all->core = core;
+    all->by_prefix.env = &core->env;
     bzd_guard_init(all);
     core->indexes = &all->guard;
     return all;
@@ -103,7 +105,9 @@ blitzdb_status bzd_indexes_add(struct bzd_core *core, struct bzd_declaration *de
     for (unsigned i = 0; i < count; i++)
         init_field(index, i);
     init_text(&index->text, core, declaration->index.language);
-    const blitzdb_status status = compile(index, error);
+    blitzdb_status status = compile(index, error);
+    if (status == BLITZDB_OK)
+        status = bzd_prefix_table_add(index);
     if (status != BLITZDB_OK) {
         bzd_index_destroy(index);
         return status;
@@ -218,6 +222,7 @@ void bzd_indexes_close(struct bzd_core *core) {
     if (all == NULL)
         return;
     bzd_indexes_drop_declared(core, NULL);
+    bzd_buffer_deinit(&all->by_prefix);
     bzd_rwlock_deinit(&all->lock.lock);
     bzd_mutex_deinit(&all->unique_mutex);
     bzd_free(&core->env, all);

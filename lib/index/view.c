@@ -4,6 +4,7 @@
 
 #include "index/alias.h"
 #include "index/build.h"
+#include "index/prefix_table.h"
 #include "store/flush.h"
 #include "vector/ivf.h"
 #include "write/section.h"
@@ -171,7 +172,8 @@ bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry) {
 }
 
 bool bzd_view_may_read(const struct bzd_indexes *all, const uint8_t *entry) {
-    for (const struct bzd_index *index = all->first; index != NULL; index = index->next)
+    for (const struct bzd_index *index = bzd_prefix_table_find_entry(all, entry); index != NULL;
+         index = index->enclosing)
         if (index->views > 0 && bzd_index_covered(index, entry) != NULL && is_known(index, entry))
             return true;
     return false;
@@ -198,7 +200,8 @@ __attribute__((cold)) bool bzd_view_keeps(struct bzd_indexes *all, const struct 
     const struct bzd_heap *heap = shard->home.heap;
     const uint8_t *entry = bzd_arena_at(shard->arena, ref);
     bool is_viewed = false;
-    for (const struct bzd_index *index = all->first; index != NULL; index = index->next)
+    for (const struct bzd_index *index = bzd_prefix_table_find_entry(all, entry); index != NULL;
+         index = index->enclosing)
         if (index->views > 0 && bzd_index_covered(index, entry) != NULL) {
             if (is_known(index, entry))
                 return true;

@@ -6,11 +6,11 @@ target_sources(
             distance.c
             json_column.c
             key_batch.c
+            lookup_table.c
             word_test.c
             text_term.c
             planner.c
             plan_filter.c
-            lookup_table.c
             index_scan.c
             hits.c
             text_search.c

@@ -5,8 +5,9 @@
 
 enum {
     DEPTH_MAX = 64,
-    COMPARED_MAX = 64, /* at most this many parts of an AND or OR are compared with each other */
-    LOADED_EARLY = 8,  /* the entries that are prefetched while the candidates are counted */
+    COMPARED_MAX = 64,  /* at most this many parts of an AND or OR are compared with each other */
+    LIST_PARTS_MIN = 8, /* an OR of this many parts gets a hash table of their values */
+    LOADED_EARLY = 8,   /* the entries that are prefetched while the candidates are counted */
     /* the number of leading bytes of a word that determine the order of its 64-bit index code */
     ORDERED_BYTES = 4,
 };
@@ -269,6 +270,27 @@ static uint64_t find_text_fields(const struct bzd_execution *execution, const bl
     return fields;
 }
 
+static bool fits_list(const struct bzd_plan *any, const struct bzd_plan *part) {
+    return part->field != NULL && part->low == part->high && part->measure == NULL &&
+           (any->list_field == NULL || any->list_field == part->field) &&
+           part->field->is.kind != BLITZDB_FIELD_TEXT;
+}
+
+/** Puts a part of an OR into the hash table, so that a key is not compared with each value of a long list. */
+static void add_to_list(struct bzd_execution *execution, struct bzd_plan *any, struct bzd_plan *part) {
+    if (!fits_list(any, part) || !bzd_lookup_table_reserve(&any->list, execution, 1))
+        return;
+    const uint64_t hash = bzd_plan_hash_code(part->low);
+    uint64_t at = hash;
+    struct bzd_lookup_slot *slot = bzd_lookup_table_next(&any->list, hash, &at);
+    if (slot->hash != 0) /* A part with the code of an earlier one is evaluated by itself. */
+        return;
+    *slot = (struct bzd_lookup_slot){hash, part};
+    any->list.count++;
+    any->list_field = part->field;
+    part->is_in_list = true;
+}
+
 static const blitzdb_filter everything = {.test = BLITZDB_TEST_AND};
 
 static bool plan_filter(struct bzd_execution *execution, struct bzd_plan *whole, const blitzdb_filter *filter,
@@ -292,6 +314,8 @@ static bool plan_parts(struct bzd_execution *execution, struct bzd_plan *whole, 
         *part = (struct bzd_plan){.parent = whole, .text_fields = fields};
         if (!plan_filter(execution, part, &filter->parts[i], depth + 1))
             return false;
+        if (!bzd_plan_is_and(whole) && filter->part_count >= LIST_PARTS_MIN)
+            add_to_list(execution, whole, part);
         if (!bzd_plan_is_and(whole) || !narrow(execution, whole, part))
             whole->part_count++;
         i += fields != 0 ? (size_t)__builtin_popcountll(fields) : 1;

@@ -11,6 +11,7 @@
 #define BZD_PLANNER_H
 
 #include "query/field_distance.h"
+#include "query/lookup_table.h"
 #include "query/text_term.h"
 
 /** As a cost, this means that no tree helps. As a count, it means that the keys must be examined. */
@@ -26,7 +27,8 @@ struct bzd_plan {
     bool is_listed; /**< this is the root, and its candidates are the keys that the query lists */
     bool has_score; /**< such a part is not negated */
     /* These members describe a predicate. */
-    bool is_exact; /**< every candidate matches */
+    bool is_exact;   /**< every candidate matches */
+    bool is_in_list; /**< the predicate is found through the `list` of its parent */
     const struct bzd_field *field;
     const struct bzd_field_distance *measure;
     double radius;
@@ -40,6 +42,9 @@ struct bzd_plan {
     struct bzd_plan *parts;
     size_t part_count;
     const struct bzd_plan *cheapest;
+    /** The parts of a long OR that compare `list_field` with one value each, by bzd_plan_hash_code(). */
+    struct bzd_lookup_table list;
+    const struct bzd_field *list_field;
     /* A text search changes these members. */
     uint64_t seeks;        /**< how often a form of the terms was looked up */
     struct bzd_hit *cache; /**< all matches of the plan, or NULL */
@@ -58,6 +63,10 @@ struct bzd_text_hooks {
 
 static inline bool bzd_plan_is_and(const struct bzd_plan *plan) {
     return plan->filter->test == BLITZDB_TEST_AND || plan->filter->test == BLITZDB_TEST_WEIGHT;
+}
+
+static inline uint64_t bzd_plan_hash_code(uint64_t code) {
+    return bzd_lookup_table_mix(code) | BZD_CODE_SIGN;
 }
 
 /** Returns true if every key that has this field has exactly one pair for it. */

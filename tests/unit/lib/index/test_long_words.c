@@ -120,6 +120,22 @@ Test(long_words, before_the_index) {
     expect(1, 1, 2);
 }
 
+/* A long list of words is searched by code, but the word decides. */
+Test(long_words, in_a_long_filter) {
+    blitzdb_filter parts[20] = {{0}};
+    const blitzdb_filter none = blitzdb_filter_of(BLITZDB_TEST_NOT, parts, 20);
+    type = BLITZDB_TYPE_HASH;
+    declare(0);
+    put("a", twins[0]);
+    put("b", twins[1]);
+    for (size_t i = 0; i < none.part_count; i++)
+        parts[i] = blitzdb_filter_equal("word", blitzdb_datum_text(twins[0]));
+
+    cr_expect_eq(total_of((blitzdb_query){.filter = &none}), 1);
+    parts[5].value = blitzdb_datum_text(twins[1]);
+    cr_expect_eq(total_of((blitzdb_query){.filter = &none}), 0);
+}
+
 /* A key with both words has one pair for them. */
 Test(long_words, in_one_list) {
     char both[2 * sizeof *twins];

@@ -40,7 +40,8 @@ static void open_server(void) {
     writer = connect_client();
     for (int i = 0; i < CLIENT_COUNT; i++) {
         (void)snprintf(commands, sizeof commands,
-                 "XGROUP CREATE s %d $ MKSTREAM\r\nXREADGROUP GROUP %d c BLOCK 0 STREAMS s >\r\n", i / 2, i / 2);
+                       "XGROUP CREATE s %d $ MKSTREAM\r\nXREADGROUP GROUP %d c BLOCK 0 STREAMS s >\r\n",
+                       i / 2, i / 2);
         clients[i] = connect_client();
         block(clients[i], commands);
     }
@@ -70,8 +71,9 @@ Test(many_blocked, examines_each_consumer_once) {
 
 /* The commands with which consumers process their entries examine no other consumer. */
 Test(many_blocked, examines_nobody_without_new_entries) {
-    ask(writer, "XACK s 0 1\r\nXREADGROUP GROUP 0 c STREAMS s >\r\nXCLAIM s 0 c 0 1\r\nXAUTOCLAIM s 0 c 0 0\r\n"
-                "XDEL s 1\r\nXDELEX s IDS 1 1\r\nXACKDEL s 0 IDS 1 1\r\nXTRIM s MAXLEN 0\r\n");
+    ask(writer,
+        "XACK s 0 1\r\nXREADGROUP GROUP 0 c STREAMS s >\r\nXCLAIM s 0 c 0 1\r\nXAUTOCLAIM s 0 c 0 0\r\n"
+        "XDEL s 1\r\nXDELEX s IDS 1 1\r\nXACKDEL s 0 IDS 1 1\r\nXTRIM s MAXLEN 0\r\n");
 
     cr_assert_eq(checks, 0);
 }

@@ -1,0 +1,60 @@
+/** A difference of many sources costs the sum of their sizes. */
+#include "types/type_sorted_set.h" /* before the fixture, whose `db` its parameters would shadow */
+
+#include "db_fixture.h"
+
+enum { SOURCE_COUNT = 100, MEMBER_COUNT = 1000 };
+
+static unsigned searches;
+
+const blitzdb_element *__real_bzd_sorted_set_look_up(const struct bzd_tree *trees, struct bzd_slice name,
+                                                     struct bzd_found *found);
+const blitzdb_element *__wrap_bzd_sorted_set_look_up(const struct bzd_tree *trees, struct bzd_slice name,
+                                                     struct bzd_found *found);
+const blitzdb_element *__wrap_bzd_sorted_set_look_up(const struct bzd_tree *trees, struct bzd_slice name,
+                                                     struct bzd_found *found) {
+    searches++;
+    return __real_bzd_sorted_set_look_up(trees, name, found);
+}
+
+TestSuite(db_combine, .init = fixture_open, .fini = fixture_close);
+
+/** Adds a range of numbers to a source. The sources with odd numbers are sorted sets. */
+static void fill(unsigned source, unsigned first, unsigned end) {
+    char member[16];
+    for (unsigned i = first; i < end; i++) {
+        const size_t size = (size_t)snprintf(member, sizeof member, "%u", i);
+        cr_assert_eq(source % 2 == 1 ? blitzdb_sorted_set_add(db, &source, sizeof source, member, size, i)
+                                     : blitzdb_set_add(db, &source, sizeof source, member, size),
+                     BLITZDB_OK);
+    }
+}
+
+static uint64_t length_of_difference(void) {
+    const blitzdb_combine_options options = {
+        .struct_size = sizeof options, .kind = BLITZDB_DIFFERENCE, .type = BLITZDB_TYPE_SORTED_SET};
+    unsigned names[SOURCE_COUNT];
+    blitzdb_key keys[SOURCE_COUNT];
+    blitzdb_outcome outcome;
+    for (unsigned i = 0; i < SOURCE_COUNT; i++) {
+        names[i] = i;
+        keys[i] = (blitzdb_key){.data = &names[i], .size = sizeof *names};
+    }
+    searches = 0;
+    cr_assert_eq(blitzdb_combine(db, SOURCE_COUNT, keys, &options, NULL, NULL, &outcome), BLITZDB_OK);
+    return outcome.length;
+}
+
+/* Only the one large source is searched. The small and the missing ones are read once. */
+Test(db_combine, subtracts_many_small_sources) {
+    fill(0, 0, MEMBER_COUNT);
+    cr_assert_eq(length_of_difference(), MEMBER_COUNT);
+    fill(1, MEMBER_COUNT - 10, 5 * MEMBER_COUNT);
+    cr_assert_eq(length_of_difference(), MEMBER_COUNT - 10);
+
+    for (unsigned source = 10; source < 60; source++)
+        fill(source, source, source + 2);
+
+    cr_assert_eq(length_of_difference(), MEMBER_COUNT - 10 - 51);
+    cr_assert_eq(searches, MEMBER_COUNT - 51);
+}
