@@ -1,9 +1,10 @@
 #include "index/build.h"
 
 #include "base/error.h"
+#include "index/prefix_table.h"
 #include "index/unique.h"
 
-enum { BUCKETS_PER_STEP = 16, PAIRS_PER_STEP = 256 };
+enum { BUCKETS_PER_STEP = 16, PAIRS_PER_STEP = 256, PREFETCH_DISTANCE = 4 };
 
 struct step {
     struct bzd_index *index;
@@ -106,19 +107,56 @@ static bool fill_tree(struct bzd_index *index, unsigned tree, const struct bzd_b
     return !index->has_failed;
 }
 
-void bzd_build_by_sorting(struct bzd_index *index) {
+/** Builds an index from its list of entries. If memory runs out, the index stays empty and is built later. */
+static void build_from_list(struct bzd_index *index) {
+    const uint8_t *const *entries = (const void *)index->existing.data;
+    const size_t count = index->existing.size / sizeof *entries;
     struct bzd_buffer unsorted[BZD_INDEX_TREES_MAX];
-    bool is_fine = true;
     for (unsigned i = 0; i < BZD_INDEX_TREES_MAX; i++)
         bzd_buffer_init(&unsorted[i], index->memory.env);
     index->unsorted = unsorted;
-    while (is_fine && !bzd_index_is_built(index))
-        is_fine = add_buckets(index, NULL) == BLITZDB_OK;
+    for (size_t i = 0; i < count && !index->has_failed; i++) {
+        if (i + PREFETCH_DISTANCE < count)
+            __builtin_prefetch(entries[i + PREFETCH_DISTANCE]);
+        bzd_index_update(index, NULL, entries[i], entries[i]);
+    }
+    bzd_buffer_deinit(&index->existing);
     index->unsorted = NULL;
+    index->built_shards = index->all->core->store.shard_count;
+    bool is_fine = !index->has_failed;
     for (unsigned i = 0; i < BZD_INDEX_TREES_MAX; i++) {
         is_fine = is_fine && (unsorted[i].size == 0 || fill_tree(index, i, &unsorted[i]));
         bzd_buffer_deinit(&unsorted[i]);
     }
     if (!is_fine)
         bzd_index_clear(index, false);
+}
+
+/** Appends an entry to the list of each index that covers it. */
+static void list_entry(void *user, bzd_ref ref) {
+    const struct step *step = user;
+    const uint8_t *entry = bzd_arena_at(step->shard->arena, ref);
+    for (struct bzd_index *index = bzd_prefix_table_find_entry(step->index->all, entry); index != NULL;
+         index = index->enclosing)
+        if (!index->has_failed && bzd_index_covered(index, entry) != NULL)
+            index->has_failed =
+                bzd_buffer_append(&index->existing, (const void *)&entry, sizeof entry) != BLITZDB_OK;
+}
+
+static void list_entries(struct step *step, const struct bzd_table *table) {
+    for (uint32_t bucket = 0; bucket < table->bucket_count; bucket++) {
+        if (bucket + PREFETCH_DISTANCE < table->bucket_count)
+            bzd_table_visit_bucket(table, bucket + PREFETCH_DISTANCE, prefetch_entry, step);
+        bzd_table_visit_bucket(table, bucket, list_entry, step);
+    }
+}
+
+void bzd_build_by_sorting(struct bzd_indexes *all) {
+    const struct bzd_store *store = &all->core->store;
+    for (unsigned keyspace = 0; keyspace < BLITZDB_KEYSPACES_MAX; keyspace++)
+        for (uint32_t i = 0; store->observers.is_guarded[keyspace] && i < store->shard_count; i++)
+            list_entries(&(struct step){all->first, .shard = &store->shards[i]},
+                         bzd_shard_table(&store->shards[i], keyspace));
+    for (struct bzd_index *index = all->first; index != NULL; index = index->next)
+        build_from_list(index);
 }

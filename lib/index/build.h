@@ -11,8 +11,8 @@
  * none, and the call releases the index lock for a while. Returns NO_MEMORY, or DUPLICATE for an index that
  * is still hidden. */
 blitzdb_status bzd_build_step(struct bzd_index *index, bool has_shards, blitzdb_error *error);
-/** Builds an empty index completely by sorting, if there is enough memory. No other thread may use the
- * database. */
-void bzd_build_by_sorting(struct bzd_index *index);
+/** Builds all indexes, which must be empty, with one pass over the keys. An index for which there is not
+ * enough memory stays empty. No other thread may use the database. */
+void bzd_build_by_sorting(struct bzd_indexes *all);
 
 #endif

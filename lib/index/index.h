@@ -62,6 +62,7 @@ struct bzd_index {
     uint64_t failures[BLITZDB_INDEX_FIELDS_MAX]; /**< see blitzdb_index_info::failures */
     struct bzd_pair_memory memory;
     struct bzd_text_index text;
+    struct bzd_buffer existing;  /**< while the database opens, pointers to the entries that it covers */
     struct bzd_buffer *unsorted; /**< while the database opens, the pairs that each tree will get */
     struct bzd_ivf *ivfs[BLITZDB_INDEX_FIELDS_MAX]; /**< for each approximate vector field; see vectors.h */
     struct bzd_pairs **trees;

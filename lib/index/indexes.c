@@ -100,7 +100,7 @@ blitzdb_status bzd_indexes_add(struct bzd_core *core, struct bzd_declaration *de
     index->field_count = count;
     index->is_partial = declaration->skips_existing || declaration->index.filter != NULL;
     index->has_only_pairs = !index->is_partial;
-    index->memory.env = &core->env;
+    index->memory.env = index->existing.env = &core->env;
     index->trees = (struct bzd_pairs **)(void *)(index->fields + count);
     for (unsigned i = 0; i < count; i++)
         init_field(index, i);
@@ -157,21 +157,22 @@ void bzd_indexes_declare(struct bzd_index *index) {
 }
 
 /** Declares the index of an ATTACH record. Returns INVALID if the record is not a declaration. */
-static blitzdb_status declare_attached(struct bzd_core *core, const struct bzd_record *record, bool sorts) {
+static blitzdb_status declare_attached(struct bzd_core *core, const struct bzd_record *record,
+                                       bool is_opening) {
     struct bzd_declaration *declaration;
     blitzdb_status status = bzd_declaration_decode(&core->env, record, &declaration);
     if (status != BLITZDB_OK)
         return status;
     /* A snapshot does not say which of its keys are older than the index, so they are all indexed. */
-    declaration->skips_existing &= !sorts && core->replica.complete_to != 0;
+    declaration->skips_existing &= !is_opening && core->replica.complete_to != 0;
     if (bzd_indexes_check_language(core, declaration->index.language) == BLITZDB_UNSUPPORTED)
         bzd_logger_write(&core->logger, BLITZDB_LOG_WARNING, "index",
                          "there is no stemmer for %.32s, so a word in the index %.64s matches only itself",
                          declaration->index.language, declaration->index.name);
-    if (sorts) /* The database is being opened, so the caller holds no lock. */
+    if (is_opening) /* The database is being opened, so the caller holds no lock. */
         bzd_store_write_acquire_all(&core->store);
     status = bzd_index_decompress(core, declaration, NULL);
-    if (sorts)
+    if (is_opening)
         bzd_store_write_release_all(&core->store);
     if (status != BLITZDB_OK) {
         bzd_free(&core->env, declaration);
@@ -182,9 +183,8 @@ static blitzdb_status declare_attached(struct bzd_core *core, const struct bzd_r
     if (status != BLITZDB_OK)
         return status;
     set_state(index, BZD_INDEX_DECLARED);
-    if (sorts)
-        bzd_build_by_sorting(index);
-    bzd_guard_build_unique(index->all, true); /* Build now: a replica may be promoted at any time. */
+    if (!is_opening) /* Build now: a replica may be promoted at any time. */
+        bzd_guard_build_unique(index->all, true);
     return BLITZDB_OK;
 }
 
@@ -213,6 +213,11 @@ blitzdb_status bzd_indexes_open(struct bzd_core *core) {
             bzd_logger_write(&core->logger, BLITZDB_LOG_WARNING, "open",
                              "%.*s is unknown to this version, and not built", (int)at->record.key.size,
                              (const char *)at->record.key.data);
+    }
+    struct bzd_indexes *all = bzd_indexes_of(core);
+    if (all != NULL) {
+        bzd_build_by_sorting(all);
+        bzd_guard_build_unique(all, true);
     }
     return BLITZDB_OK;
 }

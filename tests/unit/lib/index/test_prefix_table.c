@@ -1,10 +1,19 @@
 /** Among many indexes, a write reaches exactly those that cover its key, and visits few others. */
-#include "index/prefix_table.h" /* before the fixture, whose `db` its parameters would shadow */
+#include "index/declaration.h" /* before the fixture, whose `db` its parameters would shadow */
 
 #include "query_rows.h"
 #include "rng.h"
 
 enum { INDEX_COUNT = 60, KEY_BITS = 6, KEY_COUNT = 1 << KEY_BITS, NAME_SIZE = 16 };
+
+static unsigned comparisons;
+
+bool __real_bzd_declaration_has_key(const struct bzd_declaration *declaration, struct bzd_slice key);
+bool __wrap_bzd_declaration_has_key(const struct bzd_declaration *declaration, struct bzd_slice key);
+bool __wrap_bzd_declaration_has_key(const struct bzd_declaration *declaration, struct bzd_slice key) {
+    comparisons++;
+    return __real_bzd_declaration_has_key(declaration, key);
+}
 
 TestSuite(prefix_table, .init = fixture_open, .fini = fixture_close);
 
@@ -36,6 +45,12 @@ static void expect_keys(void *has_keys, const blitzdb_index_info *info) {
         expected += is_covered;
     }
     cr_assert_eq(info->keys, expected);
+    cr_assert_eq(info->percent, 100);
+}
+
+static void reopen(void) {
+    blitzdb_options options = fixture_options();
+    fixture_reopen(&options);
 }
 
 /* The prefixes are nested, equal, empty or missing, and each round replaces one index. */
@@ -53,21 +68,23 @@ Test(prefix_table, updates_every_index_that_covers_a_key) {
         for (unsigned i = 0; i < KEY_COUNT; i++)
             OK(has_keys ? blitzdb_hash_set(db, spell(i, name), KEY_BITS, "f", 1, "v", 1)
                         : blitzdb_del(db, spell(i, name), KEY_BITS));
+        if (round % 10 == 0)
+            reopen();
 
         OK(blitzdb_index_describe(db, NULL, expect_keys, &has_keys));
     }
 }
 
-/* With one index for each tenant, the chain of a key has only its tenant's index. */
+/* With one index for each tenant, neither a write nor a restart compares a key with the other indexes. */
 Test(prefix_table, skips_the_indexes_of_other_prefixes) {
     char name[NAME_SIZE];
     for (unsigned i = 0; i < INDEX_COUNT; i++)
         declare(spell(i, name), &(blitzdb_bytes){name, KEY_BITS}, 1);
 
-    for (unsigned i = 0; i < INDEX_COUNT; i++) {
-        const struct bzd_index *index =
-            bzd_prefix_table_find(bzd_indexes_of(db->core), bzd_slice_of(spell(i, name), KEY_BITS + 1));
-        cr_assert_str_eq(index->declaration->index.name, name);
-        cr_assert_null(index->enclosing);
-    }
+    for (unsigned i = 0; i < INDEX_COUNT; i++)
+        OK(blitzdb_hash_set(db, spell(i, name), KEY_BITS, "f", 1, "v", 1));
+    cr_assert_lt(comparisons, 8 * INDEX_COUNT);
+    comparisons = 0;
+    reopen();
+    cr_assert_eq(comparisons, INDEX_COUNT);
 }
