@@ -36,7 +36,7 @@ static int run_server(struct bzs_config *config, struct bzs_messages *messages, 
         return result == BZS_INSTANCE_BIND_FAILED ? EXIT_BIND : EXIT_CONFIG;
     if (!bzs_pidfile_is_taken(config->pidfile)) /* else once the database is this server's */
         bzs_pidfile_write(config->pidfile, messages);
-    instance.network.acceptor.keeps_last = true;
+    instance.network.acceptor.keeps_shutdown_sockets = true;
     blitzdb_status loaded = BLITZDB_NO_MEMORY;
     if (bzs_instance_start(&instance))
         loaded = bzs_supervise(&instance, signal_fd, background);

@@ -15,7 +15,7 @@ struct bzs_acceptor {
     struct bzs_loop *loops; /**< loop_count of them */
     unsigned loop_count;
     /** The sockets on which SHUTDOWN arrives stay open until the process ends. Only main() sets this. */
-    bool keeps_last;
+    bool keeps_shutdown_sockets;
     bool balances; /**< Connections move between the loops as the load changes (balance.h). */
     /* Atomic */
     _Atomic int64_t spreads_until_ms; /**< The load counts as high until this time. */

@@ -114,7 +114,7 @@ static void keep_until_shutdown(const struct bzs_loop *loop, struct bzs_stream *
  */
 static void close_connection(struct bzs_loop *loop, struct bzs_connection *connection) {
     struct bzs_worker *worker = &loop->worker;
-    bool is_kept = connection->session.ends_server && loop->acceptor->keeps_last;
+    bool is_kept = connection->session.ends_server && loop->acceptor->keeps_shutdown_sockets;
     /* This removes the client from the count of unauthenticated clients. */
     bzs_session_set_authenticated(&connection->session, true);
     atomic_fetch_sub(&worker->server->client_count, 1);
