@@ -3,29 +3,11 @@
 #include <math.h>
 
 #include "base/sphere.h"
+#include "base/z_order.h"
 
 enum { GEOHASH_DEPTH = 26 };
 
 static const double half_equator_m = 20037726.37;
-
-/** The lower half of every 2, 4, ... 64 bits. */
-static const uint64_t halves[] = {0x5555555555555555, 0x3333333333333333, 0x0F0F0F0F0F0F0F0F,
-                                  0x00FF00FF00FF00FF, 0x0000FFFF0000FFFF, 0x00000000FFFFFFFF};
-
-/** Moves bit i to bit 2i. */
-static uint64_t spread(uint64_t bits) {
-    for (unsigned i = 5; i-- > 0;)
-        bits = (bits | bits << (1U << i)) & halves[i];
-    return bits;
-}
-
-/** Moves bit 2i to bit i. */
-static uint64_t gather(uint64_t bits) {
-    bits &= halves[0];
-    for (unsigned i = 0; i < 5; i++)
-        bits = (bits | bits >> (1U << i)) & halves[i + 1];
-    return bits;
-}
 
 /** A column or a row: one of the 2^depth parts of the degrees from -limit to limit. */
 struct geohash_strip {
@@ -54,7 +36,7 @@ static struct geohash_strip beside(struct geohash_strip strip, int way) {
 }
 
 static uint64_t cell_of(struct geohash_strip column, struct geohash_strip row) {
-    return spread(column.index) << 1 | spread(row.index);
+    return bzd_z_order(column.index, row.index);
 }
 
 static uint64_t finest_cell(blitzdb_geo_point point, double latitude_limit) {
@@ -72,7 +54,7 @@ double bzd_geohash_encode(blitzdb_geo_point point) {
 }
 
 static double middle(uint64_t bits, double limit) {
-    struct geohash_strip strip = {limit, GEOHASH_DEPTH, gather(bits)};
+    struct geohash_strip strip = {limit, GEOHASH_DEPTH, bzd_z_order_gather(bits)};
     double degrees = (edge(strip, 0) + edge(strip, 1)) / 2;
     return degrees < limit ? degrees : limit;
 }

@@ -191,7 +191,7 @@ bool bzd_field_next(const struct bzd_field *field, struct bzd_codes *codes) {
     if (field->is.kind == BLITZDB_FIELD_POINT) {
         if (codes->at++ > 0 || !bzd_field_point(field, codes->bytes, point))
             return false;
-        codes->code = bzd_code_of_real(point[1]);
+        codes->code = bzd_code_of_cell(bzd_cell_of_degrees(point[0]), bzd_cell_of_degrees(point[1]));
         return true;
     }
     if (codes->bytes.data == NULL || !bzd_words_next(&field->is, codes->bytes, &codes->at, &codes->word))

@@ -3,7 +3,7 @@
  * @brief Reads an indexed field from an entry, and computes the 64-bit *codes* by which the index sorts it.
  *
  *     signed     the number with its top bit flipped      unsigned   the number
- *     floating   bzd_code_of_real(), also in a hash       point      the code of its latitude
+ *     floating   bzd_code_of_real(), also in a hash       point      bzd_code_of_cell()
  *     word       | first 4 bytes | next 3 bytes | size * 2 |   up to 7 bytes: folded, padded with zeros
  *                | first 4 bytes | 31 bits of hash     | 1 |   longer: other words may have the same code
  *
@@ -12,6 +12,7 @@
 #ifndef BZD_FIELD_H
 #define BZD_FIELD_H
 
+#include "base/z_order.h"
 #include "index/json_field.h"
 #include "index/pairs.h"
 #include "index/words.h"
@@ -58,6 +59,16 @@ static inline uint64_t bzd_code_of_real(double number) {
 
 static inline double bzd_real_of_code(uint64_t code) {
     return bzd_double_of_bits(code >= BZD_CODE_SIGN ? code ^ BZD_CODE_SIGN : ~code);
+}
+
+/** Returns the column of a longitude or the row of a latitude, in a grid with 2^32 cells for 360 degrees. The
+ * count begins at -540 degrees, so that a range of columns can cross the antimeridian. */
+static inline uint64_t bzd_cell_of_degrees(double degrees) {
+    return (uint64_t)(int64_t)((degrees + 540) / 360 * 0x1p32);
+}
+
+static inline uint64_t bzd_code_of_cell(uint64_t column, uint64_t row) {
+    return bzd_z_order((uint32_t)column, (uint32_t)row);
 }
 
 uint64_t bzd_code_of_word(const struct bzd_field *field, struct bzd_slice word);

@@ -4,6 +4,7 @@ target_sources(
     PRIVATE execution.c
             datum.c
             distance.c
+            circle_cover.c
             json_column.c
             key_batch.c
             lookup_table.c

@@ -20,3 +20,13 @@ double bzd_distance_m(const double from[2], const double to[2]) {
     return bzd_haversine_m(&math, (to[1] - from[1]) * BZD_DEGREE, (to[0] - from[0]) * BZD_DEGREE,
                            cosine_of(from[1]), cosine_of(to[1]));
 }
+
+/** A degree of longitude is shortest at the latitude where the circle comes closest to a pole. */
+void bzd_distance_reach(const double center[2], double radius_m, double degrees_out[2]) {
+    enum { METRES_PER_DEGREE = 111226 }; /* of latitude, rounded down */
+    /* The extra millimetre covers rounding errors. */
+    const double degrees = ((radius_m > 0 ? radius_m : 0) + 0.001) / METRES_PER_DEGREE;
+    const double latitude = fabs(center[1]) + degrees, cosine = latitude < 90 ? cosine_of(latitude) : 0;
+    degrees_out[0] = degrees < 180 * cosine ? degrees / cosine : 180;
+    degrees_out[1] = degrees < 180 ? degrees : 180;
+}

@@ -98,17 +98,30 @@ static void scan_all(struct bzd_index_scan *scan) {
         scan_tree(scan, scan->execution->view.keys[1], NULL);
 }
 
+static bool scan_predicate(struct bzd_index_scan *scan, const struct bzd_plan *test) {
+    struct span span = {.tree = bzd_execution_tree(scan->execution, test->field),
+                        .field = test->field,
+                        .test = test,
+                        .run = test->first,
+                        .rank = test->first.rank,
+                        .count = test->cost};
+    if (test->cover == NULL)
+        return scan_range(scan, &span);
+    for (unsigned i = 0; i < BZD_COVER_SQUARES_MAX; i++) {
+        span.rank = test->cover->ranges[i].rank;
+        span.count = test->cover->ranges[i].count;
+        if (!scan_range(scan, &span))
+            return false;
+    }
+    return true;
+}
+
 static __attribute__((noinline)) bool scan_candidates(struct bzd_index_scan *scan,
                                                       const struct bzd_plan *of) {
     while (of->cheapest != NULL)
         of = of->cheapest;
     if (of->field != NULL)
-        return scan_range(scan, &(struct span){.tree = bzd_execution_tree(scan->execution, of->field),
-                                               .field = of->field,
-                                               .test = of,
-                                               .run = of->first,
-                                               .rank = of->first.rank,
-                                               .count = of->cost});
+        return scan_predicate(scan, of);
     for (size_t i = 0; i < of->part_count; i++)
         if (!scan_candidates(scan, &of->parts[i]))
             return false;

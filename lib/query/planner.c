@@ -53,7 +53,9 @@ static void locate(const struct bzd_execution *execution, struct bzd_plan *test)
     } else if (test->field->is_sorted) {
         const struct bzd_pairs *tree = bzd_execution_tree(execution, test->field);
         test->first = bzd_pairs_seek(tree, test->low);
-        test->cost = count_candidates(tree, test);
+        test->cost = test->cover != NULL
+                         ? bzd_circle_cover_init(test->cover, tree, test->measure->point, test->radius)
+                         : count_candidates(tree, test);
         test->repeats = test->low != test->high && !bzd_has_one_pair(test->field);
         test->is_exact = !execution->view.has_expired && (test->is_exact || all_have_word(execution, test));
         test->count = test->is_exact && !test->repeats ? test->cost : BZD_UNKNOWN;
@@ -135,10 +137,8 @@ static bool bound_distance(struct bzd_execution *execution, struct bzd_plan *tes
                       "is tested by WITHIN, which takes bytes as value and a number as upper");
     test->radius = radius.real;
     test->measure = bzd_field_distance_create(execution, test->field, test->filter->value.bytes);
-    if (test->measure != NULL && test->field->is.kind == BLITZDB_FIELD_POINT) {
-        test->low = bzd_code_of_real(test->measure->point[1] - radius.real / BZD_METRES_PER_DEGREE);
-        test->high = bzd_code_of_real(test->measure->point[1] + radius.real / BZD_METRES_PER_DEGREE);
-    }
+    if (test->measure != NULL && test->field->is_sorted)
+        test->cover = bzd_execution_alloc(execution, 1, sizeof *test->cover);
     return test->measure != NULL;
 }
 
@@ -271,7 +271,7 @@ static uint64_t find_text_fields(const struct bzd_execution *execution, const bl
 }
 
 static bool fits_list(const struct bzd_plan *any, const struct bzd_plan *part) {
-    return part->field != NULL && part->low == part->high && part->measure == NULL &&
+    return part->field != NULL && part->low == part->high &&
            (any->list_field == NULL || any->list_field == part->field) &&
            part->field->is.kind != BLITZDB_FIELD_TEXT;
 }

@@ -10,6 +10,7 @@
 #ifndef BZD_PLANNER_H
 #define BZD_PLANNER_H
 
+#include "query/circle_cover.h"
 #include "query/field_distance.h"
 #include "query/lookup_table.h"
 #include "query/text_term.h"
@@ -32,11 +33,12 @@ struct bzd_plan {
     const struct bzd_field *field;
     const struct bzd_field_distance *measure;
     double radius;
-    uint64_t low, high;          /**< the range of codes that a matching key can have */
-    struct bzd_pair_run first;   /**< the run of pairs that begins with the first candidate */
-    struct bzd_word_test *words; /**< set for a predicate on words */
-    struct bzd_term *terms;      /**< set for a predicate on the inverted index */
-    uint64_t text_fields;        /**< the fields of such a predicate, a bit each */
+    struct bzd_circle_cover *cover; /**< the candidates of a circle, which replace `first`; or NULL */
+    uint64_t low, high;             /**< the range of codes that a matching key can have */
+    struct bzd_pair_run first;      /**< the run of pairs that begins with the first candidate */
+    struct bzd_word_test *words;    /**< set for a predicate on words */
+    struct bzd_term *terms;         /**< set for a predicate on the inverted index */
+    uint64_t text_fields;           /**< the fields of such a predicate, a bit each */
     /* These members describe the operators. */
     float weight;
     struct bzd_plan *parts;

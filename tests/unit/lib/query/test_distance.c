@@ -36,7 +36,9 @@ Test(distance_m, is_the_haversine) {
 
         cr_assert(fabs(got - 2 * earth_radius_m * asin(sqrt(haversine))) <= got * 1e-11, "pair %d", i);
         cr_assert(fabs(got - portable_distance_m(a, b)) <= got * 1e-14);
-        cr_assert(got >= fabs(b[1] - a[1]) * BZD_METRES_PER_DEGREE);
+        double reach[2];
+        bzd_distance_reach(a, got, reach);
+        cr_assert(fabs(b[1] - a[1]) <= reach[1] && fabs(remainder(b[0] - a[0], 360)) <= reach[0]);
     }
 }
 
