@@ -9,7 +9,7 @@ enum {
     NAME_MASK = 0xFF0000,
     LEAD_WHEN_HOT = 6, /* With a smaller lead, uniform reads would make many keys hot by chance. */
     /* A hot key gets no more votes, because it is plain. It starts with these instead. They are many, because
-     * compressing and restoring a value costs as much as many reads of the compressed one. */
+     * compressing and restoring a value costs far more than reading the compressed one. */
     VOTES_OF_HOT = VOTES_MASK,
 };
 

@@ -308,22 +308,47 @@ static bool step_below(struct bzd_store *store, uint64_t ceiling_bytes, bool may
                                                 (may_recompress && do_piece(store, BZD_RECOMPRESS, 0)));
 }
 
-bool bzd_compression_step(struct bzd_store *store, bool may_recompress) {
-    return step_below(store, 0, may_recompress);
+bool bzd_compression_step(struct bzd_store *store, bool is_last_resort) {
+    struct bzd_dictionaries *all = &store->dictionaries;
+    if (step_below(store, 0, is_last_resort))
+        return true;
+    if (!is_last_resort || !bzd_compression_is_active(store) ||
+        atomic_exchange(&all->has_trained_at_limit, true))
+        return false;
+    all->urgent_bytes = 0; /* The latest data may need another dictionary. */
+    return step_below(store, 0, true);
 }
 
 /**
- * A replaced dictionary counts against the limit. So the few values that do not shrink with the new one are
- * made plain, and the old one is freed at once.
+ * Compresses all candidates, and recompresses while the store is above `goal_bytes`. A replaced dictionary
+ * counts against the limit, so the values that do not shrink with the new one are made plain and the old one
+ * is freed. The new dictionary was adopted because it saves more, even so.
  */
-void bzd_compression_catch_up(struct bzd_store *store) {
-    const uint64_t limit = store->dictionaries.limit_bytes;
+static void compress_all(struct bzd_store *store, uint64_t goal_bytes) {
     bool has_worked = false;
-    while (bzd_compression_is_active(store) &&
-           step_below(store, UINT64_MAX, limit != 0 && bzd_store_claimed_bytes(store) > limit - limit / 32))
+    while (step_below(store, UINT64_MAX, bzd_store_claimed_bytes(store) > goal_bytes))
         has_worked = true;
     if (has_worked)
         renew(store, true, false);
+}
+
+/**
+ * Data that does not fit may differ from the data before it, so it causes a training. If that does not help,
+ * the next training comes when the excess has doubled.
+ */
+void bzd_compression_catch_up(struct bzd_store *store) {
+    struct bzd_dictionaries *all = &store->dictionaries;
+    if (!bzd_compression_is_active(store))
+        return;
+    const uint64_t limit = all->limit_bytes != 0 ? all->limit_bytes : UINT64_MAX, goal = limit - limit / 32;
+    compress_all(store, goal);
+    uint64_t claimed = bzd_store_claimed_bytes(store);
+    if (claimed <= limit || claimed - limit <= all->load_excess_bytes)
+        return;
+    all->urgent_bytes = 0;
+    compress_all(store, goal);
+    claimed = bzd_store_claimed_bytes(store);
+    all->load_excess_bytes = claimed > goal ? 2 * (claimed - goal) : 0;
 }
 
 bool bzd_compression_cool(struct bzd_store *store) {

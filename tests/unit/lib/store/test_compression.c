@@ -410,6 +410,38 @@ Test(compression, data_that_fits_only_recompressed_is_accepted_and_loads_again) 
     expect_long_texts();
 }
 
+enum { EARLY_KEYS = 80000, LATE_KEYS = 30000 };
+
+static void set_two_shapes(void) {
+    set_records(0, EARLY_KEYS);
+    for (unsigned i = EARLY_KEYS; i < EARLY_KEYS + LATE_KEYS; i++)
+        cr_assert_eq(set_text(db, key_of(i), long_text_of(i % 10)), BLITZDB_OK, "key %u", i);
+}
+
+Test(compression, data_whose_shape_changes_is_accepted_without_maintenance) {
+    blitzdb_options options = fixture_options();
+    options.codec = codec_named("lz4");
+    options.memory_limit_bytes = 9 << 20;
+    fixture_reopen(&options);
+
+    set_two_shapes();
+
+    cr_assert_gt(info().values, EARLY_KEYS);
+}
+
+Test(compression, data_whose_shape_has_changed_loads_again) {
+    blitzdb_options options = fixture_options();
+    set_two_shapes();
+    (void)settle();
+    options.codec = codec_named("lz4");
+    options.memory_limit_bytes = (stats().entry_bytes + stats().table_bytes) * 9 / 8;
+
+    fixture_reopen(&options);
+
+    cr_assert_lt(stats().entry_bytes + stats().table_bytes, options.memory_limit_bytes);
+    cr_assert_eq(info().values, EARLY_KEYS + LATE_KEYS);
+}
+
 static bool codec_fails;
 
 static size_t compress_or_fail(void *dictionary, const void *value, size_t size, void *to, size_t room) {
