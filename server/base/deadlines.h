@@ -4,8 +4,8 @@
  * take constant time.
  *
  * A link is in the bucket of the highest bit in which its deadline differs from the current time. When the
- * earliest deadline of a bucket has come, the caller takes the whole bucket and adds the links that are not
- * due again. They go to lower buckets, so a link is taken at most once for each bit of its timeout.
+ * earliest deadline of a bucket has come, the caller takes the whole bucket, and puts back the links that are
+ * not due yet. They go to lower buckets, so a link is taken at most once for each bit of its timeout.
  *
  * A link leaves with bzs_link_remove(). There are no locks.
  */

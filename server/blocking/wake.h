@@ -44,8 +44,8 @@ bool bzs_wake_is_blocked_on_keys(const struct bzs_session *session);
 bool bzs_wake_to_retry(struct bzs_session *session);
 
 /**
- * Wakes the blocked consumers whose streams have expired or were evicted, which no command reports. Of the
- * workers that call it with the same number of a period, only the first does the work.
+ * Wakes the blocked consumers whose streams have expired or were evicted, which no command reports. `period`
+ * numbers the current interval of time. Only the first call in each interval does the work, for all workers.
  */
 void bzs_wake_if_streams_are_gone(struct bzs_server *server, int64_t period);
 

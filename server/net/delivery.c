@@ -202,7 +202,7 @@ void bzs_delivery_answer_calls(struct bzs_loop *loop) {
     if ((calls & BZS_WORKER_WAITS) != 0)
         loop->worker.wait_until_ms = 0;
     if ((calls & BZS_WORKER_UNBLOCK) != 0)
-        bzs_suspended_poll_blocked(loop, INT64_MAX);
+        bzs_suspended_note_unblocked(loop);
 }
 
 void bzs_delivery_finish_too(struct bzs_loop *loop) {

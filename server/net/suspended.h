@@ -20,7 +20,10 @@ void bzs_suspended_add(struct bzs_loop *loop, struct bzs_session *session);
 /** Polls the sessions that are blocked on keys and whose deadlines are at most `until_ms`. */
 void bzs_suspended_poll_blocked(struct bzs_loop *loop, int64_t until_ms);
 
-/** Polls all other waiting sessions, and wakes those whose wait is over. */
+/** Makes those of them due for a poll whose wait CLIENT UNBLOCK has ended. */
+void bzs_suspended_note_unblocked(struct bzs_loop *loop);
+
+/** Polls the waiting sessions that are not blocked on keys, and wakes those whose wait is over. */
 void bzs_suspended_poll(struct bzs_loop *loop, uint64_t durable, bool failed);
 
 /** Wakes the sessions whose background commands are complete. */

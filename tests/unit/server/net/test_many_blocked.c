@@ -2,6 +2,7 @@
 #include <stdio.h>
 
 #include "blocking/queues/ready_streams.h"
+#include "blocking/wake.h"
 #include "net/durability.h"
 #include "net/suspended.h"
 #include "server_fixture.h"
@@ -99,4 +100,16 @@ Test(many_blocked, polls_only_the_client_that_is_due) {
 
     cr_assert(bzs_session_is_woken(&writer->session));
     cr_assert_eq(polls, 1);
+}
+
+/* The periodic check examines no consumer while the stream exists, and wakes them all once it is gone. */
+Test(many_blocked, checks_each_stream_once_in_a_period) {
+    bzs_wake_if_streams_are_gone(server, 1);
+    cr_assert_eq(blitzdb_del(server->db, "s", 1), BLITZDB_OK);
+    bzs_wake_if_streams_are_gone(server, 1);
+    cr_assert_eq(checks, 0);
+
+    bzs_wake_if_streams_are_gone(server, 2);
+
+    cr_assert_eq(loop->worker.blocked_count, 0);
 }
