@@ -27,7 +27,7 @@ struct combining {
     size_t count;
     struct source *sources;
     const struct source *walked;
-    size_t known; /**< the search for the current member skips this many sources */
+    size_t skipped; /**< the search for the current member skips this many sources */
     struct bzd_value *result;
     struct bzd_members members; /**< the members that are to be added to `result` */
     struct bzd_members table;   /**< a hash table of the sources from the second up to `last_in_table` */
@@ -85,9 +85,12 @@ static const blitzdb_element *find_in(const struct combining *job, size_t index,
 static int sift(void *user, const blitzdb_element *element) {
     struct combining *job = user;
     double score = or_zero(score_in(job, job->sources, element));
-    for (size_t i = job->known; i < job->count; i++) {
+    for (size_t i = job->skipped; i < job->count; i++) {
         struct bzd_found found;
-        const blitzdb_element *other = find_in(job, i, bzd_element_name(element), &found);
+        /* After the table, the largest source is the likeliest to end the search of a difference. */
+        const bool is_reversed = job->options.kind == BLITZDB_DIFFERENCE && i > job->last_in_table;
+        const size_t index = is_reversed ? job->count - (i - job->last_in_table) : i;
+        const blitzdb_element *other = find_in(job, index, bzd_element_name(element), &found);
         if ((other != NULL) != (job->options.kind == BLITZDB_INTERSECTION))
             return 0;
         if (other != NULL)
@@ -151,9 +154,21 @@ static bool goes_by_pages(const struct combining *job) {
            has_hash_order(job->sources[0].value) && has_hash_order(job->sources[1].value);
 }
 
-static int put_in_table(void *job, const blitzdb_element *element) {
+/** Returns true if a difference of more than two sources subtracts this one from a much larger one. */
+static bool is_small_subtrahend(const struct combining *job, size_t index) {
+    enum { SMALL_SHARE = 4 };
+    return job->options.kind == BLITZDB_DIFFERENCE && job->count > 2 &&
+           bzd_value_count(job->sources[index].value) < bzd_value_count(job->sources->value) / SMALL_SHARE;
+}
+
+/** From the third source on, the table takes only members of the first source, which limits its size. */
+static int put_in_table(void *user, const blitzdb_element *element) {
+    struct combining *job = user;
+    struct bzd_found found;
     blitzdb_element *old;
-    return bzd_members_put(&((struct combining *)job)->table, element, &old);
+    if (job->last_in_table > 1 && find_in(job, 0, bzd_element_name(element), &found) == NULL)
+        return 0;
+    return bzd_members_put(&job->table, element, &old);
 }
 
 /**
@@ -161,14 +176,13 @@ static int put_in_table(void *job, const blitzdb_element *element) {
  * difference need not know which source has a member, so one table serves for all its small sources.
  */
 static bool belongs_in_table(const struct combining *job, size_t index) {
-    enum { PUTS_FOR_SEARCH = 3 }; /* in a sorted set */
-    const bool subtracts_several = job->options.kind == BLITZDB_DIFFERENCE && job->count > 2;
-    if (index >= job->count || job->options.limit != 0 || (index > 1 && !subtracts_several))
+    enum { PUTS_FOR_SEARCH = 3 };
+    if (index >= job->count || job->options.limit != 0)
         return false;
     const struct bzd_value *value = job->sources[index].value;
-    const uint64_t searches = bzd_value_count(job->sources->value);
-    return value->type == &bzd_type_sorted_set ? bzd_value_count(value) < PUTS_FOR_SEARCH * searches
-                                               : subtracts_several && bzd_value_count(value) < searches;
+    const uint64_t count = bzd_value_count(value), searches = bzd_value_count(job->sources->value);
+    return is_small_subtrahend(job, index) ||
+           (index == 1 && value->type == &bzd_type_sorted_set && count < PUTS_FOR_SEARCH * searches);
 }
 
 /**
@@ -202,14 +216,14 @@ static int unite_new(void *user, const blitzdb_element *element) {
 
 static int gather(struct combining *job) {
     int answer = 0;
-    job->known = goes_by_pages(job) ? 2 : 1;
-    if (job->known == 2)
+    job->skipped = goes_by_pages(job) ? 2 : 1;
+    if (job->skipped == 2)
         return bzd_tree_show_common(job->sources[0].value->trees, job->sources[1].value->trees, sift_item,
                                     job);
     if (job->options.kind != BLITZDB_UNION) {
         while (answer == 0 && belongs_in_table(job, job->last_in_table + 1)) {
-            job->known = ++job->last_in_table;
-            answer = show_all(job->sources[job->known].value, put_in_table, job);
+            job->skipped = ++job->last_in_table;
+            answer = show_all(job->sources[job->skipped].value, put_in_table, job);
         }
         return answer == 0 ? show_all(job->sources->value, sift, job) : answer;
     }

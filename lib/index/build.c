@@ -132,15 +132,21 @@ static void build_from_list(struct bzd_index *index) {
         bzd_index_clear(index, false);
 }
 
-/** Appends an entry to the list of each index that covers it. */
+/** The filter is tested here too, because many partial indexes may cover the same keys. */
+static bool may_list(const struct bzd_index *index, const uint8_t *entry) {
+    return bzd_index_covered(index, entry) != NULL &&
+           (index->filter == NULL || bzd_index_filter_test(index->filter, entry) != BLITZDB_CONDITION_FAILED);
+}
+
+/** Appends an entry to the list of each index that wants it. */
 static void list_entry(void *user, bzd_ref ref) {
     const struct step *step = user;
     const uint8_t *entry = bzd_arena_at(step->shard->arena, ref);
-    for (struct bzd_index *index = bzd_prefix_table_find_entry(step->index->all, entry); index != NULL;
-         index = index->enclosing)
-        if (!index->has_failed && bzd_index_covered(index, entry) != NULL)
-            index->has_failed =
-                bzd_buffer_append(&index->existing, (const void *)&entry, sizeof entry) != BLITZDB_OK;
+    for (const struct bzd_index_prefix *at = bzd_prefix_table_find_entry(step->index->all, entry); at != NULL;
+         at = at->next)
+        if (!at->index->has_failed && may_list(at->index, entry))
+            at->index->has_failed =
+                bzd_buffer_append(&at->index->existing, (const void *)&entry, sizeof entry) != BLITZDB_OK;
 }
 
 static void list_entries(struct step *step, const struct bzd_table *table) {

@@ -11,10 +11,10 @@
 enum { EXCHANGE_MAX = 4096, STEPS_PER_ROUND = 16 };
 
 static bool covers(const struct bzd_guard *guard, unsigned keyspace, struct bzd_slice key, unsigned type) {
-    const struct bzd_index *index = bzd_prefix_table_find((const struct bzd_indexes *)guard, key);
-    while (index != NULL && !bzd_index_covers_key(index, keyspace, key, type))
-        index = index->enclosing;
-    return index != NULL;
+    const struct bzd_index_prefix *at = bzd_prefix_table_find((const struct bzd_indexes *)guard, key);
+    while (at != NULL && !bzd_index_covers_key(at->index, keyspace, key, type))
+        at = at->next;
+    return at != NULL;
 }
 
 /**
@@ -38,13 +38,14 @@ static void exchange(uint8_t *before, uint8_t *after) {
 }
 
 /** Reports a change without taking the index lock exclusively. Returns false if that is not possible. */
-static bool change_in_parallel(struct bzd_index *first, const struct bzd_shard *shard, uint8_t *before,
-                               uint8_t *after, bool exchanges) {
+static bool change_in_parallel(const struct bzd_index_prefix *first, const struct bzd_shard *shard,
+                               uint8_t *before, uint8_t *after, bool exchanges) {
     struct bzd_parallel_write write; /* It is too large to be cleared. */
-    write.all = first->all;
+    write.all = first->index->all;
     write.changes.count = 0;
     write.changes.is_incomplete = false;
-    for (struct bzd_index *index = first; index != NULL; index = index->enclosing) {
+    for (const struct bzd_index_prefix *at = first; at != NULL; at = at->next) {
+        struct bzd_index *index = at->index;
         const uint8_t *was = bzd_index_covered(index, before), *is = bzd_index_covered(index, after);
         if ((was == NULL && is == NULL) || index->state == BZD_INDEX_DROPPED)
             continue;
@@ -65,10 +66,10 @@ static enum bzd_disposal change(struct bzd_guard *guard, struct bzd_shard *shard
     struct bzd_indexes *all = (struct bzd_indexes *)guard;
     uint8_t *before = old_ref != 0 ? bzd_arena_at(shard->arena, old_ref) : NULL;
     uint8_t *after = new_ref != 0 ? bzd_arena_at(shard->arena, new_ref) : NULL;
-    struct bzd_index *first = bzd_prefix_table_find_entry(all, before != NULL ? before : after);
-    while (first != NULL && bzd_index_covered(first, before) == NULL &&
-           bzd_index_covered(first, after) == NULL)
-        first = first->enclosing;
+    const struct bzd_index_prefix *first = bzd_prefix_table_find_entry(all, before != NULL ? before : after);
+    while (first != NULL && bzd_index_covered(first->index, before) == NULL &&
+           bzd_index_covered(first->index, after) == NULL)
+        first = first->next;
     if (first == NULL)
         return BZD_DISPOSAL_FREE;
     enum bzd_disposal disposal = fate_of(before, may_exchange ? after : NULL);
@@ -77,7 +78,8 @@ static enum bzd_disposal change(struct bzd_guard *guard, struct bzd_shard *shard
     bzd_observer_acquire_for(&all->lock, shard);
     if (all->newest_view != NULL && old_ref != 0 && bzd_view_keeps(all, shard, old_ref, new_ref))
         disposal = BZD_DISPOSAL_RETIRE;
-    for (struct bzd_index *index = first; index != NULL; index = index->enclosing) {
+    for (const struct bzd_index_prefix *at = first; at != NULL; at = at->next) {
+        struct bzd_index *index = at->index;
         const uint8_t *was = bzd_index_covered(index, before), *is = bzd_index_covered(index, after);
         if ((was != NULL || is != NULL) && index->state != BZD_INDEX_DROPPED)
             bzd_index_update(index, was, is, disposal == BZD_DISPOSAL_EXCHANGED ? before : after);
@@ -104,21 +106,21 @@ static uint64_t fields_within(const struct bzd_index *index, size_t begin, size_
 
 static bool changes_unique_field(const struct bzd_indexes *all, const uint8_t *entry, size_t begin,
                                  size_t end) {
-    for (const struct bzd_index *index = bzd_prefix_table_find_entry(all, entry); index != NULL;
-         index = index->enclosing)
-        if (bzd_index_covered(index, entry) != NULL &&
-            (fields_within(index, begin, end) & index->unique) != 0)
+    for (const struct bzd_index_prefix *at = bzd_prefix_table_find_entry(all, entry); at != NULL;
+         at = at->next)
+        if (bzd_index_covered(at->index, entry) != NULL &&
+            (fields_within(at->index, begin, end) & at->index->unique) != 0)
             return true;
     return false;
 }
 
 /** Removes or adds the pairs of an entry, in the indexes that have a field within these bytes. */
 static void update_range(struct bzd_indexes *all, const uint8_t *entry, size_t begin, size_t end, bool adds) {
-    for (struct bzd_index *index = bzd_prefix_table_find_entry(all, entry); index != NULL;
-         index = index->enclosing)
-        if (index->state != BZD_INDEX_DROPPED && bzd_index_covered(index, entry) != NULL &&
-            (index->is_partial || fields_within(index, begin, end) != 0))
-            bzd_index_update(index, adds ? NULL : entry, adds ? entry : NULL, entry);
+    for (const struct bzd_index_prefix *at = bzd_prefix_table_find_entry(all, entry); at != NULL;
+         at = at->next)
+        if (at->index->state != BZD_INDEX_DROPPED && bzd_index_covered(at->index, entry) != NULL &&
+            (at->index->is_partial || fields_within(at->index, begin, end) != 0))
+            bzd_index_update(at->index, adds ? NULL : entry, adds ? entry : NULL, entry);
     bzd_index_apply_pending(all);
 }
 

@@ -46,10 +46,8 @@ struct bzd_index {
     bool is_partial;         /**< a filter or SKIP_EXISTING may leave out entries that the index covers */
     bool has_only_pairs;     /**< it is not partial, and has no unique, text or approximate vector field */
     uint64_t unique;         /**< one bit for each unique field */
-    struct bzd_slice common_prefix; /**< see prefix_table.h */
     /* Changing these members needs the index lock and all shard locks. */
     struct bzd_index *next;
-    struct bzd_index *enclosing; /**< the next index in a chain of prefix_table.h */
     enum bzd_index_state state;
     /* The index lock guards these members. */
     uint32_t users; /**< the callers that keep a pointer to the index while they hold no lock */

@@ -1,11 +1,11 @@
 #include "index/prefix_table.h"
 
-static struct bzd_index **sorted_indexes(const struct bzd_indexes *all) {
-    return (struct bzd_index **)(void *)all->by_prefix.data;
+static struct bzd_index_prefix *sorted_prefixes(const struct bzd_indexes *all) {
+    return (void *)all->by_prefix.data;
 }
 
-static size_t index_count(const struct bzd_indexes *all) {
-    return all->by_prefix.size / sizeof(struct bzd_index *);
+static size_t prefix_count(const struct bzd_indexes *all) {
+    return all->by_prefix.size / sizeof(struct bzd_index_prefix);
 }
 
 /** Returns the number of bytes with which both strings begin. */
@@ -16,11 +16,11 @@ static size_t common_size(struct bzd_slice a, struct bzd_slice b) {
     return size;
 }
 
-/** Returns the first position from `low` on whose common prefix is above a key. */
+/** Returns the first position from `low` on whose prefix is above a key. */
 static size_t position_after(const struct bzd_indexes *all, struct bzd_slice key, size_t low) {
-    for (size_t high = index_count(all); low < high;) {
+    for (size_t high = prefix_count(all); low < high;) {
         const size_t middle = (low + high) / 2;
-        if (bzd_slice_compare(sorted_indexes(all)[middle]->common_prefix, key) <= 0)
+        if (bzd_slice_compare(sorted_prefixes(all)[middle].bytes, key) <= 0)
             low = middle + 1;
         else
             high = middle;
@@ -28,53 +28,72 @@ static size_t position_after(const struct bzd_indexes *all, struct bzd_slice key
     return low;
 }
 
+/** An index without prefixes has the empty one. */
+static struct bzd_slice declared_prefix(const blitzdb_index *declared, size_t i) {
+    return i < declared->prefix_count ? bzd_slice_of(declared->prefixes[i].data, declared->prefixes[i].size)
+                                      : bzd_slice_of(NULL, 0);
+}
+
+/** Returns true if a prefix begins with a shorter prefix of its index, or equals an earlier one. */
+static bool is_redundant(const blitzdb_index *declared, size_t number) {
+    const struct bzd_slice prefix = declared_prefix(declared, number);
+    for (size_t i = 0; i < declared->prefix_count; i++) {
+        const struct bzd_slice other = declared_prefix(declared, i);
+        if (other.size < prefix.size + (i < number) && common_size(other, prefix) == other.size)
+            return true;
+    }
+    return false;
+}
+
 blitzdb_status bzd_prefix_table_add(struct bzd_index *index) {
     struct bzd_indexes *all = index->all;
     const blitzdb_index *declared = &index->declaration->index;
-    for (size_t i = 0; i < declared->prefix_count; i++) {
-        const struct bzd_slice prefix = {declared->prefixes[i].data, declared->prefixes[i].size};
-        index->common_prefix =
-            bzd_slice_of(prefix.data, i == 0 ? prefix.size : common_size(index->common_prefix, prefix));
-    }
-    if (bzd_buffer_reserve(&all->by_prefix, sizeof(struct bzd_index *)) != BLITZDB_OK)
+    const size_t count = declared->prefix_count > 0 ? declared->prefix_count : 1;
+    if (bzd_buffer_reserve(&all->by_prefix, count * sizeof(struct bzd_index_prefix)) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
-    struct bzd_index **sorted = sorted_indexes(all);
-    const size_t position = position_after(all, index->common_prefix, 0);
-    for (size_t i = index_count(all); i > position; i--)
-        sorted[i] = sorted[i - 1];
-    sorted[position] = index;
-    all->by_prefix.size += sizeof(struct bzd_index *);
+    for (size_t i = 0; i < count; i++) {
+        if (is_redundant(declared, i))
+            continue;
+        const struct bzd_slice bytes = declared_prefix(declared, i);
+        const size_t position = position_after(all, bytes, 0);
+        struct bzd_index_prefix *prefix = sorted_prefixes(all) + position;
+        memmove(prefix + 1, prefix, (prefix_count(all) - position) * sizeof *prefix);
+        *prefix = (struct bzd_index_prefix){bytes, index, NULL};
+        all->by_prefix.size += sizeof *prefix;
+    }
     return BLITZDB_OK;
 }
 
 void bzd_prefix_table_remove(const struct bzd_index *index) {
-    struct bzd_index **sorted = sorted_indexes(index->all);
+    struct bzd_index_prefix *sorted = sorted_prefixes(index->all);
     size_t kept = 0;
-    for (size_t i = 0, count = index_count(index->all); i < count; i++)
-        if (sorted[i] != index)
+    for (size_t i = 0, count = prefix_count(index->all); i < count; i++)
+        if (sorted[i].index != index)
             sorted[kept++] = sorted[i];
-    index->all->by_prefix.size = kept * sizeof(struct bzd_index *);
+    index->all->by_prefix.size = kept * sizeof *sorted;
+}
+
+/** Skips those prefixes of a chain that a key does not begin with. */
+static const struct bzd_index_prefix *first_match(const struct bzd_index_prefix *chain,
+                                                  struct bzd_slice key) {
+    const size_t size = common_size(chain->bytes, key);
+    while (chain != NULL && chain->bytes.size > size)
+        chain = chain->next;
+    return chain;
 }
 
 void bzd_prefix_table_link(struct bzd_indexes *all) {
-    struct bzd_index *last = NULL;
-    for (size_t i = 0; i < index_count(all); i++) {
-        struct bzd_index *index = sorted_indexes(all)[i];
-        while (last != NULL &&
-               common_size(last->common_prefix, index->common_prefix) < last->common_prefix.size)
-            last = last->enclosing;
-        index->enclosing = last;
-        last = index;
-    }
+    struct bzd_index_prefix *sorted = sorted_prefixes(all);
+    for (size_t i = 0; i < prefix_count(all); i++)
+        sorted[i].next = i > 0 ? first_match(&sorted[i - 1], sorted[i].bytes) : NULL;
 }
 
-/** The first index is returned without a comparison, because the caller tests each index anyway. */
-struct bzd_index *bzd_prefix_table_find(const struct bzd_indexes *all, struct bzd_slice key) {
-    return index_count(all) > 0 ? sorted_indexes(all)[position_after(all, key, 1) - 1] : NULL;
+const struct bzd_index_prefix *bzd_prefix_table_find(const struct bzd_indexes *all, struct bzd_slice key) {
+    return prefix_count(all) > 0 ? first_match(sorted_prefixes(all) + position_after(all, key, 1) - 1, key)
+                                 : NULL;
 }
 
-struct bzd_index *bzd_prefix_table_find_entry(const struct bzd_indexes *all, const uint8_t *entry) {
-    struct bzd_entry parts;
-    bzd_entry_decode(entry, &parts);
-    return bzd_prefix_table_find(all, parts.key);
+const struct bzd_index_prefix *bzd_prefix_table_find_entry(const struct bzd_indexes *all,
+                                                           const uint8_t *entry) {
+    return bzd_prefix_table_find(all, bzd_entry_key(entry));
 }

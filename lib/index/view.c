@@ -172,9 +172,9 @@ bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry) {
 }
 
 bool bzd_view_may_read(const struct bzd_indexes *all, const uint8_t *entry) {
-    for (const struct bzd_index *index = bzd_prefix_table_find_entry(all, entry); index != NULL;
-         index = index->enclosing)
-        if (index->views > 0 && bzd_index_covered(index, entry) != NULL && is_known(index, entry))
+    for (const struct bzd_index_prefix *at = bzd_prefix_table_find_entry(all, entry); at != NULL;
+         at = at->next)
+        if (at->index->views > 0 && bzd_index_covered(at->index, entry) != NULL && is_known(at->index, entry))
             return true;
     return false;
 }
@@ -200,10 +200,10 @@ __attribute__((cold)) bool bzd_view_keeps(struct bzd_indexes *all, const struct 
     const struct bzd_heap *heap = shard->home.heap;
     const uint8_t *entry = bzd_arena_at(shard->arena, ref);
     bool is_viewed = false;
-    for (const struct bzd_index *index = bzd_prefix_table_find_entry(all, entry); index != NULL;
-         index = index->enclosing)
-        if (index->views > 0 && bzd_index_covered(index, entry) != NULL) {
-            if (is_known(index, entry))
+    for (const struct bzd_index_prefix *at = bzd_prefix_table_find_entry(all, entry); at != NULL;
+         at = at->next)
+        if (at->index->views > 0 && bzd_index_covered(at->index, entry) != NULL) {
+            if (is_known(at->index, entry))
                 return true;
             is_viewed = true;
         }

@@ -19,15 +19,15 @@ static bool test_value(void *user, struct bzd_slice bytes) {
     return !state->has_passed && bzd_execution_step(state->execution, 1);
 }
 
-/** Looks up each word or number of a value in the list of an OR. */
-static bool find_in_list(void *user, struct bzd_slice bytes) {
+/** Looks up each word or number of a value in the table of an OR. */
+static bool find_in_values(void *user, struct bzd_slice bytes) {
     struct value_test *state = user;
-    const struct bzd_field *field = state->test->list_field;
+    const struct bzd_field *field = state->test->values_field;
     struct bzd_codes codes = {.bytes = bytes};
     while (!state->has_passed && bzd_field_next(field, &codes) && bzd_execution_step(state->execution, 1)) {
         const uint64_t hash = bzd_plan_hash_code(codes.code);
         uint64_t at = hash;
-        const struct bzd_plan *part = bzd_lookup_table_next(&state->test->list, hash, &at)->item;
+        const struct bzd_plan *part = bzd_lookup_table_next(&state->test->values, hash, &at)->item;
         state->has_passed = part != NULL && part->low == codes.code &&
                             (part->words == NULL ||
                              bzd_word_test_word(state->execution, part->words, &field->is, codes.word));
@@ -35,7 +35,7 @@ static bool find_in_list(void *user, struct bzd_slice bytes) {
     return !state->has_passed && bzd_execution_step(state->execution, 1);
 }
 
-/** Returns those of `keys` in which some value of a field passes a predicate, or is in the list of an OR. */
+/** Returns those of `keys` in which some value of a field passes a predicate, or is in the table of an OR. */
 static uint64_t select_by_values(const struct bzd_plan *test, const struct bzd_field *field,
                                  struct bzd_key_batch *batch, uint64_t keys) {
     uint64_t passed = 0;
@@ -44,7 +44,7 @@ static uint64_t select_by_values(const struct bzd_plan *test, const struct bzd_f
         const unsigned i = bzd_key_batch_next(&keys);
         struct value_test state = {batch->execution, test, false};
         if (!bzd_field_each_value(field, batch->pairs[i].entry, batch->execution->view.now_ms,
-                                  test->list_field != NULL ? find_in_list : test_value, &state))
+                                  test->values.count > 0 ? find_in_values : test_value, &state))
             bzd_execution_fail(batch->execution, BLITZDB_NO_MEMORY, field->is.name, "could not be read");
         passed |= (uint64_t)state.has_passed << i;
     }
@@ -96,11 +96,11 @@ uint64_t bzd_plan_select_by_entries(const struct bzd_plan *plan, struct bzd_key_
     if (plan->field != NULL)
         return select_by_test(plan, batch, keys);
     uint64_t undecided = keys;
-    if (plan->list_field != NULL)
-        undecided ^= select_by_values(plan, plan->list_field, batch, keys);
-    const size_t part_count = plan->list.count < plan->part_count ? plan->part_count : 0;
+    if (plan->values.count > 0)
+        undecided ^= select_by_values(plan, plan->values_field, batch, keys);
+    const size_t part_count = plan->values.count < plan->part_count ? plan->part_count : 0;
     for (size_t i = 0; i < part_count && undecided != 0; i++) {
-        if (plan->parts[i].is_in_list)
+        if (plan->parts[i].is_in_values)
             continue;
         uint64_t passed = bzd_plan_select_by_entries(&plan->parts[i], batch, undecided);
         undecided = bzd_plan_is_and(plan) ? passed : undecided ^ passed;

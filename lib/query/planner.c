@@ -270,25 +270,31 @@ static uint64_t find_text_fields(const struct bzd_execution *execution, const bl
     return fields;
 }
 
-static bool fits_list(const struct bzd_plan *any, const struct bzd_plan *part) {
-    return part->field != NULL && part->low == part->high &&
-           (any->list_field == NULL || any->list_field == part->field) &&
-           part->field->is.kind != BLITZDB_FIELD_TEXT;
-}
-
-/** Puts a part of an OR into the hash table, so that a key is not compared with each value of a long list. */
-static void add_to_list(struct bzd_execution *execution, struct bzd_plan *any, struct bzd_plan *part) {
-    if (!fits_list(any, part) || !bzd_lookup_table_reserve(&any->list, execution, 1))
-        return;
+/** Puts a part into the table of values. Returns false if it has to be evaluated by itself. */
+static bool add_to_values(struct bzd_execution *execution, struct bzd_plan *any, struct bzd_plan *part) {
+    if (part->field != any->values_field || part->low != part->high ||
+        !bzd_lookup_table_reserve(&any->values, execution, 1))
+        return false;
     const uint64_t hash = bzd_plan_hash_code(part->low);
     uint64_t at = hash;
-    struct bzd_lookup_slot *slot = bzd_lookup_table_next(&any->list, hash, &at);
-    if (slot->hash != 0) /* A part with the code of an earlier one is evaluated by itself. */
-        return;
+    struct bzd_lookup_slot *slot = bzd_lookup_table_next(&any->values, hash, &at);
+    const struct bzd_plan *other = slot->item;
+    if (other != NULL) /* A duplicate needs no slot, and another value with the same hash gets none. */
+        return other->low == part->low &&
+               (part->words == NULL || bzd_slice_equal(other->words->operand, part->words->operand));
     *slot = (struct bzd_lookup_slot){hash, part};
-    any->list.count++;
-    any->list_field = part->field;
-    part->is_in_list = true;
+    any->values.count++;
+    return true;
+}
+
+/**
+ * Builds the table of values of a long OR, so that a key is not compared with each of them. If most parts
+ * form one list, the part in the middle has its field.
+ */
+static void plan_values(struct bzd_execution *execution, struct bzd_plan *any) {
+    const struct bzd_field *field = any->values_field = any->parts[any->part_count / 2].field;
+    for (size_t i = 0; field != NULL && field->is.kind != BLITZDB_FIELD_TEXT && i < any->part_count; i++)
+        any->parts[i].is_in_values = add_to_values(execution, any, &any->parts[i]);
 }
 
 static const blitzdb_filter everything = {.test = BLITZDB_TEST_AND};
@@ -314,12 +320,12 @@ static bool plan_parts(struct bzd_execution *execution, struct bzd_plan *whole, 
         *part = (struct bzd_plan){.parent = whole, .text_fields = fields};
         if (!plan_filter(execution, part, &filter->parts[i], depth + 1))
             return false;
-        if (!bzd_plan_is_and(whole) && filter->part_count >= LIST_PARTS_MIN)
-            add_to_list(execution, whole, part);
         if (!bzd_plan_is_and(whole) || !narrow(execution, whole, part))
             whole->part_count++;
         i += fields != 0 ? (size_t)__builtin_popcountll(fields) : 1;
     }
+    if (!bzd_plan_is_and(whole) && whole->part_count >= LIST_PARTS_MIN)
+        plan_values(execution, whole);
     return true;
 }
 

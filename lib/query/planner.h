@@ -28,8 +28,8 @@ struct bzd_plan {
     bool is_listed; /**< this is the root, and its candidates are the keys that the query lists */
     bool has_score; /**< such a part is not negated */
     /* These members describe a predicate. */
-    bool is_exact;   /**< every candidate matches */
-    bool is_in_list; /**< the predicate is found through the `list` of its parent */
+    bool is_exact;     /**< every candidate matches */
+    bool is_in_values; /**< the predicate is found through the `values` of its parent */
     const struct bzd_field *field;
     const struct bzd_field_distance *measure;
     double radius;
@@ -44,9 +44,9 @@ struct bzd_plan {
     struct bzd_plan *parts;
     size_t part_count;
     const struct bzd_plan *cheapest;
-    /** The parts of a long OR that compare `list_field` with one value each, by bzd_plan_hash_code(). */
-    struct bzd_lookup_table list;
-    const struct bzd_field *list_field;
+    /** The parts of a long OR that compare `values_field` with one value each, by bzd_plan_hash_code(). */
+    struct bzd_lookup_table values;
+    const struct bzd_field *values_field;
     /* A text search changes these members. */
     uint64_t seeks;        /**< how often a form of the terms was looked up */
     struct bzd_hit *cache; /**< all matches of the plan, or NULL */

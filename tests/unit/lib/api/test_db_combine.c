@@ -58,3 +58,13 @@ Test(db_combine, subtracts_many_small_sources) {
     cr_assert_eq(length_of_difference(), MEMBER_COUNT - 10 - 51);
     cr_assert_eq(searches, MEMBER_COUNT - 51);
 }
+
+/* Sources of a similar size are searched, the largest first, so a superset ends each search at once. */
+Test(db_combine, searches_the_largest_source_first) {
+    fill(0, 0, MEMBER_COUNT);
+    for (unsigned source = 1; source < 10; source += 2)
+        fill(source, source == 5 ? 0 : MEMBER_COUNT, 2 * MEMBER_COUNT - 1);
+
+    cr_assert_eq(length_of_difference(), 0);
+    cr_assert_eq(searches, MEMBER_COUNT);
+}

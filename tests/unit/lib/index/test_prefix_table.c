@@ -79,7 +79,8 @@ Test(prefix_table, updates_every_index_that_covers_a_key) {
 Test(prefix_table, skips_the_indexes_of_other_prefixes) {
     char name[NAME_SIZE];
     for (unsigned i = 0; i < INDEX_COUNT; i++)
-        declare(spell(i, name), &(blitzdb_bytes){name, KEY_BITS}, 1);
+        declare(spell(i, name),
+                (blitzdb_bytes[]){{name, KEY_BITS}, {"other", 5}, {name, KEY_BITS}, {name, KEY_BITS + 1}}, 4);
 
     for (unsigned i = 0; i < INDEX_COUNT; i++)
         OK(blitzdb_hash_set(db, spell(i, name), KEY_BITS, "f", 1, "v", 1));

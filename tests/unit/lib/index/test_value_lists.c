@@ -83,11 +83,13 @@ Test(value_lists, cost_the_sum_of_keys_and_values) {
     unsigned calls = 0;
     declare(BLITZDB_TYPE_HASH);
     for (unsigned i = 0; i < VALUE_COUNT; i++)
-        set_field(words[i], "t", words[i]);
+        set_field(words[i], "t", i == 0 ? "other" : words[VALUE_COUNT / 2 + i / 2]);
+    memcpy(parts, parts + VALUE_COUNT / 2, sizeof parts / 2); /* Each value is listed twice. */
+    parts[0] = between("n", 1, 1);
     const blitzdb_filter none = blitzdb_filter_of(BLITZDB_TEST_NOT, parts, VALUE_COUNT);
 
     cr_assert_str_eq(
-        rows_of(db, (blitzdb_query){.filter = &none, .cancel = count_call, .cancel_user = &calls}), "");
+        rows_of(db, (blitzdb_query){.filter = &none, .cancel = count_call, .cancel_user = &calls}), "Group0");
 
     cr_assert_lt(calls, VALUE_COUNT / 10);
 }

@@ -6,10 +6,13 @@
 
 /* The same source file is compiled again in its portable form. */
 double portable_distance_m(const double from[2], const double to[2]);
+void portable_reach(const double center[2], double radius_m, double degrees_out[2]);
 #define BZD_DISTANCE_PORTABLE
 #define bzd_distance_m portable_distance_m
+#define bzd_distance_reach portable_reach
 #include "query/distance.c"
 #undef bzd_distance_m
+#undef bzd_distance_reach
 
 static const double degree = BZD_DEGREE, earth_radius_m = BZD_EARTH_RADIUS_M;
 
