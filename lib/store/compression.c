@@ -308,21 +308,14 @@ static bool step_below(struct bzd_store *store, uint64_t ceiling_bytes, bool may
                                                 (may_recompress && do_piece(store, BZD_RECOMPRESS, 0)));
 }
 
-bool bzd_compression_step(struct bzd_store *store, bool is_last_resort) {
-    struct bzd_dictionaries *all = &store->dictionaries;
-    if (step_below(store, 0, is_last_resort))
-        return true;
-    if (!is_last_resort || !bzd_compression_is_active(store) ||
-        atomic_exchange(&all->has_trained_at_limit, true))
-        return false;
-    all->urgent_bytes = 0; /* The latest data may need another dictionary. */
-    return step_below(store, 0, true);
+bool bzd_compression_step(struct bzd_store *store, bool may_recompress) {
+    return step_below(store, 0, may_recompress);
 }
 
 /**
- * Compresses all candidates, and recompresses while the store is above `goal_bytes`. A replaced dictionary
- * counts against the limit, so the values that do not shrink with the new one are made plain and the old one
- * is freed. The new dictionary was adopted because it saves more, even so.
+ * Compresses all candidates, and recompresses while the store is above `goal_bytes`. Values that do not
+ * shrink with a new dictionary are made plain, so that the old dictionary can be freed. It would count
+ * against the limit.
  */
 static void compress_all(struct bzd_store *store, uint64_t goal_bytes) {
     bool has_worked = false;
@@ -333,8 +326,8 @@ static void compress_all(struct bzd_store *store, uint64_t goal_bytes) {
 }
 
 /**
- * Data that does not fit may differ from the data before it, so it causes a training. If that does not help,
- * the next training comes when the excess has doubled.
+ * A load that exceeds the limit trains a new dictionary, because the later data may differ from the earlier
+ * data. If that does not help, it trains again when the excess has doubled.
  */
 void bzd_compression_catch_up(struct bzd_store *store) {
     struct bzd_dictionaries *all = &store->dictionaries;

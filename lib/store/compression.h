@@ -31,11 +31,8 @@ bool bzd_compression_has_work(const struct bzd_store *store);
  * the claimed bytes of the store stay below `ceiling_bytes`.
  */
 bool bzd_compression_round(struct bzd_store *store, uint64_t ceiling_bytes);
-/**
- * Compresses one piece, and decompresses nothing. Returns false if nothing was left to examine. As the last
- * resort before a write is refused, it also recompresses, and tries once to train a better dictionary.
- */
-bool bzd_compression_step(struct bzd_store *store, bool is_last_resort);
+/** Compresses one piece, and decompresses nothing. Returns false if nothing was left to examine. */
+bool bzd_compression_step(struct bzd_store *store, bool may_recompress);
 /**
  * Compresses all candidates that are left, as a load must do before it reads more. It recompresses as many
  * values as the memory limit requires.

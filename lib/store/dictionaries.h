@@ -35,8 +35,7 @@ struct bzd_dictionaries {
     _Atomic uint32_t next_shard;
     _Atomic uint64_t work_done;   /**< about the bytes that were converted since memory was last compacted */
     _Atomic uint64_t limit_bytes; /**< the memory limit of the database, or 0 */
-    _Atomic uint64_t load_excess_bytes; /**< A load trains again when it exceeds the limit by more. */
-    _Atomic bool has_trained_at_limit;  /**< A write has tried to replace the current dictionary. */
+    _Atomic uint64_t load_excess_bytes; /**< A load trains again this far above the limit. */
     _Atomic bool has_leftover; /**< Some values may have the wrong form, so all must be examined again. */
     _Atomic bool has_hot;      /**< A key has been kept plain since the votes were last dropped. */
 };

@@ -103,7 +103,6 @@ static bool train_on(struct bzd_store *store, struct training_sample *sample,
               current != NULL ? required_gain_share(keys, all->adopted_keys) : GAIN_SHARE) &&
         bzd_dictionaries_adopt(all, use, trained, memory_bytes)) {
         all->adopted_keys = keys;
-        all->has_trained_at_limit = false;
         store->table_claim += memory_bytes;
         store->observer_bytes += memory_bytes;
         return true;

@@ -397,48 +397,31 @@ Test(compression, maintenance_recompresses_values_and_gives_the_memory_back) {
     expect_long_texts();
 }
 
-Test(compression, data_that_fits_only_recompressed_is_accepted_and_loads_again) {
+/** Reopens the database with little more memory than its compressed data takes, and checks that it fits. */
+static void reopen_with_tight_limit(void) {
     blitzdb_options options = fixture_options();
-    set_long_texts();
     (void)settle();
     options.codec = codec_named("lz4");
     options.memory_limit_bytes = (stats().entry_bytes + stats().table_bytes) * 9 / 8;
-
     fixture_reopen(&options);
     cr_assert_lt(stats().entry_bytes + stats().table_bytes, options.memory_limit_bytes);
+}
+
+Test(compression, data_that_fits_only_recompressed_is_accepted_and_loads_again) {
+    set_long_texts();
+    reopen_with_tight_limit();
     set_long_texts();
     expect_long_texts();
 }
 
-enum { EARLY_KEYS = 80000, LATE_KEYS = 30000 };
-
-static void set_two_shapes(void) {
+Test(compression, data_whose_shape_has_changed_loads_again) {
+    enum { EARLY_KEYS = 80000, LATE_KEYS = 30000 };
     set_records(0, EARLY_KEYS);
     for (unsigned i = EARLY_KEYS; i < EARLY_KEYS + LATE_KEYS; i++)
         cr_assert_eq(set_text(db, key_of(i), long_text_of(i % 10)), BLITZDB_OK, "key %u", i);
-}
 
-Test(compression, data_whose_shape_changes_is_accepted_without_maintenance) {
-    blitzdb_options options = fixture_options();
-    options.codec = codec_named("lz4");
-    options.memory_limit_bytes = 9 << 20;
-    fixture_reopen(&options);
+    reopen_with_tight_limit();
 
-    set_two_shapes();
-
-    cr_assert_gt(info().values, EARLY_KEYS);
-}
-
-Test(compression, data_whose_shape_has_changed_loads_again) {
-    blitzdb_options options = fixture_options();
-    set_two_shapes();
-    (void)settle();
-    options.codec = codec_named("lz4");
-    options.memory_limit_bytes = (stats().entry_bytes + stats().table_bytes) * 9 / 8;
-
-    fixture_reopen(&options);
-
-    cr_assert_lt(stats().entry_bytes + stats().table_bytes, options.memory_limit_bytes);
     cr_assert_eq(info().values, EARLY_KEYS + LATE_KEYS);
 }
 
