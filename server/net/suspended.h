@@ -14,13 +14,13 @@
 
 #include "net/loop.h"
 
-/** Moves a waiting session to the sessions of its kind, and notes its deadline. */
+/** Adds a waiting session to `loop->blocked` if it is blocked on keys, or else to the worker's list. */
 void bzs_suspended_add(struct bzs_loop *loop, struct bzs_session *session);
 
 /** Polls the sessions that are blocked on keys and whose deadlines are at most `until_ms`. */
 void bzs_suspended_poll_blocked(struct bzs_loop *loop, int64_t until_ms);
 
-/** Makes those of them due for a poll whose wait CLIENT UNBLOCK has ended. */
+/** Finds the blocked sessions that CLIENT UNBLOCK has named, so that the next poll wakes them. */
 void bzs_suspended_note_unblocked(struct bzs_loop *loop);
 
 /** Polls the waiting sessions that are not blocked on keys, and wakes those whose wait is over. */
