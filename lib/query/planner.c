@@ -297,6 +297,28 @@ static void plan_values(struct bzd_execution *execution, struct bzd_plan *any) {
         any->parts[i].is_in_values = add_to_values(execution, any, &any->parts[i]);
 }
 
+/**
+ * Returns the part of an AND at `*index`. A long run of negations becomes one negation of a list, which gets
+ * a table of values, and `*index` moves to the last of them.
+ */
+static const blitzdb_filter *merge_negations(struct bzd_execution *execution, const blitzdb_filter *all,
+                                             size_t *index) {
+    const blitzdb_filter *run = &all->parts[*index];
+    size_t count = 0;
+    while (*index + count < all->part_count && run[count].test == BLITZDB_TEST_NOT &&
+           run[count].part_count == 1 && is_complete(&run[count]))
+        count++;
+    blitzdb_filter *merged =
+        count >= LIST_PARTS_MIN ? bzd_execution_alloc(execution, 1 + count, sizeof *run) : NULL;
+    if (merged == NULL)
+        return run;
+    *merged = blitzdb_filter_of(BLITZDB_TEST_NOT, merged + 1, count);
+    for (size_t i = 0; i < count; i++)
+        merged[1 + i] = *run[i].parts;
+    *index += count - 1;
+    return merged;
+}
+
 static const blitzdb_filter everything = {.test = BLITZDB_TEST_AND};
 
 static bool plan_filter(struct bzd_execution *execution, struct bzd_plan *whole, const blitzdb_filter *filter,
@@ -318,7 +340,9 @@ static bool plan_parts(struct bzd_execution *execution, struct bzd_plan *whole, 
                 ? find_text_fields(execution, filter->parts + i, filter->parts + filter->part_count)
                 : 0;
         *part = (struct bzd_plan){.parent = whole, .text_fields = fields};
-        if (!plan_filter(execution, part, &filter->parts[i], depth + 1))
+        const blitzdb_filter *next =
+            bzd_plan_is_and(whole) ? merge_negations(execution, filter, &i) : &filter->parts[i];
+        if (!plan_filter(execution, part, next, depth + 1))
             return false;
         if (!bzd_plan_is_and(whole) || !narrow(execution, whole, part))
             whole->part_count++;

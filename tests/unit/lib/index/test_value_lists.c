@@ -30,11 +30,19 @@ static void set_document(const char *key, const char *json) {
     OK(blitzdb_json_set(db, key, strlen(key), "$", json, strlen(json), NULL));
 }
 
+static blitzdb_filter each_part_negated(void) {
+    static blitzdb_filter negations[VALUE_COUNT];
+    for (unsigned i = 0; i < VALUE_COUNT; i++)
+        negations[i] = blitzdb_filter_of(BLITZDB_TEST_NOT, &parts[i], 1);
+    return blitzdb_filter_of(BLITZDB_TEST_AND, negations, VALUE_COUNT);
+}
+
 /** A negation has no candidates in the index, so each key is tested against the list. */
 static void expect_keys_outside(const char *keys) {
     const blitzdb_filter any = blitzdb_filter_of(BLITZDB_TEST_OR, parts, VALUE_COUNT);
     cr_assert_str_eq(keys_where(blitzdb_filter_of(BLITZDB_TEST_NOT, &any, 1)), keys);
     cr_assert_str_eq(keys_where(blitzdb_filter_of(BLITZDB_TEST_NOT, parts, VALUE_COUNT)), keys);
+    cr_assert_str_eq(keys_where(each_part_negated()), keys);
 }
 
 static void expect_matches(void) {
@@ -80,16 +88,19 @@ static int count_call(void *calls) {
 
 /* The cancel callback counts the work, because it is called after every few hundred comparisons. */
 Test(value_lists, cost_the_sum_of_keys_and_values) {
-    unsigned calls = 0;
     declare(BLITZDB_TYPE_HASH);
     for (unsigned i = 0; i < VALUE_COUNT; i++)
         set_field(words[i], "t", i == 0 ? "other" : words[VALUE_COUNT / 2 + i / 2]);
     memcpy(parts, parts + VALUE_COUNT / 2, sizeof parts / 2); /* Each value is listed twice. */
     parts[0] = between("n", 1, 1);
-    const blitzdb_filter none = blitzdb_filter_of(BLITZDB_TEST_NOT, parts, VALUE_COUNT);
+    const blitzdb_filter forms[] = {blitzdb_filter_of(BLITZDB_TEST_NOT, parts, VALUE_COUNT),
+                                    each_part_negated()};
 
-    cr_assert_str_eq(
-        rows_of(db, (blitzdb_query){.filter = &none, .cancel = count_call, .cancel_user = &calls}), "Group0");
-
-    cr_assert_lt(calls, VALUE_COUNT / 10);
+    for (size_t i = 0; i < LENGTH(forms); i++) {
+        unsigned calls = 0;
+        cr_assert_str_eq(
+            rows_of(db, (blitzdb_query){.filter = &forms[i], .cancel = count_call, .cancel_user = &calls}),
+            "Group0");
+        cr_assert_lt(calls, VALUE_COUNT / 10);
+    }
 }
