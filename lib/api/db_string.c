@@ -86,6 +86,18 @@ BZD_WITH_AES static INLINE uint8_t *find(const struct look *look, unsigned keysp
     return is_it ? block : NULL;
 }
 
+static __attribute__((noinline)) void copy_shared(uint8_t *to, const uint8_t *from, size_t size) {
+    bzd_copy_short(to, from, size);
+}
+
+/** Copies a value. The less common paths share the code, which keeps the library small. */
+static INLINE void copy_on_path(bool is_common, uint8_t *to, const uint8_t *from, size_t size) {
+    if (is_common)
+        bzd_copy_short(to, from, size);
+    else
+        copy_shared(to, from, size);
+}
+
 /* Each path is compiled twice: for keyspace 0 (`is_first`), and for the other keyspaces. */
 BZD_WITH_AES static blitzdb_status get_in_other(blitzdb *db, const void *key, size_t key_size, void *buffer,
                                                 size_t buffer_size, size_t *value_size_out);
@@ -111,7 +123,8 @@ BZD_WITH_AES static INLINE blitzdb_status get(blitzdb *db, const void *key, size
         if (LIKELY(block != NULL) && LIKELY(block[2] <= buffer_size) &&
             LIKELY(!atomic_load_explicit(&fast_path->tracks_use, memory_order_relaxed))) {
             *value_size_out = block[2];
-            bzd_copy_short(buffer, block + BZD_ENTRY_SMALL_HEADER + key_size, block[2]);
+            copy_on_path(is_first || is_name(key_size), buffer, block + BZD_ENTRY_SMALL_HEADER + key_size,
+                         block[2]);
             bzd_rwlock_read_release(&shard->lock);
             return BLITZDB_OK;
         }
@@ -203,7 +216,8 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
                            : append_shared(&core->log, fast_path->keyspace, name, bytes);
         }
         if (fits && (!has_log || LIKELY(position != 0))) {
-            bzd_copy_short(block + BZD_ENTRY_SMALL_HEADER + key_size, value, value_size);
+            copy_on_path(is_first && (is_name(key_size) || !has_log),
+                         block + BZD_ENTRY_SMALL_HEADER + key_size, value, value_size);
             bzd_shard_count_write(shard);
             bzd_rwlock_write_release(&shard->lock);
             if (!has_log || LIKELY(bzd_txn_log_is_settled(kept_db, position)))
