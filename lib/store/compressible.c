@@ -53,11 +53,12 @@ static blitzdb_status convert(struct bzd_shard *shard, uint64_t hash, bzd_ref *r
 }
 
 blitzdb_status bzd_shard_compress(struct bzd_shard *shard, uint64_t hash, bzd_ref ref,
-                                  const struct bzd_compressible *value, unsigned dictionary,
+                                  const struct bzd_compressible *value, struct bzd_compression_mode mode,
                                   struct bzd_buffer *scratch) {
-    const struct bzd_dictionary *with = &shard->home.heap->dictionaries[dictionary - 1];
+    const struct bzd_dictionary *with = &shard->home.heap->dictionaries[mode.dictionary - 1];
     const size_t size = value->bytes.size;
     struct bzd_entry entry;
+    scratch->size = 0;
     if (bzd_buffer_reserve(scratch, size) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
     bzd_entry_decode_general(bzd_arena_at(shard->arena, ref), &entry);
@@ -66,15 +67,16 @@ blitzdb_status bzd_shard_compress(struct bzd_shard *shard, uint64_t hash, bzd_re
     *end++ = (uint8_t)((size - 1) >> 8);
     if (entry.collection != 0)
         end = bzd_put_u48(end, value->version);
-    const bool recompresses = entry.dictionary == dictionary;
-    const size_t room =
-        recompresses ? entry.value.size - (size_t)(end - scratch->data) - 1 : bzd_compressible_room(size);
-    const size_t compressed_size = (recompresses ? with->codec.recompress : with->codec.compress)(
+    const size_t room = bzd_compressible_room(size);
+    const size_t compressed_size = (mode.is_thorough ? with->codec.recompress : with->codec.compress)(
         with->handle, value->bytes.data, size, end, room);
     if (compressed_size == 0 || compressed_size > room)
         return BLITZDB_CONDITION_FAILED;
-    entry.value = bzd_slice_of(scratch->data, (size_t)(end - scratch->data) + compressed_size);
-    entry.dictionary = dictionary;
+    scratch->size = (size_t)(end - scratch->data) + compressed_size;
+    if (entry.dictionary != 0 && !mode.may_grow && scratch->size > entry.value.size)
+        return BLITZDB_MEMORY_LIMIT;
+    entry.value = bzd_slice_of(scratch->data, scratch->size);
+    entry.dictionary = mode.dictionary;
     entry.blob = NULL;
     return convert(shard, hash, &ref, &entry);
 }

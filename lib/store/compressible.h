@@ -29,13 +29,19 @@ static inline size_t bzd_compressible_room(size_t size) {
     return size - size / 16 - BZD_COMPRESSED_HEAD - BZD_COMPRESSED_VERSION;
 }
 
+struct bzd_compression_mode {
+    unsigned dictionary;
+    bool is_thorough; /**< Use the codec's `recompress`, which it must have. */
+    bool may_grow;    /**< A value that is already compressed may become larger. */
+};
+
 /**
- * Replaces an entry with a compressed one, and uses `scratch` for the result. Returns CONDITION_FAILED if the
- * value does not shrink or the codec fails, and otherwise OK or NO_MEMORY. An entry that already has this
- * dictionary is recompressed, which the codec must support. The shard is locked for writing.
+ * Replaces an entry with a compressed one, and leaves the stored bytes in `scratch`. Returns CONDITION_FAILED
+ * if the value does not shrink or the codec fails, MEMORY_LIMIT if it would grow and may not, and otherwise
+ * OK or NO_MEMORY. The shard is locked for writing.
  */
 blitzdb_status bzd_shard_compress(struct bzd_shard *shard, uint64_t hash, bzd_ref ref,
-                                  const struct bzd_compressible *value, unsigned dictionary,
+                                  const struct bzd_compressible *value, struct bzd_compression_mode mode,
                                   struct bzd_buffer *scratch);
 /** Replaces a compressed entry with a plain one. It may return NO_MEMORY. The shard is locked for writing. */
 blitzdb_status bzd_shard_decompress(struct bzd_shard *shard, uint64_t hash, bzd_ref *ref);

@@ -16,6 +16,12 @@ enum {
     PIECES_PER_ROUND = 8,
     BUCKETS_PER_STEP = 8,
     CHAIN_MAX = 64, /* The hash is keyed, so no bucket has more entries in practice. */
+    /* Writers help with a stage only while it saves a byte for this much work, on average. */
+    COST_PER_SAVED_BYTE = 512,
+    WASTE_BEFORE_EVICTION = 8 * COST_PER_PIECE,
+    WASTE_BEFORE_REFUSAL = 64 * COST_PER_PIECE,
+    WASTE_PER_WRITE = COST_PER_PIECE / 32, /* Each write may waste this much, in case the yield has risen. */
+    NEAR_LIMIT_SHARE = 4,
     RETRY_S = 10,
     COOLING_S = 60,
 };
@@ -50,6 +56,7 @@ struct compression_piece {
     struct bzd_dictionary_use use;
     uint64_t ceiling_bytes;
     size_t cost;
+    int64_t saved_bytes;
     struct bzd_compressible value;
     struct bzd_buffer scratch;
 };
@@ -63,16 +70,36 @@ static bool is_shared_value(const struct bzd_shard *shard, const struct bzd_entr
     return value.trees->root != 0 && bzd_head_is_shared(bzd_heap_head(shard->home.heap, value.trees->root));
 }
 
+static bool is_worth_recompressing(const struct compression_piece *piece, size_t plain_size) {
+    return piece->use.codec.recompress != NULL && plain_size >= RECOMPRESSED_SIZE_MIN;
+}
+
+/** Returns true if the store could take `bytes` more within its memory limit. */
+static bool is_below_limit(const struct bzd_store *store, uint64_t bytes) {
+    const uint64_t limit = store->dictionaries.limit_bytes;
+    return limit == 0 || bzd_store_claimed_bytes(store) + bytes < limit;
+}
+
 /** Compresses an entry with the current dictionary. It returns CONDITION_FAILED if that gains nothing. */
 static blitzdb_status try_to_compress(struct compression_piece *piece, uint64_t hash, bzd_ref ref,
                                       const struct bzd_entry *entry) {
-    if (!bzd_compressible_read(&piece->value, piece->shard, entry))
+    if (piece->use.number == 0 || !bzd_compressible_read(&piece->value, piece->shard, entry))
         return BLITZDB_CONDITION_FAILED;
-    piece->cost += (COST_OF_CONVERSION + piece->value.bytes.size) *
-                   (piece->stage == BZD_RECOMPRESS ? RECOMPRESSION_SLOWNESS : 1);
-    return is_shared_value(piece->shard, entry) ? BLITZDB_BUSY
-                                                : bzd_shard_compress(piece->shard, hash, ref, &piece->value,
-                                                                     piece->use.number, &piece->scratch);
+    const size_t size = piece->value.bytes.size,
+                 stored_size = entry->dictionary != 0 ? entry->value.size : size;
+    const struct bzd_compression_mode mode = {
+        .dictionary = piece->use.number,
+        .is_thorough = piece->stage == BZD_RECOMPRESS && is_worth_recompressing(piece, size),
+        .may_grow = entry->dictionary != piece->use.number &&
+                    (piece->ceiling_bytes == UINT64_MAX || is_below_limit(piece->store, 0))};
+    piece->cost += (COST_OF_CONVERSION + size) * (mode.is_thorough ? RECOMPRESSION_SLOWNESS : 1);
+    if (is_shared_value(piece->shard, entry))
+        return BLITZDB_BUSY;
+    const blitzdb_status status =
+        bzd_shard_compress(piece->shard, hash, ref, &piece->value, mode, &piece->scratch);
+    if (status == BLITZDB_OK)
+        piece->saved_bytes += (int64_t)stored_size - (int64_t)piece->scratch.size;
+    return status;
 }
 
 static blitzdb_status try_to_decompress(struct compression_piece *piece, uint64_t hash, bzd_ref ref,
@@ -84,15 +111,28 @@ static blitzdb_status try_to_decompress(struct compression_piece *piece, uint64_
     return bzd_shard_decompress(piece->shard, hash, &ref);
 }
 
-static bool is_worth_recompressing(const struct compression_piece *piece, size_t plain_size) {
-    return piece->use.codec.recompress != NULL && plain_size >= RECOMPRESSED_SIZE_MIN;
+static void request_second_stage(struct compression_piece *piece, struct bzd_candidates *candidates) {
+    candidates->has_pending[BZD_RECOMPRESS] = true;
+    piece->shard->compression[BZD_RECOMPRESS].has_candidates = true;
+}
+
+/** Gives an entry the current dictionary and returns true, or makes it plain if that gains nothing. */
+static bool apply_dictionary(struct compression_piece *piece, uint64_t hash, bzd_ref ref,
+                             const struct bzd_entry *entry) {
+    blitzdb_status status = try_to_compress(piece, hash, ref, entry);
+    if (status == BLITZDB_OK)
+        return true;
+    if (status == BLITZDB_CONDITION_FAILED && entry->dictionary != 0)
+        status = try_to_decompress(piece, hash, ref, entry);
+    if (status != BLITZDB_OK && status != BLITZDB_CONDITION_FAILED && status != BLITZDB_BUSY)
+        piece->store->dictionaries.has_leftover = true;
+    return false;
 }
 
 /** Gives an entry the form that it should have. */
-static void examine(struct compression_piece *piece, struct bzd_candidates *candidates, uint64_t hash,
-                    bzd_ref ref, const struct bzd_entry *entry) {
+static void examine_in_first_stage(struct compression_piece *piece, struct bzd_candidates *candidates,
+                                   uint64_t hash, bzd_ref ref, const struct bzd_entry *entry) {
     struct bzd_dictionaries *all = &piece->store->dictionaries;
-    blitzdb_status status = BLITZDB_CONDITION_FAILED;
     if (piece->use.codec.train != NULL && bzd_candidates_is_hot(candidates, hash)) {
         all->has_hot = true;
         if (entry->dictionary != 0 && try_to_decompress(piece, hash, ref, entry) != BLITZDB_OK)
@@ -101,16 +141,23 @@ static void examine(struct compression_piece *piece, struct bzd_candidates *cand
     }
     if (piece->use.codec.train != NULL && (piece->use.number == 0 || piece->use.number == entry->dictionary))
         return;
-    if (piece->use.number != 0)
-        status = try_to_compress(piece, hash, ref, entry);
-    if (status == BLITZDB_OK && is_worth_recompressing(piece, piece->value.bytes.size)) {
-        candidates->has_pending[BZD_RECOMPRESS] = true;
-        piece->shard->compression[BZD_RECOMPRESS].has_candidates = true;
+    const bool is_deferred = piece->use.number != 0 && entry->dictionary != 0 &&
+                             !is_below_limit(piece->store, all->limit_bytes / NEAR_LIMIT_SHARE);
+    if (is_deferred ||
+        (apply_dictionary(piece, hash, ref, entry) && is_worth_recompressing(piece, piece->value.bytes.size)))
+        request_second_stage(piece, candidates);
+}
+
+static void examine_in_second_stage(struct compression_piece *piece, uint64_t hash, bzd_ref ref,
+                                    const struct bzd_entry *entry) {
+    if (entry->dictionary == 0 || piece->use.number == 0)
+        return;
+    if (entry->dictionary != piece->use.number) {
+        piece->store->dictionaries.is_migrating = true;
+        (void)apply_dictionary(piece, hash, ref, entry);
+    } else if (is_worth_recompressing(piece, bzd_compressed_plain_size(entry))) {
+        (void)try_to_compress(piece, hash, ref, entry);
     }
-    if (status == BLITZDB_CONDITION_FAILED && entry->dictionary != 0)
-        status = try_to_decompress(piece, hash, ref, entry);
-    if (status != BLITZDB_OK && status != BLITZDB_CONDITION_FAILED && status != BLITZDB_BUSY)
-        all->has_leftover = true;
 }
 
 static void examine_cell(struct compression_piece *piece, const struct bzd_partition *partition,
@@ -127,10 +174,9 @@ static void examine_cell(struct compression_piece *piece, const struct bzd_parti
         if ((hash & (candidates->cell_count - 1)) != cell || (bzd_candidate_bit(hash) & bits) == 0)
             continue;
         if (piece->stage == BZD_COMPRESS)
-            examine(piece, candidates, hash, chain.refs[i], &entry);
-        else if (entry.dictionary != 0 && entry.dictionary == piece->use.number &&
-                 is_worth_recompressing(piece, bzd_compressed_plain_size(&entry)))
-            (void)try_to_compress(piece, hash, chain.refs[i], &entry);
+            examine_in_first_stage(piece, candidates, hash, chain.refs[i], &entry);
+        else
+            examine_in_second_stage(piece, hash, chain.refs[i], &entry);
     }
 }
 
@@ -191,6 +237,13 @@ static bool has_candidates(const struct bzd_shard *shard, enum bzd_compression_s
     return shard->compression[stage].has_candidates || shard->compression[stage].is_passing;
 }
 
+/** Changes the wasted work of a stage. An update that is lost in a race does no harm. */
+static void add_waste(struct bzd_dictionaries *all, enum bzd_compression_stage stage, int64_t work) {
+    enum { WASTE_MAX = WASTE_BEFORE_REFUSAL + COST_PER_PIECE };
+    const int64_t sum = all->wasted_work[stage] + work;
+    all->wasted_work[stage] = sum < 0 ? 0 : (uint32_t)(sum < WASTE_MAX ? sum : WASTE_MAX);
+}
+
 /** Does a piece in the next shard that has candidates, and returns false if there is none. */
 static bool do_piece(struct bzd_store *store, enum bzd_compression_stage stage, uint64_t ceiling_bytes) {
     struct bzd_dictionaries *all = &store->dictionaries;
@@ -202,8 +255,10 @@ static bool do_piece(struct bzd_store *store, enum bzd_compression_stage stage, 
     for (uint32_t i = 0, first = all->next_shard; i < store->shard_count && piece.shard == NULL; i++)
         if (has_candidates(&store->shards[(first + i) % store->shard_count], stage))
             piece.shard = &store->shards[(first + i) % store->shard_count];
-    if (piece.shard == NULL)
+    if (piece.shard == NULL) {
+        all->wasted_work[stage] = 0;
         return false;
+    }
     all->next_shard = piece.shard->index + 1;
     (void)bzd_arena_prepare(piece.shard->arena); /* Mapping memory is too slow for the time under the lock. */
     bzd_rwlock_write_acquire(&piece.shard->lock);
@@ -214,6 +269,7 @@ static bool do_piece(struct bzd_store *store, enum bzd_compression_stage stage, 
     bzd_rwlock_write_release(&piece.shard->lock);
     bzd_dictionaries_release(all, &piece.use);
     all->work_done += piece.cost;
+    add_waste(all, stage, (int64_t)piece.cost - COST_PER_SAVED_BYTE * piece.saved_bytes);
     bzd_buffer_deinit(&piece.value.buffer);
     bzd_buffer_deinit(&piece.scratch);
     return may_work;
@@ -238,6 +294,19 @@ static void restart_shards(struct bzd_store *store, bool marks) {
         }
         bzd_rwlock_write_release(&shard->lock);
     }
+}
+
+bool bzd_compression_cool(struct bzd_store *store) {
+    if (!atomic_exchange(&store->dictionaries.has_hot, false))
+        return false;
+    for (struct bzd_shard *shard = store->shards; shard < store->shards + store->shard_count; shard++) {
+        bzd_rwlock_read_acquire(&shard->lock);
+        for (struct bzd_partition *at = &shard->first; at != NULL; at = bzd_partition_next(at))
+            if (at->candidates != NULL && bzd_candidates_cool(at->candidates))
+                shard->compression[BZD_COMPRESS].has_candidates = true;
+        bzd_rwlock_read_release(&shard->lock);
+    }
+    return true;
 }
 
 /** Returns true, and notes the time, if some seconds have passed since the time that was noted last. */
@@ -293,23 +362,41 @@ bool bzd_compression_round(struct bzd_store *store, uint64_t ceiling_bytes) {
     while (pieces < PIECES_PER_ROUND && do_piece(store, BZD_COMPRESS, ceiling_bytes))
         pieces++;
     const bool has_caught_up_with_writes = pieces > 0 && pieces < PIECES_PER_ROUND;
-    while (pieces < PIECES_PER_ROUND && do_piece(store, BZD_RECOMPRESS, 0))
+    while (pieces < PIECES_PER_ROUND && do_piece(store, BZD_RECOMPRESS, ceiling_bytes))
         pieces++;
-    /* While writes arrive, recompression waits for later rounds, because the values may change again. */
-    return pieces == PIECES_PER_ROUND && !has_caught_up_with_writes;
+    /*
+     * While writes arrive, recompression waits for later rounds, because the values may change again. The
+     * move to a new dictionary does not wait.
+     */
+    return atomic_exchange(&store->dictionaries.is_migrating, false) ||
+           (pieces == PIECES_PER_ROUND && !has_caught_up_with_writes);
 }
 
-static bool step_below(struct bzd_store *store, uint64_t ceiling_bytes, bool may_recompress) {
-    if (!bzd_compression_is_active(store))
-        return false;
+/** Trains a dictionary if that is urgent, and returns true if there is one. */
+static bool prepare_dictionary(struct bzd_store *store) {
     if (must_train(store))
         renew(store, true, false);
-    return store->dictionaries.current != 0 && (do_piece(store, BZD_COMPRESS, ceiling_bytes) ||
-                                                (may_recompress && do_piece(store, BZD_RECOMPRESS, 0)));
+    return store->dictionaries.current != 0;
 }
 
-bool bzd_compression_step(struct bzd_store *store, bool may_recompress) {
-    return step_below(store, 0, may_recompress);
+/**
+ * Does a piece unless the stage has recently wasted too much work. A pass visits the keys in the order of
+ * their hashes, so the rest of it would probably save as little.
+ */
+static bool do_useful_piece(struct bzd_store *store, enum bzd_compression_stage stage, uint32_t waste_max) {
+    if (store->dictionaries.wasted_work[stage] < waste_max)
+        return do_piece(store, stage, 0);
+    add_waste(&store->dictionaries, stage, -WASTE_PER_WRITE);
+    return false;
+}
+
+bool bzd_compression_step(struct bzd_store *store, bool may_evict) {
+    if (!prepare_dictionary(store))
+        return false;
+    if (may_evict)
+        return do_useful_piece(store, BZD_COMPRESS, WASTE_BEFORE_EVICTION);
+    return do_useful_piece(store, BZD_COMPRESS, WASTE_BEFORE_REFUSAL) ||
+           do_useful_piece(store, BZD_RECOMPRESS, WASTE_BEFORE_REFUSAL) || bzd_compression_cool(store);
 }
 
 /**
@@ -319,7 +406,9 @@ bool bzd_compression_step(struct bzd_store *store, bool may_recompress) {
  */
 static void compress_all(struct bzd_store *store, uint64_t goal_bytes) {
     bool has_worked = false;
-    while (step_below(store, UINT64_MAX, bzd_store_claimed_bytes(store) > goal_bytes))
+    while (prepare_dictionary(store) &&
+           (do_piece(store, BZD_COMPRESS, UINT64_MAX) ||
+            (bzd_store_claimed_bytes(store) > goal_bytes && do_piece(store, BZD_RECOMPRESS, UINT64_MAX))))
         has_worked = true;
     if (has_worked)
         renew(store, true, false);
@@ -342,19 +431,6 @@ void bzd_compression_catch_up(struct bzd_store *store) {
     compress_all(store, goal);
     claimed = bzd_store_claimed_bytes(store);
     all->load_excess_bytes = claimed > goal ? 2 * (claimed - goal) : 0;
-}
-
-bool bzd_compression_cool(struct bzd_store *store) {
-    if (!atomic_exchange(&store->dictionaries.has_hot, false))
-        return false;
-    for (struct bzd_shard *shard = store->shards; shard < store->shards + store->shard_count; shard++) {
-        bzd_rwlock_read_acquire(&shard->lock);
-        for (struct bzd_partition *at = &shard->first; at != NULL; at = bzd_partition_next(at))
-            if (at->candidates != NULL && bzd_candidates_cool(at->candidates))
-                shard->compression[BZD_COMPRESS].has_candidates = true;
-        bzd_rwlock_read_release(&shard->lock);
-    }
-    return true;
 }
 
 blitzdb_status bzd_compression_decompress_covered(struct bzd_shard *shard,

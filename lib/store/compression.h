@@ -10,7 +10,9 @@
  *     compressed   otherwise, with the current dictionary (dictionaries.h), provided that it shrinks
  *
  * If the codec has a slower mode that saves more, a second stage *recompresses* the values. While keys are
- * being written, that stage gets only what the first one leaves of a round of maintenance.
+ * being written, that stage gets only what the first one leaves of a round of maintenance. Near the memory
+ * limit, it is also the second stage that moves values to a new dictionary, because they would grow in the
+ * fast mode, and would delay the compression of new values.
  *
  * The caller of these functions holds no lock, unless a function says otherwise.
  */
@@ -31,8 +33,12 @@ bool bzd_compression_has_work(const struct bzd_store *store);
  * the claimed bytes of the store stay below `ceiling_bytes`.
  */
 bool bzd_compression_round(struct bzd_store *store, uint64_t ceiling_bytes);
-/** Compresses one piece, and decompresses nothing. Returns false if nothing was left to examine. */
-bool bzd_compression_step(struct bzd_store *store, bool may_recompress);
+/**
+ * Compresses one piece for a write that has no room. Returns false if nothing is left, or if the recent
+ * pieces have saved too little. A write that may evict gives up sooner, spares hot values, and recompresses
+ * nothing.
+ */
+bool bzd_compression_step(struct bzd_store *store, bool may_evict);
 /**
  * Compresses all candidates that are left, as a load must do before it reads more. It recompresses as many
  * values as the memory limit requires.

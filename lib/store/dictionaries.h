@@ -8,6 +8,7 @@
 #ifndef BZD_DICTIONARIES_H
 #define BZD_DICTIONARIES_H
 
+#include "store/candidates.h"
 #include "types/compressed.h"
 
 struct bzd_dictionaries {
@@ -36,7 +37,12 @@ struct bzd_dictionaries {
     _Atomic uint64_t work_done;   /**< about the bytes that were converted since memory was last compacted */
     _Atomic uint64_t limit_bytes; /**< the memory limit of the database, or 0 */
     _Atomic uint64_t load_excess_bytes; /**< A load trains again this far above the limit. */
+    _Atomic uint64_t adopted_bytes;     /**< the memory of a new dictionary, until eviction has seen it */
+    /** The recent work of each stage that has not been made up for by saved bytes. */
+    _Atomic uint32_t wasted_work[BZD_COMPRESSION_STAGES];
     _Atomic bool has_leftover; /**< Some values may have the wrong form, so all must be examined again. */
+    _Atomic bool is_migrating; /**< The second stage has met an old dictionary since the last round. */
+    _Atomic bool needs_room;   /**< A write has been refused for memory since the last training. */
     _Atomic bool has_hot;      /**< A key has been kept plain since the votes were last dropped. */
 };
 

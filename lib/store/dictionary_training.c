@@ -103,6 +103,7 @@ static bool train_on(struct bzd_store *store, struct training_sample *sample,
               current != NULL ? required_gain_share(keys, all->adopted_keys) : GAIN_SHARE) &&
         bzd_dictionaries_adopt(all, use, trained, memory_bytes)) {
         all->adopted_keys = keys;
+        all->adopted_bytes = memory_bytes;
         store->table_claim += memory_bytes;
         store->observer_bytes += memory_bytes;
         return true;
@@ -143,8 +144,9 @@ bool bzd_dictionary_train_if_due(struct bzd_store *store, bool only_urgent) {
     const uint64_t writes = bzd_store_count_writes(store), bytes = bzd_store_data_bytes(store);
     struct bzd_dictionary_use use;
     bool is_full = true;
+    const uint64_t pause_ns = all->needs_room ? PAUSE_MIN_NS : all->pause_ns;
     if (bytes < all->urgent_bytes &&
-        (only_urgent || now_ns - all->trained_ns < all->pause_ns || !has_changed_much(store, writes, bytes)))
+        (only_urgent || now_ns - all->trained_ns < pause_ns || !has_changed_much(store, writes, bytes)))
         return false;
     bzd_dictionaries_acquire(all, &use);
     const bool has_changed = (use.codec.train != NULL && sample_and_train(store, &use, now_ns, &is_full)) ||
@@ -154,6 +156,7 @@ bool bzd_dictionary_train_if_due(struct bzd_store *store, bool only_urgent) {
     all->trained_writes = writes;
     all->trained_bytes = bytes;
     all->trained_ns = now_ns;
+    all->needs_room = false;
     if (has_changed || !is_full)
         all->pause_ns = PAUSE_MIN_NS;
     else if (all->pause_ns < PAUSE_MAX_NS)

@@ -19,6 +19,9 @@ enum {
     MARGIN_BYTES = 4096,
     /* Once evicting, a write frees this part of the limit more: it has a shard locked and in the cache. */
     SPARE_SHARE = 512,
+    /* A write that holds locks cannot compress, so it may pass the limit by this part and compress
+       afterwards. */
+    OVERSHOOT_SHARE = 64,
     /* A write that needs this much evicts whole runs of small strings; see defer_victim(). */
     RUN_DEMAND_MIN = 2 * BZD_SPAN_SIZE,
     /* At this debt the runs have too few eligible entries, and victims are evicted one by one again. */
@@ -61,12 +64,15 @@ static uint64_t minus(uint64_t left, uint64_t right) {
     return left > right ? left - right : 0;
 }
 
+static uint64_t margin_of(uint64_t limit) {
+    return smaller(limit / 16, MARGIN_BYTES);
+}
+
 /** Bytes of blocks and tables that a write of `growth` bytes asks for. */
 static uint64_t demand_of(uint64_t limit, size_t growth) {
     if (growth == 0)
         return 0;
-    uint64_t margin = limit / 16 < MARGIN_BYTES ? limit / 16 : MARGIN_BYTES;
-    return bzd_arena_block_size(growth + BZD_ENTRY_HEADER_MAX) + margin;
+    return bzd_arena_block_size(growth + BZD_ENTRY_HEADER_MAX) + margin_of(limit);
 }
 
 /** Returns what counts against the limit. */
@@ -95,7 +101,9 @@ static bool can_make_room(uint32_t eviction, uint64_t limit, uint64_t demand) {
 
 bool bzd_evict_can_make_room(const struct bzd_core *core, size_t growth) {
     uint64_t limit = atomic_load_explicit(&core->memory_limit, memory_order_relaxed);
-    return limit == 0 || can_make_room(atomic_load(&core->eviction), limit, demand_of(limit, growth));
+    const uint64_t demand = demand_of(limit, growth);
+    return limit == 0 || can_make_room(atomic_load(&core->eviction), limit, demand) ||
+           (core->store.dictionaries.current != 0 && fits(core, limit + limit / OVERSHOOT_SHARE, demand));
 }
 
 /** Logs and removes one entry. The shard is locked for writing. */
@@ -264,23 +272,20 @@ static bool collect_dropped(struct bzd_core *core, uint64_t limit, uint64_t dema
 }
 
 /**
- * Compresses values, and returns true if the write fits now, or if more than `owed` bytes have been freed. If
- * the write may evict instead, this gives up after a few pieces that have freed nothing, spares hot values,
- * and recompresses nothing.
+ * Compresses values, and returns true if the write fits now, or if it has freed what it owes. It need not
+ * free its margin, which could take long when only recompression is left.
  */
 static bool compress_for(struct bzd_core *core, uint64_t limit, uint64_t demand, uint64_t owed,
                          bool may_evict) {
-    enum { FRUITLESS_MAX = 8 };
     struct bzd_store *store = &core->store;
-    uint64_t freed = 0;
-    for (unsigned fruitless = 0; freed <= owed && !fits(core, limit, demand);) {
+    /* A cache that is already evicting does not wait for the training of a dictionary. */
+    if (may_evict && core->evict_shard != 0 && store->dictionaries.current == 0)
+        return false;
+    for (uint64_t freed = 0; freed <= minus(owed, margin_of(limit)) && !fits(core, limit, demand);) {
         const uint64_t before = bzd_store_claimed_bytes(store);
-        if ((may_evict && fruitless == FRUITLESS_MAX) ||
-            (!bzd_compression_step(store, !may_evict) && (may_evict || !bzd_compression_cool(store))))
+        if (!bzd_compression_step(store, may_evict))
             return false;
-        const uint64_t after = bzd_store_claimed_bytes(store);
-        freed += minus(before, after);
-        fruitless = before > after ? 0 : fruitless + 1;
+        freed += minus(before, bzd_store_claimed_bytes(store));
     }
     return true;
 }
@@ -288,8 +293,11 @@ static bool compress_for(struct bzd_core *core, uint64_t limit, uint64_t demand,
 /**
  * Returns by how much the data has passed the limit since the last eviction. Sections and some other writes
  * do not announce their growth. An older excess, as after lowering the limit, is removed only step by step.
+ * So is the excess that a new compression dictionary has caused.
  */
-static uint64_t unannounced_growth(const struct bzd_core *core, uint64_t claimed) {
+static uint64_t unannounced_growth(struct bzd_core *core, uint64_t claimed) {
+    if (bzd_compression_is_active(&core->store))
+        claimed = minus(claimed, atomic_exchange(&core->store.dictionaries.adopted_bytes, 0));
     return smaller(minus(claimed, core->expected_claim), minus(claimed, bzd_evict_ceiling(core)));
 }
 
@@ -307,8 +315,10 @@ static blitzdb_status evict_for(struct bzd_core *core, uint64_t limit, uint64_t 
         (bzd_compression_is_active(&core->store) &&
          compress_for(core, limit, demand, owed, eviction != BLITZDB_EVICTION_NONE)))
         return BLITZDB_OK;
-    if (!can_make_room(eviction, limit, demand))
+    if (!can_make_room(eviction, limit, demand)) {
+        core->store.dictionaries.needs_room = true;
         return BLITZDB_MEMORY_LIMIT;
+    }
     struct hunt hunt = {.core = core};
     hunt.search.eviction = eviction;
     hunt.search.dice = bzd_random(core);

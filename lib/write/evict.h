@@ -14,7 +14,7 @@
 void bzd_evict_set_limit(struct bzd_core *core, uint64_t limit_bytes, uint32_t eviction);
 /** Returns true if `growth` more bytes fit within the limit. */
 bool bzd_evict_has_room(const struct bzd_core *core, size_t growth);
-/** Returns true if eviction could make room for `growth` bytes. It cannot if they alone exceed the limit. */
+/** Returns true if eviction or compression could make room for `growth` bytes after the write. */
 bool bzd_evict_can_make_room(const struct bzd_core *core, size_t growth);
 /** Evicts until `growth` bytes fit. Returns MEMORY_LIMIT if nothing more may be evicted. */
 blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth);

@@ -86,8 +86,8 @@ void bzd_reclaim_reset(struct bzd_reclaim *reclaim) {
 
 /* -- The work. The mutex is held. -------------------------------------------------------------------- */
 
-/** Gives some idle pages back. Returns false if there are none. */
-static bool discard_idle(struct bzd_core *core) {
+/** Gives some idle pages back, and returns their size. */
+static uint64_t discard_idle(struct bzd_core *core) {
     struct bzd_reclaim *reclaim = &core->reclaim;
     uint64_t bytes = 0;
     for (unsigned i = 0; i < BZD_ARENAS && bytes < DISCARD_BYTES; i++) {
@@ -96,7 +96,7 @@ static bool discard_idle(struct bzd_core *core) {
     }
     if (bytes > 0)
         reclaim->overhead_bytes = larger(reclaim->overhead_bytes, overhead_for(reclaim->limit_bytes, 0));
-    return bytes > 0;
+    return bytes;
 }
 
 static void end_evacuation(struct bzd_arena *arenas, unsigned count) {
@@ -121,7 +121,7 @@ static void free_spares(struct bzd_core *core) {
     for (unsigned i = 0; i < BZD_ARENAS; i++)
         while (!bzd_arena_release_spare_runs(&core->store.arenas[i]))
             continue;
-    while (discard_idle(core))
+    while (discard_idle(core) > 0)
         continue;
 }
 
@@ -228,7 +228,7 @@ static void work_for_write(struct bzd_core *core, uint64_t demand, size_t growth
     uint64_t enough = minus(reclaim->last_bytes, DISCARD_BYTES);
     bool may_plan = true;
     while (footprint_after(core, demand, growth) > larger(reclaim->threshold_bytes, enough)) {
-        if (discard_idle(core) || bzd_heap_free_oldest_spare(&core->store.heap))
+        if (discard_idle(core) > 0 || bzd_heap_free_oldest_spare(&core->store.heap))
             continue;
         if (reclaim->pass.is_passing) {
             continue_pass(core);
@@ -258,7 +258,7 @@ static bool work_for_upkeep(struct bzd_core *core) {
         larger(ceiling, smaller(reclaim->threshold_bytes, footprint + step_of(footprint)));
     if (footprint <= ceiling)
         return false;
-    if (discard_idle(core) || bzd_heap_free_oldest_spare(&core->store.heap))
+    if (discard_idle(core) > 0 || bzd_heap_free_oldest_spare(&core->store.heap))
         return true;
     /* A pass is repeated only after the footprint has grown, or after data has gone. */
     if (footprint > reclaim->threshold_bytes && reclaim->has_passed)
@@ -288,7 +288,7 @@ static bool work_after_compression(struct bzd_core *core) {
         reclaim->plans_left = PLANS_AFTER_COMPRESSION;
     } else if (reclaim->plans_left == 0) {
         return false;
-    } else if (!discard_idle(core)) {
+    } else if (discard_idle(core) < DISCARD_BYTES) { /* Under writes, a few pages are always idle. */
         reclaim->plans_left--;
         plan(core);
     }

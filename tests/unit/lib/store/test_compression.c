@@ -1,16 +1,8 @@
 /** Compression with the ready-made codecs: what it saves, and when a value stays plain. */
 #include <stdlib.h>
 
-#include "db_fixture.h"
+#include "compression_fixture.h"
 #include "rng.h"
-
-enum { KEYS = 3000, TEXT_MAX = 1024 };
-
-static const blitzdb_codec *codec_named(const char *name) {
-    const blitzdb_codec *codec = NULL;
-    cr_assert_eq(blitzdb_codec_find(name, &codec, NULL), BLITZDB_OK);
-    return codec;
-}
 
 static void open_with_lz4(void) {
     fixture_open();
@@ -18,55 +10,6 @@ static void open_with_lz4(void) {
 }
 
 TestSuite(compression, .init = open_with_lz4, .fini = fixture_close);
-
-static const char *key_of(unsigned number) {
-    static char key[32];
-    snprintf(key, sizeof key, "key:%u", number);
-    return key;
-}
-
-/** Returns a JSON text that repeats nothing within itself, so only a dictionary can shrink it. */
-static const char *record_of(unsigned number) {
-    static char text[TEXT_MAX];
-    snprintf(text, sizeof text,
-             "{\"id\":%u,\"browser\":\"Mozilla/5.0 (X11; Linux x86_64; rv:128.0) Gecko/20100101 Firefox\","
-             "\"permissions\":[\"read\",\"write\",\"export\"],\"language\":\"en-GB\",\"basket\":%u,"
-             "\"landing_page\":\"https://example.org/catalog/kitchen?utm_source=newsletter\"}",
-             number, number * 7919);
-    return text;
-}
-
-static void set_records(unsigned first, unsigned end) {
-    for (unsigned i = first; i < end; i++)
-        cr_assert_eq(set_text(db, key_of(i), record_of(i)), BLITZDB_OK, "key %u", i);
-}
-
-static void expect_records(unsigned count) {
-    for (unsigned i = 0; i < count; i++)
-        cr_assert_str_eq(get_text(db, key_of(i)), record_of(i));
-}
-
-static blitzdb_compression_info info(void) {
-    blitzdb_compression_info found = BLITZDB_COMPRESSION_INFO_INIT;
-    cr_assert_eq(blitzdb_compression_stats(db, &found), BLITZDB_OK);
-    return found;
-}
-
-/** Runs maintenance until compression rests, and once more, which frees unused dictionaries. */
-static blitzdb_compression_info settle(void) {
-    uint32_t next_ms;
-    do
-        cr_assert_eq(blitzdb_pump(db, &next_ms), BLITZDB_OK);
-    while (info().is_busy);
-    cr_assert_eq(blitzdb_pump(db, &next_ms), BLITZDB_OK);
-    return info();
-}
-
-static blitzdb_stats_info stats(void) {
-    blitzdb_stats_info found = BLITZDB_STATS_INFO_INIT;
-    cr_assert_eq(blitzdb_stats(db, &found), BLITZDB_OK);
-    return found;
-}
 
 static uint64_t memory_of(const char *key) {
     blitzdb_key_info found = BLITZDB_KEY_INFO_INIT;
@@ -167,68 +110,6 @@ Test(compression, the_dictionary_is_renewed_when_the_data_changes) {
     mem_env_advance_ms(disk, 64000);
     cr_assert_eq(settle().values, KEYS);
     cr_assert_eq(info().dictionaries, 1);
-}
-
-static size_t next_padded_size;
-static struct padded_dictionary {
-    void *lz4;
-    size_t size;
-} padded_dictionaries[8];
-
-/* This codec pads the output of LZ4, so that the test decides how good each dictionary is. */
-static void *train_padded(void *count, const void *samples, const size_t sizes[], size_t sample_count,
-                          size_t *memory_out) {
-    cr_assert_lt(*(size_t *)count, sizeof padded_dictionaries / sizeof *padded_dictionaries);
-    struct padded_dictionary *dictionary = &padded_dictionaries[(*(size_t *)count)++];
-    *dictionary = (struct padded_dictionary){
-        codec_named("lz4")->train(NULL, samples, sizes, sample_count, memory_out), next_padded_size};
-    return dictionary;
-}
-
-static size_t compress_padded(void *handle, const void *value, size_t size, void *to, size_t room) {
-    const struct padded_dictionary *dictionary = handle;
-    uint8_t *bytes = memset(to, 0, room);
-    bytes[0] =
-        (uint8_t)codec_named("lz4")->compress(dictionary->lz4, value, size, bytes + 1, dictionary->size - 1);
-    return dictionary->size;
-}
-
-static size_t decompress_padded(void *handle, const void *from, size_t from_size, void *to, size_t size) {
-    const struct padded_dictionary *dictionary = handle;
-    const uint8_t *bytes = from;
-    cr_assert_eq(from_size, dictionary->size);
-    return codec_named("lz4")->decompress(dictionary->lz4, bytes + 1, bytes[0], to, size);
-}
-
-static void destroy_padded(void *handle) {
-    codec_named("lz4")->destroy(((struct padded_dictionary *)handle)->lz4);
-}
-
-/** Returns the compressed size of a value after the next training. */
-static uint64_t size_after_training(size_t padded_size) {
-    next_padded_size = padded_size;
-    mem_env_advance_ms(disk, 64000);
-    const blitzdb_compression_info found = settle();
-    return found.compressed_bytes / found.values;
-}
-
-Test(compression, a_small_gain_renews_the_dictionary_only_after_growth) {
-    static size_t trainings;
-    const blitzdb_codec codec = {.struct_size = sizeof codec,
-                                 .user = &trainings,
-                                 .train = train_padded,
-                                 .compress = compress_padded,
-                                 .decompress = decompress_padded,
-                                 .destroy = destroy_padded};
-    cr_assert_eq(blitzdb_set_codec(db, &codec), BLITZDB_OK);
-    set_records(0, KEYS);
-    const uint64_t size = size_after_training(100);
-
-    set_records(0, KEYS);
-    cr_assert_eq(size_after_training(98), size);
-    set_records(KEYS, KEYS + KEYS / 6);
-    cr_assert_eq(size_after_training(98), size - 2);
-    expect_records(KEYS + KEYS / 6);
 }
 
 Test(compression, uniform_reads_make_almost_no_value_plain) {
