@@ -47,6 +47,8 @@ static bool has_effects(const struct bzs_call *call) {
 /** Returns true if the command has no effects. EXEC is judged by the commands of its transaction. */
 static bool is_read_only(const struct bzs_call *call) {
     const struct bzs_multi *multi = call->session->multi;
+    if ((call->command->traits & BZS_RUNS_QUEUE) != 0 && call->session->has_tunnel)
+        return false; /* Only the leader knows the commands. */
     if ((call->command->traits & BZS_RUNS_QUEUE) == 0 || multi == NULL)
         return !has_effects(call);
     struct bzs_call queued = *call;
@@ -93,6 +95,16 @@ static bool postpones(struct bzs_call *call) {
         return false;
     bzs_session_suspend(
         call, (struct bzs_suspension){.reason = &for_pause, .until_ms = until_ms, .value = reads_only});
+    return true;
+}
+
+bool bzs_modes_pause_forwarded(struct bzs_call *call) {
+    if ((atomic_load(&call->server->hub.watching) & BZS_WATCHING_PAUSE) == 0)
+        return false;
+    call->command = bzs_command_of_call(call->argv, call->argc);
+    if (call->command == NULL || !bzs_command_fits_arity(call->command, call->argc) || !postpones(call))
+        return false;
+    bzs_command_wipe(call->command, call->argv, call->argc);
     return true;
 }
 

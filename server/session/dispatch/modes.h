@@ -26,6 +26,9 @@ static inline bool bzs_modes_matter(const struct bzs_call *call) {
  */
 bool bzs_modes_admit(struct bzs_call *call);
 
+/** Postpones the command of a client with a tunnel if CLIENT PAUSE applies to it, and returns true then. */
+bool bzs_modes_pause_forwarded(struct bzs_call *call);
+
 /**
  * Records the keys that a tracking client reads. It is called before the command and again after it, because
  * a write in between removes the record.

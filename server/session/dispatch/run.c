@@ -167,7 +167,7 @@ void bzs_session_run(struct bzs_session *session, const struct bzs_slice *argv, 
                             .argc = argc,
                             .argv = argv,
                             .reply = session->reply};
-    if (!session->has_tunnel || !bzs_routing_forward(&call))
+    if (!session->has_tunnel || !(bzs_modes_pause_forwarded(&call) || bzs_routing_forward(&call)))
         run(&call);
 }
 

@@ -99,6 +99,20 @@ def the_session_moves_to_the_leader(leader, follower, _):
     until(lambda: not describe(leader, client_id), "the leader closes the session")
 
 
+def a_pause_of_the_follower_holds_writes(leader, follower, _):
+    writer, in_multi = tunneled(follower), tunneled(follower)
+    ids = [client.ask("CLIENT", "ID") for client in (writer, in_multi)]
+    ask_all(in_multi, [("MULTI",), ("SET", "paused", 1)])
+    same(follower.ask("CLIENT", "PAUSE", 600000, "WRITE"), OK)
+    send(writer, ("GET", "paused"), ("SET", "paused", 1))
+    send(in_multi, ("EXEC",))
+    same(writer.read(), None)
+    until(lambda: all("b" in describe(follower, each)["flags"] for each in ids), "both clients wait")
+    same(leader.ask("EXISTS", "paused"), 0)
+    same(follower.ask("CLIENT", "UNPAUSE"), OK)
+    same((writer.read(), in_multi.read()), (OK, [OK]))
+
+
 def transactions(leader, follower, _):
     client = Client(follower)
     commands = [("MULTI",), ("SELECT", 1), ("ECHO", "first"), ("INCR", "count"), ("EXEC",), ("GET", "count")]
@@ -294,7 +308,7 @@ def the_leader_limits_its_clients(leader, follower, _):
 def commands(options):
     with Group(options.server, *FORWARD, *SECRET, *USERS) as group:
         for case in (
-            the_session_moves_to_the_leader,
+            the_session_moves_to_the_leader, a_pause_of_the_follower_holds_writes,
             transactions,
             blocking,
             *[scripts] * options.scripts,
