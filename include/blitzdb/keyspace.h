@@ -76,7 +76,7 @@ enum blitzdb_flush_flags {
  *
  * The keys are gone for all threads when the call returns. blitzdb_stats_info::lazy_free_pending counts those
  * that have yet to be freed; a write that needs their memory frees them instead of evicting others. Through
- * the handle of a section, the memory is freed after the section has ended.
+ * the handle of a section, the memory is freed once blitzdb_section_end() has released the locks.
  *
  * @param[in] db handle.
  * @param[in] flags ::blitzdb_flush_flags.

@@ -112,9 +112,11 @@ blitzdb_status blitzdb_flush(blitzdb *db, uint32_t flags) {
     if (status == BLITZDB_OK)
         status = bzd_store_apply_locked(&core->store, &record);
     status = bzd_unlock_all(db, status, position);
-    if (db->section == NULL && (flags & BLITZDB_FLUSH_ASYNC) == 0)
+    if (db->section != NULL)
+        db->section->frees_flushed |= (flags & BLITZDB_FLUSH_ASYNC) == 0;
+    else if ((flags & BLITZDB_FLUSH_ASYNC) == 0)
         bzd_flush_free_all(&core->store);
-    else if (db->section == NULL && core->has_thread)
+    else if (core->has_thread)
         bzd_core_free_detached(core);
     return status;
 }

@@ -1,5 +1,6 @@
 /** The public calls for sections, optimistic transactions and watched keys. */
 #include "base/struct_size.h"
+#include "store/flush.h"
 #include "write/evict.h"
 #include "write/optimistic.h"
 #include "write/parts_log.h"
@@ -413,6 +414,8 @@ blitzdb_status blitzdb_section_end(blitzdb_section *ended, unsigned durability) 
         section->held_guard->release(section->held_guard);
     if (ended->parts.number != 0 || section->adopted.data != NULL)
         end_parts(ended, position != 0);
+    if (section->frees_flushed)
+        bzd_flush_free_all(&core->store);
     if (section->kind != BLITZDB_SECTION_READS) {
         bzd_core_free_detached(core);
         (void)bzd_evict_make_room(core, 0);

@@ -6,6 +6,7 @@
 #include "commands/long.h"
 #include "commands/search/schema.h"
 #include "session/changes.h"
+#include "session/dispatch/scope.h"
 #include "session/shared/server.h"
 
 #include <limits.h>
@@ -52,6 +53,18 @@ static bool is_async(const struct bzs_call *call) {
     return call->argc == 2 && bzs_arg_is(call->argv[1], "async");
 }
 
+/**
+ * Drops the indexes and the keys in one section, so that no backup or recovery has the keys without their
+ * indexes. An import keeps the indexes, because they were created for the target and not by the source.
+ */
+static blitzdb_status flush_with_indexes(struct bzs_call *call, const void *user) {
+    const uint32_t flags = *(const uint32_t *)user;
+    blitzdb_status status = BLITZDB_OK;
+    if (call->session->worker->replay_ms == 0)
+        status = (flags & BLITZDB_FLUSH_ALL) != 0 ? drop_all_indexes(call->db) : drop_indexes(call->db);
+    return status == BLITZDB_OK ? blitzdb_flush(call->db, flags) : status;
+}
+
 /** FLUSHDB and FLUSHALL. The keys are gone when the reply comes, and without ASYNC their memory is free too.
  * Returns false after an error reply. */
 static bool flush(struct bzs_call *call, uint32_t flags) {
@@ -59,10 +72,9 @@ static bool flush(struct bzs_call *call, uint32_t flags) {
         bzs_reply_syntax_error(call);
         return false;
     }
-    blitzdb_status status = flags == BLITZDB_FLUSH_ALL ? drop_all_indexes(call->db) : drop_indexes(call->db);
-    if (status == BLITZDB_OK)
-        status = blitzdb_flush(call->db, flags | (is_async(call) ? BLITZDB_FLUSH_ASYNC : 0));
-    if (!bzs_data_succeeded(call, status))
+    if (is_async(call) || call->session->in_exec)
+        flags |= BLITZDB_FLUSH_ASYNC;
+    if (!bzs_data_succeeded(call, bzs_scope_run_alone(call, false, flush_with_indexes, &flags)))
         return false;
     bzs_call_flushed(call);
     bzs_reply_simple(call->reply, "OK");

@@ -104,6 +104,7 @@ class Writers(contextlib.AbstractContextManager):
 
 def flush_under_writers(leader, keepers):
     """Returns the last count of each writer before a FLUSHALL, which has snapshots before and after it."""
+    ask_all(leader.client(), [("FT.CREATE", "index", "SCHEMA", "a", "TAG"), ("FT.ALIASADD", "alias", "index")])
     with Writers(leader) as writers:
         for step in range(4):
             writers.advance()
@@ -116,6 +117,7 @@ def flush_under_writers(leader, keepers):
 
 
 def expect_counts(server, counts):
+    expect(server.ask("FT.SEARCH", "alias", "*") == [0], "the index and its alias are back")
     for number, count in enumerate(counts):
         found = int(server.ask("GET", "{w}n%d" % number)), server.ask("LLEN", "{w}l%d" % number)
         expect(found == (count, count), "writer %d has %r instead of %d" % (number, found, count))
