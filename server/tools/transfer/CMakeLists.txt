@@ -69,6 +69,7 @@ add_library(
     # --follow
     follow/batch_writer.c
     follow/left_out.c
+    follow/list_mirror.c
     follow/full_sync.c
     follow/cross_slot.c
     follow/stream_command.c

@@ -85,12 +85,16 @@ size_t bzx_aof_find_keys(struct bzx_aof_command command,
 /* ---- Commands of newer servers ---- */
 
 size_t bzx_aof_drop_producer(struct bzs_slice *argv, size_t argc) {
-    for (size_t i = 2; i + 3 < argc && bzs_slice_is(argv[0], "XADD"); i++) {
+    bool has_producer = false;
+    for (size_t i = 2; i + 2 < argc && bzs_slice_is(argv[0], "XADD"); i++) {
         size_t count = bzs_slice_is(argv[i], "IDMP") ? 3 : bzs_slice_is(argv[i], "IDMPAUTO") ? 2 : 0;
-        if (count > 0) {
-            memmove(argv + i, argv + i + count, (argc - i - count) * sizeof *argv);
-            return argc - count;
+        if (count > 0 && i + count < argc) {
+            argc -= count;
+            memmove(argv + i, argv + i + count, (argc - i) * sizeof *argv);
+            has_producer = true;
         }
+        if (bzs_slice_is(argv[i], "*")) /* Redis replaces this by the id if it has added an entry. */
+            return has_producer ? 0 : argc;
         bool is_threshold = i > 2 && bzs_slice_is_among(argv[i - 1], "MINID = ~");
         if (!is_threshold && memchr(argv[i].data, '-', argv[i].size) != NULL)
             break; /* This is the id, and the fields follow. */

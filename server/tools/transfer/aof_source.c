@@ -72,6 +72,8 @@ static bool apply(struct replay *replay, const struct bzx_aof_reader *reader, st
     for (size_t i = 0; i < reader->argc; i++)
         argv[i].data = bzx_aof_reader_argument(reader, i, &argv[i].size);
     const struct bzx_aof_command command = {argv, bzx_aof_drop_producer(argv, reader->argc)};
+    if (command.argc == 0)
+        return true;
     struct bzs_slice words[BZX_AOF_WORDS_MAX];
     size_t parts = 0;
     for (size_t count; (count = bzx_aof_translate(command, parts, words)) > 0; parts++)

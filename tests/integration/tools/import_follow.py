@@ -4,6 +4,8 @@
     import_follow.py --server build/dev/bin/blitzdb-server --cli build/dev/bin/blitzdb-cli --builds build [CASE...]
 """
 
+import random
+import re
 import signal
 import sys
 import threading
@@ -84,6 +86,7 @@ def write_everything(source, tag):
         "ZADD @z 1 a 2 b", "ZPOPMIN @z", "HSET @h a 1 b 2", "HINCRBYFLOAT @h a 0.5", "PFADD @p a b", "PFCOUNT @p",
         "XGROUP CREATE @x g 0 MKSTREAM", "XADD @x * a 1", "XADD @x MAXLEN ~ 100 * a 2", "XADD @x * a 3",
         "XREADGROUP GROUP g c COUNT 2 STREAMS @x >", "XAUTOCLAIM @x g d 0 0 COUNT 1", "XTRIM @x MAXLEN ~ 100",
+        "XREADGROUP GROUP g c STREAMS @x 0", "SADD @t d", "SMOVE @t @v d",
         "MULTI", "INCR @c", "PUBLISH channel message", "INCR @c", "EXEC")])
     run(source, ("EVAL", "redis.call('RPUSH', KEYS[1], redis.call('TIME')[2])", 1, tag + "script"))
 
@@ -104,9 +107,22 @@ def releases(place):
                 "HGETEX hash PERSIST FIELDS 1 b", "SET e 2 IFEQ 1 KEEPTTL", "MSETEX 2 f 1 g 2 EX 9000",
                 ("FUNCTION", "LOAD", LIBRARY % ("kept", "kept")), ("FUNCTION", "LOAD", LIBRARY % ("gone", "gone")),
                 "FUNCTION DELETE gone")
+        if release == "redis-8.8":
+            run(source, *2 * ["XADD once IDMP p 1 * a 1", "XADD once IDMPAUTO p MAXLEN 9 * a *"])
         tool.finish().hear("verified")
         same("the mark of the target", unfinished(target), "0")
         expect("still being written" not in tool.said, tool.said)
+
+
+@case
+def prepared_indexes(place):
+    source, target = start_redis(place, "redis-8.8"), place.blitzdb()
+    client = client_of(target)
+    same("FT.CREATE", client.ask("FT.CREATE", "prepared", "SCHEMA", "a", "TAG"), b"OK")
+    tool = Import(place, source.url, "-s", target.socket).hear("caught up")
+    run(source, "HSET old a x", "FLUSHDB", "FLUSHALL", "HSET new a x")
+    tool.finish()
+    same("the matches", client.ask("FT.SEARCH", "prepared", "@a:{x}", "NOCONTENT"), [1, b"new"])
 
 
 @case
@@ -341,6 +357,27 @@ def refuse_unnamed_keys(place, source, one, two):
     tool.wait(1).hear("only database 0")
 
 
+def move_between_lists(source, one, two):
+    """Moves across slots fetch their list once, and stay right whatever else changes the lists."""
+    def reads():
+        await_target(source)
+        stats = [leader.info("commandstats").get("cmdstat_import|read", "calls=0") for leader in (one, two)]
+        return sum(int(re.match(r"calls=(\d+)", text)[1]) for text in stats)
+
+    before = reads()
+    for number in range(50):
+        run(source, ("RPUSH", "queue", number or ""), "EXPIRE queue 9000", "RPOPLPUSH queue queue",
+            "LMOVE queue working LEFT RIGHT", ("SADD", "set", number), ("SMOVE", "set", "other", number))
+    same("the reads of the target", reads() - before, 2)
+    run(source, "RPUSH queue last", "EXPIRE queue 9000", "RPOPLPUSH queue queue")
+    dice, keys = random.Random(1), ("{foo}1", "{foo}2", "{bar}1")
+    forms = 3 * ["RPUSH {0} {2} x", "LPUSH {0} {2}", "RPOPLPUSH {0} {1}", "RPOPLPUSH {0} log", "LMOVE {0} log LEFT RIGHT"] + [
+        "LMOVE {0} {1} LEFT LEFT", "LMPOP 2 {0} {1} RIGHT", "LREM {0} 1 x", "LSET {0} 0 {2}", "LTRIM {0} 1 5", "DEL {0} {1}",
+        "LINSERT {0} AFTER x {2}", "RENAME {0} {1}", "COPY {0} {1} REPLACE", "SORT {0} ALPHA STORE {1}"]
+    for number in range(600):
+        source.client.ask(*dice.choice(forms).format(dice.choice(keys), dice.choice(keys), number).split())
+
+
 @case
 def groups(place):
     source = start_redis(place, "redis-8.8", "--enable-debug-command", "yes")
@@ -352,10 +389,17 @@ def groups(place):
               "the slots have moved")
         write_everything(source, "before")
         tool = Import(place, source.url, "-p", one.port, "--verify").hear("caught up")
-        run(source, "DEBUG CHANGE-REPL-ID", "CLIENT KILL TYPE replica")
+        run(source, "RPUSH jobs a b", "RPOPLPUSH jobs done")
+        await_target(source)
+        run(source, "DEBUG CHANGE-REPL-ID", "MULTI", "CLIENT KILL TYPE replica", "RPUSH jobs c", "EXEC")
         tool.hear("copying its keys again").hear("caught up", 2)
+        run(source, "RPOPLPUSH jobs {foo}done")
+        await_target(source)
+        same("the element after a full sync", two.ask("LINDEX", "{foo}done", 0), b"c")
         run(source, "FLUSHALL", ("FUNCTION", "LOAD", LIBRARY % ("kept", "kept")), "SET foo 1 EX 9000", "RENAME foo bar")
         write_everything(source, "after")
+        run(source, "LPUSH jobs flushed", "RPOPLPUSH jobs done")
+        move_between_lists(source, one, two)
         tool.finish().hear("verified")
         refuse_unnamed_keys(place, source, one, two)
 

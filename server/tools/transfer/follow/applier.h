@@ -27,6 +27,8 @@ struct bzx_applier {
 
     blitzdb *left_out;           /**< the keys that are left out, or NULL if there have been none */
     struct bzs_replay *replay;   /**< runs commands across slots, and is NULL before the first one */
+    struct bzs_replay *mirror;   /**< the lists of list_mirror.h, or NULL */
+    blitzdb *mirrored_keys;      /**< another keyspace of `mirror`, which also names the empty lists */
     struct bzx_byte_buffer argv; /**< the arguments of a command that had to be changed */
     bool has_libraries;          /**< A function library has been loaded. */
     bool saw_migration;          /**< The source has moved slots, so the import has to start again. */

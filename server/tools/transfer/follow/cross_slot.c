@@ -26,9 +26,10 @@ static bool split(struct bzx_applier *applier, struct bzx_aof_command command, c
     return true;
 }
 
-static bool run_here(struct bzx_applier *applier, const struct bzs_slice words[], size_t count) {
+bool bzx_cross_slot_run(struct bzx_applier *applier, struct bzs_replay *replay,
+                        const struct bzs_slice words[], size_t count) {
     char error[BZS_REPLAY_ERROR_SIZE] = "out of memory";
-    return bzs_replay_run(applier->replay, words, count, error) == BZS_REPLAY_DONE ||
+    return bzs_replay_run(replay, words, count, error) == BZS_REPLAY_DONE ||
            bzx_fail(applier->failure, BZX_EXIT_FAILED, "command %.*s across slots failed: %s",
                     (int)words[0].size, words[0].data, error);
 }
@@ -58,9 +59,7 @@ static void compose(struct restore *restore, struct bzs_slice key, struct bzs_sl
     memcpy(restore->words, words, sizeof words);
 }
 
-static bool fetch(struct bzx_applier *applier, struct bzs_slice key, enum bzs_replay_use use) {
-    if (use == BZS_REPLAY_OVERWRITES)
-        return true;
+bool bzx_cross_slot_fetch(struct bzx_applier *applier, struct bzs_replay *replay, struct bzs_slice key) {
     struct bzt_reply *value = read_key(applier, "DUMP", key);
     if (value == NULL || value->type != BZT_BULK) {
         bool is_absent = value != NULL;
@@ -71,10 +70,14 @@ static bool fetch(struct bzx_applier *applier, struct bzs_slice key, enum bzs_re
     struct restore restore;
     compose(&restore, key, (struct bzs_slice){value->text, value->size},
             expiry != NULL && expiry->integer > 0 ? expiry->integer : 0);
-    bool is_fetched = expiry != NULL && run_here(applier, restore.words, RESTORE_WORDS);
+    bool is_fetched = expiry != NULL && bzx_cross_slot_run(applier, replay, restore.words, RESTORE_WORDS);
     bzt_reply_destroy(expiry);
     bzt_reply_destroy(value);
     return is_fetched;
+}
+
+static bool fetch(struct bzx_applier *applier, struct bzs_slice key, enum bzs_replay_use use) {
+    return use == BZS_REPLAY_OVERWRITES || bzx_cross_slot_fetch(applier, applier->replay, key);
 }
 
 static bool write_back(struct bzx_applier *applier, struct bzs_slice key, enum bzs_replay_use use) {
@@ -124,12 +127,22 @@ static unsigned written_keyspace(struct bzx_aof_command command) {
     return keyspace;
 }
 
+/* The source replicates SMOVE only if the first set had the member. */
+static bool move_member(struct bzx_applier *applier, const struct bzs_slice argv[]) {
+    const struct bzs_slice remove[] = {{"SREM", 4}, argv[1], argv[3]},
+                           add[] = {{"SADD", 4}, argv[2], argv[3]};
+    return bzx_writer_add(applier->writer, bzx_applier_place(applier, 0, argv[1]), remove, 3) &&
+           bzx_writer_add(applier->writer, bzx_applier_place(applier, 0, argv[2]), add, 3);
+}
+
 bool bzx_cross_slot_apply(struct bzx_applier *applier, struct bzx_aof_command command,
                           const struct bzx_command_keys *keys) {
     if (bzx_aof_is(command, "DEL UNLINK"))
         return split(applier, command, "UNLINK", 1);
     if (bzx_aof_is(command, "MSET MSETNX"))
         return split(applier, command, "SET", 2);
+    if (bzx_aof_is(command, "SMOVE") && command.argc == 4)
+        return move_member(applier, command.argv);
     if (reads_by_pattern(command))
         return bzx_left_out_spread(applier, 0, command);
     if (written_keyspace(command) != 0)
@@ -139,7 +152,8 @@ bool bzx_cross_slot_apply(struct bzx_applier *applier, struct bzx_aof_command co
                         written_keyspace(command));
     if (applier->replay == NULL && (applier->replay = bzs_replay_create()) == NULL)
         return bzx_fail_memory(applier->failure);
-    return run_here(applier, &(struct bzs_slice){"FLUSHDB", 7}, 1) &&
-           visit_keys(applier, command, keys, fetch) && run_here(applier, command.argv, command.argc) &&
+    return bzx_cross_slot_run(applier, applier->replay, &(struct bzs_slice){"FLUSHDB", 7}, 1) &&
+           visit_keys(applier, command, keys, fetch) &&
+           bzx_cross_slot_run(applier, applier->replay, command.argv, command.argc) &&
            visit_keys(applier, command, keys, write_back);
 }

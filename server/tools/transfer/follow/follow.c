@@ -109,6 +109,7 @@ static void import(struct bzx_work *work, struct bzx_topology **topology,
     bzt_interrupt_catch_ends(BZT_INTERRUPT_FIRST);
     bzx_writer_destroy(applier.writer);
     bzs_replay_destroy(applier.replay);
+    bzs_replay_destroy(applier.mirror);
     bzx_byte_buffer_deinit(&applier.argv);
     if (applier.left_out != NULL && blitzdb_close(applier.left_out) != BLITZDB_OK)
         (void)bzx_fail_memory(&work->failure);

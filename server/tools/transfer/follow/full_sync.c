@@ -2,6 +2,7 @@
 
 #include "entry_commands.h"
 #include "follow/left_out.h"
+#include "follow/list_mirror.h"
 #include "stream_entry.h"
 
 /* A longer string is sent in pieces, so that no entry of a Raft log becomes large. */
@@ -57,6 +58,7 @@ static bool delete_in_keyspace(struct bzx_applier *applier, size_t shard, struct
 bool bzx_full_sync_delete(struct bzx_applier *applier, size_t shard, int keyspace) {
     unsigned first = keyspace < 0 ? 0 : (unsigned)keyspace,
              end = keyspace < 0 ? BLITZDB_KEYSPACES_MAX : first + 1;
+    bzx_list_mirror_clear(applier);
     for (unsigned group = 0; group < bzx_deployment_count(applier->deployment); group++) {
         bool is_absent = false;
         for (unsigned at = first; at < end && !is_absent; at++)

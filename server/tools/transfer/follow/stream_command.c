@@ -3,6 +3,7 @@
 #include "follow/cross_slot.h"
 #include "follow/full_sync.h"
 #include "follow/left_out.h"
+#include "follow/list_mirror.h"
 
 enum treatment {
     PASS,
@@ -77,7 +78,12 @@ static bool route(struct bzx_applier *applier, const struct write *write,
                   const struct bzx_command_keys *keys) {
     if (!bzx_deployment_is_sharded(applier->deployment))
         return add(applier, write, 0);
-    if (write->keyspace == 0 && bzx_cross_slot_is_needed(write->command, keys))
+    const bool crosses_slots = write->keyspace == 0 && bzx_cross_slot_is_needed(write->command, keys);
+    if (write->keyspace == 0 && bzx_list_mirror_takes(applier, write->command, crosses_slots))
+        return bzx_list_mirror_move(applier, write->command);
+    if (!bzx_list_mirror_update(applier, write->command, keys))
+        return false;
+    if (crosses_slots)
         return bzx_cross_slot_apply(applier, write->command, keys);
     if (keys->count > 0)
         return add(applier, write,
@@ -126,7 +132,7 @@ static bool translate(struct bzx_applier *applier, struct write *write) {
             return false;
         write->command.argc = bzx_aof_drop_producer(argv, command.argc);
         write->raw.size = write->command.argc == command.argc ? write->raw.size : 0;
-        return pass(applier, write);
+        return write->command.argc == 0 || pass(applier, write);
     }
     struct bzs_slice words[BZX_AOF_WORDS_MAX];
     size_t parts = 0;
