@@ -57,7 +57,7 @@ struct bzd_request *bzd_request_copy(const struct bzd_request *request, const bl
     return &copy->request;
 }
 
-struct bzd_call *bzd_call_copy(const struct bzd_call *call, const blitzdb_env *env) {
+__attribute__((cold)) struct bzd_call *bzd_call_copy(const struct bzd_call *call, const blitzdb_env *env) {
     struct copy {
         struct bzd_call call;
         blitzdb_key sources[];

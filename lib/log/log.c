@@ -24,8 +24,8 @@ struct bzd_log_waiter {
     bool leads; /**< was woken to lead the next round */
 };
 
-blitzdb_status bzd_log_init(struct bzd_log *log, const struct bzd_wal_writer *writer, uint64_t buffer_limit,
-                            const struct bzd_logger *logger) {
+__attribute__((cold)) blitzdb_status bzd_log_init(struct bzd_log *log, const struct bzd_wal_writer *writer,
+                                                  uint64_t buffer_limit, const struct bzd_logger *logger) {
     memset(log, 0, sizeof *log);
     log->env = writer->env;
     log->logger = logger;
@@ -387,7 +387,7 @@ static bool follow(struct bzd_log *log, uint64_t position) {
     return true;
 }
 
-blitzdb_status bzd_log_sync(struct bzd_log *log, uint64_t position) {
+__attribute__((cold)) blitzdb_status bzd_log_sync(struct bzd_log *log, uint64_t position) {
     if (atomic_load_explicit(&log->durable, memory_order_acquire) >= position)
         return BLITZDB_OK;
     blitzdb_status status = BLITZDB_OK;

@@ -350,7 +350,7 @@ static bzd_ref find_evacuated(const struct bzd_region *region, bzd_ref ref) {
     return 0;
 }
 
-bzd_ref bzd_arena_next_evacuated(struct bzd_arena *arena, bzd_ref ref) {
+__attribute__((cold)) bzd_ref bzd_arena_next_evacuated(struct bzd_arena *arena, bzd_ref ref) {
     bzd_ref found = 0;
     bool has_region = true;
     for (uint32_t index = ref != 0 ? ref_region(ref) : 1; has_region && found == 0; index++) {

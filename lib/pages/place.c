@@ -181,7 +181,8 @@ void bzd_place_at_hash(struct bzd_place *place, const struct bzd_tree *tree, uin
         node = enter_child(place, node, last_below(node, (uint64_t)hash + 1));
 }
 
-bool bzd_place_at_due(struct bzd_place *place, const struct bzd_tree *tree, int64_t now_ms) {
+__attribute__((cold)) bool bzd_place_at_due(struct bzd_place *place, const struct bzd_tree *tree,
+                                            int64_t now_ms) {
     if (bzd_tree_due_ms(tree->home.heap, tree->root) > now_ms)
         return false;
     for (struct bzd_node *node = enter_root(place, tree); node != NULL;) {

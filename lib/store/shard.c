@@ -18,8 +18,8 @@ static void register_partition(struct bzd_shard *shard, struct bzd_partition *pa
     atomic_store_explicit(&keyspace->partitions[shard->index], partition, memory_order_release);
 }
 
-blitzdb_status bzd_shard_init(struct bzd_shard *shard, const struct bzd_hash_key *hash_key,
-                              _Atomic uint64_t *table_claim) {
+__attribute__((cold)) blitzdb_status
+bzd_shard_init(struct bzd_shard *shard, const struct bzd_hash_key *hash_key, _Atomic uint64_t *table_claim) {
     const blitzdb_env *env = shard->arena->env;
     shard->expiry_epoch = (uint64_t)env->now_ms(env->user) / EXPIRY_UNIT_MS;
     bzd_partition_init(&shard->first, shard->arena, hash_key, table_claim);
@@ -177,8 +177,8 @@ static blitzdb_status make_large_string(struct bzd_shard *shard, struct bzd_entr
     return status;
 }
 
-static __attribute__((noinline)) blitzdb_status make_compressed(struct bzd_shard *shard,
-                                                                struct bzd_entry entry, bzd_ref *ref_out) {
+static __attribute__((cold, noinline)) blitzdb_status
+make_compressed(struct bzd_shard *shard, struct bzd_entry entry, bzd_ref *ref_out) {
     struct bzd_plain plain;
     blitzdb_status status;
     if (bzd_shard_guards_key(shard, entry.keyspace, entry.key, bzd_entry_type(&entry))) {
@@ -376,7 +376,7 @@ bool bzd_shard_guards(const struct bzd_shard *shard, bzd_ref ref) {
 }
 
 /** Makes a duplicate of an entry and adds it to the counters. Returns 0 if there is no memory. */
-static bzd_ref duplicate_entry(struct bzd_shard *shard, bzd_ref ref) {
+static __attribute__((cold)) bzd_ref duplicate_entry(struct bzd_shard *shard, bzd_ref ref) {
     const uint8_t *block = bzd_arena_at(shard->arena, ref);
     struct bzd_entry entry;
     bzd_ref duplicate = 0;
@@ -533,7 +533,8 @@ void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     free_entry(shard, partition, hash, ref);
 }
 
-double bzd_shard_ttl_sum_ms(const struct bzd_shard *shard, unsigned keyspace, int64_t now_ms) {
+__attribute__((cold)) double bzd_shard_ttl_sum_ms(const struct bzd_shard *shard, unsigned keyspace,
+                                                  int64_t now_ms) {
     double age_ms = (double)now_ms - (double)(shard->expiry_epoch * EXPIRY_UNIT_MS);
     const struct bzd_partition *partition = bzd_shard_partition(shard, keyspace);
     int64_t sum = (int64_t)bzd_counter_get(&partition->expiry_sum);
@@ -549,7 +550,7 @@ void bzd_shard_count_evicted(struct bzd_shard *shard) {
     bzd_counter_add(&shard->evicted, 1);
 }
 
-bool bzd_shard_tidy(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
+__attribute__((cold)) bool bzd_shard_tidy(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     bzd_rwlock_assert_write_held(&shard->lock);
     struct bzd_partition *partition = partition_of(shard, ref);
     if (is_followed(shard, partition)) {

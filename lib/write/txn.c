@@ -159,7 +159,7 @@ blitzdb_status bzd_txn_init(struct bzd_txn *txn, const blitzdb *db, struct bzd_t
 }
 
 /** Makes the compressed entries of the keys plain. If that fails, it ends the transaction. */
-static __attribute__((noinline)) blitzdb_status decompress_keys(struct bzd_txn *txn) {
+static __attribute__((cold, noinline)) blitzdb_status decompress_keys(struct bzd_txn *txn) {
     for (struct bzd_txn_key *at = txn->txn_keys; at < txn->txn_keys + txn->count; at++) {
         if (!at->present || at->now.dictionary == 0)
             continue;
