@@ -237,8 +237,11 @@ blitzdb_status blitzdb_read_view_scan(blitzdb_read_view *view, uint64_t *cursor,
     bzd_buffer_deinit(&batch);
     if (status == BLITZDB_OK)
         *cursor = position != BZD_VIEW_END ? position + 1 : 0;
-    if (is_one_pass)
+    if (is_one_pass) {
         view->next_cursor = status == BLITZDB_OK && position != BZD_VIEW_END ? *cursor : BZD_VIEW_END;
+        view->core->store.retired_bytes -= view->view.drained_bytes;
+        view->view.drained_bytes = 0;
+    }
     return status;
 }
 

@@ -83,6 +83,10 @@ static struct heap_part heap_part_of(const struct bzd_read_view *view, const uin
     return part;
 }
 
+uint64_t bzd_read_view_heap_bytes(const struct bzd_read_view *view, const uint8_t *block) {
+    return heap_part_of(view, block).bytes;
+}
+
 /** Returns the bytes of a collection that have another owner too. It reads only the other pages. */
 static uint64_t shared_bytes(const struct bzd_value *value) {
     uint64_t bytes = 0;

@@ -73,7 +73,9 @@ struct bzd_read_view {
     uint8_t apart[64];              /**< Keeps the counters out of the cache line that every writer reads. */
     _Atomic uint64_t bytes;         /**< all memory that the view holds */
     _Atomic uint64_t version_bytes; /**< the part of `bytes` that a one-pass scan can release now */
-    uint32_t next_drained;          /**< the shard from which a one-pass scan takes old versions next */
+    /** The old versions in the current batch of a one-pass scan, which the memory limit still ignores. */
+    uint64_t drained_bytes;
+    uint32_t next_drained; /**< the shard from which a one-pass scan takes old versions next */
     /* guarded by the write locks of all shards */
     uint64_t flushed_bytes; /**< the part of `bytes` that flushes have left to the view */
     bool holds_whole_heap;  /**< `flushed_bytes` includes all collections and large strings. */
@@ -125,5 +127,8 @@ void bzd_read_views_prefetch(const struct bzd_read_view *views, const struct bzd
 /** Announces that compaction replaces an entry with an equal one. */
 void bzd_read_views_before_move(struct bzd_read_view *views, struct bzd_view_site site, bzd_ref old_ref,
                                 bzd_ref new_ref);
+
+/** Returns the size of the collection or large string of an entry. */
+uint64_t bzd_read_view_heap_bytes(const struct bzd_read_view *view, const uint8_t *block);
 
 #endif

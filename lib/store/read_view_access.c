@@ -151,11 +151,13 @@ struct scan {
     bool covers_bucket;  /**< Every entry of the current bucket lies between them. */
     size_t cost;         /**< entries and steps so far */
     size_t cost_max;
+    uint64_t heap_bytes; /**< of the collections and large strings that the batch keeps alive */
     blitzdb_status status;
 };
 
 static bool is_full(const struct scan *scan) {
-    return scan->status != BLITZDB_OK || scan->cost >= scan->cost_max || scan->batch->size >= BATCH_BYTES_MAX;
+    return scan->status != BLITZDB_OK || scan->cost >= scan->cost_max ||
+           scan->batch->size + scan->heap_bytes >= BATCH_BYTES_MAX;
 }
 
 static void add_entry(struct scan *scan, const uint8_t *block) {
@@ -163,8 +165,10 @@ static void add_entry(struct scan *scan, const uint8_t *block) {
     if (scan->status != BLITZDB_OK || !is_live(scan->view, block))
         return;
     scan->status = bzd_buffer_append(scan->batch, block, bzd_entry_block_size(block));
-    if (scan->status == BLITZDB_OK && bzd_entry_has_anchor(block))
+    if (scan->status == BLITZDB_OK && bzd_entry_has_anchor(block)) {
         bzd_value_retain_anchor(scan->shard->home, block);
+        scan->heap_bytes += bzd_read_view_heap_bytes(scan->view, block);
+    }
 }
 
 static bool is_in_step(const struct scan *scan, uint64_t hash) {
@@ -273,6 +277,8 @@ static void drain_piece(struct scan *scan, struct bzd_view_backlog *backlog) {
     } else if (partition->versions.count > 0) {
         struct bzd_old_version *version = bzd_old_versions_any(&partition->versions);
         add_entry(scan, version->entry);
+        scan->view->drained_bytes += version->held_bytes;
+        scan->store->retired_bytes += version->held_bytes;
         bzd_read_view_drop(scan->view, partition, version);
     } else {
         partition->is_listed = false;

@@ -31,6 +31,7 @@ blitzdb_status bzd_read_view_find(const struct bzd_read_view *view, struct bzd_s
 /**
  * Appends copies of about `count` entries to `batch`, one after the other, and advances `*position`. Each
  * copy is an owner of its collection or large string, which the caller releases even after a failure.
+ * After that, the caller takes `drained_bytes` out of the retired bytes of the store.
  */
 blitzdb_status bzd_read_view_collect(struct bzd_read_view *view, struct bzd_store *store, uint64_t *position,
                                      size_t count, struct bzd_buffer *batch);

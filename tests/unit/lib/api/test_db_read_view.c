@@ -1,4 +1,6 @@
 /* Read views of the whole database. The model test compares them with every kind of write. */
+#include "write/core.h"
+
 #include "db_fixture.h"
 
 #define OK(call) cr_assert_eq(call, BLITZDB_OK)
@@ -259,4 +261,54 @@ Test(read_view, keeps_the_attachments) {
     OK(blitzdb_read_view_attachments(view, expect_schema, &count));
     cr_assert_eq(count, 1);
     blitzdb_read_view_close(view);
+}
+
+enum { LARGE_KEYS = 20 };
+
+static void set_large_values(size_t size) {
+    static const char value[4 * MIB];
+    for (unsigned i = 0; i < LARGE_KEYS; i++)
+        OK(blitzdb_set(db, T(name_of(i)), value, size));
+}
+
+static void leave_room(uint64_t bytes) {
+    blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
+    OK(blitzdb_stats(db, &stats));
+    OK(blitzdb_set_memory_limit(db, stats.entry_bytes + stats.table_bytes + bytes, BLITZDB_EVICTION_NONE));
+}
+
+static int overwrite_large_values(void *user, const blitzdb_read_view_entry *entry) {
+    (void)user;
+    set_large_values(entry->value_size);
+    return 1;
+}
+
+Test(read_view, a_slow_scan_keeps_few_large_values_alive) {
+    uint64_t cursor = 0;
+    set_large_values(MIB / 2);
+    leave_room(5 * MIB);
+    blitzdb_read_view *view = open_view(BLITZDB_READ_VIEW_ONE_PASS, 100 * MIB);
+    cr_assert_eq(blitzdb_read_view_scan(view, &cursor, 1000, overwrite_large_values, NULL), BLITZDB_CANCELED);
+    blitzdb_read_view_close(view);
+}
+
+static int set_small_value(void *count, const blitzdb_read_view_entry *entry) {
+    (void)entry;
+    OK(set_text(db, name_of(LARGE_KEYS + ++*(unsigned *)count), "new"));
+    return 0;
+}
+
+Test(read_view, an_old_version_stays_outside_the_memory_limit_while_it_is_shown) {
+    uint64_t cursor = 0;
+    unsigned count = 0;
+    set_large_values(2 * MIB);
+    blitzdb_read_view *view = open_view(BLITZDB_READ_VIEW_ONE_PASS, 100 * MIB);
+    delete_keys(0, LARGE_KEYS);
+    OK(blitzdb_set_memory_limit(db, MIB, BLITZDB_EVICTION_NONE));
+    do
+        OK(blitzdb_read_view_scan(view, &cursor, 1000, set_small_value, &count));
+    while (cursor != 0);
+    blitzdb_read_view_close(view);
+    cr_assert_eq(count, LARGE_KEYS);
+    cr_assert_eq(db->core->store.retired_bytes, 0);
 }
