@@ -114,6 +114,7 @@ static void execute(struct bzs_call *call, struct bzs_multi *multi) {
         bzs_transaction_reply_refused(call, status);
         return;
     }
+    bzs_scope_lift_limit(call->server, multi, section);
     multi->section = section;
     call->session->in_exec = true;
     bzs_reply_array(call->reply, multi->command_count);

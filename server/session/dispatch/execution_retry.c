@@ -46,8 +46,10 @@ static void run_queue(struct bzs_execution *execution, struct bzs_call *call) {
     struct bzs_scope scope;
     bzs_scope_of_queue(&scope, queue, execution->session.keyspace,
                        execution->session.worker->server->config->databases);
-    if (bzs_execution_begin_section(execution, &scope, 0))
+    if (bzs_execution_begin_section(execution, &scope, 0)) {
+        bzs_scope_lift_limit(call->server, queue, execution->run.section);
         bzs_reply_array(call->reply, queue->command_count);
+    }
     bzs_scope_deinit(&scope);
     for (size_t i = 0; i < queue->command_count && execution->run.outcome == BZS_RUN_VALID; i++) {
         call->command = queue->commands[i]->command;

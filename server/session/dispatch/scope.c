@@ -2,6 +2,7 @@
 
 #include "base/decimal.h"
 #include "catalog/key_search.h"
+#include "session/shared/shared.h"
 
 static void init(struct bzs_scope *scope) {
     scope->keys = scope->few;
@@ -75,6 +76,12 @@ blitzdb_section_options bzs_scope_options(const struct bzs_scope *scope, const s
                    : multi->may_write                ? BLITZDB_SECTION_WRITES
                                                      : BLITZDB_SECTION_READS;
     return options;
+}
+
+void bzs_scope_lift_limit(const struct bzs_server *server, const struct bzs_multi *multi,
+                          blitzdb_section *section) {
+    if ((multi->flags & BZS_DENYOOM) != 0 && server->config->eviction == BLITZDB_EVICTION_NONE)
+        blitzdb_section_lift_limit(section);
 }
 
 blitzdb_status bzs_scope_run_alone(const struct bzs_call *call, bool grows,

@@ -39,6 +39,13 @@ static inline void bzs_scope_deinit(struct bzs_scope *scope) {
  */
 blitzdb_section_options bzs_scope_options(const struct bzs_scope *scope, const struct bzs_multi *multi);
 
+/**
+ * Lets a transaction that has begun below `maxmemory` pass it, so that it does not fail halfway. An eviction
+ * policy needs no such exception, because it refuses only a value that is larger than the limit.
+ */
+void bzs_scope_lift_limit(const struct bzs_server *server, const struct bzs_multi *multi,
+                          blitzdb_section *section);
+
 /** Runs a step of a keyless write with all locks held, in the section of its transaction or in a new one. */
 blitzdb_status bzs_scope_run_alone(const struct bzs_call *call, bool grows,
                                    blitzdb_status (*step)(struct bzs_call *call, const void *user),

@@ -153,6 +153,11 @@ def case_transaction_limits(program):
         client = Client(server)
         expect(client.ask("EXISTS", "k") == 0, "nothing of it was run")
 
+        for first in (["PING"], ["EVAL", "return 1", 0]):
+            *_, done = exchange(client, ["MULTI"], first, *(["SETRANGE", i, 999999, "x"] for i in range(20)), ["EXEC"])
+            expect(done[1:] == [1000000] * 20, "a transaction that crosses the limit is applied in full: %r" % done)
+            client.ask("FLUSHALL")
+
         number = 0
         while not isinstance(client.ask("SET", "filler:%d" % number, "x" * 10000), Failure):
             number += 1
