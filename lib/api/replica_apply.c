@@ -6,6 +6,7 @@
 #include "store/compression.h"
 #include "store/flush.h"
 #include "table/table_lookup.h"
+#include "write/evict.h"
 
 enum { RECORDS_AT_ONCE = 64 };
 
@@ -273,10 +274,17 @@ static blitzdb_status apply_next(struct bzd_core *core, struct bzd_cursor *recor
     return is_batch ? apply_joined(core, records, first.number) : BLITZDB_OK;
 }
 
+/** Makes room for records, which may arrive faster than maintenance compresses. A replica never evicts. */
+static void compress_before(struct bzd_core *core, struct bzd_slice payload) {
+    if (core->replica.complete_to == 0)
+        bzd_compression_catch_up(&core->store);
+    else if (bzd_compression_is_active(&core->store))
+        (void)bzd_evict_make_room(core, payload.size);
+}
+
 blitzdb_status bzd_replica_apply(struct bzd_core *core, struct bzd_slice payload) {
     blitzdb_status status = BLITZDB_OK;
-    if (core->replica.complete_to == 0) /* A snapshot arrives faster than maintenance compresses. */
-        bzd_compression_catch_up(&core->store);
+    compress_before(core, payload);
     for (struct bzd_cursor records = bzd_cursor_over(payload);
          bzd_cursor_left(&records) > 0 && status == BLITZDB_OK;)
         status = apply_next(core, &records);
@@ -285,7 +293,8 @@ blitzdb_status bzd_replica_apply(struct bzd_core *core, struct bzd_slice payload
 
 blitzdb_status bzd_replica_apply_group(struct bzd_core *core, struct bzd_slice payload,
                                        const struct bzd_replica_needs *needs) {
-    return needs->shard != NULL && !needs->needs_other_keys && !needs->has_large_change
-               ? apply_at_once(core, payload, needs)
-               : bzd_replica_apply(core, payload);
+    if (needs->shard == NULL || needs->needs_other_keys || needs->has_large_change)
+        return bzd_replica_apply(core, payload);
+    compress_before(core, payload);
+    return apply_at_once(core, payload, needs);
 }

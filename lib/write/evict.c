@@ -311,9 +311,10 @@ static uint64_t unannounced_growth(struct bzd_core *core, uint64_t claimed) {
  */
 static blitzdb_status evict_for(struct bzd_core *core, uint64_t limit, uint64_t demand, uint64_t owed) {
     uint32_t eviction = atomic_load(&core->eviction); /* once: it may change meanwhile */
-    if (core->is_replica || collect_dropped(core, limit, demand, owed) ||
+    if (collect_dropped(core, limit, demand, owed) ||
         (bzd_compression_is_active(&core->store) &&
-         compress_for(core, limit, demand, owed, eviction != BLITZDB_EVICTION_NONE)))
+         compress_for(core, limit, demand, owed, eviction != BLITZDB_EVICTION_NONE)) ||
+        core->is_replica)
         return BLITZDB_OK;
     if (!can_make_room(eviction, limit, demand)) {
         core->store.dictionaries.needs_room = true;

@@ -194,6 +194,33 @@ Test(compression, data_that_fits_only_compressed_is_neither_evicted_nor_refused_
     cr_assert_eq(settle().values, 0);
 }
 
+static int deliver(void *replica, const void *bytes, size_t size) {
+    return blitzdb_changes_apply(replica, bytes, size);
+}
+
+Test(compression, a_replica_compresses_at_its_limit_without_maintenance) {
+    enum { MANY = 30000, LIMIT = 4 << 20 };
+    blitzdb_options options = fixture_options();
+    blitzdb_stats_info found = BLITZDB_STATS_INFO_INIT;
+    blitzdb *replica;
+    uint64_t position = 0;
+    options.flags |= BLITZDB_OPEN_REPLICA;
+    options.codec = codec_named("lz4");
+    options.memory_limit_bytes = LIMIT;
+    cr_assert_eq(blitzdb_open(NULL, &options, &replica), BLITZDB_OK);
+    set_records(0, 1);
+    cr_assert_eq(blitzdb_changes_snapshot(db, deliver, replica, &position), BLITZDB_OK);
+    for (unsigned i = 0; i < MANY; i += 100) {
+        set_records(i, i + 100);
+        cr_assert_eq(blitzdb_sync(db), BLITZDB_OK);
+        cr_assert_eq(blitzdb_changes_read(db, &position, 0, deliver, replica), BLITZDB_OK);
+    }
+    cr_assert_eq(blitzdb_stats(replica, &found), BLITZDB_OK);
+    cr_assert_eq(found.keys, MANY);
+    cr_assert_lt(found.entry_bytes + found.table_bytes, LIMIT + LIMIT / 32);
+    cr_assert_eq(blitzdb_close(replica), BLITZDB_OK);
+}
+
 Test(compression, an_index_makes_the_values_under_it_plain) {
     const blitzdb_field field = {
         .name = "first", .kind = BLITZDB_FIELD_NUMBER, .format = BLITZDB_NUMBER_UNSIGNED, .size = 1};
