@@ -125,8 +125,8 @@ typedef struct blitzdb_index {
     const blitzdb_field *fields; /**< the fields, at least one */
     size_t field_count;          /**< the number of fields */
     blitzdb_bytes note;          /**< up to 1 MiB of your own data, stored with the declaration */
-    /** For each field, how much a word in it counts in a relevance score. NULL gives every field the
-     * weight 1. Since 0.1.2 */
+    /** For each field, how much a word in it counts in a relevance score. For an approximate vector field, it
+     * is the default of blitzdb_query::breadth instead. NULL gives every field the weight 1. Since 0.1.2 */
     const double *weights;
     /** The language in which text is stemmed, such as "english". It needs `stem` in ::blitzdb_options. With
      * NULL, a word matches only itself. Since 0.1.2 */

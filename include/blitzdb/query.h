@@ -52,9 +52,11 @@ enum blitzdb_test {
     /** A word matches the pattern `value`, in which `*` stands for any characters, `?` stands for one, and a
      * backslash makes the next one literal. Since 0.1.2 */
     BLITZDB_TEST_PATTERN = 10,
-    /** Every key matches. The parts that match add to its score. Since 0.1.2 */
+    /** Every key matches. The parts that match add to its score. If the index has a text field, a part
+       without text adds 1. Since 0.1.2 */
     BLITZDB_TEST_OPTIONAL = 11,
-    /** All parts match, and their score is multiplied by the number `value`. Since 0.1.2 */
+    /** All parts match, and their score is multiplied by the number `value`. Without text, that score is 1,
+       as for OPTIONAL. Since 0.1.2 */
     BLITZDB_TEST_WEIGHT = 12,
 };
 

@@ -56,7 +56,7 @@ int64_t bzd_index_due_ms(const struct bzd_index *index, const uint8_t *entry) {
     if (entry == NULL || (bzd_entry_is_string(entry) && (entry[0] & BZD_ENTRY_HAS_EXPIRY) == 0))
         return BZD_NEVER;
     int64_t key_ms = borrow_value(index, entry, &value);
-    int64_t fields_ms = bzd_tree_due_ms(index->fields->heap, value.trees->root);
+    int64_t fields_ms = bzd_tree_earliest_ms(value.trees);
     return key_ms < fields_ms ? key_ms : fields_ms;
 }
 

@@ -107,7 +107,11 @@ static struct bzd_ivf_probe *begin_probe(const struct nearest *nearest) {
     const struct bzd_ivf_cells *cells = execution->view.cells[field - execution->view.fields];
     const uint64_t all = execution->key_count, cost = nearest->scan.root->cost;
     const uint64_t keys = cost < all ? cost : all;
-    uint64_t wanted = query->breadth > BREADTH_MIN ? query->breadth : BREADTH_MIN;
+    const double *weights = execution->view.declared->weights;
+    uint64_t wanted = query->breadth == 0 && weights != NULL
+                          ? (uint32_t)weights[field - execution->view.fields]
+                          : query->breadth;
+    wanted = wanted > BREADTH_MIN ? wanted : BREADTH_MIN;
     wanted = query->nearest > wanted ? query->nearest : wanted;
     if (cells == NULL || query->keys != NULL || (query->flags & BLITZDB_QUERY_EXACT) != 0 ||
         keys <= EXACT_KEYS || keys / 4 / wanted <= all / keys)

@@ -135,14 +135,19 @@ static void require(struct bzd_hits *hits, size_t first, const struct bzd_plan *
     bzd_hits_narrow(hits, first, second);
 }
 
+/** Scores the hits from the position `first` on if they have matched a condition without text. */
+static void score_condition(struct bzd_hits *hits, size_t first, const struct bzd_plan *plan) {
+    for (size_t i = first; !plan->has_text && i < hits->top; i++)
+        hits->all[i].score = 1;
+}
+
 static void push_and(struct bzd_hits *hits, const struct bzd_plan *all, struct bzd_hit_scope among) {
     static const float score_max = 1e20F; /* Nested weights must not overflow. */
-    const struct bzd_plan *rarest = NULL, *end = all->parts + all->part_count;
+    const struct bzd_plan *rarest = all->parts, *end = all->parts + all->part_count;
     const size_t first = hits->top;
     for (const struct bzd_plan *part = all->parts; part < end; part++)
-        if (part->has_text && (rarest == NULL || part->cost < rarest->cost))
+        if (part->has_text && (!rarest->has_text || part->cost < rarest->cost))
             rarest = part;
-    BZD_ASSERT(rarest != NULL);
     const struct bzd_plan *leader =
         among.count == 0 && all->cost < rarest->cost / LOOKUP_POSTINGS ? all->cheapest : rarest;
     evaluate(hits, leader, among);
@@ -152,12 +157,19 @@ static void push_and(struct bzd_hits *hits, const struct bzd_plan *all, struct b
         for (const struct bzd_plan *part = all->parts; part < end; part++)
             if (part->has_text == wants_text && part != leader && part != rarest)
                 require(hits, first, part);
-    for (size_t i = first; all->filter->test == BLITZDB_TEST_WEIGHT && i < hits->top; i++)
+    if (all->filter->test != BLITZDB_TEST_WEIGHT)
+        return;
+    score_condition(hits, first, rarest);
+    for (size_t i = first; i < hits->top; i++)
         hits->all[i].score = (hits->all[i].score < score_max ? hits->all[i].score : score_max) * all->weight;
 }
 
 static void push_part(struct bzd_hits *hits, const void *parts, size_t index, struct bzd_hit_scope among) {
-    evaluate(hits, (const struct bzd_plan *)parts + index, among);
+    const struct bzd_plan *part = (const struct bzd_plan *)parts + index;
+    const size_t first = hits->top;
+    evaluate(hits, part, among);
+    if (index > 0 && part->parent->filter->test == BLITZDB_TEST_OPTIONAL) /* Its part 0 matches every key. */
+        score_condition(hits, first, part);
 }
 
 static void push_or(struct bzd_hits *hits, const struct bzd_plan *any, struct bzd_hit_scope among) {

@@ -83,6 +83,19 @@ static blitzdb_datum number_of(struct bzd_reader *reader, struct bzd_token text)
     return number;
 }
 
+/** Parses a bound of a range, which may be a parameter with a sign. */
+static blitzdb_datum bound_of(struct bzd_reader *reader, struct bzd_token text) {
+    const bool has_sign = text.size > 1 && text.data[1] == '$';
+    const bool negates = has_sign && !strip(&text, '+') && strip(&text, '-');
+    blitzdb_datum number = number_of(reader, bzd_reader_value(reader, text));
+    if (negates && number.kind == BLITZDB_DATUM_INTEGER && number.integer != INT64_MIN)
+        number.integer = -number.integer;
+    else if (negates)
+        number.kind = BLITZDB_DATUM_REAL;
+    number.real = negates ? -number.real : number.real;
+    return number;
+}
+
 static void push_range(struct bzd_reader *reader, const blitzdb_field *field, const struct bzd_token ends[2],
                        uint32_t flags) {
     blitzdb_filter range = {.test = BLITZDB_TEST_RANGE, .flags = flags, .field = field->name};
@@ -91,8 +104,8 @@ static void push_range(struct bzd_reader *reader, const blitzdb_field *field, co
     bzd_reader_require_kind(reader, field, BLITZDB_FIELD_NUMBER);
     range.flags |= strip(&lower, '(') ? BLITZDB_FILTER_ABOVE : 0U;
     range.flags |= strip(&upper, '(') ? BLITZDB_FILTER_BELOW : 0U;
-    range.value = number_of(reader, bzd_reader_value(reader, lower));
-    range.upper = number_of(reader, bzd_reader_value(reader, upper));
+    range.value = bound_of(reader, lower);
+    range.upper = bound_of(reader, upper);
     bzd_reader_push(reader, range);
 }
 

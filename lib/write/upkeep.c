@@ -105,7 +105,10 @@ blitzdb_status bzd_upkeep_pump(struct bzd_core *core, uint32_t *next_ms_out) {
     busy |= bzd_reclaim_round(core);
     busy |= bzd_orders_upkeep(&core->orders);
     struct bzd_guard *indexes = core->indexes;
-    busy |= indexes != NULL && indexes->work(indexes);
+    if (indexes != NULL && indexes->work(indexes)) {
+        (void)bzd_evict_make_room(core, 0); /* Otherwise the next write would evict for the whole index. */
+        busy = true;
+    }
     if (snapshot_is_due(core))
         take_snapshot(core);
     *next_ms_out = busy ? 0 : pause_ms(core);

@@ -20,6 +20,7 @@ struct node {
     blitzdb_filter parts[3];
     const struct node *children[3];
     char operand[PHRASE_MAX * WORD_SIZE];
+    bool is_scored; /**< It contains words, or an operator that scores other conditions. */
     bool has_field[TEXTS];
     bool is_form[TEXTS][WORDS_MAX]; /**< the words that a term matches in each of its fields */
     unsigned keys;                  /**< the number of keys that have the commonest of those words */
@@ -215,17 +216,21 @@ static const struct node *make_node(unsigned depth, uint32_t parent, bool is_neg
             make_term(node, parent == BLITZDB_TEST_AND);
         else
             (way == 5 ? make_phrase : make_other)(node);
-        made.seeks_words |= node->kind != OTHER && !is_negated;
+        node->is_scored = node->kind != OTHER;
+        made.seeks_words |= node->is_scored && !is_negated;
         return node;
     }
     const uint32_t test = joins[way];
     node->filter =
         (blitzdb_filter){test, .parts = node->parts, .part_count = (way < 5 ? 2 : 1) + draw(corpus, 2)};
+    node->is_scored = test == BLITZDB_TEST_OPTIONAL || test == BLITZDB_TEST_WEIGHT;
+    made.seeks_words |= node->is_scored && !is_negated;
     if (test == BLITZDB_TEST_WEIGHT)
         node->filter.value = real_datum((1 + draw(corpus, 8)) / 2.0);
     for (size_t i = 0; i < node->filter.part_count; i++) {
         node->children[i] = make_node(depth - 1, i > 0 ? test : 0, is_negated || test == BLITZDB_TEST_NOT);
         node->parts[i] = node->children[i]->filter;
+        node->is_scored |= node->children[i]->is_scored;
     }
     return node;
 }
@@ -324,11 +329,12 @@ static double evaluate(const struct node *node, const struct counts *counts) {
                                       : passes_other(node, counts->document) - 1;
     const uint32_t test = node->filter.test;
     double sum = 0, best = 0;
-    size_t matched = 0;
+    size_t matched = 0, scored = 0;
     for (size_t i = 0; i < node->filter.part_count; i++) {
         const double score = evaluate(node->children[i], counts);
         matched += score >= 0;
-        sum += fmax(score, 0);
+        scored += node->children[i]->is_scored;
+        sum += test == BLITZDB_TEST_OPTIONAL && !node->children[i]->is_scored ? score >= 0 : fmax(score, 0);
         best = fmax(score, best);
     }
     if (test == BLITZDB_TEST_NOT)
@@ -337,7 +343,7 @@ static double evaluate(const struct node *node, const struct counts *counts) {
         return matched == 0 ? -1 : made.scorer == BLITZDB_SCORER_DISMAX ? best : sum;
     if (test != BLITZDB_TEST_OPTIONAL && matched < node->filter.part_count)
         return -1;
-    return test == BLITZDB_TEST_WEIGHT ? sum * node->filter.value.real : sum;
+    return test == BLITZDB_TEST_WEIGHT ? (scored > 0 ? sum : 1) * node->filter.value.real : sum;
 }
 
 static void read_keys(void *keys, const blitzdb_index_info *info) {

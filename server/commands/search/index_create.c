@@ -7,7 +7,7 @@
 #include "session/rights.h"
 #include "session/shared/shared.h"
 
-enum { DIMENSIONS_MAX = 32768, STOP_WORDS_SIZE_MAX = 8192 };
+enum { DIMENSIONS_MAX = 32768, BREADTH_MAX = 1000000, STOP_WORDS_SIZE_MAX = 8192 };
 
 /** A declaration that is being parsed. */
 struct declaration {
@@ -50,8 +50,18 @@ static bool read_vector_type(struct bzs_query_context *context, blitzdb_field *f
     return true;
 }
 
+/** Reads EF_RUNTIME. A value that is not a count is ignored, as release 0.1.1 did. */
+static bool read_breadth(struct bzs_query_context *context, double *breadth_out) {
+    const struct bzs_slice *text = bzs_query_read_several(context, 1);
+    int64_t breadth;
+    if (text != NULL && bzs_parse_integer(*text, &breadth) && breadth > 0)
+        *breadth_out = (double)(breadth < BREADTH_MAX ? breadth : BREADTH_MAX);
+    return text != NULL;
+}
+
 /** Reads one option of a vector. The field's `size` receives the number of dimensions. */
-static bool read_vector_option(struct bzs_query_context *context, blitzdb_field *field) {
+static bool read_vector_option(struct declaration *declaration, blitzdb_field *field) {
+    struct bzs_query_context *context = declaration->context;
     uint64_t dimensions;
     if (bzs_query_accept(context, "type"))
         return read_vector_type(context, field);
@@ -59,7 +69,9 @@ static bool read_vector_option(struct bzs_query_context *context, blitzdb_field 
         field->format = accept_named(context, bzs_schema_metric_name, BLITZDB_METRIC_COSINE);
         return field->format != 0 || bzs_query_refuse(context, "Expected L2, IP or COSINE");
     }
-    if (bzs_query_accept(context, "initial_cap block_size m ef_construction ef_runtime epsilon"))
+    if (bzs_query_accept(context, "ef_runtime"))
+        return read_breadth(context, &declaration->weights[field - declaration->fields]);
+    if (bzs_query_accept(context, "initial_cap block_size m ef_construction epsilon"))
         return bzs_query_read_several(context, 1) != NULL;
     if (!bzs_query_accept(context, "dim"))
         return bzs_query_unknown(context, "compression");
@@ -69,7 +81,8 @@ static bool read_vector_option(struct bzs_query_context *context, blitzdb_field 
     return true;
 }
 
-static bool read_vector(struct bzs_query_context *context, blitzdb_field *field, uint8_t *marks) {
+static bool read_vector(struct declaration *declaration, blitzdb_field *field, uint8_t *marks) {
+    struct bzs_query_context *context = declaration->context;
     uint64_t count;
     if (bzs_query_accept(context, "hnsw"))
         *marks |= BZS_SCHEMA_HNSW;
@@ -78,7 +91,7 @@ static bool read_vector(struct bzs_query_context *context, blitzdb_field *field,
     if (!bzs_query_read_number(context, BZS_QUERY_LIST_MAX, &count))
         return false;
     for (uint64_t i = 0; i < count / 2; i++)
-        if (!read_vector_option(context, field))
+        if (!read_vector_option(declaration, field))
             return false;
     field->size *= bzs_schema_vector_type(field)->size;
     return (count % 2 == 0 && field->size > 0 && field->format != 0) ||
@@ -126,7 +139,9 @@ static bool read_field_options(struct declaration *declaration, blitzdb_field *f
             field->flags |= BLITZDB_FIELD_INDEX_EMPTY;
         else if (!is_at_field(context) && bzs_query_accept(context, "phonetic"))
             is_fine = bzs_query_unsupported(context, context->call->argv[context->option_at]);
-        else if (is_at_field(context) || !bzs_query_accept(context, "withsuffixtrie"))
+        else if (!is_at_field(context) && bzs_query_accept(context, "withsuffixtrie"))
+            *marks |= BZS_SCHEMA_WITHSUFFIXTRIE;
+        else
             return true;
     }
     return false;
@@ -171,7 +186,7 @@ static bool read_field(struct declaration *declaration) {
         field->separator = declaration->index.type == BLITZDB_TYPE_JSON ? 0 : ',';
         field->flags = BLITZDB_FIELD_IGNORE_CASE;
     }
-    return (field->kind != BLITZDB_FIELD_VECTOR || read_vector(context, field, marks)) &&
+    return (field->kind != BLITZDB_FIELD_VECTOR || read_vector(declaration, field, marks)) &&
            read_field_options(declaration, field, marks);
 }
 
@@ -297,6 +312,8 @@ static blitzdb_status create_as(struct declaration *declaration, const char *lan
         field->flags &= ~(uint32_t)(BLITZDB_FIELD_APPROXIMATE | BLITZDB_FIELD_NO_STEM);
         if (is_approximate && (marks & BZS_SCHEMA_HNSW) != 0)
             field->flags |= BLITZDB_FIELD_APPROXIMATE;
+        else if (field->kind == BLITZDB_FIELD_VECTOR)
+            declaration->weights[i] = 1;
         if (language != NULL && field->kind == BLITZDB_FIELD_TEXT && (marks & BZS_SCHEMA_NOSTEM) != 0)
             field->flags |= BLITZDB_FIELD_NO_STEM;
     }

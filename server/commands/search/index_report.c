@@ -48,6 +48,8 @@ static size_t flags_of(const blitzdb_field *field, unsigned marks, const char *f
             flags_out[count++] = bzs_schema_mark_name(i + 1);
     if ((field->flags & BLITZDB_FIELD_UNSORTED) != 0)
         flags_out[count++] = "NOINDEX";
+    if ((marks & BZS_SCHEMA_WITHSUFFIXTRIE) != 0)
+        flags_out[count++] = "WITHSUFFIXTRIE";
     if ((field->flags & BLITZDB_FIELD_INDEX_EMPTY) != 0)
         flags_out[count++] = "INDEXEMPTY";
     return count;
@@ -81,7 +83,7 @@ static void put_properties(struct bzs_reply *reply, const blitzdb_field *field, 
 static void put_field(struct bzs_reply *reply, const blitzdb_field *field, unsigned marks, double weight) {
     static const size_t own_pairs[] = {
         [BLITZDB_FIELD_WORD] = 1, [BLITZDB_FIELD_TEXT] = 1, [BLITZDB_FIELD_VECTOR] = 4};
-    const char *flags[BZS_SCHEMA_NAMED_MARKS + 3];
+    const char *flags[BZS_SCHEMA_NAMED_MARKS + 4];
     size_t flag_count = flags_of(field, marks, flags);
     size_t pairs = 3 + own_pairs[field->kind] + ((marks & BZS_SCHEMA_HNSW) != 0 ? 2 : 0);
     if (reply->protocol == 3)

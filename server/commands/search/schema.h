@@ -18,6 +18,7 @@ enum bzs_schema_marks {
     BZS_SCHEMA_UNF = 2,
     BZS_SCHEMA_NOSTEM = 4,
     BZS_SCHEMA_INDEXMISSING = 8,
+    BZS_SCHEMA_WITHSUFFIXTRIE = 16,
     /** In the first field: FT.ALTER may add stemmed and approximate fields. The indexes of 0.1.1 lack it. */
     BZS_SCHEMA_HAS_DEFAULTS = 64,
     BZS_SCHEMA_HNSW = 128,

@@ -130,7 +130,8 @@ def booleans(_, client):
 def declarations(server, client):
     answers(client, "FT.ALTER i SKIPINITIALSCAN SCHEMA ADD more TEXT WEIGHT 0.5")
     fields = run(Client(server, 3), "FT.INFO i")["attributes"]
-    same([(field.get("WEIGHT"), field["flags"]) for field in fields], [(5, ["INDEXEMPTY"]), (1, []), (1, ["NOSTEM"]), (None, []), (0.5, [])])
+    same([(field.get("WEIGHT"), field["flags"]) for field in fields],
+         [(5, ["INDEXEMPTY"]), (1, ["WITHSUFFIXTRIE"]), (1, ["NOSTEM"]), (None, []), (0.5, [])])
 
 
 WORDS = """run runs running runner walk walked walking connect connected connection connections study studies studied

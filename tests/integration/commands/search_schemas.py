@@ -4,6 +4,7 @@
 import argparse
 import os
 import signal
+import random
 import struct
 import subprocess
 
@@ -175,6 +176,28 @@ def vector_types(server, client, _):
          "<WILDCARD>\nKNN 1 @v EF_RUNTIME 50 AS __v_score\n")
 
 
+def declared_breadth(_, client, __):
+    """An EF_RUNTIME that covers all keys makes the search exact."""
+    dice = random.Random(1)
+    points = [vector(*(dice.gauss(0, 1) for _ in range(16))) for _ in range(6100)]
+    answers(client, "FT.CREATE i SCHEMA v VECTOR HNSW 6 DIM 16 DISTANCE_METRIC L2 EF_RUNTIME 9000")
+    ask_all(client, [("HSET", key, "v", point) for key, point in enumerate(points[100:])])
+
+    def nearest(option):
+        return [run(client, "FT.SEARCH i '*=>[KNN 10 @v $v %s]' NOCONTENT PARAMS 2 v" % option, point) for point in points[:100]]
+
+    exact = nearest("EF_RUNTIME 9000")
+    same((nearest("") == exact, nearest("EF_RUNTIME 10") == exact), (True, False))
+
+
+def suffix_trie_and_signed_parameters(server, client, _):
+    answers(client, "FT.CREATE i ON JSON SCHEMA $.t AS t TAG WITHSUFFIXTRIE $.n AS n NUMERIC")
+    same(run(Client(server, 3), "FT.INFO i")["attributes"][0]["flags"], ["WITHSUFFIXTRIE"])
+    ask_all(client, [("JSON.SET", number, "$", '{"n":%d}' % number) for number in range(-3, 4)])
+    for query, value, count in (("[-$a +$a]", 2, 5), ("[(-$a 0]", 2, 2), ("[-$a inf]", -1.5, 2), ("[-$a 0]", "inf", 4)):
+        same(run(client, "FT.SEARCH i '@n:%s' LIMIT 0 0 PARAMS 2 a %s" % (query, value)), [count])
+
+
 def several_distances(_, client, __):
     answers(client, "FT.CREATE i SCHEMA v VECTOR FLAT 4 DIM 1 DISTANCE_METRIC L2 w VECTOR FLAT 4 DIM 1 DISTANCE_METRIC L2")
     ask_all(client, [("HSET", key, "v", vector(key), "w", vector(-key)) for key in (1, 2, 9)])
@@ -203,7 +226,8 @@ def main():
     parser.add_argument("--stemming", type=int, default=1)
     options = parser.parse_args()
     cases = [aliases, aliases_in_transactions, aliases_need_the_rights_to_both_indexes, aliases_are_dumped, settings, languages,
-             json_documents, costly_paths, filtered_indexes, vector_types, several_distances, glide_gets_arrays]
+             json_documents, costly_paths, filtered_indexes, vector_types, declared_breadth, suffix_trie_and_signed_parameters,
+             several_distances, glide_gets_arrays]
     with stopped_at_end(ServerProcess(options.server, *"--dir DATA --appendonly yes --search-timeout 0".split())) as server:
         for case in cases:
             print(case.__name__, flush=True)

@@ -337,3 +337,78 @@ Test(text, survives_lack_of_memory) {
         cr_assert_str_eq(found("old"), is_written ? "" : "b");
     }
 }
+
+Test(text, optional_and_weighted_conditions_on_other_fields_score) {
+    put("a", "tag", "old");
+    put("b", "tag", "new");
+    put("b", "n", "5");
+
+    cr_assert_str_eq(scores("~@tag:{new} ~@n:[1 9]", BLITZDB_SCORER_BM25), "b:2 a:0");
+    cr_assert_str_eq(ranked("@tag:{old} | (@tag:{new})=>{$weight: 3}"), "b a");
+}
+
+enum { CODES = 5000 };
+
+/** Gives each key a word of its own. */
+static void put_codes(void) {
+    for (unsigned i = 0; i < CODES; i++) {
+        char word[16];
+        (void)snprintf(word, sizeof word, "%s%u", i == 2 ? "item" : "code", i);
+        put(word + 4, "code", word);
+        put(word + 4, "n", word + 4);
+    }
+}
+
+static uint64_t count_with_effort(const char *text, uint64_t effort) {
+    uint64_t total = 0;
+    cr_assert_str_neq(run(text, (blitzdb_query){.limit = 1, .total_out = &total, .effort = effort}),
+                      blitzdb_status_name(BLITZDB_TOO_LARGE));
+    return total;
+}
+
+Test(text, a_broad_prefix_is_not_expanded_for_few_candidates) {
+    const blitzdb_column marked = {"code", BLITZDB_COLUMN_HIGHLIGHT, 0};
+    const blitzdb_query cheap = {.effort = CODES / 5};
+    put_codes();
+    put("1", "title", "rare");
+    put("2", "title", "rare");
+
+    cr_assert_str_eq(run("code* @n:[1 3]", cheap), "1 3");
+    cr_assert_str_eq(run("rare code*", cheap), "1");
+    cr_assert_str_eq(run("rare -code*", cheap), "2");
+    cr_assert_eq(count_with_effort("code* @n:[1 100]", CODES / 3), 99);
+    cr_assert_eq(count_with_effort("code* | rare", 0), CODES);
+    cr_assert_str_eq(
+        run("code* @n:[1 1]",
+            (blitzdb_query){.columns = &marked, .column_count = 1, .highlight = {{"<", 1}, {">", 1}}}),
+        "1:<code1>");
+    put("4000", "title", "code");
+    cr_assert_str_eq(run("code*", (blitzdb_query){.limit = 1}), "4000", "by itself, the prefix is ranked");
+}
+
+Test(text, deadlines_do_not_make_a_count_examine_the_keys) {
+    put_codes();
+    OK(blitzdb_hash_expire_at(db, "1", 1, 1, &(blitzdb_element){.data = "code", .size = 4},
+                              mem_env_now_ms(disk) + 9000, 0, &(int32_t){0}, NULL));
+    OK(blitzdb_expire(db, "2", 1, 10));
+    cr_assert_eq(count_with_effort("@n:[0 inf]", 100), CODES);
+    mem_env_advance_ms(disk, 10);
+    cr_assert_eq(count_with_effort("@n:[0 inf]", 100), CODES - 1);
+}
+
+Test(text, a_build_in_the_background_evicts_for_itself) {
+    const blitzdb_index second = {sizeof second,     "second",
+                                  BLITZDB_TYPE_HASH, BLITZDB_INDEX_BACKGROUND,
+                                  .fields = fields,  .field_count = LENGTH(fields)};
+    blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
+    put_codes();
+    OK(blitzdb_stats(db, &stats));
+    OK(blitzdb_set_memory_limit(db, stats.entry_bytes + stats.table_bytes + 50000,
+                                BLITZDB_EVICTION_ALLKEYS_LRU));
+    OK(blitzdb_index_create(db, &second, NULL));
+
+    for (uint32_t next_ms = 0; next_ms == 0;)
+        OK(blitzdb_pump(db, &next_ms));
+
+    cr_assert_lt(describe().keys, CODES);
+}
