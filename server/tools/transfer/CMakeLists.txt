@@ -55,6 +55,7 @@ add_library(
     # the target of import and restore
     survey.c
     target/deployment.c
+    target/evictions.c
     target/target_check.c
     target/pipeline.c
     target/routing_sink.c

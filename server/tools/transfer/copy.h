@@ -5,6 +5,7 @@
 #ifndef BLITZDB_TRANSFER_COPY_H
 #define BLITZDB_TRANSFER_COPY_H
 
+#include "byte_buffer.h"
 #include "entry_source.h"
 #include "resume_state.h"
 #include "target/deployment.h"
@@ -24,6 +25,7 @@ struct bzx_copy {
     struct bzx_deployment *deployment; /**< the servers behind the sink, which get the indexes; may be NULL */
     bool keeps_existing;               /**< an index of the deployment is not replaced */
     struct bzx_tally *omitted_indexes; /**< counts the indexes that are not copied; it may be `tally` */
+    struct bzx_byte_buffer library_hashes; /**< the hashes of the names of the libraries so far */
 };
 
 /**

@@ -77,19 +77,6 @@ static void tell_scan(const char *reason) {
                   reason);
 }
 
-/* Opens the masters behind a Sentinel or a node of a Redis Cluster. */
-static bool open_masters(struct bzx_work *work, struct bzt_endpoint *endpoint) {
-    const struct bzx_options *options = &work->options;
-    struct bzx_topology *topology = bzx_topology_discover(endpoint, options->from_master, &work->failure);
-    if (topology == NULL)
-        return false;
-    const struct bzx_choice choice = {options->keyspace, options->pattern};
-    if (!options->scans && !options->has_from)
-        tell_scan("the source is a Sentinel or a Redis Cluster");
-    work->source = bzx_topology_source(topology, choice, &work->tally, &work->failure);
-    return work->source != NULL;
-}
-
 /* Reads the server as of one point in time if it can, and otherwise scans it. */
 static bool open_server_source(struct bzx_work *work, struct bzt_endpoint *endpoint,
                                struct bzt_client *client) {
@@ -108,6 +95,34 @@ static bool open_server_source(struct bzx_work *work, struct bzt_endpoint *endpo
     if (client != NULL)
         work->source =
             bzx_server_source(client, choice.keyspace, choice.pattern, &work->tally, &work->failure);
+    return work->source != NULL;
+}
+
+/* Reads the Raft group that a Sentinel port belongs to as if its leader had been named. It frees the
+ * topology. */
+static bool open_group(struct bzx_work *work, struct bzt_endpoint *endpoint, struct bzx_topology *topology) {
+    struct bzt_error error = {""};
+    const bool has_turned = bzt_endpoint_turn_to(endpoint, bzx_topology_name(topology, 0), &error);
+    bzx_topology_destroy(topology);
+    work->options.from_master = NULL;
+    struct bzt_client *client = has_turned ? bzt_client_open(endpoint, &error) : NULL;
+    if (client == NULL)
+        fail_to_connect(work, &error);
+    return client != NULL && open_server_source(work, endpoint, client);
+}
+
+/* Opens the masters behind a Sentinel or a node of a Redis Cluster. */
+static bool open_masters(struct bzx_work *work, struct bzt_endpoint *endpoint) {
+    const struct bzx_options *options = &work->options;
+    struct bzx_topology *topology = bzx_topology_discover(endpoint, options->from_master, &work->failure);
+    if (topology == NULL)
+        return false;
+    if (bzx_topology_kind(topology) == BZX_TOPOLOGY_SENTINEL && bzx_topology_is_blitzdb(topology))
+        return open_group(work, endpoint, topology);
+    const struct bzx_choice choice = {options->keyspace, options->pattern};
+    if (!options->scans && !options->has_from)
+        tell_scan("the source is a Sentinel or a Redis Cluster");
+    work->source = bzx_topology_source(topology, choice, &work->tally, &work->failure);
     return work->source != NULL;
 }
 
@@ -290,7 +305,8 @@ bool bzx_work_move(struct bzx_work *work, const char *verb) {
                       "notice: this format holds no indexes, so it lacks %s; use dump to keep indexes\n",
                       indexes.skipped[kind].name);
     if (work->deployment != NULL)
-        bzx_target_report_evictions(work->deployment, &work->baseline, &work->tally);
+        bzx_target_report_evictions(work->deployment, &work->baseline, "repeat the run with --replace",
+                                    &work->tally);
     return true;
 }
 

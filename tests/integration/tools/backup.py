@@ -11,7 +11,7 @@ import subprocess
 from pathlib import Path
 
 from certificates import Certificates
-from group_process import Group, Member, ask_all, until
+from group_process import Group, Member, SentinelMember, ask_all, until
 from redis_process import RedisProcess
 from server_process import TIMEOUT_S, ServerProcess, free_port, stopped_at_end
 from wire import Failure, client_of, encode, expect
@@ -291,7 +291,8 @@ def await_backup_from(tools, member):
 
 
 def case_members(tools):
-    group = tools.group("--group-forward", "yes", "--group-replicate-users-and-scripts", "yes", "--group-max-lag", 600000)
+    group = tools.group("--group-forward", "yes", "--group-replicate-users-and-scripts", "yes", "--group-max-lag", 600000,
+                        member=SentinelMember)
     leader, (first, second) = group.leader(), group.followers()
     until(lambda: leader.ask("ACL", "SETUSER", "annabel", "on", ">hidden") == b"OK", "a user is replicated")
     write(leader, [("SET", "latest", "none")])
@@ -306,6 +307,8 @@ def case_members(tools):
         until(lambda: client.ask("SET", "forwarded", 1) == b"OK", "the client has a tunnel")
         expect(isinstance(client.ask("DUMPALL"), bytes), "a client with a tunnel gets a backup")
     write(leader, [INDEX.split()])
+    tools.run("dump", "-p", first.sentinel_port, "-o", "dump", says="1 index")
+    expect(NOT_EXACT not in tools.said, "a dump through a Sentinel port is exact")
     write_ballast(leader)
     process = tools.stalled_dump(leader)
     tools.run("cluster", "hand-over", "-p", leader.port)
@@ -355,6 +358,10 @@ def case_clusters(tools):
     for target in (tools.server(), b):
         tools.run("restore", "-s", target.socket, "dump")
         expect(tools.keys("-s", target.socket) == wanted, "it is restored into one server, and into two groups")
+    if has_functions(a):
+        write(a, [("FUNCTION", "LOAD", "REPLACE", LIBRARY + " -- changed")])
+        tools.dump(a, status=3, says="different versions of the library mine")
+        tools.run("restore", "-s", tools.server().socket, "dump", status=3, says="different versions")
 
 
 def main():

@@ -11,7 +11,7 @@ import sys
 import threading
 
 sys.dont_write_bytecode = True
-from group_process import Group  # noqa: E402
+from group_process import Group, ask_all  # noqa: E402
 from import_sources import Cluster, Sentinel, start_redis, until  # noqa: E402
 from rdb_out import main  # noqa: E402
 from server_process import TIMEOUT_S  # noqa: E402
@@ -338,6 +338,53 @@ def failover(place):
                 group.leader().kill()
         tool.finish().hear("reconnecting").hear("verified")
         expect("starts again" not in tool.said, tool.said)
+
+
+@case
+def evictions(place):
+    """Evictions count although the leader changes, and although the target had the keys of an unfinished import."""
+    source = start_redis(place, "redis-8.8", *BACKLOG)
+    with Group(place.options.server, "--maxmemory", "2mb", "--maxmemory-policy", "allkeys-lru") as group:
+        def follow(keys):
+            run(source, "FLUSHALL")
+            leader = group.settle()
+            ask_all(leader.client(), [("FLUSHALL",), ("IMPORT", "BEGIN", 1, 0), ("SET", "unfinished", 1)])
+            tool = Import(place, source.url, "-p", leader.port, "--replace").hear("caught up")
+            run(source, *[("SET", number, "x" * 10000) for number in range(keys)], ("DEL", *range(keys - 20, keys)))
+            await_target(source)
+            return tool
+
+        def hand_over(heir):
+            until(lambda: group.settle().ask("CLUSTER", "HANDOVER", heir.address) and group.settle() is heir, "it leads")
+
+        first = group.settle()
+        tool = follow(400)
+        hand_over(group.followers()[0])
+        tool.finish(3).hear("key that the target evicted")
+        tool = follow(30)
+        hand_over(first)
+        tool.finish(0)
+        tool = follow(400)
+        group.settle().kill()
+        tool.finish(3).hear("evicted")
+
+
+@case
+def dead_seed(place):
+    """The node of a cluster that the user has named dies, and the import has to discover the cluster again."""
+    source, target = Cluster(place, "redis-8.8"), place.blitzdb()
+    source.fill()
+    until(lambda: source.replica.client.ask("CLUSTER", "NODES").count(b"master") == 3, "the replica knows the masters")
+    for loses_writes in (False, True):
+        client_of(target).ask("FLUSHALL")
+        tool = Import(place, source.replica.url, "-s", target.socket, "--verify").hear("caught up")
+        run(source.replica, "CONFIG SET bind 127.0.0.2")
+        if loses_writes:
+            target.signal(signal.SIGKILL)
+            target.wait()
+            target.start()
+        tool.finish().hear("verified 150 keys")
+        run(source.replica, "CONFIG SET bind 127.0.0.1")
 
 
 def refuse_unnamed_keys(place, source, one, two):

@@ -55,6 +55,7 @@ static bool admit_target(struct bzx_work *work, bool *is_unfinished_out) {
         return false;
     if (*is_unfinished_out)
         (void)fprintf(stderr, "the target holds an unfinished import, whose keys are replaced\n");
+    work->baseline.keys = 0; /* The import deletes them first, so any evicted key is one of the source. */
     return true;
 }
 
@@ -87,7 +88,7 @@ static bool follow_source(struct bzx_work *work, struct bzx_applier *applier, st
         (void)fprintf(stderr, "%s, so the import starts again\n",
                       bzx_writer_has_gap(applier->writer) ? "the target has lost writes"
                                                           : "slots of the source have moved");
-        bzx_topology_destroy(*topology);
+        bzx_topology_leave(*topology, &work->options.from);
         *topology = discover_again(work);
     }
     return false;
@@ -103,7 +104,8 @@ static void import(struct bzx_work *work, struct bzx_topology **topology,
     applier.writer = bzx_writer_create(work->deployment, applier.tally, applier.line, applier.failure);
     if (applier.writer != NULL && follow_source(work, &applier, topology, history) &&
         bzx_left_out_report(&applier))
-        bzx_target_report_evictions(work->deployment, &work->baseline, &work->tally);
+        bzx_target_report_evictions(work->deployment, &work->baseline, "repeat the run into an empty target",
+                                    &work->tally);
     progress_line_clear(applier.line);
     (void)bzt_interrupt_catch(BZT_INTERRUPT_FIRST);
     bzt_interrupt_catch_ends(BZT_INTERRUPT_FIRST);
@@ -137,7 +139,9 @@ int bzx_follow(struct bzx_work *work) {
     if (topology != NULL && bzx_topology_can_be_followed(topology, &work->failure) &&
         admit_target(work, &history.target_has_keys))
         import(work, &topology, &history);
-    if (topology != NULL)
+    if (topology != NULL && work->options.verifies && work->failure.exit == BZX_EXIT_OK)
+        bzx_topology_leave(topology, &work->options.from);
+    else
         bzx_topology_destroy(topology);
     if (work->failure.exit != BZX_EXIT_OK && history.target_has_keys)
         (void)fprintf(

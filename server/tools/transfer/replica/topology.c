@@ -119,7 +119,7 @@ struct bzt_client *bzx_topology_connect(const struct bzx_topology *topology, siz
     return find_master(topology, shard, interrupt_fd, &is_changed, error);
 }
 
-/* Confirms that every master can be reached, and records its name. */
+/* Confirms that every master can be reached, and records its name and its kind. */
 static bool visit_masters(struct bzx_topology *topology, struct bzx_failure *failure) {
     for (size_t shard = 0; shard < topology->count; shard++) {
         struct bzt_error error = {""};
@@ -130,6 +130,9 @@ static bool visit_masters(struct bzx_topology *topology, struct bzx_failure *fai
                                      : bzx_fail(failure, BZX_EXIT_FAILED, "%s%s", error.text,
                                                 is_changed ? "; wait until the resharding has ended" : "");
         (void)snprintf(topology->shards[shard].name, BZT_ENDPOINT_NAME_SIZE, "%s", bzt_client_name(client));
+        struct bzt_reply *info = bzx_servers_ask(client, "INFO", "server", NULL, BZT_BULK, &error);
+        topology->is_blitzdb = info != NULL && strstr(info->text, "\nblitzdb_version:") != NULL;
+        bzt_reply_destroy(info);
         bzt_client_close(client);
     }
     return true;
@@ -191,6 +194,26 @@ void bzx_topology_destroy(struct bzx_topology *topology) {
     free(topology->master_name);
     free(topology->shards);
     free(topology);
+}
+
+void bzx_topology_leave(struct bzx_topology *topology, struct bzt_endpoint *endpoint) {
+    struct bzt_error ignored = {""};
+    struct bzt_client *client = NULL;
+    char name[BZT_ENDPOINT_NAME_SIZE] = "";
+    for (size_t i = 0; topology->servers.count > 0 && client == NULL && i <= topology->servers.count; i++) {
+        const struct bzx_address *address = i > 0 ? &topology->servers.addresses[i - 1] : &given;
+        client = bzx_address_connect(address, &topology->sentinel_login, bzt_interrupt_fd(), &ignored);
+        if (client != NULL && i > 0)
+            (void)snprintf(name, sizeof name, "%s", bzt_client_name(client));
+    }
+    bzt_client_close(client);
+    bzx_topology_destroy(topology);
+    if (name[0] != '\0')
+        (void)bzt_endpoint_turn_to(endpoint, name, &ignored);
+}
+
+bool bzx_topology_is_blitzdb(const struct bzx_topology *topology) {
+    return topology->is_blitzdb;
 }
 
 enum bzx_topology_kind bzx_topology_kind(const struct bzx_topology *topology) {

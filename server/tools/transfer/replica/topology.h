@@ -32,6 +32,14 @@ struct bzx_topology *bzx_topology_discover(struct bzt_endpoint *endpoint, const 
                                            struct bzx_failure *failure);
 
 void bzx_topology_destroy(struct bzx_topology *topology);
+/**
+ * Destroys the topology before another discovery. If the server at its endpoint has died, it points the
+ * endpoint at another node or Sentinel.
+ */
+void bzx_topology_leave(struct bzx_topology *topology, struct bzt_endpoint *endpoint);
+
+/** Returns true if the master is BlitzDB. */
+bool bzx_topology_is_blitzdb(const struct bzx_topology *topology);
 
 enum bzx_topology_kind bzx_topology_kind(const struct bzx_topology *topology);
 

@@ -7,7 +7,6 @@
 
 #include <blitzdb/keyspace.h>
 
-#include "bzt_group.h"
 #include "bzt_interrupt.h"
 #include "bzt_nodes.h"
 
@@ -64,6 +63,26 @@ struct bzt_client *bzx_deployment_connect(struct bzx_deployment *deployment, uns
     struct bzt_client *client = deployment->visits[group].client;
     deployment->visits[group].client = NULL;
     return client;
+}
+
+struct bzt_reply *bzx_deployment_follower_info(const struct bzx_deployment *deployment, unsigned group,
+                                               unsigned member) {
+    struct bzt_visit visit = deployment->visits[group];
+    if (member >= visit.group.count || strcmp(visit.group.members[member].role, "leader") == 0)
+        return NULL;
+    struct bzt_endpoint endpoint =
+        *deployment->endpoint; /* It borrows all texts but the host and the port. */
+    endpoint.host = strdup(endpoint.host);
+    endpoint.port = endpoint.socket = NULL;
+    visit.endpoint = &endpoint;
+    struct bzt_reply *info = NULL;
+    if (endpoint.host != NULL && bzt_visit_turn_to_place(&visit, &visit.group.members[member].place) &&
+        bzt_visit_ask(&visit))
+        info = bzt_visit_call(&visit, (const char *[]){"INFO", NULL});
+    bzt_client_close(visit.client);
+    free(endpoint.host);
+    free(endpoint.port);
+    return info;
 }
 
 /* Collects the members of a leader's group. In version 0.1.1 the endpoints are the member addresses. */

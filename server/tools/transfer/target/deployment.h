@@ -14,7 +14,7 @@
 #ifndef BLITZDB_TRANSFER_DEPLOYMENT_H
 #define BLITZDB_TRANSFER_DEPLOYMENT_H
 
-#include "bzt_client.h"
+#include "bzt_group.h"
 #include "failure.h"
 
 enum { BZX_GROUPS_MAX = 64 };
@@ -53,6 +53,13 @@ const char *bzx_deployment_id(const struct bzx_deployment *deployment, unsigned 
  */
 struct bzt_client *bzx_deployment_connect(struct bzx_deployment *deployment, unsigned group,
                                           struct bzx_failure *failure);
+
+/**
+ * Returns the INFO of a member other than the leader that was reached last. It returns NULL if the member
+ * does not answer, or if the group has no other member with this number, which is below ::BZT_MEMBERS_MAX.
+ */
+struct bzt_reply *bzx_deployment_follower_info(const struct bzx_deployment *deployment, unsigned group,
+                                               unsigned member);
 
 /** Reads the slot map again, and takes each group's own word for the slots that it owns. */
 bool bzx_deployment_refresh(struct bzx_deployment *deployment, struct bzx_failure *failure);

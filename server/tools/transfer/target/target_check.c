@@ -50,7 +50,7 @@ bool bzx_target_read_baseline(struct bzx_deployment *deployment, struct bzx_targ
         baseline_out->has_unfinished_import |= bzt_info_number(leader.info, "import_unfinished") != 0;
         baseline_out->has_partial_import |= bzt_info_number(leader.info, "import_partial") != 0;
         baseline_out->lacks_import_command |= strstr(leader.info, "\nimport_unfinished:") == NULL;
-        baseline_out->evicted[group] = bzt_info_number(leader.info, "evicted_keys");
+        bzx_evictions_read(&baseline_out->evictions[group], deployment, group, leader.info, NULL);
         memcpy(baseline_out->run_ids[group], keyspaces.run_id, sizeof baseline_out->run_ids[group]);
         if (group == 0)
             (void)snprintf(baseline_out->name, sizeof baseline_out->name, "%s",
@@ -208,17 +208,9 @@ void bzx_target_mark_partial(struct bzx_deployment *deployment, const struct bzx
     }
 }
 
-/* Each server counts for itself, so after a change of leader the new leader's whole count is taken. */
-static uint64_t evicted_since(const struct bzx_target_baseline *baseline, unsigned group, const char *info) {
-    char run_id[sizeof baseline->run_ids[0]];
-    uint64_t evicted = bzt_info_number(info, "evicted_keys");
-    bzt_info_text(info, "run_id", run_id, sizeof run_id);
-    bool is_same_count = strcmp(run_id, baseline->run_ids[group]) == 0 && evicted >= baseline->evicted[group];
-    return is_same_count ? evicted - baseline->evicted[group] : evicted;
-}
-
 void bzx_target_report_evictions(struct bzx_deployment *deployment,
-                                 const struct bzx_target_baseline *baseline, struct bzx_tally *tally) {
+                                 const struct bzx_target_baseline *baseline, const char *advice,
+                                 struct bzx_tally *tally) {
     for (unsigned group = 0; group < bzx_deployment_count(deployment); group++) {
         struct bzx_failure failure = {BZX_EXIT_OK, ""};
         struct leader leader;
@@ -227,12 +219,21 @@ void bzx_target_report_evictions(struct bzx_deployment *deployment,
                           failure.text);
             continue;
         }
-        uint64_t evicted = evicted_since(baseline, group, leader.info);
-        if (evicted > 0)
+        struct bzx_evictions now;
+        bool is_complete;
+        bzx_evictions_read(&now, deployment, group, leader.info, &baseline->evictions[group]);
+        const uint64_t evicted = bzx_evictions_since(&baseline->evictions[group], &now, &is_complete);
+        if (evicted > 0) {
             (void)fprintf(stderr,
-                          "warning: %s evicted %" PRIu64
-                          " keys during the run; raise its maxmemory and repeat the run with --replace\n",
-                          bzt_client_name(leader.client), evicted);
+                          "warning: %s evicted %" PRIu64 " keys during the run; raise its maxmemory and %s\n",
+                          bzt_client_name(leader.client), evicted, advice);
+        } else if (!is_complete && now.is_likely) {
+            (void)fprintf(
+                stderr,
+                "warning: a server of the target has stopped during the run, and may have evicted keys "
+                "before that; check the result with --verify\n");
+            tally->needs_attention |= baseline->keys == 0;
+        }
         if (evicted > 0 && baseline->keys == 0)
             bzx_tally_skip(tally, "key that the target evicted", evicted);
         leader_close(&leader);

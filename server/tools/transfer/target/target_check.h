@@ -11,17 +11,17 @@
 #include "put_mode.h"
 #include "survey.h"
 #include "tally.h"
-#include "target/deployment.h"
+#include "target/evictions.h"
 
 /** The state of the target before the run. */
 struct bzx_target_baseline {
     char name[BZT_ENDPOINT_NAME_SIZE]; /**< the leader of group 0, for messages */
     uint64_t keys;                     /**< the keys of all groups */
-    uint64_t evicted[BZX_GROUPS_MAX];  /**< the keys that each leader had evicted */
     char run_ids[BZX_GROUPS_MAX][64];  /**< the run of each leader, or "-" */
     bool has_unfinished_import;        /**< A run of import --follow has not ended in some group. */
     bool has_partial_import;           /**< Some group has the mark of bzx_target_mark_partial(). */
     bool lacks_import_command;         /**< Some leader is not BlitzDB 0.1.2 or later. */
+    struct bzx_evictions evictions[BZX_GROUPS_MAX];
 };
 
 /** Reads the state of every group. */
@@ -48,9 +48,10 @@ void bzx_target_mark_partial(struct bzx_deployment *deployment, const struct bzx
 
 /**
  * Warns if the target has evicted keys since the baseline. If it was empty then, they are keys of this run
- * and are counted as left out.
+ * and are counted as left out. `advice` says how to repeat the run.
  */
 void bzx_target_report_evictions(struct bzx_deployment *deployment,
-                                 const struct bzx_target_baseline *baseline, struct bzx_tally *tally);
+                                 const struct bzx_target_baseline *baseline, const char *advice,
+                                 struct bzx_tally *tally);
 
 #endif
