@@ -80,6 +80,17 @@ static bool is_below_limit(const struct bzd_store *store, uint64_t bytes) {
     return limit == 0 || bzd_store_claimed_bytes(store) + bytes < limit;
 }
 
+/**
+ * Returns true if an entry may grow, even above the memory limit, in order to leave its old dictionary. A new
+ * dictionary of the same codec has been tested to save more. Another codec has to show that during the pass.
+ */
+static bool is_migration_useful(const struct compression_piece *piece, const struct bzd_entry *entry) {
+    const struct bzd_dictionaries *all = &piece->store->dictionaries;
+    return piece->stage == BZD_RECOMPRESS && (all->wasted_work[BZD_RECOMPRESS] < WASTE_BEFORE_EVICTION ||
+                                              memcmp(&all->slots[entry->dictionary - 1].codec,
+                                                     &piece->use.codec, sizeof piece->use.codec) == 0);
+}
+
 /** Compresses an entry with the current dictionary. It returns CONDITION_FAILED if that gains nothing. */
 static blitzdb_status try_to_compress(struct compression_piece *piece, uint64_t hash, bzd_ref ref,
                                       const struct bzd_entry *entry) {
@@ -91,7 +102,7 @@ static blitzdb_status try_to_compress(struct compression_piece *piece, uint64_t 
         .dictionary = piece->use.number,
         .is_thorough = piece->stage == BZD_RECOMPRESS && is_worth_recompressing(piece, size),
         .may_grow = entry->dictionary != piece->use.number &&
-                    (piece->ceiling_bytes == UINT64_MAX || is_below_limit(piece->store, 0))};
+                    (is_migration_useful(piece, entry) || is_below_limit(piece->store, 0))};
     piece->cost += (COST_OF_CONVERSION + size) * (mode.is_thorough ? RECOMPRESSION_SLOWNESS : 1);
     if (is_shared_value(piece->shard, entry))
         return BLITZDB_BUSY;
@@ -105,9 +116,12 @@ static blitzdb_status try_to_compress(struct compression_piece *piece, uint64_t 
 static blitzdb_status try_to_decompress(struct compression_piece *piece, uint64_t hash, bzd_ref ref,
                                         const struct bzd_entry *entry) {
     const size_t size = bzd_compressed_plain_size(entry);
-    if (bzd_store_claimed_bytes(piece->store) + size > piece->ceiling_bytes)
+    if (bzd_store_claimed_bytes(piece->store) + size > piece->ceiling_bytes &&
+        !is_migration_useful(piece, entry))
         return BLITZDB_MEMORY_LIMIT;
     piece->cost += COST_OF_CONVERSION + size / 4;
+    if (piece->stage == BZD_RECOMPRESS)
+        piece->saved_bytes -= (int64_t)(size - entry->value.size);
     return bzd_shard_decompress(piece->shard, hash, &ref);
 }
 

@@ -9,6 +9,7 @@ static struct padded_dictionary {
     size_t size;
 } dictionaries[32];
 static size_t next_size = SIZE, trainings, conversions;
+static bool has_outliers; /* A few values become larger than the others. */
 
 static void *train(void *user, const void *samples, const size_t sizes[], size_t count, size_t *memory_out) {
     (void)user;
@@ -24,7 +25,7 @@ static size_t recompress(void *handle, const void *value, size_t size, void *to,
     conversions++;
     bytes[0] =
         (uint8_t)codec_named("lz4")->compress(dictionary->lz4, value, size, bytes + 1, dictionary->size - 1);
-    return dictionary->size;
+    return dictionary->size + (has_outliers && conversions % 50 == 0 ? 16 : 0);
 }
 
 static size_t compress(void *handle, const void *value, size_t size, void *to, size_t room) {
@@ -135,6 +136,25 @@ Test(dictionary_renewal, writes_leave_conversions_that_save_nothing_to_maintenan
         cr_assert_eq(set_one(db, i), BLITZDB_MEMORY_LIMIT);
     cr_assert_lt(conversions, MANY / 5);
     cr_assert_eq(settle().dictionaries, 1);
+}
+
+Test(dictionary_renewal, a_few_values_that_grow_do_not_keep_the_old_dictionary_alive) {
+    (void)fill(0, BLITZDB_EVICTION_NONE);
+    has_outliers = true;
+    change_codec(SIZE - 8);
+    cr_assert_eq(settle().dictionaries, 1);
+}
+
+Test(dictionary_renewal, a_renewed_dictionary_replaces_the_old_one_above_the_limit) {
+    const uint64_t limit = fill(1 << 30, BLITZDB_EVICTION_NONE);
+    set_range(MANY, MANY + MANY / 3);
+    (void)settle();
+    cr_assert_eq(blitzdb_set_memory_limit(db, limit - (1 << 30), BLITZDB_EVICTION_NONE), BLITZDB_OK);
+    has_outliers = true;
+    conversions = 0;
+    (void)size_after(64, SIZE - 2);
+    cr_assert_gt(conversions, MANY);
+    cr_assert_eq(info().dictionaries, 1);
 }
 
 Test(dictionary_renewal, a_worse_codec_converts_values_only_up_to_the_limit) {
