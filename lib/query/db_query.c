@@ -145,8 +145,7 @@ static void return_tags(struct pipeline *pipeline) {
 void bzd_query_run(struct bzd_execution *execution, blitzdb_row_fn fn, void *user) {
     struct pipeline pipeline = {.scan = {.execution = execution, .root = bzd_plan_create(execution)}};
     if (pipeline.scan.root == NULL ||
-        ((pipeline.scan.root->has_text || pipeline.scan.root->has_score) &&
-         !bzd_text_search_begin(execution, pipeline.scan.root)) ||
+        (pipeline.scan.root->has_text && !bzd_text_search_begin(execution, pipeline.scan.root)) ||
         !bzd_result_init(&pipeline.result, execution, fn, user))
         return;
     if (execution->query.nearest != 0 &&

@@ -26,10 +26,8 @@ struct bzd_execution {
     blitzdb_status status;
     uint64_t key_count; /**< the number of keys in the view, including expired ones */
     uint64_t deadline_ns;
-    uint64_t steps;         /**< the units of work since the clock was last read */
-    uint64_t allowed_words; /**< the number of 8-byte words that may still be allocated */
-    uint64_t forms_max;     /**< a term with more forms is broad; see bzd_plan_create() */
-    bool has_broad_term;
+    uint64_t steps;                    /**< the units of work since the clock was last read */
+    uint64_t allowed_words;            /**< the number of 8-byte words that may still be allocated */
     uint64_t postings;                 /**< the work of a text search so far, in postings */
     const struct bzd_text_hooks *text; /**< NULL unless the filter uses the inverted index */
     const void *emitted;               /**< the entry or group of the row that the callback is receiving */

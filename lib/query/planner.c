@@ -7,8 +7,6 @@ enum {
     DEPTH_MAX = 64,
     COMPARED_MAX = 64,  /* at most this many parts of an AND or OR are compared with each other */
     LIST_PARTS_MIN = 8, /* an OR of this many parts gets a hash table of their values */
-    FORMS_MAX = 1024,   /* a term with no more forms is never broad; see bzd_plan_create() */
-    FORMS_PER_KEY = 16, /* reading a text costs about as much as looking up this many forms */
     LOADED_EARLY = 8,   /* the entries that are prefetched while the candidates are counted */
     /* the number of leading bytes of a word that determine the order of its 64-bit index code */
     ORDERED_BYTES = 4,
@@ -92,13 +90,7 @@ static void find_terms(struct bzd_execution *execution, struct bzd_plan *test) {
     test->terms = bzd_terms_create(execution, test->words, test->text_fields);
     if (test->terms == NULL)
         return;
-    test->has_score = true;
-    if (test->filter->test != BLITZDB_TEST_EQUAL && test->terms->form_count > execution->forms_max) {
-        execution->has_broad_term = true;
-        test->terms = NULL;
-        return;
-    }
-    test->has_text = true;
+    test->has_text = test->has_score = true;
     test->cost = test->terms->cost;
     if (test->cost == 0 ||
         (test->terms->form_count == 1 && test->terms->forms->fields == execution->view.text.fields &&
@@ -398,23 +390,11 @@ static bool plan_filter(struct bzd_execution *execution, struct bzd_plan *whole,
     return bzd_execution_step(execution, 1);
 }
 
-/**
- * A *broad* term, such as a short prefix, has far more forms than the query has candidates. It is tested on
- * the texts of the candidates and gets no score. The first plan assumes few candidates, and is replaced
- * otherwise.
- */
 const struct bzd_plan *bzd_plan_create(struct bzd_execution *execution) {
     const blitzdb_filter *filter = execution->query.filter;
-    struct bzd_plan *root;
-    for (execution->forms_max = FORMS_MAX;;) {
-        execution->has_broad_term = false;
-        root = bzd_execution_alloc(execution, 1, sizeof *root);
-        if (root == NULL || !plan_filter(execution, root, filter != NULL ? filter : &everything, 1))
-            return NULL;
-        if (!execution->has_broad_term || root->cost <= execution->forms_max / FORMS_PER_KEY)
-            break;
-        execution->forms_max = root->cost < execution->key_count ? root->cost * FORMS_PER_KEY : BZD_UNKNOWN;
-    }
+    struct bzd_plan *root = bzd_execution_alloc(execution, 1, sizeof *root);
+    if (root == NULL || !plan_filter(execution, root, filter != NULL ? filter : &everything, 1))
+        return NULL;
     root->is_listed = execution->query.keys != NULL;
     root->count = root->is_listed ? BZD_UNKNOWN : root->count;
     return root;

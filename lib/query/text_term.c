@@ -109,7 +109,7 @@ static void add_matches(struct bzd_execution *execution, struct bzd_term *term, 
     const bool has_upper = filter->test == BLITZDB_TEST_RANGE && filter->upper.kind == BLITZDB_DATUM_BYTES;
     struct bzd_posting_run run;
     for (bool goes_on = seek_first(postings, test, &run);
-         goes_on && has_prefix(run.word, prefix) && term->form_count <= execution->forms_max &&
+         goes_on && has_prefix(run.word, prefix) &&
          bzd_execution_spend(execution, BZD_POSTINGS_PER_KEY / 2);) {
         if (has_upper && bzd_words_compare(field, run.word, bzd_datum_bytes(&filter->upper)) > 0)
             return;

@@ -353,7 +353,7 @@ enum { CODES = 5000 };
 static void put_codes(void) {
     for (unsigned i = 0; i < CODES; i++) {
         char word[16];
-        (void)snprintf(word, sizeof word, "%s%u", i == 2 ? "item" : "code", i);
+        (void)snprintf(word, sizeof word, "code%u", i);
         put(word + 4, "code", word);
         put(word + 4, "n", word + 4);
     }
@@ -364,26 +364,6 @@ static uint64_t count_with_effort(const char *text, uint64_t effort) {
     cr_assert_str_neq(run(text, (blitzdb_query){.limit = 1, .total_out = &total, .effort = effort}),
                       blitzdb_status_name(BLITZDB_TOO_LARGE));
     return total;
-}
-
-Test(text, a_broad_prefix_is_not_expanded_for_few_candidates) {
-    const blitzdb_column marked = {"code", BLITZDB_COLUMN_HIGHLIGHT, 0};
-    const blitzdb_query cheap = {.effort = CODES / 5};
-    put_codes();
-    put("1", "title", "rare");
-    put("2", "title", "rare");
-
-    cr_assert_str_eq(run("code* @n:[1 3]", cheap), "1 3");
-    cr_assert_str_eq(run("rare code*", cheap), "1");
-    cr_assert_str_eq(run("rare -code*", cheap), "2");
-    cr_assert_eq(count_with_effort("code* @n:[1 100]", CODES / 3), 99);
-    cr_assert_eq(count_with_effort("code* | rare", 0), CODES);
-    cr_assert_str_eq(
-        run("code* @n:[1 1]",
-            (blitzdb_query){.columns = &marked, .column_count = 1, .highlight = {{"<", 1}, {">", 1}}}),
-        "1:<code1>");
-    put("4000", "title", "code");
-    cr_assert_str_eq(run("code*", (blitzdb_query){.limit = 1}), "4000", "by itself, the prefix is ranked");
 }
 
 Test(text, deadlines_do_not_make_a_count_examine_the_keys) {
