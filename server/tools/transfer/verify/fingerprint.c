@@ -119,7 +119,7 @@ static int hash_pending(void *user, const blitzdb_stream_pending *pending) {
     struct walk *walk = user;
     uint64_t id = mix_id(walk->group, pending->id);
     walk->hashes[BZX_ASPECT_PENDING] += mix(id, pending->consumer, pending->consumer_size);
-    walk->hashes[BZX_ASPECT_DELIVERIES] += pending->deliveries;
+    walk->hashes[BZX_ASPECT_DELIVERIES] += mix_number(id, pending->deliveries);
     return 0;
 }
 
@@ -219,14 +219,6 @@ static bool expiries_differ(const struct bzx_fingerprint *source, const struct b
                     gap_ms > 0 ? "later" : "earlier");
 }
 
-static bool aspects_differ(enum bzx_aspect aspect, uint64_t source, uint64_t target) {
-    /* Redis counts a delivery when a consumer reads its pending entries again, but does not replicate that.
-     */
-    if (aspect == BZX_ASPECT_DELIVERIES)
-        return source < target;
-    return source != target && (aspect != BZX_ASPECT_COUNTERS || (source != 0 && target != 0));
-}
-
 bool bzx_fingerprints_differ(const struct bzx_fingerprint *source, const struct bzx_fingerprint *target,
                              char *text_out) {
     const char *type = type_name(source->type);
@@ -239,8 +231,10 @@ bool bzx_fingerprints_differ(const struct bzx_fingerprint *source, const struct 
     if (source->length != target->length)
         return describe(text_out, "%s of length %" PRIu64 " in the source, %" PRIu64 " in the target", type,
                         source->length, target->length);
-    for (enum bzx_aspect aspect = 0; aspect < BZX_ASPECTS; aspect++)
-        if (aspects_differ(aspect, source->hashes[aspect], target->hashes[aspect]))
+    for (enum bzx_aspect aspect = 0; aspect < BZX_ASPECTS; aspect++) {
+        uint64_t one = source->hashes[aspect], other = target->hashes[aspect];
+        if (one != other && (aspect != BZX_ASPECT_COUNTERS || (one != 0 && other != 0)))
             return describe(text_out, "%s with other %s", type, aspect_name(aspect, source->type));
+    }
     return expiries_differ(source, target, text_out);
 }

@@ -18,8 +18,8 @@ enum bzx_aspect {
     BZX_ASPECT_DETAILS, /**< the scores, the expiries of fields, or the last id of a stream */
     BZX_ASPECT_GROUPS,
     BZX_ASPECT_PENDING,
-    BZX_ASPECT_DELIVERIES, /**< the sum of the delivery counts, which is not hashed */
-    BZX_ASPECT_COUNTERS,   /**< 0 if the server is too old to have them */
+    BZX_ASPECT_DELIVERIES,
+    BZX_ASPECT_COUNTERS, /**< 0 if the server is too old to have them */
     BZX_ASPECTS
 };
 

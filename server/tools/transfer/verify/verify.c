@@ -35,6 +35,7 @@ struct comparison {
     struct bzx_tally *tally;
     struct bzx_failure *failure;
     uint64_t source_keys, target_keys, bytes, differences;
+    bool ignores_deliveries; /* Redis does not replicate that a consumer reads its pending entries again. */
     size_t suspect_count, suspect_bytes;
     struct suspect suspects[SUSPECTS_MAX];
     struct bzx_side_key keys[BATCH_KEYS];
@@ -69,8 +70,13 @@ static void sort_suspects(struct comparison *self) {
 }
 
 static bool read_both(struct comparison *self, struct bzx_side_key keys[], size_t count) {
-    return self->source->read(self->source, keys, count, self->source_prints, self->failure) &&
-           self->target->read(self->target, keys, count, self->target_prints, self->failure);
+    if (!self->source->read(self->source, keys, count, self->source_prints, self->failure) ||
+        !self->target->read(self->target, keys, count, self->target_prints, self->failure))
+        return false;
+    for (size_t i = 0; self->ignores_deliveries && i < count; i++)
+        self->source_prints[i].hashes[BZX_ASPECT_DELIVERIES] =
+            self->target_prints[i].hashes[BZX_ASPECT_DELIVERIES] = 0;
+    return true;
 }
 
 static void observe(struct suspect *suspect, const struct bzx_fingerprint *source,
@@ -267,6 +273,7 @@ bool bzx_verify(struct bzx_work *work) {
     if (self == NULL)
         return bzx_fail_memory(&work->failure);
     self->progress = &progress;
+    self->ignores_deliveries = work->options.follows;
     self->tally = &work->tally;
     self->failure = &work->failure;
     bzx_progress_begin(&progress, "verifying", "keys", options->is_quiet);
