@@ -112,8 +112,10 @@ blitzdb_status blitzdb_flush(blitzdb *db, uint32_t flags) {
     if (status == BLITZDB_OK)
         status = bzd_store_apply_locked(&core->store, &record);
     status = bzd_unlock_all(db, status, position);
-    if (db->section != NULL)
-        db->section->frees_flushed |= (flags & BLITZDB_FLUSH_ASYNC) == 0;
+    if (db->section != NULL && (flags & BLITZDB_FLUSH_ASYNC) == 0)
+        db->section->frees_flushed = true;
+    else if (db->section != NULL)
+        db->section->leaves_flushed = true;
     else if ((flags & BLITZDB_FLUSH_ASYNC) == 0)
         bzd_flush_free_all(&core->store);
     else if (core->has_thread)

@@ -417,7 +417,8 @@ blitzdb_status blitzdb_section_end(blitzdb_section *ended, unsigned durability) 
     if (section->frees_flushed)
         bzd_flush_free_all(&core->store);
     if (section->kind != BLITZDB_SECTION_READS) {
-        bzd_core_free_detached(core);
+        if (core->has_thread || !section->leaves_flushed)
+            bzd_core_free_detached(core);
         (void)bzd_evict_make_room(core, 0);
     }
     if (position != 0)

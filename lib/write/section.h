@@ -30,6 +30,7 @@ struct bzd_section {
     bool shares_locks;   /**< The locks are held for reading. */
     bool may_grow;       /**< there was room at begin, or it can be made behind the end */
     bool frees_flushed;  /**< The end of the section waits until the flushed keys have been freed. */
+    bool leaves_flushed; /**< A flush has left its keys to maintenance, even if there is no thread. */
     bool passes_limit;   /**< No call is refused because of the memory limit. */
     int64_t now_ms;      /**< the moment at which all of its calls take place */
     struct bzd_shard_set shards;

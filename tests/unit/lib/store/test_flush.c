@@ -75,6 +75,20 @@ Test(flush, a_write_at_the_limit_frees_flushed_keys_and_evicts_nothing) {
     cr_assert_eq(read_stats().evicted, 0);
 }
 
+Test(flush, async_in_a_section_leaves_the_memory_to_the_pump) {
+    const blitzdb_section_options options = {sizeof options, .kind = BLITZDB_SECTION_WRITES, .whole = 1};
+    blitzdb_section *section;
+    blitzdb *inside;
+    fill_keys(db, KEYS, 0);
+    OK(blitzdb_section_begin(db, &options, &section));
+    OK(blitzdb_section_handle(section, 0, &inside));
+
+    OK(blitzdb_flush(inside, BLITZDB_FLUSH_ASYNC));
+    OK(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT));
+
+    cr_assert_eq(read_stats().lazy_free_pending, KEYS);
+}
+
 Test(flush, a_section_at_the_limit_can_write_after_its_flush) {
     const blitzdb_section_options options = {sizeof options, .kind = BLITZDB_SECTION_WRITES, .whole = 1};
     blitzdb_section *section;
