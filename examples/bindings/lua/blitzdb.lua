@@ -72,6 +72,10 @@ end
 
 local stemmer = find_stemmer()
 
+local function check_path(path)
+  if type(path) == "string" and path:find("\0", 1, true) then refuse("a path must not contain a zero byte") end
+end
+
 local function check_version(lib, path)
   local has, number = pcall(function() return lib.blitzdb_version_number() end)
   if not has then refuse(path .. " is not the BlitzDB library") end
@@ -163,6 +167,7 @@ end
 function blitzdb.open(path, options)
   options = options or {}
   check_options(options, OPEN_OPTIONS)
+  check_path(path)
   local lib = load(options.library)
   local detail = ffi.new("blitzdb_error")
   local chosen = ffi.new("blitzdb_options")
@@ -512,6 +517,7 @@ end
 
 -- Writes a copy of the whole database to another directory.
 function Database:snapshot_to(path)
+  check_path(path)
   local lib, handle = enter(self)
   local detail = ffi.new("blitzdb_error")
   local status = lib.blitzdb_snapshot_to(handle, path, detail)

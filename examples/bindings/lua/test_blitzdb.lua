@@ -61,6 +61,10 @@ function tests.any_bytes()
   end)
 end
 
+function tests.path_with_a_zero_byte()
+  assert(tostring(raises(nil, blitzdb.open, "/absent/a\0b")):find "zero byte")
+end
+
 function tests.missing()
   with(nil, function(db)
     equal(db:get("none"), nil)

@@ -32,6 +32,11 @@ on_memory("a read view shows the moment of its opening", function(db)
   view:close()
 end)
 
+on_memory("a collection of a read view is no operand for live data", function(db)
+  local live, view = db:as_set "set", db:read_view()
+  says("read view", live.store, live, "union", { view:as_set "set" })
+end)
+
 on_memory("a scan of a read view returns every key once", function(db)
   local expected, found = { text(15, "", "zset", nil, 2 ^ 45) }, {}
   for i = 1, 2000 do

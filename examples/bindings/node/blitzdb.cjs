@@ -34,6 +34,11 @@ const WITH_THREAD = isMainThread ? 0 : 16;
 
 const EMPTY = Buffer.alloc(0);
 
+function pathOf(path) {
+  if (String(path).includes('\0')) refuse('a path must not contain a zero byte');
+  return String(path);
+}
+
 /** For what is over: a database, a batch, a transaction, a section. */
 function refuseClosed(what) {
   throw new BlitzError('CLOSED', INVALID, `the ${what} is closed`);
@@ -433,7 +438,7 @@ class Database extends Queries {
 
   snapshotTo(path) {
     const detail = Buffer.alloc(ERROR_BYTES);
-    return this.#elsewhere(this.#enter().snapshot_to, [String(path), detail], detail);
+    return this.#elsewhere(this.#enter().snapshot_to, [pathOf(path), detail], detail);
   }
 
   /** A call that waits for the disk, in a thread of its own; for which the handle of a section does not last. */
@@ -629,7 +634,7 @@ function open(path = null, options = {}) {
   const found = library.codec_find(String(options.compression ?? 'no'), pointer, detail);
   if (found !== OK) throw library.error(found, detail);
   chosen.set('codec', pointer[0]);
-  const status = library.open(path === null ? null : String(path), chosen.bytes, pointer);
+  const status = library.open(path === null ? null : pathOf(path), chosen.bytes, pointer);
   if (status !== OK) throw library.error(status, detail);
   const core = new Core(library, pointer[0], chosen.get('keyspaces') || KEYSPACES);
   const owner = {};

@@ -202,8 +202,8 @@ function* walk(self) {
 /** Returns the key of `other`, which is a key or a collection of the same keyspace. */
 function keyOf(self, other) {
   if (!(other instanceof Keyed)) return other;
-  if (other[PLACE].core !== self[PLACE].core || other[PLACE].number !== self[PLACE].number)
-    throw new BlitzError('INVALID', INVALID, `${other.key} is of another database or keyspace`);
+  if (['core', 'number', 'view'].some((part) => other[PLACE][part] !== self[PLACE][part]))
+    throw new BlitzError('INVALID', INVALID, `${other.key} is of another database, keyspace or read view`);
   return other.key;
 }
 

@@ -43,7 +43,7 @@ class ReadView extends Keys {
     const { core } = view;
     const handle = core.library.read_view_handle(view.handle, number);
     const enter = () => this.#enter() && handle;
-    Object.defineProperty(this, PLACE, { value: { core, number, enter, alone: (key, run) => run(this), reasons: REASONS } });
+    Object.defineProperty(this, PLACE, { value: { core, number, view, enter, alone: (key, run) => run(this), reasons: REASONS } });
   }
 
   /** Returns the library, if the view may be used. */

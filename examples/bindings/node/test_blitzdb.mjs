@@ -512,3 +512,7 @@ onMemory('live memory stays the same', (db) => {
   const grown = memoryInUse() - before;
   assert.ok(grown < 2000000, `${grown} bytes more`);
 });
+
+test('a path with a zero byte is refused', () => {
+  assert.throws(() => open('/absent/a\0b'), /zero byte/);
+});

@@ -29,6 +29,10 @@ onMemory('a view shows the moment of its opening', (db) => {
   view.close();
 });
 
+onMemory('a collection of a view is no operand for live data', (db) => {
+  fails('INVALID', () => db.asSet('set').store('union', [db.readView().asSet('set')]));
+});
+
 onMemory('a scan yields every key once', (db) => {
   const expected = ['15  zset undefined 35184372088832'];
   for (let i = 0; i < 2000; i++) {

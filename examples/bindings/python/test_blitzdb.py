@@ -563,6 +563,25 @@ class Ends(unittest.TestCase):
             with blitzdb.open(folder) as db:
                 self.assertEqual(db[b"k"], b"v")
 
+    def test_a_path_with_a_zero_byte_is_refused(self):
+        with tempfile.TemporaryDirectory() as folder, blitzdb.open() as db:
+            for call in (blitzdb.open, db.snapshot_to):
+                self.assertRaisesRegex(blitzdb.InvalidError, "zero byte", call, folder + "/a\0b")
+
+    def test_an_interrupt_while_the_locks_are_taken_releases_them(self):
+        def interrupted(*arguments):
+            db._lib.txn_begin(*arguments)
+            raise KeyboardInterrupt
+
+        with blitzdb.open() as db:
+            transaction = db.transaction("k")
+            self.assertRaises(KeyboardInterrupt, transaction._begin, interrupted, transaction._key_array(), 1)
+            db["k"] = "v"
+
+    def test_the_program_ends_although_an_interrupt_has_left_its_thread_busy(self):
+        program = "import blitzdb; db = blitzdb.open(); db._enter()"
+        subprocess.run([sys.executable, "-c", program], cwd=HERE, check=True, timeout=SECONDS)
+
     def test_the_example(self):
         surroundings = {**os.environ, "PYTHONPATH": str(HERE)}
         with tempfile.TemporaryDirectory() as folder:

@@ -38,6 +38,14 @@ class ReadViews(Memory):
                 db.clear_all()
             self.assertEqual(view.info()["keys"], 5)
 
+    def test_a_collection_of_a_view_does_not_stand_for_the_live_one(self):
+        live = self.db.as_set("set")
+        live.add("old")
+        with self.db.read_view() as view:
+            live.add("new")
+            self.assertEqual((live - view.as_set("set"), live & view.as_set("set")), ({b"new"}, {b"old"}))
+            self.assertRaisesRegex(blitzdb.InvalidError, "read view", live.store, "union", view.as_set("set"))
+
     def test_a_scan_returns_every_key_once(self):
         expected = [blitzdb.ViewEntry(number % 3, b"%d" % number, "string", b"v" * (number % 7), 0) for number in range(2000)]
         for entry in expected:

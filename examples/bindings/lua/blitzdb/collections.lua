@@ -91,8 +91,9 @@ end
 -- Returns the key of `other`, which is a key or a collection of the same keyspace.
 local function key_of(self, other)
   if type(other) ~= "table" or other.holder == nil then return bytes(other) end
-  if other.holder.core ~= self.holder.core or other.holder.number ~= self.holder.number then
-    refuse(other.key .. " is of another database or keyspace")
+  local here, there = self.holder, other.holder
+  if there.core ~= here.core or there.number ~= here.number or there.shared ~= here.shared then
+    refuse(other.key .. " is of another database, keyspace or read view")
   end
   return other.key
 end

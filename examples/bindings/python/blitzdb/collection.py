@@ -135,13 +135,14 @@ class Keyed:
         return self._place._change(getattr(self._lib, name), self.key, len(self.key), *arguments)
 
     def _is_beside(self, other: Keyed) -> bool:
-        return other._place._core is self._place._core and other._place._number == self._place._number
+        here, there = self._place, other._place
+        return there._core is here._core and there._number == here._number and there._view is here._view
 
     def _key_of(self, other: Keyed | Bytes) -> tuple[bytes, int]:
         if not isinstance(other, Keyed):
             return sized(other)
         if not self._is_beside(other):
-            raise InvalidError(INVALID, "INVALID", f"{other!r} is of another database or keyspace")
+            raise InvalidError(INVALID, "INVALID", f"{other!r} is of another database, keyspace or read view")
         return sized(other.key)
 
     def _keys(self, others: Iterable[Keyed | Bytes]) -> tuple[int, Any]:

@@ -167,7 +167,8 @@ class Core:
             self.closing = True
             self._take_handles()
             cancel_all(self.waits)
-            self._changed.wait_for(lambda: all(state.held for state in self._states if state.busy))
+            own = self.local.state  # A KeyboardInterrupt may have left it busy.
+            self._changed.wait_for(lambda: all(state.held or state is own for state in self._states if state.busy))
             if self._pointer is not None and any(state.busy for state in self._states):
                 self.library.sync(self._pointer)
                 return

@@ -21,7 +21,7 @@ from .read_view import ReadView
 from .server import Server
 from .stemmer import find_stemmer
 from .terms import Bytes, Durability, Eviction, Pairs, address, in_bits, no_such_option, pack, pairs_of
-from .terms import set_options, term, to_bytes, unpack, unpack_entries
+from .terms import set_options, term, to_bytes, to_path, unpack, unpack_entries
 from .waits import Waits
 
 if TYPE_CHECKING:
@@ -79,6 +79,7 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
         try:
             return function(self._handle, *arguments)
         finally:
+            state.busy = 0  # A KeyboardInterrupt can be raised at the start of any function, such as _leave().
             self._leave(state)
 
     _change = _call
@@ -315,7 +316,7 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
 
     def snapshot_to(self, path: str | os.PathLike[str]) -> None:
         """Writes a copy of the whole database to another directory."""
-        self._with_detail(self._lib.snapshot_to, os.fsencode(path))
+        self._with_detail(self._lib.snapshot_to, to_path(path))
 
     def _with_detail(self, function: Any, *arguments: Any) -> None:
         detail = lib.ErrorDetail()
@@ -406,7 +407,7 @@ def open(
         if getattr(options, name) != number:
             raise OverflowError(f"{name} is out of range")
     handle = ctypes.c_void_p()
-    status = loaded.open(os.fsencode(path) if path is not None else None, byref(options), byref(handle))
+    status = loaded.open(to_path(path) if path is not None else None, byref(options), byref(handle))
     if status != OK:
         raise loaded.error(status, detail)
     core = Core(loaded, handle.value, options.keyspaces or KEYSPACES)  # type: ignore[arg-type]

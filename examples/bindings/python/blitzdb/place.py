@@ -29,6 +29,7 @@ class Place(abc.ABC):
     _lib: Library
     _number: int  # the number of the keyspace
     _what = "database"
+    _view: object = None  # what the objects of one read view share
 
     def as_hash(self, key: Bytes) -> Hash:
         return Hash(self, key)

@@ -56,6 +56,7 @@ class ReadView(Keys):
     """
 
     _what = "read view"
+    _view: OpenView
 
     def __init__(self, db: Database, memory_limit_bytes: int) -> None:
         self._db, self._core, self._lib, self._number = db, db._core, db._lib, db._number

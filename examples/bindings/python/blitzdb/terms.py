@@ -6,6 +6,7 @@ import ctypes
 import difflib
 import enum
 import inspect
+import os
 import struct
 from array import array
 from collections.abc import Callable, Iterable, Iterator, Mapping
@@ -118,6 +119,13 @@ def no_such_option(call: Callable[..., object], name: str, more: Iterable[str]) 
     near = difflib.get_close_matches(name, names, 1)
     guess = f": did you mean {near[0]}?" if near else ""
     return f"{call.__name__}() has no option {name}{guess} (the options are {', '.join(names)})"
+
+
+def to_path(path: Any) -> bytes:
+    encoded = os.fsencode(path)
+    if 0 in encoded:
+        raise InvalidError(INVALID, "INVALID", "a path must not contain a zero byte")
+    return encoded
 
 
 def to_bytes(data: Bytes) -> bytes:

@@ -151,19 +151,26 @@ class _Step:
         return (Key * len(named))(*named)
 
     def _begin(self, function: Any, *arguments: Any) -> None:
+        thread, pointer = threading.get_ident(), ctypes.c_void_p()
         state = self._db._enter()
-        status = -1
         try:
-            status = function(self._db._handle, *arguments, byref(self._pointer))
+            status = function(self._db._handle, *arguments, byref(pointer))
             if status != OK:
                 raise self._db._error(status)
             state.held = self._what
-            self._state, self._thread = state, threading.get_ident()
+            self._state, self._thread, self._pointer = state, thread, pointer
             if self._db._core.closing:
                 self._db._core.wake()
-        finally:
-            if status != OK:
+        except BaseException as error:
+            if pointer:  # A KeyboardInterrupt has arrived while the library took the locks.
+                self._state, self._thread, self._pointer = state, thread, pointer
+                self.__exit__(type(error))
+            else:
                 self._db._leave(state)
+            raise
+
+    def __exit__(self, kind: Any, *_: object) -> None:
+        raise NotImplementedError
 
     def _check_open(self) -> None:
         if self._state is None:
