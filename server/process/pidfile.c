@@ -6,17 +6,6 @@
 #include <string.h>
 #include <unistd.h>
 
-void bzs_pidfile_write(const char *path, const struct bzs_messages *messages) {
-    if (path == NULL)
-        return;
-    FILE *file = fopen(path, "we");
-    bool written = file != NULL && fprintf(file, "%ld\n", (long)getpid()) > 0;
-    if (file != NULL && fclose(file) != 0)
-        written = false;
-    if (!written)
-        bzs_say(messages, BZS_WARNING, "the pid file %s cannot be written: %s", path, strerror(errno));
-}
-
 /** The number in the file, 0: there is none. */
 static long read_number(const char *path) {
     FILE *file = path != NULL ? fopen(path, "re") : NULL;
@@ -26,6 +15,18 @@ static long read_number(const char *path) {
     if (file != NULL)
         fclose(file);
     return number;
+}
+
+void bzs_pidfile_write(const char *path, const struct bzs_messages *messages) {
+    /* Writing the same number again would let a reader find the file empty. */
+    if (path == NULL || read_number(path) == (long)getpid())
+        return;
+    FILE *file = fopen(path, "we");
+    bool written = file != NULL && fprintf(file, "%ld\n", (long)getpid()) > 0;
+    if (file != NULL && fclose(file) != 0)
+        written = false;
+    if (!written)
+        bzs_say(messages, BZS_WARNING, "the pid file %s cannot be written: %s", path, strerror(errno));
 }
 
 bool bzs_pidfile_is_taken(const char *path) {
