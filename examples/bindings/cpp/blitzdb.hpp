@@ -69,6 +69,14 @@ class [[nodiscard]] status {
     blitzdb_status code_;
 };
 
+namespace detail {
+
+template <typename T, typename = void> inline constexpr bool is_range = false;
+template <typename T>
+inline constexpr bool is_range<T, std::void_t<decltype(std::declval<T &>().begin())>> = true;
+
+} // namespace detail
+
 /** A value, or the status that says why there is none. */
 template <typename T> class [[nodiscard]] result {
   public:
@@ -82,11 +90,19 @@ template <typename T> class [[nodiscard]] result {
     blitzdbpp::status status() const noexcept {
         return status_;
     }
-    T &operator*() noexcept {
+    T &operator*() &noexcept {
         return *value_;
     }
-    const T &operator*() const noexcept {
+    const T &operator*() const &noexcept {
         return *value_;
+    }
+    /** Moves a container or a string out of a temporary, so that `for (auto &x : *call())` keeps it alive.
+     * Other types stay references, because programs pass `*db.select(1)` as a `keyspace &`. */
+    std::conditional_t<detail::is_range<T>, T, T &> operator*() &&noexcept {
+        if constexpr (detail::is_range<T>)
+            return std::move(*value_);
+        else
+            return *value_;
     }
     T *operator->() noexcept {
         return &*value_;
@@ -541,7 +557,7 @@ class keyspace {
         }
         return found;
     }
-    /** Sets many keys, all or none. */
+    /** Sets many keys, all or none. In a transaction, the condition can only be if_absent or if_present. */
     blitzdbpp::status mset(const packed &keys, const packed &values, const set_options *how = nullptr);
     result<batch> begin_batch();
     /** Locks the keys until the transaction ends; this thread must not use the database meanwhile. */
@@ -619,6 +635,21 @@ class keyspace {
     unsigned number_;
 
   private:
+    blitzdbpp::status stage_many(const packed &keys, const packed &values, const set_options *how) {
+        if (keys.size() != values.size())
+            return BLITZDB_INVALID;
+        std::vector<blitzdb_key> names;
+        std::vector<blitzdb_element> elements;
+        const char *key = keys.bytes(), *value = values.bytes();
+        for (std::size_t i = 0; i < keys.size(); i++) {
+            names.push_back({key, keys.sizes()[i], number_});
+            elements.push_back({value, values.sizes()[i], nullptr, 0, 0, 0});
+            key += keys.sizes()[i];
+            value += values.sizes()[i];
+        }
+        return names.empty() ? BLITZDB_OK
+                             : blitzdb_set_many(handle_, names.size(), names.data(), elements.data(), how);
+    }
     walk scan_for(const char *pattern, std::size_t size) const {
         walk begun;
         begun.status_ = blitzdb_iterator_create(handle_, pattern, size, begun.iterator_.out());
@@ -743,17 +774,6 @@ class transaction : public detail::scoped_keyspace {
         handle_ = nullptr;
         return txn_.get() == nullptr ? BLITZDB_INVALID : blitzdb_txn_commit(txn_.take(), durability);
     }
-    /** Stages the keys one by one. If one fails, the earlier ones stay staged. */
-    blitzdbpp::status mset(const packed &keys, const packed &values, const set_options *how = nullptr) {
-        blitzdbpp::status done = keys.size() == values.size() ? BLITZDB_OK : BLITZDB_INVALID;
-        const char *key = keys.bytes(), *value = values.bytes();
-        for (std::size_t i = 0; i < keys.size() && done.ok(); i++) {
-            done = blitzdb_set_with(handle_, key, keys.sizes()[i], value, values.sizes()[i], how);
-            key += keys.sizes()[i];
-            value += values.sizes()[i];
-        }
-        return done;
-    }
 
   private:
     friend class keyspace;
@@ -781,6 +801,9 @@ inline result<transaction> keyspace::begin_transaction(std::initializer_list<std
 
 inline status keyspace::mset(const packed &keys, const packed &values, const set_options *how) {
     auto changes = begin_batch();
+    /* The handle of a transaction or a batch refuses to begin a batch. */
+    if (changes.status().code() == BLITZDB_INVALID && handle_error() != nullptr)
+        return stage_many(keys, values, how);
     if (!changes)
         return changes.status();
     blitzdbpp::status done = changes->set(keys, values, how);
@@ -792,6 +815,7 @@ inline status keyspace::mset(const packed &keys, const packed &values, const set
 class section {
   public:
     keyspace *operator->() noexcept {
+        keys_ = keyspace(handle(), number()); /* The section may have been moved from. */
         return &keys_;
     }
     /** Returns the handle that collections use, or NULL after the section has ended. */
@@ -803,6 +827,7 @@ class section {
     }
     /** Logs what was done and lets others see it. */
     blitzdbpp::status end(unsigned durability = BLITZDB_DURABILITY_DEFAULT) {
+        keys_ = keyspace(nullptr, number());
         return section_.get() == nullptr ? BLITZDB_INVALID : blitzdb_section_end(section_.take(), durability);
     }
 

@@ -223,6 +223,38 @@ static void moves() {
     EXPECT_STATUS(second.get("k").status(), BLITZDB_INVALID);
 }
 
+static void temporary_results() {
+    const auto element = std::make_shared<int>();
+    using elements = std::vector<std::shared_ptr<int>>;
+    for ([[maybe_unused]] auto &copy : *blitzdbpp::result<elements>(elements{element}))
+        EXPECT(element.use_count() == 2);
+    static_assert(std::is_same_v<decltype(*in_memory().select(1)), blitzdbpp::keyspace &>);
+}
+
+static void ended_section() {
+    database db = in_memory();
+    blitzdbpp::section first = std::move(*db.begin_section({"a"})), second = std::move(first);
+    EXPECT_STATUS(first->set("a", "1"), BLITZDB_INVALID);
+    EXPECT(second.end().ok());
+    EXPECT_STATUS(second->set("a", "1"), BLITZDB_INVALID);
+}
+
+static void staged_mset() {
+    database db = in_memory();
+    const packed keys(std::vector{"a"s, "bb"s}), contents(std::vector{"11"s, "2"s});
+    const auto if_absent = blitzdbpp::set_options().if_absent();
+    auto step = db.begin_transaction({"a", "bb"});
+    EXPECT(step->set("bb", "old").ok());
+    EXPECT_STATUS(step->mset(keys, contents, &if_absent), BLITZDB_CONDITION_FAILED);
+    EXPECT_STATUS(step->exists("a"), BLITZDB_NOT_FOUND);
+    EXPECT(step->keyspace::mset(keys, contents).ok() && step->handle_error() == nullptr);
+    EXPECT(step->commit().ok() && *db.get("a") == "11" && *db.get("bb") == "2");
+
+    auto changes = db.select(1)->begin_batch();
+    EXPECT(changes->keyspace::mset(keys, contents).ok() && changes->commit().ok());
+    EXPECT(*db.select(1)->get("bb") == "2");
+}
+
 static void threads() {
     database db = in_memory();
     std::vector<std::thread> workers;
@@ -248,6 +280,9 @@ int main(int argc, char **argv) {
     keyspaces();
     directory(argv[1]);
     moves();
+    temporary_results();
+    ended_section();
+    staged_mset();
     threads();
     std::puts("all as expected");
     return 0;
