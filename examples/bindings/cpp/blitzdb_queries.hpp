@@ -352,6 +352,18 @@ inline status drop_index(const keyspace &db, const char *name) {
     return blitzdb_index_drop(db.handle(), name);
 }
 
+/** Returns for each field how often the index has met a malformed value; see ::blitzdb_index_info. */
+inline result<std::map<std::string, std::uint64_t>> index_failures(const keyspace &db, const char *name) {
+    std::map<std::string, std::uint64_t> found;
+    const auto take = [](void *user, const blitzdb_index_info *info) noexcept {
+        for (std::size_t i = 0; i < info->index->field_count; i++)
+            (*static_cast<decltype(found) *>(user))[info->index->fields[i].name] = info->failures[i];
+    };
+    const status done =
+        name != nullptr ? blitzdb_index_describe(db.handle(), name, take, &found) : BLITZDB_INVALID;
+    return detail::given(done, std::move(found));
+}
+
 struct index_info {
     std::map<std::string, std::uint32_t> fields; /**< the ::blitzdb_field_kind of each field */
     std::uint64_t keys, entries, memory_bytes;

@@ -198,6 +198,13 @@ static void queries(database db) {
     EXPECT(query("items").column("price", BLITZDB_COLUMN_SUM).execute(db)->at(0).columns[0] == datum(3.5));
     EXPECT(drop_index(db, "items").ok() && indexes(db)->empty());
     EXPECT_STATUS(all.execute(db).status(), BLITZDB_NOT_FOUND);
+    EXPECT_STATUS(index_failures(db, "items").status(), BLITZDB_NOT_FOUND);
+
+    EXPECT(create_index(db, "users", BLITZDB_TYPE_HASH,
+                        {field("mail", BLITZDB_FIELD_WORD), field("age", BLITZDB_FIELD_NUMBER)})
+               .ok());
+    EXPECT(hash(db, "u").set("age", "old"));
+    EXPECT(index_failures(db, "users")->at("mail") == 0 && index_failures(db, "users")->at("age") == 1);
 }
 
 int main() {
