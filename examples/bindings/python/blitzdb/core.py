@@ -77,7 +77,7 @@ class Core:
         self._process = os.getpid()
         self._changed = threading.Condition()
         self._states: weakref.WeakSet[ThreadState] = weakref.WeakSet()
-        self._handles: weakref.WeakSet = weakref.WeakSet()
+        self._handles: set[weakref.ref] = set()  # The callback of a WeakSet can swallow a KeyboardInterrupt.
         self.local = _Local(self)
 
     def add_state(self) -> ThreadState:
@@ -91,7 +91,7 @@ class Core:
         with self._changed:
             if self.closing:
                 raise ClosedError()
-            self._handles.add(handle)
+            self._handles.add(weakref.ref(handle, self._handles.discard))
 
     def nested(self, state: ThreadState) -> ThreadState:
         """A state for a call inside a call: of a signal handler, or of a finalizer."""
@@ -175,8 +175,9 @@ class Core:
         self.close()
 
     def _take_handles(self) -> None:
-        for handle in self._handles:
-            handle._handle = None
+        for reference in self._handles.copy():
+            if (handle := reference()) is not None:
+                handle._handle = None
 
     def _leave_to_parent(self) -> int:
         """In a forked child: whoever held a lock or was in a call is not here, and the database is the parent's."""

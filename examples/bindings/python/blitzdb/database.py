@@ -153,6 +153,7 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
                 raise self._error(status)
             values = view[: state.size.value].tobytes()
         finally:
+            state.busy = 0
             self._leave(state)
         return unpack(values, value_sizes)
 
@@ -169,19 +170,15 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
 
     def _packed_batch(self, add: Any, *arguments: Any) -> None:
         """A batch of one kind of change."""
-        batch = ctypes.c_void_p()
-        state = self._enter()
-        try:
-            status = self._lib.batch_create(self._handle, byref(batch))
-            if status == OK:
-                status = add(batch, *arguments)
-            if status == OK:
-                status = self._lib.batch_commit(batch, 0, None)
-        finally:
-            self._lib.batch_destroy(batch)
-            self._leave(state)
-        if status != OK:
-            raise self._error(status)
+        library, batch = self._lib, ctypes.c_void_p()
+
+        def call(handle: int | None) -> int:
+            try:
+                return library.batch_create(handle, byref(batch)) or add(batch, *arguments) or library.batch_commit(batch, 0, None)
+            finally:
+                library.batch_destroy(batch)
+
+        self._do(call)
 
     def batch(self, durability: Durability | str = Durability.DEFAULT) -> Batch:
         """Changes that take place together: `with db.batch() as batch: batch[b"k"] = b"v"`."""

@@ -67,7 +67,7 @@ class ReadView(Keys):
             self._core.views.add(self._view)  # inside the call, because another thread may close the database after it
             return self._lib.read_view_open(handle, byref(options), byref(self._view.pointer))
 
-        weakref.finalize(self._owner, self._core.close_view, self._view)
+        self._finalizer = weakref.finalize(self._owner, self._core.close_view, self._view)
         db._do(call)
 
     def _call(self, function: Any, *arguments: Any) -> int:
@@ -78,6 +78,7 @@ class ReadView(Keys):
                 raise ClosedError("database" if self._db.closed else self._what)
             return function(self._lib.read_view_handle(self._view.pointer, self._number), *arguments)
         finally:
+            state.busy = 0
             self._view.calls.discard(state)
             self._db._leave(state)
 
@@ -121,6 +122,7 @@ class ReadView(Keys):
     def close(self) -> None:
         """Closes the view with all its keyspaces. Its memory is freed when the running calls have returned."""
         self._core.close_view(self._view)
+        self._finalizer.detach()  # Python would ignore a KeyboardInterrupt in the finalizer.
 
     @property
     def closed(self) -> bool:

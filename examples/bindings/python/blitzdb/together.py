@@ -4,7 +4,10 @@ from __future__ import annotations
 
 import ctypes
 import threading
+import weakref
+from collections.abc import Callable
 from ctypes import byref
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from .core import ThreadState
@@ -104,20 +107,25 @@ class Batch(_OnKeys):
         """Applies all changes, or none; then the batch is empty. An Error tells with `failed_index` which one failed."""
         library = self._db._lib
         batch, handle, failed = ctypes.c_void_p(), ctypes.c_void_p(), ctypes.c_size_t(len(self._changes))
-        state = self._db._enter()
-        try:
-            status = library.batch_create(self._db._handle, byref(batch)) or library.batch_handle(batch, byref(handle))
-            for index, (function, arguments) in enumerate(self._changes):
-                if status != OK:
-                    break
-                failed.value = index
-                status = function(batch if function.__name__.startswith("blitzdb_batch_") else handle, *arguments)
-            if status == OK:
-                status = library.batch_commit(batch, self._durability, byref(failed))
-            reason = library.handle_error(handle) if status == INVALID else None
-        finally:
-            library.batch_destroy(batch)
-            self._db._leave(state)
+        reason = None
+
+        def call(db: int | None) -> int:
+            nonlocal reason
+            try:
+                status = library.batch_create(db, byref(batch)) or library.batch_handle(batch, byref(handle))
+                for index, (function, arguments) in enumerate(self._changes):
+                    if status != OK:
+                        break
+                    failed.value = index
+                    status = function(batch if function.__name__.startswith("blitzdb_batch_") else handle, *arguments)
+                if status == OK:
+                    status = library.batch_commit(batch, self._durability, byref(failed))
+                reason = library.handle_error(handle) if status == INVALID else None
+                return status
+            finally:
+                library.batch_destroy(batch)
+
+        status = self._db._call(call)
         if status != OK:
             error = library.error(status, None, reason) if reason else self._db._error(status)
             error.failed_index = failed.value  # type: ignore[attr-defined]
@@ -130,6 +138,25 @@ class Batch(_OnKeys):
     def __exit__(self, kind: Any, *_: object) -> None:
         if kind is None and self._changes:
             self.commit()
+
+
+class _GuardedExit:
+    """Decorates __exit__() so that the locks are released even if a KeyboardInterrupt prevents it from running.
+
+    Python can raise that exception on entry to a function, where no `try` catches it. But a `with` statement looks up
+    __exit__ before it calls __enter__, and drops it when the block is left. A weak reference observes that moment.
+    """
+
+    def __init__(self, method: Callable[..., None]) -> None:
+        self._method = method
+
+    def __get__(self, step: _Step | None, _: object = None) -> Callable[..., None]:
+        if step is None:
+            return self._method
+        bound = partial(self._method, step)
+        if step._state is None:
+            step._guard = weakref.ref(bound, step._end_if_open)
+        return bound
 
 
 class _Step:
@@ -145,6 +172,7 @@ class _Step:
         self._pointer = ctypes.c_void_p()
         self._state: ThreadState | None = None
         self._thread = 0
+        self._guard: object = None  # see _GuardedExit
 
     def _key_array(self) -> Any:
         named: list[Any] = [(key, len(key), self._db._number) for key in self._named]
@@ -169,8 +197,13 @@ class _Step:
                 self._db._leave(state)
             raise
 
+    @_GuardedExit
     def __exit__(self, kind: Any, *_: object) -> None:
         raise NotImplementedError
+
+    def _end_if_open(self, _: object) -> None:
+        if self._state is not None and self._thread == threading.get_ident():
+            self.__exit__(KeyboardInterrupt)
 
     def _check_open(self) -> None:
         if self._state is None:
@@ -180,11 +213,11 @@ class _Step:
 
     def _end(self, function: Any, *arguments: Any) -> None:
         self._check_open()
-        state, self._state = self._state, None
+        state, self._state, self._guard = self._state, None, None
         try:
             status = function(self._pointer, *arguments)
         finally:
-            state.held = ""  # type: ignore[union-attr]
+            state.held, state.busy = "", 0  # type: ignore[union-attr]
             self._db._leave(state)  # type: ignore[arg-type]
         if status:
             raise self._db._lib.error(status)
@@ -203,6 +236,7 @@ class Transaction(_Step, _OnKeys):
         self._begin(self._db._lib.txn_begin, self._key_array(), len(self._named))
         return self
 
+    @_GuardedExit
     def __exit__(self, kind: Any, *_: object) -> None:
         library = self._db._lib
         if kind is None:
@@ -290,5 +324,6 @@ class Section(_Step):
             db._core, handle.value, db._owner, number=db._number, local=_SectionLocal(self)  # type: ignore[arg-type]
         )
 
+    @_GuardedExit
     def __exit__(self, *_: object) -> None:
         self._end(self._db._lib.section_end, self._durability)

@@ -11,7 +11,9 @@ import math
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from ctypes import POINTER, byref, c_char_p, c_int, c_size_t, c_uint32, c_uint64, c_void_p
+from functools import partial
 from itertools import islice
+from operator import attrgetter
 from typing import Any
 
 from . import library as lib
@@ -79,14 +81,16 @@ class CancelToken:
 class _NativeToken:
     """A blitzdb_cancel_token. It is destroyed with its last reference, so never while a thread cancels it."""
 
+    # The finalizer runs no Python code, in which a KeyboardInterrupt could be raised and would be ignored.
+    __del__ = property(attrgetter("_destroy"))
+    _destroy: Any = object  # does nothing, in case __init__() is interrupted
+
     def __init__(self, library: lib.Library) -> None:
         self._lib, self.pointer = library, c_void_p()
+        self._destroy = partial(library.cancel_token_destroy, self.pointer)
 
     def cancel(self) -> None:
         self._lib.cancel_token_cancel(self.pointer)
-
-    def __del__(self) -> None:
-        self._lib.cancel_token_destroy(self.pointer)
 
 
 def _cursor(key: Bytes, start: Id | str) -> _Cursor:
