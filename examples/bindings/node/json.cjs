@@ -1,6 +1,7 @@
 'use strict';
 /** JSON documents, whose parts are read and changed by path. json.d.ts says what each method does. */
 
+const { randomUUID } = require('node:crypto');
 const koffi = require('koffi');
 const { Structure, address, structures } = require('./library.cjs');
 
@@ -9,16 +10,32 @@ const JSON_OPERATIONS = { lengths: 1, children: 2, texts: 4, find: 6, set: 16, m
   increment: 21, multiply: 22, concat: 23, append: 24, insert: 25, pop: 26, trim: 27 };
 const KINDS = ['null', 'boolean', 'integer', 'integer', 'number', 'string', 'array', 'object']; // by blitzdb_json_kind
 
-/** Refuses the numbers that JSON.stringify() would turn into null. */
-function onlyFinite(name, value) {
+// Node 18 and 20 lack JSON.rawJSON(), so a BigInt passes through JSON as a string with a prefix that no data has.
+const BIGINT_PREFIX = randomUUID();
+const QUOTED_BIGINT = new RegExp(`"${BIGINT_PREFIX}(-?\\d+)"`, 'g');
+const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+
+/** Quotes a BigInt, and refuses the numbers that would be rounded or turned into null. */
+function replacer(name, value) {
   if (typeof value === 'number' && !Number.isFinite(value)) throw new RangeError(`JSON has no number ${value}`);
-  return ArrayBuffer.isView(value) ? Array.from(value) : value;
+  if (typeof value !== 'bigint') return ArrayBuffer.isView(value) ? Array.from(value) : value;
+  if (value < -(2n ** 63n) || value >= 2n ** 64n) throw new RangeError(`${value} does not fit in 64 bits`);
+  return BIGINT_PREFIX + value;
 }
 
 function encode(value) {
-  const text = typeof value === 'bigint' ? String(value) : JSON.stringify(value, onlyFinite);
+  const text = JSON.stringify(value, replacer);
   if (text === undefined) throw new TypeError(`JSON has no value for ${typeof value}`);
-  return text;
+  return text.replace(QUOTED_BIGINT, '$1');
+}
+
+/** Works like JSON.parse(), but returns a BigInt for an integer outside the safe range. */
+function parse(text) {
+  if (!/(?:^|[[,:])-?\d{16}/.test(text)) return JSON.parse(text);
+  const quoted = text.replace(STRING_OR_NUMBER, (token) =>
+    (/^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"${BIGINT_PREFIX}${token}"` : token));
+  return JSON.parse(quoted, (name, value) =>
+    (typeof value === 'string' && value.startsWith(BIGINT_PREFIX) ? BigInt(value.slice(BIGINT_PREFIX.length)) : value));
 }
 
 /** Returns the packed values; see blitzdb_pack_json_value(). */
@@ -63,7 +80,7 @@ module.exports = ({ Keyed, PLACE, call, conditions, isOk, names, position, shown
   }
 
   const first = (self, name, ...more) => choose(self, name, run(self, name, ...more));
-  const decode = (match) => (match?.text ? JSON.parse(match.text) : undefined);
+  const decode = (match) => (match?.text ? parse(match.text) : undefined);
   const changed = (found) => found.filter((match) => !match.isSkipped).length;
 
   class JsonDocument extends Keyed {

@@ -8,6 +8,8 @@ export type JsonKind = 'null' | 'boolean' | 'integer' | 'number' | 'string' | 'a
  * Values are those of JSON.parse(), and a typed array is stored as an array of numbers. A path is a JSONPath, such as
  * '$.items[0].price'; the default is the root, '$'.
  *
+ * An integer beyond Number.MAX_SAFE_INTEGER is returned as a BigInt. A BigInt that fits in 64 bits is stored exactly.
+ *
  * A write changes every match of the path to whose kind it applies. A method returns the result for the first of those,
  * or undefined if the path matches nothing. It throws 'WRONG_TYPE' if all matches have another kind.
  */
@@ -16,7 +18,7 @@ export class JsonDocument {
   readonly key: Buffer;
   get<T = unknown>(path?: string): T | undefined;
   getAll<T = unknown>(path: string): T[];
-  /** Returns JSON text, in which integers beyond 2^53 are exact. */
+  /** Returns JSON text. */
   getText(path?: string): string | undefined;
   has(path?: string): boolean;
   /** Stores the document ('$'), replaces values or adds a member. Returns false if `only` has prevented that. */
@@ -28,8 +30,8 @@ export class JsonDocument {
   delete(path?: string): number;
   /** Empties arrays and objects, and sets numbers to 0. Returns the number of changed values. */
   clear(path?: string): number;
-  increment(path: string, delta?: number | bigint): number | undefined;
-  multiply(path: string, factor: number | bigint): number | undefined;
+  increment(path: string, delta?: number | bigint): number | bigint | undefined;
+  multiply(path: string, factor: number | bigint): number | bigint | undefined;
   toggle(path: string): boolean | undefined;
   /** Appends to a string, and returns its new size in bytes. */
   concat(path: string, text: string): number | undefined;

@@ -30,6 +30,17 @@ onShop('reads', (db, shop) => {
   same([shop.set('$.big', 2n ** 63n), shop.getText('$.big')], [true, '9223372036854775808']);
 });
 
+onShop('large integers are exact', (db, shop) => {
+  shop.setText('$', '9007199254740993');
+  assert.deepEqual([shop.get(), shop.increment('$', 2n)], [9007199254740993n, 9007199254740995n]);
+  const value = { '9007199254740993': ['\\",9007199254740993\\', 2 ** 53 - 1, 0.1 + 0.2, 1e300, -(2n ** 63n), 2n ** 64n - 1n] };
+  shop.set('$', value);
+  assert.deepEqual([shop.get(), shop.pop('$.*')], [value, 2n ** 64n - 1n]);
+  shop.setText('$', '[1e18, 9007199254740994.0]');
+  assert.deepEqual(shop.get(), [1e18, 2 ** 53 + 2]);
+  assert.throws(() => shop.set('$', [2n ** 64n]), RangeError);
+});
+
 onShop('writes', (db, shop) => {
   same([shop.increment('$..n'), shop.multiply('$.items[1].n', 2), shop.getAll('$..n')], [2, 7, [2, 7, 'x']]);
   same([shop.toggle('$.open'), shop.toggle('$.open'), shop.concat('$..n', 'y')], [false, true, 2]);
