@@ -3,6 +3,7 @@
 
 import argparse
 import http.server
+import json
 import math
 import os
 import random
@@ -178,6 +179,35 @@ def case_pages(page, _):
     page.submit(database="0")
 
 
+def case_large_elements(page, client):
+    """The average size of the elements predicts the size of a page in the first list, but not in the second."""
+    for key, small in (("even", 0), ("skewed", 2000)):
+        client.ask("RPUSH", key, *("%s-%d-" % (key, i) + "x" * 200000 for i in range(60)), *range(small))
+        page.open_key(key)
+        page.sees("#value", key + "-0-")
+        shown = len(page.texts("#value td:first-child"))
+        page.click("#value .next")
+        page.sees("#value tr:nth-child(2)", "%s-%d-" % (key, shown))
+        client.ask("DEL", key)
+
+
+def case_indentation(page, client):
+    client.ask("JSON.SET", "deep", "$", "[" * 40 + "7," * 150000 + "7" + "]" * 40)
+    page.open_key("deep")
+    page.sees("#value pre", " " * 80 + "7,")
+    document = {'a\\":,[{': [[], {}, -1.5, None, "é" * 3000], "b": {"c": "\\"}}
+    client.ask("JSON.SET", "mixed", "$", json.dumps(document))
+    page.open_key("mixed")
+    page.sees("#value h2", "mixed")
+    text = ""
+    for number in (1, 2, 3):
+        page.sees("#value", "Page %d" % number)
+        text += page.texts("#value pre")[0]
+        page.click("#value .next")
+    expect(text == json.dumps(document, indent=2, ensure_ascii=False), "the pages add up to the document")
+    client.ask("DEL", "deep", "mixed")
+
+
 def case_indexes(page, _):
     page.go("indexes")
     for text in ("sale:*", "city TAG, amount NUMERIC", "100 %"):
@@ -342,9 +372,9 @@ def take_screenshots(page, client, folder):
     page.browser.save_screenshot(os.path.join(folder, "console-indexes.png"))
 
 
-CASES = (case_login, case_header, case_curves, case_types, case_pages, case_indexes, case_markup_stays_text,
-         case_command_line, case_flush_is_confirmed, case_limits, case_phone, case_few_rights, case_no_complaints,
-         case_other_origin)
+CASES = (case_login, case_header, case_curves, case_types, case_pages, case_large_elements, case_indentation,
+         case_indexes, case_markup_stays_text, case_command_line, case_flush_is_confirmed, case_limits, case_phone,
+         case_few_rights, case_no_complaints, case_other_origin)
 
 
 def check_group(browser, program):

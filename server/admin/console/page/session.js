@@ -11,6 +11,8 @@ const REPLY_MAX = 8e6;
 const PAUSE_MAX_MS = 2000;
 const REQUEST_MAX_MS = 30000;
 
+export class ReplyTooLarge extends Error {}
+
 /** @param {string} action @param {string} token */
 async function post(action, token, bytes = "") {
     const timeout = new AbortController();
@@ -110,7 +112,7 @@ class Connection {
             this.#incoming = this.#incoming.slice(reply[1]);
             (this.#waiting.shift() ?? this.#onMessage)(reply[0]);
         }
-        if (this.#incoming.length > REPLY_MAX) throw new Error("the reply is too large for the console");
+        if (this.#incoming.length > REPLY_MAX) throw new ReplyTooLarge("the reply is too large for the console");
     }
 }
 

@@ -2,19 +2,22 @@
 
 import { element, pager, stored, table } from "./dom.js";
 import { pairs } from "./resp.js";
+import { ReplyTooLarge } from "./session.js";
 import { boundary, hexDump, printable, size, toText } from "./text.js";
 
 /** @typedef {import("./session.js").Session} Session */
-/** @typedef {(session: Session, key: string, start: any) => Promise<import("./dom.js").Page>} View */
+/** @typedef {(session: Session, key: string, count: number, start: any) => Promise<import("./dom.js").Page>} View */
 
-/** The rows on a page. Views that read by range fetch one more row, to know whether another page follows. */
+/** The most rows on a page. Views that read by range fetch one more row, to know whether another page follows. */
 export const PAGE_ROWS = 50;
 const PAGE_BYTES = 4096;
+/** A page of large elements has fewer rows, so that its reply has about this size. */
+const REPLY_BYTES = 1e6;
 /** A JSON document is fetched as a whole, so a larger one is not shown. */
 const DOCUMENT_BYTES = 4e6;
 
 /** @type {View} */
-async function string(session, key, start = 0) {
+async function string(session, key, _count, start = 0) {
     const bytes = await session.request("GETRANGE", key, start, start + PAGE_BYTES + 3);
     const whole = bytes.slice(0, boundary(bytes, PAGE_BYTES));
     const isText = !whole.includes("\0") && toText(whole) !== null;
@@ -24,60 +27,83 @@ async function string(session, key, start = 0) {
 }
 
 /** @type {View} */
-async function hash(session, key, cursor = "0") {
-    const [next, flat] = await session.request("HSCAN", key, cursor, "COUNT", PAGE_ROWS);
+async function hash(session, key, count, cursor = "0") {
+    const [next, flat] = await session.request("HSCAN", key, cursor, "COUNT", count);
     return [table(["Field", "Value"], pairs(flat.map(stored))), next === "0" ? null : next];
 }
 
 /** @type {View} */
-async function set(session, key, cursor = "0") {
-    const [next, members] = await session.request("SSCAN", key, cursor, "COUNT", PAGE_ROWS);
+async function set(session, key, count, cursor = "0") {
+    const [next, members] = await session.request("SSCAN", key, cursor, "COUNT", count);
     return [table(["Member"], Array.from(members, (member) => [stored(member)])), next === "0" ? null : next];
 }
 
-/** @param {string[]} heads @param {string[][]} rows @param {number} start @returns {import("./dom.js").Page} */
-function numbered(heads, rows, start) {
-    const page = rows.slice(0, PAGE_ROWS).map((row, index) => [String(start + index), ...row.map(stored)]);
-    return [table(heads, page), rows.length > PAGE_ROWS ? start + PAGE_ROWS : null];
+/**
+ * @param {string[]} heads @param {string[][]} rows @param {number} start @param {number} count
+ * @returns {import("./dom.js").Page}
+ */
+function numbered(heads, rows, start, count) {
+    const page = rows.slice(0, count).map((row, index) => [String(start + index), ...row.map(stored)]);
+    return [table(heads, page), rows.length > count ? start + count : null];
 }
 
 /** @type {View} */
-async function zset(session, key, start = 0) {
-    const flat = await session.request("ZRANGE", key, start, start + PAGE_ROWS, "WITHSCORES");
-    return numbered(["Rank", "Member", "Score"], pairs(flat), start);
+async function zset(session, key, count, start = 0) {
+    const flat = await session.request("ZRANGE", key, start, start + count, "WITHSCORES");
+    return numbered(["Rank", "Member", "Score"], pairs(flat), start, count);
 }
 
 /** @type {View} */
-async function list(session, key, start = 0) {
-    const items = await session.request("LRANGE", key, start, start + PAGE_ROWS);
-    return numbered(["Index", "Element"], Array.from(items, (item) => [item]), start);
+async function list(session, key, count, start = 0) {
+    const items = await session.request("LRANGE", key, start, start + count);
+    return numbered(["Index", "Element"], Array.from(items, (item) => [item]), start, count);
 }
 
 /** @type {View} */
-async function stream(session, key, start = "+") {
+async function stream(session, key, count, start = "+") {
     /** @type {[string, string[]][]} */
-    const entries = await session.request("XREVRANGE", key, start, "-", "COUNT", PAGE_ROWS + 1);
-    const rows = entries.slice(0, PAGE_ROWS).map(([id, flat]) =>
+    const entries = await session.request("XREVRANGE", key, start, "-", "COUNT", count + 1);
+    const rows = entries.slice(0, count).map(([id, flat]) =>
         [id, element("pre", pairs(flat).map(([name, value]) => `${printable(name)}: ${printable(value)}`).join("\n"))]);
-    return [table(["ID, newest first", "Fields"], rows), entries[PAGE_ROWS]?.[0] ?? null];
+    return [table(["ID, newest first", "Fields"], rows), entries[count]?.[0] ?? null];
 }
 
 /**
- * A page is the rest of the indented text, so only the first page asks the server.
+ * Indents compact JSON until the text is longer than a page. Indenting all of it could multiply its size by 100.
+ * @param {{text: string, compact: string, depth: number}} rest the indented text, and the JSON that follows it
+ */
+function indentPage({ text, compact, depth }) {
+    const newline = () => "\n" + "  ".repeat(depth);
+    while (compact && text.length <= PAGE_BYTES) {
+        const [token] = compact.match(/^(?:"[^"\\]*(?:\\.[^"\\]*)*"|\[\]|\{\}|.)/) ?? [compact];
+        const [opens, closes] = [token === "[" || token === "{", token === "]" || token === "}"];
+        depth += Number(opens) - Number(closes);
+        if (closes) text += newline();
+        text += token === ":" ? ": " : token;
+        if (opens || token === ",") text += newline();
+        compact = compact.slice(token.length);
+    }
+    return { text, compact, depth };
+}
+
+/**
+ * A page starts with the rest of the document, so only the first page asks the server.
  * @type {View}
  */
-async function json(session, key, rest) {
+async function json(session, key, _count, rest) {
     if (rest === undefined) {
         const bytes = await session.request("JSON.DEBUG", "MEMORY", key);
         if (bytes > DOCUMENT_BYTES) {
             const advice = `This document takes ${size(bytes)}. Use JSON.GET with a path to see a part of it.`;
             return [element("p.quiet", advice), null];
         }
-        rest = await session.request("JSON.GET", key, "INDENT", "  ", "NEWLINE", "\n", "SPACE", " ") ?? "";
+        rest = { text: "", compact: await session.request("JSON.GET", key) ?? "", depth: 0 };
     }
-    const lineEnd = rest.length > PAGE_BYTES ? rest.lastIndexOf("\n", PAGE_BYTES) + 1 : rest.length;
-    const end = lineEnd || boundary(rest, PAGE_BYTES);
-    return [element("pre", printable(rest.slice(0, end), end)), rest.slice(end) || null];
+    const { text, compact, depth } = indentPage(rest);
+    const lineEnd = text.length > PAGE_BYTES ? text.lastIndexOf("\n", PAGE_BYTES) + 1 : text.length;
+    const end = lineEnd || boundary(text, PAGE_BYTES);
+    const next = end < text.length || compact ? { text: text.slice(end), compact, depth } : null;
+    return [element("pre", printable(text.slice(0, end), end)), next];
 }
 
 /**
@@ -99,7 +125,15 @@ export async function viewOf(session, key) {
     const type = await session.request("TYPE", key);
     if (type === "none") return element("p.quiet", "This key no longer exists.");
     const [view, measure] = TYPES[type];
-    const about = measure === undefined ? "JSON document"
-        : await session.request(measure, key).then((length) => `${type} of length ${length}`, () => type);
-    return element("div", element("p.quiet", about), pager((start) => view(session, key, start)));
+    const [length, bytes] = measure === undefined ? [] : await Promise.all(
+        [session.request(measure, key), session.request("MEMORY", "USAGE", key)].map((reply) => reply.catch(() => null)));
+    const about = measure === undefined ? "JSON document" : length === null ? type : `${type} of length ${length}`;
+    const count = length && bytes ? Math.min(PAGE_ROWS, Math.ceil(REPLY_BYTES * Number(length) / Number(bytes))) : PAGE_ROWS;
+    /**
+     * The elements of a page may be much larger than the average. In that case the page is loaded again with fewer rows.
+     * @param {any} start @returns {Promise<import("./dom.js").Page>}
+     */
+    const load = (start, rows = count) => view(session, key, rows, start).catch((error) =>
+        (error instanceof ReplyTooLarge && measure && rows > 1 ? load(start, Math.ceil(rows / 10)) : Promise.reject(error)));
+    return element("div", element("p.quiet", about), pager(load));
 }
