@@ -262,7 +262,7 @@ BLITZDB_API int blitzdb_pack_row(void *user, const blitzdb_row *row);
  *
  * The first element has the name as its bytes and the number of fields as its score. Its value holds `keys`,
  * `entries`, `memory_bytes` and `percent`, in 64 bits each. One element follows for each field, with the name
- * as its bytes and the kind as its score.
+ * as its bytes, the kind as its score and, since 0.1.2, its `failures` as its `expire_at_ms`.
  *
  * @param[in,out] user a ::blitzdb_packed_elements.
  * @param[in] info the state of the index.

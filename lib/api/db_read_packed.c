@@ -186,7 +186,7 @@ void blitzdb_pack_index(void *user, const blitzdb_index_info *info) {
                                                   .score = (double)index->field_count});
     for (size_t i = 0; i < index->field_count; i++) {
         const blitzdb_field *field = &index->fields[i];
-        blitzdb_pack_element(user,
-                             &(blitzdb_element){field->name, strlen(field->name), .score = field->kind});
+        blitzdb_pack_element(user, &(blitzdb_element){field->name, strlen(field->name), .score = field->kind,
+                                                      .expire_at_ms = (int64_t)info->failures[i]});
     }
 }

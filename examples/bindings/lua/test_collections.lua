@@ -216,6 +216,9 @@ on_memory("indexes of hashes", function(db)
   local info = db:indexes().users
   equal(text(info.fields.age, info.keys, info.percent), "number 3 100")
   raises("DUPLICATE", function() db:as_hash("ud"):set("mail", "ann") end)
+  db:as_hash("ue"):set("age", "old")
+  equal(text(db:indexes().users.failures.age, db:indexes().users.failures.mail), "1 0")
+  db:as_hash("ue"):clear()
 
   local function keys(where)
     local rows = db:query("users", { where = where })

@@ -197,8 +197,10 @@ class Queries extends Waits {
     this.#isDone(status);
     return new Map(Array.from(shown, (head) => {
       const [keys, entries, memoryBytes, percent] = [0, 8, 16, 24].map((at) => Number(head.value.readBigUInt64LE(at)));
-      const fields = partsOf(head, shown).map((one) => [one.data, Object.keys(FIELD_KINDS)[one.score - 1]]);
-      return [String(head.data), { fields: Object.fromEntries(fields), keys, entries, memoryBytes, percent }];
+      const parts = partsOf(head, shown);
+      const failures = Object.fromEntries(parts.map((one) => [one.data, one.expireAtMs]));
+      const fields = parts.map((one) => [one.data, Object.keys(FIELD_KINDS)[one.score - 1]]);
+      return [String(head.data), { fields: Object.fromEntries(fields), keys, entries, memoryBytes, percent, failures }];
     }));
   }
 

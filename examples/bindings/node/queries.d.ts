@@ -69,6 +69,8 @@ export interface IndexInfo {
   memoryBytes: number;
   /** The progress of the build. */
   percent: number;
+  /** For each field, how often the index has met a malformed value, such as a vector of the wrong size. */
+  failures: Record<string, number>;
 }
 
 /** A filter that has only a field matches the keys that have this field. `weight` multiplies its score. */

@@ -199,6 +199,9 @@ onMemory('indexes of hashes', (db) => {
   const info = db.indexes().get('users');
   same([info.fields, info.keys, info.percent], [{ age: 'number', mail: 'word', tag: 'word' }, 3, 100]);
   fails('DUPLICATE', () => db.asHash('ud').set('mail', 'ann'));
+  db.asHash('ue').set('age', 'old');
+  same(db.indexes().get('users').failures, { age: 1, mail: 0, tag: 0 });
+  db.delete('ue');
 
   const keys = (where) => db.query('users', { where }).sort().join();
   same([{ field: 'age', above: 30 }, { field: 'age', min: 30, below: 40.5 }, { none: [{ field: 'mail' }] }].map(keys), ['ub', 'ua,uc', 'uc']);

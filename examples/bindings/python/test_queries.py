@@ -46,6 +46,12 @@ class Queries(Memory):
         self.db.keep_order(False)
         self.assertRaises(blitzdb.UnsupportedError, list, self.db.ordered())
 
+    def test_failures(self):
+        self.assertRaises(blitzdb.Error, self.db.index_failures, "users")
+        fill(self.db)
+        self.db.as_hash("ue")["home"] = "nowhere"
+        self.assertEqual(self.db.index_failures("users"), {**dict.fromkeys(FIELDS, 0), "home": 1})
+
     def test_declarations_outlive_the_handle(self):
         with tempfile.TemporaryDirectory() as folder:
             with blitzdb.open(folder) as db:

@@ -236,6 +236,7 @@ function Queries:drop_index(name)
 end
 
 -- Returns a table that maps each index to its fields and their kinds, keys, entries, memory_bytes and percent built.
+-- Its `failures` say for each field how often the index has met a malformed value.
 function Queries:indexes()
   local found, lib, handle = {}, self:enter()
   local status, shown = shown_by(lib, handle, function(user)
@@ -243,11 +244,11 @@ function Queries:indexes()
   end)
   terms.check(lib, status)
   for name, numbers, count in shown do
-    local info = { fields = {} }
+    local info = { fields = {}, failures = {} }
     for i, what in ipairs { "keys", "entries", "memory_bytes", "percent" } do info[what] = tonumber(integers(numbers)[i - 1]) end
     for _ = 1, count do
-      local field, _, kind = shown()
-      info.fields[field] = KIND_NAMES[kind]
+      local field, _, kind, failures = shown()
+      info.fields[field], info.failures[field] = KIND_NAMES[kind], failures
     end
     found[name] = info
   end

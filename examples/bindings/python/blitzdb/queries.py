@@ -304,6 +304,12 @@ class Queries(Place):
             found[_text(head)] = IndexInfo(fields, *struct.unpack("4Q", head.value))
         return found
 
+    def index_failures(self, name: str) -> dict[str, int]:
+        """Returns for each field how often the index has met a malformed value, such as a vector of the wrong size."""
+        status, shown = gather(self, self._lib.index_describe, (_name(name), self._lib.pack_index))
+        self._check(status)
+        return {_text(one): one.expire_at_ms for one in islice(shown, 1, None)}
+
     def query(
         self, index: str, where: Filter | str | None = None, *, columns: Iterable[Column | str] = (), offset: int = 0,
         limit: int | None = None, total: bool = False, near: Vector | Point = b"", near_field: str | None = None,
