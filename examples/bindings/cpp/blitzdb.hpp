@@ -69,14 +69,6 @@ class [[nodiscard]] status {
     blitzdb_status code_;
 };
 
-namespace detail {
-
-template <typename T, typename = void> inline constexpr bool is_range = false;
-template <typename T>
-inline constexpr bool is_range<T, std::void_t<decltype(std::declval<T &>().begin())>> = true;
-
-} // namespace detail
-
 /** A value, or the status that says why there is none. */
 template <typename T> class [[nodiscard]] result {
   public:
@@ -90,19 +82,13 @@ template <typename T> class [[nodiscard]] result {
     blitzdbpp::status status() const noexcept {
         return status_;
     }
-    T &operator*() &noexcept {
+    /** As with std::optional, the reference ends with the result. Keep the result in a variable before you
+     * loop over its value. */
+    T &operator*() noexcept {
         return *value_;
     }
-    const T &operator*() const &noexcept {
+    const T &operator*() const noexcept {
         return *value_;
-    }
-    /** Moves a container or a string out of a temporary, so that `for (auto &x : *call())` keeps it alive.
-     * Other types stay references, because programs pass `*db.select(1)` as a `keyspace &`. */
-    std::conditional_t<detail::is_range<T>, T, T &> operator*() &&noexcept {
-        if constexpr (detail::is_range<T>)
-            return std::move(*value_);
-        else
-            return *value_;
     }
     T *operator->() noexcept {
         return &*value_;

@@ -223,14 +223,6 @@ static void moves() {
     EXPECT_STATUS(second.get("k").status(), BLITZDB_INVALID);
 }
 
-static void temporary_results() {
-    const auto element = std::make_shared<int>();
-    using elements = std::vector<std::shared_ptr<int>>;
-    for ([[maybe_unused]] auto &copy : *blitzdbpp::result<elements>(elements{element}))
-        EXPECT(element.use_count() == 2);
-    static_assert(std::is_same_v<decltype(*in_memory().select(1)), blitzdbpp::keyspace &>);
-}
-
 static void ended_section() {
     database db = in_memory();
     blitzdbpp::section first = std::move(*db.begin_section({"a"})), second = std::move(first);
@@ -280,7 +272,6 @@ int main(int argc, char **argv) {
     keyspaces();
     directory(argv[1]);
     moves();
-    temporary_results();
     ended_section();
     staged_mset();
     threads();
