@@ -130,7 +130,8 @@ typedef struct blitzdb_history_options {
     uint64_t deletions_min;               /**< the keys in a second, or elements in one change, that make an
                                                event; default 1000 */
     const blitzdb_history_source *source; /**< read instead of the directory; default none */
-    const char *omitted_attachment;       /**< an attachment that a restore leaves out; default none */
+    /** the names of attachments that a restore leaves out, followed by NULL; default none */
+    const char *const *omitted_attachments;
 } blitzdb_history_options;
 
 /** Initializer for blitzdb_history_options. */

@@ -50,12 +50,12 @@ static blitzdb_status note_written(void *user, blitzdb_error *error) {
 }
 
 static blitzdb_status write_database(struct bzd_walk *walk, const char *out_dir) {
-    const char *omitted = walk->options.omitted_attachment;
+    const char *const *omitted = walk->options.omitted_attachments;
     blitzdb_status status = bzd_progress_begin(&walk->progress, BLITZDB_PHASE_WRITE, 0);
-    if (status == BLITZDB_OK && omitted != NULL)
+    for (; status == BLITZDB_OK && omitted != NULL && *omitted != NULL; omitted++)
         status = bzd_store_apply(
             &walk->store,
-            &(struct bzd_record){.type = BZD_RECORD_ATTACH, .key = bzd_slice_of(omitted, strlen(omitted))});
+            &(struct bzd_record){.type = BZD_RECORD_ATTACH, .key = bzd_slice_of(*omitted, strlen(*omitted))});
     if (status == BLITZDB_OK)
         status = bzd_salvage_write(&walk->store, out_dir, note_written, &walk->progress, &walk->error);
     return status;

@@ -224,8 +224,10 @@ static int run(struct tool *tool) {
         source = bzs_history_source_open(blitzdb_env_default(), tool->dir, &tool->error);
         if (source == NULL)
             return fail(tool, tool->error.status);
-        /* The slot map names the old group and its peers, to which a restored database does not belong. */
-        tool->options.omitted_attachment = "blitzdb.slots";
+        /* A restored database does not belong to the old group. That group's users would override the new
+         * configuration, and bring back passwords that have been revoked since. */
+        static const char *const group_state[] = {"blitzdb.slots", "blitzdb.users", NULL};
+        tool->options.omitted_attachments = group_state;
     }
     tool->options.source = source;
     int exit_status = tool->recovers ? run_recover(tool) : run_history(tool);

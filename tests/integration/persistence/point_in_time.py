@@ -197,8 +197,10 @@ def case_events(program):
 
 
 def case_member(program):
-    with Group(program, *KEEP, *SMALL_LOG, size=2) as group:
+    shared_users = ("--group-replicate-users-and-scripts", "yes")
+    with Group(program, *KEEP, *SMALL_LOG, *shared_users, size=2) as group:
         leader, (follower,) = group.leader(), group.followers()
+        until(lambda: leader.ask("ACL", "SETUSER", "old", "on", ">secret") == b"OK", "the group has a user")
         large = ["%040d" % i for i in range(20000)]
         ask_all(leader.client(), [("SADD", "{w}set", *large), ("SUNIONSTORE", "{w}union", "{w}set")])
         counts = flush_under_writers(leader, group.members)
@@ -206,11 +208,13 @@ def case_member(program):
             expect_counts(restored, counts)
         follower.restart()
         output = undo(follower, listing(follower, "FLUSHALL"))
-        founders = Group(program, size=1, election_ms=100)
+        founders = Group(program, *shared_users, size=1, election_ms=100)
         founders.members[0].data = output
         with founders:
             expect_counts(founders.leader(), counts)
             expect(founders.leader().ask("SCARD", "{w}union") == len(large), "the large change is whole")
+            until(lambda: founders.leader().ask("ACL", "SETUSER", "new") == b"OK", "the new group stores its users")
+            expect(founders.leader().ask("ACL", "USERS") == [b"default", b"new"], "the old group's users are not restored")
         leader = group.settle()
         check_by_time(leader, follower)
         check_pruning(follower, lambda: not list(Path(follower.data).glob("group/image-*")))
