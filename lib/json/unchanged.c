@@ -89,7 +89,7 @@ bool bzd_json_is_unchanged(const struct bzd_json_node *old_root, const struct bz
         return false;
     const struct bzd_heap *heap = before->tree->home.heap;
     const struct bzd_shared_run end = {(uint32_t)bzd_tree_count(heap, before->tree->root),
-                                       (uint32_t)bzd_tree_count(heap, after->tree->root), 0};
+                                       (uint32_t)bzd_tree_count(heap, after->tree->root), .count = 0};
     struct run_search search = {old_root, before, run_at(before->tree, end.old_rank - 1), 0, STEPS_MAX};
     struct row_gap gaps[2] = {{.tree = before->tree}, {.tree = after->tree}};
     struct bzd_buffer stretches = {.env = env};

@@ -58,7 +58,7 @@ static blitzdb_status descend(struct bzd_buffer *blocks, const struct bzd_heap *
     for (size_t i = 0; i < count && status == BLITZDB_OK; i++) {
         const struct block *block = (const struct block *)(void *)blocks->data + i;
         if (i + 1 < count && block[1].ref == block->ref) {
-            const struct bzd_shared_run run = {block->rank, block[1].rank, block->count};
+            const struct bzd_shared_run run = {block->rank, block[1].rank, block->count, block->ref};
             status = bzd_buffer_append(runs, &run, sizeof run);
             i++;
         } else if (block->height < height) {

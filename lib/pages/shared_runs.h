@@ -10,6 +10,7 @@
 /** Consecutive items that both trees have in the same blocks. */
 struct bzd_shared_run {
     uint32_t old_rank, new_rank, count;
+    bzd_ref block; /**< the page or node that holds them */
 };
 
 /**

@@ -14,8 +14,8 @@
 struct bzd_old_version {
     struct bzd_old_version *next;
     uint64_t hash;
-    uint64_t held_bytes;     /**< an upper estimate of the heap memory that only this version still needs */
-    uint32_t measured_bytes; /**< `held_bytes` when it was last measured instead of estimated */
+    uint64_t held_bytes;   /**< an upper estimate of the heap memory that only this version still needs */
+    uint32_t measured_kib; /**< the memory that the last measurement of `held_bytes` has visited */
     uint8_t entry[];
 };
 

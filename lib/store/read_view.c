@@ -1,14 +1,14 @@
 #include "store/read_view.h"
 
 #include "base/alloc.h"
-#include "pages/place.h"
+#include "pages/shared_runs.h"
 
 enum {
     /* An edit in place is assumed to copy this much, besides its element. */
     PATH_BYTES = 16 * 1024,
     /* An estimate is replaced by a measurement when it has doubled, and grown by at least this much. */
     MEASURE_STEP_BYTES = 256 * 1024,
-    /* To measure more than this would delay the writer too long. */
+    /* A measurement of more than this counts as long. */
     MEASURED_BYTES_MAX = 16 << 20,
 };
 
@@ -110,21 +110,28 @@ static uint64_t bytes_given_up(const struct bzd_read_view *view, const uint8_t *
     return kept < before.bytes ? before.bytes - kept : 0;
 }
 
-/**
- * Adds to the estimate of what an old version holds. A busy key gives up the same pages again and again, so
- * the estimate is corrected from time to time. That goes by reference counts, which are misleading while
- * another view shares the same pages.
+/** Returns the bytes of the pages that two versions of a collection have in common, or fewer without memory.
  */
-static bool hold_more(struct bzd_read_view *view, struct bzd_old_version *version, uint64_t bytes,
-                      bool is_only_view) {
-    const struct heap_part part = heap_part_of(view, version->entry);
-    uint64_t held = version->held_bytes;
-    if (is_only_view && held < part.bytes && held < MEASURED_BYTES_MAX &&
-        held > 2 * (uint64_t)version->measured_bytes + MEASURE_STEP_BYTES) {
-        held = part.bytes - shared_bytes(&part.value);
-        version->measured_bytes = held < MEASURED_BYTES_MAX ? (uint32_t)held : MEASURED_BYTES_MAX;
+static uint64_t common_bytes(const struct bzd_read_view *view, const struct bzd_value *old,
+                             const struct bzd_value *current) {
+    struct bzd_buffer runs = {.env = view->arenas->env};
+    uint64_t bytes = 0;
+    for (unsigned i = 0; i < BZD_TREES_MAX; i++) {
+        (void)bzd_shared_runs_find(&old->trees[i], &current->trees[i], &runs);
+        for (size_t at = 0; at < runs.size / sizeof(struct bzd_shared_run); at++)
+            bytes += bzd_tree_bytes(view->heap, ((const struct bzd_shared_run *)(void *)runs.data)[at].block);
     }
-    return set_held(view, version, held + bytes < part.bytes ? held + bytes : part.bytes);
+    bzd_buffer_deinit(&runs);
+    return bytes;
+}
+
+/** Returns true if an estimate has grown enough to pay for a measurement. A long measurement delays the
+ * writer, so it is made only when the view is in danger of failing. */
+static bool should_measure(const struct bzd_read_view *view, const struct bzd_old_version *version) {
+    const uint64_t held = version->held_bytes, measured = (uint64_t)version->measured_kib * 1024;
+    if (view->bytes > view->limit_bytes - view->limit_bytes / 4)
+        return held > measured + measured / 4 + MEASURE_STEP_BYTES;
+    return held < MEASURED_BYTES_MAX && held > 2 * measured + MEASURE_STEP_BYTES;
 }
 
 /* -- One view ---------------------------------------------------------------------------------------- */
@@ -237,11 +244,29 @@ static struct bzd_old_version *find_sharing(const struct change *change, const u
     return bzd_old_versions_find(&change->partition->versions, change->site.hash, bzd_entry_key(block));
 }
 
-/** Counts the bytes that a key leaves to its old version. A failed view drops the version instead. */
-static void leave(const struct change *change, struct bzd_old_version *version, uint64_t bytes) {
-    if (bzd_read_view_status(change->view) != BLITZDB_OK ||
-        !hold_more(change->view, version, bytes, change->is_only_view))
-        bzd_read_view_drop(change->view, change->partition, version);
+/**
+ * Counts the bytes that a key leaves to its old version. A failed view drops the version instead.
+ *
+ * A busy key gives up the same pages again and again, so the estimate is corrected from time to time.
+ * Reference counts are misleading while another view is open. The version is then compared with `block`,
+ * which is the key's entry, or NULL during an edit.
+ */
+static void leave(const struct change *change, struct bzd_old_version *version, const uint8_t *block,
+                  uint64_t bytes) {
+    struct bzd_read_view *view = change->view;
+    const struct heap_part old = heap_part_of(view, version->entry);
+    uint64_t held = version->held_bytes;
+    if (block != NULL && held < old.bytes && should_measure(view, version)) {
+        const struct heap_part current = heap_part_of(view, block);
+        const uint64_t kept =
+            change->is_only_view ? shared_bytes(&old.value) : common_bytes(view, &old.value, &current.value);
+        const uint64_t larger = change->is_only_view || old.bytes > current.bytes ? old.bytes : current.bytes;
+        held = old.bytes - kept < held || change->is_only_view ? old.bytes - kept : held;
+        version->measured_kib = (uint32_t)((larger - kept) / 1024);
+    }
+    if (bzd_read_view_status(view) != BLITZDB_OK ||
+        !set_held(view, version, held + bytes < old.bytes ? held + bytes : old.bytes))
+        bzd_read_view_drop(view, change->partition, version);
 }
 
 /* -- All views --------------------------------------------------------------------------------------- */
@@ -259,7 +284,7 @@ void bzd_read_views_before_edit(struct bzd_read_view *views, struct bzd_view_sit
             continue;
         const struct heap_part part = heap_part_of(change.view, block);
         const uint64_t count = bzd_value_count(&part.value);
-        leave(&change, version, count > 0 ? PATH_BYTES + part.bytes / count : 0);
+        leave(&change, version, block, count > 0 ? PATH_BYTES + part.bytes / count : 0);
     }
 }
 
@@ -270,7 +295,7 @@ void bzd_read_views_after_edits(struct bzd_read_view *views, struct bzd_view_sit
         struct bzd_old_version *version =
             concerns(&change, views, ref) ? find_sharing(&change, bzd_arena_at(site.arena, ref)) : NULL;
         if (version != NULL)
-            leave(&change, version, bytes);
+            leave(&change, version, NULL, bytes);
     }
 }
 
@@ -290,7 +315,7 @@ void bzd_read_views_before_replace(struct bzd_read_view *views, struct bzd_view_
         const uint8_t *old_block = bzd_arena_at(site.arena, old_ref);
         struct bzd_old_version *version = find_sharing(&change, old_block);
         if (version != NULL)
-            leave(&change, version, bytes_given_up(change.view, old_block, new_block));
+            leave(&change, version, old_block, bytes_given_up(change.view, old_block, new_block));
     }
 }
 

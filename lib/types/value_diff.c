@@ -129,7 +129,7 @@ static struct bzd_shared_run next_run(const struct bzd_value_diff *diff) {
     if (diff->next_run < diff->runs.size / sizeof *runs)
         return runs[diff->next_run];
     return (struct bzd_shared_run){(uint32_t)bzd_value_count(&diff->old_value),
-                                   (uint32_t)bzd_value_count(&diff->new_value), 0};
+                                   (uint32_t)bzd_value_count(&diff->new_value), .count = 0};
 }
 
 void bzd_value_diff_init(struct bzd_value_diff *diff, struct bzd_home home, const blitzdb_env *env) {

@@ -312,3 +312,27 @@ Test(read_view, an_old_version_stays_outside_the_memory_limit_while_it_is_shown)
     cr_assert_eq(count, LARGE_KEYS);
     cr_assert_eq(db->core->store.retired_bytes, 0);
 }
+
+/** Rewrites the first elements of a long list again and again, and expects the views to survive. */
+static void expect_views_to_survive(unsigned view_count, unsigned length, unsigned hot, uint64_t limit) {
+    blitzdb_read_view *views[2];
+    push_items("list", length);
+    for (unsigned i = 0; i < view_count; i++)
+        views[i] = open_view(0, limit);
+
+    for (unsigned i = 0; i < 10000; i++)
+        OK(blitzdb_list_set(db, T("list"), i * 7 % hot, &(unsigned[50]){i + 1}, 200));
+
+    for (unsigned i = 0; i < view_count; i++) {
+        cr_assert_geq(memory_of(views[i]), hot * 200);
+        blitzdb_read_view_close(views[i]);
+    }
+}
+
+Test(read_view, two_views_pay_only_for_changed_pages) {
+    expect_views_to_survive(2, 40000, 5000, 4 * (uint64_t)MIB);
+}
+
+Test(read_view, a_large_estimate_is_corrected_before_the_view_fails) {
+    expect_views_to_survive(1, 200000, 50000, 32 * (uint64_t)MIB);
+}
