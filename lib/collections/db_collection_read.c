@@ -183,6 +183,7 @@ struct draw {
     uint64_t seed;
     uint64_t length;
     bool repeats;
+    uint32_t *live_ranks; /**< If this is not NULL, the sequence consists of positions in it. */
 };
 
 static uint64_t dice(const struct draw *draw, unsigned round, uint64_t number) {
@@ -208,11 +209,26 @@ static uint64_t rank_of_turn(const struct draw *draw, uint64_t turn) {
     return turn;
 }
 
+/** Restricts a draw to the `count` elements that have not expired. Without memory the draw is only slower. */
+static void list_live_ranks(struct draw *draw, const struct bzd_reading *reading, uint64_t count,
+                            const blitzdb_env *env) {
+    struct bzd_place place;
+    draw->live_ranks = bzd_alloc(env, (size_t)count * sizeof *draw->live_ranks);
+    if (draw->live_ranks == NULL)
+        return;
+    draw->length = 0;
+    bzd_place_at_rank(&place, reading->value.trees, 0);
+    for (uint32_t rank = 0; draw->length < count; rank++, (void)bzd_place_step(&place, false))
+        if (!bzd_is_past(reading->value.trees->shape->deadline(bzd_place_item(&place)), reading->now_ms))
+            draw->live_ranks[draw->length++] = rank;
+}
+
 static void show_draw(const struct bzd_reading *reading, const struct draw *draw, uint64_t count,
                       blitzdb_element_fn see, void *user) {
     for (uint64_t turn = 0; count > 0; turn++) {
         struct bzd_decoded decoded;
-        bzd_value_at(&reading->value, rank_of_turn(draw, turn), &decoded);
+        const uint64_t rank = rank_of_turn(draw, turn);
+        bzd_value_at(&reading->value, draw->live_ranks != NULL ? draw->live_ranks[rank] : rank, &decoded);
         if (!bzd_is_past(decoded.element.expire_at_ms, reading->now_ms))
             count = see(user, &decoded.element) == 0 ? count - 1 : 0;
     }
@@ -233,12 +249,15 @@ blitzdb_status blitzdb_collection_sample(blitzdb *db, const void *key, size_t ke
     if (count_out != NULL)
         *count_out = is_all ? all.count : wanted;
     bzd_reading_expect(&reading, wanted);
-    const struct draw draw = {&db->core->store.hash_key, bzd_random(db->core), all.count + all.expired,
-                              count <= 1};
+    struct draw draw = {&db->core->store.hash_key, bzd_random(db->core), all.count + all.expired, count <= 1,
+                        NULL};
+    if (!is_all && all.expired > all.count)
+        list_live_ranks(&draw, &reading, all.count, &db->core->env);
     if (is_all)
         (void)bzd_rank_range_show(&reading.value, &all, see, user);
     else
         show_draw(&reading, &draw, wanted, see, user);
     bzd_reading_end(&reading);
+    bzd_free(&db->core->env, draw.live_ranks);
     return BLITZDB_OK;
 }

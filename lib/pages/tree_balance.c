@@ -63,7 +63,7 @@ void bzd_node_append(const struct bzd_tree *tree, struct bzd_node *node, bzd_ref
     const unsigned slot = node->head.count++;
     node->refs[slot] = child;
     node->keys[slot] = hash_min;
-    node->children[slot].due_ms = bzd_tree_due_ms(tree->home.heap, child);
+    node->children[slot].due_ms = bzd_tree_earliest_ms(&(struct bzd_tree){tree->home, tree->shape, child});
     describe(tree, node, slot);
 }
 

@@ -6,14 +6,27 @@
 
 /* -- Keys -------------------------------------------------------------------------------------------- */
 
-/** Notes whether the key is present, and lowers the transaction's `due_ms` to the key's expiry. */
+static void note_deadline(struct bzd_section *section, int64_t due_ms) {
+    if (due_ms > section->now_ms && due_ms < section->optimistic->due_ms)
+        section->optimistic->due_ms = due_ms;
+}
+
+/** Notes whether the key is present, and lowers the transaction's `due_ms` to the next expiry in the key. */
 static void note_presence(struct bzd_section *section, struct bzd_tracked_key *tracked) {
     const uint8_t *block = bzd_tracked_key_entry(tracked);
     tracked->watch.was_present =
         block != NULL && !bzd_shard_has_expired(tracked->spot.shard, block, section->now_ms);
-    int64_t due_ms = tracked->watch.was_present ? bzd_entry_expire_at(block) : 0;
-    if (due_ms != 0 && due_ms < section->optimistic->due_ms)
-        section->optimistic->due_ms = due_ms;
+    if (!tracked->watch.was_present)
+        return;
+    note_deadline(section, bzd_entry_expire_at(block));
+    if (tracked->spot.shard->has_deadlines && !bzd_entry_is_compressed(block)) {
+        struct bzd_entry entry;
+        struct bzd_value value;
+        bzd_entry_decode_general(block, &entry);
+        bzd_value_of_entry(&value, tracked->spot.shard->home, &entry);
+        /* If a field is already due, its removal will cause the conflict. */
+        note_deadline(section, bzd_tree_earliest_ms(value.trees));
+    }
 }
 
 static void list_in_use(struct bzd_optimistic *optimistic, struct bzd_tracked_key *tracked) {

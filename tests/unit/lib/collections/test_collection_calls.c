@@ -189,6 +189,26 @@ Test(calls, a_sample_is_fair) {
         cr_assert(sums[i] > 700 && sums[i] < 900, "%u", sums[i]);
 }
 
+/* Drawing again until a live field comes up would take ten billion draws. */
+Test(calls, a_sample_skips_many_expired_fields) {
+    enum { LIVE = 3, FIELDS = 50000, EACH = 200000 };
+    unsigned counts[LIVE] = {0};
+    for (unsigned i = 0; i < FIELDS; i++) {
+        char name[16];
+        const blitzdb_element field = {.data = name, .size = (size_t)snprintf(name, sizeof name, "%08u", i)};
+        if (blitzdb_hash_set(db, T("h"), name, field.size, T("v")) != BLITZDB_OK ||
+            (i >= LIVE && blitzdb_hash_expire_at(db, T("h"), 1, &field, mem_env_now_ms(disk) + 1, 0,
+                                                 &(int32_t){0}, NULL) != BLITZDB_OK))
+            cr_assert_fail();
+    }
+    mem_env_advance_ms(disk, 1);
+
+    OK(blitzdb_collection_sample(db, T("h"), HASH, -(int64_t)LIVE * EACH, tally, counts, NULL));
+
+    for (unsigned i = 0; i < LIVE; i++)
+        cr_assert(counts[i] > EACH - 4000 && counts[i] < EACH + 4000, "%u", counts[i]);
+}
+
 static uint64_t memory_of(const char *key) {
     blitzdb_key_info info = BLITZDB_KEY_INFO_INIT;
     OK(blitzdb_inspect(db, key, strlen(key), &info));

@@ -251,6 +251,22 @@ Test(optimistic, does_not_meet_a_key_that_expired_during_a_pause) {
     assert_lost();
 }
 
+Test(optimistic, the_expiry_of_a_field_is_a_conflict) {
+    const blitzdb_element field = {.data = "f", .size = 1};
+    for (unsigned others = 0; others <= 1000; others += 1000) {
+        OK(blitzdb_hash_set(db, T("hash"), T("f"), T("v")));
+        OK(blitzdb_hash_expire_at(db, T("hash"), 1, &field, mem_env_now_ms(disk) + 20, 0, &(int32_t){0},
+                                  NULL));
+        for (unsigned i = 0; i < others; i++)
+            OK(blitzdb_hash_set(db, T("hash"), &i, sizeof i, T("v")));
+        pause_after_seeing("hash");
+        mem_env_advance_ms(disk, 20);
+        assert_lost();
+    }
+    pause_after_seeing("hash");
+    OK(end());
+}
+
 /* The record of a large copy names its source, which a snapshot does not allow. */
 Test(optimistic, a_large_copy_loses_to_a_snapshot) {
     fill("large", SET, 0, 5000, 0);
