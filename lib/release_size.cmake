@@ -74,7 +74,8 @@ if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
          -fno-tree-pre -fno-code-hoisting -fno-partial-inlining -fno-shrink-wrap -fno-tree-reassoc -fno-tree-slsr)
     set(dense -fno-align-functions -fno-align-jumps -fno-align-loops -fno-reorder-blocks-and-partition
               --param=max-grow-copy-bb-insns=1)
-    set(denser -fno-caller-saves -fno-thread-jumps --param=min-crossjump-insns=1) # not for the paths of GET and SET
+    set(denser -fno-caller-saves -fno-thread-jumps -fno-partial-inlining -fno-tree-ch
+               --param=min-crossjump-insns=1) # not for the paths of GET and SET
     set(folding_linker gold) # lld cannot run the link-time optimizer of gcc.
     check_linker_flag(C -flto BLITZDB_HAS_LTO)
 endif()

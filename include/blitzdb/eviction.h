@@ -22,7 +22,8 @@ extern "C" {
  * LRU and LFU store no time and no counter. A hit sets one bit, and a CLOCK hand uses that bit and a second
  * one to choose what to evict (docs/performance.md has the hit ratios). Both policies protect frequently used
  * keys from a scan of keys that are used once, and LFU forgets more slowly. A newly written key must be used
- * once to be protected. The policies for keys with an expiry refuse a write only if no such key is left.
+ * once to be protected. Asking for its type or expiry is not a use, but a query that returns its content is.
+ * The policies for keys with an expiry refuse a write only if no such key is left.
  */
 enum blitzdb_eviction {
     BLITZDB_EVICTION_NONE = 0,            /**< refuse growing writes with ::BLITZDB_MEMORY_LIMIT */
@@ -45,8 +46,9 @@ enum blitzdb_eviction {
  * writing; a batch or transaction counts as one entry with all its bytes.
  *
  * There are two exceptions. A limit may be below what there is already, set here or met by a recovery: every
- * write then evicts some 64 entries more than it needs, until the data is below. And blitzdb_expire() and its
- * like, which add some 8 bytes to a key, are not refused even if nothing may be evicted.
+ * write and every round of maintenance then evicts some 64 extra entries, until the data is below. And
+ * blitzdb_expire() and its like, which add some 8 bytes to a key, are not refused even if nothing may be
+ * evicted.
  *
  * @param[in] db handle.
  * @param[in] limit_bytes 0: none.

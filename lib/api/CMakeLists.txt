@@ -52,6 +52,7 @@ target_sources(
             replica_apply.c
             db_replica.c
             db_consensus.c
+            db_inspect.c
             db_key_events.c
             db_check.c
             db_aliases.c)

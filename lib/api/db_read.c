@@ -1,8 +1,6 @@
 /** Reading calls about one key, under the read lock of its shard. */
 #include "api/db_read.h"
 
-#include "base/struct_size.h"
-
 /** A key being read: its shard is locked for reading. */
 struct reading {
     const blitzdb *db;
@@ -11,30 +9,20 @@ struct reading {
     bzd_ref ref;          /**< its name */
 };
 
-/** Checks a key and locks its shard; on failure nothing is locked. */
-static inline __attribute__((always_inline)) blitzdb_status lock_spot(const blitzdb *db, struct bzd_slice key,
-                                                                      struct bzd_spot *spot_out) {
-    blitzdb_status status = bzd_enter(db);
-    if (status == BLITZDB_OK)
-        status = bzd_check_bytes(key.data, key.size);
-    return status == BLITZDB_OK
-               ? bzd_spot_lock(db, key, bzd_rwlock_read_acquire, bzd_rwlock_read_release, spot_out)
-               : status;
-}
-
 /** Locks and finds. On OK the shard is locked until read_end(); otherwise nothing is. */
 static inline __attribute__((always_inline)) blitzdb_status
-read_begin(blitzdb *db, const void *key, size_t key_size, struct reading *reading) {
+read_begin(blitzdb *db, const void *key, size_t key_size, bool is_use, struct reading *reading) {
     struct bzd_spot spot;
     struct bzd_slice bytes = bzd_slice_of(key, key_size);
-    blitzdb_status status = lock_spot(db, bytes, &spot);
+    blitzdb_status status = bzd_read_lock(db, bytes, &spot);
     if (status != BLITZDB_OK)
         return status;
     reading->db = db;
     reading->shard = spot.shard;
     reading->ref = bzd_spot_find(db, &spot, bytes, &reading->block);
     if (reading->ref != 0) {
-        bzd_touch(db->core, spot.shard, spot.keyspace, spot.hash, reading->ref);
+        if (is_use)
+            bzd_touch(db->core, spot.shard, spot.keyspace, spot.hash, reading->ref);
         return BLITZDB_OK;
     }
     bzd_spot_unlock(db, spot.shard, bzd_rwlock_read_release);
@@ -53,7 +41,7 @@ struct found {
 };
 
 /** Works like read_begin(). After BLITZDB_OK, the caller must call found_end(). */
-static blitzdb_status find(blitzdb *db, const void *key, size_t key_size, struct found *found) {
+static blitzdb_status find(blitzdb *db, const void *key, size_t key_size, bool is_use, struct found *found) {
     found->reading.db = NULL;
     found->plain.is_used = false;
     if (bzd_is_scoped(db)) {
@@ -65,7 +53,7 @@ static blitzdb_status find(blitzdb *db, const void *key, size_t key_size, struct
         found->reading = (struct reading){.db = scoped.is_locked ? db : NULL, .shard = scoped.shard};
         return BLITZDB_OK;
     }
-    blitzdb_status status = read_begin(db, key, key_size, &found->reading);
+    blitzdb_status status = read_begin(db, key, key_size, is_use, &found->reading);
     if (status == BLITZDB_OK)
         bzd_entry_decode(found->reading.block, &found->entry);
     return status;
@@ -79,7 +67,7 @@ static void found_end(struct found *found) {
 
 /** Works like find(), for a call that needs a string. */
 static blitzdb_status find_string(blitzdb *db, const void *key, size_t key_size, struct found *found) {
-    blitzdb_status status = find(db, key, key_size, found);
+    blitzdb_status status = find(db, key, key_size, true, found);
     if (status != BLITZDB_OK)
         return status;
     status = found->entry.collection != 0 ? BLITZDB_WRONG_TYPE : BLITZDB_OK;
@@ -99,7 +87,7 @@ blitzdb_status bzd_get_any(blitzdb *db, const void *key, size_t key_size, void *
         return BLITZDB_INVALID;
     if (bzd_is_scoped(db))
         return bzd_scoped_get(db, key, key_size, buffer, buffer_size, value_size_out);
-    blitzdb_status status = read_begin(db, key, key_size, &reading);
+    blitzdb_status status = read_begin(db, key, key_size, true, &reading);
     if (status != BLITZDB_OK)
         return status;
     status = bzd_copy_string(reading.shard, reading.block, buffer, buffer_size, value_size_out);
@@ -253,7 +241,7 @@ void blitzdb_unpin(blitzdb_pinned *pinned) {
 
 blitzdb_status blitzdb_exists(blitzdb *db, const void *key, size_t key_size) {
     struct found found;
-    blitzdb_status status = find(db, key, key_size, &found);
+    blitzdb_status status = find(db, key, key_size, true, &found);
     if (status == BLITZDB_OK)
         found_end(&found);
     return status;
@@ -263,76 +251,12 @@ blitzdb_status blitzdb_expire_time(blitzdb *db, const void *key, size_t key_size
     struct found found;
     if (expire_at_ms_out == NULL)
         return BLITZDB_INVALID;
-    blitzdb_status status = find(db, key, key_size, &found);
+    blitzdb_status status = find(db, key, key_size, false, &found);
     if (status != BLITZDB_OK)
         return status;
     *expire_at_ms_out = found.entry.expire_at_ms;
     found_end(&found);
     return BLITZDB_OK;
-}
-
-/** Fills in everything about an entry except `use`. The caller has locked its shard. */
-static blitzdb_status describe(const struct bzd_shard *shard, const uint8_t *block,
-                               blitzdb_key_info *info_out) {
-    struct bzd_entry entry;
-    struct bzd_value value;
-    struct bzd_plain plain;
-    bzd_entry_decode_general(block, &entry);
-    bzd_value_of_entry(&value, shard->home, &entry);
-    info_out->memory_bytes = bzd_arena_block_size(bzd_entry_block_size(block)) + bzd_value_bytes(&value) +
-                             bzd_string_blob_bytes(entry.blob);
-    info_out->expire_at_ms = entry.expire_at_ms;
-    if (entry.collection == 0) {
-        info_out->value_size = entry.dictionary != 0 ? bzd_compressed_plain_size(&entry) : entry.value.size;
-        return BLITZDB_OK;
-    }
-    if (bzd_plain_init(&plain, shard->home, &entry) != BLITZDB_OK)
-        return BLITZDB_NO_MEMORY;
-    bzd_value_of_entry(&value, shard->home, &entry);
-    info_out->value_size = bzd_value_shown_count(&value);
-    info_out->is_compact = bzd_tree_is_compact(value.trees);
-    bzd_plain_deinit(&plain);
-    return BLITZDB_OK;
-}
-
-/** Inspects a key without marking it as used. */
-static blitzdb_status inspect(const blitzdb *db, struct bzd_slice key, blitzdb_key_info *info_out) {
-    struct bzd_spot spot;
-    const uint8_t *block;
-    blitzdb_status status = lock_spot(db, key, &spot);
-    if (status != BLITZDB_OK)
-        return status;
-    bzd_ref ref = bzd_spot_find(db, &spot, key, &block);
-    status = ref != 0 ? describe(spot.shard, block, info_out) : BLITZDB_NOT_FOUND;
-    if (ref != 0)
-        info_out->use = bzd_table_marks(bzd_spot_table(&spot), spot.hash, ref);
-    bzd_spot_unlock(db, spot.shard, bzd_rwlock_read_release);
-    return status;
-}
-
-/** Inspects a key in a transaction or a read view. `use` stays 0. */
-static blitzdb_status inspect_scoped(const blitzdb *db, struct bzd_slice key, blitzdb_key_info *info_out) {
-    struct bzd_scoped_entry found;
-    blitzdb_status status = bzd_scoped_find(db, key, &found);
-    if (status != BLITZDB_OK)
-        return status;
-    status = describe(found.shard, found.block, info_out);
-    bzd_scoped_end(&found);
-    return status;
-}
-
-blitzdb_status blitzdb_inspect(blitzdb *db, const void *key, size_t key_size, blitzdb_key_info *info) {
-    struct bzd_slice bytes = bzd_slice_of(key, key_size);
-    blitzdb_key_info filled = {0};
-    if (info == NULL || !bzd_struct_size_is_known(info->struct_size, sizeof filled))
-        return BLITZDB_INVALID;
-    blitzdb_status status =
-        bzd_is_scoped(db) ? inspect_scoped(db, bytes, &filled) : inspect(db, bytes, &filled);
-    if (status == BLITZDB_OK) {
-        filled.struct_size = info->struct_size;
-        memcpy(info, &filled, filled.struct_size);
-    }
-    return status;
 }
 
 blitzdb_status blitzdb_ttl(blitzdb *db, const void *key, size_t key_size, int64_t *ttl_ms_out) {
@@ -360,7 +284,7 @@ blitzdb_status bzd_view_one(blitzdb *db, const void *key, size_t key_size, blitz
     if (bzd_is_scoped(db))
         return view_scoped(db, key, key_size, view, user);
     struct reading reading;
-    blitzdb_status status = read_begin(db, key, key_size, &reading);
+    blitzdb_status status = read_begin(db, key, key_size, true, &reading);
     if (status == BLITZDB_NOT_FOUND) {
         view(user, &(blitzdb_view_entry){0});
         return BLITZDB_OK;

@@ -34,4 +34,15 @@ blitzdb_status bzd_get_any(blitzdb *db, const void *key, size_t key_size, void *
 /** Shows one key: it needs neither hashes nor a set of shards. */
 blitzdb_status bzd_view_one(blitzdb *db, const void *key, size_t key_size, blitzdb_view_fn view, void *user);
 
+/** Checks a key and locks its shard; on failure nothing is locked. */
+static inline __attribute__((always_inline)) blitzdb_status
+bzd_read_lock(const blitzdb *db, struct bzd_slice key, struct bzd_spot *spot_out) {
+    blitzdb_status status = bzd_enter(db);
+    if (status == BLITZDB_OK)
+        status = bzd_check_bytes(key.data, key.size);
+    return status == BLITZDB_OK
+               ? bzd_spot_lock(db, key, bzd_rwlock_read_acquire, bzd_rwlock_read_release, spot_out)
+               : status;
+}
+
 #endif

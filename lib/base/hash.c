@@ -49,8 +49,8 @@ BZD_WITH_AES uint64_t bzd_hash_aes(const struct bzd_hash_key *key, unsigned keys
     return bzd_block_low(permute(state, keys + 1)) ^ tweak_of(key, keyspace, bytes.size);
 }
 
-BZD_WITH_AES void bzd_name_key_init(struct bzd_name_key *name_key, const struct bzd_hash_key *key,
-                                    unsigned keyspace) {
+__attribute__((cold)) BZD_WITH_AES void bzd_name_key_init(struct bzd_name_key *name_key,
+                                                          const struct bzd_hash_key *key, unsigned keyspace) {
     memcpy(name_key->round_keys, key->round_keys, sizeof name_key->round_keys);
     for (size_t size = BZD_HASH_NAME_MIN; size <= BZD_HASH_NAME_MAX; size++) {
         uint64_t *last_key = name_key->last_keys[size - BZD_HASH_NAME_MIN];

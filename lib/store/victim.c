@@ -6,9 +6,8 @@
 enum {
     BUCKETS_MAX = 64,        /* looked at in one search, under one lock: some 400 entries */
     BUCKET_ENTRIES_MAX = 64, /* of one bucket; what is behind them has its turn another time */
-    TTL_SAMPLE = 32,
-    TTL_VICTIMS = 4, /* of a sample, at most: an eighth */
-    DRAWS_MAX = 4,   /* how often one search draws a keyspace */
+    TTL_VICTIMS = 4,         /* of a sample, at most: an eighth */
+    DRAWS_MAX = 4,           /* how often one search draws a keyspace */
 };
 
 enum kind { BY_NOTHING, BY_USE, BY_CHANCE, BY_EXPIRY };
@@ -342,7 +341,7 @@ void bzd_victim_search(struct bzd_victims *search, struct bzd_shard *shard) {
     for (unsigned draws = 1; candidates > 0 && kind != BY_NOTHING && draws <= DRAWS_MAX; draws++) {
         draw_partition(&looking, candidates);
         bool is_alone = candidates_in(looking.partition, looking.policy) == candidates;
-        looking.sample_end = is_alone ? TTL_SAMPLE : draws * TTL_SAMPLE / DRAWS_MAX;
+        looking.sample_end = is_alone ? BZD_TTL_SAMPLE : draws * BZD_TTL_SAMPLE / DRAWS_MAX;
         (kind == BY_USE ? search_by_use : kind == BY_EXPIRY ? search_by_expiry : search_by_chance)(&looking);
         /* Skipping in one of several keyspaces would take more than its share from that keyspace. */
         if (is_alone && kind == BY_USE && search->count == search->wanted)
@@ -350,6 +349,8 @@ void bzd_victim_search(struct bzd_victims *search, struct bzd_shard *shard) {
         if (is_alone || (search->count > 0 && kind != BY_EXPIRY))
             break;
     }
+    if (kind == BY_EXPIRY && candidates < BZD_TTL_SAMPLE_MIN && search->count > 1)
+        search->count = 1;
     /* If everything is in use, the weakest entry goes: finding a better one would be no bounded work. */
     if (search->count == 0 && looking.weakest != 0 && !(search->spares_used && looking.buckets_left == 0))
         search->refs[search->count++] = looking.weakest;

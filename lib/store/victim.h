@@ -31,6 +31,9 @@
 #include "store/shard.h"
 
 enum { BZD_VICTIMS_MAX = 16 };
+/** The policy that goes by expiry compares this many keys. A shard with fewer than the minimum yields one
+ * victim at most. */
+enum { BZD_TTL_SAMPLE = 32, BZD_TTL_SAMPLE_MIN = 16 };
 
 /** A search for entries that go. */
 struct bzd_victims {

@@ -229,6 +229,35 @@ static bool evict_from(struct hunt *hunt, struct bzd_shard *shard) {
 }
 
 /**
+ * Completes a sample for which the shard at `index` has too few keys with the following shards, and returns
+ * the shard of the key that expires first.
+ */
+static struct bzd_shard *shard_of_earliest(struct hunt *hunt, uint32_t index) {
+    const struct bzd_store *store = &hunt->core->store;
+    struct bzd_shard *best = &store->shards[index % store->shard_count];
+    int64_t best_ms = BZD_NEVER;
+    hunt->search.wanted = 1;
+    for (uint64_t i = 0, sampled = 0; i < store->shard_count && sampled < BZD_TTL_SAMPLE; i++) {
+        struct bzd_shard *shard = &store->shards[(index + i) % store->shard_count];
+        const uint64_t count = bzd_victim_count_candidates(shard, hunt->search.eviction);
+        if (count == 0)
+            continue;
+        sampled += count;
+        bzd_rwlock_write_acquire(&shard->lock);
+        bzd_victim_search(&hunt->search, shard);
+        const int64_t due_ms = hunt->search.count > 0
+                                   ? bzd_entry_expire_at(bzd_arena_at(shard->arena, hunt->search.refs[0]))
+                                   : BZD_NEVER;
+        bzd_rwlock_write_release(&shard->lock);
+        if (due_ms < best_ms) {
+            best = shard;
+            best_ms = due_ms;
+        }
+    }
+    return best;
+}
+
+/**
  * Searches the shards in turn until a key has been evicted. Returns MEMORY_LIMIT if no shard has a key that
  * the policy may evict. A search that finds nothing corrects the index of deadlines, so the loop ends.
  */
@@ -241,7 +270,8 @@ static blitzdb_status evict_some(struct hunt *hunt) {
     uint32_t index = atomic_fetch_add(&core->evict_shard, 1);
     for (uint32_t skipped = 0, searches = 0; skipped < core->store.shard_count; index++) {
         struct bzd_shard *shard = &core->store.shards[index % core->store.shard_count];
-        if (bzd_victim_count_candidates(shard, hunt->search.eviction) == 0) {
+        const uint64_t count = bzd_victim_count_candidates(shard, hunt->search.eviction);
+        if (count == 0) {
             skipped++;
             continue;
         }
@@ -249,6 +279,8 @@ static blitzdb_status evict_some(struct hunt *hunt) {
             atomic_store_explicit(&core->evict_shard, index + 1, memory_order_relaxed);
         skipped = 0;
         hunt->search.spares_used = searches++ < SPARING_SEARCHES && core->store.shard_count > 1;
+        if (count < BZD_TTL_SAMPLE_MIN && bzd_eviction_is_ordered(hunt->search.eviction))
+            shard = shard_of_earliest(hunt, index);
         if (evict_from(hunt, shard))
             return hunt->status;
     }
@@ -362,6 +394,11 @@ blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth) {
     if (status == BLITZDB_OK && bzd_reclaim_is_due(core, demand))
         bzd_reclaim_for_write(core, demand, growth);
     return status;
+}
+
+bool bzd_evict_round(struct bzd_core *core) {
+    return core->expected_claim > core->memory_limit && core->eviction != BLITZDB_EVICTION_NONE &&
+           !core->is_replica && bzd_evict_make_room(core, 0) == BLITZDB_OK && !bzd_evict_has_room(core, 0);
 }
 
 void bzd_evict_set_limit(struct bzd_core *core, uint64_t limit_bytes, uint32_t eviction) {

@@ -12,6 +12,9 @@
 
 /** Sets the memory limit (0 for none) and the eviction policy, which must be valid. */
 void bzd_evict_set_limit(struct bzd_core *core, uint64_t limit_bytes, uint32_t eviction);
+
+/** Evicts a few keys if the limit was set below the size of the data. Returns true if more must follow. */
+bool bzd_evict_round(struct bzd_core *core);
 /** Returns true if `growth` more bytes fit within the limit. */
 bool bzd_evict_has_room(const struct bzd_core *core, size_t growth);
 /** Returns true if eviction or compression could make room for `growth` bytes after the write. */

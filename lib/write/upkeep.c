@@ -102,6 +102,7 @@ blitzdb_status bzd_upkeep_pump(struct bzd_core *core, uint32_t *next_ms_out) {
     blitzdb_status status = bzd_txn_log_sync_if_due(core);
     bool busy = bzd_sweep_round(core);
     busy |= bzd_compression_round(&core->store, bzd_evict_ceiling(core));
+    busy |= bzd_evict_round(core);
     busy |= bzd_reclaim_round(core);
     busy |= bzd_orders_upkeep(&core->orders);
     struct bzd_guard *indexes = core->indexes;

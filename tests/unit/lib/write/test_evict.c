@@ -395,3 +395,30 @@ Test(evict, claim_covers_the_tables) {
     cr_assert_eq(blitzdb_flush_all(db), BLITZDB_OK);
     cr_assert_eq(bzd_store_claimed_bytes(&db->core->store), 0);
 }
+
+Test(evict, maintenance_reaches_a_lowered_limit) {
+    for (uint64_t number = 0; number < 5000; number++)
+        cr_assert_eq(set_number(number, 100, false), BLITZDB_OK);
+    const uint64_t limit = used_bytes() / 2;
+    const unsigned policies[] = {BLITZDB_EVICTION_NONE, BLITZDB_EVICTION_VOLATILE_LRU,
+                                 BLITZDB_EVICTION_ALLKEYS_LRU};
+    for (unsigned i = 0; i < 3; i++) {
+        cr_assert_eq(evicted(), 0);
+        cr_assert_eq(blitzdb_set_memory_limit(db, limit, policies[i]), BLITZDB_OK);
+        for (uint32_t next_ms = 0; next_ms == 0;)
+            cr_assert_eq(blitzdb_pump(db, &next_ms), BLITZDB_OK);
+    }
+    cr_assert(used_bytes() <= limit && used_bytes() > limit * 3 / 4);
+}
+
+Test(evict, the_sample_of_expiries_spans_small_shards) {
+    enum { LATE = 1000000, KEPT = 15 };
+    reopen_with(64, 2 << 20, BLITZDB_EVICTION_VOLATILE_TTL);
+    for (uint64_t number = 0; number < 1000; number++)
+        cr_assert_eq(set_number(number < KEPT ? LATE + number : number, 20000, true), BLITZDB_OK);
+    for (unsigned number = LATE; number < LATE + KEPT; number++) {
+        char key[32];
+        (void)snprintf(key, sizeof key, "key%u", number);
+        cr_assert_eq(exists_text(db, key), BLITZDB_OK);
+    }
+}
