@@ -230,9 +230,10 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_query_execute(blitzdb *db, 
  * @brief Deletes the keys that a query returns. Without a filter, it empties the index (Redis FT.DROPINDEX
  * with DD).
  *
- * The keys are those that match in the query's read view. Each is deleted in a write of its own, even if it
- * has changed since, unless it now holds another type. Use a section to make the whole call atomic. The
- * query's `cancel` is called at least once after the view is opened and before the first key is deleted.
+ * The keys are those that match in the query's read view. Each is deleted in a write of its own. A key that
+ * has changed since is deleted only if it still matches, and is skipped if it keeps changing. Use a section
+ * to make the whole call atomic. The query's `cancel` is called at least once after the view is opened and
+ * before the first key is deleted.
  *
  * @param[in] db a handle of the index's keyspace. A section needs the option `whole`. The handles of
  * transactions and batches are refused, because the keys are not known in advance.
@@ -241,7 +242,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_query_execute(blitzdb *db, 
  * @param[in] user the argument of `fn`.
  * @param[out] count_out receives the number of deleted keys, also after a failure; may be NULL.
  * @retval BLITZDB_OK success, even if there was no key or `fn` stopped the query.
- * @retval BLITZDB_NOT_FOUND there is no such index.
+ * @retval BLITZDB_NOT_FOUND there is no such index, or it was dropped or replaced during the call.
  * @retval BLITZDB_TOO_LARGE, BLITZDB_CANCELED as for blitzdb_query_execute(); some keys may be deleted.
  * @retval BLITZDB_NO_MEMORY an allocation failed; some keys may be deleted.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).

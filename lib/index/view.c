@@ -16,7 +16,8 @@ static void capture(struct bzd_view *view, struct bzd_index *index, const blitzd
     view->fields = index->fields;
     view->heap = index->fields->heap;
     view->now_ms = index->trees[rest + 1] != NULL ? bzd_clock_ms(db) : 0;
-    view->has_expired = bzd_pairs_rank(index->trees[rest + 1], (uint64_t)view->now_ms + 1) > 0;
+    view->due_count = bzd_pairs_rank(index->trees[rest + 1], (uint64_t)view->now_ms + 1);
+    view->deadlines = view->due_count > 0 ? bzd_pairs_retain(index->trees[rest + 1]) : NULL;
     for (unsigned i = 0; i <= rest; i++) {
         view->trees[i] = bzd_pairs_retain(index->trees[i]);
         view->mixed[i] = index->mixed[i];
@@ -74,6 +75,23 @@ static void find_listed(const struct bzd_index *index, struct bzd_listed_keys *l
     }
 }
 
+static uint64_t filter_bit(const uint8_t *entry) {
+    return (uintptr_t)entry * UINT64_C(0x9e3779b97f4a7c15) >> (64 - BZD_VIEW_FILTER_LOG2);
+}
+
+/** Fills the Bloom filter. If too many entries are due, it sets all bits instead of visiting them. */
+static void fill_due_filter(struct bzd_view *view) {
+    const bool is_full = view->due_count > BZD_VIEW_FILTERED_MAX;
+    struct bzd_pair_run run = {0};
+    memset(view->due_filter, is_full ? UINT8_MAX : 0, sizeof view->due_filter);
+    for (uint64_t rank = 0; !is_full && rank < view->due_count; rank++) {
+        if (rank == run.rank + run.count)
+            run = bzd_pairs_run(view->deadlines, rank);
+        const uint64_t bit = filter_bit(run.pairs[rank - run.rank].entry);
+        view->due_filter[bit / 8] |= (uint8_t)(1U << bit % 8);
+    }
+}
+
 struct view_request {
     struct bzd_view *view;
     struct bzd_listed_keys *listed;
@@ -107,6 +125,8 @@ static blitzdb_status open_named(void *user, const blitzdb *db, const char *name
     if (status == BLITZDB_BUSY && bzd_build_step(index, db->section != NULL, NULL) != BLITZDB_OK)
         status = BLITZDB_NO_MEMORY;
     bzd_index_unlock(all);
+    if (status == BLITZDB_OK && request->view->due_count > 0)
+        fill_due_filter(request->view);
     return status;
 }
 
@@ -138,6 +158,7 @@ void bzd_view_close(struct bzd_view *view) {
     bzd_index_lock(all);
     for (unsigned i = 0; i <= index->field_count; i++)
         bzd_pairs_release(view->trees[i], index->memory.env);
+    bzd_pairs_release(view->deadlines, index->memory.env);
     bzd_text_node_release(view->text.postings, index->memory.env);
     bzd_text_node_release(view->text.documents.root, index->memory.env);
     for (unsigned i = 0; i < index->field_count; i++)
@@ -167,8 +188,19 @@ void bzd_view_close(struct bzd_view *view) {
     bzd_core_free_detached(all->core);
 }
 
-bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry) {
-    return !view->has_expired || bzd_index_is_live(view->index, entry, view->now_ms);
+bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry, const struct bzd_field *field) {
+    const uint64_t bit = filter_bit(entry);
+    if (view->due_count == 0 || (view->due_filter[bit / 8] >> bit % 8 & 1) == 0)
+        return true;
+    return bzd_index_is_live(view->index, entry, view->now_ms) &&
+           (field == NULL || view->declared->type != BLITZDB_TYPE_HASH ||
+            bzd_field_bytes(field, entry, view->now_ms).data != NULL);
+}
+
+bool bzd_view_has_document(const struct bzd_view *view, uint32_t document, const struct bzd_field *field) {
+    const struct bzd_documents *documents = &view->text.documents;
+    return !bzd_documents_stats(documents, document).may_expire ||
+           bzd_view_is_live(view, bzd_documents_entry(documents, document), field);
 }
 
 bool bzd_view_may_read(const struct bzd_indexes *all, const uint8_t *entry) {

@@ -16,12 +16,17 @@
 
 struct bzd_indexes;
 
+/** The size of a view's Bloom filter in bits, as a power of two, and the most entries that it takes. */
+enum { BZD_VIEW_FILTER_LOG2 = 13, BZD_VIEW_FILTERED_MAX = 4096 };
+
 struct bzd_view {
     const blitzdb_index *declared;
     const struct bzd_field *fields;
     struct bzd_heap *heap;
-    int64_t now_ms;                  /**< the time of the view; 0 if nothing can expire */
-    bool has_expired;                /**< if false, no key or field has expired, so every pair is valid */
+    int64_t now_ms; /**< the time of the view; 0 if nothing can expire */
+    /** the number of keys that have expired or may have an expired field; the first pairs of `deadlines` */
+    uint64_t due_count;
+    struct bzd_pairs *deadlines;     /**< NULL if no key is due */
     const struct bzd_pairs *keys[2]; /**< two trees that together contain every key exactly once */
     struct bzd_pairs *trees[BZD_INDEX_TREES_MAX]; /**< for each field, a pair for each code of each entry */
     uint64_t mixed[BZD_INDEX_TREES_MAX];          /**< a copy of bzd_index::mixed */
@@ -35,6 +40,8 @@ struct bzd_view {
     struct bzd_detached_list tables;
     /** the size of those tables, and of blocks that newer versions of retired entries no longer share */
     uint64_t left_bytes;
+    /** a Bloom filter of the entries that are due, which saves reading the others */
+    uint8_t due_filter[(1 << BZD_VIEW_FILTER_LOG2) / 8];
 };
 
 /** Keys that are looked up at the moment at which a view is opened. */
@@ -58,8 +65,11 @@ static inline bool bzd_view_has_one_word(const struct bzd_view *view, const stru
     return bzd_code_is_whole_word(code) || (view->mixed[field - view->fields] & bzd_code_bit(code)) == 0;
 }
 
-/** Returns true if the key of an entry has not expired at the time of the view. */
-bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry);
+/** Returns false if the key of an entry has expired at the time of the view. `field` is NULL or a field that
+ * the entry stores, which must not have expired either. */
+bool bzd_view_is_live(const struct bzd_view *view, const uint8_t *entry, const struct bzd_field *field);
+/** Does the same for a document of the inverted index. */
+bool bzd_view_has_document(const struct bzd_view *view, uint32_t document, const struct bzd_field *field);
 
 /**
  * Returns true if an open view contains `entry`, which is still in its table. The caller holds the index

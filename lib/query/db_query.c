@@ -86,7 +86,9 @@ static void scan_keys(struct pipeline *pipeline) {
 
 static void return_keys(struct pipeline *pipeline) {
     const struct bzd_execution *execution = pipeline->scan.execution;
-    const uint64_t known = pipeline->near.measure == NULL ? pipeline->scan.root->count : BZD_UNKNOWN;
+    const bool uses_count = pipeline->near.measure == NULL &&
+                            (execution->query.total_out != NULL || execution->view.due_count == 0);
+    const uint64_t known = uses_count ? bzd_index_scan_count(&pipeline->scan) : BZD_UNKNOWN;
     pipeline->counts = execution->query.total_out != NULL && known == BZD_UNKNOWN;
     pipeline->total = pipeline->counts ? 0 : known;
     pipeline->must_buffer = pipeline->counts || execution->query.effort != 0;
@@ -110,10 +112,12 @@ static void return_groups(struct pipeline *pipeline) {
     pipeline->result.grouping = grouping;
     scan->take = bzd_grouping_take;
     scan->user = grouping;
+    const uint64_t known =
+        useful == NULL && pipeline->near.measure == NULL ? bzd_index_scan_count(scan) : BZD_UNKNOWN;
     if (pipeline->near.measure != NULL)
         bzd_nearest_scan(scan, pipeline->near.measure);
-    else if (useful == NULL && scan->root->count != BZD_UNKNOWN)
-        bzd_grouping_take_count(grouping, scan->root->count);
+    else if (known != BZD_UNKNOWN)
+        bzd_grouping_take_count(grouping, known);
     else if (scan->execution->view.keys[0] == NULL && bzd_grouping_reads_entries(grouping, useful))
         bzd_index_scan(scan, NULL); /* This visits the entries in the order of their addresses. */
     else
@@ -210,7 +214,26 @@ blitzdb_status bzd_query_execute(struct bzd_execution *execution, blitzdb *db, c
     return bzd_error_complete(execution->query.error, bzd_execution_end(execution));
 }
 
+/** The receiver of the rows of a query whose keys count as used. */
+struct row_receiver {
+    blitzdb *db;
+    blitzdb_row_fn fn;
+    void *user;
+};
+
+/** Keeps LRU and LFU from evicting documents that are read only by queries. A lookup marks a key as used. */
+static int mark_and_pass_on(void *user, const blitzdb_row *row) {
+    const struct row_receiver *receiver = user;
+    if (row->key.data != NULL && row->column_count > 0) {
+        const blitzdb_status status = blitzdb_exists(receiver->db, row->key.data, row->key.size);
+        (void)status; /* The key may have been deleted since the query began. */
+    }
+    return receiver->fn(receiver->user, row);
+}
+
 blitzdb_status blitzdb_query_execute(blitzdb *db, const blitzdb_query *query, blitzdb_row_fn fn, void *user) {
     struct bzd_execution execution;
-    return bzd_query_execute(&execution, db, query, fn, user);
+    struct row_receiver receiver = {db, fn, user};
+    const bool marks = db != NULL && fn != NULL && db->core->tracks_use;
+    return bzd_query_execute(&execution, db, query, marks ? mark_and_pass_on : fn, marks ? &receiver : user);
 }

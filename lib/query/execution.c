@@ -2,7 +2,7 @@
 
 #include "base/alloc.h"
 #include "base/error.h"
-#include "write/expire.h"
+#include "write/core.h"
 
 enum { CHUNK_WORDS = 8000 };
 
@@ -75,27 +75,9 @@ static void open_view(struct bzd_execution *execution, const blitzdb *db) {
     if (status == BLITZDB_NOT_FOUND)
         bzd_execution_fail(execution, status, name, "is not an index of this keyspace; create it first");
     execution->status = status;
-}
-
-/**
- * A single expired key makes a query examine every match, so it is cheaper to remove the expired keys of a
- * large index first. A Raft leader leaves that to maintenance, because the query would wait for the commit.
- */
-static void open_view_without_expired(struct bzd_execution *execution, const blitzdb *db) {
-    enum { KEYS_MIN = 2048, ROUNDS_MAX = 3 };
-    struct bzd_view *view = &execution->view;
-    const bool may_remove = db->section == NULL && !db->core->is_replica && !db->core->uses_consensus &&
-                            execution->query.keys == NULL;
-    for (unsigned round = 0;; round++) {
-        open_view(execution, db);
-        if (execution->status != BLITZDB_OK)
-            return;
-        execution->key_count = bzd_pairs_count(view->keys[0]) + bzd_pairs_count(view->keys[1]);
-        if (!view->has_expired || !may_remove || execution->key_count < KEYS_MIN || round == ROUNDS_MAX)
-            return;
-        bzd_view_close(view);
-        (void)bzd_expire_round(db->core);
-    }
+    if (status == BLITZDB_OK)
+        execution->key_count =
+            bzd_pairs_count(execution->view.keys[0]) + bzd_pairs_count(execution->view.keys[1]);
 }
 
 blitzdb_status bzd_execution_begin(struct bzd_execution *execution, const blitzdb *db,
@@ -114,7 +96,7 @@ blitzdb_status bzd_execution_begin(struct bzd_execution *execution, const blitzd
     execution->spare_words = BZD_EXECUTION_INLINE_WORDS;
     execution->chunks = NULL;
     if (prepare_listed(execution))
-        open_view_without_expired(execution, db);
+        open_view(execution, db);
     if (execution->status != BLITZDB_OK)
         free_chunks(execution);
     return execution->status;

@@ -118,14 +118,6 @@ void bzd_hits_push_all(struct bzd_hits *hits, struct bzd_hit_scope among) {
 
 /* ---- Terms ---- */
 
-static __attribute__((cold)) bool has_expired_field(const struct bzd_view *view, uint32_t document,
-                                                    unsigned field) {
-    const struct bzd_documents *documents = &view->text.documents;
-    return view->declared->type == BLITZDB_TYPE_HASH && bzd_documents_stats(documents, document).may_expire &&
-           bzd_field_bytes(&view->fields[field], bzd_documents_entry(documents, document), view->now_ms)
-                   .data == NULL;
-}
-
 /** Adds the postings of a run to the list at `first`, with their weighted frequencies as scores. It drops the
  * candidates that it has passed. Returns false if none is left. */
 static bool push_run(struct bzd_hits *hits, size_t first, struct bzd_posting_run run, uint64_t fields,
@@ -135,7 +127,8 @@ static bool push_run(struct bzd_hits *hits, size_t first, struct bzd_posting_run
     const double *weights = view->declared->weights;
     const struct bzd_hit *candidate = hits->all + among->first;
     struct bzd_hit *to = hits->all + hits->top;
-    const bool is_list = among->count > 0, has_expired = view->has_expired;
+    const bool is_list = among->count > 0,
+               fields_expire = view->due_count > 0 && view->declared->type == BLITZDB_TYPE_HASH;
     const uint32_t upper = (uint32_t)(run.upper >> BZD_POSTING_DOCUMENT_SHIFT), end = among->to;
     uint32_t latest = hits->top > first ? to[-1].document : UINT32_MAX;
     for (; run.at < run.end; run.at++) {
@@ -149,7 +142,8 @@ static bool push_run(struct bzd_hits *hits, size_t first, struct bzd_posting_run
             while (run.end - run.at > STRIDE &&
                    (upper | run.at[STRIDE] >> BZD_POSTING_DOCUMENT_SHIFT) < candidate->document)
                 run.at += STRIDE;
-        } else if ((fields >> field & 1) != 0 && !(has_expired && has_expired_field(view, document, field))) {
+        } else if ((fields >> field & 1) != 0 &&
+                   (!fields_expire || bzd_view_has_document(view, document, &view->fields[field]))) {
             const float frequency =
                 (float)(*run.at & BZD_FREQUENCY_MAX) * (weights != NULL ? (float)weights[field] : 1);
             if (document == latest)

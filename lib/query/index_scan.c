@@ -29,20 +29,22 @@ static void fill(struct span *span, bool is_descending, struct bzd_pair *to, uns
     }
 }
 
-static uint64_t select_live(struct bzd_key_batch *batch, uint64_t keys) {
+/** Leaves out the pairs of expired keys and fields, so that the codes of the others can be trusted. */
+static uint64_t select_live(const struct span *span, struct bzd_key_batch *batch, uint64_t keys) {
     uint64_t live = 0;
-    bzd_key_batch_load(batch, keys, true);
+    if (batch->execution->view.due_count > BZD_VIEW_FILTERED_MAX)
+        bzd_key_batch_load(batch, keys, true);
     while (keys != 0) {
         unsigned i = bzd_key_batch_next(&keys);
-        live |= (uint64_t)bzd_view_is_live(&batch->execution->view, batch->pairs[i].entry) << i;
+        live |= (uint64_t)bzd_view_is_live(&batch->execution->view, batch->pairs[i].entry, span->field) << i;
     }
     return live;
 }
 
 static uint64_t select_keys(struct bzd_index_scan *scan, const struct span *span, struct bzd_key_batch *batch,
                             uint64_t keys) {
-    if (scan->execution->view.has_expired)
-        keys = select_live(batch, keys);
+    if (scan->execution->view.due_count > 0)
+        keys = select_live(span, batch, keys);
     if (scan->order != NULL)
         keys = bzd_key_batch_having(batch, keys, scan->order) ^ (scan->is_at_absent ? keys : 0);
     keys = span->test != NULL ? bzd_plan_recheck(scan->root, span->test, batch, keys)
@@ -64,9 +66,7 @@ static bool scan_range(struct bzd_index_scan *scan, struct span *span) {
     struct bzd_key_batch batch;
     batch.execution = execution;
     batch.started = 0;
-    batch.coded = span->field != NULL && bzd_has_one_pair(span->field) && !execution->view.has_expired
-                      ? span->field
-                      : NULL;
+    batch.coded = span->field != NULL && bzd_has_one_pair(span->field) ? span->field : NULL;
     batch.filled = 0;
     for (uint64_t left = span->count; left > 0;) {
         const unsigned count = bzd_index_scan_next_count(scan, left);
@@ -129,7 +129,7 @@ static __attribute__((noinline)) bool scan_candidates(struct bzd_index_scan *sca
 }
 
 static bool has_all_keys(const struct bzd_execution *execution, const struct bzd_field *field) {
-    return bzd_has_one_pair(field) &&
+    return bzd_has_one_pair(field) && execution->view.due_count == 0 &&
            bzd_pairs_count(bzd_execution_tree(execution, field)) == execution->key_count;
 }
 
@@ -151,6 +151,41 @@ void bzd_index_scan(struct bzd_index_scan *scan, const struct bzd_field *useful)
         scan_all(scan);
     }
     scan->seen = NULL;
+}
+
+static bool count_keys(void *count, struct bzd_key_batch *batch, uint64_t keys) {
+    (void)batch;
+    *(uint64_t *)count += (uint64_t)__builtin_popcountll(keys);
+    return true;
+}
+
+/** Counts the matches among the keys with the earliest deadlines. */
+static uint64_t count_due(const struct bzd_index_scan *outer, uint64_t due_count) {
+    uint64_t count = 0;
+    scan_range(&(struct bzd_index_scan){outer->execution, outer->root, count_keys, .user = &count},
+               &(struct span){.tree = outer->execution->view.deadlines, .count = due_count});
+    return count;
+}
+
+uint64_t bzd_index_scan_count(const struct bzd_index_scan *scan) {
+    struct bzd_view *view = &scan->execution->view;
+    const uint64_t stored = scan->root->count, due_count = view->due_count;
+    const int64_t now_ms = view->now_ms;
+    if (due_count == 0 || stored == BZD_UNKNOWN)
+        return stored;
+    if (due_count > scan->root->cost / 2)
+        return BZD_UNKNOWN;
+    /* The due keys are tested twice: as they are stored, and as they are now. A plan that matches all keys or
+     * none skips the first test, in which an OPTIONAL could cache the words of expired fields. */
+    uint64_t not_due = stored == 0 ? 0 : stored - due_count;
+    if (stored != 0 && stored != scan->execution->key_count) {
+        view->due_count = 0;
+        view->now_ms = 0;
+        not_due = stored - count_due(scan, due_count);
+        view->due_count = due_count;
+        view->now_ms = now_ms;
+    }
+    return not_due + count_due(scan, due_count);
 }
 
 /** Returns a predicate on `field` that every key must pass, or NULL. Inlining the recursion would only add
@@ -186,7 +221,7 @@ void bzd_index_scan_in_order(struct bzd_index_scan *scan, const struct bzd_field
     if (test != NULL) {
         scan_candidates(scan, test);
     } else if (scan_tree(scan, bzd_execution_tree(execution, field), field) &&
-               (execution->view.has_expired || !has_all_keys(execution, field))) {
+               !has_all_keys(execution, field)) {
         scan->is_at_absent = true;
         scan_all(scan);
     }

@@ -29,6 +29,9 @@ struct bzd_index_scan {
 /** Returns the size of the next batch, or 0 if the query's `effort` is used up. */
 unsigned bzd_index_scan_next_count(const struct bzd_index_scan *scan, uint64_t left);
 
+/** Returns the number of matches if it follows from the plan and the expired keys, or else ::BZD_UNKNOWN. */
+uint64_t bzd_index_scan_count(const struct bzd_index_scan *scan);
+
 /** Scans in the cheapest order. If that means a full scan, it prefers the tree of `useful`, which may be
  * NULL. */
 void bzd_index_scan(struct bzd_index_scan *scan, const struct bzd_field *useful);

@@ -56,7 +56,7 @@ static unsigned check_taken(struct nearest *nearest, unsigned count) {
     uint64_t keys = 0;
     for (unsigned i = 0; i < count; i++) {
         batch.pairs[i] = (struct bzd_pair){0, nearest->taken[i].entry};
-        keys |= (uint64_t)bzd_view_is_live(&batch.execution->view, batch.pairs[i].entry) << i;
+        keys |= (uint64_t)bzd_view_is_live(&batch.execution->view, batch.pairs[i].entry, NULL) << i;
     }
     keys = examine(&nearest->scan, count) ? bzd_plan_select(nearest->scan.root, &batch, keys) : 0;
     return keys != 0 && take_nearest(nearest, &batch, keys) ? (unsigned)__builtin_popcountll(keys) : 0;

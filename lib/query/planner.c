@@ -57,7 +57,7 @@ static void locate(const struct bzd_execution *execution, struct bzd_plan *test)
                          ? bzd_circle_cover_init(test->cover, tree, test->measure->point, test->radius)
                          : count_candidates(tree, test);
         test->repeats = test->low != test->high && !bzd_has_one_pair(test->field);
-        test->is_exact = !execution->view.has_expired && (test->is_exact || all_have_word(execution, test));
+        test->is_exact = test->is_exact || all_have_word(execution, test);
         test->count = test->is_exact && !test->repeats ? test->cost : BZD_UNKNOWN;
     }
 }
@@ -94,7 +94,7 @@ static void find_terms(struct bzd_execution *execution, struct bzd_plan *test) {
     test->cost = test->terms->cost;
     if (test->cost == 0 ||
         (test->terms->form_count == 1 && test->terms->forms->fields == execution->view.text.fields &&
-         !test->terms->needs_text && !execution->view.has_expired))
+         !test->terms->needs_text))
         test->count = test->cost;
 }
 
@@ -213,7 +213,7 @@ static void plan_or(struct bzd_plan *any) {
 }
 
 static void combine(const struct bzd_execution *execution, struct bzd_plan *whole) {
-    const uint64_t all = execution->view.has_expired ? BZD_UNKNOWN : execution->key_count;
+    const uint64_t all = execution->key_count;
     for (size_t i = 0; i < whole->part_count; i++) {
         whole->has_text |= whole->parts[i].has_text;
         whole->has_score |= whole->parts[i].has_score && whole->filter->test != BLITZDB_TEST_NOT;
@@ -232,7 +232,7 @@ static void combine(const struct bzd_execution *execution, struct bzd_plan *whol
         whole->count = all;
     } else if (whole->filter->test == BLITZDB_TEST_NOT) {
         whole->cost = BZD_UNKNOWN;
-        whole->count = all != BZD_UNKNOWN && whole->count != BZD_UNKNOWN ? all - whole->count : BZD_UNKNOWN;
+        whole->count = whole->count != BZD_UNKNOWN ? all - whole->count : BZD_UNKNOWN;
     }
 }
 

@@ -73,7 +73,7 @@ static bool has_code(const struct bzd_tags *tags, uint64_t code) {
 bool bzd_tags_take_from_tree(struct bzd_tags *tags) {
     struct bzd_execution *execution = tags->execution;
     const struct bzd_view *view = &execution->view;
-    if (!tags->field->is_sorted || view->has_expired || view->mixed[tags->field - view->fields] != 0)
+    if (!tags->field->is_sorted || view->due_count > 0 || view->mixed[tags->field - view->fields] != 0)
         return false;
     const struct bzd_pairs *tree = bzd_execution_tree(execution, tags->field);
     uint64_t examined = 0;

@@ -243,10 +243,9 @@ static bool push_next_range(struct bzd_hits *hits, const struct bzd_plan *root, 
     const struct bzd_hit_scope range = {.from = *from, .to = (uint32_t)(to < end ? to : end)};
     evaluate(hits, root, range);
     *from = range.to;
-    size_t kept = view->has_expired ? first : hits->top;
+    size_t kept = view->due_count > 0 ? first : hits->top;
     for (size_t i = kept; i < hits->top; i++)
-        if (!bzd_documents_stats(documents, hits->all[i].document).may_expire ||
-            bzd_view_is_live(view, bzd_documents_entry(documents, hits->all[i].document)))
+        if (bzd_view_has_document(view, hits->all[i].document, NULL))
             hits->all[kept++] = hits->all[i];
     hits->top = kept;
     return hits->execution->status == BLITZDB_OK;

@@ -392,3 +392,81 @@ Test(text, a_build_in_the_background_evicts_for_itself) {
 
     cr_assert_lt(describe().keys, CODES);
 }
+
+Test(text, a_count_examines_only_the_keys_that_are_due) {
+    put_codes();
+    for (const char *key = "345"; *key != '\0'; key++)
+        OK(blitzdb_hash_expire_at(db, key, 1, 1, &(blitzdb_element){.data = "n", .size = 1},
+                                  mem_env_now_ms(disk) + 10, 0, &(int32_t){0}, NULL));
+    OK(blitzdb_expire(db, "6", 1, 10));
+    mem_env_advance_ms(disk, 10);
+
+    cr_assert_eq(count_with_effort("*", 100), CODES - 1);
+    cr_assert_eq(count_with_effort("@n:[4 inf]", 100), CODES - 4 - 3);
+    cr_assert_eq(count_with_effort("-@n:[4 9]", 100), CODES - 1 - 3);
+    cr_assert_str_eq(ranked("@n:[2 7]"), "2 7");
+    cr_assert_eq(describe().keys, CODES, "a query removes nothing");
+
+    for (unsigned i = 10; i < CODES; i++) { /* These are too many for the Bloom filter. */
+        char key[16];
+        OK(blitzdb_expire(db, key, (size_t)snprintf(key, sizeof key, "%u", i), 10));
+    }
+    mem_env_advance_ms(disk, 10);
+    cr_assert_eq(count_with_effort("@n:[4 inf]", 0), 3);
+}
+
+static uint32_t use_of(const char *key) {
+    blitzdb_key_info info = BLITZDB_KEY_INFO_INIT;
+    OK(blitzdb_inspect(db, key, strlen(key), &info));
+    return info.use;
+}
+
+Test(text, returned_content_counts_as_a_use_and_an_expiry_does_not) {
+    put("a", "body", "fox");
+    put("b", "body", "hen");
+    OK(blitzdb_set_memory_limit(db, 1 << 30, BLITZDB_EVICTION_ALLKEYS_LRU));
+
+    (void)run("fox", (blitzdb_query){.flags = BLITZDB_QUERY_WHOLE_HASH});
+    cr_assert_str_eq(ranked("hen"), "b");
+    OK(blitzdb_ttl(db, "b", 1, &(int64_t){0}));
+
+    cr_assert(use_of("a") == 1 && use_of("b") == 0);
+}
+
+static int change_later_keys(void *user, const blitzdb_row *row) {
+    (void)user;
+    if (*(const char *)row->key.data == '0') {
+        put("1", "n", "99");
+        put("2", "body", "still matches");
+    }
+    return 0;
+}
+
+static int swap_and_reload(void *declares, const blitzdb_row *row) {
+    (void)row;
+    OK(blitzdb_swap_keyspaces(db, 0, 1));
+    put_codes();
+    if (declares != NULL)
+        declare();
+    return 0;
+}
+
+static blitzdb_status delete_first_ten(blitzdb_row_fn fn, void *user) {
+    const blitzdb_filter first = {BLITZDB_TEST_RANGE, .field = "n", .upper = blitzdb_datum_real(9)};
+    const blitzdb_query query = {sizeof query, .index = "i", .filter = &first};
+    put_codes();
+    return blitzdb_query_del(db, &query, fn, user, NULL);
+}
+
+Test(text, a_deletion_tests_changed_keys_again) {
+    OK(delete_first_ten(change_later_keys, NULL));
+    cr_assert(count_keys(db) == CODES - 9 && exists_text(db, "1") == BLITZDB_OK);
+}
+
+Test(text, a_deletion_does_not_go_on_in_another_index_or_keyspace) {
+    cr_assert_eq(delete_first_ten(swap_and_reload, NULL), BLITZDB_NOT_FOUND);
+    cr_assert_eq(count_keys(db), CODES);
+    declare();
+    cr_assert_eq(delete_first_ten(swap_and_reload, db), BLITZDB_NOT_FOUND);
+    cr_assert_eq(count_keys(db), CODES);
+}
