@@ -178,7 +178,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_handle(blitzdb_sect
  * @brief Lets the remaining writes of a section exceed the memory limit, so that the section does not fail
  * halfway.
  *
- * The limit still applies to whole values (value.h), including the results of set operations.
+ * This also covers the values (value.h) that are created through its handles afterwards.
  *
  * @param[in] section the section; NULL is allowed.
  * @par Threads

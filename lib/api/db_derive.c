@@ -134,7 +134,7 @@ static blitzdb_status make_and_stage(struct derivation *job, const struct bzd_sc
     blitzdb_status status = txn_key != NULL ? make(job) : bzd_scope_refuse_key(job->db);
     if (status != BLITZDB_OK)
         return status;
-    if (!is_small(job) && !bzd_assignment_can_fit(&job->result, job->db->core))
+    if (!is_small(job) && !bzd_assignment_can_fit(&job->result, job->db))
         return BLITZDB_MEMORY_LIMIT;
     job->outcome.removed = txn_key->present;
     job->result.is_one_record = true;
@@ -149,7 +149,7 @@ static blitzdb_status make_unlocked_and_store(struct derivation *job) {
     blitzdb_status status = make(job);
     if (status != BLITZDB_OK)
         return status;
-    if (!bzd_assignment_can_fit(&job->result, job->db->core))
+    if (!bzd_assignment_can_fit(&job->result, job->db))
         return BLITZDB_MEMORY_LIMIT;
     bzd_assignment_prepare(&job->result, job->db);
     status = locked(job, BLITZDB_SECTION_WRITES, store);
@@ -168,7 +168,7 @@ static blitzdb_status make_paused(struct derivation *job, bool stores) {
         bzd_optimistic_pause(section) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
     blitzdb_status status = make(job);
-    if (status == BLITZDB_OK && stores && !bzd_assignment_can_fit(&job->result, section->core))
+    if (status == BLITZDB_OK && stores && !bzd_assignment_can_fit(&job->result, job->db))
         status = BLITZDB_MEMORY_LIMIT;
     if (status == BLITZDB_OK && stores)
         bzd_assignment_prepare(&job->result, job->db);

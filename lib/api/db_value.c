@@ -13,6 +13,7 @@ blitzdb_status blitzdb_value_create(blitzdb *db, blitzdb_value **value_out) {
     if (value == NULL)
         return BLITZDB_NO_MEMORY;
     bzd_keyless_init(value, db->core, bzd_clock_ms(db));
+    value->passes_limit = bzd_passes_limit(db);
     *value_out = value;
     return BLITZDB_OK;
 }
@@ -94,7 +95,7 @@ blitzdb_status blitzdb_value_store(blitzdb *db, const void *key, size_t key_size
     if (expire_at_ms > BLITZDB_EXPIRE_MAX_MS)
         return BLITZDB_OUT_OF_RANGE;
     struct bzd_assignment assignment = {.value = value->value, .expire_at_ms = expire_at_ms};
-    if (!bzd_assignment_can_fit(&assignment, db->core))
+    if (!bzd_assignment_can_fit(&assignment, db))
         return BLITZDB_MEMORY_LIMIT;
     if (db->scope != NULL)
         return store_in_scope(db, bzd_slice_of(key, key_size),

@@ -149,7 +149,8 @@ blitzdb_status bzd_request_stage(const struct bzd_request *request, struct bzd_t
  */
 static bool may_grow(const struct blitzdb_value *value, size_t growth) {
     const struct bzd_core *core = value->handle.core;
-    return growth == 0 || bzd_evict_has_room(core, growth) || bzd_heap_has_dropped(&core->store.heap) ||
+    return growth == 0 || value->passes_limit || bzd_evict_has_room(core, growth) ||
+           bzd_heap_has_dropped(&core->store.heap) ||
            bzd_evict_can_make_room(core, bzd_value_bytes(&value->value) + growth);
 }
 

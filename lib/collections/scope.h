@@ -39,6 +39,7 @@ struct bzd_scope {
 struct blitzdb_value {
     struct bzd_value value; /**< retained */
     int64_t now_ms;         /**< the fixed time against which expiries are checked */
+    bool passes_limit;      /**< It was created in a section that has lifted the memory limit. */
     struct bzd_scope scope;
     struct blitzdb handle;
 };
@@ -97,6 +98,7 @@ static inline void bzd_keyless_init(struct blitzdb_value *value, struct bzd_core
     unsigned arena = atomic_fetch_add_explicit(&core->values, 1, memory_order_relaxed) % BZD_HEAP_ARENAS;
     bzd_value_init(&value->value, (struct bzd_home){&core->store.heap, arena}, NULL);
     value->now_ms = now_ms;
+    value->passes_limit = false;
     value->scope = (struct bzd_scope){.value = value};
     (void)bzd_scope_handle(&value->handle, core, 0, &value->scope);
 }

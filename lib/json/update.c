@@ -274,7 +274,7 @@ static blitzdb_status check_targets(const struct update *update) {
         return BLITZDB_CONDITION_FAILED;
     /* The call was admitted for one copy. Locks are held now, so eviction has to wait until it has ended. */
     const bool fits = update->growth <= update->operation->values.size ||
-                      (txn != NULL && txn->db->section != NULL && txn->db->section->passes_limit) ||
+                      (txn != NULL && bzd_passes_limit(txn->db)) ||
                       bzd_evict_has_room(editing->core, update->growth) ||
                       bzd_evict_can_make_room(editing->core, update->growth);
     return fits ? BLITZDB_OK : BLITZDB_MEMORY_LIMIT;

@@ -3,9 +3,10 @@
 #include "write/evict.h"
 #include "write/optimistic.h"
 
-bool bzd_assignment_can_fit(const struct bzd_assignment *assignment, const struct bzd_core *core) {
+bool bzd_assignment_can_fit(const struct bzd_assignment *assignment, const blitzdb *db) {
     uint64_t bytes = bzd_value_bytes(&assignment->value);
-    return bytes == 0 || bzd_evict_has_room(core, 0) || bzd_evict_can_make_room(core, bytes);
+    return bytes == 0 || bzd_passes_limit(db) || bzd_evict_has_room(db->core, 0) ||
+           bzd_evict_can_make_room(db->core, bytes);
 }
 
 static bool is_large(const struct bzd_assignment *assignment) {

@@ -26,7 +26,7 @@ struct bzd_assignment {
 /**
  * Returns false if the collection has taken the database past the memory limit, and eviction would not help.
  */
-bool bzd_assignment_can_fit(const struct bzd_assignment *assignment, const struct bzd_core *core);
+bool bzd_assignment_can_fit(const struct bzd_assignment *assignment, const blitzdb *db);
 
 /**
  * Logs the parts of a large collection while no key is locked. It does nothing in a section that is not

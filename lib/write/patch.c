@@ -97,9 +97,7 @@ static blitzdb_status write_in_place(struct bzd_txn *txn, struct bzd_txn_key *tx
 /* -- On a copy --------------------------------------------------------------------------------------- */
 
 bool bzd_patch_has_room(const struct bzd_txn *txn, size_t taken, size_t freed) {
-    const struct bzd_section *section = txn->db->section;
-    if (taken <= freed || (section != NULL && section->passes_limit) ||
-        bzd_evict_has_room(txn->core, taken - freed))
+    if (taken <= freed || bzd_passes_limit(txn->db) || bzd_evict_has_room(txn->core, taken - freed))
         return true;
     return txn->may_grow && bzd_evict_can_make_room(txn->core, taken - freed);
 }

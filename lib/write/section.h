@@ -61,6 +61,11 @@ static inline int64_t bzd_clock_ms(const blitzdb *db) {
     return db->section == NULL ? bzd_now_ms(db->core) : db->section->now_ms;
 }
 
+/** Returns true if the handle belongs to a section that has lifted the memory limit. */
+static inline bool bzd_passes_limit(const blitzdb *db) {
+    return db->section != NULL && db->section->passes_limit;
+}
+
 /** Finds the location of a key. Returns INVALID if the handle's section has not locked the key's shard. */
 blitzdb_status bzd_section_find_spot(const blitzdb *db, struct bzd_slice key, struct bzd_spot *spot_out);
 

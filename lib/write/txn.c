@@ -529,8 +529,7 @@ bool bzd_txn_fits(const struct bzd_txn *txn, bool may_grow) {
                         (txn_key->staged != 0 || !txn_key->present || txn_key->now.blob == NULL);
         freed += replaces ? bzd_shard_memory_of(txn_key->shard, txn_key->old_ref) : 0;
     }
-    if (taken <= freed || (txn->db->section != NULL && txn->db->section->passes_limit) ||
-        bzd_evict_has_room(txn->core, 0))
+    if (taken <= freed || bzd_passes_limit(txn->db) || bzd_evict_has_room(txn->core, 0))
         return true;
     /* Room is made behind the commit, without the locks. */
     return may_grow && bzd_evict_can_make_room(txn->core, taken);

@@ -157,6 +157,12 @@ def case_transaction_limits(program):
             *_, done = exchange(client, ["MULTI"], first, *(["SETRANGE", i, 999999, "x"] for i in range(20)), ["EXEC"])
             expect(done[1:] == [1000000] * 20, "a transaction that crosses the limit is applied in full: %r" % done)
             client.ask("FLUSHALL")
+            client.ask("SADD", "set", *("member%d" % i for i in range(5000)))
+            *_, done = exchange(client, ["MULTI"], first, ["SETRANGE", "large", 19999999, "x"], ["SUNIONSTORE", "union", "set", "no"],
+                                ["RESTORE", "restored", 0, client.ask("DUMP", "set")], ["COPY", "set", "copy"],
+                                ["SORT", "set", "ALPHA", "STORE", "sorted"], ["EXEC"])
+            expect(done[2:] == [5000, b"OK", 1, 5000], "whole collections pass the limit too: %r" % done)
+            client.ask("FLUSHALL")
 
         number = 0
         while not isinstance(client.ask("SET", "filler:%d" % number, "x" * 10000), Failure):
