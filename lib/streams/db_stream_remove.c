@@ -10,30 +10,25 @@ static bool has_both(unsigned flags, unsigned pair) {
     return (flags & pair) == pair;
 }
 
-/** Why the consumer groups still need an entry. */
-enum hold { HOLD_NONE, HOLD_PENDING, HOLD_UNREAD };
-
 /**
- * Depending on the flags, removes an id from the pending entries of all groups, or returns why a group still
- * needs it.
+ * Depending on the flags, removes an id from the pending entries of all groups, or returns false if a group
+ * still needs it.
  */
-static enum hold release(struct bzd_stream_update *update, blitzdb_stream_id id) {
-    enum hold hold = HOLD_NONE;
+static bool release(struct bzd_stream_update *update, blitzdb_stream_id id) {
     struct bzd_rows groups;
     struct bzd_found found;
     if (!bzd_stream_update_has(update, MINDS_GROUPS))
-        return HOLD_NONE;
+        return true;
     for (bzd_rows_of_groups(&groups, &update->before); bzd_rows_next(&groups);) {
         const blitzdb_element row = bzd_row_at(&groups.place);
         const struct bzd_stream_group group = bzd_group_of_row(&row);
         if (bzd_stream_update_has(update, BLITZDB_STREAM_DROP_PENDING))
             (void)bzd_stream_update_remove(update, bzd_name_of_pending(group.number, id));
-        else if (bzd_id_is_less(group.last_id, id))
-            return HOLD_UNREAD;
-        else if (bzd_rows_find(update->now, bzd_name_of_pending(group.number, id), &found) != NULL)
-            hold = HOLD_PENDING;
+        else if (bzd_id_is_less(group.last_id, id) ||
+                 bzd_rows_find(update->now, bzd_name_of_pending(group.number, id), &found) != NULL)
+            return false;
     }
-    return hold;
+    return true;
 }
 
 /** Counts the removed entries in the head row, which also keeps the last id from now on. */
@@ -135,46 +130,86 @@ struct bzd_ranks bzd_stream_excess(const struct bzd_stream_update *update, const
     return (struct bzd_ranks){first, first + excess};
 }
 
-/** Skips the pending entries that directly follow a pending one, without a search for each. Returns the last
- * id. */
-static blitzdb_stream_id skip_pending(const struct bzd_stream_update *update, blitzdb_stream_id id,
-                                      blitzdb_stream_id max) {
-    struct bzd_rows groups, entries, pending;
-    for (bzd_rows_of_groups(&groups, &update->before); bzd_rows_next(&groups);) {
+enum { TRIM_WINDOW_MAX = 256 };
+
+/** Consecutive entries that are compared with the consumer groups together. */
+struct trim_window {
+    size_t count;
+    blitzdb_stream_id ids[TRIM_WINDOW_MAX];
+    bool is_pending[TRIM_WINDOW_MAX];
+};
+
+/** Works like release() for a window, with one search for each group. The entries that a group still has to
+ * read are taken out of the window. */
+static void release_window(struct bzd_stream_update *update, struct trim_window *window) {
+    const bool drops = bzd_stream_update_has(update, BLITZDB_STREAM_DROP_PENDING);
+    struct bzd_rows groups, pending;
+    for (bzd_rows_of_groups(&groups, &update->before); window->count > 0 && bzd_rows_next(&groups);) {
         const blitzdb_element row = bzd_row_at(&groups.place);
-        bzd_rows_of_entries(&entries, update->now, id, max);
-        bzd_rows_of_pending(&pending, update->now, bzd_group_of_row(&row).number, NULL, id, max);
-        while (bzd_rows_next(&entries) && bzd_rows_next(&pending)) {
-            const blitzdb_stream_id next = bzd_rows_id(&entries), held = bzd_rows_id(&pending);
-            if (next.ms != held.ms || next.sequence != held.sequence)
-                break;
-            id = next;
+        const struct bzd_stream_group group = bzd_group_of_row(&row);
+        bzd_rows_of_pending(&pending, &update->before, group.number, NULL, window->ids[0],
+                            window->ids[window->count - 1]);
+        for (size_t at = 0; bzd_rows_next(&pending);) {
+            const blitzdb_stream_id id = bzd_rows_id(&pending);
+            while (at + 1 < window->count && bzd_id_is_less(window->ids[at], id))
+                at++;
+            if (bzd_id_is_less(id, window->ids[at]))
+                continue; /* Its entry was deleted earlier. */
+            window->is_pending[at] = !drops;
+            if (drops)
+                (void)bzd_stream_update_remove(update, bzd_name_of_pending(group.number, id));
         }
+        while (!drops && window->count > 0 && bzd_id_is_less(group.last_id, window->ids[window->count - 1]))
+            window->count--;
     }
-    return id;
 }
 
-/** Trims entry by entry. It skips pending entries, and stops at the first entry that a group has not read. */
-static void trim_one_by_one(struct bzd_stream_update *update, uint64_t excess) {
-    const blitzdb_stream_options *options = &update->call.operation->options;
-    blitzdb_stream_id id = BZD_ID_MIN;
-    enum hold hold;
+/** Fills a window with up to `most` of the last `left` entries, as far as the option MIN_ID allows. */
+static void fill_window(const struct bzd_stream_update *update, struct trim_window *window, uint64_t left,
+                        uint64_t most) {
+    struct bzd_rows rows;
+    bzd_rows_of_entries(&rows, update->now, BZD_ID_MIN, BZD_ID_MAX);
+    rows.ranks.begin = rows.ranks.end - left;
+    for (window->count = 0; window->count < most && bzd_rows_next(&rows); window->count++) {
+        const blitzdb_stream_id id = window->ids[window->count] = bzd_rows_id(&rows);
+        window->is_pending[window->count] = false;
+        if (bzd_stream_update_has(update, BLITZDB_STREAM_MIN_ID) &&
+            !bzd_id_is_less(id, update->call.operation->options.min_id))
+            break;
+    }
+}
+
+/** Removes the `count` entries that precede the last `left` entries. */
+static void cut_before(struct bzd_stream_update *update, uint64_t left, uint64_t count) {
+    const uint64_t end = bzd_value_count(update->now) - left;
+    if (count > 0)
+        bzd_stream_update_cut(update, (struct bzd_ranks){end - count, end});
+}
+
+/**
+ * Trims around the pending entries, and stops at the first entry that a group has not read. Positions are
+ * counted from the end of the stream, because the removals do not change those.
+ */
+static __attribute__((noinline)) void trim_minding_groups(struct bzd_stream_update *update, uint64_t excess) {
+    struct trim_window window;
+    uint64_t left = bzd_value_shown_count(update->now), run = 0, skipped = 0, most;
     do {
-        struct bzd_rows rows;
-        bzd_rows_of_entries(&rows, update->now, id, BZD_ID_MAX);
-        if (update->status != BLITZDB_OK || !bzd_rows_next(&rows))
-            return;
-        id = bzd_rows_id(&rows);
-        if (bzd_stream_update_has(update, BLITZDB_STREAM_MIN_ID) && !bzd_id_is_less(id, options->min_id))
-            return;
-        hold = release(update, id);
-        if (hold == HOLD_NONE)
-            update->outcome.removed += bzd_stream_update_remove(update, bzd_name_of_entry(id));
-        else if (hold == HOLD_PENDING)
-            id = skip_pending(update, id,
-                              bzd_stream_update_has(update, BLITZDB_STREAM_MIN_ID) ? options->min_id
-                                                                                   : BZD_ID_MAX);
-    } while (hold != HOLD_UNREAD && update->outcome.removed < excess && bzd_id_advance(&id));
+        most = excess + skipped < TRIM_WINDOW_MAX ? excess + skipped : TRIM_WINDOW_MAX;
+        fill_window(update, &window, left, most);
+        release_window(update, &window);
+        for (size_t i = 0; i < window.count && excess > 0; i++, left--) {
+            if (window.is_pending[i]) {
+                cut_before(update, left, run);
+                run = 0;
+                skipped++;
+            } else {
+                run++;
+                excess--;
+                update->outcome.removed++;
+            }
+        }
+    } while (window.count == most && excess > 0 && update->status == BLITZDB_OK);
+    cut_before(update, left, run);
 }
 
 void bzd_stream_trim(struct bzd_stream_update *update, struct bzd_stream_head *head,
@@ -182,7 +217,7 @@ void bzd_stream_trim(struct bzd_stream_update *update, struct bzd_stream_head *h
     if (excess.begin == excess.end)
         return;
     if (bzd_stream_update_has(update, MINDS_GROUPS) && head->groups_ever > 0) {
-        trim_one_by_one(update, excess.end - excess.begin);
+        trim_minding_groups(update, excess.end - excess.begin);
     } else {
         bzd_stream_update_cut(update, excess);
         update->outcome.removed = excess.end - excess.begin;
@@ -232,7 +267,7 @@ static int32_t count_removed(struct bzd_stream_update *update, struct bzd_stream
 
 static int32_t remove_entry(struct bzd_stream_update *update, struct bzd_stream_head *head,
                             blitzdb_stream_id id) {
-    if (release(update, id) != HOLD_NONE)
+    if (!release(update, id))
         return BLITZDB_ENTRY_KEPT;
     return bzd_stream_update_remove(update, bzd_name_of_entry(id)) ? count_removed(update, head, id)
                                                                    : BLITZDB_ENTRY_ABSENT;

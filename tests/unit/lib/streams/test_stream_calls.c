@@ -330,3 +330,21 @@ Test(stream, a_step_of_trimming_ends_at_its_bytes) {
 
     cr_assert_eq(did.removed, 12044);
 }
+
+Test(stream, a_trim_around_pending_entries_logs_only_its_ranges) {
+    enum { ENTRIES = 2000, READ = 1900 };
+    blitzdb_stats_info before = BLITZDB_STATS_INFO_INIT, after = before;
+    make_queue(ENTRIES);
+    OK(blitzdb_stream_deliver(KEY, &ann, WITH(delivery, .limit = READ), read_entry, NULL, NULL));
+    for (unsigned i = 1; i <= READ; i++)
+        if (i != 256 && i != 257 && i != 1000)
+            OK(blitzdb_stream_acknowledge(KEY, T("g"), 1, &(blitzdb_stream_id){i, 0}, 0, NULL, NULL));
+    OK(blitzdb_stats(db, &before));
+
+    OK(blitzdb_stream_trim(KEY, WITH(options, .flags = BLITZDB_STREAM_MAX_LENGTH | BLITZDB_STREAM_ONLY_ACKED),
+                           &did));
+
+    OK(blitzdb_stats(db, &after));
+    cr_assert_eq(did.removed, READ - 3);
+    cr_assert(after.log_bytes > before.log_bytes && after.log_bytes < before.log_bytes + 200);
+}
