@@ -130,6 +130,16 @@ static void run(struct bzs_execution *execution) {
         bzs_routing_redirect_script(execution->call, execution->queue);
 }
 
+/**
+ * A claim keeps other writers away, but expiry and eviction can still end every run that pauses. So the next
+ * run keeps its locks for twice as long as this one has lasted. The limit lets SCRIPT KILL get through.
+ */
+static void lengthen_locking(struct bzs_execution *execution) {
+    static const int64_t locked_max_ns = INT64_C(10000000000);
+    const int64_t locked_ns = 2 * (bzs_clock_ns(CLOCK_MONOTONIC) - execution->run.begin_ns);
+    execution->locked_ns = locked_ns < locked_max_ns ? locked_ns : locked_max_ns;
+}
+
 bool bzs_execution_run_with_retries(struct bzs_execution *execution) {
     for (;;) {
         begin_run(execution);
@@ -138,7 +148,8 @@ bool bzs_execution_run_with_retries(struct bzs_execution *execution) {
         empty(&execution->buffers->answer);
         if (execution->run.outcome != BZS_RUN_CONFLICT)
             return execution->run.outcome != BZS_RUN_OFFLOAD;
-        execution->conflicts++;
+        if (++execution->conflicts > BZS_EXECUTION_FREE_RETRIES)
+            lengthen_locking(execution);
         if (execution->offloaded != NULL &&
             (execution->run.is_long || execution->conflicts >= BZS_EXECUTION_FREE_RETRIES))
             bzs_offloaded_scripts_claim(execution->call->server, execution->offloaded, BZS_CLAIM_KEYS);

@@ -8,7 +8,6 @@ enum {
     SHORT_NS = 2000000,    /* how long a run may take before it first yields */
     UNMETERED_NS = 250000, /* After this part of SHORT_NS, only processor time counts. */
     SLICE_NS = 100000,     /* the time between later yields */
-    DOUBLINGS_MAX = 16,    /* The slice doubles with each conflict that a claim did not prevent. */
     PAUSE_SHARE = 4,       /* A slice lasts at least this many times as long as the last pause took. */
     POLL_NS = 5000000,     /* how often a waiting script checks for kills and CLIENT PAUSE */
     STOP_GRACE_MS = 500,   /* At shutdown, a script may continue until it is this old. */
@@ -130,12 +129,8 @@ static void abort_if_overdue(struct bzs_execution *execution) {
 }
 
 static void begin_slice(struct bzs_execution *execution) {
-    unsigned doublings = execution->conflicts > BZS_EXECUTION_FREE_RETRIES
-                             ? execution->conflicts - BZS_EXECUTION_FREE_RETRIES
-                             : 0;
-    int64_t slice_ns = (int64_t)SLICE_NS << (doublings < DOUBLINGS_MAX ? doublings : DOUBLINGS_MAX);
     execution->run.now_ns = bzs_clock_ns(CLOCK_MONOTONIC);
-    execution->run.due_ns = execution->run.now_ns + slice_ns + PAUSE_SHARE * execution->run.pausing_ns;
+    execution->run.due_ns = execution->run.now_ns + SLICE_NS + PAUSE_SHARE * execution->run.pausing_ns;
 }
 
 /** Pauses the section and measures the cost in CPU time, because elapsed time would include other threads. */
@@ -152,7 +147,8 @@ enum bzs_script_action bzs_execution_yield(struct bzs_execution *execution) {
     if (bzs_execution_action(execution) != BZS_SCRIPT_CONTINUE)
         return bzs_execution_action(execution);
     execution->run.is_long = true;
-    if (execution->offloaded != NULL && pause_timed(execution))
+    const bool keeps_locks = execution->run.now_ns - execution->run.begin_ns < execution->locked_ns;
+    if (execution->offloaded != NULL && (keeps_locks || pause_timed(execution)))
         check_interruptions(execution);
     else if (!execution->may_offload || !bzs_execution_roll_back(execution, BZS_RUN_OFFLOAD))
         abort_if_overdue(execution);
@@ -268,11 +264,24 @@ static void log_ahead(struct bzs_execution *execution) {
         bzs_execution_roll_back(execution, BZS_RUN_OFFLOAD);
 }
 
+/**
+ * A paused run that has only read would count as having happened before its pause. Its messages are published
+ * now, however, so it has to take its locks again. Adding any key does that, and detects a conflict.
+ */
+static void resume_for_messages(struct bzs_execution *execution) {
+    struct bzs_execution_run *run = &execution->run;
+    if (execution->offloaded != NULL && run->is_long && bzs_deferred_has_messages(&run->actions) &&
+        blitzdb_section_add_keys(run->section, &(blitzdb_key){"", 0, 0}, 1) == BLITZDB_CONDITION_FAILED)
+        bzs_execution_roll_back(execution, BZS_RUN_CONFLICT);
+}
+
 void bzs_execution_validate(struct bzs_execution *execution) {
     if (execution->run.section != NULL)
         log_ahead(execution);
     if (execution->run.section != NULL)
         wait_for_unpause(execution);
+    if (execution->run.section != NULL)
+        resume_for_messages(execution);
     if (execution->run.section != NULL && execution->offloaded != NULL)
         check_leadership(execution);
     if (execution->run.section == execution->borrowed ||

@@ -56,6 +56,7 @@ struct bzs_execution {
     struct bzs_script_buffers *buffers;
     bool may_offload;
     unsigned conflicts;
+    int64_t locked_ns; /**< An offloaded run keeps its locks for this long before it first pauses. */
 
     struct bzs_execution_run {
         blitzdb_section *section;

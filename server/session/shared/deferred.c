@@ -103,6 +103,13 @@ bool bzs_deferred_is_capturing(void) {
     return script_queue != NULL;
 }
 
+bool bzs_deferred_has_messages(const struct bzs_deferred_queue *queue) {
+    for (struct bzs_link *link = queue->entries.next; link != &queue->entries; link = link->next)
+        if (entry_of(link)->action.after_commit)
+            return true;
+    return false;
+}
+
 void bzs_deferred_release(struct bzs_server *server, const struct bzs_deferred_queue *queue,
                           bool after_unlock) {
     assert(script_queue == NULL);

@@ -51,6 +51,8 @@ void bzs_deferred_capture(struct bzs_deferred_queue *queue);
 /** Returns true while the actions of this thread are captured. */
 bool bzs_deferred_is_capturing(void);
 
+/** Returns true if a queue has an action for subscribers, which is one with `after_commit`. */
+bool bzs_deferred_has_messages(const struct bzs_deferred_queue *queue);
 /** Passes the actions with this value of `after_unlock` to bzs_defer() again, after the capture has ended. */
 void bzs_deferred_release(struct bzs_server *server, const struct bzs_deferred_queue *queue,
                           bool after_unlock);

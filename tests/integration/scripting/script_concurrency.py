@@ -288,10 +288,28 @@ def shutdown_after_flush(stage):
     stage.start_again()
 
 
+def publishes_what_is_current(stage):
+    stage.run("SET k old")
+    listener = stage.client("SUBSCRIBE news")
+    client = start(stage.client(), script("local value = c('get', 'k') hold() c('publish', 'news', value)"))
+    await_offloaded(stage, "BUSY")
+    transaction(stage.own, ["SET", "k", "new"], ["PUBLISH", "news", "new"])
+    release(stage)
+    client.read()
+    same(messages(stage, listener), [b"new", b"new"])
+
+
+def ends_while_fields_expire(stage):
+    """A field expires every millisecond for longer than the client waits."""
+    stage.own.ask(*script("for i = 1, 150000 do c('hsetex', 'h', 'px', i, 'fields', 1, i, 1) end"))
+    same(stage.own.ask(*script("c('hget', 'h', 'x') for i = 1, 3 do dawdle() end return c('incr', 'n')")), 1)
+    same(stage.run("EXISTS h"), 1)
+
+
 EVERYWHERE = [effects_once, unseen_until_its_end, tracked_and_served, in_transactions, watched_to_the_end, killed,
-              claims, paused, gone_meanwhile, crossing, hot_key, crash]
+              claims, paused, gone_meanwhile, crossing, hot_key, crash, publishes_what_is_current]
 IN_ONE_THREAD = [refusals, own_session, memory_limit, bounded, cannot_pause, answered_after_sync, shutdown,
-                 shutdown_after_flush]
+                 shutdown_after_flush, ends_while_fields_expire]
 
 
 def main():
