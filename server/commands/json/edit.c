@@ -163,6 +163,29 @@ static void run_arrtrim(struct bzs_call *call) {
         bzs_json_run(call, 1, &command, &request);
 }
 
+static int note_length(void *length, const blitzdb_json_value *value) {
+    *(int64_t *)length = value->result;
+    return 0;
+}
+
+/** The work of a trim follows the elements that it removes, which are few if it keeps an array capped. */
+static bool is_long_trim(const struct bzs_call *call) {
+    enum { FEW_ELEMENTS = 128 };
+    const blitzdb_json_request request = {sizeof request, BLITZDB_JSON_LENGTHS, .path = call->argv[2].data,
+                                          .path_size = call->argv[2].size};
+    int64_t start, stop, length = 0;
+
+    if (bzs_json_long_search(call))
+        return true;
+    if (!bzs_parse_integer(call->argv[3], &start) || !bzs_parse_integer(call->argv[4], &stop) ||
+        blitzdb_json_read(call->db, call->argv[1].data, call->argv[1].size, &request, note_length, &length,
+                          NULL) != BLITZDB_OK)
+        return false;
+    return ((start < 0 ? start + length : start) > FEW_ELEMENTS ||
+            (stop < 0 ? stop + length : stop) < length - FEW_ELEMENTS) &&
+           bzs_json_long_contents(call);
+}
+
 const struct bzs_command bzs_commands_json_edit[] = {
     {.name = "json.toggle",
      .handler = run_toggle,
@@ -254,7 +277,7 @@ const struct bzs_command bzs_commands_json_edit[] = {
      .arguments = "key:key ?position{path ?index:integer}"},
     {.name = "json.arrtrim",
      .handler = run_arrtrim,
-     .is_long = bzs_json_long_contents,
+     .is_long = is_long_trim,
      .arity = 5,
      .flags = BZS_WRITE,
      .keys = {{BZS_RW | BZS_ACCESS | BZS_UPDATE, .first = 1}},
