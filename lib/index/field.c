@@ -168,12 +168,12 @@ uint64_t bzd_field_numbers(const struct bzd_field *field, const struct bzd_slice
 }
 
 bool bzd_field_point(const struct bzd_field *field, struct bzd_slice bytes, double point_out[2]) {
-    static const blitzdb_field parts = {.separator = ','};
     if (bytes.data == NULL)
         return false;
     if (field->source.data == NULL && field->json == NULL) {
         memcpy(point_out, bytes.data, 2 * sizeof *point_out);
     } else {
+        const blitzdb_field parts = {.separator = memchr(bytes.data, ',', bytes.size) != NULL ? ',' : ' '};
         size_t at = 0;
         struct bzd_slice part;
         for (unsigned i = 0; i < 2; i++)

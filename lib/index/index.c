@@ -180,12 +180,23 @@ static void count_failure(struct bzd_index *index, struct bzd_pair_changes *chan
         changes->is_incomplete = true;
 }
 
+/** Notes that a value is not exactly one word. The first time, that needs the exclusive lock too. */
+static void note_list(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned field) {
+    if (changes == &index->all->pending)
+        index->list_fields |= (uint64_t)1 << field;
+    else
+        changes->is_incomplete |= (index->list_fields >> field & 1) == 0;
+}
+
 static void change_field(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned field,
                          struct bzd_slice bytes, const uint8_t *address, const uint8_t *source) {
     struct bzd_codes codes = {.bytes = bytes};
     bool has_code = false;
     for (; bzd_field_next(&index->fields[field], &codes); has_code = true)
         change_pair(index, changes, field, (struct bzd_pair){codes.code, address}, source);
+    if (source != NULL && bytes.data != NULL && index->fields[field].is.kind == BLITZDB_FIELD_WORD &&
+        (!has_code || codes.word.size != bytes.size))
+        note_list(index, changes, field);
     if (has_code)
         return;
     if (field == index->key_list_field)
@@ -423,7 +434,7 @@ void bzd_index_clear(struct bzd_index *index, bool is_built) {
         index->ivfs[i] = NULL;
     }
     bzd_observers_count(store, 0 - index->memory.bytes);
-    index->memory.bytes = index->cursor = 0;
+    index->memory.bytes = index->cursor = index->list_fields = 0;
     index->built_shards = is_built ? store->shard_count : 0;
     index->all->has_work = true;
 }

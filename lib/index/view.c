@@ -26,6 +26,7 @@ static void capture(struct bzd_view *view, struct bzd_index *index, const blitzd
         view->cells[i] = bzd_ivf_retain(index->ivfs[i]);
     view->keys[0] = index->key_list_field < rest ? index->trees[index->key_list_field] : NULL;
     view->keys[1] = index->trees[rest];
+    view->list_fields = index->list_fields;
     view->text = index->text.state;
     bzd_text_node_retain(view->text.postings);
     bzd_text_node_retain(view->text.documents.root);

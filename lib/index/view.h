@@ -30,6 +30,7 @@ struct bzd_view {
     const struct bzd_pairs *keys[2]; /**< two trees that together contain every key exactly once */
     struct bzd_pairs *trees[BZD_INDEX_TREES_MAX]; /**< for each field, a pair for each code of each entry */
     uint64_t mixed[BZD_INDEX_TREES_MAX];          /**< a copy of bzd_index::mixed */
+    uint64_t list_fields;                         /**< a copy of bzd_index::list_fields */
     struct bzd_text_state text;
     struct bzd_ivf_cells *cells[BLITZDB_INDEX_FIELDS_MAX]; /**< for each approximate vector field, or NULL */
     /* These members belong to the index module. */

@@ -6,7 +6,7 @@
 #include "query/result.h"
 #include "query/tags.h"
 #include "query/text_search.h"
-#include "write/core.h"
+#include "write/spot.h"
 
 /** The state of the pipeline that turns matching keys into result rows. */
 struct pipeline {
@@ -63,6 +63,19 @@ static bool take_keys(void *user, struct bzd_key_batch *batch, uint64_t keys) {
     return pipeline->counts || !pipeline->has_enough;
 }
 
+/** Scans in the order of a field. If the matches turn out to lie far from its start, it sorts the candidates
+ * instead, and skips the rows that it has already emitted. */
+static void scan_in_order(struct pipeline *pipeline, const struct bzd_field *field, bool is_descending) {
+    struct bzd_result *result = &pipeline->result;
+    blitzdb_query *query = &result->execution->query;
+    if (bzd_index_scan_in_order(&pipeline->scan, field, is_descending))
+        return;
+    (void)bzd_top_n_finish(&result->kept);
+    query->offset = query->offset > result->emitted ? query->offset : result->emitted;
+    result->emitted = 0;
+    bzd_index_scan(&pipeline->scan, NULL);
+}
+
 static void scan_keys(struct pipeline *pipeline) {
     const struct bzd_columns *columns = &pipeline->result.columns;
     const struct bzd_column *first =
@@ -78,7 +91,7 @@ static void scan_keys(struct pipeline *pipeline) {
     else if (first != NULL && first->kind == BLITZDB_COLUMN_FIELD &&
              bzd_index_scan_has_order(scan, first->field,
                                       pipeline->counts ? UINT64_MAX : pipeline->result.end))
-        bzd_index_scan_in_order(scan, first->field, columns->sort_keys->order < 0);
+        scan_in_order(pipeline, first->field, columns->sort_keys->order < 0);
     else
         bzd_index_scan(scan, NULL);
     pipeline->total += pipeline->counts ? scan->skipped : 0;
@@ -221,12 +234,18 @@ struct row_receiver {
     void *user;
 };
 
-/** Keeps LRU and LFU from evicting documents that are read only by queries. A lookup marks a key as used. */
+/** Keeps LRU and LFU from evicting documents that are read only by queries. */
 static int mark_and_pass_on(void *user, const blitzdb_row *row) {
     const struct row_receiver *receiver = user;
-    if (row->key.data != NULL && row->column_count > 0) {
-        const blitzdb_status status = blitzdb_exists(receiver->db, row->key.data, row->key.size);
-        (void)status; /* The key may have been deleted since the query began. */
+    const blitzdb *db = receiver->db;
+    const struct bzd_slice key = bzd_slice_of(row->key.data, row->key.size);
+    struct bzd_spot spot;
+    if (key.data != NULL && row->column_count > 0 &&
+        bzd_spot_lock(db, key, bzd_rwlock_read_acquire, bzd_rwlock_read_release, &spot) == BLITZDB_OK) {
+        const bzd_ref ref = bzd_table_find(bzd_spot_table(&spot), spot.hash, key);
+        if (ref != 0)
+            bzd_touch(db->core, spot.shard, spot.keyspace, spot.hash, ref);
+        bzd_spot_unlock(db, spot.shard, bzd_rwlock_read_release);
     }
     return receiver->fn(receiver->user, row);
 }

@@ -21,7 +21,7 @@ static inline bool code_holds_word(const struct bzd_view *view, const struct bzd
                                    uint64_t code) {
     if (bzd_words_are_folded(&field->is))
         return false;
-    return field->is.kind == BLITZDB_FIELD_WORD && bzd_has_one_pair(field)
+    return field->is.kind == BLITZDB_FIELD_WORD && bzd_has_one_pair(view, field)
                ? bzd_view_has_one_word(view, field, code)
                : bzd_code_is_whole_word(code);
 }

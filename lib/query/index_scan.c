@@ -66,9 +66,12 @@ static bool scan_range(struct bzd_index_scan *scan, struct span *span) {
     struct bzd_key_batch batch;
     batch.execution = execution;
     batch.started = 0;
-    batch.coded = span->field != NULL && bzd_has_one_pair(span->field) ? span->field : NULL;
+    batch.coded = span->field != NULL && bzd_has_one_pair(&execution->view, span->field) ? span->field : NULL;
     batch.filled = 0;
     for (uint64_t left = span->count; left > 0;) {
+        scan->has_given_up = scan->examined_max != 0 && scan->examined > scan->examined_max;
+        if (scan->has_given_up)
+            return false;
         const unsigned count = bzd_index_scan_next_count(scan, left);
         if (count == 0)
             return bzd_execution_exhaust(execution);
@@ -129,7 +132,7 @@ static __attribute__((noinline)) bool scan_candidates(struct bzd_index_scan *sca
 }
 
 static bool has_all_keys(const struct bzd_execution *execution, const struct bzd_field *field) {
-    return bzd_has_one_pair(field) && execution->view.due_count == 0 &&
+    return bzd_has_one_pair(&execution->view, field) && execution->view.due_count == 0 &&
            bzd_pairs_count(bzd_execution_tree(execution, field)) == execution->key_count;
 }
 
@@ -198,6 +201,17 @@ static __attribute__((noinline)) const struct bzd_plan *test_of(const struct bzd
     return test;
 }
 
+/** Returns true if many words begin like the median word, as URLs do. Their codes then give no useful order.
+ */
+static bool has_common_prefix(const struct bzd_pairs *tree) {
+    const uint64_t count = bzd_pairs_count(tree);
+    if (count == 0)
+        return false;
+    const struct bzd_pair_run run = bzd_pairs_run(tree, count / 2);
+    const uint64_t last = run.pairs[count / 2 - run.rank].code | UINT32_MAX;
+    return bzd_pairs_rank(tree, last) - bzd_pairs_rank(tree, last - UINT32_MAX) > count - count / 4;
+}
+
 bool bzd_index_scan_has_order(const struct bzd_index_scan *scan, const struct bzd_field *field,
                               uint64_t wanted) {
     /*
@@ -205,19 +219,24 @@ bool bzd_index_scan_has_order(const struct bzd_index_scan *scan, const struct bz
      * case that they are all at the end of the order.
      */
     enum { MARGIN = 4 };
-    if (scan->root->is_listed || !bzd_has_one_pair(field) || field->is.kind == BLITZDB_FIELD_POINT)
+    if (scan->root->is_listed || !bzd_has_one_pair(&scan->execution->view, field) ||
+        field->is.kind == BLITZDB_FIELD_POINT)
         return false;
     const struct bzd_plan *test = test_of(scan->root, field);
+    if (test == NULL && field->is.kind == BLITZDB_FIELD_WORD &&
+        has_common_prefix(bzd_execution_tree(scan->execution, field)))
+        return false;
     const uint64_t all = scan->execution->key_count;
     const uint64_t cost = scan->root->cost;
     return (test != NULL ? test->cost : all) <= cost || (cost > 0 && wanted < cost / (all / cost) / MARGIN);
 }
 
-void bzd_index_scan_in_order(struct bzd_index_scan *scan, const struct bzd_field *field, bool is_descending) {
+bool bzd_index_scan_in_order(struct bzd_index_scan *scan, const struct bzd_field *field, bool is_descending) {
     const struct bzd_execution *execution = scan->execution;
     const struct bzd_plan *test = test_of(scan->root, field);
     scan->order = field;
     scan->is_descending = is_descending;
+    scan->examined_max = scan->root->cost < execution->key_count ? scan->root->cost : 0;
     if (test != NULL) {
         scan_candidates(scan, test);
     } else if (scan_tree(scan, bzd_execution_tree(execution, field), field) &&
@@ -225,4 +244,8 @@ void bzd_index_scan_in_order(struct bzd_index_scan *scan, const struct bzd_field
         scan->is_at_absent = true;
         scan_all(scan);
     }
+    scan->order = NULL;
+    scan->examined_max = 0;
+    scan->is_descending = scan->is_at_absent = false;
+    return !scan->has_given_up;
 }

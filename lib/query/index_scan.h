@@ -20,6 +20,8 @@ struct bzd_index_scan {
     uint64_t best_count;
     uint64_t skipped; /**< the matches that were left out for that reason */
     const struct bzd_field *order;
+    uint64_t examined_max; /**< If this is not 0, the scan gives up once it has examined more keys. */
+    bool has_given_up;
     struct bzd_lookup_table *seen;
     bool is_descending;
     bool is_short;     /**< the scan will probably end after a few keys */
@@ -40,7 +42,8 @@ void bzd_index_scan(struct bzd_index_scan *scan, const struct bzd_field *useful)
  * keys faster than a scan followed by a sort. */
 bool bzd_index_scan_has_order(const struct bzd_index_scan *scan, const struct bzd_field *field,
                               uint64_t wanted);
-/** Scans in the order of a field's codes, and then scans the keys that lack the field. */
-void bzd_index_scan_in_order(struct bzd_index_scan *scan, const struct bzd_field *field, bool is_descending);
+/** Scans in the order of a field's codes, and then scans the keys that lack the field. Returns false if it
+ * has given up, because it has examined more keys than bzd_index_scan() would. */
+bool bzd_index_scan_in_order(struct bzd_index_scan *scan, const struct bzd_field *field, bool is_descending);
 
 #endif

@@ -56,7 +56,7 @@ static void locate(const struct bzd_execution *execution, struct bzd_plan *test)
         test->cost = test->cover != NULL
                          ? bzd_circle_cover_init(test->cover, tree, test->measure->point, test->radius)
                          : count_candidates(tree, test);
-        test->repeats = test->low != test->high && !bzd_has_one_pair(test->field);
+        test->repeats = test->low != test->high && !bzd_has_one_pair(&execution->view, test->field);
         test->is_exact = test->is_exact || all_have_word(execution, test);
         test->count = test->is_exact && !test->repeats ? test->cost : BZD_UNKNOWN;
     }
@@ -157,7 +157,7 @@ static void plan_test(struct bzd_execution *execution, struct bzd_plan *test) {
     test->is_exact = test->filter->test == BLITZDB_TEST_PRESENT;
     if (test->field == NULL)
         refuse(execution, test, "is not a field of the index; declare it to filter by it");
-    else if (test->is_exact ? bzd_has_one_pair(test->field) : bound(execution, test))
+    else if (test->is_exact ? bzd_has_one_pair(&execution->view, test->field) : bound(execution, test))
         locate(execution, test);
 }
 
@@ -191,8 +191,8 @@ static void plan_and(struct bzd_plan *all) {
     }
 }
 
-static bool are_disjoint(const struct bzd_plan *a, const struct bzd_plan *b) {
-    return a->field != NULL && a->field == b->field && bzd_has_one_pair(a->field) &&
+static bool are_disjoint(const struct bzd_view *view, const struct bzd_plan *a, const struct bzd_plan *b) {
+    return a->field != NULL && a->field == b->field && bzd_has_one_pair(view, a->field) &&
            (a->high < b->low || b->high < a->low);
 }
 
@@ -200,13 +200,13 @@ static uint64_t add_known(uint64_t a, uint64_t b) {
     return a > BZD_UNKNOWN - b ? BZD_UNKNOWN : a + b;
 }
 
-static void plan_or(struct bzd_plan *any) {
+static void plan_or(const struct bzd_view *view, struct bzd_plan *any) {
     any->cost = any->count = 0;
     for (size_t i = 0; i < any->part_count; i++) {
         const struct bzd_plan *part = &any->parts[i];
         any->repeats |= part->repeats || i >= COMPARED_MAX;
         for (size_t j = 0; j < i && !any->repeats; j++)
-            any->repeats = !are_disjoint(part, &any->parts[j]);
+            any->repeats = !are_disjoint(view, part, &any->parts[j]);
         any->cost = add_known(any->cost, part->cost);
         any->count = any->repeats ? BZD_UNKNOWN : add_known(any->count, part->count);
     }
@@ -227,7 +227,7 @@ static void combine(const struct bzd_execution *execution, struct bzd_plan *whol
         plan_and(whole);
         return;
     }
-    plan_or(whole);
+    plan_or(&execution->view, whole);
     if (whole->filter->test == BLITZDB_TEST_OPTIONAL) {
         whole->count = all;
     } else if (whole->filter->test == BLITZDB_TEST_NOT) {

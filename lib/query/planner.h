@@ -72,8 +72,8 @@ static inline uint64_t bzd_plan_hash_code(uint64_t code) {
 }
 
 /** Returns true if every key that has this field has exactly one pair for it. */
-static inline bool bzd_has_one_pair(const struct bzd_field *field) {
-    return field->is_sorted && (field->is.kind != BLITZDB_FIELD_WORD || field->is.separator == 0) &&
+static inline bool bzd_has_one_pair(const struct bzd_view *view, const struct bzd_field *field) {
+    return field->is_sorted && (view->list_fields >> (field - view->fields) & 1) == 0 &&
            !bzd_field_has_several(field);
 }
 

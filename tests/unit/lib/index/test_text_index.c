@@ -470,3 +470,42 @@ Test(text, a_deletion_does_not_go_on_in_another_index_or_keyspace) {
     cr_assert_eq(delete_first_ten(swap_and_reload, db), BLITZDB_NOT_FOUND);
     cr_assert_eq(count_keys(db), CODES);
 }
+
+Test(text, separated_tags_count_as_single_until_a_list_is_stored) {
+    const blitzdb_column by_tag = {"tag", BLITZDB_COLUMN_FIELD, 1};
+    const blitzdb_query first = {.columns = &by_tag, .column_count = 1, .limit = 1, .effort = 100};
+    fields[4].separator = ',';
+    declare();
+    for (unsigned i = 0; i < 1000; i++) {
+        char key[16];
+        (void)snprintf(key, sizeof key, "%u", i);
+        put(key, "tag", i == 7 ? "a" : i == 9 ? "b" : i % 2 == 0 ? "even" : "odd");
+    }
+    cr_assert_str_eq(run("*", first), "7:a");
+    cr_assert_eq(count_with_effort("@tag:{even|odd}", 100), 998);
+
+    put("both", "tag", "even,odd");
+    cr_assert_eq(count_with_effort("@tag:{even|odd}", 0), 999);
+}
+
+Test(text, a_space_may_separate_the_coordinates_of_a_point) {
+    fields[3].kind = BLITZDB_FIELD_POINT;
+    declare();
+    put("a", "n", "29.69 34.94");
+    put("b", "n", "29.69 , 34.94");
+    put("c", "n", "29.69 34.94 1");
+    cr_assert_eq(count_with_effort("@n:[29.69 34.94 1 km]", 0), 2);
+}
+
+Test(text, an_ordered_scan_gives_up_if_the_matches_are_at_its_end) {
+    const blitzdb_column by_number = {"n", BLITZDB_COLUMN_FIELD, 1};
+    blitzdb_query oldest = {.columns = &by_number, .column_count = 1, .offset = 1, .limit = 4};
+    put_codes();
+    for (unsigned i = 0; i < CODES; i = i == 2 ? CODES - 500 : i + 1) {
+        char key[16];
+        (void)snprintf(key, sizeof key, "%u", i);
+        put(key, "tag", "open");
+    }
+    for (; oldest.effort <= 1500; oldest.effort += 1500) /* Without an effort, rows are emitted at once. */
+        cr_assert_str_eq(run("@tag:{open}", oldest), "1:1 2:2 4500:4500 4501:4501");
+}
