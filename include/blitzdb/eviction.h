@@ -22,8 +22,9 @@ extern "C" {
  * LRU and LFU store no time and no counter. A hit sets one bit, and a CLOCK hand uses that bit and a second
  * one to choose what to evict (docs/performance.md has the hit ratios). Both policies protect frequently used
  * keys from a scan of keys that are used once, and LFU forgets more slowly. A newly written key must be used
- * once to be protected. Asking for its type or expiry is not a use, but a query that returns its content is.
- * The policies for keys with an expiry refuse a write only if no such key is left.
+ * once to be protected. Asking for its type or expiry is not a use, but returning its content from
+ * blitzdb_query_execute() is. The policies for keys with an expiry refuse a write only if no such key is
+ * left.
  */
 enum blitzdb_eviction {
     BLITZDB_EVICTION_NONE = 0,            /**< refuse growing writes with ::BLITZDB_MEMORY_LIMIT */

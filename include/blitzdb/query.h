@@ -231,9 +231,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_query_execute(blitzdb *db, 
  * with DD).
  *
  * The keys are those that match in the query's read view. Each is deleted in a write of its own. A key that
- * has changed since is deleted only if it still matches, and is skipped if it keeps changing. Use a section
- * to make the whole call atomic. The query's `cancel` is called at least once after the view is opened and
- * before the first key is deleted.
+ * has changed since is deleted only if it still matches the filter, which is tested with all keys locked. Use
+ * a section to make the whole call atomic. The query's `cancel` is called at least once after the view is
+ * opened and before the first key is deleted.
  *
  * @param[in] db a handle of the index's keyspace. A section needs the option `whole`. The handles of
  * transactions and batches are refused, because the keys are not known in advance.

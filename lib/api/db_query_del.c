@@ -3,9 +3,6 @@
 #include "query/column.h"
 #include "query/db_query.h"
 
-/** A key that changes this often between its test and its deletion is left alone. */
-enum { ATTEMPTS_MAX = 8 };
-
 /** The state of blitzdb_query_del(). */
 struct query_deletion {
     struct bzd_execution *execution;
@@ -13,8 +10,6 @@ struct query_deletion {
     blitzdb_row_fn fn;
     void *user;
     uint64_t count;
-    struct bzd_execution *current; /**< the query that returns the row: `execution`, or a second test */
-    blitzdb_status status;         /**< the result for the latest key */
 };
 
 /**
@@ -29,34 +24,46 @@ static blitzdb_status delete_if_unchanged(const struct bzd_call *call, blitzdb *
     return blitzdb_del(inside, call->target.data, call->target.size);
 }
 
-static int try_to_delete(void *user, const blitzdb_row *row) {
-    struct query_deletion *deletion = user;
-    const struct bzd_call call = {.run = delete_if_unchanged,
-                                  .target = bzd_call_key(deletion->db, row->key.data, row->key.size),
-                                  .arguments = bzd_slice_of(deletion->current->emitted, 1)};
-    deletion->status = bzd_call_submit(&call, deletion->db);
-    return 0;
-}
-
-/** Runs the query again for one key that has changed, and deletes that key if it still matches. */
-static void test_again(struct query_deletion *deletion, const blitzdb_bytes *key) {
+/** Runs the query again for one key, and deletes the key if it still matches. All keys are locked. */
+static blitzdb_status delete_if_matching(struct bzd_execution *execution, blitzdb *inside,
+                                         const blitzdb_bytes *key) {
     struct bzd_execution again;
-    blitzdb_query query = deletion->execution->query;
+    uint64_t matches = 0;
+    blitzdb_query query = execution->query;
     query.keys = key;
     query.key_count = 1;
     query.offset = 0;
-    query.total_out = NULL;
-    deletion->current = &again;
-    deletion->status = BLITZDB_NOT_FOUND;
-    if (bzd_execution_begin(&again, deletion->db, &query) == BLITZDB_OK) {
-        if (again.view.index == deletion->execution->view.index)
-            bzd_query_run(&again, try_to_delete, deletion);
-        else
-            bzd_execution_fail(&again, BLITZDB_NOT_FOUND, query.index, "has been replaced meanwhile");
-        (void)bzd_execution_end(&again);
+    query.total_out = &matches;
+    query.cancel = NULL;
+    query.effort = UINT32_MAX; /* With an effort, the query does not wait for a new index to be built. */
+    bool is_same = false;
+    if (bzd_execution_begin(&again, inside, &query) == BLITZDB_OK) {
+        is_same = again.view.index == execution->view.index;
+        if (is_same)
+            bzd_query_run(&again, NULL, NULL);
+        execution->status = bzd_execution_end(&again);
     }
-    deletion->current = deletion->execution;
-    deletion->execution->status = again.status;
+    if (!is_same)
+        bzd_execution_fail(execution, BLITZDB_NOT_FOUND, query.index,
+                           "has been dropped or replaced meanwhile");
+    return matches > 0 ? blitzdb_del(inside, key->data, key->size) : BLITZDB_NOT_FOUND;
+}
+
+/** Calls delete_if_matching() in a section, so that a busy key cannot change again. */
+static blitzdb_status test_again(struct bzd_execution *execution, blitzdb *db, const blitzdb_bytes *key) {
+    const blitzdb_section_options options = {sizeof options, .whole = 1, .kind = BLITZDB_SECTION_WRITES};
+    blitzdb_section *section;
+    blitzdb *inside;
+    if (db->section != NULL)
+        return delete_if_matching(execution, db, key);
+    blitzdb_status status = blitzdb_section_begin(db, &options, &section);
+    if (status != BLITZDB_OK)
+        return status;
+    status = blitzdb_section_handle(section, db->keyspace, &inside);
+    if (status == BLITZDB_OK)
+        status = delete_if_matching(execution, inside, key);
+    const blitzdb_status ended = blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT);
+    return status == BLITZDB_OK ? ended : status;
 }
 
 static int delete_row(void *user, const blitzdb_row *row) {
@@ -68,11 +75,13 @@ static int delete_row(void *user, const blitzdb_row *row) {
         bzd_execution_read_clock(execution);
     if (execution->status != BLITZDB_OK)
         return 1;
-    (void)try_to_delete(deletion, row);
-    for (unsigned i = 1; i < ATTEMPTS_MAX && deletion->status == BLITZDB_CONDITION_FAILED; i++)
-        test_again(deletion, &row->key);
-    const blitzdb_status status = deletion->status;
-    if (status == BLITZDB_NOT_FOUND || status == BLITZDB_CONDITION_FAILED)
+    const struct bzd_call call = {.run = delete_if_unchanged,
+                                  .target = bzd_call_key(deletion->db, row->key.data, row->key.size),
+                                  .arguments = bzd_slice_of(execution->emitted, 1)};
+    blitzdb_status status = bzd_call_submit(&call, deletion->db);
+    if (status == BLITZDB_CONDITION_FAILED)
+        status = test_again(execution, deletion->db, &row->key);
+    if (status == BLITZDB_NOT_FOUND)
         return execution->status != BLITZDB_OK;
     if (status != BLITZDB_OK)
         return !bzd_execution_fail(execution, status, NULL, blitzdb_status_text(status));
@@ -83,7 +92,7 @@ static int delete_row(void *user, const blitzdb_row *row) {
 blitzdb_status blitzdb_query_del(blitzdb *db, const blitzdb_query *query, blitzdb_row_fn fn, void *user,
                                  uint64_t *count_out) {
     struct bzd_execution execution;
-    struct query_deletion deletion = {&execution, db, fn, user, .current = &execution};
+    struct query_deletion deletion = {&execution, db, fn, user, 0};
     blitzdb_status status = bzd_query_execute(&execution, db, query, delete_row, &deletion);
     if (count_out != NULL)
         *count_out = deletion.count;

@@ -209,7 +209,7 @@ static bool has_common_prefix(const struct bzd_pairs *tree) {
         return false;
     const struct bzd_pair_run run = bzd_pairs_run(tree, count / 2);
     const uint64_t last = run.pairs[count / 2 - run.rank].code | UINT32_MAX;
-    return bzd_pairs_rank(tree, last) - bzd_pairs_rank(tree, last - UINT32_MAX) > count - count / 4;
+    return bzd_pairs_rank(tree, last) - bzd_pairs_rank(tree, last - UINT32_MAX) > count / 3;
 }
 
 bool bzd_index_scan_has_order(const struct bzd_index_scan *scan, const struct bzd_field *field,

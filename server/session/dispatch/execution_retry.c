@@ -135,7 +135,7 @@ static void run(struct bzs_execution *execution) {
  * run keeps its locks for twice as long as this one has lasted. The limit lets SCRIPT KILL get through.
  */
 static void lengthen_locking(struct bzs_execution *execution) {
-    static const int64_t locked_max_ns = INT64_C(10000000000);
+    static const int64_t locked_max_ns = INT64_C(6000000000);
     const int64_t locked_ns = 2 * (bzs_clock_ns(CLOCK_MONOTONIC) - execution->run.begin_ns);
     execution->locked_ns = locked_ns < locked_max_ns ? locked_ns : locked_max_ns;
 }

@@ -479,13 +479,13 @@ Test(text, separated_tags_count_as_single_until_a_list_is_stored) {
     for (unsigned i = 0; i < 1000; i++) {
         char key[16];
         (void)snprintf(key, sizeof key, "%u", i);
-        put(key, "tag", i == 7 ? "a" : i == 9 ? "b" : i % 2 == 0 ? "even" : "odd");
+        put(key, "tag", i < 600 ? key : i % 2 == 0 ? "even" : "odd");
     }
-    cr_assert_str_eq(run("*", first), "7:a");
-    cr_assert_eq(count_with_effort("@tag:{even|odd}", 100), 998);
+    cr_assert_str_eq(run("*", first), "0:0");
+    cr_assert_eq(count_with_effort("@tag:{even|odd}", 100), 400);
 
     put("both", "tag", "even,odd");
-    cr_assert_eq(count_with_effort("@tag:{even|odd}", 0), 999);
+    cr_assert_eq(count_with_effort("@tag:{even|odd}", 0), 401);
 }
 
 Test(text, a_space_may_separate_the_coordinates_of_a_point) {
