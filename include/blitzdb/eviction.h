@@ -47,9 +47,9 @@ enum blitzdb_eviction {
  * writing; a batch or transaction counts as one entry with all its bytes.
  *
  * There are two exceptions. A limit may be below what there is already, set here or met by a recovery: every
- * write and every round of maintenance then evicts some 64 extra entries, until the data is below. And
- * blitzdb_expire() and its like, which add some 8 bytes to a key, are not refused even if nothing may be
- * evicted.
+ * write and (without compression) every round of maintenance then evicts some 64 extra entries, until the
+ * data is below. And blitzdb_expire() and its like, which add some 8 bytes to a key, are not refused even if
+ * nothing may be evicted.
  *
  * @param[in] db handle.
  * @param[in] limit_bytes 0: none.

@@ -94,8 +94,8 @@ BLITZDB_API int blitzdb_stream_next_field(blitzdb_stream_entry *entry, blitzdb_e
  * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * logarithmic in the length. With DROP_PENDING or ONLY_ACKED, that cost applies for each group and each entry
- * that is removed. Skipping consecutive pending entries takes linear time.
+ * logarithmic in the length. With DROP_PENDING or ONLY_ACKED, that cost applies for each group and every 256
+ * entries, and the entries that are removed or skipped are read.
  * @since 0.1.1
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_trim(blitzdb *db, const void *key,

@@ -182,10 +182,12 @@ static void count_failure(struct bzd_index *index, struct bzd_pair_changes *chan
 
 /** Notes that a value is not exactly one word. The first time, that needs the exclusive lock too. */
 static void note_list(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned field) {
+    if ((index->list_fields >> field & 1) != 0)
+        return;
     if (changes == &index->all->pending)
         index->list_fields |= (uint64_t)1 << field;
     else
-        changes->is_incomplete |= (index->list_fields >> field & 1) == 0;
+        changes->is_incomplete = true;
 }
 
 static void change_field(struct bzd_index *index, struct bzd_pair_changes *changes, unsigned field,
@@ -434,7 +436,8 @@ void bzd_index_clear(struct bzd_index *index, bool is_built) {
         index->ivfs[i] = NULL;
     }
     bzd_observers_count(store, 0 - index->memory.bytes);
-    index->memory.bytes = index->cursor = index->list_fields = 0;
+    index->memory.bytes = index->cursor = 0;
+    index->list_fields = 0;
     index->built_shards = is_built ? store->shard_count : 0;
     index->all->has_work = true;
 }

@@ -57,8 +57,9 @@ struct bzd_index {
     uint64_t changes;                    /**< pairs changed under the exclusive lock; it paces builds */
     bool has_failed;                     /**< an allocation has failed since a builder last checked */
     uint64_t mixed[BZD_INDEX_TREES_MAX]; /**< sets of bzd_code_bit(); only emptying the trees clears them */
-    /** A bit for each WORD field that has had a value other than exactly one word, such as a list of tags. */
-    uint64_t list_fields;
+    /** A bit for each WORD field that has had a value other than exactly one word, such as a list of tags. A
+     * parallel write reads it without the lock. */
+    _Atomic uint64_t list_fields;
     uint64_t failures[BLITZDB_INDEX_FIELDS_MAX]; /**< see blitzdb_index_info::failures */
     struct bzd_pair_memory memory;
     struct bzd_text_index text;

@@ -397,8 +397,13 @@ blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth) {
 }
 
 bool bzd_evict_round(struct bzd_core *core) {
-    return core->expected_claim > core->memory_limit && core->eviction != BLITZDB_EVICTION_NONE &&
-           !core->is_replica && bzd_evict_make_room(core, 0) == BLITZDB_OK && !bzd_evict_has_room(core, 0);
+    const uint64_t limit = core->memory_limit;
+    /* Given time, compression may still make the data fit, so then only writes evict. */
+    if (core->eviction == BLITZDB_EVICTION_NONE || core->is_replica ||
+        bzd_compression_is_active(&core->store))
+        return false;
+    return smaller(core->expected_claim, bzd_store_claimed_bytes(&core->store)) > limit &&
+           bzd_evict_make_room(core, 0) == BLITZDB_OK && !bzd_evict_has_room(core, 0);
 }
 
 void bzd_evict_set_limit(struct bzd_core *core, uint64_t limit_bytes, uint32_t eviction) {

@@ -475,7 +475,11 @@ Test(text, separated_tags_count_as_single_until_a_list_is_stored) {
     const blitzdb_column by_tag = {"tag", BLITZDB_COLUMN_FIELD, 1};
     const blitzdb_query first = {.columns = &by_tag, .column_count = 1, .limit = 1, .effort = 100};
     fields[4].separator = ',';
-    declare();
+    /* An index without text takes parallel writes. */
+    OK(blitzdb_index_create(db,
+                            &(blitzdb_index){sizeof(blitzdb_index), "i", BLITZDB_TYPE_HASH,
+                                             BLITZDB_INDEX_REPLACE, .fields = &fields[4], .field_count = 1},
+                            NULL));
     for (unsigned i = 0; i < 1000; i++) {
         char key[16];
         (void)snprintf(key, sizeof key, "%u", i);
@@ -484,8 +488,8 @@ Test(text, separated_tags_count_as_single_until_a_list_is_stored) {
     cr_assert_str_eq(run("*", first), "0:0");
     cr_assert_eq(count_with_effort("@tag:{even|odd}", 100), 400);
 
-    put("both", "tag", "even,odd");
-    cr_assert_eq(count_with_effort("@tag:{even|odd}", 0), 401);
+    put("701", "tag", "even,odd");
+    cr_assert_eq(count_with_effort("@tag:{even|odd}", 0), 400);
 }
 
 Test(text, a_space_may_separate_the_coordinates_of_a_point) {
