@@ -39,6 +39,7 @@ static blitzdb_status init(struct derivation *job, const blitzdb_key *sources, c
     int64_t now_ms = job->db->scope != NULL ? bzd_txn_now_ms(job->db->scope->txn) : bzd_clock_ms(job->db);
     for (size_t i = 0; i < count; i++) {
         bzd_keyless_init(&job->values[i], core, now_ms);
+        job->values[i].passes_limit = bzd_passes_limit(job->db);
         job->handles[i] = &job->values[i].handle;
     }
     memcpy(job->keys, sources, job->count * sizeof *sources);
