@@ -1,5 +1,6 @@
 /** Reading calls about several keys, at one moment under the read locks of all their shards. */
 #include "api/db_read.h"
+#include "base/prefetch.h"
 #include "store/compression.h"
 
 /** Look-ups whose memory is loaded together: what they need fits the first-level cache. */
@@ -246,8 +247,7 @@ static __attribute__((cold)) void prefetch_compressed(const struct reading_many 
                                 ? bzd_entry_block_size(probe->block)
                                 : 0;
         for (size_t at = 128; at < size + 63 && at < PREFETCHED_MAX; at += 64)
-            __builtin_prefetch(probe->block + at);
-        __asm__ volatile(""); /* gcc removes the call of a function that only prefetches. */
+            bzd_prefetch(probe->block + at);
     }
 }
 

@@ -5,6 +5,7 @@
 #include "api/db_order.h"
 #include "api/entry_read.h"
 #include "base/glob.h"
+#include "base/prefetch.h"
 #include "base/struct_size.h"
 #include "write/section.h"
 
@@ -55,7 +56,7 @@ static void visit(void *user, bzd_ref ref) {
     const uint8_t *block = bzd_arena_at(scanning->shard->arena, ref);
     if (scanning->loaded_count == SCAN_LOADED_MAX)
         show_loaded(scanning);
-    __builtin_prefetch(block);
+    bzd_prefetch(block);
     scanning->loaded[scanning->loaded_count++] = block;
     scanning->seen++;
 }

@@ -9,6 +9,7 @@
  */
 #include "api/db_read.h"
 #include "api/db_write.h"
+#include "base/prefetch.h"
 #include "write/txn_log.h"
 
 #if BZD_HAS_BLOCKS
@@ -77,7 +78,7 @@ BZD_WITH_AES static INLINE uint8_t *find(const struct look *look, unsigned keysp
     uint64_t match = bzd_block_matches(bzd_block_spread_tag(look->hash), bucket) & 0x1FFu;
     if (!LIKELY(match != 0)) {
         if (bucket->overflow != 0) /* The general path will search the overflow bucket. */
-            __builtin_prefetch(bzd_overflow_at(table, bucket->overflow));
+            bzd_prefetch(bzd_overflow_at(table, bucket->overflow));
         return NULL;
     }
     uint8_t *block = bzd_arena_at(table->arena, bzd_bucket_ref(bucket, (size_t)__builtin_ctzll(match)));
@@ -206,8 +207,8 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
         __asm__("" : "+r"(value_size));
         if (fits) {
             /* A store requests its cache line only after all earlier instructions have finished. */
-            __builtin_prefetch(block + (key_size + value_size) / 2);
-            __builtin_prefetch(block + key_size + value_size + BZD_ENTRY_SMALL_HEADER - 1);
+            bzd_prefetch(block + (key_size + value_size) / 2);
+            bzd_prefetch(block + key_size + value_size + BZD_ENTRY_SMALL_HEADER - 1);
         }
         if (fits && has_log) {
             const struct bzd_slice name = {kept_key, key_size}, bytes = {value, value_size};

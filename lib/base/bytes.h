@@ -111,12 +111,4 @@ blitzdb_status bzd_buffer_append(struct bzd_buffer *buffer, const void *data, si
 /** Empties and, above `keep` bytes of capacity, gives the memory back. */
 void bzd_buffer_clear(struct bzd_buffer *buffer, size_t keep);
 
-/**
- * Prefetches one of many cache lines into the outer caches, because the innermost cache can wait for only a
- * few lines at once. If it were not always inlined, the compiler would drop the call as having no effect.
- */
-static inline __attribute__((always_inline)) void bzd_prefetch_outer(const void *address) {
-    __builtin_prefetch(address, 0, 1);
-}
-
 #endif

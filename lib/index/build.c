@@ -1,6 +1,7 @@
 #include "index/build.h"
 
 #include "base/error.h"
+#include "base/prefetch.h"
 #include "index/prefix_table.h"
 #include "index/unique.h"
 
@@ -15,7 +16,7 @@ struct step {
 };
 
 static void prefetch_entry(void *user, bzd_ref ref) {
-    __builtin_prefetch(bzd_arena_at(((const struct step *)user)->shard->arena, ref));
+    bzd_prefetch(bzd_arena_at(((const struct step *)user)->shard->arena, ref));
 }
 
 static void add_entry(void *user, bzd_ref ref) {
@@ -117,7 +118,7 @@ static void build_from_list(struct bzd_index *index) {
     index->unsorted = unsorted;
     for (size_t i = 0; i < count && !index->has_failed; i++) {
         if (i + PREFETCH_DISTANCE < count)
-            __builtin_prefetch(entries[i + PREFETCH_DISTANCE]);
+            bzd_prefetch(entries[i + PREFETCH_DISTANCE]);
         bzd_index_update(index, NULL, entries[i], entries[i]);
     }
     bzd_buffer_deinit(&index->existing);

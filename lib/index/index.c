@@ -1,5 +1,6 @@
 #include "index/index.h"
 
+#include "base/prefetch.h"
 #include "index/vectors.h"
 #include "store/flush.h"
 
@@ -119,8 +120,8 @@ static bool prefetch_level(struct bzd_indexes *all) {
         const struct bzd_pair *beside = change->path.node != NULL ? bzd_pairs_prefetch(&change->path) : NULL;
         if (beside != NULL && beside->code == change->path.pair.code &&
             bzd_pair_change_adds_long_word(change)) {
-            __builtin_prefetch(beside->entry);
-            __builtin_prefetch(beside->entry + 63);
+            bzd_prefetch(beside->entry);
+            bzd_prefetch(beside->entry + 63);
         }
         goes_on |= change->path.node != NULL;
     }

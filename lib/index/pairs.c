@@ -4,6 +4,7 @@
 
 #include "base/alloc.h"
 #include "base/bytes.h"
+#include "base/prefetch.h"
 
 enum {
     WIDTH = 63,
@@ -108,12 +109,12 @@ static struct bzd_pair_run find_code(const struct bzd_pairs *root, uint64_t code
     for (const struct bzd_pairs *node = root; node != NULL;) {
         const unsigned first = !node->is_leaf;
         for (size_t at = 0; !node->is_leaf && at < sizeof *node->below; at += 64)
-            __builtin_prefetch((const char *)node->below + at);
+            bzd_prefetch((const char *)node->below + at);
         const unsigned slot =
             bzd_pair_run_below(&(struct bzd_pair_run){node->pairs + first, 0, node->count - first}, code);
         if (node->is_leaf)
             return (struct bzd_pair_run){node->pairs + slot, rank + slot, node->count - slot};
-        __builtin_prefetch(node->below->children[slot]);
+        bzd_prefetch(node->below->children[slot]);
         prefetch_pairs(node->below->children[slot]);
         rank += count_before(node, slot);
         node = node->below->children[slot];
@@ -301,8 +302,8 @@ const struct bzd_pair *bzd_pairs_prefetch(struct bzd_pair_path *path) {
     path->node = node->is_leaf ? NULL : node->below->children[slot];
     if (node->is_leaf)
         return &node->pairs[slot];
-    __builtin_prefetch(node->below->counts + slot);
-    __builtin_prefetch(path->node);
+    bzd_prefetch(node->below->counts + slot);
+    bzd_prefetch(path->node);
     prefetch_pairs(path->node);
     return NULL;
 }

@@ -1,5 +1,7 @@
 #include "index/parallel_write.h"
 
+#include "base/prefetch.h"
+
 enum { LATCH_TRIES = 32 };
 
 /** Takes a latch, unless the write has it already. Returns false if another thread keeps it. */
@@ -56,8 +58,8 @@ static bool keeps_code_unmixed(struct bzd_parallel_write *write, const struct bz
         return false;
     if (other == NULL) /* The new entry itself may have several words with this code. */
         return bzd_pair_change_has_word_of(change, change->source);
-    __builtin_prefetch(other);
-    __builtin_prefetch(other + 63);
+    bzd_prefetch(other);
+    bzd_prefetch(other + 63);
     return take_latch(write, latch_of_entry(write->all, other)) && bzd_pair_change_has_word_of(change, other);
 }
 
@@ -76,7 +78,7 @@ bool bzd_parallel_write_begin(struct bzd_parallel_write *write, const struct bzd
                               const uint8_t *overwritten) {
     const struct bzd_pair_changes *changes = &write->changes;
     write->latch_count = 0;
-    __builtin_prefetch((const void *)latch_of_entry(write->all, overwritten), 1);
+    bzd_prefetch_for_write((const void *)latch_of_entry(write->all, overwritten));
     bzd_observer_share_for(&write->all->lock, shard);
     if (!prepare_write(write, overwritten)) {
         bzd_parallel_write_end(write);

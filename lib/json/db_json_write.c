@@ -1,4 +1,5 @@
 /* The calls of json.h that change a document. */
+#include "base/prefetch.h"
 #include "collections/request.h"
 #include "table/table_lookup.h"
 #include "json/arguments.h"
@@ -91,7 +92,7 @@ static void prefetch_bucket(const blitzdb *db, struct bzd_slice key, const blitz
     bzd_probe_begin(&probe, bzd_shard_table(shard, keyspace), hash);
     bzd_rwlock_read_release(&shard->lock);
     /* The compiler drops a probe that is never used, together with its own prefetch. */
-    __builtin_prefetch(probe.bucket);
+    bzd_prefetch(probe.bucket);
 }
 
 blitzdb_status blitzdb_json_update(blitzdb *db, const void *key, size_t key_size,

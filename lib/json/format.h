@@ -35,6 +35,7 @@
 
 #include <blitzdb/json.h>
 
+#include "base/prefetch.h"
 #include "pages/place.h"
 
 enum bzd_json_tag {
@@ -125,7 +126,7 @@ static inline uint64_t bzd_json_row_limit(const struct bzd_json_node *node) {
 static inline __attribute__((always_inline)) void bzd_json_prefetch(struct bzd_slice bytes) {
     const size_t size = bytes.size < 1024 ? bytes.size : 1024;
     for (size_t at = 64; at < size; at += 64)
-        __builtin_prefetch((const uint8_t *)bytes.data + at);
+        bzd_prefetch((const uint8_t *)bytes.data + at);
 }
 
 /** Returns the hash of a name in the name index. */

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/invariant.h"
+#include "base/prefetch.h"
 #include "memory/arena_region.h"
 #include "os/mapping.h"
 
@@ -109,8 +110,8 @@ static bool make_run(struct bzd_arena *arena, unsigned class_index) {
 
 /** Prefetches the cache lines to which one of the next blocks of a run will be written. */
 static inline void expect_block(const uint8_t *block) {
-    __builtin_prefetch(block, 1);
-    __builtin_prefetch(block + 64, 1);
+    bzd_prefetch_for_write(block);
+    bzd_prefetch_for_write(block + 64);
 }
 
 /** Takes a freed block, or the next one that was never used, from a run that has one. */

@@ -1,10 +1,12 @@
 #include "order/key_tree.h"
 
+#include "base/prefetch.h"
+
 /** Follows a link, and prefetches as many bytes as most leaves have. */
 static struct bzd_key_node *load_key_node(const struct bzd_heap *heap, const uint8_t *link) {
     struct bzd_key_node *node = bzd_key_node_at(heap, link);
     for (uintptr_t at = 0; at < 640; at += 64)
-        __builtin_prefetch((const void *)((uintptr_t)node + at));
+        bzd_prefetch((const void *)((uintptr_t)node + at));
     return node;
 }
 

@@ -20,6 +20,7 @@
 
 #include <stdatomic.h>
 
+#include "base/prefetch.h"
 #include "os/lock.h"
 
 enum {
@@ -136,7 +137,7 @@ static inline void bzd_rwlock_prefetch(const struct bzd_rwlock *lock) {
     /* Every x86-64 processor accepts this instruction, but compilers use it only with -mprfchw. */
     __asm__("prefetchw %0" : : "m"(*(const char *)lock));
 #else
-    __builtin_prefetch(lock, 1);
+    bzd_prefetch_for_write(lock);
 #endif
 }
 

@@ -2,6 +2,7 @@
 
 #include <blitzdb/types.h>
 
+#include "base/prefetch.h"
 #include "os/mapping.h"
 
 /* The most blocks that one call frees, plus all blobs of the last page that it frees. */
@@ -177,7 +178,7 @@ static void free_tree(struct freeing *freeing, bzd_ref ref) {
     }
     struct bzd_node *node = bzd_heap_at(heap, ref);
     for (unsigned i = 0; i < node->head.count; i++)
-        __builtin_prefetch(bzd_heap_at(heap, node->refs[i]));
+        bzd_prefetch(bzd_heap_at(heap, node->refs[i]));
     while (node->head.count > 0 && freeing->blocks < BLOCKS_AT_ONCE) {
         bzd_ref child = node->refs[--node->head.count];
         if (loses_last_owner(heap, child))

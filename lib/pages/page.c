@@ -4,6 +4,8 @@
 #include <emmintrin.h>
 #endif
 
+#include "base/prefetch.h"
+
 enum { HEAD_SIZE = offsetof(struct bzd_page, bytes) };
 
 /** Adds up eight bytes in pairs, and returns four sums of 16 bits. */
@@ -48,7 +50,7 @@ const uint8_t *bzd_page_body(const struct bzd_page *page, unsigned index) {
 
 void bzd_page_prefetch(const struct bzd_page *page) {
     for (size_t at = 64; at < page->head.size; at += 64)
-        __builtin_prefetch(page->bytes + at);
+        bzd_prefetch(page->bytes + at);
 }
 
 uint64_t bzd_page_bytes(const struct bzd_page *page) {

@@ -1,5 +1,7 @@
 #include "pages/place.h"
 
+#include "base/prefetch.h"
+
 uint64_t bzd_tree_count(const struct bzd_heap *heap, bzd_ref root) {
     if (root == 0)
         return 0;
@@ -107,7 +109,7 @@ enum { PAGE_SEARCHED = 2 * BZD_PAGE_ITEMS, NODE_SEARCHED = offsetof(struct bzd_n
 static inline struct bzd_node *enter(struct bzd_place *place, bzd_ref ref, size_t searched_bytes) {
     void *block = bzd_heap_at(place->heap, ref);
     for (size_t at = 64; at < searched_bytes; at += 64)
-        __builtin_prefetch((const uint8_t *)block + at);
+        bzd_prefetch((const uint8_t *)block + at);
     if ((((const struct bzd_head *)block)->flags & BZD_IS_NODE) != 0)
         return block;
     place->page = block;

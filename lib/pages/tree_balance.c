@@ -1,5 +1,7 @@
 #include "pages/tree_balance.h"
 
+#include "base/prefetch.h"
+
 enum {
     PAGE_BYTES = 2048, /* An insert moves at most this many bytes. A node spends 36 bytes on each page. */
     /* The size limit of a page if items have no keys, or if a split would create the first node. */
@@ -96,7 +98,7 @@ bool bzd_tree_clear_deadline_flag(const struct bzd_tree *tree, bzd_ref page_ref)
 
 static void retain_children(const struct bzd_heap *heap, const struct bzd_node *node) {
     for (unsigned i = 0; i < node->head.count; i++)
-        __builtin_prefetch(bzd_heap_at(heap, node->refs[i]));
+        bzd_prefetch(bzd_heap_at(heap, node->refs[i]));
     for (unsigned i = 0; i < node->head.count; i++)
         bzd_heap_retain(heap, node->refs[i]);
 }

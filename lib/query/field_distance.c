@@ -2,6 +2,8 @@
 
 #include <math.h>
 
+#include "base/prefetch.h"
+
 enum {
     LEAD_BYTES = 8192, /* how far the prefetching runs ahead of the summing */
     LEAD_MAX = 16,     /* the limit of that lead, in vectors */
@@ -86,8 +88,8 @@ static unsigned list_entries(const struct bzd_key_batch *batch, uint64_t keys, c
 static inline __attribute__((always_inline)) void
 prefetch_hashes(const struct bzd_heap *heap, const uint8_t *const entries[], unsigned at, unsigned count) {
     if (at + BZD_KEY_BATCH_MAX < count) {
-        __builtin_prefetch(entries[at + BZD_KEY_BATCH_MAX]);
-        __builtin_prefetch(entries[at + BZD_KEY_BATCH_MAX] + ANCHOR_END);
+        bzd_prefetch(entries[at + BZD_KEY_BATCH_MAX]);
+        bzd_prefetch(entries[at + BZD_KEY_BATCH_MAX] + ANCHOR_END);
     }
     if (at + BZD_KEY_BATCH_MAX / 2 < count)
         (void)bzd_type_hash_load(heap, entries[at + BZD_KEY_BATCH_MAX / 2]);

@@ -1,5 +1,6 @@
 #include "query/key_batch.h"
 
+#include "base/prefetch.h"
 #include "query/json_column.h"
 
 enum { FIRST_FIELDS_SIZE = 40 };
@@ -48,7 +49,7 @@ static uint64_t read_structs(const struct bzd_key_batch *batch, uint64_t keys, s
         unsigned i = bzd_key_batch_next(&left);
         bzd_key_batch_prefetch(batch, i + BZD_KEY_BATCH_MAX, field.is.offset + sizeof(uint64_t));
         bytes_out[i] = bzd_field_member(&field, batch->pairs[i].entry);
-        __builtin_prefetch(bytes_out[i].data);
+        bzd_prefetch(bytes_out[i].data);
         keys ^= (uint64_t)(bytes_out[i].data == NULL) << i;
     }
     return keys;

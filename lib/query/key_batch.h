@@ -8,6 +8,7 @@
 #ifndef BZD_KEY_BATCH_H
 #define BZD_KEY_BATCH_H
 
+#include "base/prefetch.h"
 #include "query/execution.h"
 
 enum { BZD_KEY_BATCH_MAX = 64 };

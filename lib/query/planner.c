@@ -1,5 +1,6 @@
 #include "query/planner.h"
 
+#include "base/prefetch.h"
 #include "query/datum.h"
 #include "text/word_match.h"
 
@@ -37,7 +38,7 @@ static uint64_t count_candidates(const struct bzd_pairs *tree, const struct bzd_
     const struct bzd_pair_run *first = &test->first;
     unsigned count = 0;
     for (; count < LOADED_EARLY && count < first->count && first->pairs[count].code <= test->high; count++)
-        __builtin_prefetch(first->pairs[count].entry);
+        bzd_prefetch(first->pairs[count].entry);
     if (test->high == UINT64_MAX)
         return bzd_pairs_count(tree) - first->rank;
     if (first->count == 0 || first->pairs[first->count - 1].code > test->high)

@@ -1,5 +1,6 @@
 #include "query/result.h"
 
+#include "base/prefetch.h"
 #include "query/json_column.h"
 #include "query/text_search.h"
 
@@ -146,7 +147,7 @@ bool bzd_result_emit_kept(struct bzd_result *result) {
     const size_t count = bzd_top_n_finish(&result->kept);
     for (size_t i = 0; i < count; i++) {
         if (i + AHEAD < count)
-            __builtin_prefetch(result->kept.rows[i + AHEAD]->subject);
+            bzd_prefetch(result->kept.rows[i + AHEAD]->subject);
         if (!bzd_result_emit(result, result->kept.rows[i]->subject))
             return false;
     }

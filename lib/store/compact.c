@@ -1,5 +1,6 @@
 #include "store/compact.h"
 
+#include "base/prefetch.h"
 #include "memory/arena_class.h"
 #include "store/run_entries.h"
 
@@ -73,7 +74,7 @@ static bool tidy_unread(struct piece *piece, bzd_ref ref) {
 
 static void prefetch_entry(void *user, bzd_ref ref) {
     const struct piece *piece = user;
-    __builtin_prefetch(bzd_arena_at(piece->shard->arena, ref));
+    bzd_prefetch(bzd_arena_at(piece->shard->arena, ref));
 }
 
 static void visit(void *user, bzd_ref ref) {

@@ -1,6 +1,7 @@
 #include "store/compression.h"
 
 #include "base/alloc.h"
+#include "base/prefetch.h"
 #include "store/compressible.h"
 #include "store/dictionary_training.h"
 
@@ -35,7 +36,7 @@ struct chain {
 
 static void add_to_chain(void *user, bzd_ref ref) {
     struct chain *chain = user;
-    __builtin_prefetch(bzd_arena_at(chain->arena, ref));
+    bzd_prefetch(bzd_arena_at(chain->arena, ref));
     if (chain->count < CHAIN_MAX)
         chain->refs[chain->count++] = ref;
 }

@@ -21,6 +21,7 @@
 
 #include <blitzdb/env.h>
 
+#include "base/prefetch.h"
 #include "pages/layout.h"
 
 struct bzd_deadlines {
@@ -51,7 +52,7 @@ static inline uint32_t bzd_deadlines_range_of(const struct bzd_deadlines *index,
 
 /** Starts loading what bzd_deadlines_add() reads for this hash. */
 static inline void bzd_deadlines_prefetch(const struct bzd_deadlines *index, uint64_t hash) {
-    __builtin_prefetch(&index->nodes[(size_t)index->range_count + bzd_deadlines_range_of(index, hash)]);
+    bzd_prefetch(&index->nodes[(size_t)index->range_count + bzd_deadlines_range_of(index, hash)]);
 }
 
 /** Returns whether the index has nodes or deadlines, so that it has to follow the size of its table. */

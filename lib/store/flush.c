@@ -1,6 +1,7 @@
 #include "store/flush.h"
 
 #include "base/alloc.h"
+#include "base/prefetch.h"
 
 enum {
     FEW_KEYS = 256,         /* Up to this many keys are removed one by one, under the locks. */
@@ -227,7 +228,7 @@ struct freeing {
 };
 
 static void prefetch_entry(void *user, bzd_ref ref) {
-    __builtin_prefetch(bzd_arena_at(((const struct freeing *)user)->shard->arena, ref), 1);
+    bzd_prefetch_for_write(bzd_arena_at(((const struct freeing *)user)->shard->arena, ref));
 }
 
 static void free_entry(void *user, bzd_ref ref) {

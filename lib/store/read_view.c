@@ -1,6 +1,7 @@
 #include "store/read_view.h"
 
 #include "base/alloc.h"
+#include "base/prefetch.h"
 #include "pages/shared_runs.h"
 
 enum {
@@ -212,7 +213,7 @@ static bool save_in_chunk(const struct change *change, const uint8_t *block) {
         chunk->size += size;
         /* Otherwise the shard's next writer would wait for these lines when it releases its lock. */
         for (size_t at = chunk->size + 64; at <= chunk->size + 128 && at < BZD_VIEW_CHUNK_BYTES; at += 64)
-            __builtin_prefetch(chunk->entries + at, 1);
+            bzd_prefetch_for_write(chunk->entries + at);
     }
     return true;
 }

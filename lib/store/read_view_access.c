@@ -1,6 +1,7 @@
 #include "store/read_view_access.h"
 
 #include "base/alloc.h"
+#include "base/prefetch.h"
 #include "store/flush.h"
 #include "table/table_lookup.h"
 
@@ -178,8 +179,8 @@ static bool is_in_step(const struct scan *scan, uint64_t hash) {
 static void prefetch_entry(void *user, bzd_ref ref) {
     const struct scan *scan = user;
     const uint8_t *block = bzd_arena_at(scan->shard->arena, ref);
-    __builtin_prefetch(block);
-    __builtin_prefetch(block + 64);
+    bzd_prefetch(block);
+    bzd_prefetch(block + 64);
     bzd_ref_marks_prefetch(&scan->view->marks[scan->shard->arena - scan->view->arenas], ref);
 }
 

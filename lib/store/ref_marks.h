@@ -12,6 +12,7 @@
 #ifndef BZD_REF_MARKS_H
 #define BZD_REF_MARKS_H
 
+#include "base/prefetch.h"
 #include "memory/arena.h"
 #include "types/entry.h"
 
@@ -57,8 +58,7 @@ static inline bool bzd_ref_marks_has(const struct bzd_ref_marks *marks, bzd_ref 
 /** Starts to load the bit of an entry. It does not read the entry, and assumes that it is not small. */
 static inline void bzd_ref_marks_prefetch(const struct bzd_ref_marks *marks, bzd_ref ref) {
     if (ref < marks->end)
-        __builtin_prefetch(
-            (const void *)bzd_ref_marks_word(marks, marks->end + ref / BZD_REFS_PER_COARSE_MARK));
+        bzd_prefetch((const void *)bzd_ref_marks_word(marks, marks->end + ref / BZD_REFS_PER_COARSE_MARK));
 }
 
 /** Marks an entry, and adds the bytes that it has allocated to `*bytes`. Returns false if there is no memory.

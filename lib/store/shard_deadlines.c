@@ -1,5 +1,7 @@
 #include "store/shard_deadlines.h"
 
+#include "base/prefetch.h"
+
 /** A visit of the entries in a range. */
 struct visit {
     const struct bzd_shard *shard;
@@ -11,7 +13,7 @@ struct visit {
 
 static void prefetch_entry(void *user, bzd_ref ref) {
     const struct visit *visit = user;
-    __builtin_prefetch(bzd_arena_at(visit->shard->arena, ref));
+    bzd_prefetch(bzd_arena_at(visit->shard->arena, ref));
 }
 
 static void sort_entry(void *user, bzd_ref ref) {

@@ -1,6 +1,7 @@
 #include "store/victim.h"
 
 #include "base/invariant.h"
+#include "base/prefetch.h"
 #include "store/shard_deadlines.h"
 
 enum {
@@ -81,7 +82,7 @@ static uint32_t throw_dice(struct bzd_victims *search, uint32_t bound) {
 
 static void prefetch_entry(void *user, bzd_ref ref) {
     const struct looking *looking = user;
-    __builtin_prefetch(block_of(looking, ref));
+    bzd_prefetch(block_of(looking, ref));
 }
 
 static void note_expiring(void *user, bzd_ref ref) {

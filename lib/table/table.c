@@ -1,5 +1,6 @@
 #include "table/table.h"
 
+#include "base/prefetch.h"
 #include "table/table_lookup.h"
 
 /** A slot in a bucket's chain. `node` is NULL for the bucket's own slots. */
@@ -43,10 +44,10 @@ bzd_ref bzd_table_find(const struct bzd_table *table, uint64_t hash, struct bzd_
 static inline void probe_entry(struct bzd_probe *probe, bzd_ref ref) {
     probe->ref = ref;
     probe->block = bzd_arena_at(probe->table->arena, ref);
-    __builtin_prefetch(probe->block);
+    bzd_prefetch(probe->block);
     /* An entry may span three cache lines. */
-    __builtin_prefetch(probe->block + probe->table->entry_reach / 2);
-    __builtin_prefetch(probe->block + probe->table->entry_reach);
+    bzd_prefetch(probe->block + probe->table->entry_reach / 2);
+    bzd_prefetch(probe->block + probe->table->entry_reach);
 }
 
 /** Probes the bucket's own slots, and returns true if the overflow nodes have to be searched. */
@@ -58,7 +59,7 @@ static inline bool probe_bucket(struct bzd_probe *probe) {
     }
     if (probe->bucket->overflow == 0)
         return false;
-    __builtin_prefetch(bzd_overflow_at(probe->table, probe->bucket->overflow));
+    bzd_prefetch(bzd_overflow_at(probe->table, probe->bucket->overflow));
     return true;
 }
 

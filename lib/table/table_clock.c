@@ -1,4 +1,5 @@
 /** The hand of the clock: goes over the entries of one bucket after the other. Touching is in table.c. */
+#include "base/prefetch.h"
 #include "table/table_bucket.h"
 
 /** The slots of a bucket or of a node. */
@@ -79,10 +80,10 @@ static void prefetch_ahead(const struct bzd_table *table) {
     enum { NODE_AHEAD = 4, BUCKET_AHEAD = 8 };
     if (table->hand_bucket + BUCKET_AHEAD >= table->bucket_count)
         return;
-    __builtin_prefetch(bzd_bucket_at(table, table->hand_bucket + BUCKET_AHEAD));
+    bzd_prefetch(bzd_bucket_at(table, table->hand_bucket + BUCKET_AHEAD));
     const uint32_t overflow = bzd_bucket_at(table, table->hand_bucket + NODE_AHEAD)->overflow;
     if (overflow != 0)
-        __builtin_prefetch(bzd_overflow_at(table, overflow));
+        bzd_prefetch(bzd_overflow_at(table, overflow));
 }
 
 void bzd_table_age(struct bzd_table *table, unsigned forgotten) {

@@ -9,6 +9,7 @@
 #ifndef BZD_TABLE_LOOKUP_H
 #define BZD_TABLE_LOOKUP_H
 
+#include "base/prefetch.h"
 #include "table/table_bucket.h"
 #include "types/entry.h"
 
@@ -25,7 +26,7 @@ static inline bzd_ref bzd_table_look_up(const struct bzd_table *table, uint64_t 
     for (unsigned match = bzd_bucket_match(bucket, bzd_tag_of(hash)); match != 0; match &= match - 1) {
         bzd_ref ref = bzd_bucket_ref(bucket, (unsigned)__builtin_ctz(match));
         const uint8_t *block = bzd_arena_at(table->arena, ref);
-        __builtin_prefetch(block + table->entry_reach);
+        bzd_prefetch(block + table->entry_reach);
         if (bzd_entry_has_key(block, key)) {
             *block_out = block;
             return ref;
@@ -55,7 +56,7 @@ static inline void bzd_probe_begin(struct bzd_probe *probe, const struct bzd_tab
     if (table->bucket_count == 0)
         return;
     probe->bucket = bzd_bucket_at(table, bzd_table_bucket_of(table, hash));
-    __builtin_prefetch(probe->bucket);
+    bzd_prefetch(probe->bucket);
 }
 
 /**

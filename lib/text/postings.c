@@ -1,5 +1,7 @@
 #include "text/postings.h"
 
+#include "base/prefetch.h"
+
 enum { WIDTH = BZD_TEXT_NODE_WIDTH, HEAD_SIZE = 16, PREFETCHED_BYTES = 768 };
 
 /** What an inner node knows about a child. */
@@ -44,7 +46,7 @@ static unsigned slot_of(const struct bzd_text_node *node, const struct bzd_posti
         slot += count / 2 & ((size_t)begins_after(node, slot + count / 2, key) - 1);
     /* A leaf is read from its beginning, and each step depends on the one before. */
     for (size_t at = 0; node->height == 1 && at < PREFETCHED_BYTES; at += 64)
-        __builtin_prefetch((const char *)bzd_text_node_children(node)[slot] + at);
+        bzd_prefetch((const char *)bzd_text_node_children(node)[slot] + at);
     return (unsigned)slot;
 }
 

@@ -5,6 +5,7 @@
 #ifndef BZD_TYPE_HASH_H
 #define BZD_TYPE_HASH_H
 
+#include "base/prefetch.h"
 #include "types/entry.h"
 #include "types/type.h"
 
@@ -32,8 +33,8 @@ bzd_type_hash_load(const struct bzd_heap *heap, const uint8_t *entry) {
     if (ref == 0)
         return NULL;
     const void *root = bzd_heap_at(heap, ref);
-    __builtin_prefetch(root);
-    __builtin_prefetch((const uint8_t *)root + 64);
+    bzd_prefetch(root);
+    bzd_prefetch((const uint8_t *)root + 64);
     return root;
 }
 

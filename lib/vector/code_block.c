@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "base/bytes.h"
+#include "base/prefetch.h"
 #include "base/sphere.h"
 #include "vector/metric.h"
 #include "vector/simd.h"
@@ -117,7 +118,7 @@ BZD_FOR_AVX2 static void sum_avx2(const uint8_t *rows, const uint8_t *tables, si
     for (; count > 0; count -= 2, rows += 128, tables += 64) {
 #pragma GCC unroll 2
         for (size_t i = 0; i < 2; i++) {
-            __builtin_prefetch(rows + AHEAD + 64 * i);
+            bzd_prefetch(rows + AHEAD + 64 * i);
             const __m256i sum = _mm256_add_epi8(look_up_avx2(rows + 32 * i, tables),
                                                 look_up_avx2(rows + 64 + 32 * i, tables + 32));
             both[i] = _mm256_add_epi16(both[i], sum);
@@ -144,8 +145,8 @@ BZD_FOR_AVX512 static void sum_avx512(const uint8_t *rows, const uint8_t *tables
                                       uint16_t sums_out[]) {
     __m512i both = {0}, odd = {0};
     for (; count > 0; count -= 2, rows += 128, tables += 64) {
-        __builtin_prefetch(rows + AHEAD);
-        __builtin_prefetch(rows + AHEAD + 64);
+        bzd_prefetch(rows + AHEAD);
+        bzd_prefetch(rows + AHEAD + 64);
         const __m512i sum =
             _mm512_add_epi8(look_up_avx512(rows, tables), look_up_avx512(rows + 64, tables + 32));
         both = _mm512_add_epi16(both, sum);
@@ -164,8 +165,8 @@ static inline uint8x16_t look_up_neon(const uint8_t *row, const uint8_t *tables)
 static void sum_neon(const uint8_t *rows, const uint8_t *tables, size_t count, uint16_t sums_out[]) {
     uint16x8_t both[4] = {{0}}, odd[4] = {{0}};
     for (; count > 0; count -= 2, rows += 128, tables += 64) {
-        __builtin_prefetch(rows + AHEAD);
-        __builtin_prefetch(rows + AHEAD + 64);
+        bzd_prefetch(rows + AHEAD);
+        bzd_prefetch(rows + AHEAD + 64);
 #pragma GCC unroll 4
         for (size_t i = 0; i < 4; i++) {
             const uint16x8_t sum = vreinterpretq_u16_u8(

@@ -10,6 +10,7 @@
  */
 #include "write/sweep.h"
 
+#include "base/prefetch.h"
 #include "store/flush.h"
 #include "write/expire.h"
 
@@ -50,7 +51,7 @@ static void collect(void *user, bzd_ref ref) {
     struct piece *piece = user;
     if (piece->count == ENTRIES_MAX)
         return;
-    __builtin_prefetch(bzd_arena_at(piece->shard->arena, ref));
+    bzd_prefetch(bzd_arena_at(piece->shard->arena, ref));
     piece->entries[piece->count].ref = ref;
     piece->entries[piece->count++].bucket = piece->bucket;
 }

@@ -249,6 +249,9 @@ def check_headers(check):
             if quoted or standard or public or name in allowed | PROCESSOR_HEADERS or path.name.endswith("_posix.c"):
                 continue
             check.report(path, number, f"includes <{name}>; only *_posix.c may use the operating system")
+        for number, line in check.lines(path):
+            if "__builtin_prefetch" in line and path.name != "prefetch.h":
+                check.report(path, number, "gcc may remove this prefetch; use base/prefetch.h")
     for folder in ("server", "examples"):
         own = {path.name for path in check.files(".h", folders=(folder,))}
         own |= {str(path.relative_to(check.root / folder)) for path in check.files(".h", folders=(folder,))}
