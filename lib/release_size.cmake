@@ -41,7 +41,7 @@ set(hot
     "^query/(hits|key_batch|field_distance)"
     "^store/shard[.]"
     "^strings/(bit_|hyperloglog_registers)"
-    "^table/table[.]"
+    "^table/table(_grow)?[.]"
     "^text/(post|term)"
     "^types/(entry|type_hash)"
     "^vector/(code_block|component|metric|probe|rotation|training)"
@@ -71,7 +71,8 @@ set(folding_linker lld)
 if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
     list(APPEND smallest -fconserve-stack -fno-caller-saves -fno-inline-functions-called-once -fno-move-loop-invariants
          -fno-reorder-blocks -fno-tree-dominator-opts -fno-tree-loop-optimize -fno-tree-sra -fno-ipa-sra -fno-thread-jumps
-         -fno-tree-pre -fno-code-hoisting -fno-partial-inlining -fno-shrink-wrap -fno-tree-reassoc -fno-tree-slsr)
+         -fno-tree-pre -fno-code-hoisting -fno-partial-inlining -fno-shrink-wrap -fno-tree-reassoc -fno-tree-slsr
+         -fno-semantic-interposition)
     set(dense -fno-align-functions -fno-align-jumps -fno-align-loops -fno-reorder-blocks-and-partition
               --param=max-grow-copy-bb-insns=1)
     set(denser -fno-caller-saves -fno-thread-jumps -fno-partial-inlining -fno-tree-ch

@@ -66,7 +66,7 @@ struct bzd_partition {
     _Atomic uint32_t *slot_counts; /**< the counts of the whole keyspace, or NULL if slots are not counted */
     _Atomic uint64_t *table_claim; /**< of the store: see bzd_store_claimed_bytes() */
     /* guarded by the lock */
-    bool table_rests;       /**< The last call of bzd_table_maintain() found nothing to do. */
+    bool table_rests;       /**< The last call of bzd_table_maintain() left nothing to do. */
     uint64_t collections;   /**< entries with an anchor: collections and large strings */
     uint64_t claimed_bytes; /**< this partition's part of `*table_claim` */
     struct bzd_noted_table noted;

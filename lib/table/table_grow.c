@@ -1,3 +1,4 @@
+#include "base/prefetch.h"
 #include "table/table_bucket.h"
 
 enum {
@@ -26,6 +27,7 @@ static bool add_bucket(struct bzd_table *table) {
     if (index == bzd_places_capacity(&table->buckets) && !bzd_places_add_shelf(&table->buckets))
         return false;
     bzd_places_enter(&table->buckets, index);
+    memset(bzd_bucket_at(table, index), 0, sizeof(struct bzd_bucket));
     set_bucket_count(table, index + 1);
     return true;
 }
@@ -62,7 +64,7 @@ blitzdb_status bzd_table_reserve(struct bzd_table *table, size_t count) {
 
 static void prefetch_visit(void *user, bzd_ref ref) {
     const struct bzd_table *table = user;
-    __builtin_prefetch(bzd_arena_at(table->arena, ref));
+    bzd_prefetch(bzd_arena_at(table->arena, ref));
 }
 
 /** The buckets to which the items of a chain go. One bit of the hash chooses between them. */
@@ -130,6 +132,15 @@ static unsigned next_base(unsigned base, uint32_t index, unsigned bit) {
     return base > 0 && base < bit ? bit : bit - index % BZD_SPLIT_BITS;
 }
 
+/**
+ * Starts loading the two buckets of the next split, which follow these two in memory unless a shelf ends
+ * here. The inserts until that split hide the cache misses.
+ */
+static void prefetch_next_split(const struct targets *targets) {
+    bzd_prefetch_for_write(targets->low + 1);
+    bzd_prefetch_for_write(targets->high + 1);
+}
+
 /** Splits the bucket whose turn it is; false: no memory. */
 static bool split_bucket(struct bzd_table *table) {
     uint32_t high = table->bucket_count;
@@ -151,6 +162,7 @@ static bool split_bucket(struct bzd_table *table) {
     set_split_base(targets.low, targets.base);
     set_split_base(targets.high, targets.base);
     move_chain(table, &chain, &targets);
+    prefetch_next_split(&targets);
     return true;
 }
 

@@ -44,17 +44,18 @@ static void unchain_free(struct bzd_table *table, uint32_t index) {
         table->overflow_free = node->next;
     set_previous_free(table, node->next, previous);
     table->overflow_free_count--;
-    memset(node, 0, sizeof *node);
 }
 
 uint32_t bzd_overflow_take(struct bzd_table *table) {
     uint32_t index = table->overflow_free;
     if (index != 0) {
         unchain_free(table, index);
-        return index;
+    } else {
+        bzd_places_enter(&table->overflow, table->overflow_count);
+        index = ++table->overflow_count;
     }
-    bzd_places_enter(&table->overflow, table->overflow_count);
-    return ++table->overflow_count;
+    memset(bzd_overflow_at(table, index), 0, sizeof(struct bzd_overflow));
+    return index;
 }
 
 void bzd_overflow_release(struct bzd_table *table, uint32_t index) {

@@ -139,7 +139,6 @@ static size_t page_at(const struct bzd_places *places, uint32_t index) {
 void bzd_places_enter(struct bzd_places *places, uint32_t index) {
     BZD_ASSERT(index < bzd_places_capacity(places));
     places->bytes += page_at(places, index);
-    memset(bzd_places_at(places, index, places->place_size), 0, places->place_size);
 }
 
 void bzd_places_leave(struct bzd_places *places, uint32_t index) {

@@ -58,7 +58,7 @@ bool bzd_places_add_shelf(struct bzd_places *places);
 /** Removes the last shelf, whose places must no longer be in use. */
 void bzd_places_drop_shelf(struct bzd_places *places);
 
-/** Begins to use the place after the last one. Its shelf must exist. */
+/** Begins to use the place after the last one. Its shelf must exist, and its bytes are undefined. */
 void bzd_places_enter(struct bzd_places *places, uint32_t index);
 /** Stops using the last place. */
 void bzd_places_leave(struct bzd_places *places, uint32_t index);
