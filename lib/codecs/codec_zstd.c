@@ -21,9 +21,9 @@ static const struct {
     uint8_t number;
     uint8_t values[ZSTD_THOROUGH + 1];
 } zstd_parameters[] = {
-    {102, {15, 16}}, /* ZSTD_c_hashLog */
+    {102, {14, 16}}, /* ZSTD_c_hashLog */
     {103, {6, 16}},  /* ZSTD_c_chainLog */
-    {104, {1, 5}},   /* ZSTD_c_searchLog */
+    {104, {1, 6}},   /* ZSTD_c_searchLog */
     {105, {5, 5}},   /* ZSTD_c_minMatch */
     {107, {1, 5}},   /* ZSTD_c_strategy: ZSTD_fast and ZSTD_lazy2 */
     {200, {0, 0}},   /* ZSTD_c_contentSizeFlag: the entry knows its size. */

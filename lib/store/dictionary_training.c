@@ -12,6 +12,7 @@ enum {
     /* This part is enough once the keys have grown by a quarter, which is too rare to cause much work. */
     GAIN_SHARE_AFTER_GROWTH = 128,
     CHANGED_SHARE = 8,
+    LOAD_GROWTH_SHARE = 64, /* See has_missed_end_of_load(). */
 };
 
 /* The pause between two trainings doubles whenever a training has brought nothing. */
@@ -22,6 +23,7 @@ struct training_sample {
     struct bzd_shard *shard;
     struct bzd_compressible value;
     struct bzd_buffer bytes, sizes;
+    uint64_t keys; /**< the number of keys in the store when the sampling began */
 };
 
 static void add_to_sample(void *user, bzd_ref ref) {
@@ -53,18 +55,19 @@ static void sample_shard(struct training_sample *sample, uint64_t buckets, uint6
     bzd_rwlock_read_release(&shard->lock);
 }
 
+typedef size_t (*compress_fn)(void *dictionary, const void *value, size_t size, void *compressed_out,
+                              size_t room);
+
 /** Returns the bytes that the samples from `first` on would take. A NULL dictionary leaves them plain. */
-static uint64_t rate(struct training_sample *sample, size_t first, const blitzdb_codec *codec,
-                     void *dictionary) {
+static uint64_t rate(struct training_sample *sample, size_t first, compress_fn compress, void *dictionary) {
     const size_t *sizes = (const void *)sample->sizes.data;
     const uint8_t *at = sample->bytes.data + sample->bytes.size;
     uint64_t total = 0;
     for (size_t i = sample->sizes.size / sizeof *sizes; i-- > first;) {
         at -= sizes[i];
-        const size_t size = dictionary != NULL
-                                ? codec->compress(dictionary, at, sizes[i], sample->value.buffer.data,
-                                                  bzd_compressible_room(sizes[i]))
-                                : 0;
+        const size_t size = dictionary != NULL ? compress(dictionary, at, sizes[i], sample->value.buffer.data,
+                                                          bzd_compressible_room(sizes[i]))
+                                               : 0;
         total += size != 0 ? size : sizes[i];
     }
     return total;
@@ -74,13 +77,19 @@ static bool gains(uint64_t bytes, uint64_t other_bytes, unsigned share) {
     return bytes < other_bytes - other_bytes / share;
 }
 
+/** Returns true if the last training gave a new dictionary, and keys have been added since its sample. */
+static bool has_missed_end_of_load(const struct bzd_dictionaries *all, uint64_t keys) {
+    return all->current != 0 && all->pause_ns == PAUSE_MIN_NS &&
+           keys > all->adopted_keys + all->adopted_keys / LOAD_GROWTH_SHARE;
+}
+
 /**
  * Returns the part that a new dictionary must gain over the current one. It falls as keys are added, because
  * a dictionary that was trained during a load has not seen the rest of the data.
  */
-static unsigned required_gain_share(uint64_t keys, uint64_t adopted_keys) {
-    const uint64_t added = keys > adopted_keys ? keys - adopted_keys : 0;
-    if (4 * added >= adopted_keys)
+static unsigned required_gain_share(const struct bzd_dictionaries *all, uint64_t keys) {
+    const uint64_t adopted_keys = all->adopted_keys, added = keys > adopted_keys ? keys - adopted_keys : 0;
+    if (4 * added >= adopted_keys || has_missed_end_of_load(all, keys))
         return GAIN_SHARE_AFTER_GROWTH;
     return GAIN_SHARE + (unsigned)(4 * added * (GAIN_SHARE_AFTER_GROWTH - GAIN_SHARE) / adopted_keys);
 }
@@ -97,12 +106,14 @@ static bool train_on(struct bzd_store *store, struct training_sample *sample,
     void *trained = use->codec.train(use->codec.user, sample->bytes.data, (const void *)sample->sizes.data,
                                      tested, &memory_bytes);
     void *current = use->number != 0 ? all->slots[use->number - 1].handle : NULL;
-    const uint64_t before = rate(sample, tested, &use->codec, current);
-    const uint64_t keys = bzd_store_count_all(store, NULL);
-    if (gains(rate(sample, tested, &use->codec, trained), before,
-              current != NULL ? required_gain_share(keys, all->adopted_keys) : GAIN_SHARE) &&
+    /* The fast compression misses much of the difference between two dictionaries. */
+    const compress_fn compress =
+        current != NULL && use->codec.recompress != NULL ? use->codec.recompress : use->codec.compress;
+    const uint64_t before = rate(sample, tested, compress, current);
+    if (gains(rate(sample, tested, compress, trained), before,
+              current != NULL ? required_gain_share(all, sample->keys) : GAIN_SHARE) &&
         bzd_dictionaries_adopt(all, use, trained, memory_bytes)) {
-        all->adopted_keys = keys;
+        all->adopted_keys = sample->keys;
         all->adopted_bytes = memory_bytes;
         store->table_claim += memory_bytes;
         store->observer_bytes += memory_bytes;
@@ -119,6 +130,7 @@ static bool sample_and_train(struct bzd_store *store, const struct bzd_dictionar
                              bool *is_full_out) {
     const blitzdb_env *env = store->env;
     struct training_sample sample = {.value.buffer.env = env, .bytes.env = env, .sizes.env = env};
+    sample.keys = bzd_store_count_all(store, NULL);
     const uint64_t dice = bzd_store_hash(store, 0, bzd_slice_of(&seed, sizeof seed));
     for (uint32_t i = 0; i < store->shard_count && sample.bytes.size < SAMPLE_BYTES; i++) {
         sample.shard = &store->shards[(dice + i) % store->shard_count];
@@ -134,8 +146,10 @@ static bool sample_and_train(struct bzd_store *store, const struct bzd_dictionar
 
 static bool has_changed_much(const struct bzd_store *store, uint64_t writes, uint64_t bytes) {
     const struct bzd_dictionaries *all = &store->dictionaries;
-    return writes - all->trained_writes > bzd_store_count_all(store, NULL) / CHANGED_SHARE ||
-           bytes > all->trained_bytes + all->trained_bytes / CHANGED_SHARE;
+    const uint64_t keys = bzd_store_count_all(store, NULL);
+    return writes - all->trained_writes > keys / CHANGED_SHARE ||
+           bytes > all->trained_bytes + all->trained_bytes / CHANGED_SHARE ||
+           has_missed_end_of_load(all, keys);
 }
 
 bool bzd_dictionary_train_if_due(struct bzd_store *store, bool only_urgent) {

@@ -104,6 +104,17 @@ Test(dictionary_renewal, a_small_gain_is_enough_only_after_growth) {
     cr_assert_eq(size_after(64, SIZE - 3), size - 3);
 }
 
+Test(dictionary_renewal, a_dictionary_from_just_before_the_end_of_a_load_is_renewed_once) {
+    (void)fill(1 << 20, BLITZDB_EVICTION_NONE);
+    const uint64_t size = size_after(0, SIZE);
+
+    set_range(MANY, MANY + MANY / 32);
+    cr_assert_eq(size_after(1, SIZE - 3), size - 3);
+    const size_t trainings_before = trainings;
+    cr_assert_eq(size_after(1, SIZE - 6), size - 3);
+    cr_assert_eq(trainings, trainings_before);
+}
+
 Test(dictionary_renewal, a_refused_write_ends_the_pause_between_trainings) {
     (void)fill(1 << 20, BLITZDB_EVICTION_NONE);
     set_range(0, KEYS);
