@@ -63,19 +63,40 @@ bool bzd_tree_is_compact(const struct bzd_tree *tree) {
     return bzd_page_is_compact(first_page(heap, tree->root));
 }
 
-int64_t bzd_tree_earliest_ms(const struct bzd_tree *tree) {
-    int64_t earliest_ms = bzd_tree_due_ms(tree->home.heap, tree->root);
-    if (earliest_ms == BZD_NEVER || bzd_node_at(tree->home.heap, tree->root) != NULL)
-        return earliest_ms;
+static int64_t earliest_in_page(const struct bzd_tree *tree, int64_t after_ms) {
     struct bzd_place place;
+    int64_t earliest_ms = BZD_NEVER;
     bzd_place_at_rank(&place, tree, 0);
-    earliest_ms = BZD_NEVER;
     do {
         int64_t deadline_ms = tree->shape->deadline(bzd_place_item(&place));
-        if (deadline_ms != 0 && deadline_ms < earliest_ms)
+        if (deadline_ms != 0 && deadline_ms > after_ms && deadline_ms < earliest_ms)
             earliest_ms = deadline_ms;
     } while (bzd_place_step(&place, false));
     return earliest_ms;
+}
+
+int64_t bzd_tree_earliest_after_ms(const struct bzd_tree *tree, int64_t after_ms) {
+    int64_t earliest_ms = bzd_tree_due_ms(tree->home.heap, tree->root);
+    if (earliest_ms == BZD_NEVER)
+        return earliest_ms;
+    const struct bzd_node *node = bzd_node_at(tree->home.heap, tree->root);
+    if (node == NULL)
+        return earliest_in_page(tree, after_ms);
+    if (earliest_ms > after_ms)
+        return earliest_ms;
+    earliest_ms = BZD_NEVER;
+    for (unsigned i = 0; i < node->head.count; i++) {
+        int64_t due_ms = node->children[i].due_ms;
+        if (due_ms <= after_ms)
+            due_ms = bzd_tree_earliest_after_ms(&(struct bzd_tree){tree->home, tree->shape, node->refs[i]},
+                                                after_ms);
+        earliest_ms = due_ms < earliest_ms ? due_ms : earliest_ms;
+    }
+    return earliest_ms;
+}
+
+int64_t bzd_tree_earliest_ms(const struct bzd_tree *tree) {
+    return bzd_tree_earliest_after_ms(tree, INT64_MIN);
 }
 
 uint64_t bzd_tree_count_expired(const struct bzd_tree *tree, int64_t now_ms) {

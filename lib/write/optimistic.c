@@ -24,8 +24,7 @@ static void note_presence(struct bzd_section *section, struct bzd_tracked_key *t
         struct bzd_value value;
         bzd_entry_decode_general(block, &entry);
         bzd_value_of_entry(&value, tracked->spot.shard->home, &entry);
-        /* If a field is already due, its removal will cause the conflict. */
-        note_deadline(section, bzd_tree_earliest_ms(value.trees));
+        note_deadline(section, bzd_tree_earliest_after_ms(value.trees, section->now_ms));
     }
 }
 

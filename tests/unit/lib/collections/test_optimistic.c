@@ -267,6 +267,28 @@ Test(optimistic, the_expiry_of_a_field_is_a_conflict) {
     OK(end());
 }
 
+Test(optimistic, the_expiry_of_a_field_is_a_conflict_while_an_expired_field_is_still_stored) {
+    const blitzdb_element fields[] = {{.data = "e", .size = 1}, {.data = "f", .size = 1}};
+    for (unsigned others = 0; others <= 1000; others += 1000) {
+        for (unsigned i = 0; i < others; i++)
+            OK(blitzdb_hash_set(db, T("hash"), &i, sizeof i, T("v")));
+        for (unsigned i = 0; i < 2; i++)
+            OK(blitzdb_hash_set(db, T("hash"), fields[i].data, 1, T("v")));
+        for (unsigned i = 0; i < 2; i++)
+            OK(blitzdb_hash_expire_at(db, T("hash"), 1, &fields[i], mem_env_now_ms(disk) + 10 + 20 * i, 0,
+                                      &(int32_t){0}, NULL));
+        mem_env_advance_ms(disk, 10);
+        pause_after_seeing("hash");
+        mem_env_advance_ms(disk, 19);
+        OK(end());
+        OK(blitzdb_del(db, T("written")));
+
+        pause_after_seeing("hash");
+        mem_env_advance_ms(disk, 1);
+        assert_lost();
+    }
+}
+
 /* The record of a large copy names its source, which a snapshot does not allow. */
 Test(optimistic, a_large_copy_loses_to_a_snapshot) {
     fill("large", SET, 0, 5000, 0);
