@@ -157,6 +157,8 @@ def same_info(version):
             return each(same_time)(name, ours, theirs)
         if name == b"lag" and theirs == b":-1\r\n":  # The library reserves -1 for a lag that is not known.
             return ours in (b"_\r\n", b"$-1\r\n")
+        if name == b"recorded-first-entry-id" and text_of(theirs) == b"%d-%d" % (2 ** 64 - 1, 2 ** 64 - 1):
+            return text_of(ours) in (b"0-0", text_of(theirs))  # Redis 8.8 sometimes reports this ID for an empty stream.
         if ours == theirs or not is_nested(ours) or kind_of(ours) != kind_of(theirs):
             return ours == theirs
         if name in (b"groups", b"consumers"):
