@@ -242,7 +242,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_query_execute(blitzdb *db, 
  * @param[in] user the argument of `fn`.
  * @param[out] count_out receives the number of deleted keys, also after a failure; may be NULL.
  * @retval BLITZDB_OK success, even if there was no key or `fn` stopped the query.
- * @retval BLITZDB_NOT_FOUND there is no such index, or it was dropped or replaced during the call.
+ * @retval BLITZDB_NOT_FOUND there is no such index. This is also returned if a key has changed during the
+ * call and cannot be tested again, because the index has been dropped or replaced.
  * @retval BLITZDB_TOO_LARGE, BLITZDB_CANCELED as for blitzdb_query_execute(); some keys may be deleted.
  * @retval BLITZDB_NO_MEMORY an allocation failed; some keys may be deleted.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).

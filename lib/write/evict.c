@@ -229,8 +229,8 @@ static bool evict_from(struct hunt *hunt, struct bzd_shard *shard) {
 }
 
 /**
- * Completes a sample for which the shard at `index` has too few keys with the following shards, and returns
- * the shard of the key that expires first.
+ * Returns the shard whose sampled key expires first. The shard at `index` has too few keys for a sample, so
+ * the following shards are sampled too.
  */
 static struct bzd_shard *shard_of_earliest(struct hunt *hunt, uint32_t index) {
     const struct bzd_store *store = &hunt->core->store;
