@@ -24,7 +24,7 @@
  * | `timefmt(t, f)`, `parsetime(s, f)` | strftime() and strptime() in UTC; f is ISO 8601 by default |
  * | `minute hour day month` | the Unix time at which that period began |
  * | `dayofweek dayofmonth dayofyear monthofyear year` | the member of `struct tm`, but the full year |
- * | `geodistance(a, b)` | metres between two points, each `"longitude,latitude"` or two numbers |
+ * | `geodistance(a, b)` | metres between two points, each a text as in a point field or two numbers |
  *
  * A string is converted where a number is needed. A missing property is null. Null, 0, the empty string and
  * the empty list are false, and `!`, `&&` and `||` always return 1 or 0. `exists(x)`, `x == NULL` and

@@ -39,7 +39,7 @@ enum blitzdb_field_kind {
     BLITZDB_FIELD_WORD = 1,   /**< an exact byte string (a tag), or several with separators between them */
     BLITZDB_FIELD_NUMBER = 2, /**< a number other than NaN; in a hash it must be finite */
     BLITZDB_FIELD_TEXT = 3,   /**< case-insensitive words, separated by blanks and punctuation */
-    /** a geographic point: "longitude,latitude" in a hash, two doubles in a struct */
+    /** a geographic point: "longitude,latitude" or "longitude latitude" in a hash, two doubles in a struct */
     BLITZDB_FIELD_POINT = 4,
     BLITZDB_FIELD_VECTOR = 5, /**< an array of 32-bit floats, unless its flags name another type */
 };

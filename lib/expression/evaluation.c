@@ -89,7 +89,9 @@ static blitzdb_datum geodistance(blitzdb_datum *arguments, size_t count, struct 
         blitzdb_datum *parts = &arguments[i];
         size_t part_count = 1;
         if (!bzd_operand_to_number(parts) && parts->kind == BLITZDB_DATUM_BYTES) {
-            const blitzdb_datum list = bzd_string_functions_call(BZD_OP_SPLIT, parts, 1, scratch);
+            blitzdb_datum text_and_separators[] = {*parts, blitzdb_datum_bytes(", ", 2)};
+            const blitzdb_datum list =
+                bzd_string_functions_call(BZD_OP_SPLIT, text_and_separators, 2, scratch);
             if (list.integer != 2 || found % 2 != 0)
                 return blitzdb_datum_none();
             parts = (blitzdb_datum *)list.bytes.data;

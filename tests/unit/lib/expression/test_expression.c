@@ -165,6 +165,8 @@ Test(expression, functions) {
                                        {"month(1517417144)", "1514764800"},
                                        {"geodistance('0,0',0,1)", "111226.3"},
                                        {"geodistance(0,1,'0, 0')", "111226.3"},
+                                       {"geodistance('0 0','0  1')", "111226.3"},
+                                       {"geodistance('0 0 0',0,1)", "null"},
                                        {"geodistance(0,'0,0',1)", "null"},
                                        {"geodistance(0,91,0,0)", "null"},
                                        {"geodistance('0,0','0,0','0,0')", "null"},
