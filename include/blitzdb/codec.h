@@ -35,6 +35,7 @@ typedef struct blitzdb_codec {
     /**
      * Works like `compress`, but takes more time for a smaller result. It may be NULL. The database calls it
      * for compressed values of 256 bytes or more, when maintenance has time or nothing else can make room.
+     * It also calls it for some samples, to compare two dictionaries.
      */
     size_t (*recompress)(void *dictionary, const void *value, size_t size, void *compressed_out, size_t room);
 } blitzdb_codec;

@@ -29,6 +29,11 @@ static inline size_t bzd_compressible_room(size_t size) {
     return size - size / 16 - BZD_COMPRESSED_HEAD - BZD_COMPRESSED_VERSION;
 }
 
+static inline bool bzd_is_worth_recompressing(const blitzdb_codec *codec, size_t plain_size) {
+    enum { RECOMPRESSED_SIZE_MIN = 256 };
+    return codec->recompress != NULL && plain_size >= RECOMPRESSED_SIZE_MIN;
+}
+
 struct bzd_compression_mode {
     unsigned dictionary;
     bool is_thorough; /**< Use the codec's `recompress`, which it must have. */

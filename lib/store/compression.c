@@ -11,7 +11,6 @@ enum {
     COST_OF_ENTRY = 32,
     COST_OF_CONVERSION = 256,
     RECOMPRESSION_SLOWNESS = 4, /* Recompressing a byte costs this many times as much. */
-    RECOMPRESSED_SIZE_MIN = 256,
     CELLS_PER_COST = 32,
     CELLS_PER_STEP = 4096,
     PIECES_PER_ROUND = 8,
@@ -71,10 +70,6 @@ static bool is_shared_value(const struct bzd_shard *shard, const struct bzd_entr
     return value.trees->root != 0 && bzd_head_is_shared(bzd_heap_head(shard->home.heap, value.trees->root));
 }
 
-static bool is_worth_recompressing(const struct compression_piece *piece, size_t plain_size) {
-    return piece->use.codec.recompress != NULL && plain_size >= RECOMPRESSED_SIZE_MIN;
-}
-
 /** Returns true if the store could take `bytes` more within its memory limit. */
 static bool is_below_limit(const struct bzd_store *store, uint64_t bytes) {
     const uint64_t limit = store->dictionaries.limit_bytes;
@@ -101,7 +96,7 @@ static blitzdb_status try_to_compress(struct compression_piece *piece, uint64_t 
                  stored_size = entry->dictionary != 0 ? entry->value.size : size;
     const struct bzd_compression_mode mode = {
         .dictionary = piece->use.number,
-        .is_thorough = piece->stage == BZD_RECOMPRESS && is_worth_recompressing(piece, size),
+        .is_thorough = piece->stage == BZD_RECOMPRESS && bzd_is_worth_recompressing(&piece->use.codec, size),
         .may_grow = entry->dictionary != piece->use.number &&
                     (is_migration_useful(piece, entry) || is_below_limit(piece->store, 0))};
     piece->cost += (COST_OF_CONVERSION + size) * (mode.is_thorough ? RECOMPRESSION_SLOWNESS : 1);
@@ -158,8 +153,8 @@ static void examine_in_first_stage(struct compression_piece *piece, struct bzd_c
         return;
     const bool is_deferred = piece->use.number != 0 && entry->dictionary != 0 &&
                              !is_below_limit(piece->store, all->limit_bytes / NEAR_LIMIT_SHARE);
-    if (is_deferred ||
-        (apply_dictionary(piece, hash, ref, entry) && is_worth_recompressing(piece, piece->value.bytes.size)))
+    if (is_deferred || (apply_dictionary(piece, hash, ref, entry) &&
+                        bzd_is_worth_recompressing(&piece->use.codec, piece->value.bytes.size)))
         request_second_stage(piece, candidates);
 }
 
@@ -170,7 +165,7 @@ static void examine_in_second_stage(struct compression_piece *piece, uint64_t ha
     if (entry->dictionary != piece->use.number) {
         piece->store->dictionaries.is_migrating = true;
         (void)apply_dictionary(piece, hash, ref, entry);
-    } else if (is_worth_recompressing(piece, bzd_compressed_plain_size(entry))) {
+    } else if (bzd_is_worth_recompressing(&piece->use.codec, bzd_compressed_plain_size(entry))) {
         (void)try_to_compress(piece, hash, ref, entry);
     }
 }

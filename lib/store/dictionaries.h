@@ -26,9 +26,10 @@ struct bzd_dictionaries {
     /* guarded by `training`, which is taken before any other lock */
     struct bzd_mutex training;
     bool shards_mark;         /**< Writers mark their keys as candidates. */
+    bool was_renewed;         /**< The last training has changed the current dictionary. */
     uint64_t trained_changes; /**< `codec_changes` at the last training */
     uint64_t trained_writes, trained_bytes, trained_ns;
-    uint64_t adopted_keys; /**< the number of keys when the current dictionary was sampled */
+    uint64_t adopted_keys; /**< the number of keys when the current dictionary's sample was taken */
     uint64_t pause_ns;     /**< the least time between the last training and the next */
     uint64_t cooled_ns, retried_ns;
     /* atomic */

@@ -55,18 +55,21 @@ static void sample_shard(struct training_sample *sample, uint64_t buckets, uint6
     bzd_rwlock_read_release(&shard->lock);
 }
 
-typedef size_t (*compress_fn)(void *dictionary, const void *value, size_t size, void *compressed_out,
-                              size_t room);
-
-/** Returns the bytes that the samples from `first` on would take. A NULL dictionary leaves them plain. */
-static uint64_t rate(struct training_sample *sample, size_t first, compress_fn compress, void *dictionary) {
+/**
+ * Returns the bytes that the samples from `first` on would take. A NULL dictionary leaves them plain. With
+ * `is_thorough`, it recompresses the samples that maintenance would recompress.
+ */
+static uint64_t rate(struct training_sample *sample, size_t first, const blitzdb_codec *codec,
+                     void *dictionary, bool is_thorough) {
     const size_t *sizes = (const void *)sample->sizes.data;
     const uint8_t *at = sample->bytes.data + sample->bytes.size;
     uint64_t total = 0;
     for (size_t i = sample->sizes.size / sizeof *sizes; i-- > first;) {
         at -= sizes[i];
-        const size_t size = dictionary != NULL ? compress(dictionary, at, sizes[i], sample->value.buffer.data,
-                                                          bzd_compressible_room(sizes[i]))
+        const bool recompresses = is_thorough && bzd_is_worth_recompressing(codec, sizes[i]);
+        const size_t size = dictionary != NULL ? (recompresses ? codec->recompress : codec->compress)(
+                                                     dictionary, at, sizes[i], sample->value.buffer.data,
+                                                     bzd_compressible_room(sizes[i]))
                                                : 0;
         total += size != 0 ? size : sizes[i];
     }
@@ -79,7 +82,7 @@ static bool gains(uint64_t bytes, uint64_t other_bytes, unsigned share) {
 
 /** Returns true if the last training gave a new dictionary, and keys have been added since its sample. */
 static bool has_missed_end_of_load(const struct bzd_dictionaries *all, uint64_t keys) {
-    return all->current != 0 && all->pause_ns == PAUSE_MIN_NS &&
+    return all->current != 0 && all->was_renewed &&
            keys > all->adopted_keys + all->adopted_keys / LOAD_GROWTH_SHARE;
 }
 
@@ -107,10 +110,9 @@ static bool train_on(struct bzd_store *store, struct training_sample *sample,
                                      tested, &memory_bytes);
     void *current = use->number != 0 ? all->slots[use->number - 1].handle : NULL;
     /* The fast compression misses much of the difference between two dictionaries. */
-    const compress_fn compress =
-        current != NULL && use->codec.recompress != NULL ? use->codec.recompress : use->codec.compress;
-    const uint64_t before = rate(sample, tested, compress, current);
-    if (gains(rate(sample, tested, compress, trained), before,
+    const bool is_thorough = current != NULL;
+    const uint64_t before = rate(sample, tested, &use->codec, current, is_thorough);
+    if (gains(rate(sample, tested, &use->codec, trained, is_thorough), before,
               current != NULL ? required_gain_share(all, sample->keys) : GAIN_SHARE) &&
         bzd_dictionaries_adopt(all, use, trained, memory_bytes)) {
         all->adopted_keys = sample->keys;
@@ -121,7 +123,7 @@ static bool train_on(struct bzd_store *store, struct training_sample *sample,
     }
     if (trained != NULL)
         use->codec.destroy(trained);
-    return current != NULL && !gains(before, rate(sample, tested, NULL, NULL), GAIN_SHARE) &&
+    return current != NULL && !gains(before, rate(sample, tested, NULL, NULL, false), GAIN_SHARE) &&
            bzd_dictionaries_adopt(all, use, NULL, 0);
 }
 
@@ -171,6 +173,7 @@ bool bzd_dictionary_train_if_due(struct bzd_store *store, bool only_urgent) {
     all->trained_bytes = bytes;
     all->trained_ns = now_ns;
     all->needs_room = false;
+    all->was_renewed = has_changed;
     if (has_changed || !is_full)
         all->pause_ns = PAUSE_MIN_NS;
     else if (all->pause_ns < PAUSE_MAX_NS)

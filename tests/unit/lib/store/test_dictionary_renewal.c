@@ -115,6 +115,20 @@ Test(dictionary_renewal, a_dictionary_from_just_before_the_end_of_a_load_is_rene
     cr_assert_eq(trainings, trainings_before);
 }
 
+Test(dictionary_renewal, an_idle_database_with_few_compressible_values_stops_training) {
+    change_codec(SIZE);
+    set_range(0, 400);
+    const uint64_t size = size_after(1, SIZE);
+    for (unsigned i = 400; i < 800; i++)
+        cr_assert_eq(set_text(db, key_of(i), "1"), BLITZDB_OK);
+    cr_assert_eq(size_after(1, SIZE), size);
+
+    const size_t trainings_before = trainings;
+    for (unsigned i = 0; i < 3; i++)
+        cr_assert_eq(size_after(1, SIZE), size);
+    cr_assert_eq(trainings, trainings_before);
+}
+
 Test(dictionary_renewal, a_refused_write_ends_the_pause_between_trainings) {
     (void)fill(1 << 20, BLITZDB_EVICTION_NONE);
     set_range(0, KEYS);
