@@ -78,7 +78,7 @@ bool bzd_tree_is_compact(const struct bzd_tree *tree);
 /** Returns the same as bzd_tree_due_ms(), except that a tree of a single page is read to get the exact time.
  */
 int64_t bzd_tree_earliest_ms(const struct bzd_tree *tree);
-/** Returns the earliest deadline after `after_ms`. It reads the pages that have earlier deadlines. */
+/** Returns the earliest deadline after `after_ms`, or ::BZD_NEVER. It reads the pages with earlier ones. */
 int64_t bzd_tree_earliest_after_ms(const struct bzd_tree *tree, int64_t after_ms);
 /** Counts the items whose deadline has come. It reads only the pages that are due. */
 uint64_t bzd_tree_count_expired(const struct bzd_tree *tree, int64_t now_ms);
