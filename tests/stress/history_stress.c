@@ -28,6 +28,7 @@ static unsigned operations = 3000;
 /** A pair's version after a commit that has returned. */
 static _Atomic uint64_t finished[PAIRS];
 static _Atomic unsigned working;
+static bool has_directory;
 
 struct worker {
     blitzdb *spaces[SPACES];
@@ -459,12 +460,22 @@ static void pump(void *argument) {
 
 /* Runs */
 
+/**
+ * Returns true if the database has a directory and has not finished a snapshot yet. An automatic snapshot
+ * yields to the workers, so it can outlast all their operations, and blitzdb_snapshot() is busy meanwhile.
+ */
+static bool awaits_snapshot(const struct worker *worker) {
+    blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
+    check(blitzdb_stats(worker->spaces[0], &stats), "stats");
+    return has_directory && stats.snapshots == 0;
+}
+
 static void keep_histories(void *argument) {
     static void (*const uses[])(struct worker *) = {
         change_by_txn, change_by_batch, read_pair,   read_all_pairs, use_owned,   use_owned,
         write_fodder,  write_fodder,    read_fodder, walk,           use_swapped, use_numbers};
     struct worker *worker = argument;
-    for (unsigned i = 0; i < operations; i++) {
+    for (unsigned i = 0; i < operations || awaits_snapshot(worker); i++) {
         uses[rng_below(&worker->rng, sizeof(uses) / sizeof(uses[0]))](worker);
         if (i % 100 == 99)
             do_upkeep(worker);
@@ -551,6 +562,7 @@ static void fill(blitzdb *db) {
 static void run_histories(const char *path, uint32_t background, uint64_t seed) {
     static struct worker workers[WORKERS];
     blitzdb *db = open_database(path, background);
+    has_directory = path != NULL;
     fill(db);
     run_workers(db, workers, seed);
     check_histories(db, workers);
