@@ -254,7 +254,7 @@ static __attribute__((cold)) void prefetch_compressed(const struct reading_many 
 /** Shows the first keys in their order. It may return NO_MEMORY. */
 static blitzdb_status show_many(struct reading_many *many, size_t count, blitzdb_view_fn view, void *user) {
     size_t probed = probe_some(many, 0);
-    if (count == 0 && probed > 0 && bzd_shard_has_views(shard_of(many, 0)))
+    if (count == 0 && probed > 0 && many->core->store.views != NULL)
         prefetch_marks(many, probed);
     if (bzd_compression_is_active(&many->core->store))
         prefetch_compressed(many, count < probed ? count : probed);

@@ -53,7 +53,7 @@ static blitzdb_status copy_attachments(blitzdb_read_view *view) {
 static void choose_write_path(struct bzd_core *core) {
     for (unsigned i = 0; i < BZD_FAST_PATHS; i++)
         bzd_fast_path_set_slow_reason(&core->fast_paths->of[i], BZD_SLOW_PATH_VIEW,
-                                      bzd_shard_has_views(core->store.shards));
+                                      core->store.views != NULL);
 }
 
 /** Records the present state of the database. Every shard is locked for writing. */
@@ -140,8 +140,8 @@ void blitzdb_read_view_close(blitzdb_read_view *view) {
 }
 
 void bzd_read_views_close_all(struct bzd_core *core) {
-    while (core->store.shards->views != NULL) {
-        void *view = (char *)core->store.shards->views - offsetof(blitzdb_read_view, view);
+    while (core->store.views != NULL) {
+        void *view = (char *)core->store.views - offsetof(blitzdb_read_view, view);
         if (enter(view) != BLITZDB_OK) /* The views belong to the parent process. */
             return;
         blitzdb_read_view_close(view);

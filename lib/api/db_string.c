@@ -198,7 +198,7 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
         LIKELY(!bzd_shard_may_be_watched(shard, bzd_block_low(look.hash))) &&
         LIKELY((slow_reasons = atomic_load_explicit(&fast_path->slow_reasons, memory_order_relaxed)) <
                BZD_SLOW_PATH_LIMIT)) {
-        uint8_t *block = LIKELY(slow_reasons == 0)
+        uint8_t *block = LIKELY(slow_reasons == 0) || shard->views == NULL
                              ? find(&look, is_first ? 0 : fast_path->keyspace, kept_key, key_size)
                              : NULL;
         uint64_t position = 0;

@@ -29,7 +29,7 @@ __attribute__((cold)) void bzd_replica_start_over(struct bzd_core *core) {
     core->replica.has_begun = false;
     core->replica.complete_to = 0;
     core->replica.sweep_ms = 0;
-    for (struct bzd_read_view *view = store->shards->views; view != NULL; view = view->next)
+    for (struct bzd_read_view *view = store->views; view != NULL; view = view->next)
         bzd_read_view_fail(view, BLITZDB_CANCELED);
     bzd_flush_detach(store, BZD_ALL_KEYSPACES);
     bzd_store_clear_away(store);

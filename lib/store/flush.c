@@ -165,7 +165,7 @@ static void remove_each(struct bzd_store *store, struct bzd_shard *shard, struct
  * open they are removed anyway, because the view can then count their size exactly.
  */
 static bool has_large_values(const struct bzd_store *store) {
-    return store->shards->views == NULL && heap_bytes(store) > BYTES_PER_PIECE;
+    return store->views == NULL && heap_bytes(store) > BYTES_PER_PIECE;
 }
 
 /** Empties one keyspace, and returns the bytes of the entries that it has detached. */
@@ -173,7 +173,7 @@ static uint64_t empty_keyspace(struct bzd_store *store, const struct bzd_keyspac
                                bool has_many_keys, struct bzd_detached_list *tables) {
     uint64_t entry_bytes = 0;
     bool has_detached = false;
-    for (struct bzd_read_view *view = store->shards->views; view != NULL && has_many_keys; view = view->next)
+    for (struct bzd_read_view *view = store->views; view != NULL && has_many_keys; view = view->next)
         charge_view(store, view, keyspace);
     for (uint32_t i = 0; i < store->shard_count; i++) {
         struct bzd_shard *shard = &store->shards[i];

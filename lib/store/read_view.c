@@ -189,13 +189,14 @@ static struct bzd_view_chunk *add_chunk(struct bzd_read_view *view, struct bzd_v
         return NULL;
     }
     *view->allocated_bytes += sizeof *chunk;
-    chunk->size = 0;
     chunk->next = backlog->chunks;
     backlog->chunks = chunk;
     if (chunk->next != NULL) {
+        chunk->next->size = backlog->first_size;
         view->version_bytes += sizeof *chunk;
         backlog->has_full_chunk = true;
     }
+    backlog->first_size = 0;
     return chunk;
 }
 
@@ -206,13 +207,13 @@ static bool save_in_chunk(const struct change *change, const uint8_t *block) {
         return false;
     struct bzd_view_backlog *backlog = &change->view->backlogs[change->site.shard];
     struct bzd_view_chunk *chunk = atomic_load_explicit(&backlog->chunks, memory_order_relaxed);
-    if (chunk == NULL || chunk->size + size > BZD_VIEW_CHUNK_BYTES)
+    if (chunk == NULL || backlog->first_size + size > BZD_VIEW_CHUNK_BYTES)
         chunk = add_chunk(change->view, backlog);
     if (chunk != NULL) {
-        memcpy(chunk->entries + chunk->size, block, size);
-        chunk->size += size;
+        memcpy(chunk->entries + backlog->first_size, block, size);
+        const size_t end = backlog->first_size += (uint32_t)size;
         /* Otherwise the shard's next writer would wait for these lines when it releases its lock. */
-        for (size_t at = chunk->size + 64; at <= chunk->size + 128 && at < BZD_VIEW_CHUNK_BYTES; at += 64)
+        for (size_t at = end + 64; at <= end + 128 && at < BZD_VIEW_CHUNK_BYTES; at += 64)
             bzd_prefetch_for_write(chunk->entries + at);
     }
     return true;

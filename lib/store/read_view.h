@@ -8,7 +8,8 @@
  * created later needs only its mark. A flush hands its detached tables to the view (flush.h).
  *
  * A scan goes through the keys in the order of their *positions*. A one-pass view ignores the keys that its
- * scan has passed, and its scan removes old versions as soon as there are enough of them.
+ * scan has passed, and its scan removes old versions as soon as there are enough of them. While it is the
+ * only view, the shards that it has passed are written as if no view were open.
  *
  * The functions for writers cannot fail. If one finds no memory or exceeds the limit, the view fails instead.
  * read_view_access.h has the functions that open, read and close a view.
@@ -41,7 +42,7 @@ enum { BZD_VIEW_CHUNK_BYTES = 4000 };
  */
 struct bzd_view_chunk {
     struct bzd_view_chunk *next;
-    size_t size;
+    size_t size; /**< The size of a chunk that is still being filled is in its backlog instead. */
     uint8_t entries[BZD_VIEW_CHUNK_BYTES];
 };
 
@@ -50,6 +51,7 @@ struct bzd_view_backlog {
     struct bzd_view_partition *_Atomic partitions; /**< a list of those that have old versions */
     struct bzd_view_chunk *_Atomic chunks; /**< a list, of which only the first is still being filled */
     _Atomic bool has_full_chunk;
+    uint32_t first_size; /**< the bytes in the first chunk; kept here, it costs a writer no cache miss */
 };
 
 struct bzd_read_view {

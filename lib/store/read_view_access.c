@@ -22,6 +22,7 @@ static size_t partition_count(const struct bzd_read_view *view) {
 /* -- Opening and closing ----------------------------------------------------------------------------- */
 
 static void announce(struct bzd_store *store, struct bzd_read_view *views) {
+    store->views = views;
     for (uint32_t i = 0; i < store->shard_count; i++)
         store->shards[i].views = views;
 }
@@ -57,13 +58,13 @@ blitzdb_status bzd_read_view_attach(struct bzd_read_view *view, struct bzd_store
                 view->partitions[(size_t)partition->keyspace * view->shard_count + i].table =
                     &partition->table;
         }
-    view->next = store->shards->views;
+    view->next = store->views;
     announce(store, view);
     return BLITZDB_OK;
 }
 
 void bzd_read_view_detach(struct bzd_read_view *view, struct bzd_store *store) {
-    struct bzd_read_view *views = store->shards->views, **link = &views;
+    struct bzd_read_view *views = store->views, **link = &views;
     while (*link != view)
         link = &(*link)->next;
     *link = view->next;
@@ -228,6 +229,21 @@ static void prefetch_steps(struct scan *scan, const struct bzd_table *table) {
     while (cursor != 0 && ++steps < STEPS_PER_LOCK && steps < wanted);
 }
 
+/**
+ * Lets the writers of a shard return to their fast path, if a one-pass scan has passed all keys of the shard
+ * and no other view is open. `index` is the partition that the scan has just finished.
+ */
+static void leave_shard(const struct scan *scan, size_t index) {
+    const struct bzd_read_view *view = scan->view;
+    bzd_rwlock_write_acquire(&scan->shard->lock);
+    do
+        index += view->shard_count;
+    while (index < partition_count(view) && view->partitions[index].table == NULL);
+    if (index >= partition_count(view) && scan->store->views == view && view->next == NULL)
+        scan->shard->views = NULL;
+    bzd_rwlock_write_release(&scan->shard->lock);
+}
+
 /** Adds some entries of the partition at a position, under one lock. Returns the next position. */
 static uint64_t add_steps(struct scan *scan, uint64_t position) {
     struct bzd_read_view *view = scan->view;
@@ -249,7 +265,10 @@ static uint64_t add_steps(struct scan *scan, uint64_t position) {
     position = (index << 32) + scan->begin;
     if (view->backlogs != NULL)
         atomic_store_explicit(&view->passed, position, memory_order_relaxed);
+    const bool has_finished_table = partition->table != NULL && scan->begin == BZD_TABLE_SCAN_END;
     bzd_rwlock_read_release(&scan->shard->lock);
+    if (view->backlogs != NULL && has_finished_table)
+        leave_shard(scan, (size_t)index);
     return position;
 }
 
@@ -274,6 +293,7 @@ static void drain_piece(struct scan *scan, struct bzd_view_backlog *backlog) {
         add_chunk(scan, full, true);
     } else if (partition == NULL) {
         backlog->chunks = NULL;
+        first->size = backlog->first_size;
         add_chunk(scan, first, false);
     } else if (partition->versions.count > 0) {
         struct bzd_old_version *version = bzd_old_versions_any(&partition->versions);

@@ -52,7 +52,9 @@ struct bzd_shard {
      * A filter with bit (hash mod 64) set for each watched key. It is cleared when the last watch is removed.
      */
     uint64_t watched;
-    struct bzd_read_view *views;           /**< the open read views of the store, newest first */
+    /** The read views of the store, or NULL if its only view is a one-pass view that has passed this shard.
+     */
+    struct bzd_read_view *views;
     struct bzd_watchers *watchers;         /**< who watches keys; NULL: nobody */
     const struct bzd_observers *observers; /**< the observers of the store, or NULL if there are none */
     struct bzd_home home;                  /**< where writes to its collections allocate pages */

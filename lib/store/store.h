@@ -44,6 +44,7 @@ struct bzd_store {
     /* These fields change under the write locks of all shards. */
     struct bzd_attachments attachments;
     struct bzd_observers observers;
+    struct bzd_read_view *views; /**< the open read views, newest first */
     /* atomic; changes when a table grows or shrinks */
     /** The bytes of all tables and observers, plus what the tables are about to allocate. */
     _Atomic uint64_t table_claim;

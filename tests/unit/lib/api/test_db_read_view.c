@@ -165,6 +165,71 @@ Test(read_view, a_one_pass_view_is_scanned_only_once) {
     blitzdb_read_view_close(view);
 }
 
+static unsigned count_shards_with_views(void) {
+    const struct bzd_store *store = &db->core->store;
+    unsigned count = 0;
+    for (uint32_t i = 0; i < store->shard_count; i++)
+        count += bzd_shard_has_views(&store->shards[i]);
+    return count;
+}
+
+Test(read_view, writers_ignore_a_one_pass_view_in_the_shards_that_it_has_passed) {
+    unsigned visits[KEYS] = {0};
+    uint64_t cursor = 0;
+    set_keys(0, KEYS, "old");
+    blitzdb_read_view *one_pass = open_view(BLITZDB_READ_VIEW_ONE_PASS, 0);
+    while (count_shards_with_views() > 2) {
+        OK(blitzdb_read_view_scan(one_pass, &cursor, 20, count_visit, visits));
+        cr_assert_neq(cursor, 0);
+    }
+
+    /* A later view needs the writers of all shards again, even after the first one has ended its scan. */
+    blitzdb_read_view *later = open_view(0, 0);
+    set_keys(0, KEYS / 2, "new");
+    while (cursor != 0)
+        OK(blitzdb_read_view_scan(one_pass, &cursor, 20, count_visit, visits));
+    set_keys(0, KEYS, "new");
+
+    for (unsigned i = 0; i < KEYS; i++)
+        cr_assert_eq(visits[i], 1, "key %u was seen %u times", i, visits[i]);
+    expect_each_key_once(later, NULL);
+    blitzdb_read_view_close(one_pass);
+    blitzdb_read_view_close(later);
+}
+
+Test(read_view, a_one_pass_view_leaves_the_shards_to_an_older_view) {
+    set_keys(0, KEYS, "old");
+    blitzdb_read_view *older = open_view(0, 0), *one_pass = open_view(BLITZDB_READ_VIEW_ONE_PASS, 0);
+    expect_each_key_once(one_pass, NULL);
+
+    set_keys(0, KEYS, "new");
+
+    expect_each_key_once(older, NULL);
+    blitzdb_read_view_close(one_pass);
+    blitzdb_read_view_close(older);
+}
+
+/** Sets the upper half of the numbered keys in keyspace 3. */
+static void set_upper_half(const char *value) {
+    blitzdb *other;
+    OK(blitzdb_keyspace(db, 3, &other));
+    for (unsigned i = KEYS / 2; i < KEYS; i++)
+        OK(set_text(other, name_of(i), value));
+}
+
+static void overwrite_upper_half(unsigned step) {
+    if (step == KEYS / 2 / 20 * 3 / 4)
+        set_upper_half("new");
+}
+
+Test(read_view, a_one_pass_view_keeps_the_later_keyspaces_of_a_shard) {
+    set_keys(0, KEYS / 2, "old");
+    set_upper_half("old");
+    blitzdb_read_view *view = open_view(BLITZDB_READ_VIEW_ONE_PASS, 0);
+    expect_each_key_once(view, overwrite_upper_half);
+    blitzdb_read_view_close(view);
+}
+
 Test(read_view, fails_beyond_its_limit_and_writers_do_not) {
     for (unsigned flushes = 0; flushes < 2; flushes++) {
         blitzdb_read_view_info info = BLITZDB_READ_VIEW_INFO_INIT;
