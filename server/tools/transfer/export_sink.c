@@ -21,9 +21,12 @@ struct export_sink {
     struct bzx_byte_buffer line; /**< one entry as it will stand in the file */
     blitzdb *stream;             /**< the loaded entry if it is a stream */
     struct bzx_packing document; /**< the text of the entry if it is a JSON document */
+    bool has_open_line;          /**< The last JSON line still lacks its end. */
     bool has_keyspace;
     unsigned keyspace; /**< of the commands */
 };
+
+static const char json_line_end[] = "}\n";
 
 static bool add_json_expiry(struct bzx_byte_buffer *line, int64_t expire_at_ms) {
     return expire_at_ms == 0 || bzx_print(line, ",\"expire_at_ms\":%" PRId64, expire_at_ms);
@@ -66,12 +69,17 @@ static bool add_json_value(struct bzx_byte_buffer *line, const struct bzx_entry 
            add_json_elements(line, entry, stream);
 }
 
+/*
+ * The end of each line is written only with the next line, or by finish(). So the output of an export that
+ * fails or is killed ends within a line, and an import refuses it.
+ */
 static bool write_json(struct export_sink *self, const struct bzx_entry *entry) {
     struct bzx_byte_buffer *line = &self->line;
-    return bzx_print(line, "{\"keyspace\":%u,", entry->keyspace) &&
+    const char *previous_end = self->has_open_line ? json_line_end : "";
+    self->has_open_line = true;
+    return bzx_print(line, "%s{\"keyspace\":%u,", previous_end, entry->keyspace) &&
            bzx_json_member_encode(line, "key", entry->key, entry->key_size) && bzx_print(line, ",") &&
-           add_json_value(line, entry, self->stream) && add_json_expiry(line, entry->expire_at_ms) &&
-           bzx_print(line, "}\n");
+           add_json_value(line, entry, self->stream) && add_json_expiry(line, entry->expire_at_ms);
 }
 
 /* True if programs that read CSV can be trusted with these bytes. */
@@ -181,7 +189,10 @@ static bool settle(struct bzx_sink *sink, struct bzx_failure *failure) {
 }
 
 static bool finish(struct bzx_sink *sink, struct bzx_failure *failure) {
-    return bzx_file_out_finish(&((struct export_sink *)sink)->out, failure);
+    struct export_sink *self = (struct export_sink *)sink;
+    if (self->has_open_line && !bzx_file_out_write(&self->out, json_line_end, strlen(json_line_end), failure))
+        return false;
+    return bzx_file_out_finish(&self->out, failure);
 }
 
 static void close_sink(struct bzx_sink *sink) {

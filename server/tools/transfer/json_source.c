@@ -79,9 +79,11 @@ static enum bzx_step next(struct bzx_source *source, struct bzx_entry *entry_out
         return BZX_STEP_ENTRY;
     if (self->elements.has_failed)
         (void)bzx_fail_memory(failure);
+    const bool has_line_feed = memchr(self->line.raw.data, '\n', self->line.raw.size) != NULL;
     (void)bzx_fail(failure, BZX_EXIT_DAMAGED,
-                   "%s: line %" PRIu64 " is not an entry as `export --format jsonl` writes it: %s",
-                   self->in.name, self->number, reason);
+                   "%s: line %" PRIu64 " is not an entry as `export --format jsonl` writes it: %s%s",
+                   self->in.name, self->number, reason,
+                   has_line_feed ? "" : "; the input ends there, so it may be cut off");
     return BZX_STEP_FAILED;
 }
 

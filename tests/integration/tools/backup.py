@@ -57,9 +57,9 @@ class Tools:
         lines = self.run("export", *words).splitlines()
         return sorted((entry["keyspace"], entry["key"]) for entry in map(json.loads, lines))
 
-    def stalled_dump(self, server):
+    def stalled_dump(self, server, tool="dump"):
         """Starts a dump to a pipe that nobody reads yet, and returns when its point in time is fixed."""
-        process = subprocess.Popen([self.cli, "dump", "-s", server.socket], stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+        process = subprocess.Popen([self.cli, tool, "-s", server.socket], stdout=subprocess.PIPE, stderr=subprocess.PIPE)
         self.stack.enter_context(process)
         self.stack.callback(process.kill)
         process.first_byte = os.read(process.stdout.fileno(), 1)
@@ -245,6 +245,17 @@ def case_failures(tools):
     expect(server.wait() == 0, "the server shuts down")
 
 
+def case_failed_export(tools):
+    """The JSON lines of an export that has failed cannot be taken for complete ones."""
+    server = tools.server("--backup-max-memory", "1mb")
+    write_ballast(server)
+    process = tools.stalled_dump(server, "export")
+    write_ballast(server, "b")
+    await_release(server)
+    tools.finish(process, status=1, says="backup-max-memory")
+    tools.run("import", "--jsonl", "dump", "--dir", "copy", status=4, says="may be cut off")
+
+
 def case_permissions(tools):
     server = tools.server()
     write(server, [("SET", "public", 1), ("SET", "secret", 2)])
@@ -368,7 +379,8 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--server", required=True)
     parser.add_argument("--old", help="the server of release 0.1.1")
-    parser.add_argument("cases", nargs="*", default="contents index_options bad_indexes stalled failures permissions".split())
+    parser.add_argument("cases", nargs="*",
+                        default="contents index_options bad_indexes stalled failures failed_export permissions".split())
     options = parser.parse_args()
     for case in options.cases:
         print(case, flush=True)
