@@ -60,8 +60,10 @@ void history_events_add(struct history_events *events, const blitzdb_history_eve
     print_description(event);
     putchar('\n');
     if (!is_gap && (events->around_ms == 0 || events->chosen.kind == 0 ||
-                    distance_ms < llabs(events->chosen.time_ms - events->around_ms)))
+                    distance_ms < llabs(events->chosen.time_ms - events->around_ms))) {
         events->chosen = *event;
+        events->before_chosen = events->printed - 1;
+    }
 }
 
 /** Prints a word so that a shell reads it back unchanged. */
@@ -86,6 +88,9 @@ void history_events_finish(const struct history_events *events, const char *dir)
         puts("No flush, swap or large deletion was found. Use --deletions 1 to list every deletion.");
         return;
     }
+    if (events->before_chosen > 0)
+        puts("The next command keeps the effects of earlier events. To undo one of those too, use its "
+             "position.");
     fputs("To undo the ", stdout);
     print_description(&events->chosen);
     fputs(", restore the data as it was just before:\n  blitzdb-cli recover --dir ", stdout);

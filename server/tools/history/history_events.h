@@ -14,6 +14,7 @@ struct history_events {
     int64_t around_ms; /**< Only events near this time are printed. If it is 0, all are. */
     int64_t within_ms;
     uint64_t printed, omitted;
+    uint64_t before_chosen;       /**< the number of events that were printed before `chosen` */
     blitzdb_history_event chosen; /**< the event nearest to `around_ms`, or else the last one */
 };
 

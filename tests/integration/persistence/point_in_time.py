@@ -185,6 +185,7 @@ def case_events(program):
         with single(program, data=undo(server, text)) as restored:
             found = restored.ask("DBSIZE"), restored.ask("LLEN", "list"), restored.ask("PEXPIRETIME", "brief")
             expect(found == (1502, 1500, 4000000000000), found)
+        expect("keeps the effects of earlier events" in cli(server, "history", "--dir", server.data), "the last is chosen")
         expect("other times: 4" in cli(server, "history", "--dir", server.data, "--around", "1d ago"), "none is near")
         for words in (["history"], ["history", "--dir", server.data, "--around", "teatime"],
                       ["recover", "--dir", server.data, "-o", "unused"]):
