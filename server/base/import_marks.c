@@ -21,6 +21,11 @@ bool bzs_import_is_unfinished(blitzdb *db) {
     return has_attachment(db, BLITZDB_ATTACHMENT_KEEP_EXPIRED);
 }
 
+blitzdb_status bzs_import_forget_progress(blitzdb *db) {
+    return bzs_import_is_unfinished(db) ? blitzdb_attachment_set(db, BZS_IMPORT_STATE_ATTACHMENT, NULL, 0)
+                                        : BLITZDB_OK;
+}
+
 static bool find_file(const char *dir, char path_out[PATH_MAX]) {
     return dir != NULL && snprintf(path_out, PATH_MAX, "%s/" BZS_IMPORT_PARTIAL_FILE, dir) < PATH_MAX &&
            access(path_out, F_OK) == 0;

@@ -14,9 +14,13 @@
 #include <blitzdb/blitzdb.h>
 
 #define BZS_IMPORT_PARTIAL_FILE "import-partial"
+/** The attachment that holds the progress of the latest `import --follow`. */
+#define BZS_IMPORT_STATE_ATTACHMENT "blitzdb.import"
 
 /** Returns true if an `import --follow` has begun, and has neither ended nor been aborted. */
 bool bzs_import_is_unfinished(blitzdb *db);
+/** Makes an unfinished `import --follow` start again, because its keys are about to be removed. */
+blitzdb_status bzs_import_forget_progress(blitzdb *db);
 /** Returns true if another import or a restore has begun, and has not succeeded. `dir` may be NULL. */
 bool bzs_import_is_partial(blitzdb *db, const char *dir);
 /** Sets that mark as an attachment. */

@@ -2,6 +2,7 @@
  * @file
  * @brief DBSIZE, FLUSHDB, FLUSHALL and SWAPDB: commands on whole keyspaces, which Redis calls databases.
  */
+#include "base/import_marks.h"
 #include "commands/data.h"
 #include "commands/long.h"
 #include "commands/search/schema.h"
@@ -59,8 +60,10 @@ static bool is_async(const struct bzs_call *call) {
  */
 static blitzdb_status flush_with_indexes(struct bzs_call *call, const void *user) {
     const uint32_t flags = *(const uint32_t *)user;
-    blitzdb_status status = BLITZDB_OK;
-    if (call->session->worker->replay_ms == 0)
+    if (call->session->worker->replay_ms != 0)
+        return blitzdb_flush(call->db, flags);
+    blitzdb_status status = bzs_import_forget_progress(call->db);
+    if (status == BLITZDB_OK)
         status = (flags & BLITZDB_FLUSH_ALL) != 0 ? drop_all_indexes(call->db) : drop_indexes(call->db);
     return status == BLITZDB_OK ? blitzdb_flush(call->db, flags) : status;
 }

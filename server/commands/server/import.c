@@ -7,8 +7,9 @@
  *
  * Each step has a sequence number, which is stored atomically with its changes. A client that has lost a
  * reply sends the step again, possibly to a new leader, and the step is skipped if it was applied. A step
- * that does not follow the last one gets the error IMPORTGAP. Once a command of a batch has failed, every
- * step but a later BEGIN gets that error.
+ * that does not follow the last one gets the error IMPORTGAP. So does the next step after a client has
+ * flushed a database. Once a command of a batch has failed, every step but a later BEGIN gets that command's
+ * error.
  *
  * As on a replica of Redis, only the source decides when a key expires. The commands of a batch see expired
  * keys, and maintenance does not remove such keys between BEGIN and END. The deadlines themselves are never
@@ -21,8 +22,6 @@
 #include "commands/command.h"
 #include "commands/server/import_batch.h"
 #include "session/dispatch/execution_retry.h"
-
-#define STATE_ATTACHMENT "blitzdb.import"
 
 /* The progress of the latest import. It is stored as the text "id sequence error". */
 struct state {
@@ -49,7 +48,7 @@ static blitzdb_status clear_marks(const struct step *step) {
 static blitzdb_status load_state(struct step *step) {
     void *value = NULL;
     size_t size = 0;
-    blitzdb_status status = blitzdb_attachment_get(step->db, STATE_ATTACHMENT, &value, &size);
+    blitzdb_status status = blitzdb_attachment_get(step->db, BZS_IMPORT_STATE_ATTACHMENT, &value, &size);
     if (status != BLITZDB_OK)
         return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
     struct state *state = &step->state;
@@ -65,7 +64,7 @@ static blitzdb_status store_state(const struct step *step) {
     char text[2 * (BZS_DECIMAL_SIZE + 1) + BZS_IMPORT_ERROR_SIZE];
     (void)snprintf(text, sizeof text, "%" PRId64 " %" PRId64 " %s", step->id, step->sequence,
                    step->state.error);
-    return blitzdb_attachment_set(step->db, STATE_ATTACHMENT, text, strlen(text));
+    return blitzdb_attachment_set(step->db, BZS_IMPORT_STATE_ATTACHMENT, text, strlen(text));
 }
 
 /* Runs `work` in a section. It writes the reply, unless it returns a failure. */

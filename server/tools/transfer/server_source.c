@@ -37,6 +37,7 @@ struct server_source {
     const char *pattern;
     bool has_expire_time; /* the server knows PEXPIRETIME */
     bool has_slots;       /* the server refuses a transaction with keys of several slots */
+    bool is_cut_off;      /* the server has been reported as a replica without a master */
     struct bzx_change_watch watch;
     int64_t watched_ms;
     struct bzx_server_keyspaces keyspaces;
@@ -218,6 +219,14 @@ static bool measure(struct server_source *self, struct bzx_failure *failure) {
     return measure_others(self, failure);
 }
 
+static void warn_if_cut_off(struct server_source *self, const char *info) {
+    if (self->is_cut_off || !bzx_topology_is_cut_off(info))
+        return;
+    self->is_cut_off = true;
+    (void)fprintf(stderr, "warning: %s is a replica that has lost its master, so it may lack writes\n",
+                  bzt_client_name(self->client));
+}
+
 /* Samples INFO. A connection that has failed is noticed by the next request. */
 void bzx_server_source_watch(struct bzx_source *source) {
     struct server_source *self = (struct server_source *)source;
@@ -225,6 +234,7 @@ void bzx_server_source_watch(struct bzx_source *source) {
     self->watched_ms = bzs_clock_ms(CLOCK_MONOTONIC);
     if (info != NULL && (info->type == BZT_BULK || info->type == BZT_VERBATIM)) {
         self->has_slots |= bzx_topology_kind_of(info->text) == BZX_TOPOLOGY_CLUSTER;
+        warn_if_cut_off(self, info->text);
         if (bzx_change_watch_sample(&self->watch, info->text))
             source->tally->source_changed =
                 strstr(info->text, "\nblitzdb_version:") != NULL ? BZX_BLITZDB_CHANGED : BZX_REDIS_CHANGED;

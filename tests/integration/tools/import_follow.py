@@ -138,10 +138,51 @@ def forgotten_writer(place):
         run(source, "CLIENT KILL TYPE replica")
         tool.hear("source: reconnected").process.send_signal(signal.SIGINT)
         until(lambda: run(source, "INCR counter") or not tool.listener.is_alive(), "the import ends")
-        return "still being written" in tool.wait(0).said
+        has_warned = "still being written" in tool.said
+        tool.wait(3 if has_warned else 0)
+        return has_warned
 
     # The import watches only briefly, and a loaded machine may not run the writer meanwhile.
     until(warns, "the import warns of the writer")
+
+
+@case
+def replica_without_master(place):
+    """A source that is a replica lacks its master's writes while its link is down."""
+    master, source = (start_redis(place, "redis-8.8", *BACKLOG) for _ in range(2))
+    target = place.blitzdb()
+    run(master, "SET early 1")
+    run(source, ("REPLICAOF", "127.0.0.1", master.port))
+    until(lambda: source.client.ask("EXISTS", "early") == 1, "the replica has synchronized")
+    tool = Import(place, source.url, "-s", target.socket).hear("caught up")
+    run(master, "ACL SETUSER default -psync -sync", "CLIENT KILL TYPE replica", "SET late 1")
+    until(lambda: source.client.info("replication")["master_link_status"] == "down", "the link is down")
+    place.run(0, "import", "--from", source.url, "-s", place.blitzdb().socket)
+    expect("has lost its master" in place.said, place.said)
+    tool.process.send_signal(signal.SIGINT)
+    tool.hear("has lost its master").process.send_signal(signal.SIGSTOP)
+    run(master, "ACL SETUSER default +psync +sync")
+    until(lambda: source.client.ask("EXISTS", "late") == 1, "the replica has caught up")
+    tool.process.send_signal(signal.SIGCONT)
+    tool.wait(0)
+    same("the keys", client_of(target).ask("EXISTS", "early", "late"), 2)
+
+
+@case
+def flushed_target(place):
+    """The import copies all keys again after a client has flushed the target."""
+    source, target = start_redis(place, "redis-8.8"), place.blitzdb()
+    client = client_of(target)
+    run(source, "SET a 1", "PFADD p a")
+    tool = Import(place, source.url, "-s", target.socket, "--verify").hear("caught up")
+    same("FLUSHDB", client.ask("FLUSHDB"), b"OK")
+    run(source, "SET b 1")
+    tool.hear("the target has lost writes").hear("caught up", 2)
+    run(source, "PFDEBUG TODENSE p")
+    await_target(source)
+    same("FLUSHALL", client.ask("FLUSHALL"), b"OK")
+    tool.finish().hear("the target has lost writes", 2).hear("verified")
+    same("the keys", client.ask("DBSIZE"), 3)
 
 
 @case

@@ -31,6 +31,7 @@ struct master {
     uint64_t read, marked, applied; /* offsets; `marked` is applied together with the follower's ticket */
     bool has_goal;
     uint64_t goal, goal_syncs; /* the offset for the probe, and the link's syncs when it was asked for */
+    struct bzt_error obstacle; /* why the goal could not be asked for, or empty */
     uint64_t resumptions;      /* the partial syncs that have been reported */
 };
 
@@ -198,15 +199,28 @@ static void acknowledge(struct follower *self, uint64_t ticket) {
 
 /* ---- The lag ---- */
 
+/* Asks a master for its offset, and tells the user once why a cut-over has to wait for that. */
+static bool ask_goal(struct follower *self, struct master *master) {
+    struct bzt_error error = {""};
+    const bool has_goal = bzx_link_master_offset(master->link, &master->goal, &error);
+    if (!self->is_stopping)
+        return has_goal;
+    if (!has_goal && strcmp(error.text, master->obstacle.text) != 0) {
+        progress_line_clear(self->applier->line);
+        (void)fprintf(stderr, "the import cannot finish yet: %s\n", error.text);
+    }
+    master->obstacle = error;
+    return has_goal;
+}
+
 /* After a failover the new master may have a lower offset, so a link that has reconnected is asked again. */
-static bool has_reached_goal(struct master *master) {
+static bool has_reached_goal(struct follower *self, struct master *master) {
     const struct bzx_link_status status = bzx_link_status(master->link);
     uint64_t syncs = status.full_syncs + status.partial_syncs;
-    struct bzt_error error = {""};
     if (!master->is_loaded)
         return false;
     if (!master->has_goal || (master->goal_syncs != syncs && master->applied < master->goal))
-        master->has_goal = status.is_connected && bzx_link_master_offset(master->link, &master->goal, &error);
+        master->has_goal = status.is_connected && ask_goal(self, master);
     master->goal_syncs = syncs;
     return master->has_goal && master->applied >= master->goal && !master->stream.in_transaction;
 }
@@ -223,7 +237,7 @@ static bool probe(struct follower *self) {
     }
     self->is_probing = false;
     for (size_t i = 0; i < self->count; i++)
-        self->is_probing |= !has_reached_goal(&self->masters[i]);
+        self->is_probing |= !has_reached_goal(self, &self->masters[i]);
     int64_t age_ms = bzs_clock_ms(CLOCK_MONOTONIC) - self->probe_ms;
     self->lag_ms = self->is_probing && self->lag_ms > age_ms ? self->lag_ms : age_ms;
     return !self->is_probing;
@@ -285,12 +299,15 @@ static bool finish(struct follower *self) {
         return false;
     (void)poll(NULL, 0, LATE_WRITE_MS);
     progress_line_clear(self->applier->line);
-    for (struct master *master = self->masters; master < self->masters + self->count; master++)
-        if (has_late_write(master))
-            (void)fprintf(stderr,
-                          "warning: %s is still being written to, and the target lacks those writes; to cut "
-                          "over, empty the target, import again, and stop all writers before Ctrl-C\n",
-                          bzx_link_status(master->link).master);
+    for (struct master *master = self->masters; master < self->masters + self->count; master++) {
+        if (!has_late_write(master))
+            continue;
+        self->applier->tally->needs_attention = true;
+        (void)fprintf(stderr,
+                      "warning: %s is still being written to, and the target lacks those writes; to cut "
+                      "over, empty the target, import again, and stop all writers before Ctrl-C\n",
+                      bzx_link_status(master->link).master);
+    }
     return true;
 }
 

@@ -24,7 +24,7 @@ static const struct {
     enum treatment treatment;
 } special_commands[] = {
     {"SET MSETEX DELEX DELIFEQ XADD JSON.SET", TRANSLATE},
-    {"PUBLISH SPUBLISH SCRIPT", DROP},
+    {"PUBLISH SPUBLISH SCRIPT PFDEBUG", DROP},
     {"MULTI", BEGIN_TRANSACTION},
     {"EXEC", END_TRANSACTION},
     {"FLUSHALL FLUSHDB", FLUSH},

@@ -248,6 +248,11 @@ static bool read_offset(struct bzx_link *link, const struct bzx_link_status *bef
         return bzt_error_set(error, "%s does not report its replication offset", name);
     if (!bzx_receiver_confirm_id(link->receiver, before, id) || before->full_syncs != link->full_syncs)
         return bzt_error_set(error, "the link to %s has yet to be synchronized", name);
+    if (bzx_topology_is_cut_off(info->text))
+        return bzt_error_set(error,
+                             "%s is a replica that has lost its master, so it may lack writes; restore its "
+                             "link, or promote it with REPLICAOF NO ONE",
+                             name);
     *offset_out = bzt_info_number(info->text, "master_repl_offset");
     return true;
 }

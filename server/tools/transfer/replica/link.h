@@ -110,8 +110,9 @@ struct bzx_link_status bzx_link_status(struct bzx_link *link);
 
 /**
  * Asks the master for its current offset over a second connection, and ignores SIGINT. Returns false with an
- * error if the master cannot be reached, or if its offset belongs to another history than the one that the
- * consumer is reading (a full sync is pending). A later call may succeed.
+ * error if the master cannot be reached, if it is itself a replica that has lost its master, or if its offset
+ * belongs to another history than the one that the consumer is reading (a full sync is pending). A later call
+ * may succeed.
  */
 bool bzx_link_master_offset(struct bzx_link *link, uint64_t *offset_out, struct bzt_error *error);
 

@@ -28,6 +28,12 @@ enum bzx_topology_kind bzx_topology_kind_of(const char *info) {
                                           : BZX_TOPOLOGY_SINGLE;
 }
 
+bool bzx_topology_is_cut_off(const char *info) {
+    char link_status[8];
+    bzt_info_text(info, "master_link_status", link_status, sizeof link_status);
+    return strcmp(link_status, "down") == 0 && strstr(info, "\nblitzdb_version:") == NULL;
+}
+
 static bool ask_kind(struct bzx_topology *topology, struct bzt_client *client, struct bzt_error *error) {
     struct bzt_reply *info = bzx_servers_ask(client, "INFO", "server", NULL, BZT_BULK, error);
     if (info == NULL)

@@ -20,6 +20,8 @@ struct bzx_topology;
 
 /** Tells the kind of a server from its reply to INFO. BlitzDB always counts as a single server. */
 enum bzx_topology_kind bzx_topology_kind_of(const char *info);
+/** Returns true if a reply to INFO is that of a Redis replica which has no link to its master. */
+bool bzx_topology_is_cut_off(const char *info);
 
 /**
  * Asks the server at the endpoint what it is. Returns NULL with a failure, also for a cluster that has
