@@ -66,11 +66,12 @@ static uint64_t rate(struct training_sample *sample, size_t first, const blitzdb
     uint64_t total = 0;
     for (size_t i = sample->sizes.size / sizeof *sizes; i-- > first;) {
         at -= sizes[i];
-        const bool recompresses = is_thorough && bzd_is_worth_recompressing(codec, sizes[i]);
-        const size_t size = dictionary != NULL ? (recompresses ? codec->recompress : codec->compress)(
-                                                     dictionary, at, sizes[i], sample->value.buffer.data,
-                                                     bzd_compressible_room(sizes[i]))
-                                               : 0;
+        const size_t room = bzd_compressible_room(sizes[i]);
+        size_t size = 0;
+        if (dictionary != NULL && is_thorough && bzd_is_worth_recompressing(codec, sizes[i]))
+            size = codec->recompress(dictionary, at, sizes[i], sample->value.buffer.data, room);
+        else if (dictionary != NULL)
+            size = codec->compress(dictionary, at, sizes[i], sample->value.buffer.data, room);
         total += size != 0 ? size : sizes[i];
     }
     return total;
