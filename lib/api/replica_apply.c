@@ -95,7 +95,7 @@ static void freeze_source(struct bzd_core *core, const struct bzd_record *record
     struct bzd_shard *shard;
     bzd_ref ref = find_key(&core->store, (unsigned)record->number, record->value, &shard);
     if (ref != 0 && !bzd_copy_sources_cover(sources, shard, bzd_arena_at(shard->arena, ref)) &&
-        bzd_copy_sources_add(sources, shard, ref) != BLITZDB_OK)
+        bzd_copy_sources_add(sources, shard, bzd_arena_at(shard->arena, ref)) != BLITZDB_OK)
         bzd_checkpoint_cancel(&core->checkpoint);
 }
 

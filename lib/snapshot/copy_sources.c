@@ -5,7 +5,7 @@
 /*
  * Saved values may outlive their keys. They may take this much memory, plus a quarter of the size of the
  * data. Beyond that, the WAL records the whole value of a copy instead of the names. It also does so while
- * the snapshot is just starting, and if an optimistic transaction has changed the source.
+ * the snapshot is just starting.
  */
 enum { ROOM_BYTES_MIN = 16 << 20 };
 
@@ -44,10 +44,10 @@ bool bzd_copy_sources_cover(const struct bzd_copy_sources *sources, const struct
     return false;
 }
 
-blitzdb_status bzd_copy_sources_add(struct bzd_copy_sources *sources, struct bzd_shard *shard, bzd_ref ref) {
+blitzdb_status bzd_copy_sources_add(struct bzd_copy_sources *sources, struct bzd_shard *shard,
+                                    const uint8_t *entry) {
     const struct bzd_store *store = sources->store;
     struct bzd_shard_sources *own = &sources->of[shard - store->shards];
-    const uint8_t *entry = bzd_arena_at(shard->arena, ref);
     const size_t size = bzd_entry_block_size(entry);
     struct bzd_entry parts;
     struct bzd_copy_source *source = bzd_alloc(store->env, sizeof *source + size);
@@ -56,7 +56,7 @@ blitzdb_status bzd_copy_sources_add(struct bzd_copy_sources *sources, struct bzd
     bzd_entry_decode(entry, &parts);
     *source = (struct bzd_copy_source){.name.hash = bzd_store_hash(store, parts.keyspace, parts.key),
                                        .next = own->first,
-                                       .bytes = bzd_shard_memory_of(shard, ref)};
+                                       .bytes = bzd_shard_memory_of_entry(shard, entry)};
     if (bzd_watchers_add(&own->names, store->env, &source->name) != BLITZDB_OK) {
         bzd_free(store->env, source);
         return BLITZDB_NO_MEMORY;

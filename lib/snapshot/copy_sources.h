@@ -44,8 +44,9 @@ static inline bool bzd_copy_sources_have_room(const struct bzd_copy_sources *sou
 /** Returns true if the snapshot will no longer read this entry from the table of its shard. */
 bool bzd_copy_sources_cover(const struct bzd_copy_sources *sources, const struct bzd_shard *shard,
                             const uint8_t *entry);
-/** Saves an entry of a table that is not covered yet. It may return NO_MEMORY. */
-blitzdb_status bzd_copy_sources_add(struct bzd_copy_sources *sources, struct bzd_shard *shard, bzd_ref ref);
+/** Saves a committed entry of a key that is not covered yet. It may return NO_MEMORY. */
+blitzdb_status bzd_copy_sources_add(struct bzd_copy_sources *sources, struct bzd_shard *shard,
+                                    const uint8_t *entry);
 
 /** Notes that the snapshot has passed a shard, which is not locked, and hands out its sources as a list. */
 struct bzd_copy_source *bzd_copy_sources_take(struct bzd_copy_sources *sources, struct bzd_shard *shard);

@@ -123,14 +123,17 @@ void bzd_shard_anchor(struct bzd_shard *shard, bzd_ref ref, const struct bzd_val
         mark_candidate(shard, 0, ref);
 }
 
-uint64_t bzd_shard_memory_of(const struct bzd_shard *shard, bzd_ref ref) {
+uint64_t bzd_shard_memory_of_entry(const struct bzd_shard *shard, const uint8_t *block) {
+    struct bzd_entry entry;
     struct bzd_value value;
-    if (ref == 0)
-        return 0;
-    bzd_shard_value(shard, ref, &value);
-    const uint8_t *block = bzd_arena_at(shard->arena, ref);
+    bzd_entry_decode(block, &entry);
+    bzd_value_of_entry(&value, shard->home, &entry);
     return bzd_arena_block_size(bzd_entry_block_size(block)) + bzd_value_bytes(&value) +
-           bzd_string_blob_bytes(bzd_entry_blob(block));
+           bzd_string_blob_bytes(entry.blob);
+}
+
+uint64_t bzd_shard_memory_of(const struct bzd_shard *shard, bzd_ref ref) {
+    return ref != 0 ? bzd_shard_memory_of_entry(shard, bzd_arena_at(shard->arena, ref)) : 0;
 }
 
 bool bzd_shard_has_expired(const struct bzd_shard *shard, const uint8_t *block, int64_t now_ms) {

@@ -143,6 +143,8 @@ void bzd_shard_anchor(struct bzd_shard *shard, bzd_ref ref, const struct bzd_val
 void bzd_shard_recount(struct bzd_shard *shard, bzd_ref ref, const struct bzd_value *value);
 /** Returns the memory of an entry and of all blocks that it refers to. `ref` may be 0. */
 uint64_t bzd_shard_memory_of(const struct bzd_shard *shard, bzd_ref ref);
+/** Works like bzd_shard_memory_of() for an entry that may lie outside the arenas. */
+uint64_t bzd_shard_memory_of_entry(const struct bzd_shard *shard, const uint8_t *block);
 
 /** Returns the sum of the times to live in a stored keyspace. It needs no lock. */
 double bzd_shard_ttl_sum_ms(const struct bzd_shard *shard, unsigned keyspace, int64_t now_ms);

@@ -133,16 +133,20 @@ static blitzdb_status step_back(struct bzd_tracked_key *tracked) {
     return status;
 }
 
-/** Applies the undo log to the other state, unless the exchange can apply it to the blob that both share. */
-static blitzdb_status undo_patches(struct bzd_tracked_key *tracked) {
+/** Returns true if an exchange can apply the undo log to a blob that both states share. */
+static bool can_undo_in_exchange(const struct bzd_tracked_key *tracked) {
     const struct bzd_shard *shard = tracked->spot.shard;
     const uint8_t *block;
     const bzd_ref ref = look_up(tracked, &block);
+    const struct bzd_string_blob *blob = bzd_entry_blob(tracked->other);
+    return ref != 0 && bzd_entry_blob(block) == blob && tracked->undo_cost <= blob->size &&
+           !bzd_shard_guards(shard, ref) && bzd_string_blob_is_private(shard->home.heap, blob, 2);
+}
+
+/** Applies the undo log to the other state, which gets a blob of its own if it shares one. */
+static blitzdb_status undo_patches(struct bzd_tracked_key *tracked) {
+    const struct bzd_shard *shard = tracked->spot.shard;
     struct bzd_string_blob *blob = bzd_entry_blob(tracked->other);
-    const bool is_in_table = ref != 0 && bzd_entry_blob(block) == blob;
-    if (is_in_table && tracked->undo_cost <= blob->size && !bzd_shard_guards(shard, ref) &&
-        bzd_string_blob_is_private(shard->home.heap, blob, 2))
-        return BLITZDB_OK;
     if (!bzd_string_blob_is_private(shard->home.heap, blob, 1)) {
         struct bzd_string_blob *copy = bzd_undo_copy_blob(tracked->undo, shard->home, blob);
         if (copy == NULL)
@@ -155,6 +159,15 @@ static blitzdb_status undo_patches(struct bzd_tracked_key *tracked) {
     return BLITZDB_OK;
 }
 
+blitzdb_status bzd_tracked_key_build_other(struct bzd_tracked_key *tracked, bool is_for_exchange) {
+    blitzdb_status status = bzd_tracked_key_save(tracked);
+    while (status == BLITZDB_OK && tracked->edits.size > 0)
+        status = step_back(tracked);
+    if (status == BLITZDB_OK && tracked->undo != NULL && !(is_for_exchange && can_undo_in_exchange(tracked)))
+        status = undo_patches(tracked);
+    return status;
+}
+
 /* -- Exchanging the states --------------------------------------------------------------------------- */
 
 /** Allocates all the memory that an exchange needs. */
@@ -163,11 +176,7 @@ static blitzdb_status prepare(struct bzd_tracked_key *tracked) {
     const uint8_t *block;
     if (bzd_shard_has_views(shard)) /* A view may have been opened during a pause. */
         bzd_shard_before_edit(shard, tracked->spot.hash, look_up(tracked, &block));
-    blitzdb_status status = bzd_tracked_key_save(tracked);
-    while (status == BLITZDB_OK && tracked->edits.size > 0)
-        status = step_back(tracked);
-    if (status == BLITZDB_OK && tracked->undo != NULL)
-        status = undo_patches(tracked);
+    blitzdb_status status = bzd_tracked_key_build_other(tracked, true);
     if (status != BLITZDB_OK || !copy_entry(tracked, &tracked->leaving))
         return BLITZDB_NO_MEMORY;
     if (tracked->other == NULL)

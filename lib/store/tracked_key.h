@@ -53,6 +53,11 @@ const uint8_t *bzd_tracked_key_entry(const struct bzd_tracked_key *tracked);
 /** Saves the rollback state before the entry in the table is replaced or removed. It may return NO_MEMORY. */
 blitzdb_status bzd_tracked_key_save(struct bzd_tracked_key *tracked);
 /**
+ * Applies the reverse edits and the undo log, so that `other` holds the whole other state. If
+ * `is_for_exchange` is set, the undo log may be left for the exchange to apply. It may return NO_MEMORY.
+ */
+blitzdb_status bzd_tracked_key_build_other(struct bzd_tracked_key *tracked, bool is_for_exchange);
+/**
  * Edits one element of the collection in the table, as its type's `apply` does, and records the reverse edit.
  */
 blitzdb_status bzd_tracked_key_edit(struct bzd_tracked_key *tracked, struct bzd_value *value,

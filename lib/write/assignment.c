@@ -20,31 +20,36 @@ void bzd_assignment_prepare(struct bzd_assignment *assignment, const blitzdb *db
                             &(struct bzd_parts_source){.value = &assignment->value});
 }
 
-/** Returns false if the table holds a state of the key that a rollback may still undo. */
-static bool is_committed(const struct bzd_txn *txn, const struct bzd_txn_key *txn_key, bool *is_new_out) {
-    const struct bzd_spot spot = {txn_key->shard, txn_key->keyspace, txn_key->hash};
-    struct bzd_tracked_key *tracked;
-    *is_new_out = txn_key->old_ref == 0;
-    if (!bzd_is_optimistic(txn->db))
-        return true;
-    if (bzd_optimistic_find(txn->db->section, &spot, txn_key->key, &tracked) != BLITZDB_OK)
+/**
+ * Makes sure that a running snapshot has the source of a copy as it is now, or as it was earlier. It never
+ * gets a state that a rollback may still undo. Returns false if there is no room for that.
+ */
+static bool save_source(struct bzd_txn *txn, const struct bzd_txn_key *source) {
+    struct bzd_copy_sources *sources = &txn->core->checkpoint.copy_sources;
+    const struct bzd_spot spot = {source->shard, source->keyspace, source->hash};
+    struct bzd_tracked_key *tracked = NULL;
+    if (bzd_is_optimistic(txn->db) &&
+        bzd_optimistic_find(txn->db->section, &spot, source->key, &tracked) != BLITZDB_OK)
         return false;
-    *is_new_out |= tracked->has_other && tracked->other == NULL;
-    return !bzd_tracked_key_is_changed(tracked);
+    /* If the source is new, the records before the copy produce all of its value. */
+    const bool is_new =
+        source->old_ref == 0 || (tracked != NULL && tracked->has_other && tracked->other == NULL);
+    if (is_new || bzd_copy_sources_cover(sources, source->shard, source->old_block))
+        return true;
+    const bool is_changed = tracked != NULL && bzd_tracked_key_is_changed(tracked);
+    if (!bzd_copy_sources_have_room(sources) ||
+        (is_changed && bzd_tracked_key_build_other(tracked, false) != BLITZDB_OK))
+        return false;
+    return bzd_copy_sources_add(sources, source->shard, is_changed ? tracked->other : source->old_block) ==
+           BLITZDB_OK;
 }
 
 bool bzd_assignment_may_name_source(struct bzd_txn *txn, const struct bzd_txn_key *source) {
-    struct bzd_checkpoint *checkpoint = &txn->core->checkpoint;
-    struct bzd_copy_sources *sources = &checkpoint->copy_sources;
+    const struct bzd_checkpoint *checkpoint = &txn->core->checkpoint;
     if (source->change == BZD_CHANGE_SET) /* The source's record would come after the copy. */
         return false;
-    if (checkpoint->window != BZD_WINDOW_OPEN)
-        return checkpoint->window == BZD_WINDOW_CLOSED;
-    bool is_new; /* If the source is new, the records before the copy produce all of its value. */
-    const bool can_freeze = is_committed(txn, source, &is_new) && bzd_copy_sources_have_room(sources);
-    if (is_new || bzd_copy_sources_cover(sources, source->shard, source->old_block))
-        return true;
-    return can_freeze && bzd_copy_sources_add(sources, source->shard, source->old_ref) == BLITZDB_OK;
+    return checkpoint->window == BZD_WINDOW_OPEN ? save_source(txn, source)
+                                                 : checkpoint->window == BZD_WINDOW_CLOSED;
 }
 
 /**

@@ -21,10 +21,15 @@ static struct story story;
 static uint32_t type;
 static bool has_room; /**< The snapshot may save the sources of copies. */
 static int countdown; /**< the moments until the scenario runs */
+/** Whether the scenario runs in an optimistic transaction, and how that ends. */
+static enum { NO_TRANSACTION, COMMITTED, ROLLED_BACK } ending;
+static blitzdb *inside; /**< the handle of that transaction while it is open */
 
 static void perform(struct operation operation) {
-    blitzdb_status expected = operation_apply(&model, &operation, mem_env_now_ms(disk));
-    cr_assert_eq(operation_run(db, &operation), expected);
+    const blitzdb_status expected = inside != NULL && ending == ROLLED_BACK
+                                        ? BLITZDB_OK
+                                        : operation_apply(&model, &operation, mem_env_now_ms(disk));
+    cr_assert_eq(operation_run(inside != NULL ? inside : db, &operation), expected);
 }
 
 static void tell(void) {
@@ -36,12 +41,28 @@ static void tell(void) {
     }
 }
 
+static void tell_in_transaction(void) {
+    const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
+    const bool is_opening = db->core->checkpoint.window == BZD_WINDOW_OPENING;
+    const uint64_t before = blitzdb_log_position(db);
+    blitzdb_section *section;
+    cr_assert_eq(blitzdb_section_begin_optimistic(db, &options, &section), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_add_keys(section, NULL, 0), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_handle(section, 0, &inside), BLITZDB_OK);
+    tell();
+    inside = NULL;
+    cr_assert_eq(ending == COMMITTED ? blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT)
+                                     : blitzdb_section_rollback(section),
+                 BLITZDB_OK);
+    cr_assert(is_opening || blitzdb_log_position(db) - before < 1000);
+}
+
 static void pass_moment(void *user) {
     (void)user;
     if (!has_room)
         db->core->checkpoint.copy_sources.room_bytes = 0;
     if (countdown-- == 0)
-        tell();
+        (ending == NO_TRANSACTION ? tell : tell_in_transaction)();
 }
 
 /** The first call is on the log, while the window opens. */
@@ -120,6 +141,13 @@ Test(assignment, derived_values_are_not_made_again) {
 Test(assignment, a_frozen_source_is_as_it_was) {
     has_room = true;
     tell_everywhere((struct story){{STEP_ADD, STEP_COPY, STEP_CUT, STEP_RENAME, STEP_ADD}, OPERATION_SINGLE});
+}
+
+/* The snapshot gets the committed state of a source that a transaction has changed, and the log no value. */
+Test(assignment, a_transaction_changes_a_source_and_renames_it) {
+    has_room = true;
+    for (ending = COMMITTED; ending <= ROLLED_BACK; ending++)
+        tell_everywhere((struct story){{STEP_ADD, STEP_COPY, STEP_ADD, STEP_RENAME}, OPERATION_SINGLE});
 }
 
 /** Logs the parts of a large value, like a thread that is then delayed before it locks its key. */

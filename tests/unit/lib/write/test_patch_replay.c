@@ -155,6 +155,29 @@ Test(patch_replay, a_snapshot_freezes_nothing_that_is_rolled_back) {
     run_everywhere(copy_and_roll_back);
 }
 
+static void patch_and_rename_in_transaction(void) {
+    const struct operation operations[] = {operation_range("a", 100, "patched"),
+                                           operation_between(STEP_RENAME, "a", "b"),
+                                           operation_single(STEP_APPEND, 0, "b", "appended")};
+    const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
+    const bool is_opening = db->core->checkpoint.window == BZD_WINDOW_OPENING;
+    const uint64_t before = blitzdb_log_position(db);
+    blitzdb_section *section;
+    blitzdb *inside;
+    cr_assert_eq(blitzdb_section_begin_optimistic(db, &options, &section), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_add_keys(section, NULL, 0), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_handle(section, 0, &inside), BLITZDB_OK);
+    for (size_t i = 0; i < sizeof operations / sizeof *operations; i++)
+        cr_assert_eq(operation_run(inside, &operations[i]),
+                     operation_apply(&model, &operations[i], mem_env_now_ms(disk)));
+    cr_assert_eq(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT), BLITZDB_OK);
+    cr_assert(is_opening || blitzdb_log_position(db) - before < 200);
+}
+
+Test(patch_replay, a_transaction_that_patches_and_renames_logs_no_value) {
+    run_everywhere(patch_and_rename_in_transaction);
+}
+
 static void change_type(void) {
     perform(operation_range("a", 100, "string"));
     perform(operation_elements(STEP_ADD, BLITZDB_TYPE_SET, 0, 2));
