@@ -66,6 +66,9 @@ enum blitzdb_filter_flags {
     BLITZDB_FILTER_BELOW = 2, /**< A range excludes `upper`. */
     /** A word matches only itself, and not the other words with its stem. Since 0.1.2 */
     BLITZDB_FILTER_VERBATIM = 4,
+    /** A text may have stop words between the words of a phrase. They are given in `upper`, as bytes with a
+     * space between two words. Since 0.1.2 */
+    BLITZDB_FILTER_SKIP_STOP_WORDS = 8,
 };
 
 /** A predicate that selects keys. Filters nest at most 64 levels deep. filters.h has helpers that build

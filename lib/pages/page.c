@@ -347,8 +347,8 @@ static bool make_alias(struct bzd_home home, uint8_t *stub, size_t old_front_siz
     return true;
 }
 
-bool bzd_page_replace_front(struct bzd_home home, struct bzd_page *page, unsigned index,
-                            size_t old_front_size, struct bzd_slice front) {
+__attribute__((cold)) bool bzd_page_replace_front(struct bzd_home home, struct bzd_page *page, unsigned index,
+                                                  size_t old_front_size, struct bzd_slice front) {
     uint8_t *stub = page->bytes + (bzd_page_body(page, index) - page->bytes);
     struct bzd_head *head = bzd_heap_head(home.heap, bzd_stub_ref(stub));
     if (front.size != old_front_size || bzd_head_is_shared(head))

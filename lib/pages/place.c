@@ -99,7 +99,7 @@ int64_t bzd_tree_earliest_ms(const struct bzd_tree *tree) {
     return bzd_tree_earliest_after_ms(tree, INT64_MIN);
 }
 
-uint64_t bzd_tree_count_expired(const struct bzd_tree *tree, int64_t now_ms) {
+__attribute__((cold)) uint64_t bzd_tree_count_expired(const struct bzd_tree *tree, int64_t now_ms) {
     const struct bzd_heap *heap = tree->home.heap;
     uint64_t count = 0;
     if (bzd_tree_due_ms(heap, tree->root) > now_ms)

@@ -244,7 +244,7 @@ static bool is_predicate(const blitzdb_filter *filter) {
 
 static bool is_complete(const blitzdb_filter *filter) {
     if (filter->test == 0 || filter->test > BLITZDB_TEST_WEIGHT ||
-        filter->flags > (BLITZDB_FILTER_ABOVE | BLITZDB_FILTER_BELOW | BLITZDB_FILTER_VERBATIM))
+        filter->flags >= 2 * BLITZDB_FILTER_SKIP_STOP_WORDS) /* That is the highest flag. */
         return false;
     return is_predicate(filter) ? filter->field != NULL : filter->parts != NULL || filter->part_count == 0;
 }

@@ -24,7 +24,8 @@ static bool is_word(const blitzdb_datum *datum, bool may_be_open) {
 /** Returns what is wrong with a filter on words, or NULL. */
 static const char *check(const blitzdb_filter *filter, blitzdb_datum *distance_out) {
     const bool is_range = filter->test == BLITZDB_TEST_RANGE;
-    if (!is_word(&filter->value, is_range) || (is_range && !is_word(&filter->upper, true)))
+    const bool has_upper = is_range || (filter->flags & BLITZDB_FILTER_SKIP_STOP_WORDS) != 0;
+    if (!is_word(&filter->value, is_range) || (has_upper && !is_word(&filter->upper, is_range)))
         return "holds words; compare it with data of the kind BYTES";
     if (filter->test >= BLITZDB_TEST_FUZZY && filter->value.bytes.size > BZD_WORD_OPERAND_MAX)
         return "is compared with a fuzzy word or a pattern of more than 100 bytes; shorten that";
@@ -90,6 +91,15 @@ bool bzd_word_test_word(struct bzd_execution *execution, struct bzd_word_test *t
     }
 }
 
+static bool is_stop_word(const blitzdb_filter *filter, const blitzdb_field *field, struct bzd_slice word) {
+    struct bzd_slice stop_word;
+    for (size_t at = 0; (filter->flags & BLITZDB_FILTER_SKIP_STOP_WORDS) != 0 &&
+                        bzd_words_next(field, bzd_datum_bytes(&filter->upper), &at, &stop_word);)
+        if (bzd_words_compare(field, word, stop_word) == 0)
+            return true;
+    return false;
+}
+
 /** Returns true if the phrase of a test matches `word`, followed by the words of `text` from `at` on. */
 static bool begins_phrase(struct bzd_execution *execution, const struct bzd_word_test *test,
                           const blitzdb_field *field, struct bzd_slice word, struct bzd_slice text,
@@ -97,9 +107,15 @@ static bool begins_phrase(struct bzd_execution *execution, const struct bzd_word
     struct bzd_slice wanted;
     bool has_word = true;
     size_t next = 0;
-    for (; bzd_words_next(field, test->operand, &next, &wanted); execution->steps++) {
-        if (!has_word || word.size != wanted.size || !begins_with(field, word, wanted))
+    for (bool is_first = true; bzd_words_next(field, test->operand, &next, &wanted); is_first = false) {
+        while (has_word && (word.size != wanted.size || !begins_with(field, word, wanted))) {
+            has_word = !is_first && is_stop_word(test->filter, field, word) &&
+                       bzd_words_next(field, text, &at, &word);
+            execution->steps += has_word;
+        }
+        if (!has_word)
             return false;
+        execution->steps++;
         has_word = bzd_words_next(field, text, &at, &word);
     }
     return next > 0;

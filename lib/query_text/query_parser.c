@@ -49,7 +49,7 @@ static void push_text(struct bzd_reader *reader, blitzdb_filter filter, uint64_t
     if (index->language == NULL || filter.test != BLITZDB_TEST_EQUAL)
         filter.flags = 0;
     else if ((reader->options->flags & BLITZDB_SEARCH_VERBATIM) != 0)
-        filter.flags = BLITZDB_FILTER_VERBATIM;
+        filter.flags |= BLITZDB_FILTER_VERBATIM;
     for (size_t i = 0; i < index->field_count; i++)
         if ((fields >> i & 1) != 0)
             bzd_reader_push_bytes(reader, filter, &index->fields[i], text);
@@ -101,11 +101,15 @@ static void words(struct bzd_reader *reader) {
     bzd_reader_join(reader, first, BLITZDB_TEST_AND);
 }
 
-/** Pushes words that were in quotes, and are therefore not stemmed. */
+/** Pushes words that were in quotes. They are not stemmed, and may have stop words between them. */
 static void push_quoted(struct bzd_reader *reader, struct bzd_token text) {
     const uint64_t fields = text.size > 0 ? reader->fields : bzd_reader_require_empty(reader, reader->fields);
-    push_text(reader, (blitzdb_filter){.test = BLITZDB_TEST_EQUAL, .flags = BLITZDB_FILTER_VERBATIM}, fields,
-              text);
+    blitzdb_filter filter = {
+        .test = BLITZDB_TEST_EQUAL, .flags = BLITZDB_FILTER_VERBATIM, .upper.kind = BLITZDB_DATUM_BYTES};
+    filter.upper.bytes.data = blitzdb_search_stop_words(reader->index, &filter.upper.bytes.size);
+    if ((reader->options->flags & BLITZDB_SEARCH_KEEP_STOP_WORDS) == 0)
+        filter.flags |= BLITZDB_FILTER_SKIP_STOP_WORDS;
+    push_text(reader, filter, fields, text);
 }
 
 static void phrase(struct bzd_reader *reader) {

@@ -63,6 +63,18 @@ def scorers(server, client):
          [{"id": "b", "score": 5, "sortkey": None, "extra_attributes": {"title": "Cats"}, "values": []}])
 
 
+def phrases(_, client):
+    """A phrase may omit the stop words of a text, but no other word."""
+    ask_all(client, [("HSET", "e", "title", "The Bank OF the Americas"), ("HSET", "f", "title", "bank north americas of")])
+    for query, wanted in (('"bank americas"', "e"), ('@title:"bank of americas"', "e"), ('"bank of the americas"', "e"),
+                          ('"bank the of americas"', ""), ('"of bank"', ""), ('"americas of"', "f"), ('"of americas"', "e")):
+        same(keys(client, query), wanted, query)
+    same(keys(client, '"bank americas"', "NOSTOPWORDS"), "")
+    answers(client, "FT.DROPINDEX i")
+    answers(client, "FT.CREATE i STOPWORDS 1 north SCHEMA title TEXT")
+    same(keys(client, '"bank americas"'), "f")
+
+
 def stems(_, client):
     for query, wanted in (("@title:runs", "a"), ('@title:"runs"', ""), ('"dog run"', ""), ('"dog runs"', "a"), ("@code:run", ""),
                           ("@code:runs", "c"), ('@title:""', "d"), ("@title:''", "d"), ('""', "d")):
@@ -177,7 +189,7 @@ def main():
     parser.add_argument("--server", required=True)
     options = parser.parse_args()
     with stopped_at_end(ServerProcess(options.server, "--search-timeout", "0")) as server:
-        for case in (order, scorers, stems, highlights, summaries, listed_keys, word_order, booleans, declarations,
+        for case in (order, scorers, phrases, stems, highlights, summaries, listed_keys, word_order, booleans, declarations,
                      beside_redisearch):
             print(case.__name__, flush=True)
             case(server, fill(Client(server)))
