@@ -7,6 +7,7 @@ target_sources(
             editing.c
             request.c
             call.c
+            bulk_add.c
             db_collection_read.c
             db_collection_write.c
             db_collection_take.c

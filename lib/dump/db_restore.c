@@ -2,15 +2,18 @@
 #include <blitzdb/json.h>
 
 #include "base/struct_size.h"
+#include "collections/bulk_add.h"
 #include "collections/call.h"
 #include "dump/stream_read.h"
 #include "dump/unpack.h"
 #include "write/section.h"
 
-/** Maps a failure of the decoder to the statuses that the calls of this file return. */
+/** Maps a failure of the decoder, or a repeated element, to the statuses of the calls in this file. */
 static blitzdb_status status_of(const struct bzd_rdb_cursor *from) {
-    return from->status == BLITZDB_VERSION || from->status == BLITZDB_BUFFER_TOO_SMALL ? BLITZDB_CORRUPT
-                                                                                       : from->status;
+    return from->status == BLITZDB_VERSION || from->status == BLITZDB_BUFFER_TOO_SMALL ||
+                   from->status == BLITZDB_CONDITION_FAILED
+               ? BLITZDB_CORRUPT
+               : from->status;
 }
 
 /** Returns CORRUPT if the name of the element is in the collection already, or a document is invalid. */
@@ -29,9 +32,18 @@ static blitzdb_status add_new(blitzdb *collection, uint32_t type, const blitzdb_
 }
 
 static void load_elements(struct bzd_rdb_unpack *unpack, blitzdb *collection) {
+    struct bzd_bulk_add bulk;
     bool has_any = false;
-    for (blitzdb_element element; bzd_rdb_unpack_next(unpack, &element); has_any = true)
-        bzd_rdb_fail(&unpack->from, add_new(collection, unpack->type, &element));
+    bzd_bulk_add_begin(&bulk, collection, unpack->type);
+    for (blitzdb_element element; bzd_rdb_unpack_next(unpack, &element); has_any = true) {
+        const bool goes_alone = unpack->type == BLITZDB_TYPE_JSON || element.expire_at_ms != 0;
+        blitzdb_status status =
+            goes_alone ? bzd_bulk_add_flush(&bulk) : bzd_bulk_add_element(&bulk, &element);
+        if (goes_alone && status == BLITZDB_OK)
+            status = add_new(collection, unpack->type, &element);
+        bzd_rdb_fail(&unpack->from, status);
+    }
+    bzd_rdb_fail(&unpack->from, bzd_bulk_add_end(&bulk, unpack->from.status));
     bzd_rdb_require(&unpack->from, has_any);
 }
 

@@ -75,7 +75,7 @@ static int64_t earliest_in_page(const struct bzd_tree *tree, int64_t after_ms) {
     return earliest_ms;
 }
 
-int64_t bzd_tree_earliest_after_ms(const struct bzd_tree *tree, int64_t after_ms) {
+__attribute__((cold)) int64_t bzd_tree_earliest_after_ms(const struct bzd_tree *tree, int64_t after_ms) {
     int64_t earliest_ms = bzd_tree_due_ms(tree->home.heap, tree->root);
     if (earliest_ms == BZD_NEVER)
         return earliest_ms;

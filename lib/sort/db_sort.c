@@ -7,6 +7,7 @@
 #include "base/number.h"
 #include "base/real.h"
 #include "base/struct_size.h"
+#include "collections/bulk_add.h"
 #include "collections/call.h"
 
 /** The copy of an element. */
@@ -243,9 +244,8 @@ static blitzdb_status gather(struct sorter *sorter, blitzdb *source, const blitz
 /* -- Results ----------------------------------------------------------------------------------------- */
 
 /** Appends a result to a list, and returns a status. */
-static int append(void *list, const blitzdb_element *element) {
-    const struct bzd_slice bytes = element != NULL ? bzd_element_name(element) : bzd_slice_of("", 0);
-    return blitzdb_list_push(list, NULL, 0, BLITZDB_LIST_TAIL, bytes.data, bytes.size);
+static int append(void *bulk, const blitzdb_element *element) {
+    return bzd_bulk_add_element(bulk, element != NULL ? element : &(blitzdb_element){0});
 }
 
 /** Passes a result to the caller, and returns 1 if the caller wants no more. */
@@ -256,7 +256,10 @@ static int pass_on(void *user, const blitzdb_element *element) {
 
 static blitzdb_status deliver(struct sorter *sorter, uint64_t first, uint64_t count, blitzdb *list) {
     const blitzdb_sort_options *options = &sorter->options;
+    struct bzd_bulk_add bulk;
     int result = 0;
+    if (list != NULL)
+        bzd_bulk_add_begin(&bulk, list, BLITZDB_TYPE_LIST);
     if (list == NULL && sorter->outcome_out != NULL)
         *sorter->outcome_out = (blitzdb_outcome){.length = count * options->get_count};
     for (uint64_t i = first; i < first + count && result == 0; i++) {
@@ -264,8 +267,10 @@ static blitzdb_status deliver(struct sorter *sorter, uint64_t first, uint64_t co
             bzd_slice_of(sorter->bytes.data + sorter->items[i].offset, sorter->items[i].size);
         for (size_t get = 0; get < options->get_count && result == 0; get++)
             result = look_up(sorter, bzd_element_name(&options->get[get]), name,
-                             list != NULL ? append : pass_on, list != NULL ? (void *)list : sorter);
+                             list != NULL ? append : pass_on, list != NULL ? (void *)&bulk : sorter);
     }
+    if (list != NULL)
+        return bzd_bulk_add_end(&bulk, result);
     return result < 0 ? result : BLITZDB_OK;
 }
 

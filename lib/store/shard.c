@@ -487,7 +487,8 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
         free_outgrown(shard->home.heap, block);
 }
 
-void bzd_shard_substitute(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref) {
+__attribute__((cold)) void bzd_shard_substitute(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref,
+                                                bzd_ref new_ref) {
     const uint8_t *block = bzd_arena_at(shard->arena, new_ref);
     struct bzd_partition *partition = partition_of(shard, new_ref);
     bzd_rwlock_assert_write_held(&shard->lock);

@@ -139,3 +139,41 @@ Test(dump, keeps_integers_of_every_width) {
     OK(restore(db, "copy", 0, 0));
     cr_assert_str_eq(all(db, "copy"), text);
 }
+
+enum { MANY = 3000, HUGE_AT = 2000 };
+
+/** Returns elements with different names and several MiB in all. One of them is larger than 1 MiB. */
+static blitzdb_element *many_elements(void) {
+    static uint32_t names[MANY + (1 << 19)];
+    static blitzdb_element elements[MANY];
+    for (uint32_t i = 0; i < MANY; i++) {
+        names[i] = i;
+        elements[i] = (blitzdb_element){.data = &names[i], .size = i == HUGE_AT ? 1 << 21 : 1000};
+    }
+    return elements;
+}
+
+Test(dump, keeps_the_order_of_a_large_list) {
+    void *original;
+    size_t original_size;
+    OK(blitzdb_collection_add(db, T("list"), LIST, MANY, many_elements(), 0, NULL));
+    OK(blitzdb_dump(db, T("list"), NULL, &original, &original_size, NULL));
+
+    OK(blitzdb_restore(db, T("copy"), original, original_size, NULL, NULL));
+
+    dump(db, "copy");
+    cr_assert(size == original_size && memcmp(payload, original, size) == 0);
+    blitzdb_free(db, original);
+}
+
+Test(dump, refuses_a_repeated_element_at_any_distance) {
+    static const size_t repeated_at[] = {1, HUGE_AT - 1, MANY - 1};
+    for (size_t i = 0; i < sizeof repeated_at / sizeof *repeated_at; i++) {
+        blitzdb_element *elements = many_elements();
+        elements[repeated_at[i]] = elements[0];
+        blitzdb_free(db, payload);
+        OK(blitzdb_rdb_encode(mem_env_table(disk), SET, MANY, elements, 0, &payload, &size));
+        cr_assert_eq(restore(db, "set", 0, 0), BLITZDB_DAMAGED_PAYLOAD);
+    }
+    cr_assert_eq(count_keys(db), 0);
+}

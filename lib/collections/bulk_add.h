@@ -1,0 +1,32 @@
+/**
+ * @file
+ * @brief Gathers elements that arrive one at a time, and adds them to a value without a key in few calls.
+ *
+ * One call with many elements can build whole pages (types/value_load.h), which is several times as fast.
+ */
+#ifndef BZD_BULK_ADD_H
+#define BZD_BULK_ADD_H
+
+#include "write/core.h"
+
+/** The elements that wait to be added. bzd_bulk_add_end() must follow bzd_bulk_add_begin(). */
+struct bzd_bulk_add {
+    blitzdb *value;
+    uint32_t type;
+    struct bzd_buffer elements; /**< an array of ::blitzdb_element, whose pointers are not yet valid */
+    struct bzd_buffer bytes;    /**< the name and the value of each element, in the same order */
+};
+
+/** Begins to add elements of a type through the handle of a value without a key. */
+void bzd_bulk_add_begin(struct bzd_bulk_add *bulk, blitzdb *value, uint32_t type);
+/**
+ * Adds a copy of an element now or later. Returns CONDITION_FAILED if an element was not new, and otherwise
+ * the statuses of blitzdb_collection_add(). The element must not have expired.
+ */
+blitzdb_status bzd_bulk_add_element(struct bzd_bulk_add *bulk, const blitzdb_element *element);
+/** Adds the waiting elements now. It has the same statuses. */
+blitzdb_status bzd_bulk_add_flush(struct bzd_bulk_add *bulk);
+/** Adds the waiting elements if `status` is OK, frees the buffers, and returns the first failure. */
+blitzdb_status bzd_bulk_add_end(struct bzd_bulk_add *bulk, blitzdb_status status);
+
+#endif
