@@ -87,17 +87,23 @@ static bool compile(lua_State *lua, struct bzs_call *call, struct bzs_slice text
     return true;
 }
 
-/** Compiles and pushes a script that a client has sent, and adds it to the cache. */
-static bool compile_sent(lua_State *lua, struct bzs_call *call, struct bzs_slice text, bool is_loaded) {
-    size_t bytes_max = (size_t)call->server->config->script_cache_max;
-    char digest[BZS_DIGEST_SIZE + 1];
-    if (text.size > bytes_max)
-        return refuse(call, "ERR The script is larger than script-cache-size");
-    if (!compile(lua, call, text, digest))
-        return false;
+/** Adds a script that compiles to the cache, or renews it there. */
+static bool remember(struct bzs_call *call, const char *digest, struct bzs_slice text, bool is_loaded) {
+    const size_t bytes_max = (size_t)call->server->config->script_cache_max;
     if (!bzs_script_cache_add(&call->server->scripts->cache, digest, text, is_loaded, bytes_max))
         return refuse(call, BZS_SCRIPT_NO_MEMORY);
     return bzs_scripts_replicate(call, digest, text, is_loaded);
+}
+
+static bool fits_cache(struct bzs_call *call, struct bzs_slice text) {
+    return text.size <= (size_t)call->server->config->script_cache_max ||
+           refuse(call, "ERR The script is larger than script-cache-size");
+}
+
+/** Compiles and pushes the script of an EVAL, and adds it to the cache. */
+static bool compile_sent(lua_State *lua, struct bzs_call *call, struct bzs_slice text) {
+    char digest[BZS_DIGEST_SIZE + 1];
+    return fits_cache(call, text) && compile(lua, call, text, digest) && remember(call, digest, text, false);
 }
 
 /** Compiles and pushes a script from the cache, or from the store of a Raft group. */
@@ -139,8 +145,7 @@ static bool find(lua_State *lua, struct bzs_call *call, enum bzs_lua_registry_ke
     lua_pushlstring(lua, name.data, name.size);
     lua_rawget(lua, 1);
     if (lua_isnil(lua, -1)) {
-        if (!(table_key == BZS_LUA_BY_TEXT ? compile_sent(lua, call, name, false)
-                                           : compile_cached(lua, call, name)))
+        if (!(table_key == BZS_LUA_BY_TEXT ? compile_sent(lua, call, name) : compile_cached(lua, call, name)))
             return false;
         lua_pushlstring(lua, name.data, name.size);
         lua_pushvalue(lua, -2);
@@ -172,12 +177,19 @@ bool bzs_script_declares_no_writes(const struct bzs_call *call, bool is_digest) 
     return begins_with(call->argv[1], "#!") && bzs_lua_declares_no_writes(call, find_by_text);
 }
 
+/** Runs SCRIPT LOAD. Many clients load their scripts again and again, so a cached script is not compiled. */
 static bool load(lua_State *lua, struct bzs_call *call, void *context) {
+    const struct bzs_slice text = call->argv[2];
+    char digest[BZS_DIGEST_SIZE + 1];
     (void)context;
-    if (!compile_sent(lua, call, call->argv[2], true))
+    if (!fits_cache(call, text))
         return false;
-    lua_rawgeti(lua, -1, DIGEST);
-    bzs_reply_text(call->reply, lua_tostring(lua, -1));
+    SHA1Data((const uint8_t *)text.data, text.size, digest);
+    const bool is_cached =
+        bzs_script_cache_read(&call->server->scripts->cache, bzs_slice_of(digest), NULL, 0) != SIZE_MAX;
+    if ((!is_cached && !compile(lua, call, text, digest)) || !remember(call, digest, text, true))
+        return false;
+    bzs_reply_text(call->reply, digest);
     return true;
 }
 

@@ -142,6 +142,17 @@ def case_flush_reaches_every_thread(server, client):
         expect(client.ask("SCRIPT", "EXISTS", digest(script), "x") == [1, 0], "EVAL brings it back")
 
 
+def case_loading_again(_, client):
+    for _ in range(2):
+        expect_error(client.ask("SCRIPT", "LOAD", "return +"), "Error compiling")
+    client.ask("CONFIG", "SET", "script-cache-size", 30000)
+    client.ask("EVAL", "return 'sent'", 0)
+    expect(client.ask("SCRIPT", "LOAD", "return 'sent'").decode() == digest("return 'sent'"), "the digest is returned")
+    for number in range(150):
+        client.ask("EVAL", "return %d" % number, 0)
+    expect(client.ask("EVALSHA", digest("return 'sent'"), 0) == b"sent", "it is now kept as a loaded script")
+
+
 def case_cache_is_bounded(_, client):
     client.ask("CONFIG", "SET", "script-cache-size", 30000)
     client.ask("SCRIPT", "LOAD", "return 'loaded'")
