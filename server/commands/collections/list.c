@@ -229,6 +229,13 @@ static bool lrem_is_long(const struct bzs_call *call) {
 }
 
 static bool lpos_is_long(const struct bzs_call *call) {
+    int64_t passed_max = 0;
+
+    for (size_t i = 3; i + 1 < call->argc; i += 2)
+        if (bzs_arg_is(call->argv[i], "maxlen") && !bzs_parse_integer(call->argv[i + 1], &passed_max))
+            return false;
+    if (passed_max > 0 && passed_max < BZS_LONG_ELEMENTS)
+        return false;
     return searches_far(call, call->argv[2], call->argc == 3);
 }
 

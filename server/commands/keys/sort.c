@@ -158,6 +158,31 @@ static void run_sort(struct bzs_call *call) {
     free(sort.gets);
 }
 
+/** Returns true if a SORT only pages through a list or a sorted set in its own order, with a small LIMIT. */
+static bool reads_few(const struct bzs_call *call) {
+    const struct bzs_slice key = call->argv[1];
+    uint32_t type = BLITZDB_TYPE_NONE;
+    int64_t limit = -1, get_count = 0;
+    bool keeps_order = false;
+
+    for (size_t i = 2; i + 1 < call->argc; i++) {
+        const struct bzs_slice word = call->argv[i], next = call->argv[i + 1];
+        const bool is_by = bzs_arg_is(word, "by"), is_get = bzs_arg_is(word, "get");
+
+        keeps_order |= is_by && memchr(next.data, '*', next.size) == NULL;
+        get_count += is_get;
+        if (bzs_arg_is(word, "limit") && i + 2 < call->argc && !bzs_parse_integer(call->argv[i + 2], &limit))
+            return false;
+        i += is_by || is_get || bzs_arg_is(word, "store");
+    }
+    return keeps_order && limit >= 0 && limit < BZS_LONG_ELEMENTS / (get_count + 1) &&
+           blitzdb_type_of(call->db, key.data, key.size, &type) == BLITZDB_OK && type != BLITZDB_TYPE_SET;
+}
+
+static bool is_long(const struct bzs_call *call) {
+    return bzs_long_keys(call) && !reads_few(call);
+}
+
 /** Finds the key after the last STORE. Patterns are skipped, because they may look like options. */
 static void find_destination(const struct bzs_slice *argv, size_t argc, struct bzs_key_range *range) {
     for (size_t i = 2; i + 1 < argc; i++) {
@@ -173,7 +198,7 @@ static void find_destination(const struct bzs_slice *argv, size_t argc, struct b
 const struct bzs_command bzs_commands_sort[] = {
     {.name = "sort",
      .handler = run_sort,
-     .is_long = bzs_long_keys,
+     .is_long = is_long,
      .arity = -2,
      .flags = BZS_WRITE | BZS_DENYOOM,
      .traits = BZS_MORE_KEYS,
@@ -191,7 +216,7 @@ const struct bzs_command bzs_commands_sort[] = {
                   "?destination:key=STORE#2"},
     {.name = "sort_ro",
      .handler = run_sort,
-     .is_long = bzs_long_keys,
+     .is_long = is_long,
      .arity = -2,
      .flags = BZS_READONLY,
      .traits = BZS_MORE_KEYS,

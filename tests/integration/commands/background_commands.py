@@ -378,6 +378,20 @@ def little_work_on_large_keys(stage):
     same([client.read() for client in waiting], [len(LONG), len(LONG) - 1])
 
 
+def small_limits_on_large_keys(stage):
+    """A command whose limit keeps it short needs no pool thread."""
+    stage.own.ask("RPUSH", "list", *LONG)
+    stage.own.ask("SADD", "set", *LONG)
+    with stage.pool_held():
+        waiting = [send(stage.client(), line) for line in (
+            "LPOS list x MAXLEN 0", "SORT list BY w* LIMIT 0 1", "SORT list BY nosort LIMIT 0 -1",
+            "SORT set BY nosort LIMIT 0 1 STORE first", "SORT list BY nosort GET limit LIMIT 0 4000")]
+        same(stage.run("LPOS list x MAXLEN 10"), None)
+        same(stage.run("SORT list BY nosort GET # LIMIT 7 2"), LONG[7:9])
+        expect(all(is_silent(client) for client in waiting), "long commands wait for the pool")
+    same([client.read() for client in waiting], [None, LONG[:1], LONG, 1, [None] * 4000])
+
+
 def queued_at_shutdown(stage):
     """Writes that have not begun when the last worker ends are still executed and stored."""
     stage.fill()
@@ -417,6 +431,7 @@ IN_ONE_THREAD = [
     shutdown,
     gone_while_queued,
     little_work_on_large_keys,
+    small_limits_on_large_keys,
     queued_at_shutdown,
 ]
 
