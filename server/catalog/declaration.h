@@ -100,6 +100,8 @@ enum bzs_command_traits {
     BZS_ON_SENTINEL_PORT = 1 << 28,
     /** The command stores a whole value, which the library logs in pieces by itself if it is large. */
     BZS_STORES_VALUE = 1 << 19,
+    /** A long call of the command logs a large result, which a Raft leader has to replicate in pieces. */
+    BZS_LOGS_RESULT = 1 << 29,
     /** The command changes a stream, but gives its readers nothing new, so blocked clients are not examined.
      */
     BZS_WAKES_NO_CLIENT = 1 << 20,

@@ -146,6 +146,18 @@ static void run_bitop(struct bzs_call *call) {
     bzs_reply_integer(call->reply, (int64_t)outcome.length);
 }
 
+/** Returns true if the result of a BITOP is so large that a Raft leader has to replicate it in pieces. */
+static bool bitop_is_long(const struct bzs_call *call) {
+    size_t size = 0;
+
+    for (size_t i = 3; call->server->group != NULL && i < call->argc && size < BLITZDB_LARGE_CHANGE_BYTES;
+         i++)
+        if (blitzdb_get(call->db, call->argv[i].data, call->argv[i].size, NULL, 0, &size) !=
+            BLITZDB_BUFFER_TOO_SMALL)
+            size = 0;
+    return size >= BLITZDB_LARGE_CHANGE_BYTES;
+}
+
 const struct bzs_command bzs_commands_bitmap[] = {
     {.name = "setbit",
      .handler = run_setbit,
@@ -190,8 +202,10 @@ const struct bzs_command bzs_commands_bitmap[] = {
      .history = "7.0.0 BYTE and BIT"},
     {.name = "bitop",
      .handler = run_bitop,
+     .is_long = bitop_is_long,
      .arity = -4,
      .flags = BZS_WRITE | BZS_DENYOOM,
+     .traits = BZS_LOGS_RESULT,
      .keys = {{BZS_OW | BZS_UPDATE, .first = 2}, {BZS_RO | BZS_ACCESS, .first = 3, .last = -1}},
      .family = BZS_FAMILY_BITMAP,
      .since = "2.6.0",

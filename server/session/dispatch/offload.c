@@ -64,10 +64,17 @@ static bool has_large_arguments(const struct bzs_call *call) {
     return size >= BLITZDB_LARGE_CHANGE_BYTES;
 }
 
-/** Offloads a write with large arguments. Returns false if it is not one, or has to run here. */
+static bool is_large_write(const struct bzs_call *call) {
+    const struct bzs_command *command = call->command;
+    return bzs_command_may_write(command) &&
+           (has_large_arguments(call) ||
+            ((command->traits & BZS_LOGS_RESULT) != 0 && command->is_long(call)));
+}
+
+/** Offloads a write with large arguments or a large result. Returns true if it did. */
 static bool offload_large_write(struct bzs_call *call) {
     const struct bzs_command *command = call->command;
-    if (!bzs_command_may_write(command) || !has_large_arguments(call) || !bzs_call_may_suspend(call))
+    if (!is_large_write(call) || !bzs_call_may_suspend(call))
         return false;
     if ((command->traits & BZS_STORES_VALUE) != 0)
         return bzs_offload(call);

@@ -28,7 +28,7 @@ static inline void bzs_offload_or_run(struct bzs_call *call) {
 
 /**
  * Works like bzs_offload_or_run() when bzs_modes_matter(). A member of a Raft group also offloads writes with
- * large arguments, so that their changes can be replicated in pieces.
+ * large arguments or results, so that their changes can be replicated in pieces.
  */
 void bzs_offload_or_run_in_mode(struct bzs_call *call);
 

@@ -36,6 +36,7 @@ def large_writes(options):
     half = VALUE[: len(VALUE) // 2]
     yield [("SET", "large", VALUE, "EX", 1000)], b"OK"
     yield [("APPEND", "large", VALUE)], len(VALUE)
+    yield [("BITOP", "NOT", "large", "APPEND")], len(VALUE)
     yield [("HSET", "large", "a", half, "b", half)], 2
     yield [("MULTI",), ("RPUSH", "large", half), ("RPUSH", "large", half), ("EXEC",)], [1, 2]
     yield [("ZUNIONSTORE", "large", 1, "members")], MEMBERS
