@@ -169,7 +169,8 @@ const char *bzs_config_name(size_t index) {
 }
 
 const char *bzs_config_value(struct bzs_config *config, size_t index, char *buffer, size_t buffer_size) {
-    const struct bzs_setting *setting = bzs_setting_find(bzs_config_name(index));
+    const struct bzs_setting *setting =
+        index < bzs_setting_count ? &bzs_settings[index] : bzs_setting_find(bzs_config_name(index));
     if (setting != NULL)
         bzs_config_show(config, setting, buffer, buffer_size);
     else

@@ -396,12 +396,17 @@ const struct bzs_synonym bzs_synonyms[] = {
 
 const size_t bzs_synonym_count = sizeof(bzs_synonyms) / sizeof(bzs_synonyms[0]);
 
+/** Compares a name of the tables, which is in lower case, with another. Most differ in their first letter. */
+static bool is_named(const char *own, const char *name) {
+    return own[0] == bzs_lower(name[0]) && strcasecmp(own, name) == 0;
+}
+
 const struct bzs_setting *bzs_setting_find(const char *name) {
     for (size_t i = 0; i < bzs_synonym_count; i++)
-        if (strcasecmp(bzs_synonyms[i].other, name) == 0)
+        if (is_named(bzs_synonyms[i].other, name))
             name = bzs_synonyms[i].own;
     for (size_t i = 0; i < bzs_setting_count; i++)
-        if (strcasecmp(bzs_settings[i].name, name) == 0)
+        if (is_named(bzs_settings[i].name, name))
             return &bzs_settings[i];
     return NULL;
 }
