@@ -72,7 +72,10 @@ if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
     list(APPEND smallest -fconserve-stack -fno-caller-saves -fno-inline-functions-called-once -fno-move-loop-invariants
          -fno-reorder-blocks -fno-tree-dominator-opts -fno-tree-loop-optimize -fno-tree-sra -fno-ipa-sra -fno-thread-jumps
          -fno-tree-pre -fno-code-hoisting -fno-partial-inlining -fno-shrink-wrap -fno-tree-reassoc -fno-tree-slsr
-         -fno-semantic-interposition)
+         -fno-semantic-interposition -fno-guess-branch-probability)
+    if(BLITZDB_HAS_OZ) # Older versions lack this option.
+        list(APPEND smallest -fno-ipa-modref)
+    endif()
     set(dense -fno-align-functions -fno-align-jumps -fno-align-loops -fno-reorder-blocks-and-partition
               --param=max-grow-copy-bb-insns=1)
     set(denser -fno-caller-saves -fno-thread-jumps -fno-partial-inlining -fno-tree-ch

@@ -179,7 +179,7 @@ static void release_spare_run(struct bzd_arena *arena, unsigned class_index) {
     bzd_region_release(arena, bzd_region_find(arena, id >> BZD_SPAN_ID_BITS), id & (BZD_REGION_SPANS - 1));
 }
 
-bool bzd_arena_release_spare_runs(struct bzd_arena *arena) {
+__attribute__((cold)) bool bzd_arena_release_spare_runs(struct bzd_arena *arena) {
     unsigned class_index = 0;
     acquire_mutex(arena);
     uint64_t mappings = bzd_arena_mappings(arena);
@@ -235,7 +235,7 @@ static blitzdb_status alloc_large(struct bzd_arena *arena, size_t size, bzd_ref 
 
 /* -- The arena -------------------------------------------------------------------------------------- */
 
-blitzdb_status bzd_arena_init(struct bzd_arena *arena, const blitzdb_env *env) {
+__attribute__((cold)) blitzdb_status bzd_arena_init(struct bzd_arena *arena, const blitzdb_env *env) {
     memset(arena, 0, sizeof *arena);
     arena->env = env;
     arena->lender = arena;
@@ -244,7 +244,7 @@ blitzdb_status bzd_arena_init(struct bzd_arena *arena, const blitzdb_env *env) {
     return BLITZDB_OK;
 }
 
-void bzd_arena_deinit(struct bzd_arena *arena) {
+__attribute__((cold)) void bzd_arena_deinit(struct bzd_arena *arena) {
     BZD_INVARIANT(bzd_arena_is_valid(arena));
     bzd_region_destroy_all(arena);
     bzd_spin_mutex_deinit(&arena->mutex);
@@ -294,7 +294,7 @@ blitzdb_status bzd_arena_lend(struct bzd_arena *arena, size_t size, bzd_ref *ref
     return region != NULL ? BLITZDB_OK : BLITZDB_NO_MEMORY;
 }
 
-void bzd_arena_take_back(struct bzd_arena *arena, bzd_ref ref, size_t size) {
+__attribute__((cold)) void bzd_arena_take_back(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     /*
      * The borrower has touched the pages. They are discarded before the mutex is taken, because a flush
      * returns thousands of pieces in a row. Only a page that is larger than a span may be shared with another
@@ -331,7 +331,7 @@ static bool is_sparse(const struct bzd_arena *arena) {
     return held > used + used / 8;
 }
 
-bool bzd_arena_wants_tidying(const struct bzd_arena *arena) {
+__attribute__((cold)) bool bzd_arena_wants_tidying(const struct bzd_arena *arena) {
     return bzd_arena_is_small(arena) && is_sparse(arena) && arena->scarcity != BZD_NEARLY_FULL;
 }
 
@@ -380,8 +380,8 @@ static bool visit_part(const struct bzd_region *region, const struct bzd_run *ru
     return end < run->fresh;
 }
 
-bool bzd_arena_visit_run(struct bzd_arena *arena, bzd_ref ref, unsigned part,
-                         void (*visit)(void *user, bzd_ref ref), void *user) {
+__attribute__((cold)) bool bzd_arena_visit_run(struct bzd_arena *arena, bzd_ref ref, unsigned part,
+                                               void (*visit)(void *user, bzd_ref ref), void *user) {
     acquire_mutex(arena);
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
     const struct bzd_run *run = region != NULL && !region->is_large ? run_of(region, ref) : NULL;
@@ -391,7 +391,7 @@ bool bzd_arena_visit_run(struct bzd_arena *arena, bzd_ref ref, unsigned part,
     return has_more;
 }
 
-bool bzd_arena_should_move(struct bzd_arena *arena, bzd_ref ref, size_t size) {
+__attribute__((cold)) bool bzd_arena_should_move(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     if (atomic_load_explicit(&arena->is_evacuating, memory_order_relaxed))
         return bzd_arena_is_evacuated(arena, ref);
     bool is_drained = bzd_arena_drain(arena) != 0;
@@ -452,7 +452,7 @@ bool bzd_arena_is_pinned(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     return is_pinned;
 }
 
-bzd_ref bzd_arena_ref_end(struct bzd_arena *arena) {
+__attribute__((cold)) bzd_ref bzd_arena_ref_end(struct bzd_arena *arena) {
     acquire_mutex(arena);
     const bzd_ref end = (bzd_ref)arena->index_end << BZD_REF_OFFSET_BITS;
     release_mutex(arena);

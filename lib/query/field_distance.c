@@ -28,9 +28,9 @@ static const char *set_origin(struct bzd_field_distance *measure, blitzdb_bytes 
     return "needs two doubles: a longitude within 180 degrees of 0, a latitude within 90";
 }
 
-const struct bzd_field_distance *bzd_field_distance_create(struct bzd_execution *execution,
-                                                           const struct bzd_field *field,
-                                                           blitzdb_bytes from) {
+__attribute__((cold)) const struct bzd_field_distance *
+bzd_field_distance_create(struct bzd_execution *execution, const struct bzd_field *field,
+                          blitzdb_bytes from) {
     struct bzd_field_distance *measure = bzd_execution_alloc(execution, 1, sizeof *measure);
     if (measure == NULL)
         return NULL;

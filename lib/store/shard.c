@@ -29,7 +29,7 @@ bzd_shard_init(struct bzd_shard *shard, const struct bzd_hash_key *hash_key, _At
     return bzd_rwlock_init(&shard->lock, &shard->waiters);
 }
 
-void bzd_shard_deinit(struct bzd_shard *shard) {
+__attribute__((cold)) void bzd_shard_deinit(struct bzd_shard *shard) {
     for (struct bzd_partition *partition = &shard->first, *next; partition != NULL; partition = next) {
         next = bzd_partition_next(partition);
         bzd_partition_clear(partition);
