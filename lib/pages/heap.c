@@ -178,16 +178,16 @@ static void free_tree(struct freeing *freeing, bzd_ref ref) {
     }
     struct bzd_node *node = bzd_heap_at(heap, ref);
     for (unsigned i = 0; i < node->head.count; i++)
-        bzd_prefetch(bzd_heap_at(heap, node->refs[i]));
+        bzd_prefetch(bzd_heap_at(heap, bzd_node_refs(node)[i]));
     while (node->head.count > 0 && freeing->blocks < BLOCKS_AT_ONCE) {
-        bzd_ref child = node->refs[--node->head.count];
+        bzd_ref child = bzd_node_refs(node)[--node->head.count];
         if (loses_last_owner(heap, child))
             free_tree(freeing, child);
     }
     if (node->head.count > 0)
         drop(freeing, ref);
     else
-        free_block(freeing, ref, sizeof *node);
+        free_block(freeing, ref, bzd_node_size(node->capacity));
 }
 
 void bzd_heap_release(struct bzd_heap *heap, bzd_ref ref) {

@@ -114,17 +114,41 @@ struct bzd_child {
     int64_t due_ms; /**< No deadline in the child is earlier than this. */
 };
 
+/**
+ * The keys of a node are followed by three more arrays with `capacity` elements: references, counts and
+ * children. Only a root can have less than the full capacity, so that a tree of a few pages stays small.
+ */
 struct bzd_node {
     struct bzd_head head;
-    uint64_t items; /**< the sum over all children */
+    union {
+        uint64_t items;       /**< the sum over all children */
+        bzd_ref next_dropped; /**< links the node into the heap's list once it has no owner; see heap.h */
+    };
     uint64_t bytes; /**< the memory of all children and of the node itself */
     int64_t due_ms;
-    bzd_ref next_dropped; /**< links the node into the heap's list once it has no owner; see heap.h */
-    uint64_t keys[BZD_NODE_CHILDREN];
-    bzd_ref refs[BZD_NODE_CHILDREN];
-    uint32_t counts[BZD_NODE_CHILDREN];
-    struct bzd_child children[BZD_NODE_CHILDREN];
+    uint16_t capacity; /**< a power of two up to ::BZD_NODE_CHILDREN */
+    uint64_t keys[];
 };
+
+/** The bytes that a search reads for each child of a node: a key, a reference and a count. */
+enum { BZD_CHILD_SEARCHED = sizeof(uint64_t) + sizeof(bzd_ref) + sizeof(uint32_t) };
+
+static inline size_t bzd_node_size(unsigned capacity) {
+    return sizeof(struct bzd_node) + capacity * (BZD_CHILD_SEARCHED + sizeof(struct bzd_child));
+}
+
+static inline bzd_ref *bzd_node_refs(const struct bzd_node *node) {
+    return (bzd_ref *)(uintptr_t)(node->keys + node->capacity);
+}
+
+/** Returns the numbers of the items in the children. */
+static inline uint32_t *bzd_node_counts(const struct bzd_node *node) {
+    return (uint32_t *)(bzd_node_refs(node) + node->capacity);
+}
+
+static inline struct bzd_child *bzd_node_children(const struct bzd_node *node) {
+    return (void *)(bzd_node_counts(node) + node->capacity);
+}
 
 static inline bool bzd_page_is_compact(const struct bzd_page *page) {
     return (page->head.flags & BZD_IS_COMPACT) != 0;

@@ -28,7 +28,7 @@ __attribute__((cold)) uint64_t bzd_tree_shared_bytes(const struct bzd_heap *heap
         return bzd_page_shared_bytes(heap, bzd_heap_at(heap, root));
     uint64_t bytes = 0;
     for (unsigned i = 0; i < node->head.count; i++)
-        bytes += bzd_tree_shared_bytes(heap, node->refs[i], true);
+        bytes += bzd_tree_shared_bytes(heap, bzd_node_refs(node)[i], true);
     return bytes;
 }
 
@@ -43,7 +43,7 @@ int64_t bzd_tree_due_ms(const struct bzd_heap *heap, bzd_ref root) {
 
 static inline const struct bzd_page *first_page(const struct bzd_heap *heap, bzd_ref root) {
     for (const struct bzd_node *node; (node = bzd_node_at(heap, root)) != NULL;)
-        root = node->refs[0];
+        root = bzd_node_refs(node)[0];
     return bzd_heap_at(heap, root);
 }
 
@@ -86,10 +86,10 @@ __attribute__((cold)) int64_t bzd_tree_earliest_after_ms(const struct bzd_tree *
         return earliest_ms;
     earliest_ms = BZD_NEVER;
     for (unsigned i = 0; i < node->head.count; i++) {
-        int64_t due_ms = node->children[i].due_ms;
+        int64_t due_ms = bzd_node_children(node)[i].due_ms;
         if (due_ms <= after_ms)
-            due_ms = bzd_tree_earliest_after_ms(&(struct bzd_tree){tree->home, tree->shape, node->refs[i]},
-                                                after_ms);
+            due_ms = bzd_tree_earliest_after_ms(
+                &(struct bzd_tree){tree->home, tree->shape, bzd_node_refs(node)[i]}, after_ms);
         earliest_ms = due_ms < earliest_ms ? due_ms : earliest_ms;
     }
     return earliest_ms;
@@ -114,15 +114,18 @@ __attribute__((cold)) uint64_t bzd_tree_count_expired(const struct bzd_tree *tre
         return count;
     }
     for (unsigned i = 0; i < node->head.count; i++)
-        if (node->children[i].due_ms <= now_ms)
-            count +=
-                bzd_tree_count_expired(&(struct bzd_tree){tree->home, tree->shape, node->refs[i]}, now_ms);
+        if (bzd_node_children(node)[i].due_ms <= now_ms)
+            count += bzd_tree_count_expired(
+                &(struct bzd_tree){tree->home, tree->shape, bzd_node_refs(node)[i]}, now_ms);
     return count;
 }
 
 /* -- Descending -------------------------------------------------------------------------------------- */
 
-enum { PAGE_SEARCHED = 2 * BZD_PAGE_ITEMS, NODE_SEARCHED = offsetof(struct bzd_node, children) };
+enum {
+    PAGE_SEARCHED = 2 * BZD_PAGE_ITEMS,
+    NODE_SEARCHED = sizeof(struct bzd_node) + BZD_NODE_CHILDREN * BZD_CHILD_SEARCHED
+};
 
 /**
  * Enters a block, and returns it if it is a node. For a page, it moves to the first item and returns NULL.
@@ -153,8 +156,8 @@ static inline struct bzd_node *enter_child(struct bzd_place *place, struct bzd_n
     place->nodes[place->depth] = node;
     place->slots[place->depth++] = (uint8_t)slot;
     if (node->head.size > 0)
-        return enter(place, node->refs[slot], NODE_SEARCHED);
-    return enter(place, node->refs[slot], PAGE_SEARCHED);
+        return enter(place, bzd_node_refs(node)[slot], NODE_SEARCHED);
+    return enter(place, bzd_node_refs(node)[slot], PAGE_SEARCHED);
 }
 
 static void go_to(struct bzd_place *place, unsigned index) {
@@ -174,12 +177,12 @@ static __attribute__((noinline)) bool go_to_integer(struct bzd_place *place, uns
 void bzd_place_at_rank(struct bzd_place *place, const struct bzd_tree *tree, uint64_t rank) {
     for (struct bzd_node *node = enter_root(place, tree); node != NULL;) {
         unsigned slot = node->head.count - 1u;
-        uint64_t before_last = node->items - node->counts[slot];
+        uint64_t before_last = node->items - bzd_node_counts(node)[slot];
         if (rank >= before_last) /* This is a shortcut for the tail of a queue. */
             rank -= before_last;
         else
-            for (slot = 0; rank >= node->counts[slot]; slot++)
-                rank -= node->counts[slot];
+            for (slot = 0; rank >= bzd_node_counts(node)[slot]; slot++)
+                rank -= bzd_node_counts(node)[slot];
         node = enter_child(place, node, slot);
     }
     if (place->page != NULL && bzd_page_is_intset(place->page))
@@ -210,7 +213,7 @@ __attribute__((cold)) bool bzd_place_at_due(struct bzd_place *place, const struc
         return false;
     for (struct bzd_node *node = enter_root(place, tree); node != NULL;) {
         unsigned slot = 0;
-        while (slot + 1 < node->head.count && node->children[slot].due_ms > now_ms)
+        while (slot + 1 < node->head.count && bzd_node_children(node)[slot].due_ms > now_ms)
             slot++;
         node = enter_child(place, node, slot);
     }
@@ -222,7 +225,7 @@ static inline unsigned search_children(const struct bzd_heap *heap, const struct
                                        unsigned high, const struct bzd_bound *bound) {
     while (low < high) {
         unsigned middle = (low + high + 1) / 2;
-        if (bound->is_before(bound, bzd_tree_first(heap, node->refs[middle])))
+        if (bound->is_before(bound, bzd_tree_first(heap, bzd_node_refs(node)[middle])))
             low = middle;
         else
             high = middle - 1;
@@ -330,7 +333,7 @@ uint64_t bzd_place_rank(const struct bzd_place *place) {
     uint64_t rank = place->index + place->intset_rank;
     for (unsigned level = 0; level < place->depth; level++)
         for (unsigned slot = 0; slot < place->slots[level]; slot++)
-            rank += place->nodes[level]->counts[slot];
+            rank += bzd_node_counts(place->nodes[level])[slot];
     return rank;
 }
 

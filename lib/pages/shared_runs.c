@@ -39,8 +39,8 @@ static blitzdb_status add_children(struct bzd_buffer *blocks, const struct bzd_h
     struct block child = {.rank = parent->rank, .height = parent->height - 1, .is_new = parent->is_new};
     blitzdb_status status = BLITZDB_OK;
     for (unsigned i = 0; i < node->head.count && status == BLITZDB_OK; i++) {
-        child.ref = node->refs[i];
-        child.count = node->counts[i];
+        child.ref = bzd_node_refs(node)[i];
+        child.count = bzd_node_counts(node)[i];
         status = bzd_buffer_append(blocks, &child, sizeof child);
         child.rank += child.count;
     }

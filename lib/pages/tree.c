@@ -17,7 +17,7 @@ blitzdb_status bzd_tree_own(struct bzd_tree *tree, struct bzd_place *place) {
             return BLITZDB_OK;
         }
         place->nodes[level] = block;
-        link = &place->nodes[level]->refs[place->slots[level]];
+        link = &bzd_node_refs(place->nodes[level])[place->slots[level]];
     }
 }
 
@@ -31,23 +31,23 @@ static void note_page_change(const struct bzd_tree *tree, const struct bzd_place
     }
     const struct bzd_node *parent = place->nodes[place->depth - 1];
     const unsigned slot = place->slots[place->depth - 1];
-    const struct bzd_page *page = bzd_heap_at(place->heap, parent->refs[slot]);
+    const struct bzd_page *page = bzd_heap_at(place->heap, bzd_node_refs(parent)[slot]);
     /* The differences are added modulo 2^64. */
-    const uint64_t items = (uint64_t)page->head.count - parent->counts[slot];
-    const uint64_t bytes = bzd_page_bytes(page) - parent->children[slot].bytes;
+    const uint64_t items = (uint64_t)page->head.count - bzd_node_counts(parent)[slot];
+    const uint64_t bytes = bzd_page_bytes(page) - bzd_node_children(parent)[slot].bytes;
     for (unsigned level = 0; level < place->depth; level++) {
         struct bzd_node *node = place->nodes[level];
         node->items += items;
         node->bytes += bytes;
-        node->counts[place->slots[level]] += (uint32_t)items;
-        node->children[place->slots[level]].bytes += bytes;
+        bzd_node_counts(node)[place->slots[level]] += (uint32_t)items;
+        bzd_node_children(node)[place->slots[level]].bytes += bytes;
     }
 }
 
 static void note_deadline(const struct bzd_place *place, int64_t deadline_ms) {
     for (unsigned level = 0; level < place->depth; level++) {
         struct bzd_node *node = place->nodes[level];
-        struct bzd_child *child = &node->children[place->slots[level]];
+        struct bzd_child *child = &bzd_node_children(node)[place->slots[level]];
         child->due_ms = deadline_ms < child->due_ms ? deadline_ms : child->due_ms;
         node->due_ms = deadline_ms < node->due_ms ? deadline_ms : node->due_ms;
     }
@@ -56,7 +56,7 @@ static void note_deadline(const struct bzd_place *place, int64_t deadline_ms) {
 /** Sets the exact earliest deadline of a page in the nodes above it. */
 static void renew_due(const struct bzd_place *place, int64_t due_ms) {
     for (unsigned level = place->depth; level-- > 0;) {
-        place->nodes[level]->children[place->slots[level]].due_ms = due_ms;
+        bzd_node_children(place->nodes[level])[place->slots[level]].due_ms = due_ms;
         bzd_node_add_up(place->nodes[level]);
         due_ms = place->nodes[level]->due_ms;
     }

@@ -12,22 +12,28 @@ enum {
     ONLY_PAGE_BYTES = 16 * 1024,
 };
 
-struct bzd_node *bzd_node_create(const struct bzd_tree *tree, bzd_ref *ref_out) {
-    struct bzd_node *node = bzd_heap_alloc(tree->home.heap, tree->home.arena, sizeof *node, ref_out);
-    if (node != NULL)
+/** A new root has room for this many children. Its capacity doubles when it is full. */
+enum { ROOT_CAPACITY_MIN = 4 };
+
+struct bzd_node *bzd_node_create(const struct bzd_tree *tree, unsigned capacity, bzd_ref *ref_out) {
+    struct bzd_node *node =
+        bzd_heap_alloc(tree->home.heap, tree->home.arena, bzd_node_size(capacity), ref_out);
+    if (node != NULL) {
         node->head.flags = BZD_IS_NODE;
+        node->capacity = (uint16_t)capacity;
+    }
     return node;
 }
 
 void bzd_node_add_up(struct bzd_node *node) {
     node->items = 0;
-    node->bytes = bzd_arena_block_size(sizeof *node);
+    node->bytes = bzd_arena_block_size(bzd_node_size(node->capacity));
     node->due_ms = BZD_NEVER;
     for (unsigned i = 0; i < node->head.count; i++) {
-        node->items += node->counts[i];
-        node->bytes += node->children[i].bytes;
-        if (node->children[i].due_ms < node->due_ms)
-            node->due_ms = node->children[i].due_ms;
+        node->items += bzd_node_counts(node)[i];
+        node->bytes += bzd_node_children(node)[i].bytes;
+        if (bzd_node_children(node)[i].due_ms < node->due_ms)
+            node->due_ms = bzd_node_children(node)[i].due_ms;
     }
 }
 
@@ -38,9 +44,10 @@ void bzd_node_add_up(struct bzd_node *node) {
 static void move_tail(struct bzd_node *to, unsigned to_slot, const struct bzd_node *from, unsigned slot) {
     size_t count = from->head.count - slot;
     memmove(to->keys + to_slot, from->keys + slot, count * sizeof *to->keys);
-    memmove(to->refs + to_slot, from->refs + slot, count * sizeof *to->refs);
-    memmove(to->counts + to_slot, from->counts + slot, count * sizeof *to->counts);
-    memmove(to->children + to_slot, from->children + slot, count * sizeof *to->children);
+    memmove(bzd_node_refs(to) + to_slot, bzd_node_refs(from) + slot, count * sizeof(bzd_ref));
+    memmove(bzd_node_counts(to) + to_slot, bzd_node_counts(from) + slot, count * sizeof(uint32_t));
+    memmove(bzd_node_children(to) + to_slot, bzd_node_children(from) + slot,
+            count * sizeof(struct bzd_child));
     to->head.size = from->head.size;
     to->head.count = (uint8_t)(to_slot + count);
 }
@@ -53,19 +60,21 @@ void bzd_node_take_out(struct bzd_node *node, unsigned slot) {
 /** Updates the count, the bytes and the key that a node keeps for a child. */
 static void describe(const struct bzd_tree *tree, struct bzd_node *node, unsigned slot) {
     const struct bzd_heap *heap = tree->home.heap;
-    bzd_ref ref = node->refs[slot];
+    bzd_ref ref = bzd_node_refs(node)[slot];
     const struct bzd_node *below = bzd_node_at(heap, ref);
-    node->counts[slot] = below != NULL ? (uint32_t)below->items : bzd_heap_head(heap, ref)->count;
-    node->children[slot].bytes = below != NULL ? below->bytes : bzd_page_bytes(bzd_heap_at(heap, ref));
+    bzd_node_counts(node)[slot] = below != NULL ? (uint32_t)below->items : bzd_heap_head(heap, ref)->count;
+    bzd_node_children(node)[slot].bytes =
+        below != NULL ? below->bytes : bzd_page_bytes(bzd_heap_at(heap, ref));
     if (!tree->shape->is_hashed && tree->shape->key != NULL)
         node->keys[slot] = below != NULL ? below->keys[0] : tree->shape->key(heap, bzd_tree_first(heap, ref));
 }
 
 void bzd_node_append(const struct bzd_tree *tree, struct bzd_node *node, bzd_ref child, uint32_t hash_min) {
     const unsigned slot = node->head.count++;
-    node->refs[slot] = child;
+    bzd_node_refs(node)[slot] = child;
     node->keys[slot] = hash_min;
-    node->children[slot].due_ms = bzd_tree_earliest_ms(&(struct bzd_tree){tree->home, tree->shape, child});
+    bzd_node_children(node)[slot].due_ms =
+        bzd_tree_earliest_ms(&(struct bzd_tree){tree->home, tree->shape, child});
     describe(tree, node, slot);
 }
 
@@ -73,11 +82,11 @@ void bzd_tree_note_change(const struct bzd_tree *tree, const struct bzd_place *p
     while (level-- > 0) {
         struct bzd_node *node = place->nodes[level];
         unsigned slot = place->slots[level];
-        node->items -= node->counts[slot];
-        node->bytes -= node->children[slot].bytes;
+        node->items -= bzd_node_counts(node)[slot];
+        node->bytes -= bzd_node_children(node)[slot].bytes;
         describe(tree, node, slot);
-        node->items += node->counts[slot];
-        node->bytes += node->children[slot].bytes;
+        node->items += bzd_node_counts(node)[slot];
+        node->bytes += bzd_node_children(node)[slot].bytes;
     }
 }
 
@@ -98,9 +107,9 @@ bool bzd_tree_clear_deadline_flag(const struct bzd_tree *tree, bzd_ref page_ref)
 
 static void retain_children(const struct bzd_heap *heap, const struct bzd_node *node) {
     for (unsigned i = 0; i < node->head.count; i++)
-        bzd_prefetch(bzd_heap_at(heap, node->refs[i]));
+        bzd_prefetch(bzd_heap_at(heap, bzd_node_refs(node)[i]));
     for (unsigned i = 0; i < node->head.count; i++)
-        bzd_heap_retain(heap, node->refs[i]);
+        bzd_heap_retain(heap, bzd_node_refs(node)[i]);
 }
 
 static void retain_blobs(const struct bzd_heap *heap, const struct bzd_page *page) {
@@ -118,7 +127,7 @@ bool bzd_tree_unshare(const struct bzd_tree *tree, bzd_ref *link) {
     const void *block = bzd_heap_at(heap, shared);
     const struct bzd_node *node = bzd_node_at(heap, shared);
     const struct bzd_page *page = block;
-    size_t size = node != NULL ? sizeof *node : page->block_size;
+    size_t size = node != NULL ? bzd_node_size(node->capacity) : page->block_size;
     uint8_t *copy = bzd_heap_alloc(heap, tree->home.arena, size, link);
     if (copy == NULL)
         return false;
@@ -214,7 +223,7 @@ static struct half split_page(struct bzd_tree *tree, const struct bzd_place *pla
 static struct half split_node(const struct bzd_tree *tree, const struct bzd_place *place,
                               struct bzd_node *node) {
     struct half half = {0};
-    struct bzd_node *second = bzd_node_create(tree, &half.ref);
+    struct bzd_node *second = bzd_node_create(tree, BZD_NODE_CHILDREN, &half.ref);
     if (second == NULL)
         return half;
     unsigned low = split_point(tree, place, node->head.count);
@@ -229,7 +238,8 @@ static struct half split_node(const struct bzd_tree *tree, const struct bzd_plac
 /** Adds a node above the root, and extends the path of the place. Returns false if there is no memory. */
 static bool add_level(struct bzd_tree *tree, struct bzd_place *place) {
     const bzd_ref only = tree->root;
-    struct bzd_node *root = place->depth < BZD_TREE_DEPTH_MAX ? bzd_node_create(tree, &tree->root) : NULL;
+    struct bzd_node *root =
+        place->depth < BZD_TREE_DEPTH_MAX ? bzd_node_create(tree, ROOT_CAPACITY_MIN, &tree->root) : NULL;
     if (root == NULL)
         return false;
     root->head.size = (uint16_t)place->depth;
@@ -244,15 +254,35 @@ static bool add_level(struct bzd_tree *tree, struct bzd_place *place) {
     return true;
 }
 
-/** Removes roots that have only one child. */
-static void drop_levels(struct bzd_tree *tree) {
+/** Moves an unshared root to a node of another capacity, and returns that node. Returns NULL if there is no
+ * memory. */
+static struct bzd_node *resize_root(struct bzd_tree *tree, const struct bzd_node *root, unsigned capacity) {
+    const bzd_ref old_root = tree->root;
+    struct bzd_node *resized = bzd_node_create(tree, capacity, &tree->root);
+    if (resized == NULL)
+        return NULL;
+    move_tail(resized, 0, root, 0);
+    bzd_node_add_up(resized);
+    bzd_heap_free(tree->home.heap, old_root, bzd_node_size(root->capacity));
+    return resized;
+}
+
+void bzd_tree_trim_root(struct bzd_tree *tree) {
     struct bzd_heap *heap = tree->home.heap;
-    for (const struct bzd_node *root;
-         (root = bzd_node_at(heap, tree->root)) != NULL && root->head.count == 1;) {
+    const struct bzd_node *root;
+    while ((root = bzd_node_at(heap, tree->root)) != NULL && root->head.count == 1) {
         bzd_ref old_root = tree->root;
-        tree->root = root->refs[0];
+        tree->root = bzd_node_refs(root)[0];
         bzd_heap_retain(heap, tree->root);
         bzd_heap_release(heap, old_root);
+    }
+    /* A root shrinks only when it is three quarters empty, so that a queue does not resize it again and
+     * again. */
+    if (root != NULL && root->head.count * 4 <= root->capacity && !bzd_head_is_shared(&root->head)) {
+        unsigned capacity = ROOT_CAPACITY_MIN;
+        while (capacity <= root->head.count)
+            capacity *= 2;
+        (void)resize_root(tree, root, capacity);
     }
 }
 
@@ -263,24 +293,27 @@ bool bzd_tree_split(struct bzd_tree *tree, struct bzd_place *place) {
     if (level == 0 && !add_level(tree, place))
         return false;
     level += level == 0;
+    struct bzd_node *parent = place->nodes[level - 1];
+    if (parent->head.count == parent->capacity &&
+        (parent = place->nodes[0] = resize_root(tree, parent, 2u * parent->capacity)) == NULL)
+        return false;
     struct half half =
         level == place->depth ? split_page(tree, place) : split_node(tree, place, place->nodes[level]);
     if (half.ref == 0) {
-        drop_levels(tree);
+        bzd_tree_trim_root(tree);
         return false;
     }
-    struct bzd_node *parent = place->nodes[level - 1];
     unsigned slot = place->slots[level - 1];
     move_tail(parent, slot + 1, parent, slot); /* Both halves inherit the deadline of the block. */
-    parent->refs[slot + 1] = half.ref;
+    bzd_node_refs(parent)[slot + 1] = half.ref;
     parent->keys[slot + 1] = half.key;
     for (unsigned i = slot; i <= slot + 1; i++) {
         describe(tree, parent, i);
-        const struct bzd_node *below = bzd_node_at(place->heap, parent->refs[i]);
+        const struct bzd_node *below = bzd_node_at(place->heap, bzd_node_refs(parent)[i]);
         if (below != NULL)
-            parent->children[i].due_ms = below->due_ms;
-        else if (bzd_tree_clear_deadline_flag(tree, parent->refs[i]))
-            parent->children[i].due_ms = BZD_NEVER;
+            bzd_node_children(parent)[i].due_ms = below->due_ms;
+        else if (bzd_tree_clear_deadline_flag(tree, bzd_node_refs(parent)[i]))
+            bzd_node_children(parent)[i].due_ms = BZD_NEVER;
     }
     bzd_node_add_up(parent);
     bzd_tree_note_change(tree, place, level - 1);
@@ -310,7 +343,7 @@ static bzd_ref join_pages(const struct bzd_tree *tree, const struct bzd_page *fi
 static bzd_ref join_nodes(const struct bzd_tree *tree, const struct bzd_node *first,
                           const struct bzd_node *second, uint64_t key) {
     bzd_ref ref;
-    struct bzd_node *node = bzd_node_create(tree, &ref);
+    struct bzd_node *node = bzd_node_create(tree, BZD_NODE_CHILDREN, &ref);
     if (node == NULL)
         return 0;
     move_tail(node, 0, first, 0);
@@ -327,8 +360,8 @@ static bzd_ref join_nodes(const struct bzd_tree *tree, const struct bzd_node *fi
 static bool join(const struct bzd_tree *tree, struct bzd_node *parent, unsigned slot) {
     enum { JOINED_FILL_MAX = 75 };
     struct bzd_heap *heap = tree->home.heap;
-    bzd_ref *refs = &parent->refs[slot];
-    struct bzd_child *pair = &parent->children[slot];
+    bzd_ref *refs = &bzd_node_refs(parent)[slot];
+    struct bzd_child *pair = &bzd_node_children(parent)[slot];
     const void *first = bzd_heap_at(heap, refs[0]), *second = bzd_heap_at(heap, refs[1]);
     if (fill_of(first) + fill_of(second) > JOINED_FILL_MAX)
         return false;
@@ -356,5 +389,5 @@ void bzd_tree_merge(struct bzd_tree *tree, const struct bzd_place *place, unsign
             (slot + 1 < parent->head.count && join(tree, parent, slot)))
             bzd_tree_note_change(tree, place, level - 1);
     }
-    drop_levels(tree);
+    bzd_tree_trim_root(tree);
 }

@@ -13,7 +13,7 @@
 
 /** Returns the address of the reference to the block at a level. */
 static inline bzd_ref *bzd_tree_link(struct bzd_tree *tree, const struct bzd_place *place, unsigned level) {
-    return level == 0 ? &tree->root : &place->nodes[level - 1]->refs[place->slots[level - 1]];
+    return level == 0 ? &tree->root : &bzd_node_refs(place->nodes[level - 1])[place->slots[level - 1]];
 }
 
 /** Replaces a shared block with a private copy. Returns false if there is no memory. */
@@ -22,13 +22,16 @@ bool bzd_tree_unshare(const struct bzd_tree *tree, bzd_ref *link);
 /** Updates the nodes above a level after the block at that level has changed. */
 void bzd_tree_note_change(const struct bzd_tree *tree, const struct bzd_place *place, unsigned level);
 /** Makes a node without children. Returns NULL, and leaves `ref_out` as it is, if there is no memory. */
-struct bzd_node *bzd_node_create(const struct bzd_tree *tree, bzd_ref *ref_out);
+struct bzd_node *bzd_node_create(const struct bzd_tree *tree, unsigned capacity, bzd_ref *ref_out);
 /** Adds a last child, whose key in a hashed tree is `hash_min`. The caller calls bzd_node_add_up() later. */
 void bzd_node_append(const struct bzd_tree *tree, struct bzd_node *node, bzd_ref child, uint32_t hash_min);
 /** Computes the sums of a node from its data about its children. */
 void bzd_node_add_up(struct bzd_node *node);
 /** Removes a child from a node that has at least one other. The caller takes over the child's reference. */
 void bzd_node_take_out(struct bzd_node *node, unsigned slot);
+
+/** Removes roots that have only one child, and shrinks a root that is mostly empty. The tree is not empty. */
+void bzd_tree_trim_root(struct bzd_tree *tree);
 
 /** Returns the size at which a page takes no further item. */
 size_t bzd_tree_page_bytes(const struct bzd_shape *shape, bool is_root, bool is_compact);

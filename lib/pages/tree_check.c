@@ -53,7 +53,8 @@ static struct claim claim_on_child(const struct bzd_tree *tree, const struct bzd
     if (slot + 1 < node->head.count && !claim.is_compact)
         claim.key_max = node->keys[slot + 1] - tree->shape->is_hashed;
     claim.due_ms = node->due_ms > claim.due_ms ? node->due_ms : claim.due_ms;
-    claim.due_ms = node->children[slot].due_ms > claim.due_ms ? node->children[slot].due_ms : claim.due_ms;
+    claim.due_ms = bzd_node_children(node)[slot].due_ms > claim.due_ms ? bzd_node_children(node)[slot].due_ms
+                                                                       : claim.due_ms;
     return claim;
 }
 
@@ -63,18 +64,21 @@ static bool is_valid(const struct bzd_tree *tree, bzd_ref ref, struct claim clai
     if (node == NULL)
         return page_is_valid(tree, bzd_heap_at(heap, ref), claim);
     bool is_ordered = !tree->shape->is_hashed && tree->shape->key != NULL;
-    uint64_t items = 0, bytes = bzd_arena_block_size(sizeof *node);
+    uint64_t items = 0, bytes = bzd_arena_block_size(bzd_node_size(node->capacity));
     for (unsigned i = 0; i < node->head.count; i++) {
-        const struct bzd_child *child = &node->children[i];
-        if (!is_valid(tree, node->refs[i], claim_on_child(tree, node, i, claim)) ||
-            node->counts[i] != bzd_tree_count(heap, node->refs[i]) ||
-            child->bytes != bzd_tree_bytes(heap, node->refs[i]) || (claim.is_compact && node->keys[i] != 0) ||
-            (is_ordered && node->keys[i] != tree->shape->key(heap, bzd_tree_first(heap, node->refs[i]))))
+        const struct bzd_child *child = &bzd_node_children(node)[i];
+        if (!is_valid(tree, bzd_node_refs(node)[i], claim_on_child(tree, node, i, claim)) ||
+            bzd_node_counts(node)[i] != bzd_tree_count(heap, bzd_node_refs(node)[i]) ||
+            child->bytes != bzd_tree_bytes(heap, bzd_node_refs(node)[i]) ||
+            (claim.is_compact && node->keys[i] != 0) ||
+            (is_ordered &&
+             node->keys[i] != tree->shape->key(heap, bzd_tree_first(heap, bzd_node_refs(node)[i]))))
             return false;
-        items += node->counts[i];
+        items += bzd_node_counts(node)[i];
         bytes += child->bytes;
     }
-    return items > 0 && items == node->items && bytes == node->bytes;
+    return node->head.count <= node->capacity && (ref == tree->root || node->capacity == BZD_NODE_CHILDREN) &&
+           items > 0 && items == node->items && bytes == node->bytes;
 }
 
 bool bzd_tree_is_valid(const struct bzd_tree *tree) {

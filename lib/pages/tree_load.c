@@ -73,7 +73,8 @@ static struct subtree load_subtree(struct load *load, unsigned levels);
  * that child. A failure releases the child. */
 static struct subtree load_node(struct load *load, struct subtree first, unsigned levels) {
     struct subtree parent = {.hash_min = first.hash_min};
-    struct bzd_node *node = first.ref != 0 ? bzd_node_create(load->tree, &parent.ref) : NULL;
+    struct bzd_node *node =
+        first.ref != 0 ? bzd_node_create(load->tree, BZD_NODE_CHILDREN, &parent.ref) : NULL;
     if (node == NULL) {
         bzd_heap_release(load->tree->home.heap, first.ref);
         return parent;
@@ -151,5 +152,8 @@ blitzdb_status bzd_tree_load(struct bzd_tree *tree, const struct bzd_item_source
     for (unsigned levels = 0; root.ref != 0 && load.next < source->count; levels++)
         root = load_node(&load, root, levels);
     tree->root = root.ref;
-    return root.ref != 0 ? BLITZDB_OK : BLITZDB_NO_MEMORY;
+    if (root.ref == 0)
+        return BLITZDB_NO_MEMORY;
+    bzd_tree_trim_root(tree);
+    return BLITZDB_OK;
 }

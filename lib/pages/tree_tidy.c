@@ -75,7 +75,7 @@ size_t bzd_tree_tidy(struct bzd_tree *tree, uint64_t *rank) {
             bytes += move_block(heap, link, place.page->block_size);
             bytes += move_blobs(heap, bzd_heap_at(heap, *link));
         } else if (place.slots[level] == 0) {
-            bytes += move_block(heap, link, sizeof(struct bzd_node));
+            bytes += move_block(heap, link, bzd_node_size(place.nodes[level]->capacity));
             place.nodes[level] = bzd_heap_at(heap, *link);
         }
     }

@@ -141,6 +141,21 @@ Test(order, a_compact_set_of_integers_keeps_its_insertion_order) {
     cr_assert_str_eq(all(db, "down"), "16 15 14 13 12 11 10 9 8 7 6 5 4 3 2 1");
 }
 
+/* A node of full capacity alone takes more than 1 KiB. */
+Test(order, a_list_of_two_pages_has_a_small_root) {
+    add_integers("loaded", LIST, 0, 1, 200);
+    for (unsigned i = 0; i < 5000; i++) {
+        OK(add(db, "shrunk", LIST, "7", 0));
+        if (i < 200)
+            OK(add(db, "grown", LIST, "7", 0));
+    }
+    OK(blitzdb_list_trim(db, T("shrunk"), 0, 199, NULL));
+
+    cr_assert_lt(memory_of("loaded"), 1024);
+    cr_assert_lt(memory_of("grown"), 1024);
+    cr_assert_lt(memory_of("shrunk"), 1024);
+}
+
 Test(order, integers_take_few_bytes_also_after_a_restart) {
     add_integers("set", SET, 10499, -1, 500);
     add_integers("list", LIST, 1700000000000, 1, 128);
