@@ -12,6 +12,7 @@
 #include "types/type_sorted_set.h"
 
 enum { ENOUGH = 1 }; /* ends an iteration early; it is not a status */
+enum { SCATTERED_RUN = 16 };
 
 struct source {
     const struct bzd_value *value;
@@ -105,6 +106,26 @@ static int sift(void *user, const blitzdb_element *element) {
 
 static int show_all(const struct bzd_value *value, blitzdb_element_fn see, void *user) {
     return bzd_rank_range_show(value, &(struct bzd_rank_range){.count = bzd_value_count(value)}, see, user);
+}
+
+/**
+ * Sifts the first source. If only a limited count is wanted, it takes the members of a sorted set in
+ * scattered runs, because the ones that count often have similar scores, and may all come late.
+ */
+static int sift_all(struct combining *job) {
+    const uint64_t prime = 2654435761; /* Its multiples reach each of fewer runs exactly once. */
+    const struct bzd_value *value = job->sources->value;
+    const uint64_t count = bzd_value_count(value);
+    const bool scatters = job->options.limit != 0 && job->see == NULL && job->options.target == NULL &&
+                          value->type == &bzd_type_sorted_set;
+    const uint64_t length = scatters ? SCATTERED_RUN : count + 1, runs = (count + length - 1) / length;
+    int answer = 0;
+    for (uint64_t i = 0; i < runs && answer == 0; i++) {
+        struct bzd_rank_range run = {.rank = i * prime % runs * length};
+        run.count = count - run.rank < length ? count - run.rank : length;
+        answer = bzd_rank_range_show(value, &run, sift, job);
+    }
+    return answer;
 }
 
 /** Sorts the smallest source first. Scores are summed in this order too, so that they round as in Redis. */
@@ -225,7 +246,7 @@ static int gather(struct combining *job) {
             job->skipped = ++job->last_in_table;
             answer = show_all(job->sources[job->skipped].value, put_in_table, job);
         }
-        return answer == 0 ? show_all(job->sources->value, sift, job) : answer;
+        return answer == 0 ? sift_all(job) : answer;
     }
     const struct source *copied = copy_largest(job);
     for (job->walked = job->sources; answer == 0 && job->walked < job->sources + job->count; job->walked++)

@@ -1,4 +1,4 @@
-/** A difference of many sources costs the sum of their sizes. */
+/** Differences and limited intersections search no more members than they have to. */
 #include "types/type_sorted_set.h" /* before the fixture, whose `db` its parameters would shadow */
 
 #include "db_fixture.h"
@@ -67,4 +67,29 @@ Test(db_combine, searches_the_largest_source_first) {
 
     cr_assert_eq(length_of_difference(), 0);
     cr_assert_eq(searches, MEMBER_COUNT);
+}
+
+static uint64_t count_common(uint64_t limit) {
+    static const unsigned names[] = {1, 3};
+    const blitzdb_key keys[] = {{&names[0], sizeof *names, 0}, {&names[1], sizeof *names, 0}};
+    const blitzdb_combine_options options = {.struct_size = sizeof options,
+                                             .kind = BLITZDB_INTERSECTION,
+                                             .type = BLITZDB_TYPE_SORTED_SET,
+                                             .limit = limit};
+    blitzdb_outcome outcome;
+    searches = 0;
+    cr_assert_eq(blitzdb_combine(db, 2, keys, &options, NULL, NULL, &outcome), BLITZDB_OK);
+    return outcome.length;
+}
+
+/* The common members have the highest scores of the smaller source. */
+Test(db_combine, reaches_the_limit_of_a_count_early) {
+    cr_assert_eq(count_common(10), 0);
+    fill(1, 0, 4 * MEMBER_COUNT + 1);
+    fill(3, 3 * MEMBER_COUNT, 8 * MEMBER_COUNT);
+
+    cr_assert_eq(count_common(10), 10);
+    cr_assert_lt(searches, 200);
+    cr_assert_eq(count_common(UINT32_MAX), MEMBER_COUNT + 1);
+    cr_assert_eq(searches, 4 * MEMBER_COUNT + 1);
 }
