@@ -37,7 +37,7 @@ extern "C" {
  * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * O(key_size + value_size): the entry is made anew, in memory; the log gets the key and the time.
+ * O(key_size). Only a string of up to 4 KiB may be copied. The log gets the key and the time.
  * @since 0.1.0
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_expire(blitzdb *db, const void *key, size_t key_size,
@@ -73,7 +73,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_ttl(blitzdb *db, const void
  * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * O(key_size + value_size): the entry is made anew, in memory; the log gets the key and the time.
+ * O(key_size). Only a string of up to 4 KiB may be copied. The log gets the key and the time.
  * @since 0.1.0
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_persist(blitzdb *db, const void *key, size_t key_size);
@@ -105,7 +105,7 @@ enum blitzdb_expire_flags {
  * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * O(key_size + value_size): the entry is made anew, in memory; the log gets the key and the time.
+ * O(key_size). Only a string of up to 4 KiB may be copied. The log gets the key and the time.
  * @since 0.1.0
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_expire_at(blitzdb *db, const void *key, size_t key_size,

@@ -112,7 +112,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_set(blitzdb_txn *txn, s
  * @par Durability
  * none yet: blitzdb_txn_commit() logs it.
  * @par Complexity
- * O(value_size): the entry is made anew.
+ * O(key_size). Only a string of up to 4 KiB may be copied.
  * @since 0.1.0
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_expire_at(blitzdb_txn *txn, size_t index,
