@@ -7,6 +7,7 @@ target_sources(
             large_value.c
             network.c
             balance.c
+            spread_trial.c
             admission.c
             certificate_login.c
             suspended.c

@@ -19,6 +19,7 @@ struct bzs_acceptor {
     bool balances; /**< Connections move between the loops as the load changes (balance.h). */
     /* Atomic */
     _Atomic int64_t spreads_until_ms; /**< The load counts as high until this time. */
+    _Atomic int64_t gathers_until_ms; /**< Until this time, even a high load stays on one thread. */
 };
 
 #endif

@@ -16,11 +16,13 @@ enum {
     /* An iteration that takes this long is a stall. It may happen again, and should not delay everybody. */
     STALL_MS = 50,
     GATHERING_DELAY_AFTER_STALL_MS = 10000,
+    TRIAL_INTERVAL_MS = 5000, /* If spreading was slower, it is tried again after this time. */
 };
 
 static bool should_gather(const struct bzs_acceptor *acceptor, int64_t tick_ms) {
     return acceptor->balances &&
-           tick_ms >= atomic_load_explicit(&acceptor->spreads_until_ms, memory_order_relaxed);
+           (tick_ms >= atomic_load_explicit(&acceptor->spreads_until_ms, memory_order_relaxed) ||
+            tick_ms < atomic_load_explicit(&acceptor->gathers_until_ms, memory_order_relaxed));
 }
 
 static void spread_until(struct bzs_acceptor *acceptor, int64_t end_ms) {
@@ -32,8 +34,10 @@ static void spread_until(struct bzs_acceptor *acceptor, int64_t end_ms) {
 static bool detect_stall(const struct bzs_loop *loop, int64_t now_ms) {
     const int64_t since_ms = atomic_load_explicit(&loop->balance.busy_since_ms, memory_order_relaxed);
     const bool is_stalled = loop->acceptor->balances && since_ms != 0 && now_ms - since_ms >= STALL_MS;
-    if (is_stalled)
+    if (is_stalled) {
         spread_until(loop->acceptor, now_ms + GATHERING_DELAY_AFTER_STALL_MS);
+        loop->acceptor->gathers_until_ms = 0;
+    }
     return is_stalled;
 }
 
@@ -52,19 +56,39 @@ bool bzs_balance_add(const struct bzs_acceptor *acceptor, struct bzs_stream stre
     return bzs_loop_add(best, stream, address_fd, gathers);
 }
 
-/** Returns the load since the loop's window began, and begins the next window. */
-static uint64_t end_window(struct bzs_loop *loop) {
+/** Returns the activity since the loop's window began, and begins the next window. */
+static struct bzs_activity end_window(struct bzs_loop *loop) {
     struct bzs_balance *balance = &loop->balance;
-    uint64_t busy_ns = 0;
-    for (unsigned i = 0; i < loop->acceptor->loop_count; i++)
-        busy_ns += atomic_load_explicit(&loop->acceptor->loops[i].worker.counters.iteration_ns,
-                                        memory_order_relaxed);
-    const uint64_t percent_ns = (uint64_t)(loop->iteration_ms - balance->window_begin_ms) * 10000;
-    const uint64_t load = (busy_ns - balance->busy_ns) / percent_ns;
+    uint64_t busy_ns = 0, commands = 0;
+    for (unsigned i = 0; i < loop->acceptor->loop_count; i++) {
+        const struct bzs_counters *counters = &loop->acceptor->loops[i].worker.counters;
+        busy_ns += atomic_load_explicit(&counters->iteration_ns, memory_order_relaxed);
+        commands += atomic_load_explicit(&counters->commands, memory_order_relaxed);
+    }
+    const struct bzs_activity window = {(uint64_t)(loop->iteration_ms - balance->window_begin_ms) * 1000000,
+                                        busy_ns - balance->busy_ns, commands - balance->commands};
     balance->busy_ns = busy_ns;
+    balance->commands = commands;
     balance->switches = 0;
     balance->window_begin_ms = loop->iteration_ms;
-    return load;
+    return window;
+}
+
+/** Keeps a high load on one thread for a while if that is faster. Only the first loop calls this. */
+static void judge_spreading(struct bzs_loop *loop, struct bzs_activity window) {
+    enum bzs_placement placement = BZS_SPREAD;
+    /* Only a stall spreads the connections for this long. Latency then matters more than throughput. */
+    if (loop->acceptor->spreads_until_ms - loop->iteration_ms > 2 * (int64_t)GATHERING_DELAY_MS) {
+        loop->balance.trial = (struct bzs_spread_trial){0};
+        return;
+    }
+    if (loop->balance.gathers)
+        placement = loop->iteration_ms < loop->acceptor->spreads_until_ms ? BZS_GATHERED_FOR_CONTENTION
+                                                                          : BZS_GATHERED_FOR_LIGHT_LOAD;
+    const enum bzs_spread_verdict verdict = bzs_spread_trial_add(&loop->balance.trial, window, placement);
+    if (verdict != BZS_SPREAD_UNDECIDED)
+        loop->acceptor->gathers_until_ms =
+            verdict == BZS_SPREAD_IS_SLOWER ? loop->iteration_ms + TRIAL_INTERVAL_MS : 0;
 }
 
 void bzs_balance_begin_iteration(struct bzs_loop *loop) {
@@ -72,7 +96,10 @@ void bzs_balance_begin_iteration(struct bzs_loop *loop) {
     const int64_t now_ms = loop->iteration_ms;
     if (acceptor->balances && now_ms - loop->balance.window_begin_ms >= WINDOW_MS) {
         const bool has_several_clients = loop->balance.switches > 1; /* One client cannot use two threads. */
-        const uint64_t load = end_window(loop);
+        const struct bzs_activity window = end_window(loop);
+        const uint64_t load = bzs_activity_load(window);
+        if (loop == acceptor->loops)
+            judge_spreading(loop, window);
         if (should_gather(acceptor, now_ms) ? has_several_clients && load >= SPREADING_LOAD
                                             : load >= LIGHT_LOAD)
             spread_until(acceptor, now_ms + GATHERING_DELAY_MS);

@@ -5,6 +5,7 @@
  * One thread serves a light load with less CPU time than several. It is woken less often, finds the data in
  * its own cache, and never waits for a lock. A connection moves at the end of an iteration in which it was
  * active, so idle connections cost nothing. A loop that is stalled by a slow command gets no connections.
+ * A high load returns to one thread if several threads turn out to be slower (spread_trial.h).
  *
  * Connections are always spread, and never move, if the setting `threads` names a number. In a Raft group
  * only the leader gathers them. New connections of a member go to the least busy loop, because a connection

@@ -22,6 +22,7 @@
 #include "base/link.h"
 #include "net/connection.h"
 #include "net/ring.h"
+#include "net/spread_trial.h"
 #include "protocol/resp_batch.h"
 #include "session/shared/worker.h"
 
@@ -54,11 +55,13 @@ struct bzs_forwarding_state {
 /** How a loop distributes its connections (net/balance.h). */
 struct bzs_balance {
     int64_t window_begin_ms;
-    uint64_t busy_ns;     /**< The time that all loops had spent in iterations when the window began. */
-    uint64_t last_client; /**< The id of the client that was served last. */
-    unsigned switches;    /**< How often that client has changed in this window. */
-    unsigned next_loop;   /**< Spreading gives connections to all loops in turn. */
-    bool gathers;         /**< In this iteration, connections move to the first loop. */
+    uint64_t busy_ns;  /**< The time that all loops had spent in iterations when the window began. */
+    uint64_t commands; /**< The commands that all loops had run by then. */
+    struct bzs_spread_trial trial; /**< Only the first loop uses this. */
+    uint64_t last_client;          /**< The id of the client that was served last. */
+    unsigned switches;             /**< How often that client has changed in this window. */
+    unsigned next_loop;            /**< Spreading gives connections to all loops in turn. */
+    bool gathers;                  /**< In this iteration, connections move to the first loop. */
     _Atomic int64_t busy_since_ms; /**< When the running iteration began, or 0. Other threads read this. */
 };
 

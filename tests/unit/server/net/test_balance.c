@@ -1,0 +1,80 @@
+/* Tests when the loops gather their connections. The clock and the counters are simulated. */
+#include <criterion/criterion.h>
+
+#include "net/acceptor.h"
+#include "net/balance.h"
+#include "session/shared/shared.h"
+
+enum { WINDOW_MS = 100 };
+
+static struct bzs_server server;
+static struct bzs_loop loops[2];
+static struct bzs_acceptor acceptor = {.loops = loops, .loop_count = 2, .balances = true};
+
+/** The load in percent of one thread, and the commands of one window. */
+struct workload {
+    unsigned load, commands;
+};
+
+static void set_up(void) {
+    for (unsigned i = 0; i < 2; i++) {
+        loops[i].acceptor = &acceptor;
+        loops[i].worker.server = &server;
+    }
+    bzs_balance_begin_iteration(loops);
+}
+
+TestSuite(balance, .init = set_up);
+
+/** Serves several clients for some windows, and returns in how many of them the connections were gathered. */
+static unsigned serve(unsigned windows, struct workload gathered, struct workload spread) {
+    unsigned gathered_windows = 0;
+    while (windows-- > 0) {
+        const struct workload workload = loops->balance.gathers ? gathered : spread;
+        struct bzs_counters *counters = &loops[!loops->balance.gathers].worker.counters;
+        gathered_windows += loops->balance.gathers;
+        bzs_counter_add(&counters->iteration_ns, (uint64_t)workload.load * WINDOW_MS * 10000);
+        bzs_counter_add(&counters->commands, workload.commands);
+        loops->balance.switches = 2;
+        loops->iteration_ms += WINDOW_MS;
+        bzs_balance_begin_iteration(loops);
+    }
+    return gathered_windows;
+}
+
+static const struct workload saturated = {100, 1000}, contended = {200, 600}, parallel = {200, 1800};
+
+Test(balance, stays_spread_if_that_is_faster) {
+    cr_assert_eq(serve(200, saturated, parallel), 1);
+}
+
+Test(balance, stays_spread_if_the_demand_limits_the_throughput) {
+    cr_assert_eq(serve(200, (struct workload){75, 750}, (struct workload){100, 750}), 1);
+}
+
+Test(balance, stays_spread_if_the_commands_become_heavier_later) {
+    cr_assert_eq(serve(20, saturated, parallel), 1);
+    cr_assert_eq(serve(200, (struct workload){100, 10}, (struct workload){200, 18}), 0);
+}
+
+Test(balance, gathers_if_threads_wait_for_each_other_and_tries_again) {
+    cr_assert_geq(serve(200, saturated, contended), 180);
+    (void)serve(60, saturated, parallel);
+    cr_assert_eq(serve(200, saturated, parallel), 0);
+}
+
+Test(balance, spreads_again_soon_if_gathering_was_a_mistake) {
+    (void)serve(1, saturated, contended);
+    cr_assert_leq(serve(200, (struct workload){100, 300}, contended), 6);
+}
+
+Test(balance, spreads_after_a_stall_despite_contention) {
+    (void)serve(10, saturated, contended);
+    cr_assert(loops->balance.gathers);
+
+    loops->iteration_ms += 60;
+    bzs_balance_end_iteration(loops, loops->iteration_ms);
+    bzs_balance_begin_iteration(loops);
+
+    cr_assert_eq(serve(90, saturated, contended), 0);
+}
