@@ -100,10 +100,13 @@ static bool is_stop_word(const blitzdb_filter *filter, const blitzdb_field *fiel
     return false;
 }
 
-/** Returns true if the phrase of a test matches `word`, followed by the words of `text` from `at` on. */
+/**
+ * Returns true if the phrase of a test matches `word`, followed by the words of `text` from `at` on. Sets
+ * `has_skipped` if it passes a stop word that the phrase omits.
+ */
 static bool begins_phrase(struct bzd_execution *execution, const struct bzd_word_test *test,
-                          const blitzdb_field *field, struct bzd_slice word, struct bzd_slice text,
-                          size_t at) {
+                          const blitzdb_field *field, struct bzd_slice word, struct bzd_slice text, size_t at,
+                          bool *has_skipped) {
     struct bzd_slice wanted;
     bool has_word = true;
     size_t next = 0;
@@ -112,6 +115,7 @@ static bool begins_phrase(struct bzd_execution *execution, const struct bzd_word
             has_word = !is_first && is_stop_word(test->filter, field, word) &&
                        bzd_words_next(field, text, &at, &word);
             execution->steps += has_word;
+            *has_skipped |= has_word;
         }
         if (!has_word)
             return false;
@@ -127,9 +131,16 @@ bool bzd_word_test_value(struct bzd_execution *execution, struct bzd_word_test *
     struct bzd_slice word;
     if (is_phrase && test->operand.size == 0)
         return value.size == 0 && (field->flags & BLITZDB_FIELD_INDEX_EMPTY) != 0;
-    for (size_t at = 0; bzd_words_next(field, value, &at, &word) && bzd_execution_step(execution, 1);)
-        if (is_phrase ? begins_phrase(execution, test, field, word, value, at)
-                      : bzd_word_test_word(execution, test, field, word))
-            return true;
+    /* If a phrase fails at one stop word, it also fails at the stop words that directly follow. */
+    bool is_in_failed_run = false;
+    for (size_t at = 0; bzd_words_next(field, value, &at, &word) && bzd_execution_step(execution, 1);) {
+        bool has_skipped = false;
+        if (!is_in_failed_run || !is_stop_word(test->filter, field, word)) {
+            if (is_phrase ? begins_phrase(execution, test, field, word, value, at, &has_skipped)
+                          : bzd_word_test_word(execution, test, field, word))
+                return true;
+            is_in_failed_run = has_skipped && is_stop_word(test->filter, field, word);
+        }
+    }
     return false;
 }

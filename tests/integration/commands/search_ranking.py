@@ -70,6 +70,10 @@ def phrases(_, client):
                           ('"bank the of americas"', ""), ('"of bank"', ""), ('"americas of"', "f"), ('"of americas"', "e")):
         same(keys(client, query), wanted, query)
     same(keys(client, '"bank americas"', "NOSTOPWORDS"), "")
+    # Trying every start in the run of stop words would take a billion steps.
+    ask_all(client, [("HSET", "g", "title", "fox " + "a " * 50000 + "dog a the dog the a the fox")])
+    for query, wanted in (('"a fox"', "g"), ('"dog a fox"', "g"), ('"a a fox"', ""), ('"fox the dog"', "")):
+        same(keys(client, query), wanted, query)
     answers(client, "FT.DROPINDEX i")
     answers(client, "FT.CREATE i STOPWORDS 1 north SCHEMA title TEXT")
     same(keys(client, '"bank americas"'), "f")
