@@ -19,7 +19,7 @@
 
 /** Returns true if an `import --follow` has begun, and has neither ended nor been aborted. */
 bool bzs_import_is_unfinished(blitzdb *db);
-/** Makes an unfinished `import --follow` start again, because its keys are about to be removed. */
+/** Makes an unfinished `import --follow` start again, because its keys are about to be removed or swapped. */
 blitzdb_status bzs_import_forget_progress(blitzdb *db);
 /** Returns true if another import or a restore has begun, and has not succeeded. `dir` may be NULL. */
 bool bzs_import_is_partial(blitzdb *db, const char *dir);

@@ -7,9 +7,9 @@
  *
  * Each step has a sequence number, which is stored atomically with its changes. A client that has lost a
  * reply sends the step again, possibly to a new leader, and the step is skipped if it was applied. A step
- * that does not follow the last one gets the error IMPORTGAP. So does the next step after a client has
- * flushed a database. Once a command of a batch has failed, every step but a later BEGIN gets that command's
- * error.
+ * that does not follow the last one gets the error IMPORTGAP. The next step also gets it after a client has
+ * flushed or swapped a database. Once a command of a batch has failed, every step but a later BEGIN gets that
+ * command's error.
  *
  * As on a replica of Redis, only the source decides when a key expires. The commands of a batch see expired
  * keys, and maintenance does not remove such keys between BEGIN and END. The deadlines themselves are never

@@ -170,7 +170,7 @@ def replica_without_master(place):
 
 @case
 def flushed_target(place):
-    """The import copies all keys again after a client has flushed the target."""
+    """The import copies all keys again after a client has flushed the target, or swapped its databases."""
     source, target = start_redis(place, "redis-8.8"), place.blitzdb()
     client = client_of(target)
     run(source, "SET a 1", "PFADD p a")
@@ -181,7 +181,10 @@ def flushed_target(place):
     run(source, "PFDEBUG TODENSE p")
     await_target(source)
     same("FLUSHALL", client.ask("FLUSHALL"), b"OK")
-    tool.finish().hear("the target has lost writes", 2).hear("verified")
+    run(source, "SET b 2")
+    tool.hear("the target has lost writes", 2).hear("caught up", 3)
+    same("SWAPDB", client.ask("SWAPDB", 0, 1), b"OK")
+    tool.finish().hear("the target has lost writes", 3).hear("verified")
     same("the keys", client.ask("DBSIZE"), 3)
 
 
