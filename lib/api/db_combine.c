@@ -12,7 +12,7 @@
 #include "types/type_sorted_set.h"
 
 enum { ENOUGH = 1 }; /* ends an iteration early; it is not a status */
-enum { SCATTERED_RUN = 16 };
+enum { SCATTERED_RUN = 64 };
 
 struct source {
     const struct bzd_value *value;
@@ -110,10 +110,11 @@ static int show_all(const struct bzd_value *value, blitzdb_element_fn see, void 
 
 /**
  * Sifts the first source. If only a limited count is wanted, it takes the members of a sorted set in
- * scattered runs, because the ones that count often have similar scores, and may all come late.
+ * scattered runs, because the common members often have similar scores, and may all come late.
  */
 static int sift_all(struct combining *job) {
-    const uint64_t prime = 2654435761; /* Its multiples reach each of fewer runs exactly once. */
+    /* The prime exceeds the number of runs, so `i * prime % runs` visits each run once. */
+    const uint64_t prime = 2654435761;
     const struct bzd_value *value = job->sources->value;
     const uint64_t count = bzd_value_count(value);
     const bool scatters = job->options.limit != 0 && job->see == NULL && job->options.target == NULL &&

@@ -89,7 +89,7 @@ Test(db_combine, reaches_the_limit_of_a_count_early) {
     fill(3, 3 * MEMBER_COUNT, 8 * MEMBER_COUNT);
 
     cr_assert_eq(count_common(10), 10);
-    cr_assert_lt(searches, 200);
+    cr_assert_lt(searches, MEMBER_COUNT / 2);
     cr_assert_eq(count_common(UINT32_MAX), MEMBER_COUNT + 1);
     cr_assert_eq(searches, 4 * MEMBER_COUNT + 1);
 }
