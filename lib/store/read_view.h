@@ -42,7 +42,7 @@ enum { BZD_VIEW_CHUNK_BYTES = 4000 };
  */
 struct bzd_view_chunk {
     struct bzd_view_chunk *next;
-    size_t size; /**< The size of a chunk that is still being filled is in its backlog instead. */
+    size_t size; /**< While the chunk is being filled, `first_size` of its backlog has the size. */
     uint8_t entries[BZD_VIEW_CHUNK_BYTES];
 };
 
@@ -51,7 +51,8 @@ struct bzd_view_backlog {
     struct bzd_view_partition *_Atomic partitions; /**< a list of those that have old versions */
     struct bzd_view_chunk *_Atomic chunks; /**< a list, of which only the first is still being filled */
     _Atomic bool has_full_chunk;
-    uint32_t first_size; /**< the bytes in the first chunk; kept here, it costs a writer no cache miss */
+    /** The bytes in the first chunk. A writer would have a cache miss if it read them from the chunk. */
+    uint32_t first_size;
 };
 
 struct bzd_read_view {

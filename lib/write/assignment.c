@@ -21,7 +21,7 @@ void bzd_assignment_prepare(struct bzd_assignment *assignment, const blitzdb *db
 }
 
 /**
- * Makes sure that a running snapshot has the source of a copy as it is now, or as it was earlier. It never
+ * Makes sure that a running snapshot has a committed state of the source of a copy. The snapshot never
  * gets a state that a rollback may still undo. Returns false if there is no room for that.
  */
 static bool save_source(struct bzd_txn *txn, const struct bzd_txn_key *source) {

@@ -19,7 +19,11 @@
 /** Only the keyspaces whose numbers fit into the flags of an entry have fast paths. */
 enum { BZD_FAST_PATHS = BZD_ENTRY_KEYSPACE_MASK };
 
-/** The reasons why a write must take the slow path. For the first alone, it may keep its lock on the way. */
+/**
+ * The reasons why a write must take the slow path. If a read view is the only reason, the write keeps its
+ * lock on the way there. The fast path tests for that case by comparing the reasons with
+ * ::BZD_SLOW_PATH_LIMIT.
+ */
 enum bzd_slow_path_reason { BZD_SLOW_PATH_VIEW = 1, BZD_SLOW_PATH_LIMIT = 2, BZD_SLOW_PATH_GUARD = 4 };
 
 struct bzd_fast_path {

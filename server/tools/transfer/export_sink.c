@@ -71,7 +71,7 @@ static bool add_json_value(struct bzx_byte_buffer *line, const struct bzx_entry 
 
 /*
  * The end of each line is written only with the next line, or by finish(). So the output of an export that
- * fails or is killed ends within a line, and an import refuses it.
+ * fails or is killed ends within a line, and an import refuses it unless it is empty.
  */
 static bool write_json(struct export_sink *self, const struct bzx_entry *entry) {
     struct bzx_byte_buffer *line = &self->line;
