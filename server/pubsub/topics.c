@@ -20,9 +20,10 @@ struct membership {
     struct bzs_node node;
     struct bzs_topic *topic;
     struct bzs_peer *peer;
-    size_t index;            /* in the topic's array */
-    struct bzs_link of_peer; /* in the member's list, if it has one */
-    bool is_listed;          /* it has; constant, where the link is the member's own thread's */
+    uint32_t index; /* in the topic's array */
+    bool is_listed; /* constant */
+    /* One link in the member's list, if it `is_listed`. Cached keys are not, and there can be millions. */
+    struct bzs_link of_peer[];
 };
 
 void bzs_topics_init(struct bzs_topics *topics, unsigned stripe_count) {
@@ -100,7 +101,8 @@ static void remove_member(struct bzs_topics *topics, struct bzs_stripe *stripe,
     topic->members[membership->index] = last;
     last->index = membership->index;
     bzs_map_remove(&stripe->members, &membership->node);
-    bzs_link_remove(&membership->of_peer);
+    if (membership->is_listed)
+        bzs_link_remove(membership->of_peer);
     bzs_peer_release(membership->peer);
     free(membership);
     atomic_fetch_sub_explicit(&topics->member_count, 1, memory_order_relaxed);
@@ -134,20 +136,21 @@ static bool reserve_member(struct bzs_topics *topics, struct bzs_stripe *stripe,
 
 static bool add_member(struct bzs_topics *topics, struct bzs_stripe *stripe, struct bzs_topic *topic,
                        struct bzs_peer *peer, struct bzs_link *list) {
-    struct membership *membership =
-        reserve_member(topics, stripe, topic) ? malloc(sizeof(*membership)) : NULL;
+    const size_t size = sizeof(struct membership) + (list != NULL ? sizeof(*list) : 0);
+    struct membership *membership = reserve_member(topics, stripe, topic) ? malloc(size) : NULL;
     if (membership == NULL)
         return false;
     *membership = (struct membership){
-        .topic = topic, .peer = peer, .index = topic->member_count, .is_listed = list != NULL};
+        .topic = topic, .peer = peer, .index = (uint32_t)topic->member_count, .is_listed = list != NULL};
     if (!bzs_map_add(&stripe->members, &membership->node, membership_hash(topic, peer))) {
         free(membership);
         return false;
     }
     bzs_peer_hold(peer);
-    bzs_link_init(&membership->of_peer);
-    if (list != NULL)
-        bzs_link_append(list, &membership->of_peer);
+    if (list != NULL) {
+        bzs_link_init(membership->of_peer);
+        bzs_link_append(list, membership->of_peer);
+    }
     topic->members[topic->member_count++] = membership;
     atomic_fetch_add_explicit(&topics->member_count, 1, memory_order_relaxed);
     return true;
