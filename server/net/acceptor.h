@@ -20,6 +20,7 @@ struct bzs_acceptor {
     /* Atomic */
     _Atomic int64_t spreads_until_ms; /**< The load counts as high until this time. */
     _Atomic int64_t gathers_until_ms; /**< Until this time, even a high load stays on one thread. */
+    _Atomic int64_t stalled_until_ms; /**< Until this time, any load stays spread because of a stall. */
 };
 
 #endif

@@ -19,8 +19,12 @@ enum {
     TRIAL_INTERVAL_MS = 5000, /* If spreading was slower, it is tried again after this time. */
 };
 
+static bool has_stalled_recently(const struct bzs_acceptor *acceptor, int64_t tick_ms) {
+    return tick_ms < atomic_load_explicit(&acceptor->stalled_until_ms, memory_order_relaxed);
+}
+
 static bool should_gather(const struct bzs_acceptor *acceptor, int64_t tick_ms) {
-    return acceptor->balances &&
+    return acceptor->balances && !has_stalled_recently(acceptor, tick_ms) &&
            (tick_ms >= atomic_load_explicit(&acceptor->spreads_until_ms, memory_order_relaxed) ||
             tick_ms < atomic_load_explicit(&acceptor->gathers_until_ms, memory_order_relaxed));
 }
@@ -34,10 +38,8 @@ static void spread_until(struct bzs_acceptor *acceptor, int64_t end_ms) {
 static bool detect_stall(const struct bzs_loop *loop, int64_t now_ms) {
     const int64_t since_ms = atomic_load_explicit(&loop->balance.busy_since_ms, memory_order_relaxed);
     const bool is_stalled = loop->acceptor->balances && since_ms != 0 && now_ms - since_ms >= STALL_MS;
-    if (is_stalled) {
-        spread_until(loop->acceptor, now_ms + GATHERING_DELAY_AFTER_STALL_MS);
-        loop->acceptor->gathers_until_ms = 0;
-    }
+    if (is_stalled)
+        loop->acceptor->stalled_until_ms = now_ms + GATHERING_DELAY_AFTER_STALL_MS;
     return is_stalled;
 }
 
@@ -77,12 +79,9 @@ static struct bzs_activity end_window(struct bzs_loop *loop) {
 /** Keeps a high load on one thread for a while if that is faster. Only the first loop calls this. */
 static void judge_spreading(struct bzs_loop *loop, struct bzs_activity window) {
     enum bzs_placement placement = BZS_SPREAD;
-    /* Only a stall spreads the connections for this long. Latency then matters more than throughput. */
-    if (loop->acceptor->spreads_until_ms - loop->iteration_ms > 2 * (int64_t)GATHERING_DELAY_MS) {
-        loop->balance.trial = (struct bzs_spread_trial){0};
-        return;
-    }
-    if (loop->balance.gathers)
+    if (has_stalled_recently(loop->acceptor, loop->iteration_ms))
+        placement = BZS_SPREAD_AFTER_STALL;
+    else if (loop->balance.gathers)
         placement = loop->iteration_ms < loop->acceptor->spreads_until_ms ? BZS_GATHERED_FOR_CONTENTION
                                                                           : BZS_GATHERED_FOR_LIGHT_LOAD;
     const enum bzs_spread_verdict verdict = bzs_spread_trial_add(&loop->balance.trial, window, placement);

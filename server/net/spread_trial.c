@@ -17,6 +17,9 @@ static double throughput(struct bzs_activity activity) {
 }
 
 static enum bzs_spread_verdict add_contended(struct bzs_spread_trial *trial, struct bzs_activity window) {
+    /* One slow window may be noise, but a much slower one shows that the workload has changed. */
+    if (trial->gathered_throughput > 2 * throughput(window))
+        trial->gathered_throughput = 2 * throughput(window);
     trial->gathered_throughput += (throughput(window) - trial->gathered_throughput) / WINDOWS_AVERAGED;
     return trial->gathered_throughput < throughput(trial->spread) ? BZS_SPREAD_IS_FASTER
                                                                   : BZS_SPREAD_UNDECIDED;
@@ -24,8 +27,10 @@ static enum bzs_spread_verdict add_contended(struct bzs_spread_trial *trial, str
 
 static enum bzs_spread_verdict add_spread(struct bzs_spread_trial *trial, struct bzs_activity window) {
     struct bzs_activity *sum = &trial->spread;
-    if (sum->elapsed_ns > TRIAL_NS_MAX)
+    if (sum->elapsed_ns > TRIAL_NS_MAX) {
+        trial->gathered_throughput = 0;
         return BZS_SPREAD_UNDECIDED;
+    }
     sum->elapsed_ns += window.elapsed_ns;
     sum->busy_ns += window.busy_ns;
     sum->commands += window.commands;
@@ -37,12 +42,17 @@ static enum bzs_spread_verdict add_spread(struct bzs_spread_trial *trial, struct
 
 enum bzs_spread_verdict bzs_spread_trial_add(struct bzs_spread_trial *trial, struct bzs_activity window,
                                              enum bzs_placement placement) {
-    const bool was_moving = placement != trial->placement; /* Such a window is not typical. */
+    const enum bzs_placement before = trial->placement;
     trial->placement = placement;
     if (placement == BZS_GATHERED_FOR_LIGHT_LOAD) {
         /* A high load may have begun within this window, so only the busy time counts. */
         trial->gathered_throughput = per_second(window.commands, window.busy_ns);
-    } else if (!was_moving) {
+    } else if (placement == BZS_SPREAD_AFTER_STALL) {
+        /* A trial follows the stall only if it has interrupted a high load on one thread, or another trial.
+         */
+        if (before == BZS_GATHERED_FOR_LIGHT_LOAD)
+            trial->gathered_throughput = 0;
+    } else if (placement == before) { /* A window in which the connections move is not typical. */
         return placement == BZS_SPREAD ? add_spread(trial, window) : add_contended(trial, window);
     } else if (placement == BZS_SPREAD) {
         trial->spread = (struct bzs_activity){0};

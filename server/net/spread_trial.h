@@ -3,8 +3,9 @@
  * @brief Finds out whether spreading the connections (balance.h) has made the server slower.
  *
  * That happens if most commands need the same key, as the scripts of one job queue do. The threads then wait
- * for each other's locks, and together they finish fewer commands than one thread would. The first second
- * after spreading is compared with the time just before it, so that both have the same workload.
+ * for each other's locks, and together they finish fewer commands than one thread would. A trial measures up
+ * to one second after spreading. It compares that with the time just before, which probably had the same
+ * workload.
  */
 #ifndef BLITZDB_SERVER_SPREAD_TRIAL_H
 #define BLITZDB_SERVER_SPREAD_TRIAL_H
@@ -25,11 +26,16 @@ static inline uint64_t bzs_activity_load(struct bzs_activity activity) {
 }
 
 /** Where the connections are, and why. */
-enum bzs_placement { BZS_GATHERED_FOR_LIGHT_LOAD, BZS_GATHERED_FOR_CONTENTION, BZS_SPREAD };
+enum bzs_placement {
+    BZS_GATHERED_FOR_LIGHT_LOAD,
+    BZS_GATHERED_FOR_CONTENTION,
+    BZS_SPREAD,
+    BZS_SPREAD_AFTER_STALL
+};
 
 /** The measurements. A zeroed structure has none. */
 struct bzs_spread_trial {
-    double gathered_throughput;   /**< the commands per second of one thread */
+    double gathered_throughput;   /**< the commands per second of one thread, or 0 if they are unknown */
     struct bzs_activity spread;   /**< the sum of the windows of the last trial */
     enum bzs_placement placement; /**< the placement in the last window */
 };

@@ -63,18 +63,35 @@ Test(balance, gathers_if_threads_wait_for_each_other_and_tries_again) {
     cr_assert_eq(serve(200, saturated, parallel), 0);
 }
 
-Test(balance, spreads_again_soon_if_gathering_was_a_mistake) {
-    (void)serve(1, saturated, contended);
-    cr_assert_leq(serve(200, (struct workload){100, 300}, contended), 6);
+Test(balance, spreads_again_soon_if_the_commands_became_heavier_during_the_trial) {
+    (void)serve(1, saturated, parallel);
+    cr_assert_leq(serve(200, (struct workload){100, 10}, (struct workload){200, 18}), 3);
 }
 
-Test(balance, spreads_after_a_stall_despite_contention) {
-    (void)serve(10, saturated, contended);
-    cr_assert(loops->balance.gathers);
-
+static void stall(void) {
     loops->iteration_ms += 60;
     bzs_balance_end_iteration(loops, loops->iteration_ms);
     bzs_balance_begin_iteration(loops);
+}
 
-    cr_assert_eq(serve(90, saturated, contended), 0);
+Test(balance, spreads_for_ten_seconds_after_a_stall_despite_contention) {
+    (void)serve(10, saturated, contended);
+    cr_assert(loops->balance.gathers);
+
+    stall();
+
+    cr_assert_eq(serve(100, saturated, contended), 0);
+    cr_assert_geq(serve(100, saturated, contended), 85);
+}
+
+Test(balance, does_not_compare_the_load_after_a_stall_with_an_older_workload) {
+    cr_assert_eq(serve(10, (struct workload){10, 100}, parallel), 10);
+    stall();
+    cr_assert_eq(serve(200, saturated, contended), 0);
+}
+
+Test(balance, does_not_repeat_a_finished_trial_after_a_stall) {
+    cr_assert_eq(serve(20, saturated, parallel), 1);
+    stall();
+    cr_assert_eq(serve(200, saturated, contended), 0);
 }
