@@ -141,8 +141,8 @@ static void run_swapdb(struct bzs_call *call) {
         bzs_reply_error(call->reply, "ERR DB index is out of range");
         return;
     }
-    const bool is_from_import = call->session->worker->replay_ms != 0;
-    if ((is_from_import || bzs_data_succeeded(call, bzs_import_forget_progress(call->db))) &&
+    const bool disturbs_import = first != second && call->session->worker->replay_ms == 0;
+    if ((!disturbs_import || bzs_data_succeeded(call, bzs_import_forget_progress(call->db))) &&
         bzs_data_succeeded(call, blitzdb_swap_keyspaces(call->db, (unsigned)first, (unsigned)second)))
         bzs_reply_simple(call->reply, "OK");
 }
