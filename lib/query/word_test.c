@@ -102,7 +102,7 @@ static bool is_stop_word(const blitzdb_filter *filter, const blitzdb_field *fiel
 
 /**
  * Returns true if the phrase of a test matches `word`, followed by the words of `text` from `at` on. Sets
- * `has_skipped` if it passes a stop word that the phrase omits.
+ * `has_skipped` if it skips a stop word that the phrase omits.
  */
 static bool begins_phrase(struct bzd_execution *execution, const struct bzd_word_test *test,
                           const blitzdb_field *field, struct bzd_slice word, struct bzd_slice text, size_t at,
@@ -131,7 +131,10 @@ bool bzd_word_test_value(struct bzd_execution *execution, struct bzd_word_test *
     struct bzd_slice word;
     if (is_phrase && test->operand.size == 0)
         return value.size == 0 && (field->flags & BLITZDB_FIELD_INDEX_EMPTY) != 0;
-    /* If a phrase fails at one stop word, it also fails at the stop words that directly follow. */
+    /*
+     * If a match that starts at a stop word fails, so do those that start later in the same run of stop
+     * words. They would be slow only if they skip words too, so only then is the run checked.
+     */
     bool is_in_failed_run = false;
     for (size_t at = 0; bzd_words_next(field, value, &at, &word) && bzd_execution_step(execution, 1);) {
         bool has_skipped = false;

@@ -42,7 +42,7 @@ enum { BZD_VIEW_CHUNK_BYTES = 4000 };
  */
 struct bzd_view_chunk {
     struct bzd_view_chunk *next;
-    size_t size; /**< While the chunk is being filled, `first_size` of its backlog has the size. */
+    size_t size; /**< While the chunk is being filled, its size is in the backlog's `first_size`. */
     uint8_t entries[BZD_VIEW_CHUNK_BYTES];
 };
 

@@ -21,8 +21,8 @@ struct membership {
     struct bzs_topic *topic;
     struct bzs_peer *peer;
     uint32_t index; /* in the topic's array */
-    bool is_listed; /* constant */
-    /* One link in the member's list, if it `is_listed`. Cached keys are not, and there can be millions. */
+    bool is_listed; /* It never changes, so other threads may read it. */
+    /* Only a listed membership has this link in its peer's list. Tracked keys omit it to save memory. */
     struct bzs_link of_peer[];
 };
 

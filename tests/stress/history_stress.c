@@ -460,8 +460,7 @@ static void pump(void *argument) {
 
 /* Runs */
 
-/** Returns true if the database has a directory and has not finished a snapshot yet. An automatic snapshot
- * yields to the workers, so it can outlast all their operations, and blitzdb_snapshot() is busy meanwhile. */
+/** An automatic snapshot yields to the workers, so they keep running until the first one has finished. */
 static bool awaits_snapshot(const struct worker *worker) {
     blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
     check(blitzdb_stats(worker->spaces[0], &stats), "stats");
