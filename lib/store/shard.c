@@ -224,14 +224,25 @@ void bzd_shard_drop_entry(struct bzd_shard *shard, bzd_ref ref) {
 }
 
 /**
- * Adds an entry of `size` bytes to the counters (`sign` 1) or subtracts it (`sign` -1, in unsigned
+ * Updates the numbers of keys and of expiring keys when one entry takes the place of another. Either may be
+ * NULL. Each number changes in a single step, because blitzdb_count() reads it without a lock.
+ */
+static void count_key(struct bzd_partition *partition, const uint8_t *before, const uint8_t *after) {
+    const bool did_expire = before != NULL && (before[0] & BZD_ENTRY_HAS_EXPIRY) != 0;
+    const bool expires = after != NULL && (after[0] & BZD_ENTRY_HAS_EXPIRY) != 0;
+    if (before == NULL || after == NULL)
+        bzd_partition_add(partition, BZD_TOTAL_KEYS, after != NULL ? 1 : (uint64_t)-1);
+    if (expires != did_expire)
+        bzd_partition_add(partition, BZD_TOTAL_EXPIRING, expires ? 1 : (uint64_t)-1);
+}
+
+/**
+ * Adds an entry of `size` bytes to the other counters (`sign` 1) or subtracts it (`sign` -1, in unsigned
  * arithmetic).
  */
 static void count_entry(const struct bzd_shard *shard, struct bzd_partition *partition, uint64_t hash,
                         const uint8_t *block, size_t size, uint64_t sign) {
-    bzd_partition_add(partition, BZD_TOTAL_KEYS, sign);
     if ((block[0] & BZD_ENTRY_HAS_EXPIRY) != 0) {
-        bzd_partition_add(partition, BZD_TOTAL_EXPIRING, sign);
         uint64_t expiry = (uint64_t)bzd_entry_expire_at(block) / EXPIRY_UNIT_MS;
         bzd_counter_add(&partition->expiry_sum, sign * (expiry - shard->expiry_epoch));
     }
@@ -462,6 +473,7 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
     const uint8_t *block = bzd_arena_at(shard->arena, new_ref);
     struct bzd_partition *partition = partition_of(shard, new_ref);
     size_t size = bzd_entry_block_size(block);
+    count_key(partition, old_ref != 0 ? bzd_arena_at(shard->arena, old_ref) : NULL, block);
     count_entry(shard, partition, hash, block, size, 1);
     if (old_ref == 0 && partition->slot_counts != NULL)
         count_in_slot(partition, block, 1);
@@ -527,6 +539,7 @@ void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
         bzd_watchers_note_removal(shard->watchers, hash);
     before_replace(shard, hash, ref, 0);
     struct bzd_partition *partition = partition_of(shard, ref);
+    count_key(partition, bzd_arena_at(shard->arena, ref), NULL);
     if (partition->slot_counts != NULL)
         count_in_slot(partition, bzd_arena_at(shard->arena, ref), UINT32_MAX);
     if (is_followed(shard, partition)) {
