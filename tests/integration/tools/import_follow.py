@@ -161,7 +161,8 @@ def replica_without_master(place):
     expect("has lost its master" in place.said, place.said)
     tool.process.send_signal(signal.SIGINT)
     tool.hear("has lost its master").process.send_signal(signal.SIGSTOP)
-    run(master, "ACL SETUSER default +psync +sync")
+    # SYNC stays forbidden. A replica that falls back to it has no replication offset, so it cannot be followed.
+    run(master, "ACL SETUSER default +psync")
     until(lambda: source.client.ask("EXISTS", "late") == 1, "the replica has caught up")
     tool.process.send_signal(signal.SIGCONT)
     tool.wait(0)
