@@ -45,7 +45,7 @@ set(long_tests
     stress/linearizability stress/database_stress integration/differential crash/call_sweep integration/bad_inputs
     integration/soak_descriptors integration/crossfire integration/pushes integration/attacks crash/backup_loss
     integration/redis-cli_tls integration/group_links integration/sharding_partitions application/bullmq
-    integration/binding_node_install package/cplusplus integration/attacks_tls)
+    integration/binding_node_install package/cplusplus integration/attacks_tls integration/script_starvation)
 
 # blitzdb_add_test(<label> <seconds> <name> <command> [argument...]) registers the test <label>/<name>. The time limit
 # stops a test that hangs; it is never a measurement.

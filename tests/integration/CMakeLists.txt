@@ -245,6 +245,10 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     if(BLITZDB_HAS_LUA)
         blitzdb_add_script(integration 600 script_concurrency ${run} scripting/script_concurrency.py ${server} ${gate})
     endif()
+    if(BLITZDB_HAS_LUA AND thread_sanitizer_at EQUAL -1)
+        blitzdb_add_script(
+            integration 600 script_starvation ${run} scripting/script_concurrency.py ${server} ${gate} --starvation)
+    endif()
     blitzdb_add_script(
         integration 600 hashes_and_sets ${run} commands/hashes_and_sets.py $<TARGET_FILE:blitzdb-server>)
     blitzdb_add_script(

@@ -101,6 +101,28 @@ static void reply_refusal(const struct bzs_execution *execution, struct bzs_call
         bzs_reply_status(call, execution->run.status);
 }
 
+/**
+ * A claim keeps other writers away, but expiry and eviction can still end every run that pauses. So after a
+ * few conflicts, the next run keeps its locks for twice as long as this one has lasted. That time is limited,
+ * so that SCRIPT KILL gets through. An execution that needs more fails instead of being retried forever.
+ */
+static void count_conflict(struct bzs_execution *execution) {
+    enum { LOCKED_LIMIT_MIN_MS = 6000, OVERLONG_RUNS_MAX = 2 };
+    if (++execution->conflicts <= BZS_EXECUTION_FREE_RETRIES)
+        return;
+    const int64_t threshold_ms = bzs_script_deadline_ms(execution->call->server, 0);
+    const int64_t limit_ms = threshold_ms > LOCKED_LIMIT_MIN_MS ? threshold_ms : LOCKED_LIMIT_MIN_MS;
+    const int64_t run_ns = bzs_clock_ns(CLOCK_MONOTONIC) - execution->run.begin_ns;
+    const bool was_overlong = execution->locked_ns / 1000000 >= limit_ms && run_ns >= execution->locked_ns;
+    execution->locked_ns = 2 * run_ns / 1000000 < limit_ms ? 2 * run_ns : limit_ms * 1000000;
+    if (was_overlong && ++execution->overlong_runs == OVERLONG_RUNS_MAX) {
+        execution->run.outcome = BZS_RUN_REFUSED;
+        execution->run.error =
+            "ERR Nothing was changed, because keys kept expiring or changing during this long "
+            "command or script; split it, or raise 'busy-reply-threshold'";
+    }
+}
+
 static void run(struct bzs_execution *execution) {
     struct bzs_call call = *execution->call;
     uint64_t output = bzs_reply_stream_end(call.reply);
@@ -115,6 +137,8 @@ static void run(struct bzs_execution *execution) {
         bzs_execution_run_large_write(execution, &call);
     bzs_execution_validate(execution);
     bzs_deferred_capture(NULL);
+    if (execution->run.outcome == BZS_RUN_CONFLICT)
+        count_conflict(execution);
     enum bzs_run_outcome outcome = execution->run.outcome;
     blitzdb_status status = outcome == BZS_RUN_VALID ? commit(execution) : BLITZDB_OK;
     if (status == BLITZDB_OK && (outcome == BZS_RUN_VALID || outcome == BZS_RUN_KILLED))
@@ -130,16 +154,6 @@ static void run(struct bzs_execution *execution) {
         bzs_routing_redirect_script(execution->call, execution->queue);
 }
 
-/**
- * A claim keeps other writers away, but expiry and eviction can still end every run that pauses. So the next
- * run keeps its locks for twice as long as this one has lasted. The limit lets SCRIPT KILL get through.
- */
-static void lengthen_locking(struct bzs_execution *execution) {
-    static const int64_t locked_max_ns = INT64_C(6000000000);
-    const int64_t locked_ns = 2 * (bzs_clock_ns(CLOCK_MONOTONIC) - execution->run.begin_ns);
-    execution->locked_ns = locked_ns < locked_max_ns ? locked_ns : locked_max_ns;
-}
-
 bool bzs_execution_run_with_retries(struct bzs_execution *execution) {
     for (;;) {
         begin_run(execution);
@@ -148,8 +162,6 @@ bool bzs_execution_run_with_retries(struct bzs_execution *execution) {
         empty(&execution->buffers->answer);
         if (execution->run.outcome != BZS_RUN_CONFLICT)
             return execution->run.outcome != BZS_RUN_OFFLOAD;
-        if (++execution->conflicts > BZS_EXECUTION_FREE_RETRIES)
-            lengthen_locking(execution);
         if (execution->offloaded != NULL &&
             (execution->run.is_long || execution->conflicts >= BZS_EXECUTION_FREE_RETRIES))
             bzs_offloaded_scripts_claim(execution->call->server, execution->offloaded, BZS_CLAIM_KEYS);

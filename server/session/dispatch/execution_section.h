@@ -56,7 +56,8 @@ struct bzs_execution {
     struct bzs_script_buffers *buffers;
     bool may_offload;
     unsigned conflicts;
-    int64_t locked_ns; /**< An offloaded run keeps its locks for this long before it first pauses. */
+    unsigned overlong_runs; /**< the runs that had a conflict after keeping their locks as long as allowed */
+    int64_t locked_ns;      /**< An offloaded run keeps its locks for this long before it first pauses. */
 
     struct bzs_execution_run {
         blitzdb_section *section;

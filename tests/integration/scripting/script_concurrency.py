@@ -15,7 +15,8 @@ from concurrent.futures import ThreadPoolExecutor
 from attack_tools import wait_until
 from durability_cases import GatedServer, is_silent
 from background_commands import read, run, same, send
-from server_process import ServerProcess
+from group_process import ask_all
+from server_process import TIMEOUT_S, ServerProcess
 from wire import client_of, encode, expect
 
 PRELUDE = """local c = redis.call
@@ -299,11 +300,27 @@ def publishes_what_is_current(stage):
     same(messages(stage, listener), [b"new", b"new"])
 
 
+def let_fields_expire(stage, period_ms):
+    """Fills the hash h, so that a field expires in every period for longer than a client waits."""
+    end_ms = int(stage.run("TIME")[0]) * 1000 + 2 * TIMEOUT_S * 1000
+    deadlines = range(end_ms, end_ms - 2 * TIMEOUT_S * 1000, -period_ms)
+    for at in range(0, len(deadlines), 1000):
+        ask_all(stage.own, [("HSETEX", "h", "PXAT", each, "FIELDS", 1, each, 1) for each in deadlines[at : at + 1000]])
+
+
 def ends_while_fields_expire(stage):
-    """A field expires every millisecond for longer than the client waits."""
-    stage.own.ask(*script("for i = 1, 150000 do c('hsetex', 'h', 'px', i, 'fields', 1, i, 1) end"))
+    let_fields_expire(stage, 5)
     same(stage.own.ask(*script("c('hget', 'h', 'x') for i = 1, 3 do dawdle() end return c('incr', 'n')")), 1)
     same(stage.run("EXISTS h"), 1)
+
+
+def fails_instead_of_starving(stage):
+    """No run of an endless script can keep its locks until its end."""
+    let_fields_expire(stage, 500)
+    reply = stage.own.ask(*script("c('incr', 'n') while true do c('hget', 'h', 'x') end"))
+    expect("raise 'busy-reply-threshold'" in str(reply), "the error names the fix: %s" % reply)
+    same(stage.run("EXISTS n"), 0)
+    same(stage.own.ask(*script("return c('incr', 'n')")), 1)
 
 
 EVERYWHERE = [effects_once, unseen_until_its_end, tracked_and_served, in_transactions, watched_to_the_end, killed,
@@ -316,8 +333,12 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0])
     parser.add_argument("--server", required=True)
     parser.add_argument("--gate", required=True)
+    parser.add_argument("--starvation", action="store_true", help="run only the case that takes half a minute")
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
+    if options.starvation:
+        run(ServerProcess(options.server), [fails_instead_of_starving], [])
+        return
     patient = "--lua-time-limit", "0"
     run(GatedServer(options.server, options.gate, "no", *patient), EVERYWHERE + IN_ONE_THREAD, options.cases)
     run(ServerProcess(options.server, "--threads", "3", "--dir", "DATA", *patient), EVERYWHERE, options.cases)
