@@ -228,17 +228,17 @@ void bzd_shard_drop_entry(struct bzd_shard *shard, bzd_ref ref) {
  * NULL. Each number changes in a single step, because blitzdb_count() reads it without a lock.
  */
 static void count_key(struct bzd_partition *partition, const uint8_t *before, const uint8_t *after) {
-    const bool did_expire = before != NULL && (before[0] & BZD_ENTRY_HAS_EXPIRY) != 0;
-    const bool expires = after != NULL && (after[0] & BZD_ENTRY_HAS_EXPIRY) != 0;
+    const bool had_expiry = before != NULL && (before[0] & BZD_ENTRY_HAS_EXPIRY) != 0;
+    const bool has_expiry = after != NULL && (after[0] & BZD_ENTRY_HAS_EXPIRY) != 0;
     if (before == NULL || after == NULL)
         bzd_partition_add(partition, BZD_TOTAL_KEYS, after != NULL ? 1 : (uint64_t)-1);
-    if (expires != did_expire)
-        bzd_partition_add(partition, BZD_TOTAL_EXPIRING, expires ? 1 : (uint64_t)-1);
+    if (has_expiry != had_expiry)
+        bzd_partition_add(partition, BZD_TOTAL_EXPIRING, has_expiry ? 1 : (uint64_t)-1);
 }
 
 /**
- * Adds an entry of `size` bytes to the other counters (`sign` 1) or subtracts it (`sign` -1, in unsigned
- * arithmetic).
+ * Adds an entry of `size` bytes to the sums of bytes, expiry times and anchors (`sign` 1), or subtracts it
+ * (`sign` -1, in unsigned arithmetic).
  */
 static void count_entry(const struct bzd_shard *shard, struct bzd_partition *partition, uint64_t hash,
                         const uint8_t *block, size_t size, uint64_t sign) {

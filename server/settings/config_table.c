@@ -313,7 +313,9 @@ const struct bzs_setting bzs_settings[] = {
     {"enable-scripts", BZS_CHOICE, AT(runs_scripts), 0, 0, yes_no, "yes", NULL, "yes|no",
      "Allow Lua scripts and functions.", BZS_FIXED},
     {"busy-reply-threshold", BZS_NUMBER, AT(script_time_limit_ms), 0, INT64_MAX, NULL, "5000", NULL,
-     "MILLISECONDS", "How long a script can run before the writers that wait for it get a BUSY error.",
+     "MILLISECONDS",
+     "How long a script can run before the writers that wait for it get a BUSY error. Above 6000, it also "
+     "extends how long a retried script can hold its locks.",
      BZS_CHANGES},
     {"script-memory-limit", BZS_SIZE, AT(script_memory_max), MEBIBYTE, INT64_MAX / 4, NULL, "256mb", NULL,
      "SIZE", "Memory limit for one running script.", BZS_CHANGES},

@@ -102,15 +102,17 @@ static void reply_refusal(const struct bzs_execution *execution, struct bzs_call
 }
 
 /**
+ * Prepares the retry after a conflict, or turns the conflict into a refusal.
+ *
  * A claim keeps other writers away, but expiry and eviction can still end every run that pauses. So after a
  * few conflicts, the next run keeps its locks for twice as long as this one has lasted. That time is limited,
- * so that SCRIPT KILL gets through. An execution that needs more fails instead of being retried forever.
+ * so that SCRIPT KILL gets through. An execution that needs more time would otherwise be retried forever.
  */
-static void count_conflict(struct bzs_execution *execution) {
+static void handle_conflict(struct bzs_execution *execution) {
     enum { LOCKED_LIMIT_MIN_MS = 6000, OVERLONG_RUNS_MAX = 2 };
     if (++execution->conflicts <= BZS_EXECUTION_FREE_RETRIES)
         return;
-    const int64_t threshold_ms = bzs_script_deadline_ms(execution->call->server, 0);
+    const int64_t threshold_ms = execution->call->server->config->script_time_limit_ms;
     const int64_t limit_ms = threshold_ms > LOCKED_LIMIT_MIN_MS ? threshold_ms : LOCKED_LIMIT_MIN_MS;
     const int64_t run_ns = bzs_clock_ns(CLOCK_MONOTONIC) - execution->run.begin_ns;
     const bool was_overlong = execution->locked_ns / 1000000 >= limit_ms && run_ns >= execution->locked_ns;
@@ -118,8 +120,8 @@ static void count_conflict(struct bzs_execution *execution) {
     if (was_overlong && ++execution->overlong_runs == OVERLONG_RUNS_MAX) {
         execution->run.outcome = BZS_RUN_REFUSED;
         execution->run.error =
-            "ERR Nothing was changed, because keys kept expiring or changing during this long "
-            "command or script; split it, or raise 'busy-reply-threshold'";
+            "ERR Keys kept expiring or changing during this long command or script, so it was rolled back; "
+            "split it, or set 'busy-reply-threshold' above its running time";
     }
 }
 
@@ -138,7 +140,7 @@ static void run(struct bzs_execution *execution) {
     bzs_execution_validate(execution);
     bzs_deferred_capture(NULL);
     if (execution->run.outcome == BZS_RUN_CONFLICT)
-        count_conflict(execution);
+        handle_conflict(execution);
     enum bzs_run_outcome outcome = execution->run.outcome;
     blitzdb_status status = outcome == BZS_RUN_VALID ? commit(execution) : BLITZDB_OK;
     if (status == BLITZDB_OK && (outcome == BZS_RUN_VALID || outcome == BZS_RUN_KILLED))

@@ -348,7 +348,7 @@ def scripts_reach_all_members(options):
         flood = ["return %d" % number for number in range(100, 400)]
         ask_all(leader.client(), [("EVAL", script, 0) for script in flood])
         until(lambda: known(other, evaluated) == [0], "the oldest evaluated script is dropped")
-        # Scripts may still be arriving. Asking for the newest first counts only those that were stored together.
+        # SCRIPT EXISTS is not atomic. Asking for the oldest first could count both a script and the one that evicts it.
         expect(sum(known(other, *reversed(flood))) <= 32, "evaluated scripts use a quarter of script-cache-size")
         equal(known(other, loaded, queued), [1, 1])
 

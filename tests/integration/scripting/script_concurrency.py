@@ -315,10 +315,10 @@ def ends_while_fields_expire(stage):
 
 
 def fails_instead_of_starving(stage):
-    """No run of an endless script can keep its locks until its end."""
+    """An endless script on a hash with expiring fields gets an error, even with busy-reply-threshold 0."""
     let_fields_expire(stage, 500)
     reply = stage.own.ask(*script("c('incr', 'n') while true do c('hget', 'h', 'x') end"))
-    expect("raise 'busy-reply-threshold'" in str(reply), "the error names the fix: %s" % reply)
+    expect("set 'busy-reply-threshold'" in str(reply), "the error names the fix: %s" % reply)
     same(stage.run("EXISTS n"), 0)
     same(stage.own.ask(*script("return c('incr', 'n')")), 1)
 
@@ -336,10 +336,10 @@ def main():
     parser.add_argument("--starvation", action="store_true", help="run only the case that takes half a minute")
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
-    if options.starvation:
-        run(ServerProcess(options.server), [fails_instead_of_starving], [])
-        return
     patient = "--lua-time-limit", "0"
+    if options.starvation:
+        run(ServerProcess(options.server, *patient), [fails_instead_of_starving], [])
+        return
     run(GatedServer(options.server, options.gate, "no", *patient), EVERYWHERE + IN_ONE_THREAD, options.cases)
     run(ServerProcess(options.server, "--threads", "3", "--dir", "DATA", *patient), EVERYWHERE, options.cases)
 
