@@ -2,6 +2,8 @@
 
 #include "base/alloc.h"
 #include "base/invariant.h"
+#include "base/slot.h"
+#include "types/entry.h"
 
 void bzd_partition_init(struct bzd_partition *partition, struct bzd_arena *arena,
                         const struct bzd_hash_key *hash_key, _Atomic uint64_t *table_claim) {
@@ -64,6 +66,12 @@ void bzd_partition_clear(struct bzd_partition *partition) {
     partition->collections = 0;
     memset(partition->anchors, 0, sizeof partition->anchors);
     bzd_partition_set_candidates(partition, NULL);
+}
+
+void bzd_partition_count_in_slot(struct bzd_partition *partition, const uint8_t *block, uint32_t sign) {
+    struct bzd_entry entry;
+    bzd_entry_decode(block, &entry);
+    atomic_fetch_add_explicit(&partition->slot_counts[bzd_slot_of(entry.key)], sign, memory_order_relaxed);
 }
 
 void bzd_partition_count_anchor(struct bzd_partition *partition, uint64_t hash, uint64_t sign) {

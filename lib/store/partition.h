@@ -117,6 +117,9 @@ static inline void bzd_partition_add(struct bzd_partition *partition, enum bzd_t
         partition->group_totals[total] += (uint32_t)difference;
 }
 
+/** Adds a key to the count of its hash slot, or subtracts it. Writers in other shards share the counter. */
+void bzd_partition_count_in_slot(struct bzd_partition *partition, const uint8_t *block, uint32_t sign);
+
 /**
  * Adds an entry with an anchor to the counts (`sign` 1) or subtracts it (`sign` -1, in unsigned arithmetic).
  */

@@ -2,7 +2,6 @@
 
 #include "base/alloc.h"
 #include "base/invariant.h"
-#include "base/slot.h"
 #include "types/plain.h"
 #include "types/string_buffer.h"
 
@@ -254,14 +253,6 @@ static void count_entry(const struct bzd_shard *shard, struct bzd_partition *par
     bzd_partition_add(partition, BZD_TOTAL_ENTRY_BYTES, sign * size);
 }
 
-/** Adds a key to the count of its hash slot, or subtracts it. Writers in other shards share the counter. */
-static __attribute__((noinline)) void count_in_slot(struct bzd_partition *partition, const uint8_t *block,
-                                                    uint32_t sign) {
-    struct bzd_entry entry;
-    bzd_entry_decode(block, &entry);
-    atomic_fetch_add_explicit(&partition->slot_counts[bzd_slot_of(entry.key)], sign, memory_order_relaxed);
-}
-
 int64_t bzd_shard_deadline_of(const struct bzd_shard *shard, bzd_ref ref, enum bzd_deadline_kind kind) {
     const uint8_t *block = bzd_arena_at(shard->arena, ref);
     if (kind == BZD_KEY_DEADLINES)
@@ -476,7 +467,7 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
     count_key(partition, old_ref != 0 ? bzd_arena_at(shard->arena, old_ref) : NULL, block);
     count_entry(shard, partition, hash, block, size, 1);
     if (old_ref == 0 && partition->slot_counts != NULL)
-        count_in_slot(partition, block, 1);
+        bzd_partition_count_in_slot(partition, block, 1);
     if (!bzd_entry_is_string(block))
         count_new_collection(shard, new_ref);
     /* The index already covers a deadline that is only postponed, and reading it would be a cache miss. */
@@ -541,7 +532,7 @@ void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     struct bzd_partition *partition = partition_of(shard, ref);
     count_key(partition, bzd_arena_at(shard->arena, ref), NULL);
     if (partition->slot_counts != NULL)
-        count_in_slot(partition, bzd_arena_at(shard->arena, ref), UINT32_MAX);
+        bzd_partition_count_in_slot(partition, bzd_arena_at(shard->arena, ref), UINT32_MAX);
     if (is_followed(shard, partition)) {
         (void)change_observed(shard, hash, ref, 0, false);
         return;
