@@ -1,18 +1,19 @@
 # Small projects use the installed library in every supported way.
+# Most of them compile the whole library, and the gate builds its other presets on the same processors meanwhile.
 foreach(way IN ITEMS pkgconfig cmake subdirectory fetch meson single cplusplus release)
     blitzdb_add_script(
-        package 600 ${way} sh ${CMAKE_CURRENT_SOURCE_DIR}/check_package.sh ${way}
+        package 1800 ${way} sh ${CMAKE_CURRENT_SOURCE_DIR}/check_package.sh ${way}
         ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} ${CMAKE_COMMAND} ${CMAKE_C_COMPILER} ${BLITZDB_CXX})
 endforeach()
 if(BLITZDB_BUILD_SERVER AND NOT CMAKE_CROSSCOMPILING)
-    blitzdb_add_script(package 600 musl sh ${CMAKE_CURRENT_SOURCE_DIR}/check_musl.sh ${PROJECT_SOURCE_DIR}
+    blitzdb_add_script(package 1800 musl sh ${CMAKE_CURRENT_SOURCE_DIR}/check_musl.sh ${PROJECT_SOURCE_DIR}
                        ${CMAKE_COMMAND})
 endif()
 # abidiff compares the debug information, which is specific to this processor architecture.
 if(CMAKE_BUILD_TYPE STREQUAL "Debug" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
     foreach(way IN ITEMS check notices)
         blitzdb_add_script(
-            package 300 abi_${way} sh ${CMAKE_CURRENT_SOURCE_DIR}/abi.sh ${way} ${PROJECT_BINARY_DIR})
+            package 900 abi_${way} sh ${CMAKE_CURRENT_SOURCE_DIR}/abi.sh ${way} ${PROJECT_BINARY_DIR})
     endforeach()
 endif()
 if(TARGET blitzdb-server AND NOT CMAKE_CROSSCOMPILING)
