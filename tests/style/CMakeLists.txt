@@ -6,7 +6,7 @@ if(sanitizer_at EQUAL -1 AND BLITZDB_PYTHON)
     endforeach()
     if(CMAKE_BUILD_TYPE STREQUAL "Debug" AND CMAKE_EXPORT_COMPILE_COMMANDS)
         blitzdb_add_script(
-            style 2400 lint ${BLITZDB_PYTHON} ${CMAKE_CURRENT_SOURCE_DIR}/lint.py ${PROJECT_BINARY_DIR})
+            style 2400 lint ${BLITZDB_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/lint.py ${PROJECT_BINARY_DIR})
     endif()
     blitzdb_add_script(style 120 circles ${style} circles lib $<TARGET_FILE:blitzdb_static>)
     if(TARGET blitzdb_server_core)

@@ -1,18 +1,18 @@
 #!/usr/bin/python3
 """The usual linters over the whole tree: lint.py BUILD_DIR
 
-clang-tidy reads every source that the build compiles (.clang-tidy), shellcheck the shell scripts, flake8 all Python
+clang-tidy reads every source that the build compiles (tidy.py), shellcheck the shell scripts, flake8 all Python
 (flake8.ini), mypy the Python that is no test (mypy.ini), and tsc the console's page. TypeScript is checked where its
 binding is tested. Exit status 1 if one of them finds something, 77 if one is missing.
 """
 
-import json
 import re
 import shutil
 import subprocess
 import sys
 from pathlib import Path
 
+import tidy
 from check_style import OTHERS, SKIPPED
 
 HERE = Path(__file__).resolve().parent
@@ -20,12 +20,6 @@ ROOT = HERE.parents[1]
 # Debian's, whatever else is first in the path: others know other rules.
 TOOLS = {name: shutil.which(name, path="/usr/bin") for name in ("clang-tidy", "shellcheck", "flake8", "mypy", "tsc")}
 SHELL = re.compile(rb"#!\s*\S*\b(env )?(ba)?sh\b|# shellcheck shell=")
-
-
-def compiled(build):
-    """The sources of the tree that a build compiles, each once."""
-    commands = json.loads((build / "compile_commands.json").read_text(encoding="utf-8"))
-    return sorted({one["file"] for one in commands if not one["file"].startswith(str(build))})
 
 
 def shell_scripts():
@@ -52,11 +46,10 @@ def main(folder):
             *("--no-error-summary", "--cache-dir", str(build / "mypy")),
         ],
         [TOOLS["tsc"], "--project", "server/admin/console/page/jsconfig.json"],
-        [TOOLS["clang-tidy"], "--quiet", "-p", str(build), *compiled(build)],
     )
-    # What clang-tidy says beside its findings is how many it does not show.
-    runs = [subprocess.run(command, cwd=ROOT, stderr=subprocess.DEVNULL, check=False) for command in commands]
-    return int(any(run.returncode for run in runs))
+    clean = [subprocess.run(command, cwd=ROOT, check=False).returncode == 0 for command in commands]
+    clean.append(tidy.is_clean(TOOLS["clang-tidy"], build))
+    return int(not all(clean))
 
 
 if __name__ == "__main__":

@@ -1,0 +1,78 @@
+"""Runs clang-tidy on every source that a build compiles.
+
+Most of clang-tidy's time goes into the headers, which it reads again for every source. The sources of a folder of the
+library or the server are therefore joined into batches. If a batch has a finding, its sources are checked one by one,
+and only that result counts. Tests and examples are not joined, because most of them are programs of their own.
+"""
+
+import json
+import re
+import shlex
+import subprocess
+import sys
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(ROOT / "lib"))
+from amalgamate import Source  # noqa: E402
+
+JOINED_FOLDERS = (ROOT / "lib", ROOT / "server")
+# A macro in front of an include may configure that header, which a batch reads only once.
+CONFIGURES_HEADER = re.compile(r"^#\s*(define|undef)\b.*^#\s*include\b", re.MULTILINE | re.DOTALL)
+
+
+def options_of(entry):
+    """Returns the compiler's options for a source. They also apply to a copy of it in another folder."""
+    words = shlex.split(entry["command"])
+    return (*words[1 : words.index("-o")], "-iquote", str(Path(entry["file"]).parent))
+
+
+def can_be_joined(path):
+    is_product = any(path.is_relative_to(folder) for folder in JOINED_FOLDERS)
+    return is_product and not CONFIGURES_HEADER.search(path.read_text(encoding="utf-8"))
+
+
+def batches_of(paths):
+    """Divides sources into lists in which no private name is defined twice."""
+    batches = []
+    for source in map(Source, paths):
+        for batch in batches:
+            if not any(source.names & other.names for other in batch):
+                batch.append(source)
+                break
+        else:
+            batches.append([source])
+    return batches
+
+
+def text_of(batch):
+    """Joins sources. Any #undef makes clang-tidy forget the earlier includes, so that it reports no duplicates."""
+    return "".join(
+        source.path.read_text(encoding="utf-8") + "".join(f"#undef {name}\n" for name in (*source.macros(), "NOTHING"))
+        for source in batch
+    )
+
+
+def is_clean(program, build):
+    """Prints the findings, and returns true if there are none."""
+
+    def check(paths, options, output=None):
+        command = [program, "--quiet", f"--config-file={ROOT / '.clang-tidy'}", *paths, "--", *options]
+        # On its standard error, clang-tidy only counts the findings that it does not show.
+        return subprocess.run(command, stdout=output, stderr=subprocess.DEVNULL, check=False).returncode == 0
+
+    groups = {}
+    for entry in json.loads((build / "compile_commands.json").read_text(encoding="utf-8")):
+        if not entry["file"].startswith(str(build)):
+            groups.setdefault(options_of(entry), set()).add(Path(entry["file"]))
+    joined = build / "lint_batch.c"
+    clean = True
+    for options, paths in groups.items():
+        for batch in batches_of(filter(can_be_joined, sorted(paths))):
+            joined.write_text(text_of(batch), encoding="utf-8")
+            # One source may shadow a name of another. The build itself checks each source for that.
+            if check([joined], (*options, "-Wno-shadow"), subprocess.DEVNULL):
+                paths.difference_update(source.path for source in batch)
+        if paths and not check(sorted(paths), options):
+            clean = False
+    return clean
