@@ -1,10 +1,11 @@
 # Small projects use the installed library in every supported way.
 # Most of them compile the whole library, and the gate builds its other presets on the same processors meanwhile.
-foreach(way IN ITEMS pkgconfig cmake subdirectory fetch meson single cplusplus release)
+foreach(way IN ITEMS pkgconfig cmake subdirectory fetch meson single optimized cplusplus release)
     blitzdb_add_script(
         package 1800 ${way} sh ${CMAKE_CURRENT_SOURCE_DIR}/check_package.sh ${way}
         ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} ${CMAKE_COMMAND} ${CMAKE_C_COMPILER} ${BLITZDB_CXX})
 endforeach()
+set_tests_properties(package/optimized PROPERTIES FIXTURES_SETUP single_object)
 if(BLITZDB_BUILD_SERVER AND NOT CMAKE_CROSSCOMPILING)
     blitzdb_add_script(package 1800 musl sh ${CMAKE_CURRENT_SOURCE_DIR}/check_musl.sh ${PROJECT_SOURCE_DIR}
                        ${CMAKE_COMMAND})

@@ -2,9 +2,9 @@
 # Uses BlitzDB as its customers do: check_package.sh WAY SOURCE_DIR BUILD_DIR CMAKE CC [CXX]
 #
 # WAY: pkgconfig, cmake (find_package), subdirectory (add_subdirectory), fetch (FetchContent from a git URL), meson (a
-# CMake subproject of Meson), single (blitzdb.c and blitzdb.h), cplusplus, release (as packagers build and install it:
-# size, absolute folders). Everything is written to a scratch folder that is removed again. Exit status 77: a tool is
-# missing.
+# CMake subproject of Meson), single (blitzdb.c and blitzdb.h), optimized (the same with -O2), cplusplus, release (as
+# packagers build and install it: size, absolute folders). Everything but the object of `optimized` is written to a
+# scratch folder that is removed again. Exit status 77: a tool is missing.
 set -eu
 
 way=$1
@@ -22,6 +22,10 @@ scratch=$(mktemp -d "${TMPDIR:-/tmp}/blitzdb-package-XXXXXX")
 trap 'rm -rf "$scratch"' EXIT
 # Whoever forgets quotes somewhere finds out.
 prefix="$scratch/some prefix"
+# Ninja needs less time for each file than make, so only one of the ways that compile the library uses make.
+if [ "$way" != fetch ] && command -v ninja >/dev/null; then
+    export CMAKE_GENERATOR=Ninja
+fi
 
 # quietly COMMAND...: shows what it says only if it fails.
 quietly() {
@@ -69,10 +73,15 @@ use_serve() {
     [ "$(nm "$1/libblitzdb-serve.so" | grep -ci ' t blitzdb_')" = 3 ]
 }
 
-# Builds the consumer's project with more options for CMake, and runs it.
-use_cmake() {
+# Configures the consumer's project with more options for CMake.
+configure() {
     rm -rf "$scratch/build"
     quietly "$cmake" -S "$consumer" -B "$scratch/build" -DCMAKE_C_COMPILER="$cc" "$@"
+}
+
+# Builds the consumer's project with more options for CMake, and runs it.
+use_cmake() {
+    configure "$@"
     quietly "$cmake" --build "$scratch/build" --parallel 2
     for program in consumer_blitzdb consumer_blitzdb_static; do
         run "$scratch/build/$program"
@@ -158,17 +167,25 @@ check_fetch() {
     git -C "$source" add CMakeLists.txt LICENSE blitzdb.pc.in include lib server
     git -c user.name=somebody -c user.email=somebody@example.com commit -q -m "Everything"
     unset GIT_DIR GIT_WORK_TREE
-    use_cmake -DBLITZDB_REPOSITORY="file://$scratch/upstream" -DCMAKE_UNITY_BUILD=ON -DCMAKE_EXPORT_COMPILE_COMMANDS=ON
-    if needs_library "$scratch/build/consumer_blitzdb"; then
-        echo "the program needs a library that is not installed with it"
-        exit 1
-    fi
+    set -- -DBLITZDB_REPOSITORY="file://$scratch/upstream" -DCMAKE_UNITY_BUILD=ON -DCMAKE_EXPORT_COMPILE_COMMANDS=ON
+    configure "$@"
     grep '"command".* -DNDEBUG .* -O3 .*/lib/table/table\.c"' "$scratch/build/compile_commands.json" >/dev/null
     # The settings of the project around are as they were.
     if grep '"command".* -O.*consumer' "$scratch/build/compile_commands.json"; then
         exit 1
     fi
     grep -x 'CMAKE_BUILD_TYPE:STRING=' "$scratch/build/CMakeCache.txt"
+
+    # A project that chooses a level of optimization gets that level. The other ways test optimized libraries.
+    use_cmake "$@" -DCMAKE_C_FLAGS=-O0
+    if grep -q -e ' -O3 ' "$scratch/build/compile_commands.json"; then
+        echo "the library ignores the project's level of optimization"
+        exit 1
+    fi
+    if needs_library "$scratch/build/consumer_blitzdb"; then
+        echo "the program needs a library that is not installed with it"
+        exit 1
+    fi
     use_installed
 }
 
@@ -182,11 +199,16 @@ check_meson() {
     run "$prefix/bin/consumer"
 }
 
-check_single() {
+# Copies the single-file build and two programs for it into the scratch folder, and goes there.
+enter_single() {
     cp "$build/amalgamation/blitzdb.c" "$build/amalgamation/blitzdb.h" "$scratch"
     sed 's|<blitzdb/blitzdb.h>|"blitzdb.h"|' "$consumer/consumer.c" >"$scratch/app.c"
     sed 's|<blitzdb/blitzdb.h>|"blitzdb.h"|' "$consumer/consumer.cc" >"$scratch/app.cc"
     cd "$scratch"
+}
+
+check_single() {
+    enter_single
     for compiler in gcc clang; do
         command -v "$compiler" >/dev/null || continue
         "$compiler" app.c blitzdb.c -pthread
@@ -196,6 +218,11 @@ check_single() {
             "$compiler" -std=c11 $warnings $assertions -fsyntax-only blitzdb.c
         done
     done
+}
+
+# regress/instructions.sh uses the object afterwards, because compiling it takes long.
+check_optimized() {
+    enter_single
     # What the optimiser finds, with all functions before its eyes, is a warning as well.
     # shellcheck disable=SC2086
     "$cc" -std=c11 $warnings -O2 -c blitzdb.c
@@ -203,6 +230,7 @@ check_single() {
     [ -z "$cxx" ] || { "$cxx" -std=c++11 $warnings app.cc blitzdb.o -pthread && run ./a.out; }
     # It has the functions of the library, and all else has the prefix of what is private.
     nm --defined-only -g blitzdb.o | awk '$3 !~ /^bzd_/ { print $3 }' | diff "$source/tests/package/symbols.txt" -
+    cp blitzdb.o "$build/amalgamation"
 }
 
 check_cplusplus() {
@@ -242,6 +270,6 @@ check_release() {
 }
 
 case $way in
-pkgconfig | cmake | subdirectory | fetch | meson | single | cplusplus | release) "check_$way" ;;
+pkgconfig | cmake | subdirectory | fetch | meson | single | optimized | cplusplus | release) "check_$way" ;;
 *) sed -n '2,8p' "$0" && exit 2 ;;
 esac

@@ -4,6 +4,7 @@
 # Counts the instructions of a GET, of a SET over a value of the same size without a log and with one, of a key among
 # 16 at once, of a new key, of a deletion, and of a SET among 16 in a batch, the caller's loop included, and fails where
 # there are more than the bound. lib/api/db_string.c says why they matter.
+# The test package/optimized leaves blitzdb.o in the folder.
 # Exit status 77: no valgrind, or a processor with other instructions than those that were counted.
 set -eu
 single=$1
@@ -13,7 +14,7 @@ command -v valgrind >/dev/null && [ "$(uname -m)" = x86_64 ] && grep -qw aes /pr
 
 scratch=$(mktemp -d "${TMPDIR:-/tmp}/blitzdb-instructions-XXXXXX")
 trap 'rm -rf "$scratch"' EXIT
-"$cc" -O2 -DNDEBUG -I "$single" "$here/instructions.c" "$single/blitzdb.c" -pthread -o "$scratch/program"
+"$cc" -O2 -DNDEBUG -I "$single" "$here/instructions.c" "$single/blitzdb.o" -pthread -o "$scratch/program"
 
 # count CALL TIMES: the instructions of the whole program.
 count() {
