@@ -36,16 +36,19 @@ set_property(DIRECTORY ${PROJECT_SOURCE_DIR} APPEND PROPERTY TEST_INCLUDE_FILES 
 # The long tests, longest first. They start before the others, so that no processor waits for one of them at the end
 # (CTest knows the durations only from its second run on). They have the label "long", which `run.sh quick` leaves out.
 set(long_tests
-    style/lint debian/packages package/single crash/power_loss integration/end_to_end integration/failover
-    package/musl package/fetch package/subdirectory model/spin package/release crash/sync_mutants
-    integration/faults_strace stress/recovery_stress package/abi_notices package/meson integration/transfer
-    crash/fault_sweep package/instructions integration/sharding package/headers integration/group
-    integration/binding_cpp crash/kill crash/corruption_sweep integration/console_browser integration/binding_node
-    integration/tls integration/group_tools crash/growth_sweep crash/command_sweep crash/simulate stress/commit_stress
-    stress/linearizability stress/database_stress integration/differential crash/call_sweep integration/bad_inputs
-    integration/soak_descriptors integration/crossfire integration/pushes integration/attacks crash/backup_loss
-    integration/redis-cli_tls integration/group_links integration/sharding_partitions application/bullmq
-    integration/binding_node_install package/cplusplus integration/attacks_tls integration/script_starvation)
+    style/lint debian/packages package/optimized package/release crash/power_loss integration/end_to_end
+    integration/failover package/musl package/fetch package/subdirectory model/spin crash/sync_mutants
+    integration/faults_strace stress/recovery_stress package/single package/abi_notices package/meson
+    integration/transfer crash/fault_sweep package/instructions integration/sharding_large_keys
+    integration/large_changes integration/group_users stress/eviction_stress crash/model_test_compressed
+    crash/model_test integration/access_property integration/import_follow integration/sharding package/headers
+    integration/group integration/binding_cpp crash/kill crash/corruption_sweep integration/console_browser
+    integration/binding_node integration/tls integration/group_tools crash/growth_sweep crash/command_sweep
+    crash/simulate stress/commit_stress stress/linearizability stress/database_stress integration/differential
+    crash/call_sweep integration/bad_inputs integration/soak_descriptors integration/crossfire integration/pushes
+    integration/attacks crash/backup_loss integration/redis-cli_tls integration/group_links
+    integration/sharding_partitions application/bullmq integration/binding_node_install package/cplusplus
+    integration/attacks_tls integration/script_starvation)
 
 # blitzdb_add_test(<label> <seconds> <name> <command> [argument...]) registers the test <label>/<name>. The time limit
 # stops a test that hangs; it is never a measurement.

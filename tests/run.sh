@@ -4,7 +4,8 @@
 # PRESET is dev (the default), asan, tsan, release, clang (builds only) or docs (doxygen without a warning). Each is
 # tested while the next ones are built. A second run installs and builds nothing twice. Behind the tests of a preset
 # stands what each failed one printed, with the command that repeats it alone. The last lines are a digest of all
-# failures, and say for each preset how many tests passed.
+# failures, and say for each preset how many tests passed. If dev is named after asan, it leaves out the tests that asan
+# has just run in the same way.
 #
 # `sh tests/run.sh quick` is for the inner loop: it builds preset dev and leaves out the tests with the label "long".
 # Where the variable CI is set, a skipped test counts as a failure.
@@ -146,17 +147,37 @@ build_all() {
     done
 }
 
-# Runs the tests of a preset. Where address randomisation is too strong for ThreadSanitizer, it is turned off. Some
-# tests wait for others' processes, so there is one more than processors.
+# test_commands PRESET: prints the name and the command of each test, without the folder of the preset.
+test_commands() {
+    find "build/$1" -name CTestTestfile.cmake -exec sed -n "s|/build/$1\b||g; s|^add_test(||p" {} + | sort
+}
+
+# These tests check more without a sanitizer: LuaJIT's own allocator, small stacks, and the memory of a process.
+needs_plain_build='/(script|interpreter|function|embedding|end_to_end|bad_files)'
+
+# Prints a pattern of the tests that dev need not repeat. Preset asan has the same assertions and invariants as dev.
+covered_by_asan() {
+    test_commands asan >"$scratch/asan_commands"
+    test_commands dev | comm -12 - "$scratch/asan_commands" | sed 's/^\[=\[//; s/[] ].*//' |
+        grep -Ev "$needs_plain_build" | paste -s -d '|' - | sed 's/.*/^(&)$/'
+}
+
+# Runs the tests of a preset. Where address randomisation is too strong for ThreadSanitizer, it is turned off. Many
+# tests wait for timers or for other processes, so there are two more of them than processors.
 run_tests() {
     report=build/$1/junit.xml
     rm -f "$report"
+    repeated='^$'
+    if [ "$1" = dev ] && grep -qs '^asan: [1-9]' "$scratch/summary"; then
+        repeated=$(covered_by_asan)
+    fi
     fixed_addresses=
     if [ "$1" = tsan ] && setarch "$(uname -m)" -R true 2>/dev/null; then
         fixed_addresses="setarch $(uname -m) -R"
     fi
     # shellcheck disable=SC2086 # both are lists of words, or empty
-    $fixed_addresses ctest --test-dir "build/$1" --parallel $((jobs + 1)) $selection --output-junit junit.xml </dev/null
+    $fixed_addresses ctest --test-dir "build/$1" --parallel $((jobs + 2)) $selection --exclude-regex "$repeated" \
+        --output-junit junit.xml </dev/null
     status=$?
     if [ ! -f "$report" ]; then
         note "$1" 0 1 " (ctest made no report)"
