@@ -4,8 +4,8 @@
 # PRESET is dev (the default), asan, tsan, release, clang (builds only) or docs (doxygen without a warning). Each is
 # tested while the next ones are built. A second run installs and builds nothing twice. Behind the tests of a preset
 # stands what each failed one printed, with the command that repeats it alone. The last lines are a digest of all
-# failures, and say for each preset how many tests passed. If dev is named after asan, it leaves out the tests that asan
-# has just run in the same way.
+# failures, and say for each preset how many tests passed. If dev is named after asan, it leaves out most tests that
+# asan has just passed with the same arguments.
 #
 # `sh tests/run.sh quick` is for the inner loop: it builds preset dev and leaves out the tests with the label "long".
 # Where the variable CI is set, a skipped test counts as a failure.
@@ -153,17 +153,18 @@ test_commands() {
 }
 
 # These tests check more without a sanitizer: LuaJIT's own allocator, small stacks, and the memory of a process.
-needs_plain_build='/(script|interpreter|function|embedding|end_to_end|bad_files)'
+needs_plain_build='/(script|interpreter|function|embedding|end_to_end|bad_files)|^unit/connection$'
 
 # Prints a pattern of the tests that dev need not repeat. Preset asan has the same assertions and invariants as dev.
 covered_by_asan() {
     test_commands asan >"$scratch/asan_commands"
+    sed -n 's/.*<testcase name="\([^"]*\)".* status="run".*/\1/p' build/asan/junit.xml >"$scratch/asan_passed"
     test_commands dev | comm -12 - "$scratch/asan_commands" | sed 's/^\[=\[//; s/[] ].*//' |
-        grep -Ev "$needs_plain_build" | paste -s -d '|' - | sed 's/.*/^(&)$/'
+        grep -Fx -f "$scratch/asan_passed" | grep -Ev "$needs_plain_build" | paste -s -d '|' - | sed 's/.*/^(&)$/'
 }
 
 # Runs the tests of a preset. Where address randomisation is too strong for ThreadSanitizer, it is turned off. Many
-# tests wait for timers or for other processes, so there are two more of them than processors.
+# tests wait for timers or for other processes, so CTest runs two more tests at once than there are processors.
 run_tests() {
     report=build/$1/junit.xml
     rm -f "$report"

@@ -15,8 +15,6 @@ command -v musl-gcc >/dev/null && test -f "$sodium" || exit 77
 scratch=$(mktemp -d "${TMPDIR:-/tmp}/blitzdb-musl-XXXXXX")
 trap 'rm -rf "$scratch"' EXIT
 
-! command -v ninja >/dev/null || export CMAKE_GENERATOR=Ninja
-
 # quietly COMMAND...: prints the output of the command only if it fails.
 quietly() {
     "$@" >"$scratch/log" 2>&1 && return

@@ -3,6 +3,9 @@
 Most of clang-tidy's time goes into the headers, which it reads again for every source. The sources of a folder of the
 library or the server are therefore joined into batches. If a batch has a finding, its sources are checked one by one,
 and only that result counts. Tests and examples are not joined, because most of them are programs of their own.
+
+A clean batch is trusted. In a batch, only the build's own compiler looks for shadowed names, and a signal handler may
+call a function of another source if that function is safe.
 """
 
 import json
@@ -29,7 +32,9 @@ def options_of(entry):
 
 def can_be_joined(path):
     is_product = any(path.is_relative_to(folder) for folder in JOINED_FOLDERS)
-    return is_product and not CONFIGURES_HEADER.search(path.read_text(encoding="utf-8"))
+    text = path.read_text(encoding="utf-8")
+    # A pragma would also turn a warning off for the later sources.
+    return is_product and "#pragma GCC diagnostic" not in text and not CONFIGURES_HEADER.search(text)
 
 
 def batches_of(paths):
@@ -46,7 +51,7 @@ def batches_of(paths):
 
 
 def text_of(batch):
-    """Joins sources. Any #undef makes clang-tidy forget the earlier includes, so that it reports no duplicates."""
+    """Joins sources. Each ends with at least one #undef, after which clang-tidy allows the same includes again."""
     return "".join(
         source.path.read_text(encoding="utf-8") + "".join(f"#undef {name}\n" for name in (*source.macros(), "NOTHING"))
         for source in batch
