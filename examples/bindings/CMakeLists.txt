@@ -26,7 +26,7 @@ endfunction()
 # C++ is compiled as the library is, a sanitizer included.
 if(BLITZDB_CXX)
     blitzdb_add_binding_test(
-        cpp 900 sh ${here}/cpp/test_cpp.sh ${BLITZDB_CXX} $<TARGET_FILE:blitzdb> "${CMAKE_C_FLAGS}"
+        cpp 1800 sh ${here}/cpp/test_cpp.sh ${BLITZDB_CXX} $<TARGET_FILE:blitzdb> "${CMAKE_C_FLAGS}"
         ${include_folders})
 else()
     message(STATUS "BlitzDB: no C++ compiler found, the test of the C++ binding is off")

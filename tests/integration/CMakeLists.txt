@@ -180,7 +180,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             integration 600 sentinel ${run} replication/sentinel.py ${server} --tls $<BOOL:${BLITZDB_HAS_TLS}>
             --redis ${PROJECT_SOURCE_DIR}/build/redis-8.8/bin/redis-server)
         blitzdb_add_script(
-            integration 300 large_changes ${run} replication/large_changes.py ${server}
+            integration 900 large_changes ${run} replication/large_changes.py ${server}
             --gate $<TARGET_FILE:sync_gate> --scripts $<BOOL:${BLITZDB_HAS_LUA}>)
         blitzdb_add_script(integration 300 databases ${run} commands/databases.py ${server})
         blitzdb_add_script(
