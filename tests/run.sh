@@ -51,6 +51,8 @@ tmux command -v tmux
 util-linux command -v unshare && command -v setpriv
 mount command -v mount
 clang command -v clang
+libclang-rt-dev ls \$(clang -print-runtime-dir)/libclang_rt.tsan*
+llvm command -v llvm-symbolizer
 lld command -v ld.lld
 clang-format command -v clang-format
 clang-tidy test -x /usr/bin/clang-tidy

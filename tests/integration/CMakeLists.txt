@@ -15,6 +15,9 @@ target_sources(embedding_host PRIVATE embedding/embedding_calls.c)
 target_link_libraries(embedding_host PRIVATE ${CMAKE_DL_LIBS})
 add_dependencies(embedding_host blitzdb)
 set_tests_properties(integration/embedding_host PROPERTIES ENVIRONMENT TSAN_OPTIONS=detect_deadlocks=0)
+foreach(name IN ITEMS embedding_threads embedding_host)
+    target_compile_definitions(${name} PRIVATE HAS_SANITIZER=$<NOT:$<EQUAL:${sanitizer_at},-1>>)
+endforeach()
 # The same test for a system that cannot wipe memory on a fork: the memory is mapped, used, and unloaded with the
 # library.
 set(embedding_host_arguments unload $<TARGET_FILE:blitzdb>)

@@ -98,7 +98,7 @@ static void test_unloading(const char *path) {
         load_and_unload(path);
     expect(count_descriptors() == descriptors, "no descriptor is left");
     cases++;
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+#if !HAS_SANITIZER
     expect(count_mappings() <= mappings + 2, "no mapping is left");
     expect(resident_kb() <= resident + 512, "no memory is left");
 #else

@@ -18,7 +18,7 @@
 
 #define expect embedding_expect
 
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#if HAS_SANITIZER
 enum { STACK_BYTES = 1024 * 1024 }; /* a sanitizer's own frames are on it as well */
 #else
 enum { STACK_BYTES = 64 * 1024 };
