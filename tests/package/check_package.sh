@@ -176,7 +176,7 @@ check_fetch() {
     fi
     grep -x 'CMAKE_BUILD_TYPE:STRING=' "$scratch/build/CMakeCache.txt"
 
-    # A project that chooses a level of optimization gets that level. Way meson runs an optimized subproject.
+    # A project that chooses a level of optimization gets that level. check_meson runs an optimized build.
     use_cmake "$@" -DCMAKE_C_FLAGS=-O0
     if grep -q -e ' -O3 ' "$scratch/build/compile_commands.json"; then
         echo "the library ignores the project's level of optimization"

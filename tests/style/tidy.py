@@ -4,8 +4,8 @@ Most of clang-tidy's time goes into the headers, which it reads again for every 
 library or the server are therefore joined into batches. If a batch has a finding, its sources are checked one by one,
 and only that result counts. Tests and examples are not joined, because most of them are programs of their own.
 
-A clean batch is trusted. In a batch, only the build's own compiler looks for shadowed names, and a signal handler may
-call a function of another source if that function is safe.
+A clean batch is not checked again, so two kinds of findings can be missed. One is a shadowed name, which the build
+reports instead. The other is a signal handler's call of a function in another source of the batch.
 """
 
 import json
