@@ -5,6 +5,7 @@
 #include "base/invariant.h"
 #include "base/prefetch.h"
 #include "memory/arena_region.h"
+#include "memory/poison.h"
 #include "os/mapping.h"
 
 enum {
@@ -99,6 +100,7 @@ static bool make_run(struct bzd_arena *arena, unsigned class_index) {
     struct bzd_region *region = bzd_region_take(arena, BZD_REGION_BLOCKS, span_count, size, &span);
     if (region == NULL)
         return false;
+    bzd_poison(region, bzd_span_unit(span), (size_t)span_count * BZD_SPAN_SIZE);
     struct bzd_run *run = &region->spans[span];
     run->free_block = BZD_UNIT_NONE;
     run->fresh = bzd_span_unit(span);
@@ -120,7 +122,7 @@ static inline uint32_t take_block(struct bzd_arena *arena, struct bzd_region *re
     enum { BLOCKS_AHEAD = 4 };
     uint32_t unit = run->free_block;
     if (unit != BZD_UNIT_NONE) {
-        memcpy(&run->free_block, bzd_region_at(region, unit), sizeof run->free_block);
+        run->free_block = bzd_next_free_block(region, unit);
         if (run->free_block != BZD_UNIT_NONE)
             expect_block(bzd_region_at(region, run->free_block));
         return unit;
@@ -157,6 +159,7 @@ static inline blitzdb_status alloc_small(struct bzd_arena *arena, size_t size, b
     struct bzd_region *region = bzd_region_find(arena, id >> BZD_SPAN_ID_BITS);
     struct bzd_run *run = &region->spans[id & (BZD_REGION_SPANS - 1)];
     *ref_out = make_ref(region, take_block(arena, region, run, block_size));
+    bzd_unpoison(region, ref_unit(*ref_out), bzd_arena_block_size(size));
     run->used_count++;
     region->used_bytes += (uint32_t)block_size;
     bzd_arena_count(&arena->used_bytes, block_size);
@@ -189,16 +192,25 @@ __attribute__((cold)) bool bzd_arena_release_spare_runs(struct bzd_arena *arena)
     return class_index == BZD_ARENA_CLASSES;
 }
 
+/** Gives back a run whose last block has been freed. */
+static inline void release_run(struct bzd_arena *arena, struct bzd_region *region,
+                               const struct bzd_run *run) {
+    const unsigned span = (unsigned)(run - region->spans);
+    bzd_poison(region, bzd_span_unit(span), (size_t)run->span_count * BZD_SPAN_SIZE);
+    bzd_region_release(arena, region, span);
+}
+
 static void free_small(struct bzd_arena *arena, struct bzd_region *region, struct bzd_run *run,
                        uint32_t unit) {
     bool was_full = bzd_run_is_full(region, run);
     if (--run->used_count == 0 && (was_full || !is_spare(arena, region, run))) {
         if (!was_full && bzd_run_is_offered(region, run))
             bzd_run_unlink(arena, run);
-        bzd_region_release(arena, region, (unsigned)(run - region->spans));
+        release_run(arena, region, run);
         return;
     }
     memcpy(bzd_region_at(region, unit), &run->free_block, sizeof run->free_block);
+    bzd_poison(region, unit, bzd_class_size(run->class_index));
     run->free_block = unit;
     if (!was_full || !bzd_run_is_offered(region, run))
         return;
@@ -220,6 +232,8 @@ static blitzdb_status alloc_run(struct bzd_arena *arena, size_t size, bzd_ref *r
     region->spans[span].class_index = BZD_CLASS_NONE;
     region->spans[span].fresh = bzd_span_unit(span) + (uint32_t)(bzd_arena_block_size(size) / BZD_UNIT_SIZE);
     bzd_region_touch(arena, region, (size_t)span * BZD_SPAN_SIZE, size);
+    bzd_poison(region, bzd_span_unit(span), (size_t)spans_for(size) * BZD_SPAN_SIZE);
+    bzd_unpoison(region, bzd_span_unit(span), bzd_arena_block_size(size));
     *ref_out = make_ref(region, bzd_span_unit(span));
     return BLITZDB_OK;
 }
@@ -288,6 +302,7 @@ blitzdb_status bzd_arena_lend(struct bzd_arena *arena, size_t size, bzd_ref *ref
     struct bzd_region *region = bzd_region_take(arena, BZD_REGION_LENT, spans_for(size), 0, &span);
     if (region != NULL) {
         region->spans[span].class_index = BZD_CLASS_LENT;
+        bzd_unpoison(region, bzd_span_unit(span), size);
         *ref_out = make_ref(region, bzd_span_unit(span));
     }
     release_mutex(arena);
@@ -312,7 +327,7 @@ __attribute__((cold)) void bzd_arena_take_back(struct bzd_arena *arena, bzd_ref 
         bzd_region_touch(arena, region, (size_t)span * BZD_SPAN_SIZE, size);
         (void)bzd_region_discard(arena, region, span, span + run->span_count);
     }
-    bzd_region_release(arena, region, span);
+    release_run(arena, region, run);
     bzd_arena_unlock(arena);
 }
 
@@ -372,7 +387,7 @@ static bool visit_part(const struct bzd_region *region, const struct bzd_run *ru
     for (uint32_t unit = run->free_block; unit != BZD_UNIT_NONE;) {
         if (unit >= begin && unit < end)
             is_free[(unit - begin) / step] = true;
-        memcpy(&unit, bzd_region_at(region, unit), sizeof unit);
+        unit = bzd_next_free_block(region, unit);
     }
     for (uint32_t i = 0, unit = begin; unit < end && unit < run->fresh; i++, unit += step)
         if (!is_free[i])
@@ -420,7 +435,7 @@ void bzd_arena_free(struct bzd_arena *arena, bzd_ref ref, size_t size) {
         bzd_arena_count(&arena->used_bytes, (uint64_t)0 - block_size);
         region->used_bytes -= (uint32_t)block_size;
         if (run->class_index == BZD_CLASS_NONE)
-            bzd_region_release(arena, region, (unsigned)(run - region->spans));
+            release_run(arena, region, run);
         else
             free_small(arena, region, run, ref_unit(ref));
     }

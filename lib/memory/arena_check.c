@@ -1,6 +1,7 @@
 #include <string.h>
 
 #include "memory/arena_region.h"
+#include "memory/poison.h"
 
 /** What the regions say, to be compared with what the arena counts. */
 struct totals {
@@ -25,7 +26,7 @@ static bool blocks_are_valid(const struct bzd_region *region, const struct bzd_r
     for (uint32_t unit = run->free_block; unit != BZD_UNIT_NONE; freed++) {
         if (unit < begin || unit >= run->fresh || (unit - begin) % block_units != 0 || freed > blocks)
             return false;
-        memcpy(&unit, bzd_region_at(region, unit), sizeof unit);
+        unit = bzd_next_free_block(region, unit);
     }
     return run->used_count + freed == blocks;
 }

@@ -2,6 +2,7 @@
 
 #include "base/alloc.h"
 #include "base/invariant.h"
+#include "memory/poison.h"
 #include "os/mapping.h"
 
 enum {
@@ -135,6 +136,7 @@ static struct bzd_region *map_region(const struct bzd_arena *arena, size_t size,
 }
 
 static void unmap_region(const struct bzd_arena *arena, struct bzd_region *region) {
+    bzd_unpoison(region, 0, (size_t)region->poisoned_spans * BZD_SPAN_SIZE);
     arena->env->unmap(arena->env->user, region->base, region->size);
     destroy_header(arena, region);
 }

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "arena_fixture.h"
+#include "memory/poison.h"
 #include "rng.h"
 
 #define MIB ((size_t)1 << 20)
@@ -563,3 +564,28 @@ Test(arena, spare_runs_go_a_region_at_a_time) {
 
     cr_assert_leq(arena.region_count, 1);
 }
+
+#ifdef BZD_POISONS
+static bool is_poisoned(bzd_ref ref, size_t offset) {
+    return __asan_address_is_poisoned(bzd_arena_at(&arena, ref) + offset);
+}
+
+Test(arena, only_allocated_blocks_are_accessible) {
+    static const size_t tried[] = {8, 104, 4096, 40960};
+    for (size_t i = 0; i < COUNT_OF(tried); i++) {
+        const size_t size = tried[i];
+        const bzd_ref first = alloc(size), second = alloc(size);
+        cr_assert(!is_poisoned(second, 0) && !is_poisoned(second, size - 1) && is_poisoned(second, size));
+        bzd_arena_free(&arena, first, size);
+        cr_assert(is_poisoned(first, 0) && is_poisoned(first, size - 1) && !is_poisoned(second, 0));
+        cr_assert_eq(alloc(size), first);
+        cr_assert(!is_poisoned(first, 0) && !is_poisoned(first, size - 1));
+    }
+}
+
+Test(arena, an_unmapped_region_is_not_poisoned) {
+    uint8_t *block = bzd_arena_at(&arena, alloc(8));
+    renew_arena();
+    cr_assert_null(__asan_region_is_poisoned(block, BZD_SPAN_SIZE));
+}
+#endif

@@ -1,0 +1,51 @@
+/**
+ * @file
+ * @brief Tells AddressSanitizer which bytes of a region are in use. In other builds, it does nothing.
+ *
+ * To the sanitizer, a region is one valid mapping. So the arena poisons each run when it creates it, and
+ * unpoisons a block for as long as it is allocated. The sanitizer then reports an access to a block that was
+ * freed or never allocated. It cannot report an overrun into a neighbor that is in use, because blocks have
+ * no red zones. The arena's mutex is held for all calls, except for a region that is being unmapped.
+ */
+#ifndef BZD_POISON_H
+#define BZD_POISON_H
+
+#include "memory/arena_region.h"
+
+#ifdef __has_feature
+#if __has_feature(address_sanitizer)
+#define BZD_POISONS
+#endif
+#endif
+#if defined(__SANITIZE_ADDRESS__) && !defined(BZD_POISONS)
+#define BZD_POISONS
+#endif
+
+#ifdef BZD_POISONS
+#include <sanitizer/asan_interface.h>
+
+static inline void bzd_poison(struct bzd_region *region, uint32_t unit, size_t size) {
+    const size_t end = ((size_t)unit * BZD_UNIT_SIZE + size + BZD_SPAN_SIZE - 1) / BZD_SPAN_SIZE;
+    if (end > region->poisoned_spans)
+        region->poisoned_spans = (uint8_t)end;
+    ASAN_POISON_MEMORY_REGION(bzd_region_at(region, unit), size);
+}
+
+static inline void bzd_unpoison(const struct bzd_region *region, uint32_t unit, size_t size) {
+    ASAN_UNPOISON_MEMORY_REGION(bzd_region_at(region, unit), size);
+}
+
+#define BZD_READS_POISON __attribute__((no_sanitize_address))
+#else
+#define bzd_poison(region, unit, size) ((void)0)
+#define bzd_unpoison(region, unit, size) ((void)0)
+#define BZD_READS_POISON
+#endif
+
+/** Returns the freed block that follows one in the chain of its run. The link is in the poisoned block. */
+BZD_READS_POISON static inline uint32_t bzd_next_free_block(const struct bzd_region *region, uint32_t unit) {
+    typedef uint32_t __attribute__((may_alias)) link;
+    return *(const link *)(const void *)bzd_region_at(region, unit);
+}
+
+#endif
