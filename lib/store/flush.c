@@ -64,10 +64,9 @@ static uint64_t heap_bytes(const struct bzd_store *store) {
 /** Returns what a view keeps for a partition if it still reads that partition's table, and otherwise NULL. */
 static struct bzd_view_partition *reader_of(const struct bzd_read_view *view,
                                             const struct bzd_partition *partition, uint32_t shard) {
-    if (partition == NULL || partition->keyspace >= view->keyspace_end ||
-        bzd_read_view_status(view) != BLITZDB_OK)
+    if (partition == NULL || bzd_read_view_status(view) != BLITZDB_OK)
         return NULL;
-    const size_t index = (size_t)partition->keyspace * view->shard_count + shard;
+    const size_t index = bzd_view_index(view, partition->keyspace, shard);
     const bool is_passed = index < view->passed >> 32;
     return !is_passed && view->partitions[index].table == &partition->table ? &view->partitions[index] : NULL;
 }

@@ -150,9 +150,9 @@ struct change {
 static inline bool concerns(struct change *change, const struct bzd_read_view *views, bzd_ref ref) {
     struct bzd_read_view *view = change->view;
     const unsigned keyspace = bzd_entry_keyspace(bzd_arena_at(change->site.arena, ref));
-    const size_t index = (size_t)keyspace * view->shard_count + change->site.shard;
-    if (keyspace >= view->keyspace_end || bzd_view_position(index, change->site.hash) <
-                                              atomic_load_explicit(&view->passed, memory_order_relaxed))
+    const size_t index = bzd_view_index(view, keyspace, change->site.shard);
+    if (bzd_view_position(index, change->site.hash) <
+        atomic_load_explicit(&view->passed, memory_order_relaxed))
         return false;
     change->partition = &view->partitions[index];
     change->marks = &view->marks[change->site.arena - view->arenas];
@@ -210,7 +210,8 @@ static bool save_in_chunk(const struct change *change, const uint8_t *block) {
     if (chunk == NULL || backlog->first_size + size > BZD_VIEW_CHUNK_BYTES)
         chunk = add_chunk(change->view, backlog);
     if (chunk != NULL) {
-        memcpy(chunk->entries + backlog->first_size, block, size);
+        /* gcc would turn a memcpy() of a bounded size into `rep movsq`, which is slow for small entries. */
+        memmove(chunk->entries + backlog->first_size, block, size);
         const size_t end = backlog->first_size += (uint32_t)size;
         /* Otherwise the shard's next writer would wait for these lines when it releases its lock. */
         for (size_t at = end + 64; at <= end + 128 && at < BZD_VIEW_CHUNK_BYTES; at += 64)

@@ -64,9 +64,13 @@ struct bzd_read_view {
     _Atomic uint64_t *retired_bytes;   /**< the store's count of memory that its limit ignores */
     _Atomic uint64_t *allocated_bytes; /**< the store's count of what views have allocated */
     uint32_t shard_count;
-    uint32_t keyspace_end;                 /**< No stored keyspace from this one on had a key. */
-    struct bzd_view_partition *partitions; /**< indexed by keyspace * `shard_count` + shard */
-    struct bzd_view_backlog *backlogs;     /**< one for each shard, or NULL unless this is a one-pass view */
+    uint32_t partition_count;
+    /**
+     * A row of `shard_count` partitions for each keyspace that had been used when the view was opened. All
+     * other keyspaces share row 0, which is empty.
+     */
+    struct bzd_view_partition *partitions;
+    struct bzd_view_backlog *backlogs; /**< one for each shard, or NULL unless this is a one-pass view */
     int64_t now_ms;
     uint64_t key_count;
     uint64_t limit_bytes;
@@ -82,6 +86,8 @@ struct bzd_read_view {
     /* guarded by the write locks of all shards */
     uint64_t flushed_bytes; /**< the part of `bytes` that flushes have left to the view */
     bool holds_whole_heap;  /**< `flushed_bytes` includes all collections and large strings. */
+    /* constant */
+    uint16_t rows[BLITZDB_KEYSPACES_MAX]; /**< the row of `partitions` for each stored keyspace */
 };
 
 /** The place of a key whose shard is locked for writing. */
@@ -90,6 +96,11 @@ struct bzd_view_site {
     uint32_t shard;
     uint64_t hash;
 };
+
+/** Returns the index in `partitions` for a stored keyspace and a shard. */
+static inline size_t bzd_view_index(const struct bzd_read_view *view, unsigned keyspace, uint32_t shard) {
+    return view->rows[keyspace] * view->shard_count + shard;
+}
 
 /** Returns the position of a key in a scan: the index of its partition, and its place in a scan of a table.
  */

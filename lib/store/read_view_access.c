@@ -15,10 +15,6 @@ enum {
     DRAIN_BYTES = 512 << 10,
 };
 
-static size_t partition_count(const struct bzd_read_view *view) {
-    return (size_t)view->keyspace_end * view->shard_count;
-}
-
 /* -- Opening and closing ----------------------------------------------------------------------------- */
 
 static void announce(struct bzd_store *store, struct bzd_read_view *views) {
@@ -28,7 +24,7 @@ static void announce(struct bzd_store *store, struct bzd_read_view *views) {
 }
 
 static blitzdb_status allocate(struct bzd_read_view *view, struct bzd_store *store, bool is_one_pass) {
-    view->partitions = bzd_alloc_zeroed(store->env, partition_count(view) * sizeof *view->partitions);
+    view->partitions = bzd_alloc_zeroed(store->env, view->partition_count * sizeof *view->partitions);
     view->marks = bzd_alloc_zeroed(store->env, BZD_ENTRY_ARENAS * sizeof *view->marks);
     if (is_one_pass)
         view->backlogs = bzd_alloc_zeroed(store->env, view->shard_count * sizeof *view->backlogs);
@@ -46,7 +42,11 @@ blitzdb_status bzd_read_view_attach(struct bzd_read_view *view, struct bzd_store
     view->retired_bytes = &store->retired_bytes;
     view->allocated_bytes = &store->view_bytes;
     view->shard_count = store->shard_count;
-    view->keyspace_end = store->keyspaces.end;
+    uint32_t row_count = 1;
+    for (uint32_t i = 0, end = store->keyspaces.end; i < end; i++)
+        if (bzd_keyspaces_find(&store->keyspaces, i) != NULL)
+            view->rows[i] = (uint16_t)row_count++;
+    view->partition_count = row_count * view->shard_count;
     blitzdb_status status = allocate(view, store, is_one_pass);
     if (status != BLITZDB_OK)
         return status;
@@ -55,8 +55,7 @@ blitzdb_status bzd_read_view_attach(struct bzd_read_view *view, struct bzd_store
              partition = bzd_partition_next(partition)) {
             view->key_count += partition->table.entry_count;
             if (partition->table.entry_count > 0)
-                view->partitions[(size_t)partition->keyspace * view->shard_count + i].table =
-                    &partition->table;
+                view->partitions[bzd_view_index(view, partition->keyspace, i)].table = &partition->table;
         }
     view->next = store->views;
     announce(store, view);
@@ -72,7 +71,7 @@ void bzd_read_view_detach(struct bzd_read_view *view, struct bzd_store *store) {
 }
 
 void bzd_read_view_deinit(struct bzd_read_view *view, struct bzd_store *store) {
-    for (size_t i = 0; view->partitions != NULL && i < partition_count(view); i++) {
+    for (size_t i = 0; view->partitions != NULL && i < view->partition_count; i++) {
         struct bzd_view_partition *partition = &view->partitions[i];
         while (partition->versions.count > 0)
             bzd_read_view_drop(view, partition, bzd_old_versions_any(&partition->versions));
@@ -116,7 +115,7 @@ static bool is_original(const struct bzd_read_view *view, const struct bzd_shard
 static const uint8_t *look_up(const struct bzd_read_view *view, const struct bzd_spot *spot,
                               struct bzd_slice key) {
     const struct bzd_view_partition *partition =
-        &view->partitions[(size_t)spot->keyspace * view->shard_count + spot->shard->index];
+        &view->partitions[bzd_view_index(view, spot->keyspace, spot->shard->index)];
     const uint8_t *block;
     if (partition->table == NULL)
         return NULL;
@@ -135,7 +134,7 @@ blitzdb_status bzd_read_view_find(const struct bzd_read_view *view, struct bzd_s
     bzd_rwlock_read_acquire(&spot.shard->lock);
     blitzdb_status status = bzd_read_view_status(view);
     *shard_out = spot.shard;
-    *block_out = status == BLITZDB_OK && keyspace < view->keyspace_end ? look_up(view, &spot, key) : NULL;
+    *block_out = status == BLITZDB_OK ? look_up(view, &spot, key) : NULL;
     if (*block_out != NULL && is_live(view, *block_out))
         return BLITZDB_OK;
     bzd_rwlock_read_release(&spot.shard->lock);
@@ -238,8 +237,8 @@ static void leave_shard(const struct scan *scan, size_t index) {
     bzd_rwlock_write_acquire(&scan->shard->lock);
     do
         index += view->shard_count;
-    while (index < partition_count(view) && view->partitions[index].table == NULL);
-    if (index >= partition_count(view) && scan->store->views == view && view->next == NULL)
+    while (index < view->partition_count && view->partitions[index].table == NULL);
+    if (index >= view->partition_count && scan->store->views == view && view->next == NULL)
         scan->shard->views = NULL;
     bzd_rwlock_write_release(&scan->shard->lock);
 }
@@ -339,7 +338,7 @@ static bool drain(struct scan *scan, bool takes_all) {
 blitzdb_status bzd_read_view_collect(struct bzd_read_view *view, struct bzd_store *store, uint64_t *position,
                                      size_t count, struct bzd_buffer *batch) {
     struct scan scan = {.view = view, .store = store, .batch = batch, .cost_max = count};
-    const uint64_t end = (uint64_t)partition_count(view) << 32;
+    const uint64_t end = (uint64_t)view->partition_count << 32;
     /* Each key is saved at most once, so even the busiest writers cannot keep the scan from its end. */
     if (view->backlogs != NULL && view->version_bytes >= DRAIN_BYTES)
         (void)drain(&scan, false);

@@ -230,6 +230,27 @@ Test(read_view, a_one_pass_view_keeps_the_later_keyspaces_of_a_shard) {
     blitzdb_read_view_close(view);
 }
 
+Test(read_view, keeps_nothing_for_unused_keyspaces) {
+    blitzdb *last, *unused, *late;
+    OK(blitzdb_keyspace(db, 15, &last));
+    OK(blitzdb_keyspace(db, 7, &unused));
+    OK(blitzdb_keyspace(db, 8, &late));
+    for (unsigned i = 0; i < KEYS; i++)
+        OK(set_text(last, name_of(i), "old"));
+
+    blitzdb_read_view *view = open_view(0, 0);
+
+    /* Keyspaces 0 and 15 have a row each, and all others share one. */
+    cr_assert_eq(db->core->store.views->partition_count, 3 * db->core->store.shard_count);
+    OK(set_text(unused, "1", "new"));
+    OK(set_text(late, "1", "new"));
+    OK(set_text(last, "1", "new"));
+    OK(blitzdb_flush_keyspace(late));
+    cr_assert_eq(blitzdb_exists(blitzdb_read_view_handle(view, 7), T("1")), BLITZDB_NOT_FOUND);
+    expect_each_key_once(view, NULL);
+    blitzdb_read_view_close(view);
+}
+
 Test(read_view, fails_beyond_its_limit_and_writers_do_not) {
     for (unsigned flushes = 0; flushes < 2; flushes++) {
         blitzdb_read_view_info info = BLITZDB_READ_VIEW_INFO_INIT;
