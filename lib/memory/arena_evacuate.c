@@ -1,5 +1,6 @@
 /** Chooses the runs whose blocks fit into the free blocks of other runs, so that they can be emptied. */
 #include "memory/arena_region.h"
+#include "memory/poison.h"
 
 /** Sums over the runs of one class that have room. All but `runs` count blocks. */
 struct class_census {
@@ -66,8 +67,8 @@ static void discard_unused_pages(struct bzd_arena *arena, struct bzd_region *reg
     }
     if (bytes == 0)
         return;
-    arena->env->discard(arena->env->user, region->base + begin * BZD_PAGE_SIZE,
-                        (end - begin) * BZD_PAGE_SIZE);
+    bzd_discard_poisoned(arena->env, region, (uint32_t)begin * (BZD_PAGE_SIZE / BZD_UNIT_SIZE),
+                         (end - begin) * BZD_PAGE_SIZE);
     bzd_arena_count(&arena->held_bytes, (uint64_t)0 - bytes);
 }
 

@@ -1,5 +1,6 @@
 /** Gives the pages of free spans back to the system. */
 #include "memory/arena_region.h"
+#include "memory/poison.h"
 
 enum {
     IDLE_MIN = 64 * 1024, /* idle bytes that are always kept, so that a run that comes and goes is cheap */
@@ -39,8 +40,7 @@ size_t bzd_region_discard(struct bzd_arena *arena, struct bzd_region *region, un
     size_t bytes = begin < end ? bzd_region_touched_bytes(region, begin, end) : 0;
     if (bytes == 0)
         return 0;
-    uint8_t *address = bzd_region_at(region, bzd_span_unit(begin));
-    arena->env->discard(arena->env->user, address, (size_t)(end - begin) * BZD_SPAN_SIZE);
+    bzd_discard_poisoned(arena->env, region, bzd_span_unit(begin), (size_t)(end - begin) * BZD_SPAN_SIZE);
     for (unsigned span = begin; span < end; span++)
         region->spans[span].touched = 0;
     bzd_arena_count(&arena->held_bytes, (uint64_t)0 - bytes);

@@ -70,7 +70,7 @@ struct bzd_region {
     bool is_huge;        /**< mapped for huge pages */
     bool is_drained;     /**< being emptied: in no list by room, its runs in none of theirs */
     bool is_gone;        /**< freed while it was pinned: in no table, unmapped with the last pin */
-    /** Only so many spans can have poisoned bytes; see poison.h. */
+    /** No span from this index on has poisoned bytes; see poison.h. */
     uint8_t poisoned_spans;
     uint32_t pin_count;                /**< readers of a large block that keep it, see bzd_arena_pin() */
     struct bzd_region *next_destroyed; /**< in the arena's list `destroyed` */

@@ -3,9 +3,12 @@
  * @brief Tells AddressSanitizer which bytes of a region are in use. In other builds, it does nothing.
  *
  * To the sanitizer, a region is one valid mapping. So the arena poisons each run when it creates it, and
- * unpoisons a block for as long as it is allocated. The sanitizer then reports an access to a block that was
- * freed or never allocated. It cannot report an overrun into a neighbor that is in use, because blocks have
- * no red zones. The arena's mutex is held for all calls, except for a region that is being unmapped.
+ * unpoisons a block for as long as it is allocated. The sanitizer then reports an access to any other part
+ * of a run. There are no red zones and no quarantine, so it misses an overrun into a neighbor that is in use,
+ * and a stale pointer to a block that has been allocated again. Blocks with a region of their own are never
+ * poisoned.
+ *
+ * The arena's mutex is held for all calls, except for a region that is being unmapped.
  */
 #ifndef BZD_POISON_H
 #define BZD_POISON_H
@@ -42,7 +45,15 @@ static inline void bzd_unpoison(const struct bzd_region *region, uint32_t unit, 
 #define BZD_READS_POISON
 #endif
 
-/** Returns the freed block that follows one in the chain of its run. The link is in the poisoned block. */
+/** Gives pages without a live block back to the system. The environment may write to them meanwhile. */
+static inline void bzd_discard_poisoned(const blitzdb_env *host, struct bzd_region *region, uint32_t unit,
+                                        size_t size) {
+    bzd_unpoison(region, unit, size);
+    host->discard(host->user, bzd_region_at(region, unit), size);
+    bzd_poison(region, unit, size);
+}
+
+/** Returns the next block in a run's free list. The link is stored in the freed block, which is poisoned. */
 BZD_READS_POISON static inline uint32_t bzd_next_free_block(const struct bzd_region *region, uint32_t unit) {
     typedef uint32_t __attribute__((may_alias)) link;
     return *(const link *)(const void *)bzd_region_at(region, unit);

@@ -124,8 +124,8 @@ blitzdb_status bzd_tree_insert(struct bzd_tree *tree, struct bzd_place *place, c
     if (bzd_tree_count(place->heap, tree->root) == UINT32_MAX)
         return BLITZDB_TOO_LARGE;
     /*
-     * A search may have moved away from the last page of a compact tree. In the index of a sorted set, a
-     * replacement may have freed `place->page`, which only bzd_tree_own() renews.
+     * A search may have moved away from the last page of a compact tree. The shape is tested first, because
+     * in other trees a replacement may have freed `place->page`.
      */
     if (tree->shape->starts_compact && place->depth > 0 && bzd_page_is_compact(place->page))
         bzd_place_at_hash(place, tree, item->hash);

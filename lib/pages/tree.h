@@ -24,8 +24,8 @@ blitzdb_status bzd_tree_own(struct bzd_tree *tree, struct bzd_place *place);
  */
 blitzdb_status bzd_tree_insert(struct bzd_tree *tree, struct bzd_place *place, const struct bzd_item *item);
 /**
- * Replaces an item with one that has the same key. Other places can still be used for a change, but not for
- * reading, because their page may have moved. It may return NO_MEMORY.
+ * Replaces an item with one that has the same key. The page may move, so other places can no longer be read.
+ * Unless the shape starts compact, they can still be used for a change. It may return NO_MEMORY.
  */
 blitzdb_status bzd_tree_replace(struct bzd_tree *tree, struct bzd_place *place, const struct bzd_item *item);
 /**

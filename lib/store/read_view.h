@@ -66,7 +66,7 @@ struct bzd_read_view {
     uint32_t shard_count;
     uint32_t partition_count;
     /**
-     * A row of `shard_count` partitions for each keyspace that had been used when the view was opened. All
+     * Each keyspace that had been used when the view was opened has a row of `shard_count` partitions. All
      * other keyspaces share row 0, which is empty.
      */
     struct bzd_view_partition *partitions;

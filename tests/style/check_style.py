@@ -40,6 +40,7 @@ PROCESSOR_HEADERS = set("emmintrin.h smmintrin.h nmmintrin.h wmmintrin.h immintr
 PROCESSOR_HEADERS.add("sys/platform/x86.h")
 # The only door to the threads.
 HEADER_EXCEPTIONS = {"lib/os/lock.h": {"pthread.h", "semaphore.h"}, "include/blitzdb/snowball.h": {"libstemmer.h"}}
+HEADER_EXCEPTIONS["lib/memory/poison.h"] = {"sanitizer/asan_interface.h"}  # It is part of the compiler.
 
 # What only env_posix.c and lock_posix.c may call.
 FORBIDDEN_CALLS = re.compile(

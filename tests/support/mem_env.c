@@ -115,6 +115,8 @@ static void table_unmap(void *user, void *memory, size_t size) {
 static void table_discard(void *user, void *memory, size_t size) {
     (void)user;
     const blitzdb_env *system = blitzdb_env_default();
+    if (size > 0)
+        memset(memory, 0, 1); /* An environment may clear the bytes, so they must not be poisoned. */
     system->discard(system->user, memory, size);
 }
 
