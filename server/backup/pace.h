@@ -1,9 +1,9 @@
 /**
  * @file
- * @brief Slows a backup down while clients keep the server busy.
+ * @brief Slows a backup down according to how busy the clients keep the server.
  *
- * The backup then uses a small share of one processor on average. It never pauses while its read view holds
- * much memory, because that memory shrinks only when the scan goes on.
+ * The backup gets a share of one processor, which shrinks as the busiest worker thread nears saturation. It
+ * never pauses while its read view holds much memory, because that memory shrinks only when the scan goes on.
  */
 #ifndef BLITZDB_SERVER_PACE_H
 #define BLITZDB_SERVER_PACE_H
@@ -12,16 +12,32 @@
 
 #include "session/shared/shared.h"
 
+/** What the workers had done at one moment. */
+struct bzs_load_sample {
+    int64_t at_ms;
+    uint64_t commands;
+    uint64_t busy_ns[BZS_THREADS_MAX]; /**< The time that each worker had spent on events. */
+};
+
 /** The pace of the thread that has called bzs_pace_init(). */
 struct bzs_pace {
     struct bzs_server *server;
-    int64_t cpu_ns;     /**< The thread's processor time at the last step. */
-    int64_t owed_ns;    /**< The pause that its work so far calls for. */
-    int64_t sampled_ms; /**< When `commands` was read. */
-    uint64_t commands;
-    int64_t busy_until_ms;
+    int64_t cpu_ns;  /**< The thread's processor time at the last step. */
+    int64_t owed_ns; /**< The pause that its work so far calls for. */
+    struct bzs_load_sample sample;
+    unsigned load_percent; /**< The recent load; see bzs_pace_load_percent(). */
     uint64_t urgent_bytes; /**< There is no pause while the view holds more than this. */
 };
+
+/**
+ * Returns the percentage of the time between two samples for which the busiest worker was busy. Returns 0 if
+ * the clients have sent only a few commands, because the workers were then busy with sending the backup.
+ */
+unsigned bzs_pace_load_percent(const struct bzs_load_sample *before, const struct bzs_load_sample *after,
+                               unsigned worker_count);
+
+/** Returns the percentage of one processor that a backup may use under a load. */
+unsigned bzs_pace_share_percent(unsigned load_percent);
 
 void bzs_pace_init(struct bzs_pace *pace, struct bzs_server *server);
 
