@@ -1,10 +1,7 @@
 #include "strings/hyperloglog_format.h"
 
-#if defined(__SSE2__)
-#include <emmintrin.h>
-#endif
-
 #include "base/codec.h"
+#include "strings/hyperloglog_runs.h"
 
 enum { HLL_ENCODING_AT = 4, HLL_ESTIMATE_AT = 8 };
 enum { HLL_DENSE, HLL_SPARSE };
@@ -69,45 +66,15 @@ void bzd_hll_init(struct bzd_hll *hll, size_t sparse_size_max) {
     hll->sparse_size_max = sparse_size_max;
 }
 
-/** The offset of a run, and the index of its first register. */
-struct run_position {
-    size_t at;
-    unsigned index;
-};
-
-/** Skips a few runs at once. At least 16 bytes must follow the position; they need not be valid. */
-static inline struct run_position step_over_runs(const uint8_t *bytes, struct run_position place) {
-#if defined(__SSE2__)
-    const __m128i runs = _mm_loadu_si128((const void *)(bytes + place.at)), zero = _mm_setzero_si128();
-    if (_mm_movemask_epi8(_mm_cmpgt_epi8(runs, _mm_set1_epi8(63))) == 0) { /* All runs have one byte. */
-        const __m128i masks = _mm_set1_epi8(63) ^ (_mm_cmplt_epi8(runs, zero) & _mm_set1_epi8(60));
-        const __m128i sums = _mm_sad_epu8(runs & masks, zero);
-        return (struct run_position){place.at + 16, place.index + 16 + (unsigned)(sums[0] + sums[1])};
-    }
-#endif
-    const uint64_t ones = UINT64_C(0x0101010101010101), even = UINT64_C(0x00FF00FF00FF00FF);
-    const uint64_t word = bzd_load_u64(bytes + place.at), has_value = word >> 7 & ones;
-    const uint64_t is_long = word >> 6 & ones & ~has_value;
-    /* The step takes the runs of one byte up to the first long run of zeros, and then that run. */
-    const uint64_t lengths = ((word & (ones * 63 - has_value * 60)) + ones) & ((is_long & -is_long) - 1);
-    const uint64_t pairs = (lengths & even) + (lengths >> 8 & even);
-    place.index += (unsigned)(pairs * UINT64_C(0x0001000100010001) >> 48);
-    if (is_long == 0)
-        return (struct run_position){place.at + 8, place.index};
-    place.at += (unsigned)__builtin_ctzll(is_long) / 8;
-    return (struct run_position){place.at + 2,
-                                 place.index + ((bytes[place.at] & 63U) << 8 | bytes[place.at + 1]) + 1};
-}
-
 /**
  * Skips runs, and stops before the last step that ends at or before register `limit`. So that register is not
  * in the run at the result, unless nothing was skipped.
  */
-static struct run_position skip_runs(const uint8_t *bytes, size_t size, struct run_position place,
-                                     unsigned limit) {
-    struct run_position before = place;
+static struct bzd_hll_position skip_runs(const uint8_t *bytes, size_t size, struct bzd_hll_position place,
+                                         unsigned limit) {
+    struct bzd_hll_position before = place;
     while (place.at + 16 <= size) {
-        const struct run_position next = step_over_runs(bytes, place);
+        const struct bzd_hll_position next = bzd_hll_step(bytes, place);
         if (next.index > limit)
             break;
         before = place;
@@ -117,8 +84,8 @@ static struct run_position skip_runs(const uint8_t *bytes, size_t size, struct r
 }
 
 static bool runs_are_whole(const uint8_t *bytes, size_t size) {
-    const struct run_position skipped =
-        skip_runs(bytes, size, (struct run_position){BZD_HLL_HEAD_SIZE, 0}, BLITZDB_HYPERLOGLOG_REGISTERS);
+    const struct bzd_hll_position skipped = skip_runs(
+        bytes, size, (struct bzd_hll_position){BZD_HLL_HEAD_SIZE, 0}, BLITZDB_HYPERLOGLOG_REGISTERS);
     size_t at = skipped.at;
     unsigned count = skipped.index;
     while (at < size && at + run_size(bytes[at]) <= size && count < BLITZDB_HYPERLOGLOG_REGISTERS) {
@@ -225,21 +192,23 @@ static void join_runs(struct bzd_hll *hll, size_t at) {
 
 /** Finds the run of a register, and advances `from` to the run before it, which a change does not move.
  */
-static struct run_position seek(const struct bzd_hll *hll, struct run_position *from, unsigned index) {
-    struct run_position place = skip_runs(hll->bytes, hll->size, *from, index);
+static struct bzd_hll_position seek(const struct bzd_hll *hll, struct bzd_hll_position *from,
+                                    unsigned index) {
+    struct bzd_hll_position place = skip_runs(hll->bytes, hll->size, *from, index);
     for (;;) {
         blitzdb_hyperloglog_run run = run_at(hll->bytes + place.at);
         if (index < place.index + run.length)
             return place;
         *from = place;
-        place = (struct run_position){place.at + run.size, place.index + run.length};
+        place = (struct bzd_hll_position){place.at + run.size, place.index + run.length};
     }
 }
 
 /** Raises a register to `value`. Returns true if the register was less than that. */
-static bool raise_register(struct bzd_hll *hll, struct run_position *from, unsigned index, unsigned value) {
+static bool raise_register(struct bzd_hll *hll, struct bzd_hll_position *from, unsigned index,
+                           unsigned value) {
     if (bzd_hll_is_sparse(hll->bytes) && value <= HLL_RUN_VALUE_MAX) {
-        struct run_position place = seek(hll, from, index);
+        struct bzd_hll_position place = seek(hll, from, index);
         blitzdb_hyperloglog_run run = run_at(hll->bytes + place.at);
         if (run.value >= value)
             return false;
@@ -260,7 +229,7 @@ static bool raise_register(struct bzd_hll *hll, struct run_position *from, unsig
 bool bzd_hll_add(struct bzd_hll *hll, struct bzd_slice element) {
     uint64_t hash = hash_of((const uint8_t *)element.data, element.size);
     unsigned zeros = (unsigned)__builtin_ctzll(hash >> BZD_HLL_INDEX_BITS | (uint64_t)1 << BZD_HLL_REST_BITS);
-    struct run_position from = {BZD_HLL_HEAD_SIZE, 0};
+    struct bzd_hll_position from = {BZD_HLL_HEAD_SIZE, 0};
     bool has_changed =
         raise_register(hll, &from, (unsigned)(hash % BLITZDB_HYPERLOGLOG_REGISTERS), zeros + 1);
     if (has_changed)
@@ -269,7 +238,7 @@ bool bzd_hll_add(struct bzd_hll *hll, struct bzd_slice element) {
 }
 
 void bzd_hll_merge(struct bzd_hll *hll, struct bzd_hll_union *all) {
-    struct run_position from = {BZD_HLL_HEAD_SIZE, 0};
+    struct bzd_hll_position from = {BZD_HLL_HEAD_SIZE, 0};
     bzd_hll_union_add(all, hll->bytes);
     for (unsigned i = 0; !all->has_dense && i < BLITZDB_HYPERLOGLOG_REGISTERS; i += 8) {
         if (bzd_load_u64(all->registers + i) == 0)
