@@ -25,19 +25,13 @@ struct bzs_pace {
     int64_t cpu_ns;  /**< The thread's processor time at the last step. */
     int64_t owed_ns; /**< The pause that its work so far calls for. */
     struct bzs_load_sample sample;
-    unsigned load_percent; /**< The recent load; see bzs_pace_load_percent(). */
-    uint64_t urgent_bytes; /**< There is no pause while the view holds more than this. */
+    unsigned share_percent; /**< The part of one processor that the thread may use at present. */
+    uint64_t urgent_bytes;  /**< There is no pause while the view holds more than this. */
 };
 
-/**
- * Returns the percentage of the time between two samples for which the busiest worker was busy. Returns 0 if
- * the clients have sent only a few commands, because the workers were then busy with sending the backup.
- */
-unsigned bzs_pace_load_percent(const struct bzs_load_sample *before, const struct bzs_load_sample *after,
-                               unsigned worker_count);
-
-/** Returns the percentage of one processor that a backup may use under a load. */
-unsigned bzs_pace_share_percent(unsigned load_percent);
+/** Returns the percentage of one processor that a backup may use, given the load between two samples. */
+unsigned bzs_pace_share_percent(const struct bzs_load_sample *before, const struct bzs_load_sample *after,
+                                unsigned worker_count);
 
 void bzs_pace_init(struct bzs_pace *pace, struct bzs_server *server);
 
