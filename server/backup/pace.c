@@ -86,14 +86,17 @@ void bzs_pace_step(struct bzs_pace *pace, blitzdb_read_view *view) {
     update_share(pace);
     const int64_t share = pace->share_percent;
     const int64_t cpu_ns = bzs_clock_ns(CLOCK_THREAD_CPUTIME_ID);
-    pace->owed_ns = share < 100 ? pace->owed_ns + (cpu_ns - pace->cpu_ns) * (100 - share) / share : 0;
+    pace->excess_ns = share < 100 ? pace->excess_ns + cpu_ns - pace->cpu_ns : 0;
     pace->cpu_ns = cpu_ns;
-    for (int i = 0; i < WAITS_MAX && pace->owed_ns >= WAIT_MS * INT64_C(1000000) && !is_urgent(pace, view);
-         i++) {
-        int64_t before_ns = bzs_clock_ns(CLOCK_MONOTONIC);
+    if (share == 100)
+        return;
+    /* One wait makes up for this much processor time. */
+    const int64_t per_wait_ns = WAIT_MS * INT64_C(1000000) * share / (100 - share);
+    for (int i = 0; i < WAITS_MAX && pace->excess_ns >= per_wait_ns && !is_urgent(pace, view); i++) {
+        const int64_t before_ns = bzs_clock_ns(CLOCK_MONOTONIC);
         bzs_backups_wait(&pace->server->backups, WAIT_MS);
-        const int64_t waited_ns = bzs_clock_ns(CLOCK_MONOTONIC) - before_ns;
-        /* A thread that was kept waiting for longer must not make up for that in a burst. */
-        pace->owed_ns -= waited_ns < pace->owed_ns ? waited_ns : pace->owed_ns;
+        const int64_t made_up_ns = (bzs_clock_ns(CLOCK_MONOTONIC) - before_ns) * share / (100 - share);
+        /* A wait that has taken too long must not allow a burst of work. */
+        pace->excess_ns -= made_up_ns < per_wait_ns ? made_up_ns : per_wait_ns;
     }
 }

@@ -22,8 +22,8 @@ struct bzs_load_sample {
 /** The pace of the thread that has called bzs_pace_init(). */
 struct bzs_pace {
     struct bzs_server *server;
-    int64_t cpu_ns;  /**< The thread's processor time at the last step. */
-    int64_t owed_ns; /**< The pause that its work so far calls for. */
+    int64_t cpu_ns;    /**< The thread's processor time at the last step. */
+    int64_t excess_ns; /**< The processor time for which the thread has not paused yet. */
     struct bzs_load_sample sample;
     unsigned share_percent; /**< The part of one processor that the thread may use at present. */
     uint64_t urgent_bytes;  /**< There is no pause while the view holds more than this. */
