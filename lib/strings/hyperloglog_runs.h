@@ -50,27 +50,30 @@ static inline __m128i bzd_hll_bytes_of_bits(unsigned bits) {
 }
 
 /**
- * Returns the bits of the bytes that begin a run of two bytes, given the bits of all bytes that look like
- * that. In a series of such bytes, every other one is the second byte of a run.
+ * Finds the long runs, which have two bytes (XZERO in Redis). Bit i of `candidates` is set if byte i has the
+ * form 01xxxxxx. In a series of candidates, every other one is only the second byte of a long run. Returns
+ * the bits of those that begin a long run.
  */
-static inline unsigned bzd_hll_find_long_runs(unsigned alike) {
-    const unsigned even = 0x5555, series_begins = alike & ~(alike << 1);
+static inline unsigned bzd_hll_find_long_runs(unsigned candidates) {
+    const unsigned even = 0x5555, series_begins = candidates & ~(candidates << 1);
     /* The carry of this addition clears each series that begins at an even offset. */
-    const unsigned in_odd_series = alike & (alike + (series_begins & even));
-    return alike & (in_odd_series ^ even);
+    const unsigned in_odd_series = candidates & (candidates + (series_begins & even));
+    return candidates & (in_odd_series ^ even);
 }
 
-/** Skips the runs that begin in the next 15 or 16 bytes. At least 16 bytes must follow; they need not be
- * valid. */
+/**
+ * Skips the runs in the next 16 bytes, or in 15 bytes if the last byte begins a run and a long run is among
+ * them. At least 16 bytes must follow the position; they need not be valid.
+ */
 static inline struct bzd_hll_position bzd_hll_step(const uint8_t *bytes, struct bzd_hll_position place) {
     const __m128i runs = _mm_loadu_si128((const void *)(bytes + place.at)), low_six = _mm_set1_epi8(63);
     const __m128i length_masks = low_six ^ (_mm_cmplt_epi8(runs, _mm_setzero_si128()) & _mm_set1_epi8(60));
-    const unsigned alike = (unsigned)_mm_movemask_epi8(_mm_cmpgt_epi8(runs, low_six));
-    if (alike == 0)
+    const unsigned candidates = (unsigned)_mm_movemask_epi8(_mm_cmpgt_epi8(runs, low_six));
+    if (candidates == 0)
         return (struct bzd_hll_position){place.at + 16,
                                          place.index + 16 + bzd_hll_sum_of_bytes(runs & length_masks)};
-    /* The last byte is taken only if it ends a run of two bytes. */
-    const unsigned long_runs = bzd_hll_find_long_runs(alike) & 0x7FFF, size = 15 + (long_runs >> 14);
+    /* The last byte is taken only if it ends a long run. */
+    const unsigned long_runs = bzd_hll_find_long_runs(candidates) & 0x7FFF, size = 15 + (long_runs >> 14);
     const __m128i firsts = bzd_hll_bytes_of_bits(long_runs), seconds = _mm_slli_si128(firsts, 1);
     const __m128i low_masks =
         _mm_andnot_si128(firsts, length_masks & bzd_hll_bytes_of_bits(0x7FFF)) | seconds;

@@ -7,11 +7,16 @@
 
 enum {
     SAMPLE_MS = 20,
-    BUSY_COMMANDS_PER_MS = 2, /* Fewer commands leave the processors mostly idle. */
-    BUSY_SHARE_PERCENT = 6,   /* The backup gets this much even beside a saturated worker. */
-    /* The read view itself slows such fast writers down by a tenth, which leaves less for the backup. */
-    FAST_COMMANDS_PER_MS = 200,
-    FAST_SHARE_PERCENT = 2,
+    /* A server counts as quiet below this command rate, if its workers are idle for this part of the time. */
+    QUIET_COMMANDS_PER_MS = 2,
+    QUIET_IDLE_PERCENT = 25,
+    LEAST_SHARE_PERCENT = 6,
+    /*
+     * Above this write rate, keeping the read view costs the writers about a tenth of their throughput. The
+     * least share is then smaller, so that the total loss stays below 15 %.
+     */
+    HEAVY_WRITES_PER_MS = 200,
+    LEAST_SHARE_PERCENT_IF_HEAVY = 2,
     WAIT_MS = 4,    /* The view's memory is checked this often during a pause. */
     WAITS_MAX = 10, /* A step pauses no longer, so that the backup notices when it has to end. */
     /* The view's marks take up to 1/32 of the size of very small entries, and no scan releases them. */
@@ -20,6 +25,8 @@ enum {
 };
 
 static void take_sample(const struct bzs_server *server, struct bzs_load_sample *sample_out) {
+    blitzdb_stats_info stats = {.struct_size = sizeof(stats)};
+    sample_out->writes = blitzdb_stats(server->db, &stats) == BLITZDB_OK ? stats.writes : 0;
     sample_out->at_ms = bzs_clock_ms(CLOCK_MONOTONIC);
     sample_out->commands = bzs_totals_since_start(server).commands;
     for (unsigned i = 0; i < server->worker_count; i++)
@@ -34,7 +41,7 @@ static uint64_t idle_percent(const struct bzs_load_sample *before, const struct 
     for (unsigned i = 0; i < worker_count; i++)
         if (after->busy_ns[i] - before->busy_ns[i] > most_ns)
             most_ns = after->busy_ns[i] - before->busy_ns[i];
-    /* An iteration is counted when it ends, so it may have begun before the first sample. */
+    /* This can exceed 100, because an iteration is counted as a whole when it ends. */
     const uint64_t busy_percent = most_ns * 100 / ((uint64_t)(after->at_ms - before->at_ms) * 1000000);
     return busy_percent < 100 ? 100 - busy_percent : 0;
 }
@@ -42,16 +49,19 @@ static uint64_t idle_percent(const struct bzs_load_sample *before, const struct 
 unsigned bzs_pace_share_percent(const struct bzs_load_sample *before, const struct bzs_load_sample *after,
                                 unsigned worker_count) {
     assert(after->at_ms > before->at_ms);
-    const uint64_t rate = (after->commands - before->commands) / (uint64_t)(after->at_ms - before->at_ms);
-    if (rate < BUSY_COMMANDS_PER_MS) /* The workers may still be busy, but with sending the backup. */
+    const uint64_t elapsed_ms = (uint64_t)(after->at_ms - before->at_ms);
+    const uint64_t commands = after->commands - before->commands;
+    const uint64_t idle = idle_percent(before, after, worker_count);
+    /* The workers also spend time on sending the backup, which must not slow down the backup itself. */
+    if (commands == 0 || (commands < elapsed_ms * QUIET_COMMANDS_PER_MS && idle >= QUIET_IDLE_PERCENT))
         return 100;
     /*
      * The idle time is squared, because latency suffers long before a worker is saturated. It is halved,
      * because sending and storing the output cost about as much as producing it.
      */
-    const uint64_t idle = idle_percent(before, after, worker_count);
     const unsigned share = (unsigned)(idle * idle / 100 / 2);
-    const unsigned least = rate < FAST_COMMANDS_PER_MS ? BUSY_SHARE_PERCENT : FAST_SHARE_PERCENT;
+    const bool is_heavy = after->writes - before->writes > elapsed_ms * HEAVY_WRITES_PER_MS;
+    const unsigned least = is_heavy ? LEAST_SHARE_PERCENT_IF_HEAVY : LEAST_SHARE_PERCENT;
     return share > least ? share : least;
 }
 

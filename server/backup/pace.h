@@ -4,6 +4,7 @@
  *
  * The backup gets a share of one processor, which shrinks as the busiest worker thread nears saturation. It
  * never pauses while its read view holds much memory, because that memory shrinks only when the scan goes on.
+ * It makes up for those pauses later, so the share holds on average.
  */
 #ifndef BLITZDB_SERVER_PACE_H
 #define BLITZDB_SERVER_PACE_H
@@ -15,7 +16,7 @@
 /** What the workers had done at one moment. */
 struct bzs_load_sample {
     int64_t at_ms;
-    uint64_t commands;
+    uint64_t commands, writes;
     uint64_t busy_ns[BZS_THREADS_MAX]; /**< The time that each worker had spent on events. */
 };
 
@@ -23,7 +24,7 @@ struct bzs_load_sample {
 struct bzs_pace {
     struct bzs_server *server;
     int64_t cpu_ns;    /**< The thread's processor time at the last step. */
-    int64_t excess_ns; /**< The processor time for which the thread has not paused yet. */
+    int64_t excess_ns; /**< The processor time used that no pause has made up for yet. */
     struct bzs_load_sample sample;
     unsigned share_percent; /**< The part of one processor that the thread may use at present. */
     uint64_t urgent_bytes;  /**< There is no pause while the view holds more than this. */
