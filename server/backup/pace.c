@@ -13,10 +13,10 @@ enum {
     LEAST_SHARE_PERCENT = 6,
     /*
      * Above this write rate, keeping the read view costs the writers about a tenth of their throughput. The
-     * least share is then smaller, so that the total loss stays below 15 %.
+     * least share is then halved. Reducing it further makes the backup longer, but no cheaper for them.
      */
     HEAVY_WRITES_PER_MS = 200,
-    LEAST_SHARE_PERCENT_IF_HEAVY = 2,
+    LEAST_SHARE_PERCENT_IF_HEAVY = 3,
     WAIT_MS = 4,    /* The view's memory is checked this often during a pause. */
     WAITS_MAX = 10, /* A step pauses no longer, so that the backup notices when it has to end. */
     /* The view's marks take up to 1/32 of the size of very small entries, and no scan releases them. */

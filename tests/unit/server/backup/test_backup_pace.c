@@ -40,7 +40,7 @@ Test(backup_pace, a_few_slow_commands_are_a_load) {
 Test(backup_pace, a_saturated_worker_leaves_a_small_share) {
     cr_assert_eq(share_of(5000, 0, 100, 0), 6);
     cr_assert_eq(share_of(100000, 5000, 100, 0), 6);
-    cr_assert_eq(share_of(0, 100000, 100, 0), 2);
+    cr_assert_eq(share_of(0, 100000, 100, 0), 3);
 }
 
 Test(backup_pace, an_iteration_may_be_longer_than_the_interval) {
