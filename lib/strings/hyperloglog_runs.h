@@ -17,9 +17,12 @@ struct bzd_hll_position {
     unsigned index;
 };
 
-/** Skips a few runs at once. At least 16 bytes must follow the position; they need not be valid. */
-static inline struct bzd_hll_position bzd_hll_step_portably(const uint8_t *bytes,
-                                                            struct bzd_hll_position place) {
+/**
+ * Skips a few runs at once. At least 16 bytes must follow the position; they need not be valid. With SSE2,
+ * only the tests call this function.
+ */
+static inline __attribute__((unused)) struct bzd_hll_position
+bzd_hll_step_portably(const uint8_t *bytes, struct bzd_hll_position place) {
     const uint64_t ones = UINT64_C(0x0101010101010101), even = UINT64_C(0x00FF00FF00FF00FF);
     const uint64_t word = bzd_load_u64(bytes + place.at), has_value = word >> 7 & ones;
     const uint64_t is_long = word >> 6 & ones & ~has_value;
