@@ -178,7 +178,7 @@ static __attribute__((noinline)) blitzdb_status set_at(blitzdb *db, const struct
     const uint8_t *block;
     if (bzd_shard_guards_key(shard, spot->keyspace, key, BLITZDB_TYPE_STRING))
         return BLITZDB_NOT_FOUND;
-    bzd_ref ref = bzd_table_look_up(bzd_spot_table(spot), spot->hash, key, &block);
+    bzd_ref ref = bzd_table_find_entry(bzd_spot_table(spot), spot->hash, key, &block);
     if (ref != 0)
         bzd_touch(db->core, shard, spot->keyspace, spot->hash, ref);
     bzd_shard_before_edit(shard, spot->hash, ref);
@@ -330,7 +330,7 @@ blitzdb_status blitzdb_del(blitzdb *db, const void *key, size_t key_size) {
     uint64_t position = 0;
     const uint8_t *block;
     lock_outside(db, name, &spot);
-    bzd_ref ref = bzd_table_look_up(bzd_spot_table(&spot), spot.hash, name, &block);
+    bzd_ref ref = bzd_table_find_entry(bzd_spot_table(&spot), spot.hash, name, &block);
     bool has_expired = ref != 0 && bzd_shard_may_expire(spot.shard, block) &&
                        bzd_shard_has_expired(spot.shard, block, bzd_now_ms(db->core));
     if (ref == 0)

@@ -33,9 +33,14 @@ bzd_ref bzd_table_find_in_overflow(const struct bzd_table *table, uint32_t index
     return 0;
 }
 
+__attribute__((noinline)) bzd_ref bzd_table_find_entry(const struct bzd_table *table, uint64_t hash,
+                                                       struct bzd_slice key, const uint8_t **block_out) {
+    return bzd_table_look_up(table, hash, key, block_out);
+}
+
 bzd_ref bzd_table_find(const struct bzd_table *table, uint64_t hash, struct bzd_slice key) {
     const uint8_t *block;
-    return bzd_table_look_up(table, hash, key, &block);
+    return bzd_table_find_entry(table, hash, key, &block);
 }
 
 /* -- Many look-ups at once ---------------------------------------------------------------------------- */

@@ -37,6 +37,10 @@ static inline bzd_ref bzd_table_look_up(const struct bzd_table *table, uint64_t 
     return bzd_table_find_in_overflow(table, bucket->overflow, hash, key, block_out);
 }
 
+/** Works like bzd_table_look_up(). All callers share this copy, which keeps the library small. */
+bzd_ref bzd_table_find_entry(const struct bzd_table *table, uint64_t hash, struct bzd_slice key,
+                             const uint8_t **block_out);
+
 /** One of several look-ups whose cache misses overlap. */
 struct bzd_probe {
     const struct bzd_table *table;

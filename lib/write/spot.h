@@ -40,7 +40,7 @@ bzd_spot_lock(const blitzdb *db, struct bzd_slice key, void (*acquire)(struct bz
 static inline bzd_ref bzd_spot_find(const blitzdb *db, const struct bzd_spot *spot, struct bzd_slice key,
                                     const uint8_t **block_out) {
     struct bzd_shard *shard = spot->shard;
-    bzd_ref ref = bzd_table_look_up(bzd_spot_table(spot), spot->hash, key, block_out);
+    bzd_ref ref = bzd_table_find_entry(bzd_spot_table(spot), spot->hash, key, block_out);
     if (ref != 0 && bzd_shard_may_expire(shard, *block_out) &&
         bzd_shard_has_expired(shard, *block_out, bzd_clock_ms(db))) {
         bzd_core_report_expired(db->core, shard, spot->keyspace, spot->hash);
