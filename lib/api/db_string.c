@@ -22,6 +22,7 @@ struct look {
     bzd_block name;
     bzd_block hash; /**< the hash is in the low half */
     struct bzd_shard *shard;
+    bzd_ref ref; /**< the entry that find() has returned */
 };
 
 static INLINE bool is_name(size_t key_size) {
@@ -71,7 +72,7 @@ static INLINE const struct bzd_bucket *bucket_of(const struct bzd_table *table, 
 
 /** Returns the key's entry if it is in the most likely slot and is a string without an expiry. Otherwise it
  * returns NULL. */
-BZD_WITH_AES static INLINE uint8_t *find(const struct look *look, unsigned keyspace, const uint8_t *key,
+BZD_WITH_AES static INLINE uint8_t *find(struct look *look, unsigned keyspace, const uint8_t *key,
                                          size_t key_size) {
     const struct bzd_table *table = bzd_shard_table(look->shard, keyspace);
     const struct bzd_bucket *bucket = bucket_of(table, (uint32_t)bzd_block_low(look->hash));
@@ -81,7 +82,8 @@ BZD_WITH_AES static INLINE uint8_t *find(const struct look *look, unsigned keysp
             bzd_prefetch(bzd_overflow_at(table, bucket->overflow));
         return NULL;
     }
-    uint8_t *block = bzd_arena_at(table->arena, bzd_bucket_ref(bucket, (size_t)__builtin_ctzll(match)));
+    look->ref = bzd_bucket_ref(bucket, (size_t)__builtin_ctzll(match));
+    uint8_t *block = bzd_arena_at(table->arena, look->ref);
     bool is_it = LIKELY(block[0] == (uint8_t)keyspace) && LIKELY(block[1] == (uint8_t)key_size) &&
                  LIKELY(is_key(look, block + BZD_ENTRY_SMALL_HEADER, key, key_size));
     return is_it ? block : NULL;
@@ -173,8 +175,14 @@ static __attribute__((noinline)) uint64_t append_shared(struct bzd_log *log, uns
     return append(log, keyspace, key, value);
 }
 
+/** All paths share this copy of bzd_shard_before_edit(), which they need only while a read view is open. */
+static __attribute__((noinline)) void save_for_views(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
+    bzd_shard_before_edit(shard, hash, ref);
+}
+
 /**
- * Overwrites a value of the same size, if nothing else is needed except the log record.
+ * Overwrites a value of the same size, if nothing else is needed except the log record and a copy for the
+ * open read views.
  */
 BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key, size_t key_size,
                                                    const void *value, size_t value_size, bool has_log,
@@ -198,9 +206,7 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
         LIKELY(!bzd_shard_may_be_watched(shard, bzd_block_low(look.hash))) &&
         LIKELY((slow_reasons = atomic_load_explicit(&fast_path->slow_reasons, memory_order_relaxed)) <
                BZD_SLOW_PATH_LIMIT)) {
-        uint8_t *block = LIKELY(slow_reasons == 0) || shard->views == NULL
-                             ? find(&look, is_first ? 0 : fast_path->keyspace, kept_key, key_size)
-                             : NULL;
+        uint8_t *block = find(&look, is_first ? 0 : fast_path->keyspace, kept_key, key_size);
         uint64_t position = 0;
         bool fits = LIKELY(block != NULL) && LIKELY(block[2] == value_size);
         /* Otherwise the compiler uses the entry's size, which is still being loaded. */
@@ -209,6 +215,8 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
             /* A store requests its cache line only after all earlier instructions have finished. */
             bzd_prefetch(block + (key_size + value_size) / 2);
             bzd_prefetch(block + key_size + value_size + BZD_ENTRY_SMALL_HEADER - 1);
+            if (!LIKELY(slow_reasons == 0))
+                save_for_views(shard, bzd_block_low(look.hash), look.ref);
         }
         if (fits && has_log) {
             const struct bzd_slice name = {kept_key, key_size}, bytes = {value, value_size};

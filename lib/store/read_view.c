@@ -274,8 +274,17 @@ static void leave(const struct change *change, struct bzd_old_version *version, 
 
 /* -- All views --------------------------------------------------------------------------------------- */
 
+static bool is_marked_in_all(const struct bzd_read_view *views, const struct bzd_arena *arena, bzd_ref ref) {
+    while (views != NULL && bzd_ref_marks_has(&views->marks[arena - views->arenas], ref))
+        views = views->next;
+    return views == NULL;
+}
+
 void bzd_read_views_before_edit(struct bzd_read_view *views, struct bzd_view_site site, bzd_ref ref) {
     const uint8_t *block = bzd_arena_at(site.arena, ref);
+    /* Under heavy load, most writes go to strings that have been saved already. */
+    if (!bzd_entry_has_anchor(block) && is_marked_in_all(views, site.arena, ref))
+        return;
     for (struct change change = {.view = views, .site = site}; change.view != NULL;
          change.view = change.view->next) {
         if (!concerns(&change, views, ref))

@@ -20,8 +20,9 @@
 enum { BZD_FAST_PATHS = BZD_ENTRY_KEYSPACE_MASK };
 
 /**
- * The reasons why a write must take the slow path. If a read view is the only reason, the write keeps its
- * lock on the way there. The fast path tests `reasons < BZD_SLOW_PATH_LIMIT`, so VIEW must be the lowest bit.
+ * The reasons why a write must do more than the fast path. If a read view is the only reason, the fast path
+ * saves the entry and goes on. The fast path tests `reasons < BZD_SLOW_PATH_LIMIT`, so VIEW must be the
+ * lowest bit.
  */
 enum bzd_slow_path_reason { BZD_SLOW_PATH_VIEW = 1, BZD_SLOW_PATH_LIMIT = 2, BZD_SLOW_PATH_GUARD = 4 };
 

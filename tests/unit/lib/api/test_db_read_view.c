@@ -70,6 +70,29 @@ static void expect_each_key_once(blitzdb_read_view *view, void (*between)(unsign
         cr_assert_eq(visits[i], 1, "key %u was seen %u times", i, visits[i]);
 }
 
+/* SET has separate fast paths for short and long keys, and for the first and the other keyspaces. */
+Test(read_view, survives_overwriting_on_the_fast_paths) {
+    static const char *const keys[] = {"a short key", "a key of more than sixteen bytes"};
+    for (unsigned path = 0; path < 4; path++) {
+        const char *key = keys[path % 2];
+        blitzdb *handle;
+        OK(blitzdb_keyspace(db, path / 2, &handle));
+        OK(set_text(handle, key, "1st"));
+        blitzdb_read_view *older = open_view(0, 0);
+        OK(set_text(handle, key, "2nd"));
+        blitzdb_read_view *newer = open_view(0, 0);
+        OK(set_text(handle, key, "3rd"));
+        OK(set_text(handle, key, "4th"));
+        blitzdb_read_view *newest = open_view(0, 0);
+        cr_assert_str_eq(get_text(blitzdb_read_view_handle(older, path / 2), key), "1st");
+        cr_assert_str_eq(get_text(blitzdb_read_view_handle(newer, path / 2), key), "2nd");
+        cr_assert_str_eq(get_text(blitzdb_read_view_handle(newest, path / 2), key), "4th");
+        blitzdb_read_view_close(older);
+        blitzdb_read_view_close(newer);
+        blitzdb_read_view_close(newest);
+    }
+}
+
 Test(read_view, shows_the_moment_of_opening) {
     static char large[10000], seen[10000];
     char field[8];
