@@ -12,13 +12,13 @@ enum {
     QUIET_IDLE_PERCENT = 25,
     LEAST_SHARE_PERCENT = 6,
     /*
-     * Above this write rate, keeping the read view costs the writers about a tenth of their throughput. The
-     * least share is then halved. Reducing it further makes the backup longer, but no cheaper for them.
+     * Above this write rate, keeping the read view costs the writers a noticeable part of their throughput.
+     * The least share is then halved. Reducing it further makes the backup longer, but no cheaper for them.
      */
     HEAVY_WRITES_PER_MS = 200,
     LEAST_SHARE_PERCENT_IF_HEAVY = 3,
-    WAIT_MS = 4,    /* The view's memory is checked this often during a pause. */
-    WAITS_MAX = 10, /* A step pauses no longer, so that the backup notices when it has to end. */
+    PAUSE_NS = BZS_PAUSE_MS * 1000000,
+    PAUSES_MAX = 10, /* A step pauses no longer, so that the backup notices when it has to end. */
     /* The view's marks take up to 1/32 of the size of very small entries, and no scan releases them. */
     URGENT_BYTES_MIN = 4 << 20,
     URGENT_DIVISOR = 32,
@@ -65,25 +65,46 @@ unsigned bzs_pace_share_percent(const struct bzs_load_sample *before, const stru
     return share > least ? share : least;
 }
 
+void bzs_cpu_budget_approach(struct bzs_cpu_budget *budget, unsigned share_percent) {
+    const unsigned most = budget->share_percent + budget->share_percent / 4 + 1;
+    budget->share_percent = share_percent < most ? share_percent : most;
+}
+
+void bzs_cpu_budget_count_work(struct bzs_cpu_budget *budget, int64_t cpu_ns) {
+    budget->excess_ns = budget->share_percent < 100 ? budget->excess_ns + cpu_ns : 0;
+}
+
+/** Returns the processor time that a pause makes up for. */
+static int64_t made_up_ns(const struct bzs_cpu_budget *budget, int64_t paused_ns) {
+    assert(budget->share_percent < 100);
+    return paused_ns * budget->share_percent / (100 - budget->share_percent);
+}
+
+bool bzs_cpu_budget_needs_pause(const struct bzs_cpu_budget *budget) {
+    return budget->share_percent < 100 && budget->excess_ns >= made_up_ns(budget, PAUSE_NS);
+}
+
+void bzs_cpu_budget_count_pause(struct bzs_cpu_budget *budget, int64_t paused_ns) {
+    budget->excess_ns -= made_up_ns(budget, paused_ns < PAUSE_NS ? paused_ns : PAUSE_NS);
+}
+
 void bzs_pace_init(struct bzs_pace *pace, struct bzs_server *server) {
     blitzdb_stats_info stats = {.struct_size = sizeof(stats)};
     uint64_t data_bytes = blitzdb_stats(server->db, &stats) == BLITZDB_OK ? stats.memory_bytes : 0;
     *pace = (struct bzs_pace){.server = server,
-                              .share_percent = 100,
+                              .budget.share_percent = 100,
                               .urgent_bytes = URGENT_BYTES_MIN + data_bytes / URGENT_DIVISOR,
                               .cpu_ns = bzs_clock_ns(CLOCK_THREAD_CPUTIME_ID)};
     take_sample(server, &pace->sample);
 }
 
-/** The share falls at once but rises slowly, because clients may send their commands in bursts. */
 static void update_share(struct bzs_pace *pace) {
     if (bzs_clock_ms(CLOCK_MONOTONIC) - pace->sample.at_ms < SAMPLE_MS)
         return;
     const struct bzs_load_sample before = pace->sample;
     take_sample(pace->server, &pace->sample);
-    const unsigned share = bzs_pace_share_percent(&before, &pace->sample, pace->server->worker_count);
-    const unsigned most = pace->share_percent + pace->share_percent / 4 + 1;
-    pace->share_percent = share < most ? share : most;
+    bzs_cpu_budget_approach(&pace->budget,
+                            bzs_pace_share_percent(&before, &pace->sample, pace->server->worker_count));
 }
 
 static bool is_urgent(const struct bzs_pace *pace, blitzdb_read_view *view) {
@@ -94,19 +115,13 @@ static bool is_urgent(const struct bzs_pace *pace, blitzdb_read_view *view) {
 
 void bzs_pace_step(struct bzs_pace *pace, blitzdb_read_view *view) {
     update_share(pace);
-    const int64_t share = pace->share_percent;
     const int64_t cpu_ns = bzs_clock_ns(CLOCK_THREAD_CPUTIME_ID);
-    pace->excess_ns = share < 100 ? pace->excess_ns + cpu_ns - pace->cpu_ns : 0;
+    bzs_cpu_budget_count_work(&pace->budget, cpu_ns - pace->cpu_ns);
     pace->cpu_ns = cpu_ns;
-    if (share == 100)
-        return;
-    /* One wait makes up for this much processor time. */
-    const int64_t per_wait_ns = WAIT_MS * INT64_C(1000000) * share / (100 - share);
-    for (int i = 0; i < WAITS_MAX && pace->excess_ns >= per_wait_ns && !is_urgent(pace, view); i++) {
+    for (int i = 0; i < PAUSES_MAX && bzs_cpu_budget_needs_pause(&pace->budget) && !is_urgent(pace, view);
+         i++) {
         const int64_t before_ns = bzs_clock_ns(CLOCK_MONOTONIC);
-        bzs_backups_wait(&pace->server->backups, WAIT_MS);
-        const int64_t made_up_ns = (bzs_clock_ns(CLOCK_MONOTONIC) - before_ns) * share / (100 - share);
-        /* A wait that has taken too long must not allow a burst of work. */
-        pace->excess_ns -= made_up_ns < per_wait_ns ? made_up_ns : per_wait_ns;
+        bzs_backups_wait(&pace->server->backups, BZS_PAUSE_MS);
+        bzs_cpu_budget_count_pause(&pace->budget, bzs_clock_ns(CLOCK_MONOTONIC) - before_ns);
     }
 }

@@ -13,6 +13,9 @@
 
 #include "session/shared/shared.h"
 
+/** The length of one pause. The memory of the read view is checked between two pauses. */
+enum { BZS_PAUSE_MS = 4 };
+
 /** What the workers had done at one moment. */
 struct bzs_load_sample {
     int64_t at_ms;
@@ -20,19 +23,33 @@ struct bzs_load_sample {
     uint64_t busy_ns[BZS_THREADS_MAX]; /**< The time that each worker had spent on events. */
 };
 
+/** Decides when a thread has to pause, so that it keeps to a share of one processor. */
+struct bzs_cpu_budget {
+    unsigned share_percent;
+    int64_t excess_ns; /**< The processor time used that no pause has made up for yet. */
+};
+
 /** The pace of the thread that has called bzs_pace_init(). */
 struct bzs_pace {
     struct bzs_server *server;
-    int64_t cpu_ns;    /**< The thread's processor time at the last step. */
-    int64_t excess_ns; /**< The processor time used that no pause has made up for yet. */
+    int64_t cpu_ns; /**< The thread's processor time at the last step. */
     struct bzs_load_sample sample;
-    unsigned share_percent; /**< The part of one processor that the thread may use at present. */
-    uint64_t urgent_bytes;  /**< There is no pause while the view holds more than this. */
+    struct bzs_cpu_budget budget;
+    uint64_t urgent_bytes; /**< There is no pause while the view holds more than this. */
 };
 
 /** Returns the percentage of one processor that a backup may use, given the load between two samples. */
 unsigned bzs_pace_share_percent(const struct bzs_load_sample *before, const struct bzs_load_sample *after,
                                 unsigned worker_count);
+
+/** Lowers the share at once, but raises it only a little, because clients may send their commands in bursts.
+ */
+void bzs_cpu_budget_approach(struct bzs_cpu_budget *budget, unsigned share_percent);
+void bzs_cpu_budget_count_work(struct bzs_cpu_budget *budget, int64_t cpu_ns);
+/** Returns true if the thread should pause for ::BZS_PAUSE_MS. */
+bool bzs_cpu_budget_needs_pause(const struct bzs_cpu_budget *budget);
+/** Counts a pause that was needed. One that has taken too long does not allow a burst of work. */
+void bzs_cpu_budget_count_pause(struct bzs_cpu_budget *budget, int64_t paused_ns);
 
 void bzs_pace_init(struct bzs_pace *pace, struct bzs_server *server);
 

@@ -46,3 +46,43 @@ Test(backup_pace, a_saturated_worker_leaves_a_small_share) {
 Test(backup_pace, an_iteration_may_be_longer_than_the_interval) {
     cr_assert_eq(share_of(5000, 0, 0, 350), share_of(5000, 0, 0, 100));
 }
+
+/** Does 1,000 steps of 1 ms of work, and returns the number of pauses. Each pause takes `paused_ms`. */
+static unsigned pauses_for_a_second_of_work(unsigned share_percent, int64_t paused_ms) {
+    struct bzs_cpu_budget budget = {.share_percent = share_percent};
+    unsigned pauses = 0;
+    for (unsigned step = 0; step < 1000; step++)
+        for (bzs_cpu_budget_count_work(&budget, MS); bzs_cpu_budget_needs_pause(&budget); pauses++)
+            bzs_cpu_budget_count_pause(&budget, paused_ms * MS);
+    return pauses;
+}
+
+Test(cpu_budget, pauses_keep_the_share) {
+    cr_assert_eq(pauses_for_a_second_of_work(100, BZS_PAUSE_MS), 0);
+    cr_assert_eq(pauses_for_a_second_of_work(50, BZS_PAUSE_MS) * BZS_PAUSE_MS, 1000);
+    cr_assert_eq(pauses_for_a_second_of_work(20, BZS_PAUSE_MS) * BZS_PAUSE_MS, 4000);
+}
+
+Test(cpu_budget, a_pause_counts_for_no_more_than_was_asked_for) {
+    const unsigned usual = pauses_for_a_second_of_work(20, BZS_PAUSE_MS);
+    cr_assert_eq(pauses_for_a_second_of_work(20, 1000), usual);
+    cr_assert_gt(pauses_for_a_second_of_work(20, BZS_PAUSE_MS / 2), usual * 19 / 10);
+}
+
+Test(cpu_budget, work_on_a_quiet_server_is_not_made_up_for) {
+    struct bzs_cpu_budget budget = {.share_percent = 100, .excess_ns = INT64_C(500) * MS};
+    bzs_cpu_budget_count_work(&budget, INT64_C(500) * MS);
+    bzs_cpu_budget_approach(&budget, 6);
+    cr_assert_not(bzs_cpu_budget_needs_pause(&budget));
+}
+
+Test(cpu_budget, the_share_falls_at_once_and_rises_slowly) {
+    struct bzs_cpu_budget budget = {.share_percent = 100};
+    unsigned samples = 0;
+    bzs_cpu_budget_approach(&budget, 3);
+    cr_assert_eq(budget.share_percent, 3);
+    for (; budget.share_percent < 100 && samples < 100; samples++)
+        bzs_cpu_budget_approach(&budget, 100);
+    cr_assert(samples >= 10 && samples <= 20, "%u samples", samples);
+    cr_assert_eq(budget.share_percent, 100);
+}
