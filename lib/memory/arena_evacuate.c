@@ -1,6 +1,5 @@
 /** Chooses the runs whose blocks fit into the free blocks of other runs, so that they can be emptied. */
 #include "memory/arena_region.h"
-#include "memory/poison.h"
 
 /** Sums over the runs of one class that have room. All but `runs` count blocks. */
 struct class_census {
@@ -54,28 +53,10 @@ static void set_evacuated(struct bzd_run *run, bool is_evacuated) {
         atomic_store_explicit(&run[i].is_evacuated, is_evacuated, memory_order_relaxed);
 }
 
-/** Gives back the pages after the last block that was ever used. An earlier run may have touched them. */
-static void discard_unused_pages(struct bzd_arena *arena, struct bzd_region *region,
-                                 const struct bzd_run *run) {
-    size_t begin = ((size_t)run->fresh * BZD_UNIT_SIZE + BZD_PAGE_SIZE - 1) / BZD_PAGE_SIZE, bytes = 0;
-    size_t end = ((size_t)(run - region->spans) + run->span_count) * BZD_SPAN_PAGES;
-    for (size_t page = begin; page < end && arena->page_parts == 1; page++) {
-        uint8_t *touched = &region->spans[page / BZD_SPAN_PAGES].touched;
-        unsigned bit = 1u << page % BZD_SPAN_PAGES;
-        bytes += (*touched & bit) != 0 ? BZD_PAGE_SIZE : 0;
-        *touched = (uint8_t)(*touched & ~bit);
-    }
-    if (bytes == 0)
-        return;
-    bzd_discard_poisoned(arena->env, region, (uint32_t)begin * (BZD_PAGE_SIZE / BZD_UNIT_SIZE),
-                         (end - begin) * BZD_PAGE_SIZE);
-    bzd_arena_count(&arena->held_bytes, (uint64_t)0 - bytes);
-}
-
 static void count_run(struct bzd_arena *arena, struct bzd_region *region, struct bzd_run *run,
                       struct census *census) {
     struct class_census *sums = &census->classes[run->class_index];
-    discard_unused_pages(arena, region, run);
+    bzd_region_discard_tail(arena, region, run, (size_t)run->fresh * BZD_UNIT_SIZE);
     sums->runs++;
     sums->used += run->used_count;
     sums->free += capacity_of(region, run) - run->used_count;

@@ -47,6 +47,26 @@ size_t bzd_region_discard(struct bzd_arena *arena, struct bzd_region *region, un
     return bytes;
 }
 
+void bzd_region_discard_tail(struct bzd_arena *arena, struct bzd_region *region, const struct bzd_run *run,
+                             size_t offset) {
+    /* The system may have larger pages, and releases only whole ones. */
+    const size_t mask = arena->page_parts - 1;
+    const size_t begin = ((offset + BZD_PAGE_SIZE - 1) / BZD_PAGE_SIZE + mask) & ~mask;
+    const size_t end = ((size_t)(run - region->spans) + run->span_count) * BZD_SPAN_PAGES & ~mask;
+    size_t bytes = 0;
+    for (size_t page = begin; page < end; page++) {
+        uint8_t *touched = &region->spans[page / BZD_SPAN_PAGES].touched;
+        const unsigned bit = 1u << page % BZD_SPAN_PAGES;
+        bytes += (*touched & bit) != 0 ? BZD_PAGE_SIZE : 0;
+        *touched = (uint8_t)(*touched & ~bit);
+    }
+    if (bytes == 0)
+        return;
+    bzd_discard_poisoned(arena->env, region, (uint32_t)begin * (BZD_PAGE_SIZE / BZD_UNIT_SIZE),
+                         (end - begin) * BZD_PAGE_SIZE);
+    bzd_arena_count(&arena->held_bytes, (uint64_t)0 - bytes);
+}
+
 /** Gives idle pages of a region back while there are too many. */
 static void trim_region(struct bzd_arena *arena, struct bzd_region *region) {
     unsigned shift = region->is_huge && !bzd_arena_is_small(arena) ? IDLE_HUGE_SHIFT : BZD_IDLE_SHIFT;

@@ -434,16 +434,6 @@ bool bzd_arena_prepare(struct bzd_arena *arena) {
 
 /* -- Runs ----------------------------------------------------------------------------------------- */
 
-/**
- * Gives back what an earlier owner of a run touched behind the bytes that will be used: that is not in use
- * and, as the run is taken, not idle either. A span that is used in part loses all its pages and touches some
- * again.
- */
-static void discard_tail(struct bzd_arena *arena, struct bzd_region *region, unsigned span, size_t size) {
-    unsigned whole_spans = (unsigned)(size / BZD_SPAN_SIZE);
-    (void)bzd_region_discard(arena, region, span + whole_spans, span + region->spans[span].span_count);
-}
-
 struct bzd_region *bzd_region_take(struct bzd_arena *arena, enum bzd_region_use use, unsigned span_count,
                                    size_t size, unsigned *span_out) {
     if (use == BZD_REGION_BLOCKS)
@@ -461,7 +451,7 @@ struct bzd_region *bzd_region_take(struct bzd_arena *arena, enum bzd_region_use 
     region->used_spans = (uint16_t)(region->used_spans + span_count);
     update_room(arena, region);
     arena->idle_bytes -= bzd_region_touched_bytes(region, span, span + span_count);
-    discard_tail(arena, region, span, size);
+    bzd_region_discard_tail(arena, region, &region->spans[span], (size_t)span * BZD_SPAN_SIZE + size);
     look_ahead(arena, use);
     *span_out = span;
     return region;

@@ -130,6 +130,12 @@ struct bzd_region *bzd_region_take(struct bzd_arena *arena, enum bzd_region_use 
 void bzd_region_release(struct bzd_arena *arena, struct bzd_region *region, unsigned span);
 /** Gives the touched pages of some spans back, as far as the system takes them. Returns their bytes. */
 size_t bzd_region_discard(struct bzd_arena *arena, struct bzd_region *region, unsigned begin, unsigned end);
+/**
+ * Gives back the pages of a run that lie after an offset in the region, if an earlier run has touched them.
+ * They are neither in use nor counted as idle, so nothing else would release them.
+ */
+void bzd_region_discard_tail(struct bzd_arena *arena, struct bzd_region *region, const struct bzd_run *run,
+                             size_t offset);
 /** Gives surplus idle pages back, first in this region and then in a few others, which take turns. */
 void bzd_region_trim(struct bzd_arena *arena, struct bzd_region *region);
 /** Unmaps the regions that were made ready. */

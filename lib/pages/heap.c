@@ -66,20 +66,32 @@ void *bzd_heap_alloc(struct bzd_heap *heap, unsigned arena, size_t size, bzd_ref
     return head;
 }
 
-void bzd_heap_prefault(void *block, size_t size) {
-    if (block != NULL && size >= PREFAULT_MIN)
-        bzd_mapping_prefault(block, size);
+static uint64_t held_bytes(const struct bzd_heap *heap) {
+    uint64_t bytes = 0;
+    for (unsigned i = 0; i < BZD_HEAP_ARENAS; i++)
+        bytes += atomic_load_explicit(&heap->arenas[i].held_bytes, memory_order_relaxed);
+    return bytes;
+}
+
+void *bzd_heap_alloc_to_fill(struct bzd_heap *heap, unsigned arena, size_t size, size_t filled,
+                             bzd_ref *ref_out) {
+    if (filled < PREFAULT_MIN)
+        return bzd_heap_alloc(heap, arena, size, ref_out);
+    const uint64_t held_before = held_bytes(heap);
+    void *block = bzd_heap_alloc(heap, arena, size, ref_out);
+    /* A block that reuses freed memory has its pages already. Another thread can make this test wrong, which
+     * costs only time. */
+    if (block != NULL && held_bytes(heap) >= held_before + PREFAULT_MIN)
+        bzd_mapping_prefault(block, filled);
+    return block;
 }
 
 struct bzd_head *bzd_heap_alloc_blob(struct bzd_heap *heap, unsigned arena, size_t item_size,
                                      bzd_ref *ref_out) {
     const size_t size = sizeof(struct bzd_head) + item_size, block_size = bzd_arena_block_size(size);
     struct bzd_spare spare = {.size = block_size};
-    if (size < MAPPED_BLOB_MIN || !bzd_heap_take_spare(heap, &spare)) {
-        struct bzd_head *head = bzd_heap_alloc(heap, arena, size, ref_out);
-        bzd_heap_prefault(head, size);
-        return head;
-    }
+    if (size < MAPPED_BLOB_MIN || !bzd_heap_take_spare(heap, &spare))
+        return bzd_heap_alloc_to_fill(heap, arena, size, size, ref_out);
     *ref_out = spare.ref;
     struct bzd_head *head = bzd_heap_head(heap, spare.ref);
     *head = (struct bzd_head){.owners = 1, .size = (uint16_t)((spare.size - block_size) / SURPLUS_UNIT)};

@@ -85,14 +85,16 @@ static inline uint32_t bzd_heap_hash(const struct bzd_heap *heap, struct bzd_sli
 
 /** Allocates a block with one owner and an empty head. Returns NULL if there is no memory. */
 void *bzd_heap_alloc(struct bzd_heap *heap, unsigned arena, size_t size, bzd_ref *ref_out);
+/** Allocates a block in the same way, and faults in the first `filled` bytes, which the caller is about to
+ * write. */
+void *bzd_heap_alloc_to_fill(struct bzd_heap *heap, unsigned arena, size_t size, size_t filled,
+                             bzd_ref *ref_out);
 /**
  * Allocates a blob for an item in the same way. A blob that needs a mapping of its own may be a larger spare.
  * Its head then has the *surplus*, in pages of memory.
  */
 struct bzd_head *bzd_heap_alloc_blob(struct bzd_heap *heap, unsigned arena, size_t item_size,
                                      bzd_ref *ref_out);
-/** Faults in the first `size` bytes of a new block, all of which are about to be written. */
-void bzd_heap_prefault(void *block, size_t size);
 /** Frees a block, but not the blocks that it refers to. */
 void bzd_heap_free(struct bzd_heap *heap, bzd_ref ref, size_t size);
 

@@ -29,10 +29,10 @@ static struct bzd_string_blob *allocate(struct bzd_home home, size_t written, si
     /* The old block of a growing string becomes a spare. Freeing one keeps them from piling up. */
     if (!*is_spare_out && capacity > size)
         (void)bzd_heap_free_oldest_spare(home.heap);
-    if (!*is_spare_out && bzd_heap_alloc(home.heap, home.arena, block.size, &block.ref) == NULL)
+    if (!*is_spare_out &&
+        bzd_heap_alloc_to_fill(home.heap, home.arena, block.size, written, &block.ref) == NULL)
         return NULL;
     blob = bzd_heap_at(home.heap, block.ref);
-    bzd_heap_prefault(blob, *is_spare_out ? 0 : written);
     blob->head = (struct bzd_head){.owners = 1};
     blob->size = (uint32_t)size;
     blob->capacity = (uint32_t)(block.size - sizeof *blob);

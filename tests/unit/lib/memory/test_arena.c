@@ -481,6 +481,21 @@ Test(arena_system, gives_memory_back_without_the_mutex) {
                  "a page larger than a span is discarded under the mutex");
 }
 
+/* A queue of large values frees and allocates blocks of one size all the time. */
+Test(arena_system, discards_only_the_pages_that_a_reused_run_leaves_unused) {
+    const size_t system_page = arena.page_parts * (size_t)4096, size = 6 * 16384 + 3 * 4096;
+    arena.keeps_spare_runs = true;
+    alloc(100);
+    bzd_arena_free(&arena, alloc(size), size);
+    bzd_arena_free(&arena, alloc(size), size);
+    cr_assert_eq(discarded_bytes, 0);
+
+    const uint64_t held_before = held();
+    alloc(size - 4096);
+    cr_assert_eq(held_before - held(), system_page == 4096 ? 4096 : 0);
+    cr_assert_eq(discarded_bytes, system_page == 4096 ? 2 * 4096 : 0);
+}
+
 /* Whatever leaves `held_bytes` while its region stays was really given back. */
 Test(arena_system, discards_what_it_no_longer_counts) {
     static bzd_ref blocks[100];
