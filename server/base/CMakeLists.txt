@@ -14,6 +14,7 @@ add_library(
     keyed_hash.c
     map.c
     shared_library.c
+    spare_buffers.c
     stemmer.c
     utf8.c)
 if(BLITZDB_HAS_STEMMER)

@@ -1,7 +1,8 @@
 #include "base/input.h"
 
-#include <stdlib.h>
 #include <string.h>
+
+#include "base/spare_buffers.h"
 
 /* From which size on a block that is mostly done with is exchanged for a small one. */
 enum { SHRINK_MIN = 16 * 1024 };
@@ -12,21 +13,18 @@ enum { SHRINK_MIN = 16 * 1024 };
 enum { AHEAD_FACTOR = 32, AHEAD_MAX = 4 * 1024 * 1024 };
 
 void bzs_input_deinit(struct bzs_input *input) {
-    free(input->data);
+    bzs_buffer_release((struct bzs_buffer){input->data, input->capacity});
     *input = (struct bzs_input){0};
 }
 
-/** Moves what waits into a block of this size; false if memory ran out. */
+/** Moves the buffered bytes into a block of at least this size. Returns false if memory ran out. */
 static bool resize(struct bzs_input *input, size_t capacity) {
     size_t waiting = bzs_input_size(input);
-    char *data = input->begin == 0 ? realloc(input->data, capacity) : malloc(capacity);
-    if (data == NULL)
+    const struct bzs_buffer buffer =
+        bzs_buffer_resize((struct bzs_buffer){input->data, input->capacity}, input->begin, waiting, capacity);
+    if (buffer.data == NULL)
         return false;
-    if (input->begin > 0) {
-        memcpy(data, input->data + input->begin, waiting);
-        free(input->data);
-    }
-    *input = (struct bzs_input){.data = data, .end = waiting, .capacity = capacity};
+    *input = (struct bzs_input){.data = buffer.data, .end = waiting, .capacity = buffer.capacity};
     return true;
 }
 

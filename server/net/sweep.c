@@ -12,7 +12,7 @@ static bool may_be_late(const struct bzs_server *server) {
 bool bzs_sweep_is_due(const struct bzs_loop *loop) {
     const struct bzs_server *server = loop->worker.server;
     return loop->watches_soft_limits || may_be_late(server) || loop->worker.blocked_count > 0 ||
-           !bzs_link_is_alone(&loop->worker.waiting);
+           !bzs_link_is_alone(&loop->worker.waiting) || loop->spares.count > 0;
 }
 
 /** True if a client has not logged in for longer than that may take. */
@@ -56,4 +56,5 @@ void bzs_sweep(struct bzs_loop *loop) {
     bzs_wake_if_streams_are_gone(loop->worker.server, loop->iteration_ms / BZS_SWEEP_MS);
     bzs_wake_after_host_writes(loop->worker.server); /* This covers keys that could not be watched. */
     bzs_delivery_sweep(loop);
+    bzs_spare_buffers_age();
 }

@@ -19,13 +19,17 @@ enum { FIRST_CAPACITY = 16 * 1024, POOLED_MAX = 128 * 1024 };
  */
 enum { LARGE_PLACES = 2, LARGE_POOLED_MAX = 512 * 1024 };
 
+static struct bzs_buffer buffer_of(const struct bzs_reply *reply) {
+    return (struct bzs_buffer){reply->data, reply->capacity};
+}
+
 void bzs_reply_init(struct bzs_reply *reply) {
     *reply = (struct bzs_reply){.protocol = 2};
 }
 
 void bzs_reply_deinit(struct bzs_reply *reply) {
     bzs_reply_values_drop(&reply->values, 0);
-    free(reply->data);
+    bzs_buffer_release(buffer_of(reply));
     *reply = (struct bzs_reply){.protocol = 2};
 }
 
@@ -53,13 +57,13 @@ static void grow(struct bzs_reply *reply, size_t extra) {
     while (capacity < needed)
         capacity *= 2;
     if (capacity != reply->capacity) {
-        char *data = realloc(reply->data, capacity);
-        if (data == NULL) {
+        const struct bzs_buffer buffer = bzs_buffer_resize(buffer_of(reply), 0, reply->size, capacity);
+        if (buffer.data == NULL) {
             reply->failed = true;
             return;
         }
-        reply->data = data;
-        reply->capacity = capacity;
+        reply->data = buffer.data;
+        reply->capacity = buffer.capacity;
     }
 }
 
@@ -117,7 +121,7 @@ void bzs_reply_pool_deinit(struct bzs_reply_pool *pool) {
 void bzs_reply_borrow(struct bzs_reply *reply, struct bzs_reply_pool *pool) {
     if (reply->data != NULL || pool->count == 0)
         return;
-    struct bzs_reply_buffer buffer = pool->buffers[--pool->count];
+    struct bzs_buffer buffer = pool->buffers[--pool->count];
     reply->data = buffer.data;
     reply->capacity = buffer.capacity;
 }
@@ -127,9 +131,9 @@ void bzs_reply_give_back(struct bzs_reply *reply, struct bzs_reply_pool *pool) {
         return;
     size_t capacity_max = pool->count < LARGE_PLACES ? LARGE_POOLED_MAX : POOLED_MAX;
     if (reply->capacity <= capacity_max && pool->count < BZS_REPLY_POOL_MAX)
-        pool->buffers[pool->count++] = (struct bzs_reply_buffer){reply->data, reply->capacity};
+        pool->buffers[pool->count++] = buffer_of(reply);
     else
-        free(reply->data);
+        bzs_buffer_release(buffer_of(reply));
     reply->data = NULL;
     reply->capacity = 0;
 }

@@ -25,8 +25,8 @@ import time
 
 sys.dont_write_bytecode = True
 from attack_tools import (  # noqa: E402
-    Attackers, GoodClient, Places, a_moment, burn, cpu_seconds, descriptors, expect_running, memory, percentile, reset,
-    storm_once, wait_until
+    Attackers, GoodClient, Places, a_moment, burn, cpu_seconds, descriptors, expect_running, memory, page_faults,
+    percentile, reset, storm_once, wait_until
 )
 from certificates import Certificates  # noqa: E402
 from server_process import TIMEOUT_S, ServerProcess, free_port  # noqa: E402
@@ -130,8 +130,9 @@ class Scene:
         wait_until(lambda: self.clients() == 1, "the attackers are gone")
         expect_running(self.server)
         wait_until(lambda: descriptors(self.server) <= self.descriptors, "the descriptors are back")
+        if self.checks_memory:  # Spare buffers are freed after a second or two.
+            wait_until(lambda: memory(self.server) - self.memory <= BACK, "the memory is back")
         left = memory(self.server) - self.memory
-        expect(left <= BACK or not self.checks_memory, "%d bytes are not given back" % left)
         if self.options.figures:
             print("%-22s afterwards: memory %+d KiB, descriptors %+d" % (
                 "", left // 1024, descriptors(self.server) - self.descriptors), flush=True)
@@ -206,6 +207,25 @@ def case_unfinished_values(program, options):
     synchronize(scene)
     scene.expect_memory(sent, count)
     scene.figures("unfinished values", sent, count)
+    scene.end()
+
+
+def case_large_commands(program, options):
+    """Large commands and replies reuse their buffers, and a server that has become idle frees them."""
+    scene = Scene(program, options, "--threads", "1")
+    value = random.randbytes(4 << 20)
+    (connection,) = scene.open(1)
+
+    def faults_of_echo():
+        before = page_faults(scene.server)
+        ask(connection, "ECHO", value, answer=b"$%d\r\n%s\r\n" % (len(value), value))
+        return page_faults(scene.server) - before
+
+    # The best round counts, because a busy machine may pause this test until the spares have been freed.
+    fewest = min(faults_of_echo() for _ in range(8))
+    if scene.checks_memory:
+        expect(fewest < len(value) // resource.getpagesize() // 10, "each command has %d page faults" % fewest)
+        wait_until(lambda: memory(scene.server) - scene.memory < 2 * len(value), "the buffers are freed")
     scene.end()
 
 

@@ -22,6 +22,12 @@ def memory(server):
     return 1024 * int(fields["Anonymous"].split()[0])
 
 
+def page_faults(server):
+    """Returns the number of the server's page faults that needed no disk."""
+    with open("/proc/%d/stat" % server.process.pid) as stat:
+        return int(stat.read().rsplit(")", 1)[1].split()[7])
+
+
 def descriptors(server):
     return len(os.listdir("/proc/%d/fd" % server.process.pid))
 
