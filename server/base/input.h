@@ -48,7 +48,8 @@ bool bzs_input_append(struct bzs_input *input, const char *data, size_t size);
 /**
  * Returns room for bzs_input_received(), of at most `size_max` bytes, or NULL if memory ran out. The buffered
  * bytes may move. Because growing copies the buffer, it grows by all `missing` bytes of a value at once, but
- * by at most 32 times the buffered bytes and at most 4 MiB. A buffer larger than 4 MiB doubles.
+ * by at most 32 times the buffered bytes and at most 4 MiB. A buffer larger than 4 MiB doubles. A spare
+ * buffer may be larger than that by the number of buffered bytes.
  */
 char *bzs_input_room(struct bzs_input *input, size_t missing, size_t size_max, size_t *size_out);
 

@@ -3,9 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A slow client must not hold a buffer that is far larger than its command or reply. */
-enum { OVERSIZE_FACTOR = 4 };
-
 static _Thread_local struct bzs_spare_buffers *attached;
 
 static struct bzs_buffer take_out(struct bzs_spare_buffers *spares, unsigned index) {
@@ -31,13 +28,12 @@ void bzs_spare_buffers_age(void) {
     attached->old_count = attached->count;
 }
 
-/** Takes the smallest spare that suits a capacity. The result's `data` is NULL if there is none. */
-static struct bzs_buffer take_spare(size_t capacity) {
+/** Takes the smallest spare of `capacity` to `most` bytes. The result's `data` is NULL if there is none. */
+static struct bzs_buffer take_spare(size_t capacity, size_t most) {
     struct bzs_spare_buffers *spares = attached;
     unsigned best = BZS_SPARE_BUFFERS_MAX;
-    if (spares == NULL || capacity < BZS_SPARE_BUFFER_SIZE_MIN || capacity > BZS_SPARE_BYTES_MAX)
+    if (spares == NULL || capacity < BZS_SPARE_BUFFER_SIZE_MIN)
         return (struct bzs_buffer){0};
-    size_t most = capacity * OVERSIZE_FACTOR;
     for (unsigned i = 0; i < spares->count; i++)
         if (spares->buffers[i].capacity >= capacity && spares->buffers[i].capacity <= most) {
             most = spares->buffers[i].capacity;
@@ -46,8 +42,9 @@ static struct bzs_buffer take_spare(size_t capacity) {
     return best < BZS_SPARE_BUFFERS_MAX ? take_out(spares, best) : (struct bzs_buffer){0};
 }
 
-struct bzs_buffer bzs_buffer_resize(struct bzs_buffer old, size_t offset, size_t size, size_t capacity) {
-    struct bzs_buffer buffer = take_spare(capacity);
+struct bzs_buffer bzs_buffer_resize(struct bzs_buffer old, size_t offset, size_t size, size_t capacity,
+                                    size_t spare_max) {
+    struct bzs_buffer buffer = take_spare(capacity, spare_max);
     if (buffer.data == NULL && offset == 0)
         return (struct bzs_buffer){realloc(old.data, capacity), capacity};
     if (buffer.data == NULL)

@@ -35,18 +35,20 @@ struct bzs_spare_buffers {
     size_t bytes;
 };
 
-/** Frees the spares of the calling thread, and makes it keep later ones in `spares`, which may be NULL. */
+/** Frees the spares of the calling thread, and makes it keep later ones in `spares`. With NULL it keeps none.
+ */
 void bzs_spare_buffers_attach(struct bzs_spare_buffers *spares);
 
 /** Frees the spares that have not been used since the previous call. */
 void bzs_spare_buffers_age(void);
 
 /**
- * Returns a buffer of at least `capacity` bytes that begins with the `size` bytes at `offset` in `old`, and
- * releases `old`. A spare may have up to four times the requested capacity. If there is no memory, the
- * result's `data` is NULL and `old` is unchanged.
+ * Returns a buffer that begins with the `size` bytes at `offset` in `old`, and releases `old`. The result has
+ * `capacity` bytes, or is a spare of up to `spare_max` bytes. If there is no memory, the result's `data` is
+ * NULL and `old` is unchanged.
  */
-struct bzs_buffer bzs_buffer_resize(struct bzs_buffer old, size_t offset, size_t size, size_t capacity);
+struct bzs_buffer bzs_buffer_resize(struct bzs_buffer old, size_t offset, size_t size, size_t capacity,
+                                    size_t spare_max);
 
 /** Keeps a buffer as a spare, or frees it. */
 void bzs_buffer_release(struct bzs_buffer buffer);

@@ -18,6 +18,8 @@ enum { FIRST_CAPACITY = 16 * 1024, POOLED_MAX = 128 * 1024 };
  * not pay for growing a buffer, and for its page faults, each time.
  */
 enum { LARGE_PLACES = 2, LARGE_POOLED_MAX = 512 * 1024 };
+/* A client that reads slowly must not hold a spare buffer that is far larger than its replies. */
+enum { SPARE_FACTOR = 2 };
 
 static struct bzs_buffer buffer_of(const struct bzs_reply *reply) {
     return (struct bzs_buffer){reply->data, reply->capacity};
@@ -57,7 +59,8 @@ static void grow(struct bzs_reply *reply, size_t extra) {
     while (capacity < needed)
         capacity *= 2;
     if (capacity != reply->capacity) {
-        const struct bzs_buffer buffer = bzs_buffer_resize(buffer_of(reply), 0, reply->size, capacity);
+        const struct bzs_buffer buffer =
+            bzs_buffer_resize(buffer_of(reply), 0, reply->size, capacity, SPARE_FACTOR * capacity);
         if (buffer.data == NULL) {
             reply->failed = true;
             return;

@@ -225,7 +225,7 @@ def case_large_commands(program, options):
     fewest = min(faults_of_echo() for _ in range(8))
     if scene.checks_memory:
         expect(fewest < len(value) // resource.getpagesize() // 10, "each command has %d page faults" % fewest)
-        wait_until(lambda: memory(scene.server) - scene.memory < 2 * len(value), "the buffers are freed")
+        wait_until(lambda: memory(scene.server) - scene.memory < 1.5 * len(value), "the buffers are freed")
     scene.end()
 
 
