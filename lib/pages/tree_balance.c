@@ -105,19 +105,23 @@ bool bzd_tree_clear_deadline_flag(const struct bzd_tree *tree, bzd_ref page_ref)
 
 /* -- Copying ----------------------------------------------------------------------------------------- */
 
-static void retain_children(const struct bzd_heap *heap, const struct bzd_node *node) {
-    for (unsigned i = 0; i < node->head.count; i++)
-        bzd_prefetch(bzd_heap_at(heap, bzd_node_refs(node)[i]));
-    for (unsigned i = 0; i < node->head.count; i++)
-        bzd_heap_retain(heap, bzd_node_refs(node)[i]);
+/** Loads all blocks first, because the cache misses of atomic increments do not overlap. */
+static void retain_all(const struct bzd_heap *heap, const bzd_ref *refs, unsigned count) {
+    for (unsigned i = 0; i < count; i++)
+        bzd_prefetch(bzd_heap_at(heap, refs[i]));
+    for (unsigned i = 0; i < count; i++)
+        bzd_heap_retain(heap, refs[i]);
 }
 
 static void retain_blobs(const struct bzd_heap *heap, const struct bzd_page *page) {
     const uint8_t *sizes = bzd_page_sizes(page);
     const uint8_t *body = bzd_page_bodies(page);
+    bzd_ref blobs[BZD_PAGE_ITEMS];
+    unsigned count = 0;
     for (unsigned i = 0; i < page->head.count; body += bzd_body_size(sizes[i++]))
         if (sizes[i] == BZD_BLOB_MARK)
-            bzd_heap_retain(heap, bzd_stub_ref(body));
+            blobs[count++] = bzd_stub_ref(body);
+    retain_all(heap, blobs, count);
 }
 
 bool bzd_tree_unshare(const struct bzd_tree *tree, bzd_ref *link) {
@@ -133,7 +137,7 @@ bool bzd_tree_unshare(const struct bzd_tree *tree, bzd_ref *link) {
         return false;
     memcpy(copy + OWNERS_SIZE, (const uint8_t *)block + OWNERS_SIZE, size - OWNERS_SIZE);
     if (node != NULL)
-        retain_children(heap, node);
+        retain_all(heap, bzd_node_refs(node), node->head.count);
     else if ((page->head.flags & BZD_HAS_BLOBS) != 0)
         retain_blobs(heap, page);
     bzd_heap_release(heap, shared);
@@ -350,7 +354,7 @@ static bzd_ref join_nodes(const struct bzd_tree *tree, const struct bzd_node *fi
     move_tail(node, first->head.count, second, 0);
     node->keys[first->head.count] = key;
     bzd_node_add_up(node);
-    retain_children(tree->home.heap, node);
+    retain_all(tree->home.heap, bzd_node_refs(node), node->head.count);
     return ref;
 }
 
