@@ -49,7 +49,8 @@ static blitzdb_status copy_attachments(blitzdb_read_view *view) {
     return BLITZDB_OK;
 }
 
-/** The fastest path of a SET saves nothing for views. Every shard is locked for writing. */
+/** Tells the fast path of a SET whether it has to save entries for views. Every shard is locked for writing.
+ */
 static void choose_write_path(struct bzd_core *core) {
     for (unsigned i = 0; i < BZD_FAST_PATHS; i++)
         bzd_fast_path_set_slow_reason(&core->fast_paths->of[i], BZD_SLOW_PATH_VIEW,

@@ -85,12 +85,14 @@ static inline uint32_t bzd_heap_hash(const struct bzd_heap *heap, struct bzd_sli
 
 /** Allocates a block with one owner and an empty head. Returns NULL if there is no memory. */
 void *bzd_heap_alloc(struct bzd_heap *heap, unsigned arena, size_t size, bzd_ref *ref_out);
-/** Allocates a block in the same way, and faults in the first `filled` bytes, which the caller is about to
- * write. */
+/**
+ * Works like bzd_heap_alloc() for a block whose first `filled` bytes are about to be written. If many of
+ * their pages are new, one system call faults them in.
+ */
 void *bzd_heap_alloc_to_fill(struct bzd_heap *heap, unsigned arena, size_t size, size_t filled,
                              bzd_ref *ref_out);
 /**
- * Allocates a blob for an item in the same way. A blob that needs a mapping of its own may be a larger spare.
+ * Allocates a blob for an item, with one owner. A blob that needs a mapping of its own may be a larger spare.
  * Its head then has the *surplus*, in pages of memory.
  */
 struct bzd_head *bzd_heap_alloc_blob(struct bzd_heap *heap, unsigned arena, size_t item_size,

@@ -42,13 +42,19 @@ struct bzs_pace {
 unsigned bzs_pace_share_percent(const struct bzs_load_sample *before, const struct bzs_load_sample *after,
                                 unsigned worker_count);
 
-/** Lowers the share at once, but raises it only a little, because clients may send their commands in bursts.
+/**
+ * Moves the budget's share towards `share_percent`. The share falls at once but rises slowly, because clients
+ * may send their commands in bursts.
  */
 void bzs_cpu_budget_approach(struct bzs_cpu_budget *budget, unsigned share_percent);
+/** Counts processor time that the thread has used. */
 void bzs_cpu_budget_count_work(struct bzs_cpu_budget *budget, int64_t cpu_ns);
 /** Returns true if the thread should pause for ::BZS_PAUSE_MS. */
 bool bzs_cpu_budget_needs_pause(const struct bzs_cpu_budget *budget);
-/** Counts a pause that was needed. One that has taken too long does not allow a burst of work. */
+/**
+ * Counts a pause that bzs_cpu_budget_needs_pause() has asked for. At most ::BZS_PAUSE_MS count, so that a
+ * late wake-up does not allow a burst of work.
+ */
 void bzs_cpu_budget_count_pause(struct bzs_cpu_budget *budget, int64_t paused_ns);
 
 void bzs_pace_init(struct bzs_pace *pace, struct bzs_server *server);

@@ -71,7 +71,7 @@ static void expect_each_key_once(blitzdb_read_view *view, void (*between)(unsign
 }
 
 /* SET has separate fast paths for short and long keys, and for the first and the other keyspaces. */
-Test(read_view, survives_overwriting_on_the_fast_paths) {
+static void overwrite_on_the_fast_paths(void) {
     static const char *const keys[] = {"a short key", "a key of more than sixteen bytes"};
     for (unsigned path = 0; path < 4; path++) {
         const char *key = keys[path % 2];
@@ -91,6 +91,17 @@ Test(read_view, survives_overwriting_on_the_fast_paths) {
         blitzdb_read_view_close(newer);
         blitzdb_read_view_close(newest);
     }
+}
+
+Test(read_view, survives_the_fast_paths_with_a_wal) {
+    overwrite_on_the_fast_paths();
+}
+
+Test(read_view, survives_the_fast_paths_without_a_wal) {
+    const blitzdb_options options = fixture_options();
+    OK(blitzdb_close(db));
+    OK(blitzdb_open(NULL, &options, &db));
+    overwrite_on_the_fast_paths();
 }
 
 Test(read_view, shows_the_moment_of_opening) {

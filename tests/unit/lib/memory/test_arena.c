@@ -496,6 +496,19 @@ Test(arena_system, discards_only_the_pages_that_a_reused_run_leaves_unused) {
     cr_assert_eq(discarded_bytes, system_page == 4096 ? 2 * 4096 : 0);
 }
 
+Test(arena_system, discards_whole_system_pages_after_a_block) {
+    const size_t size = 20 * 16384;
+    arena.keeps_spare_runs = true;
+    arena.page_parts = arena.page_parts > 2 ? arena.page_parts : 2;
+    alloc(100);
+    bzd_arena_free(&arena, alloc(size), size);
+
+    alloc(size - 3 * 4096);
+
+    cr_assert_eq(discarded_bytes, arena.page_parts == 2 ? 2 * 4096 : 0);
+    cr_assert(bzd_arena_is_valid(&arena));
+}
+
 /* Whatever leaves `held_bytes` while its region stays was really given back. */
 Test(arena_system, discards_what_it_no_longer_counts) {
     static bzd_ref blocks[100];
