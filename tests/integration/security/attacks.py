@@ -213,7 +213,7 @@ def case_unfinished_values(program, options):
 def case_large_commands(program, options):
     """Large commands and replies reuse their buffers, and a server that has become idle frees them."""
     scene = Scene(program, options, "--threads", "1")
-    value = random.randbytes(4 << 20)
+    value = random.randbytes(8_000_000)
     (connection,) = scene.open(1)
 
     def faults_of_echo():
@@ -225,7 +225,7 @@ def case_large_commands(program, options):
     fewest = min(faults_of_echo() for _ in range(8))
     if scene.checks_memory:
         expect(fewest < len(value) // resource.getpagesize() // 10, "each command has %d page faults" % fewest)
-        wait_until(lambda: memory(scene.server) - scene.memory < 1.5 * len(value), "the buffers are freed")
+        wait_until(lambda: memory(scene.server) - scene.memory < len(value), "the buffers are freed")
     scene.end()
 
 
