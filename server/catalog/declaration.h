@@ -109,6 +109,7 @@ enum bzs_command_traits {
     BZS_CHANGES_USERS = 1 << 21,
     BZS_CHANGES_SETTINGS = 1 << 22, /**< Every other argument names a setting, which may be `requirepass`. */
     BZS_CHANGES_SCRIPTS = 1 << 23,  /**< On the leader, the command writes to the stored scripts. */
+    BZS_SHOWS_USERS = 1 << 30,      /**< The command reads the users, or writes them to a file. */
 };
 
 /** The ACL categories, such as "@read". */

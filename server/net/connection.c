@@ -102,13 +102,21 @@ static bool may_run_into_limit(const struct bzs_connection *connection, size_t p
 }
 
 static bool waits_for_tunnel(const struct bzs_connection *connection) {
-    return connection->session.has_tunnel &&
-           (connection->tunnel->closes_at_pause || bzs_tunnel_is_full(connection->tunnel));
+    return connection->session.has_tunnel && bzs_tunnel_is_full(connection->tunnel);
+}
+
+/**
+ * Returns true if the connection closes once the leader has answered its commands. It runs no more commands,
+ * but it is still read, because the end of its input has to cancel a command that blocks on the leader.
+ */
+static bool closes_after_tunnel(const struct bzs_connection *connection) {
+    return connection->session.has_tunnel && connection->tunnel->closes_at_pause;
 }
 
 bool bzs_connection_is_paused(const struct bzs_connection *connection) {
     size_t pending = bzs_reply_pending(&connection->reply);
-    if (bzs_session_is_waiting(&connection->session) || waits_for_tunnel(connection))
+    if (bzs_session_is_waiting(&connection->session) || waits_for_tunnel(connection) ||
+        closes_after_tunnel(connection))
         return true;
     if (bzs_connection_is_held(connection))
         return pending > HELD_OUTPUT_MAX;

@@ -25,6 +25,7 @@ static uint8_t flags_of(const struct bzs_session *session) {
     return (session->authenticated ? BZS_TUNNEL_LOGGED_IN : 0) |
            (session->speaks_tls ? BZS_TUNNEL_SPEAKS_TLS : 0) |
            (session->user->needs_no_password ? BZS_TUNNEL_NO_PASSWORD : 0) |
+           (session->user->is_on ? 0 : BZS_TUNNEL_USER_IS_OFF) |
            (bzs_multi_is_open(multi) ? BZS_TUNNEL_IN_MULTI : 0) |
            (multi != NULL && multi->spoiled ? BZS_TUNNEL_SPOILED : 0) |
            (multi != NULL && multi->watch_count > 0 ? BZS_TUNNEL_LOST_WATCH : 0);
@@ -45,9 +46,16 @@ struct bzs_tunnel_state bzs_tunnel_state_of(const struct bzs_session *session) {
 }
 
 /**
- * Logs the session in as the state's user. A login that needed no password on the other member does not count
- * where the user needs one.
+ * Returns true if a login on the other member counts here. A login that needed no password does not count
+ * where the user needs one. If the user is off on both members, the client logged in before that change, and
+ * stays logged in as a direct client would.
  */
+static bool accepts_login(const struct bzs_user *user, uint8_t flags) {
+    return (user->is_on || (flags & BZS_TUNNEL_USER_IS_OFF) != 0) &&
+           (user->needs_no_password || (flags & BZS_TUNNEL_NO_PASSWORD) == 0);
+}
+
+/** Logs the session in as the state's user. */
 static bool apply_user(const struct bzs_tunnel_state *state, struct bzs_session *session) {
     struct bzs_access *access = &session->worker->server->access;
     if ((state->flags & BZS_TUNNEL_LOGGED_IN) == 0) {
@@ -58,8 +66,7 @@ static bool apply_user(const struct bzs_tunnel_state *state, struct bzs_session 
     if (session->authenticated && is_same(session->user->name, state->user))
         return true;
     struct bzs_user *user = state->user.size > 0 ? bzs_access_find(access, state->user) : NULL;
-    if (user == NULL || !user->is_on ||
-        ((state->flags & BZS_TUNNEL_NO_PASSWORD) != 0 && !user->needs_no_password)) {
+    if (user == NULL || !accepts_login(user, state->flags)) {
         bzs_user_release(user);
         return false;
     }

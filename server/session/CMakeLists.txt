@@ -9,6 +9,7 @@ target_sources(
             forwarding.c
             read_position.c
             routing.c
+            users_wait.c
             session.c
             session_line.c
             rights.c

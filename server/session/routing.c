@@ -13,6 +13,7 @@
 #include "session/shared/replication.h"
 #include "session/shared/sentinel.h"
 #include "session/suspend.h"
+#include "session/users_wait.h"
 #include "sharding/router.h"
 
 enum {
@@ -361,12 +362,15 @@ static bool may_vouch(const struct bzs_worker *worker) {
 /**
  * Postpones a command if its permissions may have been checked against outdated users, and returns true then.
  * has_fresh_role() already stops most commands on data. This function stops the rest: pub/sub, the login of a
- * client with a tunnel, and a command that was checked just before the member caught up.
+ * client with a tunnel, and a command that was checked just before the member caught up. It also postpones a
+ * command that would show outdated users.
  */
 static bool awaits_users(struct bzs_call *call, enum need need) {
     const struct bzs_session *session = call->session;
     if (call->server->group_users == NULL)
         return false;
+    if ((call->command->traits & BZS_SHOWS_USERS) != 0)
+        return bzs_users_wait_for_reader(call);
     bool is_pubsub = (call->command->flags & BZS_PUBSUB) != 0;
     bool is_login = (call->command->flags & BZS_NOAUTH) != 0 && (call->command->traits & BZS_PRIVATE) != 0;
     if ((is_pubsub && call->server->group_users->role_epoch == 0) ||
@@ -391,6 +395,8 @@ bool bzs_routing_forward(struct bzs_call *call) {
     bool is_valid = command != NULL && bzs_command_fits_arity(command, call->argc);
     if (is_valid)
         bzs_drain_note_call(call);
+    if (is_valid && changes_users(call))
+        bzs_users_wait_note_forwarded(call);
     return bzs_forwarding_pass(call, is_valid ? place_of(call, need_of(call)) : BZS_PLACE_SESSION);
 }
 

@@ -105,6 +105,8 @@ struct bzs_session {
     bool finds_leader : 1;    /**< the client looks for the leader by itself, and is never forwarded */
     bool wrote_as_leader : 1; /**< the client wrote while this member led, and has to be closed */
     bool repeats_login : 1;   /**< the current login has already waited for new users (dispatch/login.h) */
+    /** the command that is dispatched again has already waited for new users (users_wait.h) */
+    bool has_awaited_users : 1;
 
     /* Shown by CLIENT LIST: written by the worker's thread, read by others under its sessions' mutex */
     _Atomic uint8_t protocol;

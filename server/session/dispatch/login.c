@@ -4,9 +4,9 @@
 #include "session/background.h"
 #include "session/dispatch/sentinel_port.h"
 #include "session/rights.h"
-#include "session/shared/group_users.h"
 #include "session/shared/shared.h"
 #include "session/suspend.h"
+#include "session/users_wait.h"
 
 /**
  * Returns true if the session's address may not try another password yet. An unrestricted session is never
@@ -45,27 +45,9 @@ static void delay(struct bzs_call *call, const struct bzs_suspend_reason *reason
             (struct bzs_suspension){.reason = reason, .until_ms = call->session->worker->tick_ms + delay_ms});
 }
 
-static bool have_users_arrived(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
-    return bzs_group_users_have_reached(state->worker->server->group_users, (int64_t)wait->value);
-}
-
-/** The suspension's `value` is the time of the failure. As during a hash, no more input is read meanwhile. */
-static const struct bzs_suspend_reason for_users = {
-    .resumption = BZS_RESUME_LOGIN, .awaits_hash = true, .is_over = have_users_arrived};
-
 bool bzs_login_awaits_users(struct bzs_call *call) {
     struct bzs_session *session = call->session;
-    const struct bzs_worker *worker = session->worker;
-    int64_t now_ms = bzs_clock_ms(BZS_LEASE_CLOCK);
-    session->repeats_login =
-        !session->repeats_login && call->server->group_users != NULL && !worker->role_epoch.leads &&
-        bzs_call_may_suspend(call) &&
-        bzs_group_users_are_current(call->server->group_users, worker->role_epoch.number, false, now_ms);
-    if (session->repeats_login)
-        bzs_session_suspend(call, (struct bzs_suspension){.reason = &for_users,
-                                                          .until_ms = worker->tick_ms +
-                                                                      call->server->config->group.election_ms,
-                                                          .value = (uint64_t)now_ms});
+    session->repeats_login = !session->repeats_login && bzs_users_wait_for_login(call);
     return session->repeats_login;
 }
 

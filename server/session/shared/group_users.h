@@ -33,6 +33,8 @@ struct bzs_group_users {
     /** The time of ::BZS_LEASE_CLOCK from which the users in force may be older than `group-max-lag`. */
     _Atomic int64_t current_until_ms;
     _Atomic bool has_waiting_logins; /**< The workers must be woken when `current_until_ms` advances. */
+    /** Until this time of the workers' `tick_ms`, a change that this member has forwarded may be missing. */
+    _Atomic int64_t changing_until_ms;
 
     _Atomic bool awaits_commit;   /**< A thread waits for `progressed`. */
     pthread_mutex_t commit_mutex; /**< Only the mutex of the Raft status is taken while it is held. */

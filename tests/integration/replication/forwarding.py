@@ -261,7 +261,7 @@ def clients_that_find_the_leader_are_redirected(_, follower, __):
     same(client.ask("SET", "a", 1), OK)
 
 
-def the_end_of_the_input(_, follower, __):
+def the_end_of_the_input(leader, follower, _):
     with connect(follower) as connection:
         connection.sendall(b"SET last 'a b'\r\nCONFIG GET nothing\r\nGET last\r\n")
         connection.shutdown(socket.SHUT_WR)
@@ -271,6 +271,14 @@ def the_end_of_the_input(_, follower, __):
     same([client.read(), client.read()], [None, b"a b"])
     fails(client.read(), "ERR Protocol error")
     expect_closed(client)
+
+    # A client that has gone must not take a job, even if its input ended with a protocol error.
+    client = tunneled(follower)
+    client_id = block(leader, client, "BLPOP", "abandoned", 0)
+    client.connection.sendall(b"*1\r\n?\r\n")
+    client.connection.shutdown(socket.SHUT_WR)
+    until(lambda: not describe(leader, client_id), "the leader closes the session")
+    same(ask_all(leader.client(), [("RPUSH", "abandoned", "job"), ("LLEN", "abandoned")]), [1, 1])
 
 
 def large_values_and_slow_clients(leader, follower, _):

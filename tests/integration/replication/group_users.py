@@ -186,10 +186,32 @@ def commands_change_all_members(options):
         users_are_not_data(*members, options)
 
 
+def a_follower_shows_and_saves_recent_changes(leader, follower):
+    for name in (b"one", b"two", b"three"):
+        equal(leader.ask("ACL", "SETUSER", name), b"OK")
+        equal(follower.ask("ACL", "SAVE"), b"OK")
+        expect(b"user %s " % name in follower.file.read_bytes(), "the file has the new user")
+    replies = ask_all(follower.client(), [("ACL", "DELUSER", "one"), ("ACL", "GETUSER", "one"), ("PING",)])
+    equal(replies, [1, None, b"PONG"])
+    equal(follower.ask("ACL", "DELUSER", "two"), 1)
+    expect(b"two" not in follower.ask("ACL", "USERS"), "another connection sees the change")
+
+
+def a_login_outlasts_switching_its_user_off(group, follower):
+    equal(follower.ask("ACL", "SETUSER", "leaver", "on", "nopass", *ALL), b"OK")
+    client = logged_in(follower, "leaver", "any")
+    equal(follower.ask("ACL", "SETUSER", "leaver", "off"), b"OK")
+    await_same_users(group)
+    equal(client.ask("INCR", "left"), 1)
+    expect(not accepts(follower, "leaver", "any"), "a new login is refused")
+
+
 def a_follower_forwards_changes(options):
     with new_group(options, "--group-forward", "yes") as group:
         await_same_users(group)
         follower, other = group.followers()
+        a_follower_shows_and_saves_recent_changes(group.leader(), follower)
+        a_login_outlasts_switching_its_user_off(group, other)
         changes = [("ACL", "SETUSER", "app", "on", ">app", *ALL), ("CONFIG", "SET", "requirepass", "new"), ("ACL", "USERS")]
         equal(ask_all(follower.client(), changes)[:2], [b"OK", b"OK"])
         await_same_users(group)
