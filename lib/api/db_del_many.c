@@ -45,7 +45,10 @@ static blitzdb_status delete_alone(blitzdb *db, size_t count, const blitzdb_key 
             bzd_distinct_add(&distinct, keys[i].keyspace, bzd_slice_of(keys[i].data, keys[i].size));
     }
     if (status == BLITZDB_OK)
-        status = bzd_txn_begin(&txn, db, distinct.txn_keys, distinct.txn_key_count, 0);
+        status = bzd_txn_init(&txn, db, distinct.txn_keys, distinct.txn_key_count, 0);
+    txn.only_deletes = true;
+    if (status == BLITZDB_OK)
+        status = bzd_txn_lock_and_read(&txn);
     for (size_t i = 0; i < count && status == BLITZDB_OK; i++)
         note(results, i, bzd_change_del(bzd_distinct_txn_key(&distinct, i)) == BLITZDB_OK);
     if (status == BLITZDB_OK)

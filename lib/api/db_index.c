@@ -9,8 +9,6 @@
 #include "index/alias.h"
 #include "index/build.h"
 #include "index/indexes.h"
-#include "index/plain_values.h"
-#include "store/compression.h"
 #include "write/admit.h"
 #include "write/section.h"
 #include "write/txn_log.h"
@@ -20,22 +18,6 @@ static blitzdb_status check_name(struct bzd_core *core, const struct bzd_declara
                                  uint32_t flags) {
     bool is_taken = bzd_attachment_find(&core->store.attachments, declaration->record.key) != NULL;
     return is_taken && (flags & BLITZDB_INDEX_REPLACE) == 0 ? BLITZDB_CONDITION_FAILED : BLITZDB_OK;
-}
-
-/**
- * Decompresses the values that an index will cover. Every shard is locked before and after the call. Outside
- * a section, the locks are released meanwhile.
- */
-static blitzdb_status decompress(const blitzdb *db, const struct bzd_declaration *declaration) {
-    struct bzd_store *store = &db->core->store;
-    if (db->section != NULL || !bzd_compression_is_active(store))
-        return bzd_index_decompress(db->core, declaration, NULL);
-    store->dictionaries.holds++;
-    bzd_store_write_release_all(store);
-    const blitzdb_status status = bzd_index_decompress(db->core, declaration, db);
-    bzd_store_write_acquire_all(store);
-    store->dictionaries.holds--;
-    return status;
 }
 
 /** Adds an index that queries do not see yet. The caller has locked every shard. */
@@ -49,9 +31,7 @@ static blitzdb_status add_hidden(const blitzdb *db, const blitzdb_index *given, 
         return status;
     status = check_name(core, declaration, given->flags);
     if (status == BLITZDB_OK)
-        status = decompress(db, declaration);
-    if (status == BLITZDB_OK)
-        return bzd_indexes_add(core, declaration, index_out, error);
+        return bzd_indexes_add(core, db, declaration, index_out, error);
     bzd_free(&core->env, declaration);
     return status;
 }

@@ -10,6 +10,7 @@
 #include "os/directory.h"
 #include "os/env_table.h"
 #include "os/path.h"
+#include "store/compression.h"
 #include "store/flush.h"
 #include "waiting/closing.h"
 #include "write/evict.h"
@@ -272,8 +273,11 @@ static blitzdb_status open_core(struct bzd_core *core, const char *path, const b
     status = check_keyspaces(core, options);
     if (status == BLITZDB_OK)
         status = bzd_indexes_open(core);
-    if (status == BLITZDB_OK)
+    if (status == BLITZDB_OK) {
+        /* The indexes have taken memory, and have made their values plain. */
+        bzd_compression_end_load(&core->store);
         status = choose_role(core, options);
+    }
     if (status != BLITZDB_OK)
         goto err_log;
     bzd_fast_paths_open(core->fast_paths, &core->store);

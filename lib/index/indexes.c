@@ -85,7 +85,24 @@ static void init_text(struct bzd_text_index *text, const struct bzd_core *core, 
         text->state.stemmer = (struct bzd_stemmer){core->stem, core->stem_user, language};
 }
 
-blitzdb_status bzd_indexes_add(struct bzd_core *core, struct bzd_declaration *declaration,
+/** Adds a compiled index to the list, and to the guard. */
+static void link_index(struct bzd_core *core, struct bzd_index *index) {
+    struct bzd_indexes *all = index->all;
+    const struct bzd_declaration *declaration = index->declaration;
+    index->key_list_field = choose_key_list_field(index);
+    core->unique_indexes_made += index->unique != 0;
+    struct bzd_index **link = &all->first;
+    while (*link != NULL)
+        link = &(*link)->next;
+    bzd_index_lock(all);
+    bzd_index_clear(index, declaration->skips_existing ||
+                               bzd_store_count(&core->store, declaration->keyspace, NULL) == 0);
+    *link = index;
+    bzd_index_unlock(all);
+    bzd_guard_update(all);
+}
+
+blitzdb_status bzd_indexes_add(struct bzd_core *core, const blitzdb *db, struct bzd_declaration *declaration,
                                struct bzd_index **index_out, blitzdb_error *error) {
     const unsigned count = (unsigned)declaration->index.field_count;
     const size_t arrays = count * sizeof(struct bzd_field) + (count + 2) * sizeof(struct bzd_pairs *);
@@ -106,23 +123,16 @@ blitzdb_status bzd_indexes_add(struct bzd_core *core, struct bzd_declaration *de
         init_field(index, i);
     init_text(&index->text, core, declaration->index.language);
     blitzdb_status status = compile(index, error);
+    if (status ==
+        BLITZDB_OK) /* This may evict keys, so it waits until the declaration is known to be valid. */
+        status = bzd_index_decompress(core, declaration, db);
     if (status == BLITZDB_OK)
         status = bzd_prefix_table_add(index);
     if (status != BLITZDB_OK) {
         bzd_index_destroy(index);
         return status;
     }
-    index->key_list_field = choose_key_list_field(index);
-    core->unique_indexes_made += index->unique != 0;
-    struct bzd_index **link = &all->first;
-    while (*link != NULL)
-        link = &(*link)->next;
-    bzd_index_lock(all);
-    bzd_index_clear(index, declaration->skips_existing ||
-                               bzd_store_count(&core->store, declaration->keyspace, NULL) == 0);
-    *link = index;
-    bzd_index_unlock(all);
-    bzd_guard_update(all);
+    link_index(core, index);
     *index_out = index;
     return BLITZDB_OK;
 }
@@ -169,17 +179,12 @@ static blitzdb_status declare_attached(struct bzd_core *core, const struct bzd_r
         bzd_logger_write(&core->logger, BLITZDB_LOG_WARNING, "index",
                          "there is no stemmer for %.32s, so a word in the index %.64s matches only itself",
                          declaration->index.language, declaration->index.name);
+    struct bzd_index *index;
     if (is_opening) /* The database is being opened, so the caller holds no lock. */
         bzd_store_write_acquire_all(&core->store);
-    status = bzd_index_decompress(core, declaration, NULL);
+    status = bzd_indexes_add(core, NULL, declaration, &index, NULL);
     if (is_opening)
         bzd_store_write_release_all(&core->store);
-    if (status != BLITZDB_OK) {
-        bzd_free(&core->env, declaration);
-        return status;
-    }
-    struct bzd_index *index;
-    status = bzd_indexes_add(core, declaration, &index, NULL);
     if (status != BLITZDB_OK)
         return status;
     set_state(index, BZD_INDEX_DECLARED);

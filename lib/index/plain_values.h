@@ -11,9 +11,9 @@
 #include "write/core.h"
 
 /**
- * Decompresses the values that a declaration covers. It may return NO_MEMORY. If `db` is NULL, the caller has
- * locked every shard. Otherwise each shard is locked only briefly, and the memory limit of `db` applies. The
- * caller must then hold compression back until the index has been added.
+ * Decompresses the values that a declaration covers. It may return NO_MEMORY. Every shard is locked before
+ * and after the call. Unless `db` is NULL, its memory limit applies, and outside a section the locks are
+ * released meanwhile.
  */
 blitzdb_status bzd_index_decompress(struct bzd_core *core, const struct bzd_declaration *declaration,
                                     const blitzdb *db);

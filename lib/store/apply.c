@@ -134,9 +134,11 @@ blitzdb_status bzd_store_apply_to_shard(struct bzd_shard *shard, uint64_t hash,
                                         const struct bzd_record *record) {
     struct target target = target_of(shard, hash, record);
     if ((record->type == BZD_RECORD_PATCH || record->type == BZD_RECORD_EDIT) && target.ref != 0 &&
-        bzd_entry_is_compressed(bzd_arena_at(shard->arena, target.ref)) &&
-        bzd_shard_decompress_for_write(shard, hash, &target.ref) != BLITZDB_OK)
-        return BLITZDB_NO_MEMORY;
+        bzd_entry_is_compressed(bzd_arena_at(shard->arena, target.ref))) {
+        bzd_dictionaries_of(shard->home.heap)->has_edits = true;
+        if (bzd_shard_decompress_for_write(shard, hash, &target.ref) != BLITZDB_OK)
+            return BLITZDB_NO_MEMORY;
+    }
     if (bzd_record_is_patch(record->type))
         return put_ranges(shard, hash, record);
     if (record->type == BZD_RECORD_SET || record->type == BZD_RECORD_SET_EXPIRING) {

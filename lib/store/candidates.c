@@ -6,6 +6,7 @@
 enum {
     VOTES_MASK = 0x1FF,
     IS_HOT = 0x200,
+    IS_DEFERRED = 0x400, /* With IS_HOT, it marks a counter that has no hot key, but is displaced like one. */
     NAME_MASK = 0xFF0000,
     LEAD_WHEN_HOT = 6, /* With a smaller lead, uniform reads would make many keys hot by chance. */
     /* A hot key gets no more votes, because it is plain. It starts with these instead. They are many, because
@@ -102,6 +103,13 @@ bool bzd_candidates_is_hot(const struct bzd_candidates *candidates, uint64_t has
     const unsigned votes =
         atomic_load_explicit(&candidates->votes[counter_of(candidates, hash)], memory_order_relaxed);
     return (votes & ~(unsigned)VOTES_MASK) == (name_of(hash) | IS_HOT);
+}
+
+void bzd_candidates_defer(struct bzd_candidates *candidates, uint64_t hash) {
+    /* When a hot key is displaced, all keys of its counter become pending. */
+    _Atomic uint32_t *votes = &candidates->votes[counter_of(candidates, hash)];
+    if ((atomic_load_explicit(votes, memory_order_relaxed) & IS_HOT) == 0)
+        atomic_store_explicit(votes, IS_DEFERRED | IS_HOT | VOTES_OF_HOT, memory_order_relaxed);
 }
 
 void bzd_candidates_forget(struct bzd_candidates *candidates, uint64_t hash) {

@@ -69,6 +69,8 @@ uint32_t bzd_candidates_skip(const struct bzd_candidates *candidates, enum bzd_c
 /** Counts a use of a compressed value, and returns true if that has made any key pending. */
 bool bzd_candidates_vote(struct bzd_candidates *candidates, uint64_t hash);
 bool bzd_candidates_is_hot(const struct bzd_candidates *candidates, uint64_t hash);
+/** Makes sure that a key is pending again after the next bzd_candidates_cool(). */
+void bzd_candidates_defer(struct bzd_candidates *candidates, uint64_t hash);
 /** Drops the votes of the counter that a key shares. */
 void bzd_candidates_forget(struct bzd_candidates *candidates, uint64_t hash);
 /** Drops all votes, and makes the hot keys pending. Returns true if there were any. */

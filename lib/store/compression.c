@@ -24,6 +24,7 @@ enum {
     NEAR_LIMIT_SHARE = 4,
     RETRY_S = 10,
     COOLING_S = 60,
+    EDITED_BYTES_MAX = 64 << 20, /* A load keeps this much plain for further edits of the same values. */
 };
 
 /** The entries of a bucket. They are collected first, because a visit must not change the table. */
@@ -100,8 +101,11 @@ static blitzdb_status try_to_compress(struct compression_piece *piece, uint64_t 
         .may_grow = entry->dictionary != piece->use.number &&
                     (is_migration_useful(piece, entry) || is_below_limit(piece->store, 0))};
     piece->cost += (COST_OF_CONVERSION + size) * (mode.is_thorough ? RECOMPRESSION_SLOWNESS : 1);
-    if (is_shared_value(piece->shard, entry))
+    if (is_shared_value(piece->shard, entry)) { /* Nothing marks the key when the other owner has gone. */
+        bzd_candidates_defer(bzd_shard_partition(piece->shard, entry->keyspace)->candidates, hash);
+        piece->store->dictionaries.has_shared = true;
         return BLITZDB_BUSY;
+    }
     const blitzdb_status status =
         bzd_shard_compress(piece->shard, hash, ref, &piece->value, mode, &piece->scratch);
     if (status == BLITZDB_OK)
@@ -342,6 +346,8 @@ static void renew(struct bzd_store *store, bool only_urgent, bool may_retry) {
         restart_shards(store, has_any);
     const bool cools = !only_urgent && has_passed(store->env, &all->cooled_ns, COOLING_S);
     bzd_mutex_release(&all->training);
+    if (cools && atomic_exchange(&all->has_shared, false))
+        all->has_hot = true;
     if (cools)
         (void)bzd_compression_cool(store);
 }
@@ -433,8 +439,12 @@ void bzd_compression_catch_up(struct bzd_store *store) {
     if (!bzd_compression_is_active(store))
         return;
     const uint64_t limit = all->limit_bytes != 0 ? all->limit_bytes : UINT64_MAX, goal = limit - limit / 32;
-    compress_all(store, goal);
     uint64_t claimed = bzd_store_claimed_bytes(store);
+    if (all->has_edits && claimed < all->caught_up_bytes + EDITED_BYTES_MAX && claimed < limit / 2)
+        return;
+    all->has_edits = false;
+    compress_all(store, goal);
+    claimed = all->caught_up_bytes = bzd_store_claimed_bytes(store);
     if (claimed <= limit || claimed - limit <= all->load_excess_bytes)
         return;
     all->urgent_bytes = 0;

@@ -41,9 +41,17 @@ bool bzd_compression_round(struct bzd_store *store, uint64_t ceiling_bytes);
 bool bzd_compression_step(struct bzd_store *store, bool may_evict);
 /**
  * Compresses all candidates that are left, as a load must do before it reads more. It recompresses as many
- * values as the memory limit requires.
+ * values as the memory limit requires. While the load replays edits and memory is plentiful, it does so only
+ * now and then, because the next edit would decompress the same value again.
  */
 void bzd_compression_catch_up(struct bzd_store *store);
+
+/** Catches up at the end of a load, when no more edits follow. */
+static inline void bzd_compression_end_load(struct bzd_store *store) {
+    store->dictionaries.has_edits = false;
+    bzd_compression_catch_up(store);
+}
+
 /** Lets the hot values be compressed too, and returns true if there were any. */
 bool bzd_compression_cool(struct bzd_store *store);
 

@@ -8,6 +8,8 @@
 #ifndef BZD_DICTIONARIES_H
 #define BZD_DICTIONARIES_H
 
+#include <stddef.h>
+
 #include "store/candidates.h"
 #include "types/compressed.h"
 
@@ -33,11 +35,12 @@ struct bzd_dictionaries {
     uint64_t pause_ns;     /**< the least time between the last training and the next */
     uint64_t cooled_ns, retried_ns;
     /* atomic */
-    _Atomic uint32_t holds; /**< No value is compressed while this is above 0. */
+    _Atomic uint32_t holds; /**< No compressed entry is made while this is above 0. */
     _Atomic uint32_t next_shard;
     _Atomic uint64_t work_done;   /**< about the bytes that were converted since memory was last compacted */
     _Atomic uint64_t limit_bytes; /**< the memory limit of the database, or 0 */
     _Atomic uint64_t load_excess_bytes; /**< A load trains again this far above the limit. */
+    _Atomic uint64_t caught_up_bytes;   /**< the claimed bytes after a load last compressed all values */
     _Atomic uint64_t adopted_bytes;     /**< the memory of a new dictionary, until eviction has seen it */
     /** The recent work of each stage that has not been made up for by saved bytes. */
     _Atomic uint32_t wasted_work[BZD_COMPRESSION_STAGES];
@@ -45,7 +48,14 @@ struct bzd_dictionaries {
     _Atomic bool is_migrating; /**< The second stage has met an old dictionary since the last round. */
     _Atomic bool needs_room;   /**< A write has been refused for memory since the last training. */
     _Atomic bool has_hot;      /**< A key has been kept plain since the votes were last dropped. */
+    _Atomic bool has_shared;   /**< A shared value has been left plain since the last periodic cooling. */
+    _Atomic bool has_edits;    /**< A replayed edit has made a value plain since a load last caught up. */
 };
+
+/** Returns the dictionaries whose slots a heap refers to. */
+static inline struct bzd_dictionaries *bzd_dictionaries_of(const struct bzd_heap *heap) {
+    return (void *)((uint8_t *)heap->dictionaries - offsetof(struct bzd_dictionaries, slots));
+}
 
 blitzdb_status bzd_dictionaries_init(struct bzd_dictionaries *all);
 void bzd_dictionaries_deinit(struct bzd_dictionaries *all);

@@ -2,6 +2,7 @@
 
 #include "base/alloc.h"
 #include "base/invariant.h"
+#include "store/dictionaries.h"
 #include "types/plain.h"
 #include "types/string_buffer.h"
 
@@ -179,11 +180,17 @@ static blitzdb_status make_large_string(struct bzd_shard *shard, struct bzd_entr
     return status;
 }
 
+/**
+ * Makes the entry of a compressed value. The value becomes plain if an index covers it, or may be about to.
+ * Otherwise a transaction that resumes after a pause could put it back into a bucket that the creation of the
+ * index has already decompressed.
+ */
 static __attribute__((cold, noinline)) blitzdb_status
 make_compressed(struct bzd_shard *shard, struct bzd_entry entry, bzd_ref *ref_out) {
     struct bzd_plain plain;
     blitzdb_status status;
-    if (bzd_shard_guards_key(shard, entry.keyspace, entry.key, bzd_entry_type(&entry))) {
+    if (bzd_dictionaries_of(shard->home.heap)->holds > 0 ||
+        bzd_shard_guards_key(shard, entry.keyspace, entry.key, bzd_entry_type(&entry))) {
         status = bzd_plain_init(&plain, shard->home, &entry);
         if (status == BLITZDB_OK)
             status = bzd_shard_make_entry(shard, &entry, ref_out);

@@ -126,7 +126,7 @@ blitzdb_status bzd_shard_reserve(struct bzd_shard *shard, unsigned keyspace, siz
 /**
  * Allocates and fills the block of an entry that is not in the table yet. The entry becomes one more owner of
  * its collection or blob. A large string without a blob is copied into a new blob. A compressed value is
- * decompressed if the guard covers its key.
+ * decompressed if the guard covers its key, or while an index is being created.
  */
 blitzdb_status bzd_shard_make_entry(struct bzd_shard *shard, const struct bzd_entry *entry, bzd_ref *ref_out);
 /** Frees a block that is not in the table. 0 is allowed. */

@@ -33,6 +33,9 @@ struct bzd_txn {
      * unless the caller clears it.
      */
     bool may_grow;
+    /** The keys are only deleted, so their values may stay compressed. It is false unless the caller sets it.
+     */
+    bool only_deletes;
     struct bzd_buffer records; /**< the encoded records of collections and patches */
     uint32_t record_count;
     uint32_t format; /**< the file format that these records need */
@@ -118,7 +121,7 @@ blitzdb_status bzd_txn_end(struct bzd_txn *txn, blitzdb_status status);
 /** Drops what was staged and unlocks. */
 void bzd_txn_abort(struct bzd_txn *txn);
 
-/* -- The steps of a transaction, for set_all.h, which takes them in another order -- */
+/* -- The steps of a transaction, for callers such as set_all.h, which takes them in another order -- */
 
 /** Admits the write and initializes the transaction, which holds nothing yet. */
 blitzdb_status bzd_txn_init(struct bzd_txn *txn, const blitzdb *db, struct bzd_txn_key *txn_keys,

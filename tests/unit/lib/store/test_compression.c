@@ -322,6 +322,24 @@ Test(compression, data_that_fits_only_recompressed_is_accepted_and_loads_again) 
     expect_long_texts();
 }
 
+/* The load compresses the indexed values too, and the index then needs their memory back. */
+Test(compression, data_with_an_index_loads_again_within_its_limit) {
+    const blitzdb_field field = {
+        .name = "first", .kind = BLITZDB_FIELD_NUMBER, .format = BLITZDB_NUMBER_UNSIGNED, .size = 1};
+    blitzdb_index index = BLITZDB_INDEX_INIT;
+    index.name = "tens";
+    index.type = BLITZDB_TYPE_STRING;
+    index.prefix_count = index.field_count = 1;
+    index.prefixes = &(blitzdb_bytes){"key:10", 6};
+    index.fields = &field;
+    cr_assert_eq(blitzdb_index_create(db, &index, NULL), BLITZDB_OK);
+    set_long_texts();
+
+    reopen_with_tight_limit();
+
+    expect_long_texts();
+}
+
 Test(compression, data_whose_shape_has_changed_loads_again) {
     enum { EARLY_KEYS = 80000, LATE_KEYS = 30000 };
     set_records(0, EARLY_KEYS);

@@ -1,0 +1,145 @@
+/** Operations that make compressed values plain: indexes, copies, deletions and the replay of edits. */
+#include "write/core.h"
+
+#include "compression_fixture.h"
+
+static unsigned decompressions;
+
+static size_t count_and_decompress(void *dictionary, const void *from, size_t from_size, void *to,
+                                   size_t size) {
+    decompressions++;
+    return codec_named("lz4")->decompress(dictionary, from, from_size, to, size);
+}
+
+static blitzdb_options counting_options(void) {
+    static blitzdb_codec codec;
+    blitzdb_options options = fixture_options();
+    codec = *codec_named("lz4");
+    codec.decompress = count_and_decompress;
+    options.codec = &codec;
+    return options;
+}
+
+static void set_document(unsigned number, const char *path, const char *text) {
+    const char *key = key_of(number);
+    cr_assert_eq(blitzdb_json_set(db, key, strlen(key), path, text, strlen(text), NULL), BLITZDB_OK);
+}
+
+static void open_with_documents(void) {
+    fixture_open();
+    const blitzdb_options options = counting_options();
+    fixture_reopen(&options);
+    for (unsigned i = 0; i < KEYS; i++)
+        set_document(i, "$", record_of(i));
+    cr_assert_eq(settle().values, KEYS);
+    decompressions = 0;
+}
+
+TestSuite(compressed_writes, .init = open_with_documents, .fini = fixture_close);
+
+static blitzdb_status create_index(const char *prefix, const char *path) {
+    const blitzdb_field field = {.name = "id", .source = path, .kind = BLITZDB_FIELD_NUMBER};
+    const blitzdb_bytes prefixes[] = {{prefix, strlen(prefix)}};
+    blitzdb_index index = BLITZDB_INDEX_INIT;
+    index.name = "ids";
+    index.type = BLITZDB_TYPE_JSON;
+    index.prefix_count = index.field_count = 1;
+    index.prefixes = prefixes;
+    index.fields = &field;
+    return blitzdb_index_create(db, &index, NULL);
+}
+
+static uint64_t data_bytes(void) {
+    return stats().entry_bytes + stats().table_bytes;
+}
+
+/* The creation of an index may already have passed the key, so the value must not come back compressed. */
+Test(compressed_writes, a_transaction_that_resumes_while_an_index_is_created_stores_plain_values) {
+    const blitzdb_key key = {"key:7", 5, 0};
+    blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
+    blitzdb_section *section;
+    blitzdb *inside;
+    options.keys = &key;
+    options.key_count = 1;
+    cr_assert_eq(blitzdb_section_begin_optimistic(db, &options, &section), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_handle(section, 0, &inside), BLITZDB_OK);
+    cr_assert_eq(blitzdb_expire_at(inside, key.data, key.size, mem_env_now_ms(disk) + 1000, 0), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_pause(section), BLITZDB_OK);
+    cr_assert_eq(info().values, KEYS + 1, "the transaction holds a compressed entry of its own");
+
+    db->core->store.dictionaries.holds++; /* This is the state in which the creation releases the locks. */
+    cr_assert_eq(blitzdb_section_validate(section), BLITZDB_OK);
+    cr_assert_eq(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT), BLITZDB_OK);
+    db->core->store.dictionaries.holds--;
+
+    cr_assert_eq(info().values, KEYS - 1);
+}
+
+Test(compressed_writes, an_invalid_index_decompresses_and_evicts_nothing) {
+    cr_assert_eq(blitzdb_set_memory_limit(db, data_bytes() * 5 / 4, BLITZDB_EVICTION_ALLKEYS_LRU),
+                 BLITZDB_OK);
+
+    cr_assert_eq(create_index("key:", "$.[[id"), BLITZDB_INVALID);
+
+    cr_assert_eq(decompressions, 0);
+    cr_assert_eq(count_keys(db), KEYS);
+}
+
+Test(compressed_writes, deleting_many_keys_decompresses_nothing) {
+    const blitzdb_key keys[] = {{"key:1", 5, 0}, {"key:2", 5, 0}, {"absent", 6, 0}, {"key:1", 5, 0}};
+    const blitzdb_options options = counting_options();
+    uint64_t deleted;
+
+    cr_assert_eq(blitzdb_del_many(db, 4, keys, NULL, &deleted), BLITZDB_OK);
+
+    cr_assert(deleted == 2 && decompressions == 0);
+    cr_assert_eq(info().values, KEYS - 2);
+    fixture_reopen(&options);
+    cr_assert_eq(count_keys(db), KEYS - 2);
+}
+
+enum { COPIES = 500 };
+
+/** Copies some documents to keyspace 1. */
+static void make_copies(void) {
+    for (unsigned i = 0; i < COPIES; i++) {
+        const char *key = key_of(i);
+        cr_assert_eq(
+            blitzdb_copy(db, &(blitzdb_key){key, strlen(key), 0}, &(blitzdb_key){key, strlen(key), 1}, 0),
+            BLITZDB_OK);
+    }
+    cr_assert_eq(settle().values, KEYS - COPIES, "a shared value stays plain");
+}
+
+Test(compressed_writes, a_write_at_the_limit_gives_up_on_shared_values) {
+    make_copies();
+    cr_assert_eq(blitzdb_set_memory_limit(db, data_bytes() / 2, BLITZDB_EVICTION_NONE), BLITZDB_OK);
+
+    cr_assert_eq(set_text(db, "more", "data"), BLITZDB_MEMORY_LIMIT);
+}
+
+Test(compressed_writes, a_copied_value_is_compressed_again_after_its_copy_has_gone) {
+    make_copies();
+    blitzdb *copies;
+    cr_assert_eq(blitzdb_keyspace(db, 1, &copies), BLITZDB_OK);
+    for (unsigned i = 0; i < COPIES; i++)
+        cr_assert_eq(del_text(copies, key_of(i)), BLITZDB_OK);
+
+    mem_env_advance_ms(disk, 60000);
+
+    cr_assert_eq(settle().values, KEYS);
+}
+
+Test(compressed_writes, a_replay_keeps_edited_values_plain_until_it_ends) {
+    enum { EDITED = 500, ROUNDS = 200 };
+    const blitzdb_options options = counting_options();
+    cr_assert_eq(blitzdb_snapshot(db, NULL), BLITZDB_OK);
+    for (unsigned i = 0; i < EDITED * ROUNDS; i++)
+        set_document(i % EDITED, "$.id", i / EDITED % 2 == 0 ? "1" : "2");
+    decompressions = 0;
+
+    fixture_reopen(&options);
+
+    cr_assert_leq(decompressions, 2 * EDITED);
+    cr_assert_gt(info().values, KEYS - EDITED / 2);
+}
