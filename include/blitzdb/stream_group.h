@@ -165,7 +165,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_stream_acknowledge(blitzdb 
  * @param[in] reader the group and the consumer, which is created if it is absent.
  * @param[in] count,ids the entries to claim. With NULL, up to ten times `limit` pending entries are searched,
  * from `start` on.
- * @param[in] delivery the options, with the flags from FORCE to GIVEN_DELIVERIES; NULL selects the defaults.
+ * @param[in] delivery the options, with IDS_ONLY and the flags from FORCE to GIVEN_DELIVERIES; NULL selects
+ * the defaults.
  * @param[in] see,user called for each entry after `outcome_out` is set; may be NULL.
  * @param[out] outcome_out receives a summary of the changes; may be NULL.
  * @retval BLITZDB_OK success, even if there was no result.

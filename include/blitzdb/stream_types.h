@@ -63,6 +63,8 @@ enum blitzdb_stream_flags {
     BLITZDB_STREAM_REVERSE = 0x8000,        /**< iterates from the greatest id to the smallest */
     BLITZDB_STREAM_UP_TO = 0x10000,         /**< ends the range at `max` */
     BLITZDB_STREAM_KEEP_COUNTERS = 0x20000, /**< see blitzdb_stream_set_ids(). Since 0.1.2 */
+    /** Shows each claimed entry with a single empty field, instead of copying its fields. Since 0.1.2 */
+    BLITZDB_STREAM_IDS_ONLY = 0x40000,
 };
 
 /** How an entry is added, and how a stream is trimmed. */

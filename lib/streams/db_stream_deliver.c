@@ -25,16 +25,18 @@ struct delivering {
  * was removed.
  */
 static void save_result(struct delivering *delivering, blitzdb_stream_id id, const blitzdb_element *row) {
+    static const uint8_t one_empty_name[] = {1, 0};
     struct bzd_stream_update *update = delivering->update;
     struct bzd_buffer *shown = update->call.shown;
     struct bzd_stream_entry *entry = &delivering->entry;
     delivering->left--;
     if (shown == NULL || update->status != BLITZDB_OK)
         return;
-    if (row != NULL)
+    if (row != NULL && !bzd_stream_update_has(update, BLITZDB_STREAM_IDS_ONLY))
         bzd_entry_of_row(&update->before, row, entry);
     else
-        *entry = (struct bzd_stream_entry){.id = id};
+        *entry = (struct bzd_stream_entry){.id = id,
+                                           .list = {one_empty_name, row != NULL ? sizeof one_empty_name : 0}};
     shown->env = &update->editing->core->env;
     const struct bzd_slice parts[] = {{entry, sizeof *entry}, entry->list, entry->values};
     for (size_t i = 0; i < 3 && update->status == BLITZDB_OK; i++)
@@ -251,7 +253,7 @@ static bool prepare(struct bzd_stream_call *call, struct bzd_stream_operation *o
     enum {
         OF_DELIVERY = BLITZDB_STREAM_NO_ACK | BLITZDB_STREAM_AGAIN,
         OF_CLAIM = BLITZDB_STREAM_FORCE | BLITZDB_STREAM_UNCOUNTED | BLITZDB_STREAM_GIVEN_TIME |
-                   BLITZDB_STREAM_GIVEN_DELIVERIES,
+                   BLITZDB_STREAM_GIVEN_DELIVERIES | BLITZDB_STREAM_IDS_ONLY,
     };
     if (reader == NULL || !bzd_stream_take_struct(delivery, &operation->delivery, sizeof operation->delivery))
         return false;

@@ -13,7 +13,7 @@ enum {
     LEAST_SHARE_PERCENT = 6,
     /*
      * Above this write rate, keeping the read view costs the writers a noticeable part of their throughput.
-     * The least share is then halved. Reducing it further makes the backup longer, but no cheaper for them.
+     * The least share is then halved.
      */
     HEAVY_WRITES_PER_MS = 200,
     LEAST_SHARE_PERCENT_IF_HEAVY = 3,

@@ -102,8 +102,7 @@ enum bzs_command_traits {
     BZS_STORES_VALUE = 1 << 19,
     /** A long call of the command logs a large result, which a Raft leader has to replicate in pieces. */
     BZS_LOGS_RESULT = 1 << 29,
-    /** The command changes a stream, but gives its readers nothing new, so blocked clients are not examined.
-     */
+    /** The command gives readers nothing new and deletes no stream, so blocked clients are not examined. */
     BZS_WAKES_NO_CLIENT = 1 << 20,
     /* These traits matter if a Raft group replicates its users and scripts (session/shared/group_users.h). */
     BZS_CHANGES_USERS = 1 << 21,

@@ -351,6 +351,26 @@ static bool try_append_library(lua_State *lua, struct bzs_call *call, struct bzs
     return change->status != BLITZDB_FORMAT_LIMIT;
 }
 
+/**
+ * Returns true if the incoming library is already stored with the same code, and has functions. Applications
+ * often load their libraries at every start, and replacing one rewrites all of them.
+ */
+static bool is_stored(lua_State *lua, struct bzs_slice code) {
+    const int top = lua_gettop(lua);
+    bool is_same = false;
+    lua_rawgeti(lua, OLD, LIBRARIES);
+    begin_iteration(lua, INCOMING, LIBRARIES);
+    if (lua_next(lua, -2) != 0 && has_same_name(lua, OLD)) {
+        lua_getfield(lua, top + 1, lua_tostring(lua, -2));
+        const struct bzs_slice stored = bzs_library_text(lua, -1, BZS_LIBRARY_CODE);
+        begin_iteration(lua, lua_gettop(lua), BZS_LIBRARY_FUNCTIONS);
+        is_same = stored.size == code.size && memcmp(stored.data, code.data, code.size) == 0 &&
+                  lua_next(lua, -2) != 0;
+    }
+    lua_settop(lua, top);
+    return is_same;
+}
+
 static bool try_change(lua_State *lua, struct bzs_call *call, void *context) {
     struct bzs_functions_change *change = context;
     uint64_t version = call->server->functions_version;
@@ -360,6 +380,10 @@ static bool try_change(lua_State *lua, struct bzs_call *call, void *context) {
         push_new_set(lua);
     if (!take_argument(lua, call, change))
         return false;
+    if (change->kind == BZS_FUNCTIONS_LOAD && is_stored(lua, change->argument)) {
+        reply_changed(lua, call, change);
+        return true;
+    }
     if (change->kind == BZS_FUNCTIONS_LOAD && try_append_library(lua, call, change, version))
         return true;
     if (!merge(lua, call))

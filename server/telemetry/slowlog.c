@@ -12,7 +12,8 @@ struct entry {
     int64_t id;
     int64_t unix_s;
     uint64_t microseconds;
-    struct bzs_reply rest; /* arguments, address and name, encoded */
+    size_t rest_size;
+    char rest[]; /* arguments, address and name, encoded */
 };
 
 void bzs_slowlog_init(struct bzs_slowlog *log) {
@@ -26,7 +27,6 @@ static void remove_oldest(struct bzs_slowlog *log, size_t count) {
     while (log->count > count) {
         struct entry *oldest = BZS_LINK_OWNER(log->entries.next, struct entry, all);
         bzs_link_remove(&oldest->all);
-        bzs_reply_deinit(&oldest->rest);
         free(oldest);
         log->count--;
     }
@@ -68,21 +68,20 @@ static void encode_arguments(struct bzs_reply *rest, const struct bzs_slow_comma
 
 /** Makes an entry without its number; NULL if memory ran out. */
 static struct entry *create_entry(const struct bzs_slow_command *command) {
-    struct entry *entry = calloc(1, sizeof(*entry));
-    if (entry == NULL)
-        return NULL;
-    entry->unix_s = command->unix_s;
-    entry->microseconds = command->microseconds;
-    bzs_link_init(&entry->all);
-    bzs_reply_init(&entry->rest);
-    encode_arguments(&entry->rest, command);
-    bzs_reply_text(&entry->rest, command->address);
-    bzs_reply_text(&entry->rest, command->name != NULL ? command->name : "");
-    if (entry->rest.failed) {
-        bzs_reply_deinit(&entry->rest);
-        free(entry);
-        return NULL;
+    struct bzs_reply rest;
+    bzs_reply_init(&rest);
+    encode_arguments(&rest, command);
+    bzs_reply_text(&rest, command->address);
+    bzs_reply_text(&rest, command->name != NULL ? command->name : "");
+    struct entry *entry = rest.failed ? NULL : malloc(sizeof(*entry) + rest.size);
+    if (entry != NULL) {
+        entry->unix_s = command->unix_s;
+        entry->microseconds = command->microseconds;
+        entry->rest_size = rest.size;
+        memcpy(entry->rest, rest.data, rest.size);
+        bzs_link_init(&entry->all);
     }
+    bzs_reply_deinit(&rest);
     return entry;
 }
 
@@ -122,7 +121,7 @@ void bzs_slowlog_reply(struct bzs_slowlog *log, size_t count_max, struct bzs_rep
         bzs_reply_integer(reply, entry->id);
         bzs_reply_integer(reply, entry->unix_s);
         bzs_reply_integer(reply, (int64_t)entry->microseconds);
-        bzs_reply_raw(reply, entry->rest.data, entry->rest.size);
+        bzs_reply_raw(reply, entry->rest, entry->rest_size);
     }
     pthread_mutex_unlock(&log->mutex);
 }

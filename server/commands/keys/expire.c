@@ -215,6 +215,7 @@ const struct bzs_command bzs_commands_expire[] = {
      .handler = run_persist,
      .arity = 2,
      .flags = BZS_WRITE | BZS_FAST,
+     .traits = BZS_WAKES_NO_CLIENT,
      .keys = {{BZS_RW | BZS_UPDATE, .first = 1}},
      .family = BZS_FAMILY_GENERIC,
      .since = "2.2.0",

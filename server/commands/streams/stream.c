@@ -78,3 +78,16 @@ bool bzs_stream_asks_for_few(const struct bzs_call *call, size_t index) {
     return index < call->argc && bzs_parse_integer(call->argv[index], &count) && count > 0 &&
            count < BZS_LONG_ELEMENTS;
 }
+
+static int note_pending(void *count, const blitzdb_stream_group *group) {
+    *(uint64_t *)count = group->pending;
+    return 0;
+}
+
+bool bzs_stream_has_many_pending(const struct bzs_call *call) {
+    const struct bzs_slice key = call->argv[1], group = call->argv[2];
+    uint64_t count = 0;
+    return blitzdb_stream_list_groups(call->db, key.data, key.size, group.data, group.size, note_pending,
+                                      &count, NULL) == BLITZDB_OK &&
+           count >= BZS_LONG_ELEMENTS;
+}

@@ -54,5 +54,7 @@ int bzs_stream_show_entry(void *user, blitzdb_stream_entry *entry);
 
 /** Returns true if this argument exists and is a count small enough for the event loop. */
 bool bzs_stream_asks_for_few(const struct bzs_call *call, size_t index);
+/** Returns true if the group in arguments 1 and 2 has too many pending entries for the event loop. */
+bool bzs_stream_has_many_pending(const struct bzs_call *call);
 
 #endif

@@ -35,7 +35,7 @@ static int show(void *user, blitzdb_stream_entry *entry) {
     if (entry->field_count == 0 && claim->ids != NULL)
         return 1;
     announce(claim);
-    if (entry->field_count > 0 && (claim->delivery.flags & BLITZDB_STREAM_UNCOUNTED) == 0)
+    if (entry->field_count > 0 && (claim->delivery.flags & BLITZDB_STREAM_IDS_ONLY) == 0)
         return bzs_stream_show_entry(&claim->listing, entry);
     bzs_reply_stream_id(bzs_stream_next_item(&claim->listing), entry->id);
     return 0;
@@ -93,7 +93,7 @@ static bool read_options(struct bzs_call *call, size_t at, blitzdb_stream_delive
         if (bzs_arg_is(call->argv[at], "force"))
             delivery->flags |= BLITZDB_STREAM_FORCE;
         else if (bzs_arg_is(call->argv[at], "justid"))
-            delivery->flags |= BLITZDB_STREAM_UNCOUNTED;
+            delivery->flags |= BLITZDB_STREAM_UNCOUNTED | BLITZDB_STREAM_IDS_ONLY;
         else if (!read_setting(call, at++, delivery))
             return false;
     return true;
@@ -124,7 +124,7 @@ static bool read_search(struct bzs_call *call, blitzdb_stream_delivery *delivery
         return false;
     for (size_t at = 6; at < call->argc; at++)
         if (bzs_arg_is(call->argv[at], "justid"))
-            delivery->flags = BLITZDB_STREAM_UNCOUNTED;
+            delivery->flags = BLITZDB_STREAM_UNCOUNTED | BLITZDB_STREAM_IDS_ONLY;
         else if (!bzs_stream_option_is(call, at, "count"))
             return bzs_refuse(call, "ERR syntax error");
         else if (!bzs_parse_integer(call->argv[++at], &count) || count < 1 || count > count_max)
@@ -141,7 +141,8 @@ static void run_xautoclaim(struct bzs_call *call) {
 }
 
 static bool is_long_search(const struct bzs_call *call) {
-    return call->argc > 7 && !bzs_stream_asks_for_few(call, 7) && !bzs_stream_asks_for_few(call, 8);
+    return call->argc > 7 && !bzs_stream_asks_for_few(call, 7) && !bzs_stream_asks_for_few(call, 8) &&
+           bzs_stream_has_many_pending(call);
 }
 
 const struct bzs_command bzs_commands_stream_claim[] = {

@@ -389,7 +389,8 @@ static void run_xpending(struct bzs_call *call) {
 }
 
 static bool is_long_pending(const struct bzs_call *call) {
-    return call->argc > 3 && !bzs_stream_asks_for_few(call, filter_index(call) + 2);
+    return call->argc > 3 && !bzs_stream_asks_for_few(call, filter_index(call) + 2) &&
+           bzs_stream_has_many_pending(call);
 }
 
 static const struct bzs_command xinfo_commands[] = {

@@ -115,13 +115,18 @@ static void serve(struct bzs_server *server, const struct bzs_action *action) {
  * a worker, whose time limit bounds the number of keys. Otherwise all blocked clients are checked after the
  * commit.
  */
-static void note_write(struct bzs_execution *execution, const struct bzs_scope *scope) {
+static void note_write(struct bzs_execution *execution, const struct bzs_command *command,
+                       const struct bzs_scope *scope) {
     struct bzs_server *server = execution->call->server;
     struct bzs_execution_run *run = &execution->run;
     run->wrote = true;
     run->wrote_untracked |= (server->hub.watching & BZS_WATCHING_TRACKING) == 0;
-    run->wrote_unnoted |=
-        scope->whole || !execution->may_offload || !bzs_blocked_clients_exist(&server->blocked_clients);
+    if (!bzs_command_may_wake(command))
+        return;
+    /* A command such as COPY locks all keys, but it names those that it writes. */
+    const bool names_written_keys = !scope->whole || (command->traits & BZS_MORE_KEYS) != 0;
+    run->wrote_unnoted |= !names_written_keys || !execution->may_offload ||
+                          !bzs_blocked_clients_exist(&server->blocked_clients);
     for (size_t i = 0; i < scope->count && !run->wrote_unnoted; i++) {
         struct bzs_slice key = {scope->keys[i].data, scope->keys[i].size};
         bzs_defer(server, &(struct bzs_action){serve, .parts = &key, .part_count = 1, .after_unlock = true});
@@ -139,7 +144,7 @@ static bool prepare(struct bzs_execution *execution, struct bzs_call *call) {
     if (status != BLITZDB_OK)
         bzs_reply_status(call, status);
     else if (writes)
-        note_write(execution, &scope);
+        note_write(execution, call->command, &scope);
     bzs_scope_deinit(&scope);
     return status == BLITZDB_OK;
 }

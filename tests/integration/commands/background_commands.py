@@ -379,7 +379,8 @@ def little_work_on_large_keys(stage):
 
 
 def small_limits_on_large_keys(stage):
-    """A command whose limit keeps it short needs no pool thread."""
+    """A command needs no pool thread if its limit, or the number of pending entries, keeps it short."""
+    stage.own.ask("XGROUP", "CREATE", "stream", "group", "$", "MKSTREAM")
     stage.own.ask("RPUSH", "list", *LONG)
     stage.own.ask("SADD", "set", *LONG)
     with stage.pool_held():
@@ -388,6 +389,8 @@ def small_limits_on_large_keys(stage):
             "SORT set BY nosort LIMIT 0 1 STORE first", "SORT list BY nosort GET limit LIMIT 0 4000")]
         same(stage.run("LPOS list x MAXLEN 10"), None)
         same(stage.run("SORT list BY nosort GET # LIMIT 7 2"), LONG[7:9])
+        same(stage.run("XPENDING stream group - + 100000"), [])
+        same(stage.run("XAUTOCLAIM stream group consumer 0 0 COUNT 100000"), [b"0-0", [], []])
         expect(all(is_silent(client) for client in waiting), "long commands wait for the pool")
     same([client.read() for client in waiting], [None, LONG[:1], LONG, 1, [None] * 4000])
 

@@ -134,6 +134,16 @@ Test(stream, lag) {
     shows(groups(), "/ab at 6 read -1 lag 0/g at 6 read 6 lag 0");
 }
 
+Test(stream, a_claim_can_leave_the_fields_out) {
+    make_queue(2);
+    OK(blitzdb_stream_deliver(KEY, &ann, NULL, NULL, NULL, NULL));
+    OK(blitzdb_stream_remove(KEY, 1, &(blitzdb_stream_id){1, 0}, 0, NULL, NULL));
+
+    shows(blitzdb_stream_claim(KEY, &bob, 0, NULL, WITH(delivery, .flags = BLITZDB_STREAM_IDS_ONLY),
+                               note_entry, NULL, NULL),
+          "/2-0 /1-0");
+}
+
 /* A search claims idle entries, reports removed ones last, and returns where to continue. */
 Test(stream, claims) {
     const unsigned given = BLITZDB_STREAM_FORCE | BLITZDB_STREAM_GIVEN_TIME | BLITZDB_STREAM_GIVEN_DELIVERIES;

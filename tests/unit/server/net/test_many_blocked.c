@@ -74,10 +74,22 @@ Test(many_blocked, examines_each_consumer_once) {
 Test(many_blocked, examines_nobody_without_new_entries) {
     ask(writer,
         "XACK s 0 1\r\nXREADGROUP GROUP 0 c STREAMS s >\r\nXCLAIM s 0 c 0 1\r\nXAUTOCLAIM s 0 c 0 0\r\n"
-        "XDEL s 1\r\nXDELEX s IDS 1 1\r\nXACKDEL s 0 IDS 1 1\r\nXTRIM s MAXLEN 0\r\n");
+        "XDEL s 1\r\nXDELEX s IDS 1 1\r\nXACKDEL s 0 IDS 1 1\r\nXTRIM s MAXLEN 0\r\n"
+        "XGROUP CREATECONSUMER s 0 d\r\nXGROUP DELCONSUMER s 0 d\r\nPERSIST s\r\n");
 
     cr_assert_eq(checks, 0);
 }
+
+#if BZS_HAS_LUA
+/* A script examines the same clients as its commands would, even if one of them locks all keys. */
+Test(many_blocked, a_script_examines_only_the_clients_that_it_may_serve) {
+    ask(writer, "EVAL \"redis.call('XACK', 's', 0, 1) redis.call('COPY', 'a', 'b')\" 0\r\n");
+    cr_assert_eq(checks, 0);
+
+    ask(writer, "XADD t 1 f v\r\nEVAL \"redis.call('COPY', 't', 's', 'REPLACE')\" 0\r\n");
+    cr_assert_eq(loop->worker.blocked_count, 0);
+}
+#endif
 
 /* The scan goes on correctly after a client that is in the same queue twice. */
 Test(many_blocked, serves_a_client_that_names_a_stream_twice) {
