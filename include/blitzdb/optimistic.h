@@ -148,6 +148,22 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_rollback(blitzdb_se
  */
 BLITZDB_API size_t blitzdb_section_overhead(const blitzdb_section *section);
 
+/**
+ * @brief Returns the time at which the calls of a section take place.
+ *
+ * Expiry and idle times in a section are measured from this time. It stands still, except that an optimistic
+ * transaction that has no keys yet reads the clock again when it resumes.
+ *
+ * @param[in] section an optimistic transaction or an ordinary section.
+ * @return the Unix time in milliseconds; 0 for NULL. For ::BLITZDB_SECTION_REPLAYS it is 1.
+ * @par Threads
+ * as blitzdb_section_add_keys().
+ * @par Complexity
+ * constant.
+ * @since 0.1.2
+ */
+BLITZDB_API int64_t blitzdb_section_time(const blitzdb_section *section);
+
 #ifdef __cplusplus
 }
 #endif

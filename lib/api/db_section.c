@@ -349,6 +349,10 @@ void blitzdb_section_lift_limit(blitzdb_section *section) {
         section->section.passes_limit = true;
 }
 
+int64_t blitzdb_section_time(const blitzdb_section *section) {
+    return section != NULL ? section->section.now_ms : 0;
+}
+
 size_t blitzdb_section_overhead(const blitzdb_section *section) {
     if (section == NULL)
         return 0;

@@ -175,17 +175,8 @@ bool bzs_data_time(struct bzs_call *call, size_t index, unsigned how, int64_t *t
 
 int64_t bzs_data_now_ms(const struct bzs_call *call) {
     const struct bzs_worker *worker = call->session->worker;
-    bool is_script = worker->has_fixed_time && call->session->in_exec;
 
-    return is_script || worker->replay_ms != 0 ? worker->now_ms : bzs_clock_ms(CLOCK_REALTIME);
-}
-
-bool bzs_data_deadline(struct bzs_call *call, size_t index, unsigned how, int64_t *deadline_ms_out) {
-    if (!bzs_data_time(call, index, how, deadline_ms_out))
-        return false;
-    if ((how & BZS_TIME_RELATIVE) != 0 && call->session->worker->replay_ms == 0)
-        *deadline_ms_out += bzs_data_now_ms(call);
-    return true;
+    return worker->has_fixed_time && worker->replay_ms == 0 ? worker->now_ms : bzs_clock_ms(CLOCK_REALTIME);
 }
 
 bool bzs_data_set_expiry(struct bzs_call *call, size_t index, unsigned how, blitzdb_set_options *options) {

@@ -82,15 +82,12 @@ blitzdb_status bzs_data_end(blitzdb_txn *txn, blitzdb_status staged);
  */
 bool bzs_data_time(struct bzs_call *call, size_t index, unsigned how, int64_t *time_ms_out);
 
-/** The same as a Unix time, for who has all locks that the change needs. */
-bool bzs_data_deadline(struct bzs_call *call, size_t index, unsigned how, int64_t *deadline_ms_out);
-
 /** The same for a SET. */
 bool bzs_data_set_expiry(struct bzs_call *call, size_t index, unsigned how, blitzdb_set_options *options);
 
 /**
- * Returns the base of relative times. This is the current time, because the command may have waited, or in a
- * script the time at which the script began.
+ * Returns the base of the relative times in a reply. This is the current time, because the command may have
+ * waited. In a script it is the time of the script's transaction, which stands still.
  */
 int64_t bzs_data_now_ms(const struct bzs_call *call);
 

@@ -110,7 +110,8 @@ void bzs_admission_admit(const struct bzs_loop *loop, struct bzs_stream *stream,
         refuse(server, stream, too_many);
         return;
     }
-    if (!server->access.is_open && server->unauthenticated >= unauthenticated_max(server)) {
+    if ((stream->is_sentinel || !server->access.is_open) &&
+        server->unauthenticated[stream->is_sentinel] >= unauthenticated_max(server)) {
         atomic_fetch_sub(&server->client_count, 1);
         refuse(server, stream, too_many_unauthenticated);
         return;

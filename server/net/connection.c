@@ -60,8 +60,8 @@ struct bzs_connection *bzs_connection_create_named(struct bzs_worker *worker, st
     bzs_link_init(&connection->held);
     bzs_session_init(&connection->session, worker, &connection->reply, connection->addresses);
     connection->session.fd = stream.fd;
-    connection->session.is_sentinel = stream.is_sentinel;
-    connection->session.finds_leader = stream.is_sentinel;
+    if (stream.is_sentinel)
+        bzs_session_init_sentinel(&connection->session);
     connection->session.speaks_tls = stream.is_handshaking;
     return connection;
 }

@@ -6,7 +6,8 @@
 #include "session/shared/shared.h"
 
 static bool may_be_late(const struct bzs_server *server) {
-    return server->config->timeout_s > 0 || server->tls.handshaking > 0 || server->unauthenticated > 0;
+    return server->config->timeout_s > 0 || server->tls.handshaking > 0 || server->unauthenticated[0] > 0 ||
+           server->unauthenticated[1] > 0;
 }
 
 bool bzs_sweep_is_due(const struct bzs_loop *loop) {
@@ -18,7 +19,7 @@ bool bzs_sweep_is_due(const struct bzs_loop *loop) {
 /** True if a client has not logged in for longer than that may take. */
 static bool is_overdue(const struct bzs_loop *loop, const struct bzs_session *session) {
     struct bzs_config *config = session->worker->server->config;
-    return !session->authenticated && !session->worker->server->access.is_open &&
+    return !session->authenticated && (session->is_sentinel || !session->worker->server->access.is_open) &&
            !bzs_sentinel_port_is_open(session) &&
            loop->iteration_ms - session->unauthenticated_since_ms > config->login_timeout_s * 1000;
 }

@@ -3,6 +3,7 @@
 #include "base/decimal.h"
 #include "pubsub/peer.h"
 #include "session/shared/group_events.h"
+#include "session/shared/offloaded_scripts.h"
 #include "session/shared/shared.h"
 #include "session/suspend.h"
 
@@ -34,6 +35,12 @@ static bool chooses_events(const struct bzs_call *call) {
            bzs_slice_is(call->argv[2], BZS_EVENTS_SETTING);
 }
 
+/** Returns true for a command such as SCRIPT KILL, while a READONLY client runs a long script here. */
+static bool is_about_local_script(const struct bzs_call *call) {
+    return call->command->family == BZS_FAMILY_SCRIPTING && (call->command->flags & BZS_ALLOW_BUSY) != 0 &&
+           bzs_offloaded_scripts_have_script(call->server);
+}
+
 enum bzs_place bzs_forwarding_place_of(const struct bzs_call *call, bool uses_data, bool needs_leader) {
     const struct bzs_command *command = call->command;
     enum bzs_command_family family = command->family;
@@ -43,7 +50,8 @@ enum bzs_place bzs_forwarding_place_of(const struct bzs_call *call, bool uses_da
     if ((command->traits & BZS_FOLLOWS_SESSION) != 0)
         return BZS_PLACE_SESSION;
     /* Commands with secret arguments, such as AUTH, run here so that no password travels to the leader. */
-    if ((command->flags & BZS_ADMIN) != 0 || (command->traits & BZS_PRIVATE) != 0)
+    if ((command->flags & BZS_ADMIN) != 0 || (command->traits & BZS_PRIVATE) != 0 ||
+        is_about_local_script(call))
         return BZS_PLACE_MEMBER;
     if (uses_data || family == BZS_FAMILY_PUBSUB || family == BZS_FAMILY_SCRIPTING ||
         family == BZS_FAMILY_GENERIC)

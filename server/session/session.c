@@ -22,10 +22,17 @@ static void log_in(struct bzs_session *session, struct bzs_user *user) {
     bzs_session_set_authenticated(session, user != session->worker->server->access.nobody);
 }
 
+struct bzs_slice bzs_session_login_name(const struct bzs_session *session, struct bzs_slice name) {
+    const char *user = session->worker->server->config->sentinel.user;
+    bool is_default = name.size == BZS_DEFAULT_USER.size && memcmp(name.data, "default", name.size) == 0;
+    return session->is_sentinel && is_default && user != NULL ? bzs_slice_of(user) : name;
+}
+
 /** Returns the user of a session that has not logged in, retained for the caller. */
-static struct bzs_user *initial_user(struct bzs_access *access) {
-    struct bzs_user *user = bzs_access_find(access, BZS_DEFAULT_USER);
-    if (user->is_on && user->needs_no_password)
+static struct bzs_user *initial_user(const struct bzs_session *session) {
+    struct bzs_access *access = &session->worker->server->access;
+    struct bzs_user *user = bzs_access_find(access, bzs_session_login_name(session, BZS_DEFAULT_USER));
+    if (user != NULL && user->is_on && user->needs_no_password)
         return user;
     bzs_user_release(user);
     return bzs_user_retain(access->nobody);
@@ -33,7 +40,7 @@ static struct bzs_user *initial_user(struct bzs_access *access) {
 
 void bzs_session_set_user(struct bzs_session *session, struct bzs_user *user) {
     pthread_mutex_lock(&session->worker->sessions_mutex);
-    log_in(session, user != NULL ? user : initial_user(&session->worker->server->access));
+    log_in(session, user != NULL ? user : initial_user(session));
     pthread_mutex_unlock(&session->worker->sessions_mutex);
 }
 
@@ -68,7 +75,7 @@ static bool awaits_change_of_users(const struct bzs_session *session) {
 static void follow_user(struct bzs_session *session) {
     struct bzs_access *access = &session->worker->server->access;
     if (session->user == NULL || (!session->authenticated && access->is_open))
-        log_in(session, initial_user(access));
+        log_in(session, initial_user(session));
     if (!session->user->is_outdated || awaits_change_of_users(session))
         return;
     replace_user(session, bzs_access_current_version(access, session->user));
@@ -100,6 +107,13 @@ void bzs_session_init(struct bzs_session *session, struct bzs_worker *worker, st
                                     .multi_commands = -1};
     bzs_link_init(&session->all);
     follow_user(session);
+}
+
+void bzs_session_init_sentinel(struct bzs_session *session) {
+    bzs_session_set_authenticated(session, true); /* The session leaves the count of the ordinary ports. */
+    session->is_sentinel = true;
+    session->finds_leader = true;
+    log_in(session, initial_user(session));
 }
 
 void bzs_session_deinit(struct bzs_session *session) {
@@ -180,9 +194,9 @@ uint64_t bzs_session_log_position(const struct bzs_session *session) {
 
 void bzs_session_set_authenticated(struct bzs_session *session, bool authenticated) {
     if (session->authenticated && !authenticated)
-        atomic_fetch_add(&session->worker->server->unauthenticated, 1);
+        atomic_fetch_add(&session->worker->server->unauthenticated[session->is_sentinel], 1);
     else if (!session->authenticated && authenticated)
-        atomic_fetch_sub(&session->worker->server->unauthenticated, 1);
+        atomic_fetch_sub(&session->worker->server->unauthenticated[session->is_sentinel], 1);
     session->authenticated = authenticated;
 }
 

@@ -22,6 +22,7 @@
 #include <blitzdb/blitzdb.h>
 
 #include "base/link.h"
+#include "base/slice.h"
 #include "protocol/reply.h"
 #include "session/suspension.h"
 
@@ -139,6 +140,9 @@ struct bzs_session {
 void bzs_session_init(struct bzs_session *session, struct bzs_worker *worker, struct bzs_reply *reply,
                       const char *address);
 
+/** Makes a session that has just been initialised a client of `sentinel-port`. */
+void bzs_session_init_sentinel(struct bzs_session *session);
+
 /** Removes the session from all lists except `all`, and frees what it owns. It must not be suspended. */
 void bzs_session_deinit(struct bzs_session *session);
 
@@ -162,6 +166,10 @@ void bzs_session_follow(struct bzs_session *session);
 
 /** Returns a WAL position at or after the end of the session's last write. */
 uint64_t bzs_session_log_position(const struct bzs_session *session);
+
+/** Returns the user that a login as `name` selects. On the Sentinel port, `sentinel-user` replaces "default".
+ */
+struct bzs_slice bzs_session_login_name(const struct bzs_session *session, struct bzs_slice name);
 
 /**
  * Logs the session in, and takes over the caller's reference to the user. With NULL, the session gets the

@@ -73,7 +73,7 @@ static void run_hpersist(struct bzs_call *call) {
 
 /** The format of the times in a reply. */
 struct time_format {
-    struct bzs_reply *reply;
+    const struct bzs_call *call;
     int64_t unit_ms;
     bool is_relative;
 };
@@ -82,19 +82,21 @@ static int reply_time(void *user, const blitzdb_element *field) {
     const struct time_format *time_format = user;
 
     if (field == NULL || field->expire_at_ms == 0) {
-        bzs_reply_integer(time_format->reply, field == NULL ? BLITZDB_FIELD_ABSENT : BLITZDB_FIELD_NO_EXPIRY);
+        bzs_reply_integer(time_format->call->reply,
+                          field == NULL ? BLITZDB_FIELD_ABSENT : BLITZDB_FIELD_NO_EXPIRY);
         return 0;
     }
 
-    int64_t time_ms = field->expire_at_ms - (time_format->is_relative ? bzs_clock_ms(CLOCK_REALTIME) : 0);
+    int64_t time_ms =
+        field->expire_at_ms - (time_format->is_relative ? bzs_data_now_ms(time_format->call) : 0);
 
     /* The time is rounded up. A field may outlive its expiry in a transaction, where nothing expires. */
-    bzs_reply_integer(time_format->reply, time_ms > 0 ? (time_ms - 1) / time_format->unit_ms + 1 : 1);
+    bzs_reply_integer(time_format->call->reply, time_ms > 0 ? (time_ms - 1) / time_format->unit_ms + 1 : 1);
     return 0;
 }
 
 static void reply_times(struct bzs_call *call, unsigned time) {
-    struct time_format time_format = {call->reply, (time & BZS_TIME_SECONDS) != 0 ? 1000 : 1,
+    struct time_format time_format = {call, (time & BZS_TIME_SECONDS) != 0 ? 1000 : 1,
                                       (time & BZS_TIME_RELATIVE) != 0};
     struct bzs_slice key = call->argv[1];
     struct bzs_fields fields;

@@ -11,7 +11,7 @@
 
 static bool default_needs_password(const struct bzs_call *call) {
     struct bzs_user *user =
-        bzs_access_find(&call->server->access, bzs_sentinel_port_user(call->session, BZS_DEFAULT_USER));
+        bzs_access_find(&call->server->access, bzs_session_login_name(call->session, BZS_DEFAULT_USER));
     bool needs_one = user == NULL || !user->needs_no_password;
     bzs_user_release(user);
     return needs_one;

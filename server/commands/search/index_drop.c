@@ -37,6 +37,30 @@ static bool delete_keys(struct bzs_query_context *context) {
     return !deletion.is_answered && bzs_query_succeeded(context->call, status, NULL);
 }
 
+static void drop_by_name(struct bzs_call *call, const char *name) {
+    if (bzs_query_succeeded(call, blitzdb_index_drop(call->db, name), NULL))
+        bzs_reply_simple(call->reply, "OK");
+}
+
+static void note_declaration(void *declaration, const blitzdb_index_info *info) {
+    *(const blitzdb_index **)declaration = info->index;
+}
+
+/** Drops the index of a ::bzs_query_context, unless another index has taken its name. */
+static blitzdb_status drop_unless_replaced(struct bzs_call *call, const void *user) {
+    const struct bzs_query_context *context = user;
+    const blitzdb_index *current = NULL;
+    if (!bzs_query_succeeded(
+            call, blitzdb_index_describe(call->db, context->query.index, note_declaration, &current), NULL))
+        return BLITZDB_OK;
+    if (current == context->info->index)
+        drop_by_name(call, context->query.index);
+    else
+        bzs_refuse(call,
+                   "ERR the index was replaced while its keys were being deleted, and the new index remains");
+    return BLITZDB_OK;
+}
+
 /**
  * Drops the index, and its keys if requested. The index is dropped last, so that a command that failed
  * halfway can be sent again.
@@ -50,9 +74,10 @@ static void drop(struct bzs_query_context *context, bool with_keys) {
         bzs_query_unknown(context, "");
     else if (call->server->is_guest && bzs_schema_note(context->info->index) == NULL)
         bzs_refuse(call, "ERR the index belongs to the program that this server runs in");
-    else if ((!with_keys || delete_keys(context)) &&
-             bzs_query_succeeded(call, blitzdb_index_drop(call->db, context->query.index), NULL))
-        bzs_reply_simple(call->reply, "OK");
+    else if (!with_keys)
+        drop_by_name(call, context->query.index);
+    else if (delete_keys(context))
+        bzs_query_run_alone(call, drop_unless_replaced, context);
 }
 
 static void drop_index(struct bzs_query_context *context) {

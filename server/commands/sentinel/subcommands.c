@@ -92,7 +92,7 @@ static void run_masters(struct bzs_call *call) {
 
 static void run_replicas(struct bzs_call *call) {
     struct bzs_sentinel_report report;
-    if (begin_named(call, &report))
+    if (begin_named(call, &report) && !awaits_leader(&report))
         bzs_sentinel_report_replicas(&report);
 }
 

@@ -36,7 +36,7 @@ static bool begin(struct report *report, struct bzs_call *call, struct bzs_slice
                               .start = bzs_reply_stream_end(call->reply)};
     report->status = blitzdb_value_freeze(call->db, key.data, key.size, BLITZDB_TYPE_STREAM, &report->value);
     report->db = blitzdb_value_handle(report->value);
-    report->now_ms = bzs_clock_ms(CLOCK_REALTIME);
+    report->now_ms = bzs_data_now_ms(call);
     if (report->status == BLITZDB_OK)
         report->status = blitzdb_type_of(report->db, NULL, 0, &type);
     if (report->status == BLITZDB_OK && type == BLITZDB_TYPE_NONE)

@@ -104,6 +104,8 @@ struct bzs_raft_status {
     _Atomic(blitzdb *) filled; /**< A follower's database, once changes have been applied to it. */
     /** The highest position that WAIT has waited for. It is changed only under the mutex. */
     _Atomic uint64_t awaited_position;
+    /** The member has been elected, and the group accepts no writes until it has applied its whole log. */
+    _Atomic bool is_taking_over;
     /** A client has used this member as a job queue. The host sets this, and it is never cleared. */
     _Atomic bool has_consumers;
     /** The leader hands out no jobs, because it is about to transfer leadership; see session/drain.h. */

@@ -157,6 +157,7 @@ void bzs_status_update(struct bzs_member *member) {
     raft_status->filled =
         raft_status->role == BZS_ROLE_FOLLOWER && view->applied != 0 ? member->setup.db : NULL;
     raft_status->fresh_until_ms = until_ms;
+    raft_status->is_taking_over = bzs_member_is_elected(member) && !bzs_member_leads(member);
     raft_status->counts_replicas &= changes == 0;
     assert(!bzs_member_leads(member) || raft_status->leader_epoch == raft_status->role_epoch);
     pthread_mutex_unlock(&raft_status->mutex);

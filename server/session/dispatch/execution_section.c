@@ -143,12 +143,21 @@ static bool pause_timed(struct bzs_execution *execution) {
     return is_paused;
 }
 
+/**
+ * Returns true if a retry still keeps its locks, to avoid another conflict. It gives way on a member that has
+ * been elected, because the whole group waits until that member has applied its log.
+ */
+static bool keeps_locks(const struct bzs_execution *execution) {
+    const struct bzs_raft_status *raft_status = execution->call->server->raft_status;
+    return execution->run.now_ns - execution->run.begin_ns < execution->locked_ns &&
+           (raft_status == NULL || !raft_status->is_taking_over);
+}
+
 enum bzs_script_action bzs_execution_yield(struct bzs_execution *execution) {
     if (bzs_execution_action(execution) != BZS_SCRIPT_CONTINUE)
         return bzs_execution_action(execution);
     execution->run.is_long = true;
-    const bool keeps_locks = execution->run.now_ns - execution->run.begin_ns < execution->locked_ns;
-    if (execution->offloaded != NULL && (keeps_locks || pause_timed(execution)))
+    if (execution->offloaded != NULL && (keeps_locks(execution) || pause_timed(execution)))
         check_interruptions(execution);
     else if (!execution->may_offload || !bzs_execution_roll_back(execution, BZS_RUN_OFFLOAD))
         abort_if_overdue(execution);
@@ -228,6 +237,9 @@ blitzdb_status bzs_execution_add_keys(struct bzs_execution *execution, const str
                                          : blitzdb_section_add_keys(run->section, scope->keys, scope->count);
     if (status == BLITZDB_CONDITION_FAILED)
         bzs_execution_roll_back(execution, BZS_RUN_CONFLICT);
+    /* Commands must agree with the library about which times have passed. A replay has its own time. */
+    if (status == BLITZDB_OK && execution->worker.replay_ms == 0)
+        execution->worker.now_ms = blitzdb_section_time(run->section);
     if (run->is_paused)
         begin_slice(execution);
     run->is_paused = false;

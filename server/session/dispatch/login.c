@@ -2,7 +2,6 @@
 
 #include "session/address.h"
 #include "session/background.h"
-#include "session/dispatch/sentinel_port.h"
 #include "session/rights.h"
 #include "session/shared/shared.h"
 #include "session/suspend.h"
@@ -132,7 +131,7 @@ static enum bzs_match check_password(struct bzs_call *call, struct bzs_user *use
 
 bool bzs_login(struct bzs_call *call, struct bzs_slice name, size_t password_at) {
     enum bzs_login_stage stage = call->session->suspension.login_stage;
-    name = bzs_sentinel_port_user(call->session, name);
+    name = bzs_session_login_name(call->session, name);
     struct bzs_user *user = bzs_access_find(&call->server->access, name);
     enum bzs_match match = BZS_MATCH_UNKNOWN;
     if (stage != BZS_LOGIN_NEW || !is_throttled(call->session))

@@ -1,18 +1,10 @@
 #include "session/dispatch/sentinel_port.h"
 
-#include <string.h>
-
 #include "pubsub/peer.h"
 #include "session/rights.h"
 
 /* These limits bound the memory of a client that need not log in. Sentinel has about 40 channels. */
 enum { SUBSCRIPTIONS_MAX = 64, CHANNEL_SIZE_MAX = 128 };
-
-struct bzs_slice bzs_sentinel_port_user(const struct bzs_session *session, struct bzs_slice name) {
-    const char *user = session->worker->server->config->sentinel.user;
-    bool is_default = name.size == BZS_DEFAULT_USER.size && memcmp(name.data, "default", name.size) == 0;
-    return session->is_sentinel && is_default && user != NULL ? bzs_slice_of(user) : name;
-}
 
 static bool subscribes_too_much(const struct bzs_call *call) {
     const struct bzs_peer *peer = call->session->peer;

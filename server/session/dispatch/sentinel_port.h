@@ -19,10 +19,6 @@ static inline bool bzs_sentinel_port_is_open(const struct bzs_session *session) 
     return session->is_sentinel && !session->worker->server->config->sentinel.needs_login;
 }
 
-/** Returns the user that a login as `name` selects. On the Sentinel port, `sentinel-user` replaces "default".
- */
-struct bzs_slice bzs_sentinel_port_user(const struct bzs_session *session, struct bzs_slice name);
-
 /** Returns true if a session of the Sentinel port may run the command. Otherwise it writes the error reply.
  */
 bool bzs_sentinel_port_admit(struct bzs_call *call);

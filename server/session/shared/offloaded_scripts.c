@@ -147,6 +147,16 @@ static const char *kill_one(struct bzs_offloaded_script *script, bool is_functio
     return NULL;
 }
 
+bool bzs_offloaded_scripts_have_script(struct bzs_server *server) {
+    struct bzs_offloaded_scripts *scripts = &server->offloaded_scripts;
+    bool has_script = false;
+    pthread_mutex_lock(&scripts->mutex);
+    for (struct bzs_link *link = scripts->all.next; link != &scripts->all && !has_script; link = link->next)
+        has_script = !BZS_LINK_OWNER(link, struct bzs_offloaded_script, link)->is_command;
+    pthread_mutex_unlock(&scripts->mutex);
+    return has_script;
+}
+
 const char *bzs_offloaded_scripts_kill(struct bzs_server *server, bool is_function) {
     struct bzs_offloaded_scripts *scripts = &server->offloaded_scripts;
     const char *error = "NOTBUSY No scripts in execution right now.";

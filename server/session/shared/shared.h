@@ -159,7 +159,8 @@ struct bzs_server {
     _Atomic uint64_t next_client_id;
     _Atomic unsigned clients_max; /**< `maxclients`, lowered to fit the limit on open files */
     _Atomic unsigned client_count;
-    _Atomic unsigned unauthenticated; /**< the clients that still have to authenticate */
+    /** The clients that have not logged in: those of the ordinary ports, and those of `sentinel-port`. */
+    _Atomic unsigned unauthenticated[2];
     _Atomic unsigned workers_running;
     _Atomic uint64_t connections_total;
     _Atomic uint64_t connections_rejected;

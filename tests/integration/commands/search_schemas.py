@@ -11,7 +11,7 @@ import subprocess
 from group_process import ask_all
 from search import answers, refuses, run, same, user_with, vector
 from server_process import TIMEOUT_S, ServerProcess, stopped_at_end
-from wire import Client
+from wire import Client, encode
 
 
 def run_all(client, *lines):
@@ -57,6 +57,24 @@ def aliases(server, client, _):
     answers(client, "KEYS *", ["old:1"])
     run_all(client, "FLUSHDB", "FT.CREATE v1 SCHEMA k TAG")
     refuses(client, "FT.INFO logged", "Unknown index")
+
+
+def dropping_keys_spares_a_new_index(server, client, _):
+    """The keys are deleted without the locks, so another client can replace the index meanwhile."""
+    count = 20000
+    for first in range(0, count, 1000):
+        ask_all(client, [("HSET", "old:%d" % number, "k", "x") for number in range(first, first + 1000)])
+    run_all(client, "FT.CREATE items PREFIX 1 old: SCHEMA k TAG")
+    dropper = Client(server)
+    dropper.connection.sendall(encode("FT.DROPINDEX", "items", "DD"))
+    while client.ask("DBSIZE") == count:
+        pass
+
+    replies = ask_all(client, [("MULTI",), ("FT.DROPINDEX", "items"), "FT.CREATE items PREFIX 1 new: SCHEMA k TAG".split(), ("EXEC",)])
+
+    same(replies[-1][1], b"OK")
+    dropper.read()
+    answers(client, "FT._LIST", ["items"])
 
 
 def aliases_in_transactions(_, client, __):
@@ -225,9 +243,9 @@ def main():
     parser.add_argument("--cli", required=True)
     parser.add_argument("--stemming", type=int, default=1)
     options = parser.parse_args()
-    cases = [aliases, aliases_in_transactions, aliases_need_the_rights_to_both_indexes, aliases_are_dumped, settings, languages,
-             json_documents, costly_paths, filtered_indexes, vector_types, declared_breadth, suffix_trie_and_signed_parameters,
-             several_distances, glide_gets_arrays]
+    cases = [aliases, dropping_keys_spares_a_new_index, aliases_in_transactions, aliases_need_the_rights_to_both_indexes,
+             aliases_are_dumped, settings, languages, json_documents, costly_paths, filtered_indexes, vector_types,
+             declared_breadth, suffix_trie_and_signed_parameters, several_distances, glide_gets_arrays]
     with stopped_at_end(ServerProcess(options.server, *"--dir DATA --appendonly yes --search-timeout 0".split())) as server:
         for case in cases:
             print(case.__name__, flush=True)

@@ -14,7 +14,7 @@ import sys
 sys.dont_write_bytecode = True
 from group_process import Group, ask_all, until  # noqa: E402
 from server_process import TIMEOUT_S  # noqa: E402
-from wire import Failure, expect  # noqa: E402
+from wire import Failure, encode, expect  # noqa: E402
 
 READ = "return redis.call('get', KEYS[1])"
 GET_OR_SET = "return redis.call('get', KEYS[1]) or redis.call('set', KEYS[1], 'made')"
@@ -69,6 +69,22 @@ def scripts_run_until_they_write(options):
         equal([member.ask("DBSIZE") for member in (leader, follower)], [1, 1])
         with reader_of(leader) as writer:
             equal(writer.ask("EVAL", GET_OR_SET, 1, "absent"), b"OK")
+
+
+def an_endless_script_holds_up_no_new_leader(options):
+    with Group(options.server, "--group-forward", "yes", election_ms=1000) as group:
+        leader, follower = group.leader(), group.followers()[0]
+        endless = encode("EVAL", "while true do redis.call('get', KEYS[1]) end", 1, "k")
+        with reader_of(follower) as reader, contextlib.closing(leader.client()) as writer:
+            reader.connection.sendall(endless)
+            until(lambda: follower.ask("SCRIPT", "KILL") == b"OK", "SCRIPT KILL finds the follower's own script")
+            expect("killed" in reader.read(), "the script has been killed")
+
+            # Each write makes the script retry and keep its locks for longer, in the end for six seconds.
+            reader.connection.sendall(endless)
+            until(lambda: ask_all(writer, [("INCR", "k"), ("WAIT", 2, 3000)])[1] < 2, "the script holds up the follower")
+            equal(leader.ask("CLUSTER", "HANDOVER", follower.address), b"OK")
+            equal(follower.ask("SET", "other", 0), b"OK")
 
 
 def role_of(member, leader):
@@ -189,7 +205,8 @@ def main():
     parser.add_argument("--scripts", type=int, default=1)
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
-    cases = CASES + [scripts_run_until_they_write] * options.scripts + [an_old_leader_promotes_no_replica] * bool(options.old)
+    cases = CASES + [scripts_run_until_they_write, an_endless_script_holds_up_no_new_leader] * options.scripts
+    cases += [an_old_leader_promotes_no_replica] * bool(options.old)
     chosen = [case for case in cases if not options.cases or case.__name__ in options.cases]
     with concurrent.futures.ThreadPoolExecutor() as pool:  # the cases mostly wait for timers
         for case, outcome in [(case, pool.submit(case, options)) for case in chosen]:

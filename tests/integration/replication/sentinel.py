@@ -275,6 +275,26 @@ def case_no_password(options):
         same(client.ask("SENTINEL", "get-master-addr-by-name", NAME), address_of(member))
         same(subscriber.ask("PING"), [b"pong", b""])
 
+        # The Sentinel port may take half of the connections, but then the ordinary port still lets clients log in.
+        admin.ask("CONFIG", "SET", "maxclients", 40)
+        crowd = [at(member.sentinel_port) for _ in range(18)]
+        same([each.ask("PING") for each in crowd], [b"PONG"] * 18)
+        with socket.create_connection(("127.0.0.1", member.sentinel_port), TIMEOUT_S) as refused:
+            expect(b"that have not logged in" in refused.recv(200), "the Sentinel port is full")
+        same(member.client().ask("PING"), b"PONG")
+
+
+def case_own_password_beside_an_open_port(options):
+    arguments = "--user", "finder", "on", ">own-word", "--sentinel-user", "finder"
+    with Group(options.server, *SECRET, *arguments, size=1, member=SentinelMember) as group:
+        member = group.leader()
+        client = at(member.sentinel_port)
+        for words in (("masters",), ("FAILOVER", NAME)):
+            fails(client.ask("SENTINEL", *words), "NOAUTH")
+        same(client.ask("AUTH", "own-word"), b"OK")
+        same(client.ask("SENTINEL", "get-master-addr-by-name", NAME), address_of(member))
+        same(at(member.port).ask("SET", "a", 1), b"OK")
+
 
 def case_tls(options):
     """Each client learns the kind of port that it uses. The Sentinel port uses TLS if there is no plain port."""
@@ -332,7 +352,8 @@ def main():
     parser.add_argument("--tls", type=int, default=1)
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
-    names = options.cases or ["group", "forwarding", "passwords", "no_password", "refusals", *["tls"] * options.tls]
+    names = options.cases or ["group", "forwarding", "passwords", "no_password", "own_password_beside_an_open_port",
+                              "refusals", *["tls"] * options.tls]
     with ThreadPoolExecutor(3) as pool:  # The cases mostly wait for timeouts.
         list(pool.map(lambda name: globals()["case_" + name](options), names))
 

@@ -323,10 +323,22 @@ def fails_instead_of_starving(stage):
     same(stage.own.ask(*script("return c('incr', 'n')")), 1)
 
 
+def one_clock(stage):
+    """All commands of a script measure time from the same moment, even if it names its first key late."""
+    text = """dawdle()
+    c('hsetex', 'h', 'px', 600000, 'fields', 1, 'f', 1) c('pexpire', 'h', 600000)
+    c('xadd', 's', '1-1', 'f', 1) c('xgroup', 'create', 's', 'g', 0) c('xclaim', 's', 'g', 'c', 0, '1-1', 'force', 'idle', 7)
+    dawdle()
+    return {c('pttl', 'h'), c('hpttl', 'h', 'fields', 1, 'f')[1], c('xpending', 's', 'g', '-', '+', 1)[1][3]}"""
+    for keys in ((), ("h", "s")):
+        same(stage.own.ask(*script(text, *keys)), [600000, 600000, 7])
+        stage.run("DEL h s")
+
+
 EVERYWHERE = [effects_once, unseen_until_its_end, tracked_and_served, in_transactions, watched_to_the_end, killed,
               claims, paused, gone_meanwhile, crossing, hot_key, crash, publishes_what_is_current]
 IN_ONE_THREAD = [refusals, own_session, memory_limit, bounded, cannot_pause, answered_after_sync, shutdown,
-                 shutdown_after_flush, ends_while_fields_expire]
+                 shutdown_after_flush, ends_while_fields_expire, one_clock]
 
 
 def main():

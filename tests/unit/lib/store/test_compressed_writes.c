@@ -98,7 +98,7 @@ Test(compressed_writes, deleting_many_keys_decompresses_nothing) {
     cr_assert_eq(count_keys(db), KEYS - 2);
 }
 
-enum { COPIES = 500 };
+enum { COPIES = 150 }; /* More writes would renew the dictionary, which examines all values again. */
 
 /** Copies some documents to keyspace 1. */
 static void make_copies(void) {
@@ -119,6 +119,8 @@ Test(compressed_writes, a_write_at_the_limit_gives_up_on_shared_values) {
 }
 
 Test(compressed_writes, a_copied_value_is_compressed_again_after_its_copy_has_gone) {
+    mem_env_advance_ms(disk, 60000);
+    (void)settle();
     make_copies();
     blitzdb *copies;
     cr_assert_eq(blitzdb_keyspace(db, 1, &copies), BLITZDB_OK);
