@@ -16,11 +16,11 @@ Test(login, comes_first) {
     begin_talk(&talk);
 
     cr_assert_str_eq(ask(&talk, "GET k"), "-NOAUTH Authentication required.\r\n");
-    cr_assert_eq(server->unauthenticated, 1);
+    cr_assert_eq(server->unauthenticated[0], 1);
     cr_assert_str_eq(ask(&talk, "AUTH wrong"),
                      "-WRONGPASS invalid username-password pair or user is disabled.\r\n");
     cr_assert_str_eq(ask(&talk, "AUTH secret"), "+OK\r\n");
-    cr_assert_eq(server->unauthenticated, 0);
+    cr_assert_eq(server->unauthenticated[0], 0);
     cr_assert_str_eq(ask(&talk, "GET k"), "$-1\r\n");
 
     end_talk(&talk);
