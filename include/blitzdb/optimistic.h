@@ -155,7 +155,8 @@ BLITZDB_API size_t blitzdb_section_overhead(const blitzdb_section *section);
  * transaction that has no keys yet reads the clock again when it resumes.
  *
  * @param[in] section an optimistic transaction or an ordinary section.
- * @return the Unix time in milliseconds; 0 for NULL. For ::BLITZDB_SECTION_REPLAYS it is 1.
+ * @return the Unix time in milliseconds; 0 for NULL. For ::BLITZDB_SECTION_REPLAYS it is 1, so that nothing
+ * expires.
  * @par Threads
  * as blitzdb_section_add_keys().
  * @par Complexity

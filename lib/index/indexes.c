@@ -123,8 +123,8 @@ blitzdb_status bzd_indexes_add(struct bzd_core *core, const blitzdb *db, struct 
         init_field(index, i);
     init_text(&index->text, core, declaration->index.language);
     blitzdb_status status = compile(index, error);
-    if (status ==
-        BLITZDB_OK) /* This may evict keys, so it waits until the declaration is known to be valid. */
+    /* Decompressing may evict keys, so it waits until the declaration is known to be valid. */
+    if (status == BLITZDB_OK)
         status = bzd_index_decompress(core, declaration, db);
     if (status == BLITZDB_OK)
         status = bzd_prefix_table_add(index);

@@ -2,9 +2,10 @@
  * @file
  * @brief Compresses the stored values a piece at a time, and decompresses those that must be plain.
  *
- * A write always stores a plain value, and marks its key as a candidate (candidates.h). A transaction that
- * finds a compressed entry makes it plain first, so no writer knows about compression. A *piece* examines a
- * few candidates of one shard under its write lock, and gives each the form that it should have:
+ * A write always stores a plain value, and marks its key as a candidate (candidates.h), unless it overwrites
+ * a plain value of the same size in place. A transaction that finds a compressed entry makes it plain first,
+ * so no writer knows about compression. A *piece* examines a few candidates of one shard under its write
+ * lock, and gives each the form that it should have:
  *
  *     plain        if the key is hot, if an index covers it, or if there is no codec
  *     compressed   otherwise, with the current dictionary (dictionaries.h), provided that it shrinks

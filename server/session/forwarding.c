@@ -35,10 +35,13 @@ static bool chooses_events(const struct bzs_call *call) {
            bzs_slice_is(call->argv[2], BZS_EVENTS_SETTING);
 }
 
-/** Returns true for a command such as SCRIPT KILL, while a READONLY client runs a long script here. */
+/**
+ * Returns true for a command such as SCRIPT KILL while the script of a READONLY client is overdue here. A
+ * younger script does not count, because the client probably means one on the leader.
+ */
 static bool is_about_local_script(const struct bzs_call *call) {
     return call->command->family == BZS_FAMILY_SCRIPTING && (call->command->flags & BZS_ALLOW_BUSY) != 0 &&
-           bzs_offloaded_scripts_have_script(call->server);
+           bzs_offloaded_scripts_have_overdue(call->server);
 }
 
 enum bzs_place bzs_forwarding_place_of(const struct bzs_call *call, bool uses_data, bool needs_leader) {

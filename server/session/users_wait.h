@@ -12,7 +12,7 @@
 
 /**
  * Suspends a login until this member has every change that the leader has acknowledged so far, or for an
- * election timeout. Returns false without waiting if the member is no follower with current users.
+ * election timeout. Returns false without waiting if this is not a follower, or its users are not current.
  */
 bool bzs_users_wait_for_login(const struct bzs_call *call);
 

@@ -12,10 +12,26 @@ struct deletion {
     bool has_begun, is_answered;
 };
 
-/** Checks the rights again until the first key is deleted, because the index may have been replaced. */
+static void note_declaration(void *declaration, const blitzdb_index_info *info) {
+    *(const blitzdb_index **)declaration = info->index;
+}
+
+/** Returns false after an error reply if the name no longer belongs to the index that the command found. */
+static bool is_same_index(struct bzs_call *call, const struct bzs_query_context *context) {
+    const blitzdb_index *current = NULL;
+    const blitzdb_status status =
+        blitzdb_index_describe(call->db, context->query.index, note_declaration, &current);
+    return bzs_query_succeeded(call, status, NULL) &&
+           (current == context->info->index ||
+            bzs_refuse(call, "ERR the index was replaced or altered meanwhile, and has not been dropped"));
+}
+
+/** Checks the index and the rights again until the first key is deleted, because they may have changed. */
 static int is_refused(void *user) {
     struct deletion *deletion = user;
-    deletion->is_answered = !deletion->has_begun && !bzs_query_is_still_allowed(deletion->context);
+    deletion->is_answered =
+        !deletion->has_begun && !(bzs_query_is_still_allowed(deletion->context) &&
+                                  is_same_index(deletion->context->call, deletion->context));
     return deletion->is_answered;
 }
 
@@ -42,22 +58,11 @@ static void drop_by_name(struct bzs_call *call, const char *name) {
         bzs_reply_simple(call->reply, "OK");
 }
 
-static void note_declaration(void *declaration, const blitzdb_index_info *info) {
-    *(const blitzdb_index **)declaration = info->index;
-}
-
 /** Drops the index of a ::bzs_query_context, unless another index has taken its name. */
 static blitzdb_status drop_unless_replaced(struct bzs_call *call, const void *user) {
     const struct bzs_query_context *context = user;
-    const blitzdb_index *current = NULL;
-    if (!bzs_query_succeeded(
-            call, blitzdb_index_describe(call->db, context->query.index, note_declaration, &current), NULL))
-        return BLITZDB_OK;
-    if (current == context->info->index)
+    if (is_same_index(call, context))
         drop_by_name(call, context->query.index);
-    else
-        bzs_refuse(call,
-                   "ERR the index was replaced while its keys were being deleted, and the new index remains");
     return BLITZDB_OK;
 }
 

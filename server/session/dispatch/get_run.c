@@ -22,6 +22,9 @@ enum { RUN_OUTPUT_MAX = 64 * 1024 };
 /* Fewer GETs are cheaper one by one, and prefetching fewer keys does not pay. */
 enum { RUN_MIN = 2, PREFETCH_MIN = 4 };
 
+/* After a run that has answered nothing, about this many GETs run one by one. */
+enum { RUN_PAUSE = 8 };
+
 /** A run being answered. */
 struct run {
     struct bzs_call call; /**< of its first command */
@@ -141,6 +144,23 @@ static void account(const struct run *run) {
     bzs_timing_batch_add(&session->worker->account->batch, &run->call, run->answered);
 }
 
+/**
+ * Returns how many of `alike` GETs the next run takes. The library reads all values of a run, and may have to
+ * decompress them, even if the run ends early. So the runs after such an end are no longer than it was, and
+ * grow again by one command at a time.
+ */
+static size_t limit_run(struct bzs_session *session, size_t alike) {
+    if (session->run_shortfall == 0)
+        return alike;
+    const int limit = BZS_BATCH_COMMANDS_MAX - session->run_shortfall--;
+    return limit < RUN_MIN ? 0 : alike < (size_t)limit ? alike : (size_t)limit;
+}
+
+static void note_early_end(struct bzs_session *session, size_t answered) {
+    _Static_assert(BZS_BATCH_COMMANDS_MAX + RUN_PAUSE <= UINT8_MAX, "the shortfall fits into a byte");
+    session->run_shortfall = (uint8_t)(BZS_BATCH_COMMANDS_MAX - answered + (answered == 0 ? RUN_PAUSE : 0));
+}
+
 /** Does the work of bzs_get_run(), where `alike` commands in a row may be GETs. */
 __attribute__((noinline)) static size_t
 answer_run(struct bzs_session *session, const struct bzs_resp_batch *batch, size_t from, size_t alike) {
@@ -151,7 +171,7 @@ answer_run(struct bzs_session *session, const struct bzs_resp_batch *batch, size
                                .argv = batch->commands[from].argv,
                                .reply = session->reply},
                       .commands = &batch->commands[from],
-                      .count = alike,
+                      .count = alike >= RUN_MIN ? limit_run(session, alike) : alike,
                       .output_max = bzs_reply_stream_end(session->reply) + RUN_OUTPUT_MAX};
     if (run.count > 0 && !is_plain(&run.call))
         run.count = 0;
@@ -169,6 +189,8 @@ answer_run(struct bzs_session *session, const struct bzs_resp_batch *batch, size
     if (blitzdb_view_ahead(session->db, run.count, ahead, keys, sizes, answer, &run) != BLITZDB_OK &&
         run.answered == 0)
         return 0; /* The first command without an answer runs by itself, and is told why. */
+    if (run.is_over)
+        note_early_end(session, run.answered);
     if (session->worker->role_epoch.leads)
         bzs_read_position_note_keys(session->worker, run.answered, keys, sizes);
     account(&run);

@@ -147,14 +147,18 @@ static const char *kill_one(struct bzs_offloaded_script *script, bool is_functio
     return NULL;
 }
 
-bool bzs_offloaded_scripts_have_script(struct bzs_server *server) {
+bool bzs_offloaded_scripts_have_overdue(struct bzs_server *server) {
     struct bzs_offloaded_scripts *scripts = &server->offloaded_scripts;
-    bool has_script = false;
+    const int64_t tick_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    bool is_overdue = false;
     pthread_mutex_lock(&scripts->mutex);
-    for (struct bzs_link *link = scripts->all.next; link != &scripts->all && !has_script; link = link->next)
-        has_script = !BZS_LINK_OWNER(link, struct bzs_offloaded_script, link)->is_command;
+    for (struct bzs_link *link = scripts->all.next; link != &scripts->all && !is_overdue; link = link->next) {
+        const struct bzs_offloaded_script *script = BZS_LINK_OWNER(link, struct bzs_offloaded_script, link);
+        is_overdue = !script->is_command && !script->is_killed &&
+                     tick_ms >= bzs_script_deadline_ms(server, script->since_ms);
+    }
     pthread_mutex_unlock(&scripts->mutex);
-    return has_script;
+    return is_overdue;
 }
 
 const char *bzs_offloaded_scripts_kill(struct bzs_server *server, bool is_function) {

@@ -85,8 +85,8 @@ struct bzs_blocking_claim bzs_offloaded_scripts_find_claim(struct bzs_server *se
 /** Returns the time at which a script that began at `since_ms` exceeds `lua-time-limit`. */
 int64_t bzs_script_deadline_ms(const struct bzs_server *server, int64_t since_ms);
 
-/** Returns true if a script, as opposed to a large command, is running in the job pool. */
-bool bzs_offloaded_scripts_have_script(struct bzs_server *server);
+/** Returns true if a script that has not been killed has exceeded `lua-time-limit`. */
+bool bzs_offloaded_scripts_have_overdue(struct bzs_server *server);
 
 /**
  * Kills the oldest script and all that have exceeded `lua-time-limit`. Returns an error if none was killed,

@@ -73,7 +73,8 @@ def dropping_keys_spares_a_new_index(server, client, _):
     replies = ask_all(client, [("MULTI",), ("FT.DROPINDEX", "items"), "FT.CREATE items PREFIX 1 new: SCHEMA k TAG".split(), ("EXEC",)])
 
     same(replies[-1][1], b"OK")
-    dropper.read()
+    was_first = replies[-1][0] != b"OK"
+    same("replaced" in str(dropper.read()), not was_first)
     answers(client, "FT._LIST", ["items"])
 
 

@@ -76,8 +76,9 @@ def an_endless_script_holds_up_no_new_leader(options):
         leader, follower = group.leader(), group.followers()[0]
         endless = encode("EVAL", "while true do redis.call('get', KEYS[1]) end", 1, "k")
         with reader_of(follower) as reader, contextlib.closing(leader.client()) as writer:
+            follower.ask("CONFIG", "SET", "busy-reply-threshold", 100)
             reader.connection.sendall(endless)
-            until(lambda: follower.ask("SCRIPT", "KILL") == b"OK", "SCRIPT KILL finds the follower's own script")
+            until(lambda: follower.ask("SCRIPT", "KILL") == b"OK", "SCRIPT KILL finds the follower's overdue script")
             expect("killed" in reader.read(), "the script has been killed")
 
             # Each write makes the script retry and keep its locks for longer, in the end for six seconds.
