@@ -444,7 +444,8 @@ void bzd_compression_catch_up(struct bzd_store *store) {
         return;
     all->has_edits = false;
     compress_all(store, goal);
-    claimed = all->caught_up_bytes = bzd_store_claimed_bytes(store);
+    claimed = bzd_store_claimed_bytes(store);
+    all->caught_up_bytes = claimed;
     if (claimed <= limit || claimed - limit <= all->load_excess_bytes)
         return;
     all->urgent_bytes = 0;

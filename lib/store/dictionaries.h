@@ -35,7 +35,11 @@ struct bzd_dictionaries {
     uint64_t pause_ns;     /**< the least time between the last training and the next */
     uint64_t cooled_ns, retried_ns;
     /* atomic */
-    _Atomic uint32_t holds; /**< No compressed entry is made while this is above 0. */
+    /**
+     * The number of indexes whose values are being decompressed. No compressed entry is made meanwhile, not
+     * even by a transaction that resumes after a pause, because its bucket may already have been visited.
+     */
+    _Atomic uint32_t holds;
     _Atomic uint32_t next_shard;
     _Atomic uint64_t work_done;   /**< about the bytes that were converted since memory was last compacted */
     _Atomic uint64_t limit_bytes; /**< the memory limit of the database, or 0 */

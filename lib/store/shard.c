@@ -180,11 +180,7 @@ static blitzdb_status make_large_string(struct bzd_shard *shard, struct bzd_entr
     return status;
 }
 
-/**
- * Makes the entry of a compressed value. The value becomes plain if an index covers it, or may be about to.
- * Otherwise a transaction that resumes after a pause could put it back into a bucket that the creation of the
- * index has already decompressed.
- */
+/** Makes the entry of a compressed value, or a plain entry if an index covers it or may be about to. */
 static __attribute__((cold, noinline)) blitzdb_status
 make_compressed(struct bzd_shard *shard, struct bzd_entry entry, bzd_ref *ref_out) {
     struct bzd_plain plain;

@@ -46,7 +46,7 @@ static inline struct bzs_connection *connect_client(void) {
 /** One turn of the loop, whose output is sent at once: what came, with its size. */
 static inline struct bzs_slice ask(struct bzs_connection *client, const char *text) {
     static char sent[256 * 1024];
-    char bytes[256];
+    char bytes[2048];
     struct bzs_reply *reply = &client->reply;
     size_t size = strlen(text);
     cr_assert_leq(size, sizeof(bytes));

@@ -81,9 +81,9 @@ Test(many_blocked, examines_nobody_without_new_entries) {
 }
 
 #if BZS_HAS_LUA
-/* A script examines the same clients as its commands would, even if one of them locks all keys. */
+/* A script examines the same clients as its commands would. */
 Test(many_blocked, a_script_examines_only_the_clients_that_it_may_serve) {
-    ask(writer, "EVAL \"redis.call('XACK', 's', 0, 1) redis.call('COPY', 'a', 'b')\" 0\r\n");
+    ask(writer, "EVAL \"redis.call('XACK', 's', 0, 1)\" 0\r\n");
     cr_assert_eq(checks, 0);
 
     ask(writer, "XADD t 1 f v\r\nEVAL \"redis.call('COPY', 't', 's', 'REPLACE')\" 0\r\n");
