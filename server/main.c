@@ -128,6 +128,7 @@ int main(int argc, char *argv[]) {
     enum bzs_config_result result =
         bzs_config_init(&config) ? bzs_config_read(&config, argc, argv, &error) : BZS_CONFIG_FAILED;
     config.tls.owns_process = true;
+    config.tls.secures_group = config.group.speaks_tls;
     if (result == BZS_CONFIG_CHECKED && !bzs_user_file_check(&config, &error))
         result = BZS_CONFIG_FAILED;
     if (result == BZS_CONFIG_HELP || result == BZS_CONFIG_VERSION) {

@@ -45,10 +45,23 @@ static bool read_identity(struct bzs_credentials *credentials, const struct bzs_
     }
 }
 
+/** Returns true if a certificate has no extendedKeyUsage, or if that includes the purpose. */
+static bool allows_purpose(gnutls_x509_crt_t certificate, const char *purpose) {
+    for (unsigned i = 0;; i++) {
+        char oid[sizeof(GNUTLS_KP_TLS_WWW_CLIENT)];
+        size_t size = sizeof(oid);
+        int code = bzs_gnutls.x509_crt_get_key_purpose_oid(certificate, i, oid, &size, NULL);
+        if (code < 0 && code != GNUTLS_E_SHORT_MEMORY_BUFFER) /* A longer OID is some other purpose. */
+            return i == 0;
+        if (code >= 0 && (strcmp(oid, purpose) == 0 || strcmp(oid, GNUTLS_KP_ANY) == 0))
+            return true;
+    }
+}
+
 /**
  * Records the key type and expiry of the server's certificate. Returns NULL, or why handshakes would fail.
  */
-static const char *examine(struct bzs_credentials *credentials, gnutls_x509_crt_t own) {
+static const char *examine(struct bzs_credentials *credentials, gnutls_x509_crt_t own, bool secures_group) {
     unsigned bits = 0, usage = 0;
     int algorithm = bzs_gnutls.x509_crt_get_pk_algorithm(own, &bits);
     credentials->has_rsa_key = algorithm == GNUTLS_PK_RSA || algorithm == GNUTLS_PK_RSA_PSS;
@@ -58,6 +71,9 @@ static const char *examine(struct bzs_credentials *credentials, gnutls_x509_crt_
     if (bzs_gnutls.x509_crt_get_key_usage(own, &usage, NULL) >= 0 &&
         (usage & GNUTLS_KEY_DIGITAL_SIGNATURE) == 0)
         return "lacks digitalSignature in its keyUsage";
+    if (secures_group &&
+        !(allows_purpose(own, GNUTLS_KP_TLS_WWW_SERVER) && allows_purpose(own, GNUTLS_KP_TLS_WWW_CLIENT)))
+        return "needs both serverAuth and clientAuth in its extendedKeyUsage for 'group-tls'";
     if (credentials->expires_s < time(NULL))
         return "has expired";
     return bzs_gnutls.x509_crt_get_activation_time(own) > time(NULL) ? "is not valid yet" : NULL;
@@ -95,13 +111,13 @@ static bool take_key(struct bzs_credentials *credentials, bool owns_process) {
 }
 
 /** Prepares the server's certificate and key for handshakes. Returns NULL or the error. */
-static const char *prepare(struct bzs_credentials *credentials, bool owns_process) {
+static const char *prepare(struct bzs_credentials *credentials, const struct bzs_tls_settings *settings) {
     gnutls_x509_crt_t own = NULL;
-    bool is_ready = take_key(credentials, owns_process) && take_chain(credentials) &&
+    bool is_ready = take_key(credentials, settings->owns_process) && take_chain(credentials) &&
                     bzs_gnutls.x509_crt_init(&own) >= 0 &&
                     bzs_gnutls.x509_crt_import(own, &credentials->chain[0].cert, GNUTLS_X509_FMT_DER) >= 0 &&
                     (credentials->chain_count > 1 || complete_chain(credentials, own));
-    const char *error = is_ready ? examine(credentials, own) : "cannot be examined";
+    const char *error = is_ready ? examine(credentials, own, settings->secures_group) : "cannot be examined";
     bzs_gnutls.x509_crt_deinit(own);
     return error;
 }
@@ -132,7 +148,7 @@ bool bzs_credentials_read(struct bzs_credentials *credentials, const struct bzs_
     credentials->all = all;
     if (!read_identity(credentials, settings, place) || !read_authorities(credentials, settings, place))
         return false;
-    const char *error = prepare(credentials, settings->owns_process);
+    const char *error = prepare(credentials, settings);
     return error == NULL || bzs_config_refuse(place, "'tls-cert-file' %s %s", settings->cert_file, error);
 }
 

@@ -77,6 +77,7 @@
     X(x509_crt_deinit)                                                                                       \
     X(x509_crt_get_activation_time)                                                                          \
     X(x509_crt_get_expiration_time)                                                                          \
+    X(x509_crt_get_key_purpose_oid)                                                                          \
     X(x509_crt_get_key_usage)                                                                                \
     X(x509_crt_get_pk_algorithm)                                                                             \
     X(x509_crt_get_pk_ecc_raw)                                                                               \

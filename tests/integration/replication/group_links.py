@@ -69,8 +69,14 @@ def tls(program):
             expect_refusal(group, "'group-tls' is different", "--group-tls", "no")
             with ours.context().wrap_socket(call(leader), server_hostname="localhost"):
                 until(lambda: "Certificate is required" in leader.said(), "a caller needs a certificate")
-            expect_joining(group)
+            both = ours.issue("both", extension="extendedKeyUsage=1.3.6.1.4.1.311.20.2.2,clientAuth,serverAuth")
+            expect_joining(group, *presenting(both))
             expect_joining(group, "--tls-protocols", "TLSv1.2", *presenting(ours.client))
+            for purpose in ("serverAuth", "clientAuth"):
+                renewed, _ = ours.issue("server", extension="extendedKeyUsage=1.3.6.1.4.1.311.20.2.2," + purpose)
+                reply = leader.ask("CONFIG", "SET", "tls-cert-file", renewed)
+                expect("needs both" in str(reply), repr(reply))
+                expect_exit([*leader.command(), "--check-config"], 1, "needs both")
 
 
 def directories(program):
