@@ -94,7 +94,7 @@ enum bzs_command_traits {
     /** The command uses no data, but a follower that forwards must run it in the client's session on the
        leader. */
     BZS_NEEDS_LEADERS_SESSION = 1 << 25,
-    BZS_FOLLOWS_SESSION = 1 << 26, /**< The command is administrative, but a client's tunnel carries it. */
+    BZS_FOLLOWS_SESSION = 1 << 26, /**< The command concerns the server, but a client's tunnel carries it. */
     BZS_KILLS_CLIENTS = 1 << 27,   /**< The command may name a client of another member after the word ID. */
     /** The command is served on `sentinel-port`; see session/dispatch/sentinel_port.h. */
     BZS_ON_SENTINEL_PORT = 1 << 28,

@@ -145,6 +145,29 @@ static void the_backlog_of_a_leader_is_bounded(void) {
     expect(backlog >= 64 * 128 && backlog < 66 * 128, "the leader stops proposing at its limit");
 }
 
+static void a_snapshot_is_fetched_in_bounded_batches(void) {
+    static const char value[40000];
+    for (unsigned i = 0; i < FOUNDERS; i++) {
+        machines[i].setup.chunk_bytes = 128;
+        machines[i].setup.log_bytes = 1024;
+    }
+    struct machine *leader = await_leader(), *late = beside(leader);
+    machine_stop(late, ENDING_KILL, 30 * TIMEOUT);
+    expect(blitzdb_set(leader->process.db, "large", 5, value, sizeof value) == BLITZDB_OK,
+           "the leader writes");
+    keep_writing(leader, 10 * TIMEOUT);
+    for (int64_t end = world.now + 60 * TIMEOUT;
+         !machine_is_up(late) || late->process.member->pending.received_end < 64 * 128; world_pass(MS / 10))
+        expect(world.now < end, "the follower fetches a snapshot");
+    late->faults.stalled_until[BZS_WORK_SNAPSHOT] = world.now + TIMEOUT;
+    world_pass(TIMEOUT / 2);
+    const struct bzs_pending_snapshot *pending = &late->process.member->pending;
+    expect(pending->batch_chunks == 8 && !pending->awaits_chunk, "a whole batch has arrived");
+    expect(pending->received.size <= 8 * 128, "at most one batch waits for the disk");
+    world_pass(10 * TIMEOUT);
+    expect(late->process.member->snapshot.size > sizeof value, "the snapshot has arrived");
+}
+
 static void play(void (*scenario)(void), const char *name) {
     puts(name);
     for (uint64_t seed = 0; seed < SEEDS; seed++) {
@@ -168,5 +191,6 @@ int main(int argc, char **argv) {
     PLAY(followers_whose_disks_hang_renew_the_lease);
     PLAY(followers_that_cannot_apply_slow_the_leader_down);
     PLAY(the_backlog_of_a_leader_is_bounded);
+    PLAY(a_snapshot_is_fetched_in_bounded_batches);
     return 0;
 }

@@ -226,6 +226,7 @@ const struct bzs_command bzs_commands_server[] = {
      .handler = run_time,
      .arity = 1,
      .flags = BZS_LOADING | BZS_STALE | BZS_FAST,
+     .traits = BZS_FOLLOWS_SESSION,
      .family = BZS_FAMILY_SERVER,
      .since = "2.6.0",
      .summary = "Returns the current time of the server's clock.",

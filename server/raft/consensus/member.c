@@ -153,6 +153,7 @@ void bzs_member_close(struct bzs_member *member) {
     env->free(env->user, member->fsm_work.chunk.memory);
     env->free(env->user, member->read_work.chunk.memory);
     env->free(env->user, member->pending.chunk.memory);
+    env->free(env->user, member->pending.received.memory);
     env->free(env->user, member);
 }
 
@@ -194,6 +195,8 @@ static void on_heartbeat(struct bzs_member *member) {
         bzs_raft_enter_term(member, raft_current_term(&member->raft) + 1);
     else if (bzs_member_is_elected(member))
         send_heartbeats(member);
+    else
+        bzs_read_replica_probe(member);
 }
 
 /**

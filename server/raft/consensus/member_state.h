@@ -32,8 +32,8 @@ struct bzs_peer_state {
     uint32_t silent_ms;    /**< On a follower: the time since the leader last heard from the peer. */
     /** On the leader: the entries from `unsent` to before `unsent_end` wait to be sent to the peer. */
     uint64_t unsent, unsent_end;
-    /** On the leader: the peer waits for a chunk of the snapshot with this index, unless that is 0. */
-    uint64_t fetched_index, fetched_offset;
+    /** On the leader: the peer waits for this range of the snapshot with this index, unless that is 0. */
+    uint64_t fetched_index, fetched_offset, fetched_end;
     /** The positions that the leader has last announced to a follower, and that it has reported; see
      * applied.h. */
     uint64_t announced, applied;
@@ -41,7 +41,7 @@ struct bzs_peer_state {
     bool is_ready;
     /**
      * This peer is the leader and has removed this member from the group. The member now hears from the
-     * leader only in reply to RequestVote.
+     * leader only in reply to RequestVote or a probe.
      */
     bool has_removed;
 };
@@ -93,9 +93,9 @@ struct bzs_fsm_work {
 /** The inputs and results of ::BZS_WORK_READ. */
 struct bzs_read_work {
     struct bzs_raft_log_range entries;
-    uint64_t term;     /**< The term in which the entries were read. */
-    uint64_t chunk_to; /**< The follower that wants the chunk at `offset`, or 0 if entries are read. */
-    uint64_t offset;
+    uint64_t term;        /**< The term in which the entries were read. */
+    uint64_t chunk_to;    /**< The follower that wants the chunk at `offset`, or 0 if entries are read. */
+    uint64_t offset, end; /**< That follower will get further chunks up to `end`. */
     struct bzs_fifo chunk;
     int error;
 };
@@ -132,7 +132,12 @@ struct bzs_pending_snapshot {
     char sender_address[BZS_MEMBER_ADDRESS_SIZE];
     /** No local snapshot starts before this time, as the leader is sending one. */
     int64_t install_until_ms;
-    int64_t requested_ms; /**< When the next chunk was requested. */
+    int64_t progress_ms;      /**< When a chunk was last requested, received or stored. */
+    struct bzs_fifo received; /**< The chunks that wait to be stored. */
+    uint64_t received_end;    /**< The offset of the next chunk. */
+    bool awaits_chunk;        /**< The next chunk has been requested. */
+    unsigned batch_chunks;    /**< The number of chunks in the latest request, */
+    int64_t batch_ms;         /**< and when it was sent. */
 };
 
 /** The timing of the flushes, compared with that of the commits; see slow_disk.h. */

@@ -30,8 +30,13 @@ enum bzs_raft_message_kind {
      */
     BZS_RAFT_INSTALL_SNAPSHOT,
     BZS_RAFT_TIMEOUT_NOW, /**< TimeoutNow: the receiver starts an election if its log ends at `index`. */
-    BZS_RAFT_FETCH_CHUNK, /**< Requests the chunk at `offset` of the snapshot at `index`. */
-    BZS_RAFT_SNAPSHOT_CHUNK,
+    /**
+     * Requests the chunk at `offset` of the snapshot at `index`, and the following chunks that begin before
+     * `position`. Version 0.1.1 neither sets nor reads `position`.
+     */
+    BZS_RAFT_FETCH_CHUNK,
+    BZS_RAFT_SNAPSHOT_CHUNK, /**< The chunk at `offset`. The next one follows if it begins before `position`.
+                              */
     BZS_RAFT_TERM,    /**< Announces that the group exists and gives its current term, and nothing else. */
     BZS_RAFT_JOIN,    /**< An empty member asks to join. */
     BZS_RAFT_REMOVED, /**< The receiver is not in the leader's configuration. */
@@ -45,6 +50,7 @@ enum bzs_raft_message_kind {
     BZS_RAFT_CONVERTING = 32,
     BZS_RAFT_COMMITTED, /**< The entry at `index` is committed, and a client waits until it is applied. */
     BZS_RAFT_APPLIED,   /**< The follower has applied the log up to `position`; see applied.h. */
+    BZS_RAFT_PROBE,     /**< A read replica has no leader, and asks whether it has been removed. */
 };
 
 /** The flags of a message. */

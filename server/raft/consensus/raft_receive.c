@@ -229,7 +229,7 @@ static void receive_in_group(struct bzs_member *member, const struct bzs_raft_me
     bool is_vote_request = message->kind == BZS_RAFT_REQUEST_VOTE;
     if (bzs_member_is_elected(member) &&
         bzs_configuration_find(bzs_member_configuration(member), message->from) == NULL) {
-        if (is_vote_request && bzs_membership_may_change(member))
+        if ((is_vote_request || message->kind == BZS_RAFT_PROBE) && bzs_membership_may_change(member))
             reply(member, message, BZS_RAFT_REMOVED);
         return;
     }

@@ -19,3 +19,15 @@ bool bzs_read_replica_check_setting(struct bzs_member *member) {
                            "set 'group-replica' as it was, or empty its dir so that it joins again in the "
                            "other role");
 }
+
+void bzs_read_replica_probe(struct bzs_member *member) {
+    if (!member->setup.is_replica ||
+        bzs_member_is_within(member, member->leader.heard_ms, BZS_ELECTION_HEARTBEATS) ||
+        ++member->heartbeats % BZS_ELECTION_HEARTBEATS != 1)
+        return;
+    const struct raft_configuration *members = bzs_member_configuration(member);
+    for (unsigned i = 0; i < members->n; i++)
+        if (!bzs_is_read_replica(&members->servers[i]))
+            bzs_member_send(member, members->servers[i].address,
+                            (struct bzs_raft_message){.kind = BZS_RAFT_PROBE, .to = members->servers[i].id});
+}

@@ -25,5 +25,10 @@ static inline bool bzs_is_read_replica(const struct raft_server *server) {
 uint64_t bzs_read_replica_choose_id(struct bzs_member *member, uint64_t old_id);
 /** Returns true if the setup asks for the role with which the member joined. Otherwise the member fails. */
 bool bzs_read_replica_check_setting(struct bzs_member *member);
+/**
+ * Asks the voters once per election timeout whether this member has been removed, if it is a read replica
+ * without a leader. A voter learns this from its pre-votes. Call this function once per heartbeat interval.
+ */
+void bzs_read_replica_probe(struct bzs_member *member);
 
 #endif

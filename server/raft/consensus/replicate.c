@@ -147,14 +147,18 @@ bool bzs_replicate_request_chunk(struct bzs_member *member, const struct bzs_raf
     struct bzs_peer_state *follower = bzs_member_peer(member, fetch->from);
     follower->fetched_index = fetch->index;
     follower->fetched_offset = fetch->offset;
+    follower->fetched_end = fetch->position < member->snapshot.size ? fetch->position : member->snapshot.size;
     return true;
 }
 
 static void read_chunk(struct bzs_member *member, struct bzs_peer_state *follower) {
     struct bzs_read_work *work = &member->read_work;
-    follower->fetched_index = 0;
     work->chunk_to = follower->id;
     work->offset = follower->fetched_offset;
+    work->end = follower->fetched_end;
+    follower->fetched_offset += member->setup.chunk_bytes;
+    if (follower->fetched_offset >= follower->fetched_end)
+        follower->fetched_index = 0;
     if (bzs_member_size_chunk(member, &work->chunk, member->snapshot.size - work->offset))
         bzs_member_begin_work(member, BZS_WORK_READ);
 }
@@ -170,6 +174,7 @@ static void send_chunk(struct bzs_member *member) {
                     (struct bzs_raft_message){.kind = BZS_RAFT_SNAPSHOT_CHUNK,
                                               .to = server->id,
                                               .index = member->snapshot.metadata.index,
+                                              .position = work->end,
                                               .offset = work->offset,
                                               .body.size = work->chunk.size});
 }

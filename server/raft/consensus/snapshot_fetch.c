@@ -1,12 +1,13 @@
 #include "raft/consensus/snapshot_fetch.h"
 
+#include <assert.h>
 #include <errno.h>
 
 #include "raft/consensus/fsm.h"
 #include "raft/consensus/pending_snapshot.h"
 #include "raft/consensus/raft_step.h"
 
-enum { RESEND_HEARTBEATS = 3 };
+enum { RESEND_HEARTBEATS = 3, BATCH_CHUNKS_MAX = 8 };
 
 static bool is_fetching_from(const struct bzs_pending_snapshot *pending,
                              const struct bzs_raft_message *message) {
@@ -14,19 +15,35 @@ static bool is_fetching_from(const struct bzs_pending_snapshot *pending,
            pending->install.index == message->index;
 }
 
-static bool lacks_chunk(const struct bzs_member *member) {
-    return !bzs_member_is_working(member, BZS_WORK_SNAPSHOT) &&
-           member->pending.snapshot.size < member->pending.install.size;
+/** Returns true if the snapshot has entries that the log lacks. */
+static bool is_needed(const struct bzs_member *member, const struct bzs_raft_message *install) {
+    return install->index > member->commit_index &&
+           bzs_member_entry(member, install->index).term != install->index_term;
 }
 
-static void request_chunk(struct bzs_member *member) {
+static void request_chunks(struct bzs_member *member, unsigned count) {
     struct bzs_pending_snapshot *pending = &member->pending;
-    pending->requested_ms = member->now_ms;
+    pending->batch_chunks = count;
+    pending->batch_ms = pending->progress_ms = member->now_ms;
+    pending->awaits_chunk = true;
     bzs_member_send(member, pending->sender_address,
                     (struct bzs_raft_message){.kind = BZS_RAFT_FETCH_CHUNK,
                                               .to = pending->install.from,
                                               .index = pending->install.index,
-                                              .offset = pending->snapshot.size});
+                                              .position = pending->received_end +
+                                                          (uint64_t)count * member->setup.chunk_bytes,
+                                              .offset = pending->received_end});
+}
+
+/**
+ * Returns the number of chunks for the next batch. A distant follower needs large batches. But heartbeats
+ * wait behind a batch, so the number is halved when a batch has taken half an election timeout.
+ */
+static unsigned next_batch_chunks(const struct bzs_member *member) {
+    const unsigned count = member->pending.batch_chunks;
+    if (!bzs_member_is_within(member, member->pending.batch_ms, BZS_ELECTION_HEARTBEATS / 2))
+        return count > 1 ? count / 2 : 1;
+    return count < BATCH_CHUNKS_MAX ? count + 1 : count;
 }
 
 static void begin_fetch(struct bzs_member *member, const struct bzs_raft_message *install) {
@@ -36,6 +53,8 @@ static void begin_fetch(struct bzs_member *member, const struct bzs_raft_message
     pending->is_fetched = true;
     pending->is_canceled = false;
     pending->install = *install;
+    pending->received_end = pending->received.size = pending->batch_chunks = 0;
+    pending->awaits_chunk = false;
     snprintf(pending->sender_address, sizeof(pending->sender_address), "%s", install->address);
     pending->snapshot.metadata = (struct bzs_raft_snapshot_metadata){install->index,
                                                                      install->index_term,
@@ -51,48 +70,61 @@ void bzs_snapshot_fetch_receive_install(struct bzs_member *member, const struct 
     struct bzs_pending_snapshot *pending = &member->pending;
     pending->install_until_ms = member->now_ms + member->setup.election_ms;
     if (is_fetching_from(pending, install)) {
-        if (lacks_chunk(member) && !bzs_member_is_within(member, pending->requested_ms, RESEND_HEARTBEATS))
-            request_chunk(member);
+        if (pending->awaits_chunk && !bzs_member_is_within(member, pending->progress_ms, RESEND_HEARTBEATS))
+            request_chunks(member, 1);
     } else if (pending->stage != BZS_PENDING_NONE) {
         bzs_fsm_cancel_snapshot(member);
-    } else if (member->now_ms >= member->next_snapshot_ms) {
+    } else if (member->now_ms >= member->next_snapshot_ms && is_needed(member, install)) {
         begin_fetch(member, install);
     }
 }
 
 void bzs_snapshot_fetch_receive_chunk(struct bzs_member *member, const struct bzs_raft_message *chunk) {
     struct bzs_pending_snapshot *pending = &member->pending;
-    if (!is_fetching_from(pending, chunk) || !lacks_chunk(member) ||
-        chunk->offset != pending->snapshot.size || chunk->body.size == 0)
+    if (!is_fetching_from(pending, chunk) || !pending->awaits_chunk ||
+        chunk->offset != pending->received_end || chunk->body.size == 0)
         return;
-    pending->chunk.size = 0;
-    if (bzs_pending_snapshot_check(
-            member, bzs_fifo_push(member->setup.env, &pending->chunk, chunk->body.data, chunk->body.size)))
-        bzs_pending_snapshot_begin_work(member, BZS_PENDING_FETCHING);
+    /* Without memory the chunk counts as lost, and is requested again. */
+    if (bzs_fifo_push(member->setup.env, &pending->received, chunk->body.data, chunk->body.size) != 0)
+        return;
+    pending->received_end += chunk->body.size;
+    pending->awaits_chunk = pending->received_end < chunk->position;
+    pending->progress_ms = member->now_ms;
 }
 
 /** Returns 0 if the fetch should go on, or the errno with which it ends. */
 static int check_fetch(struct bzs_member *member) {
     const struct bzs_pending_snapshot *pending = &member->pending;
-    bool is_needed = pending->install.index > member->commit_index &&
-                     bzs_member_entry(member, pending->install.index).term != pending->install.index_term;
     if (pending->error != 0)
         return pending->error;
-    if (!is_needed || pending->is_canceled || bzs_member_is_elected(member) ||
-        !bzs_member_is_within(member, pending->requested_ms, BZS_CATCH_UP_HEARTBEATS))
+    if (!is_needed(member, &pending->install) || pending->is_canceled || bzs_member_is_elected(member) ||
+        !bzs_member_is_within(member, pending->progress_ms, BZS_CATCH_UP_HEARTBEATS))
         return ECANCELED;
-    return lacks_chunk(member) || pending->snapshot.checksum == pending->install.checksum ? 0 : EBADMSG;
+    const bool is_complete = pending->snapshot.size >= pending->install.size;
+    return !is_complete || pending->snapshot.checksum == pending->install.checksum ? 0 : EBADMSG;
+}
+
+static void store_received(struct bzs_member *member) {
+    struct bzs_pending_snapshot *pending = &member->pending;
+    assert(pending->chunk.memory == NULL);
+    pending->chunk = pending->received;
+    pending->received = (struct bzs_fifo){0};
+    bzs_pending_snapshot_begin_work(member, BZS_PENDING_FETCHING);
 }
 
 static void continue_fetch(struct bzs_member *member, bool has_stored) {
+    struct bzs_pending_snapshot *pending = &member->pending;
     if (has_stored)
-        member->pending.requested_ms = member->now_ms;
+        pending->progress_ms = member->now_ms;
     if (!bzs_pending_snapshot_check(member, check_fetch(member)))
         return;
-    if (lacks_chunk(member) && has_stored)
-        request_chunk(member);
+    const bool is_complete = pending->snapshot.size >= pending->install.size;
+    if (!pending->awaits_chunk && pending->received_end < pending->install.size)
+        request_chunks(member, next_batch_chunks(member));
+    if (!is_complete && pending->received.size > 0)
+        store_received(member);
     /* A candidate could be elected before the log is replaced. The snapshot's term must be on disk first. */
-    if (!lacks_chunk(member) && raft_state(&member->raft) == RAFT_FOLLOWER &&
+    if (is_complete && raft_state(&member->raft) == RAFT_FOLLOWER &&
         bzs_raft_log_is_hard_state_synced(member->log))
         bzs_pending_snapshot_begin_work(member, BZS_PENDING_PUBLISHING);
 }

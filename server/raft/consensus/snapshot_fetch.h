@@ -3,7 +3,7 @@
  * @brief InstallSnapshot on a follower (thesis, section 5.1).
  *
  * In the thesis the leader pushes the chunks. Here InstallSnapshot only announces the snapshot, and the
- * follower requests the next chunk when it has stored the previous one.
+ * follower requests the chunks in batches. It stores one batch while the next one arrives.
  */
 #ifndef BLITZDB_SERVER_SNAPSHOT_FETCH_H
 #define BLITZDB_SERVER_SNAPSHOT_FETCH_H
@@ -12,11 +12,11 @@
 
 /** Handles InstallSnapshot: starts or continues fetching a snapshot whose last entry this log lacks. */
 void bzs_snapshot_fetch_receive_install(struct bzs_member *member, const struct bzs_raft_message *install);
-/** Begins to store a fetched chunk. */
+/** Keeps a fetched chunk until it can be stored. */
 void bzs_snapshot_fetch_receive_chunk(struct bzs_member *member, const struct bzs_raft_message *chunk);
 /**
- * Requests the next chunk. After the last one, the snapshot replaces the log and the data. Returns false if
- * no snapshot is being fetched.
+ * Stores chunks and requests more. After the last one, the snapshot replaces the log and the data. Returns
+ * false if no snapshot is being fetched.
  */
 bool bzs_snapshot_fetch_advance(struct bzs_member *member);
 

@@ -55,12 +55,14 @@ static void append_entries(struct bzs_member *member) {
     }
 }
 
-/** Creates the file of a fetched snapshot, or appends a chunk to it. */
+/** Creates the file of a fetched snapshot, or appends chunks to it and frees them. */
 static void store_chunk(struct bzs_member *member) {
     struct bzs_pending_snapshot *pending = &member->pending;
     const struct bzs_member_setup *setup = &member->setup;
     if (pending->snapshot.file != NULL) {
         pending->error = append(member, pending->chunk.memory, pending->chunk.size);
+        setup->env->free(setup->env->user, pending->chunk.memory);
+        pending->chunk = (struct bzs_fifo){0};
         return;
     }
     struct bzs_raft_snapshot_metadata metadata = pending->snapshot.metadata;

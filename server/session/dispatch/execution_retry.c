@@ -102,22 +102,38 @@ static void reply_refusal(const struct bzs_execution *execution, struct bzs_call
 }
 
 /**
+ * Returns how long a retry may keep its locks. On a follower the locks hold up replication, and the member
+ * would turn all its readers away if it fell behind by `group-max-lag`.
+ */
+static int64_t locked_limit_ms(const struct bzs_config *config, bool is_follower) {
+    enum { LOCKED_LIMIT_MIN_MS = 6000 };
+    const int64_t threshold_ms = config->script_time_limit_ms;
+    if (is_follower)
+        return config->group.lag_max_ms / 2;
+    return threshold_ms > LOCKED_LIMIT_MIN_MS ? threshold_ms : LOCKED_LIMIT_MIN_MS;
+}
+
+/**
  * Prepares the retry after a conflict, or turns the conflict into a refusal.
  *
  * A claim keeps other writers away, but expiry and eviction can still end every run that pauses. So after a
  * few conflicts, the next run keeps its locks for twice as long as this one has lasted. That time is limited,
- * so that SCRIPT KILL gets through. An execution that needs more time would otherwise be retried forever.
+ * so that SCRIPT KILL gets through. An execution that needs more time would otherwise be retried forever, so
+ * it is refused, or a follower redirects it to the leader.
  */
 static void handle_conflict(struct bzs_execution *execution) {
-    enum { LOCKED_LIMIT_MIN_MS = 6000, OVERLONG_RUNS_MAX = 2 };
+    enum { OVERLONG_RUNS_MAX = 2 };
     if (++execution->conflicts <= BZS_EXECUTION_FREE_RETRIES)
         return;
-    const int64_t threshold_ms = execution->call->server->config->script_time_limit_ms;
-    const int64_t limit_ms = threshold_ms > LOCKED_LIMIT_MIN_MS ? threshold_ms : LOCKED_LIMIT_MIN_MS;
+    const struct bzs_server *server = execution->call->server;
+    const bool is_follower = server->raft_status != NULL && server->raft_status->role == BZS_ROLE_FOLLOWER;
+    const int64_t limit_ms = locked_limit_ms(server->config, is_follower);
     const int64_t run_ns = bzs_clock_ns(CLOCK_MONOTONIC) - execution->run.begin_ns;
     const bool was_overlong = execution->locked_ns / 1000000 >= limit_ms && run_ns >= execution->locked_ns;
     execution->locked_ns = 2 * run_ns / 1000000 < limit_ms ? 2 * run_ns : limit_ms * 1000000;
-    if (was_overlong && ++execution->overlong_runs == OVERLONG_RUNS_MAX) {
+    if (was_overlong && is_follower) {
+        execution->run.outcome = BZS_RUN_NEEDS_LEADER;
+    } else if (was_overlong && ++execution->overlong_runs == OVERLONG_RUNS_MAX) {
         execution->run.outcome = BZS_RUN_REFUSED;
         execution->run.error =
             "ERR Keys kept expiring or changing during this long command or script, so it was rolled back; "

@@ -38,7 +38,7 @@ enum bzs_run_outcome {
     BZS_RUN_CONFLICT,
     BZS_RUN_OFFLOAD, /**< The script must start again in the job pool. */
     BZS_RUN_KILLED,
-    BZS_RUN_NEEDS_LEADER, /**< The script has tried to write on a follower. */
+    BZS_RUN_NEEDS_LEADER, /**< On a follower, the script has tried to write or is too slow. */
     BZS_RUN_REFUSED,      /**< The reason is `error` or, if that is NULL, `status`. */
 };
 

@@ -8,6 +8,7 @@ import argparse
 import concurrent.futures
 import contextlib
 import os
+import select
 import subprocess
 import sys
 
@@ -72,7 +73,7 @@ def scripts_run_until_they_write(options):
 
 
 def an_endless_script_holds_up_no_new_leader(options):
-    with Group(options.server, "--group-forward", "yes", election_ms=1000) as group:
+    with Group(options.server, "--group-forward", "yes", "--group-max-lag", "12000", election_ms=1000) as group:
         leader, follower = group.leader(), group.followers()[0]
         endless = encode("EVAL", "while true do redis.call('get', KEYS[1]) end", 1, "k")
         with reader_of(follower) as reader, contextlib.closing(leader.client()) as writer:
@@ -86,6 +87,16 @@ def an_endless_script_holds_up_no_new_leader(options):
             until(lambda: ask_all(writer, [("INCR", "k"), ("WAIT", 2, 3000)])[1] < 2, "the script holds up the follower")
             equal(leader.ask("CLUSTER", "HANDOVER", follower.address), b"OK")
             equal(follower.ask("SET", "other", 0), b"OK")
+
+
+def a_script_that_would_hold_up_a_follower_is_redirected(options):
+    with Group(options.server, "--group-max-lag", "1000", election_ms=1000) as group:
+        leader, follower = group.leader(), group.followers()[0]
+        with reader_of(follower) as reader, contextlib.closing(leader.client()) as writer:
+            until(lambda: reader.ask("GET", "k") is None, "the follower serves reads")
+            reader.connection.sendall(encode("EVAL", "while true do redis.call('get', KEYS[1]) end", 1, "k"))
+            until(lambda: writer.ask("INCR", "k") and select.select([reader.connection], [], [], 0)[0], "the script ends")
+            equal(reader.read(), follower.ask("GET", "k"))
 
 
 def role_of(member, leader):
@@ -179,6 +190,17 @@ def the_group_does_not_depend_on_its_replicas(options):
             expect(status == 0 and "unreachable" in said and "(read replica" in said, said)
 
 
+def a_removed_replica_says_so(options):
+    with Group(options.server, size=1, election_ms=500) as group:
+        leader = group.leader()
+        replica = add_replica(options, group)
+        replica.end()
+        equal(leader.ask("CLUSTER", "MEMBER", "REMOVE", replica.address), b"OK")
+        replica.start()
+        until(lambda: "was removed from its group" in replica.said(), "the replica warns")
+        until(lambda: str(replica.ask("GET", "k")).endswith(leader.address), "the replica redirects")
+
+
 def an_old_leader_promotes_no_replica(options):
     with Group(options.old, size=1, election_ms=1000) as group:
         old = group.leader()
@@ -196,7 +218,7 @@ def an_old_leader_promotes_no_replica(options):
 
 
 CASES = [members_that_wait_has_counted_return_the_write, a_replica_keeps_its_role,
-         the_group_does_not_depend_on_its_replicas]
+         the_group_does_not_depend_on_its_replicas, a_removed_replica_says_so]
 
 
 def main():
@@ -206,7 +228,8 @@ def main():
     parser.add_argument("--scripts", type=int, default=1)
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
-    cases = CASES + [scripts_run_until_they_write, an_endless_script_holds_up_no_new_leader] * options.scripts
+    cases = CASES + [scripts_run_until_they_write, an_endless_script_holds_up_no_new_leader,
+                     a_script_that_would_hold_up_a_follower_is_redirected] * options.scripts
     cases += [an_old_leader_promotes_no_replica] * bool(options.old)
     chosen = [case for case in cases if not options.cases or case.__name__ in options.cases]
     with concurrent.futures.ThreadPoolExecutor() as pool:  # the cases mostly wait for timers
