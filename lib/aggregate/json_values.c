@@ -4,6 +4,8 @@
 
 /** Returns false if no more values are wanted, or if the query has failed. */
 static bool add_value(struct bzd_json_values *values, const struct bzd_json_node *node) {
+    if (values->wanted == 1 && node->kind == BLITZDB_JSON_NULL) /* An index skips it too. */
+        return true;
     if (values->count == values->capacity) {
         blitzdb_datum *grown = bzd_scratch_alloc(values->scratch, (2 * values->count + 4) * sizeof *grown);
         if (grown == NULL)
@@ -42,6 +44,8 @@ static blitzdb_status add_match(void *user, const struct bzd_json_match *match) 
 blitzdb_datum bzd_json_values_read(struct bzd_json_values *values, const struct bzd_field *field,
                                    bool wants_first) {
     struct bzd_json_document document;
+    if (!bzd_json_column_charge(values->execution, field, values->execution->emitted))
+        return blitzdb_datum_none();
     bzd_json_document_init(&document, field->heap, values->execution->emitted);
     values->items = NULL;
     values->count = values->capacity = 0;

@@ -2,6 +2,7 @@
 
 #include "base/alloc.h"
 #include "base/number.h"
+#include "json/numeral.h"
 #include "json/path_regex.h"
 
 /** The work that checking all regular expressions of one path may take. */
@@ -205,7 +206,12 @@ static bool compile_number(struct compiler *compiler, struct bzd_json_term *term
     while (at < compiler->end && *at != '\0' && strchr("0123456789+-.eE", *at) != NULL)
         at++;
     struct bzd_slice text = bzd_slice_of(compiler->at, (size_t)(at - compiler->at));
-    if (!bzd_parse_integer(text, &term->integer)) {
+    struct bzd_json_node number;
+    if (text.size > 0 && bzd_json_numeral_decode(text, false, &number) == text.size &&
+        number.kind == BLITZDB_JSON_UNSIGNED) {
+        term->kind = BZD_JSON_TERM_UNSIGNED;
+        term->integer = number.integer;
+    } else if (!bzd_parse_integer(text, &term->integer)) {
         term->kind = BZD_JSON_TERM_REAL;
         if (!bzd_parse_double(text, &term->real))
             return fail(compiler, "expected @, $, a string, a number, true, false or null");

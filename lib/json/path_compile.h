@@ -50,6 +50,7 @@ enum bzd_json_term_kind {
     BZD_JSON_TERM_ROOT,    /**< has steps as children */
     BZD_JSON_TERM_STRING,  /**< `text` and `size` */
     BZD_JSON_TERM_INTEGER,
+    BZD_JSON_TERM_UNSIGNED, /**< the bits of a number above INT64_MAX in `integer` */
     BZD_JSON_TERM_REAL,
     BZD_JSON_TERM_NULL,
     BZD_JSON_TERM_FALSE,

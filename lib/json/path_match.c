@@ -104,8 +104,9 @@ static blitzdb_status evaluate_operand(struct comparison *comparison, const stru
         return follow(&walk, operand + 1,
                       operand->kind == BZD_JSON_TERM_ROOT ? &evaluation->root : comparison->current);
     }
-    static const uint8_t kinds[] = {BLITZDB_JSON_STRING, BLITZDB_JSON_INTEGER, BLITZDB_JSON_DOUBLE,
-                                    BLITZDB_JSON_NULL,   BLITZDB_JSON_BOOLEAN, BLITZDB_JSON_BOOLEAN};
+    static const uint8_t kinds[] = {BLITZDB_JSON_STRING, BLITZDB_JSON_INTEGER, BLITZDB_JSON_UNSIGNED,
+                                    BLITZDB_JSON_DOUBLE, BLITZDB_JSON_NULL,    BLITZDB_JSON_BOOLEAN,
+                                    BLITZDB_JSON_BOOLEAN};
     struct bzd_json_match literal = {.value = {.kind = kinds[operand->kind - BZD_JSON_TERM_STRING]}};
     if (operand->kind == BZD_JSON_TERM_STRING) {
         literal.value.data = (const uint8_t *)operand->text;

@@ -41,6 +41,15 @@ bool bzd_json_column_init(struct bzd_execution *execution, struct bzd_field *fie
     return execution->status == BLITZDB_OK;
 }
 
+bool bzd_json_column_charge(struct bzd_execution *execution, const struct bzd_field *field,
+                            const uint8_t *entry) {
+    struct bzd_json_document document;
+    if (field->json == NULL || field->json->path.is_definite)
+        return true;
+    bzd_json_document_init(&document, field->heap, entry);
+    return bzd_execution_step(execution, bzd_value_bytes(&document.value) / 64);
+}
+
 static void check_read(struct bzd_execution *execution, const struct bzd_field *field,
                        blitzdb_status status) {
     if (status != BLITZDB_OK && status != BLITZDB_NOT_FOUND)
@@ -107,10 +116,12 @@ static void show_matches(struct bzd_execution *execution, const struct bzd_field
     const blitzdb_env arena = arena_of(execution);
     struct bzd_json_document document;
     struct bzd_json_node match;
+    *datum_out = blitzdb_datum_none();
+    if (!bzd_json_column_charge(execution, field, entry))
+        return;
     bzd_json_document_init(&document, field->heap, entry);
     text->env = &arena;
     text->size = 0;
-    *datum_out = blitzdb_datum_none();
     blitzdb_status status = shown == ALL_MATCHES
                                 ? show_all(field, &document.root, text, datum_out)
                                 : bzd_json_path_first(&field->json->path, &document.root, &match);
@@ -153,7 +164,8 @@ void bzd_json_column_value(struct bzd_execution *execution, const struct bzd_fie
     *datum_out = blitzdb_datum_none();
     if (field->json->takes_any_kind || field->is.kind == BLITZDB_FIELD_VECTOR)
         show_matches(execution, field, entry, FIRST_MATCH, text, datum_out);
-    else if (!bzd_json_field_read(field->json, entry, text, take_first_value,
+    else if (bzd_json_column_charge(execution, field, entry) &&
+             !bzd_json_field_read(field->json, entry, text, take_first_value,
                                   &(struct first_value){field, datum_out}))
         check_read(execution, field, BLITZDB_NO_MEMORY);
     text->env = NULL;

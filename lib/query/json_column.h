@@ -13,6 +13,13 @@
 /** Makes an undeclared field read the path that is its name. Returns false if the query has failed. */
 bool bzd_json_column_init(struct bzd_execution *execution, struct bzd_field *field);
 
+/**
+ * Counts the work of reading a field from a document, unless the path leads straight to its match. Returns
+ * false if the query has failed, and the caller then skips the document.
+ */
+bool bzd_json_column_charge(struct bzd_execution *execution, const struct bzd_field *field,
+                            const uint8_t *entry);
+
 /** Reads the value by which a key is sorted and grouped. The bytes may be in `text`, which starts
  * zeroed. They are valid until that buffer is used again, or else until the query ends. */
 void bzd_json_column_value(struct bzd_execution *execution, const struct bzd_field *field,

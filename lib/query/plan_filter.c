@@ -1,5 +1,7 @@
 #include "query/planner.h"
 
+#include "query/json_column.h"
+
 /** A predicate that is tested on each value of a field. */
 struct value_test {
     struct bzd_execution *execution;
@@ -43,7 +45,8 @@ static uint64_t select_by_values(const struct bzd_plan *test, const struct bzd_f
     while (keys != 0) {
         const unsigned i = bzd_key_batch_next(&keys);
         struct value_test state = {batch->execution, test, false};
-        if (!bzd_field_each_value(field, batch->pairs[i].entry, batch->execution->view.now_ms,
+        if (bzd_json_column_charge(batch->execution, field, batch->pairs[i].entry) &&
+            !bzd_field_each_value(field, batch->pairs[i].entry, batch->execution->view.now_ms,
                                   test->values.count > 0 ? find_in_values : test_value, &state))
             bzd_execution_fail(batch->execution, BLITZDB_NO_MEMORY, field->is.name, "could not be read");
         passed |= (uint64_t)state.has_passed << i;

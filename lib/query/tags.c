@@ -1,5 +1,7 @@
 #include "query/tags.h"
 
+#include "query/json_column.h"
+
 /** Hashes the code of a word. The hash depends on a secret, so that nobody can choose words that collide. */
 static uint64_t hash_of(const struct bzd_tags *tags, uint64_t code) {
     return bzd_hash(tags->field->heap->hash_key, 0, bzd_slice_of(&code, sizeof code)) | BZD_CODE_SIGN;
@@ -47,7 +49,8 @@ static bool add_words(void *user, struct bzd_slice bytes) {
 }
 
 static void add_entry(struct bzd_tags *tags, const uint8_t *entry) {
-    if (!bzd_field_each_value(tags->field, entry, 0, add_words, tags))
+    if (bzd_json_column_charge(tags->execution, tags->field, entry) &&
+        !bzd_field_each_value(tags->field, entry, 0, add_words, tags))
         bzd_execution_fail(tags->execution, BLITZDB_NO_MEMORY, tags->field->is.name, "could not be read");
 }
 
@@ -73,13 +76,15 @@ static bool has_code(const struct bzd_tags *tags, uint64_t code) {
 bool bzd_tags_take_from_tree(struct bzd_tags *tags) {
     struct bzd_execution *execution = tags->execution;
     const struct bzd_view *view = &execution->view;
-    if (!tags->field->is_sorted || view->due_count > 0 || view->mixed[tags->field - view->fields] != 0)
+    if (!tags->field->is_sorted || view->due_count > 0)
         return false;
     const struct bzd_pairs *tree = bzd_execution_tree(execution, tags->field);
     uint64_t examined = 0;
     for (struct bzd_pair_run run = bzd_pairs_seek(tree, 0);
          run.count > 0 && bzd_execution_step(execution, 1);) {
         const struct bzd_pair pair = run.pairs[0];
+        if (!bzd_view_has_one_word(view, tags->field, pair.code))
+            return false;
         if (!has_code(tags, pair.code)) {
             if (++examined > execution->query.effort && execution->query.effort != 0)
                 bzd_execution_fail(execution, BLITZDB_TOO_LARGE, NULL,

@@ -21,7 +21,7 @@ struct bzd_tags {
 bool bzd_tags_take(void *user, struct bzd_key_batch *batch, uint64_t keys);
 
 /** Adds the words of all keys by reading at most one key for each code in the field's tree. Returns false,
- * and does nothing, if the tree does not identify the words; the caller then scans the keys. */
+ * perhaps after adding some, if the tree does not identify the words; the caller then scans the keys. */
 bool bzd_tags_take_from_tree(struct bzd_tags *tags);
 
 #endif

@@ -218,6 +218,11 @@ def case_documents(_, client):
         ("fox", "ADDSCORES SCORER DISMAX GROUPBY 0 REDUCE SUM 1 @__score AS s", [b"s", b"3"]),
     ):
         same(client.ask("FT.AGGREGATE", "docs", query, *steps.split())[1:], rows, steps)
+    for i, (x, n) in enumerate((([100], [None, 3]), ([9], [1]), ([10], [2]))):
+        client.ask("JSON.SET", "d:%d" % i, "$", json.dumps({"x": x, "n": n}))
+    for steps in ("SORTBY 1 @x", "FILTER 1 SORTBY 1 @x", "SORTBY 2 @n DESC", "FILTER 1 SORTBY 2 @n DESC"):
+        rows = client.ask("FT.AGGREGATE", "docs", "*", "LOAD", 3, "$.x", "AS", "x", *steps.split())[1:]
+        same([row[1] for row in rows], [b"[9]", b"[10]", b"[100]"][::-1 if "DESC" in steps else 1], steps)
     refused(client.ask(*"FT.AGGREGATE docs * GROUPBY 1 $[".split()), "offset")
     same(client.ask("FT.DROPINDEX", "docs", "DD"), b"OK")
 

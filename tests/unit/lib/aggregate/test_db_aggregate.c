@@ -208,6 +208,30 @@ Test(aggregate, cancellation) {
     cr_assert_eq(status, BLITZDB_CANCELED);
 }
 
+/* A path can search a large document and find nothing, so the search itself has to count as work. */
+Test(aggregate, a_search_through_documents_can_be_canceled) {
+    static char text[100002];
+    for (size_t i = 0; i < sizeof text - 2; i++)
+        text[i] = i == 0 ? '[' : i % 2 != 0 ? '7' : ',';
+    text[sizeof text - 2] = ']';
+    const blitzdb_field field = {
+        .name = "w", .source = "$..w", .kind = BLITZDB_FIELD_WORD, .flags = BLITZDB_FIELD_UNSORTED};
+    const blitzdb_index index = {sizeof index, "docs", BLITZDB_TYPE_JSON, .fields = &field, .field_count = 1};
+    cr_assert_eq(blitzdb_index_create(db, &index, NULL), BLITZDB_OK);
+    cr_assert_eq(blitzdb_json_set(db, "x", 1, "$", text, strlen(text), NULL), BLITZDB_OK);
+    query.index = "docs";
+    RUN(GROUP({.source = "w"}));
+    cr_assert_eq(status, BLITZDB_OK);
+    query.cancel = cancel_at_once;
+    RUN(GROUP({.source = "w"}));
+    cr_assert_eq(status, BLITZDB_CANCELED);
+    RUN(LOAD({.source = "$..x"}));
+    cr_assert_eq(status, BLITZDB_CANCELED);
+    query.filter = &(blitzdb_filter){.test = BLITZDB_TEST_PRESENT, .field = "w"};
+    RUN(LOAD({.source = "__key"}));
+    cr_assert_eq(status, BLITZDB_CANCELED);
+}
+
 /* A property may name a distance in the filter. The search for that name has the limits of the planner. */
 Test(aggregate, large_filters) {
     static blitzdb_filter parts[1000];
