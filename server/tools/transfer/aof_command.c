@@ -82,22 +82,42 @@ size_t bzx_aof_find_keys(struct bzx_aof_command command,
     return count + put_range(command, rest, ranges_out + count);
 }
 
+bool bzx_aof_reads_by_pattern(struct bzx_aof_command command) {
+    if (!bzx_aof_is(command, "SORT"))
+        return false;
+    for (size_t i = 3; i < command.argc; i++)
+        if (bzs_slice_is_among(command.argv[i - 1], "BY GET") &&
+            memchr(command.argv[i].data, '*', command.argv[i].size) != NULL)
+            return true;
+    return false;
+}
+
 /* ---- Commands of newer servers ---- */
+
+/* Returns the number of words of the option of XADD at `words`, or 0 if the id begins there. */
+static size_t add_option_size(const struct bzs_slice words[2]) {
+    if (bzs_slice_is_among(words[0], "MAXLEN MINID"))
+        return bzs_slice_is_among(words[1], "= ~") ? 3 : 2;
+    if (bzs_slice_is_among(words[0], "LIMIT IDMPAUTO"))
+        return 2;
+    return bzs_slice_is(words[0], "IDMP") ? 3
+                                          : bzs_slice_is_among(words[0], "NOMKSTREAM KEEPREF DELREF ACKED");
+}
 
 size_t bzx_aof_drop_producer(struct bzs_slice *argv, size_t argc) {
     bool has_producer = false;
-    for (size_t i = 2; i + 2 < argc && bzs_slice_is(argv[0], "XADD"); i++) {
-        size_t count = bzs_slice_is(argv[i], "IDMP") ? 3 : bzs_slice_is(argv[i], "IDMPAUTO") ? 2 : 0;
-        if (count > 0 && i + count < argc) {
+    for (size_t i = 2; i + 2 < argc && bzs_slice_is(argv[0], "XADD");) {
+        const size_t count = add_option_size(argv + i);
+        /* Redis replaces an asterisk by the id if it has added an entry. */
+        if (count == 0 || i + count >= argc)
+            return has_producer && bzs_slice_is(argv[i], "*") ? 0 : argc;
+        if (bzs_slice_is_among(argv[i], "IDMP IDMPAUTO")) {
             argc -= count;
             memmove(argv + i, argv + i + count, (argc - i) * sizeof *argv);
             has_producer = true;
+        } else {
+            i += count;
         }
-        if (bzs_slice_is(argv[i], "*")) /* Redis replaces this by the id if it has added an entry. */
-            return has_producer ? 0 : argc;
-        bool is_threshold = i > 2 && bzs_slice_is_among(argv[i - 1], "MINID = ~");
-        if (!is_threshold && memchr(argv[i].data, '-', argv[i].size) != NULL)
-            break; /* This is the id, and the fields follow. */
     }
     return argc;
 }

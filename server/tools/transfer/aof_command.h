@@ -33,6 +33,9 @@ unsigned bzx_aof_number_at(struct bzx_aof_command command, size_t index);
 size_t bzx_aof_find_keys(struct bzx_aof_command command,
                          struct bzs_replay_keys ranges_out[BZS_REPLAY_RANGES_MAX]);
 
+/** Returns true for a SORT with a pattern, which may read any key. */
+bool bzx_aof_reads_by_pattern(struct bzx_aof_command command);
+
 /**
  * Removes the options IDMP and IDMPAUTO from an XADD, and returns the new number of arguments. That is 0 if
  * the source has recognized the entry as a duplicate, and the command must be skipped.

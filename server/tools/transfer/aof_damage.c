@@ -128,17 +128,6 @@ void bzx_damage_spread(struct bzx_damage *damage, struct bzx_aof_command command
     set_state(damage, target, BZX_KEY_DAMAGED);
 }
 
-/** Returns true for a SORT with a pattern, which may read any key. */
-static bool reads_by_pattern(struct bzx_aof_command command) {
-    if (!bzx_aof_is(command, "SORT"))
-        return false;
-    for (size_t i = 3; i < command.argc; i++)
-        if (bzs_slice_is_among(command.argv[i - 1], "BY GET") &&
-            memchr(command.argv[i].data, '*', command.argv[i].size) != NULL)
-            return true;
-    return false;
-}
-
 bool bzx_damage_admit(struct bzx_damage *damage, struct bzx_aof_command command) {
     struct key target;
     if (!damage->has_gaps || command.argc < 2 || bzx_aof_is(command, "DEL UNLINK GETDEL GETSET"))
@@ -156,7 +145,7 @@ bool bzx_damage_admit(struct bzx_damage *damage, struct bzx_aof_command command)
             remove_marker(damage, first);
         return bzx_aof_find_option(command, 3, "KEEPTTL") == 0 || !has_marker(damage, first);
     }
-    if (reads_by_pattern(command) || visit_keys(damage, command, is_damaged_input))
+    if (bzx_aof_reads_by_pattern(command) || visit_keys(damage, command, is_damaged_input))
         return false;
     (void)visit_keys(damage, command, clear_output);
     return true;

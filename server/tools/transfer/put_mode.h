@@ -21,7 +21,7 @@ const char *bzx_put_mode_name(enum bzx_put_mode mode);
 
 struct bzx_put_rule {
     enum bzx_put_mode mode;
-    bool is_continued; /**< an earlier run has put keys there: they are its own, and must still be there */
+    uint64_t earlier_keys; /**< the keys that an earlier run has put there, which should still be there */
 };
 
 /** Whether a target with so many keys may be used; false with a failure. */

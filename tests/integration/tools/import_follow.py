@@ -4,6 +4,7 @@
     import_follow.py --server build/dev/bin/blitzdb-server --cli build/dev/bin/blitzdb-cli --builds build [CASE...]
 """
 
+import itertools
 import random
 import re
 import signal
@@ -109,6 +110,7 @@ def releases(place):
                 "FUNCTION DELETE gone")
         if release == "redis-8.8":
             run(source, *2 * ["XADD once IDMP p 1 * a 1", "XADD once IDMPAUTO p MAXLEN 9 * a *"])
+            run(source, "XADD plain 5 idmpauto 1 b 2", "XADD plain MAXLEN 9 6 a idmp b 2 c idmp d 4")
         tool.finish().hear("verified")
         same("the mark of the target", unfinished(target), "0")
         expect("still being written" not in tool.said, tool.said)
@@ -130,20 +132,23 @@ def forgotten_writer(place):
     """A cut link is reported, and so is a writer that goes on after the end of the import."""
     source, target = start_redis(place, "redis-8.8", *BACKLOG), place.blitzdb()
 
-    def warns():
+    def warns(write):
         client_of(target).ask("FLUSHALL")
+        run(source, ("MSET", *range(40000)), ("HSET", "hash", *range(40000)))
+        numbers = itertools.count(0, 2)
         tool = Import(place, source.url, "-s", target.socket).hear("caught up")
         run(source, "INCR counter")
         await_target(source)
         run(source, "CLIENT KILL TYPE replica")
         tool.hear("source: reconnected").process.send_signal(signal.SIGINT)
-        until(lambda: run(source, "INCR counter") or not tool.listener.is_alive(), "the import ends")
+        until(lambda: run(source, write % next(numbers)) or not tool.listener.is_alive(), "the import ends")
         has_warned = "still being written" in tool.said
         tool.wait(3 if has_warned else 0)
         return has_warned
 
     # The import watches only briefly, and a loaded machine may not run the writer meanwhile.
-    until(warns, "the import warns of the writer")
+    for write in ("INCRBY counter %d", "DEL %d", "HDEL hash %d"):
+        until(lambda: warns(write), "the import warns of the writer")
 
 
 @case
@@ -273,14 +278,17 @@ def failures(place):
     place.run(1, *command)
     expect("add --replace" in place.said, place.said)
     tool = Import(place, source.url, "-s", target.socket, "--replace").hear("caught up")
-    run(source, "SELECT 5", "SET far 1")
-    tool.wait(1).hear("DB index is out of range").hear("the target is incomplete")
+    run(source, ("FUNCTION", "LOAD", LIBRARY % ("stale", "stale")), "SELECT 5", "SET far 1")
+    tool.wait(1).hear("DB index is out of range").hear("`databases`").hear("the target is incomplete")
 
-    run(source, "DEL far", "SELECT 0", "SET taken 1")
+    run(source, "DEL far", "SELECT 0", "SET taken 1", "FUNCTION FLUSH")
     tool = Import(place, source.url, "-s", target.socket, "--replace").hear("caught up")
     run(source, "RENAME array taken", "ARSET healed 0 x", "SET healed 1", "ARSET other 0 x")
-    tool.finish(3).hear('"key":"taken"').hear('"key":"other"')
-    same("the keys", client_of(target).ask("KEYS", "*"), [b"healed"])
+    run(source, ("RESTORE", "restored", 0, source.client.ask("DUMP", "other")), "ARSET kept 0 x", "SET kept 1 XX",
+        "RPUSH list 1", "SORT list BY nosort GET # STORE list")
+    tool.finish(3).hear('"key":"taken"').hear('"key":"other"').hear('"key":"restored"').hear('"key":"kept"')
+    same("the keys", sorted(client_of(target).ask("KEYS", "*")), [b"healed", b"list"])
+    same("the libraries", client_of(target).ask("FUNCTION", "LIST"), [])
     place.run(1, *command)
     expect("needs an empty one" in place.said, place.said)
 

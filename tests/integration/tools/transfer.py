@@ -292,10 +292,12 @@ def interrupted(place):
     os.rename(place.path("moved"), place.path("target"))
     with open(place.path("blitzdb-import.state"), "r+b") as state:  # as if the first run had left a key out
         text = state.read().rpartition(b"crc32c ")[0].replace(b"\nleft-out 0\n", b"\nleft-out 1\n")
+        text = text.replace(b"\nput ", b"\nput 9")  # and had put many more keys
         state.seek(0)
         state.write(text + b"crc32c %08x\n" % transfer_hard.crc32c(text))
     place.run(3, *words)
     expect("1 x left out before the interruption" in place.said, place.said)
+    expect("resumes an earlier one" in place.said and "holds only" in place.said, place.said)
     same("an interrupted import", place.digest_of_directory("target"), digest(source))
     place.run(0, "dump", "--dir", "target", "-o", "whole.rdb")
     expect("has not finished" not in place.said and "for an RDB file, use export" in place.said, place.said)

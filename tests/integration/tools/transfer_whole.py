@@ -42,6 +42,7 @@ LOGS = (
     ("EVAL script 1 good|PUBLISH other 1|SET other 1", "other", "bad good"),
     ("XADD x NOMKSTREAM 1-1 f v|XADD x MAXLEN = 9 IDMP p i 1-1 f v|XADD x IDMPAUTO p 2-1 IDMP v|XCFGSET x IDMP-DURATION 9",
      "good x", "bad"),
+    ("XADD x 5 idmpauto v|XADD x MAXLEN 9 6 IDMP v f v|XADD x 7 idmpauto v * v", "good x", "bad"),
     ("XADD duplicate IDMP p i * f v|XADD duplicate IDMPAUTO p MINID 1-1 * f v", "good", "bad"),
 )
 

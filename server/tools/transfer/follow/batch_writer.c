@@ -134,8 +134,11 @@ static bool check_step(struct bzx_writer *writer, const struct lane *lane, struc
     else if (bzt_reply_is_error(reply, "IMPORTGAP"))
         writer->has_gap = true;
     else
-        (void)bzx_fail(writer->failure, BZX_EXIT_FAILED, "%.200s: %.500s", bzt_client_name(lane->client),
-                       reply->type == BZT_ERROR ? reply->text : "unexpected reply to IMPORT");
+        (void)bzx_fail(writer->failure, BZX_EXIT_FAILED, "%.200s: %.500s%s", bzt_client_name(lane->client),
+                       reply->type == BZT_ERROR ? reply->text : "unexpected reply to IMPORT",
+                       reply->type == BZT_ERROR && strstr(reply->text, "DB index is out of range") != NULL
+                           ? "; give the target as many `databases` as the source has"
+                           : "");
     bzt_reply_destroy(reply);
     return is_applied;
 }

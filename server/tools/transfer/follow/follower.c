@@ -19,9 +19,10 @@ enum {
     IDLE_POLL_MS = 20,
     PROBE_PERIOD_MS = 250,
     TOPOLOGY_PERIOD_MS = 3000,
-    CAUGHT_UP_MS = 500,  /* the lag below which the import has caught up */
-    BEHIND_MS = 5000,    /* the lag above which it has fallen behind again */
-    LATE_WRITE_MS = 100, /* how long the streams are watched for writes after the import has ended */
+    CAUGHT_UP_MS = 500,       /* the lag below which the import has caught up */
+    BEHIND_MS = 5000,         /* the lag above which it has fallen behind again */
+    LATE_WRITE_MS = 100,      /* how long the streams are watched for writes after the import has ended */
+    LATE_DELETIONS_MAX = 100, /* how many of the deletions among those writes are looked up in the target */
 };
 
 struct master {
@@ -86,6 +87,17 @@ static void notice_signal(struct follower *self) {
 
 /* ---- Full syncs ---- */
 
+/* Finds out whether an unfinished import of another process has left function libraries in the target. */
+static bool find_old_libraries(struct bzx_applier *applier) {
+    const struct bzs_slice list[] = {{"FUNCTION", 8}, {"LIST", 4}};
+    struct bzt_reply *reply = bzx_writer_call(applier->writer, (struct bzx_destination){0, 0}, list, 2);
+    if (reply == NULL)
+        return false;
+    applier->has_libraries |= reply->type == BZT_ARRAY && reply->count > 0;
+    bzt_reply_destroy(reply);
+    return true;
+}
+
 /* The target is first changed when a master has accepted PSYNC. */
 static bool delete_old_keys(struct follower *self, struct master *master) {
     struct bzx_applier *applier = self->applier;
@@ -96,6 +108,8 @@ static bool delete_old_keys(struct follower *self, struct master *master) {
     self->has_begun = true;
     if (!deletes_all && !master->has_keys)
         return true;
+    if (deletes_all && !find_old_libraries(applier))
+        return false;
     if (deletes_all || self->count == 1) {
         const struct bzs_slice flush[] = {{"FUNCTION", 8}, {"FLUSH", 5}};
         *applier->tally = (struct bzx_tally){0};
@@ -279,15 +293,35 @@ static void report_resumptions(struct follower *self) {
 
 /* ---- The end ---- */
 
-/* A master without writers still replicates expiries, evictions and the messages of Sentinels. */
-static bool has_late_write(struct master *master) {
+/* Returns true if the first key or field that a command deletes is in the target and has no expiry. */
+static bool deletes_persistent_data(struct bzx_applier *applier, const struct bzx_link_command *command) {
+    const bool is_field = bzs_slice_is(command->argv[0], "HDEL");
+    if (command->argc < (is_field ? 3 : 2))
+        return false;
+    const struct bzs_slice key = command->argv[1], last = command->argv[is_field ? 2 : 1];
+    const struct bzs_slice words[] = {
+        bzs_slice_of(is_field ? "HPTTL" : "PTTL"), key, {"FIELDS", 6}, {"1", 1}, last};
+    struct bzt_reply *reply = bzx_writer_call(
+        applier->writer, bzx_applier_place(applier, command->keyspace, key), words, is_field ? 5 : 2);
+    const struct bzt_reply *ttl =
+        reply != NULL && reply->type == BZT_ARRAY && reply->count > 0 ? reply->elements : reply;
+    const bool is_persistent = ttl != NULL && ttl->type == BZT_INTEGER && ttl->integer == -1;
+    bzt_reply_destroy(reply);
+    return is_persistent;
+}
+
+/* A master without writers still replicates expiries, which are deletions, and the messages of Sentinels. */
+static bool has_late_write(struct bzx_applier *applier, struct master *master) {
     struct bzx_link_command command;
     struct bzx_failure ignored = {BZX_EXIT_OK, ""};
+    unsigned deletions = 0;
     for (size_t bytes = 0; bytes < TURN_BYTES; bytes += command.raw.size) {
         if (bzx_link_next(master->link, 0, &command, &ignored) != BZX_LINK_COMMAND)
             return false;
-        if (!command.is_control &&
-            !bzs_slice_is_among(command.argv[0], "DEL UNLINK HDEL MULTI EXEC PUBLISH SPUBLISH SCRIPT"))
+        if (command.is_control || bzs_slice_is_among(command.argv[0], "MULTI EXEC PUBLISH SPUBLISH SCRIPT"))
+            continue;
+        if (!bzs_slice_is_among(command.argv[0], "DEL UNLINK HDEL") ||
+            (deletions++ < LATE_DELETIONS_MAX && deletes_persistent_data(applier, &command)))
             return true;
     }
     return false;
@@ -300,7 +334,7 @@ static bool finish(struct follower *self) {
     (void)poll(NULL, 0, LATE_WRITE_MS);
     progress_line_clear(self->applier->line);
     for (struct master *master = self->masters; master < self->masters + self->count; master++) {
-        if (!has_late_write(master))
+        if (!has_late_write(self->applier, master))
             continue;
         self->applier->tally->needs_attention = true;
         (void)fprintf(stderr,

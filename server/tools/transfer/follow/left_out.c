@@ -67,11 +67,11 @@ static bool is_transfer(unsigned keyspace, struct bzx_aof_command command, struc
     return true;
 }
 
-/* Returns true if the command deletes or overwrites its keys, although its declaration says that it reads
- * them. */
-static bool replaces_keys(struct bzx_aof_command command) {
-    return bzx_aof_is(command, "DEL UNLINK GETDEL GETSET") ||
-           (bzx_aof_is(command, "SET") && bzx_aof_find_option(command, 3, "XX KEEPTTL") == 0);
+/* Returns how the result of a command depends on a key, which is not always what its declaration says. */
+static enum bzs_replay_use use_of(struct bzx_aof_command command, enum bzs_replay_use declared) {
+    if (bzx_aof_is(command, "SET"))
+        return bzx_aof_find_option(command, 3, "XX KEEPTTL") > 0 ? BZS_REPLAY_UPDATES : BZS_REPLAY_OVERWRITES;
+    return bzx_aof_is(command, "DEL UNLINK GETDEL GETSET") ? BZS_REPLAY_OVERWRITES : declared;
 }
 
 /* Calls `visit` for each key of a command until it returns false, and returns false then. */
@@ -79,12 +79,12 @@ static bool visit_keys(struct bzx_applier *applier, unsigned keyspace, struct bz
                        bool (*visit)(struct bzx_applier *applier, struct key key, enum bzs_replay_use use)) {
     struct bzs_replay_keys ranges[BZS_REPLAY_RANGES_MAX];
     size_t count = bzx_aof_find_keys(command, ranges);
-    bool replaces = replaces_keys(command);
-    for (const struct bzs_replay_keys *range = ranges; range < ranges + count; range++)
+    for (const struct bzs_replay_keys *range = ranges; range < ranges + count; range++) {
+        const enum bzs_replay_use use = use_of(command, range->use);
         for (size_t i = range->first; i <= range->last; i += range->step)
-            if (!visit(applier, (struct key){keyspace, command.argv[i]},
-                       replaces ? BZS_REPLAY_OVERWRITES : range->use))
+            if (!visit(applier, (struct key){keyspace, command.argv[i]}, use))
                 return false;
+    }
     return true;
 }
 
@@ -113,9 +113,7 @@ bool bzx_left_out_affects(struct bzx_applier *applier, unsigned keyspace, struct
     struct key to;
     if (is_transfer(keyspace, command, &to))
         return has(applier, (struct key){keyspace, command.argv[1]});
-    /* SORT with a pattern can read any key. */
-    return (bzx_aof_is(command, "SORT") && bzx_aof_find_option(command, 2, "BY GET") > 0) ||
-           !visit_keys(applier, keyspace, command, is_whole_input);
+    return bzx_aof_reads_by_pattern(command) || !visit_keys(applier, keyspace, command, is_whole_input);
 }
 
 bool bzx_left_out_note(struct bzx_applier *applier, unsigned keyspace, struct bzx_aof_command command) {

@@ -1,5 +1,8 @@
 #include "follow/stream_command.h"
 
+#include <blitzdb/keyspace.h>
+#include <blitzdb/rdb.h>
+
 #include "follow/cross_slot.h"
 #include "follow/full_sync.h"
 #include "follow/left_out.h"
@@ -14,7 +17,7 @@ enum treatment {
     FLUSH,
     FUNCTION,
     SCRIPT,
-    ARRIVAL,
+    RESTORE,
     MIGRATION,
     UNSUPPORTED,
 };
@@ -30,7 +33,7 @@ static const struct {
     {"FLUSHALL FLUSHDB", FLUSH},
     {"FUNCTION", FUNCTION},
     {"EVAL EVALSHA", SCRIPT},
-    {"RESTORE-ASKING", ARRIVAL},
+    {"RESTORE RESTORE-ASKING", RESTORE},
     {"TRIMSLOTS SFLUSH CLUSTER", MIGRATION},
 };
 
@@ -142,12 +145,21 @@ static bool translate(struct bzx_applier *applier, struct write *write) {
     return parts > 0 || pass(applier, write);
 }
 
-static bool restore_arrival(struct bzx_applier *applier, struct write *write) {
+static bool is_of_unknown_type(struct bzs_slice payload) {
+    blitzdb_rdb_value value;
+    return blitzdb_rdb_verify(payload.data, payload.size, &value) == BLITZDB_OK &&
+           blitzdb_rdb_type(value.encoding, value.version) == BLITZDB_TYPE_NONE;
+}
+
+/* Handles RESTORE, and RESTORE-ASKING, with which a key arrives from another master. */
+static bool restore(struct bzx_applier *applier, struct write *write) {
     struct bzs_slice *argv = copy_arguments(applier, write);
     if (argv == NULL)
         return false;
     argv[0] = bzs_slice_of("RESTORE");
     write->raw.size = 0;
+    if (write->command.argc > 3 && is_of_unknown_type(argv[3]))
+        return bzx_left_out_add(applier, write->keyspace, argv[1]);
     return pass(applier, write);
 }
 
@@ -205,8 +217,8 @@ bool bzx_stream_command_apply(struct bzx_applier *applier, struct bzx_stream_sta
         return bzx_fail(applier->failure, BZX_EXIT_FAILED,
                         "the source replicates scripts instead of their effects; run CONFIG SET "
                         "lua-replicate-commands yes on it, and import again");
-    case ARRIVAL:
-        return restore_arrival(applier, &write);
+    case RESTORE:
+        return restore(applier, &write);
     case MIGRATION:
         applier->saw_migration = true;
         return true;
