@@ -44,7 +44,7 @@ set(hot
     "^table/table(_grow)?[.]"
     "^text/(post|term)"
     "^types/(entry|type_hash)"
-    "^vector/(code_block|component|metric|probe|rotation|training)"
+    "^vector/(code_block|component|metric|probe|rotation)"
     "^write/direct"
     "^write/txn(_log)?[.]")
 # Every insertion or collection read runs these files. They are optimized for size, but with more inlining.

@@ -3,13 +3,6 @@
 
 #include <math.h>
 
-bool bzd_conditions_allow(unsigned flags, const blitzdb_element *old, double score) {
-    if (old == NULL)
-        return (flags & BLITZDB_ONLY_EXISTING) == 0;
-    return (flags & BLITZDB_ONLY_NEW) == 0 && ((flags & BLITZDB_ONLY_GREATER) == 0 || score > old->score) &&
-           ((flags & BLITZDB_ONLY_LESS) == 0 || score < old->score);
-}
-
 blitzdb_status bzd_put_element(struct bzd_editing *editing, const blitzdb_element *element,
                                const blitzdb_element *old, struct bzd_found *found, bool is_last) {
     if (isnan(element->score))
@@ -46,7 +39,12 @@ static inline blitzdb_status add_one(struct bzd_editing *editing, const struct b
 
 blitzdb_status bzd_run_add(struct bzd_editing *editing, const struct bzd_request *request) {
     struct bzd_load load = {.elements = request->elements, .count = request->count};
-    blitzdb_status status = BLITZDB_OK;
+    blitzdb_status status = request->count > 1
+                                ? bzd_put_in_place(editing, request->elements, request->count, request->flags)
+                                : BLITZDB_BUSY;
+    if (status != BLITZDB_BUSY)
+        return status;
+    status = BLITZDB_OK;
     if (request->count > 1 && (request->flags & BLITZDB_ONLY_EXISTING) == 0)
         status = bzd_editing_load(editing, &load);
     for (size_t i = 0; i < request->count && load.taken < load.count && status == BLITZDB_OK; i++)

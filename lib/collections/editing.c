@@ -60,10 +60,12 @@ append_edit(struct bzd_buffer *buffer, uint8_t room[BZD_EDITING_ROOM], const str
     return bzd_edit_append(buffer, edit);
 }
 
-int bzd_editing_keep(void *user, const blitzdb_element *element) {
-    struct bzd_editing *editing = user;
-    return append_edit(&editing->taken, editing->taken_room,
-                       &(struct bzd_edit){.kind = BZD_EDIT_PUT, .element = *element});
+blitzdb_status bzd_editing_keep_edit(struct bzd_editing *editing, const struct bzd_edit *edit) {
+    return append_edit(&editing->taken, editing->taken_room, edit);
+}
+
+int bzd_editing_keep(void *editing, const blitzdb_element *element) {
+    return bzd_editing_keep_edit(editing, &(struct bzd_edit){.kind = BZD_EDIT_PUT, .element = *element});
 }
 
 static struct bzd_record record_of(const struct bzd_editing *editing) {
@@ -93,11 +95,15 @@ static inline bool may_edit_in_place(const struct bzd_editing *editing) {
             (subject->is_all && !bzd_txn_key_is_guarded(subject->txn_key, editing->value.type->number)));
 }
 
-/** An optimistic transaction records the reverse of an edit that changes a single element. */
-static bool may_edit_several_in_place(const struct bzd_editing *editing) {
+/*
+ * An optimistic transaction can roll back only an edit of a single element. Likewise, a read view of the
+ * database is charged for the pages of only one edit in place.
+ */
+bool bzd_editing_allows_in_place(const struct bzd_editing *editing) {
     const struct bzd_subject *subject = &editing->subject;
     return may_edit_in_place(editing) &&
-           (subject->txn == NULL || subject->txn_key->staged != 0 || !bzd_is_optimistic(subject->txn->db));
+           (subject->txn == NULL || subject->txn_key->staged != 0 ||
+            (!bzd_is_optimistic(subject->txn->db) && !bzd_shard_has_views(subject->txn_key->shard)));
 }
 
 /** Returns true if a CUT of several elements leaves some, and cannot fail. */
@@ -106,7 +112,7 @@ static __attribute__((cold)) bool can_cut_in_place(const struct bzd_editing *edi
     const struct bzd_value *value = &editing->value;
     const bool is_sorted_set = value->type == &bzd_type_sorted_set;
     return (is_sorted_set || value->type == &bzd_type_list) && cut->count <= BZD_FEW_ELEMENTS &&
-           cut->count < bzd_value_count(value) && may_edit_several_in_place(editing) &&
+           cut->count < bzd_value_count(value) && bzd_editing_allows_in_place(editing) &&
            bzd_tree_owns_range(value->trees, cut->rank, cut->count) &&
            (!is_sorted_set || bzd_sorted_set_owns_names(value->trees, cut->rank, cut->count));
 }
@@ -159,19 +165,20 @@ static bool is_logged(const struct bzd_editing *editing) {
     return editing->subject.txn != NULL && editing->core->logging;
 }
 
-/** Reserves room for the record of the edits that are about to be made in place, if they are logged. */
-static __attribute__((noinline)) blitzdb_status begin_in_place(struct bzd_editing *editing,
-                                                               struct bzd_record *record_out) {
+blitzdb_status bzd_editing_log(struct bzd_editing *editing, const struct bzd_edit *edit) {
+    return is_logged(editing) ? log_edits(editing, edit) : BLITZDB_OK;
+}
+
+__attribute__((noinline)) blitzdb_status bzd_editing_begin_in_place(struct bzd_editing *editing,
+                                                                    struct bzd_record *record_out) {
     if (!is_logged(editing))
         return BLITZDB_OK;
     *record_out = record_of(editing);
     return bzd_txn_reserve(editing->subject.txn, record_out, editing->subject.is_all);
 }
 
-/** Records the edits if `status` is OK. The roots are stored in any case, because a failure may replace them.
- */
-static blitzdb_status end_in_place(struct bzd_editing *editing, const struct bzd_record *record,
-                                   blitzdb_status status) {
+blitzdb_status bzd_editing_end_in_place(struct bzd_editing *editing, const struct bzd_record *record,
+                                        blitzdb_status status) {
     struct bzd_txn_key *txn_key = editing->subject.txn_key;
     if (editing->subject.txn == NULL) {
         editing->subject.keyless->value = editing->value;
@@ -198,7 +205,7 @@ static inline blitzdb_status apply_reserved(struct bzd_editing *editing, const s
                                       : value->type->apply(value->trees, edit, found);
     if (status == BLITZDB_OK && editing->piggyback_count > 0)
         (void)apply_piggybacks(editing);
-    return end_in_place(editing, record, status);
+    return bzd_editing_end_in_place(editing, record, status);
 }
 
 /** Makes the following edits copy the pages that they change. */
@@ -223,7 +230,7 @@ blitzdb_status bzd_editing_apply(struct bzd_editing *editing, const struct bzd_e
     editing->ways += 1 + (editing->value.trees[1].shape->is_hashed ? edit->count : 0);
     if (is_last && fits_in_place(editing, edit)) {
         struct bzd_record record;
-        const blitzdb_status reserved = begin_in_place(editing, &record);
+        const blitzdb_status reserved = bzd_editing_begin_in_place(editing, &record);
         return reserved == BLITZDB_OK ? apply_reserved(editing, edit, found, &record) : reserved;
     }
     if (edit->count + (edit->kind == BZD_EDIT_REMOVE) == bzd_value_count(&editing->value) &&
@@ -259,13 +266,14 @@ __attribute__((cold)) blitzdb_status bzd_editing_load(struct bzd_editing *editin
         return BLITZDB_NO_MEMORY;
     editing->ways += load->taken;
     editing->outcome.added += load->taken;
-    if (load->taken < load->count || !may_edit_several_in_place(editing)) {
+    if (load->taken < load->count || !bzd_editing_allows_in_place(editing)) {
         take_read_view(editing);
         return bzd_value_load(&editing->value, load);
     }
-    status = begin_in_place(editing, &record);
-    return status == BLITZDB_OK ? end_in_place(editing, &record, bzd_value_load(&editing->value, load))
-                                : status;
+    status = bzd_editing_begin_in_place(editing, &record);
+    return status == BLITZDB_OK
+               ? bzd_editing_end_in_place(editing, &record, bzd_value_load(&editing->value, load))
+               : status;
 }
 
 static struct bzd_edit removal_of(const void *name, size_t size) {
@@ -298,7 +306,7 @@ static __attribute__((cold)) blitzdb_status log_removals(struct bzd_editing *edi
         if (bzd_place_is_shared(&found.places[0]) ||
             (value->trees[1].root != 0 && bzd_place_is_shared(&found.places[1])))
             return BLITZDB_BUSY;
-        status = is_logged(editing) ? log_edits(editing, &edit) : BLITZDB_OK;
+        status = bzd_editing_log(editing, &edit);
     }
     return status;
 }
@@ -310,7 +318,7 @@ static __attribute__((cold)) blitzdb_status remove_in_place(struct bzd_editing *
     struct bzd_record record;
     blitzdb_status status = log_removals(editing, names, count);
     if (status == BLITZDB_OK)
-        status = begin_in_place(editing, &record);
+        status = bzd_editing_begin_in_place(editing, &record);
     if (status != BLITZDB_OK)
         return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
     for (size_t i = 0; i < count; i++) {
@@ -319,7 +327,7 @@ static __attribute__((cold)) blitzdb_status remove_in_place(struct bzd_editing *
         editing->outcome.removed += bzd_value_can_apply(value, &edit, &found) &&
                                     value->type->apply(value->trees, &edit, &found) == BLITZDB_OK;
     }
-    return end_in_place(editing, &record, BLITZDB_OK);
+    return bzd_editing_end_in_place(editing, &record, BLITZDB_OK);
 }
 
 blitzdb_status bzd_editing_remove_all(struct bzd_editing *editing, const blitzdb_element names[],
@@ -329,7 +337,7 @@ blitzdb_status bzd_editing_remove_all(struct bzd_editing *editing, const blitzdb
     const struct bzd_value *value = &editing->value;
     blitzdb_status status = BLITZDB_BUSY;
     if (count > 1 && count < bzd_value_count(value) / ELEMENTS_FOR_NAME && !bzd_value_has_deadlines(value) &&
-        may_edit_several_in_place(editing))
+        bzd_editing_allows_in_place(editing))
         status = remove_in_place(editing, names, count);
     if (status != BLITZDB_BUSY)
         return status;
@@ -345,7 +353,7 @@ blitzdb_status bzd_editing_remove_ranks(struct bzd_editing *editing, const uint3
     struct bzd_tree *tree = editing->value.trees;
     struct bzd_place place;
     struct bzd_record record;
-    bool is_in_place = is_last && may_edit_several_in_place(editing);
+    bool is_in_place = is_last && bzd_editing_allows_in_place(editing);
     blitzdb_status status = BLITZDB_OK;
     for (size_t i = 0; i < count && status == BLITZDB_OK; i++) {
         struct bzd_decoded member;
@@ -360,14 +368,14 @@ blitzdb_status bzd_editing_remove_ranks(struct bzd_editing *editing, const uint3
     if (!is_in_place)
         take_read_view(editing);
     else if (status == BLITZDB_OK)
-        status = begin_in_place(editing, &record);
+        status = bzd_editing_begin_in_place(editing, &record);
     for (size_t i = 0; i < count && status == BLITZDB_OK; i++) {
         bzd_place_at_rank(&place, tree, ranks[i]);
         status = bzd_tree_remove(tree, &place);
     }
     editing->ways += count;
     editing->outcome.removed += count;
-    return is_in_place ? end_in_place(editing, &record, status) : status;
+    return is_in_place ? bzd_editing_end_in_place(editing, &record, status) : status;
 }
 
 blitzdb_status bzd_editing_cut(struct bzd_editing *editing, uint64_t rank, uint64_t count, bool is_last) {
@@ -376,8 +384,8 @@ blitzdb_status bzd_editing_cut(struct bzd_editing *editing, uint64_t rank, uint6
     return count > 0 ? bzd_editing_apply(editing, &edit, NULL, is_last) : BLITZDB_OK;
 }
 
-blitzdb_status bzd_editing_cut_to(struct bzd_editing *editing, uint64_t rank, uint64_t count,
-                                  const struct bzd_value *result) {
+__attribute__((cold)) blitzdb_status bzd_editing_cut_to(struct bzd_editing *editing, uint64_t rank,
+                                                        uint64_t count, const struct bzd_value *result) {
     const struct bzd_edit edit = {.kind = BZD_EDIT_CUT, .rank = rank, .count = count};
     if (editing->core->logging && log_edits(editing, &edit) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;

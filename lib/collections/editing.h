@@ -6,7 +6,7 @@
  * Most calls make a single edit, which is atomic by itself, so it is applied *in place* once its record has
  * room. The same holds for a PUT with *piggybacked* edits, which follow it and cannot fail because they need
  * no memory. Several edits are also made in place if they all add new elements, which can be removed again
- * without memory, or if they all remove elements from pages that are not shared.
+ * without memory, if they all remove elements from pages that are not shared, or as put_in_place.h describes.
  */
 #ifndef BZD_EDITING_H
 #define BZD_EDITING_H
@@ -31,7 +31,8 @@ struct bzd_editing {
     struct bzd_value value;
     bool has_read_view;      /**< `value` is retained, so edits copy the pages that they change. */
     struct bzd_buffer edits; /**< the encoded edits so far, if they are logged */
-    struct bzd_buffer taken; /**< the elements that are passed to the caller afterwards, encoded as PUTs */
+    /** The elements that are passed to the caller afterwards, encoded as PUTs, or else an undo log. */
+    struct bzd_buffer taken;
     uint64_t ways;           /**< the number of paths from a root to a page that the edits may have copied */
     uint32_t expired_fields; /**< the expired fields that the edits have overwritten or dropped */
     unsigned piggyback_count;
@@ -113,6 +114,21 @@ static inline void bzd_editing_free_taken(struct bzd_editing *editing) {
     if (editing->taken.data != editing->taken_room)
         bzd_buffer_deinit(&editing->taken);
 }
+
+/* The steps of several edits in place, which must be the only edits of a call */
+
+/** Returns true if the collection may be edited in place. The caller must make its edits atomic. */
+bool bzd_editing_allows_in_place(const struct bzd_editing *editing);
+/** Adds an edit to `edits` if they are logged, without applying it. It may return NO_MEMORY. */
+blitzdb_status bzd_editing_log(struct bzd_editing *editing, const struct bzd_edit *edit);
+/** Adds an edit to `taken`. It may return NO_MEMORY. */
+blitzdb_status bzd_editing_keep_edit(struct bzd_editing *editing, const struct bzd_edit *edit);
+/** Reserves room for the record of the edits, if they are logged. */
+blitzdb_status bzd_editing_begin_in_place(struct bzd_editing *editing, struct bzd_record *record_out);
+/** Records the edits if `status` is OK. The roots are stored in any case, because a failure may replace them.
+ */
+blitzdb_status bzd_editing_end_in_place(struct bzd_editing *editing, const struct bzd_record *record,
+                                        blitzdb_status status);
 
 /** The two edits of a move. `source.places[0]` is at the element, even in a type without names. */
 struct bzd_move {

@@ -29,7 +29,8 @@ static const void *copy_bytes(uint8_t **to, const void *data, size_t size) {
     return memcpy(*to - size, data, size);
 }
 
-struct bzd_request *bzd_request_copy(const struct bzd_request *request, const blitzdb_env *env) {
+__attribute__((cold)) struct bzd_request *bzd_request_copy(const struct bzd_request *request,
+                                                           const blitzdb_env *env) {
     struct copy {
         struct bzd_request request;
         blitzdb_range range;
@@ -216,9 +217,10 @@ static blitzdb_status put_taken(struct bzd_request put, struct bzd_editing *taki
  * Stages both halves of a move or neither, because the transaction may continue after a failure. deliver()
  * must follow.
  */
-static blitzdb_status stage_move(const struct bzd_request *take, const struct bzd_request *put,
-                                 struct bzd_editing *taking, struct bzd_subject from,
-                                 struct bzd_txn_key *to) {
+static __attribute__((cold)) blitzdb_status stage_move(const struct bzd_request *take,
+                                                       const struct bzd_request *put,
+                                                       struct bzd_editing *taking, struct bzd_subject from,
+                                                       struct bzd_txn_key *to) {
     const struct bzd_savepoint before = bzd_txn_save(from.txn, from.txn_key);
     struct bzd_request first = *take;
     first.flags = from.txn_key == to;
@@ -229,7 +231,7 @@ static blitzdb_status stage_move(const struct bzd_request *take, const struct bz
     return bzd_txn_keep_or_restore(from.txn, from.txn_key, &before, status);
 }
 
-static blitzdb_status run_batched_move(const struct bzd_call *call, blitzdb *inside) {
+static __attribute__((cold)) blitzdb_status run_batched_move(const struct bzd_call *call, blitzdb *inside) {
     const struct bzd_request *halves = (const void *)call->arguments.data;
     const blitzdb_element member = {.data = call->more.data, .size = call->more.size};
     struct bzd_request take = halves[0];
@@ -239,8 +241,9 @@ static blitzdb_status run_batched_move(const struct bzd_call *call, blitzdb *ins
                             bzd_slice_of(call->target.data, call->target.size));
 }
 
-static blitzdb_status keep_move(const struct bzd_request *take, const struct bzd_request *put,
-                                const blitzdb *db, struct bzd_slice key, struct bzd_slice to) {
+static __attribute__((cold)) blitzdb_status keep_move(const struct bzd_request *take,
+                                                      const struct bzd_request *put, const blitzdb *db,
+                                                      struct bzd_slice key, struct bzd_slice to) {
     const struct bzd_request halves[] = {*take, *put};
     const struct bzd_call call = {.run = run_batched_move,
                                   .count = 1,

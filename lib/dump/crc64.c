@@ -9,16 +9,8 @@
 #define CRC64_16(a, b, c, d)                                                                                 \
     CRC64_4(UINT64_C(0), a, b), CRC64_4(c, a, b), CRC64_4(d, a, b), CRC64_4((c) ^ (d), a, b)
 
-/** Row n has what the bits from 4n on contribute to the remainder of a word of 8 bytes. */
-static const uint64_t remainders[16][16] = {
-    {CRC64_16(0x381d0015c96f4444U, 0x703a002b92de8888U, 0xe074005725bd1110U, 0xebb126fd13edb14bU)},
-    {CRC64_16(0xfc3b6ba97f4cf1fdU, 0xd32ff101a60e7091U, 0x8d06c450148b7249U, 0x3154aef3718177f9U)},
-    {CRC64_16(0x62a95de6e302eff2U, 0xc552bbcdc605dfe4U, 0xa1fc51c8d49c2ca3U, 0x68a185c2f1afca2dU)},
-    {CRC64_16(0xd1430b85e35f945aU, 0x89df31589e28bbdfU, 0x38e744e264c6e4d5U, 0x71ce89c4c98dc9aaU)},
-    {CRC64_16(0xe39d1389931b9354U, 0xec6301407ea0b5c3U, 0xf39f24d3a5d6f8edU, 0xcc676ff4133a62b1U)},
-    {CRC64_16(0xb397f9bb7ee35609U, 0x4c76d525a5513f79U, 0x98edaa4b4aa27ef2U, 0x1a8272c5cdd36e8fU)},
-    {CRC64_16(0x3504e58b9ba6dd1eU, 0x6a09cb17374dba3cU, 0xd413962e6e9b7478U, 0x837e0a0f85a17b9bU)},
-    {CRC64_16(0x2da5324c53d5645dU, 0x5b4a6498a7aac8baU, 0xb694c9314f559174U, 0x4670b431c63cb183U)},
+/** Row n has what the bits from 4n on contribute to the remainder of a word of 4 bytes. */
+static const uint64_t remainders[8][16] = {
     {CRC64_16(0x8ce168638c796306U, 0x329bf69440655567U, 0x6537ed2880caaaceU, 0xca6fda510195559cU)},
     {CRC64_16(0xbf8692f15bbd3853U, 0x545403b1efede3cdU, 0xa8a80763dfdbc79aU, 0x7a092894e7201c5fU)},
     {CRC64_16(0xf4125129ce4038beU, 0xc37d8400c417e217U, 0xada22e52d0b85745U, 0x701d7af6f9e73de1U)},
@@ -30,15 +22,15 @@ static const uint64_t remainders[16][16] = {
 };
 
 static uint64_t update_by_table(uint64_t crc, const uint8_t *bytes, size_t size) {
-    for (; size >= 8; size -= 8, bytes += 8) {
-        const uint64_t word = crc ^ bzd_load_u64(bytes);
-        crc = 0;
-#pragma GCC unroll 16
-        for (unsigned i = 0; i < 16; i++)
+    for (; size >= 4; size -= 4, bytes += 4) {
+        const uint32_t word = (uint32_t)crc ^ bzd_load_u32(bytes);
+        crc >>= 32;
+#pragma GCC unroll 8
+        for (unsigned i = 0; i < 8; i++)
             crc ^= remainders[i][word >> 4 * i & 15];
     }
     for (size_t i = 0; i < size; i++)
-        crc = crc >> 8 ^ remainders[14][(crc ^ bytes[i]) & 15] ^ remainders[15][(crc ^ bytes[i]) >> 4 & 15];
+        crc = crc >> 8 ^ remainders[6][(crc ^ bytes[i]) & 15] ^ remainders[7][(crc ^ bytes[i]) >> 4 & 15];
     return crc;
 }
 

@@ -49,7 +49,7 @@ __attribute__((cold)) blitzdb_status bzd_log_init(struct bzd_log *log, const str
     return status;
 }
 
-void bzd_log_deinit(struct bzd_log *log) {
+__attribute__((cold)) void bzd_log_deinit(struct bzd_log *log) {
     bzd_free(log->env, log->key_positions);
     bzd_wal_writer_close(&log->writer);
     bzd_buffer_deinit(&log->collecting);
@@ -459,7 +459,7 @@ struct bzd_log_mark bzd_log_await(struct bzd_log *log, uint64_t position, uint32
     return durable;
 }
 
-blitzdb_status bzd_log_append_nothing(struct bzd_log *log, uint64_t *position_out) {
+__attribute__((cold)) blitzdb_status bzd_log_append_nothing(struct bzd_log *log, uint64_t *position_out) {
     uint8_t *to;
     blitzdb_status status = bzd_log_append_begin(log, 0, &to);
     if (status == BLITZDB_OK)
@@ -477,7 +477,7 @@ static blitzdb_status write_seal(struct bzd_log *log, uint64_t *position_out) {
     return status;
 }
 
-blitzdb_status bzd_log_seal(struct bzd_log *log, bool *is_sealed_out) {
+__attribute__((cold)) blitzdb_status bzd_log_seal(struct bzd_log *log, bool *is_sealed_out) {
     *is_sealed_out = false;
     blitzdb_status status = bzd_log_sync(log, atomic_load_explicit(&log->position, memory_order_acquire));
     if (status != BLITZDB_OK)
@@ -524,21 +524,21 @@ blitzdb_status bzd_log_restart(struct bzd_log *log, const char *dir, const uint8
     return status;
 }
 
-void bzd_log_clear(struct bzd_log *log) {
+__attribute__((cold)) void bzd_log_clear(struct bzd_log *log) {
     bzd_log_lock(log);
     atomic_store_explicit(&log->status, BLITZDB_OK, memory_order_relaxed);
     atomic_store_explicit(&log->told, BLITZDB_OK, memory_order_relaxed);
     bzd_log_unlock(log);
 }
 
-void bzd_log_stop(struct bzd_log *log) {
+__attribute__((cold)) void bzd_log_stop(struct bzd_log *log) {
     bzd_log_lock(log);
     halt(log);
     settle_at(log, log->taken);
     bzd_log_unlock(log);
 }
 
-void bzd_log_follow_memory_limit(struct bzd_log *log, uint64_t limit_bytes) {
+__attribute__((cold)) void bzd_log_follow_memory_limit(struct bzd_log *log, uint64_t limit_bytes) {
     /* The buffers grow after a write has been admitted, so together they must fit into the limit's tolerance.
      */
     enum { LIMIT_SHARE = 128, KEEP_MIN = 128 * 1024 };

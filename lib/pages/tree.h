@@ -36,7 +36,7 @@ blitzdb_status bzd_tree_change_deadline(struct bzd_tree *tree, struct bzd_place 
                                         struct bzd_slice front, int64_t deadline_ms);
 /**
  * Removes an item. It may return NO_MEMORY, but not if bzd_tree_own() was called for the item's path, even if
- * items were inserted since then.
+ * items were inserted, replaced or removed since then.
  */
 blitzdb_status bzd_tree_remove(struct bzd_tree *tree, struct bzd_place *place);
 /**

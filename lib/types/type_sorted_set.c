@@ -9,6 +9,8 @@
  * An index item includes the name if another member has, or had, the same score. So each item identifies
  * exactly one member, which a scan in the order of the hashes relies on. A short name stays in its item when
  * the score changes, so that the item keeps its size, and the next tie need not rewrite it.
+ * bzd_sorted_set_begin_change() never shortens an item, so it keeps any name, and may leave zeros at the end
+ * of the score.
  */
 #include "types/type_sorted_set.h"
 
@@ -156,8 +158,8 @@ static bool find_by_index(const struct bzd_tree *trees, struct bzd_slice name, b
     return false;
 }
 
-/** Finds the index item of a member that is in the ordered tree. Only a failed load or CUT can leave it
- * without one. */
+/** Finds the index item of a member that is in the ordered tree. Only a failed load or CUT, or a change that
+ * has not ended, can leave it without one. */
 static bool find_index_item(const struct bzd_tree *trees, struct member member, struct bzd_found *out) {
     struct bzd_place *place = &out->places[NAME_INDEX];
     out->hash = bzd_heap_hash(trees->home.heap, member.name);
@@ -283,7 +285,7 @@ static blitzdb_status prepare_tie(struct bzd_tree *trees, struct bzd_place place
         return BLITZDB_OK;
     struct member other = member_of(bzd_place_item(&place));
     struct bzd_found found;
-    if (find_index_item(trees, other, &found) && bzd_place_item(&found.places[NAME_INDEX]).size >= NAME_AT)
+    if (!find_index_item(trees, other, &found) || bzd_place_item(&found.places[NAME_INDEX]).size >= NAME_AT)
         return BLITZDB_OK;
     return put_index_item(trees, other, true, &found);
 }
@@ -339,6 +341,51 @@ static blitzdb_status put(struct bzd_tree *trees, struct member member, struct b
         (status = put_index_item(trees, member, is_tied, found)) != BLITZDB_OK)
         (void)take_back(trees, member);
     return status == BLITZDB_OK && found->is_there ? bzd_tree_cut(&trees[MEMBERS], old_rank, 1) : status;
+}
+
+/** Writes a score into an index item without shortening it, so that the old score fits again. */
+static __attribute__((cold)) blitzdb_status rescore_index_item(struct bzd_tree *trees, struct member member,
+                                                               bool is_tied, struct bzd_place *place) {
+    uint8_t front[NAME_AT];
+    const struct bzd_slice old = bzd_place_item(place);
+    struct bzd_item item =
+        index_item_of(member, bzd_load_u32(old.data), is_tied || old.size >= NAME_AT, front);
+    if (old.size < NAME_AT && item.parts[0].size < old.size)
+        item.parts[0].size = old.size;
+    return bzd_tree_replace(&trees[NAME_INDEX], place, &item);
+}
+
+blitzdb_status bzd_sorted_set_begin_change(struct bzd_tree *trees, const blitzdb_element *element,
+                                           struct bzd_found *found) {
+    uint8_t front[1 + 8];
+    const struct member member = member_of_element(element);
+    const struct bzd_item item = item_of(member, front);
+    struct bzd_place place;
+    bool is_tied;
+    if (bzd_tree_own(&trees[MEMBERS], &found->places[MEMBERS]) != BLITZDB_OK)
+        return BLITZDB_NO_MEMORY;
+    const struct member old = {bits_of(found->it.element.score), member.name};
+    (void)seek(&place, trees, member);
+    blitzdb_status status = prepare_tie(trees, place, member.bits, &is_tied);
+    if (status == BLITZDB_OK)
+        status = bzd_tree_insert(&trees[MEMBERS], &place, &item);
+    if (status != BLITZDB_OK)
+        return status;
+    if (is_tied) /* The page of the index item may have moved. */
+        (void)find_index_item(trees, old, found);
+    status = rescore_index_item(trees, member, is_tied, &found->places[NAME_INDEX]);
+    if (status != BLITZDB_OK)
+        (void)take_back(trees, member);
+    return status;
+}
+
+void bzd_sorted_set_end_change(struct bzd_tree *trees, const blitzdb_element *element, double old_score,
+                               bool is_undone) {
+    const struct member member = member_of_element(element), old = {bits_of(old_score), member.name};
+    struct bzd_found found;
+    if (is_undone && find_index_item(trees, member, &found))
+        (void)rescore_index_item(trees, old, false, &found.places[NAME_INDEX]);
+    (void)take_back(trees, is_undone ? member : old);
 }
 
 static blitzdb_status take_out(struct bzd_tree *trees, struct bzd_found *found) {

@@ -118,6 +118,7 @@ def hashes() -> Iterator[Workload]:
         yield row("hset", lambda s: f"HSET hash field:{s.any} {s.number}")
         yield row("hincrby", lambda s: f"HINCRBY hash field:{s.any} 2")
         yield row("hset-hdel", lambda s: [f"HSET hash field:{s.beyond} 1", f"HDEL hash field:{s.beyond}"])
+    yield row("hset-10-large", lambda s: "HSET hash " + " ".join(f"field:{s.any} {s.any}" for _ in range(10)), pipeline=4)
     row = partial(Workload, "hash", size=100, unit="fields", fill=fill)
     yield row("hmget-10", lambda s: f"HMGET hash {several(s, 10, 'field:{}')}")
     yield row("hset-10", lambda s: f"HSET hash {several(s, 10, 'field:{} ' + str(s.number))}", pipeline=4)
@@ -151,6 +152,7 @@ def sorted_sets() -> Iterator[Workload]:
         yield row("zrank", lambda s: f"ZRANK board player:{s.any}")
         yield row("zrange-10", lambda s: "ZRANGE board 0 9 REV WITHSCORES")
         yield row("zadd-zpopmin", lambda s: [f"ZADD board {s.beyond} player:{s.beyond}", "ZPOPMIN board"])
+    yield row("zadd-10", lambda s: "ZADD board " + " ".join(f"{s.any} player:{s.any}" for _ in range(10)), pipeline=4)
     row = partial(Workload, "sorted-set", size=200, unit="members",
                   fill=chain(fill, in_chunks("ZADD other", lambda n: f"{n} player:{2 * n}")))
     yield row("zscore", lambda s: f"ZSCORE board player:{s.any}")

@@ -13,6 +13,7 @@ static char names[COUNT_MAX][NAME_SIZE_MAX];
 static blitzdb_element elements[COUNT_MAX];
 static struct rng rng = {1};
 static unsigned blocks, refused_block;
+static bool refuses_later_blocks;
 
 blitzdb_status real_alloc(struct bzd_arena *arena, size_t size,
                           bzd_ref *ref_out) __asm__("__real_bzd_arena_alloc");
@@ -20,7 +21,9 @@ blitzdb_status counted_alloc(struct bzd_arena *arena, size_t size,
                              bzd_ref *ref_out) __asm__("__wrap_bzd_arena_alloc");
 
 blitzdb_status counted_alloc(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
-    return ++blocks == refused_block ? BLITZDB_NO_MEMORY : real_alloc(arena, size, ref_out);
+    const bool is_refused =
+        ++blocks == refused_block || (refuses_later_blocks && refused_block != 0 && blocks > refused_block);
+    return is_refused ? BLITZDB_NO_MEMORY : real_alloc(arena, size, ref_out);
 }
 
 TestSuite(collection_load, .init = fixture_open, .fini = fixture_close);
@@ -303,6 +306,59 @@ Test(collection_load, several_edits_are_atomic_and_are_replayed) {
             expect_exact_index(&view);
             bzd_value_release(&view);
         }
+        reopen();
+        expect_same("bulk", "model");
+    }
+}
+
+enum { LARGE_COUNT = 1000, UPDATES = 12 };
+
+/** Invents a call in which values grow and shrink, and scores change their size and tie with old and new
+ * ones. */
+static void invent_updates(blitzdb_element *some, unsigned round) {
+    static const char letters[NAME_SIZE_MAX] = "abcdefghijklmnopqrstuvwxyz";
+    const bool only_shrinks = round % 6 == 5;
+    for (size_t i = 0; i < UPDATES; i++) {
+        const bool repeats = i == UPDATES - 1 && round % 5 == 0;
+        const size_t index = rng_below(&rng, LARGE_COUNT + (only_shrinks ? 0 : 200));
+        const double scores[] = {(double)rng_below(&rng, 9), (double)rng_below(&rng, 9000) / 7,
+                                 elements[rng_below(&rng, LARGE_COUNT)].score, i > 0 ? some[i - 1].score : 0};
+        some[i] = repeats ? some[i / 3] : elements[index];
+        some[i].value = letters + rng_below(&rng, 20);
+        some[i].value_size = only_shrinks ? 0 : i == 7 && round % 7 == 0 ? 300 : rng_below(&rng, 200);
+        /* A member may also take the score that the previous member of the call is leaving. */
+        struct bzd_found found;
+        const struct bzd_value model = value_of("model");
+        const blitzdb_element *previous =
+            i % 3 == 1 ? bzd_value_find(&model, bzd_element_name(&some[i - 1]), 0, &found) : NULL;
+        some[i].score = previous != NULL ? previous->score : scores[rng_below(&rng, 4)];
+    }
+}
+
+/* Some calls repeat a name or have a blob, so that they are undone halfway. A copy shares the pages at times.
+ */
+Test(collection_load, updates_of_large_collections_are_atomic_and_are_replayed) {
+    const size_t first = 2 * (size_t)LARGE_COUNT;
+    refuses_later_blocks = true; /* Neither undoing nor finishing a call may need memory. */
+    for (uint32_t type = HASH; type <= SORTED; type++) {
+        unsigned in_place = 0;
+        invent_distinct();
+        compare_with_single_calls(type, LARGE_COUNT, 0);
+        for (unsigned round = 0; round < 60; round++) {
+            const struct bzd_value view = value_of("bulk");
+            const uint64_t bytes = bzd_value_bytes(&view);
+            invent_updates(&elements[first], round);
+            if (round % 3 == 2)
+                bzd_value_retain(&view);
+            compare_step((struct step){ADDS, type, first, UPDATES}, round % 4 != 0);
+            in_place += value_of("bulk").trees->root == view.trees->root;
+            if (round % 3 != 2)
+                continue;
+            cr_assert(bzd_value_bytes(&view) == bytes && bzd_tree_is_valid(view.trees));
+            expect_exact_index(&view);
+            bzd_value_release(&view);
+        }
+        cr_assert_gt(in_place, 10);
         reopen();
         expect_same("bulk", "model");
     }
