@@ -32,6 +32,11 @@ enum blitzdb_key_range_flags {
     BLITZDB_KEYS_WITHOUT_HIGH = 4, /**< excludes `high` */
     BLITZDB_KEYS_WITH_VALUES = 8,  /**< returns the values of strings; without it every value is empty */
     BLITZDB_KEYS_NO_WAIT = 16, /**< returns ::BLITZDB_BUSY instead of sorting keys that are not sorted yet */
+    /**
+     * Also returns the keys that have expired but are not removed yet, with -1 as
+     * `expire_at_ms`. The limit then bounds the work of a call. Since 0.1.2
+     */
+    BLITZDB_KEYS_WITH_EXPIRED = 32,
 };
 
 /** Selects the keys that meet all given conditions. NULL omits a condition, whereas "" is the empty key. */

@@ -28,7 +28,7 @@ blitzdb_status bzd_key_range_read(const blitzdb_key_range *given, blitzdb_key_ra
     range->struct_size = sizeof *range;
     if (range->limit == 0)
         range->limit = SIZE_MAX;
-    bool is_valid = range->flags < 2 * BLITZDB_KEYS_NO_WAIT && range->reserved == 0 &&
+    bool is_valid = range->flags < 2 * BLITZDB_KEYS_WITH_EXPIRED && range->reserved == 0 &&
                     bzd_size_is_valid(range->prefix, range->prefix_size) &&
                     bzd_size_is_valid(range->low, range->low_size) &&
                     bzd_size_is_valid(range->high, range->high_size) &&
@@ -62,7 +62,7 @@ enum { FETCHED_AT_ONCE = 64 };
 struct fetching {
     const struct bzd_store *store;
     unsigned keyspace; /**< as stored */
-    bool with_values;
+    uint32_t flags;
     int64_t now_ms;
     struct bzd_key_walk walk;          /**< the walk that supplies the keys */
     const struct bzd_key_walk *wanted; /**< the caller's walk */
@@ -86,15 +86,19 @@ static void show_fetched(struct fetching *fetching) {
         const uint8_t *block = fetching->probes[i].block;
         (void)bzd_probe_finish(&fetching->probes[i], fetching->keys[i], &block);
         BZD_ASSERT(block != NULL);
-        if (bzd_shard_may_expire(shard, block) && bzd_shard_has_expired(shard, block, fetching->now_ms)) {
-            fetching->walk.left++;
-            continue;
-        }
         struct bzd_entry entry;
         bzd_entry_decode(block, &entry);
+        if (bzd_shard_may_expire(shard, block) && bzd_shard_has_expired(shard, block, fetching->now_ms)) {
+            entry.expire_at_ms = -1;
+            if ((fetching->flags & BLITZDB_KEYS_WITH_EXPIRED) == 0) {
+                fetching->walk.left++;
+                continue;
+            }
+        }
         if (fetching->walk.status == BLITZDB_OK)
-            fetching->walk.status = bzd_scan_entry(shard, &entry, fetching->with_values, fetching->wanted->fn,
-                                                   fetching->wanted->user);
+            fetching->walk.status =
+                bzd_scan_entry(shard, &entry, (fetching->flags & BLITZDB_KEYS_WITH_VALUES) != 0,
+                               fetching->wanted->fn, fetching->wanted->user);
     }
     fetching->count = 0;
 }
@@ -111,11 +115,11 @@ static void fetch_key(void *user, const blitzdb_scan_entry *entry) {
 }
 
 /** Walks the range and looks up the entries. The caller has locked every shard. */
-static void walk_with_entries(const blitzdb *db, unsigned keyspace, bool with_values,
+static void walk_with_entries(const blitzdb *db, unsigned keyspace, uint32_t flags,
                               struct bzd_key_walk *walk) {
     struct fetching fetching = {.store = &db->core->store,
                                 .keyspace = keyspace,
-                                .with_values = with_values,
+                                .flags = flags,
                                 .now_ms = bzd_clock_ms(db),
                                 .walk = *walk,
                                 .wanted = walk};
@@ -164,7 +168,7 @@ static bool walk_tree_alone(const blitzdb *db, struct bzd_key_walk *walk) {
 }
 
 /** Walks with all shards locked. Returns false if the keys are not sorted yet. */
-static bool walk_under_shards(const blitzdb *db, bool with_values, struct bzd_key_walk *walk) {
+static bool walk_under_shards(const blitzdb *db, uint32_t flags, struct bzd_key_walk *walk) {
     struct bzd_store *store = &db->core->store;
     struct bzd_orders *orders = &db->core->orders;
     uint32_t shards = db->section == NULL ? store->shard_count : 0;
@@ -173,9 +177,10 @@ static bool walk_under_shards(const blitzdb *db, bool with_values, struct bzd_ke
     bzd_rwlock_read_acquire(&orders->lock.lock);
     unsigned keyspace = bzd_store_keyspace(store, db->keyspace);
     bool is_sorted = has_sorted_tree(orders, keyspace);
-    bool needs_entries = is_sorted && (with_values || !proves_timeless(orders, keyspace));
+    bool needs_entries =
+        is_sorted && ((flags & BLITZDB_KEYS_WITH_VALUES) != 0 || !proves_timeless(orders, keyspace));
     if (needs_entries)
-        walk_with_entries(db, keyspace, with_values, walk);
+        walk_with_entries(db, keyspace, flags, walk);
     for (uint32_t i = 0; i < shards; i++)
         bzd_rwlock_read_release(&store->shards[i].lock);
     if (is_sorted && !needs_entries)
@@ -191,7 +196,7 @@ static blitzdb_status walk_in_order(const blitzdb *db, uint32_t flags, struct bz
     while (status == BLITZDB_OK) {
         if (!orders->is_wanted[db->keyspace])
             return BLITZDB_UNSUPPORTED;
-        if ((locks && !with_values && walk_tree_alone(db, walk)) || walk_under_shards(db, with_values, walk))
+        if ((locks && !with_values && walk_tree_alone(db, walk)) || walk_under_shards(db, flags, walk))
             return walk->status;
         status = bzd_orders_sort(orders, (flags & BLITZDB_KEYS_NO_WAIT) != 0 ? 0 : SIZE_MAX, locks);
     }

@@ -109,7 +109,9 @@ static blitzdb_status write_to_copy(struct bzd_txn *txn, struct bzd_txn_key *txn
     entry.keyspace = txn_key->keyspace;
     entry.key = txn_key->key;
     const size_t size = bzd_patched_size(entry.value.size, patch);
-    const size_t freed = entry.blob == NULL || owners->are_all ? entry.value.size : 0;
+    /* An old version that a read view keeps does not count against the limit. */
+    const bool is_freed = entry.blob == NULL || owners->are_all || bzd_shard_has_views(txn_key->shard);
+    const size_t freed = is_freed ? entry.value.size : 0;
     const size_t key_bytes = txn_key->present ? 0 : entry.key.size;
     size_t capacity = bzd_patched_capacity(entry.value.size, size);
     if (capacity > size && !bzd_patch_has_room(txn, capacity, freed))

@@ -45,8 +45,8 @@ static size_t read_prefix(struct bzs_slice pattern, char prefix_out[BZS_SCAN_CUR
 static void see_key(void *user, const blitzdb_scan_entry *entry) {
     struct walk *walk = user;
 
-    if (blitzdb_glob_match(walk->pattern.data, walk->pattern.size, entry->key, entry->key_size, 0) ==
-        BLITZDB_OK)
+    if (entry->expire_at_ms >= 0 && blitzdb_glob_match(walk->pattern.data, walk->pattern.size, entry->key,
+                                                       entry->key_size, 0) == BLITZDB_OK)
         walk->show(walk->user, entry);
     if (--walk->left == 0) {
         walk->last.size = 0;
@@ -80,7 +80,7 @@ static bool walk_in_order(struct bzs_scan *scan, const struct bzs_call *call, si
     blitzdb_key_range range = {.struct_size = sizeof(range),
                                .prefix = prefix.data,
                                .prefix_size = prefix.size,
-                               .flags = BLITZDB_KEYS_NO_WAIT};
+                               .flags = BLITZDB_KEYS_NO_WAIT | BLITZDB_KEYS_WITH_EXPIRED};
     bool is_in_order = scan->cursor == 0 && prefix.size > 0;
 
     if (bzs_is_scan_cursor(scan->cursor)) {

@@ -63,6 +63,19 @@ def cursors_last(client, other):
     expect(set(walk(other, "user:*", cursor=cursor)) == set(USERS), "forgotten")
 
 
+def expired_keys_count_as_work(client):
+    """An unfinished import keeps expired keys in memory, which makes this test independent of time."""
+    client.ask("MSET", *(word for number in range(30) for word in (b"gone:%02d" % number, 1)), "gone:99", 1)
+    client.ask("IMPORT", "BEGIN", 1, 0)
+    for number in range(30):
+        client.ask("PEXPIRE", b"gone:%02d" % number, 1)
+    wait_until(lambda: client.ask("KEYS", "gone:*") == [b"gone:99"], "the keys expire")
+    cursor, keys = client.ask("SCAN", 0, "MATCH", "gone:*")
+    expect(cursor != b"0" and keys == [], "a call ends after COUNT keys")
+    expect(walk(client, "gone:*") == [b"gone:99"], "the walk goes on")
+    client.ask("IMPORT", "ABORT")
+
+
 def follows_the_setting(client, plain):
     for wrong in ("16", "-1", "0,", ",", "0 1", "all", "9" * 30):
         expect(isinstance(client.ask("CONFIG", "SET", "ordered-databases", wrong), Failure), f"{wrong} is refused")
@@ -87,6 +100,7 @@ def main(program):
         wait_until(lambda: is_ordered(client), "the keys are sorted")
         finds_what_the_tables_find(client, plain)
         cursors_last(client, other)
+        expired_keys_count_as_work(client)
         follows_the_setting(client, plain)
 
 

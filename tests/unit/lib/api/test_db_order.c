@@ -278,6 +278,10 @@ Test(order, a_hash_goes_with_its_last_field) {
 
     compare(db, 0);
     cr_assert_eq(row_count, 0);
+
+    const blitzdb_key_range range = {.struct_size = sizeof range, .flags = BLITZDB_KEYS_WITH_EXPIRED};
+    OK(blitzdb_order_scan(db, &range, add_row, NULL, NULL));
+    cr_assert(row_count == 1 && rows[0].expire_at_ms == -1);
 }
 
 Test(order, the_upkeep_sorts_for_who_does_not_wait) {
@@ -299,7 +303,7 @@ Test(order, the_upkeep_sorts_for_who_does_not_wait) {
 Test(order, wrong_calls_are_refused) {
     const size_t size = sizeof(blitzdb_key_range);
     const blitzdb_key_range wrong[] = {{0},
-                                       {size, .flags = 32},
+                                       {size, .flags = 64},
                                        {size, .reserved = 1},
                                        {size, .prefix_size = 1},
                                        {size, .low_size = 1},

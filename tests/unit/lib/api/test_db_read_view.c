@@ -336,6 +336,35 @@ Test(read_view, does_not_count_against_the_memory_limit) {
     blitzdb_read_view_close(view);
 }
 
+Test(read_view, is_charged_for_every_page_that_one_call_copies) {
+    enum { FIELDS = 20000, CHANGED = 100 };
+    static unsigned names[FIELDS];
+    static blitzdb_element fields[FIELDS];
+    for (unsigned i = 0; i < FIELDS; i++) {
+        names[i] = i;
+        fields[i] =
+            (blitzdb_element){.data = &names[i], .size = sizeof *names, .value = names, .value_size = 50};
+    }
+    OK(blitzdb_collection_add(db, T("hash"), BLITZDB_TYPE_HASH, FIELDS, fields, 0, NULL));
+    blitzdb_read_view *view = open_view(0, 0);
+
+    OK(blitzdb_collection_add(db, T("hash"), BLITZDB_TYPE_HASH, CHANGED, fields, 0, NULL));
+
+    cr_assert_gt(memory_of(view), CHANGED * 400);
+    blitzdb_read_view_close(view);
+}
+
+Test(read_view, the_copy_of_a_large_string_needs_no_room) {
+    OK(blitzdb_set_range(db, T("bitmap"), 4 * MIB, T("x"), NULL));
+    OK(blitzdb_set_memory_limit(db, 7 * (uint64_t)MIB, BLITZDB_EVICTION_NONE));
+    blitzdb_read_view *view = open_view(0, 0);
+
+    OK(blitzdb_set_range(db, T("bitmap"), 0, T("y"), NULL));
+
+    cr_assert_gt(memory_of(view), 4 * MIB);
+    blitzdb_read_view_close(view);
+}
+
 static int expect_schema(void *user, const blitzdb_read_view_entry *entry) {
     cr_assert(entry->key_size == 6 && entry->value_size == 1 && memcmp(entry->value, "1", 1) == 0);
     ++*(unsigned *)user;
