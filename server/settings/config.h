@@ -118,7 +118,7 @@ struct bzs_tls_settings {
     _Atomic int64_t reload_interval_s; /**< 0: the files are not checked for changes */
     char *cert_file, *key_file, *key_password, *ca_file, *ca_folder, *protocols, *ciphers, *ciphersuites;
     bool owns_process; /**< not a setting; true in blitzdb-server, see transport/tls/signer.h */
-    /** This is a copy of `group-tls`. The certificate must then also be usable as that of a client. */
+    /** main() copies `group-tls` here. The certificate must then also be usable as that of a client. */
     bool secures_group;
 };
 

@@ -193,8 +193,7 @@ const struct bzs_setting bzs_settings[] = {
      "waits to be added.",
      BZS_FIXED},
     {"group-replica", BZS_CHOICE, AT(group.is_replica), 0, 0, yes_no, "no", NULL, "yes|no",
-     "Join as a read replica, which never votes or leads. To change this for a member, empty its `dir`.",
-     BZS_FIXED},
+     "Join as a read replica, which never votes or leads.", BZS_FIXED},
     {"group-secret", BZS_TEXT, AT(group.secret), 0, 0, NULL, NULL, NULL, "SECRET",
      "Secret of at least 16 random characters with which members authenticate each other. It is required if "
      "clients must log in, and beyond loopback without `group-tls`.",

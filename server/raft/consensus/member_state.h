@@ -136,8 +136,8 @@ struct bzs_pending_snapshot {
     struct bzs_fifo received; /**< The chunks that wait to be stored. */
     uint64_t received_end;    /**< The offset of the next chunk. */
     bool awaits_chunk;        /**< The next chunk has been requested. */
-    unsigned batch_chunks;    /**< The number of chunks in the latest request, */
-    int64_t batch_ms;         /**< and when it was sent. */
+    unsigned batch_chunks;    /**< The number of chunks in the latest request. */
+    int64_t batch_ms;         /**< When that request was sent. */
 };
 
 /** The timing of the flushes, compared with that of the commits; see slow_disk.h. */

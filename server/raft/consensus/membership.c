@@ -114,6 +114,8 @@ void bzs_membership_join_or_bootstrap(struct bzs_member *member) {
 static bool receive_as_empty(struct bzs_member *member, const struct bzs_raft_message *message) {
     struct bzs_hard_state hard_state = bzs_raft_log_hard_state(member->log);
     unsigned at = contact_at(&member->setup, message->address);
+    if (message->kind == BZS_RAFT_PROBE) /* A read replica cannot add this member to its group. */
+        return false;
     if (message->group_id != 0) {
         snprintf(member->inviter, sizeof(member->inviter), "%s", message->address);
         member->inviter_timestamp_ms = message->timestamp_ms;

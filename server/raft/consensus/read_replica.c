@@ -16,8 +16,8 @@ bool bzs_read_replica_check_setting(struct bzs_member *member) {
            bzs_member_fail(member,
                            is_replica ? "this member has joined as a read replica"
                                       : "this member has joined as a voting member",
-                           "set 'group-replica' as it was, or empty its dir so that it joins again in the "
-                           "other role");
+                           "set 'group-replica' as it was, or remove the member and empty its dir, so "
+                           "that it joins again in the other role");
 }
 
 void bzs_read_replica_probe(struct bzs_member *member) {

@@ -7,7 +7,7 @@
 #include "raft/consensus/pending_snapshot.h"
 #include "raft/consensus/raft_step.h"
 
-enum { RESEND_HEARTBEATS = 3, BATCH_CHUNKS_MAX = 8 };
+enum { BATCH_CHUNKS_MAX = 8 };
 
 static bool is_fetching_from(const struct bzs_pending_snapshot *pending,
                              const struct bzs_raft_message *message) {
@@ -37,11 +37,11 @@ static void request_chunks(struct bzs_member *member, unsigned count) {
 
 /**
  * Returns the number of chunks for the next batch. A distant follower needs large batches. But heartbeats
- * wait behind a batch, so the number is halved when a batch has taken half an election timeout.
+ * wait behind a batch, so the number is halved when a batch has taken an election timeout.
  */
 static unsigned next_batch_chunks(const struct bzs_member *member) {
     const unsigned count = member->pending.batch_chunks;
-    if (!bzs_member_is_within(member, member->pending.batch_ms, BZS_ELECTION_HEARTBEATS / 2))
+    if (!bzs_member_is_within(member, member->pending.batch_ms, BZS_ELECTION_HEARTBEATS))
         return count > 1 ? count / 2 : 1;
     return count < BATCH_CHUNKS_MAX ? count + 1 : count;
 }
@@ -70,7 +70,8 @@ void bzs_snapshot_fetch_receive_install(struct bzs_member *member, const struct 
     struct bzs_pending_snapshot *pending = &member->pending;
     pending->install_until_ms = member->now_ms + member->setup.election_ms;
     if (is_fetching_from(pending, install)) {
-        if (pending->awaits_chunk && !bzs_member_is_within(member, pending->progress_ms, RESEND_HEARTBEATS))
+        if (pending->awaits_chunk &&
+            !bzs_member_is_within(member, pending->progress_ms, BZS_ELECTION_HEARTBEATS))
             request_chunks(member, 1);
     } else if (pending->stage != BZS_PENDING_NONE) {
         bzs_fsm_cancel_snapshot(member);
@@ -116,8 +117,11 @@ static void continue_fetch(struct bzs_member *member, bool has_stored) {
     struct bzs_pending_snapshot *pending = &member->pending;
     if (has_stored)
         pending->progress_ms = member->now_ms;
-    if (!bzs_pending_snapshot_check(member, check_fetch(member)))
+    if (!bzs_pending_snapshot_check(member, check_fetch(member))) {
+        member->setup.env->free(member->setup.env->user, pending->received.memory);
+        pending->received = (struct bzs_fifo){0};
         return;
+    }
     const bool is_complete = pending->snapshot.size >= pending->install.size;
     if (!pending->awaits_chunk && pending->received_end < pending->install.size)
         request_chunks(member, next_batch_chunks(member));
