@@ -360,6 +360,9 @@ function Transaction:set(key, value, expire_at_ms)
   return true
 end
 
+-- Keeps all results of a call, some of which may be nil.
+local function results_of(...) return { count = select("#", ...), ... } end
+
 -- Locks the keys, calls step(transaction), and commits; gives what step() gave. An error of it drops the changes.
 -- step() must be short, not use the database itself, and not yield.
 function Database:transaction(keys, step, durability)
@@ -370,15 +373,15 @@ function Database:transaction(keys, step, durability)
   check(lib, lib.blitzdb_txn_begin(handle, key_array(keys, self.number), #keys, out))
   local txn = setmetatable({ lib = lib, pointer = out[0], indexes = indexes, outer = core.held }, Transaction)
   txn.core, txn.number, core.held = core, self.number, txn
-  local is_done, result = pcall(step, txn)
+  local results = results_of(pcall(step, txn))
   txn.pointer, terms.scoped[txn] = nil, nil
   core.held = txn.outer
-  if not is_done then
+  if not results[1] then
     lib.blitzdb_txn_abort(out[0])
-    error(result, 0)
+    error(results[2], 0)
   end
   check(lib, lib.blitzdb_txn_commit(out[0], chosen))
-  return result
+  return unpack(results, 2, results.count)
 end
 
 -- Any calls on a list of keys, or on all if it is nil, as one step: calls run(database), whose argument is good until
@@ -398,17 +401,17 @@ function Database:section(keys, run, options)
   local section = { what = "section", lib = lib, core = core, ended = false, outer = core.held }
   function section.abandon() return lib.blitzdb_section_end(out[0], durability) end
   core.held = section
-  local is_done, result = true, nil
+  local results = results_of(true)
   local status = lib.blitzdb_section_handle(out[0], self.number, inside)
   terms.scoped[section] = inside[0]
-  if status == OK then is_done, result = pcall(run, new_handle(core, inside[0], self.number, section)) end
+  if status == OK then results = results_of(pcall(run, new_handle(core, inside[0], self.number, section))) end
   section.ended, terms.scoped[section] = true, nil
   core.held = section.outer
   local ended = lib.blitzdb_section_end(out[0], durability)
-  if not is_done then error(result, 0) end
+  if not results[1] then error(results[2], 0) end
   check(lib, status)
   check(lib, ended)
-  return result
+  return unpack(results, 2, results.count)
 end
 
 -- Walking over the keys.

@@ -237,12 +237,12 @@ class Database extends Queries {
   }
 
   transaction(keys, step, options = {}) {
-    const library = this.#enter();
     const core = this.#core;
     checkList(keys, 'transaction');
     checkOptions(options, ['durability']);
     const chosen = numberOf(DURABILITIES, options.durability, 'durability');
     const list = Array.from(keys, toBytes);
+    const library = this.#enter();
     this.#check(library.txn_begin(this.#handle, keyArray(list, this.#number), list.length, pointer));
     const transaction = new Transaction(core, pointer[0], this.#number, list);
     const { handle } = transaction;
@@ -262,13 +262,13 @@ class Database extends Queries {
   }
 
   section(keys, run, options = {}) {
-    const library = this.#enter();
     const core = this.#core;
     if (keys !== null) checkList(keys, 'section');
     checkOptions(options, ['reads', 'durability']);
     const chosen = numberOf(DURABILITIES, options.durability, 'durability');
     const about = new Structure('blitzdb_section_options');
     const list = keys === null ? [] : Array.from(keys, toBytes);
+    const library = this.#enter();
     about.set('keys', address(keyArray(list, this.#number)));
     about.set('key_count', list.length);
     about.set('kind', options.reads ? 2 : 0);

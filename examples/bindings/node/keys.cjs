@@ -75,6 +75,8 @@ function fillSetOptions(options) {
   if (options.keepTtl) setOptions.set('keep_ttl', 1);
   const comparison = comparisonOf(options);
   if (comparison !== undefined) {
+    if (options.condition === 'absent' || (options.condition === 'present' && options.unless !== undefined))
+      throw new TypeError('give either condition or a value to compare with, not both');
     keep.expected = comparison[1];
     setOptions.set('condition', comparison[0]);
     setOptions.set('expected', address(keep.expected));
@@ -276,11 +278,14 @@ class Keys extends Values {
     const { library } = this[PLACE].core;
     const handle = this[PLACE].enter();
     const at = inRange('offset', offset, 32n);
-    const part = Buffer.allocUnsafe(Math.min(Number(inRange('size', size, 32n)), 2 ** 29));
+    const wanted = Math.min(Number(inRange('size', size, 32n)), 2 ** 29);
     const given = keyScratch.put(key);
-    const status = library.get_range(handle, given, keyScratch.size, at, part, part.length, word);
-    if (!found(this, status)) return undefined;
-    return low[0] === part.length ? part : Buffer.from(part.subarray(0, low[0]));
+    for (let room = SMALL / 4; ; room *= 16) { // The buffer grows, because the value may be much smaller than `size`.
+      const part = Buffer.allocUnsafe(Math.min(room, wanted));
+      if (!found(this, library.get_range(handle, given, keyScratch.size, at, part, part.length, word))) return undefined;
+      if (low[0] < part.length) return Buffer.from(part.subarray(0, low[0]));
+      if (part.length === wanted) return part;
+    }
   }
 
   lcs(first, second, options = {}) {
@@ -363,8 +368,8 @@ class Keys extends Values {
     checkList(keys, 'mget');
     const { core } = this[PLACE];
     const { library } = core;
+    const { count, bytes, sizes } = pack(keys); // An iterator may close the database.
     const handle = this[PLACE].enter();
-    const { count, bytes, sizes } = pack(keys);
     const valueSizes = new Uint32Array(count);
     let { buffer } = core;
     for (;;) {

@@ -54,9 +54,11 @@ function toBytes(data) {
 
 /** Keys and values of a Map, a list of pairs or an object. */
 function pairsOf(entries) {
-  if (entries === null || typeof entries !== 'object')
-    throw new TypeError("mset() takes a Map, an object or a list of pairs, as in mset([['a', '1'], ['b', '2']])");
-  return entries[Symbol.iterator] ? Array.from(entries) : Object.entries(entries);
+  if (entries !== null && typeof entries === 'object' && typeof entries.then !== 'function') {
+    const pairs = entries[Symbol.iterator] ? Array.from(entries) : Object.entries(entries);
+    if (pairs.every((pair) => Array.isArray(pair) && pair.length === 2)) return pairs;
+  }
+  throw new TypeError("mset() takes a Map, an object or a list of pairs, as in mset([['a', '1'], ['b', '2']])");
 }
 
 module.exports = { checkList, checkOptions, numberOf, pairsOf, toBytes };

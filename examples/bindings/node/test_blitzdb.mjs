@@ -229,6 +229,23 @@ onMemory('a batch is all or nothing', (db) => {
   assert.equal(db.size, 0);
 });
 
+onMemory('arguments that would write something else', (db) => {
+  for (const wrong of [['user:1', 'alice'], new Set(['ab']), [['a']], Promise.resolve({ a: '1' })])
+    assert.throws(() => db.mset(wrong), { name: 'TypeError', message: /list of pairs/ });
+  assert.throws(() => db.set('k', 'v', { condition: 'absent', expected: 'old' }), TypeError);
+  assert.equal(db.size, 0);
+});
+
+onMemory('a range of a large value', (db) => {
+  const value = Buffer.alloc(50000, 'abc');
+  db.set('k', value);
+  for (const size of [0, 1024, 1025, 49999, 2 ** 32 - 1]) assert.deepEqual(db.getRange('k', 1, size), value.subarray(1, 1 + size));
+});
+
+onMemory('a list of keys that closes the database', (db) => {
+  assert.throws(() => db.mget((function* keys() { db.close(); yield 'a'; })()), is('CLOSED'));
+});
+
 onMemory('a transaction', (db) => {
   db.mset([['a', '10'], ['b', '0']]);
   let kept;

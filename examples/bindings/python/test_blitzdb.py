@@ -1,6 +1,7 @@
 #!/usr/bin/python3
 """The Python binding, call by call. BLITZDB_LIBRARY names the shared library."""
 
+import copy
 import ctypes
 import gc
 import os
@@ -409,6 +410,24 @@ class Threads(Memory):
         join(*[start(work, number) for number in range(8)])
         self.assertEqual(failures, [])
         self.assertEqual(self.db[b"sum"], b"16000")
+
+    def test_close_lets_a_section_finish(self):
+        db = blitzdb.open()
+        copied, other = copy.copy(db), db.keyspace(1)
+        with db.section(b"from", b"to") as inside:
+            inside[b"from"] = b"70"
+            closer = start(db.close)
+            while not db.closed:
+                closer.join(0.001)
+            inside[b"to"] = b"30"
+        join(closer)
+        self.assertTrue(inside.closed)
+        for handle in (copied, other, inside):
+            self.assertRaises(blitzdb.ClosedError, handle.get, b"to")
+
+    def test_conditions_that_contradict_each_other(self):
+        self.assertRaises(TypeError, self.db.set, "k", "v", condition="absent", expected="old")
+        self.assertRaises(TypeError, self.db.set, "k", "v", condition="present", unless="old")
 
     def test_close_waits_for_calls(self):
         """Calls that have begun end as always, later ones say that the database is closed. Nothing crashes."""

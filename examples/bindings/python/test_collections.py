@@ -25,6 +25,24 @@ def answer(call, *arguments):
         return type(error)
 
 
+class Text(Memory):
+    def test_a_set_compares_with_text(self):
+        members = self.db.as_set("set")
+        members.update(["a", "b"])
+        self.assertTrue(members == {"a", "b"} and members < {"a", "b", "c"} and members != {"a", "c"})
+        self.assertTrue(members == {"a": 1, "b": 1}.keys() and not members < {"a", A, "b"})
+        self.assertRaises(TypeError, operator.ixor, members, "xy")
+        members ^= {"b", "c"}
+        self.assertEqual(members.copy(), {A, C})
+
+    def test_a_list_is_searched_like_one_of_python(self):
+        ours, theirs = self.db.as_list("list"), [A, B, A, C]
+        ours.extend(theirs)
+        for item, start_at, stop in itertools.product((A, C, D, 1), *2 * [(-2, 0, 1, 3, 1 << 70)]):
+            self.assertEqual(answer(ours.index, item, start_at, stop), answer(theirs.index, item, start_at, stop))
+            self.assertEqual((ours.count(item), item in ours), (theirs.count(item), item in theirs))
+
+
 class Beside(Memory):
     def alike(self, ours, theirs, *calls):
         for name, *arguments in calls:

@@ -58,6 +58,9 @@ local function fill_set_options(options)
   chosen.expire_at_ms = in_range("expire_at_ms", options.expire_at_ms or 0, "int64_t")
   chosen.keep_ttl = options.keep_ttl and 1 or 0
   local condition, compared = comparison_of(options)
+  if compared and (options.condition == "absent" or options.condition == "present" and options.unless) then
+    error("give either condition or a value to compare with, not both", 3)
+  end
   if compared then chosen.condition, chosen.expected, chosen.expected_size = condition, compared, #compared end
   return chosen
 end
@@ -355,7 +358,8 @@ end
 
 -- Deletes a list of keys atomically, and returns how many of them existed.
 function Keys:delete_many(keys)
-  if #terms.of_type("table", keys) == 0 then return 0 end
+  if next(terms.of_type("table", keys)) == nil then return 0 end
+  if #keys == 0 then error('delete_many() takes a list of keys, as in delete_many{ "a", "b" }', 2) end
   local count, lib, handle = ffi.new("uint64_t[1]"), self:enter()
   check(lib, lib.blitzdb_del_many(handle, #keys, key_array(keys, self.number), nil, count))
   return tonumber(count[0])

@@ -308,6 +308,18 @@ class Set(_Members, MutableSet[bytes]):
 
     __ror__, __rand__ = __or__, __and__
 
+    def __eq__(self, other: object) -> bool:
+        return super().__eq__(_encoded(other)) if isinstance(other, AbstractSet) else NotImplemented
+
+    def __le__(self, other: Any) -> bool:
+        return super().__le__(_encoded(other)) if isinstance(other, AbstractSet) else NotImplemented
+
+    def __lt__(self, other: Any) -> bool:
+        return super().__lt__(_encoded(other)) if isinstance(other, AbstractSet) else NotImplemented
+
+    def __ixor__(self, members: Any) -> Set:  # type: ignore[override]
+        return super().__ixor__(_encoded(several(members)))  # type: ignore[return-value]
+
     def __ior__(self, members: Any) -> Set:  # type: ignore[override]
         self.update(members)
         return self

@@ -80,6 +80,10 @@ class Core:
         self._handles: set[weakref.ref] = set()  # The callback of a WeakSet can swallow a KeyboardInterrupt.
         self.local = _Local(self)
 
+    @property
+    def is_closed(self) -> bool:
+        return self._pointer is None
+
     def add_state(self) -> ThreadState:
         state = ThreadState()
         with self._changed:

@@ -52,7 +52,12 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
         self._owner = owner
         self._number = number  # the number of the keyspace
         self._handle: int | None = handle
-        core.add_handle(self)
+        if self._local is core.local:  # The handle of a section stays valid, because closing waits for the section.
+            core.add_handle(self)
+
+    def __copy__(self) -> Database:
+        """Returns this object, because a copy would keep its handle after the database is closed."""
+        return self
 
     # What every call is made of.
 
@@ -342,7 +347,7 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
 
     @property
     def closed(self) -> bool:
-        return self._handle is None
+        return self._handle is None or self._core.is_closed
 
     def __enter__(self) -> Database:
         return self

@@ -100,7 +100,12 @@ class List(Collection, MutableSequence[bytes]):
         return self[:]
 
     def index(self, item: Any, start: int = 0, stop: int = sys.maxsize) -> int:
-        return self[:].index(if_text(item), start, stop)
+        if not isinstance(item, (str, bytes)) or min(start, stop) < 0:
+            return self[:].index(if_text(item), start, stop)
+        for index in self.find(item, scan_max=_index(stop)):
+            if start <= index < stop:
+                return index
+        raise ValueError(f"{item!r} is not in the list")
 
     def find(self, item: Bytes, *, rank: int = 1, scan_max: int = 0) -> list[int]:
         """Returns the indexes of an element from its `rank`-th match on; a negative rank searches from the tail.
@@ -111,10 +116,10 @@ class List(Collection, MutableSequence[bytes]):
         return [int(one.score) for one in shown]
 
     def count(self, item: Any) -> int:
-        return self[:].count(if_text(item))
+        return len(self.find(item)) if isinstance(item, (str, bytes)) else self[:].count(item)
 
     def __contains__(self, item: object) -> bool:
-        return if_text(item) in self[:]
+        return self.count(item) > 0
 
     def append(self, item: Bytes) -> None:
         self.push([item])

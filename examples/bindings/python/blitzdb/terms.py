@@ -235,6 +235,8 @@ def set_options(
     options.expire_at_ms = in_bits(expire_at_ms or 0)
     options.keep_ttl = keep_ttl
     if expected is not None or unless is not None:
+        if options.condition == Condition.ABSENT or (options.condition == Condition.PRESENT and unless is not None):
+            raise TypeError("give either condition or a value to compare with, not both")
         options.condition, compared = comparison(expected, unless)
         options.expected, options.expected_size = compared, len(compared)
     return options

@@ -320,6 +320,8 @@ class Section(_Step):
         status = db._lib.section_handle(self._pointer, db._number, byref(handle))
         if status != OK:
             raise db._lib.error(status)
+        if db._core.closing:
+            raise ClosedError()
         return Database(
             db._core, handle.value, db._owner, number=db._number, local=_SectionLocal(self)  # type: ignore[arg-type]
         )
