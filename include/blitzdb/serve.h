@@ -4,6 +4,8 @@
  *
  * These functions are in a separate library, libblitzdb-serve. blitzdb.h does not include this header.
  *
+ * A server replaces the callback of blitzdb_watch_large_changes(), and clears it when it stops.
+ *
  * @snippet serve.c serve
  *
  * Unless a function says otherwise, any thread may call it, and each call is atomic.

@@ -90,7 +90,15 @@ static const char *add_keys(struct bzs_rules *keys, struct bzs_slice rule) {
     return rights != 0 ? add_pattern(keys, bzs_slice_from(rule, at + 1), rights) : BZS_RULE_SYNTAX;
 }
 
+/** Most patterns of a user differ from a name in their literal prefix, so that is compared first. */
 static bool matches(struct bzs_slice pattern, struct bzs_slice name) {
+    for (size_t i = 0; i < pattern.size; i++) {
+        const char c = pattern.data[i];
+        if (c == '*' || c == '?' || c == '[' || c == '\\')
+            break;
+        if (i == name.size || name.data[i] != c)
+            return false;
+    }
     return blitzdb_glob_match(pattern.data, pattern.size, name.data, name.size, 0) == BLITZDB_OK;
 }
 

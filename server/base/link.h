@@ -47,4 +47,15 @@ static inline void bzs_link_append(struct bzs_link *head, struct bzs_link *link)
     head->previous = link;
 }
 
+/** Moves all members of the list `from` to the end of the list `head`. */
+static inline void bzs_link_splice(struct bzs_link *head, struct bzs_link *from) {
+    if (bzs_link_is_alone(from))
+        return;
+    from->next->previous = head->previous;
+    head->previous->next = from->next;
+    from->previous->next = head;
+    head->previous = from->previous;
+    bzs_link_init(from);
+}
+
 #endif

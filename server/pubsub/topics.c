@@ -32,6 +32,7 @@ void bzs_topics_init(struct bzs_topics *topics, unsigned stripe_count) {
     for (unsigned i = 0; i < stripe_count; i++) {
         pthread_rwlock_init(&topics->stripes[i].lock, NULL);
         bzs_link_init(&topics->stripes[i].list);
+        bzs_link_init(&topics->stripes[i].discarded);
     }
 }
 
@@ -93,6 +94,13 @@ static void remove_topic(struct bzs_topics *topics, struct bzs_stripe *stripe, s
     atomic_fetch_sub_explicit(&topics->topic_count, 1, memory_order_relaxed);
 }
 
+static void free_membership(struct membership *membership) {
+    if (membership->is_listed)
+        bzs_link_remove(membership->of_peer);
+    bzs_peer_release(membership->peer);
+    free(membership);
+}
+
 /** The last member takes the place of the one that leaves. */
 static void remove_member(struct bzs_topics *topics, struct bzs_stripe *stripe,
                           struct membership *membership) {
@@ -101,10 +109,7 @@ static void remove_member(struct bzs_topics *topics, struct bzs_stripe *stripe,
     topic->members[membership->index] = last;
     last->index = membership->index;
     bzs_map_remove(&stripe->members, &membership->node);
-    if (membership->is_listed)
-        bzs_link_remove(membership->of_peer);
-    bzs_peer_release(membership->peer);
-    free(membership);
+    free_membership(membership);
     atomic_fetch_sub_explicit(&topics->member_count, 1, memory_order_relaxed);
 }
 
@@ -260,21 +265,44 @@ void bzs_topics_take(struct bzs_topics *topics, struct bzs_slice name, bzs_membe
     pthread_rwlock_unlock(&stripe->lock);
 }
 
-static void clear_stripe(struct bzs_topics *topics, struct bzs_stripe *stripe) {
-    while (!bzs_link_is_alone(&stripe->list))
-        drop_topic(topics, stripe, BZS_LINK_OWNER(stripe->list.next, struct bzs_topic, all));
+void bzs_topics_clear(struct bzs_topics *topics) {
+    for (struct bzs_stripe *stripe = topics->stripes; stripe < topics->stripes + topics->stripe_count;
+         stripe++) {
+        pthread_rwlock_wrlock(&stripe->lock);
+        atomic_fetch_sub_explicit(&topics->topic_count, stripe->topics.count, memory_order_relaxed);
+        atomic_fetch_sub_explicit(&topics->member_count, stripe->members.count, memory_order_relaxed);
+        bzs_map_deinit(&stripe->topics);
+        bzs_map_deinit(&stripe->members);
+        bzs_link_splice(&stripe->discarded, &stripe->list);
+        pthread_rwlock_unlock(&stripe->lock);
+    }
+    topics->has_discarded = true;
 }
 
-void bzs_topics_clear(struct bzs_topics *topics) {
-    for (unsigned i = 0; i < topics->stripe_count; i++) {
-        pthread_rwlock_wrlock(&topics->stripes[i].lock);
-        clear_stripe(topics, &topics->stripes[i]);
-        pthread_rwlock_unlock(&topics->stripes[i].lock);
+void bzs_topics_free_discarded(struct bzs_topics *topics) {
+    struct bzs_link list;
+    if (!atomic_exchange(&topics->has_discarded, false))
+        return;
+    bzs_link_init(&list);
+    for (struct bzs_stripe *stripe = topics->stripes; stripe < topics->stripes + topics->stripe_count;
+         stripe++) {
+        pthread_rwlock_wrlock(&stripe->lock);
+        bzs_link_splice(&list, &stripe->discarded);
+        pthread_rwlock_unlock(&stripe->lock);
+    }
+    for (struct bzs_link *link = list.next, *next; link != &list; link = next) {
+        struct bzs_topic *topic = BZS_LINK_OWNER(link, struct bzs_topic, all);
+        next = link->next;
+        for (size_t i = 0; i < topic->member_count; i++)
+            free_membership(topic->members[i]);
+        free(topic->members);
+        free(topic);
     }
 }
 
 void bzs_topics_deinit(struct bzs_topics *topics) {
     bzs_topics_clear(topics);
+    bzs_topics_free_discarded(topics);
     for (unsigned i = 0; i < topics->stripe_count; i++)
         pthread_rwlock_destroy(&topics->stripes[i].lock);
 }

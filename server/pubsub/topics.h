@@ -36,9 +36,10 @@ struct bzs_topic;
 /** One part of a table. */
 struct bzs_stripe {
     _Alignas(64) pthread_rwlock_t lock;
-    struct bzs_map topics;  /**< guarded by lock, as the rest */
-    struct bzs_map members; /**< by topic and peer */
-    struct bzs_link list;   /**< all topics */
+    struct bzs_map topics;     /**< guarded by lock, as the rest */
+    struct bzs_map members;    /**< by topic and peer */
+    struct bzs_link list;      /**< all topics */
+    struct bzs_link discarded; /**< the topics that wait for bzs_topics_free_discarded() */
 };
 
 /** A table. */
@@ -48,6 +49,7 @@ struct bzs_topics {
     struct bzs_stripe stripes[BZS_STRIPES_MAX];
     _Atomic size_t topic_count;
     _Atomic size_t member_count; /**< memberships */
+    _Atomic bool has_discarded;
 };
 
 /** How an attempt to join ended. */
@@ -87,8 +89,12 @@ size_t bzs_topics_size(struct bzs_topics *topics, struct bzs_slice name);
 /** Forgets a name; calls for each member it had, with the stripe locked. */
 void bzs_topics_take(struct bzs_topics *topics, struct bzs_slice name, bzs_member_fn visit, void *user);
 
-/** Forgets all names, silently. */
+/** Forgets all names silently, but does not free them yet. Every bzs_topics_join() must have had a NULL list.
+ */
 void bzs_topics_clear(struct bzs_topics *topics);
+
+/** Frees what bzs_topics_clear() has left. That may take long, but it holds no lock meanwhile. */
+void bzs_topics_free_discarded(struct bzs_topics *topics);
 
 /** Forgets one name, which one depends on `random`; calls `visit_name` with it first. False if there is none.
  */

@@ -45,12 +45,16 @@ static struct bzs_error_count *find_error(struct bzs_telemetry *telemetry, const
     return NULL;
 }
 
-/** The counter of a code that may be new; NULL if there is no room for another one. */
+/**
+ * Returns the counter of a code that may be new, or NULL if there is no room. A script can use any word as a
+ * code, so half of the counters are reserved for codes in capitals, as the server's own are.
+ */
 static struct bzs_error_count *find_or_add_error(struct bzs_telemetry *telemetry, const char *code) {
     pthread_mutex_lock(&telemetry->errors_mutex);
     unsigned count = atomic_load(&telemetry->error_codes);
     struct bzs_error_count *error = find_error(telemetry, code, count);
-    if (error == NULL && count < BZS_ERROR_CODES_MAX) {
+    const bool is_capitals = code[strspn(code, "ABCDEFGHIJKLMNOPQRSTUVWXYZ")] == '\0';
+    if (error == NULL && count < (is_capitals ? BZS_ERROR_CODES_MAX : BZS_ERROR_CODES_MAX / 2)) {
         error = &telemetry->errors[count];
         strcpy(error->code, code); /* of the same size */
         atomic_store(&telemetry->error_codes, count + 1);
@@ -62,7 +66,7 @@ static struct bzs_error_count *find_or_add_error(struct bzs_telemetry *telemetry
 void bzs_telemetry_count_error(struct bzs_telemetry *telemetry, const char *text, size_t size) {
     char code[BZS_ERROR_CODE_SIZE] = "";
     for (size_t i = 0; i < size && i + 1 < sizeof(code) && text[i] != ' ' && text[i] != '\r'; i++)
-        code[i] = text[i];
+        code[i] = (char)(text[i] > ' ' && text[i] <= '~' ? text[i] : '_'); /* Metrics must be valid UTF-8. */
     struct bzs_error_count *error = find_error(telemetry, code, atomic_load(&telemetry->error_codes));
     if (error == NULL)
         error = find_or_add_error(telemetry, code);

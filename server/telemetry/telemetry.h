@@ -17,7 +17,7 @@
 #include "telemetry/slowlog.h"
 
 /** Room for an error code with its end, and different codes that are told apart. */
-enum { BZS_ERROR_CODE_SIZE = 24, BZS_ERROR_CODES_MAX = 64 };
+enum { BZS_ERROR_CODE_SIZE = 24, BZS_ERROR_CODES_MAX = 128 };
 
 /** How often an error code was answered. */
 struct bzs_error_count {

@@ -54,8 +54,7 @@ void bzs_key_watcher_renew(struct bzs_key_watcher *watcher,
     struct bzs_link taken;
     bzs_link_init(&taken);
     pthread_mutex_lock(&watcher->mutex);
-    bzs_link_append(&watcher->written, &taken);
-    bzs_link_remove(&watcher->written);
+    bzs_link_splice(&taken, &watcher->written);
     pthread_mutex_unlock(&watcher->mutex);
     while (!bzs_link_is_alone(&taken)) {
         struct bzs_watched_key *watched = BZS_LINK_OWNER(taken.next, struct bzs_watched_key, link);

@@ -22,19 +22,27 @@ static char escape_of(char c) {
 }
 
 static void put_quoted(struct bzs_reply *line, struct bzs_slice text) {
-    bzs_reply_raw(line, " \"", 2);
+    static const char digits[] = "0123456789abcdef";
+    char piece[512] = " \"";
+    size_t size = 2;
     for (size_t i = 0; i < text.size; i++) {
-        char c = text.data[i];
-        char written[8] = {'\\', escape_of(c)};
-        if (written[1] == 0 && c >= ' ' && c <= '~')
-            bzs_reply_raw(line, &c, 1);
-        else if (written[1] != 0)
-            bzs_reply_raw(line, written, 2);
-        else
-            bzs_reply_raw(line, written,
-                          (size_t)snprintf(written, sizeof(written), "\\x%02x", (unsigned char)c));
+        const unsigned char c = (unsigned char)text.data[i];
+        if (c >= ' ' && c <= '~' && c != '"' && c != '\\') {
+            piece[size++] = text.data[i];
+        } else if (c <= '\\' && escape_of(text.data[i]) != 0) {
+            piece[size++] = '\\';
+            piece[size++] = escape_of(text.data[i]);
+        } else {
+            memcpy(piece + size, (const char[]){'\\', 'x', digits[c >> 4], digits[c & 15]}, 4);
+            size += 4;
+        }
+        if (size > sizeof(piece) - 4) {
+            bzs_reply_raw(line, piece, size);
+            size = 0;
+        }
     }
-    bzs_reply_raw(line, "\"", 1);
+    piece[size++] = '"';
+    bzs_reply_raw(line, piece, size);
 }
 
 /** Returns true for an argument that may be a password. */

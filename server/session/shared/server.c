@@ -108,6 +108,7 @@ static void tick(void *user, const blitzdb_stats_info *stats) {
     bzs_rates_sample(server, stats);
     apply_ordered_databases(server);
     bzs_cursors_expire(&server->cursors, bzs_clock_ms(CLOCK_MONOTONIC));
+    bzs_topics_free_discarded(&server->hub.cached_keys);
     if (!server->is_guest && server->config->tls.reload_interval_s == 0)
         return;
     pthread_mutex_lock(&server->change_mutex);
@@ -356,6 +357,14 @@ bool bzs_server_save_remaining(struct bzs_server *server) {
     return !saves || bzs_keeper_snapshot_next(&server->keeper) == BLITZDB_OK;
 }
 
+/** The database of a host program outlives the server, whose code may even be unloaded. */
+static blitzdb_status remove_callbacks(const struct bzs_server *server) {
+    blitzdb *db = server->loader.db;
+    const blitzdb_status status =
+        watches_keys(server->config) ? blitzdb_watch_keys(db, NULL, NULL) : BLITZDB_OK;
+    return status == BLITZDB_OK && server->is_guest ? blitzdb_watch_large_changes(db, NULL, NULL) : status;
+}
+
 void bzs_server_end_threads(struct bzs_server *server) {
     /* The cluster thread stops first, because offloaded commands may wait for it. */
     bzs_cluster_stop(server->cluster);
@@ -366,8 +375,7 @@ void bzs_server_end_threads(struct bzs_server *server) {
     bzs_job_pool_stop(&server->jobs, BZS_JOB_COMMAND);
     bzs_replication_stop(server);
     bzs_loader_deinit(&server->loader);
-    if (server->loader.db != NULL && watches_keys(server->config) &&
-        blitzdb_watch_keys(server->loader.db, NULL, NULL) != BLITZDB_OK)
+    if (server->loader.db != NULL && remove_callbacks(server) != BLITZDB_OK)
         bzs_say(server->messages, BZS_DEBUG, "this process is a child of the one that opened the database");
     bzs_job_pool_stop(&server->jobs, BZS_JOB_SYNC);
     bzs_keeper_stop(&server->keeper);

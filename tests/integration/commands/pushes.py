@@ -167,7 +167,7 @@ SCENARIOS = {
         a CLIENT LIST ID|a CLIENT LIST ID 1 x|a CLIENT LIST FOO|s SUBSCRIBE c|a CLIENT KILL TYPE pubsub|a PUBSUB NUMSUB c
         a CONFIG SET client-output-buffer-limit foo|a CONFIG GET client-output-buffer-limit|a MULTI|a MONITOR|a EXEC""",
     "monitor": """
-        u MONITOR|a SET k "v|a AUTH secret|a HELLO 2|a CLIENT SETNAME foo|a MULTI|a SET a b|a INCR nonum|a EXEC|a PUBLISH x y
+        u MONITOR|a SET k """ + 99 * "x\\\t\a\x01\x7f\u00e9" + """|a SET k "v|a AUTH secret|a HELLO 2|a CLIENT SETNAME foo|a MULTI|a SET a b|a INCR nonum|a EXEC|a PUBLISH x y
         a nosuch x|a GET|a CONFIG GET port|a SELECT 1|a GET k|a SELECT 0|u GET k|u PUBLISH x y|u RESET|a SET k v|u GET k""",
 }
 

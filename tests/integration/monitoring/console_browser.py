@@ -256,6 +256,7 @@ def case_command_line(page, client):
         ("GET long", "y… (100 kB)"),
         ("INCR 'b c'", "9007199254740993"),
         ("HELLO 3 AUTH default secret", "proto"),
+        ('CONFIG SET "masterauth" secret unknown 1', "ERR"),
     ):
         page.submit(command=command)
         page.sees("#output pre:not(.typed)", answer)

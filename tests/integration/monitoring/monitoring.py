@@ -127,6 +127,21 @@ def get_or_nothing(port, path):
         return None
 
 
+def case_error_codes(program):
+    """A script chooses the codes of its errors, but can neither spoil the metrics nor crowd out the server's codes."""
+    port = free_port()
+    server = ServerProcess(program, "--http-port", str(port))
+    try:
+        client = Client(server)
+        for code in ("\u30e6" * 20, *("user%d" % number for number in range(200))):
+            client.ask("EVAL", "return redis.error_reply(ARGV[1])", "0", code + " is unknown")
+        client.ask("GET")
+        _, text = get(port, "/metrics")
+        expect(text.isascii() and 'err="ERR"' in text, "the metrics: " + text)
+    finally:
+        server.stop()
+
+
 def case_promtool(program):
     """promtool finds nothing wrong with names, types and format, with all kinds of numbers in the metrics."""
     need("promtool")
@@ -213,7 +228,7 @@ def case_exporter(program):
         expect("level=error" not in said and "level=warn" not in said.lower(), "the exporter's log: " + said)
 
 
-CASES = {"http": case_http, "promtool": case_promtool, "exporter": case_exporter}
+CASES = {"http": case_http, "error_codes": case_error_codes, "promtool": case_promtool, "exporter": case_exporter}
 
 
 def main():

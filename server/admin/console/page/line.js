@@ -9,7 +9,7 @@ const ENTRIES_MAX = 500;
 const ITEMS_MAX = 1000;
 const STRING_MAX = 64 * 1024;
 /** Matches the beginning of a line if the rest of the line may contain a password. */
-const BEFORE_SECRET = /^(auth|(hello|migrate)\s.*?\bauth2?|acl\s+setuser|config\s+set\s.*?pass)\s/i;
+const BEFORE_SECRET = /^(auth|(hello|migrate)\s.*?\bauth2?|acl\s+setuser|config\s+set\s.*?(pass|auth|secret))\s/i;
 
 /**
  * Asks before a command that deletes every key of a database. Returns true if the command may be sent.
@@ -65,7 +65,7 @@ export function startLine(login) {
         if (!line) return;
         const words = splitWords(line);
         if (!isConfirmed(words[0])) return;
-        const visiblePart = BEFORE_SECRET.exec(line)?.[0];
+        const visiblePart = BEFORE_SECRET.exec(line.replace(/["']/g, ""))?.[0];
         if (!visiblePart) history.splice(1, 0, line);
         [input.value, recalled] = ["", 0];
         print("pre.typed", `> ${visiblePart ? `${visiblePart}…` : line}`);

@@ -112,6 +112,14 @@ Test(tracking, tells_a_flush) {
     const char *mail = peers_mail();
     cr_assert(strcmp(mail, "1: 2: ") == 0 || strcmp(mail, "2: 1: ") == 0, "%s", mail);
     cr_assert_eq(fixture_hub.cached_keys.topic_count, 0);
+    cr_assert_eq(fixture_hub.cached_keys.member_count, 0);
+
+    /* The old entries are freed later, and a key that was read again meanwhile stays. */
+    remember(0, "a");
+    const unsigned holders = peers[0]->holders;
+    bzs_topics_free_discarded(&fixture_hub.cached_keys);
+    cr_assert_eq(peers[0]->holders, holders - 1);
+    cr_assert_eq(bzs_topics_size(&fixture_hub.cached_keys, bzs_slice_of("a")), 1);
 }
 
 /* Beyond its bound the table forgets keys, and their readers are told that these are not valid. */
