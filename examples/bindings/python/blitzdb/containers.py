@@ -309,15 +309,15 @@ class Set(_Members, MutableSet[bytes]):
     __ror__, __rand__ = __or__, __and__
 
     def __eq__(self, other: object) -> bool:
-        return super().__eq__(_encoded(other)) if isinstance(other, AbstractSet) else NotImplemented
+        return super().__eq__(_encoded(other) if isinstance(other, AbstractSet) else other)
 
     def __le__(self, other: Any) -> bool:
-        return super().__le__(_encoded(other)) if isinstance(other, AbstractSet) else NotImplemented
+        return super().__le__(_encoded(other) if isinstance(other, AbstractSet) else other)
 
     def __lt__(self, other: Any) -> bool:
-        return super().__lt__(_encoded(other)) if isinstance(other, AbstractSet) else NotImplemented
+        return super().__lt__(_encoded(other) if isinstance(other, AbstractSet) else other)
 
-    def __ixor__(self, members: Any) -> Set:  # type: ignore[override]
+    def __ixor__(self, members: Any) -> Set:  # type: ignore[override, misc]
         return super().__ixor__(_encoded(several(members)))  # type: ignore[return-value]
 
     def __ior__(self, members: Any) -> Set:  # type: ignore[override]
