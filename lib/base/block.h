@@ -107,7 +107,10 @@ BZD_WITH_AES static inline bool bzd_block_equal(bzd_block a, bzd_block b) {
     return vminvq_u8(vceqq_u8(a, b)) != 0;
 }
 
-/** The instruction adds its key before the round; here it comes behind, as in the standard. */
+/**
+ * Runs one AES round. The ARM instruction adds its key before the round, but this function adds the key after
+ * it, as the standard does.
+ */
 BZD_WITH_AES static inline bzd_block bzd_block_round(bzd_block state, bzd_block key) {
     return veorq_u8(vaesmcq_u8(vaeseq_u8(state, vdupq_n_u8(0))), key);
 }

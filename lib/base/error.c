@@ -13,7 +13,7 @@ blitzdb_status bzd_status_of_errno(int system_errno) {
     case ENOMEM:
     case EMFILE:
     case ENFILE:
-        return BLITZDB_NO_MEMORY; /* passing, like that: a descriptor may be free the next time */
+        return BLITZDB_NO_MEMORY; /* A lack of descriptors is temporary, like a lack of memory. */
     default:
         return BLITZDB_IO;
     }
@@ -23,7 +23,7 @@ blitzdb_status bzd_status_of_make_dir(int system_errno) {
     return system_errno == ENOENT ? BLITZDB_NOT_FOUND : bzd_status_of_errno(system_errno);
 }
 
-/** What kept a file or directory from being opened, NULL if the error says nothing special. */
+/** Returns why a file or directory could not be opened, or NULL if the errno has no specific explanation. */
 static const char *obstacle_of_errno(int system_errno) {
     switch (system_errno) {
     case EISDIR:
@@ -61,7 +61,7 @@ const char *bzd_text_of_errno(int system_errno) {
     return obstacle != NULL ? obstacle : "cannot be opened";
 }
 
-/** The same in words; NULL if there are none. */
+/** Returns the explanation of an errno from any file operation, or NULL if there is none. */
 static const char *known_reason(int system_errno) {
     switch (system_errno) {
     case ENOSPC:
@@ -91,14 +91,14 @@ const char *bzd_reason_of_errno(int system_errno, char number_out[BZD_REASON_MAX
     return number_out;
 }
 
-/** Ends the text of an error with its reason, unless it is said already. */
+/** Appends the explanation of the errno to the text of an error, unless the text already has it. */
 static void add_reason(blitzdb_error *error) {
     const char *obstacle = obstacle_of_errno(error->system_errno);
     char number[BZD_REASON_MAX];
     const char *reason = bzd_reason_of_errno(error->system_errno, number);
     if (obstacle != NULL && strstr(error->text, obstacle) != NULL)
         return;
-    if (strstr(error->text, reason) != NULL) /* it came along with the text of an error below */
+    if (strstr(error->text, reason) != NULL) /* The text quotes a lower-level error that has it. */
         return;
     size_t used = strlen(error->text);
     (void)snprintf(error->text + used, sizeof error->text - used, "%s%s", used > 0 ? ": " : "", reason);
@@ -120,7 +120,7 @@ blitzdb_status bzd_error_set(blitzdb_error *error, blitzdb_status status, int sy
     va_start(arguments, format);
     vsnprintf(error->text, sizeof error->text, format, arguments);
     va_end(arguments);
-    if (system_errno != 0 && status != BLITZDB_NOT_FOUND) /* then the text names what is not there */
+    if (system_errno != 0 && status != BLITZDB_NOT_FOUND) /* That text already says what is missing. */
         add_reason(error);
     return status;
 }

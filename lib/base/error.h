@@ -14,8 +14,8 @@
 #include <blitzdb/status.h>
 
 /**
- * Fills `error` (may be NULL) unless it holds an earlier one; returns `status`. `system_errno` 0: none;
- * otherwise the text is ended with what that means and what helps, unless it says so itself.
+ * Fills `error`, unless it is NULL or already holds an error, and returns `status`. If `system_errno` is not
+ * 0 and `status` is not NOT_FOUND, it appends an explanation of the errno, unless the text already has it.
  */
 blitzdb_status bzd_error_set(blitzdb_error *error, blitzdb_status status, int system_errno,
                              const char *format, ...) __attribute__((format(printf, 4, 5)));
@@ -34,24 +34,30 @@ blitzdb_status bzd_error_complete(blitzdb_error *error, blitzdb_status status);
  */
 blitzdb_status bzd_error_struct_size(blitzdb_error *error, const char *name, size_t given, size_t known);
 
-/** The status for an errno of the environment: NO_SPACE for ENOSPC and EDQUOT, NO_MEMORY for ENOMEM and where
- * descriptors lack (EMFILE, ENFILE), IO for all others. */
+/**
+ * Returns the status for an errno: NO_SPACE for ENOSPC and EDQUOT, NO_MEMORY for ENOMEM, EMFILE and ENFILE,
+ * and IO for all others.
+ */
 blitzdb_status bzd_status_of_errno(int system_errno);
 
-/** The status for an errno of `make_dir`: NOT_FOUND if there is no directory to make it in, otherwise as
- * above. */
+/**
+ * Works like bzd_status_of_errno() for `make_dir`, but returns NOT_FOUND if the parent directory is missing.
+ */
 blitzdb_status bzd_status_of_make_dir(int system_errno);
 
 /**
- * What kept a file or directory from being opened, in the words of somebody who has to do something about it;
- * for errors that say nothing special "cannot be opened". A static string.
+ * Returns a static string that tells the user why a file or directory could not be opened. For an errno
+ * without a specific explanation, the string is "cannot be opened".
  */
 const char *bzd_text_of_errno(int system_errno);
 
-/** Room for a reason without words. */
+/** The size of the buffer for the text "system error N". */
 enum { BZD_REASON_MAX = 32 };
 
-/** Why a call on a file failed, of whatever kind: a static string, or `number_out` if there are no words. */
+/**
+ * Returns a static string that explains why a file operation failed. For an unknown errno, it writes "system
+ * error N" to `number_out` and returns that buffer.
+ */
 const char *bzd_reason_of_errno(int system_errno, char number_out[BZD_REASON_MAX]);
 
 #endif

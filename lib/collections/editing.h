@@ -79,8 +79,8 @@ blitzdb_status bzd_editing_load(struct bzd_editing *editing, struct bzd_load *lo
  * this edit's `rank`, and must be a PUT if it is the call's last edit.
  *
  * The queued edit is a PUT of an item that keeps its size and is not a blob or, if it is the last one queued,
- * a CUT of one item. It must not affect the second tree. Returns false if piggybacking does not help here;
- * the caller then applies the edit itself.
+ * a CUT of one item. It must not affect the second tree (types/type.h). Returns false if piggybacking does
+ * not help here; the caller then applies the edit itself.
  */
 bool bzd_editing_piggyback(struct bzd_editing *editing, const struct bzd_edit *edit);
 /**

@@ -132,7 +132,7 @@ static blitzdb_datum call(enum bzd_opcode operation, blitzdb_datum *arguments, s
         return blitzdb_datum_real(calculate(operation, arguments[0].real, arguments[count - 1].real));
     if (operation == BZD_OP_NOT)
         return blitzdb_datum_real(!is_true);
-    if (operation == BZD_OP_EXISTS) /* It gets both sides of a comparison with NULL. */
+    if (operation == BZD_OP_EXISTS) /* For `x == NULL`, the compiler passes both operands. */
         return blitzdb_datum_real((arguments->kind | arguments[count - 1].kind) != BLITZDB_DATUM_NONE);
     if (operation == BZD_OP_CASE)
         return arguments[is_true ? 1 : 2];

@@ -32,7 +32,7 @@ struct bzd_walk {
     size_t base_count;
     struct bzd_manifest manifest;           /**< only for a directory */
     struct bzd_buffer marks, ends, serials; /**< the arrays of a directory */
-    /** Reads a base and the log after it. It returns when the log ends, or when `has_arrived` is set. */
+    /** Reads a base and the log after it, until the log ends or `target` is reached (`has_arrived`). */
     blitzdb_status (*read)(struct bzd_walk *walk, size_t base);
     /* The caller sets these fields before a run. */
     uint64_t target;     /**< No change that ends after this position is applied. */

@@ -53,10 +53,14 @@ struct bzd_index {
     uint32_t users; /**< the callers that keep a pointer to the index while they hold no lock */
     uint32_t views; /**< how many of the users are views */
     uint32_t built_shards;
-    uint64_t cursor;                     /**< the position of the build in the next shard */
-    uint64_t changes;                    /**< pairs changed under the exclusive lock; it paces builds */
-    bool has_failed;                     /**< an allocation has failed since a builder last checked */
-    uint64_t mixed[BZD_INDEX_TREES_MAX]; /**< sets of bzd_code_bit(); only emptying the trees clears them */
+    uint64_t cursor;  /**< the position of the build in the next shard */
+    uint64_t changes; /**< pairs changed under the exclusive lock; it paces builds */
+    bool has_failed;  /**< an allocation has failed since a builder last checked */
+    /**
+     * For each tree, the set of codes that different words may share, as bits of bzd_code_bit(). Only
+     * emptying the trees clears the bits.
+     */
+    uint64_t mixed[BZD_INDEX_TREES_MAX];
     /** A bit for each WORD field that has had a value other than exactly one word, such as a list of tags. A
      * parallel write reads it without the lock. */
     _Atomic uint64_t list_fields;

@@ -5,6 +5,8 @@
  * A new value is written to the end of `work`, where it may be large and may refer to existing runs. Storing
  * it moves its large parts to new runs. The last edit is held back, so that a call which makes only one can
  * apply it in place. The first failure is kept in `status`, and makes all later calls do nothing.
+ *
+ * A *run* is the series of rows that holds the contents of a large value (json/format.h).
  */
 #ifndef BZD_JSON_EDITOR_H
 #define BZD_JSON_EDITOR_H

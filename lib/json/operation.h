@@ -1,6 +1,9 @@
 /**
  * @file
  * @brief Applies the operation of an update to one match.
+ *
+ * A *packed* value is a value in its stored encoding. A *run* is the series of rows that holds the contents
+ * of a large value. json/format.h describes both.
  */
 #ifndef BZD_JSON_OPERATION_H
 #define BZD_JSON_OPERATION_H

@@ -5,6 +5,8 @@
  * The matches are found first, in the unchanged document. Then each row that has matches is rewritten once.
  * Deeper rows come first, and the later rows of a run before the earlier ones, so the addresses of the
  * remaining matches stay valid. Within a row, a match is changed after the matches inside it.
+ *
+ * A *run* is the series of rows that holds the contents of a large value (json/format.h).
  */
 #ifndef BZD_JSON_UPDATE_H
 #define BZD_JSON_UPDATE_H

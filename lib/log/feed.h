@@ -2,6 +2,9 @@
  * @file
  * @brief The primary's end of a replication stream: passes frames to a callback, and reads the files of a
  * running log.
+ *
+ * A *link* is a 32-bit number that chains each frame to the previous one, so that a replica can detect a
+ * frame from another history (frame.h).
  */
 #ifndef BZD_FEED_H
 #define BZD_FEED_H

@@ -10,7 +10,7 @@ enum {
     /* Trimming breaks up a large arena's huge pages only if idle bytes exceed 1/8 of those in use. */
     IDLE_HUGE_SHIFT = 3,
     TRIM_REGIONS = 4,   /* regions looked at for idle pages in one call */
-    SWEEP_REGIONS = 64, /* the same for a sweep, until so many bytes were given back: */
+    SWEEP_REGIONS = 64, /* regions looked at in one sweep, which stops after giving back SWEEP_BYTES */
     SWEEP_BYTES = 256 * 1024,
     /*
      * A ready region is given back after this many calls of bzd_arena_trim() without a new run, which is

@@ -141,7 +141,7 @@ static inline bzd_ref *bzd_node_refs(const struct bzd_node *node) {
     return (bzd_ref *)(uintptr_t)(node->keys + node->capacity);
 }
 
-/** Returns the numbers of the items in the children. */
+/** Returns an array with the item count of each child. */
 static inline uint32_t *bzd_node_counts(const struct bzd_node *node) {
     return (uint32_t *)(bzd_node_refs(node) + node->capacity);
 }

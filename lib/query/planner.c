@@ -293,8 +293,8 @@ static bool add_to_values(struct bzd_execution *execution, struct bzd_plan *any,
 }
 
 /**
- * Builds the table of values of a long OR, so that a key is not compared with each of them. If most parts
- * form one list, the part in the middle has its field.
+ * Builds a hash table of the values in a long OR, so that a key is not compared with each of them. The table
+ * is for one field. It uses the field of the middle part, because most parts usually test the same field.
  */
 static void plan_values(struct bzd_execution *execution, struct bzd_plan *any) {
     const struct bzd_field *field = any->values_field = any->parts[any->part_count / 2].field;

@@ -165,7 +165,10 @@ static blitzdb_status find_oldest(const struct bzd_retention *retention, uint64_
     return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
 }
 
-/** Removes the files that the limits and `bytes_max` do not keep. In doubt it removes nothing. */
+/**
+ * Removes the files that the limits and `bytes_max` do not keep. If the history cannot be read and
+ * `bytes_max` is UINT64_MAX, it removes nothing and schedules a retry.
+ */
 static void prune(struct bzd_retention *retention, uint64_t bytes_max, uint64_t segment_limit) {
     const blitzdb_env *env = retention->log->env;
     struct base oldest = {.serial = current_serial(retention), .log_start = retention->manifest.log_start};

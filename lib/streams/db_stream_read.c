@@ -160,7 +160,10 @@ static blitzdb_status begin_visit(struct visit *visit, const blitzdb *db, const 
     return BLITZDB_OK;
 }
 
-/** Where the ids of a consumer begin in the second tree. A zeroed structure is not valid for any consumer. */
+/**
+ * Where the ids of a consumer begin in the tree that indexes pending ids by consumer (types/type_stream.h). A
+ * zeroed structure is not valid for any consumer.
+ */
 struct owned_start {
     uint64_t consumer, rank;
 };

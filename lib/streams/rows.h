@@ -116,7 +116,10 @@ struct bzd_rows {
 
 void bzd_rows_of_entries(struct bzd_rows *rows, const struct bzd_value *stream, blitzdb_stream_id min,
                          blitzdb_stream_id max);
-/** Iterates over pending rows. With a consumer it yields items of the second tree, which have only ids. */
+/**
+ * Iterates over pending rows. With a consumer, it yields only ids, from the tree that indexes the pending ids
+ * by consumer (types/type_stream.h).
+ */
 void bzd_rows_of_pending(struct bzd_rows *rows, const struct bzd_value *stream, uint64_t group,
                          const struct bzd_stream_consumer *consumer, blitzdb_stream_id min,
                          blitzdb_stream_id max);

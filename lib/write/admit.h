@@ -14,7 +14,10 @@
  */
 blitzdb_status bzd_admit(const blitzdb *db, size_t growth);
 
-/** Makes room behind a write that may have passed the limit; in a section its end does that. */
+/**
+ * Makes room after a write that may have exceeded the memory limit. In a section it does nothing, because the
+ * end of the section makes room.
+ */
 void bzd_admit_after_write(const blitzdb *db);
 
 /**

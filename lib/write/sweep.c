@@ -56,7 +56,8 @@ static void collect(void *user, bzd_ref ref) {
     piece->entries[piece->count++].bucket = piece->bucket;
 }
 
-/** Collects the entries of the next buckets and has them loaded; `end` is behind the first of these buckets.
+/**
+ * Collects and prefetches the entries of the buckets before `end`, going backwards. Returns the new `end`.
  */
 static uint32_t collect_buckets(struct piece *piece, uint32_t end) {
     const struct bzd_table *table = &piece->shard->sweep_partition->table;
