@@ -28,7 +28,10 @@ void bzs_saved_users_deinit(struct bzs_saved_users *copy);
 /** Puts the users of the file in force, if it exists. Returns false after a warning if it cannot be read. */
 bool bzs_saved_users_load(const struct bzs_saved_users *copy);
 
-/** Records a text of user_changes.h that has been put in force. A failure only causes a warning. */
+/**
+ * Saves changes to the users that have been applied. `text` has the format that user_changes.h describes, and
+ * `is_whole` says that it defines all users. A failure only causes a warning.
+ */
 void bzs_saved_users_record(struct bzs_saved_users *copy, struct bzs_slice text, bool is_whole);
 
 #endif

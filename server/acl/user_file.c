@@ -214,7 +214,7 @@ bool bzs_user_file_save(struct bzs_access *access, struct bzs_config *config,
 
 /**
  * Keeps `requirepass` consistent with the default user. The setting would override the `user` line at the
- * next start, so it is removed if it differs from the user's password.
+ * next start. So if `user` lines are written, the setting is removed unless it is the user's only password.
  */
 static void align_requirepass(struct bzs_access *access, struct bzs_config *config, bool writes_users) {
     struct bzs_user *user = bzs_access_find(access, BZS_DEFAULT_USER);

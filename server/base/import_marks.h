@@ -23,11 +23,11 @@ bool bzs_import_is_unfinished(blitzdb *db);
 blitzdb_status bzs_import_forget_progress(blitzdb *db);
 /** Returns true if another import or a restore has begun, and has not succeeded. `dir` may be NULL. */
 bool bzs_import_is_partial(blitzdb *db, const char *dir);
-/** Sets that mark as an attachment. */
+/** Marks the database as partially imported, with an attachment. */
 blitzdb_status bzs_import_mark_partial(blitzdb *db);
-/** Sets that mark as a file, and syncs the directory. It may return IO. */
+/** Creates the file `import-partial` in a directory, and syncs the directory. It may return IO. */
 blitzdb_status bzs_import_mark_directory(const char *dir);
-/** Removes both forms of that mark. `dir` may be NULL. */
+/** Removes both the attachment and the file that mark a partial import. `dir` may be NULL. */
 blitzdb_status bzs_import_clear_partial(blitzdb *db, const char *dir);
 
 /** Warns on standard error that a server or a directory holds an unfinished import. */

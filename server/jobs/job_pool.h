@@ -34,7 +34,7 @@ enum bzs_job_class {
     BZS_JOB_RAFT_READ,     /**< reads old Raft entries and snapshot chunks for a follower */
     BZS_JOB_RAFT_HISTORY,  /**< records time marks, and removes old Raft files */
     BZS_JOB_BUS,           /**< delivers large messages from other servers */
-    BZS_JOB_USERS,         /**< follows the users and scripts of a Raft group */
+    BZS_JOB_USERS,         /**< applies changes to the users and scripts of a Raft group */
     /* On demand, with normal priority */
     BZS_JOB_LOAD,    /**< opens the database */
     BZS_JOB_STOP,    /**< prepares the shutdown of a member of a Raft group */

@@ -27,8 +27,7 @@ struct bzs_large_value {
 
 /**
  * If the parser is waiting for the rest of a large value that its command stores as a string, moves the
- * beginning of that value out of `input`. Otherwise it returns NULL and changes
- * nothing.
+ * beginning of that value out of `input`. Otherwise it returns NULL and changes nothing.
  */
 struct bzs_large_value *bzs_large_value_create(blitzdb *db, struct bzs_input *input, struct bzs_resp *parser);
 

@@ -12,7 +12,10 @@
 
 #include "net/loop.h"
 
-/** Sends the output of all active connections. Each is then closed or set up for its next epoll events. */
+/**
+ * Sends the output of the connections in `loop->active`. Each is then closed or set up for its next epoll
+ * events.
+ */
 void bzs_send_replies(struct bzs_loop *loop);
 
 #endif

@@ -48,7 +48,9 @@ enum bzs_spread_verdict bzs_spread_trial_add(struct bzs_spread_trial *trial, str
         /* A high load may have begun within this window, so only the busy time counts. */
         trial->gathered_throughput = per_second(window.commands, window.busy_ns);
     } else if (placement == BZS_SPREAD_AFTER_STALL) {
-        /* A trial follows the stall only if it has interrupted a high load on one thread, or another trial.
+        /*
+         * A stall spreads the connections whatever the load is. If the load was light before, there is no
+         * throughput to compare with, so no trial follows.
          */
         if (before == BZS_GATHERED_FOR_LIGHT_LOAD)
             trial->gathered_throughput = 0;

@@ -6,6 +6,8 @@
  * for each other's locks, and together they finish fewer commands than one thread would. A trial measures up
  * to one second after spreading. It compares that with the time just before, which probably had the same
  * workload.
+ *
+ * Connections are *gathered* while one thread serves them all. A *stall* is a very slow iteration of a loop.
  */
 #ifndef BLITZDB_SERVER_SPREAD_TRIAL_H
 #define BLITZDB_SERVER_SPREAD_TRIAL_H

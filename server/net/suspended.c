@@ -12,7 +12,8 @@ static void schedule(struct bzs_loop *loop, struct bzs_session *session) {
     bool must_resume = bzs_session_is_woken(session);
     /* The wait is not idle time, for which the sweep could close the connection before it has its reply. */
     atomic_store_explicit(&session->last_ms, loop->worker.tick_ms, memory_order_relaxed);
-    connection->commands_left |= must_resume; /* An active connection runs again after its send. */
+    /* If the connection is already in `loop->active`, this flag makes it run again after its send. */
+    connection->commands_left |= must_resume;
     if (bzs_link_is_alone(&connection->active))
         bzs_link_append(must_resume ? &loop->runnable : &loop->active, &connection->active);
 }

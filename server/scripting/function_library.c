@@ -45,7 +45,10 @@ static void take_flags(lua_State *lua) {
     lua_pushinteger(lua, (lua_Integer)flags);
 }
 
-/** Checks the value of a named argument, which is on top of the stack, and returns its slot. */
+/**
+ * Checks the value of a named argument of register_function(), which is on top of the stack. Returns the
+ * index at which the function's table stores that value.
+ */
 static enum bzs_function_slot slot_of(lua_State *lua, struct bzs_slice name) {
     if (bzs_slice_is(name, "function_name")) {
         require(lua, lua_tostring(lua, -1) != NULL,

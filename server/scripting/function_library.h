@@ -9,6 +9,7 @@
 
 #include "scripting/state.h"
 
+/** A library is a Lua table. Its *slots* are the indexes of its fields. */
 enum bzs_library_slot {
     BZS_LIBRARY_NAME = 1,
     BZS_LIBRARY_CODE,
@@ -16,6 +17,7 @@ enum bzs_library_slot {
     BZS_LIBRARY_FUNCTIONS, /**< The functions, keyed by their lower-case names. */
 };
 
+/** The indexes of the fields in the Lua table that describes a function. */
 enum bzs_function_slot {
     BZS_FUNCTION_NAME = 1,
     BZS_FUNCTION_CALLBACK,

@@ -10,7 +10,10 @@
 #include "session/shared/worker.h"
 #include "sharding/directory.h"
 
-/** Gets the endpoint of the member that has this complete address, with the port of the client's kind. */
+/**
+ * Gets the endpoint of the member that has this complete address. A TLS client gets the TLS port, and any
+ * other client the plain port, unless the member has only one of them.
+ */
 static inline void bzs_session_endpoint(const struct bzs_session *session, const char *member_address,
                                         struct bzs_endpoint *endpoint_out) {
     bzs_directory_endpoint(session->worker->server->directory, member_address, session->speaks_tls,

@@ -57,8 +57,8 @@ static const struct bzs_multi *queue_of(const struct bzs_call *call) {
 }
 
 /**
- * Returns true if only scripts could make the call write, and its client lets a follower try them. A
- * transaction that cannot be rolled back is left to the leader.
+ * Returns true if this member is a follower, the client has sent READONLY, and the call has no write command,
+ * so that only a script could make it write. A transaction that cannot be rolled back is left to the leader.
  */
 static bool tries_scripts_here(const struct bzs_call *call, const struct bzs_multi *queue) {
     return call->session->accepts_lag && !call->session->worker->role_epoch.leads &&

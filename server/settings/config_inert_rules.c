@@ -101,7 +101,10 @@ static const char *check_ip(const struct context *context, const char *value) {
                : use_announce;
 }
 
-/** Checks a port against the one that clients of its kind are sent to. That is 0 if the port is not open. */
+/**
+ * Checks a value against the plain or TLS port that this member announces to clients. `announced` is 0 if
+ * that port is not open.
+ */
 static const char *check_client_port(const struct context *context, const char *value, int announced) {
     return !context->is_member || is_number(value, announced != 0 ? announced : context->endpoint.port)
                ? NULL

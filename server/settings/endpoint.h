@@ -38,8 +38,8 @@ struct bzs_endpoint {
     char preferred[BZS_HOST_SIZE];
     char ip[BZS_HOST_SIZE];       /**< `cluster-announce-ip`, or else the host of `group-address`. */
     char hostname[BZS_HOST_SIZE]; /**< `cluster-announce-hostname`, which may be empty. */
-    int port;                     /**< The port of the client's kind, or else the only one. */
-    int direct_port;              /**< The same at the host of `group-address`. */
+    int port;                     /**< The TLS or plain port, as the client uses, or else the only one. */
+    int direct_port;              /**< Like `port`, but at the host of `group-address`. */
     int plain_port, tls_port, sentinel_port; /**< Each is 0 if the member has no such port. */
 };
 

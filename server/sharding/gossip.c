@@ -113,7 +113,10 @@ static bool handle_meet(struct bzs_leader *leader, int sender) {
                    ? reannounce(leader)
                    : bzs_leader_refuse(
                          leader, "it knows this group elsewhere; send CLUSTER MEET from that group instead");
-    /* A migration may still run after all other shards were forgotten, and must keep its fence. */
+    /*
+     * A migration may still run after all other shards were forgotten. Its fence, the restrictions that it
+     * puts on clients (::bzs_fence), must stay in place.
+     */
     if (leader->cluster->is_sharded || leader->map.migration.stage != BZS_MIGRATION_NONE ||
         leader->request.kind == BZS_REQUEST_MEET)
         return bzs_leader_refuse(leader, "it is a part of another cluster");

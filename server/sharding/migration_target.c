@@ -126,7 +126,7 @@ static bool store_piece(struct bzs_leader *leader, const struct bzs_migrated_key
         leader->needs_whole_strings = true;
         return bzs_leader_fail(leader, "it cannot take a string in pieces until all its members run 0.1.2");
     }
-    /* A flush or an eviction has removed the earlier pieces, and check_no_key_lost() says which. */
+    /* A flush or an eviction has removed the earlier pieces. check_no_key_lost() records the reason. */
     if (piece_import.status == BLITZDB_CONDITION_FAILED)
         (void)check_no_key_lost(leader);
     return false;

@@ -9,7 +9,7 @@
 #include "session/shared/worker.h"
 #include "session/suspend.h"
 
-/* A question about the master waits for an election for this many election timeouts. */
+/* A subcommand that asks about the master waits at most this many election timeouts for a leader. */
 enum { LEADER_WAIT_TIMEOUTS = 3 };
 
 /** Fills in the report. On a standalone server it writes the error reply and returns false. */
@@ -33,7 +33,7 @@ static bool begin_named(struct bzs_call *call, struct bzs_sentinel_report *repor
            (names_master(call) || bzs_refuse(call, "ERR No such master with that name"));
 }
 
-/* ---- Questions ---- */
+/* ---- Subcommands that ask about the master ---- */
 
 static bool has_master_changed(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
     struct bzs_sentinel_master master;

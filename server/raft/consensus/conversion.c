@@ -16,7 +16,9 @@ enum { FIRST_TERM = 1, CONFIGURATION_INDEX = 1, SNAPSHOT_INDEX = 2 };
 
 static const char DOING[] = "converting the single server's database";
 
-/** A conversion that is not committed yet. The last group of fields are the inputs and results of the work.
+/**
+ * A conversion that is not committed yet. The fields from `metadata` on are the inputs and results of step 1,
+ * which runs as ::BZS_WORK_SNAPSHOT.
  */
 struct bzs_conversion {
     blitzdb_file *lock; /**< Keeps a single server from changing the database after it was loaded. */

@@ -2,6 +2,8 @@
  * @file
  * @brief Makes a single server's database the first Raft snapshot of a new group, in the same directory.
  *
+ * The *founders* are the initial members of the group (membership.h). One of them has the database.
+ *
  * 1. A job loads the database, writes it as a Raft snapshot under a separate name, and frees it.
  * 2. Meanwhile the member asks the other founders whether they are empty. It never claims to be empty itself,
  *    so none of them can bootstrap the group. It fails if it hears from a group or from a founder with data.

@@ -250,7 +250,8 @@ static void lead(struct bzs_member *member) {
 
 /**
  * Runs the timers and advances the snapshot, the database and the proposals. The snapshot comes first,
- * because it can be replaced only between two pieces of the database's work. Returns when it is due again.
+ * because it cannot be replaced while ::BZS_WORK_DATA runs, and advancing the database may start that work
+ * again. Returns the time at which the next call is due.
  */
 static int64_t do_due_work(struct bzs_member *member, bool is_heartbeat) {
     if (is_heartbeat && bzs_member_is_healthy(member))

@@ -5,6 +5,8 @@
  *
  * A new member is added as a non-voter (a learner), and is promoted when it has caught up (section 4.2.1). A
  * member that has lost its directory has forgotten its votes, so it returns in the same way under a new id.
+ *
+ * The *founders* are the initial members of a group: those whose own address is among their `contacts`.
  * The first founder bootstraps a group of one, and the other founders also join in this way (section 4.4).
  */
 #ifndef BLITZDB_SERVER_MEMBERSHIP_H

@@ -126,7 +126,9 @@ static bool is_replaced(const struct replay *replay, uint64_t index) {
     return false;
 }
 
-/** Passes on the entries up to the scout. A barrier discards a frame that an earlier leader left unfinished.
+/**
+ * Passes the entries between `reader` and `scout` to the callback. A barrier (a new leader's no-op entry) is
+ * passed as NULL, which discards a frame of changes that an earlier leader left unfinished.
  */
 static int follow_scout(struct replay *replay) {
     while (replay->reader.lsn < replay->scout.lsn) {

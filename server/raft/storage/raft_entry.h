@@ -1,6 +1,8 @@
 /**
  * @file
  * @brief An entry of the Raft log.
+ *
+ * A *frame* is a batch of database changes. It may span several entries.
  */
 #ifndef BLITZDB_SERVER_RAFT_ENTRY_H
 #define BLITZDB_SERVER_RAFT_ENTRY_H

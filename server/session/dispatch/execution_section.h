@@ -1,6 +1,8 @@
 /**
  * @file
  * @brief The state of a script execution (execution.h), and the optimistic transaction of its current run.
+ *
+ * A *section* is the library's transaction (blitzdb/section.h).
  */
 #ifndef BLITZDB_SERVER_EXECUTION_SECTION_H
 #define BLITZDB_SERVER_EXECUTION_SECTION_H
@@ -50,7 +52,9 @@ struct bzs_execution {
 
     const struct bzs_call *call;   /**< the caller's script command or EXEC */
     const struct bzs_multi *queue; /**< the queue of that EXEC, or NULL */
-    /** The section of an enclosing EXEC that cannot be repeated, or NULL. */
+    /**
+     * If the script is part of an EXEC that cannot be rolled back, the section of that EXEC. Otherwise NULL.
+     */
     blitzdb_section *borrowed;
     struct bzs_offloaded_script *offloaded; /**< NULL while the script runs on the worker */
     struct bzs_script_buffers *buffers;

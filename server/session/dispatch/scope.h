@@ -2,6 +2,8 @@
  * @file
  * @brief Collects the keys of a command or transaction in the form that a section of the library needs. The
  *        keys borrow the bytes of the arguments.
+ *
+ * A *section* is the library's transaction (blitzdb/section.h).
  */
 #ifndef BLITZDB_SERVER_SCOPE_H
 #define BLITZDB_SERVER_SCOPE_H

@@ -142,7 +142,10 @@ static size_t bytes_max_of(const struct bzs_script_store *store, bool is_loaded)
     return (size_t)store->config->script_cache_max / (is_loaded ? 1 : EVALUATED_SHARE);
 }
 
-/** Writes the text last, so that a failure never leaves a script that no queue leads to. */
+/**
+ * Adds a script to its queue. The text is written last, so that a failure never leaves a text that is in no
+ * queue and would never be dropped.
+ */
 static blitzdb_status add(struct bzs_script_store *store, blitzdb *db, struct head *head,
                           const struct offer *offer) {
     char name[NAME_SIZE];

@@ -60,7 +60,7 @@ struct bzs_worker_owner {
     const struct bzs_forwarder *forwarder; /**< NULL if the owner cannot forward clients to the leader. */
 };
 
-/** The owner of a worker that runs on the caller's thread. It wakes nothing and delivers no mail. */
+/** The owner of a worker that runs on the caller's thread. It wakes nothing and never empties the mailbox. */
 extern const struct bzs_worker_owner bzs_worker_owner_none;
 
 /** Buffers that successive scripts reuse; see session/dispatch/execution.h. */
@@ -147,7 +147,10 @@ static inline void bzs_worker_move_time(struct bzs_worker *worker, int64_t now_n
     worker->now_ms = (now_ns + worker->unix_offset_ns) / 1000000;
 }
 
-/** Delivers the worker's mail now. Its own thread calls this between two replies of the current session. */
+/**
+ * Delivers the messages in the worker's mailbox now. The worker's own thread calls this between two replies
+ * of the current session.
+ */
 static inline void bzs_worker_take_mail(struct bzs_worker *worker) {
     worker->owner->take_mail(worker);
 }

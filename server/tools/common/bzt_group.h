@@ -42,7 +42,7 @@ struct bzt_visit {
 
 /** Closes the connection. The next call, which must be bzt_visit_ask(), connects to this member. */
 bool bzt_visit_turn_to_place(struct bzt_visit *visit, const struct bzt_place *place);
-/** Does the same for the member of `group` that has this address. */
+/** Works like bzt_visit_turn_to_place(), for the member of `group` that has this address. */
 bool bzt_visit_turn_to(struct bzt_visit *visit, const char *address);
 
 /**

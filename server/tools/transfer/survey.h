@@ -25,7 +25,10 @@ struct bzx_survey {
     uint64_t slot_bytes[BLITZDB_SLOTS]; /**< `certain_bytes` for each slot */
 };
 
-/** Reads a source to its end and adds the selected entries. A key that comes twice needs memory once. */
+/**
+ * Reads a source to its end and adds the selected entries to the survey. A key that occurs more than once
+ * counts only once in `certain_bytes`.
+ */
 bool bzx_survey_source(struct bzx_survey *survey, struct bzx_source *source, struct bzx_choice choice,
                        struct bzx_progress *progress, struct bzx_failure *failure);
 

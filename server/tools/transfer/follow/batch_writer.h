@@ -42,7 +42,7 @@ bool bzx_writer_has_gap(const struct bzx_writer *writer);
 bool bzx_writer_add(struct bzx_writer *writer, struct bzx_destination to, const struct bzs_slice words[],
                     size_t count);
 
-/** Does the same for a command in RESP. */
+/** Works like bzx_writer_add(), for a command that is already encoded in RESP. */
 bool bzx_writer_add_raw(struct bzx_writer *writer, struct bzx_destination to, struct bzs_slice command);
 
 /** Sends the open batches. `ticket_out` stands for all commands so far. */
