@@ -2,10 +2,17 @@
 
 #include "query/json_column.h"
 
-/** Returns false if no more values are wanted, or if the query has failed. */
+/** Moves the bytes of a value out of the text buffer, which is reused. Returns false if the query has failed.
+ */
+static bool keep_value(struct bzd_json_values *values, blitzdb_datum *item) {
+    void *copy = values->text.size > 0 ? bzd_scratch_alloc(values->scratch, item->bytes.size) : NULL;
+    if (copy != NULL && item->bytes.size > 0)
+        item->bytes.data = memcpy(copy, item->bytes.data, item->bytes.size);
+    return bzd_execution_step(values->execution, 1);
+}
+
+/** Returns false if the query has failed. */
 static bool add_value(struct bzd_json_values *values, const struct bzd_json_node *node) {
-    if (values->wanted == 1 && node->kind == BLITZDB_JSON_NULL) /* An index skips it too. */
-        return true;
     if (values->count == values->capacity) {
         blitzdb_datum *grown = bzd_scratch_alloc(values->scratch, (2 * values->count + 4) * sizeof *grown);
         if (grown == NULL)
@@ -15,18 +22,8 @@ static bool add_value(struct bzd_json_values *values, const struct bzd_json_node
         values->capacity = 2 * values->count + 4;
     }
     blitzdb_datum *item = &values->items[values->count++];
-    if (node->kind == BLITZDB_JSON_INTEGER) {
-        *item = blitzdb_datum_integer(node->integer);
-    } else if (bzd_json_is_number(node)) {
-        *item = node->kind == BLITZDB_JSON_DOUBLE ? blitzdb_datum_real(node->real)
-                                                  : blitzdb_datum_unsigned((uint64_t)node->integer);
-    } else {
-        bzd_json_column_show_node(values->execution, node, &values->text, item);
-        void *copy = values->text.size > 0 ? bzd_scratch_alloc(values->scratch, item->bytes.size) : NULL;
-        if (copy != NULL && item->bytes.size > 0)
-            item->bytes.data = memcpy(copy, item->bytes.data, item->bytes.size);
-    }
-    return bzd_execution_step(values->execution, 1 + item->bytes.size / 64) && values->count < values->wanted;
+    bzd_json_column_show_node(values->execution, node, &values->text, item);
+    return keep_value(values, item);
 }
 
 static blitzdb_status add_match(void *user, const struct bzd_json_match *match) {
@@ -43,13 +40,18 @@ static blitzdb_status add_match(void *user, const struct bzd_json_match *match) 
 
 blitzdb_datum bzd_json_values_read(struct bzd_json_values *values, const struct bzd_field *field,
                                    bool wants_first) {
+    if (wants_first) {
+        blitzdb_datum first;
+        bzd_json_column_first(values->execution, field, values->execution->emitted, &values->text, &first);
+        keep_value(values, &first);
+        return first;
+    }
     struct bzd_json_document document;
     if (!bzd_json_column_charge(values->execution, field, values->execution->emitted))
         return blitzdb_datum_none();
     bzd_json_document_init(&document, field->heap, values->execution->emitted);
     values->items = NULL;
     values->count = values->capacity = 0;
-    values->wanted = wants_first ? 1 : SIZE_MAX;
     const blitzdb_status status =
         bzd_json_path_evaluate(&field->json->path, &document.root, 0, add_match, values);
     if (status != BLITZDB_OK && status != BLITZDB_CANCELED)
@@ -58,5 +60,5 @@ blitzdb_datum bzd_json_values_read(struct bzd_json_values *values, const struct 
                                                        : "could not be read");
     if (values->count == 0)
         return blitzdb_datum_none();
-    return wants_first ? values->items[0] : bzd_operand_list(values->items, values->count);
+    return bzd_operand_list(values->items, values->count);
 }

@@ -16,7 +16,7 @@ struct bzd_json_values {
     struct bzd_scratch *scratch;
     struct bzd_buffer text;
     blitzdb_datum *items;
-    size_t count, capacity, wanted;
+    size_t count, capacity;
 };
 
 /** Reads the list, or only its first value, from the document whose row the query is emitting. The result is

@@ -302,13 +302,10 @@ static bool push_down_group(struct bzd_stage *stage) {
 
 static bool push_down_sort(const struct bzd_stage *stage) {
     struct bzd_property *properties = stage->input->properties;
-    for (size_t i = 0; i < stage->step->term_count; i++) {
-        const struct bzd_property *property = &properties[stage->slots[2 * i]];
-        /* The query would sort an undeclared path by the text of an array, and not by its first element. */
-        if (property->origin == BZD_FROM_JSON_FIRST ? property->field->json->takes_any_kind
-                                                    : property->origin != BZD_FROM_COLUMN)
+    for (size_t i = 0; i < stage->step->term_count; i++)
+        if (properties[stage->slots[2 * i]].origin != BZD_FROM_COLUMN &&
+            properties[stage->slots[2 * i]].origin != BZD_FROM_JSON_FIRST)
             return false;
-    }
     /* The loop runs backwards, so that the first of two terms for one property wins. */
     for (size_t i = stage->step->term_count; i-- > 0;) {
         struct bzd_property *property = &properties[stage->slots[2 * i]];

@@ -140,6 +140,8 @@ void bzd_column_read(const struct bzd_column *column, struct bzd_execution *exec
     if (field != NULL && field->json != NULL) {
         if (column->measure != NULL)
             bzd_datum_of_real(bzd_field_distance_of_document(column->measure, execution, entry), datum_out);
+        else if (column->kind == BLITZDB_COLUMN_FIELD && field->json->takes_any_kind)
+            bzd_json_column_first(execution, field, entry, text, datum_out);
         else
             bzd_json_column_value(execution, field, entry, text, datum_out);
         return;

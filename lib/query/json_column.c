@@ -87,8 +87,17 @@ void bzd_json_column_show_node(struct bzd_execution *execution, const struct bzd
     text->env = &arena;
     text->size = 0;
     *datum_out = blitzdb_datum_none();
-    const blitzdb_status status = show_node(node, false, text, datum_out);
+    blitzdb_status status = BLITZDB_OK;
+    if (node->kind == BLITZDB_JSON_INTEGER)
+        *datum_out = blitzdb_datum_integer(node->integer);
+    else if (node->kind == BLITZDB_JSON_DOUBLE)
+        *datum_out = blitzdb_datum_real(node->real);
+    else if (bzd_json_is_number(node))
+        *datum_out = blitzdb_datum_unsigned((uint64_t)node->integer);
+    else
+        status = show_node(node, false, text, datum_out);
     text->env = NULL;
+    execution->steps += datum_out->bytes.size / 64;
     if (status != BLITZDB_OK)
         bzd_execution_fail(execution, status, NULL, "a value could not be read from a document");
 }
@@ -107,6 +116,36 @@ static blitzdb_status show_all(const struct bzd_field *field, const struct bzd_j
     status = bzd_buffer_append(text, "]", 1);
     *datum_out = blitzdb_datum_bytes(text->data, text->size);
     return status;
+}
+
+/** Returns CANCELED once it has found a value. It skips null, as an index does. */
+static blitzdb_status find_value(void *user, const struct bzd_json_match *match) {
+    struct bzd_json_node *value = user;
+    struct bzd_json_children children;
+    *value = match->value;
+    if (value->kind != BLITZDB_JSON_ARRAY)
+        return value->kind != BLITZDB_JSON_NULL ? BLITZDB_CANCELED : BLITZDB_OK;
+    bzd_json_children_init(&children, &match->value, 0);
+    while (bzd_json_next(&children, NULL, value))
+        if (value->kind != BLITZDB_JSON_NULL)
+            return BLITZDB_CANCELED;
+    return BLITZDB_OK;
+}
+
+void bzd_json_column_first(struct bzd_execution *execution, const struct bzd_field *field,
+                           const uint8_t *entry, struct bzd_buffer *text, blitzdb_datum *datum_out) {
+    struct bzd_json_document document;
+    struct bzd_json_node value;
+    *datum_out = blitzdb_datum_none();
+    if (!bzd_json_column_charge(execution, field, entry))
+        return;
+    bzd_json_document_init(&document, field->heap, entry);
+    const blitzdb_status status =
+        bzd_json_path_evaluate(&field->json->path, &document.root, 0, find_value, &value);
+    if (status == BLITZDB_CANCELED)
+        bzd_json_column_show_node(execution, &value, text, datum_out);
+    else
+        check_read(execution, field, status);
 }
 
 enum shown { FIRST_MATCH, FIRST_MATCH_AS_TEXT, ALL_MATCHES };
