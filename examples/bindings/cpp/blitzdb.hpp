@@ -387,6 +387,11 @@ class keyspace {
     ::blitzdb *handle() const noexcept {
         return handle_;
     }
+    /** Returns the handle for calls that remove and return data. A batch has none, because it would remove
+     * the data later and return nothing. */
+    ::blitzdb *reader() const noexcept {
+        return is_batch_ ? nullptr : handle_;
+    }
     unsigned number() const noexcept {
         return number_;
     }
@@ -408,9 +413,12 @@ class keyspace {
         blitzdbpp::status found = blitzdb_get(handle_, key.data(), key.size(), small, sizeof small, &size);
         if (found.ok())
             value.assign(small, size);
+        if (found != blitzdbpp::status(BLITZDB_BUFFER_TOO_SMALL))
+            return found;
+        const std::string own_key(key); /* The key may be a view of `value`. */
         while (found == blitzdbpp::status(BLITZDB_BUFFER_TOO_SMALL)) {
             value.resize(size);
-            found = blitzdb_get(handle_, key.data(), key.size(), value.data(), value.size(), &size);
+            found = blitzdb_get(handle_, own_key.data(), own_key.size(), value.data(), value.size(), &size);
             if (found.ok())
                 value.resize(size);
         }
@@ -619,8 +627,12 @@ class keyspace {
   protected:
     ::blitzdb *handle_;
     unsigned number_;
+    /** The batch or transaction that these keys belong to, or NULL. A copy keeps pointing to it. */
+    const keyspace *scope_ = nullptr;
+    bool is_batch_ = false;
 
   private:
+    friend class place;
     blitzdbpp::status stage_many(const packed &keys, const packed &values, const set_options *how) {
         if (keys.size() != values.size())
             return BLITZDB_INVALID;
@@ -649,10 +661,12 @@ namespace detail {
  * from. */
 class scoped_keyspace : public keyspace {
   protected:
-    scoped_keyspace() noexcept : keyspace(nullptr) {
+    explicit scoped_keyspace(bool is_batch = false) noexcept : keyspace(nullptr) {
+        scope_ = this;
+        is_batch_ = is_batch;
     }
-    scoped_keyspace(scoped_keyspace &&other) noexcept
-        : keyspace(std::exchange(other.handle_, nullptr), other.number_) {
+    scoped_keyspace(scoped_keyspace &&other) noexcept : scoped_keyspace(other.is_batch_) {
+        *this = std::move(other);
     }
     scoped_keyspace &operator=(scoped_keyspace &&other) noexcept {
         handle_ = std::exchange(other.handle_, nullptr);
@@ -667,6 +681,8 @@ class scoped_keyspace : public keyspace {
  * meaningless before the commit. Destroy it before its database is closed. */
 class batch : public detail::scoped_keyspace {
   public:
+    batch() noexcept : scoped_keyspace(true) {
+    }
     blitzdbpp::status set(std::string_view key, std::string_view value) {
         return blitzdb_batch_set(batch_.get(), key.data(), key.size(), value.data(), value.size(), nullptr);
     }

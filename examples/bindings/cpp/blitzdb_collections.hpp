@@ -27,19 +27,19 @@ using strings = std::vector<std::string_view>;
  * so that object must outlive the collection. After it has ended or was moved from, calls return INVALID. */
 class place {
   public:
-    place(keyspace keys) noexcept : keys_(keys) {
+    place(keyspace keys) noexcept
+        : keys_(keys), owner_(keys.scope_), ask_(keys.scope_ != nullptr ? ask<keyspace> : nullptr),
+          is_batch_(keys.is_batch_) {
     }
     template <typename Owner, typename = std::enable_if_t<!std::is_copy_constructible_v<Owner>>>
     place(Owner &owner) noexcept
-        : keys_(nullptr, owner.number()), owner_(&owner),
-          ask_([](const void *asked) { return static_cast<const Owner *>(asked)->handle(); }),
+        : keys_(nullptr, owner.number()), owner_(&owner), ask_(ask<Owner>),
           is_batch_(std::is_same_v<std::remove_const_t<Owner>, batch>) {
     }
     ::blitzdb *handle() const noexcept {
         return ask_ != nullptr ? ask_(owner_) : keys_.handle();
     }
-    /** Returns the handle for calls that return elements. A batch has none, because it would pop later and
-     * return nothing. */
+    /** Works like keyspace::reader(). */
     ::blitzdb *reader() const noexcept {
         return is_batch_ ? nullptr : handle();
     }
@@ -54,6 +54,9 @@ class place {
     }
 
   private:
+    template <typename Owner> static ::blitzdb *ask(const void *owner) noexcept {
+        return static_cast<const Owner *>(owner)->handle();
+    }
     keyspace keys_;
     const void *owner_ = nullptr;
     ::blitzdb *(*ask_)(const void *) = nullptr;

@@ -21,6 +21,7 @@ namespace blitzdbpp {
 /** Returns the bytes of a struct or an array, for use as a value or a vector. */
 template <typename T> std::string_view bytes_of(const T &object) noexcept {
     static_assert(std::is_trivially_copyable_v<T> && !std::is_pointer_v<T>);
+    static_assert(!std::is_same_v<T, std::string_view>, "a view is passed as it is");
     return {reinterpret_cast<const char *>(&object), sizeof object};
 }
 
@@ -123,6 +124,9 @@ class filter {
     static filter present(const char *name) {
         return {BLITZDB_TEST_PRESENT, name};
     }
+    /* A move copies too, so that a moved-from filter stays valid. */
+    filter(const filter &) = default;
+    filter &operator=(const filter &) = default;
     filter operator&&(const filter &other) const {
         return join(BLITZDB_TEST_AND, {this, &other});
     }

@@ -76,7 +76,7 @@ inline result<std::uint64_t> del_many(const keyspace &db, const std::vector<std:
 
 inline result<std::string> get_and_del(const keyspace &db, std::string_view key) {
     std::string value;
-    const status done = blitzdb_get_and_del(db.handle(), key.data(), key.size(), detail::copy_value, &value);
+    const status done = blitzdb_get_and_del(db.reader(), key.data(), key.size(), detail::copy_value, &value);
     return detail::given(done, std::move(value));
 }
 

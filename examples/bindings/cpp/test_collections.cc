@@ -1,6 +1,7 @@
 /* The collections of the C++ binding; run in an empty folder. */
 #include "blitzdb_queries.hpp"
 #include "blitzdb_stream.hpp"
+#include "blitzdb_strings.hpp"
 #include "expect.hpp"
 
 using namespace blitzdbpp;
@@ -207,9 +208,31 @@ static void queries(database db) {
     EXPECT(index_failures(db, "users")->at("mail") == 0 && index_failures(db, "users")->at("age") == 1);
 }
 
+/* A function that takes a keyspace cannot tell that it was given a batch or a transaction. */
+static void scopes_as_keyspaces(keyspace db) {
+    EXPECT(db.set("job", "x").ok());
+    auto changes = db.begin_batch();
+    keyspace &queued = *changes;
+    EXPECT_STATUS(list(queued, "l").pop_front().status(), BLITZDB_INVALID);
+    EXPECT_STATUS(get_and_del(queued, "job").status(), BLITZDB_INVALID);
+    EXPECT(changes->commit().ok() && *list(db, "l").size() == 4 && db.exists("job").ok());
+
+    auto transaction = db.begin_transaction({"h"});
+    const keyspace &inside = *transaction;
+    hash fields(inside, "h");
+    EXPECT(*fields.get("a") == "1" && transaction->commit().ok());
+    EXPECT_STATUS(fields.get("a").status(), BLITZDB_INVALID);
+}
+
+static void key_is_also_the_result(keyspace db) {
+    std::string text(100, 'k');
+    EXPECT(db.set(text, std::string(1000, 'v')).ok() && db.get(text, text).ok());
+    EXPECT(text == std::string(1000, 'v'));
+}
+
 int main() {
     for (auto test : {hashes, sets, sorted_sets, lists, streams, changed_while_iterated, calls_on_keys,
-                      steps_and_their_ends}) {
+                      steps_and_their_ends, scopes_as_keyspaces, key_is_also_the_result}) {
         database db = in_memory();
         fill(*db.select(3));
         test(*db.select(3));
