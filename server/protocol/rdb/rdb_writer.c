@@ -11,7 +11,7 @@
 #include "protocol/rdb/libraries.h"
 #include "protocol/rdb/rdb_format.h"
 
-enum { DEFAULT_DATABASES = 16, SENTENCE_SIZE = 320 };
+enum { SENTENCE_SIZE = 320 };
 
 const char *const bzs_rdb_target_names[] = {"auto",      "redis-6.2", "redis-7.0", "redis-7.2",
                                             "redis-7.4", "redis-8.8", "valkey-9",  NULL};
@@ -128,7 +128,7 @@ bool bzs_rdb_writer_end(struct bzs_rdb_writer *writer) {
 }
 
 bool bzs_rdb_writer_needs_databases(const struct bzs_rdb_writer *writer) {
-    return writer->highest_keyspace >= DEFAULT_DATABASES;
+    return writer->highest_keyspace >= BZS_REDIS_DEFAULT_DATABASES;
 }
 
 void bzs_rdb_writer_advise(const struct bzs_rdb_writer *writer, const char *option,

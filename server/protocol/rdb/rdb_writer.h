@@ -31,6 +31,9 @@ extern const char *const bzs_rdb_target_names[];
 /** The number of flags in ::blitzdb_rdb_loss. */
 enum { BZS_RDB_LOSS_COUNT = 5 };
 
+/** The default of the setting `databases` in Redis and Valkey. */
+enum { BZS_REDIS_DEFAULT_DATABASES = 16 };
+
 /** The names of the losses, by the number of their bit. */
 extern const char *const bzs_rdb_loss_names[BZS_RDB_LOSS_COUNT];
 

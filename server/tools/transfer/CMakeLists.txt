@@ -15,6 +15,7 @@ add_library(
     entry.c
     entry_commands.c
     library_entry.c
+    library_versions.c
     stream_entry.c
     json_entry.c
     json_line.c

@@ -3,7 +3,6 @@
 #include "backup/index_restore.h"
 #include "base/clock.h"
 #include "bzt_interrupt.h"
-#include "protocol/rdb/libraries.h"
 
 static uint64_t done_in_all(const struct bzx_copy *copy) {
     const struct bzx_tally *tally = copy->tally;
@@ -39,33 +38,12 @@ static bool begin(struct bzx_copy *copy, struct bzx_failure *failure) {
     return save(copy, failure); /* from now on a second run knows that the target is its own */
 }
 
-/* Reports a library whose name has occurred before. Shards can hold different code under one name. */
-static bool check_library(struct bzx_copy *copy, struct bzs_slice code) {
-    struct bzx_byte_buffer *seen = &copy->library_hashes;
-    char *scratch = (char *)bzx_byte_buffer_room(seen, bzs_library_head_size(code) + 1);
-    if (scratch == NULL)
-        return false;
-    const struct bzs_library_head head = bzs_library_head_read(code, scratch);
-    if (head.error != NULL)
-        return true;
-    const uint64_t hash = blitzdb_rdb_crc(0, head.name.data, head.name.size);
-    if (memmem(seen->data, seen->size, &hash, sizeof hash) == NULL)
-        return bzx_byte_buffer_append(seen, &hash, sizeof hash);
-    progress_line_clear(&copy->progress->line);
-    (void)fprintf(
-        stderr,
-        "warning: the shards of the source have different versions of the library %.*s, and a target "
-        "keeps only one; load the right one with FUNCTION LOAD REPLACE\n",
-        (int)head.name.size, head.name.data);
-    copy->tally->needs_attention = true;
-    return true;
-}
-
 static bool put(struct bzx_copy *copy, const struct bzx_entry *entry, struct bzx_failure *failure) {
     if (!bzx_choice_has((struct bzx_choice){copy->keyspace, copy->pattern}, entry))
         return true;
     if (entry->type == BZX_TYPE_LIBRARY &&
-        !check_library(copy, (struct bzs_slice){entry->value, entry->value_size}))
+        bzx_library_versions_check(&copy->libraries, entry, copy->tally, &copy->progress->line) ==
+            BZX_LIBRARY_NO_MEMORY)
         return bzx_fail_memory(failure);
     if (!copy->sink->put(copy->sink, entry, failure))
         return false;
@@ -161,7 +139,7 @@ bool bzx_copy(struct bzx_copy *copy, struct bzx_failure *failure) {
     bool is_done = move_indexes(copy, failure) && move_blocks(copy, failure) && move_all(copy, failure) &&
                    name_indexes(copy, failure) && copy->sink->finish(copy->sink, failure);
     progress_line_clear(&copy->progress->line);
-    bzx_byte_buffer_deinit(&copy->library_hashes);
+    bzx_library_versions_clear(&copy->libraries);
     if (copy->state != NULL)
         copy->state->has_ended = true;
     if (copy->state != NULL && (is_done || (!save_after_failure(copy) && !is_continued)))

@@ -7,6 +7,7 @@
 
 #include "byte_buffer.h"
 #include "entry_source.h"
+#include "library_versions.h"
 #include "resume_state.h"
 #include "target/deployment.h"
 #include "transfer_progress.h"
@@ -25,7 +26,7 @@ struct bzx_copy {
     struct bzx_deployment *deployment; /**< the servers behind the sink, which get the indexes; may be NULL */
     bool keeps_existing;               /**< an index of the deployment is not replaced */
     struct bzx_tally *omitted_indexes; /**< counts the indexes that are not copied; it may be `tally` */
-    struct bzx_byte_buffer library_hashes; /**< the hashes of the names of the libraries so far */
+    struct bzx_library_versions libraries;
 };
 
 /**

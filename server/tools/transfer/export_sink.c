@@ -11,6 +11,7 @@
 #include "file_out.h"
 #include "json_entry.h"
 #include "json_line.h"
+#include "protocol/rdb/rdb_writer.h"
 #include "stream_json.h"
 #include "text_encoding.h"
 
@@ -23,7 +24,7 @@ struct export_sink {
     struct bzx_packing document; /**< the text of the entry if it is a JSON document */
     bool has_open_line;          /**< The last JSON line still lacks its end. */
     bool has_keyspace;
-    unsigned keyspace; /**< of the commands */
+    unsigned keyspace, highest_keyspace; /**< of the commands */
 };
 
 static const char json_line_end[] = "}\n";
@@ -149,6 +150,8 @@ static bool write_command(struct export_sink *self, const struct bzx_entry *entr
     bool is_other = !self->has_keyspace || self->keyspace != entry->keyspace;
     self->has_keyspace = true;
     self->keyspace = entry->keyspace;
+    if (self->keyspace > self->highest_keyspace)
+        self->highest_keyspace = self->keyspace;
     if (is_other && !bzx_command_encode(&self->line, select, 2))
         return false;
     if (entry->type != BLITZDB_TYPE_STRING)
@@ -192,6 +195,11 @@ static bool finish(struct bzx_sink *sink, struct bzx_failure *failure) {
     struct export_sink *self = (struct export_sink *)sink;
     if (self->has_open_line && !bzx_file_out_write(&self->out, json_line_end, strlen(json_line_end), failure))
         return false;
+    if (self->highest_keyspace >= BZS_REDIS_DEFAULT_DATABASES)
+        (void)fprintf(stderr,
+                      "notice: these commands need a server with the setting 'databases %u' or higher; "
+                      "otherwise a SELECT fails, and its keys go into another database\n",
+                      self->highest_keyspace + 1);
     return bzx_file_out_finish(&self->out, failure);
 }
 

@@ -378,6 +378,19 @@ def cluster(place):
 
 
 @case
+def open_slot_and_differing_libraries(place):
+    source, target = Cluster(place, "redis-8.8"), place.blitzdb()
+    for master, function in zip(source.masters, ("one", "one", "two")):
+        run(master, ("FUNCTION", "LOAD", LIBRARY % ("shared", function)))
+    tool = Import(place, source.masters[0].url, "-s", target.socket).hear("caught up")
+    run(source.masters[1], ("CLUSTER", "SETSLOT", 7, "IMPORTING", source.masters[0].id))
+    tool.hear("waiting for the source").process.send_signal(signal.SIGINT)
+    tool.hear("can finish only after that wait")
+    run(source.masters[1], "CLUSTER SETSLOT 7 STABLE")
+    tool.wait(3).hear("different versions of the library shared").hear("1 library of functions")
+
+
+@case
 def failover(place):
     """The leader crashes with batches in flight."""
     source = start_redis(place, "redis-8.8", *BACKLOG)

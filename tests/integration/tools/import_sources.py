@@ -14,7 +14,7 @@ import sys
 
 sys.dont_write_bytecode = True
 from group_process import until  # noqa: E402
-from rdb_out import LIBRARY, main, program  # noqa: E402
+from rdb_out import LIBRARY, loaded, main, program  # noqa: E402
 from redis_process import RedisProcess  # noqa: E402
 from server_process import TIMEOUT_S, free_port  # noqa: E402
 from transfer_data import contents, same  # noqa: E402
@@ -134,6 +134,32 @@ def resume_from_the_last_master(place, cluster, wanted):
     same("the resumed copy", strings(target), wanted)
 
 
+def start_again_after_slots_have_moved(place, cluster, wanted):
+    """The saved position is void, even though the slots are as before when the command is repeated."""
+    first, last, target = cluster.masters[0], cluster.masters[2], place.blitzdb()
+    command = ("import", "--from", first.url, "-s", target.socket)
+    same("the pause", client_of(target).ask("CLIENT", "PAUSE", 1000 * TIMEOUT_S, "WRITE"), b"OK")
+    process = place.start(*command)
+    until(lambda: client_of(target).info("clients")["blocked_clients"] == "1", "the import waits for its first write")
+    same("SETSLOT", last.client.ask("CLUSTER", "SETSLOT", 7, "IMPORTING", first.id), b"OK")
+    client_of(target).ask("CLIENT", "UNPAUSE")
+    place.said = process.communicate(timeout=TIMEOUT_S)[1].decode()
+    expect_said(place, "migrated slots")
+    same("SETSLOT", last.client.ask("CLUSTER", "SETSLOT", 7, "STABLE"), b"OK")
+    client_of(target).ask("DEL", *wanted)  # These keys stand for those that a migration has hidden from the scan.
+    place.run(0, *command)
+    same("the second copy", strings(target), wanted)
+
+
+def export_differing_libraries(place, cluster):
+    cluster.masters[1].client.ask("FUNCTION", "LOAD", "REPLACE", LIBRARY + " -- changed")
+    place.run(3, "export", "-p", cluster.masters[0].port, "-o", "cluster.rdb")
+    expect_said(place, "different versions of the library sample")
+    with loaded(place, "redis-8.8", "cluster.rdb") as copy:
+        same("the function", client_of(copy).ask("FCALL", "one", 0), 1)
+    cluster.masters[1].client.ask("FUNCTION", "LOAD", "REPLACE", LIBRARY)
+
+
 def refuse_moving_slots(place, cluster):
     url = cluster.masters[0].url
     cluster.write("SET", "a", "moves")
@@ -185,6 +211,8 @@ def redis_cluster(place):
         cluster.write("HSET", "hash", "field", "other")
     expect_said(place, "the source changed", "--follow")
     resume_from_the_last_master(place, cluster, wanted)
+    start_again_after_slots_have_moved(place, cluster, wanted)
+    export_differing_libraries(place, cluster)
     refuse_moving_slots(place, cluster)
 
 

@@ -204,6 +204,8 @@ def indexes_and_databases_are_named(place):
     expect_said(place, "'databases 21'")
     with loaded(place, "redis-7.4", "x.rdb", "--databases", "21") as copy:
         same("the data", contents(copy), contents(source))
+    place.run(0, "export", "-s", source.socket, "--format", "resp", "--quiet")
+    expect_said(place, "'databases 21'")
 
     run_all(source, "FLUSHALL|FT.CREATE users SCHEMA age NUMERIC")
     place.run(3, "export", "-s", source.socket, "-o", "x.rdb")

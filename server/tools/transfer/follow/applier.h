@@ -9,6 +9,7 @@
 #include "aof_command.h"
 #include "byte_buffer.h"
 #include "follow/batch_writer.h"
+#include "library_versions.h"
 #include "replica/topology.h"
 
 /** Stands for all masters of the source. */
@@ -32,6 +33,8 @@ struct bzx_applier {
     struct bzx_byte_buffer argv; /**< the arguments of a command that had to be changed */
     bool has_libraries;          /**< A function library has been loaded. */
     bool saw_migration;          /**< The source has moved slots, so the import has to start again. */
+    /** The libraries that full syncs have loaded since the last FUNCTION command, which may outdate them. */
+    struct bzx_library_versions libraries;
     /** A direct-mapped cache of the treatment of each command name (stream_command.c). */
     struct bzx_known_name {
         char name[BZX_KNOWN_NAME_SIZE];

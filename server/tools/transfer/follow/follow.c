@@ -61,6 +61,7 @@ static bool admit_target(struct bzx_work *work, bool *is_unfinished_out) {
 
 /* Waits until the source has no migrating slots. Returns NULL with a failure if the run is interrupted. */
 static struct bzx_topology *discover_again(struct bzx_work *work) {
+    bool has_noticed_signal = false;
     for (bool has_explained = false; !bzt_interrupt_wait(DISCOVERY_PAUSE_MS); has_explained = true) {
         struct bzx_failure failure = {BZX_EXIT_OK, ""};
         struct bzx_topology *topology =
@@ -69,6 +70,10 @@ static struct bzx_topology *discover_again(struct bzx_work *work) {
             return topology;
         if (!has_explained)
             (void)fprintf(stderr, "waiting for the source: %s\n", failure.text);
+        if (!has_noticed_signal && bzx_follower_is_asked_to_finish()) {
+            has_noticed_signal = true;
+            (void)fprintf(stderr, "the import can finish only after that wait; a second signal aborts it\n");
+        }
     }
     (void)bzx_fail_stopped(&work->failure);
     return NULL;
@@ -113,6 +118,7 @@ static void import(struct bzx_work *work, struct bzx_topology **topology,
     bzs_replay_destroy(applier.replay);
     bzs_replay_destroy(applier.mirror);
     bzx_byte_buffer_deinit(&applier.argv);
+    bzx_library_versions_clear(&applier.libraries);
     if (applier.left_out != NULL && blitzdb_close(applier.left_out) != BLITZDB_OK)
         (void)bzx_fail_memory(&work->failure);
 }

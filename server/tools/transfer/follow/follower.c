@@ -59,6 +59,10 @@ static void handle_signal(int signal) {
     _exit(BZX_EXIT_INTERRUPTED);
 }
 
+bool bzx_follower_is_asked_to_finish(void) {
+    return atomic_load(&is_stop_requested);
+}
+
 void bzx_follower_catch_signals(void) {
     struct sigaction action = {.sa_handler = handle_signal, .sa_flags = SA_RESTART};
     sigemptyset(&action.sa_mask);
@@ -393,11 +397,15 @@ static bool follow_masters(struct follower *self) {
     return bzx_fail_stopped(self->applier->failure);
 }
 
+/* Returns false without a failure if slots have begun to move since the discovery. */
 static bool open_links(struct follower *self) {
+    struct bzx_applier *applier = self->applier;
     for (size_t i = 0; i < self->count; i++) {
-        struct bzx_link *link = bzx_link_open(self->applier->topology, i, NULL, self->applier->failure);
+        struct bzx_failure failure = {BZX_EXIT_OK, ""};
+        struct bzx_link *link = bzx_link_open(applier->topology, i, NULL, &failure);
         if (link == NULL)
-            return false;
+            return !bzx_topology_has_changed(applier->topology) &&
+                   bzx_fail(applier->failure, failure.exit, "%s", failure.text);
         self->masters[i] = (struct master){.link = link, .stream.shard = i};
         self->polls[i] = (struct pollfd){.fd = bzx_link_fd(link), .events = POLLIN};
     }

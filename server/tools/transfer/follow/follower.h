@@ -21,6 +21,9 @@ struct bzx_follower_history {
  */
 void bzx_follower_catch_signals(void);
 
+/** Returns true after the first of these signals. */
+bool bzx_follower_is_asked_to_finish(void);
+
 /**
  * Returns true when the import has caught up and ended. If it returns false without a failure, the import has
  * to start again with a new topology.

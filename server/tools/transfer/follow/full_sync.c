@@ -70,7 +70,7 @@ bool bzx_full_sync_delete(struct bzx_applier *applier, size_t shard, int keyspac
 
 /* ---- Writing ---- */
 
-bool bzx_full_sync_function(struct bzx_applier *applier, const struct bzs_slice words[], size_t count) {
+static bool call_function_command(struct bzx_applier *applier, const struct bzs_slice words[], size_t count) {
     bool is_refused = false;
     applier->has_libraries = true;
     for (unsigned group = 0; group < bzx_deployment_count(applier->deployment) && !is_refused; group++) {
@@ -89,6 +89,22 @@ bool bzx_full_sync_function(struct bzx_applier *applier, const struct bzs_slice 
         bzt_reply_destroy(reply);
     }
     return true;
+}
+
+bool bzx_full_sync_function(struct bzx_applier *applier, const struct bzs_slice words[], size_t count) {
+    bzx_library_versions_clear(&applier->libraries);
+    return call_function_command(applier, words, count);
+}
+
+static bool put_library(struct bzx_applier *applier, const struct bzx_entry *entry) {
+    const struct bzs_slice words[] = {
+        {"FUNCTION", 8}, {"LOAD", 4}, {"REPLACE", 7}, {entry->value, entry->value_size}};
+    const enum bzx_library_version version =
+        bzx_library_versions_check(&applier->libraries, entry, applier->tally, applier->line);
+    if (version == BZX_LIBRARY_NO_MEMORY)
+        return bzx_fail_memory(applier->failure);
+    applier->tally->libraries += version == BZX_LIBRARY_NEW;
+    return call_function_command(applier, words, 4);
 }
 
 static bool put_string(struct bzx_writer *writer, struct bzx_destination to, const struct bzx_entry *entry) {
@@ -133,12 +149,8 @@ static bool put_collection(struct bzx_applier *applier, struct bzx_destination t
 }
 
 bool bzx_full_sync_put(struct bzx_applier *applier, const struct bzx_entry *entry) {
-    if (entry->type == BZX_TYPE_LIBRARY) {
-        const struct bzs_slice words[] = {
-            {"FUNCTION", 8}, {"LOAD", 4}, {"REPLACE", 7}, {entry->value, entry->value_size}};
-        applier->tally->libraries++;
-        return bzx_full_sync_function(applier, words, 4);
-    }
+    if (entry->type == BZX_TYPE_LIBRARY)
+        return put_library(applier, entry);
     const struct bzx_destination to =
         bzx_applier_place(applier, entry->keyspace, (struct bzs_slice){entry->key, entry->key_size});
     bool is_string = entry->type == BLITZDB_TYPE_STRING;

@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "file_out.h"
 #include "json_entry.h"
+#include "library_versions.h"
 #include "rdb_export/seen_keys.h"
 #include "stream_entry.h"
 #include "text_encoding.h"
@@ -17,6 +18,7 @@ struct rdb_sink {
     struct bzx_file_out out;
     struct bzs_rdb_writer writer;
     struct bzx_seen_keys seen;
+    struct bzx_library_versions libraries;
     struct bzx_byte_buffer scratch; /* the elements of the current entry, or its key as JSON */
     struct bzx_failure *failure;    /* of the current call */
 };
@@ -89,6 +91,9 @@ static bool write_library(struct rdb_sink *self, const struct bzx_entry *entry) 
         bzx_tally_skip(self->sink.tally, "library of functions", 1);
         return true;
     }
+    const enum bzx_library_version version = bzx_library_versions_add(&self->libraries, entry);
+    if (version != BZX_LIBRARY_NEW) /* Redis refuses a file in which two libraries have the same name. */
+        return version != BZX_LIBRARY_NO_MEMORY || bzx_fail_memory(self->failure);
     self->sink.tally->libraries++;
     return bzs_rdb_writer_add_library(&self->writer, (struct bzs_slice){entry->value, entry->value_size});
 }
@@ -138,6 +143,7 @@ static void close_sink(struct bzx_sink *sink) {
     struct rdb_sink *self = (struct rdb_sink *)sink;
     bzx_byte_buffer_deinit(&self->scratch);
     bzx_seen_keys_deinit(&self->seen);
+    bzx_library_versions_clear(&self->libraries);
     bzx_file_out_close(&self->out);
     free(self);
 }

@@ -111,6 +111,8 @@ static struct bzt_client *find_master(const struct bzx_topology *topology, size_
             topology->kind == BZX_TOPOLOGY_SENTINEL
                 ? bzx_sentinel_connect(topology, server, interrupt_fd, reason)
                 : bzx_cluster_connect(topology, shard, server, interrupt_fd, is_changed_out, reason);
+        if (*is_changed_out)
+            atomic_store(&topology->shards[shard].has_changed, true);
         if (client != NULL)
             atomic_store(&topology->shards[shard].informant, index);
         if (client != NULL || has_fired(interrupt_fd))
@@ -261,6 +263,13 @@ bool bzx_topology_fail_changed(const char *master, struct bzx_failure *failure) 
         "the cluster has migrated slots of %.200s meanwhile, so the copy may lack keys; start over "
         "when the resharding has ended",
         master);
+}
+
+bool bzx_topology_has_changed(const struct bzx_topology *topology) {
+    for (size_t shard = 0; shard < topology->count; shard++)
+        if (atomic_load(&topology->shards[shard].has_changed))
+            return true;
+    return false;
 }
 
 enum bzx_topology_state bzx_topology_check(const struct bzx_topology *topology, struct bzx_failure *failure) {

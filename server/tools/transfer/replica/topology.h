@@ -86,4 +86,7 @@ enum bzx_topology_state {
  */
 enum bzx_topology_state bzx_topology_check(const struct bzx_topology *topology, struct bzx_failure *failure);
 
+/** Returns true if any check or attempt to connect has found migrating or moved slots. It asks no server. */
+bool bzx_topology_has_changed(const struct bzx_topology *topology);
+
 #endif

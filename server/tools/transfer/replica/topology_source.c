@@ -1,11 +1,11 @@
 #include "replica/topology_source.h"
 
-#include <blitzdb/rdb.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
 #include "base/clock.h"
 #include "bzt_interrupt.h"
+#include "library_versions.h"
 #include "server_source.h"
 
 enum { WATCH_PERIOD_MS = 1000, WATCH_EVERY_ENTRIES = 64 };
@@ -16,7 +16,7 @@ struct topology_source {
     size_t count, current;
     unsigned entries;
     int64_t watched_ms;
-    struct bzx_byte_buffer libraries; /* the checksums of those that were returned */
+    struct bzx_library_versions libraries;
     struct bzx_source *shards[];
 };
 
@@ -29,15 +29,9 @@ static void watch_others(struct topology_source *self) {
 }
 
 static bool is_repeated_library(struct topology_source *self, const struct bzx_entry *entry) {
-    if (entry->type != BZX_TYPE_LIBRARY)
-        return false;
-    uint64_t checksum = blitzdb_rdb_crc(0, entry->value, entry->value_size);
-    for (size_t at = 0; at < self->libraries.size; at += sizeof checksum)
-        if (memcmp(self->libraries.data + at, &checksum, sizeof checksum) == 0)
-            return true;
     /* Without memory the library is returned again, which loses nothing. */
-    (void)bzx_byte_buffer_append(&self->libraries, &checksum, sizeof checksum);
-    return false;
+    return entry->type == BZX_TYPE_LIBRARY &&
+           bzx_library_versions_add(&self->libraries, entry) == BZX_LIBRARY_REPEATED;
 }
 
 /* A migration shows up as a redirection, which would not tell the user what to do. */
@@ -73,6 +67,11 @@ static void position(const struct bzx_source *source, char text_out[BZX_POSITION
     const struct topology_source *self = (const struct topology_source *)source;
     const struct bzx_source *shard = self->shards[self->current];
     char inner[BZX_POSITION_SIZE];
+    if (bzx_topology_has_changed(self->topology)) {
+        /* seek() starts again at this position, even if the slots have moved back by then. */
+        (void)snprintf(text_out, BZX_POSITION_SIZE, "slots moved");
+        return;
+    }
     shard->position(shard, inner);
     (void)snprintf(text_out, BZX_POSITION_SIZE, "slots %016" PRIx64 " shard %u %.118s",
                    bzx_topology_hash(self->topology), (unsigned)self->current, inner);
@@ -102,7 +101,7 @@ static void close_source(struct bzx_source *source) {
     struct topology_source *self = (struct topology_source *)source;
     for (size_t shard = 0; shard < self->count; shard++)
         bzx_source_close(self->shards[shard]);
-    bzx_byte_buffer_deinit(&self->libraries);
+    bzx_library_versions_clear(&self->libraries);
     bzx_topology_destroy(self->topology);
     free(self);
 }
