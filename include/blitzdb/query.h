@@ -186,6 +186,10 @@ typedef struct blitzdb_question {
      * are looked up. Since 0.1.2 */
     const blitzdb_bytes *keys;
     size_t key_count; /**< the number of `keys`; since 0.1.2 */
+    /** Unless this is NULL, the query runs only on the index that has this declaration, which must be the
+     * blitzdb_index_info::index of a running blitzdb_index_describe(). Set it if the query was prepared or
+     * permitted for that index, because its name can pass to another index meanwhile. Since 0.1.2 */
+    const blitzdb_index *declaration;
 } blitzdb_query;
 
 /** Initializer for blitzdb_query. */
@@ -215,6 +219,7 @@ typedef int (*blitzdb_row_fn)(void *user, const blitzdb_row *row);
  * @param[in] user the argument of `fn`.
  * @retval BLITZDB_OK success, even if there was no row or `fn` stopped the query.
  * @retval BLITZDB_NOT_FOUND there is no such index.
+ * @retval BLITZDB_CONDITION_FAILED the index does not have the given `declaration`; no row was returned.
  * @retval BLITZDB_TOO_LARGE the query needs more than `effort`, or `effort` is set while the index is being
  * built; no row was returned. Or it needs more than `max_memory_bytes`; some rows may have been returned.
  * @retval BLITZDB_CANCELED the timeout has passed, or `cancel` ended the query; some rows may have been

@@ -74,6 +74,11 @@ static void open_view(struct bzd_execution *execution, const blitzdb *db) {
     }
     if (status == BLITZDB_NOT_FOUND)
         bzd_execution_fail(execution, status, name, "is not an index of this keyspace; create it first");
+    const blitzdb_index *expected = execution->query.declaration;
+    if (status == BLITZDB_OK && expected != NULL && expected != execution->view.declared) {
+        bzd_view_close(&execution->view);
+        status = BLITZDB_CONDITION_FAILED;
+    }
     execution->status = status;
     if (status == BLITZDB_OK)
         execution->key_count =

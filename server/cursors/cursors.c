@@ -77,7 +77,8 @@ struct bzs_cursor *bzs_cursors_acquire(struct bzs_cursors *cursors, uint64_t id,
     for (struct bzs_link *link = cursors->all.next; found == NULL && link != &cursors->all;
          link = link->next) {
         struct entry *entry = entry_of(link);
-        if (entry->cursor.id == id && entry->cursor.owner == owner && !entry->is_acquired) {
+        if (entry->cursor.id == id && !entry->is_acquired &&
+            (entry->cursor.owner == owner || entry->cursor.alias_owner == owner)) {
             entry->is_acquired = true;
             found = &entry->cursor;
         }

@@ -23,12 +23,13 @@ enum {
 
 /** The part of a result that has not been fetched yet. */
 struct bzs_cursor {
-    uint64_t id;         /**< never 0, and exactly representable as a double */
-    uint64_t owner;      /**< Only this owner can acquire the cursor. */
-    uint64_t total;      /**< the total that is sent at the start of each batch */
-    uint64_t rows_left;  /**< the number of rows in `rest` */
-    uint64_t batch_rows; /**< the number of rows in a batch */
-    uint64_t idle_ms;    /**< The cursor expires after this much idle time. */
+    uint64_t id;          /**< never 0, and exactly representable as a double */
+    uint64_t owner;       /**< The cursor counts against the limit of this owner, who can acquire it. */
+    uint64_t alias_owner; /**< the only other owner that can acquire it */
+    uint64_t total;       /**< the total that is sent at the start of each batch */
+    uint64_t rows_left;   /**< the number of rows in `rest` */
+    uint64_t batch_rows;  /**< the number of rows in a batch */
+    uint64_t idle_ms;     /**< The cursor expires after this much idle time. */
     struct bzs_slice rest;
 };
 

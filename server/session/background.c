@@ -41,7 +41,9 @@ struct bzs_background *bzs_background_create(const struct bzs_call *call) {
      */
     bool wants_input =
         (call->command->traits & BZS_PRIVATE) == 0 && fills_input(worker, call->argv, call->argc);
-    struct bzs_background *background = malloc(sizeof(*background));
+    const char *local_address = bzs_session_local_address(session);
+    const size_t address_size = (size_t)(local_address - session->address) + strlen(local_address) + 1;
+    struct bzs_background *background = malloc(sizeof(*background) + address_size);
     if (background == NULL)
         return NULL;
     *background = (struct bzs_background){
@@ -61,6 +63,7 @@ struct bzs_background *bzs_background_create(const struct bzs_call *call) {
         free(background);
         return NULL;
     }
+    memcpy(background->address, session->address, address_size);
     background->caller = bzs_user_retain(session->user);
     bzs_reply_init(&background->reply);
     bzs_reply_init(&background->invalidations);

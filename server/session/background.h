@@ -80,6 +80,7 @@ struct bzs_background {
     int64_t taken_ns;
     struct bzs_job job;
     struct bzs_background *next; /**< The next completed command. */
+    char address[];              /**< A copy of the session's two addresses. */
 };
 
 /**

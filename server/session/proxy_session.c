@@ -8,7 +8,7 @@ void bzs_proxy_session_run(struct bzs_background *background, bzs_handler handle
     struct bzs_worker worker = {.server = background->worker->server, .owner = &bzs_worker_owner_none};
     struct bzs_session session = {.worker = &worker,
                                   .reply = &background->reply,
-                                  .address = BZS_NO_ADDRESS,
+                                  .address = background->address,
                                   .id = background->session_id,
                                   .user = background->caller,
                                   .fd = -1,

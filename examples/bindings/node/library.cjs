@@ -234,7 +234,7 @@ const STRUCTURES = {
   blitzdb_query: `struct_size:u64 index:ptr filter:ptr columns:ptr column_count:u64 offset:u64 limit:u64
     near_data:ptr near_size:u64 near_field:ptr nearest:u64 timeout_ms:u32 flags:u32 effort:u64 total_out:ptr
     error:ptr max_memory_bytes:u64 cancel:ptr cancel_user:ptr scorer:u32 breadth:u32 highlight_0_data:ptr
-    highlight_0_size:u64 highlight_1_data:ptr highlight_1_size:u64 keys:ptr key_count:u64`,
+    highlight_0_size:u64 highlight_1_data:ptr highlight_1_size:u64 keys:ptr key_count:u64 declaration:ptr`,
   blitzdb_json_request: `struct_size:u64 operation:u32 flags:u32 path:ptr path_size:u64 count:u64 values:ptr start:i64
     stop:i64 indent:ptr newline:ptr space:ptr`,
   blitzdb_json_error: 'problem:u32 argument:u32 offset:u64 line:u64 column:u64 message:ptr',

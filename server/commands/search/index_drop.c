@@ -16,21 +16,24 @@ static void note_declaration(void *declaration, const blitzdb_index_info *info) 
     *(const blitzdb_index **)declaration = info->index;
 }
 
+static bool refuse_replaced(struct bzs_call *call) {
+    return bzs_refuse(call, "ERR the index was replaced or altered meanwhile, and has not been dropped");
+}
+
 /** Returns false after an error reply if the name no longer belongs to the index that the command found. */
 static bool is_same_index(struct bzs_call *call, const struct bzs_query_context *context) {
     const blitzdb_index *current = NULL;
     const blitzdb_status status =
         blitzdb_index_describe(call->db, context->query.index, note_declaration, &current);
     return bzs_query_succeeded(call, status, NULL) &&
-           (current == context->info->index ||
-            bzs_refuse(call, "ERR the index was replaced or altered meanwhile, and has not been dropped"));
+           (current == context->info->index || refuse_replaced(call));
 }
 
-/** Checks the index and the rights again until the first key is deleted, because they may have changed. */
+/** Checks the index and the sharding again until the first key is deleted, because they may have changed. */
 static int is_refused(void *user) {
     struct deletion *deletion = user;
     deletion->is_answered =
-        !deletion->has_begun && !(bzs_query_is_still_allowed(deletion->context) &&
+        !deletion->has_begun && !(bzs_query_has_all_keys(deletion->context->call) &&
                                   is_same_index(deletion->context->call, deletion->context));
     return deletion->is_answered;
 }
@@ -50,6 +53,8 @@ static bool delete_keys(struct bzs_query_context *context) {
     if (!bzs_query_has_all_keys(context->call))
         return false;
     blitzdb_status status = blitzdb_query_del(context->call->db, &query, note_deleted, &deletion, NULL);
+    if (status == BLITZDB_CONDITION_FAILED)
+        return refuse_replaced(context->call);
     return !deletion.is_answered && bzs_query_succeeded(context->call, status, NULL);
 }
 

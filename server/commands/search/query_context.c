@@ -96,8 +96,8 @@ static void visit_index(void *user, const blitzdb_index_info *info) {
     struct visit *visit = user;
     visit->context.info = info;
     visit->context.options.declaration = info->index;
-    /* A query follows an alias again when it starts, so that it succeeds if the former index is dropped
-     * meanwhile. */
+    visit->context.query.declaration = info->index;
+    /* A query follows an alias again when it starts, so that it restarts if the alias has moved meanwhile. */
     if ((visit->context.call->command->flags & BZS_WRITE) != 0)
         visit->context.query.index = info->index->name;
     if (!bzs_rights_refuse_index(visit->context.call, info->index))
@@ -120,7 +120,9 @@ static void visit_named(struct visit *visit) {
         bzs_query_succeeded(call, status, NULL);
 }
 
-void bzs_query_run(struct bzs_call *call, size_t name_at, void (*work)(struct bzs_query_context *context)) {
+/** Returns false, without a reply, if another index has taken the name before the query could begin. */
+static bool try_to_run(struct bzs_call *call, size_t name_at,
+                       void (*work)(struct bzs_query_context *context)) {
     struct visit visit = {{.call = call,
                            .at = name_at + 1,
                            .options = {sizeof(blitzdb_search_options),
@@ -132,7 +134,7 @@ void bzs_query_run(struct bzs_call *call, size_t name_at, void (*work)(struct bz
     context->reply_size_max = (size_t)call->server->config->search_reply_max;
     if ((call->command->flags & BZS_WRITE) == 0) {
         if (!bzs_query_has_all_keys(call))
-            return;
+            return true;
         context->is_inline = bzs_call_may_suspend(call);
         context->query.timeout_ms = (uint32_t)call->server->config->search_timeout_ms;
         context->query.max_memory_bytes = (uint64_t)call->server->config->search_memory_max;
@@ -143,6 +145,15 @@ void bzs_query_run(struct bzs_call *call, size_t name_at, void (*work)(struct bz
         visit_named(&visit);
     blitzdb_search_destroy(context->parsed);
     bzs_arena_deinit(&context->arena);
+    return !context->must_restart;
+}
+
+void bzs_query_run(struct bzs_call *call, size_t name_at, void (*work)(struct bzs_query_context *context)) {
+    enum { TRIES_MAX = 100 };
+    for (unsigned i = 0; i < TRIES_MAX; i++)
+        if (try_to_run(call, name_at, work))
+            return;
+    bzs_refuse(call, "TRYAGAIN The index keeps being replaced");
 }
 
 /* ---- Arguments ---- */
@@ -374,20 +385,6 @@ static bool restart_offloaded(struct bzs_query_context *context) {
     return false;
 }
 
-static void check_again(void *user, const blitzdb_index_info *info) {
-    struct bzs_call **call = user;
-    if (bzs_rights_refuse_index(*call, info->index))
-        *call = NULL;
-}
-
-bool bzs_query_is_still_allowed(struct bzs_query_context *context) {
-    struct bzs_call *allowed = context->call;
-    blitzdb_status status = BLITZDB_OK;
-    if (!bzs_rights_are_all(allowed->session))
-        status = blitzdb_index_describe(allowed->db, context->query.index, check_again, &allowed);
-    return allowed != NULL && bzs_query_succeeded(allowed, status, NULL) && bzs_query_has_all_keys(allowed);
-}
-
 /**
  * The state of the cancel callback of a query that is not inline. The timeout includes the wait for a pool
  * thread.
@@ -432,6 +429,9 @@ bool bzs_query_execute(struct bzs_query_context *context, blitzdb_row_fn fn, voi
         context->pipeline != NULL
             ? blitzdb_pipeline_execute(context->call->db, &query, context->pipeline, fn, user)
             : blitzdb_query_execute(context->call->db, &query, fn, user);
+    context->must_restart = status == BLITZDB_CONDITION_FAILED;
+    if (context->must_restart)
+        return false;
     if (context->pipeline != NULL && (status == BLITZDB_INVALID || status == BLITZDB_UNSUPPORTED))
         return refuse_query(context->call, &error);
     if (context->is_inline && (status == BLITZDB_TOO_LARGE || status == BLITZDB_CANCELED))
@@ -443,7 +443,8 @@ bool bzs_query_execute(struct bzs_query_context *context, blitzdb_row_fn fn, voi
         return bzs_refuse(
             context->call,
             "ERR The query needs more than search-memory-limit: ask for fewer rows, groups or fields");
-    return bzs_query_succeeded(context->call, status, &error) && bzs_query_is_still_allowed(context);
+    /* Some keys may have moved to another shard while the query ran. */
+    return bzs_query_succeeded(context->call, status, &error) && bzs_query_has_all_keys(context->call);
 }
 
 bool bzs_query_is_full(const struct bzs_query_context *context, const struct bzs_reply *gathered) {

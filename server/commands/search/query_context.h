@@ -29,8 +29,9 @@ struct bzs_query_context {
     size_t at;        /**< the next argument; initially the one after the name of the index */
     size_t option_at; /**< the word that was accepted last */
     size_t reply_size_max;
-    bool is_inline;         /**< the command runs in the event loop and can still be offloaded */
-    bool has_dialect;       /**< the command has a DIALECT option */
+    bool is_inline;    /**< the command runs in the event loop and can still be offloaded */
+    bool has_dialect;  /**< the command has a DIALECT option */
+    bool must_restart; /**< another index has taken the name, so the command is parsed and checked again */
     struct bzs_arena arena; /**< freed when the command ends */
     blitzdb_search_options options;
     blitzdb_search *parsed; /**< set by bzs_query_parse() */
@@ -112,12 +113,9 @@ const blitzdb_field *bzs_query_field(const struct bzs_query_context *context, st
 bool bzs_query_column(struct bzs_query_context *context, struct bzs_slice name, blitzdb_column *column_out);
 
 /**
- * Checks the user's rights and the sharding again after a query has begun, because the index may have been
- * replaced, or some keys may have moved to another shard.
+ * Executes the query. `fn` must collect the rows in a separate buffer. If this returns false, the caller must
+ * not reply, because the command has failed, has been offloaded or will restart.
  */
-bool bzs_query_is_still_allowed(struct bzs_query_context *context);
-
-/** Executes the query. `fn` must collect the rows in a separate buffer. */
 bool bzs_query_execute(struct bzs_query_context *context, blitzdb_row_fn fn, void *user);
 
 /** Returns true if the collected rows may be sent. Otherwise it frees them. */

@@ -3,7 +3,6 @@
 #include <stdio.h>
 
 #include "pubsub/peer.h"
-#include "session/address.h"
 #include "session/dispatch/accounting.h"
 #include "session/dispatch/execution_retry.h"
 #include "session/proxy_session.h"
@@ -19,7 +18,6 @@ struct script_job {
     struct bzs_multi *queue;
     struct bzs_peer *peer;
     uint8_t modes;
-    char address[BZS_ADDRESS_SIZE + 1]; /**< The last byte is an empty local address. */
 };
 
 static void execute(struct bzs_call *call) {
@@ -28,7 +26,6 @@ static void execute(struct bzs_call *call) {
     struct bzs_script_buffers *buffers = &call->session->worker->script_buffers;
     struct bzs_execution execution = {
         .call = call, .queue = script_job->queue, .offloaded = &script_job->script, .buffers = buffers};
-    call->session->address = script_job->address;
     call->session->peer = script_job->peer;
     call->session->modes = script_job->modes;
     struct bzs_large_change change = {.server = call->server};
@@ -74,7 +71,6 @@ static struct script_job *create(const struct bzs_execution *execution, struct b
                             .queue = execution->queue != NULL ? session->multi : NULL,
                             .peer = session->peer != NULL ? bzs_peer_hold(session->peer) : NULL,
                             .modes = session->modes};
-    snprintf(script_job->address, BZS_ADDRESS_SIZE, "%s", session->address);
     background->user = script_job;
     background->ticket = bzs_router_take_ticket(execution->call->server->cluster, execution->call->command);
     bzs_offloaded_scripts_add(execution->call->server, &script_job->script);

@@ -350,6 +350,10 @@ def rights(server, client):
             refuses(user, line, "NOPERM")
         answers(user, "FT._LIST", [])
     same(client.as_map(client.ask("ACL", "LOG", 1)[0])[b"object"], b"i")
+    answers(client, "ACL LOG RESET")
+    refuses(user, "FT.DROPINDEX i DD", "NOPERM")  # This command runs in the background.
+    address = [word for word in client.ask("CLIENT", "INFO").split() if b"laddr=" in word]
+    expect(address[0] in client.as_map(client.ask("ACL", "LOG", 1)[0])[b"client-info"], "the log has the addresses")
     for rules in ("%R~p:*", "%R~?*", "%R~*"):
         user = user_with(server, client, "+@search " + rules)
         answers(user, COUNT, [4])

@@ -9,7 +9,7 @@ import struct
 import subprocess
 
 from group_process import ask_all
-from search import answers, refuses, run, same, user_with, vector
+from search import answers, refuses, run, same, under_way, user_with, vector
 from server_process import TIMEOUT_S, ServerProcess, stopped_at_end
 from wire import Client, encode
 
@@ -76,6 +76,30 @@ def dropping_keys_spares_a_new_index(server, client, _):
     was_first = replies[-1][0] != b"OK"
     same("replaced" in str(dropper.read()), not was_first)
     answers(client, "FT._LIST", ["items"])
+
+
+def queries_overlap_the_move_of_an_alias(server, client, _):
+    """A query that was parsed for one index never runs on another. Here it waits for the build of the first."""
+    ask_all(client, [("HSET", "old:%d" % n, "t", " ".join("w%d" % (n * i) for i in range(50))) for n in range(3000)])
+    answers(client, """JSON.SET new:1 $ '{"t":"hello"}'""")
+    run_all(client, "FT.CREATE v2 ON JSON PREFIX 1 new: SCHEMA $.t AS t TEXT")
+    of_the_new_index = client.ask("FT.SEARCH", "v2", "hello")
+    run_all(client, "FT.CREATE v1 PREFIX 1 old: SCHEMA t TEXT", "FT.ALIASADD now v1")
+    reader, _ = under_way(server, client, "FT.SEARCH now hello")
+    answers(client, "FT.ALIASUPDATE now v2")
+    reply = reader.read()
+    if reply != [0]:
+        same(reply, of_the_new_index)
+
+
+def cursors_survive_the_move_of_an_alias(_, client, __):
+    two_indexes(client)
+    ask_all(client, [("HSET", "old:%d" % number, "k", "x") for number in range(2, 5)])
+    cursor = run(client, "FT.AGGREGATE now * LOAD 1 k WITHCURSOR COUNT 1")[1]
+    answers(client, "FT.ALIASUPDATE now v2")
+    refuses(client, "FT.CURSOR READ v2 %d" % cursor, "not found")
+    for name in ("now", "v1"):
+        answers(client, "FT.CURSOR READ %s %d" % (name, cursor), [[4, ["k", "x"]], cursor])
 
 
 def aliases_in_transactions(_, client, __):
@@ -244,7 +268,8 @@ def main():
     parser.add_argument("--cli", required=True)
     parser.add_argument("--stemming", type=int, default=1)
     options = parser.parse_args()
-    cases = [aliases, dropping_keys_spares_a_new_index, aliases_in_transactions, aliases_need_the_rights_to_both_indexes,
+    cases = [aliases, dropping_keys_spares_a_new_index, queries_overlap_the_move_of_an_alias,
+             cursors_survive_the_move_of_an_alias, aliases_in_transactions, aliases_need_the_rights_to_both_indexes,
              aliases_are_dumped, settings, languages, json_documents, costly_paths, filtered_indexes, vector_types,
              declared_breadth, suffix_trie_and_signed_parameters, several_distances, glide_gets_arrays]
     with stopped_at_end(ServerProcess(options.server, *"--dir DATA --appendonly yes --search-timeout 0".split())) as server:

@@ -256,7 +256,8 @@ typedef struct blitzdb_question { size_t struct_size; const char *index; const b
     blitzdb_column *columns; size_t column_count; uint64_t offset; uint64_t limit; blitzdb_bytes near; const char
     *near_field; uint64_t nearest; uint32_t timeout_ms; uint32_t flags; uint64_t effort; uint64_t *total_out;
     blitzdb_error *error; uint64_t max_memory_bytes; blitzdb_cancel_fn cancel; void *cancel_user; uint32_t scorer;
-    uint32_t breadth; blitzdb_bytes highlight[2]; const blitzdb_bytes *keys; size_t key_count; } blitzdb_query;
+    uint32_t breadth; blitzdb_bytes highlight[2]; const blitzdb_bytes *keys; size_t key_count; const
+    blitzdb_index *declaration; } blitzdb_query;
 void blitzdb_pack_scan_entry(void *user, const blitzdb_scan_entry *entry);
 void blitzdb_pack_index(void *user, const blitzdb_index_info *info);
 int blitzdb_pack_row(void *user, const blitzdb_row *row);

@@ -353,6 +353,7 @@ class Query(ctypes.Structure):
         ("highlight", Slice * 2),
         ("keys", POINTER(Slice)),
         ("key_count", c_size_t),
+        ("declaration", c_void_p),
     ]
 
 

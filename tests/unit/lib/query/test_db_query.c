@@ -180,6 +180,24 @@ Test(structs, only_the_listed_keys_are_examined) {
     expect_hint(all, "one of the keys is NULL");
 }
 
+static void ask_before_and_after_replacing(void *user, const blitzdb_index_info *info) {
+    blitzdb_index replacement = *info->index;
+    replacement.flags = BLITZDB_INDEX_REPLACE;
+    query.declaration = info->index;
+    query.limit = 1;
+    cr_expect_eq(blitzdb_query_execute(db, &query, NULL, NULL), BLITZDB_OK);
+    cr_assert_eq(blitzdb_index_create(db, &replacement, NULL), BLITZDB_OK);
+    expect(all, "CONDITION_FAILED");
+    *(blitzdb_status *)user = blitzdb_query_del(db, &query, NULL, NULL, NULL);
+}
+
+Test(structs, a_query_runs_only_on_the_index_with_its_declaration) {
+    blitzdb_status deleted = BLITZDB_OK;
+    cr_assert_eq(blitzdb_index_describe(db, query.index, ask_before_and_after_replacing, &deleted),
+                 BLITZDB_OK);
+    cr_expect_eq(deleted, BLITZDB_CONDITION_FAILED);
+}
+
 Test(structs, an_or_has_each_key_once) {
     expect(OF(OR, between("id", 1, 2), between("id", 2, 3)), "001 002 003");
     expect(blitzdb_filter_of(BLITZDB_TEST_OR, NULL, 0), "");
