@@ -19,6 +19,7 @@ struct parser {
     struct bzs_users users;
     struct bzs_slice *words; /**< The words of the current line: the name and the rules. */
     size_t count, capacity;
+    bool overrides; /**< The line is an option, which replaces a user of the file as it would a setting. */
 };
 
 static bool refuse(const struct parser *parser, const char *why) {
@@ -57,7 +58,7 @@ static bool add_user(struct parser *parser, struct bzs_slice name) {
     const char *why = bzs_user_check_name(name);
     if (why != NULL)
         return refuse(parser, why);
-    if (bzs_users_find(&parser->users, name) != NULL)
+    if (bzs_users_find(&parser->users, name) != NULL && !parser->overrides)
         return bzs_config_refuse(&parser->place, "Duplicate user '%.*s'", bzs_shown_size(name), name.data);
     struct bzs_user *user = bzs_user_create(name, parser->config->opens_channels != 0);
     bool is_added = user != NULL && bzs_users_put(&parser->users, user) ? apply_words(parser, user)
@@ -138,6 +139,7 @@ static bool read_config_line(struct parser *parser, const struct bzs_user_line *
     enum bzs_words_result result;
     char *cursor = line->text;
     parser->place.source = line->said_at;
+    parser->overrides = !line->is_from_file;
     while ((result = next_config_word(&cursor, line->text + line->size, parser->count == 0, &word)) ==
            BZS_WORDS_WORD)
         if (!add_word(parser, word))
@@ -233,8 +235,10 @@ static void align_requirepass(struct bzs_access *access, struct bzs_config *conf
 bool bzs_user_file_rewrite(struct bzs_access *access, struct bzs_config *config,
                            struct bzs_config_error *error_out) {
     const struct bzs_config_place place = {.error = error_out};
-    bool writes_users = config->aclfile == NULL &&
-                        (access->was_changed || (config->user_count > 0 && config->password_was_changed));
+    bool writes_users =
+        config->aclfile == NULL &&
+        (access->was_changed ||
+         (config->user_count > 0 && (config->password_was_changed || config->channel_default_was_changed)));
     align_requirepass(access, config, writes_users);
     char *lines = writes_users ? write_lines(access, false) : NULL;
     if (writes_users && lines == NULL)

@@ -83,7 +83,8 @@ static bool keep_user(struct bzs_config *config, const struct bzs_config_place *
         return bzs_config_refuse(place, "out of memory");
     for (size_t i = 1; i < line->count; i++)
         end = stpcpy(stpcpy(end, " "), line->words[i]);
-    users[config->user_count] = (struct bzs_user_line){.text = text, .size = size};
+    users[config->user_count] =
+        (struct bzs_user_line){.text = text, .size = size, .is_from_file = place->depth > 0};
     config->includes_users |= place->depth > 1;
     return note_place(&users[config->user_count++].said_at, place);
 }

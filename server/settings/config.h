@@ -177,6 +177,7 @@ struct bzs_user_line {
     char *said_at; /**< "FILE:LINE" or another source */
     char *text;    /**< name and rules, still quoted */
     size_t size;
+    bool is_from_file; /**< Otherwise it is from the command line or the environment. */
 };
 
 /** How a setting without effect was last set; see config_inert.h. */
@@ -220,7 +221,9 @@ struct bzs_config {
     /* Guarded by mutex */
     pthread_mutex_t mutex;
     struct bzs_password password; /**< if has_password */
-    bool password_was_changed;    /**< since the start: the file does not know it */
+    /** `acl-pubsub-default` was changed since the start, so the `user` lines would get another meaning. */
+    bool channel_default_was_changed;
+    bool password_was_changed; /**< since the start: the file does not know it */
     struct bzs_save_point save_points[BZS_SAVE_POINTS_MAX];
     size_t save_point_count;
     double percentiles[BZS_PERCENTILES_MAX]; /**< latency-tracking-info-percentiles */

@@ -189,10 +189,12 @@ const char *bzs_config_change_tls(struct bzs_config_change *change, struct bzs_t
 
 void bzs_config_change_commit(struct bzs_config_change *change) {
     pthread_mutex_lock(&change->config->mutex);
+    const int64_t opened_channels = change->config->opens_channels;
     for (size_t i = 0; i < change->count; i++) {
         copy_value(change->config, &change->staged, change->settings[i]);
         change->config->password_was_changed |= change->settings[i]->kind == BZS_SECRET;
     }
+    change->config->channel_default_was_changed |= change->config->opens_channels != opened_channels;
     pthread_mutex_unlock(&change->config->mutex);
 }
 

@@ -16,7 +16,7 @@ struct rewriting {
     size_t size;
     size_t *last_lines; /**< of each setting, the number of its last line; 0: none */
     char *users;
-    bool lacks_memory, has_marker;
+    bool lacks_memory, has_marker, has_include;
     FILE *out;
     const struct bzs_config_place *place; /**< for errors */
 };
@@ -61,6 +61,8 @@ static void put_setting(struct rewriting *rewriting, const struct bzs_setting *s
         return;
     }
     bzs_config_show(rewriting->config, setting, value, sizeof(value));
+    if (setting->kind == BZS_SAVE && rewriting->has_include && value[0] != '\0')
+        fputs("save \"\"\n", rewriting->out); /* The lines would add to those of an included file. */
     fprintf(rewriting->out, "%s ", setting->name);
     if (bzs_config_takes_list(setting->name) && setting->kind != BZS_WORDS && value[0] != '\0')
         fputs(value, rewriting->out); /* numbers and names: nothing to quote */
@@ -77,7 +79,7 @@ static bool differs(struct rewriting *rewriting, const struct bzs_setting *setti
         return false;
     if (setting->kind == BZS_SECRET)
         return rewriting->config->password_was_changed;
-    if (setting->kind == BZS_SAVE && rewriting->config->save_was_set != rewriting->file.save_was_set)
+    if (setting->kind == BZS_SAVE && !(rewriting->config->save_was_set && rewriting->file.save_was_set))
         return rewriting->config->save_was_set; /* the default depends on others */
     bzs_config_show(rewriting->config, setting, now, sizeof(now));
     bzs_config_show(&rewriting->file, setting, before, sizeof(before));
@@ -116,8 +118,10 @@ static bool find_lines(struct rewriting *rewriting) {
         if (setting != NULL)
             rewriting->last_lines[setting - bzs_settings] = reader.number;
         /* An included file may override the lines above it, so new values go to the end. */
-        if (begins_with(&line, "include"))
+        if (begins_with(&line, "include")) {
             memset(rewriting->last_lines, 0, bzs_setting_count * sizeof(*rewriting->last_lines));
+            rewriting->has_include = true;
+        }
         rewriting->has_marker |= bzs_slice_equals(bzs_line_text(&line), bzs_slice_of(BZS_REWRITE_MARKER));
     }
     return result == BZS_LINE_END || bzs_config_refuse(rewriting->place, "%s:%zu: %s",
@@ -184,6 +188,12 @@ static bool replace(struct rewriting *rewriting, const char *name) {
     if (rewriting->users != NULL && rewriting->file.includes_users)
         return bzs_config_refuse(rewriting->place,
                                  "users have changed, and some are defined in an included file");
+    const struct bzs_config *config = rewriting->config;
+    if (config->group.address != NULL && config->group.secret == NULL &&
+        (config->has_password || rewriting->users != NULL))
+        return bzs_config_refuse(rewriting->place,
+                                 "a member with passwords or users does not start without 'group-secret'; "
+                                 "set the same one on all members first");
     int error = bzs_whole_file_replace(name, put_all, rewriting);
     return error == 0 || bzs_config_refuse(rewriting->place, "%s", strerror(error));
 }

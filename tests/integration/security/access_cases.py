@@ -235,6 +235,17 @@ def case_configuration(place):
         expect(place.server.refuse(place.files.write("bad", text + "\n"), "--port", "0")[0] != 0, text)
 
 
+def case_rewritten_users_keep_their_meaning(place):
+    admin = place.start("user u on nopass +@all")
+    listed = must(admin, "CONFIG SET acl-pubsub-default allchannels", "CONFIG REWRITE", "ACL LIST")
+    place.server.arguments += ("--user", "v", "on", "nopass", "resetchannels")
+    place.restart()
+    check(place.admin, "ACL LIST", listed + [b"user v on nopass sanitize-payload resetchannels -@all"])
+    listed = must(place.admin, "ACL SETUSER w on", "CONFIG REWRITE", "ACL LIST")
+    place.restart()  # Now the file has the user of the command line too.
+    check(place.admin, "ACL LIST", listed)
+
+
 def case_passwords_stay_secret(place):
     """Neither a password nor its fast hash is shown or stored, and two users' equal passwords look different."""
     admin = place.start("aclfile " + place.files.write("users", ""), "loglevel debug", "slowlog-log-slower-than 0")

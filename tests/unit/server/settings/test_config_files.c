@@ -414,6 +414,32 @@ Test(config_files, rewrite_include) {
                      "include more.conf\ntcp-keepalive 8\n\n" BZS_REWRITE_MARKER "\ntimeout 9\n");
 }
 
+/* The lines of `save` add up, so those of an included file have to be cancelled. */
+Test(config_files, rewrite_save_after_include) {
+    write_file("more.conf", "save 100 1\n");
+    cr_assert_eq(read_main("dir data\ninclude more.conf\n", NULL, NULL), BZS_CONFIG_OK, "%s", error.text);
+    change("save", "900 5");
+    cr_assert_str_eq(rewritten(),
+                     "dir data\ninclude more.conf\n\n" BZS_REWRITE_MARKER "\nsave \"\"\nsave 900 5\n");
+}
+
+/* The default of `save` depends on other settings, and nobody has asked for it. */
+Test(config_files, rewrite_omits_default_save_points) {
+    cr_assert_eq(read_main("appendonly no\n", "--dir", "data"), BZS_CONFIG_OK, "%s", error.text);
+    cr_assert_str_eq(rewritten(), "appendonly no\n");
+}
+
+Test(config_files, rewrite_refuses_to_keep_a_member_from_starting) {
+    if (read_main("dir data\nport 7\ngroup-address 127.0.0.1:7\ngroup 127.0.0.1:7\n", NULL, NULL) !=
+        BZS_CONFIG_OK) {
+        cr_assert_not_null(strstr(error.text, "built without libraft"), "%s", error.text);
+        return;
+    }
+    change("requirepass", "word");
+    cr_assert_not(bzs_config_rewrite(&config, NULL, &error));
+    cr_assert_not_null(strstr(error.text, "group-secret"), "%s", error.text);
+}
+
 /* A link stays one, and what it includes is beside the name that was given. */
 Test(config_files, rewrite_link) {
     char other[TMPDIR_PATH_MAX], link[TMPDIR_PATH_MAX];
