@@ -123,8 +123,9 @@ static void check_interruptions(struct bzs_execution *execution) {
  */
 static void abort_if_overdue(struct bzs_execution *execution) {
     const struct bzs_server *server = execution->call->server;
+    const bool is_stopping = server->stopping || server->final_snapshots > 0;
     execution->script.is_aborted =
-        execution->script.runs && (!execution->script.wrote || server->stopping) &&
+        execution->script.runs && (!execution->script.wrote || is_stopping) &&
         execution->run.now_ns / 1000000 >= bzs_script_deadline_ms(server, execution->run.begin_ns / 1000000);
 }
 

@@ -176,7 +176,8 @@ struct bzs_server {
     _Atomic int group_status;             /**< the ::blitzdb_status with which the Raft member failed */
     struct bzs_job stop_job;              /**< see bzs_server_stop_member() */
     _Atomic bool stopping;
-    _Atomic bool saves_at_end; /**< The last changes must be saved after the workers have ended. */
+    _Atomic unsigned final_snapshots; /**< the requests to stop that wait for their snapshot */
+    _Atomic bool saves_at_end;        /**< The last changes must be saved after the workers have ended. */
 };
 
 /** Returns true if replies to writes are held until the WAL is synced. A session may override this. */

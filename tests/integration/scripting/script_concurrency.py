@@ -289,6 +289,16 @@ def shutdown_after_flush(stage):
     stage.start_again()
 
 
+def snapshot_at_shutdown_after_flush(stage):
+    """The script keeps all locks, so it has to be aborted before the last snapshot can begin."""
+    stage.run("CONFIG SET lua-time-limit 1", "SET kept 1")
+    held(stage, "c('select', 3) c('flushdb') while true do end")
+    same(code(stage.run("GET k")), "BUSY")
+    send(stage.own, "SHUTDOWN SAVE")
+    stage.start_again()
+    same(stage.run("GET kept"), b"1")
+
+
 def publishes_what_is_current(stage):
     stage.run("SET k old")
     listener = stage.client("SUBSCRIBE news")
@@ -338,7 +348,7 @@ def one_clock(stage):
 EVERYWHERE = [effects_once, unseen_until_its_end, tracked_and_served, in_transactions, watched_to_the_end, killed,
               claims, paused, gone_meanwhile, crossing, hot_key, crash, publishes_what_is_current]
 IN_ONE_THREAD = [refusals, own_session, memory_limit, bounded, cannot_pause, answered_after_sync, shutdown,
-                 shutdown_after_flush, ends_while_fields_expire, one_clock]
+                 shutdown_after_flush, snapshot_at_shutdown_after_flush, ends_while_fields_expire, one_clock]
 
 
 def main():
