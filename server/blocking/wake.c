@@ -212,6 +212,8 @@ bool bzs_wake_to_retry(struct bzs_session *session) {
     size_t size;
     const struct bzs_queued *blocked = background->queued;
     struct bzs_queued *copy = bzs_queued_create(blocked->command, blocked->argv, blocked->argc, &size);
+    bzs_reply_take(session->reply, &background->invalidations);
+    bzs_reply_init(&background->invalidations);
     (void)bzs_session_wake(session);
     bzs_session_cancel_suspension(session);
     session->suspension.queued = copy;

@@ -7,6 +7,7 @@
 #include "pubsub/output_limit.h"
 #include "pubsub/peer.h"
 #include "session/background.h"
+#include "session/dispatch/modes.h"
 #include "session/shared/shared.h"
 
 static void drop(struct bzs_session *session) {
@@ -26,13 +27,19 @@ static bool is_over_for_too_long(struct bzs_peer *peer, const struct bzs_output_
     return tick_ms - peer->soft_since_ms > limit->seconds * 1000;
 }
 
+/** Returns the size of a client's unsent output, including the invalidations that are held back. */
+static size_t unread_bytes(const struct bzs_session *session) {
+    return bzs_reply_pending(session->reply) +
+           (session->background != NULL ? session->background->invalidations.size : 0);
+}
+
 /** True if a client has too much unread. */
 static bool is_over(struct bzs_session *session) {
     struct bzs_config *config = session->worker->server->config;
     struct bzs_peer *peer = atomic_load_explicit(&session->peer, memory_order_acquire);
     const struct bzs_output_limit *limit =
         peer != NULL ? bzs_peer_output_limit(peer) : &config->output_limits[BZS_OUTPUT_NORMAL];
-    enum bzs_output_verdict verdict = bzs_output_judge(limit, bzs_reply_pending(session->reply));
+    enum bzs_output_verdict verdict = bzs_output_judge(limit, unread_bytes(session));
     if (verdict == BZS_OUTPUT_OVER_SOFT) {
         peer = peer != NULL ? peer : bzs_session_peer(session); /* which remembers since when */
         return peer == NULL || is_over_for_too_long(peer, limit, session->worker->tick_ms);
@@ -88,19 +95,39 @@ static const char *head_of_invalidation(const struct bzs_session *session, bool 
     return listens ? "*3\r\n$7\r\nmessage\r\n$20\r\n__redis__:invalidate\r\n" : NULL;
 }
 
+/**
+ * Returns the buffer for an invalidation. It must follow the reply of a background command that may have read
+ * the old value. A client that is still blocked on its keys has read nothing yet, so it is told at once.
+ */
+static struct bzs_reply *buffer_for_invalidation(struct bzs_session *session) {
+    struct bzs_background *background = session->background;
+    if (background == NULL || (background->queued->command->flags & BZS_WRITE) != 0)
+        return session->reply;
+    if (!bzs_wake_is_blocked_on_keys(session))
+        return &background->invalidations;
+    /* The invalidation may have ended the tracking of these keys, which has to resume before they are read.
+     */
+    const struct bzs_queued *blocked = background->queued;
+    bzs_modes_track(&(struct bzs_call){.server = session->worker->server,
+                                       .session = session,
+                                       .command = blocked->command,
+                                       .argc = blocked->argc,
+                                       .argv = blocked->argv});
+    return session->blocked == BZS_BLOCKED ? session->reply : &background->invalidations;
+}
+
 static void write_invalidation(struct bzs_session *session, const struct bzs_envelope *envelope) {
     const struct bzs_message *message = envelope->message;
     const char *head = head_of_invalidation(session, envelope->via != NULL);
     if (head == NULL)
         return;
-    bool is_reading =
-        session->background != NULL && (session->background->queued->command->flags & BZS_WRITE) == 0;
-    struct bzs_reply *reply = is_reading ? &session->background->invalidations : session->reply;
+    struct bzs_reply *reply = buffer_for_invalidation(session);
     bzs_reply_raw(reply, head, strlen(head));
     if (message->size == 0)
         bzs_reply_null(reply);
     else
         bzs_reply_raw(reply, message->bytes, message->size);
+    session->reply->failed |= reply->failed;
 }
 
 static void write_message(struct bzs_session *session, const struct bzs_envelope *envelope) {
@@ -151,7 +178,7 @@ static void deliver(struct bzs_loop *loop, const struct bzs_envelope *envelope) 
     } else {
         bzs_reply_borrow(session->reply, &loop->buffers);
         write_message(session, envelope);
-        bool is_too_much = bzs_reply_pending(session->reply) > bzs_output_most(bzs_peer_output_limit(peer));
+        bool is_too_much = unread_bytes(session) > bzs_output_most(bzs_peer_output_limit(peer));
         if (is_too_much || session->reply->failed)
             drop(session);
     }

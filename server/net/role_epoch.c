@@ -40,7 +40,7 @@ static bool listens_to_keys(const struct bzs_session *session) {
     const struct bzs_peer *peer = session->peer;
     if (peer == NULL)
         return false;
-    struct search search = {.has_found = (peer->tracking & BZS_TRACKING_ON) != 0};
+    struct search search = {.has_found = (peer->tracking & BZS_TRACKING_ON) != 0 || peer->is_redirect_target};
     bzs_topics_of(&peer->subscriptions[BZS_SUBSCRIPTION_CHANNEL], look_at, &search);
     search.takes_wildcards = session->worker->server->config->notify_events != 0;
     bzs_topics_of(&peer->subscriptions[BZS_SUBSCRIPTION_PATTERN], look_at, &search);

@@ -111,7 +111,7 @@ void bzs_peer_invalidate(struct bzs_peer *peer, struct bzs_message *message) {
 
 void bzs_peer_redirect(struct bzs_peer *peer, struct bzs_peer *to) {
     if (to != NULL)
-        bzs_peer_hold(to);
+        bzs_peer_hold(to)->is_redirect_target = true;
     pthread_mutex_lock(&peer->mutex);
     struct bzs_peer *before = peer->redirect;
     peer->redirect = to;

@@ -63,10 +63,11 @@ struct bzs_peer {
     int64_t soft_since_ms; /**< since when it has more unread than the soft limit; 0: it has not */
 
     /* Atomic */
-    _Atomic bool gone;                                   /**< the client is closed */
-    _Atomic bool dropped;                                /**< it had too much unread and will be closed */
-    _Atomic size_t queued_bytes;                         /**< waiting in the box */
-    _Atomic unsigned tracking;                           /**< ::bzs_tracking_flags */
+    _Atomic bool gone;               /**< the client is closed */
+    _Atomic bool dropped;            /**< it had too much unread and will be closed */
+    _Atomic bool is_redirect_target; /**< Another client has redirected its invalidations here. */
+    _Atomic size_t queued_bytes;     /**< waiting in the box */
+    _Atomic unsigned tracking;       /**< ::bzs_tracking_flags */
     _Atomic unsigned subscribed[BZS_SUBSCRIPTION_KINDS]; /**< sizes of the lists */
 
     pthread_mutex_t mutex;     /**< a leaf, as that of a mailbox */

@@ -69,4 +69,9 @@ bool bzs_forwarding_pass(struct bzs_call *call, enum bzs_place place);
 /** On the leader: returns true if a forwarded client may not make this call of ::BZS_PLACE_MEMBER. */
 bool bzs_forwarding_forbids(const struct bzs_call *call);
 
+/** Returns true for AUTH and HELLO. */
+static inline bool bzs_command_is_login(const struct bzs_command *command) {
+    return (command->flags & BZS_NOAUTH) != 0 && (command->traits & BZS_PRIVATE) != 0;
+}
+
 #endif

@@ -259,13 +259,23 @@ static bool reads_unnamed_keys(const struct bzs_call *call) {
     return ((queue != NULL ? queue->traits : call->command->traits) & (BZS_RUNS_SCRIPT | BZS_ON_INDEX)) != 0;
 }
 
+/** Returns true for a transaction that may turn CLIENT TRACKING on before it reads. */
+static bool may_begin_tracking(const struct bzs_call *call) {
+    const struct bzs_multi *queue = queue_of(call);
+    for (size_t i = 0; queue != NULL && i < queue->command_count; i++)
+        if ((queue->commands[i]->command->traits & BZS_NEEDS_LEADERS_SESSION) != 0 &&
+            bzs_slice_is(queue->commands[i]->argv[1], "tracking"))
+            return true;
+    return false;
+}
+
 static bool admit_as_non_leader(struct bzs_call *call, enum need need, bool follows) {
     const struct bzs_session *session = call->session;
     const struct bzs_slice *key = key_of(call, queue_of(call));
     char leader[BZS_MEMBER_ADDRESS_SIZE];
     if (need == FRESH_DATA && follows &&
         ((key == NULL && !reads_unnamed_keys(call)) ||
-         (session->accepts_lag && !may_block(call) && !is_tracked(session))))
+         (session->accepts_lag && !may_block(call) && !is_tracked(session) && !may_begin_tracking(call))))
         return true;
     if (!find_other_leader(session->worker, leader))
         await_leader(call);
@@ -372,9 +382,8 @@ static bool awaits_users(struct bzs_call *call, enum need need) {
     if ((call->command->traits & BZS_SHOWS_USERS) != 0)
         return bzs_users_wait_for_reader(call);
     bool is_pubsub = (call->command->flags & BZS_PUBSUB) != 0;
-    bool is_login = (call->command->flags & BZS_NOAUTH) != 0 && (call->command->traits & BZS_PRIVATE) != 0;
     if ((is_pubsub && call->server->group_users->role_epoch == 0) ||
-        (is_login && session->has_tunnel && !may_vouch(session->worker)))
+        (bzs_command_is_login(call->command) && session->has_tunnel && !may_vouch(session->worker)))
         await_leader(call);
     else if ((is_pubsub || need != NOTHING) && session->user->is_outdated)
         postpone(call, &for_status, session->worker->tick_ms);

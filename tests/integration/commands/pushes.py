@@ -477,6 +477,43 @@ def soft_limit(server):
     deaf.close()
 
 
+def blocked_readers_get_invalidations(server):
+    """An invalidation does not wait for the end of a blocked XREAD, and the stream stays tracked."""
+    reader, writer = Connection(server, 3), Connection(server)
+    reader.ask("CLIENT", "TRACKING", "ON")
+    reader.ask("GET", "cached")
+    reader.send("XREAD", "BLOCK", 0, "STREAMS", "awaited", "5-0")
+    while b" flags=bt " not in writer.ask("CLIENT", "LIST", "ID", reader.number)[0]:
+        pass
+    for key, command in ((b"cached", ("SET", "cached", 1)), (b"awaited", ("XADD", "awaited", "1-0", "f", "v"))):
+        writer.ask(*command)
+        expect(reader.read() == (b"invalidate", [key]), "the blocked client is told about %r" % key)
+    writer.ask("XADD", "awaited", "6-0", "f", "v")
+    got = [reader.read(), reader.read()]
+    expect((b"invalidate", [b"awaited"]) in got, "the stream was tracked again: %r" % got)
+    reader.close()
+    writer.close()
+
+
+def held_invalidations_count_as_output(server):
+    """Invalidations wait for the reply of a long script, but only up to the output limit."""
+    reader, writer = Connection(server, 3), Connection(server)
+    if writer.ask("EVAL", "return 1", 0) == [1]:  # The server may have been built without scripts.
+        writer.ask("CONFIG", "SET", "client-output-buffer-limit", "normal 1mb 0 0")
+        reader.ask("CLIENT", "TRACKING", "ON", "BCAST")
+        reader.send("EVAL_RO", "while redis.call('pubsub', 'numsub', 'end')[2] == 0 do end", 0)
+        while b"cmd=eval_ro" not in writer.ask("CLIENT", "LIST", "ID", reader.number)[0]:
+            pass
+        for _ in range(100):
+            writer.ask("SET", "k" * 60000, 1)
+        while writer.ask("CLIENT", "LIST", "ID", reader.number) != [b""]:
+            pass
+        writer.ask("CONFIG", "SET", "client-output-buffer-limit", "normal 0 0 0")
+        writer.ask("SCRIPT", "KILL")
+    reader.close()
+    writer.close()
+
+
 def many_subscriptions(server, channels=20000):
     """Tens of thousands of channels on one connection, and their end at once."""
     subscriber, publisher = Connection(server), Connection(server)
@@ -627,6 +664,8 @@ CASES = [
     flush_empties_table,
     never_reading_subscriber,
     soft_limit,
+    blocked_readers_get_invalidations,
+    held_invalidations_count_as_output,
     many_subscriptions,
     expired_keys,
     misses_precede_a_new_key,

@@ -124,6 +124,7 @@ def followers_redirect(group, leader, follower):
     equal(talk(client, "ASKING; READONLY; GET k; PFCOUNT distinct; DEL k"), [b"OK", b"OK", b"v", 2, there])
     equal(talk(client, "MULTI; GET k; EXEC")[2], [b"v"])
     equal(talk(client, "XREAD STREAMS s 0; XREAD BLOCK 0 STREAMS k 0; WATCH k"), [None, there, there])
+    equal(talk(client, "MULTI; CLIENT TRACKING ON; GET k; EXEC")[3], there)
     for way_back in ("READWRITE", "RESET", "CLIENT TRACKING ON"):
         equal(talk(client, "READONLY; %s; GET k" % way_back)[2], there)
 
@@ -218,6 +219,8 @@ def nobody_is_left_behind(group, leader, follower):
     waiting = send(leader.client(), "WAIT 5 0")
     await_blocked(leader, 3)
     deaf = [after(leader, text) for text in ("SUBSCRIBE __keyevent@0__:set", "PSUBSCRIBE *", "CLIENT TRACKING ON")]
+    deaf.append(after(leader, "HELLO 3"))
+    deaf.append(after(leader, "CLIENT TRACKING ON REDIRECT %d" % deaf[-1].ask("CLIENT", "ID")))
     listener, queuing, watching = (after(leader, text) for text in ("SSUBSCRIBE s", "MULTI; SET k v", "WATCH k"))
     hand_over(group, follower)
     equal([client.read() for client in blocked], [moved("k", follower)] * 2)
