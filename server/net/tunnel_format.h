@@ -77,7 +77,8 @@ enum bzs_tunnel_state_flags {
     BZS_TUNNEL_SPOILED = 8,     /**< EXEC must fail, because a queued command was refused. */
     BZS_TUNNEL_LOST_WATCH = 16, /**< EXEC must fail, because the client watches keys on another member. */
     BZS_TUNNEL_SPEAKS_TLS = 32,
-    BZS_TUNNEL_USER_IS_OFF = 64, /**< The user has been switched off on the sender. */
+    BZS_TUNNEL_USER_IS_OFF = 64,  /**< The user has been switched off on the sender. */
+    BZS_TUNNEL_NEEDS_LOGIN = 128, /**< On the sender, a client has to log in again after RESET. */
 };
 
 /** A decoded record. */

@@ -26,6 +26,7 @@ static uint8_t flags_of(const struct bzs_session *session) {
            (session->speaks_tls ? BZS_TUNNEL_SPEAKS_TLS : 0) |
            (session->user->needs_no_password ? BZS_TUNNEL_NO_PASSWORD : 0) |
            (session->user->is_on ? 0 : BZS_TUNNEL_USER_IS_OFF) |
+           (session->worker->server->access.is_open ? 0 : BZS_TUNNEL_NEEDS_LOGIN) |
            (bzs_multi_is_open(multi) ? BZS_TUNNEL_IN_MULTI : 0) |
            (multi != NULL && multi->spoiled ? BZS_TUNNEL_SPOILED : 0) |
            (multi != NULL && multi->watch_count > 0 ? BZS_TUNNEL_LOST_WATCH : 0);
@@ -58,9 +59,12 @@ static bool accepts_login(const struct bzs_user *user, uint8_t flags) {
 /** Logs the session in as the state's user. */
 static bool apply_user(const struct bzs_tunnel_state *state, struct bzs_session *session) {
     struct bzs_access *access = &session->worker->server->access;
+    session->needs_login = session->is_forwarded && (state->flags & BZS_TUNNEL_NEEDS_LOGIN) != 0;
     if ((state->flags & BZS_TUNNEL_LOGGED_IN) == 0) {
-        if (session->authenticated)
+        if (session->authenticated) {
+            session->unauthenticated_since_ms = session->worker->tick_ms;
             bzs_session_set_user(session, NULL);
+        }
         return true;
     }
     if (session->authenticated && is_same(session->user->name, state->user))

@@ -122,5 +122,11 @@ bool bzs_forwarding_pass(struct bzs_call *call, enum bzs_place place) {
 }
 
 bool bzs_forwarding_forbids(const struct bzs_call *call) {
-    return (call->command->flags & BZS_ADMIN) != 0 && killed_id(call) == 0;
+    if (!bzs_command_is_login(call->command))
+        return (call->command->flags & BZS_ADMIN) != 0 && killed_id(call) == 0;
+    /* Only the client's own member may check a password. HELLO has one only after the word AUTH. */
+    bool has_password = (call->command->traits & BZS_PRIVATE_AFTER_AUTH) == 0;
+    for (size_t i = 2; i < call->argc; i++)
+        has_password |= bzs_slice_is(call->argv[i], "auth");
+    return has_password;
 }

@@ -32,7 +32,7 @@ struct bzs_slice bzs_session_login_name(const struct bzs_session *session, struc
 static struct bzs_user *initial_user(const struct bzs_session *session) {
     struct bzs_access *access = &session->worker->server->access;
     struct bzs_user *user = bzs_access_find(access, bzs_session_login_name(session, BZS_DEFAULT_USER));
-    if (user != NULL && user->is_on && user->needs_no_password)
+    if (user != NULL && user->is_on && user->needs_no_password && !session->needs_login)
         return user;
     bzs_user_release(user);
     return bzs_user_retain(access->nobody);

@@ -105,6 +105,7 @@ struct bzs_session {
     bool has_tunnel : 1;      /**< this member forwards the client to the leader (forwarding.h) */
     bool is_forwarded : 1;    /**< another member forwards the client to this one */
     bool is_draining : 1;     /**< the member that forwards the client is stopping (drain.h) */
+    bool needs_login : 1;     /**< that member requires a login, even if this one does not */
     bool finds_leader : 1;    /**< the client looks for the leader by itself, and is never forwarded */
     bool wrote_as_leader : 1; /**< the client wrote while this member led, and has to be closed */
     bool repeats_login : 1;   /**< the current login has already waited for new users (dispatch/login.h) */

@@ -222,6 +222,27 @@ def a_follower_forwards_changes(options):
         expect(is_closed(client), "a forwarded client of a deleted user is disconnected")
 
 
+def the_follower_decides_every_login(options):
+    """Here the users are not replicated, and only the follower has a password."""
+    with Group(options.server, "--group-forward", "yes", *SECRET, size=2) as group:
+        follower = group.followers()[0]
+        admin = follower.client()
+        equal(admin.ask("CONFIG", "SET", "requirepass", "word"), b"OK")
+        client = logged_in(follower, "word")
+        equal(client.ask("INCR", "n"), 1)
+        for login in (("AUTH", "default", "any"), ("HELLO", 2, "AUTH", "default", "any")):
+            _, refusal, end = (client.ask(*command) for command in (["MULTI"], login, ["EXEC"]))
+            fails(refusal, "ERR '%s' would run on the leader" % login[0].lower())
+            fails(end, "EXECABORT")
+        client.connection.sendall(b"RESET\r\nINCR n\r\nCONFIG GET port\r\nAUTH word\r\nINCR n\r\n")
+        replies = [client.read() for _ in range(5)]
+        for refusal in replies[1:3]:
+            fails(refusal, "NOAUTH")
+        equal(replies[3:], [b"OK", 2])
+        equal(admin.ask("CONFIG", "SET", "requirepass", ""), b"OK")
+        equal(ask_all(client, [("INFO", "none"), ("RESET",), ("INCR", "n")])[1:], [b"RESET", 3])
+
+
 def a_new_password_works_at_once(options):
     with new_group(options, "--group-forward", "yes") as group:
         await_same_users(group)
@@ -426,6 +447,7 @@ def a_released_member_carries_the_users(options):
 CASES = [
     commands_change_all_members,
     a_follower_forwards_changes,
+    the_follower_decides_every_login,
     a_new_password_works_at_once,
     a_password_without_a_secret_is_reported,
     an_uncommitted_grant_never_applies,
