@@ -69,9 +69,8 @@ static inline struct bzd_txn_key *bzd_scope_txn_key(const struct bzd_scope *scop
 /** Refuses a call because bzd_scope_txn_key() has returned NULL for one of its keys. */
 static inline blitzdb_status bzd_scope_refuse_key(const blitzdb *db) {
     if (db->scope->batch != NULL)
-        return bzd_refuse(db, "a batch cannot read, because it runs only at its commit; use a transaction");
-    return bzd_refuse(db, "the transaction has not locked this key in this keyspace; name it in "
-                          "blitzdb_txn_begin()");
+        return bzd_refuse(db, bzd_reason_batch_cannot_read);
+    return bzd_refuse(db, bzd_reason_key_outside_transaction);
 }
 
 /** Finds a key through the handle of a read view, as bzd_read_view_find() does. */

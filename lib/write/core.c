@@ -3,6 +3,18 @@
 #include "store/flush.h"
 #include "store/shard_deadlines.h"
 
+const char bzd_reason_needs_database[] =
+    "a transaction or a batch only takes calls on keys, and this call concerns the database; make it on the "
+    "database's handle, outside of the transaction";
+const char bzd_reason_needs_no_section[] =
+    "this call waits for the disk or for all locks; make it outside of the section";
+const char bzd_reason_batch_cannot_read[] =
+    "a batch cannot read, because it runs only at its commit; use a transaction";
+const char bzd_reason_key_outside_section[] =
+    "the section has not locked this key in this keyspace; name it in its options";
+const char bzd_reason_key_outside_transaction[] =
+    "the transaction has not locked this key in this keyspace; name it in blitzdb_txn_begin()";
+
 void bzd_core_choose_fast_paths(struct bzd_core *core) {
     for (unsigned selected = 0; selected < core->keyspace_count; selected++) {
         unsigned stored = bzd_store_keyspace(&core->store, selected);

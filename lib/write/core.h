@@ -201,6 +201,10 @@ static inline blitzdb_status bzd_enter_any(const blitzdb *db) {
     return db->core->fast_paths->is_alive == 1 ? BLITZDB_OK : BLITZDB_FORKED;
 }
 
+/* The reasons that inline functions give. As literals, they would be in the shared library more than once. */
+extern const char bzd_reason_needs_database[], bzd_reason_needs_no_section[], bzd_reason_batch_cannot_read[],
+    bzd_reason_key_outside_section[], bzd_reason_key_outside_transaction[];
+
 /** Returns INVALID for a call that this handle cannot take, and keeps the reason, which is a static text. */
 static inline blitzdb_status bzd_refuse(const blitzdb *db, const char *reason) {
     if (db->refusal != NULL)
@@ -211,8 +215,7 @@ static inline blitzdb_status bzd_refuse(const blitzdb *db, const char *reason) {
 /** Works like bzd_enter_any(), but also refuses the handle of a scope. */
 static inline blitzdb_status bzd_enter(const blitzdb *db) {
     if (db != NULL && db->scope != NULL)
-        return bzd_refuse(db, "a transaction or a batch only takes calls on keys, and this call concerns the "
-                              "database; make it on the database's handle, outside of the transaction");
+        return bzd_refuse(db, bzd_reason_needs_database);
     return bzd_enter_any(db);
 }
 

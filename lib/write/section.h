@@ -71,7 +71,7 @@ blitzdb_status bzd_section_find_spot(const blitzdb *db, struct bzd_slice key, st
 
 /** Refuses a call because the handle's section has not locked one of its keys. */
 static inline blitzdb_status bzd_section_refuse_key(const blitzdb *db) {
-    return bzd_refuse(db, "the section has not locked this key in this keyspace; name it in its options");
+    return bzd_refuse(db, bzd_reason_key_outside_section);
 }
 
 /** True if the section has locked all of these shards. */
@@ -91,8 +91,7 @@ static inline bool bzd_may_use_all(const blitzdb *db, bool writes) {
 static inline blitzdb_status bzd_enter_outside(const blitzdb *db) {
     blitzdb_status status = bzd_enter(db);
     if (status == BLITZDB_OK && db->section != NULL)
-        return bzd_refuse(db,
-                          "this call waits for the disk or for all locks; make it outside of the section");
+        return bzd_refuse(db, bzd_reason_needs_no_section);
     return status;
 }
 
