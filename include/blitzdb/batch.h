@@ -236,6 +236,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_batch_check_absent(blitzdb_
  * single call would; nothing was changed.
  * @retval BLITZDB_WRONG_TYPE the key holds another type.
  * @retval BLITZDB_TOO_LARGE the batch's log record would exceed 2 GiB; nothing was changed, make two of it.
+ * @retval BLITZDB_DUPLICATE a unique field of an index would get a value twice; nothing was changed.
  * @retval BLITZDB_MEMORY_LIMIT the memory limit is reached and nothing may be evicted.
  * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).

@@ -368,7 +368,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_handle(blitzdb_txn *txn
  * Each write is one change of the batch, in the keyspace that the batch has selected then, unless its keys
  * name their own. It is evaluated at the commit, so it writes no results and calls no callbacks. Any status
  * other than ::BLITZDB_OK that it would return makes the commit fail, but removing an absent key, field,
- * member or expiry does not. Before version 0.1.2 the handle took only writes to collections.
+ * member or expiry does not. blitzdb_persist(), blitzdb_get_and_del() and blitzdb_del_if() need their key to
+ * exist. Before version 0.1.2 the handle took only writes to collections.
  *
  * A read, blitzdb_derive() and a call that concerns the whole database return ::BLITZDB_INVALID, and
  * blitzdb_handle_error() says why.

@@ -11,8 +11,8 @@
  * @snippet optimistic.c follow
  *
  * A callback of blitzdb_watch_keys() is notified of each change when it is made, even if the change is rolled
- * back later. A flush or a swap of keyspaces cannot be undone, so it turns the transaction into an ordinary
- * section.
+ * back later. A flush, a swap of keyspaces, and a change of an index, an alias or an attachment cannot be
+ * undone. Such a call turns the transaction into an ordinary section, even if the call then fails.
  */
 #ifndef BLITZDB_OPTIMISTIC_H
 #define BLITZDB_OPTIMISTIC_H

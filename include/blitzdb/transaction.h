@@ -147,6 +147,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_txn_del(blitzdb_txn *txn, s
  * @retval BLITZDB_MEMORY_LIMIT the changes would pass the limit, nothing may be evicted, and they take more
  * memory than they free; nothing was changed.
  * @retval BLITZDB_TOO_LARGE the log record would exceed 2 GiB; nothing was changed.
+ * @retval BLITZDB_DUPLICATE a unique field of an index would get a value twice; nothing was changed.
  * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
  * @retval BLITZDB_INVALID there is no such durability, or a pointer is NULL; nothing was changed.

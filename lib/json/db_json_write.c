@@ -28,11 +28,8 @@ static blitzdb_status run_in_batch(struct bzd_editing *editing, const struct bzd
     bzd_json_path_deinit(&path);
     bzd_buffer_deinit(&targets);
     bzd_buffer_deinit(&editing->taken);
-    /* As with other types, a condition that is not met and the removal of nothing do not fail a batch. */
-    const bool is_harmless = status == BLITZDB_NOT_FOUND
-                                 ? operation->number == BLITZDB_JSON_DELETE
-                                 : status == BLITZDB_CONDITION_FAILED && operation->flags != 0;
-    return is_harmless ? BLITZDB_OK : status;
+    /* As with other types, the removal of nothing does not fail a batch. */
+    return status == BLITZDB_NOT_FOUND && operation->number == BLITZDB_JSON_DELETE ? BLITZDB_OK : status;
 }
 
 static blitzdb_status run(struct bzd_editing *editing, const struct bzd_request *request) {

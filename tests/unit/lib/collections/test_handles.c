@@ -384,6 +384,24 @@ Test(handles, a_transaction_of_one_key_reads_its_counter) {
     cr_assert_str_eq(get_text(db, "number"), "110");
 }
 
+Test(handles, a_json_condition_guards_a_batch) {
+    const blitzdb_element two = {.data = "2", .size = 1};
+    const blitzdb_json_request request = {.struct_size = sizeof request,
+                                          .operation = BLITZDB_JSON_SET,
+                                          .flags = BLITZDB_ONLY_NEW,
+                                          .path = "$.a",
+                                          .path_size = 3,
+                                          .count = 1,
+                                          .values = &two};
+    OK(blitzdb_json_set(db, T("document"), "$", T("{\"a\":1}"), NULL));
+    blitzdb *h = begin_batch();
+    OK(blitzdb_set(h, T("guarded"), T("1")));
+    OK(blitzdb_json_update(h, T("document"), &request, NULL, NULL, NULL));
+    cr_assert_eq(blitzdb_batch_commit(batch, 0, NULL), BLITZDB_CONDITION_FAILED);
+    cr_assert_eq(blitzdb_exists(db, T("guarded")), BLITZDB_NOT_FOUND);
+    blitzdb_batch_destroy(batch);
+}
+
 Test(handles, a_batch_owns_its_arguments_and_fails_as_a_whole) {
     char key[] = "text", expected[] = "hello";
     blitzdb_set_options options = if_equal;
