@@ -138,6 +138,18 @@ static bool finish(struct bzs_member *member) {
     return bzs_member_check(member, DOING, failure);
 }
 
+/** Finishes the conversion of an earlier process. The old files stay if their replacement is damaged. */
+static bool resume(struct bzs_member *member) {
+    struct bzs_raft_snapshot snapshot;
+    int failure = bzs_raft_snapshot_inspect_converted(&snapshot, member->setup.env, member->setup.dir);
+    bzs_raft_snapshot_close(&snapshot);
+    if (failure == EBADMSG)
+        return bzs_member_fail(member, DOING,
+                               "its Raft snapshot is damaged. Remove the folder '" BZS_GROUP_FOLDER
+                               "', rename " BZS_RETIRED_MANIFEST_NAME " to MANIFEST and start again");
+    return bzs_member_check(member, DOING, failure) && finish(member);
+}
+
 /* ---- Opening and closing ---- */
 
 static bool begin(struct bzs_member *member) {
@@ -171,7 +183,7 @@ bool bzs_conversion_open(struct bzs_member *member) {
     if (!bzs_member_check(member, "looking for a single server's database", failure))
         return false;
     if (!has_database)
-        return !is_committed || finish(member);
+        return !is_committed || resume(member);
     if (is_committed || has_snapshot || bzs_raft_log_last_index(member->log) > 0)
         return bzs_member_fail(
             member, dir,

@@ -39,7 +39,7 @@ bool bzs_audit(const blitzdb_env *env, const char *server_dir, struct bzs_audit 
     if (log == NULL)
         return false;
     struct bzs_raft_snapshot snapshot;
-    int failure = bzs_raft_snapshot_inspect(&snapshot, env, dir.text);
+    int failure = bzs_raft_snapshot_inspect_converted(&snapshot, env, dir.text);
     if (failure == 0 && bzs_raft_log_first_index(log) > snapshot.metadata.index + 1)
         failure = EBADMSG;
     if (failure == 0)

@@ -43,6 +43,9 @@ struct bzs_raft_snapshot {
 int bzs_raft_snapshot_open(struct bzs_raft_snapshot *snapshot, const blitzdb_env *env, const char *dir);
 /** Opens the snapshot without changing the directory, and verifies the checksum of its body. */
 int bzs_raft_snapshot_inspect(struct bzs_raft_snapshot *snapshot, const blitzdb_env *env, const char *dir);
+/** Works like bzs_raft_snapshot_inspect(), but takes the staged snapshot if none is published yet. */
+int bzs_raft_snapshot_inspect_converted(struct bzs_raft_snapshot *snapshot, const blitzdb_env *env,
+                                        const char *dir);
 /** Opens the snapshot at a path for reading, and checks only its header. Returns ENOENT if there is none. */
 int bzs_raft_snapshot_open_path(struct bzs_raft_snapshot *snapshot, const blitzdb_env *env, const char *path);
 /** Closes and zeroes a snapshot. Closing a replaced file frees its disk space, which can take a long time. */

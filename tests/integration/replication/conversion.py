@@ -156,6 +156,28 @@ def a_lone_founder_serves_at_once_and_stays_a_member(options):
         expect(replies == [b"kept", b"OK", b"kept"], "the member has %r" % replies)
 
 
+def a_damaged_snapshot_replaces_nothing(options):
+    """The directory is as after a crash just after the commit of the conversion."""
+    with unstarted(Group(options.server, size=1, election_ms=LONE_ELECTION_MS)) as group:
+        [member] = group.members
+        data = pathlib.Path(member.data)
+        shutil.copytree(RELEASED / "server", data)
+        member.start()
+        group.leader()
+        member.kill()
+        image = bytearray((data / "group/image").read_bytes())
+        image[-1] ^= 1
+        shutil.rmtree(data)
+        shutil.copytree(RELEASED / "server", data)
+        (data / "MANIFEST").rename(data / "MANIFEST.converted")
+        (data / "group").mkdir()
+        (data / "group/image.staged").write_bytes(image)
+        expect_refusal(member.command(), "rename MANIFEST.converted")
+        shutil.rmtree(data / "group")
+        (data / "MANIFEST.converted").rename(data / "MANIFEST")
+        expect_unconverted(member)
+
+
 def two_founders_with_data_found_nothing(options):
     with unstarted(Group(options.server, election_ms=ELECTION_MS)) as group:
         empty, first, second = group.members
@@ -199,7 +221,7 @@ def data_never_enters_a_group_that_exists(options):
 
 CASES = [every_released_format_is_converted, the_data_wins_from_the_lowest_address,
          the_data_wins_from_the_highest_address, a_lone_founder_serves_at_once_and_stays_a_member,
-         two_founders_with_data_found_nothing, data_never_enters_a_group_that_exists]
+         a_damaged_snapshot_replaces_nothing, two_founders_with_data_found_nothing, data_never_enters_a_group_that_exists]
 
 
 def main():
