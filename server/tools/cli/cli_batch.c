@@ -99,7 +99,7 @@ static enum cli_result eval(struct cli_session *session, const struct cli_words 
              add_operands(&command, words, (size_t)settings->argc, count))
         result = repeat(session, &command);
     else
-        fprintf(stderr, "Error: %s cannot be read, or there is no memory for it\n", settings->script);
+        fprintf(stderr, "Error: %s cannot be read: %s\n", settings->script, strerror(errno));
     if (file != NULL)
         (void)fclose(file);
     cli_words_deinit(&command);
@@ -150,7 +150,9 @@ static enum cli_result run_line(struct cli_session *session, const struct bzs_li
         fprintf(session->out, "Invalid argument(s): the quotes are not balanced in line %zu\n", number);
         return CLI_RAN_INTO_ERROR;
     }
-    enum cli_result result = words.count > 0 ? repeat(session, &words) : CLI_RAN;
+    enum cli_result result = words.count == 0                   ? CLI_RAN
+                             : cli_words_has(&words, 0, "exit") ? CLI_QUIT
+                                                                : repeat(session, &words);
     cli_words_deinit(&words);
     return result;
 }

@@ -195,6 +195,7 @@ def check_statuses(cli, server):
     cli.run("-e", "nonsense", status=FAILED)
     cli.run("-e", input=b"nonsense\nset after it\n", status=FAILED)
     expect(cli.run("exists", "after") == "0\n", "-e ends at the error")
+    expect(cli.run(input=b"exit\nping\n") == "", "nothing runs after exit")
     expect("balanced" in cli.run(input=b'get "a\n'), "quotes")
     expect(cli.run("-r", 3, "-i", 0.01, "incr", "repeated") == "1\n2\n3\n", "-r")
     expect("Usage" in cli.run("--help") and cli.run("--version").startswith("blitzdb-cli "), "help and version")
