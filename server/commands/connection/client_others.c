@@ -13,6 +13,7 @@
 #include "session/session.h"
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
+#include "session/suspend.h"
 
 /** Which clients are meant. What is not given fits everybody. */
 struct filter {
@@ -243,6 +244,26 @@ void bzs_run_client_kill(struct bzs_call *call) {
 
 /* ---- PAUSE and UNBLOCK ---- */
 
+static bool have_writes_ended(const struct bzs_suspension *wait, const struct bzs_wait_state *state) {
+    const struct bzs_server *server = state->worker->server;
+    (void)wait;
+    return server->offloaded_writes == 0 || server->hub.pause_until_ms == 0;
+}
+
+static void confirm_pause(const struct bzs_suspension *wait, const struct bzs_wait_state *state,
+                          struct bzs_reply *reply) {
+    (void)wait, (void)state;
+    bzs_reply_simple(reply, "OK");
+}
+
+/** CLIENT PAUSE replies only after the writes in the job pool have ended, so that no data changes afterwards.
+ */
+static const struct bzs_suspend_reason for_offloaded_writes = {.resumption = BZS_RESUME_NOTHING,
+                                                               .at_shutdown = BZS_SHUTDOWN_WAKES,
+                                                               .shown_as = BZS_POSTPONED,
+                                                               .is_over = have_writes_ended,
+                                                               .reply = confirm_pause};
+
 void bzs_run_client_pause(struct bzs_call *call) {
     int64_t timeout_ms;
     bool writes_only = call->argc == 4 && bzs_arg_is(call->argv[3], "write");
@@ -265,7 +286,11 @@ void bzs_run_client_pause(struct bzs_call *call) {
     }
     int64_t until_ms = tick_ms + timeout_ms;
     bzs_hub_pause(&call->server->hub, tick_ms, until_ms, !writes_only);
-    bzs_reply_simple(call->reply, "OK");
+    if (call->server->offloaded_writes > 0 && bzs_call_may_suspend(call))
+        bzs_session_suspend(call,
+                            (struct bzs_suspension){.reason = &for_offloaded_writes, .until_ms = until_ms});
+    else
+        bzs_reply_simple(call->reply, "OK");
 }
 
 void bzs_run_client_unpause(struct bzs_call *call) {

@@ -209,7 +209,7 @@ static void forget_caching(const struct bzs_call *call) {
     bool is_queueing = bzs_multi_is_open(call->session->multi);
     const struct bzs_suspend_reason *reason = call->session->suspension.reason;
     bool is_postponed = reason != NULL && reason->resumption == BZS_RESUME_DISPATCH;
-    if (!is_client && !is_queueing && !is_postponed)
+    if (!is_client && !is_queueing && !is_postponed && call->session->background == NULL)
         bzs_session_set_mode(call->session, BZS_MODE_CACHING, false);
 }
 

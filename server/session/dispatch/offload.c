@@ -23,6 +23,13 @@ static void run_handler(struct bzs_call *call) {
     bzs_scope_deinit(&scope);
 }
 
+/** CLIENT PAUSE waits for the last offloaded write. */
+static void end_write(struct bzs_server *server) {
+    if (--server->offloaded_writes == 0 && server->hub.pause_until_ms != 0)
+        for (unsigned i = 0; i < server->worker_count; i++)
+            bzs_worker_notify(server->workers[i], BZS_WORKER_WAITS);
+}
+
 /**
  * Runs an offloaded command in the job pool. A read is skipped if its session has ended or the pool is
  * stopping, because its reply would not be sent. Writes and administrative commands always run.
@@ -37,6 +44,8 @@ static void run(struct bzs_job *job) {
             background, (queued->command->flags & BZS_WRITE) != 0 ? run_handler : queued->command->handler);
     if (!bzs_job_pool_is_stopping(&server->jobs, BZS_JOB_COMMAND))
         bzs_wake_after_command(server, queued->command, queued->argv, queued->argc);
+    if ((queued->command->flags & BZS_WRITE) != 0)
+        end_write(server);
     bzs_router_return_ticket(server->cluster, background->ticket);
     bzs_background_complete(background);
 }
@@ -46,14 +55,24 @@ bool bzs_offload_if_long(struct bzs_call *call) {
 }
 
 bool bzs_offload(struct bzs_call *call) {
+    enum { ORPHANS_MAX = 16 };
+    struct bzs_server *server = call->server;
+    const bool writes = (call->command->flags & BZS_WRITE) != 0;
+    /* A write outlives its client. Once such writes pile up, new ones run inline and slow their senders down.
+     */
+    if (writes && server->offloaded_writes >= server->client_count + ORPHANS_MAX)
+        return false;
     struct bzs_background *background = bzs_background_create(call);
     if (background == NULL)
         return false;
     background->job.run = run;
-    uint64_t ticket = background->ticket = bzs_router_take_ticket(call->server->cluster, call->command);
+    uint64_t ticket = background->ticket = bzs_router_take_ticket(server->cluster, call->command);
+    server->offloaded_writes += writes;
     if (bzs_session_submit_background(call, background, BZS_JOB_COMMAND))
         return true;
-    bzs_router_return_ticket(call->server->cluster, ticket);
+    if (writes)
+        end_write(server);
+    bzs_router_return_ticket(server->cluster, ticket);
     return false;
 }
 

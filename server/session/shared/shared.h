@@ -175,6 +175,7 @@ struct bzs_server {
     _Atomic uint64_t raft_status_changes; /**< counts changes of the status or of the routing */
     _Atomic int group_status;             /**< the ::blitzdb_status with which the Raft member failed */
     struct bzs_job stop_job;              /**< see bzs_server_stop_member() */
+    _Atomic unsigned offloaded_writes;    /**< the write commands that wait or run in the job pool */
     _Atomic bool stopping;
     _Atomic unsigned final_snapshots; /**< the requests to stop that wait for their snapshot */
     _Atomic bool saves_at_end;        /**< The last changes must be saved after the workers have ended. */

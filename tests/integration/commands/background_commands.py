@@ -194,6 +194,15 @@ def paused(stage):
     same((pusher.read(), early.read(), late.read()), (2, [b"k", b"1"], [b"k", b"2"]))
 
 
+def paused_after_an_offloaded_write(stage):
+    stage.fill()
+    writer, pauser = stage.client(), stage.client()
+    with stage.one_iteration():
+        send(writer, "SORT long ALPHA STORE sorted")
+        send(pauser, "CLIENT PAUSE 1000000 WRITE", "EXISTS sorted", "CLIENT UNPAUSE")
+    same((read(pauser, 3), writer.read()), ([b"OK", 1, b"OK"], len(LONG)))
+
+
 def each_element_once(stage):
     """Timeouts and moves race with the pushes. A client without a timeout would hang if a wake-up were lost."""
     count = 300
@@ -424,6 +433,7 @@ EVERYWHERE = [
     huge_arguments,
 ]
 IN_ONE_THREAD = [
+    paused_after_an_offloaded_write,
     gone_unnoticed,
     not_idle,
     others_continue,

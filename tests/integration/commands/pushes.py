@@ -480,9 +480,12 @@ def soft_limit(server):
 def blocked_readers_get_invalidations(server):
     """An invalidation does not wait for the end of a blocked XREAD, and the stream stays tracked."""
     reader, writer = Connection(server, 3), Connection(server)
-    reader.ask("CLIENT", "TRACKING", "ON")
-    reader.ask("GET", "cached")
-    reader.send("XREAD", "BLOCK", 0, "STREAMS", "awaited", "5-0")
+    reader.ask("CLIENT", "TRACKING", "ON", "OPTIN")
+    for command, replies in ((("GET", "cached"), 2), (("XREAD", "BLOCK", 0, "STREAMS", "awaited", "5-0"), 1)):
+        reader.send("CLIENT", "CACHING", "YES")
+        reader.send(*command)
+        for _ in range(replies):
+            reader.read()
     while b" flags=bt " not in writer.ask("CLIENT", "LIST", "ID", reader.number)[0]:
         pass
     for key, command in ((b"cached", ("SET", "cached", 1)), (b"awaited", ("XADD", "awaited", "1-0", "f", "v"))):
