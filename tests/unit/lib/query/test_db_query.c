@@ -184,18 +184,14 @@ static void ask_before_and_after_replacing(void *user, const blitzdb_index_info 
     blitzdb_index replacement = *info->index;
     replacement.flags = BLITZDB_INDEX_REPLACE;
     query.declaration = info->index;
-    query.limit = 1;
     cr_expect_eq(blitzdb_query_execute(db, &query, NULL, NULL), BLITZDB_OK);
     cr_assert_eq(blitzdb_index_create(db, &replacement, NULL), BLITZDB_OK);
     expect(all, "CONDITION_FAILED");
-    *(blitzdb_status *)user = blitzdb_query_del(db, &query, NULL, NULL, NULL);
+    cr_expect_eq(blitzdb_query_del(user, &query, NULL, NULL, NULL), BLITZDB_CONDITION_FAILED);
 }
 
 Test(structs, a_query_runs_only_on_the_index_with_its_declaration) {
-    blitzdb_status deleted = BLITZDB_OK;
-    cr_assert_eq(blitzdb_index_describe(db, query.index, ask_before_and_after_replacing, &deleted),
-                 BLITZDB_OK);
-    cr_expect_eq(deleted, BLITZDB_CONDITION_FAILED);
+    cr_assert_eq(blitzdb_index_describe(db, query.index, ask_before_and_after_replacing, db), BLITZDB_OK);
 }
 
 Test(structs, an_or_has_each_key_once) {
