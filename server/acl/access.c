@@ -47,7 +47,8 @@ static void mark_outdated(struct bzs_user *user) {
 /** Activates a user. `before` is its previous version, or NULL. The caller holds the mutex. */
 static void activate(struct bzs_access *access, struct bzs_user *user, const struct bzs_user *before) {
     const struct bzs_selector *root = user->selectors;
-    user->id = before != NULL && !user->ends_logins ? before->id : ++access->last_id;
+    user->version = ++access->last_id;
+    user->id = before != NULL && !user->ends_logins ? before->id : user->version;
     user->is_unrestricted =
         root->commands.has_all && root->commands.count == 0 && root->keys.has_all && root->channels.has_all;
     if (bzs_slice_equals(user->name, BZS_DEFAULT_USER))

@@ -24,6 +24,7 @@ struct bzs_user {
     /** The payload sanitizing flag, or NULL. It is only displayed, because RESTORE always validates. */
     const char *payload_flag;
     uint64_t id;           /**< The id stays the same across versions until the user is deleted. */
+    uint64_t version;      /**< No other version of any user has this number. */
     struct bzs_slice name; /**< It is zero-terminated. */
     struct bzs_password *passwords;
     struct bzs_selector *selectors; /**< The first selector holds the rules outside parentheses. */

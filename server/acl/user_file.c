@@ -19,7 +19,8 @@ struct parser {
     struct bzs_users users;
     struct bzs_slice *words; /**< The words of the current line: the name and the rules. */
     size_t count, capacity;
-    bool overrides; /**< The line is an option, which replaces a user of the file as it would a setting. */
+    bool is_option;           /**< The line replaces a user of the file, as an option replaces a setting. */
+    struct bzs_users options; /**< The users that options have defined. */
 };
 
 static bool refuse(const struct parser *parser, const char *why) {
@@ -58,11 +59,12 @@ static bool add_user(struct parser *parser, struct bzs_slice name) {
     const char *why = bzs_user_check_name(name);
     if (why != NULL)
         return refuse(parser, why);
-    if (bzs_users_find(&parser->users, name) != NULL && !parser->overrides)
+    if (bzs_users_find(parser->is_option ? &parser->options : &parser->users, name) != NULL)
         return bzs_config_refuse(&parser->place, "Duplicate user '%.*s'", bzs_shown_size(name), name.data);
     struct bzs_user *user = bzs_user_create(name, parser->config->opens_channels != 0);
-    bool is_added = user != NULL && bzs_users_put(&parser->users, user) ? apply_words(parser, user)
-                                                                        : refuse(parser, BZS_RULE_NO_MEMORY);
+    const bool is_listed = user != NULL && bzs_users_put(&parser->users, user) &&
+                           (!parser->is_option || bzs_users_put(&parser->options, user));
+    bool is_added = is_listed ? apply_words(parser, user) : refuse(parser, BZS_RULE_NO_MEMORY);
     bzs_user_release(user);
     parser->count = 0;
     return is_added;
@@ -139,7 +141,7 @@ static bool read_config_line(struct parser *parser, const struct bzs_user_line *
     enum bzs_words_result result;
     char *cursor = line->text;
     parser->place.source = line->said_at;
-    parser->overrides = !line->is_from_file;
+    parser->is_option = !line->is_from_file;
     while ((result = next_config_word(&cursor, line->text + line->size, parser->count == 0, &word)) ==
            BZS_WORDS_WORD)
         if (!add_word(parser, word))
@@ -175,6 +177,7 @@ bool bzs_user_file_load(struct bzs_access *access, struct bzs_config *config,
     if (is_read && access != NULL)
         bzs_access_replace_users(access, &parser.users);
     bzs_users_deinit(&parser.users);
+    bzs_users_deinit(&parser.options);
     free(parser.words);
     return is_read;
 }

@@ -68,18 +68,27 @@ bool bzs_cursor_options(struct bzs_query_context *context, struct bzs_cursor *cu
     }
 }
 
-/**
- * Returns the owner id for a cursor. A cursor belongs to one user, and to the index for which that user's
- * rights have just been checked.
- */
-static uint64_t owner_for_name(const struct bzs_call *call, const char *name) {
-    const uint64_t parts[] = {call->session->user->id, call->session->keyspace,
+static uint64_t hash_owner(const struct bzs_call *call, uint64_t user, const char *name) {
+    const uint64_t parts[] = {user, call->session->keyspace,
                               bzs_hash(&call->server->hash_key, name, strlen(name))};
     return bzs_hash(&call->server->hash_key, parts, sizeof parts);
 }
 
+/**
+ * Returns the owner id for a cursor. A cursor belongs to one user, and to the index for which that user's
+ * rights have just been checked.
+ */
 static uint64_t owner_of(const struct bzs_query_context *context) {
-    return owner_for_name(context->call, context->info->index->name);
+    return hash_owner(context->call, context->call->session->user->id, context->info->index->name);
+}
+
+/**
+ * Returns the owner id under which a cursor is found after its alias has moved. The rights to the former
+ * index are not checked again then, so the id changes with every change of the user.
+ */
+static uint64_t alias_owner_of(const struct bzs_query_context *context) {
+    const uint64_t version = context->call->session->user->version;
+    return hash_owner(context->call, ~version, context->query.index); /* No user has the id ~version. */
 }
 
 struct bzs_cursor_counts bzs_cursor_count(const struct bzs_query_context *context) {
@@ -95,7 +104,7 @@ static void release(const struct bzs_call *call, struct bzs_cursor *cursor) {
 void bzs_cursor_open(struct bzs_query_context *context, struct bzs_cursor *rows) {
     struct bzs_call *call = context->call;
     rows->owner = owner_of(context);
-    rows->alias_owner = owner_for_name(call, context->query.index);
+    rows->alias_owner = alias_owner_of(context);
     rows->batch_rows = rows->batch_rows > 0 ? rows->batch_rows : BATCH_ROWS;
     if (rows->rows_left <= rows->batch_rows) {
         reply_batch(call->reply, rows);
@@ -124,9 +133,8 @@ static struct bzs_cursor *acquire(struct bzs_query_context *context, const char 
         return NULL;
     }
     struct bzs_cursor *cursor = bzs_cursors_acquire(&call->server->cursors, condition.id, owner_of(context));
-    if (cursor == NULL) /* The alias through which the cursor was opened may have moved. */
-        cursor = bzs_cursors_acquire(&call->server->cursors, condition.id,
-                                     owner_for_name(call, context->query.index));
+    if (cursor == NULL)
+        cursor = bzs_cursors_acquire(&call->server->cursors, condition.id, alias_owner_of(context));
     if (cursor == NULL) {
         bzs_refuse(call, if_absent);
         return NULL;

@@ -15,6 +15,7 @@ import socket
 import sys
 import threading
 
+from attack_tools import wait_until
 from redis_process import RedisProcess, redis_version
 from server_process import ServerProcess
 from wire import connect, encode, expect, receive_rest
@@ -486,8 +487,7 @@ def blocked_readers_get_invalidations(server):
         reader.send(*command)
         for _ in range(replies):
             reader.read()
-    while b" flags=bt " not in writer.ask("CLIENT", "LIST", "ID", reader.number)[0]:
-        pass
+    wait_until(lambda: b" flags=bt " in writer.ask("CLIENT", "LIST", "ID", reader.number)[0], "the reader is blocked")
     for key, command in ((b"cached", ("SET", "cached", 1)), (b"awaited", ("XADD", "awaited", "1-0", "f", "v"))):
         writer.ask(*command)
         expect(reader.read() == (b"invalidate", [key]), "the blocked client is told about %r" % key)
@@ -505,12 +505,10 @@ def held_invalidations_count_as_output(server):
         writer.ask("CONFIG", "SET", "client-output-buffer-limit", "normal 1mb 0 0")
         reader.ask("CLIENT", "TRACKING", "ON", "BCAST")
         reader.send("EVAL_RO", "while redis.call('pubsub', 'numsub', 'end')[2] == 0 do end", 0)
-        while b"cmd=eval_ro" not in writer.ask("CLIENT", "LIST", "ID", reader.number)[0]:
-            pass
+        wait_until(lambda: b"cmd=eval_ro" in writer.ask("CLIENT", "LIST", "ID", reader.number)[0], "the script runs")
         for _ in range(100):
             writer.ask("SET", "k" * 60000, 1)
-        while writer.ask("CLIENT", "LIST", "ID", reader.number) != [b""]:
-            pass
+        wait_until(lambda: writer.ask("CLIENT", "LIST", "ID", reader.number) == [b""], "the reader is dropped")
         writer.ask("CONFIG", "SET", "client-output-buffer-limit", "normal 0 0 0")
         writer.ask("SCRIPT", "KILL")
     reader.close()

@@ -92,11 +92,13 @@ def queries_overlap_the_move_of_an_alias(server, client, _):
         same(reply, of_the_new_index)
 
 
-def cursors_survive_the_move_of_an_alias(_, client, __):
+def cursors_survive_the_move_of_an_alias(server, client, _):
     two_indexes(client)
     ask_all(client, [("HSET", "old:%d" % number, "k", "x") for number in range(2, 5)])
-    cursor = run(client, "FT.AGGREGATE now * LOAD 1 k WITHCURSOR COUNT 1")[1]
-    answers(client, "FT.ALIASUPDATE now v2")
+    user = user_with(server, client, "+@search ~*")
+    cursor, revoked = (run(each, "FT.AGGREGATE now * LOAD 1 k WITHCURSOR COUNT 1")[1] for each in (client, user))
+    run_all(client, "FT.ALIASUPDATE now v2", "ACL SETUSER ann resetkeys ~new:*")
+    refuses(user, "FT.CURSOR READ now %d" % revoked, "not found")
     refuses(client, "FT.CURSOR READ v2 %d" % cursor, "not found")
     for name in ("now", "v1"):
         answers(client, "FT.CURSOR READ %s %d" % (name, cursor), [[4, ["k", "x"]], cursor])

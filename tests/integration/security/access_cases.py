@@ -244,6 +244,7 @@ def case_rewritten_users_keep_their_meaning(place):
     listed = must(place.admin, "ACL SETUSER w on", "CONFIG REWRITE", "ACL LIST")
     place.restart()  # Now the file has the user of the command line too.
     check(place.admin, "ACL LIST", listed)
+    expect(place.server.refuse("--port", "0", "--user", "v", "on", "--user", "v", "off")[0] != 0, "two options for one user")
 
 
 def case_passwords_stay_secret(place):
