@@ -192,11 +192,21 @@ static blitzdb_status derive_matches(void *user, size_t count, blitzdb *const so
     const bool stores_distance = (search->query.flags & BLITZDB_GEO_STORE_DISTANCE) != 0;
     (void)count;
     blitzdb_status status = find_matches(search, sources[0], bzd_slice_of(NULL, 0));
-    for (size_t i = 0; status == BLITZDB_OK && i < search->count; i++) {
+    if (status != BLITZDB_OK || search->count == 0)
+        return status;
+    /* One call for all members lets the sorted set load them in bulk. */
+    blitzdb_element *elements = bzd_alloc(search->matches.env, search->count * sizeof *elements);
+    if (elements == NULL)
+        return BLITZDB_NO_MEMORY;
+    for (size_t i = 0; i < search->count; i++) {
         const blitzdb_geo_member member = member_at(search, i);
-        status = blitzdb_sorted_set_add(result, NULL, 0, member.data, member.size,
-                                        stores_distance ? member.distance : member.score);
+        elements[i] = (blitzdb_element){.data = member.data,
+                                        .size = member.size,
+                                        .score = stores_distance ? member.distance : member.score};
     }
+    status =
+        blitzdb_collection_add(result, NULL, 0, BLITZDB_TYPE_SORTED_SET, search->count, elements, 0, NULL);
+    bzd_free(search->matches.env, elements);
     return status;
 }
 
