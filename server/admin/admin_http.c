@@ -11,6 +11,7 @@
 #include "admin/metrics.h"
 #include "base/plain_locale.h"
 #include "session/dispatch/write_stop.h"
+#include "session/shared/offloaded_scripts.h"
 #include "session/shared/replication.h"
 #include "session/shared/server.h"
 
@@ -54,6 +55,10 @@ static const char *find_trouble(struct bzs_server *server) {
         return "stopping\n";
     if (atomic_load(&server->loading))
         return "loading the database\n";
+    const struct bzs_blocking_claim claim =
+        bzs_offloaded_scripts_find_claim(server, &(struct bzs_intended_access){0});
+    if (claim.busy != NULL && bzs_clock_ms(CLOCK_MONOTONIC) >= claim.until_ms)
+        return "busy with a script\n";
     if (server->raft_status != NULL && bzs_clock_ms(BZS_LEASE_CLOCK) >= server->raft_status->fresh_until_ms)
         return "not up to date with its Raft group\n";
     if (bzs_replication_stats(server, server->db, &saves) != BLITZDB_OK ||

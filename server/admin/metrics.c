@@ -228,6 +228,12 @@ static void put_persistence(const struct bzs_server *server, const struct bzs_sa
         {"redis_aof_last_write_status", "0 if the log refuses writes", stats->log_status == BLITZDB_OK},
         {"redis_aof_last_bgrewrite_status", "1 unless the last snapshot failed", !failed},
         {"redis_aof_current_size_bytes", "Size of the log", (double)stats->log_bytes},
+        {"blitzdb_log_unsynced_bytes", "Bytes of the log that are not on disk yet",
+         stats->log_position > stats->durable_position
+             ? (double)(stats->log_position - stats->durable_position)
+             : 0},
+        {"blitzdb_truncated_bytes", "Bytes that recovery cut off the end of the log",
+         (double)stats->truncated_bytes},
         {"redis_aof_pending_bio_fsync", "1 if something written is not on disk yet",
          stats->written_position > stats->durable_position},
     };
@@ -294,7 +300,8 @@ static void put_group(const struct bzs_server *server, struct bzs_reply *text) {
         uint64_t value;
     } metrics[] = {
         {"blitzdb_group_is_leader", GAUGE, "1 if this member leads", leads(server)},
-        {"blitzdb_group_has_leader", GAUGE, "1 if this member knows of a leader", view.leader_id != 0},
+        {"blitzdb_group_has_leader", GAUGE, "1 if this member knows of a leader",
+         view.leader_id != 0 && !view.is_removed},
         {"blitzdb_group_term", GAUGE, "Grows with each election", view.term},
         {"blitzdb_group_members", GAUGE, "Members of the group", view.count},
         {"blitzdb_group_position_bytes", GAUGE, "Position of the last committed change in the data",

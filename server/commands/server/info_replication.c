@@ -30,7 +30,7 @@ static int64_t lag_ms(const struct bzs_group_view *view) {
 static void put_leader(const struct bzs_session *session, const struct bzs_group_view *view, bool follows,
                        struct bzs_reply *text) {
     struct bzs_endpoint leader = {.host = "?"};
-    bool is_up = bzs_session_leader_endpoint(session, view, &leader) && follows;
+    bool is_up = bzs_session_leader_endpoint(session, view, &leader) && follows && !view->is_removed;
     bzs_info_put(text, "role:slave\r\nmaster_host:%s\r\nmaster_port:%d\r\n", leader.host, leader.port);
     bzs_info_put(text, "master_link_status:%s\r\nmaster_last_io_seconds_ago:%d\r\n", is_up ? "up" : "down",
                  is_up ? 0 : -1);
@@ -47,6 +47,8 @@ static void put_leader(const struct bzs_session *session, const struct bzs_group
 static const char *state_of(const struct bzs_group_view *view, int role) {
     if (view->group_id == 0)
         return "waiting";
+    if (view->is_removed)
+        return "removed";
     if (view->is_loading)
         return "loading";
     if (view->leader_id == 0 || (view->leader_id == view->id) != (role >= BZS_ROLE_LEADER))

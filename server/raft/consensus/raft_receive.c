@@ -51,6 +51,7 @@ static void note_leader_contact(struct bzs_member *member, const struct bzs_raft
     int64_t echo_ms = bzs_member_echoed_ms(member, message);
     note_leader(member, message);
     note_heard(member, &member->leader, message);
+    member->leader.has_removed = false;
     member->leader.is_ready |= echo_ms != 0;
     if (fsm->current_ms == fsm->next_current_ms && echo_ms > fsm->current_ms) {
         fsm->next_current_ms = echo_ms;

@@ -85,6 +85,8 @@ struct bzs_group_view {
                         longer. */
     /** As the leader, this member found its disk much slower than its followers', and it is still slow. */
     bool is_disk_slow;
+    /** The leader has removed this member, and `leader_id` serves only to redirect clients. */
+    bool is_removed;
     /** The founding members that have not joined since this member converted a single server's database. */
     unsigned missing_founders;
     bool is_loading, is_saving, has_failed_to_save, lacks_space;

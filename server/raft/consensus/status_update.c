@@ -127,6 +127,7 @@ static unsigned describe(struct bzs_member *member) {
     view->group_id = hard_state.group_id;
     view->term = hard_state.term;
     view->leader_id = leader_of(member);
+    view->is_removed = member->leader.has_removed && !bzs_member_is_elected(member);
     view->applied = bzs_member_entry(member, member->fsm.applied).position;
     view->log_bytes = bzs_member_bytes_between(member, member->snapshot.metadata.index, member->commit_index);
     view->snapshot_bytes = member->snapshot.size;

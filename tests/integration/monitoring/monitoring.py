@@ -17,7 +17,8 @@ import subprocess
 import sys
 import tempfile
 
-from server_process import TIMEOUT_S, ServerProcess, free_port
+from attack_tools import wait_until
+from server_process import TIMEOUT_S, ServerProcess, free_port, stopped_at_end
 from wire import Client, encode, expect, receive, connect
 
 SKIPPED = 77
@@ -93,6 +94,7 @@ def case_http(program):
         expect(numbers['redis_commands_duration_seconds_total{cmd="set"}'] > 0, "time of SET")
         expect(numbers['redis_errors_total{err="ERR"}'] == 3, "errors")
         expect(numbers["redis_keyspace_misses_total"] == 1, "misses")
+        expect(numbers["blitzdb_truncated_bytes"] == 0 and "blitzdb_log_unsynced_bytes" in numbers, "gauges of the log")
         info = client.info("memory")
         expect(numbers["redis_memory_used_dataset_bytes"] == int(info["used_memory_dataset"]), "memory of the data")
         expect(get(port, "/healthz") == (200, "alive\n") and get(port, "/readyz") == (200, "ready\n"), "health")
@@ -140,6 +142,15 @@ def case_error_codes(program):
         expect(text.isascii() and 'err="ERR"' in text, "the metrics: " + text)
     finally:
         server.stop()
+
+
+def case_busy(program):
+    """The server is not ready while a script makes it answer every client with BUSY."""
+    port = free_port()
+    with stopped_at_end(ServerProcess(program, "--http-port", str(port), "--busy-reply-threshold", "1")) as server:
+        runner = Client(server)
+        runner.connection.sendall(encode("EVAL", "redis.call('flushall') while true do end", 0))
+        wait_until(lambda: get(port, "/readyz") == (503, "busy with a script\n"), "the route reports the script")
 
 
 def case_promtool(program):
@@ -228,7 +239,8 @@ def case_exporter(program):
         expect("level=error" not in said and "level=warn" not in said.lower(), "the exporter's log: " + said)
 
 
-CASES = {"http": case_http, "error_codes": case_error_codes, "promtool": case_promtool, "exporter": case_exporter}
+CASES = {"http": case_http, "error_codes": case_error_codes, "busy": case_busy, "promtool": case_promtool,
+         "exporter": case_exporter}
 
 
 def main():

@@ -199,6 +199,8 @@ def a_removed_replica_says_so(options):
         replica.start()
         until(lambda: "was removed from its group" in replica.said(), "the replica warns")
         until(lambda: str(replica.ask("GET", "k")).endswith(leader.address), "the replica redirects")
+        info = replica.info("replication")
+        equal((info["group_state"], info["master_link_status"]), ("removed", "down"))
 
 
 def an_old_leader_promotes_no_replica(options):
