@@ -87,7 +87,8 @@ static void say_refused(const struct bzs_loader *loader) {
             loader->error.text[0] != '\0' ? loader->error.text : blitzdb_status_text(status));
     if (status == BLITZDB_CORRUPT || status == BLITZDB_NOT_A_DATABASE)
         bzs_say(loader->messages, BZS_WARNING,
-                "restore a backup, or recover the intact data with blitzdb-check %s --salvage OUT",
+                "restore a backup, or try blitzdb-cli history and recover; as a last resort, save the intact "
+                "data with blitzdb-check %s --salvage OUT",
                 loader->config->dir);
 }
 

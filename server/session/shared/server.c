@@ -260,10 +260,21 @@ blitzdb_status bzs_server_limit_history(const struct bzs_server *server, blitzdb
     return applies ? blitzdb_set_history(db, (uint64_t)seconds, (uint64_t)bytes) : BLITZDB_OK;
 }
 
+/** Returns true if the directory has the file in which the library stores the limits of its history. */
+static bool has_history(const struct bzs_config *config) {
+    char path[BZS_CONFIG_VALUE_SIZE + sizeof "/HISTORY"];
+    return config->dir != NULL && snprintf(path, sizeof path, "%s/HISTORY", config->dir) > 0 &&
+           access(path, F_OK) == 0;
+}
+
 /** Applies the history settings. The server can run without them, for example on a full disk. */
 static void start_history(struct bzs_server *server, blitzdb *db) {
     const struct bzs_config *config = server->config;
+    const bool had_history = has_history(config);
     blitzdb_status status = bzs_server_limit_history(server, db, config->history_s, config->history_bytes);
+    if (had_history && !has_history(config))
+        bzs_say(server->messages, BZS_WARNING,
+                "the history is discarded, because neither history-seconds nor history-size is set");
     if (status != BLITZDB_OK)
         bzs_say(server->messages, BZS_WARNING,
                 "the history settings are not in force: %s; repeat them with CONFIG SET",

@@ -170,6 +170,15 @@ def case_server(program):
         server.start()
         check_by_time(server, server)
         check_pruning(server, lambda: len(list(Path(server.data).glob("snapshot-*"))) == 1)
+    with single(program, *KEEP) as server:
+        server.ask("SET", "key", 1)
+        server.end()
+        server.start()
+        expect("history is discarded" not in server.said(), "a restart with the settings keeps the history")
+        server.end()
+        server.arguments.clear()
+        server.start()
+        expect("history is discarded" in server.said(), "a start without the settings says what it does")
 
 
 def case_events(program):
