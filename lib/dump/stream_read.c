@@ -245,14 +245,22 @@ static void take_entries_and_ids(struct rdb_reader *reader) {
         info->max_removed_id = take_id(reader->from);
         info->added = bzd_rdb_take_length(reader->from);
     }
+}
+
+static void set_ids(struct rdb_reader *reader, uint64_t added) {
+    blitzdb_stream_info info = reader->info;
+    info.added = added;
     if (is_building(reader))
-        note(reader, blitzdb_stream_set_ids(reader->stream, NULL, 0, info, 0));
+        note(reader, blitzdb_stream_set_ids(reader->stream, NULL, 0, &info, 0));
 }
 
 void bzd_rdb_stream_read(struct bzd_rdb_cursor *from, unsigned encoding, blitzdb *stream) {
     struct rdb_reader reader = {.from = from, .encoding = encoding, .stream = stream};
     take_entries_and_ids(&reader);
+    /* A new group's count of read entries is capped at `added`, but XSETID may have lowered that since. */
+    set_ids(&reader, INT64_MAX);
     (void)take_each(&reader, take_group);
+    set_ids(&reader, reader.info.added);
     if (encoding >= BZD_RDB_STREAM_4) {
         (void)take_id(from); /* two limits, stored like an id */
         (void)take_each(&reader, pass_producer);

@@ -350,8 +350,8 @@ static const uint8_t *read_value(struct parser *parser, const uint8_t *at) {
     return *at == '"' ? read_string(parser, at, BLITZDB_JSON_STRING) : read_scalar(parser, at);
 }
 
-blitzdb_status bzd_json_refuse(blitzdb_json_error *error_out, unsigned problem, struct bzd_slice text,
-                               size_t offset) {
+__attribute__((cold)) blitzdb_status bzd_json_refuse(blitzdb_json_error *error_out, unsigned problem,
+                                                     struct bzd_slice text, size_t offset) {
     static const char messages[] = "no further details\0expected value\0key must be a string\0expected `:`\0"
                                    "expected `,` or `]`\0expected `,` or `}`\0trailing characters\0"
                                    "invalid number\0EOF while parsing a string\0invalid escape\0"

@@ -435,7 +435,8 @@ void bzd_log_relieve(struct bzd_log *log) {
     bzd_cancel_restore(cancel);
 }
 
-struct bzd_log_mark bzd_log_await(struct bzd_log *log, uint64_t position, uint32_t wait_ms) {
+__attribute__((cold)) struct bzd_log_mark bzd_log_await(struct bzd_log *log, uint64_t position,
+                                                        uint32_t wait_ms) {
     const blitzdb_env *env = log->env;
     int64_t now_ms = env->now_ms(env->user);
     uint64_t now_ns = env->monotonic_ns(env->user), end_ns = now_ns + wait_ms * UINT64_C(1000000);
@@ -509,8 +510,8 @@ static void settle_at(struct bzd_log *log, uint64_t position) {
     atomic_store_explicit(&log->durable, position, memory_order_release);
 }
 
-blitzdb_status bzd_log_restart(struct bzd_log *log, const char *dir, const uint8_t *database_id,
-                               blitzdb_error *error) {
+__attribute__((cold)) blitzdb_status bzd_log_restart(struct bzd_log *log, const char *dir,
+                                                     const uint8_t *database_id, blitzdb_error *error) {
     bzd_log_lock(log);
     halt(log);
     log->writer.dir = dir;

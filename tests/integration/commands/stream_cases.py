@@ -117,6 +117,14 @@ def long_reads(stage):
     expect(5 < stage.run("MEMORY USAGE k") / len(times) < 50, "memory is counted")
 
 
+def restore_keeps_the_counters(stage):
+    """XSETID can lower the count of added entries below what a group has read."""
+    stage.run(*adding(1, 2, 3), "XGROUP CREATE k g $ ENTRIESREAD 3", "XTRIM k MAXLEN 1", "XSETID k 3 ENTRIESADDED 1")
+    same(stage.own.ask("RESTORE", "copy", 0, stage.run("DUMP k")), b"OK")
+    for command in ("XINFO GROUPS %s", "XINFO STREAM %s"):
+        same(stage.run(command % "copy"), stage.run(command % "k"))
+
+
 def trimming_about(stage):
     stage.run(*adding(*range(1, 501)))
     lines = "MAXLEN ~ 401", "MAXLEN ~ 350", "MINID ~ 400 LIMIT 99", "MINID ~ 400 LIMIT 150"
@@ -160,7 +168,7 @@ CASES = [
     wait_in_vain,
     nothing_lost_nothing_twice,
     long_reads,
-    trimming_about,
+    restore_keeps_the_counters, trimming_about,
     trimming_about_by_bytes,
 ]
 
