@@ -9,7 +9,8 @@
  *
  *     /metrics   the metrics in the text format of Prometheus (metrics.h)
  *     /healthz   200 as long as the process runs
- *     /readyz    200 if commands are served; 503 while loading or stopping, and after a failure of the log
+ *     /readyz    200 if commands are served; 503 while loading, stopping or busy with a script, and after a
+ *                failure of the log
  *     /leaderz   like /readyz, but 503 on a member of a Raft group that is not the leader
  */
 #ifndef BLITZDB_SERVER_ADMIN_HTTP_H

@@ -86,10 +86,11 @@ static void say_refused(const struct bzs_loader *loader) {
     bzs_say(loader->messages, BZS_WARNING, "the database cannot be opened: %s",
             loader->error.text[0] != '\0' ? loader->error.text : blitzdb_status_text(status));
     if (status == BLITZDB_CORRUPT || status == BLITZDB_NOT_A_DATABASE)
-        bzs_say(loader->messages, BZS_WARNING,
-                "restore a backup, or try blitzdb-cli history and recover; as a last resort, save the intact "
-                "data with blitzdb-check %s --salvage OUT",
-                loader->config->dir);
+        bzs_say(
+            loader->messages, BZS_WARNING,
+            "restore a backup, or try blitzdb-cli history and then blitzdb-cli recover; as a last resort, "
+            "save the intact data with blitzdb-check %s --salvage OUT",
+            loader->config->dir);
 }
 
 blitzdb_status bzs_loader_placeholder(blitzdb **db_out) {

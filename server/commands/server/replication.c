@@ -114,7 +114,9 @@ static void reply_as_follower(const struct bzs_call *call, const struct bzs_grou
     bzs_reply_text(reply, "slave");
     bzs_reply_text(reply, leader.host);
     bzs_reply_integer(reply, leader.port);
-    bzs_reply_text(reply, !has_leader ? "connect" : view->is_loading ? "sync" : "connected");
+    bzs_reply_text(reply, !has_leader || view->is_removed ? "connect"
+                          : view->is_loading              ? "sync"
+                                                          : "connected");
     bzs_reply_integer(reply, (int64_t)view->applied);
 }
 

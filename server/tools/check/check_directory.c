@@ -172,7 +172,7 @@ static int check_member(const struct bzk_check *check) {
     blitzdb_error error = {
         .text = "a member of a group is not salvaged. If the rest of the group works, empty its "
                 "directory, and the other members will restore it. Otherwise keep it, and try "
-                "blitzdb-cli history and recover"};
+                "blitzdb-cli history and then blitzdb-cli recover"};
     bool is_sound = check->out == NULL && bzs_audit(blitzdb_env_default(), check->dir, &audit, &error);
     if (!is_sound && error.status != BLITZDB_CORRUPT) {
         (void)fprintf(stderr, "%s: %s\n", check->program, error.text);

@@ -201,6 +201,7 @@ def a_removed_replica_says_so(options):
         until(lambda: str(replica.ask("GET", "k")).endswith(leader.address), "the replica redirects")
         info = replica.info("replication")
         equal((info["group_state"], info["master_link_status"]), ("removed", "down"))
+        equal(replica.ask("ROLE")[3], b"connect")
 
 
 def an_old_leader_promotes_no_replica(options):
