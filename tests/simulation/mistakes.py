@@ -56,7 +56,7 @@ MISTAKES = {
     "converting_founder_joins_as_empty": (
         "raft/consensus/conversion.c", "member->conversion = conversion; return true;",
         "setup->env->unlock(setup->env->user, conversion->lock); setup->env->free(setup->env->user, conversion); return true;"),
-    "leave_conversion_unfinished": ("raft/consensus/conversion.c", "!is_committed || finish(member)", "true"),
+    "leave_conversion_unfinished": ("raft/consensus/conversion.c", "!is_committed || resume(member)", "true"),
     "publish_conversion_before_term": (
         "raft/consensus/conversion.c", "int failure = bzs_raft_log_flush(member->log);", "int failure = 0;"),
     "forget_vote": ("raft/consensus/raft_step.c", "raft_voted_for(&member->raft)", "0"),
