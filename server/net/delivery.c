@@ -3,11 +3,11 @@
 #include <string.h>
 
 #include "blocking/wake.h"
+#include "catalog/key_search.h"
 #include "net/suspended.h"
 #include "pubsub/output_limit.h"
 #include "pubsub/peer.h"
 #include "session/background.h"
-#include "session/dispatch/modes.h"
 #include "session/shared/shared.h"
 
 static void drop(struct bzs_session *session) {
@@ -95,25 +95,34 @@ static const char *head_of_invalidation(const struct bzs_session *session, bool 
     return listens ? "*3\r\n$7\r\nmessage\r\n$20\r\n__redis__:invalidate\r\n" : NULL;
 }
 
+/** Holds an invalidation of the keys of a blocked read, which will follow its reply. */
+static void invalidate_awaited_keys(struct bzs_background *background, const char *head) {
+    const struct bzs_queued *blocked = background->queued;
+    struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
+    const size_t count = bzs_keys_find(blocked->command, blocked->argv, blocked->argc, ranges);
+    for (size_t i = 0; i < count; i++)
+        for (size_t key = ranges[i].first; key <= ranges[i].last; key += ranges[i].step) {
+            bzs_reply_raw(&background->invalidations, head, strlen(head));
+            bzs_reply_array(&background->invalidations, 1);
+            bzs_reply_bulk(&background->invalidations, blocked->argv[key].data, blocked->argv[key].size);
+        }
+    background->invalidates_own_keys = true;
+}
+
 /**
  * Returns the buffer for an invalidation. It must follow the reply of a background command that may have read
- * the old value. A client that is still blocked on its keys has read nothing yet, so it is told at once.
+ * the old value. A client that is still blocked on its keys has read nothing yet, so it is told at once. That
+ * may end the tracking of those keys, so the client must not cache its reply.
  */
-static struct bzs_reply *buffer_for_invalidation(struct bzs_session *session) {
+static struct bzs_reply *buffer_for_invalidation(struct bzs_session *session, const char *head) {
     struct bzs_background *background = session->background;
     if (background == NULL || (background->queued->command->flags & BZS_WRITE) != 0)
         return session->reply;
-    if (!bzs_wake_is_blocked_on_keys(session))
+    if (!bzs_wake_is_blocked_on_keys(session) || session->blocked != BZS_BLOCKED)
         return &background->invalidations;
-    /* The invalidation may have ended the tracking of these keys, which has to resume before they are read.
-     */
-    const struct bzs_queued *blocked = background->queued;
-    bzs_modes_track(&(struct bzs_call){.server = session->worker->server,
-                                       .session = session,
-                                       .command = blocked->command,
-                                       .argc = blocked->argc,
-                                       .argv = blocked->argv});
-    return session->blocked == BZS_BLOCKED ? session->reply : &background->invalidations;
+    if (!background->invalidates_own_keys)
+        invalidate_awaited_keys(background, head);
+    return session->reply;
 }
 
 static void write_invalidation(struct bzs_session *session, const struct bzs_envelope *envelope) {
@@ -121,7 +130,7 @@ static void write_invalidation(struct bzs_session *session, const struct bzs_env
     const char *head = head_of_invalidation(session, envelope->via != NULL);
     if (head == NULL)
         return;
-    struct bzs_reply *reply = buffer_for_invalidation(session);
+    struct bzs_reply *reply = buffer_for_invalidation(session, head);
     bzs_reply_raw(reply, head, strlen(head));
     if (message->size == 0)
         bzs_reply_null(reply);

@@ -59,6 +59,7 @@ struct bzs_background {
     char *input;      /**< The input after it has been handed over. */
     /** Tracking invalidations that must follow the reply, or else the client would cache a stale reply. */
     struct bzs_reply invalidations;
+    bool invalidates_own_keys; /**< They include the keys for which the command is blocked. */
 
     /* For a blocked command, guarded by the mutex of the blocked clients */
     struct bzs_blocked_client client;

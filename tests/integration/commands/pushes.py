@@ -479,7 +479,7 @@ def soft_limit(server):
 
 
 def blocked_readers_get_invalidations(server):
-    """An invalidation does not wait for the end of a blocked XREAD, and the stream stays tracked."""
+    """An invalidation does not wait for the end of a blocked XREAD, and the reply is not cached unnoticed."""
     reader, writer = Connection(server, 3), Connection(server)
     reader.ask("CLIENT", "TRACKING", "ON", "OPTIN")
     for command, replies in ((("GET", "cached"), 2), (("XREAD", "BLOCK", 0, "STREAMS", "awaited", "5-0"), 1)):
@@ -493,7 +493,7 @@ def blocked_readers_get_invalidations(server):
         expect(reader.read() == (b"invalidate", [key]), "the blocked client is told about %r" % key)
     writer.ask("XADD", "awaited", "6-0", "f", "v")
     got = [reader.read(), reader.read()]
-    expect((b"invalidate", [b"awaited"]) in got, "the stream was tracked again: %r" % got)
+    expect(got[1] == (b"invalidate", [b"awaited"]), "an invalidation follows the reply: %r" % got)
     reader.close()
     writer.close()
 
