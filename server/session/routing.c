@@ -197,6 +197,12 @@ static void postpone(struct bzs_call *call, const struct bzs_suspend_reason *rea
             call, (struct bzs_suspension){.reason = reason, .until_ms = until_ms, .value = changes});
 }
 
+static bool is_disk_full(const struct bzs_server *server) {
+    struct bzs_group_view view;
+    bzs_raft_status_view(server->raft_status, &view);
+    return view.lacks_space;
+}
+
 /**
  * Postpones a command until there is a leader, or refuses it with CLUSTERDOWN after a deadline. The deadline
  * belongs to the worker, because otherwise each command of a pipeline would wait anew.
@@ -213,6 +219,8 @@ static void await_leader(struct bzs_call *call) {
     else if (call->session->is_forwarded || bzs_forwarding_applies_to(call->session))
         /* Ordinary clients retry after LOADING, whereas CLUSTERDOWN makes a Celery worker exit. */
         turn_away(call, "LOADING This member is waiting for a leader");
+    else if (is_disk_full(call->server))
+        turn_away(call, "CLUSTERDOWN The cluster is down, and the disk of this member is full");
     else
         turn_away(call, "CLUSTERDOWN The cluster is down");
 }

@@ -210,6 +210,8 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
             OUTPUT_QUIET ERROR_QUIET)
         set(old_server --old=$<$<NOT:$<BOOL:${lacks_release}>>:${PROJECT_SOURCE_DIR}/build/released-0.1.1/bin/blitzdb-server>)
         if(TARGET blitzdb-cli)
+            blitzdb_add_script(
+                integration 300 full_disks ${run} replication/full_disks.py ${server} --cli $<TARGET_FILE:blitzdb-cli>)
             blitzdb_add_script(integration 300 backup_groups ${run} tools/backup.py ${server} members cut_off clusters)
             blitzdb_add_script(integration 300 backup_other_servers ${run} tools/backup.py ${server} ${old_server} other_servers)
             blitzdb_add_script(

@@ -95,6 +95,8 @@ static void put_group(const struct bzs_server *server, int role, struct bzs_repl
     bzs_info_put_number(text, "group_journal_bytes", view.log_bytes);
     bzs_info_put_number(text, "group_sync_ms", (uint64_t)view.sync_ms);
     bzs_info_put_number(text, "group_disk_slow", view.is_disk_slow);
+    bzs_info_put_number(text, "group_disk_full", view.lacks_space);
+    bzs_info_put_number(text, "group_image_failed", view.has_failed_to_save);
     bzs_info_put_number(text, "group_missing_founders", view.missing_founders);
     bzs_info_put_number(text, "group_forwarded_clients", server->forwarding.clients_out);
     bzs_info_put_number(text, "group_tunneled_clients", server->forwarding.clients_in);

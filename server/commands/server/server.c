@@ -58,7 +58,9 @@ static blitzdb_status save_raft_snapshot(struct bzs_server *server) {
         poll(NULL, 0, LOOK_MS);
         bzs_raft_status_view(server->raft_status, &view);
     } while (view.is_saving && !server->stopping);
-    return view.is_saving ? BLITZDB_CANCELED : view.has_failed_to_save ? BLITZDB_IO : BLITZDB_OK;
+    if (view.is_saving)
+        return BLITZDB_CANCELED;
+    return !view.has_failed_to_save ? BLITZDB_OK : view.lacks_space ? BLITZDB_NO_SPACE : BLITZDB_IO;
 }
 
 static void run_save(struct bzs_call *call) {

@@ -184,8 +184,6 @@ static void send_heartbeats(struct bzs_member *member) {
  * instead of resuming (as it would in the thesis, section 3.10), because it has given up its lease.
  */
 static void on_heartbeat(struct bzs_member *member) {
-    if (!bzs_member_is_working(member, BZS_WORK_READ)) /* A read may need the oldest segment. */
-        bzs_raft_log_compact(member->log, bzs_libraft_first_index(&member->raft));
     if (member->now_ms >= member->old_promise_end_ms)
         bzs_raft_log_set_promise_ms(member->log, member->setup.election_ms);
     if (bzs_raft_log_hard_state(member->log).group_id == 0)
@@ -251,14 +249,18 @@ static void lead(struct bzs_member *member) {
 /**
  * Runs the timers and advances the snapshot, the database and the proposals. The snapshot comes first,
  * because it cannot be replaced while ::BZS_WORK_DATA runs, and advancing the database may start that work
- * again. Returns the time at which the next call is due.
+ * again. Compaction and the snapshot advance on a full disk too, because they free space. Returns the time at
+ * which the next call is due.
  */
 static int64_t do_due_work(struct bzs_member *member, bool is_heartbeat) {
+    /* A read may need the oldest segment. */
+    if (is_heartbeat && !member->has_failed && !bzs_member_is_working(member, BZS_WORK_READ))
+        bzs_raft_log_compact(member->log, bzs_libraft_first_index(&member->raft));
     if (is_heartbeat && bzs_member_is_healthy(member))
         on_heartbeat(member);
     if (member->now_ms >= election_due_ms(member))
         time_out(member);
-    if (bzs_member_is_healthy(member) && member->conversion == NULL && !bzs_snapshot_fetch_advance(member))
+    if (!member->has_failed && member->conversion == NULL && !bzs_snapshot_fetch_advance(member))
         bzs_pending_snapshot_advance(member);
     if (!bzs_member_is_healthy(member))
         bzs_fsm_step_down(member);

@@ -22,6 +22,20 @@ static void postpone(struct bzs_member *member, int heartbeats) {
     member->next_snapshot_ms = member->now_ms + heartbeats * bzs_member_heartbeat_ms(member);
 }
 
+static void note_not_saved(struct bzs_member *member, int error) {
+    bzs_member_say(member, true, "cannot write a Raft snapshot in %s: %s", member->setup.dir,
+                   strerror(error));
+    member->view.has_failed_to_save = true;
+    member->wants_snapshot = false;
+}
+
+int bzs_pending_snapshot_error(const struct bzs_member *member) {
+    const struct bzs_pending_snapshot *pending = &member->pending;
+    if (pending->is_canceled)
+        return ECANCELED;
+    return pending->error == 0 && member->view.lacks_space ? ENOSPC : pending->error;
+}
+
 bool bzs_pending_snapshot_check(struct bzs_member *member, int error) {
     if (error == 0)
         return true;
@@ -31,12 +45,8 @@ bool bzs_pending_snapshot_check(struct bzs_member *member, int error) {
                                     ? "replacing the Raft snapshot"
                                     : "reading the Raft log",
                                 member->pending.error);
-    if (error != ECANCELED) {
-        bzs_member_say(member, true, "cannot write a Raft snapshot in %s: %s", member->setup.dir,
-                       strerror(error));
-        member->view.has_failed_to_save = true;
-        member->wants_snapshot = false;
-    }
+    if (error != ECANCELED)
+        note_not_saved(member, error);
     postpone(member, error == ECANCELED ? 1 : RETRY_HEARTBEATS);
     bzs_pending_snapshot_begin_work(member, BZS_PENDING_DISCARDING);
     return false;
@@ -203,13 +213,16 @@ void bzs_pending_snapshot_advance(struct bzs_member *member) {
         finish(member);
     } else if (pending->stage == BZS_PENDING_WRITING || pending->stage == BZS_PENDING_COMPLETING) {
         pending->stage = BZS_PENDING_COMPLETING;
-        if (bzs_pending_snapshot_check(member, pending->is_canceled ? ECANCELED : pending->error))
+        if (bzs_pending_snapshot_check(member, bzs_pending_snapshot_error(member)))
             complete(member);
     } else {
         if (pending->stage == BZS_PENDING_COUNTING)
             note_saved(member);
         pending->stage = BZS_PENDING_NONE;
-        begin_if_due(member);
+        if (!member->view.lacks_space)
+            begin_if_due(member);
+        else if (member->wants_snapshot)
+            note_not_saved(member, ENOSPC);
     }
 }
 

@@ -19,6 +19,11 @@ void bzs_pending_snapshot_advance(struct bzs_member *member);
 /** Begins the work of a stage. */
 void bzs_pending_snapshot_begin_work(struct bzs_member *member, enum bzs_pending_snapshot_stage stage);
 /**
+ * Returns the errno for which an unfinished snapshot must be discarded, or 0. That includes ENOSPC while the
+ * log has no room, because the log needs the snapshot's space.
+ */
+int bzs_pending_snapshot_error(const struct bzs_member *member);
+/**
  * Returns true if `error` is 0. Otherwise it discards the pending snapshot and postpones the next one. No
  * work on it may be running.
  */

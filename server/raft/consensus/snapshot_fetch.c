@@ -96,9 +96,10 @@ void bzs_snapshot_fetch_receive_chunk(struct bzs_member *member, const struct bz
 /** Returns 0 if the fetch should go on, or the errno with which it ends. */
 static int check_fetch(struct bzs_member *member) {
     const struct bzs_pending_snapshot *pending = &member->pending;
-    if (pending->error != 0)
-        return pending->error;
-    if (!is_needed(member, &pending->install) || pending->is_canceled || bzs_member_is_elected(member) ||
+    const int error = bzs_pending_snapshot_error(member);
+    if (error != 0)
+        return error;
+    if (!is_needed(member, &pending->install) || bzs_member_is_elected(member) ||
         !bzs_member_is_within(member, pending->progress_ms, BZS_CATCH_UP_HEARTBEATS))
         return ECANCELED;
     const bool is_complete = pending->snapshot.size >= pending->install.size;

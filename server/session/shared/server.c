@@ -346,14 +346,17 @@ bool bzs_server_prepare_stop(struct bzs_server *server, enum bzs_final_snapshot 
     bool has_save_points = bzs_server_relies_on_snapshots(server);
     bool saves = config->dir != NULL && !server->loading &&
                  (how == BZS_FINAL_SNAPSHOT_ALWAYS || (how == BZS_FINAL_SNAPSHOT_DEFAULT && has_save_points));
+    if (how == BZS_FINAL_SNAPSHOT_ALWAYS && config->dir == NULL)
+        bzs_say(server->messages, BZS_WARNING, "the data is not saved, because 'dir' is not set");
+    /*
+     * Without a WAL, the writes between this snapshot and the end of the workers would be lost. If the
+     * snapshot fails and the stop is forced, the second attempt decides the exit status.
+     */
+    atomic_store(&server->saves_at_end, saves && !config->appendonly);
     server->final_snapshots++;
     const bool has_failed = saves && bzs_keeper_snapshot_next(&server->keeper) != BLITZDB_OK;
     server->final_snapshots--;
-    if (has_failed)
-        return false;
-    /* Without a WAL, the writes between this snapshot and the end of the workers would be lost. */
-    atomic_store(&server->saves_at_end, saves && !config->appendonly);
-    return true;
+    return !has_failed;
 }
 
 bool bzs_server_stop_member(struct bzs_server *server) {

@@ -3,6 +3,7 @@
  * and waits for it to complete.
  */
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "bzt_group.h"
@@ -12,7 +13,7 @@
 #include "cli_modes.h"
 #include "progress_line.h"
 
-enum { SILENCE_MAX_MS = 60000, POLLS_MAX = 200, NUMBER_SIZE = 24 };
+enum { SILENCE_MAX_MS = 60000, POLLS_MAX = 200, POLLS_PER_STORAGE_CHECK = 20, NUMBER_SIZE = 24 };
 
 struct task {
     struct bzt_visit visit;
@@ -53,18 +54,44 @@ static bool find_place(struct task *task, const char *name, struct bzt_node_plac
 /* ---- Members ---- */
 
 /**
- * Asks a member for its own state, because its leader cannot know that it has just stopped or is still
- * loading.
+ * Asks a member for its own view, because its leader cannot know that it has just stopped, is still loading
+ * or has a full disk. If the member does not answer, the view is empty and the result is false.
  */
+static bool ask_member(const struct bzt_visit *visit, const struct bzt_member *member,
+                       struct bzt_group *view_out) {
+    struct bzt_endpoint endpoint = *visit->endpoint; /* It shares all but the address with the visit's. */
+    endpoint.host = strdup(endpoint.host);
+    endpoint.port = endpoint.socket = NULL;
+    struct bzt_visit direct = {
+        .endpoint = &endpoint, .group = visit->group, .goes_direct = visit->goes_direct};
+    const bool has_answer =
+        endpoint.host != NULL && bzt_visit_turn_to(&direct, member->address) && bzt_visit_ask(&direct);
+    bzt_client_close(direct.client);
+    free(endpoint.host);
+    free(endpoint.port);
+    *view_out = has_answer ? direct.group : (struct bzt_group){.count = 0};
+    return has_answer;
+}
+
+/** Returns the state of a member, from the leader's view of the group and the member's own. */
 static const char *state_of(const struct bzt_group *group, const struct bzt_member *member,
-                            struct bzt_visit *direct) {
-    if (!bzt_visit_turn_to(direct, member->address) || !bzt_visit_ask(direct))
-        return "unreachable";
-    if (strcmp(direct->group.state, "waiting") != 0 && strcmp(direct->group.id, group->id) != 0)
+                            const struct bzt_group *own) {
+    if (strcmp(own->state, "waiting") != 0 && strcmp(own->id, group->id) != 0)
         return "foreign";
-    if (strcmp(direct->group.state, "follower") != 0)
-        return direct->group.state;
+    if (own->is_disk_full)
+        return "disk-full";
+    if (strcmp(own->state, "follower") != 0)
+        return own->state;
     return member->silent_ms > group->lag_max_ms ? "silent" : member->role;
+}
+
+static void warn_of_disk(const struct bzt_member *member, const struct bzt_group *own) {
+    if (own->slow_sync_ms != 0)
+        printf("warning: the disk of %s is slow: a sync takes %" PRIu64 " ms\n", member->address,
+               own->slow_sync_ms);
+    if (own->has_snapshot_failed)
+        printf("warning: %s could not store a Raft snapshot; check its log and its free disk space\n",
+               member->address);
 }
 
 /**
@@ -74,17 +101,13 @@ static const char *state_of(const struct bzt_group *group, const struct bzt_memb
 static unsigned print_group(const struct bzt_visit *visit) {
     const struct bzt_group *group = &visit->group;
     unsigned unhealthy = 0;
-    uint64_t slow_sync_ms[BZT_MEMBERS_MAX];
+    struct bzt_group views[BZT_MEMBERS_MAX];
     printf("group %s, term %" PRIu64 "\n", group->id, group->term);
     printf("  %-24s %-11s %12s %12s %11s\n", "member", "state", "position", "lag (bytes)", "heard (ms)");
     for (const struct bzt_member *member = group->members; member < group->members + group->count; member++) {
-        struct bzt_visit direct = {
-            .endpoint = visit->endpoint, .group = *group, .goes_direct = visit->goes_direct};
-        direct.group.slow_sync_ms = 0;
-        const char *state = state_of(group, member, &direct);
-        slow_sync_ms[member - group->members] = direct.group.slow_sync_ms;
-        bzt_client_close(direct.client);
-        bool is_replica = strcmp(member->role, "replica") == 0;
+        struct bzt_group *own = &views[member - group->members];
+        const char *state = ask_member(visit, member, own) ? state_of(group, member, own) : "unreachable";
+        bool is_replica = own->is_replica || strcmp(member->role, "replica") == 0;
         printf("  %-24s %-11s %12" PRIu64 " %12" PRIu64 " %11" PRIu64 "%s\n", member->address, state,
                member->position, member->lag_bytes, member->silent_ms,
                is_replica && strcmp(state, "replica") != 0 ? "  (read replica, not needed for a quorum)"
@@ -92,9 +115,7 @@ static unsigned print_group(const struct bzt_visit *visit) {
         unhealthy += !is_replica && strcmp(state, "leader") != 0 && strcmp(state, "follower") != 0;
     }
     for (unsigned i = 0; i < group->count; i++)
-        if (slow_sync_ms[i] != 0)
-            printf("warning: the disk of %s is slow: a sync takes %" PRIu64 " ms\n",
-                   group->members[i].address, slow_sync_ms[i]);
+        warn_of_disk(&group->members[i], &views[i]);
     return unhealthy;
 }
 
@@ -155,25 +176,44 @@ static bool status(struct task *task) {
                                            task->visit.group.count);
 }
 
+/** Returns true if a member has caught up and still answers the leader. */
+static bool has_joined(const struct bzt_group *group, const struct bzt_member *member) {
+    if (member->silent_ms > group->lag_max_ms)
+        return false;
+    return strcmp(member->role, "replica") == 0 ? member->position > 0 || member->lag_bytes == 0
+                                                : strcmp(member->role, "joining") != 0;
+}
+
+/** Returns false, with an error, if a new member says that it cannot store the data. */
+static bool check_storage(struct task *task, const struct bzt_member *member) {
+    struct bzt_group own;
+    return !ask_member(&task->visit, member, &own) || !(own.is_disk_full || own.has_snapshot_failed) ||
+           bzt_error_set(&task->visit.error,
+                         "%s cannot store the data; check its log and its free disk space. It stays listed "
+                         "and keeps trying",
+                         task->address);
+}
+
 static bool add(struct task *task) {
     if (find_member(task) == NULL &&
         !send_request(task, (const char *[]){"CLUSTER", "MEMBER", "ADD", task->given, NULL}))
         return false;
     progress_line_begin(&task->progress, "catching up", false);
-    while (poll_leader(task)) {
+    for (unsigned polls = 1; poll_leader(task); polls++) {
         const struct bzt_member *member = find_member(task);
         if (member == NULL || member->silent_ms > SILENCE_MAX_MS)
             return bzt_error_set(&task->visit.error, "%s %s; see its log, and `cluster status`",
                                  task->address,
                                  member == NULL ? "is not listed any more" : "is listed, but silent");
-        bool is_replica = strcmp(member->role, "replica") == 0;
-        if (is_replica ? member->position > 0 || member->lag_bytes == 0
-                       : strcmp(member->role, "joining") != 0) {
+        if (has_joined(&task->visit.group, member)) {
             progress_line_clear(&task->progress);
-            printf("%s %s; members: %u\n", task->address, is_replica ? "is a read replica" : "votes",
+            printf("%s %s; members: %u\n", task->address,
+                   strcmp(member->role, "replica") == 0 ? "is a read replica" : "votes",
                    task->visit.group.count);
             return true;
         }
+        if (polls % POLLS_PER_STORAGE_CHECK == 0 && !check_storage(task, member))
+            return false;
         char detail[64];
         snprintf(detail, sizeof detail, "%" PRIu64 " bytes behind", member->lag_bytes);
         progress_line_show(&task->progress, -1, member->position > 0 ? detail : "fetching the data");

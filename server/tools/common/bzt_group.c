@@ -24,7 +24,10 @@ static void read_group(const char *info, struct bzt_group *group) {
     static const char prefix[] = "group_member";
     *group = (struct bzt_group){.term = bzt_info_number(info, "group_term"),
                                 .lag_max_ms = bzt_info_number(info, "group_max_lag_ms"),
-                                .missing_founders = bzt_info_number(info, "group_missing_founders")};
+                                .missing_founders = bzt_info_number(info, "group_missing_founders"),
+                                .is_replica = bzt_info_number(info, "group_replica") != 0,
+                                .is_disk_full = bzt_info_number(info, "group_disk_full") != 0,
+                                .has_snapshot_failed = bzt_info_number(info, "group_image_failed") != 0};
     if (bzt_info_number(info, "group_disk_slow") != 0)
         group->slow_sync_ms = bzt_info_number(info, "group_sync_ms");
     bzt_info_text(info, "group_state", group->state, sizeof group->state);

@@ -26,6 +26,9 @@ struct bzt_group {
     uint64_t term, lag_max_ms;
     uint64_t slow_sync_ms; /**< how long a sync of that member takes if its disk is slow, and otherwise 0 */
     uint64_t missing_founders; /**< how many founding members have yet to join a converted single server */
+    bool is_replica;   /**< That member is a read replica, which a leader of version 0.1.1 cannot tell. */
+    bool is_disk_full; /**< That member is paused, because its Raft log has no room. */
+    bool has_snapshot_failed; /**< That member could not store its last Raft snapshot. */
     unsigned count;
     struct bzt_member members[BZT_MEMBERS_MAX];
 };
