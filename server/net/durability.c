@@ -166,6 +166,7 @@ static void follow_raft(struct bzs_loop *loop) {
         bzs_role_epoch_renew(loop);
     }
     bzs_role_epoch_follow_slots(loop);
+    bzs_role_epoch_follow_removal(loop);
     if (worker->server->raft_status->is_draining)
         bzs_suspended_drain_all(loop);
     if (role_epoch->down_since_ms != 0 && bzs_routing_has_leader(worker))

@@ -8,6 +8,7 @@
 #include "session/background.h"
 #include "session/forwarding.h"
 #include "session/shared/deferred.h"
+#include "session/shared/replication.h"
 #include "session/shared/shared.h"
 #include "session/suspend.h"
 #include "sharding/router.h"
@@ -139,6 +140,19 @@ void bzs_role_epoch_renew(struct bzs_loop *loop) {
     role_epoch->in_doubt = false;
     bzs_deferred_set_epoch(role_epoch->leads ? role_epoch->number : 0);
     bzs_function_store_invalidate(loop->worker.server);
+}
+
+static void close_if_subscriber(void *user, struct bzs_session *session) {
+    struct bzs_loop *loop = user;
+    if ((session->modes & BZS_MODE_SUBSCRIBED) == 0)
+        return;
+    session->close_when_sent = true;
+    bzs_link_append(&loop->active, &bzs_connection_of(session)->active);
+}
+
+void bzs_role_epoch_follow_removal(struct bzs_loop *loop) {
+    if (!loop->worker.role_epoch.leads && bzs_replication_is_removed(loop->worker.server))
+        bzs_sessions_of_worker(&loop->worker, close_if_subscriber, loop);
 }
 
 static void leave_if_lost(void *user, struct bzs_slice channel) {

@@ -25,6 +25,10 @@ void bzs_role_epoch_renew(struct bzs_loop *loop);
  */
 void bzs_role_epoch_follow_slots(struct bzs_loop *loop);
 
+/** Closes all subscribers if this member has been removed from its group, because no message would reach
+ * them. */
+void bzs_role_epoch_follow_removal(struct bzs_loop *loop);
+
 /** Closes the remaining clients that wrote to this member while it led, once their time is up. */
 void bzs_role_epoch_close_writers(struct bzs_loop *loop);
 

@@ -11,6 +11,7 @@
 #include "session/dispatch/modes.h"
 #include "session/session.h"
 #include "session/shared/publish.h"
+#include "session/shared/replication.h"
 #include "session/shared/shared.h"
 #include "session/shared/worker.h"
 
@@ -71,6 +72,11 @@ static bool refuses_names(struct bzs_call *call, size_t names) {
 static void subscribe(struct bzs_call *call, const struct way *way) {
     if (refuses_names(call, call->argc - 1))
         return;
+    if (bzs_replication_is_removed(call->server)) {
+        bzs_reply_error(call->reply,
+                        "CLUSTERDOWN This member was removed from its group and gets no messages");
+        return;
+    }
     struct bzs_peer *peer = bzs_session_peer(call->session);
     for (size_t i = 1; i < call->argc; i++) {
         enum bzs_join joined = peer == NULL ? BZS_JOIN_NO_MEMORY

@@ -122,7 +122,8 @@ static unsigned describe(struct bzs_member *member) {
     struct bzs_group_view *view = &member->view;
     struct bzs_hard_state hard_state = bzs_raft_log_hard_state(member->log);
     enum bzs_pending_snapshot_stage stage = member->pending.stage;
-    uint64_t leader_before = view->leader_id;
+    const uint64_t leader_before = view->leader_id;
+    const bool was_removed = view->is_removed;
     view->id = hard_state.id;
     view->group_id = hard_state.group_id;
     view->term = hard_state.term;
@@ -137,7 +138,8 @@ static unsigned describe(struct bzs_member *member) {
     bool is_pending = stage >= BZS_PENDING_COUNTING && stage <= BZS_PENDING_PUBLISHING;
     view->is_loading = member->fsm.is_loading || (is_pending && member->pending.is_fetched);
     view->is_saving = member->wants_snapshot || (is_pending && !member->pending.is_fetched);
-    return describe_peers(member) | (view->leader_id != leader_before ? OTHER : 0);
+    return describe_peers(member) |
+           (view->leader_id != leader_before || view->is_removed != was_removed ? OTHER : 0);
 }
 
 void bzs_status_update(struct bzs_member *member) {

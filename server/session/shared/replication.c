@@ -173,6 +173,14 @@ void bzs_replication_stop(struct bzs_server *server) {
     server->group = NULL;
 }
 
+bool bzs_replication_is_removed(const struct bzs_server *server) {
+    struct bzs_group_view view;
+    if (server->raft_status == NULL)
+        return false;
+    bzs_raft_status_view(server->raft_status, &view);
+    return view.is_removed;
+}
+
 void bzs_replication_view_others(const struct bzs_server *server, struct bzs_group_view *view_out) {
     unsigned count = 0;
     *view_out = (struct bzs_group_view){0};

@@ -32,6 +32,9 @@ void bzs_replication_wake_workers(struct bzs_server *server);
  */
 void bzs_replication_view_others(const struct bzs_server *server, struct bzs_group_view *view_out);
 
+/** Returns true if the server is a member that its group has removed. */
+bool bzs_replication_is_removed(const struct bzs_server *server);
+
 /** Gets the leader's member address. Returns false if there is no leader. */
 bool bzs_replication_leader(const struct bzs_group_view *view, char address_out[BZS_MEMBER_ADDRESS_SIZE]);
 

@@ -204,6 +204,15 @@ def a_removed_replica_says_so(options):
         equal(replica.ask("ROLE")[3], b"connect")
 
 
+def a_removed_member_closes_its_subscribers(options):
+    with Group(options.server, election_ms=1000) as group, contextlib.closing(group.followers()[0].client()) as subscriber:
+        removed = group.followers()[0]
+        subscriber.ask("SUBSCRIBE", "news")
+        equal(group.leader().ask("CLUSTER", "MEMBER", "REMOVE", removed.address), b"OK")
+        equal(subscriber.connection.recv(1), b"")
+        expect("was removed" in removed.ask("PSUBSCRIBE", "*"), "a new subscriber is told why it would get nothing")
+
+
 def an_old_leader_promotes_no_replica(options):
     with Group(options.old, size=1, election_ms=1000) as group:
         old = group.leader()
@@ -214,6 +223,9 @@ def an_old_leader_promotes_no_replica(options):
         voter.start()
         until(lambda: role_of(voter, old) == "follower", "the member that joined later is promoted")
         equal(role_of(replica, old), "joining")
+        cli = os.path.join(os.path.dirname(options.server), "blitzdb-cli")
+        if os.path.exists(cli):
+            until(lambda: run(cli, "-p", str(old.port), "cluster", "status")[0] == 0, "the group is ready")
         until(lambda: old.ask("CLUSTER", "HANDOVER", voter.address) == b"OK", "the new version leads")
         equal(role_of(replica, group.leader()), "replica")
         with contextlib.closing(voter.client()) as writer:
@@ -221,7 +233,7 @@ def an_old_leader_promotes_no_replica(options):
 
 
 CASES = [members_that_wait_has_counted_return_the_write, a_replica_keeps_its_role,
-         the_group_does_not_depend_on_its_replicas, a_removed_replica_says_so]
+         the_group_does_not_depend_on_its_replicas, a_removed_replica_says_so, a_removed_member_closes_its_subscribers]
 
 
 def main():
