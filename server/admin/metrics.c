@@ -3,6 +3,7 @@
 #include <string.h>
 #include <sys/resource.h>
 
+#include "base/clock.h"
 #include "catalog/catalog.h"
 #include "commands/server/info_commands.h"
 #include "commands/server/memory_report.h"
@@ -134,6 +135,18 @@ static void put_backups(const struct bzs_backups *backups, struct bzs_reply *tex
                     (double)backups->completed);
     bzs_metrics_put(text, "blitzdb_backups_failed_total", COUNTER, "Backups that failed",
                     (double)backups->failed);
+}
+
+static void put_tls(const struct bzs_tls *tls, struct bzs_reply *text) {
+    if (tls->expires_s == 0) /* The server has no certificate. */
+        return;
+    bzs_metrics_put(text, "blitzdb_tls_server_cert_expires_in_seconds", GAUGE,
+                    "Time until the certificate in use expires",
+                    (double)(tls->expires_s - bzs_clock_ms(CLOCK_REALTIME) / 1000));
+    bzs_metrics_put(text, "blitzdb_tls_failures_total", COUNTER, "TLS connections that failed",
+                    (double)tls->failures);
+    bzs_metrics_put(text, "blitzdb_tls_reload_failures_total", COUNTER,
+                    "Attempts to load changed TLS files that failed", (double)tls->reload_failures);
 }
 
 static void put_errors(const struct bzs_telemetry *telemetry, struct bzs_reply *text) {
@@ -336,6 +349,7 @@ void bzs_metrics_write(struct bzs_server *server, struct bzs_reply *text) {
     put_clients(server, text);
     put_totals(server, text);
     put_backups(&server->backups, text);
+    put_tls(&server->tls, text);
     put_commands(server, text);
     put_errors(server->telemetry, text);
     put_slowlog(server->telemetry, text);

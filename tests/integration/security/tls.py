@@ -19,6 +19,7 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 from attack_tools import wait_until  # noqa: E402
 from certificates import CURVE, RSA, Certificates, openssl  # noqa: E402
+from monitoring import get, values  # noqa: E402
 from server_process import ServerProcess, free_port, stopped_at_end  # noqa: E402
 from wire import Client, Failure, ask, client_of, connect, encode, expect, receive, receive_rest  # noqa: E402
 
@@ -136,6 +137,16 @@ def case_sizes(server):
     clients[1].sendall(encode("SHUTDOWN"))
     expect(receive_rest(clients[2]) == b"" and server.wait() == 0, "and the end of the server")
     expect(socket.socket.recv(clients[1], 1) == b"", "the socket that outlasts its session just closes")
+
+
+def case_metrics(server):
+    if "+http" not in server.output:
+        return
+    port = free_port()
+    server.restart("--http-port", str(port))
+    numbers = values(get(port, "/metrics")[1])
+    expect(29 * 86400 < numbers["blitzdb_tls_server_cert_expires_in_seconds"] <= 30 * 86400, numbers)
+    expect(numbers["blitzdb_tls_failures_total"] == numbers["blitzdb_tls_reload_failures_total"] == 0, numbers)
 
 
 def case_records(server):
