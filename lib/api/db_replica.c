@@ -186,11 +186,10 @@ static void warn_of_hidden_keys(struct bzd_core *core) {
         if (bzd_store_count(store, bzd_store_keyspace(store, needed - 1), NULL) == 0)
             continue;
         core->replica.keyspaces_needed = needed;
-        bzd_logger_write(
-            &core->logger, BLITZDB_LOG_WARNING, "replica",
-            "keyspace %u has keys that cannot be reached, because only %u keyspaces were asked for; "
-            "set the option keyspaces (databases in a server) to at least %u",
-            needed - 1, core->keyspace_count, needed);
+        bzd_logger_write(&core->logger, BLITZDB_LOG_WARNING, "replica",
+                         "keyspace %u has keys, but only %u keyspaces were asked for; "
+                         "set the option keyspaces (databases in a server) to at least %u",
+                         needed - 1, core->keyspace_count, needed);
     }
 }
 

@@ -168,8 +168,8 @@ static void put_extension(struct writer *writer, const blitzdb_index *index) {
     }
 }
 
-static void encode(struct writer *writer, const blitzdb_index *index) {
-    const bool is_extended = needs_version_2(index);
+static void encode(struct writer *writer, const blitzdb_index *index, unsigned keyspace) {
+    const bool is_extended = keyspace >= BZD_NARROW_KEYSPACES || needs_version_2(index);
     put_number(writer, is_extended ? 2 : 1);
     put_number(writer, index->type);
     put_number(writer, index->prefix_count);
@@ -197,7 +197,7 @@ blitzdb_status bzd_declaration_copy(const blitzdb_env *env, const blitzdb_index 
     put_number(&writer, 'a' + keyspace);
     put(&writer, index->name, strlen(index->name));
     size_t name_size = writer.bytes.size;
-    encode(&writer, index);
+    encode(&writer, index, keyspace);
     if (!writer.has_failed) {
         const struct bzd_record record = {
             .key = {writer.bytes.data, name_size},

@@ -86,9 +86,9 @@ static enum bzs_change_result note_setting(struct bzs_config_change *change,
     return BZS_CHANGE_OK;
 }
 
-/** Splits the value where the setting takes a list, and applies it to the staged configuration. */
+/** Applies a value to the staged configuration. */
 static enum bzs_change_result stage(struct bzs_config_change *change, const struct bzs_setting *setting,
-                                    char *value) {
+                                    const char *value) {
     const struct bzs_config_place place = {.error = &change->error};
     struct bzs_config_line line = {2, {setting->name, value}};
     if (setting->change == BZS_RELOADS) {
@@ -97,15 +97,6 @@ static enum bzs_change_result stage(struct bzs_config_change *change, const stru
             line.words[1] = path;
         else if (strcmp(value, path != NULL ? path : "") != 0)
             return refuse(change, "a client can only name the configured path, to have it read again");
-    }
-    if (bzs_config_takes_list(setting->name) && setting->kind != BZS_WORDS) {
-        char *rest = NULL;
-        line.count = 1;
-        for (char *word = strtok_r(value, " ", &rest); word != NULL; word = strtok_r(NULL, " ", &rest)) {
-            if (line.count == BZS_CONFIG_WORDS_MAX)
-                return refuse(change, "too many values");
-            line.words[line.count++] = word;
-        }
     }
     bool staged = bzs_config_apply_setting(&change->staged, setting, &place, &line);
     return staged ? BZS_CHANGE_OK : BZS_CHANGE_REFUSED;
@@ -122,7 +113,8 @@ static enum bzs_change_result check_name(struct bzs_config_change *change, const
 }
 
 /** Second step: is the value right? */
-static enum bzs_change_result check_value(struct bzs_config_change *change, const char *name, char *value) {
+static enum bzs_change_result check_value(struct bzs_config_change *change, const char *name,
+                                          const char *value) {
     const struct bzs_setting *setting = bzs_setting_find(name);
     return setting != NULL ? stage(change, setting, value) : BZS_CHANGE_OK;
 }

@@ -207,8 +207,8 @@ static void show_shutdown(struct bzs_config *config, const struct bzs_setting *s
 
 /* ---- All of them ---- */
 
-bool bzs_config_apply_list(struct bzs_config *config, const struct bzs_setting *setting,
-                           const struct bzs_config_place *place, const struct bzs_config_line *line) {
+static bool set_list(struct bzs_config *config, const struct bzs_setting *setting,
+                     const struct bzs_config_place *place, const struct bzs_config_line *line) {
     switch (setting->kind) {
     case BZS_SAVE:
         return set_save(config, setting, place, line);
@@ -219,6 +219,31 @@ bool bzs_config_apply_list(struct bzs_config *config, const struct bzs_setting *
     default:
         return set_percentiles(config, place, line);
     }
+}
+
+/** Splits a single value at its spaces, which changes it, and sets the list of its words. */
+static bool set_split(struct bzs_config *config, const struct bzs_setting *setting,
+                      const struct bzs_config_place *place, char *value) {
+    struct bzs_config_line line = {1, {setting->name}};
+    char *rest = NULL;
+    for (char *word = strtok_r(value, " ", &rest); word != NULL; word = strtok_r(NULL, " ", &rest)) {
+        if (line.count == BZS_CONFIG_WORDS_MAX)
+            return bzs_config_refuse(place, "too many values");
+        line.words[line.count++] = word;
+    }
+    return set_list(config, setting, place, &line);
+}
+
+/** The list may be one value, as in CONFIG SET or within quotes in a file. */
+bool bzs_config_apply_list(struct bzs_config *config, const struct bzs_setting *setting,
+                           const struct bzs_config_place *place, const struct bzs_config_line *line) {
+    if (line->count != 2 || (!bzs_config_is_client(place) && strchr(line->words[1], ' ') == NULL))
+        return set_list(config, setting, place, line);
+    char *value = strdup(line->words[1]);
+    const bool is_set =
+        value != NULL ? set_split(config, setting, place, value) : bzs_config_refuse(place, "out of memory");
+    free(value);
+    return is_set;
 }
 
 void bzs_config_show_list(struct bzs_config *config, const struct bzs_setting *setting, char *buffer,

@@ -20,13 +20,18 @@ static void raise_directory(struct bzs_member *member) {
                    "the group now logs partial writes: its members need version 0.1.2 or later");
 }
 
-/** A read replica has joined as 0.1.2 or later, so the group need not hear from it. */
+/**
+ * Returns false if a member rules out format 7. A raised group holds back only while an old member is
+ * running. A read replica has joined as 0.1.2 or later, so the group need not hear from it.
+ */
 static bool can_apply(struct bzs_member *member, const struct raft_server *server) {
     const struct bzs_peer_state *follower = bzs_member_peer(member, server->id);
-    if (bzs_raft_log_is_raised(member->log) || bzs_is_read_replica(server))
+    const bool is_running = bzs_member_is_within(member, follower->heard_ms, SILENT_HEARTBEATS);
+    if (bzs_raft_log_is_raised(member->log))
+        return follower->version != BZS_PEER_OLD || !is_running;
+    if (bzs_is_read_replica(server))
         return follower->version != BZS_PEER_OLD;
-    return follower->version == BZS_PEER_UPGRADED &&
-           bzs_member_is_within(member, follower->heard_ms, SILENT_HEARTBEATS);
+    return follower->version == BZS_PEER_UPGRADED && is_running;
 }
 
 void bzs_upgrade_choose_format(struct bzs_member *member) {

@@ -224,6 +224,26 @@ def a_raised_group_stays_raised(options):
         expect(is_raised(gone), "a new member is raised")
 
 
+def a_stopped_old_member_restricts_nothing(options):
+    """A member misses the first record in format 7, and returns as the old version."""
+    with Group(options.server, election_ms=ELECTION_MS) as group:
+        leader, late = group.leader(), group.followers()[0]
+
+        def misses_the_record():
+            late.pause()
+            if logs_partially(leader):
+                return True
+            late.resume()
+            group.digest()
+            return False
+
+        until(misses_the_record, "the leader writes the record before it notices the pause")
+        late.kill()
+        late.program = options.old
+        expect(subprocess.run(late.command(), capture_output=True, timeout=TIMEOUT_S).returncode == 3, "0.1.1 stops")
+        until(lambda: leader.ask("JSON.SET", "doc", "$", "[1]") == b"OK", "JSON is accepted")
+
+
 def slots_move_to_an_old_group(options):
     with Group(options.server, size=1, election_ms=ELECTION_MS) as new, \
             Group(options.old, size=1, election_ms=ELECTION_MS) as old:
@@ -237,12 +257,18 @@ def slots_move_to_an_old_group(options):
 
 def json_waits_for_every_member(options):
     with Group(options.server, size=1, election_ms=ELECTION_MS) as group:
+        group.members[0].arguments += ["--databases", 32]
+        group.members[0].restart()
         leader, old = group.leader(), group.new_member("--group-join", group.leader().address)
         old.program = options.old
         group.members.append(old)
         old.start()
         for text in ("[1]", '"%s"' % ("x" * 5 * SIZE)):
             until(lambda: "0.1.2 or later" in str(group.settle().ask("JSON.SET", "doc", "$", text)), "JSON is refused")
+        with contextlib.closing(group.leader().client()) as client:
+            client.ask("SELECT", 20)
+            refusal = client.ask("FT.CREATE", "i", "SCHEMA", "t", "TAG")
+            expect("0.1.2 or later" in str(refusal), "an index in a high database gets %r" % refusal)
         expect(group.leader().ask("EXISTS", "doc") == 0 and not is_raised(leader), "a refused write has an effect")
         restart_as(group, old, options.server)
         until(lambda: group.leader().ask("JSON.SET", "doc", "$", "[1]") == b"OK", "JSON is accepted")
@@ -269,7 +295,8 @@ def json_stays_away_from_an_old_version(options):
 
 CASES = [a_directory_is_raised_when_it_has_to_be, a_rolling_upgrade_under_load,
          a_downgrade_before_the_first_partial_write, an_old_member_joins_before_the_first_partial_write,
-         indexes_of_the_old_version_keep_their_matches, a_raised_group_stays_raised, slots_move_to_an_old_group,
+         indexes_of_the_old_version_keep_their_matches, a_raised_group_stays_raised, a_stopped_old_member_restricts_nothing,
+         slots_move_to_an_old_group,
          json_waits_for_every_member, json_stays_away_from_an_old_version]
 
 
