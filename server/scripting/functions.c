@@ -4,6 +4,7 @@
 
 #include "base/decimal.h"
 #include "scripting/function_library.h"
+#include "scripting/interpreter.h"
 #include "scripting/invoke.h"
 #include "session/shared/shared.h"
 
@@ -214,7 +215,12 @@ static bool push_current(lua_State *lua, struct bzs_call *call, void *unused) {
     if (lua_isnil(lua, -1))
         lua_replace(lua, push_new_set(lua) - 1);
     const struct stored *stored = stored_of(lua, -1);
-    return (stored->is_known && stored->version == version) || reload(lua, call, version);
+    if (stored->is_known && stored->version == version)
+        return true;
+    bzs_interpreter_begin_setup(bzs_interpreter_of(lua));
+    const bool is_loaded = reload(lua, call, version);
+    bzs_interpreter_end_setup(bzs_interpreter_of(lua));
+    return is_loaded;
 }
 
 void bzs_functions_compile(struct bzs_call *call) {

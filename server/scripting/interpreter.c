@@ -242,6 +242,16 @@ struct bzs_interpreter *bzs_interpreter_acquire(struct bzs_call *call) {
     return interpreter;
 }
 
+void bzs_interpreter_begin_setup(struct bzs_interpreter *interpreter) {
+    if (interpreter->run.used_before < KEPT_BYTES_MAX)
+        interpreter->run.used_before = KEPT_BYTES_MAX;
+}
+
+void bzs_interpreter_end_setup(struct bzs_interpreter *interpreter) {
+    if (interpreter->used < interpreter->run.used_before)
+        interpreter->run.used_before = interpreter->used;
+}
+
 /**
  * Adds this interpreter's change in memory use to the total. Small changes are held back, because all threads
  * share the total.

@@ -76,6 +76,14 @@ static inline struct bzs_interpreter *bzs_interpreter_of(lua_State *lua) {
     return bzs_current_interpreter;
 }
 
+/**
+ * Exempts what is allocated until bzs_interpreter_end_setup() from the script's memory limit, up to the size
+ * of an interpreter that is kept between commands. A command thus gets as much memory in a new interpreter as
+ * in one that has already compiled the function libraries.
+ */
+void bzs_interpreter_begin_setup(struct bzs_interpreter *interpreter);
+void bzs_interpreter_end_setup(struct bzs_interpreter *interpreter);
+
 /** Raises an error if `action` or an earlier event has stopped the script. */
 void bzs_lua_check_stop(lua_State *lua, enum bzs_script_action action);
 

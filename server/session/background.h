@@ -76,7 +76,7 @@ struct bzs_background {
     bool speaks_tls;        /**< The client uses TLS. */
     bool is_from_glide;     /**< The result of bzs_session_is_glide() for its session. */
     bool closes_connection; /**< The connection is closed after the reply. */
-    bool wrote;             /**< A script has written. */
+    bool wrote;             /**< The handler has noted a write in its proxy session. */
     struct bzs_reply tally; /**< The statistics of a script's commands (dispatch/accounting.h). */
     int64_t taken_ns;
     struct bzs_job job;

@@ -38,6 +38,7 @@ void bzs_proxy_session_run(struct bzs_background *background, bzs_handler handle
     bzs_deferred_assign_position(worker.server);
     bzs_deferred_set_epoch(role_epoch);
     background->taken_ns += bzs_clock_ns(CLOCK_MONOTONIC) - begin_ns;
+    background->wrote |= session.wrote;
     background->hits = worker.counters.hits;
     background->misses = worker.counters.misses;
 }

@@ -10,29 +10,41 @@
 
 /* ---- Functions ---- */
 
-static bool has_library(struct bzs_slice payload, struct bzs_slice wanted) {
+/** Adds the code of each library in a payload to a set. */
+static blitzdb_status collect_libraries(struct bzs_key_set *codes, struct bzs_slice payload) {
     struct bzs_rdb_libraries libraries;
-    bool has_it = false;
     bzs_rdb_libraries_open(&libraries, payload);
-    for (struct bzs_slice code; !has_it && bzs_rdb_libraries_next(&libraries, &code);)
-        has_it = bzs_slice_equals(code, wanted);
-    return bzs_rdb_libraries_close(&libraries) == BLITZDB_OK && has_it;
+    for (struct bzs_slice code; bzs_rdb_libraries_next(&libraries, &code);)
+        bzs_key_set_add(codes, code);
+    const blitzdb_status status = bzs_rdb_libraries_close(&libraries);
+    return codes->is_incomplete ? BLITZDB_NO_MEMORY : status;
 }
 
-static bool has_all(struct bzs_slice payload, struct bzs_slice wanted) {
-    struct bzs_rdb_libraries libraries;
-    bool has_them = true;
-    bzs_rdb_libraries_open(&libraries, wanted);
-    for (struct bzs_slice code; has_them && bzs_rdb_libraries_next(&libraries, &code);)
-        has_them = has_library(payload, code);
-    return bzs_rdb_libraries_close(&libraries) == BLITZDB_OK && has_them;
+static bool has_all(const struct bzs_key_set *codes, const struct bzs_key_set *wanted) {
+    for (const struct bzs_key_name *code = wanted->first; code != NULL; code = code->next)
+        if (bzs_key_set_find(codes, (struct bzs_slice){code->data, code->size}) == NULL)
+            return false;
+    return true;
 }
 
 struct library_import {
-    const struct bzs_cluster_host *host;
+    const struct bzs_cluster *cluster;
     struct bzs_slice libraries;
-    bool has_conflict;
+    bool is_needed, has_conflict;
 };
+
+/** Compares the imported libraries with the group's own, and sets `is_needed` and `has_conflict`. */
+static blitzdb_status compare_libraries(struct library_import *library_import, struct bzs_slice own_payload) {
+    struct bzs_key_set own = {.secret = &library_import->cluster->secret}, imported = own;
+    blitzdb_status status = collect_libraries(&own, own_payload);
+    if (status == BLITZDB_OK)
+        status = collect_libraries(&imported, library_import->libraries);
+    library_import->is_needed = status == BLITZDB_OK && !has_all(&own, &imported);
+    library_import->has_conflict = library_import->is_needed && !has_all(&imported, &own);
+    bzs_key_set_clear(&own);
+    bzs_key_set_clear(&imported);
+    return status;
+}
 
 /**
  * Keeps whichever set of libraries contains the other. The sets are never mixed, because only Lua could tell
@@ -40,25 +52,24 @@ struct library_import {
  */
 static blitzdb_status merge_libraries(blitzdb *db, void *user) {
     struct library_import *library_import = user;
+    const struct bzs_cluster_host *host = &library_import->cluster->host;
     void *bytes = NULL;
     size_t size = 0;
     blitzdb_status status = blitzdb_attachment_get(db, BZS_LIBRARIES_ATTACHMENT, &bytes, &size);
-    struct bzs_slice own = {bytes, size};
-    bool lacks_some =
-        status == BLITZDB_OK ? !has_all(own, library_import->libraries) : status == BLITZDB_NOT_FOUND;
-    library_import->has_conflict =
-        status == BLITZDB_OK && lacks_some && !has_all(library_import->libraries, own);
+    library_import->is_needed = status == BLITZDB_NOT_FOUND;
+    if (status == BLITZDB_OK)
+        status = compare_libraries(library_import, (struct bzs_slice){bytes, size});
     blitzdb_free(db, bytes);
-    if (!lacks_some || library_import->has_conflict)
+    if (!library_import->is_needed || library_import->has_conflict)
         return status;
     status = blitzdb_attachment_set(db, BZS_LIBRARIES_ATTACHMENT, library_import->libraries.data,
                                     library_import->libraries.size);
-    library_import->host->on_functions_changed(library_import->host->user);
+    host->on_functions_changed(host->user);
     return status;
 }
 
 static bool import_functions(struct bzs_leader *leader, struct bzs_slice libraries) {
-    struct library_import library_import = {&leader->cluster->host, libraries, false};
+    struct library_import library_import = {.cluster = leader->cluster, .libraries = libraries};
     if (libraries.size > 0 && !bzs_leader_write(leader, NULL, merge_libraries, &library_import))
         return false;
     return !library_import.has_conflict ||

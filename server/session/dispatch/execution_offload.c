@@ -32,7 +32,6 @@ static void execute(struct bzs_call *call) {
     bzs_large_change_begin(&change);
     bzs_execution_run_with_retries(&execution);
     bzs_large_change_end(&change);
-    background->wrote = call->session->wrote;
     background->keyspace = call->session->keyspace;
     background->tally = buffers->tally;
     bzs_reply_deinit(&buffers->answer);

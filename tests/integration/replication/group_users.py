@@ -409,9 +409,12 @@ def scripts_reach_all_members(options):
         for reader in readers:
             until(lambda: str(reader.ask("EVALSHA_RO", sha(loaded), 0)).startswith("NOSCRIPT"), "the flush arrives")
 
-        for follower in followers:
-            follower.pause()
         client = leader.client()
+        ask_all(client, [("CONFIG", "SET", "script-cache-size", "1mb"), ("SET", "k", 1), ("WAIT", 2, 0)])
+        followers[0].pause()
+        offloaded = ("SCRIPT", "LOAD", "return 5" + " " * 70000)
+        expect(ask_all(client, [offloaded, ("WAIT", 2, 200)])[1] < 2, "WAIT does not count a member that lacks the script")
+        followers[1].pause()
         client.connection.sendall(encode("SCRIPT", "LOAD", loaded))
         expect(client.reader.read(1) in (b"", b"-"), "SCRIPT LOAD is not acknowledged without a quorum")
         for follower in followers:

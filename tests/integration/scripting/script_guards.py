@@ -170,6 +170,17 @@ def check_order_of_members(client):
     expect(client.ask("EVAL", "local t = %s return {cjson.encode(t), cmsgpack.pack(t)}" % table, 0) == wanted, table)
 
 
+def check_libraries_in_a_new_interpreter(client):
+    """Each library is within the memory limit, but all of them together are not."""
+    for number in range(12):
+        code = "#!lua name=l%d\nlocal s = ('x'):rep(2^20) .. %d redis.register_function('f%d', function() return #s end)"
+        expect(client.ask("FUNCTION", "LOAD", code % (number, number, number)) == b"l%d" % number, "a library loads")
+    refusal = client.ask("EVAL", "local t while true do t = {t} end", 0)
+    expect("script-memory-limit" in refusal, "the interpreter runs out of memory and is replaced")
+    reply = client.ask("FCALL", "f0", 0)
+    expect(reply == 2**20 + 1, "the function replies %r" % reply)
+
+
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--server", required=True)
@@ -179,6 +190,7 @@ def main():
         check_order_of_members(client)
         check_deep_replies(client)
         check_rows(client)
+        check_libraries_in_a_new_interpreter(client)
 
 
 if __name__ == "__main__":
