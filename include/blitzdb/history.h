@@ -166,8 +166,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_history_list(const char *pa
  *
  * The source is neither locked nor changed, so its database may be open. A change or transaction is included
  * if it ends at or before the position. A time means the position of the last mark up to that time, so the
- * result has no later write. Keys keep their deadlines, and those that have passed expire when the new
- * database is opened.
+ * result has no later write. A time that is ambiguous because the clock was set back is refused with
+ * ::BLITZDB_NOT_FOUND. Keys keep their deadlines, and those that have passed expire when the new database is
+ * opened.
  *
  * @param[in] path the directory of the database. With `options->source` it only appears in messages.
  * @param[in] out_path the new directory, which is absent or empty. Its parent must exist.

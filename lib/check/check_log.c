@@ -9,7 +9,8 @@
 #include "os/path.h"
 #include "store/store.h"
 
-#define LOST_WRITES "the writes there are lost, so keys may have older values and deleted keys may be back"
+static const char lost_writes[] =
+    "the writes there are lost, so keys may have older values and deleted keys may be back";
 
 /** One reading. */
 struct walk {
@@ -28,8 +29,8 @@ static bool is_last(const struct walk *walk) {
 
 static void damage(struct walk *walk, uint64_t offset, uint64_t bytes, const char *fault) {
     walk->has_hole = true;
-    bzd_check_damage(walk->check, BLITZDB_CORRUPT, walk->segment.file.name, offset, bytes, "%s; " LOST_WRITES,
-                     fault);
+    bzd_check_damage(walk->check, BLITZDB_CORRUPT, walk->segment.file.name, offset, bytes, "%s; %s", fault,
+                     lost_writes);
 }
 
 /** Reports that the file cannot be read behind an offset; NO_MEMORY ends the check. */
@@ -305,9 +306,8 @@ static void check_end(struct walk *walk) {
     if (walk->has_hole || walk->position >= needed)
         return;
     bzd_check_damage(walk->check, BLITZDB_CORRUPT, ".", 0, needed - walk->position,
-                     "the log ends at position %016" PRIx64 ", but was synced up to %016" PRIx64
-                     "; " LOST_WRITES,
-                     walk->position, needed);
+                     "the log ends at position %016" PRIx64 ", but was synced up to %016" PRIx64 "; %s",
+                     walk->position, needed, lost_writes);
 }
 
 /** The first segment to read, and whether the one that is needed is there. */
@@ -320,8 +320,8 @@ static size_t find_first(struct walk *walk, const struct bzd_listing *segments, 
         return first;
     walk->has_hole = true;
     bzd_check_damage(walk->check, BLITZDB_CORRUPT, ".", 0, 0,
-                     "the segment of the log that contains position %016" PRIx64 " is missing; " LOST_WRITES,
-                     from);
+                     "the segment of the log that contains position %016" PRIx64 " is missing; %s", from,
+                     lost_writes);
     return first;
 }
 

@@ -1,5 +1,7 @@
 #include "history/restore.h"
 
+#include <inttypes.h>
+
 #include "base/error.h"
 #include "check/salvage.h"
 #include "store/apply.h"
@@ -20,11 +22,18 @@ static blitzdb_status locate(struct bzd_walk *walk, blitzdb_history_point *point
         return refuse(walk, "it has no time marks, so give a log position");
     if (point->time_ms > walk->env.now_ms(walk->env.user))
         return refuse(walk, "it is in the future");
-    const blitzdb_history_point *mark = bzd_timeline_mark_at(&walk->timeline, point->time_ms);
-    if (mark == NULL)
+    const struct bzd_mark_range marks = bzd_timeline_marks_at(&walk->timeline, point->time_ms);
+    if (marks.last == NULL)
         return refuse(walk, "it is too early");
-    *point = *mark;
-    return BLITZDB_OK;
+    const uint64_t first = marks.first != NULL ? marks.first->position : 0;
+    if (first == marks.last->position) {
+        *point = *marks.last;
+        return BLITZDB_OK;
+    }
+    bzd_error_clear(&walk->error);
+    return bzd_error_set(&walk->error, BLITZDB_NOT_FOUND, 0,
+                         "the clock was set back, so give a log position from %" PRIu64 " to %" PRIu64, first,
+                         marks.last->position);
 }
 
 /** Fills the store from the newest base that is exact at the target. An older base replaces a damaged one. */

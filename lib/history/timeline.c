@@ -39,9 +39,16 @@ int64_t bzd_timeline_time_of(const struct bzd_timeline *timeline, uint64_t posit
     return index < timeline->count ? timeline->marks[index].time_ms : 0;
 }
 
-const blitzdb_history_point *bzd_timeline_mark_at(const struct bzd_timeline *timeline, int64_t time_ms) {
-    size_t count = 0;
-    while (count < timeline->count && timeline->marks[count].time_ms <= time_ms)
-        count++;
-    return count > 0 ? &timeline->marks[count - 1] : NULL;
+struct bzd_mark_range bzd_timeline_marks_at(const struct bzd_timeline *timeline, int64_t time_ms) {
+    struct bzd_mark_range range = {NULL, NULL};
+    bool has_passed = false;
+    for (size_t i = 0; i < timeline->count; i++) {
+        const blitzdb_history_point *mark = &timeline->marks[i];
+        has_passed |= mark->time_ms > time_ms;
+        if (mark->time_ms <= time_ms)
+            range.last = mark;
+        if (!has_passed && (range.first == NULL || mark->time_ms >= range.first->time_ms))
+            range.first = mark;
+    }
+    return range;
 }

@@ -23,8 +23,15 @@ blitzdb_status bzd_timeline_load(struct bzd_timeline *timeline, const char *dir,
 size_t bzd_timeline_find(const struct bzd_timeline *timeline, uint64_t position);
 /** Returns the time by which the log had reached a position, or 0 if no mark tells it. */
 int64_t bzd_timeline_time_of(const struct bzd_timeline *timeline, uint64_t position);
-/** Returns the last mark up to a time, or NULL. If the clock was set back, a time means its first occurrence.
- */
-const blitzdb_history_point *bzd_timeline_mark_at(const struct bzd_timeline *timeline, int64_t time_ms);
+
+/** The marks that a time may refer to. They differ only if the clock was set back. */
+struct bzd_mark_range {
+    const blitzdb_history_point
+        *first; /**< The latest mark before the clock first passed the time, or NULL. */
+    const blitzdb_history_point *last; /**< The last mark in the log that is not after the time, or NULL. */
+};
+
+/** Returns the marks that are candidates for the last one up to a time. */
+struct bzd_mark_range bzd_timeline_marks_at(const struct bzd_timeline *timeline, int64_t time_ms);
 
 #endif

@@ -128,8 +128,10 @@ static blitzdb_status step_back(const struct bzd_retention *retention, struct su
     }
     base->serial = serial;
     base->bytes += count_segments(retention, survey, base->log_start);
-    base->replaced_ms = base->since_ms;
-    base->since_ms = first_mark_ms(retention, serial, base->since_ms);
+    const int64_t since_ms = first_mark_ms(retention, serial, base->since_ms);
+    if (since_ms <= base->since_ms) /* Otherwise the clock was set back, so the newer base's time is used. */
+        base->replaced_ms = base->since_ms;
+    base->since_ms = since_ms;
     return status == BLITZDB_IO ? status : BLITZDB_OK;
 }
 

@@ -84,8 +84,10 @@ static int step_back(const struct bzs_raft_history *history, const struct survey
         return ENOENT;
     base->index = index;
     base->snapshot_bytes += size_of(history, BZS_HISTORY_SNAPSHOT, index);
-    base->replaced_ms = base->since_ms;
-    base->since_ms = first_mark_ms(history, index, base->since_ms);
+    const int64_t since_ms = first_mark_ms(history, index, base->since_ms);
+    if (since_ms <= base->since_ms) /* Otherwise the clock was set back, so the newer base's time is used. */
+        base->replaced_ms = base->since_ms;
+    base->since_ms = since_ms;
     return add_segments(history, survey, base);
 }
 

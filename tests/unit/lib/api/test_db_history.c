@@ -234,6 +234,33 @@ Test(history, prunes_by_age) {
     cr_assert_eq(restore_step(18), 18);
 }
 
+Test(history, refuses_a_time_that_a_clock_step_has_made_ambiguous) {
+    keep(HOUR_S, 0);
+    take_steps(2);
+    mem_env_set_now_ms(disk, steps[2].time_ms + 60000);
+    take_steps(1);
+    mem_env_set_now_ms(disk, steps[2].time_ms + 1000);
+    take_steps(2);
+    cr_assert_eq(restore_on(disk, steps[2].time_ms, 0), 2);
+    mem_env_set_now_ms(disk, steps[3].time_ms + 1000);
+    cr_assert_eq(restore_on(disk, steps[4].time_ms, 0), BLITZDB_NOT_FOUND);
+    cr_assert_not_null(strstr(error.text, "the clock was set back"), "%s", error.text);
+    cr_assert_eq(restore_on(disk, steps[3].time_ms, 0), BLITZDB_NOT_FOUND);
+    cr_assert_eq(restore_step(4), 4);
+    take_steps(1);
+    cr_assert_eq(restore_on(disk, steps[6].time_ms, 0), 6);
+}
+
+Test(history, outlives_a_snapshot_that_is_taken_while_the_clock_is_behind) {
+    keep(HOUR_S, 0);
+    make_generations(1);
+    mem_env_set_now_ms(disk, steps[6].time_ms - 2 * HOUR_S * INT64_C(1000));
+    make_generations(1);
+    mem_env_set_now_ms(disk, steps[6].time_ms + 1000);
+    make_generations(1);
+    cr_assert_eq(restore_step(1), 1);
+}
+
 Test(history, prunes_by_size) {
     keep(0, 1 << 20);
     make_generations(3);
