@@ -152,6 +152,8 @@ static bool fill(struct crew *crew, struct run_result *result, struct bzt_error 
     if (filled.counts.errors > 0)
         return bzt_error_set(error, "the server refused %" PRIu64 " of %" PRIu64 " SETs while filling: %s",
                              filled.counts.errors, filled.operations, filled.counts.error);
+    if (filled.operations < settings->keys)
+        return bzt_error_set(error, "the filling was interrupted after %" PRIu64 " keys", filled.operations);
     result->filled_keys = filled.operations;
     result->fill_seconds = (double)spent * 1e-9;
     return true;
@@ -176,6 +178,7 @@ static struct phase plan(const struct settings *settings) {
 
 static bool warm_up(struct crew *crew, struct bzt_error *error) {
     struct phase phase = plan(crew->settings);
+    phase.warms_up = true;
     phase.duration_ns = crew->settings->warm_up_ns;
     phase.operations = phase.rate > 0 ? schedule_total(phase.rate, phase.duration_ns) : UINT64_MAX;
     return run_phase(crew, phase, "warming up", error) > 0;
@@ -193,8 +196,12 @@ static bool measure(struct crew *crew, struct run_result *result, struct bzt_err
         return false;
     result->own_cpu_seconds = (double)(process_own_cpu_ns() - own) * 1e-9;
     result->seconds = (double)spent * 1e-9;
-    result->scheduled = phase.rate > 0 ? phase.operations : 0;
     add_up(crew, result);
+    if (atomic_load(&stop) && result->operations == 0)
+        return bzt_error_set(error, "the run was interrupted before any reply was measured");
+    if (phase.rate > 0)
+        result->scheduled =
+            atomic_load(&stop) ? result->operations + result->totals.unsent : phase.operations;
     if (settings->server_pid == 0)
         return true;
     if (!read || !process_read_meter(settings->server_pid, &after))

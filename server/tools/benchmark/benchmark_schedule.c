@@ -1,5 +1,7 @@
 #include "benchmark_schedule.h"
 
+#include <stdbool.h>
+
 static const uint64_t second_ns = 1000000000;
 
 uint64_t schedule_total(uint64_t rate, uint64_t duration_ns) {
@@ -24,4 +26,15 @@ uint64_t schedule_due(const struct schedule *schedule) {
 void schedule_take(struct schedule *schedule) {
     schedule->next += schedule->threads;
     schedule->left--;
+}
+
+uint64_t schedule_give_up(struct schedule *schedule, uint64_t now_ns) {
+    const uint64_t left = schedule->left;
+    const bool is_late = schedule_due(schedule) <= now_ns;
+    schedule->left = 0;
+    if (!is_late)
+        return 0;
+    const uint64_t last = schedule_total(schedule->rate, now_ns - schedule->begin_ns);
+    const uint64_t due = last > schedule->next ? (last - schedule->next) / schedule->threads + 1 : 1;
+    return due < left ? due : left;
 }

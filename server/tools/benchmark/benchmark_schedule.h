@@ -33,4 +33,7 @@ uint64_t schedule_due(const struct schedule *schedule);
 /** Takes the next command; there must be one. */
 void schedule_take(struct schedule *schedule);
 
+/** Drops all remaining commands, and returns how many of them were due by `now_ns`. */
+uint64_t schedule_give_up(struct schedule *schedule, uint64_t now_ns);
+
 #endif

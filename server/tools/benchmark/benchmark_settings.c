@@ -178,7 +178,7 @@ static bool take_option(struct settings *settings, struct raw *raw, struct bzt_a
 static bool read_raw(struct settings *settings, const struct raw *raw, struct bzt_error *error) {
     settings->duration_ns = (uint64_t)llround(raw->duration_s * 1e9);
     settings->warm_up_ns = (uint64_t)llround(raw->warm_up_s * 1e9);
-    if (raw->database != 0)
+    if (raw->database != UINT64_MAX)
         settings->endpoint.database = (unsigned)raw->database;
     return (raw->data_size == NULL || set_data_size(settings, raw->data_size, error)) &&
            (raw->ratio == NULL || set_ratio(settings, raw->ratio, error)) &&
@@ -273,7 +273,7 @@ static bool set_defaults(struct settings *settings) {
 
 enum settings_result settings_parse(struct settings *settings, int argc, char **argv,
                                     struct bzt_error *error) {
-    struct raw raw = {0};
+    struct raw raw = {.database = UINT64_MAX};
     struct bzt_arguments arguments = {argc, argv, 1};
     if (!set_defaults(settings)) {
         bzt_error_set(error, "out of memory");

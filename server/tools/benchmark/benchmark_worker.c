@@ -271,8 +271,7 @@ static void give_up_late(struct worker *worker, uint64_t now) {
     bool stopped = atomic_load_explicit(worker->stop, memory_order_relaxed);
     if (!stopped && now < phase->begin_ns + phase->duration_ns + grace)
         return;
-    worker->totals.unsent += worker->schedule.left;
-    worker->schedule.left = 0;
+    worker->totals.unsent += schedule_give_up(&worker->schedule, now);
 }
 
 static void run_open(struct worker *worker) {
@@ -281,8 +280,8 @@ static void run_open(struct worker *worker) {
         make_ready(worker, &worker->links[i]);
     while ((worker->schedule.left > 0 || worker->outstanding > 0) && !failed(worker)) {
         uint64_t now = worker_now_ns();
-        give_up_late(worker, now);
         send_due(worker, now);
+        give_up_late(worker, now);
         wait_and_handle(worker, open_timeout_ms(worker, worker_now_ns()), &silent_since);
     }
 }
@@ -299,7 +298,7 @@ void *worker_run(void *user) {
 void worker_begin(struct worker *worker, const struct phase *phase) {
     const struct settings *settings = worker->workload->settings;
     uint64_t first = share_begin(settings->keys, worker->number, settings->threads);
-    uint64_t stream = settings->seed * 1000003 + worker->number * 2;
+    uint64_t stream = (phase->warms_up ? ~settings->seed : settings->seed) * 1000003 + worker->number * 2;
     worker->phase = *phase;
     worker->latency = (struct bzt_histogram){0};
     worker->counts = (struct reply_counts){0};

@@ -24,6 +24,7 @@
 /** A part of a run. */
 struct phase {
     bool fills;           /**< every key once, and nothing else */
+    bool warms_up;        /**< its random keys differ from those of the measurement */
     uint64_t operations;  /**< of all threads; UINT64_MAX: as many as the time allows */
     uint64_t duration_ns; /**< 0: until all operations are done */
     uint64_t rate;        /**< of all threads; 0: closed loop */

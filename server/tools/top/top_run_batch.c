@@ -85,6 +85,9 @@ int top_run_batch(const struct top_run *run) {
             fprintf(stderr, "blitzdb-top: %s\n", watch->problem.text);
         if (is_new && watch->samples == 0)
             return TOP_EXIT_FAILED; /* it will not get better: INFO is refused, or this is no such server */
+        if (is_new && !is_sample && options->skips_first)
+            return TOP_EXIT_FAILED; /* A script that asks for one frame must not wait for the server's return.
+                                     */
         if (is_sample && !(watch->samples == 1 && options->skips_first)) {
             if (!write_sample(run))
                 return TOP_EXIT_FAILED;

@@ -1,5 +1,6 @@
 #include "top_sample.h"
 
+#include <ctype.h>
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -169,7 +170,7 @@ static void read_line(struct top_sample *sample, const struct bzt_info_line *lin
         read_commandstat(sample, name, value);
     else if (cut_prefix(&name, "blitzdb_histogram_ns_"))
         read_histogram(sample, name, value);
-    else if (name.size > 2 && name.size <= 4 && cut_prefix(&name, "db"))
+    else if (name.size > 2 && isdigit((unsigned char)name.data[2]) && cut_prefix(&name, "db"))
         read_keys(sample, value);
     else if (!read_product(sample, name, value) && !read_text(sample, name, value))
         read_number(sample, name, value);

@@ -154,6 +154,11 @@ def check_custom(tool, server):
     command = ["--command", "SET x__key__ a__data__ EX 1000", "--distribution", "sequential"]
     tool.measure(0, "-p", server.port, *command, "-n", 5, "-c", 1, "-d", 9)
     expect(client.ask("STRLEN", "xkey:000000000004") == 10, "a command of the user's")
+    client.ask("SELECT", 1)
+    inserts = ["--command", "INCR __key__", "-r", 4 * 10**9, "-n", 20, "-c", 1, "--warm-up", 0.05]
+    tool.measure(0, "-p", server.port, "--db", 1, *inserts)
+    expect(set(client.ask("MGET", *client.ask("KEYS", "*"))) == {b"1"}, "the warm-up has other keys")
+    client.ask("FLUSHDB")
     client.close()
 
 
@@ -299,6 +304,22 @@ def check_interrupt(tool, server, is_silent):
     client.close()
 
 
+def check_early_interrupt(tool, server):
+    """An interrupted run counts only the commands that were due, and fails if it has measured nothing."""
+    client = Client(server)
+    for status, more in ((0, ["--rate", 1000]), (1, ["--warm-up", 1000]), (1, ["--fill", "-r", 10**9, "-n", 0])):
+        command = [tool.program, "-p", server.port, "--db", 2, "--duration", 1000, "--json", "-q", *more]
+        with subprocess.Popen(list(map(str, command)), stdin=subprocess.DEVNULL, stdout=subprocess.PIPE) as process:
+            while "db2" not in client.info("keyspace"):
+                expect(process.poll() is None, "it runs")
+            process.send_signal(signal.SIGINT)
+            output, _ = process.communicate(timeout=TIMEOUT_S)
+        expect(process.returncode == status, "%r ended with %d" % (more, process.returncode))
+        expect(status != 0 or json.loads(output)["unsent"] < 500000, "commands that were not due: %r" % output)
+        client.ask("FLUSHALL")
+    client.close()
+
+
 def check_redis(tool):
     """Redis understands it as well."""
     if shutil.which("redis-server") is None:
@@ -339,6 +360,7 @@ def check_blitzdb(tool, program):
         check_output(tool, server)
         check_connections(tool, server)
         check_failures(tool, server)
+        check_early_interrupt(tool, server)
         for is_silent in (False, True):
             check_interrupt(tool, server, is_silent)
 

@@ -125,6 +125,18 @@ def case_once(program, top):
     with stopped_at_end(ServerProcess(program)) as server:
         output, _ = run(top, 0, "-s", server.socket, "--once", "--panel", "commands", *QUICK)
         expect(output.count("blitzdb-top") == 1 and "last 0." in output and "info " in output, output)
+    with stopped_at_end(ServerProcess(program, "--databases", "256")) as server:
+        client = client_of(server)
+        client.ask("SELECT", 255)
+        client.ask("SET", "k", 1)
+        output, _ = run(top, 0, "-s", server.socket, "--once", "--json", *QUICK)
+        expect(json.loads(output)["keys"] == 1, output)
+        client.ask("CONFIG", "RESETSTAT")
+        with subprocess.Popen([top, "-s", server.socket, "--once", "-d", "60"], stdin=subprocess.DEVNULL) as process:
+            while b"cmdstat_slowlog" not in client.ask("INFO", "commandstats") and process.poll() is None:
+                continue
+            server.signal(signal.SIGTERM)
+            expect(process.wait(TIMEOUT_S) == 1, "it does not wait for the server to return")
 
 
 def case_mistakes(program, top):
