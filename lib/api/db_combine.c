@@ -1,6 +1,6 @@
 /**
  * Unions, intersections and differences of sets and sorted sets. The members of the result are collected in
- * an array, which is then bulk loaded, or is passed to the caller if it needs neither a key nor an order.
+ * an array, which is then bulk loaded, or is passed to the caller if it has no target.
  */
 #include <math.h>
 #include <stdlib.h>
@@ -256,15 +256,26 @@ static int gather(struct combining *job) {
     return answer;
 }
 
-/** Passes the result to the caller. It is in the array unless it had to be sorted. */
+static int by_score(const void *a, const void *b) {
+    const blitzdb_element *first = a, *second = b;
+    if (first->score != second->score)
+        return first->score < second->score ? -1 : 1;
+    return bzd_slice_compare(bzd_element_name(first), bzd_element_name(second));
+}
+
+/**
+ * Passes the result to the caller. It builds no collection, because pages count against the memory limit and
+ * would make other writers evict keys.
+ */
 static void show_result(const struct combining *job) {
     if (job->outcome_out != NULL)
         *job->outcome_out = (blitzdb_outcome){.length = job->length};
-    if (job->see != NULL && has_scores(job->result))
-        (void)show_all(job->result, job->see, job->user);
-    else if (job->see != NULL)
-        for (size_t i = 0; i < job->members.count && job->see(job->user, &job->members.elements[i]) == 0;)
-            i++;
+    if (job->see == NULL)
+        return;
+    if (has_scores(job->result) && job->members.count > 1)
+        qsort(job->members.elements, job->members.count, sizeof *job->members.elements, by_score);
+    for (size_t i = 0; i < job->members.count && job->see(job->user, &job->members.elements[i]) == 0;)
+        i++;
 }
 
 static blitzdb_status combine(void *user, size_t count, blitzdb *const sources[], blitzdb *result) {
@@ -280,7 +291,7 @@ static blitzdb_status combine(void *user, size_t count, blitzdb *const sources[]
     if (answer == BLITZDB_OK)
         answer = gather(job);
     bzd_members_deinit(&job->table);
-    if (answer >= 0 && (options->target != NULL || (job->see != NULL && has_scores(job->result))))
+    if (answer >= 0 && options->target != NULL)
         answer = bzd_members_store(&job->members, job->result);
     if (answer >= 0 && options->target == NULL)
         show_result(job);

@@ -219,7 +219,8 @@ static void shift(struct bzd_pairs *node, unsigned begin, unsigned at) {
 
 /** Distributes the slots evenly between a child and its right sibling. With `may_merge`, the two are merged
  * if they fit in one node. */
-static bool rebalance(struct bzd_pairs *node, unsigned slot, struct bzd_pair_memory *memory, bool may_merge) {
+static __attribute__((cold)) bool rebalance(struct bzd_pairs *node, unsigned slot,
+                                            struct bzd_pair_memory *memory, bool may_merge) {
     struct bzd_pairs **links = node->below->children + slot;
     if (!own(links, memory) || !own(links + 1, memory))
         return false;

@@ -355,7 +355,8 @@ static bool are_equal_strings(const struct bzd_json_node *a, const struct bzd_js
 }
 
 /** Compares two values. It gives up after `rows_left` rows, which only a damaged document can reach. */
-static bool are_equal(const struct bzd_json_node *a, const struct bzd_json_node *b, uint64_t *rows_left) {
+static __attribute__((cold)) bool are_equal(const struct bzd_json_node *a, const struct bzd_json_node *b,
+                                            uint64_t *rows_left) {
     if (a->kind != b->kind)
         return false;
     const size_t length = bzd_json_length(a);

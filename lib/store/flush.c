@@ -295,14 +295,20 @@ uint64_t bzd_flush_free_piece(struct bzd_store *store) {
     return bytes;
 }
 
+uint64_t bzd_flush_await_piece(struct bzd_store *store) {
+    uint64_t bytes;
+    while ((bytes = bzd_flush_free_piece(store)) == 0 && bzd_flush_is_pending(store))
+        bzd_thread_yield();
+    return bytes;
+}
+
 void bzd_flush_free_all(struct bzd_store *store) {
     if (!bzd_flush_is_pending(store))
         return;
     for (unsigned i = 0; i < BZD_ENTRY_ARENAS; i++)
         bzd_arena_begin_sweep(&store->arenas[i]);
-    while (bzd_flush_is_pending(store))
-        if (bzd_flush_free_piece(store) == 0)
-            bzd_thread_yield(); /* Other threads are still freeing the last tables. */
+    while (bzd_flush_await_piece(store) > 0)
+        continue;
     for (unsigned i = 0; i < BZD_ENTRY_ARENAS; i++) {
         bzd_arena_end_sweep(&store->arenas[i]);
         while (bzd_arena_trim(&store->arenas[i]))

@@ -44,6 +44,9 @@ static inline bool bzd_flush_is_pending(const struct bzd_store *store) {
 
 /** Frees about a hundred detached entries and returns their bytes, or 0 if it has found no work. */
 uint64_t bzd_flush_free_piece(struct bzd_store *store);
+/** Works like bzd_flush_free_piece(), but waits for its turn if other threads are freeing all remaining
+ * tables. */
+uint64_t bzd_flush_await_piece(struct bzd_store *store);
 /** Frees detached tables until none is left, and waits for those that other threads are freeing. */
 void bzd_flush_free_all(struct bzd_store *store);
 

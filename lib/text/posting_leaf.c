@@ -221,7 +221,8 @@ enum bzd_posting_outcome bzd_leaf_remove(struct bzd_text_node **link, struct bzd
     return BZD_POSTING_CHANGED;
 }
 
-struct bzd_text_node *bzd_leaf_split(struct bzd_text_node **link, struct bzd_text_memory *memory) {
+__attribute__((cold)) struct bzd_text_node *bzd_leaf_split(struct bzd_text_node **link,
+                                                           struct bzd_text_memory *memory) {
     uint32_t *cells = cells_of(*link);
     const size_t used = (*link)->count;
     size_t run = 0, cut = used / 2;

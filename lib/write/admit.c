@@ -14,10 +14,11 @@ static blitzdb_status admit_to_section(const blitzdb *db, size_t growth) {
         return bzd_refuse(db, "the section only reads; begin one that writes");
     if (growth == 0 || section->passes_limit || bzd_evict_has_room(section->core, growth))
         return BLITZDB_OK;
-    while (bzd_flush_free_piece(&section->core->store) > 0) /* The section may have flushed to make room. */
-        if (bzd_evict_has_room(section->core, growth))
-            return BLITZDB_OK;
-    bool may_grow = section->may_grow && bzd_evict_can_make_room(section->core, growth);
+    /* The section may have flushed to make room. */
+    while (bzd_flush_await_piece(&section->core->store) > 0 && !bzd_evict_has_room(section->core, growth))
+        continue;
+    bool may_grow = bzd_evict_has_room(section->core, growth) ||
+                    (section->may_grow && bzd_evict_can_make_room(section->core, growth));
     return may_grow ? BLITZDB_OK : BLITZDB_MEMORY_LIMIT;
 }
 

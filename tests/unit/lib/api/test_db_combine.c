@@ -93,3 +93,30 @@ Test(db_combine, reaches_the_limit_of_a_count_early) {
     cr_assert_eq(count_common(UINT32_MAX), MEMBER_COUNT + 1);
     cr_assert_eq(searches, 4 * MEMBER_COUNT + 1);
 }
+
+static uint64_t entry_bytes(void) {
+    blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
+    cr_assert_eq(blitzdb_stats(db, &stats), BLITZDB_OK);
+    return stats.entry_bytes;
+}
+
+static int note_entry_bytes(void *bytes_out, const blitzdb_element *element) {
+    cr_assert(element->size == 1 && element->score == 0);
+    *(uint64_t *)bytes_out = entry_bytes();
+    return 1;
+}
+
+/* Otherwise a read would make other writers evict keys. */
+Test(db_combine, keeps_a_result_without_a_target_out_of_the_store) {
+    const blitzdb_combine_options options = {
+        .struct_size = sizeof options, .kind = BLITZDB_UNION, .type = BLITZDB_TYPE_SORTED_SET};
+    const unsigned names[] = {1, 3};
+    const blitzdb_key keys[] = {{.data = &names[0], .size = sizeof *names},
+                                {.data = &names[1], .size = sizeof *names}};
+    uint64_t during = 0;
+    fill(1, MEMBER_COUNT, 2 * MEMBER_COUNT);
+    fill(3, 0, MEMBER_COUNT);
+    const uint64_t before = entry_bytes();
+    cr_assert_eq(blitzdb_combine(db, 2, keys, &options, note_entry_bytes, &during, NULL), BLITZDB_OK);
+    cr_assert_eq(during, before);
+}
