@@ -86,9 +86,9 @@ static enum bzs_change_result note_setting(struct bzs_config_change *change,
     return BZS_CHANGE_OK;
 }
 
-/** Applies a value to the staged configuration. */
+/** Splits the value where the setting takes a list, and applies it to the staged configuration. */
 static enum bzs_change_result stage(struct bzs_config_change *change, const struct bzs_setting *setting,
-                                    const char *value) {
+                                    char *value) {
     const struct bzs_config_place place = {.error = &change->error};
     struct bzs_config_line line = {2, {setting->name, value}};
     if (setting->change == BZS_RELOADS) {
@@ -98,6 +98,9 @@ static enum bzs_change_result stage(struct bzs_config_change *change, const stru
         else if (strcmp(value, path != NULL ? path : "") != 0)
             return refuse(change, "a client can only name the configured path, to have it read again");
     }
+    if (bzs_config_takes_list(setting->name) && setting->kind != BZS_WORDS &&
+        !bzs_config_split_list(&place, value, &line))
+        return BZS_CHANGE_REFUSED;
     bool staged = bzs_config_apply_setting(&change->staged, setting, &place, &line);
     return staged ? BZS_CHANGE_OK : BZS_CHANGE_REFUSED;
 }
@@ -113,8 +116,7 @@ static enum bzs_change_result check_name(struct bzs_config_change *change, const
 }
 
 /** Second step: is the value right? */
-static enum bzs_change_result check_value(struct bzs_config_change *change, const char *name,
-                                          const char *value) {
+static enum bzs_change_result check_value(struct bzs_config_change *change, const char *name, char *value) {
     const struct bzs_setting *setting = bzs_setting_find(name);
     return setting != NULL ? stage(change, setting, value) : BZS_CHANGE_OK;
 }

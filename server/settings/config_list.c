@@ -221,27 +221,28 @@ static bool set_list(struct bzs_config *config, const struct bzs_setting *settin
     }
 }
 
-/** Splits a single value at its spaces, which changes it, and sets the list of its words. */
-static bool set_split(struct bzs_config *config, const struct bzs_setting *setting,
-                      const struct bzs_config_place *place, char *value) {
-    struct bzs_config_line line = {1, {setting->name}};
+bool bzs_config_split_list(const struct bzs_config_place *place, char *value, struct bzs_config_line *line) {
     char *rest = NULL;
+    line->count = 1;
     for (char *word = strtok_r(value, " ", &rest); word != NULL; word = strtok_r(NULL, " ", &rest)) {
-        if (line.count == BZS_CONFIG_WORDS_MAX)
+        if (line->count == BZS_CONFIG_WORDS_MAX)
             return bzs_config_refuse(place, "too many values");
-        line.words[line.count++] = word;
+        line->words[line->count++] = word;
     }
-    return set_list(config, setting, place, &line);
+    return true;
 }
 
-/** The list may be one value, as in CONFIG SET or within quotes in a file. */
+/** A file may put the whole list within quotes. */
 bool bzs_config_apply_list(struct bzs_config *config, const struct bzs_setting *setting,
                            const struct bzs_config_place *place, const struct bzs_config_line *line) {
-    if (line->count != 2 || (!bzs_config_is_client(place) && strchr(line->words[1], ' ') == NULL))
+    if (line->count != 2 || strchr(line->words[1], ' ') == NULL)
         return set_list(config, setting, place, line);
     char *value = strdup(line->words[1]);
+    if (value == NULL)
+        return bzs_config_refuse(place, "out of memory");
+    struct bzs_config_line words = {1, {setting->name}};
     const bool is_set =
-        value != NULL ? set_split(config, setting, place, value) : bzs_config_refuse(place, "out of memory");
+        bzs_config_split_list(place, value, &words) && set_list(config, setting, place, &words);
     free(value);
     return is_set;
 }

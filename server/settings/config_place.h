@@ -111,6 +111,9 @@ bool bzs_config_apply_text(struct bzs_config *config, const struct bzs_config_pl
 bool bzs_config_apply_setting(struct bzs_config *config, const struct bzs_setting *setting,
                               const struct bzs_config_place *place, const struct bzs_config_line *line);
 
+/** Splits `value` in place at its spaces, and makes its words the values of `line`. */
+bool bzs_config_split_list(const struct bzs_config_place *place, char *value, struct bzs_config_line *line);
+
 /** Applies a setting that has a list of values: BZS_SAVE, BZS_LIMITS, BZS_PERCENTILES or BZS_SHUTDOWN. */
 bool bzs_config_apply_list(struct bzs_config *config, const struct bzs_setting *setting,
                            const struct bzs_config_place *place, const struct bzs_config_line *line);

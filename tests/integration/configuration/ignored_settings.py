@@ -203,8 +203,7 @@ def case_shutdown_on_signal(options):
         expect("memory only" in client_of(server).ask("CONFIG", "SET", "shutdown-on-sigint", "save"), "nowhere to save")
         status, said = server.refuse("--shutdown-on-sigterm", "save", "--check-config")
         expect(status == 1 and "set 'dir'" in said, said)
-        status, said = server.refuse("--shutdown-on-sigterm", "nosave now", "--check-config")
-        expect(status == 0, "a list in one argument: " + said)
+    accepts(options, 'shutdown-on-sigterm "nosave now"')
 
 
 def case_source_address(options):
