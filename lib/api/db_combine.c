@@ -274,8 +274,11 @@ static void show_result(const struct combining *job) {
         return;
     if (has_scores(job->result) && job->members.count > 1)
         qsort(job->members.elements, job->members.count, sizeof *job->members.elements, by_score);
-    for (size_t i = 0; i < job->members.count && job->see(job->user, &job->members.elements[i]) == 0;)
-        i++;
+    for (size_t i = 0; i < job->members.count; i++) {
+        job->members.elements[i].score += 0.0; /* This turns -0 into 0, as storing a score does. */
+        if (job->see(job->user, &job->members.elements[i]) != 0)
+            break;
+    }
 }
 
 static blitzdb_status combine(void *user, size_t count, blitzdb *const sources[], blitzdb *result) {

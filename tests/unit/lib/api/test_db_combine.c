@@ -1,6 +1,8 @@
 /** Differences and limited intersections search no more members than they have to. */
 #include "types/type_sorted_set.h" /* before the fixture, whose `db` its parameters would shadow */
 
+#include <math.h>
+
 #include "db_fixture.h"
 
 enum { SOURCE_COUNT = 100, MEMBER_COUNT = 1000 };
@@ -119,4 +121,23 @@ Test(db_combine, keeps_a_result_without_a_target_out_of_the_store) {
     const uint64_t before = entry_bytes();
     cr_assert_eq(blitzdb_combine(db, 2, keys, &options, note_entry_bytes, &during, NULL), BLITZDB_OK);
     cr_assert_eq(during, before);
+}
+
+static int note_score(void *score_out, const blitzdb_element *element) {
+    *(double *)score_out = element->score;
+    return 1;
+}
+
+Test(db_combine, returns_no_negative_zero) {
+    const double weight = -1;
+    const blitzdb_combine_options options = {.struct_size = sizeof options,
+                                             .kind = BLITZDB_UNION,
+                                             .type = BLITZDB_TYPE_SORTED_SET,
+                                             .weights = &weight};
+    const unsigned name = 1;
+    const blitzdb_key key = {.data = &name, .size = sizeof name};
+    double score = 1;
+    fill(name, 0, 1);
+    cr_assert_eq(blitzdb_combine(db, 1, &key, &options, note_score, &score, NULL), BLITZDB_OK);
+    cr_assert(score == 0 && !signbit(score));
 }
