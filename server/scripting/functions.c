@@ -255,11 +255,14 @@ static bool load(lua_State *lua, struct bzs_call *call, const struct bzs_functio
 static bool take_argument(lua_State *lua, struct bzs_call *call, const struct bzs_functions_change *change) {
     if (change->kind == BZS_FUNCTIONS_RESTORE) {
         struct bzs_rdb_libraries libraries;
+        /* A dump holds libraries that were accepted one by one, each within the memory limit. */
+        bzs_interpreter_begin_setup(bzs_interpreter_of(lua));
         begin_codes(lua, &libraries);
         bzs_rdb_libraries_open(&libraries, change->argument);
         bool is_ok = finish_codes(lua, call, &libraries);
         for (int i = 1; is_ok && (lua_rawgeti(lua, -1, i), !lua_isnil(lua, -1)); i++)
             is_ok = load(lua, call, change);
+        bzs_interpreter_end_setup(bzs_interpreter_of(lua));
         return is_ok;
     }
     lua_rawgeti(lua, OLD, LIBRARIES);

@@ -179,6 +179,11 @@ def check_libraries_in_a_new_interpreter(client):
     expect("script-memory-limit" in refusal, "the interpreter runs out of memory and is replaced")
     reply = client.ask("FCALL", "f0", 0)
     expect(reply == 2**20 + 1, "the function replies %r" % reply)
+    dump = client.ask("FUNCTION", "DUMP")
+    expect(client.ask("FUNCTION", "FLUSH") == b"OK", "the libraries are removed")
+    expect("script-memory-limit" in client.ask("EVAL", "local t while true do t = {t} end", 0), "it is replaced again")
+    reply = client.ask("FUNCTION", "RESTORE", dump)
+    expect(reply == b"OK", "the restore replies %r" % reply)
 
 
 def main():
