@@ -90,7 +90,8 @@ static void warn_of_disk(const struct bzt_member *member, const struct bzt_group
         printf("warning: the disk of %s is slow: a sync takes %" PRIu64 " ms\n", member->address,
                own->slow_sync_ms);
     if (own->has_snapshot_failed)
-        printf("warning: %s could not store a Raft snapshot; check its log and its free disk space\n",
+        printf("warning: %s could not store a Raft snapshot; check its log and its free disk space, and then "
+               "run BGSAVE on it\n",
                member->address);
 }
 
@@ -189,8 +190,8 @@ static bool check_storage(struct task *task, const struct bzt_member *member) {
     struct bzt_group own;
     return !ask_member(&task->visit, member, &own) || !(own.is_disk_full || own.has_snapshot_failed) ||
            bzt_error_set(&task->visit.error,
-                         "%s cannot store the data; check its log and its free disk space. It stays listed "
-                         "and keeps trying",
+                         "%s could not store the data at its last attempt; check its log and its free disk "
+                         "space. It stays listed and retries by itself",
                          task->address);
 }
 
