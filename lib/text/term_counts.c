@@ -2,8 +2,8 @@
 
 enum { SLOTS_MIN = 256, KEPT_BYTES = 16 * 1024 };
 
-void bzd_term_counts_init(struct bzd_term_counts *counts, const blitzdb_env *env,
-                          const struct bzd_hash_key *hash_key) {
+__attribute__((cold)) void bzd_term_counts_init(struct bzd_term_counts *counts, const blitzdb_env *env,
+                                                const struct bzd_hash_key *hash_key) {
     counts->hash_key = hash_key;
     bzd_buffer_init(&counts->terms, env);
     bzd_buffer_init(&counts->words, env);
@@ -32,7 +32,7 @@ static inline uint32_t *find_slot(const struct bzd_term_counts *counts, struct b
 }
 
 /** Enlarges the hash table, and reserves room for the terms that fill half of it. */
-static bool grow(struct bzd_term_counts *counts) {
+static __attribute__((cold)) bool grow(struct bzd_term_counts *counts) {
     const size_t count = bzd_term_counts_size(counts), slots = count > 0 ? 8 * count : SLOTS_MIN;
     counts->slots.size = 0;
     if (bzd_buffer_reserve(&counts->slots, slots * sizeof(uint32_t)) != BLITZDB_OK ||

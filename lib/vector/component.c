@@ -38,7 +38,7 @@ double bzd_component_load(enum bzd_component type, const void *vector, size_t in
 }
 
 /** Rounds a double to a 16-bit format that has `fraction` bits after the point. Ties go to the even value. */
-static uint16_t narrow(double number, int fraction) {
+static __attribute__((noinline)) uint16_t narrow(double number, int fraction) {
     const uint64_t bits = bzd_bits_of_double(number), one = (uint64_t)1 << 52;
     const uint64_t sign = bits >> 48 & HALF_SIGN, infinity = (uint64_t)(HALF_SIGN - (1 << fraction));
     const int exponent = (int)(bits >> 52 & 0x7FF) - 1023 + (1 << (14 - fraction)) - 1;

@@ -4,8 +4,7 @@
 #include "store/shard_deadlines.h"
 
 const char bzd_reason_needs_database[] =
-    "a transaction or a batch only takes calls on keys, and this call concerns the database; make it on the "
-    "database's handle, outside of the transaction";
+    "a transaction or a batch only takes calls on keys; make this call on the database's handle";
 const char bzd_reason_needs_no_section[] =
     "this call waits for the disk or for all locks; make it outside of the section";
 const char bzd_reason_batch_cannot_read[] =

@@ -17,6 +17,8 @@ enum {
     /* A write that fits leaves so much unused, or a sixteenth of the limit if that is less: for small steps
      * of a table, which it does not announce, and for several threads that take them at once. */
     MARGIN_BYTES = 4096,
+    /* The tables of a shard keep about this much when all of its keys have been evicted. */
+    EMPTY_SHARD_BYTES = 3072,
     /* Once evicting, a write frees this part of the limit more: it has a shard locked and in the cache. */
     SPARE_SHARE = 512,
     /* A write that holds locks cannot compress, so it may pass the limit by this part and compress
@@ -95,14 +97,17 @@ uint64_t bzd_evict_ceiling(const struct bzd_core *core) {
     return limit == 0 ? UINT64_MAX : minus(limit, overhead);
 }
 
-static bool can_make_room(uint32_t eviction, uint64_t limit, uint64_t demand) {
-    return eviction != BLITZDB_EVICTION_NONE && demand <= limit;
+/** A write of nearly the whole limit must leave room for the tables, or it would evict every key in vain. */
+static bool can_make_room(const struct bzd_core *core, uint32_t eviction, uint64_t limit, uint64_t demand) {
+    const uint64_t remains =
+        smaller(core->store.table_claim, (uint64_t)core->store.shard_count * EMPTY_SHARD_BYTES);
+    return eviction != BLITZDB_EVICTION_NONE && demand <= limit - smaller(remains, limit / 2);
 }
 
 bool bzd_evict_can_make_room(const struct bzd_core *core, size_t growth) {
     uint64_t limit = atomic_load_explicit(&core->memory_limit, memory_order_relaxed);
     const uint64_t demand = demand_of(limit, growth);
-    return limit == 0 || can_make_room(atomic_load(&core->eviction), limit, demand) ||
+    return limit == 0 || can_make_room(core, atomic_load(&core->eviction), limit, demand) ||
            (core->store.dictionaries.current != 0 && fits(core, limit + limit / OVERSHOOT_SHARE, demand));
 }
 
@@ -348,7 +353,7 @@ static blitzdb_status evict_for(struct bzd_core *core, uint64_t limit, uint64_t 
          compress_for(core, limit, demand, owed, eviction != BLITZDB_EVICTION_NONE)) ||
         core->is_replica)
         return BLITZDB_OK;
-    if (!can_make_room(eviction, limit, demand)) {
+    if (!can_make_room(core, eviction, limit, demand)) {
         core->store.dictionaries.needs_room = true;
         return BLITZDB_MEMORY_LIMIT;
     }

@@ -251,6 +251,17 @@ Test(evict, large_write) {
     cr_assert_eq(count_keys(db), keys, "nothing goes for what can never fit");
 }
 
+Test(evict, keeps_the_keys_if_a_value_leaves_no_room_for_the_tables) {
+    enum { LIMIT = 1 << 20 };
+    static const char value[LIMIT - 16384];
+    reopen_with(128, LIMIT, BLITZDB_EVICTION_ALLKEYS_LRU);
+    for (uint64_t number = 0; number < 4000; number++)
+        cr_assert_eq(set_number(number, 8, false), BLITZDB_OK);
+    cr_assert_eq(blitzdb_set(db, "large", 5, value, sizeof value), BLITZDB_MEMORY_LIMIT);
+    cr_assert_eq(count_keys(db), 4000);
+    cr_assert_eq(blitzdb_set(db, "large", 5, value, LIMIT - LIMIT / 4), BLITZDB_OK);
+}
+
 /* However many entries a value takes the place of, there is room for it. */
 Test(evict, large_write_among_small_entries) {
     enum { LARGE = 2 * 1024 * 1024 };
