@@ -217,7 +217,9 @@ static blitzdb_status cache_estimate(struct hll_write *write) {
     blitzdb_status status = load_target(write);
     if (status != BLITZDB_OK)
         return status;
-    write->gap = sizeof(int64_t); /* a single range cannot fail halfway */
+    /* This gap joins all changed bytes of the cached count into one patch, so the write cannot fail halfway.
+     */
+    write->gap = sizeof(int64_t);
     write->has_changed = bzd_hll_cached(write->hll.bytes) < 0;
     if (write->has_changed)
         bzd_hll_cache(&write->hll, bzd_hll_estimate(write->hll.bytes));

@@ -13,7 +13,7 @@
 
 enum {
     CHUNK_BYTES_MAX = 4096,
-    WINDOWS_PER_PIECE = 16, /* One call reads at most so many times the size of a piece from a string. */
+    WINDOWS_PER_PIECE = 16, /* One call reads at most this many times the size of a piece from a string. */
 };
 
 struct blitzdb_piece_reader {
@@ -22,7 +22,8 @@ struct blitzdb_piece_reader {
     unsigned type;   /**< the type of the key when the pass began */
     bool is_reading; /**< The pass has more pieces. */
     bool is_sound; /**< All pieces so far were made without a failure, so the next pass may build on them. */
-    uint64_t base; /**< the `base` of the next piece; see piece_format.h */
+    /** 0 if the next piece replaces the key, and otherwise 1 plus the size that the key must already have. */
+    uint64_t base;
     struct bzd_buffer piece;
     struct bzd_value_diff diff;
     /* These fields are used for a string. */

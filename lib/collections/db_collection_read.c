@@ -209,7 +209,8 @@ static uint64_t rank_of_turn(const struct draw *draw, uint64_t turn) {
     return turn;
 }
 
-/** Restricts a draw to the `count` elements that have not expired. Without memory the draw is only slower. */
+/** Restricts a draw to the `count` elements that have not expired. If memory runs out, the draw is only
+ * slower. */
 static void list_live_ranks(struct draw *draw, const struct bzd_reading *reading, uint64_t count,
                             const blitzdb_env *env) {
     struct bzd_place place;

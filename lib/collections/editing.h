@@ -6,7 +6,8 @@
  * Most calls make a single edit, which is atomic by itself, so it is applied *in place* once its record has
  * room. The same holds for a PUT with *piggybacked* edits, which follow it and cannot fail because they need
  * no memory. Several edits are also made in place if they all add new elements, which can be removed again
- * without memory, if they all remove elements from pages that are not shared, or as put_in_place.h describes.
+ * without allocating, if they all remove elements from pages that are not shared, or as put_in_place.h
+ * describes.
  */
 #ifndef BZD_EDITING_H
 #define BZD_EDITING_H

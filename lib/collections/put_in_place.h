@@ -4,8 +4,8 @@
  * shared.
  *
  * Only growth needs memory. So the elements are first added, their values lengthened and their new scores
- * inserted, all of which can be undone without memory. Once nothing can fail any more, the other values are
- * shortened and the old scores are removed.
+ * inserted, all of which can be undone without allocating. Once nothing can fail any more, the other values
+ * are shortened and the old scores are removed.
  */
 #ifndef BZD_PUT_IN_PLACE_H
 #define BZD_PUT_IN_PLACE_H

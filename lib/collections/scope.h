@@ -33,7 +33,7 @@ struct bzd_scope {
     blitzdb_status (*keep_call)(blitzdb_batch *batch, const struct bzd_call *call);
     struct blitzdb_value *value;
     const struct bzd_scoped_view *view;
-    const char **refusal; /**< the `refusal` of the scope's handles */
+    const char **refusal; /**< receives the text for blitzdb_handle_error() from the scope's handles */
 };
 
 struct blitzdb_value {

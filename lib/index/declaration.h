@@ -2,9 +2,9 @@
  * @file
  * @brief Validates the declaration of an index, and encodes it as an attachment.
  *
- * The name of the attachment is `blitzdb.index.`, the stored keyspace as a varint counted from `a`, and the
- * name of the index. In the layout of its value, v is a varint, s is a varint length and that many bytes, and
- * t is like s but ends in a zero byte:
+ * The name of the attachment is `blitzdb.index.`, the stored keyspace (see store/keyspaces.h) as a varint
+ * counted from `a`, and the name of the index. In the layout of its value, v is a varint, s is a varint
+ * length and that many bytes, and t is like s but ends in a zero byte:
  *
  *     v version   v type   v prefixes   v fields   s note
  *     each prefix:   s bytes

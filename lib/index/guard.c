@@ -40,7 +40,7 @@ static void exchange(uint8_t *before, uint8_t *after) {
 /** Reports a change without taking the index lock exclusively. Returns false if that is not possible. */
 static bool change_in_parallel(const struct bzd_index_prefix *first, const struct bzd_shard *shard,
                                uint8_t *before, uint8_t *after, bool exchanges) {
-    struct bzd_parallel_write write; /* It is too large to be cleared. */
+    struct bzd_parallel_write write; /* It is not zeroed, because it is large. */
     write.all = first->index->all;
     write.changes.count = 0;
     write.changes.is_incomplete = false;

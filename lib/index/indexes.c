@@ -7,7 +7,7 @@
 #include "index/prefix_table.h"
 #include "index/vectors.h"
 
-/** Creates the structure that holds all indexes. Returns NULL without memory. */
+/** Creates the structure that holds all indexes. Returns NULL if memory runs out. */
 static struct bzd_indexes *create_all(struct bzd_core *core) {
     struct bzd_indexes *all = bzd_alloc_zeroed(&core->env, sizeof *all);
     if (all == NULL || bzd_mutex_init(&all->unique_mutex) != BLITZDB_OK)

@@ -54,7 +54,7 @@ bool bzd_json_field_read(struct bzd_json_field *field, const uint8_t *entry, str
                          bzd_field_value_fn fn, void *user);
 
 /** Converts each vector of a document into `scratch`, and passes it to `fn`. A vector is a match that is an
- * array of the declared number of numbers, or else all matches together. Returns false without memory. */
+ * array of the declared number of numbers, or else all matches together. Returns false if memory runs out. */
 bool bzd_json_field_each_vector(struct bzd_json_field *field, const uint8_t *entry, void *scratch,
                                 bzd_field_value_fn fn, void *user);
 /** Converts the first vector of a document into `vector_out`, which may be NULL. Returns false if it has

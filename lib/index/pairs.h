@@ -82,7 +82,7 @@ bool bzd_pairs_change(struct bzd_pairs **root, struct bzd_pair_memory *memory,
 bool bzd_pairs_approach_leaf(struct bzd_pair_path *path);
 /** Returns the latch of the leaf that a path has reached. */
 _Atomic bool *bzd_pairs_latch_of(const struct bzd_pair_path *path);
-/** Returns true if a latched leaf can gain and lose so many pairs without being split, merged or freed. */
+/** Returns true if a latched leaf can gain and lose this many pairs without being split, merged or freed. */
 bool bzd_pairs_leaf_allows(const struct bzd_pair_path *path, unsigned additions, unsigned removals);
 /** Works like bzd_pairs_find_code() within a latched leaf. Returns false if another leaf has to be read. */
 bool bzd_pairs_find_code_in_leaf(const struct bzd_pair_path *path, const uint8_t **entry_out);

@@ -22,7 +22,7 @@ struct bzd_orders {
     _Atomic uint64_t map_version; /**< the version of the keyspace map by which the trees were chosen */
     _Atomic uint32_t next_shard;  /**< the shard in which sorting continues */
     /* guarded by `lock` */
-    unsigned sorted_keyspace; /**< the stored keyspace that is being sorted */
+    unsigned sorted_keyspace; /**< the stored keyspace (see store/keyspaces.h) that is being sorted */
     uint64_t next_bucket;     /**< the scan cursor in that shard's table */
     bool is_unsorted[BLITZDB_KEYSPACES_MAX];
     struct bzd_key_tree trees[BLITZDB_KEYSPACES_MAX];

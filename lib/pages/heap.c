@@ -282,7 +282,7 @@ bool bzd_heap_has_spare(struct bzd_heap *heap, size_t size) {
     return find(heap, size, NULL);
 }
 
-/** Frees the oldest spare if it has been kept for at least so many rounds, and returns whether it did. */
+/** Frees the oldest spare if it has been kept for at least this many rounds, and returns whether it did. */
 static bool free_oldest(struct bzd_heap *heap, unsigned rounds_min) {
     struct bzd_spare spare = {0};
     bzd_mutex_acquire(&heap->mutex);

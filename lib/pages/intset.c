@@ -146,7 +146,7 @@ void bzd_intset_remove(struct bzd_tree *tree, unsigned rank) {
         bzd_heap_release(tree->home.heap, tree->root);
         tree->root = 0;
     } else if (sizeof *set + distances_size(set->head.size, set->width) < set->block_size * 3u / 4) {
-        (void)resize(tree, set->head.size); /* Without memory the intset keeps its block. */
+        (void)resize(tree, set->head.size); /* If memory runs out, the intset keeps its block. */
     }
 }
 

@@ -4,9 +4,9 @@
 #include "vector/ivf_probe.h"
 
 enum {
-    EXACT_KEYS = 1024,   /**< up to so many keys are always measured exactly */
-    BREADTH_MIN = 16,    /**< an approximate search keeps at least so many neighbours */
-    BLOCKS_PER_STEP = 4, /**< scanning so many blocks counts as examining one key */
+    EXACT_KEYS = 1024,   /**< up to this many keys are always measured exactly */
+    BREADTH_MIN = 16,    /**< an approximate search keeps at least this many neighbours */
+    BLOCKS_PER_STEP = 4, /**< scanning this many blocks counts as examining one key */
     SHORT_BATCH = 16,
 };
 

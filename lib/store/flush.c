@@ -160,8 +160,8 @@ static void remove_each(struct bzd_store *store, struct bzd_shard *shard, struct
 }
 
 /**
- * Returns true if even a few keys may take long to free, because the heap holds so much. While a read view is
- * open they are removed anyway, because the view can then count their size exactly.
+ * Returns true if even a few keys may take long to free, because the heap holds much data. While a read view
+ * is open they are removed anyway, because the view can then count their size exactly.
  */
 static bool has_large_values(const struct bzd_store *store) {
     return store->views == NULL && heap_bytes(store) > BYTES_PER_PIECE;

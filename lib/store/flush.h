@@ -14,8 +14,8 @@
 
 #include "store/store.h"
 
-/** Detaches the keys of a stored keyspace, or those of ::BZD_ALL_KEYSPACES. All shards are locked for
- * writing. */
+/** Detaches the keys of one keyspace, given by its stored number (keyspaces.h), or those of
+ * ::BZD_ALL_KEYSPACES. The caller holds all shard locks for writing. */
 void bzd_flush_detach(struct bzd_store *store, unsigned keyspace);
 
 /**

@@ -16,7 +16,7 @@ struct bzd_patch;
 struct bzd_shard;
 struct bzd_txn;
 
-/** In a flush, this value means every stored keyspace. */
+/** In a flush, this value means every stored keyspace (see store/keyspaces.h). */
 enum { BZD_ALL_KEYSPACES = BLITZDB_KEYSPACES_MAX };
 
 /** Tables that a flush has detached (flush.h). The list is empty if `first` is NULL. */

@@ -111,7 +111,8 @@ static uint64_t bytes_given_up(const struct bzd_read_view *view, const uint8_t *
     return kept < before.bytes ? before.bytes - kept : 0;
 }
 
-/** Returns the bytes of the pages that two versions of a collection have in common, or fewer without memory.
+/** Returns the bytes of the pages that two versions of a collection have in common, or fewer if memory runs
+ * out.
  */
 static uint64_t common_bytes(const struct bzd_read_view *view, const struct bzd_value *old,
                              const struct bzd_value *current) {

@@ -87,7 +87,8 @@ struct bzd_read_view {
     uint64_t flushed_bytes; /**< the part of `bytes` that flushes have left to the view */
     bool holds_whole_heap;  /**< `flushed_bytes` includes all collections and large strings. */
     /* constant */
-    uint16_t rows[BLITZDB_KEYSPACES_MAX]; /**< the row of `partitions` for each stored keyspace */
+    uint16_t rows[BLITZDB_KEYSPACES_MAX]; /**< the row of `partitions` for each stored keyspace (see
+                                             store/keyspaces.h) */
 };
 
 /** The place of a key whose shard is locked for writing. */

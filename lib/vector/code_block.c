@@ -10,7 +10,7 @@
 
 enum {
     LEVEL_MAX = 15, /**< a dimension of the query has four bits, so a byte can hold the sum of two rows */
-    ROWS_MAX = 512, /**< 16 bits can hold the sum of so many rows */
+    ROWS_MAX = 512, /**< 16 bits can hold the sum of this many rows */
     AHEAD = 1024,   /**< the distance of prefetching, in bytes */
 };
 

@@ -48,12 +48,12 @@ struct bzd_ivf {
     void *vectors[2]; /**< room for two vectors of the field, for the caller */
 };
 
-/** Creates an empty inverted file for a field, which is borrowed. Returns NULL without memory. */
+/** Creates an empty inverted file for a field, which is borrowed. Returns NULL if memory runs out. */
 struct bzd_ivf *bzd_ivf_create(const blitzdb_env *env, const blitzdb_field *field);
 void bzd_ivf_destroy(struct bzd_ivf *ivf);
 
 /** Adds an entry, whose vector bzd_point_load() has put into `ivf->point`. Returns the number of its cell, or
- * 0 without memory. */
+ * 0 if memory runs out. */
 uint32_t bzd_ivf_add(struct bzd_ivf *ivf, const uint8_t *entry);
 /** Works like bzd_ivf_cell_replace() on the cell that has this number. */
 bool bzd_ivf_replace(struct bzd_ivf *ivf, uint32_t number, const uint8_t *entry, const uint8_t *heir);

@@ -9,7 +9,7 @@
 #include "vector/simd.h"
 
 enum {
-    STEP = 16,      /**< so many components are summed while a cache line is prefetched */
+    STEP = 16,      /**< this many components are summed while a cache line is prefetched */
     OWN_SQUARE = 0, /**< an internal metric: the square of the vector's own length */
 };
 

@@ -15,12 +15,12 @@
 struct bzd_training_host {
     /** Returns the vector with which an entry was added. NULL counts as a lack of memory. */
     const void *(*read)(struct bzd_training_host *host, const uint8_t *entry);
-    /** Reports that an entry has moved to another cell. Returns false without memory. */
+    /** Reports that an entry has moved to another cell. Returns false if memory runs out. */
     bool (*move)(struct bzd_training_host *host, const uint8_t *entry, uint32_t from, uint32_t to);
 };
 
 /** Does the work that one added or removed point pays for, which is to read a few vectors at most. Returns
- * false without memory. */
+ * false if memory runs out. */
 bool bzd_training_step(struct bzd_ivf *ivf, struct bzd_training_host *host);
 
 #endif

@@ -1,7 +1,7 @@
 /**
  * @file
  * @brief The data that the fast path of a call on one string needs to find its shard. Each of the first few
- * stored keyspaces has its own.
+ * stored keyspaces (see store/keyspaces.h) has its own.
  *
  * A fast path without shards is *closed*, and sends the call along the general path. That is so if the handle
  * belongs to a section, if the processor has no AES, and in a forked child, which finds this memory wiped.

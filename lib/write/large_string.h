@@ -13,7 +13,7 @@ struct bzd_large_string {
     struct bzd_string_blob *blob;     /**< the copy of the value, or NULL if the value was not prepared */
     struct bzd_string_blob *replaced; /**< the key's old value, which is freed after the key is unlocked */
     struct bzd_parts_log parts;       /**< the parts of a SET record without an expiry */
-    unsigned keyspace;                /**< the stored keyspace in that record */
+    unsigned keyspace;                /**< the stored keyspace (see store/keyspaces.h) in that record */
     bool is_joined; /**< The transaction's record uses the parts. The caller clears it if the commit fails. */
 };
 

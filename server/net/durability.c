@@ -39,8 +39,9 @@ static bool has_lease(const struct bzs_worker *worker) {
 }
 
 /**
- * Takes step 2 of raft/consensus/raft_status.h. If a leader's lease has expired, its replies are held and the
- * step is repeated when the lease is renewed.
+ * Checks the lease after a command has used data, and on a leader holds the reply until that data is
+ * committed. If a leader's lease has expired, its replies are held and the check is repeated when the lease
+ * is renewed. See raft/consensus/raft_status.h.
  */
 static void note_data_access(struct bzs_loop *loop, struct bzs_connection *connection) {
     struct bzs_server *server = loop->worker.server;
@@ -147,7 +148,8 @@ static void discard_held(struct bzs_loop *loop) {
 }
 
 /**
- * Takes step 3 of raft/consensus/raft_status.h, and handles the end of a role epoch and the loss of slots.
+ * Releases the held replies whose log position is committed, and handles the end of a role epoch and the loss
+ * of slots.
  */
 static void follow_raft(struct bzs_loop *loop) {
     struct bzs_worker *worker = &loop->worker;

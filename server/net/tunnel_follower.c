@@ -256,7 +256,8 @@ void bzs_tunnel_follower_end(struct bzs_tunnel *tunnel, const char *error) {
         return;
     }
     tunnel->closes_at_pause = true;
-    tunnel->last_error = error != NULL ? strdup(error) : NULL; /* Without memory, the error is left out. */
+    /* If memory runs out, the error is left out. */
+    tunnel->last_error = error != NULL ? strdup(error) : NULL;
     (void)bzs_tunnel_follower_pause(session);
 }
 

@@ -21,7 +21,7 @@ struct bzs_lookups {
     blitzdb_status few[BZS_DATA_KEYS_INLINE];
 };
 
-/** Returns false after replying with an error. */
+/** Prepares `lookups` for the keys from argument `first` on. Returns false after replying with an error. */
 bool bzs_lookups_begin(struct bzs_lookups *lookups, struct bzs_call *call, size_t first);
 
 /** Also begins a transaction over the keys from argument `target` on, so that the misses are reported before

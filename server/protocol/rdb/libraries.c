@@ -36,7 +36,9 @@ static struct bzs_rdb_prefix advanced(struct bzs_rdb_prefix end, const void *byt
     return (struct bzs_rdb_prefix){end.offset + size, blitzdb_rdb_crc(end.crc, bytes, size)};
 }
 
-/** The checksum in the footer continues that of `end` only if the bytes before the tail are unchanged. */
+/** Starts iterating over the stored libraries after the prefix `end`. Returns false if the prefix is empty or
+ * has changed, or if the rest cannot be read. To detect a change, it extends the prefix's CRC over the rest
+ * and compares the result with the footer. */
 static bool open_tail(struct bzs_rdb_libraries *libraries, blitzdb *db, struct bzs_rdb_prefix end) {
     void *tail;
     size_t size;

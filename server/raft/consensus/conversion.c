@@ -17,8 +17,8 @@ enum { FIRST_TERM = 1, CONFIGURATION_INDEX = 1, SNAPSHOT_INDEX = 2 };
 static const char DOING[] = "converting the single server's database";
 
 /**
- * A conversion that is not committed yet. The fields from `metadata` on are the inputs and results of step 1,
- * which runs as ::BZS_WORK_SNAPSHOT.
+ * A conversion that is not committed yet. The fields from `metadata` on are the inputs and results of writing
+ * the Raft snapshot, which runs as ::BZS_WORK_SNAPSHOT.
  */
 struct bzs_conversion {
     blitzdb_file *lock; /**< Keeps a single server from changing the database after it was loaded. */
@@ -32,7 +32,7 @@ struct bzs_conversion {
     blitzdb_error error; /**< Why the database could not be read. */
 };
 
-/* ---- Step 1, as BZS_WORK_SNAPSHOT ---- */
+/* ---- Writing the Raft snapshot, as BZS_WORK_SNAPSHOT ---- */
 
 static int report_progress(void *user, const blitzdb_progress *progress) {
     const struct bzs_conversion *conversion = user;
@@ -108,7 +108,7 @@ void bzs_conversion_cancel(struct bzs_member *member) {
         member->conversion->is_canceled = true;
 }
 
-/* ---- Step 4 ---- */
+/* ---- Publishing the snapshot and removing the single server's files ---- */
 
 /** Makes the staged snapshot the member's. The term comes first, because a snapshot must not be ahead of it.
  */
@@ -231,7 +231,8 @@ static void fail_unchanged(struct bzs_member *member, const char *why) {
     (void)bzs_member_fail(member, "the single server's database is unchanged and cannot be converted", why);
 }
 
-/** Takes steps 3 and 4. They may wait for the disk, because nobody expects heartbeats from this member yet.
+/** Commits the conversion by renaming the MANIFEST, and publishes the snapshot. This may wait for the disk,
+ * because nobody expects heartbeats from this member yet.
  */
 static void commit(struct bzs_member *member) {
     const struct bzs_member_setup *setup = &member->setup;

@@ -15,8 +15,8 @@
  * Unlike Raft as described there, the leader runs a command before it is committed, and the log holds the
  * resulting changes instead of the command. The thesis compares the two approaches in section 11.6.
  *
- *     raft_send.c, raft_receive.c   AppendEntries, RequestVote, pre-vote, TimeoutNow
- *     replicate.c                   sending entries and snapshot chunks to the followers
+ *     raft_send.c, raft_receive.c   sending votes, results and TimeoutNow; receiving all messages
+ *     replicate.c                   sending AppendEntries and snapshot chunks to the followers
  *     raft_step.c                   the calls of libraft; the commit index
  *     propose.c                     turning the leader's changes into entries
  *     persist.c, slow_disk.c        syncing term, vote and entries; a leader whose disk is slow

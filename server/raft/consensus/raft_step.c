@@ -76,7 +76,8 @@ static void handle_update(struct bzs_member *member, const struct raft_update *u
         store_hard_state(member);
     /*
      * The commit index advances here. On a leader, libraft raises it when a quorum has stored an entry of the
-     * current term (thesis, sections 3.5 and 3.6.2). A follower learns it from AppendEntries.
+     * current term (thesis, sections 3.5 and 3.6.2). A follower learns it from AppendEntries, or in
+     * bzs_applied_receive_commit().
      */
     if (raft_commit_index(&member->raft) > member->commit_index && !member->has_failed)
         member->commit_index = raft_commit_index(&member->raft);

@@ -90,8 +90,8 @@ static const void *find_payload(struct bzs_member *member, uint64_t index) {
 
 /**
  * Sends the waiting entries that are ready, and returns true if there were any. Each entry gets its own
- * message, because libraft records the wrong index for a configuration change that is not the first entry of
- * its message.
+ * AppendEntries message, because libraft records the wrong index for a configuration change that is not the
+ * first entry of its message.
  */
 static bool send_entries(struct bzs_member *member, struct bzs_peer_state *follower, const char *address) {
     unsigned count = 0;

@@ -86,7 +86,7 @@ void bzs_snapshot_fetch_receive_chunk(struct bzs_member *member, const struct bz
     if (!is_fetching_from(pending, chunk) || !pending->awaits_chunk ||
         chunk->offset != pending->received_end || chunk->body.size == 0)
         return;
-    /* Without memory the chunk counts as lost, and is requested again. */
+    /* If memory runs out, the chunk counts as lost, and is requested again. */
     if (bzs_fifo_push(member->setup.env, &pending->received, chunk->body.data, chunk->body.size) != 0)
         return;
     pending->received_end += chunk->body.size;

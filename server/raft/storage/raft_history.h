@@ -35,8 +35,9 @@ struct bzs_raft_history {
     int64_t prune_at_ms;
     bool has_made_room;
     /* These fields are atomic. */
-    _Atomic uint64_t log_begin; /**< The durable hard state needs no segment before this LSN. */
-    _Atomic int64_t since_ms;   /**< The earliest time that can be restored, or 0. */
+    /** The LSN at which the Raft log begins, as last synced. Earlier segments are kept only as history. */
+    _Atomic uint64_t log_begin;
+    _Atomic int64_t since_ms; /**< The earliest time that can be restored, or 0. */
     _Atomic uint64_t kept_bytes;
 };
 

@@ -29,7 +29,7 @@ static void watch_others(struct topology_source *self) {
 }
 
 static bool is_repeated_library(struct topology_source *self, const struct bzx_entry *entry) {
-    /* Without memory the library is returned again, which loses nothing. */
+    /* If memory runs out, the library is returned again, which loses nothing. */
     return entry->type == BZX_TYPE_LIBRARY &&
            bzx_library_versions_add(&self->libraries, entry) == BZX_LIBRARY_REPEATED;
 }

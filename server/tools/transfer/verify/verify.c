@@ -18,7 +18,7 @@ enum {
     SUSPECTS_MAX = 1 << 16,
     SUSPECT_BYTES_MAX = 16 << 20, /* of their names */
     PAUSE_MS = 250,               /* before each round */
-    STEADY_ROUNDS = 4, /* a difference is reported once neither side has changed for so many rounds */
+    STEADY_ROUNDS = 4, /* a difference is reported once neither side has changed for this many rounds */
     ROUNDS_MAX = 12,
 };
 
