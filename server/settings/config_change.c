@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "settings/config_guest.h"
 #include "settings/config_inert.h"
@@ -109,6 +110,9 @@ static enum bzs_change_result stage(struct bzs_config_change *change, const stru
 static enum bzs_change_result check_name(struct bzs_config_change *change, const char *name,
                                          const char *value) {
     const struct bzs_setting *setting = bzs_setting_find(name);
+    /* Version 0.1.1 ignored this setting, and therefore let clients set it to its default. */
+    if (strcasecmp(name, "bind-source-addr") == 0 && value[0] == '\0' && change->config->bind_source == NULL)
+        return BZS_CHANGE_OK;
     if (setting != NULL)
         return note_setting(change, setting);
     const struct bzs_inert *inert = bzs_inert_find(name);

@@ -172,7 +172,8 @@ def case_running_server(options):
             expect("shop.rdb is a Redis file" in server.output and "client-output-buffer-limit" in server.output, server.output)
             expect(b"sesame" not in Path("/proc/%d/cmdline" % server.process.pid).read_bytes(), "ps shows no password")
             client = client_of(server)
-            for line in (*REFUSED, *REFUSED_ON_MEMBER):
+            expect(client.ask("CONFIG", "SET", "bind-source-addr", "") == b"OK", "0.1.1 accepted the default")
+            for line in (*REFUSED, *REFUSED_ON_MEMBER, "bind-source-addr 127.0.0.1"):
                 expect(isinstance(client.ask("CONFIG", "SET", *line.split()[:2]), Failure), line)
 
 
