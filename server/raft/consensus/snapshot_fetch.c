@@ -50,7 +50,6 @@ static void begin_fetch(struct bzs_member *member, const struct bzs_raft_message
     struct bzs_pending_snapshot *pending = &member->pending;
     bzs_member_say(member, false, "fetching a Raft snapshot of %.1f MiB from %s",
                    (double)install->size / (1 << 20), install->address);
-    member->view.has_failed_to_save = false;
     pending->is_fetched = true;
     pending->is_canceled = false;
     pending->install = *install;

@@ -185,10 +185,12 @@ static bool has_joined(const struct bzt_group *group, const struct bzt_member *m
                                                 : strcmp(member->role, "joining") != 0;
 }
 
-/** Returns false, with an error, if a new member says that it cannot store the data. */
+/** Returns false, with an error, if a new member says that it cannot store the data. An earlier failure does
+ * not count while the member is trying again. */
 static bool check_storage(struct task *task, const struct bzt_member *member) {
     struct bzt_group own;
-    return !ask_member(&task->visit, member, &own) || !(own.is_disk_full || own.has_snapshot_failed) ||
+    return !ask_member(&task->visit, member, &own) ||
+           !(own.is_disk_full || (own.has_snapshot_failed && strcmp(own.state, "loading") != 0)) ||
            bzt_error_set(&task->visit.error,
                          "%s could not store the data at its last attempt; check its log and its free disk "
                          "space. It stays listed and retries by itself",
