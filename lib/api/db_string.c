@@ -209,7 +209,7 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
         uint8_t *block = find(&look, is_first ? 0 : fast_path->keyspace, kept_key, key_size);
         uint64_t position = 0;
         bool fits = LIKELY(block != NULL) && LIKELY(block[2] == value_size);
-        /* Otherwise the compiler uses the entry's size, which is still being loaded. */
+        /* Without this barrier, the compiler uses the entry's size, which is still being loaded. */
         __asm__("" : "+r"(value_size));
         if (fits) {
             /* A store requests its cache line only after all earlier instructions have finished. */

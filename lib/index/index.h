@@ -157,7 +157,7 @@ static inline bool bzd_index_is_built(const struct bzd_index *index) {
     return index->built_shards == index->all->core->store.shard_count;
 }
 
-/** Returns true if the rest tree of an index, or that of one of its views, has the entry. */
+/** Returns true if `rest` has the entry. `rest` is the rest tree of the index or of one of its views. */
 static inline bool bzd_index_lists(const struct bzd_index *index, const struct bzd_pairs *rest,
                                    const uint8_t *entry) {
     uint32_t number;

@@ -3,7 +3,8 @@
 #include "json/path_regex.h"
 
 enum {
-    /** Bounds the stack. A path outside filters cannot reach it, because it descends a document only once. */
+    /** Limits the recursion depth. Only filters can reach this limit, because a path without filters descends
+       a document only once. */
     RECURSION_MAX = BZD_JSON_PATH_STEPS_MAX + BLITZDB_JSON_DEPTH_MAX + 1,
     BYTES_PER_UNIT = 64,    /* reading this many bytes is one unit of work */
     LARGE_VALUE_UNITS = 256 /* the least work of using a value that is stored in pieces */

@@ -250,7 +250,8 @@ static inline size_t bytes_of_bodies(const uint8_t *sizes, unsigned count, bool 
     if (has_blobs) {
         for (unsigned i = 0; i < count; i++) {
             sums += bzd_body_size(sizes[i]);
-            __asm__("" : "+r"(sums)); /* The loops are too short to gain from vector instructions. */
+            /* The empty statement prevents vectorization, which does not pay for such short loops. */
+            __asm__("" : "+r"(sums));
         }
         return (size_t)sums;
     }

@@ -12,7 +12,8 @@ static struct bzd_slice after(struct bzd_slice word, size_t size) {
     return bzd_slice_of((const uint8_t *)word.data + size, word.size - size);
 }
 
-/** Adds the word of a run, which is the first of that word, to the forms of a term. */
+/** Adds a word to the forms of a term. `run` must be the word's first run of postings (text/posting_leaf.h).
+ */
 static void add_form(struct bzd_execution *execution, struct bzd_term *term,
                      const struct bzd_posting_run *run, uint64_t fields) {
     if (term->form_count == term->capacity) {

@@ -255,7 +255,8 @@ static bool load(lua_State *lua, struct bzs_call *call, const struct bzs_functio
 static bool take_argument(lua_State *lua, struct bzs_call *call, const struct bzs_functions_change *change) {
     if (change->kind == BZS_FUNCTIONS_RESTORE) {
         struct bzs_rdb_libraries libraries;
-        /* A dump holds libraries that were accepted one by one, each within the memory limit. */
+        /* The libraries of a dump share the allowance for setup, because together they may exceed the limit.
+         */
         bzs_interpreter_begin_setup(bzs_interpreter_of(lua));
         begin_codes(lua, &libraries);
         bzs_rdb_libraries_open(&libraries, change->argument);

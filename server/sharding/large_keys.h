@@ -12,7 +12,7 @@
 /** A key that takes more memory than this is sent in pieces of about this size. */
 enum { BZS_PIECE_BYTES = 256 << 10 };
 
-/** The `value` of a key in the set. */
+/** The migration state of one large key. The `value` pointer of its item in a ::bzs_key_set points here. */
 struct bzs_large_key {
     blitzdb_piece_reader *reader;
     int64_t expire_at_ms; /**< the expiry when the last pass began */

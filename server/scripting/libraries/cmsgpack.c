@@ -1,6 +1,6 @@
 /*
- * The `cmsgpack` library: MessagePack without the types bin and ext. Debian does not package it, and other
- * Lua bindings choose different encodings and report different errors, which is most of what this file does.
+ * The `cmsgpack` library: MessagePack without the types bin and ext. It is implemented here because Debian
+ * does not package it, and other Lua bindings differ from it in their encodings and error messages.
  */
 #include "scripting/libraries/coding.h"
 #include "scripting/libraries/libraries.h"

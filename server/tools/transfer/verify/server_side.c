@@ -55,7 +55,8 @@ struct request {
 
 /* ---- Connections ---- */
 
-/* Reads a reply. Returns NULL with a failure if the connection ends or the master has changed. */
+/* Reads a reply. If the connection ends, or the reply is an error that a retry may cure, such as MOVED or
+ * LOADING, it records the error, sets `may_retry` and returns NULL. */
 static struct bzt_reply *receive(struct server_side *self, struct link *link, const char *command) {
     struct bzt_reply *reply = bzx_server_read_any(link->client, &self->error);
     self->may_retry = reply == NULL || bzx_deployment_should_retry(reply);
