@@ -96,8 +96,11 @@ def an_unfinished_snapshot_makes_room_for_the_log(options):
         follower.pause()
         first.connection.sendall(encode("SET", "sent", 1))
         until(lambda: leader.peers()[follower.address]["lag_bytes"] != "0", "the first write is in the log")
+        written = leader.said().count("snapshot: written")
         second.connection.sendall(encode("SET", "unsent", LARGE) + encode("BGSAVE"))
-        until(lambda: os.path.exists(draft) and os.path.getsize(draft) > 4 * MIB, "the snapshot is on disk")
+        # If the disk were filled earlier, the snapshot would fail by itself, before the log needs its space.
+        until(lambda: leader.said().count("snapshot: written") > written, "the snapshot's data is written")
+        expect(os.path.getsize(draft) > 7 * MIB, "the unfinished snapshot is on disk")
         fill(leader.disk)
         follower.resume()
         until(lambda: "has free space again" in leader.said(), "the member discards the snapshot and continues")
