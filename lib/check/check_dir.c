@@ -157,8 +157,8 @@ static blitzdb_status read_snapshot(struct visit *visit) {
         char name[BZD_NAME_MAX];
         bzd_name_numbered(name, BZD_SNAPSHOT_NAME_PREFIX, plan->snapshot_serial, "");
         bzd_check_damage(visit->check, BLITZDB_CORRUPT, name, 24, 0,
-                         "the snapshot does not belong to the MANIFEST beside it, which begins at another "
-                         "position of the log; the log is read from the snapshot's");
+                         "the snapshot does not belong to the MANIFEST beside it; the log is read from the "
+                         "snapshot's position");
         plan->log_start = info.start_position;
         if (plan->log_end < plan->log_start)
             plan->log_end = UINT64_MAX;

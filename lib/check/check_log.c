@@ -127,8 +127,7 @@ static blitzdb_status step_over(struct walk *walk, const char *fault, bool *ende
         if (rest.torn_bytes > 0) /* else it is room that was prepared for what was to come */
             bzd_check_note(
                 walk->check, segment->file.name, offset, rest.torn_bytes,
-                "the log ends here (%s); what follows was never known to be on the disk and is cut "
-                "off when the database is opened",
+                "the log ends here (%s); the rest is not known to be synced, and opening truncates it",
                 fault);
         return BLITZDB_OK;
     }
