@@ -1,6 +1,6 @@
 /** blitzdb_stream_read(): checks all streams first, so that a missing group delivers nothing, then reads. */
 #include "api/key_list.h"
-#include "collections/scope.h"
+#include "collections/reading.h"
 #include "streams/rows.h"
 
 struct read_call {
@@ -18,21 +18,22 @@ struct read_call {
 /** Finds the stream and its group. Outside a group, it resolves "from now on" to an id. */
 static blitzdb_status locate(const struct read_call *call, blitzdb *db, blitzdb_stream_cursor *cursor) {
     const blitzdb_stream_reader *reader = call->options.reader;
-    blitzdb_stream_info info = {0};
-    if (reader != NULL) {
-        const void *group = reader->group != NULL ? reader->group : ""; /* NULL would mean all groups */
-        cursor->status = blitzdb_stream_list_groups(db, cursor->key, cursor->key_size, group,
-                                                    reader->group_size, NULL, NULL, NULL);
+    struct bzd_reading reading;
+    struct bzd_stream_group group;
+    cursor->status = bzd_reading_begin_collection(&reading, db, bzd_slice_of(cursor->key, cursor->key_size),
+                                                  BLITZDB_TYPE_STREAM);
+    if (cursor->status != BLITZDB_OK)
         return cursor->status;
-    }
-    cursor->status = blitzdb_stream_describe(db, cursor->key, cursor->key_size, &info);
-    if (cursor->status != BLITZDB_OK && cursor->status != BLITZDB_NOT_FOUND)
-        return cursor->status;
-    if (cursor->start == BLITZDB_STREAM_START_NEW) {
+    const struct bzd_value *stream = &reading.value;
+    if (stream->type == NULL ||
+        (reader != NULL && !bzd_rows_group(stream, bzd_slice_of(reader->group, reader->group_size), &group)))
+        cursor->status = BLITZDB_NOT_FOUND;
+    if (reader == NULL && cursor->start == BLITZDB_STREAM_START_NEW) {
         cursor->start = BLITZDB_STREAM_START_AFTER;
-        cursor->after = info.last_id;
+        cursor->after = bzd_rows_head(stream).last_id;
     }
-    return BLITZDB_OK;
+    bzd_reading_end(&reading);
+    return reader != NULL ? cursor->status : BLITZDB_OK;
 }
 
 static int show(void *user, blitzdb_stream_entry *entry) {
