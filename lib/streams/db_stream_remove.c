@@ -10,32 +10,71 @@ static bool has_both(unsigned flags, unsigned pair) {
     return (flags & pair) == pair;
 }
 
-/**
- * Depending on the flags, removes an id from the pending entries of all groups, or returns false if a group
- * still needs it.
- */
-static bool release(struct bzd_stream_update *update, blitzdb_stream_id id) {
-    struct bzd_rows groups;
-    struct bzd_found found;
-    if (!bzd_stream_update_has(update, MINDS_GROUPS))
-        return true;
-    for (bzd_rows_of_groups(&groups, &update->before); bzd_rows_next(&groups);) {
-        const blitzdb_element row = bzd_row_at(&groups.place);
-        const struct bzd_stream_group group = bzd_group_of_row(&row);
-        if (bzd_stream_update_has(update, BLITZDB_STREAM_DROP_PENDING))
-            (void)bzd_stream_update_remove(update, bzd_name_of_pending(group.number, id));
-        else if (bzd_id_is_less(group.last_id, id) ||
-                 bzd_rows_find(update->now, bzd_name_of_pending(group.number, id), &found) != NULL)
-            return false;
-    }
-    return true;
-}
-
 /** Counts the removed entries in the head row, which also keeps the last id from now on. */
 static void note_removed(struct bzd_stream_update *update, struct bzd_stream_head *head) {
     head->gone += update->outcome.removed;
     if (update->outcome.removed > 0)
         bzd_stream_update_put_head(update, head);
+}
+
+/* -- Entries that consumer groups still need --------------------------------------------------------- */
+
+enum { WINDOW_MAX = 256 };
+
+/** Consecutive entries that are compared with the consumer groups together. */
+struct window {
+    size_t count;
+    blitzdb_stream_id ids[WINDOW_MAX];
+    bool is_pending[WINDOW_MAX];
+};
+
+/** Takes the entries that a group has yet to read out of the window. */
+static void exclude_unread(const struct bzd_value *stream, struct window *window) {
+    struct bzd_rows groups;
+    for (bzd_rows_of_groups(&groups, stream); window->count > 0 && bzd_rows_next(&groups);) {
+        const blitzdb_element row = bzd_row_at(&groups.place);
+        const blitzdb_stream_id last_id = bzd_group_of_row(&row).last_id;
+        while (window->count > 0 && bzd_id_is_less(last_id, window->ids[window->count - 1]))
+            window->count--;
+    }
+}
+
+/**
+ * With DROP_PENDING, removes the ids of a window from the pending entries of all groups. With ONLY_ACKED, it
+ * marks those that are pending instead, and shortens the window to the entries that all groups have read.
+ */
+static void release_window(struct bzd_stream_update *update, struct window *window) {
+    const bool drops = bzd_stream_update_has(update, BLITZDB_STREAM_DROP_PENDING);
+    const struct bzd_value *stream = drops ? &update->before : update->now;
+    struct bzd_rows pending;
+    uint64_t group = 0;
+    if (!drops)
+        exclude_unread(stream, window);
+    if (window->count == 0)
+        return;
+    do {
+        bzd_rows_of_pending(&pending, stream, group, NULL, window->ids[0], window->ids[window->count - 1]);
+        for (size_t at = 0; bzd_rows_next(&pending);) {
+            const blitzdb_stream_id id = bzd_rows_id(&pending);
+            while (at + 1 < window->count && bzd_id_is_less(window->ids[at], id))
+                at++;
+            if (bzd_id_is_less(id, window->ids[at]))
+                continue; /* Its entry was deleted earlier. */
+            window->is_pending[at] = !drops;
+            if (drops)
+                (void)bzd_stream_update_remove(update, bzd_name_of_pending(group, id));
+        }
+    } while (bzd_row_next_pending_group(stream->trees, pending.ranks.end, &group));
+}
+
+/** Applies release_window() to one id, and returns false if a group still needs the entry. */
+static bool release(struct bzd_stream_update *update, blitzdb_stream_id id) {
+    struct window window;
+    window.count = 1;
+    window.ids[0] = id;
+    window.is_pending[0] = false;
+    release_window(update, &window);
+    return window.count > 0 && !window.is_pending[0];
 }
 
 /* -- Trimming ---------------------------------------------------------------------------------------- */
@@ -130,42 +169,8 @@ struct bzd_ranks bzd_stream_excess(const struct bzd_stream_update *update, const
     return (struct bzd_ranks){first, first + excess};
 }
 
-enum { TRIM_WINDOW_MAX = 256 };
-
-/** Consecutive entries that are compared with the consumer groups together. */
-struct trim_window {
-    size_t count;
-    blitzdb_stream_id ids[TRIM_WINDOW_MAX];
-    bool is_pending[TRIM_WINDOW_MAX];
-};
-
-/** Works like release() for a window, with one search for each group. The entries that a group still has to
- * read are taken out of the window. */
-static void release_window(struct bzd_stream_update *update, struct trim_window *window) {
-    const bool drops = bzd_stream_update_has(update, BLITZDB_STREAM_DROP_PENDING);
-    struct bzd_rows groups, pending;
-    for (bzd_rows_of_groups(&groups, &update->before); window->count > 0 && bzd_rows_next(&groups);) {
-        const blitzdb_element row = bzd_row_at(&groups.place);
-        const struct bzd_stream_group group = bzd_group_of_row(&row);
-        bzd_rows_of_pending(&pending, &update->before, group.number, NULL, window->ids[0],
-                            window->ids[window->count - 1]);
-        for (size_t at = 0; bzd_rows_next(&pending);) {
-            const blitzdb_stream_id id = bzd_rows_id(&pending);
-            while (at + 1 < window->count && bzd_id_is_less(window->ids[at], id))
-                at++;
-            if (bzd_id_is_less(id, window->ids[at]))
-                continue; /* Its entry was deleted earlier. */
-            window->is_pending[at] = !drops;
-            if (drops)
-                (void)bzd_stream_update_remove(update, bzd_name_of_pending(group.number, id));
-        }
-        while (!drops && window->count > 0 && bzd_id_is_less(group.last_id, window->ids[window->count - 1]))
-            window->count--;
-    }
-}
-
 /** Fills a window with up to `most` of the last `left` entries, as far as the option MIN_ID allows. */
-static void fill_window(const struct bzd_stream_update *update, struct trim_window *window, uint64_t left,
+static void fill_window(const struct bzd_stream_update *update, struct window *window, uint64_t left,
                         uint64_t most) {
     struct bzd_rows rows;
     bzd_rows_of_entries(&rows, update->now, BZD_ID_MIN, BZD_ID_MAX);
@@ -191,10 +196,10 @@ static void cut_before(struct bzd_stream_update *update, uint64_t left, uint64_t
  * counted from the end of the stream, because the removals do not change those.
  */
 static __attribute__((noinline)) void trim_minding_groups(struct bzd_stream_update *update, uint64_t excess) {
-    struct trim_window window;
+    struct window window;
     uint64_t left = bzd_value_shown_count(update->now), run = 0, skipped = 0, most;
     do {
-        most = excess + skipped < TRIM_WINDOW_MAX ? excess + skipped : TRIM_WINDOW_MAX;
+        most = excess + skipped < WINDOW_MAX ? excess + skipped : WINDOW_MAX;
         fill_window(update, &window, left, most);
         release_window(update, &window);
         for (size_t i = 0; i < window.count && excess > 0; i++, left--) {
@@ -267,7 +272,7 @@ static int32_t count_removed(struct bzd_stream_update *update, struct bzd_stream
 
 static int32_t remove_entry(struct bzd_stream_update *update, struct bzd_stream_head *head,
                             blitzdb_stream_id id) {
-    if (!release(update, id))
+    if (bzd_stream_update_has(update, MINDS_GROUPS) && !release(update, id))
         return BLITZDB_ENTRY_KEPT;
     return bzd_stream_update_remove(update, bzd_name_of_entry(id)) ? count_removed(update, head, id)
                                                                    : BLITZDB_ENTRY_ABSENT;

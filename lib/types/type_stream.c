@@ -221,6 +221,19 @@ struct bzd_ranks bzd_row_span(const struct bzd_tree *tree, const struct bzd_row_
     return (struct bzd_ranks){begin, end > begin ? end : begin};
 }
 
+bool bzd_row_next_pending_group(const struct bzd_tree *tree, uint64_t rank, uint64_t *group) {
+    struct bzd_place place;
+    if (rank >= bzd_tree_count(tree->home.heap, tree->root))
+        return false;
+    bzd_place_at_rank(&place, tree, rank);
+    const uint8_t *name = bzd_place_item(&place).data;
+    if (!is_pending(name))
+        return false;
+    const uint64_t found = number_at(name) - BZD_ROW_PENDING;
+    *group = found > *group ? found : *group + 1;
+    return *group <= UINT64_MAX - BZD_ROW_PENDING;
+}
+
 static uint64_t length(const struct bzd_tree *trees) {
     static const struct bzd_row_name entries = {.size = 1, .bytes = {BZD_ROW_ENTRY}};
     return bzd_tree_count(trees->home.heap, trees->root) - bzd_row_rank(trees, &entries);

@@ -77,5 +77,10 @@ uint64_t bzd_row_rank(const struct bzd_tree *tree, const struct bzd_row_name *na
  */
 struct bzd_ranks bzd_row_span(const struct bzd_tree *tree, const struct bzd_row_name *prefix,
                               blitzdb_stream_id min, blitzdb_stream_id max);
+/**
+ * Advances `*group` to the next group that may have pending rows at or after `rank`, which must not lie
+ * before the pending rows of `*group`. Returns false if there are no more pending rows.
+ */
+bool bzd_row_next_pending_group(const struct bzd_tree *tree, uint64_t rank, uint64_t *group);
 
 #endif
