@@ -70,39 +70,46 @@ static void add_value(struct compiler *compiler) {
     compiler->request->size_max += compiler->settings->value_max;
 }
 
-/** The size of a value and `more` bytes: known, or decided for each command. */
-static void add_value_size(struct compiler *compiler, size_t more) {
+/** Adds the size of `values` values and `more` bytes, which is either known or decided for each command. */
+static void add_size(struct compiler *compiler, size_t values, size_t more) {
     const struct settings *settings = compiler->settings;
-    if (settings->value_min == settings->value_max) {
-        add_number(compiler, settings->value_min + more);
+    if (values == 0 || settings->value_min == settings->value_max) {
+        add_number(compiler, values * settings->value_min + more);
         return;
     }
-    add_piece(compiler, (struct piece){.kind = PIECE_SIZE, .size = more});
+    add_piece(compiler, (struct piece){.kind = PIECE_SIZE, .values = values, .size = more});
     compiler->request->size_max += SIZE_DIGITS_MAX;
 }
 
-/** A word of a command of the Redis protocol, with at most one key or value in it. */
+/** Returns the kind of piece that `text` begins with, and stores how many of its bytes stand for it. */
+static enum piece_kind next_piece(const char *text, size_t *size_out) {
+    static const char key[] = "__key__", value[] = "__data__";
+    const bool is_key = strncmp(text, key, strlen(key)) == 0;
+    const bool is_value = strncmp(text, value, strlen(value)) == 0;
+    *size_out = is_key ? strlen(key) : is_value ? strlen(value) : 1;
+    return is_key ? PIECE_KEY : is_value ? PIECE_VALUE : PIECE_BYTES;
+}
+
+/** Adds a word of a command of the Redis protocol, and replaces its placeholders. */
 static void add_word(struct compiler *compiler, const char *word, size_t size) {
-    static const char key_place[] = "__key__";
-    static const char value_place[] = "__data__";
-    const char *key = memmem(word, size, key_place, sizeof key_place - 1);
-    const char *value = key == NULL ? memmem(word, size, value_place, sizeof value_place - 1) : NULL;
-    const char *place = key != NULL ? key : value;
-    size_t place_size = key != NULL ? sizeof key_place - 1 : value != NULL ? sizeof value_place - 1 : 0;
-    size_t before = place != NULL ? (size_t)(place - word) : size;
-    size_t fixed = size - place_size;
+    size_t values = 0, fixed = 0, step;
+    for (size_t at = 0; at < size; at += step) {
+        const enum piece_kind kind = next_piece(word + at, &step);
+        values += kind == PIECE_VALUE;
+        fixed += kind == PIECE_KEY ? compiler->settings->key_size : kind == PIECE_BYTES;
+    }
     add_text(compiler, "$");
-    if (value != NULL)
-        add_value_size(compiler, fixed);
-    else
-        add_number(compiler, fixed + (key != NULL ? compiler->settings->key_size : 0));
+    add_size(compiler, values, fixed);
     add_text(compiler, "\r\n");
-    add_bytes(compiler, word, before);
-    if (key != NULL)
-        add_key(compiler);
-    else if (value != NULL)
-        add_value(compiler);
-    add_bytes(compiler, word + before + place_size, fixed - before);
+    for (size_t at = 0; at < size; at += step) {
+        const enum piece_kind kind = next_piece(word + at, &step);
+        if (kind == PIECE_KEY)
+            add_key(compiler);
+        else if (kind == PIECE_VALUE)
+            add_value(compiler);
+        else
+            add_bytes(compiler, word + at, step);
+    }
     add_text(compiler, "\r\n");
 }
 
@@ -148,7 +155,7 @@ bool request_init_set(struct request *request, const struct settings *settings) 
     add_text(&compiler, "set ");
     add_key(&compiler);
     add_text(&compiler, " 0 0 ");
-    add_value_size(&compiler, 0);
+    add_size(&compiler, 1, 0);
     add_text(&compiler, "\r\n");
     add_value(&compiler);
     add_text(&compiler, "\r\n");
@@ -243,7 +250,7 @@ size_t request_write(const struct request *request, struct request_source *sourc
                 *keys_out++ = key;
             break;
         case PIECE_SIZE:
-            at = write_number(at, value_size + piece->size);
+            at = write_number(at, piece->values * value_size + piece->size);
             break;
         case PIECE_VALUE:
             values_write(source->values, key, at, value_size);

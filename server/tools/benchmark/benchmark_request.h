@@ -24,7 +24,8 @@ enum piece_kind { PIECE_BYTES, PIECE_KEY, PIECE_SIZE, PIECE_VALUE };
 struct piece {
     enum piece_kind kind;
     size_t offset; /**< PIECE_BYTES: into the text */
-    size_t size;   /**< PIECE_BYTES: how many; PIECE_SIZE: added to that of the value */
+    size_t size;   /**< PIECE_BYTES: how many; PIECE_SIZE: added to that of the values */
+    size_t values; /**< PIECE_SIZE: the number of values in the word */
 };
 
 /** A compiled command; constant once made. */

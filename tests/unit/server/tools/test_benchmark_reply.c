@@ -185,6 +185,32 @@ Test(benchmark_reply, custom_requests) {
     request_deinit(&request);
 }
 
+/* Every placeholder of a word is replaced, and the word's size includes each of its values. */
+Test(benchmark_reply, several_placeholders_in_a_word) {
+    struct request request;
+    struct values made;
+    char out[256];
+    settings.key_size = 8;
+    settings.value_min = 1;
+    settings.value_max = 20;
+    settings.command = "ECHO __key__=__data__,__key__=__data__";
+    cr_assert(values_init(&made, 20));
+    struct request_source source = {
+        .values = &made, .random = 1, .key_digits = 4, .value_min = 7, .value_max = 7};
+    key_source_init(&source.keys, KEYS_SEQUENTIAL, 1000, 0, 1, 0);
+    cr_assert(request_init_custom(&request, &settings));
+
+    const size_t size = request_write(&request, &source, out, NULL);
+    const char *const front = "*2\r\n$4\r\nECHO\r\n$33\r\n";
+    cr_assert_eq(size, strlen(front) + 33 + 2);
+    cr_assert_leq(size, request.size_max);
+    cr_assert_arr_eq(out, front, strlen(front));
+    cr_assert_arr_eq(out + strlen(front), "key:0000=", 9);
+    cr_assert_arr_eq(out + strlen(front) + 16, ",key:0001=", 10);
+    request_deinit(&request);
+    values_deinit(&made);
+}
+
 /* Values of different sizes say theirs, in every protocol. */
 Test(benchmark_reply, sizes) {
     struct request request;
