@@ -2,6 +2,7 @@
 
 #include "session/dispatch/scope.h"
 #include "session/shared/shared.h"
+#include "sharding/router.h"
 
 /** Packs both counts into one word. The result is never 0, because 0 means that the counts are unknown. */
 static uint64_t pack_counts(struct bzs_function_counts counts) {
@@ -45,6 +46,7 @@ static blitzdb_status put(struct bzs_call *call, const void *user) {
     if (status == BLITZDB_OK) {
         server->functions_version++;
         server->functions_counted = pack_counts(update->counts);
+        bzs_router_functions_changed(server->cluster);
     }
     return status;
 }

@@ -85,13 +85,14 @@ static void mark_dirty(struct bzs_cluster *cluster, const struct bzs_router_call
 
 /**
  * Routes a flush or a change of the functions. No list of keys describes its effect, so it makes a running
- * migration start again.
+ * migration start again. A FUNCTION command does so only if it calls bzs_router_functions_changed().
  */
 static enum bzs_router_verdict route_keyless_write(struct bzs_cluster *cluster,
                                                    struct bzs_router_call *call) {
     if (cluster->fence >= BZS_FENCE_PAUSE_KEYLESS || cluster->import_state != BZS_SLOT_OWN)
         return wait_unless(cluster->import_state == BZS_SLOT_IN_DOUBT, call);
-    cluster->saw_keyless_write = true;
+    if (call->command->family != BZS_FAMILY_SCRIPTING)
+        cluster->saw_keyless_write = true;
     return BZS_ROUTER_ADMITTED;
 }
 
@@ -179,6 +180,11 @@ bool bzs_router_is_sharded(const struct bzs_cluster *cluster) {
 
 bool bzs_router_is_foreign_key(const struct bzs_cluster *cluster, struct bzs_slice key) {
     return bzs_router_is_sharded(cluster) && cluster->slot_states[bzs_slot_of(key)] != BZS_SLOT_OWN;
+}
+
+void bzs_router_functions_changed(struct bzs_cluster *cluster) {
+    if (cluster != NULL)
+        cluster->saw_keyless_write = true;
 }
 
 void bzs_router_key_evicted(struct bzs_cluster *cluster, struct bzs_slice key) {

@@ -284,6 +284,37 @@ def under_load(one, two, rounds):
     same((one.ask("EXISTS", "{q}none", *consumed), two.ask("DBSIZE")), (len(consumed), 0))
 
 
+def functions_during_moves(one, two):
+    """Loading a stored library again, as applications do when they connect, does not disturb a migration. A new library
+    that is loaded during a migration reaches the target.
+    """
+    client, stored = one.client(), LIBRARY % ("first", "first")
+
+    def load_again(_):
+        same(client.ask("FUNCTION", "LOAD", "REPLACE", stored), b"first")
+        refused(client.ask("FUNCTION", "LOAD", stored), "already exists")
+
+    fill(one, 3000)
+    interruptions = [member.said().count("interrupted the migration") for member in (one, two)]
+    with Load(load_again) as load:
+        for source, target in (one, two), (two, one):
+            load.go_on()
+            same(move(source, ALL, target), "")
+    same([member.said().count("interrupted the migration") for member in (one, two)], interruptions)
+
+    for name in ("late%d" % number for number in itertools.count()):
+        begin_move(one, ALL, two)
+        until(lambda: info(one, "move_keys") != "0" or info(one, "move_state") == "none", "keys are sent")
+        same(one.ask("FUNCTION", "LOAD", LIBRARY % (name, name)), name.encode())
+        was_in_time = ranges(one) == [(*ALL, one.port)]
+        rest(one, two)
+        if was_in_time:
+            same(two.ask("FCALL", name, 1, name), 1)
+        same(move(two, ALL, one), "")
+        if was_in_time:
+            return
+
+
 def recover(member):
     subprocess.run([*member.command(), "--group-recover", "yes"], check=True, capture_output=True)
     member.start()
@@ -395,6 +426,8 @@ def main():
         for case in (meeting, rules, all_types, sessions, refusals):
             case(*pair)
         under_load(*pair, options.rounds)
+        if has_scripts(pair[0]):
+            functions_during_moves(*pair)
         recovery(first, pair[1])
     with Group(*server) as first, Group(*server) as second:
         one_group(first)
