@@ -96,7 +96,7 @@ static void add_word(struct compiler *compiler, const char *word, size_t size) {
     for (size_t at = 0; at < size; at += step) {
         const enum piece_kind kind = next_piece(word + at, &step);
         values += kind == PIECE_VALUE;
-        fixed += kind == PIECE_KEY ? compiler->settings->key_size : kind == PIECE_BYTES;
+        fixed += kind == PIECE_KEY ? compiler->settings->key_size : kind == PIECE_BYTES ? step : 0;
     }
     add_text(compiler, "$");
     add_size(compiler, values, fixed);
