@@ -242,8 +242,7 @@ static bool judge_header(struct walk *walk, const uint8_t *header) {
             is_segment ? "checksum of the segment's header does not match" : "this is not a log segment");
     } else if (bzd_load_u64(header + 24) != segment->start) {
         bzd_check_damage(walk->check, BLITZDB_CORRUPT, name, 24, 0,
-                         "the segment begins at another position than its name says; what the groups say is "
-                         "used");
+                         "the segment's name has the wrong position; the header's is used");
         segment->start = bzd_load_u64(header + 24);
     }
     if (is_sound && walk->plan->has_id &&
@@ -344,8 +343,7 @@ static size_t count_segments(struct walk *walk, const struct bzd_listing *segmen
             bzd_name_numbered(name, BZD_WAL_NAME_PREFIX, start, "");
             walk->has_hole = true;
             bzd_check_damage(walk->check, BLITZDB_CORRUPT, name, 0, 0,
-                             "the log continues after the position where the MANIFEST says that it was "
-                             "closed; it is used");
+                             "the log continues where the MANIFEST says that it was closed; it is used");
             return count;
         }
         count--;
