@@ -42,29 +42,38 @@ static void exclude_unread(const struct bzd_value *stream, struct window *window
 /**
  * With DROP_PENDING, removes the ids of a window from the pending entries of all groups. With ONLY_ACKED, it
  * marks those that are pending instead, and shortens the window to the entries that all groups have read.
+ * It searches only in the groups that have pending entries.
  */
 static void release_window(struct bzd_stream_update *update, struct window *window) {
     const bool drops = bzd_stream_update_has(update, BLITZDB_STREAM_DROP_PENDING);
     const struct bzd_value *stream = drops ? &update->before : update->now;
-    struct bzd_rows pending;
-    uint64_t group = 0;
+    struct bzd_rows rows;
+    uint64_t group = 0, owner;
+    size_t at = 0;
     if (!drops)
         exclude_unread(stream, window);
     if (window->count == 0)
         return;
-    do {
-        bzd_rows_of_pending(&pending, stream, group, NULL, window->ids[0], window->ids[window->count - 1]);
-        for (size_t at = 0; bzd_rows_next(&pending);) {
-            const blitzdb_stream_id id = bzd_rows_id(&pending);
-            while (at + 1 < window->count && bzd_id_is_less(window->ids[at], id))
-                at++;
-            if (bzd_id_is_less(id, window->ids[at]))
-                continue; /* Its entry was deleted earlier. */
-            window->is_pending[at] = !drops;
-            if (drops)
-                (void)bzd_stream_update_remove(update, bzd_name_of_pending(group, id));
+    bzd_rows_from_pending(&rows, stream, group, window->ids[0]);
+    while (bzd_rows_next(&rows) && bzd_row_pending_group(bzd_place_item(&rows.place), &owner) &&
+           owner >= group) {
+        blitzdb_stream_id id = window->ids[0];
+        if (owner == group)
+            id = bzd_rows_id(&rows);
+        if (owner > group || bzd_id_is_less(window->ids[window->count - 1], id)) {
+            group = owner > group ? owner : group + 1;
+            at = 0;
+            bzd_rows_from_pending(&rows, stream, group, window->ids[0]);
+            continue;
         }
-    } while (bzd_row_next_pending_group(stream->trees, pending.ranks.end, &group));
+        while (bzd_id_is_less(window->ids[at], id))
+            at++;
+        if (bzd_id_is_less(id, window->ids[at]))
+            continue; /* Its entry was deleted earlier. */
+        window->is_pending[at] = !drops;
+        if (drops)
+            (void)bzd_stream_update_remove(update, bzd_name_of_pending(group, id));
+    }
 }
 
 /** Applies release_window() to one id, and returns false if a group still needs the entry. */

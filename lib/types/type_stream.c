@@ -90,6 +90,13 @@ static inline bool is_pending(const uint8_t *name) {
     return has_id(name) && *name < BZD_ROW_ENTRY;
 }
 
+bool bzd_row_pending_group(struct bzd_slice item, uint64_t *group_out) {
+    if (!is_pending(item.data))
+        return false;
+    *group_out = number_at(item.data) - BZD_ROW_PENDING;
+    return true;
+}
+
 static inline size_t id_offset(const uint8_t *name) {
     return *name < BZD_ROW_ENTRY ? number_size(name) : 0;
 }
@@ -219,19 +226,6 @@ struct bzd_ranks bzd_row_span(const struct bzd_tree *tree, const struct bzd_row_
     uint64_t end = seek(tree, &last, &place);
     end += bzd_place_rank(&place);
     return (struct bzd_ranks){begin, end > begin ? end : begin};
-}
-
-bool bzd_row_next_pending_group(const struct bzd_tree *tree, uint64_t rank, uint64_t *group) {
-    struct bzd_place place;
-    if (rank >= bzd_tree_count(tree->home.heap, tree->root))
-        return false;
-    bzd_place_at_rank(&place, tree, rank);
-    const uint8_t *name = bzd_place_item(&place).data;
-    if (!is_pending(name))
-        return false;
-    const uint64_t found = number_at(name) - BZD_ROW_PENDING;
-    *group = found > *group ? found : *group + 1;
-    return *group <= UINT64_MAX - BZD_ROW_PENDING;
 }
 
 static uint64_t length(const struct bzd_tree *trees) {

@@ -60,6 +60,8 @@ static inline struct bzd_row_name bzd_row_section(uint64_t section) {
 struct bzd_row_name bzd_row_owner(uint64_t group, uint64_t consumer);
 /** Returns the id that an item has at `offset`. */
 blitzdb_stream_id bzd_row_id(struct bzd_slice item, size_t offset);
+/** Gets the number of the group of a pending row. Returns false for any other item. */
+bool bzd_row_pending_group(struct bzd_slice item, uint64_t *group_out);
 
 /** Searches for a row, as the `find` of type.h does. */
 void bzd_row_find(const struct bzd_tree *trees, const struct bzd_row_name *name, struct bzd_found *out);
@@ -77,10 +79,5 @@ uint64_t bzd_row_rank(const struct bzd_tree *tree, const struct bzd_row_name *na
  */
 struct bzd_ranks bzd_row_span(const struct bzd_tree *tree, const struct bzd_row_name *prefix,
                               blitzdb_stream_id min, blitzdb_stream_id max);
-/**
- * Advances `*group` to the next group that may have pending rows at or after `rank`, which must not lie
- * before the pending rows of `*group`. Returns false if there are no more pending rows.
- */
-bool bzd_row_next_pending_group(const struct bzd_tree *tree, uint64_t rank, uint64_t *group);
 
 #endif
