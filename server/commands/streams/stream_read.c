@@ -305,14 +305,30 @@ static void run_xread(struct bzs_call *call) {
 
 /* ---- For the declarations ---- */
 
-/** Counts the entries after the given id, or after the group's last id. */
-static uint64_t count_new(const struct bzs_call *call, const struct bzs_wake_condition *condition, size_t i) {
-    struct bzs_slice key = call->argv[condition->first + i];
+/** Counts the entries that are pending for the call's consumer, from an id on. */
+static uint64_t count_pending(const struct bzs_call *call, const struct bzs_wake_condition *condition,
+                              struct bzs_slice key, blitzdb_stream_id from) {
+    const blitzdb_stream_reader reader = bzs_stream_reader(&call->argv[condition->group]);
+    const blitzdb_stream_span span = {.struct_size = sizeof(span), .min = from};
+    uint64_t count;
+    const blitzdb_status status =
+        blitzdb_stream_list_pending(call->db, key.data, key.size, &reader, &span, NULL, NULL, &count);
+    return status == BLITZDB_OK ? count : 0;
+}
+
+/** Counts the entries that the call would read from one stream if it had no limit. */
+static uint64_t count_entries(const struct bzs_call *call, const struct bzs_wake_condition *condition,
+                              size_t i) {
+    const struct bzs_slice key = call->argv[condition->first + i];
     blitzdb_stream_id after;
-    bool is_known = condition->group != 0 && sign_of(call, condition, i) == '>'
-                        ? bzs_stream_last_delivered(call->db, key, call->argv[condition->group], &after)
-                        : bzs_stream_id_parse(call->argv[id_index(condition, i)], 0, &after);
-    return is_known ? bzs_stream_count_after(call->db, key, after) : 0;
+    if (condition->group != 0 && sign_of(call, condition, i) == '>')
+        return bzs_stream_last_delivered(call->db, key, call->argv[condition->group], &after)
+                   ? bzs_stream_count_after(call->db, key, after)
+                   : 0;
+    if (!bzs_stream_id_parse(call->argv[id_index(condition, i)], 0, &after))
+        return 0;
+    return condition->group != 0 ? count_pending(call, condition, key, after)
+                                 : bzs_stream_count_after(call->db, key, after);
 }
 
 /**
@@ -329,7 +345,7 @@ static bool is_long(const struct bzs_call *call) {
                    (reading.limit == 0 || reading.limit >= BZS_LONG_ELEMENTS);
     bzs_reply_deinit(&nowhere);
     for (size_t i = 0; is_open && i < reading.condition.count; i++)
-        count += count_new(call, &reading.condition, i);
+        count += count_entries(call, &reading.condition, i);
     return count >= BZS_LONG_ELEMENTS;
 }
 
