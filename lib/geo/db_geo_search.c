@@ -1,5 +1,6 @@
 /** The searches of geo.h. Each reads the few ranges of scores that cover its area, and filters their members.
  */
+#include <math.h>
 #include <stdlib.h>
 
 #include "base/struct_size.h"
@@ -12,14 +13,16 @@ enum { GEO_ORDERS = BLITZDB_GEO_NEAREST_FIRST | BLITZDB_GEO_FARTHEST_FIRST };
 
 /** A member in the area. */
 struct geo_match {
-    double score, distance_m;
+    double score;
+    double sort_key; /**< the distance in meters, which is negated if the farthest come first */
     size_t name_offset, name_size;
 };
 
 struct geo_search {
     blitzdb_geo_query query; /**< checked, and with the defaults filled in */
     struct bzd_area area;
-    uint64_t candidates;       /**< the members of the ranges that were visited */
+    double sort_key_max;       /**< A member with a greater sort key cannot be a result. */
+    uint64_t candidates;       /**< the members of the ranges that were found last */
     uint64_t count;            /**< the matches */
     struct bzd_buffer matches; /**< an array of struct geo_match */
     struct bzd_buffer names;
@@ -78,11 +81,37 @@ static bool place_area(struct geo_search *search, const struct bzd_value *set) {
     return true;
 }
 
-/** Keeps a member if it is in the area. Returns a status, or 1 if the search has enough matches. */
+/** Matches at the same distance stay in the order in which they were found. */
+static int compare_matches(const void *first, const void *second) {
+    const struct geo_match *a = first, *b = second;
+    if (a->sort_key != b->sort_key)
+        return a->sort_key > b->sort_key ? 1 : -1;
+    return (a->name_offset > b->name_offset) - (a->name_offset < b->name_offset);
+}
+
+/** Sorts the matches if the query has an order, and drops those beyond its limit. */
+static void keep_best(struct geo_search *search) {
+    struct geo_match *matches = (struct geo_match *)(void *)search->matches.data;
+    const uint64_t limit = search->query.limit;
+    if ((search->query.flags & GEO_ORDERS) != 0 && search->count > 1)
+        qsort(matches, search->count, sizeof *matches, compare_matches);
+    if (limit == 0 || search->count <= limit)
+        return;
+    search->count = limit;
+    search->matches.size = limit * sizeof *matches;
+    search->sort_key_max = matches[limit - 1].sort_key;
+}
+
+/** Keeps a member if it can be a result. Returns a status, or 1 if the search has enough matches. */
 static int consider(void *user, const blitzdb_element *member) {
     struct geo_search *search = user;
+    const blitzdb_geo_query *query = &search->query;
     struct geo_match match = {member->score, .name_offset = search->names.size, .name_size = member->size};
-    if (!bzd_geohash_contains(&search->area, bzd_geohash_decode(member->score), &match.distance_m))
+    if (!bzd_geohash_contains(&search->area, bzd_geohash_decode(member->score), &match.sort_key))
+        return 0;
+    if ((query->flags & BLITZDB_GEO_FARTHEST_FIRST) != 0)
+        match.sort_key = -match.sort_key;
+    if (match.sort_key > search->sort_key_max)
         return 0;
     /* The extra byte gives an empty name an offset of its own. */
     if (bzd_buffer_reserve(&search->names, member->size + 1) != BLITZDB_OK ||
@@ -90,23 +119,61 @@ static int consider(void *user, const blitzdb_element *member) {
         return BLITZDB_NO_MEMORY;
     memcpy(search->names.data + match.name_offset, member->data, member->size);
     search->names.size += member->size + 1;
-    return ++search->count == search->query.limit && (search->query.flags & BLITZDB_GEO_ANY) != 0;
+    if (++search->count == 2 * query->limit)
+        keep_best(search);
+    return search->count == query->limit && (query->flags & BLITZDB_GEO_ANY) != 0;
 }
 
-static blitzdb_status visit_ranges(struct geo_search *search, struct bzd_reading *reading, bool only_counts) {
+/** Finds the ranges that cover an area, and considers their members unless there are more than `most`. */
+static blitzdb_status visit_ranges(struct geo_search *search, const struct bzd_value *set,
+                                   const struct bzd_area *area, uint64_t most) {
     struct bzd_geohash_range cells[BZD_GEOHASH_RANGES_MAX];
-    const size_t cell_count = bzd_geohash_cover(&search->area, cells);
+    struct bzd_rank_range ranks[BZD_GEOHASH_RANGES_MAX];
+    const size_t cell_count = bzd_geohash_cover(area, cells);
     int result = 0;
+    search->candidates = search->count = search->matches.size = search->names.size = 0;
     for (size_t i = 0; i < cell_count && result == 0; i++) {
         const blitzdb_range range = {sizeof range, BLITZDB_RANGE_SCORE, BLITZDB_RANGE_WITHOUT_MAX,
                                      .min_score = cells[i].min, .max_score = cells[i].end};
-        struct bzd_rank_range ranks = {0};
-        result = bzd_rank_range_find(&reading->value, &range, 0, &ranks);
-        search->candidates += ranks.count;
-        if (result == 0 && !only_counts)
-            result = bzd_rank_range_show(&reading->value, &ranks, consider, search);
+        ranks[i].count = 0;
+        result = bzd_rank_range_find(set, &range, 0, &ranks[i]);
+        search->candidates += ranks[i].count;
     }
+    for (size_t i = 0; i < cell_count && result == 0 && search->candidates <= most; i++)
+        result = bzd_rank_range_show(set, &ranks[i], consider, search);
     return result < 0 ? result : BLITZDB_OK;
+}
+
+/**
+ * Collects the matches. A search for the few nearest members of a crowded area looks only at a circle around
+ * the center. The circle shrinks until it has few candidates, and then grows until it has enough matches.
+ */
+static blitzdb_status collect_matches(struct geo_search *search, const struct bzd_value *set) {
+    /* No circle is so large that it includes a pole, where its cover would have gaps. */
+    enum { CANDIDATES_PER_MATCH = 16, SPARE_CANDIDATES = 128, RADIUS_MIN_M = 1, RADIUS_MAX_M = 500000 };
+    const blitzdb_geo_query *query = &search->query;
+    const bool wants_nearest = (query->flags & (GEO_ORDERS | BLITZDB_GEO_ANY)) == BLITZDB_GEO_NEAREST_FIRST &&
+                               query->limit > 0 && query->limit <= UINT32_MAX;
+    const double whole_m = search->area.east_m < RADIUS_MAX_M ? search->area.east_m : RADIUS_MAX_M;
+    uint64_t most = wants_nearest ? CANDIDATES_PER_MATCH * query->limit + SPARE_CANDIDATES : UINT64_MAX;
+    struct bzd_area circle = search->area;
+    circle.is_box = false;
+    for (double radius_m = whole_m;;) {
+        const bool is_whole = radius_m >= whole_m;
+        circle.east_m = circle.north_m = radius_m;
+        search->sort_key_max = is_whole ? INFINITY : radius_m;
+        if (radius_m < RADIUS_MIN_M)
+            most = UINT64_MAX;
+        const blitzdb_status status = visit_ranges(search, set, is_whole ? &search->area : &circle, most);
+        if (status == BLITZDB_OK && search->candidates > most) {
+            radius_m /= 4;
+            continue;
+        }
+        if (status != BLITZDB_OK || is_whole || search->count >= query->limit)
+            return status;
+        most = UINT64_MAX;
+        radius_m *= 2;
+    }
 }
 
 static blitzdb_status visit_key(struct geo_search *search, const blitzdb *db, struct bzd_slice key,
@@ -118,44 +185,25 @@ static blitzdb_status visit_key(struct geo_search *search, const blitzdb *db, st
     if (!only_counts) /* A search does too much work per member to run under the key's lock. */
         bzd_reading_expect(&reading, BZD_FEW_ELEMENTS + 1);
     if (bzd_value_count(&reading.value) > 0)
-        status = place_area(search, &reading.value) ? visit_ranges(search, &reading, only_counts)
-                                                    : BLITZDB_NOT_FOUND;
+        status = !place_area(search, &reading.value) ? BLITZDB_NOT_FOUND
+                 : only_counts                       ? visit_ranges(search, &reading.value, &search->area, 0)
+                                                     : collect_matches(search, &reading.value);
     bzd_reading_end(&reading);
     return status;
 }
 
-/** Matches at the same distance stay in the order in which they were found. */
-static int compare_matches(const struct geo_match *a, const struct geo_match *b, int order) {
-    if (a->distance_m != b->distance_m)
-        return a->distance_m > b->distance_m ? order : -order;
-    return (a->name_offset > b->name_offset) - (a->name_offset < b->name_offset);
-}
-
-static int nearest_first(const void *a, const void *b) {
-    return compare_matches(a, b, 1);
-}
-
-static int farthest_first(const void *a, const void *b) {
-    return compare_matches(a, b, -1);
-}
-
 static blitzdb_status find_matches(struct geo_search *search, const blitzdb *db, struct bzd_slice key) {
-    const blitzdb_geo_query *query = &search->query;
-    search->count = search->matches.size = search->names.size = 0;
+    search->count = 0;
     blitzdb_status status = visit_key(search, db, key, false);
-    if (status == BLITZDB_OK && (query->flags & GEO_ORDERS) != 0 && search->count > 1)
-        qsort(search->matches.data, search->count, sizeof(struct geo_match),
-              (query->flags & BLITZDB_GEO_NEAREST_FIRST) != 0 ? nearest_first : farthest_first);
-    if (query->limit > 0 && search->count > query->limit)
-        search->count = query->limit;
+    keep_best(search);
     return status;
 }
 
 static blitzdb_geo_member member_at(const struct geo_search *search, size_t index) {
     const struct geo_match *match = (const struct geo_match *)(const void *)search->matches.data + index;
     return (blitzdb_geo_member){search->names.data + match->name_offset, match->name_size,
-                                bzd_geohash_decode(match->score), match->distance_m / search->query.unit_m,
-                                match->score};
+                                bzd_geohash_decode(match->score),
+                                fabs(match->sort_key) / search->query.unit_m, match->score};
 }
 
 blitzdb_status blitzdb_geo_search(blitzdb *db, const void *key, size_t key_size,
