@@ -9,7 +9,6 @@ enum { COMBINE_CHUNK = 2048, COMBINE_STEP = 2 * sizeof(bzd_wide) };
 
 static BZD_FOR_EACH_TARGET void apply_one(uint32_t operation, uint8_t *to, const uint8_t *left,
                                           const uint8_t *right, size_t size) {
-#pragma GCC unroll 2
     for (size_t at = 0; at < size; at += sizeof(bzd_wide)) {
         bzd_wide one, other;
         memcpy(&one, left + at, sizeof one);
