@@ -21,9 +21,12 @@ enum {
     BZS_CURSOR_IDLE_MAX_MS = 300000,
 };
 
+/** The id of a cursor that has no rows left. It is never stored, so a client need not delete it. */
+#define BZS_CURSOR_EMPTY ((UINT64_C(1) << 52) + 1)
+
 /** The part of a result that has not been fetched yet. */
 struct bzs_cursor {
-    uint64_t id;          /**< never 0, and exactly representable as a double */
+    uint64_t id;          /**< from 1 to 2^52, so that a double represents it exactly */
     uint64_t owner;       /**< The cursor counts against the limit of this owner, who can acquire it. */
     uint64_t alias_owner; /**< the only other owner that can acquire it */
     uint64_t total;       /**< the total that is sent at the start of each batch */

@@ -49,11 +49,13 @@ void bzs_cursor_reply_rows(struct bzs_reply *reply, struct bzs_cursor *rows, uin
     rows->rows_left -= count;
 }
 
+/** As in Redis, a full batch never comes with the cursor 0. Some clients ignore the batch that does. */
 static void reply_batch(struct bzs_reply *reply, struct bzs_cursor *cursor) {
-    bool is_last = cursor->rows_left <= cursor->batch_rows;
+    const bool is_last = cursor->rows_left <= cursor->batch_rows;
+    const uint64_t last_id = cursor->rows_left == cursor->batch_rows ? BZS_CURSOR_EMPTY : 0;
     bzs_reply_array(reply, 2);
     bzs_cursor_reply_rows(reply, cursor, is_last ? cursor->rows_left : cursor->batch_rows);
-    bzs_reply_integer(reply, is_last ? 0 : (int64_t)cursor->id);
+    bzs_reply_integer(reply, (int64_t)(is_last ? last_id : cursor->id));
 }
 
 bool bzs_cursor_options(struct bzs_query_context *context, struct bzs_cursor *cursor) {
@@ -96,6 +98,8 @@ struct bzs_cursor_counts bzs_cursor_count(const struct bzs_query_context *contex
 }
 
 static void release(const struct bzs_call *call, struct bzs_cursor *cursor) {
+    if (cursor->id == BZS_CURSOR_EMPTY)
+        return;
     if (cursor->idle_ms == 0 || cursor->idle_ms > BZS_CURSOR_IDLE_MAX_MS)
         cursor->idle_ms = BZS_CURSOR_IDLE_MAX_MS;
     bzs_cursors_release(&call->server->cursors, cursor, bzs_clock_ms(CLOCK_MONOTONIC));
@@ -122,8 +126,9 @@ void bzs_cursor_open(struct bzs_query_context *context, struct bzs_cursor *rows)
     }
 }
 
-/** Reads the arguments and acquires the cursor that they name. */
-static struct bzs_cursor *acquire(struct bzs_query_context *context, const char *if_absent) {
+/** Reads the arguments and acquires the cursor that they name. ::BZS_CURSOR_EMPTY is made in `empty`. */
+static struct bzs_cursor *acquire(struct bzs_query_context *context, const char *if_absent,
+                                  struct bzs_cursor *empty) {
     struct bzs_call *call = context->call;
     struct bzs_cursor condition = {0};
     if (!bzs_query_read_number(context, INT64_MAX, &condition.id) || !bzs_cursor_options(context, &condition))
@@ -131,6 +136,10 @@ static struct bzs_cursor *acquire(struct bzs_query_context *context, const char 
     if (context->at < call->argc) {
         bzs_reply_syntax_error(call);
         return NULL;
+    }
+    if (condition.id == BZS_CURSOR_EMPTY) {
+        *empty = (struct bzs_cursor){.id = BZS_CURSOR_EMPTY, .batch_rows = 1};
+        return empty;
     }
     struct bzs_cursor *cursor = bzs_cursors_acquire(&call->server->cursors, condition.id, owner_of(context));
     if (cursor == NULL)
@@ -145,7 +154,7 @@ static struct bzs_cursor *acquire(struct bzs_query_context *context, const char 
 }
 
 static void read_batch(struct bzs_query_context *context) {
-    struct bzs_cursor *cursor = acquire(context, "Cursor not found");
+    struct bzs_cursor empty, *cursor = acquire(context, "Cursor not found", &empty);
     if (cursor == NULL)
         return;
     reply_batch(context->call->reply, cursor);
@@ -153,7 +162,7 @@ static void read_batch(struct bzs_query_context *context) {
 }
 
 static void delete_cursor(struct bzs_query_context *context) {
-    struct bzs_cursor *cursor = acquire(context, "Cursor does not exist");
+    struct bzs_cursor empty, *cursor = acquire(context, "Cursor does not exist", &empty);
     if (cursor == NULL)
         return;
     cursor->rows_left = 0;
@@ -170,10 +179,10 @@ static void run_del(struct bzs_call *call) {
 }
 
 static void run_help(struct bzs_call *call) {
-    static const char *const lines[] = {
-        "READ <index> <cursor> [COUNT <rows>] [MAXIDLE <milliseconds>]",
-        "Returns the next rows and the cursor, which is 0 after the last row.", "DEL <index> <cursor>",
-        "Deletes the cursor and its remaining rows.", NULL};
+    static const char *const lines[] = {"READ <index> <cursor> [COUNT <rows>] [MAXIDLE <milliseconds>]",
+                                        "Returns the next rows and the cursor, which is 0 at the end.",
+                                        "DEL <index> <cursor>", "Deletes the cursor and its remaining rows.",
+                                        NULL};
     bzs_reply_help(call, lines);
 }
 

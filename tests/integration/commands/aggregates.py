@@ -254,8 +254,21 @@ def case_cursors(server, client):
     client.ask("ACL", "SETUSER", "anna", "resetkeys")
     refused(other.ask("FT.CURSOR", "READ", "sales", hers[0]), "NOPERM")
     same(client.ask(*read), [[120, [b"id", b"3"], [b"id", b"4"]], cursor])
-    same(client.ask(*read, "COUNT", 115)[1], 0, "the last piece")
+    same(client.ask(*read, "COUNT", 116)[1], 0, "the last piece")
     refused(client.ask(*read), "Cursor not found")
+
+
+def case_full_last_page(_, client):
+    """Predis reads `while cursor: use(page); read()`, so the cursor 0 must not come with a full page."""
+    for size in 40, 120:
+        page, cursor = client.ask(*OPEN[:-1], size)
+        rows = []
+        while cursor:
+            rows += page[1:]
+            page, cursor = client.ask("FT.CURSOR", "READ", "sales", cursor)
+        same((len(rows), page), (120, [0]))
+    abandoned = [client.ask(*OPEN[:-1], 120)[1] for _ in range(200)]  # They do not count against the limit of 128.
+    same(client.ask("FT.CURSOR", "DEL", "sales", abandoned[-1]), b"OK")
 
 
 def case_readers_at_once(server, client):
@@ -336,7 +349,8 @@ def main():
         client.ask(*"FT.CREATE sales PREFIX 1 s: SCHEMA id NUMERIC city TAG kind TAG Price NUMERIC".split())
         for row in ROWS:
             client.ask("HSET", "s:%d" % row["id"], *sum(row.items(), ()))
-        for case in (case_model, case_forms, case_documents, case_cursors, case_readers_at_once, case_long):
+        cursor_cases = case_cursors, case_full_last_page, case_readers_at_once
+        for case in (case_model, case_forms, case_documents, *cursor_cases, case_long):
             case(server, client)
             print("ok", case.__name__)
         if options.cli:
