@@ -41,7 +41,7 @@ typedef struct blitzdb_stream_group {
 typedef struct blitzdb_stream_consumer {
     const void *name;  /**< the name, as arbitrary bytes */
     size_t name_size;  /**< the size of `name` */
-    int64_t seen_ms;   /**< when the consumer last asked for entries */
+    int64_t seen_ms;   /**< when it last asked for entries; up to 100 ms too early if it got none */
     int64_t active_ms; /**< when it last received an entry that became pending; -1 for never */
     uint64_t pending;  /**< the number of entries that it has not acknowledged */
 } blitzdb_stream_consumer;

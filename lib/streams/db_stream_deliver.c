@@ -4,6 +4,8 @@
  */
 #include "streams/stream_update.h"
 
+enum { EMPTY_POLL_RESOLUTION_MS = 100 };
+
 /** The state of one call that delivers entries to a consumer. */
 struct delivering {
     struct bzd_stream_update *update;
@@ -233,7 +235,10 @@ static blitzdb_status run_for_consumer(struct bzd_stream_update *update,
                                     .now_ms = bzd_editing_timestamp_ms(update->editing)};
     give(&delivering);
     delivering.consumer.seen_ms = delivering.now_ms;
-    end_delivery(&delivering, update->outcome.new_consumers > 0 || before.seen_ms != delivering.now_ms ||
+    /* Every write is logged and replicated, so a consumer that polls in vain renews its time only rarely. */
+    const uint64_t unseen_ms = (uint64_t)delivering.now_ms - (uint64_t)before.seen_ms;
+    const bool renews = unseen_ms >= (update->outcome.delivered > 0 ? 1 : EMPTY_POLL_RESOLUTION_MS);
+    end_delivery(&delivering, update->outcome.new_consumers > 0 || renews ||
                                   before.active_ms != delivering.consumer.active_ms);
     return BLITZDB_OK;
 }

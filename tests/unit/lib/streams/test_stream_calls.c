@@ -358,3 +358,27 @@ Test(stream, a_trim_around_pending_entries_logs_only_its_ranges) {
     cr_assert_eq(did.removed, READ - 3);
     cr_assert(after.log_bytes > before.log_bytes && after.log_bytes < before.log_bytes + 200);
 }
+
+/* Polls that find nothing are logged only every 100 ms. A poll that finds an entry is timed exactly. */
+Test(stream, empty_polls_are_rarely_logged) {
+    blitzdb_stats_info before = BLITZDB_STATS_INFO_INIT, after = before;
+    make_queue(0);
+    OK(blitzdb_stream_deliver(KEY, &ann, NULL, NULL, NULL, NULL));
+    OK(blitzdb_stats(db, &before));
+    for (unsigned i = 0; i < 9; i++) {
+        mem_env_advance_ms(disk, 11);
+        OK(blitzdb_stream_deliver(KEY, &ann, NULL, NULL, NULL, NULL));
+        OK(blitzdb_stream_claim(KEY, &ann, 0, NULL, NULL, NULL, NULL, NULL));
+    }
+    OK(blitzdb_stats(db, &after));
+    cr_assert_eq(after.log_bytes, before.log_bytes);
+
+    mem_env_advance_ms(disk, 1);
+    OK(blitzdb_stream_deliver(KEY, &ann, NULL, NULL, NULL, NULL));
+    shows(blitzdb_stream_list_consumers(KEY, &ann, note_consumer, NULL, NULL), "/ann seen 0 active -1 has 0");
+
+    mem_env_advance_ms(disk, 1);
+    OK(append(0, 0, 0));
+    OK(blitzdb_stream_deliver(KEY, &ann, WITH(delivery, .flags = BLITZDB_STREAM_NO_ACK), NULL, NULL, NULL));
+    shows(blitzdb_stream_list_consumers(KEY, &ann, note_consumer, NULL, NULL), "/ann seen 0 active -1 has 0");
+}
