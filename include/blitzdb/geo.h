@@ -185,7 +185,7 @@ typedef struct blitzdb_geo_query {
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
  * logarithmic in the length of the set, and O(n log k) for k results among n members in and near the area.
- * If only the nearest k are wanted, n counts only the members that are at most a few times as far away.
+ * If the nearest k are wanted and lie well inside the area, n counts only the members around those.
  * @since 0.1.2
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_geo_search(blitzdb *db, const void *key, size_t key_size,

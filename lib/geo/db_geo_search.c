@@ -119,7 +119,8 @@ static int consider(void *user, const blitzdb_element *member) {
         return BLITZDB_NO_MEMORY;
     memcpy(search->names.data + match.name_offset, member->data, member->size);
     search->names.size += member->size + 1;
-    if (++search->count == 2 * query->limit)
+    /* With a small limit, a few short sorts save the long one, and soon exclude most members. */
+    if (++search->count == 2 * query->limit && query->limit <= search->candidates / 8)
         keep_best(search);
     return search->count == query->limit && (query->flags & BLITZDB_GEO_ANY) != 0;
 }
@@ -144,36 +145,49 @@ static blitzdb_status visit_ranges(struct geo_search *search, const struct bzd_v
     return result < 0 ? result : BLITZDB_OK;
 }
 
+/** Works like visit_ranges() for the part of the area within a distance, which may be INFINITY. */
+static blitzdb_status visit_within(struct geo_search *search, const struct bzd_value *set, double radius_m,
+                                   uint64_t most) {
+    struct bzd_area area = search->area;
+    if (radius_m < INFINITY) {
+        area.is_box = false;
+        area.east_m = area.north_m = radius_m;
+    }
+    search->sort_key_max = radius_m;
+    return visit_ranges(search, set, &area, most);
+}
+
 /**
- * Collects the matches. A search for the few nearest members of a crowded area looks only at a circle around
- * the center. The circle shrinks until it has few candidates, and then grows until it has enough matches.
+ * Collects the matches. A search for the few nearest members of a crowded area tries circles around the
+ * center first. They shrink until one has few candidates, and then grow until one has enough matches. The
+ * search falls back to the whole area when a circle no longer fits into it, or would save little work.
  */
 static blitzdb_status collect_matches(struct geo_search *search, const struct bzd_value *set) {
     /* No circle is so large that it includes a pole, where its cover would have gaps. */
     enum { CANDIDATES_PER_MATCH = 16, SPARE_CANDIDATES = 128, RADIUS_MIN_M = 1, RADIUS_MAX_M = 500000 };
-    const blitzdb_geo_query *query = &search->query;
-    const bool wants_nearest = (query->flags & (GEO_ORDERS | BLITZDB_GEO_ANY)) == BLITZDB_GEO_NEAREST_FIRST &&
-                               query->limit > 0 && query->limit <= UINT32_MAX;
-    const double whole_m = search->area.east_m < RADIUS_MAX_M ? search->area.east_m : RADIUS_MAX_M;
-    uint64_t most = wants_nearest ? CANDIDATES_PER_MATCH * query->limit + SPARE_CANDIDATES : UINT64_MAX;
-    struct bzd_area circle = search->area;
-    circle.is_box = false;
-    for (double radius_m = whole_m;;) {
-        const bool is_whole = radius_m >= whole_m;
-        circle.east_m = circle.north_m = radius_m;
-        search->sort_key_max = is_whole ? INFINITY : radius_m;
-        if (radius_m < RADIUS_MIN_M)
-            most = UINT64_MAX;
-        const blitzdb_status status = visit_ranges(search, set, is_whole ? &search->area : &circle, most);
-        if (status == BLITZDB_OK && search->candidates > most) {
-            radius_m /= 4;
-            continue;
-        }
-        if (status != BLITZDB_OK || is_whole || search->count >= query->limit)
-            return status;
-        most = UINT64_MAX;
-        radius_m *= 2;
+    const uint64_t limit = search->query.limit;
+    const bool wants_nearest =
+        (search->query.flags & (GEO_ORDERS | BLITZDB_GEO_ANY)) == BLITZDB_GEO_NEAREST_FIRST && limit > 0 &&
+        limit <= UINT32_MAX;
+    const uint64_t few = wants_nearest ? CANDIDATES_PER_MATCH * limit + SPARE_CANDIDATES : UINT64_MAX;
+    blitzdb_status status = visit_within(search, set, INFINITY, few);
+    if (status != BLITZDB_OK || search->candidates <= few)
+        return status;
+
+    const uint64_t many = search->candidates / 4;
+    double edge_m = search->area.east_m < search->area.north_m ? search->area.east_m : search->area.north_m;
+    edge_m = edge_m < RADIUS_MAX_M ? edge_m : RADIUS_MAX_M;
+    double radius_m = edge_m;
+    do {
+        radius_m /= 4;
+        status = visit_within(search, set, radius_m, few);
+    } while (status == BLITZDB_OK && search->candidates > few && radius_m > RADIUS_MIN_M);
+    while (status == BLITZDB_OK && search->count < limit && radius_m < INFINITY) {
+        const bool gives_up = search->candidates > many || 2 * radius_m >= edge_m;
+        radius_m = gives_up ? INFINITY : 2 * radius_m;
+        status = visit_within(search, set, radius_m, gives_up ? UINT64_MAX : many);
     }
+    return status;
 }
 
 static blitzdb_status visit_key(struct geo_search *search, const blitzdb *db, struct bzd_slice key,
