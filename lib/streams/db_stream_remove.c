@@ -28,51 +28,59 @@ struct window {
     bool is_pending[WINDOW_MAX];
 };
 
-/** Takes the entries that a group has yet to read out of the window. */
-static void exclude_unread(const struct bzd_value *stream, struct window *window) {
-    struct bzd_rows groups;
-    for (bzd_rows_of_groups(&groups, stream); window->count > 0 && bzd_rows_next(&groups);) {
-        const blitzdb_element row = bzd_row_at(&groups.place);
-        const blitzdb_stream_id last_id = bzd_group_of_row(&row).last_id;
-        while (window->count > 0 && bzd_id_is_less(last_id, window->ids[window->count - 1]))
-            window->count--;
-    }
-}
-
 /**
- * With DROP_PENDING, removes the ids of a window from the pending entries of all groups. With ONLY_ACKED, it
- * marks those that are pending instead, and shortens the window to the entries that all groups have read.
- * It searches only in the groups that have pending entries.
+ * Finds the ids of a window among the pending entries of one group. With DROP_PENDING it removes them there,
+ * and otherwise it marks them in the window. Pending rows are ordered by group and id, so the search also
+ * finds the next group that may have any. Returns the number of that group, or 0 if there is none.
  */
-static void release_window(struct bzd_stream_update *update, struct window *window) {
+static uint64_t release_in_group(struct bzd_stream_update *update, struct window *window, uint64_t group) {
     const bool drops = bzd_stream_update_has(update, BLITZDB_STREAM_DROP_PENDING);
-    const struct bzd_value *stream = drops ? &update->before : update->now;
-    struct bzd_rows rows;
-    uint64_t group = 0, owner;
+    const struct bzd_row_name first = bzd_name_of_pending(group, window->ids[0]);
+    struct bzd_place place;
+    blitzdb_stream_id id;
+    uint64_t owner;
     size_t at = 0;
-    if (!drops)
-        exclude_unread(stream, window);
-    if (window->count == 0)
-        return;
-    bzd_rows_from_pending(&rows, stream, group, window->ids[0]);
-    while (bzd_rows_next(&rows) && bzd_row_pending_group(bzd_place_item(&rows.place), &owner) &&
-           owner >= group) {
-        blitzdb_stream_id id = window->ids[0];
-        if (owner == group)
-            id = bzd_rows_id(&rows);
-        if (owner > group || bzd_id_is_less(window->ids[window->count - 1], id)) {
-            group = owner > group ? owner : group + 1;
-            at = 0;
-            bzd_rows_from_pending(&rows, stream, group, window->ids[0]);
-            continue;
-        }
+    /* A removal would invalidate a cursor in the current rows, so it moves through the earlier ones. */
+    for (bool has_row = bzd_row_seek(drops ? update->before.trees : update->now->trees, &first, &place);
+         has_row && bzd_row_split_pending(bzd_place_item(&place), &owner, &id);
+         has_row = bzd_place_step(&place, false)) {
+        if (owner != group) /* A lower number means that a number from a damaged file has overflowed. */
+            return owner > group ? owner : 0;
         while (bzd_id_is_less(window->ids[at], id))
-            at++;
+            if (++at == window->count)
+                return group + 1;
         if (bzd_id_is_less(id, window->ids[at]))
             continue; /* Its entry was deleted earlier. */
         window->is_pending[at] = !drops;
         if (drops)
             (void)bzd_stream_update_remove(update, bzd_name_of_pending(group, id));
+    }
+    return 0;
+}
+
+/** Returns true if no further group can change the outcome for a window. */
+static bool is_decided(const struct window *window) {
+    return window->count == 0 || (window->count == 1 && window->is_pending[0]);
+}
+
+/**
+ * With DROP_PENDING, removes the ids of a window from the pending entries of all groups. With ONLY_ACKED, it
+ * marks those that are pending instead, and shortens the window to the entries that all groups have read.
+ */
+static void release_window(struct bzd_stream_update *update, struct window *window) {
+    struct bzd_rows groups;
+    if (bzd_stream_update_has(update, BLITZDB_STREAM_DROP_PENDING)) {
+        for (uint64_t group = 0; window->count > 0 && (group = release_in_group(update, window, group)) != 0;)
+            continue;
+        return;
+    }
+    for (bzd_rows_of_groups(&groups, update->now); !is_decided(window) && bzd_rows_next(&groups);) {
+        const blitzdb_element row = bzd_row_at(&groups.place);
+        const struct bzd_stream_group group = bzd_group_of_row(&row);
+        while (window->count > 0 && bzd_id_is_less(group.last_id, window->ids[window->count - 1]))
+            window->count--;
+        if (window->count > 0)
+            (void)release_in_group(update, window, group.number);
     }
 }
 

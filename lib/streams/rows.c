@@ -199,15 +199,6 @@ void bzd_rows_of_pending(struct bzd_rows *rows, const struct bzd_value *stream, 
     begin(rows, tree, prefix.size, bzd_row_span(tree, &prefix, min, max));
 }
 
-void bzd_rows_from_pending(struct bzd_rows *rows, const struct bzd_value *stream, uint64_t group,
-                           blitzdb_stream_id min) {
-    struct bzd_row_name name = bzd_row_section(BZD_ROW_PENDING + group);
-    const size_t prefix_size = name.size;
-    bzd_row_add_id(&name, min);
-    begin(rows, stream->trees, prefix_size,
-          (struct bzd_ranks){bzd_row_rank(stream->trees, &name), bzd_value_count(stream)});
-}
-
 /** Iterates over all names that begin with a prefix, whose first byte must not be 0xFF. */
 static void begin_with(struct bzd_rows *rows, const struct bzd_tree *tree, struct bzd_row_name prefix) {
     struct bzd_row_name behind = prefix;

@@ -123,12 +123,6 @@ void bzd_rows_of_entries(struct bzd_rows *rows, const struct bzd_value *stream, 
 void bzd_rows_of_pending(struct bzd_rows *rows, const struct bzd_value *stream, uint64_t group,
                          const struct bzd_stream_consumer *consumer, blitzdb_stream_id min,
                          blitzdb_stream_id max);
-/**
- * Iterates from a pending id of a group to the end of the stream. bzd_rows_id() is valid only for the pending
- * rows of that group.
- */
-void bzd_rows_from_pending(struct bzd_rows *rows, const struct bzd_value *stream, uint64_t group,
-                           blitzdb_stream_id min);
 /** Iterates over the row with a name or, if the name's `rest` is NULL, over all rows with that prefix. */
 void bzd_rows_of_name(struct bzd_rows *rows, const struct bzd_tree *tree, struct bzd_row_name name);
 void bzd_rows_of_groups(struct bzd_rows *rows, const struct bzd_value *stream);

@@ -90,10 +90,11 @@ static inline bool is_pending(const uint8_t *name) {
     return has_id(name) && *name < BZD_ROW_ENTRY;
 }
 
-bool bzd_row_pending_group(struct bzd_slice item, uint64_t *group_out) {
+bool bzd_row_split_pending(struct bzd_slice item, uint64_t *group_out, blitzdb_stream_id *id_out) {
     if (!is_pending(item.data))
         return false;
     *group_out = number_at(item.data) - BZD_ROW_PENDING;
+    *id_out = bzd_row_id(item, number_size(item.data));
     return true;
 }
 
@@ -206,6 +207,11 @@ void bzd_row_find_next(const struct bzd_tree *trees, const struct bzd_row_name *
         return;
     }
     bzd_row_find(trees, name, found);
+}
+
+bool bzd_row_seek(const struct bzd_tree *tree, const struct bzd_row_name *name, struct bzd_place *place_out) {
+    (void)seek(tree, name, place_out);
+    return place_out->page != NULL && place_out->index < place_out->page->head.count;
 }
 
 uint64_t bzd_row_rank(const struct bzd_tree *tree, const struct bzd_row_name *name) {

@@ -60,8 +60,8 @@ static inline struct bzd_row_name bzd_row_section(uint64_t section) {
 struct bzd_row_name bzd_row_owner(uint64_t group, uint64_t consumer);
 /** Returns the id that an item has at `offset`. */
 blitzdb_stream_id bzd_row_id(struct bzd_slice item, size_t offset);
-/** Gets the number of the group of a pending row. Returns false for any other item. */
-bool bzd_row_pending_group(struct bzd_slice item, uint64_t *group_out);
+/** Gets the number of the group and the id of a pending row. Returns false for any other item. */
+bool bzd_row_split_pending(struct bzd_slice item, uint64_t *group_out, blitzdb_stream_id *id_out);
 
 /** Searches for a row, as the `find` of type.h does. */
 void bzd_row_find(const struct bzd_tree *trees, const struct bzd_row_name *name, struct bzd_found *out);
@@ -71,6 +71,8 @@ void bzd_row_find(const struct bzd_tree *trees, const struct bzd_row_name *name,
  */
 void bzd_row_find_next(const struct bzd_tree *trees, const struct bzd_row_name *name,
                        struct bzd_found *found);
+/** Moves to the first row that is not before a name. Returns false if there is none. */
+bool bzd_row_seek(const struct bzd_tree *tree, const struct bzd_row_name *name, struct bzd_place *place_out);
 /** Returns the number of items before a name, in either tree. */
 uint64_t bzd_row_rank(const struct bzd_tree *tree, const struct bzd_row_name *name);
 /**
