@@ -68,7 +68,7 @@ struct bzs_cluster {
     _Atomic int fence, fenced_first, fenced_last;
     /** Writes to these fenced slots wait already, because a large key is too busy to catch up with. */
     _Atomic bool is_slot_paused[BZS_SLOTS];
-    _Atomic bool saw_keyless_write;    /**< A flush was admitted, or the functions changed. */
+    _Atomic bool saw_keyless_write;    /**< A flush was admitted, or functions were stored. */
     _Atomic bool evicted_imported_key; /**< An imported key was evicted. */
     _Atomic bool awaits_commit, is_stopping;
     _Atomic uint64_t migrated_keys;

@@ -126,7 +126,10 @@ void bzs_cursor_open(struct bzs_query_context *context, struct bzs_cursor *rows)
     }
 }
 
-/** Reads the arguments and acquires the cursor that they name. ::BZS_CURSOR_EMPTY is made in `empty`. */
+/**
+ * Reads the arguments and acquires the cursor that they name. For ::BZS_CURSOR_EMPTY, it fills in `empty` and
+ * returns that.
+ */
 static struct bzs_cursor *acquire(struct bzs_query_context *context, const char *if_absent,
                                   struct bzs_cursor *empty) {
     struct bzs_call *call = context->call;

@@ -48,7 +48,7 @@ struct stream {
 struct decoder {
     const char *line;
     struct bzx_packing *elements;
-    char *reason; /* what is wrong; BZX_JSON_REASON_SIZE */
+    char *reason; /* It has BZX_JSON_REASON_SIZE bytes, and says what is wrong. */
     enum level level;
     struct bzs_slice names[3]; /* the current member of each open object */
     bool is_empty;             /* The innermost array or object has no child yet. */
