@@ -170,13 +170,26 @@ static void trim(struct model_entry *rows, unsigned kept) {
             kept -= find(rows, NULL, id) != NULL;
 }
 
+/** Records that the consumer of the step was seen, unless that was done less than `resolution_ms` ago. */
+static void renew_consumer(struct model_entry *rows, const struct step *step, int64_t now_ms,
+                           uint64_t resolution_ms) {
+    const struct model_row *old = find(rows, consumer_of(step), 0);
+    if (old != NULL && (uint64_t)now_ms - (uint64_t)old->score < resolution_ms)
+        return;
+    (void)drop(rows, consumer_of(step), 0);
+    add_number(rows, consumer_of(step), 1, (uint64_t)now_ms);
+}
+
 /** Makes an entry pending for the consumer of the step. Returns false if the entry does not exist. */
 static bool give(struct model_entry *rows, const struct step *step, uint64_t id, int64_t now_ms) {
     const struct model_row *old = find(rows, "pending", id);
     const blitzdb_stream_pending pending = {
         {0, id}, consumer_of(step), 1, now_ms, 1 + (old != NULL ? strtoull(old->value.head, NULL, 10) : 0)};
     (void)drop(rows, "pending", id);
-    return find(rows, NULL, id) != NULL && see_pending(rows, &pending) == 0;
+    if (find(rows, NULL, id) == NULL)
+        return false;
+    renew_consumer(rows, step, now_ms, 0);
+    return see_pending(rows, &pending) == 0;
 }
 
 static void deliver(struct model_entry *rows, const struct step *step, int64_t now_ms) {
@@ -217,10 +230,8 @@ blitzdb_status step_apply_stream(struct model_entry *rows, const struct step *st
         return grow(rows, step, fields);
     if (step->kind > STEP_GROUP && find(rows, "g", 0) == NULL)
         return BLITZDB_NOT_FOUND;
-    if (step->kind == STEP_DELIVER || step->kind == STEP_CLAIM) {
-        (void)drop(rows, consumer_of(step), 0);
-        add_number(rows, consumer_of(step), 1, (uint64_t)now_ms);
-    }
+    if (step->kind == STEP_DELIVER || step->kind == STEP_CLAIM)
+        renew_consumer(rows, step, now_ms, 100); /* This is all that happens if it gets no entry. */
     if (step->kind == STEP_DELIVER)
         deliver(rows, step, now_ms);
     if (step->kind == STEP_CUT && rows->row_count > 0)
