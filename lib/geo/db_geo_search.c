@@ -119,7 +119,7 @@ static int consider(void *user, const blitzdb_element *member) {
         return BLITZDB_NO_MEMORY;
     memcpy(search->names.data + match.name_offset, member->data, member->size);
     search->names.size += member->size + 1;
-    /* With a small limit, a few short sorts save the long one, and soon exclude most members. */
+    /* For a small limit, dropping the worst matches as they accumulate avoids sorting all of them. */
     if (++search->count == 2 * query->limit && query->limit <= search->candidates / 8)
         keep_best(search);
     return search->count == query->limit && (query->flags & BLITZDB_GEO_ANY) != 0;
@@ -163,7 +163,7 @@ static blitzdb_status visit_within(struct geo_search *search, const struct bzd_v
  * search falls back to the whole area when a circle no longer fits into it, or would save little work.
  */
 static blitzdb_status collect_matches(struct geo_search *search, const struct bzd_value *set) {
-    /* No circle is so large that it includes a pole, where its cover would have gaps. */
+    /* RADIUS_MAX_M keeps the circles away from the poles, where bzd_geohash_cover() misses cells. */
     enum { CANDIDATES_PER_MATCH = 16, SPARE_CANDIDATES = 128, RADIUS_MIN_M = 1, RADIUS_MAX_M = 500000 };
     const uint64_t limit = search->query.limit;
     const bool wants_nearest =

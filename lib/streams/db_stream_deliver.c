@@ -235,7 +235,7 @@ static blitzdb_status run_for_consumer(struct bzd_stream_update *update,
                                     .now_ms = bzd_editing_timestamp_ms(update->editing)};
     give(&delivering);
     delivering.consumer.seen_ms = delivering.now_ms;
-    /* Every write is logged and replicated, so a consumer that polls in vain renews its time only rarely. */
+    /* Updating `seen_ms` is a logged and replicated write, so an empty poll usually skips it. */
     const uint64_t unseen_ms = (uint64_t)delivering.now_ms - (uint64_t)before.seen_ms;
     const bool renews = unseen_ms >= (update->outcome.delivered > 0 ? 1 : EMPTY_POLL_RESOLUTION_MS);
     end_delivery(&delivering, update->outcome.new_consumers > 0 || renews ||

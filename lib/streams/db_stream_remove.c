@@ -40,7 +40,7 @@ static uint64_t release_in_group(struct bzd_stream_update *update, struct window
     blitzdb_stream_id id;
     uint64_t owner;
     size_t at = 0;
-    /* A removal would invalidate a cursor in the current rows, so it moves through the earlier ones. */
+    /* A removal would invalidate a cursor in `now`, so DROP_PENDING iterates over the copy in `before`. */
     for (bool has_row = bzd_row_seek(drops ? update->before.trees : update->now->trees, &first, &place);
          has_row && bzd_row_split_pending(bzd_place_item(&place), &owner, &id);
          has_row = bzd_place_step(&place, false)) {
