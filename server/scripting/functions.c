@@ -361,22 +361,31 @@ static bool try_append_library(lua_State *lua, struct bzs_call *call, struct bzs
     return change->status != BLITZDB_FORMAT_LIMIT;
 }
 
-/**
- * Returns true if the incoming library is already stored with the same code, and has functions. Applications
- * often load their libraries at every start, and replacing one rewrites all of them.
- */
-static bool is_stored(lua_State *lua, struct bzs_slice code) {
-    const int top = lua_gettop(lua);
+/** Returns true if OLD has the library on top of the stack with the same code, and with functions. */
+static bool is_stored(lua_State *lua) {
+    const int library = lua_gettop(lua);
+    const struct bzs_slice code = bzs_library_text(lua, library, BZS_LIBRARY_CODE);
     bool is_same = false;
-    lua_rawgeti(lua, OLD, LIBRARIES);
-    begin_iteration(lua, INCOMING, LIBRARIES);
-    if (lua_next(lua, -2) != 0 && has_same_name(lua, OLD)) {
-        lua_getfield(lua, top + 1, lua_tostring(lua, -2));
+    push_same_name(lua, OLD);
+    if (!lua_isnil(lua, -1)) {
         const struct bzs_slice stored = bzs_library_text(lua, -1, BZS_LIBRARY_CODE);
-        begin_iteration(lua, lua_gettop(lua), BZS_LIBRARY_FUNCTIONS);
+        begin_iteration(lua, library + 1, BZS_LIBRARY_FUNCTIONS);
         is_same = stored.size == code.size && memcmp(stored.data, code.data, code.size) == 0 &&
                   lua_next(lua, -2) != 0;
     }
+    lua_settop(lua, library);
+    return is_same;
+}
+
+/**
+ * Returns true if the change only brings libraries that are already stored. Applications often load their
+ * libraries at every start, and replacing one rewrites all of them.
+ */
+static bool changes_nothing(lua_State *lua, const struct bzs_functions_change *change) {
+    const int top = lua_gettop(lua);
+    bool is_same = change->kind != BZS_FUNCTIONS_DELETE && !change->flushes;
+    for (begin_iteration(lua, INCOMING, LIBRARIES); is_same && lua_next(lua, -2) != 0; lua_pop(lua, 1))
+        is_same = is_stored(lua);
     lua_settop(lua, top);
     return is_same;
 }
@@ -390,7 +399,7 @@ static bool try_change(lua_State *lua, struct bzs_call *call, void *context) {
         push_new_set(lua);
     if (!take_argument(lua, call, change))
         return false;
-    if (change->kind == BZS_FUNCTIONS_LOAD && is_stored(lua, change->argument)) {
+    if (changes_nothing(lua, change)) {
         reply_changed(lua, call, change);
         return true;
     }

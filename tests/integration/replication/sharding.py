@@ -285,12 +285,14 @@ def under_load(one, two, rounds):
 
 
 def functions_during_moves(one, two):
-    """Loading a stored library again, as applications do when they connect, does not disturb a migration. A new library
-    that is loaded during a migration reaches the target.
+    """Loading or restoring a stored library again, as applications do when they connect, does not disturb a migration.
+    A new library that is loaded during a migration reaches the target.
     """
     client, stored = one.client(), LIBRARY % ("first", "first")
+    dump = client.ask("FUNCTION", "DUMP")
 
     def load_again(_):
+        same(client.ask("FUNCTION", "RESTORE", dump, "REPLACE"), b"OK")
         same(client.ask("FUNCTION", "LOAD", "REPLACE", stored), b"first")
         refused(client.ask("FUNCTION", "LOAD", stored), "already exists")
 
