@@ -6,13 +6,14 @@
 
 const { isMainThread } = require('node:worker_threads');
 const { Bitmap, Geo, Hash, HyperLogLog, JsonDocument, List, MemberSet, PLACE, SortedSet, Stream, errorOf } = require('./collections.cjs');
-const { DURABILITIES, LARGE, SMALL, fillSetOptions, keep, low, pack, pointer, refuse, word } = require('./keys.cjs');
+const { Core, abandoned } = require('./core.cjs');
+const { DURABILITIES, fillSetOptions, keep, low, pack, pointer, refuse, word } = require('./keys.cjs');
 const { BlitzError, ERROR_BYTES, Structure, address, exact, inRange, load } = require('./library.cjs');
 const { checkList, checkOptions, numberOf, pairsOf, toBytes } = require('./options.cjs');
 const { Queries } = require('./queries.cjs');
 const { ReadView, openReadView } = require('./read_view.cjs');
 const { serve } = require('./server.cjs');
-const { WaitQueue, Waits } = require('./waits.cjs');
+const { Waits } = require('./waits.cjs');
 
 const OK = 0;
 const NOT_FOUND = -1;
@@ -43,92 +44,6 @@ function pathOf(path) {
 function refuseClosed(what) {
   throw new BlitzError('CLOSED', INVALID, `the ${what} is closed`);
 }
-
-/** What the handles of all keyspaces share. `held` is the transaction or section that is open. */
-class Core {
-  constructor(library, handle, keyspaces) {
-    this.library = library;
-    this.keyspaces = keyspaces;
-    this.handle = handle;
-    this.held = undefined;
-    this.pending = 0; // calls in other threads
-    this.batches = 0; // being filled
-    this.stops = new Set(); // each stops a server
-    this.views = new Set(); // the open read views
-    this.waits = new WaitQueue(this);
-    this.makeRoom(SMALL);
-    openCores.add(this);
-  }
-
-  makeRoom(room) {
-    this.buffer = Buffer.allocUnsafeSlow(room);
-  }
-
-  /** The buffer if it is a large one, which is not kept for the next value. */
-  takeLarge() {
-    if (this.buffer.length <= LARGE) return undefined;
-    const { buffer } = this;
-    this.makeRoom(SMALL);
-    return buffer;
-  }
-
-  close() {
-    if (this.handle === null) return;
-    if (this.held !== undefined) refuse(`the database is in a ${this.held.what}: end it first`);
-    if (this.batches > 0) refuse('the database is in a batch: end it first');
-    if (this.pending > 0) throw new BlitzError('BUSY', -18, 'a snapshot or a sync is under way: await it first');
-    for (const stop of this.stops) stop();
-    this.stops.clear();
-    for (const view of this.views) view.close();
-    const { handle } = this;
-    this.handle = null;
-    openCores.delete(this);
-    this.waits.close();
-    const status = this.library.close(handle);
-    if (status !== OK) throw this.library.error(status);
-  }
-
-  /** Closes the database at the end of the program, which may have interrupted any operation. */
-  end() {
-    for (; this.held !== undefined; this.held = this.held.outer) this.held.abandon();
-    this.batches = 0;
-    if (this.pending === 0) this.close();
-    else this.library.sync(this.handle); // another thread uses the handle
-  }
-
-  /** Copies memory of the library. */
-  copyOut(from, size) {
-    if (size === 0) return Buffer.alloc(0);
-    const copy = Buffer.allocUnsafe(size);
-    this.library.memcpy(copy, from, size);
-    return copy;
-  }
-
-  /** Copies what the library allocated, and gives it back. */
-  take(from, size) {
-    try {
-      return this.copyOut(from, size);
-    } finally {
-      this.library.free(this.handle, from);
-    }
-  }
-}
-
-const openCores = new Set();
-const abandoned = new FinalizationRegistry((core) => core.close());
-
-// What nobody closed is closed at the end of the program, so that it is on disk.
-process.on('exit', () => {
-  let failure;
-  for (const core of openCores) {
-    try {
-      core.end();
-    } catch (error) {
-      failure ??= error; // the others are still closed
-    }
-  }
-  if (failure !== undefined) throw failure;
-});
 
 /** An array of blitzdb_key. */
 function keyArray(keys, keyspace) {
