@@ -139,15 +139,14 @@ class Database extends Queries {
     this.#check(library.batch_create(this.#handle, pointer));
     const handle = pointer[0];
     const batch = new Batch(this.#core, handle, this.#number);
-    this.#core.batches++;
+    this.#core.batches.add(batch);
     try {
       refusePromise(fill(batch), 'batch');
+      if (batch.handle === null) refuseClosed('batch');
       const status = library.batch_commit(handle, chosen, word);
       if (status !== OK) throw Object.assign(library.error(status), { failedIndex: Number(word[0]) });
     } finally {
-      this.#core.batches--;
-      batch.handle = null;
-      library.batch_destroy(handle);
+      batch.abandon();
     }
   }
 
@@ -163,14 +162,13 @@ class Database extends Queries {
     const { handle } = transaction;
     core.held = transaction;
     let result;
-    let isDone = false;
     try {
       result = refusePromise(step(transaction), 'transaction');
-      isDone = true;
+      if (transaction.handle === null) refuseClosed('transaction');
+      transaction.handle = null; // The commit releases it.
     } finally {
-      core.held = transaction.outer;
-      transaction.handle = null;
-      if (!isDone) library.txn_abort(handle);
+      if (core.held === transaction) core.held = transaction.outer;
+      transaction.abandon();
     }
     this.#check(library.txn_commit(handle, chosen));
     return result;
@@ -190,9 +188,12 @@ class Database extends Queries {
     about.set('whole', keys === null ? 1 : 0);
     this.#check(library.section_begin(this.#handle, about.bytes, pointer));
     const handle = pointer[0];
-    const section = {
-      what: 'section', ended: false, outer: core.held, abandon: () => library.section_end(handle, chosen),
+    const abandon = () => {
+      if (section.ended) return OK;
+      section.ended = true;
+      return library.section_end(handle, chosen);
     };
+    const section = { what: 'section', ended: false, outer: core.held, abandon };
     core.held = section;
     let ended;
     let result;
@@ -201,9 +202,8 @@ class Database extends Queries {
       const inside = new Database(core, pointer[0], this.#number, section, this.#owner);
       result = refusePromise(run(inside), 'section');
     } finally {
-      section.ended = true;
-      core.held = section.outer;
-      ended = library.section_end(handle, chosen);
+      if (core.held === section) core.held = section.outer;
+      ended = abandon();
     }
     this.#check(ended);
     return result;
@@ -418,6 +418,12 @@ class Batch extends Waits {
     this.handle = handle;
   }
 
+  abandon() {
+    if (!this[PLACE].core.batches.delete(this)) return;
+    this.library.batch_destroy(this.handle);
+    this.handle = null;
+  }
+
   #add(name, key, ...more) {
     if (this.handle === null) refuseClosed('batch');
     const bytes = toBytes(key);
@@ -477,7 +483,8 @@ class Transaction extends Waits {
   }
 
   abandon() {
-    this.#core.library.txn_abort(this.handle);
+    if (this.handle !== null) this.#core.library.txn_abort(this.handle);
+    this.handle = null;
   }
 
   #index(key) {

@@ -1,6 +1,7 @@
 'use strict';
 /** The state of an open database, and its automatic close by the garbage collector and at the end of the program. */
 
+const { writeSync } = require('node:fs');
 const { LARGE, SMALL, refuse } = require('./keys.cjs');
 const { BlitzError } = require('./library.cjs');
 const { WaitQueue } = require('./waits.cjs');
@@ -15,7 +16,7 @@ class Core {
     this.handle = handle;
     this.held = undefined;
     this.pending = 0; // calls in other threads
-    this.batches = 0; // being filled
+    this.batches = new Set(); // being filled
     this.stops = new Set(); // each stops a server
     this.views = new Set(); // the open read views
     this.waits = new WaitQueue(this);
@@ -38,7 +39,7 @@ class Core {
   close() {
     if (this.handle === null) return;
     if (this.held !== undefined) refuse(`the database is in a ${this.held.what}: end it first`);
-    if (this.batches > 0) refuse('the database is in a batch: end it first');
+    if (this.batches.size > 0) refuse('the database is in a batch: end it first');
     if (this.pending > 0) throw new BlitzError('BUSY', -18, 'a snapshot or a sync is under way: await it first');
     for (const stop of this.stops) stop();
     this.stops.clear();
@@ -51,12 +52,18 @@ class Core {
     if (status !== OK) throw this.library.error(status);
   }
 
+  /** Ends the transactions, sections and batches that process.exit() has interrupted. */
+  abandonOpen() {
+    for (const batch of this.batches) batch.abandon();
+    for (; this.held !== undefined; this.held = this.held.outer) this.held.abandon();
+  }
+
   /** Closes the database at the end of the program, which may have interrupted any operation. */
   end() {
-    for (; this.held !== undefined; this.held = this.held.outer) this.held.abandon();
-    this.batches = 0;
-    if (this.pending === 0) this.close();
-    else this.library.sync(this.handle); // another thread uses the handle
+    this.abandonOpen();
+    if (this.pending === 0) return this.close();
+    const status = this.library.sync(this.handle); // another thread uses the handle
+    if (status !== OK) throw this.library.error(status);
   }
 
   /** Copies memory of the library. */
@@ -78,19 +85,56 @@ class Core {
 }
 
 const openCores = new Set();
-const abandoned = new FinalizationRegistry((core) => core.close());
 
-// What nobody closed is closed at the end of the program, so that it is on disk.
-process.on('exit', () => {
-  let failure;
-  for (const core of openCores) {
+/** Returns false and prints a warning if `close` throws, because no caller is there to catch the error. */
+function closeOrWarn(close) {
+  try {
+    close();
+    return true;
+  } catch (error) {
     try {
-      core.end();
-    } catch (error) {
-      failure ??= error; // the others are still closed
+      // Neither process.emitWarning() nor the stderr stream of a worker writes anything during the exit.
+      writeSync(2, `blitzdb: warning: the automatic close of a database failed, so writes may be lost: ${error.message}\n`);
+    } catch {
+      // The other databases must still be closed if stderr cannot be written.
     }
+    return false;
   }
-  if (failure !== undefined) throw failure;
+}
+
+const abandoned = new FinalizationRegistry((core) => closeOrWarn(() => core.close()));
+
+/** Closes every open database, so that its writes are on disk. Returns false if a close has failed. */
+function endAll() {
+  return Array.from(openCores, (core) => closeOrWarn(() => core.end())).every(Boolean);
+}
+
+function endAllAndSetExitCode() {
+  if (!endAll()) process.exitCode ||= 1;
+}
+
+// The exit listeners of the program may still write, and Node has no hook that runs after the last listener. So
+// process.emit() is wrapped. A listener that calls process.exit() never returns there, and ends in process.reallyExit().
+let isEmittingExit = false;
+const { emit } = process;
+process.emit = function (event, ...rest) {
+  if (event !== 'exit' || this !== process) return emit.call(this, event, ...rest);
+  const { reallyExit } = process;
+  process.reallyExit = (code) => reallyExit.call(process, endAll() ? code : code || 1);
+  isEmittingExit = true;
+  try {
+    for (const core of openCores) core.abandonOpen();
+    return emit.call(this, event, ...rest);
+  } finally {
+    isEmittingExit = false;
+    process.reallyExit = reallyExit;
+    endAllAndSetExitCode();
+  }
+};
+
+// Another module may replace process.emit() with a function that bypasses the wrapper.
+process.on('exit', () => {
+  if (!isEmittingExit) endAllAndSetExitCode();
 });
 
 module.exports = { Core, abandoned };
