@@ -9,7 +9,7 @@ const { Bitmap, Geo, Hash, HyperLogLog, JsonDocument, List, MemberSet, PLACE, So
 const { Core, abandoned } = require('./core.cjs');
 const { DURABILITIES, fillSetOptions, keep, low, pack, pointer, refuse, word } = require('./keys.cjs');
 const { BlitzError, ERROR_BYTES, Structure, address, exact, inRange, load } = require('./library.cjs');
-const { checkList, checkOptions, numberOf, pairsOf, toBytes } = require('./options.cjs');
+const { checkList, checkOptions, isNumeric, numberOf, pairsOf, toBytes } = require('./options.cjs');
 const { Queries } = require('./queries.cjs');
 const { ReadView, openReadView } = require('./read_view.cjs');
 const { serve } = require('./server.cjs');
@@ -35,9 +35,16 @@ const WITH_THREAD = isMainThread ? 0 : 16;
 
 const EMPTY = Buffer.alloc(0);
 
+/** Returns the text of a string, of UTF-8 bytes, or of an object that defines its own toString(). */
 function pathOf(path) {
-  if (String(path).includes('\0')) refuse('a path must not contain a zero byte');
-  return String(path);
+  const isBytes = path instanceof Uint8Array;
+  const kind = Object.prototype.toString.call(path).slice('[object '.length, -1);
+  const isText = kind === 'String' || (kind === 'Object' && ![undefined, Object.prototype.toString].includes(path.toString));
+  if (!isBytes && !isText) throw new TypeError(`a path is a string, not ${kind}`);
+  const text = String(isBytes ? Buffer.from(path) : path);
+  if (isBytes && !Buffer.from(text).equals(path)) throw new TypeError('a path is text, and these bytes are not UTF-8');
+  if (text.includes('\0')) refuse('a path must not contain a zero byte');
+  return text;
 }
 
 /** For what is over: a database, a batch, a transaction, a section. */
@@ -500,7 +507,7 @@ class Transaction extends Waits {
   }
 
   set(key, value, expireAtMs = 0) {
-    if (typeof expireAtMs === 'object') return super.set(key, value, expireAtMs);
+    if (typeof expireAtMs === 'object' && !isNumeric(expireAtMs)) return super.set(key, value, expireAtMs);
     const bytes = toBytes(value);
     const time = inRange('expireAtMs', expireAtMs, 63n);
     const status = this.#core.library.txn_set(this.handle, this.#index(key), bytes, bytes.length, time);

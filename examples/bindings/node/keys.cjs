@@ -3,7 +3,7 @@
 
 const { PLACE, elements, errorOf, incrementDecimal, isOk, sized, slice, wake } = require('./collections.cjs');
 const { BlitzError, LAYOUTS, Structure, address, exact, inRange, structures } = require('./library.cjs');
-const { checkList, checkOptions, numberOf, pairsOf, toBytes } = require('./options.cjs');
+const { checkDefined, checkList, checkOptions, numberOf, pairsOf, toBytes } = require('./options.cjs');
 const { Values } = require('./values.cjs');
 
 const [OK, NOT_FOUND, CONDITION_FAILED, BUFFER_TOO_SMALL, INVALID] = [0, -1, -2, -3, -4];
@@ -204,7 +204,10 @@ class Keys extends Values {
   #deleteIf(key, options) {
     checkOptions(options, ['expected', 'unless']);
     const [condition, value] = comparisonOf(options) ?? [];
-    if (value === undefined) return this.delete(key);
+    if (value === undefined) {
+      checkDefined(options, ['expected', 'unless'], 'delete');
+      return this.delete(key);
+    }
     return tookPlace(this, this[PLACE].core.library.del_if(this[PLACE].enter(), ...sized(key), condition, value, value.length));
   }
 

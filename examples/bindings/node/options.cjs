@@ -26,9 +26,18 @@ function refuseOption(name, names) {
   throw new TypeError(`there is no option ${name}${guess} (the options are ${names.join(', ')})`);
 }
 
+/** Returns true for a number, and for an object that converts to a number, such as a Date. */
+const isNumeric = (given) => typeof given?.valueOf === 'function' && typeof given.valueOf() === 'number';
+
+/** Refuses a condition of a delete that is present but undefined. Ignoring it would delete too much. */
+function checkDefined(options, names, call) {
+  const name = names.find((one) => one in options && options[one] === undefined);
+  if (name !== undefined) throw new TypeError(`${name} is undefined: give ${call}() a value for it, or leave it out`);
+}
+
 /** Refuses options that are not among the names. */
 function checkOptions(options, names) {
-  if (typeof options !== 'object' || options === null)
+  if (typeof options !== 'object' || options === null || isNumeric(options))
     throw new TypeError(`options are an object such as { ${names[0]}: ... }, not ${String(options)}`);
   for (const name of Object.keys(options)) if (!names.includes(name)) refuseOption(name, names);
 }
@@ -61,4 +70,4 @@ function pairsOf(entries) {
   throw new TypeError("mset() takes a Map, an object or a list of pairs, as in mset([['a', '1'], ['b', '2']])");
 }
 
-module.exports = { checkList, checkOptions, numberOf, pairsOf, toBytes };
+module.exports = { checkDefined, checkList, checkOptions, isNumeric, numberOf, pairsOf, toBytes };

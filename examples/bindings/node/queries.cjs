@@ -3,7 +3,7 @@
 
 const { PLACE, TYPES, WALK_STEP, errorOf, flagsOf, position, shownBy, sized, slice } = require('./collections.cjs');
 const { ERROR_BYTES, address, exact, inRange, structures } = require('./library.cjs');
-const { checkList, checkOptions, numberOf, pairsOf, toBytes } = require('./options.cjs');
+const { checkDefined, checkList, checkOptions, numberOf, pairsOf, toBytes } = require('./options.cjs');
 const { Waits } = require('./waits.cjs');
 
 const [OK, NOT_FOUND, CONDITION_FAILED] = [0, -1, -2];
@@ -24,6 +24,7 @@ const SCORERS = { bm25: 0, 'bm25-tanh': 1, 'bm25-norm': 2, tfidf: 3, 'tfidf-docn
 const COLUMN_KINDS = { field: 0, value: 1, distance: 2, group: 3, count: 4, sum: 5, min: 6, max: 7, avg: 8, tag: 9,
   score: 10, highlight: 11, least: 6, greatest: 7, mean: 8 }; // the last three are the names in 0.1.1
 const JOINS = { all: TESTS.and, any: TESTS.or, none: TESTS.not, optional: TESTS.optional };
+const OPERANDS = ['equal', 'prefix', 'pattern', 'fuzzy', 'near', 'within', 'min', 'max', 'above', 'below'];
 const KEY_ENDS = ['prefix', 'low', 'high', 'after'];
 const QUERY_OPTIONS = ['where', 'columns', 'offset', 'limit', 'total', 'near', 'nearField', 'nearest', 'timeoutMs', 'effort',
   'parameters', 'dialect', 'verbatim', 'scorer', 'highlight', 'exact', 'breadth', 'keys'];
@@ -77,6 +78,12 @@ function filterOf(it) {
     test: TESTS[test], flags: flagsOf(FILTER_FLAGS, { above, below, verbatim: it.verbatim }), field: nameOf(it.field),
     ...datumOf(it[ends[0]], 'value_'), ...datumOf(test === 'fuzzy' ? BigInt(it.edits ?? 1) : it[ends[1]], 'upper_'),
   };
+}
+
+/** Refuses an undefined operand anywhere in the filter of deleteWhere(). */
+function checkOperands(filter) {
+  checkDefined(filter, OPERANDS, 'deleteWhere');
+  for (const join of Object.keys(JOINS)) filter[join]?.forEach(checkOperands);
 }
 
 function fieldOf([name, given]) {
@@ -185,6 +192,7 @@ class Queries extends Waits {
 
   deleteWhere(index, where) {
     if (typeof where !== 'object') throw new TypeError('deleteWhere() takes a filter, or null for all keys of the index');
+    if (where !== null) checkOperands(where);
     const [error, count] = [Buffer.alloc(ERROR_BYTES), new BigUint64Array(1)];
     const filter = where === null ? 0 : linked('blitzdb_filter', [filterOf(where)]);
     const query = linked('blitzdb_query', [{ index: nameOf(index), filter, error }]);

@@ -139,7 +139,8 @@ export interface Queries {
   createIndex(name: string, fields: Record<string, Field | FieldKind>, options?: IndexOptions): boolean;
   /** Drops an index and keeps its keys. Returns false if there is no such index. */
   dropIndex(name: string): boolean;
-  /** Deletes the keys of an index that pass a filter, or all of them with null, one by one. Returns their number. */
+  /** Deletes the keys of an index that pass a filter, or all of them with null, one by one. Returns their number. A
+   * bound that is present but undefined throws a TypeError. */
   deleteWhere(index: string, where: Filter | null): number;
   indexes(): Map<string, IndexInfo>;
   /** Executes a query on a consistent read view. It blocks the event loop meanwhile; see `timeoutMs`. */

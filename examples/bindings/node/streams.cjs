@@ -8,9 +8,11 @@ const [NOT_FOUND, CONDITION_FAILED] = [-1, -2];
 const STREAM_FLAGS = {
   existing: 1, givenId: 2, maxLength: 8, minId: 16, again: 512, atEnd: 1024, reverse: 32768, upTo: 65536, keepCounters: 131072,
 };
+const VALUE_FLAGS = ['givenId', 'maxLength', 'minId', 'upTo']; // Each says that a value is given, which may be 0.
 
 function flagsOf(given) {
-  return Object.entries(STREAM_FLAGS).reduce((flags, [name, flag]) => flags | ((given[name] ?? false) === false ? 0 : flag), 0);
+  const isOn = (name) => (VALUE_FLAGS.includes(name) ? (given[name] ?? false) !== false : given[name]);
+  return Object.entries(STREAM_FLAGS).reduce((flags, [name, flag]) => flags | (isOn(name) ? flag : 0), 0);
 }
 
 /** Returns the two members of an id in a structure. */

@@ -54,7 +54,7 @@ def main(folder):
     run(folder, "node", "node_modules/typescript/bin/tsc", *types, "test_types.ts")
     for name in ("blitzdb", "read_view"):
         run(folder, "node", "--expose-gc", f"test_{name}.mjs")
-    for name in ("collections", "documents", "exit", "operations", "waits"):
+    for name in ("arguments", "collections", "documents", "exit", "operations", "waits"):
         run(folder, "node", f"test_{name}.mjs")
     if Path(os.environ["BLITZDB_LIBRARY"]).with_name("libblitzdb-serve.so").exists():  # built with the server only
         run(folder, "node", "test_serve.mjs")
