@@ -5,7 +5,7 @@
  */
 
 const { BlitzError, LAYOUTS, Structure, address, exact, inRange, structures } = require('./library.cjs');
-const { checkList, checkOptions, numberOf, pairsOf, toBytes } = require('./options.cjs');
+const { checkList, checkOptions, numberAsText, numberOf, pairsOf, toBytes } = require('./options.cjs');
 
 const [OK, NOT_FOUND, CONDITION_FAILED, INVALID, OUT_OF_RANGE] = [0, -1, -2, -4, -7];
 const ABSENT = 0xffffffff; // the size of an element that is not there
@@ -138,7 +138,7 @@ function replace(self, name, ...more) {
 
 /** Makes one of the calls of decimal.h, which take and return numbers as text. */
 function incrementDecimal(self, name, before, delta) {
-  const text = sized(typeof delta === 'number' || typeof delta === 'bigint' ? String(delta) : delta);
+  const text = sized(numberAsText(delta));
   const [sum, size] = [Buffer.allocUnsafe(DECIMAL_BYTES), new BigUint64Array(1)];
   isOk(self, self[PLACE].core.library[name](self[PLACE].enter(), ...before, ...text, sum, size));
   return sum.toString('latin1', 0, Number(size[0]));

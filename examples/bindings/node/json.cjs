@@ -13,13 +13,17 @@ const KINDS = ['null', 'boolean', 'integer', 'integer', 'number', 'string', 'arr
 // Node 18 and 20 lack JSON.rawJSON(), so a BigInt passes through JSON as a string with a prefix that no data has.
 const BIGINT_PREFIX = randomUUID();
 const QUOTED_BIGINT = new RegExp(`"${BIGINT_PREFIX}(-?\\d+)"`, 'g');
-const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
+const QUOTE_OR_NUMBER = /"|-?\d[\d.eE+-]*/g;
 
-/** Quotes a BigInt, and refuses the numbers that would be rounded or turned into null. */
+const fits64Bits = (integer) => integer >= -(2n ** 63n) && integer < 2n ** 64n;
+
+/** Quotes a large integer, and refuses the numbers that would be rounded or turned into null. */
 function replacer(name, value) {
   if (typeof value === 'number' && !Number.isFinite(value)) throw new RangeError(`JSON has no number ${value}`);
+  // JSON.stringify() pads 17 digits with zeros, which the library would store as a different integer.
+  if (Number.isInteger(value) && !Number.isSafeInteger(value) && fits64Bits(value)) return BIGINT_PREFIX + BigInt(value);
   if (typeof value !== 'bigint') return ArrayBuffer.isView(value) ? Array.from(value) : value;
-  if (value < -(2n ** 63n) || value >= 2n ** 64n) throw new RangeError(`${value} does not fit in 64 bits`);
+  if (!fits64Bits(value)) throw new RangeError(`${value} does not fit in 64 bits`);
   return BIGINT_PREFIX + value;
 }
 
@@ -29,12 +33,31 @@ function encode(value) {
   return text.replace(QUOTED_BIGINT, '$1');
 }
 
+/** Returns the index after the string whose contents begin at `at`. A regular expression would overflow the stack. */
+function endOfString(text, at) {
+  while (at < text.length && text[at] !== '"') at += text[at] === '\\' ? 2 : 1;
+  return at + 1;
+}
+
+/** Turns every integer outside the safe range into a string with the prefix. */
+function quoteLargeIntegers(text) {
+  const tokens = new RegExp(QUOTE_OR_NUMBER);
+  let [quoted, copied] = ['', 0];
+  for (let match; (match = tokens.exec(text)) !== null;) {
+    const [token] = match;
+    if (token === '"') tokens.lastIndex = endOfString(text, tokens.lastIndex);
+    else if (/^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token))) {
+      quoted += `${text.slice(copied, match.index)}"${BIGINT_PREFIX}${token}"`;
+      copied = tokens.lastIndex;
+    }
+  }
+  return quoted + text.slice(copied);
+}
+
 /** Works like JSON.parse(), but returns a BigInt for an integer outside the safe range. */
 function parse(text) {
   if (!/(?:^|[[,:])-?\d{16}/.test(text)) return JSON.parse(text);
-  const quoted = text.replace(STRING_OR_NUMBER, (token) =>
-    (/^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"${BIGINT_PREFIX}${token}"` : token));
-  return JSON.parse(quoted, (name, value) =>
+  return JSON.parse(quoteLargeIntegers(text), (name, value) =>
     (typeof value === 'string' && value.startsWith(BIGINT_PREFIX) ? BigInt(value.slice(BIGINT_PREFIX.length)) : value));
 }
 

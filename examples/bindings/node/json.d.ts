@@ -8,7 +8,8 @@ export type JsonKind = 'null' | 'boolean' | 'integer' | 'number' | 'string' | 'a
  * Values are those of JSON.parse(), and a typed array is stored as an array of numbers. A path is a JSONPath, such as
  * '$.items[0].price'; the default is the root, '$'.
  *
- * An integer beyond Number.MAX_SAFE_INTEGER is returned as a BigInt. A BigInt that fits in 64 bits is stored exactly.
+ * An integer beyond Number.MAX_SAFE_INTEGER is returned as a BigInt. An integer that fits in 64 bits is stored exactly,
+ * whether it is a BigInt or a Number.
  *
  * A write changes every match of the path to whose kind it applies. A method returns the result for the first of those,
  * or undefined if the path matches nothing. It throws 'WRONG_TYPE' if all matches have another kind.

@@ -61,6 +61,12 @@ function toBytes(data) {
   throw new TypeError(`keys and values are strings or Uint8Arrays, not ${data === null ? 'null' : typeof data}`);
 }
 
+/** Returns a number as text, and anything else unchanged. String() alone would round the last digits of 2 ** 60. */
+function numberAsText(given) {
+  if (Number.isInteger(given) && Math.abs(given) < 1e21) return String(BigInt(given));
+  return typeof given === 'number' || typeof given === 'bigint' ? String(given) : given;
+}
+
 /** Keys and values of a Map, a list of pairs or an object. */
 function pairsOf(entries) {
   if (entries !== null && typeof entries === 'object' && typeof entries.then !== 'function') {
@@ -70,4 +76,4 @@ function pairsOf(entries) {
   throw new TypeError("mset() takes a Map, an object or a list of pairs, as in mset([['a', '1'], ['b', '2']])");
 }
 
-module.exports = { checkDefined, checkList, checkOptions, isNumeric, numberOf, pairsOf, toBytes };
+module.exports = { checkDefined, checkList, checkOptions, isNumeric, numberAsText, numberOf, pairsOf, toBytes };

@@ -3,7 +3,7 @@
 
 const { PLACE, TYPES, WALK_STEP, errorOf, flagsOf, position, shownBy, sized, slice } = require('./collections.cjs');
 const { ERROR_BYTES, address, exact, inRange, structures } = require('./library.cjs');
-const { checkDefined, checkList, checkOptions, numberOf, pairsOf, toBytes } = require('./options.cjs');
+const { checkDefined, checkList, checkOptions, numberAsText, numberOf, pairsOf, toBytes } = require('./options.cjs');
 const { Waits } = require('./waits.cjs');
 
 const [OK, NOT_FOUND, CONDITION_FAILED] = [0, -1, -2];
@@ -122,8 +122,7 @@ function listedOf({ keys }) {
 }
 
 function textOptionsOf({ parameters = {}, dialect, verbatim }) {
-  const valueOfParameter = (given) => (typeof given === 'number' || typeof given === 'bigint' ? String(given) : given);
-  const rows = pairsOf(parameters).map(([name, given]) => ({ ...bytesOf(name, 'name_'), ...bytesOf(valueOfParameter(given), 'value_') }));
+  const rows = pairsOf(parameters).map(([name, given]) => ({ ...bytesOf(name, 'name_'), ...bytesOf(numberAsText(given), 'value_') }));
   return linked('blitzdb_search_options', [{
     parameters: linked('blitzdb_search_parameter', rows), parameter_count: rows.length, dialect, flags: flagsOf(SEARCH_FLAGS, { verbatim }),
   }]);

@@ -41,6 +41,21 @@ onShop('large integers are exact', (db, shop) => {
   assert.throws(() => shop.set('$', [2n ** 64n]), RangeError);
 });
 
+onShop('a Number beyond the safe range keeps its value', (db, shop) => {
+  shop.set('$', [2 ** 60, -(2 ** 63), 2 ** 64, -(2 ** 64), Float64Array.of(2 ** 60)]);
+  assert.deepEqual(shop.get(), [2n ** 60n, -(2n ** 63n), 2 ** 64, -(2 ** 64), [2n ** 60n]]);
+  same([shop.increment('$[0]', 2 ** 60), db.incrementDecimal('n', 2 ** 60)], [2n ** 61n, '1152921504606846976']);
+  db.createIndex('i', { n: 'word' });
+  db.asHash('h').set('n', '1152921504606846976');
+  same(db.query('i', { where: '@n:{$n}', parameters: { n: 2 ** 60 } }), [['h']]);
+});
+
+onShop('a string may have millions of escapes beside a large integer', (db, shop) => {
+  const element = { text: 'x\n'.repeat(8e6), id: 2n ** 60n };
+  shop.set('$', [element]);
+  for (const found of [shop.get()[0], shop.pop('$')]) assert.ok(found.id === element.id && found.text === element.text);
+});
+
 onShop('writes', (db, shop) => {
   same([shop.increment('$..n'), shop.multiply('$.items[1].n', 2), shop.getAll('$..n')], [2, 7, [2, 7, 'x']]);
   same([shop.toggle('$.open'), shop.toggle('$.open'), shop.concat('$..n', 'y')], [false, true, 2]);
