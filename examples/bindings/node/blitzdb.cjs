@@ -363,9 +363,15 @@ class Database extends Queries {
     return this.#elsewhere(this.#enter().snapshot_to, [pathOf(path), detail], detail);
   }
 
+  #checkOutsideSection() {
+    if (this.#scope === undefined) return;
+    this.#enter();
+    refuse('a section would end before this call: call the database behind it');
+  }
+
   /** A call that waits for the disk, in a thread of its own; for which the handle of a section does not last. */
   #elsewhere(call, parameters = [], detail = undefined) {
-    if (this.#scope !== undefined) refuse('a section would end before this call: call the database behind it');
+    this.#checkOutsideSection();
     const core = this.#core;
     return new Promise((resolve, reject) => {
       call.async(this.#handle, ...parameters, (problem, status) => {
@@ -379,11 +385,12 @@ class Database extends Queries {
   }
 
   serve(settings = '', options = {}) {
+    this.#checkOutsideSection();
     return serve(this.#core, this.#handle, settings, options, () => this.#enter());
   }
 
   get closed() {
-    return this.#core.handle === null;
+    return this.#core.handle === null || this.#scope?.ended === true;
   }
 
   close() {

@@ -196,9 +196,10 @@ export class Database implements Iterable<[Buffer, Buffer]> {
   /** Writes a copy of the whole database to another directory. */
   snapshotTo(path: string): Promise<void>;
 
+  /** It is also true for the object of a section that has ended. */
   readonly closed: boolean;
   /** Serves the database to Redis clients. `settings` are lines of a configuration file, such as 'port 0'. It is not
-   * available in a worker. */
+   * available in a worker or in a section. */
   serve(settings?: string, options?: { readOnly?: boolean }): Server;
   /** Ends the database with all its keyspaces; what is written is on disk then. */
   close(): void;

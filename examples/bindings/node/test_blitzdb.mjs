@@ -394,6 +394,23 @@ inFolder('a directory', async (folder) => {
   }
 });
 
+onMemory('everything that a section has handed out is closed after it', (db) => {
+  const kept = [];
+  const inside = db.section(['k'], (section) => {
+    section.transaction(['k'], (step) => kept.push(step, step.asHash('k')));
+    section.batch((batch) => kept.push(batch, batch.asHash('k')));
+    kept.push(section, section.keyspace(0), section.asHash('k'));
+    assert.ok(!section.closed);
+    return section;
+  });
+  for (const one of kept)
+    for (const name of ['set', 'get', 'delete', 'increment'])
+      assert.throws(() => (name === 'set' ? one.set('k', 'v') : one[name]('k')), is('CLOSED'));
+  assert.throws(() => inside.transaction(['k'], () => {}), is('CLOSED'));
+  assert.throws(() => inside.batch(() => {}), is('CLOSED'));
+  assert.deepEqual([inside.closed, db.closed], [true, false]);
+});
+
 inFolder('the end of the program closes', (folder) => {
   const program = "require('./blitzdb.cjs').open(process.argv[1]).set('k', 'v')";
   execFileSync(process.execPath, ['-e', program, folder], { cwd: HERE });

@@ -31,6 +31,12 @@ test('a client ends a wait', async () => {
   db.close();
 });
 
+test('a section cannot serve', () => {
+  const db = open();
+  db.section(null, (inside) => assert.throws(() => inside.serve('port 0'), /a section would end before/));
+  db.close();
+});
+
 test('what is wrong is named, and a server ends with the program', () => {
   const db = open();
   assert.throws(() => db.serve('port 0\ndir x'), /settings:2: 'dir'/);
