@@ -58,6 +58,9 @@ static __attribute__((noinline)) blitzdb_status compare_strings(const struct com
     struct evaluation *evaluation = comparison->evaluation;
     struct bzd_buffer left_scratch, right_scratch;
     struct bzd_slice a, b;
+    if ((comparison->test->relation & ~(unsigned)BZD_JSON_NEGATED) == BZD_JSON_EQUAL &&
+        bzd_json_length(comparison->left) != bzd_json_length(right))
+        return BLITZDB_OK;
     bzd_buffer_init(&left_scratch, evaluation->env);
     bzd_buffer_init(&right_scratch, evaluation->env);
     blitzdb_status status = bzd_json_string(comparison->left, &left_scratch, &a);

@@ -332,6 +332,18 @@ Test(json_calls, searching_for_a_large_value_takes_linear_time) {
     cr_assert_str_eq(apply(BLITZDB_JSON_FIND, "$", array_of("1", 1000000)), "-1");
 }
 
+/* Reading the long string for each element would exceed the work limit of the path. */
+Test(json_calls, strings_of_different_lengths_differ_without_being_read) {
+    OK(set("$", "{\"short\":[\"a\",\"ab\",\"b\"]}"));
+    OK(set("$.many", array_of("\"a\"", 20000)));
+    (void)sprintf(text, "\"%01000000d\"", 0);
+    OK(set("$.long", text));
+
+    cr_assert_str_eq(apply(BLITZDB_JSON_TEXTS, "$.many[?(@==$.long)]", NULL), "");
+    cr_assert_str_eq(apply(BLITZDB_JSON_TEXTS, "$.many[?(!(@!=$.long))]", NULL), "");
+    cr_assert_str_eq(apply(BLITZDB_JSON_TEXTS, "$.short[?(@!='a')]", NULL), "\"ab\" \"b\"");
+}
+
 Test(json_calls, comparing_a_damaged_array_that_contains_itself_ends) {
     /* The root refers to run 2, and so do both elements of that run. */
     static const uint8_t rows[][9] = {{0, 0, 0xF9, 2}, {2, 0}, {2, 1, 0xF9, 2}, {2, 1, 0xF9, 2}};
