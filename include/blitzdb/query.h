@@ -23,7 +23,8 @@ enum blitzdb_datum_kind {
     BLITZDB_DATUM_BYTES = 4, /**< a byte string in `bytes` */
 };
 
-/** A typed value in a filter or in a result row. Numbers of different kinds are compared without rounding. */
+/** A typed value in a filter or in a result row. A number is compared with a member of a struct without
+ * rounding. In a hash or a JSON document, both sides are rounded to the nearest double. */
 typedef struct blitzdb_datum {
     uint32_t kind;   /**< ::blitzdb_datum_kind */
     int64_t integer; /**< the value of an INTEGER or UNSIGNED datum */

@@ -234,19 +234,22 @@ static void update_json_field(struct bzd_index *index, struct bzd_pair_changes *
                               const uint8_t *before, const uint8_t *after, const uint8_t *address) {
     const struct bzd_field *field = &index->fields[number];
     struct bzd_json_difference difference = {0, before != NULL, after != NULL};
-    bool has_memory = true;
+    blitzdb_status status = BLITZDB_OK;
     if (before == address)
         difference = bzd_json_field_compare(field->json, before, after);
     if (difference.removes)
-        has_memory = bzd_json_field_each_value(field->json, before, difference.common, change_value,
-                                               &(struct value_change){index, changes, number, before, NULL});
-    if (after != NULL && (difference.removes || difference.adds))
-        has_memory &= bzd_json_field_each_value(
-            field->json, after, difference.removes ? 0 : difference.common, change_value,
-            &(struct value_change){index, changes, number, address, after});
-    if (!has_memory && changes == &index->all->pending)
+        status = bzd_json_field_each_value(field->json, before, difference.common, change_value,
+                                           &(struct value_change){index, changes, number, before, NULL});
+    if (status != BLITZDB_NO_MEMORY && after != NULL && (difference.removes || difference.adds)) {
+        status = bzd_json_field_each_value(field->json, after, difference.removes ? 0 : difference.common,
+                                           change_value,
+                                           &(struct value_change){index, changes, number, address, after});
+        if (status == BLITZDB_TOO_LARGE)
+            count_failure(index, changes, number);
+    }
+    if (status == BLITZDB_NO_MEMORY && changes == &index->all->pending)
         bzd_index_fail(index);
-    else if (!has_memory)
+    else if (status == BLITZDB_NO_MEMORY)
         changes->is_incomplete = true;
 }
 

@@ -136,27 +136,26 @@ static blitzdb_status pass_bytes(struct value_walk *walk, const struct bzd_json_
     return walk->fn(walk->user, bytes) ? BLITZDB_OK : BLITZDB_CANCELED;
 }
 
-/** Returns false if memory has run out. If the path exceeds its work limit, the field has only the values
- * that were found before that. */
-static bool read_values(struct value_walk *walk, const uint8_t *entry) {
+/** If the path exceeds its work limit, the field has only the values that were found before that. */
+static blitzdb_status read_values(struct value_walk *walk, const uint8_t *entry) {
     struct bzd_json_document document;
     bzd_json_document_init(&document, walk->field->heap, entry);
-    return walk_values(walk, &document) != BLITZDB_NO_MEMORY;
+    return walk_values(walk, &document);
 }
 
 bool bzd_json_field_read(struct bzd_json_field *field, const uint8_t *entry, struct bzd_buffer *scratch,
                          bzd_field_value_fn fn, void *user) {
     return read_values(&(struct value_walk){field, pass_bytes, .buffer = scratch, .fn = fn, .user = user},
-                       entry);
+                       entry) != BLITZDB_NO_MEMORY;
 }
 
-bool bzd_json_field_each_value(struct bzd_json_field *field, const uint8_t *entry, size_t skipped,
-                               bzd_field_value_fn fn, void *user) {
+blitzdb_status bzd_json_field_each_value(struct bzd_json_field *field, const uint8_t *entry, size_t skipped,
+                                         bzd_field_value_fn fn, void *user) {
     struct bzd_buffer scratch = {.env = field->env};
-    const bool has_memory =
+    const blitzdb_status status =
         read_values(&(struct value_walk){field, pass_bytes, 0, skipped, &scratch, fn, user}, entry);
     bzd_buffer_deinit(&scratch);
-    return has_memory;
+    return status;
 }
 
 /** A walk over the vectors of a field. */

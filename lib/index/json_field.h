@@ -44,12 +44,13 @@ blitzdb_status bzd_json_field_create(const blitzdb_field *declared, struct bzd_h
                                      blitzdb_error *error);
 void bzd_json_field_destroy(struct bzd_json_field *field);
 
-/** Passes the values after the first `skipped` to `fn`. Returns false if memory has run out. */
-bool bzd_json_field_each_value(struct bzd_json_field *field, const uint8_t *entry, size_t skipped,
-                               bzd_field_value_fn fn, void *user);
+/** Passes the values after the first `skipped` to `fn`. It can return NO_MEMORY, CANCELED if `fn` stops it,
+ * or TOO_LARGE if the path reaches its work limit before the last value. */
+blitzdb_status bzd_json_field_each_value(struct bzd_json_field *field, const uint8_t *entry, size_t skipped,
+                                         bzd_field_value_fn fn, void *user);
 /** Works like bzd_json_field_each_value(). A string that is stored in pieces is joined in `scratch`, and
- * every other string is valid as long as the entry. If `scratch` is NULL, such a string makes it return
- * false. */
+ * every other string is valid as long as the entry. It returns false if memory has run out, or if `scratch`
+ * is NULL and there is such a string. */
 bool bzd_json_field_read(struct bzd_json_field *field, const uint8_t *entry, struct bzd_buffer *scratch,
                          bzd_field_value_fn fn, void *user);
 

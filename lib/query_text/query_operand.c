@@ -70,12 +70,10 @@ static bool parse_unsigned(struct bzd_token text, int64_t *bits_out) {
     return true;
 }
 
-/** Parses an operand for a number field. The numbers of a hash are rounded to doubles, so their operands must
- * be rounded too. */
+/** Parses an operand for a number field. An integer stays exact, because a struct can hold 64-bit integers.
+ */
 static blitzdb_datum number_of(struct bzd_reader *reader, struct bzd_token text) {
     blitzdb_datum number = {.kind = BLITZDB_DATUM_REAL, .real = real(reader, text)};
-    if (reader->index->type == BLITZDB_TYPE_HASH)
-        return number;
     if (bzd_parse_integer(bzd_token_slice(text), &number.integer))
         number.kind = BLITZDB_DATUM_INTEGER;
     else if (parse_unsigned(text, &number.integer))

@@ -488,3 +488,56 @@ Test(json_index, survives_allocation_failures) {
             break;
     }
 }
+
+static void check_large_integers(void) {
+    const int64_t stored[] = {INT64_C(1700000000123456789), INT64_C(1700000000123456767)};
+    for (size_t i = 0; i < LENGTH(stored); i++) {
+        const blitzdb_datum own = blitzdb_datum_integer(stored[i]), open = blitzdb_datum_none();
+        blitzdb_filter below = blitzdb_filter_range("n", open, own),
+                       above = blitzdb_filter_range("n", own, open);
+        cr_assert_str_eq(keys_where(blitzdb_filter_equal("n", own)), "a b");
+        cr_assert_str_eq(keys_where(below), "a b");
+        cr_assert_str_eq(keys_where(above), "a b");
+        below.flags = BLITZDB_FILTER_BELOW;
+        above.flags = BLITZDB_FILTER_ABOVE;
+        cr_assert_str_eq(keys_where(below), "");
+        cr_assert_str_eq(keys_where(above), "");
+    }
+}
+
+/** Both integers round to the same double, one downwards and one upwards. */
+Test(json_index, finds_a_large_integer_by_its_own_value) {
+    put("a", "{'n':1700000000123456789}");
+    put("b", "{'n':1700000000123456767}");
+    check_in_every_way(check_large_integers);
+}
+
+Test(json_index, finds_a_large_integer_of_a_hash_in_the_same_way) {
+    declared.type = BLITZDB_TYPE_HASH;
+    declared.field_count = 1;
+    fields[0].source = NULL;
+    OK(blitzdb_index_create(db, &declared, NULL));
+    OK(blitzdb_hash_set(db, "a", 1, "n", 1, "1700000000123456789", 19));
+    OK(blitzdb_hash_set(db, "b", 1, "n", 1, "1700000000123456767", 19));
+    check_in_every_way(check_large_integers);
+}
+
+static void note_failures(void *count_out, const blitzdb_index_info *info) {
+    *(uint64_t *)count_out = info->failures[0];
+}
+
+Test(json_index, counts_a_path_that_reaches_its_work_limit_as_a_failure) {
+    uint64_t failures;
+    fields[0].source = "$..*..*..*..*..*..*..*..*[?(@==0)]";
+    OK(blitzdb_index_create(db, &declared, NULL));
+    put("shallow", "[[[1]]]");
+    OK(blitzdb_index_describe(db, "i", note_failures, &failures));
+    cr_assert_eq(failures, 0);
+
+    char deep[200] = "";
+    memset(deep, '[', 60);
+    memset(deep + 60, ']', 60);
+    put("deep", deep);
+    OK(blitzdb_index_describe(db, "i", note_failures, &failures));
+    cr_assert_eq(failures, 1);
+}
