@@ -47,6 +47,7 @@ if(BLITZDB_PYTHON)
     blitzdb_add_binding_test(python_operations 300 ${BLITZDB_PYTHON} ${here}/python/test_operations.py)
     blitzdb_add_binding_test(python_waits 300 ${BLITZDB_PYTHON} ${here}/python/test_waits.py)
     blitzdb_add_binding_test(python_interrupts 300 ${BLITZDB_PYTHON} ${here}/python/test_interrupts.py)
+    blitzdb_add_binding_test(python_lifetimes 300 ${BLITZDB_PYTHON} ${here}/python/test_lifetimes.py)
     blitzdb_add_binding_test(python_read_view 300 ${BLITZDB_PYTHON} ${here}/python/test_read_view.py)
     blitzdb_add_binding_test(python_text 300 ${BLITZDB_PYTHON} ${here}/python/test_text.py)
     blitzdb_add_binding_test(

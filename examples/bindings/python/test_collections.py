@@ -7,6 +7,7 @@ import operator
 import tempfile
 import unittest
 from collections import abc, deque
+from unittest import mock
 
 import blitzdb
 from blitzdb import FieldResult, Only
@@ -192,6 +193,24 @@ class Together(Memory):
                 seen.append(item)
                 getattr(collection, "remove", collection.pop)(item)
             self.assertEqual((sorted(seen), len(collection)), (sorted(MANY), 0))
+
+    def test_operators_do_not_read_a_whole_operand(self):
+        self.db.as_set("one").add(A)
+        self.db.as_set("many").update(LETTERS)
+        self.db.as_list("list").extend(LETTERS)
+        with mock.patch.object(blitzdb.Set, "__iter__", side_effect=AssertionError):
+            for context in self.db.transaction("one", "many"), self.db.section(), self.db.read_view():
+                with context as inside:
+                    self.assertEqual(inside.as_set("one") & inside.as_set("many"), {A})
+        with mock.patch.object(blitzdb.List, "__getitem__", side_effect=AssertionError):
+            self.assertFalse(self.db.as_list("list") == [])
+
+    def test_clear_checks_the_type_and_deletes_under_one_lock(self):
+        self.db.as_hash("k")["f"] = "v"
+        locks = []
+        with mock.patch.object(blitzdb.Hash, "__len__", lambda _: locks.append(self.db._local.state.held) or 1):
+            self.db.as_hash("k").clear()
+        self.assertEqual((locks, "k" in self.db), (["transaction"], False))
 
     def test_calls_on_keys(self):
         db = self.db

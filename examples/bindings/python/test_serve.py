@@ -45,6 +45,10 @@ class Serving(unittest.TestCase):
         gc.collect()
         self.assertEqual(client.recv(1), b"")
 
+    def test_a_section_is_not_served(self):
+        with self.db.section() as section:
+            self.assertRaisesRegex(blitzdb.InvalidError, "a section cannot be served", section.serve, "port 0")
+
     def test_wrong_settings(self):
         self.assertRaisesRegex(blitzdb.InvalidError, "settings:2: 'save'", self.db.serve, "port 0\nsave 1 1")
         self.assertRaises(ValueError, self.db.serve, "port 0\0requirepass lost")

@@ -179,9 +179,9 @@ class Collection(Counted):
 
     def clear(self) -> None:
         """Deletes the key."""
-        if self._place._what == "batch" or len(self) > 0:  # len() refuses another type
-            with contextlib.suppress(KeyError):
-                del self._place[self.key]
+        with self._alone() as alone, contextlib.suppress(KeyError):
+            if self._place._what == "batch" or len(alone) > 0:  # len() refuses another type
+                del alone._place[self.key]
 
     def sample(self, count: int) -> list[bytes]:
         """Returns up to `count` distinct random elements. A negative count returns that many, which may repeat."""

@@ -292,7 +292,7 @@ class Set(_Members, MutableSet[bytes]):
         return {one.data for one in self._combine("difference", others)}
 
     def _can_combine(self, other: object) -> bool:
-        return isinstance(other, Set) and self._is_beside(other) and self._place._what == "database"
+        return isinstance(other, Set) and self._is_beside(other) and self._place._what == other._place._what
 
     def __or__(self, other: Any) -> Any:
         return self.union(other) if self._can_combine(other) else super().__or__(_encoded(other))

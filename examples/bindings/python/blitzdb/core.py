@@ -14,7 +14,7 @@ import threading
 import weakref
 from collections.abc import Callable
 
-from .errors import ClosedError, InvalidError
+from .errors import OK, ClosedError, InvalidError
 from .library import Library
 
 SMALL = 4096  # bytes of the buffer a thread has for values
@@ -46,6 +46,15 @@ class ThreadState:
         self.room = room
 
 
+class Handle:
+    """A handle of the library. Its objects share this, so that closing the database invalidates it for all of them."""
+
+    __slots__ = ("pointer",)
+
+    def __init__(self, pointer: int) -> None:
+        self.pointer: int | None = pointer
+
+
 class OpenView:
     """What the objects of one read view share. A call enters `calls` first, and then looks at `closed`."""
 
@@ -57,6 +66,8 @@ class OpenView:
 
 class _Local(threading.local):
     """The state of whatever thread asks."""
+
+    has_ended = False  # Only the handles of a section end before their database.
 
     def __init__(self, core: Core) -> None:
         self.state = core.add_state()
@@ -77,7 +88,7 @@ class Core:
         self._process = os.getpid()
         self._changed = threading.Condition()
         self._states: weakref.WeakSet[ThreadState] = weakref.WeakSet()
-        self._handles: set[weakref.ref] = set()  # The callback of a WeakSet can swallow a KeyboardInterrupt.
+        self._handles: dict[int, Handle] = {}  # The library has one for each keyspace and durability.
         self.local = _Local(self)
 
     @property
@@ -90,12 +101,12 @@ class Core:
             self._states.add(state)
         return state
 
-    def add_handle(self, handle: object) -> None:
-        """Registers an object whose `_handle` is taken away when the database is closed."""
+    def handle_of(self, pointer: int) -> Handle:
+        """Returns a handle that becomes invalid when the database is closed."""
         with self._changed:
             if self.closing:
                 raise ClosedError()
-            self._handles.add(weakref.ref(handle, self._handles.discard))
+            return self._handles.setdefault(pointer, Handle(pointer))
 
     def nested(self, state: ThreadState) -> ThreadState:
         """A state for a call inside a call: of a signal handler, or of a finalizer."""
@@ -163,7 +174,7 @@ class Core:
     def end(self) -> None:
         """Closes a database that is no longer referenced, or at the end of the program. A thread that is still in a
         transaction or section would block that forever. In that case the written data are synced, and the rest is
-        released with the process.
+        released with the process. A failure raises an Error, which Python prints.
         """
         if os.getpid() != self._process:
             return
@@ -172,16 +183,19 @@ class Core:
             self._take_handles()
             cancel_all(self.waits)
             own = self.local.state  # A KeyboardInterrupt may have left it busy.
-            self._changed.wait_for(lambda: all(state.held or state is own for state in self._states if state.busy))
-            if self._pointer is not None and any(state.busy for state in self._states):
-                self.library.sync(self._pointer)
-                return
-        self.close()
+            self._changed.wait_for(lambda: self._is_locked() or all(state is own for state in self._states if state.busy))
+            is_in_use = self._pointer is not None and any(state.busy for state in self._states)
+            status = self.library.sync(self._pointer) if is_in_use else self.close()
+        if status != OK:
+            raise self.library.error(status, None, b"the database was not closed cleanly, so recent writes may be lost")
+
+    def _is_locked(self) -> bool:
+        """Returns True if a thread is in a transaction or section. The calls of other threads may be waiting for it."""
+        return any(state.held for state in self._states)
 
     def _take_handles(self) -> None:
-        for reference in self._handles.copy():
-            if (handle := reference()) is not None:
-                handle._handle = None
+        for handle in self._handles.copy().values():
+            handle.pointer = None
 
     def _leave_to_parent(self) -> int:
         """In a forked child: whoever held a lock or was in a call is not here, and the database is the parent's."""

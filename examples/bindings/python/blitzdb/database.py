@@ -12,7 +12,7 @@ from ctypes import byref
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from . import library as lib
-from .core import LARGE, Core, ThreadState
+from .core import LARGE, Core, Handle, ThreadState
 from .errors import BUFFER_TOO_SMALL, INVALID, NOT_FOUND, OK, ClosedError, InvalidError
 from .keys import Keys, fields_of
 from .library import Options, ScanOptions, StatsInfo
@@ -51,18 +51,17 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
         self._local = core.local if local is None else local
         self._owner = owner
         self._number = number  # the number of the keyspace
-        self._handle: int | None = handle
-        if self._local is core.local:  # The handle of a section stays valid, because closing waits for the section.
-            core.add_handle(self)
+        # The handle of a section stays valid, because closing waits for the section.
+        self._handle = core.handle_of(handle) if self._local is core.local else Handle(handle)
 
     def __copy__(self) -> Database:
-        """Returns this object, because a copy would keep its handle after the database is closed."""
+        """Returns this object, because it is a handle and not the data."""
         return self
 
     # What every call is made of.
 
     def _error(self, status: int, detail: lib.ErrorDetail | None = None) -> Exception:
-        return ClosedError() if self._handle is None else super()._error(status, detail)
+        return ClosedError() if self._handle.pointer is None else super()._error(status, detail)
 
     def _enter(self) -> ThreadState:
         state = self._local.state
@@ -82,7 +81,7 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
         """Calls the library with this handle, which stays valid meanwhile."""
         state = self._enter()
         try:
-            return function(self._handle, *arguments)
+            return function(self._handle.pointer, *arguments)
         finally:
             state.busy = 0  # A KeyboardInterrupt can be raised at the start of any function, such as _leave().
             self._leave(state)
@@ -108,7 +107,7 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
             state = self._core.nested(state)
         state.busy = 1
         try:
-            status = self._lib.get(self._handle, key, len(key), state.buffer_at, state.room, state.size_at)
+            status = self._lib.get(self._handle.pointer, key, len(key), state.buffer_at, state.room, state.size_at)
             if status == OK:
                 return state.view[: state.size.value].tobytes()
         finally:
@@ -143,7 +142,7 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
             buffer, room, view = state.buffer, state.room, state.view
             while True:
                 status = self._lib.mget_packed(
-                    self._handle, *arguments, buffer, room, address(value_sizes), state.size_at
+                    self._handle.pointer, *arguments, buffer, room, address(value_sizes), state.size_at
                 )
                 if status != BUFFER_TOO_SMALL:
                     break
@@ -347,7 +346,7 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
 
     @property
     def closed(self) -> bool:
-        return self._handle is None or self._core.is_closed
+        return self._handle.pointer is None or self._core.is_closed or self._local.has_ended
 
     def __enter__(self) -> Database:
         return self
@@ -361,6 +360,11 @@ class Database(Queries, Keys, Waits, MutableMapping[bytes, bytes]):  # type: ign
 
 class _Owner:
     """Held by all handles of a database: when the last one is gone, the database is closed."""
+
+
+# The first finalizer registers the atexit handler that runs all of them. Handlers that the program registers after this
+# import run before that one, and can still use their databases.
+weakref.finalize(_Owner(), int)
 
 
 def open(

@@ -47,7 +47,7 @@ class List(Collection, MutableSequence[bytes]):
     def __eq__(self, other: object) -> bool:
         if not isinstance(other, (list, List)):
             return NotImplemented
-        return self[:] == other[:]
+        return len(self) == len(other) and self[:] == other[:]
 
     @overload
     def __getitem__(self, index: int) -> bytes:

@@ -8,7 +8,7 @@ import os
 from ctypes import POINTER, byref, c_char_p, c_int, c_size_t, c_uint64, c_void_p
 from typing import TYPE_CHECKING
 
-from .errors import OK, LibraryError
+from .errors import INVALID, OK, InvalidError, LibraryError
 from .library import ErrorDetail, Library
 
 if TYPE_CHECKING:
@@ -50,6 +50,8 @@ class Server:
     def __init__(self, db: Database, settings: str, read_only: bool) -> None:
         if "\0" in settings:
             raise ValueError("the settings have a zero byte")
+        if db._local is not db._core.local:
+            raise InvalidError(INVALID, "INVALID", "a section cannot be served: call serve() on the database itself")
         self._db = db
         self._name = object()  # its key in the core, which must not keep the database alive
         detail = ErrorDetail()

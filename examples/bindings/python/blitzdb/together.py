@@ -136,7 +136,9 @@ class Batch(_OnKeys):
         return self
 
     def __exit__(self, kind: Any, *_: object) -> None:
-        if kind is None and self._changes:
+        if kind is not None:
+            self._changes.clear()
+        elif self._changes:
             self.commit()
 
 
@@ -182,10 +184,12 @@ class _Step:
         thread, pointer = threading.get_ident(), ctypes.c_void_p()
         state = self._db._enter()
         try:
-            status = function(self._db._handle, *arguments, byref(pointer))
+            status = function(self._db._handle.pointer, *arguments, byref(pointer))
             if status != OK:
                 raise self._db._error(status)
             state.held = self._what
+            if isinstance(self._db._local, _SectionLocal):
+                self._db._local.section._inner = self
             self._state, self._thread, self._pointer = state, thread, pointer
             if self._db._core.closing:
                 self._db._core.wake()
@@ -278,13 +282,17 @@ class _SectionLocal:
     """Stands for the state of a thread, for the handle of a section: that of its own thread, while it lasts."""
 
     def __init__(self, section: Section) -> None:
-        self._section = section
+        self.section = section
         self._own = ThreadState()
 
     @property
     def state(self) -> ThreadState:
-        self._section._check_open()
+        self.section._check_open()
         return self._own
+
+    @property
+    def has_ended(self) -> bool:
+        return self.section._state is None
 
 
 class Section(_Step):
@@ -298,6 +306,7 @@ class Section(_Step):
     def __init__(self, db: Database, keys: tuple[Bytes, ...], reads: bool, durability: int) -> None:
         super().__init__(db, keys, durability)
         self._reads = reads
+        self._inner: _Step | None = None  # the last transaction or section that began inside this one
 
     def __enter__(self) -> Database:
         keys = self._key_array()
@@ -328,4 +337,10 @@ class Section(_Step):
 
     @_GuardedExit
     def __exit__(self, *_: object) -> None:
-        self._end(self._db._lib.section_end, self._durability)
+        self._check_open()
+        inner, self._inner = self._inner, None
+        try:
+            if inner is not None:  # A suspended generator may have left it open, and it would lose its locks now.
+                inner._end_if_open(None)
+        finally:
+            self._end(self._db._lib.section_end, self._durability)
