@@ -27,7 +27,7 @@ local check_options, option_names = terms.check_options, terms.option_names
 local DURABILITIES, fill_set_options, take = on_keys.DURABILITIES, on_keys.fill_set_options, terms.take
 local pack, key_pack, value_pack = on_keys.pack, on_keys.key_pack, on_keys.value_pack
 
-local OK, BUFFER_TOO_SMALL = 0, -3
+local OK, BUFFER_TOO_SMALL, FORKED = 0, -3, -16
 local SCAN_KEYS_ONLY, SCAN_STRINGS_ONLY = 1, 2
 local KEYSPACES = 16 -- the default number
 local SCAN_BYTES = 65536
@@ -138,11 +138,37 @@ end
 Database.enter = enter
 Database.read_view = read_views.open
 
--- Returns the function that closes a database, after its read views. It is also the finalizer, so it must not hold the core.
+-- Returns the function that closes a database, after its read views. The finalizer calls it, so it must not hold the core.
 local function closer(lib, views)
   return function(pointer)
     read_views.release(lib, views)
     return lib.blitzdb_close(pointer)
+  end
+end
+
+-- Ends the transactions and sections that are open inside of `outer`, or all of them if it is nil.
+local function abandon_inside(core, outer)
+  while core.held ~= outer do
+    core.held:abandon()
+    core.held = core.held.outer
+  end
+end
+
+-- Returns the function that closes a database which the program has left open. It is the finalizer, so it refers to the
+-- core weakly. The core is still there at the end of the program, when other finalizers may use it later.
+local function automatic_closer(weak, lib, close)
+  setmetatable(weak, { __mode = "v" })
+  return function(pointer)
+    local core = weak.core
+    if core then
+      abandon_inside(core, nil)
+      core.pointer = nil
+    end
+    local status = close(pointer)
+    if status ~= OK and status ~= FORKED then
+      io.stderr:write("blitzdb: the automatic close of a database failed, and writes may be lost: ",
+        ffi.string(lib.blitzdb_status_text(status)), "\n")
+    end
   end
 end
 
@@ -153,12 +179,7 @@ local open_cores = setmetatable({}, { __mode = "k" })
 local exit = os.exit
 function os.exit(...)
   for core in pairs(open_cores) do
-    while core.held do
-      core.held:abandon()
-      core.held = core.held.outer
-    end
-    if core.pointer ~= nil then core.close(ffi.gc(core.pointer, nil)) end
-    core.pointer = nil
+    if core.pointer ~= nil then core.close_automatically(ffi.gc(core.pointer, nil)) end
   end
   return exit(...)
 end
@@ -197,7 +218,8 @@ function blitzdb.open(path, options)
   if status ~= OK then fail(lib, status, detail) end
   local core = { lib = lib, batches = 0, count_max = 0, size = ffi.new("size_t[1]"), views = {} }
   core.close = closer(lib, core.views)
-  core.pointer = ffi.gc(out[0], core.close)
+  core.close_automatically = automatic_closer({ core = core }, lib, core.close)
+  core.pointer = ffi.gc(out[0], core.close_automatically)
   core.keyspaces = chosen.keyspaces > 0 and chosen.keyspaces or KEYSPACES
   on_keys.make_room(core, on_keys.SMALL)
   open_cores[core] = true
@@ -302,6 +324,12 @@ function Batch:check_absent(key)
   add(self, function(lib, batch) return lib.blitzdb_batch_check_absent(batch, key, #key) end)
 end
 
+local function destroy_batch(batch)
+  batch.lib.blitzdb_batch_destroy(batch.pointer)
+  batch.pointer, terms.scoped[batch] = nil, nil
+  batch.core.batches = batch.core.batches - 1
+end
+
 -- Calls fill(batch), then applies what it added, or nothing. An error of fill() drops all of it.
 function Database:batch(fill, durability)
   local lib, handle, core = enter(self)
@@ -310,14 +338,18 @@ function Database:batch(fill, durability)
   check(lib, lib.blitzdb_batch_create(handle, out))
   local batch = setmetatable({ lib = lib, core = core, number = self.number, pointer = out[0], count = 0 }, Batch)
   core.batches = core.batches + 1
+  local siblings = self.scope and self.scope.batches or {}
+  siblings[batch] = true
   local is_filled, problem = pcall(fill, batch)
-  core.batches = core.batches - 1
+  siblings[batch] = nil
+  -- If fill() has yielded, its section may have ended, or a transaction may have begun.
+  if batch.pointer == nil then refuse("the section ended before its batch") end
+  if is_filled then is_filled, problem = pcall(enter, self) end
   local status, failed = OK, ffi.new("size_t[1]")
   if is_filled and batch.count > 0 then
     status = lib.blitzdb_batch_commit(out[0], chosen, failed)
   end
-  batch.pointer, terms.scoped[batch] = nil, nil
-  lib.blitzdb_batch_destroy(out[0])
+  destroy_batch(batch)
   if not is_filled then error(problem, 0) end
   if status ~= OK then fail(lib, status, nil, { failed_index = tonumber(failed[0]) + 1 }) end
 end
@@ -350,6 +382,7 @@ end
 
 function Transaction:abandon()
   self.lib.blitzdb_txn_abort(self.pointer)
+  self.pointer, terms.scoped[self] = nil, nil
 end
 
 -- The third argument is a table of options as for a database, or a Unix time at which the key expires.
@@ -374,6 +407,7 @@ function Database:transaction(keys, step, durability)
   local txn = setmetatable({ lib = lib, pointer = out[0], indexes = indexes, outer = core.held }, Transaction)
   txn.core, txn.number, core.held = core, self.number, txn
   local results = results_of(pcall(step, txn))
+  if txn.pointer == nil then refuse("the section ended before its transaction") end -- step() has yielded
   txn.pointer, terms.scoped[txn] = nil, nil
   core.held = txn.outer
   if not results[1] then
@@ -398,16 +432,21 @@ function Database:section(keys, run, options)
   chosen.whole, chosen.kind = keys and 0 or 1, options.reads and 2 or 0
   local out, inside = ffi.new("blitzdb_section *[1]"), ffi.new("blitzdb *[1]")
   check(lib, lib.blitzdb_section_begin(handle, chosen, out))
-  local section = { what = "section", lib = lib, core = core, ended = false, outer = core.held }
-  function section.abandon() return lib.blitzdb_section_end(out[0], durability) end
+  local section = { what = "section", lib = lib, core = core, ended = false, outer = core.held, batches = {} }
+  function section.abandon()
+    for batch in pairs(section.batches) do destroy_batch(batch) end
+    section.ended, terms.scoped[section] = true, nil
+    return lib.blitzdb_section_end(out[0], durability)
+  end
   core.held = section
   local results = results_of(true)
   local status = lib.blitzdb_section_handle(out[0], self.number, inside)
   terms.scoped[section] = inside[0]
   if status == OK then results = results_of(pcall(run, new_handle(core, inside[0], self.number, section))) end
-  section.ended, terms.scoped[section] = true, nil
+  if section.ended then refuse("the database is closed") end -- a finalizer has resumed run() at the end of the program
+  abandon_inside(core, section) -- a suspended coroutine may have left a transaction open
   core.held = section.outer
-  local ended = lib.blitzdb_section_end(out[0], durability)
+  local ended = section.abandon()
   if not results[1] then error(results[2], 0) end
   check(lib, status)
   check(lib, ended)

@@ -567,6 +567,7 @@ assert(loadfile(here .. "/test_collections.lua"))(tests, equal, raises, text, fo
 assert(loadfile(here .. "/test_operations.lua"))(tests, equal, raises, text)
 assert(loadfile(here .. "/test_documents.lua"))(tests, equal, raises, text)
 assert(loadfile(here .. "/test_read_view.lua"))(tests, equal, raises, text)
+assert(loadfile(here .. "/test_lifetimes.lua"))(tests, equal, folder)
 
 local failures = 0
 for _, test in ipairs(order) do
