@@ -568,6 +568,7 @@ assert(loadfile(here .. "/test_operations.lua"))(tests, equal, raises, text)
 assert(loadfile(here .. "/test_documents.lua"))(tests, equal, raises, text)
 assert(loadfile(here .. "/test_read_view.lua"))(tests, equal, raises, text)
 assert(loadfile(here .. "/test_lifetimes.lua"))(tests, equal, folder)
+assert(loadfile(here .. "/test_arguments.lua"))(tests, equal, raises, text)
 
 local failures = 0
 for _, test in ipairs(order) do

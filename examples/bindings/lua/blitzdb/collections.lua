@@ -11,7 +11,7 @@ local bytes, in_range, number_of, exact = terms.bytes, terms.in_range, terms.num
 local check, found, took_place, refuse = terms.check, terms.found, terms.took_place, terms.refuse
 local checked, of_type, option_names, array_of = terms.checked, terms.of_type, terms.option_names, terms.array_of
 
-local OUT_OF_RANGE = -7
+local BUFFER_TOO_SMALL, OUT_OF_RANGE = -3, -7
 local KEEP_EXPIRY, EXPIRE_FROM_NOW = 16, 16
 local COPY_REPLACE, COPY_MOVE = 1, 2
 local WALK_STEP = 256 -- elements for each step of an iteration
@@ -46,7 +46,7 @@ end
 -- Returns the count and the array of elements for a list of strings.
 local function names(items)
   local rows = {}
-  for i = 1, #of_type("table", items) do rows[i] = slice(items[i]) end
+  for i = 1, #terms.list_of(of_type("table", items)) do rows[i] = slice(items[i]) end
   return #rows, new_elements(rows)
 end
 
@@ -59,7 +59,7 @@ end
 -- Returns the flags for the option `only`, which is a name or a list of names.
 local function conditions(options, allowed)
   local only, flags = checked(options, allowed or ONLY_OPTIONS).only, 0
-  for _, name in ipairs(type(only) == "table" and only or { only }) do
+  for _, name in ipairs(type(only) == "table" and terms.list_of(only) or { only }) do
     flags = bit.bor(flags, number_of(ONLY, name, "condition"))
   end
   return flags
@@ -78,7 +78,11 @@ local function range_of(which)
   for kind, number in pairs(RANGE_KINDS) do
     if which[kind] then
       if row.kind then error("a range has one of rank, score and bytes", 3) end
-      row = range_ends(kind, unpack(of_type("table", which[kind]), 1, 2))
+      local min, max = unpack(of_type("table", which[kind]), 1, 2)
+      if min == nil and max == nil and next(which[kind]) and not which[kind].n then
+        error(kind .. " is a list { min, max }, whose bounds have no names", 3)
+      end
+      row = range_ends(kind, min, max)
       row.kind = number
     end
   end
@@ -101,7 +105,8 @@ end
 -- Returns a count and an array of blitzdb_key, for a collection, a key, or a list of these.
 local function keys_of(self, sources)
   local rows = {}
-  for i, source in ipairs(type(sources) == "table" and not sources.holder and sources or { key_of(self, sources) }) do
+  local is_list = type(sources) == "table" and not sources.holder
+  for i, source in ipairs(is_list and terms.list_of(sources) or { key_of(self, sources) }) do
     rows[i] = slice(key_of(self, source), self.holder.number)
   end
   return #rows, new_keys(rows), rows
@@ -346,6 +351,12 @@ local Hash = class("hash", Named, Mapping)
 
 function Hash.second(_, value)
   return value
+end
+
+-- Unlike exists_many(), this does not copy the value.
+function Hash:exists(field)
+  local lib, status = call(self, "hash_get", bytes(field), #field, nil, 0, nil)
+  return status == BUFFER_TOO_SMALL or found(lib, status)
 end
 
 -- Sets a table of fields, and returns a table with added, updated, removed and length. Options: only ("new",

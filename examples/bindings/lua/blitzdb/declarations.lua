@@ -399,6 +399,8 @@ blitzdb_status blitzdb_sorted_set_store_range(blitzdb *db, const blitzdb_key *so
 blitzdb_status blitzdb_hash_set_and_expire(blitzdb *db, const void *key, size_t key_size, size_t count, const
     blitzdb_element fields[], unsigned flags, int64_t expire_at_ms, unsigned expire_flags, blitzdb_outcome
     *outcome_out);
+blitzdb_status blitzdb_hash_get(blitzdb *db, const void *key, size_t key_size, const void *field, size_t field_size,
+  void *buffer, size_t buffer_size, size_t *size_out);
 blitzdb_status blitzdb_hash_get_and_expire(blitzdb *db, const void *key, size_t key_size, size_t count, const
     blitzdb_element fields[], int64_t expire_at_ms, unsigned flags, blitzdb_element_fn see, void *user, blitzdb_outcome
     *outcome_out);

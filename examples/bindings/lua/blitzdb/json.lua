@@ -32,7 +32,6 @@ end
 local function encode(value, depth)
   if value == json.null or type(value) == "boolean" then return tostring(value) end
   if type(value) == "string" then return quoted(value) end
-  if type(value) == "number" and value == math.floor(value) and math.abs(value) <= 2 ^ 53 then return ("%.0f"):format(value) end
   if type(value) == "number" or type(value) == "cdata" then return terms.number_as_text(value) end
   if type(value) ~= "table" then error("JSON has no value for " .. type(value), 0) end
   if depth >= DEPTH_MAX then error("a table is nested too deeply, or contains itself", 0) end

@@ -98,12 +98,14 @@ function Keys:exists(key)
 end
 
 -- Deletes a key; false if there was none. With the option `expected` it must have that value, with `unless` another one.
+-- Options without either are refused, because { expected = nil } must not delete the key whatever its value.
 function Keys:delete(key, options)
   local lib, handle = self:enter()
   key = bytes(key)
   if options then
     local condition, compared = comparison_of(checked(options, DELETE_OPTIONS))
-    if compared then return took_place(lib, lib.blitzdb_del_if(handle, key, #key, condition, compared, #compared)) end
+    if not compared then error("the options of delete() need a string for expected or unless", 2) end
+    return took_place(lib, lib.blitzdb_del_if(handle, key, #key, condition, compared, #compared))
   end
   return found(lib, lib.blitzdb_del(handle, key, #key))
 end
@@ -300,7 +302,7 @@ end
 -- The values of a list of keys, all of one moment: a table of the same indexes, nil where there is none.
 function Keys:mget(keys)
   local lib, handle, core = self:enter()
-  local count = #keys
+  local count = #terms.list_of(keys)
   local packed, sizes = pack(key_pack, keys)
   if core.count_max < count then
     core.value_sizes, core.count_max = ffi.new("uint32_t[?]", count), count

@@ -279,9 +279,20 @@ function Queries:query(index, options)
   return rows, it.total_out and tonumber(it.total_out[0])
 end
 
+-- Refuses a join without parts. It is what { all = { nil } } becomes, and every key would pass it.
+local function check_joins(filter)
+  for name in pairs(JOINS) do
+    if filter[name] and #filter[name] == 0 and name ~= "any" then
+      error(("delete_where() refuses `%s` without conditions; the filter false deletes all keys"):format(name), 0)
+    end
+    for _, part in ipairs(filter[name] or {}) do check_joins(part) end
+  end
+end
+
 -- Deletes the keys of an index that pass a filter, or all of them with false, one by one. Returns their number.
 function Queries:delete_where(index, where)
   local it = query_of(index, { where = where ~= false and terms.of_type("table", where) or nil })
+  if where then check_joins(where) end
   local count, lib, handle = ffi.new("uint64_t[1]"), self:enter()
   local status = call_with(lib.blitzdb_query_del, handle, "blitzdb_query", it, nil, nil, count)
   if status ~= OK then terms.fail(lib, status, it.error) end

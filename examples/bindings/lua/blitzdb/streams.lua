@@ -29,7 +29,7 @@ local function id_of(text)
 end
 
 local function ids_of(ids)
-  local array = ffi.new("blitzdb_stream_id[?]", #ids)
+  local array = ffi.new("blitzdb_stream_id[?]", #terms.list_of(ids))
   for i = 1, #ids do array[i - 1] = id_of(bytes(ids[i])) end
   return array
 end

@@ -56,6 +56,14 @@ local function of_type(wanted, given)
   return type(given) == wanted and given or error(("a %s is needed, not %s"):format(wanted, type(given)), 3)
 end
 
+-- Returns a list. A table that has only names would otherwise count as an empty list. `n` is that of table.pack().
+local function list_of(given)
+  if #given == 0 and next(given) ~= nil and given.n ~= 0 then
+    error("a list is needed, not a table with " .. tostring((next(given))), 3)
+  end
+  return given
+end
+
 local function flags_of(names, options)
   local flags = 0
   for name, flag in pairs(names) do flags = flags + (options[name] and flag or 0) end
@@ -217,6 +225,7 @@ end
 local function number_as_text(given)
   if ffi.istype("int64_t", given) or ffi.istype("uint64_t", given) then return (tostring(given):gsub("U?LL", "")) end
   if type(given) ~= "number" then return bytes(given) end
+  if given == math.floor(given) and math.abs(given) < 2 ^ 63 then return ("%.0f"):format(given) end
   local short = ("%.15g"):format(given)
   return tonumber(short) == given and short or ("%.17g"):format(given)
 end
@@ -256,7 +265,7 @@ end
 return {
   number_of = number_of, check_options = check_options, option_names = option_names, bytes = bytes, in_range = in_range,
   fail = fail, refuse = refuse, check = check, found = found, took_place = took_place, exact = exact,
-  checked = checked, of_type = of_type, flags_of = flags_of, unpacked = unpacked, shown_by = shown_by,
+  checked = checked, of_type = of_type, list_of = list_of, flags_of = flags_of, unpacked = unpacked, shown_by = shown_by,
   BATCH_READS = BATCH_READS, scoped = scoped, array_of = array_of, structure = structure,
   increment_decimal = increment_decimal, holding = holding, take = take, ttl_of = ttl_of, number_as_text = number_as_text,
 }
