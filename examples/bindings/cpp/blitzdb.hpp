@@ -292,6 +292,62 @@ inline void end(blitzdb_section *section) noexcept {
     static_cast<void>(unseen);
 }
 
+/** A node in the ring of the walks, batches and transactions that were begun in a section. They use the
+ * section's handle even in their destructors, so the section releases them before it ends. */
+class section_part {
+  public:
+    section_part() noexcept = default;
+    section_part(section_part &&other) noexcept {
+        *this = std::move(other);
+    }
+    section_part &operator=(section_part &&other) noexcept {
+        if (this != &other) {
+            leave_ring();
+            join_ring(&other, other.release_);
+            other.leave_ring();
+        }
+        return *this;
+    }
+    ~section_part() {
+        leave_ring();
+    }
+    /** `ring` is NULL outside of a section. */
+    void join_ring(section_part *ring, void (*release_part)(section_part &)) noexcept {
+        if (ring == nullptr)
+            return;
+        release_ = release_part;
+        previous_ = ring;
+        next_ = std::exchange(ring->next_, this);
+        next_->previous_ = this;
+    }
+    /** Releases the other nodes, the newest first. */
+    void release_ring() noexcept {
+        while (next_ != this) {
+            section_part &part = *next_;
+            part.leave_ring();
+            part.release_(part);
+        }
+    }
+
+  private:
+    void leave_ring() noexcept {
+        previous_->next_ = next_;
+        next_->previous_ = previous_;
+        previous_ = next_ = this;
+    }
+    section_part *previous_ = this, *next_ = this;
+    void (*release_)(section_part &) = nullptr;
+};
+
+/** The state of a section, which keeps its address when the section is moved. */
+struct open_section {
+    ~open_section() {
+        parts.release_ring();
+    }
+    section_part parts;
+    owner<blitzdb_section, end> owned;
+};
+
 inline std::vector<blitzdb_key> keys_of(std::initializer_list<std::string_view> keys, unsigned keyspace) {
     std::vector<blitzdb_key> list;
     list.reserve(keys.size());
@@ -319,7 +375,7 @@ struct entry {
  * A walk over the keys: `for (const blitzdbpp::entry &found : walk)`. Keys there throughout are seen, and may
  * be seen twice; the database may be changed meanwhile, but not closed. Ask status() behind the loop.
  */
-class walk {
+class walk : detail::section_part {
   public:
     class iterator {
       public:
@@ -356,6 +412,9 @@ class walk {
 
   private:
     friend class keyspace;
+    static void release(detail::section_part &part) noexcept {
+        blitzdb_iterator_destroy(static_cast<walk &>(part).iterator_.take());
+    }
     void step() noexcept {
         blitzdb_scan_entry found;
         if (status_.ok())
@@ -575,6 +634,7 @@ class keyspace {
     walk ordered(const key_range &range = key_range()) const {
         walk begun;
         begun.status_ = blitzdb_order_iterator_create(handle_, &range, begun.iterator_.out());
+        begun.join_ring(section_parts_, walk::release);
         return begun;
     }
     result<std::string> random_key() const {
@@ -615,7 +675,9 @@ class keyspace {
     result<keyspace> select(unsigned number) const {
         ::blitzdb *other = nullptr;
         blitzdbpp::status done = blitzdb_keyspace(handle_, number, &other);
-        return detail::given(done, keyspace(other, number));
+        keyspace selected(other, number);
+        selected.section_parts_ = section_parts_;
+        return detail::given(done, selected);
     }
     /** The same keys; writes through it are as durable as asked. */
     result<keyspace> with_durability(std::uint32_t durability) const {
@@ -633,6 +695,8 @@ class keyspace {
 
   private:
     friend class place;
+    detail::section_part *section_parts_ = nullptr; /**< NULL unless these are the keys of a section */
+
     blitzdbpp::status stage_many(const packed &keys, const packed &values, const set_options *how) {
         if (keys.size() != values.size())
             return BLITZDB_INVALID;
@@ -651,6 +715,7 @@ class keyspace {
     walk scan_for(const char *pattern, std::size_t size) const {
         walk begun;
         begun.status_ = blitzdb_iterator_create(handle_, pattern, size, begun.iterator_.out());
+        begun.join_ring(section_parts_, walk::release);
         return begun;
     }
 };
@@ -679,7 +744,7 @@ class scoped_keyspace : public keyspace {
 
 /** Changes that are applied atomically. A batch accepts the writes of a keyspace, whose results are
  * meaningless before the commit. Destroy it before its database is closed. */
-class batch : public detail::scoped_keyspace {
+class batch : public detail::scoped_keyspace, detail::section_part {
   public:
     batch() noexcept : scoped_keyspace(true) {
     }
@@ -741,13 +806,18 @@ class batch : public detail::scoped_keyspace {
 
   private:
     friend class keyspace;
+    static void release(detail::section_part &part) noexcept {
+        batch &ended = static_cast<batch &>(part);
+        ended.handle_ = nullptr;
+        blitzdb_batch_destroy(ended.batch_.take());
+    }
     detail::owner<blitzdb_batch, blitzdb_batch_destroy> batch_;
     std::size_t failed_index_ = 0;
 };
 
 /** A transaction on named keys, which changes nothing without commit(). It accepts the calls of a keyspace,
  * and some calls also accept the index of a key. Destroy it before its database is closed. */
-class transaction : public detail::scoped_keyspace {
+class transaction : public detail::scoped_keyspace, detail::section_part {
   public:
     using keyspace::del, keyspace::expire_at, keyspace::get, keyspace::set, keyspace::set_range;
 
@@ -779,6 +849,9 @@ class transaction : public detail::scoped_keyspace {
 
   private:
     friend class keyspace;
+    static void release(detail::section_part &part) noexcept {
+        static_cast<transaction &>(part) = transaction();
+    }
     detail::owner<blitzdb_txn, blitzdb_txn_abort> txn_;
 };
 
@@ -788,6 +861,7 @@ inline result<batch> keyspace::begin_batch() {
     blitzdbpp::status done = blitzdb_batch_create(handle_, begun.batch_.out());
     if (done.ok())
         done = blitzdb_batch_handle(begun.batch_.get(), &begun.handle_);
+    begun.join_ring(section_parts_, batch::release);
     return detail::given(done, std::move(begun));
 }
 
@@ -798,6 +872,7 @@ inline result<transaction> keyspace::begin_transaction(std::initializer_list<std
     blitzdbpp::status done = blitzdb_txn_begin(handle_, list.data(), list.size(), begun.txn_.out());
     if (done.ok())
         done = blitzdb_txn_handle(begun.txn_.get(), number_, &begun.handle_);
+    begun.join_ring(section_parts_, transaction::release);
     return detail::given(done, std::move(begun));
 }
 
@@ -813,16 +888,18 @@ inline status keyspace::mset(const packed &keys, const packed &values, const set
 }
 
 /** Many calls that others see as one, through `->`; ends where it goes out of scope, which must be before its
- * database is closed. */
+ * database is closed. Its end also ends the walks, batches and transactions that were begun in it: what they
+ * have not committed is dropped, and their calls return INVALID. */
 class section {
   public:
     keyspace *operator->() noexcept {
-        keys_ = keyspace(handle(), number()); /* The section may have been moved from. */
+        if (open_ == nullptr) /* The section may have been moved from. */
+            keys_ = keyspace(nullptr, number());
         return &keys_;
     }
     /** Returns the handle that collections use, or NULL after the section has ended. */
     ::blitzdb *handle() const noexcept {
-        return section_.get() != nullptr ? keys_.handle() : nullptr;
+        return open_ != nullptr ? keys_.handle() : nullptr;
     }
     unsigned number() const noexcept {
         return keys_.number();
@@ -830,12 +907,16 @@ class section {
     /** Logs what was done and lets others see it. */
     blitzdbpp::status end(unsigned durability = BLITZDB_DURABILITY_DEFAULT) {
         keys_ = keyspace(nullptr, number());
-        return section_.get() == nullptr ? BLITZDB_INVALID : blitzdb_section_end(section_.take(), durability);
+        if (open_ == nullptr)
+            return BLITZDB_INVALID;
+        blitzdb_section *const ending = open_->owned.take();
+        open_.reset();
+        return blitzdb_section_end(ending, durability);
     }
 
   private:
     friend class keyspace;
-    detail::owner<blitzdb_section, detail::end> section_;
+    std::unique_ptr<detail::open_section> open_;
     keyspace keys_{nullptr};
 };
 
@@ -849,13 +930,15 @@ inline result<section> keyspace::begin_section(std::initializer_list<std::string
     about.kind = kind;
     about.whole = keys.size() == 0;
     section begun;
+    begun.open_ = std::make_unique<detail::open_section>();
     ::blitzdb *inside = nullptr;
-    blitzdbpp::status done = blitzdb_section_begin(handle_, &about, begun.section_.out());
+    blitzdbpp::status done = blitzdb_section_begin(handle_, &about, begun.open_->owned.out());
     if (done.ok())
-        done = blitzdb_section_handle(begun.section_.get(), number_, &inside);
+        done = blitzdb_section_handle(begun.open_->owned.get(), number_, &inside);
     if (!done.ok())
         return done;
     begun.keys_ = keyspace(inside, number_);
+    begun.keys_.section_parts_ = &begun.open_->parts;
     return begun;
 }
 

@@ -231,6 +231,36 @@ static void ended_section() {
     EXPECT_STATUS(second->set("a", "1"), BLITZDB_INVALID);
 }
 
+/* A section releases what was begun in it, however it ends and wherever those objects have been moved. */
+static void parts_of_an_ended_section() {
+    database db = in_memory(), other = in_memory();
+    EXPECT(db.set("a", "old").ok() && db.keep_order().ok());
+    for (int ending = 0; ending < 3; ending++) {
+        std::optional<blitzdbpp::section> outer = std::move(*db.begin_section());
+        blitzdbpp::section &inside = *outer;
+        auto committed = inside->begin_batch(), open = inside->select(1)->begin_batch();
+        EXPECT(committed->set("b", "kept").ok() && committed->commit().ok() && open->set("a", "new").ok());
+        blitzdbpp::walk walks[] = {inside->scan(), inside->ordered()};
+        blitzdbpp::transaction step;
+        step = std::move(*inside->begin_transaction({"a"}));
+        EXPECT(step.set("a", "new").ok());
+
+        if (ending == 0)
+            EXPECT(inside.end().ok());
+        else if (ending == 1)
+            inside = std::move(*other.begin_section());
+        else
+            outer.reset();
+
+        EXPECT(step.handle() == nullptr && open->handle() == nullptr);
+        EXPECT_STATUS(step.commit(), BLITZDB_INVALID);
+        EXPECT_STATUS(open->commit(), BLITZDB_INVALID);
+        for (blitzdbpp::walk &keys : walks)
+            EXPECT(!(keys.begin() != keys.end()) && keys.status().code() == BLITZDB_INVALID);
+        EXPECT(*db.get("a") == "old" && *db.get("b") == "kept" && db.del("b").ok());
+    }
+}
+
 static void staged_mset() {
     database db = in_memory();
     const packed keys(std::vector{"a"s, "bb"s}), contents(std::vector{"11"s, "2"s});
@@ -273,6 +303,7 @@ int main(int argc, char **argv) {
     directory(argv[1]);
     moves();
     ended_section();
+    parts_of_an_ended_section();
     staged_mset();
     threads();
     std::puts("all as expected");
