@@ -198,6 +198,14 @@ struct gathered : blitzdb_packed_elements {
     }
 };
 
+inline int pack_without_value(void *user, const blitzdb_element *element) noexcept {
+    if (element == nullptr)
+        return blitzdb_pack_element(user, nullptr);
+    blitzdb_element shortened = *element;
+    shortened.value_size = 0;
+    return blitzdb_pack_element(user, &shortened);
+}
+
 inline std::vector<blitzdb_element> elements_of(const strings &names) {
     std::vector<blitzdb_element> elements;
     for (std::string_view name : names)
@@ -387,9 +395,11 @@ template <blitzdb_type Type, typename Item> class collection {
     }
     template <typename T> result<std::vector<std::optional<T>>> find(const strings &names) const {
         detail::gathered all(where_.reader());
-        return all.as<std::optional<T>>(call(blitzdb_collection_find, Type, names.size(),
-                                             detail::elements_of(names).data(), blitzdb_pack_element, &all)
-                                            .code());
+        const blitzdb_element_fn pack =
+            std::is_same_v<T, std::string> ? blitzdb_pack_element : detail::pack_without_value;
+        return all.as<std::optional<T>>(
+            call(blitzdb_collection_find, Type, names.size(), detail::elements_of(names).data(), pack, &all)
+                .code());
     }
     result<outcome> put(const std::vector<blitzdb_element> &elements, unsigned flags) {
         return ask<outcome>(blitzdb_collection_add, Type, elements.size(), elements.data(), flags);

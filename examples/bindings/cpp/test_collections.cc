@@ -230,6 +230,27 @@ static void key_is_also_the_result(keyspace db) {
     EXPECT(text == std::string(1000, 'v'));
 }
 
+/* The lookups succeed although the allocator has no room for a copy of the value. */
+static void lookups_do_not_copy_values() {
+    static std::size_t size_max = SIZE_MAX;
+    blitzdb_env env = *blitzdb_env_default();
+    env.alloc = [](void *user, std::size_t size) {
+        return size > size_max ? nullptr : blitzdb_env_default()->alloc(user, size);
+    };
+    env.realloc = [](void *user, void *memory, std::size_t size) {
+        return size > size_max ? nullptr : blitzdb_env_default()->realloc(user, memory, size);
+    };
+    options how;
+    how.env = &env;
+    auto db = database::open(nullptr, how);
+    hash fields(*db, "h");
+    EXPECT(fields.set("large", std::string(1 << 20, 'v')));
+    size_max = 1 << 16;
+    EXPECT_STATUS(fields.get("large").status(), BLITZDB_NO_MEMORY);
+    EXPECT(fields.exists("large").ok() && fields.expire_times({"large"})->at(0) == 0);
+    EXPECT_STATUS(fields.exists("absent"), BLITZDB_NOT_FOUND);
+}
+
 int main() {
     for (auto test : {hashes, sets, sorted_sets, lists, streams, changed_while_iterated, calls_on_keys,
                       steps_and_their_ends, scopes_as_keyspaces, key_is_also_the_result}) {
@@ -238,6 +259,7 @@ int main() {
         test(*db.select(3));
     }
     durable_and_closed();
+    lookups_do_not_copy_values();
     keys_in_order(in_memory());
     queries(in_memory());
     return 0;
