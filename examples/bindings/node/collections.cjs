@@ -524,12 +524,13 @@ class List extends Collection {
     return Array.from(shown, (one) => one.score);
   }
 
-  indexOf(item) {
-    return this.indexesOf(item)[0] ?? -1;
+  indexOf(item, from = 0) {
+    const start = from < 0 ? this.length + from : from;
+    return this.indexesOf(item).find((index) => index >= start) ?? -1;
   }
 
-  includes(item) {
-    return this.indexOf(item) >= 0;
+  includes(item, from = 0) {
+    return this.indexOf(item, from) >= 0;
   }
 
   push(...items) {

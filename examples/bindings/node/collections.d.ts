@@ -161,8 +161,8 @@ export class List extends Collection<number, Buffer, Buffer> {
   slice(start?: number, end?: number): Buffer[];
   /** Returns the indexes of an element from its `rank`-th match on; a negative rank searches from the tail. */
   indexesOf(item: Bytes, options?: { rank?: number; scanMax?: number }): number[];
-  indexOf(item: Bytes): number;
-  includes(item: Bytes): boolean;
+  indexOf(item: Bytes, from?: number): number;
+  includes(item: Bytes, from?: number): boolean;
   push(...items: Bytes[]): number;
   unshift(...items: Bytes[]): number;
   /** Adds the items in order, by default at the tail, and returns the length. With only: 'existing', an absent key is

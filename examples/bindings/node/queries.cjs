@@ -6,7 +6,7 @@ const { ERROR_BYTES, address, exact, inRange, structures } = require('./library.
 const { checkDefined, checkList, checkOptions, numberAsText, numberOf, pairsOf, toBytes } = require('./options.cjs');
 const { Waits } = require('./waits.cjs');
 
-const [OK, NOT_FOUND, CONDITION_FAILED] = [0, -1, -2];
+const [OK, NOT_FOUND, CONDITION_FAILED, UNSUPPORTED] = [0, -1, -2, -17];
 const KEY_FLAGS = { reverse: 1, withoutLow: 2, withoutHigh: 4, withValues: 8 };
 const FIELD_KINDS = { word: 1, number: 2, text: 3, point: 4, vector: 5 };
 const FIELD_FLAGS = { unique: 1, ignoreCase: 2, unsorted: 4, noStem: 8, indexEmpty: 16, approximate: 32, float16: 64,
@@ -161,6 +161,7 @@ class Queries extends Waits {
     for (let left = Number(inRange('limit', position(options.limit ?? Infinity), 64n)); left > 0; left -= WALK_STEP) {
       const step = structures('blitzdb_key_range', [{ ...range, limit: Math.min(left, WALK_STEP) }]);
       const [status, shown] = shownBy(this, 'order_scan', [step, this.#library.packScanEntry], [null]);
+      if (status === UNSUPPORTED) throw this.#library.error(status, undefined, 'call keepOrder() after opening the database');
       this.#isDone(status);
       const found = Array.from(shown, (one) => [one.data, one.value, one.expireAtMs]);
       if (found.length < WALK_STEP) left = 0;

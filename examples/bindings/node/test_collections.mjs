@@ -85,7 +85,8 @@ onMemory('a list is like an Array', (db) => {
     list.clear();
     for (const [name, ...given] of [
       ['pop'], ['push', 'c', 'd'], ['unshift', 'a', 'b'], ['at', start], ['slice', start, end],
-      ['splice', start, end, 'x', ''], ['indexOf', 'c'], ['includes', 'a'], ['shift'], ['pop'], ['entries'],
+      ['splice', start, end, 'x', ''], ['indexOf', 'c'], ['includes', 'a'], ['indexOf', 'c', start],
+      ['includes', 'x', end], ['shift'], ['pop'], ['entries'],
     ]) same([list[name](...given), list.length], text([array[name](...given), array.length]));
   }
 });
@@ -179,6 +180,7 @@ onMemory('keys in order', (db) => {
   const keys = ['', ...MANY].sort();
   const walk = (range) => Array.from(db.ordered(range), ([key]) => key);
   db.mset(keys.map((key) => [key, key]));
+  assert.throws(walk, /keepOrder/);
   fails('UNSUPPORTED', walk);
   db.keepOrder();
   same(db.ordered(), keys.map((key) => [key, key, 0]));

@@ -34,7 +34,7 @@ class Queries(Memory):
     def test_order(self):
         keys = [b""] + [b"%03d" % number for number in range(511)]
         self.db.mset({key: key for key in keys})
-        self.assertRaises(blitzdb.UnsupportedError, list, self.db.ordered())
+        self.assertRaisesRegex(blitzdb.UnsupportedError, "keep_order", list, self.db.ordered())
         self.db.keep_order()
         for options, wanted in (
             ({}, keys), ({"limit": 0}, []), ({"high": b""}, keys[:1]), ({"prefix": b"00", "after": b"007"}, keys[9:11]),

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple, Union
 
 from . import library as lib
 from .collection import TYPES, WALK_STEP, Element, gather, sized
-from .errors import CONDITION_FAILED, NOT_FOUND
+from .errors import CONDITION_FAILED, NOT_FOUND, UNSUPPORTED
 from .place import Place
 from .terms import Bytes, Point, in_bits, number_of, point_of, several, to_bytes
 
@@ -252,6 +252,8 @@ class Queries(Place):
         for left in range(1 << 64 if limit is None else in_bits(limit, 64), 0, -WALK_STEP):
             span.limit = min(left, WALK_STEP)
             status, shown = gather(self, self._lib.order_scan, (span, self._lib.pack_scan_entry), (None,))
+            if status == UNSUPPORTED:
+                raise self._lib.error(status, None, b"call keep_order() after opening the database")
             self._check(status)
             found = [(one.data, one.value, one.expire_at_ms) for one in shown]
             yield from found
