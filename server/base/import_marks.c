@@ -31,9 +31,13 @@ static bool find_file(const char *dir, char path_out[PATH_MAX]) {
            access(path_out, F_OK) == 0;
 }
 
-bool bzs_import_is_partial(blitzdb *db, const char *dir) {
+bool bzs_import_directory_is_marked(const char *dir) {
     char path[PATH_MAX];
-    return has_attachment(db, PARTIAL_ATTACHMENT) || find_file(dir, path);
+    return find_file(dir, path);
+}
+
+bool bzs_import_is_partial(blitzdb *db, const char *dir) {
+    return has_attachment(db, PARTIAL_ATTACHMENT) || bzs_import_directory_is_marked(dir);
 }
 
 blitzdb_status bzs_import_mark_partial(blitzdb *db) {

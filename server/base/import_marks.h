@@ -23,6 +23,8 @@ bool bzs_import_is_unfinished(blitzdb *db);
 blitzdb_status bzs_import_forget_progress(blitzdb *db);
 /** Returns true if another import or a restore has begun, and has not succeeded. `dir` may be NULL. */
 bool bzs_import_is_partial(blitzdb *db, const char *dir);
+/** Returns true if a directory has the file `import-partial`. */
+bool bzs_import_directory_is_marked(const char *dir);
 /** Marks the database as partially imported, with an attachment. */
 blitzdb_status bzs_import_mark_partial(blitzdb *db);
 /** Creates the file `import-partial` in a directory, and syncs the directory. It may return IO. */

@@ -8,6 +8,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "base/import_marks.h"
 #include "process/instance.h"
 #include "settings/config_place.h"
 
@@ -58,6 +59,8 @@ static bool configure(struct bzs_embedded *embedded, const struct bzs_embedded_s
     bool fine = embedded->has_config;
     for (size_t i = 0; fine && i < sizeof lines / sizeof lines[0]; i++)
         fine = bzs_config_apply(&embedded->config, &place, &lines[i]);
+    if (fine && settings->has_all_databases)
+        embedded->config.databases = BLITZDB_KEYSPACES_MAX;
     if (fine)
         embedded->config.open_flags = settings->writes ? BLITZDB_OPEN_MUST_EXIST : BLITZDB_OPEN_DETACHED;
     return fine && bzs_config_complete(&embedded->config, &place);
@@ -136,6 +139,11 @@ blitzdb_status bzs_embedded_open(const struct bzs_embedded_settings *settings,
     else
         bzs_embedded_close(embedded);
     return status;
+}
+
+bool bzs_embedded_has_partial_import(const struct bzs_embedded *embedded) {
+    blitzdb *db = embedded->instance.server->db;
+    return bzs_import_is_partial(db, embedded->config.dir) || bzs_import_is_unfinished(db);
 }
 
 const char *bzs_embedded_socket(const struct bzs_embedded *embedded) {

@@ -18,6 +18,7 @@
 struct bzs_embedded_settings {
     const char *dir; /**< must hold a database */
     bool writes;     /**< false: no file of the directory changes, and commands that write are refused */
+    bool has_all_databases; /**< selects the greatest number of databases instead of the default */
     /** Told every 100 ms of loading how far it is; true cancels it. May be NULL. */
     bool (*progress)(void *user, double percent);
     void *user;
@@ -36,6 +37,9 @@ struct bzs_embedded;
  */
 blitzdb_status bzs_embedded_open(const struct bzs_embedded_settings *settings,
                                  struct bzs_embedded **embedded_out, char error_out[BZS_EMBEDDED_ERROR_SIZE]);
+
+/** Returns true if an import into the database has not finished. */
+bool bzs_embedded_has_partial_import(const struct bzs_embedded *embedded);
 
 /** Path of the socket, as long as the server runs. */
 const char *bzs_embedded_socket(const struct bzs_embedded *embedded);

@@ -1,6 +1,7 @@
 /*
  * Checks a database directory byte by byte, and saves what is sound of a damaged one; docs/tools.md.
  */
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -50,6 +51,7 @@ int main(int argc, char *argv[]) {
         return printf("blitzdb-check %s\n", blitzdb_version()) < 0 || fflush(stdout) != 0 ? BZK_CHECK_TROUBLE
                                                                                           : 0;
     struct bzt_error error;
+    (void)signal(SIGXFSZ, SIG_IGN); /* A write beyond the file size limit then fails, and is reported. */
     if (parse(argc, argv, &check, &error))
         return bzk_check_directory(&check);
     (void)fprintf(stderr, "blitzdb-check: %s; see --help\n", error.text);

@@ -127,6 +127,14 @@ static bool report_partial_import(const struct request *request) {
     return false;
 }
 
+/** Returns false, with a message, if the report could not be written. */
+static bool flush_report(const char *program) {
+    const bool is_written = fflush(stdout) == 0 && !ferror(stdout);
+    if (!is_written)
+        (void)fprintf(stderr, "%s: cannot write to standard output\n", program);
+    return is_written;
+}
+
 static int run(struct request *request) {
     blitzdb_error error = {0};
     blitzdb_check_result result = BLITZDB_CHECK_RESULT_INIT;
@@ -146,7 +154,8 @@ static int run(struct request *request) {
         return BZK_CHECK_TROUBLE;
     }
     print_summary(request, &result);
-    if (fflush(stdout) != 0 || (request->is_partial_import && !report_partial_import(request)))
+    const bool is_reported = flush_report(request->program);
+    if ((request->is_partial_import && !report_partial_import(request)) || !is_reported)
         return BZK_CHECK_TROUBLE;
     return result.damages == 0 ? 0 : BZK_CHECK_DAMAGE;
 }
@@ -182,7 +191,7 @@ static int check_member(const struct bzk_check *check) {
         (void)printf("%s\n", error.text);
     else if (!check->is_quiet)
         print_member(check->dir, &audit);
-    return fflush(stdout) != 0 ? BZK_CHECK_TROUBLE : is_sound ? 0 : BZK_CHECK_DAMAGE;
+    return !flush_report(check->program) ? BZK_CHECK_TROUBLE : is_sound ? 0 : BZK_CHECK_DAMAGE;
 }
 
 int bzk_check_directory(const struct bzk_check *check) {

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/import_marks.h"
 #include "bzt_interrupt.h"
 #include "check_directory.h"
 #include "process/embedded.h"
@@ -38,9 +39,15 @@ bool cli_direct_open(struct cli_settings *settings, struct bzs_embedded **embedd
         return bzt_error_set(error, "%s %s", settings->dir, refusal);
     bzt_interrupt_catch_ends(BZT_INTERRUPT_EACH); /* the folder of the socket has to be removed */
     progress_line_begin(&progress, "loading", false);
-    const struct bzs_embedded_settings embedded = {
+    struct bzs_embedded_settings embedded = {
         .dir = settings->dir, .writes = settings->writes, .progress = show_progress, .user = &progress};
     blitzdb_status status = bzs_embedded_open(&embedded, embedded_out, reason);
+    /* A higher database may have keys. The default comes first, because a server with the default would
+     * refuse the directory after a write to a higher database. */
+    if (status == BLITZDB_INVALID) {
+        embedded.has_all_databases = true;
+        status = bzs_embedded_open(&embedded, embedded_out, reason);
+    }
     progress_line_clear(&progress);
     if (status == BLITZDB_LOCKED)
         return bzt_error_set(
@@ -50,6 +57,8 @@ bool cli_direct_open(struct cli_settings *settings, struct bzs_embedded **embedd
         explain(status, settings->dir, reason, error);
         return false;
     }
+    if (bzs_embedded_has_partial_import(*embedded_out))
+        bzs_import_warn(settings->dir);
     bzt_endpoint_forget_login(&settings->endpoint); /* it is for servers: this one has no password */
     settings->endpoint.socket = strdup(bzs_embedded_socket(*embedded_out));
     if (settings->endpoint.socket != NULL)

@@ -1,6 +1,7 @@
 #include "cli_edit.h"
 
 #include <errno.h>
+#include <locale.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
@@ -184,6 +185,9 @@ struct cli_edit *cli_edit_create(const struct cli_docs *docs) {
     edit->docs = docs;
     edit->prompt = "";
     edit->has_hints = terminal != NULL && strcmp(terminal, "dumb") != 0;
+    /* In the C locale, which containers often have, libedit would drop every byte outside ASCII. */
+    if (strcmp(setlocale(LC_CTYPE, NULL), "C") == 0)
+        (void)setlocale(LC_CTYPE, "C.UTF-8");
     if (cli_history_open(&edit->history))
         edit->line = el_init("blitzdb-cli", stdin, stdout, stderr);
     if (edit->line == NULL) {

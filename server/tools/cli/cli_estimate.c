@@ -29,6 +29,7 @@ struct estimate {
     struct cli_session *session;
     blitzdb *db;
     uint64_t keys;          /**< the keys that were seen */
+    uint64_t refused;       /**< the keys that the user may not read */
     uint64_t values, bytes; /**< the values that were copied */
     bool is_complete;       /**< No key was left out of the sample. */
     bool has_failed;
@@ -36,13 +37,20 @@ struct estimate {
     struct bzt_error error;
 };
 
+/** Returns the next reply, or NULL with an error. It counts the keys that the user may not read. */
+static struct bzt_reply *read_reply(struct estimate *estimate) {
+    struct bzt_reply *reply = cli_walk_read(estimate->session, &estimate->error);
+    estimate->refused += reply != NULL && bzt_reply_is_error(reply, "NOPERM");
+    return reply;
+}
+
 static bool ask_types(struct estimate *estimate, const struct bzt_reply *keys,
                       const struct sampled_type *types_out[]) {
     for (size_t i = 0; i < keys->count; i++)
         if (!cli_walk_ask(estimate->session, "TYPE", NULL, &keys->elements[i]))
             return false;
     for (size_t i = 0; i < keys->count; i++) {
-        struct bzt_reply *type = cli_walk_read(estimate->session, &estimate->error);
+        struct bzt_reply *type = read_reply(estimate);
         if (type == NULL)
             return false;
         for (size_t k = 0; k < sizeof types / sizeof *types; k++)
@@ -63,7 +71,7 @@ static bool ask_sizes(struct estimate *estimate, const struct bzt_reply *keys,
         int64_t number;
         if (found[i] == NULL)
             continue;
-        struct bzt_reply *size = cli_walk_read(estimate->session, &estimate->error);
+        struct bzt_reply *size = read_reply(estimate);
         if (size == NULL)
             return false;
         if (!bzt_reply_number(size, &number) || number > found[i]->size_max)
@@ -93,7 +101,7 @@ static bool copy_values(struct estimate *estimate, const struct bzt_reply *keys,
     for (size_t i = 0; i < keys->count; i++) {
         if (found[i] == NULL)
             continue;
-        struct bzt_reply *value = cli_walk_read(estimate->session, &estimate->error);
+        struct bzt_reply *value = read_reply(estimate);
         if (value == NULL)
             return false;
         keep_value(estimate, &keys->elements[i], found[i], value);
@@ -159,6 +167,9 @@ static void print(const struct estimate *estimate, FILE *out) {
     fprintf(out,
             "Of %" PRIu64 " sampled keys, %" PRIu64 " hold strings or documents of up to 64 KiB, with %s.\n",
             estimate->keys, estimate->values, bytes);
+    if (estimate->refused > 0)
+        fprintf(out, "This user may not read %" PRIu64 " of the keys, so the estimate leaves them out.\n",
+                estimate->refused);
     fprintf(out, "For %" PRIu64 " keys, value-compression\n", all > estimate->keys ? all : estimate->keys);
     const double scale = all > estimate->keys ? (double)all / (double)estimate->keys : 1;
     print_codec(estimate, "lz4", scale, out);
@@ -176,6 +187,11 @@ int cli_estimate(struct cli_session *session) {
     progress_line_begin(&estimate.progress, "sampling", false);
     const enum cli_walked walked = cli_walk(session, take_keys, &estimate, &estimate.error);
     progress_line_clear(&estimate.progress);
+    if (walked != CLI_WALK_FAILED && !estimate.has_failed && estimate.refused > 0 && estimate.values == 0) {
+        bzt_error_set(&estimate.error, "this user may not read the values; it needs TYPE, STRLEN and GET, "
+                                       "and for documents MEMORY USAGE and JSON.GET");
+        estimate.has_failed = true;
+    }
     int status = walked == CLI_WALK_STOPPED || bzt_interrupted() ? CLI_EXIT_INTERRUPTED : CLI_EXIT_OK;
     if (status == CLI_EXIT_OK && (estimate.has_failed || walked == CLI_WALK_FAILED))
         status = cli_mode_fail(&estimate.error);

@@ -31,6 +31,7 @@ struct transfer {
     uint64_t replies, errors;
     char mark[MARK_SIZE + 1]; /**< the last command echoes it */
     bool saw_mark;
+    bool was_queued; /**< The last reply was QUEUED. */
     struct progress_line progress;
 };
 
@@ -41,6 +42,7 @@ static void count(struct transfer *transfer, struct bzt_reply *reply) {
         transfer->saw_mark = true;
     } else if (reply->type != BZT_PUSH) {
         transfer->replies++;
+        transfer->was_queued = reply->type != BZT_BULK && bzt_reply_is(reply, "QUEUED");
         if (reply->type == BZT_ERROR) {
             transfer->errors++;
             fprintf(stderr, "%s\n", reply->text);
@@ -162,7 +164,9 @@ static bool wait_for_the_rest(struct transfer *transfer, struct bzt_error *error
         return bzt_error_set(error, "out of memory");
     while (!transfer->saw_mark) {
         enum bzt_outcome outcome = take_replies(transfer, (int)timeout_ms, error);
-        if (outcome == BZT_TIMED_OUT)
+        if (outcome == BZT_TIMED_OUT && transfer->was_queued)
+            bzt_error_set(error, "the input ends without EXEC, so its last transaction did not run");
+        else if (outcome == BZT_TIMED_OUT)
             bzt_error_set(error, "no reply for %u s; --read-timeout SECONDS waits longer", timeout_ms / 1000);
         if (outcome != BZT_GOT_REPLY)
             return false;

@@ -50,9 +50,13 @@ static bool has_ended(struct cli_session *session) {
     }
 }
 
+static bool is_in_transaction(const struct cli_session *session) {
+    return session->in_multi || session->is_watching;
+}
+
 bool cli_session_connect(struct cli_session *session, struct bzt_error *error) {
     if (session->client != NULL && has_ended(session)) {
-        if (session->in_multi)
+        if (is_in_transaction(session))
             fprintf(stderr, "The connection was lost, and with it the transaction.\n");
         cli_session_drop(session);
     }
@@ -197,7 +201,7 @@ static enum cli_result fail(struct cli_session *session, const struct bzt_error 
  */
 static bool take_redirection(struct cli_session *session, struct bzt_reply *reply) {
     bool is_ask = bzt_reply_is_error(reply, "ASK");
-    if (!session->settings->follows_moves || session->in_multi || session->is_watching ||
+    if (!session->settings->follows_moves || is_in_transaction(session) ||
         session->redirections == REDIRECTIONS_MAX || !(is_ask || bzt_reply_is_error(reply, "MOVED")))
         return false;
     const char *address = strrchr(reply->text, ' ');
@@ -312,8 +316,13 @@ static bool say_asking(struct cli_session *session, struct bzt_error *error) {
 
 static enum cli_result run_once(struct cli_session *session, const struct cli_words *words) {
     struct bzt_error error;
+    const bool was_in_transaction = is_in_transaction(session);
     if (!cli_session_connect(session, &error) || (session->must_ask && !say_asking(session, &error)))
         return fail(session, &error);
+    if (was_in_transaction && !is_in_transaction(session)) {
+        fputs("Error: the command was not sent, because it would have run outside its transaction\n", stderr);
+        return CLI_FAILED;
+    }
     if (!bzt_client_append(session->client, words->count, words->words)) {
         bzt_error_set(&error, "out of memory");
         return fail(session, &error);

@@ -88,7 +88,7 @@ bool bzt_greet(struct bzt_client *client, const struct bzt_endpoint *endpoint, s
         return false;
     bool tolerated = bzt_reply_is_error(reply, "NOAUTH") && endpoint->allows_no_login;
     if (reply->type == BZT_ERROR && !tolerated)
-        return refuse(client, endpoint, "the database of -n", reply, error);
+        return refuse(client, endpoint, "the database number", reply, error);
     bzt_reply_destroy(reply);
     return true;
 }

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/import_marks.h"
 #include "bzt_interrupt.h"
 #include "bzt_options.h"
 #include "history_events.h"
@@ -203,6 +204,9 @@ static int run_recover(struct tool *tool) {
     blitzdb_status status = restore(tool, &point);
     if (status == BLITZDB_OK) {
         progress_line_clear(&tool->progress);
+        /* The mark is a file and has no history, so the restored point may also lie before the import. */
+        if (bzs_import_directory_is_marked(tool->dir))
+            bzs_import_warn(tool->dir);
         printf("%s holds the data as of position %" PRIu64 ", which the log had reached at %s.\n",
                tool->output, point.position, history_time_print(point.time_ms).text);
         return EXIT_SUCCESS;

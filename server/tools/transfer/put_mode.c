@@ -1,7 +1,6 @@
 #include "put_mode.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 
 #include "base/clock.h"
 
@@ -14,11 +13,11 @@ bool bzx_put_rule_admits(const struct bzx_put_rule *rule, const char *target, ui
                          struct bzx_failure *failure) {
     /* The number is not exact, because keys expire and some are put twice. */
     if (keys > 0 && keys < rule->earlier_keys / 2)
-        (void)fprintf(
-            stderr,
-            "warning: %.200s holds only %" PRIu64 " of the %" PRIu64 " keys that an earlier run has put "
-            "there; unless they have expired, repeat the command with --replace when it has finished\n",
-            target, keys, rule->earlier_keys);
+        return bzx_fail(failure, BZX_EXIT_FAILED,
+                        "%.200s: holds only %" PRIu64 " of the %" PRIu64
+                        " keys that an earlier run has put there; "
+                        "remove the state file, and add --skip-existing to put what is missing, or --replace",
+                        target, keys, rule->earlier_keys);
     if (rule->earlier_keys > 0)
         return keys > 0 || bzx_fail(failure, BZX_EXIT_FAILED,
                                     "%.200s: holds none of the keys that an earlier run has put there; to "

@@ -1,6 +1,7 @@
 /* The subcommands that move keys: which source, which sink, and what their options must be. */
 #include <stdio.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "aof_source.h"
@@ -41,6 +42,12 @@ static struct bzx_sink *open_export_sink(struct bzx_work *work) {
     return bzx_export_sink_open(rdb.path, options->format, &work->tally, &work->failure);
 }
 
+static bool is_same_file(const char *one, const char *other) {
+    struct stat first, second;
+    return one != NULL && other != NULL && stat(one, &first) == 0 && stat(other, &second) == 0 &&
+           S_ISREG(first.st_mode) && first.st_dev == second.st_dev && first.st_ino == second.st_ino;
+}
+
 int bzx_work_export(struct bzx_work *work) {
     struct bzx_options *options = &work->options;
     bool is_named = options->dir != NULL || options->server.is_named;
@@ -48,6 +55,9 @@ int bzx_work_export(struct bzx_work *work) {
         return bzx_work_end(work, "exported");
     if (options->dump != NULL && is_named)
         (void)bzx_fail(&work->failure, BZX_EXIT_USAGE, "--dump is a source of its own; see --help");
+    else if (is_same_file(options->dump, options->output))
+        (void)bzx_fail(&work->failure, BZX_EXIT_USAGE,
+                       "the export would replace its dump; name another file with -o");
     else if (options->dump != NULL)
         work->source = bzx_dump_source_open(options->dump, &work->tally, &work->failure);
     else

@@ -6,6 +6,7 @@
 
 import argparse
 import os
+import resource
 import shutil
 import signal
 import subprocess
@@ -137,6 +138,19 @@ def check_forbidden(tool, folder):
     expect(done.returncode == 0, "what is not of the database may be anybody's: %r" % done)
 
 
+def check_failed_writes(tool, server):
+    """A salvage or a report that cannot be written is an error with a message."""
+    def limit_files():
+        resource.setrlimit(resource.RLIMIT_FSIZE, (200, 200))
+
+    with open("/dev/full", "wb") as full:
+        salvage = ["--salvage", os.path.join(server.folder, "limited")]
+        for more, how in ([], {"stdout": full}), (salvage, {"preexec_fn": limit_files}):
+            command = [tool.program, server.data, *more]
+            done = subprocess.run(command, stderr=subprocess.PIPE, timeout=TIMEOUT_S, check=False, **how)
+            expect(done.returncode == 2 and done.stderr != b"", repr(done))
+
+
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--server", required=True)
@@ -154,6 +168,7 @@ def main():
     expect(tool.run(0, server.data, "--quiet") == "", "a sound directory, quietly")
     expect(contents(server.data) == before, "a sound directory is as it was")
     check_forbidden(tool, server.data)
+    check_failed_writes(tool, server)
 
     sound = os.path.join(server.folder, "sound")
     shutil.copytree(server.data, sound)

@@ -139,6 +139,24 @@ def check_input(cli):
     expect(done.returncode == FAILED and b"cannot be read" in done.stderr, "%d %r" % (done.returncode, done.stderr))
 
 
+def check_lost_transaction(cli, server):
+    """No command runs outside the transaction that it was written for."""
+    client = Client(server)
+    pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
+    for begin, rest in (b"multi\n", b"set lost 1\nexec\n"), (b"watch lost\n", b"multi\nset lost 1\nexec\n"):
+        with subprocess.Popen([cli.program, *cli.options], env=cli.environment, **pipes) as program:
+            program.stdin.write(b"client id\n" + begin)
+            program.stdin.flush()
+            number, _ = program.stdout.readline(), program.stdout.readline()
+            client.ask("CLIENT", "KILL", "ID", int(number))
+            wait_until(lambda: not client.ask("CLIENT", "LIST", "ID", int(number)), "the connection is closed")
+            _, error = program.communicate(rest, timeout=TIMEOUT_S)
+        expect(program.returncode == FAILED and client.ask("EXISTS", "lost") == 0, "%r: %r" % (begin, error))
+    for options, status in ((), 0), (("-e",), FAILED), (("--pipe", "--read-timeout", "1"), FAILED):
+        cli.run(*options, input=b"multi\r\nset lost 1\r\n", status=status)
+        expect("input ends without EXEC" in cli.error, cli.error)
+
+
 class AtTerminal:
     """A program at a terminal of its own."""
 
@@ -207,6 +225,7 @@ def main():
         check_no_reader(cli, server)
         check_full(cli)
         check_input(cli)
+        check_lost_transaction(cli, server)
         top = os.path.join(os.path.dirname(arguments.cli), "blitzdb-top")
         check_terminals(arguments.cli, top, server)
 

@@ -125,6 +125,16 @@ def check_reconnect(terminal, server):
     terminal.wait_end()
 
 
+def check_locales(home, server):
+    """Text outside ASCII is sent unchanged, even if the locale is not UTF-8 or is not installed."""
+    for locale in "C", "xx_XX.UTF-8":
+        with home.terminal("-p", server.port, LC_ALL=locale) as terminal:
+            terminal.wait_match(r"^127.0.0.1:\d+>$", "a prompt")
+            terminal.enter("set %s café" % locale)
+            terminal.wait_match("^OK$", "the reply")
+        expect(Client(server).ask("GETDEL", locale) == "café".encode(), locale)
+
+
 def check_history(home, server):
     """Lines come back in the next session, but for those with passwords; nobody else may read the file."""
     with home.terminal("-p", server.port) as terminal:
@@ -301,6 +311,7 @@ def main():
                 check_states(terminal, server)
                 check_reconnect(terminal, server)
             check_history(home, server)
+            check_locales(home, server)
             check_drawings(home, server)
             check_direct(home, server)
             check_hang_ups(home, arguments.cli, server)

@@ -378,6 +378,28 @@ def check_direct(program, cli_program):
     os.rmdir(folder)
 
 
+def check_direct_databases(program, cli_program):
+    """--dir opens a directory with keys in a high database, and offers high databases in no other directory."""
+    with stopped_at_end(ServerProcess(program, "--dir", "DATA", "--databases", "64")) as server:
+        data = Cli(cli_program, "--dir", server.data)
+        server.signal(signal.SIGTERM)
+        expect("out of range" in data.run("--write", "select", 40), "a server could not open it afterwards")
+        server.start()
+        Cli(cli_program, "-p", str(server.port)).run("-n", 40, "set", "high", "value")
+        server.signal(signal.SIGTERM)
+        expect(data.run("-n", 40, "get", "high") == "value\n", data.error)
+
+
+def check_estimate_without_rights(cli):
+    cli.run(input=b"flushall\nmset open 1 secret 2\nacl setuser limited on >word +@all ~open\n")
+    limited = cli.at("--user", "limited", "-a", "word")
+    expect("may not read 1 of the keys" in limited.run("--estimate-compression"), "one key is left out")
+    cli.run("acl", "setuser", "limited", "-get")
+    limited.run("--estimate-compression", status=FAILED)
+    expect("may not read the values" in limited.error, limited.error)
+    cli.run("acl", "deluser", "limited")
+
+
 def check_messages(cli, server):
     """SUBSCRIBE and MONITOR go on until Ctrl-C."""
     for protocol in ("-2", "-3"):
@@ -458,8 +480,10 @@ def main():
         check_figures(cli)
         check_messages(cli, server)
         check_needless_password(cli)
+        check_estimate_without_rights(cli)
     check_password(arguments.server, arguments.cli)
     check_direct(arguments.server, arguments.cli)
+    check_direct_databases(arguments.server, arguments.cli)
     check_other_servers(arguments.cli)
     if redis_cli and shutil.which("redis-server"):
         with stopped_at_end(RedisProcess("--bind", "127.0.0.1", port=free_port())) as other:

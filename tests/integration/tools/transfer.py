@@ -262,6 +262,11 @@ def expect_partial_directory(place, name):
     warning = "has not finished, so its data may be incomplete"
     place.run(0, "dump", "--dir", name, "-o", "partial.dump")
     expect(warning in place.said, place.said)
+    place.run(2, "export", "--dump", "partial.dump", "-o", "./partial.dump")
+    expect("would replace its dump" in place.said, place.said)
+    for words in ("--dir", name, "dbsize"), ("recover", "--dir", name, "--position", "0", "-o", "recovered"):
+        place.run(0, *words)
+        expect(warning in place.said, place.said)
     place.run(0, "check", name, "--salvage", "partial")
     expect(warning in place.said, place.said)
     server = place.blitzdb("--dir", place.path("partial"))
@@ -269,6 +274,13 @@ def expect_partial_directory(place, name):
     client = client_of(server)
     same("the mark", client.info("persistence")["import_partial"], "1")
     same("ABORT", (client.ask("IMPORT", "ABORT"), client.info("persistence")["import_partial"]), (b"OK", "0"))
+
+
+def edit_state(place, old, new):
+    with open(place.path("blitzdb-import.state"), "rb") as state:
+        text = state.read().rpartition(b"crc32c ")[0].replace(old, new)
+    with open(place.path("blitzdb-import.state"), "wb") as state:
+        state.write(text + b"crc32c %08x\n" % transfer_hard.crc32c(text))
 
 
 @case
@@ -290,14 +302,14 @@ def interrupted(place):
     expect("holds none of the keys that an earlier run has put there" in place.said, place.said)
     shutil.rmtree(place.path("target"))
     os.rename(place.path("moved"), place.path("target"))
-    with open(place.path("blitzdb-import.state"), "r+b") as state:  # as if the first run had left a key out
-        text = state.read().rpartition(b"crc32c ")[0].replace(b"\nleft-out 0\n", b"\nleft-out 1\n")
-        text = text.replace(b"\nput ", b"\nput 9")  # and had put many more keys
-        state.seek(0)
-        state.write(text + b"crc32c %08x\n" % transfer_hard.crc32c(text))
+    edit_state(place, b"\nput ", b"\nput 9")  # as if the target had lost most keys
+    place.run(1, *words)
+    expect("holds only" in place.said and "--skip-existing" in place.said, place.said)
+    edit_state(place, b"\nput 9", b"\nput ")
+    edit_state(place, b"\nleft-out 0\n", b"\nleft-out 1\n")  # as if the first run had left a key out
     place.run(3, *words)
     expect("1 x left out before the interruption" in place.said, place.said)
-    expect("resumes an earlier one" in place.said and "holds only" in place.said, place.said)
+    expect("resumes an earlier one" in place.said, place.said)
     same("an interrupted import", place.digest_of_directory("target"), digest(source))
     place.run(0, "dump", "--dir", "target", "-o", "whole.rdb")
     expect("has not finished" not in place.said and "for an RDB file, use export" in place.said, place.said)
