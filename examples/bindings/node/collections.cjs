@@ -7,7 +7,7 @@
 const { BlitzError, LAYOUTS, Structure, address, exact, inRange, structures } = require('./library.cjs');
 const { checkList, checkOptions, numberAsText, numberOf, pairsOf, toBytes } = require('./options.cjs');
 
-const [OK, NOT_FOUND, CONDITION_FAILED, INVALID, OUT_OF_RANGE] = [0, -1, -2, -4, -7];
+const [OK, NOT_FOUND, CONDITION_FAILED, BUFFER_TOO_SMALL, INVALID, OUT_OF_RANGE] = [0, -1, -2, -3, -4, -7];
 const ABSENT = 0xffffffff; // the size of an element that is not there
 const KEEP_EXPIRY = 16;
 const EXPIRE_FROM_NOW = 16;
@@ -352,6 +352,12 @@ const withSetOperations = (Base) => class extends Base {
 class Hash extends Mapping {
   static TYPE = TYPES.hash;
   static item = (one) => [one.data, one.value];
+
+  /** Unlike hasMany(), this does not copy the value. */
+  has(field) {
+    const status = call(this, 'hash_get', ...sized(field), null, 0, null);
+    return status === BUFFER_TOO_SMALL || isOk(this, status, NOT_FOUND);
+  }
 
   getString(field) {
     return this.get(field)?.toString();

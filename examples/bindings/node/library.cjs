@@ -153,6 +153,7 @@ unsigned int blitzdb_slot_of(void *key, size_t key_size);
 int blitzdb_list_find(void *db, void *key, size_t key_size, void *element, size_t element_size, int64_t rank, uint64_t scan_max, void *see, void *user);
 int blitzdb_sorted_set_store_range(void *db, void *source, void *target, void *range, void *outcome_out);
 int blitzdb_hash_set_and_expire(void *db, void *key, size_t key_size, size_t count, void *fields, unsigned int flags, int64_t expire_at_ms, unsigned int expire_flags, void *outcome_out);
+int blitzdb_hash_get(void *db, void *key, size_t key_size, void *field, size_t field_size, void *buffer, size_t buffer_size, void *size_out);
 int blitzdb_hash_get_and_expire(void *db, void *key, size_t key_size, size_t count, void *fields, int64_t expire_at_ms, unsigned int flags, void *see, void *user, void *outcome_out);
 int blitzdb_hash_get_and_del(void *db, void *key, size_t key_size, size_t count, void *fields, void *see, void *user, void *outcome_out);
 int blitzdb_query_del(void *db, void *query, void *fn, void *user, void *count_out);

@@ -66,6 +66,12 @@ class Hashes(Beside):
             ours.clear()
             self.assertEqual(len(self.db), 0)
 
+    def test_a_test_for_a_field_copies_no_value(self):
+        fields = self.db.as_hash("k")
+        fields.update({"empty": "", "full": "value"})
+        with mock.patch.object(self.db._lib, "collection_find", side_effect=AssertionError):
+            self.assertEqual([name in fields for name in ("empty", "full", "absent")], [True, True, False])
+
     def test_conditions_and_counters(self):
         fields = self.db.as_hash(b"h")
         self.assertEqual((fields.increment(A, 1 << 62), fields.increment_double(B, 0.5)), (1 << 62, 0.5))

@@ -13,7 +13,7 @@ from typing import Any, Generic, TypeVar, Union
 from . import library as lib
 from .collection import RANGE_FLAGS, RANGE_KINDS, TYPES, Collection, Element, Outcome, elements, names, ranks, sized
 from .collection import increment_decimal, make_range
-from .errors import CONDITION_FAILED
+from .errors import BUFFER_TOO_SMALL, CONDITION_FAILED, NOT_FOUND
 from .terms import Aggregate, Bytes, Combination, FieldResult, Only, Pairs, if_text, in_bits, pairs_of, several, term
 from .terms import to_bytes
 
@@ -143,6 +143,11 @@ class Hash(_Map[bytes, Bytes]):
 
     def _row(self, name: Bytes, value: Bytes) -> tuple:
         return (*sized(name), *sized(value), 0)
+
+    def __contains__(self, name: Any) -> bool:
+        """Unlike contains_many(), this does not copy the value."""
+        status = self._place._call(self._lib.hash_get, *sized(self.key), *sized(name), None, 0, None)
+        return status == BUFFER_TOO_SMALL or self._is_ok(status, NOT_FOUND)
 
     def mset(
         self,

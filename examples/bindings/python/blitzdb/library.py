@@ -564,6 +564,7 @@ FUNCTIONS: tuple[tuple[str, object, tuple], ...] = (
     ("list_find", c_int, (*_KEY, *_BYTES, c_int64, c_uint64, *_SEE)),
     ("sorted_set_store_range", c_int, (c_void_p, POINTER(Key), POINTER(Key), POINTER(Range), _OUTCOME)),
     ("hash_set_and_expire", c_int, (*_KEY, *_ELEMENTS, c_uint, c_int64, c_uint, _OUTCOME)),
+    ("hash_get", c_int, (*_KEY, *_BYTES, c_void_p, c_size_t, POINTER(c_size_t))),
     ("hash_get_and_expire", c_int, (*_KEY, *_ELEMENTS, c_int64, c_uint, *_SEE, _OUTCOME)),
     ("hash_get_and_del", c_int, (*_KEY, *_ELEMENTS, *_SEE, _OUTCOME)),
     ("stream_remove", c_int, (*_KEY, c_size_t, POINTER(StreamId), c_uint, _REF, _REVISED)),
