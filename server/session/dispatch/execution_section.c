@@ -136,7 +136,7 @@ static void begin_slice(struct bzs_execution *execution) {
 
 /** Pauses the section and measures the cost in CPU time, because elapsed time would include other threads. */
 static bool pause_timed(struct bzs_execution *execution) {
-    if (execution->run.is_paused || !execution->run.wrote)
+    if (execution->run.is_paused)
         return pause_section(execution);
     int64_t begin_ns = bzs_clock_ns(CLOCK_THREAD_CPUTIME_ID);
     bool is_paused = pause_section(execution);
