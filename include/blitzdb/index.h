@@ -175,6 +175,7 @@ typedef void (*blitzdb_index_fn)(void *user, const blitzdb_index_info *info);
  * @retval BLITZDB_FORMAT_LIMIT the index uses an option of version 0.1.2, which blitzdb_format_limit()
  * forbids.
  * @retval BLITZDB_DUPLICATE two keys have the same value in a unique field.
+ * @retval BLITZDB_MEMORY_LIMIT the memory limit is reached and nothing may be evicted.
  * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
  * @retval BLITZDB_INVALID, BLITZDB_TOO_LARGE an argument is invalid, or is larger than 512 MiB.

@@ -57,7 +57,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_begin_optimistic(
  *
  * @param[in] section the transaction. The call does nothing for an ordinary section.
  * @param[in] keys,count the keys; borrowed for the call. NULL allows every key, and calls on whole keyspaces;
- * from then on every write during a pause is a conflict.
+ * from then on every write during a pause is a conflict. The expiry of a key is a conflict only if the
+ * transaction has written that key or added it by name.
  * @retval BLITZDB_OK the keys are locked, and everything that the transaction has read is still current.
  * @retval BLITZDB_CONDITION_FAILED the transaction has a conflict; roll it back.
  * @retval BLITZDB_NO_MEMORY the keys were not added; the earlier changes of the transaction remain.
@@ -67,7 +68,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_begin_optimistic(
  * @par Threads
  * the thread of the transaction. After a pause any thread may call it, and then owns the transaction.
  * @par Complexity
- * linear in `count`.
+ * linear in `count`. After a pause, adding all keys or a key with a unique field is linear in the keys of the
+ * transaction.
  * @since 0.1.2; in 0.1.1 it is called blitzdb_section_reach().
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_add_keys(blitzdb_section *section,
@@ -99,7 +101,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_section_pause(blitzdb_secti
  *
  * After this call the section can neither conflict nor be rolled back, so this is the right time to notify
  * others of its changes. The call does not end the section. If the section has changed anything, it holds
- * its locks until blitzdb_section_end(), which also waits for durability.
+ * its locks until blitzdb_section_end(), which also waits for durability. A paused transaction that has
+ * changed nothing counts as having ended before its pause, and so has no conflict.
  *
  * @param[in] section the transaction. The call does nothing for an ordinary section.
  * @retval BLITZDB_OK success.

@@ -37,6 +37,7 @@ enum blitzdb_copy_flags {
  * @retval BLITZDB_OK success.
  * @retval BLITZDB_NOT_FOUND the source does not exist.
  * @retval BLITZDB_CONDITION_FAILED the target exists, and ::BLITZDB_COPY_REPLACE was not given.
+ * @retval BLITZDB_DUPLICATE the target would have the same value as another key in a unique field.
  * @retval BLITZDB_MEMORY_LIMIT the memory limit is reached and nothing may be evicted.
  * @retval BLITZDB_NO_MEMORY an allocation failed.
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).

@@ -401,6 +401,12 @@ static void become_ordinary(struct bzd_section *section) {
 
 blitzdb_status bzd_optimistic_commit(struct bzd_section *section) {
     struct bzd_optimistic *optimistic = section->optimistic;
+    /*
+     * With all keys added, a write may have met a key that expired during a pause. Resuming reports that as a
+     * conflict.
+     */
+    while (optimistic->is_working && optimistic->due_ms <= optimistic->resumed_ms)
+        (void)bzd_optimistic_pause(section);
     if (!optimistic->is_working && !optimistic->has_changes) {
         /* A read-only transaction counts as having happened before its pause. */
         bzd_optimistic_discard(section);

@@ -251,6 +251,20 @@ Test(optimistic, does_not_meet_a_key_that_expired_during_a_pause) {
     assert_lost();
 }
 
+Test(optimistic, does_not_revive_a_key_that_expired_while_it_had_added_all_keys) {
+    OK(blitzdb_set(db, T("lease"), T("1")));
+    OK(blitzdb_expire_at(db, T("lease"), mem_env_now_ms(disk) + 20, 0));
+    pause_after_seeing(NULL);
+    mem_env_advance_ms(disk, 20);
+
+    OK(blitzdb_section_add_keys(section, NULL, 0));
+    OK(blitzdb_persist(inside, T("lease")));
+
+    cr_assert_eq(end(), BLITZDB_CONDITION_FAILED);
+    cr_assert_eq(exists_text(db, "lease"), BLITZDB_NOT_FOUND);
+    cr_assert_eq(exists_text(db, "written"), BLITZDB_NOT_FOUND);
+}
+
 Test(optimistic, the_expiry_of_a_field_is_a_conflict) {
     const blitzdb_element field = {.data = "f", .size = 1};
     for (unsigned others = 0; others <= 1000; others += 1000) {
