@@ -531,7 +531,7 @@ class List extends Collection {
   }
 
   indexOf(item, from = 0) {
-    const start = from < 0 ? this.length + from : from;
+    const start = from < 0 ? this.length + from : from || 0;
     return this.indexesOf(item).find((index) => index >= start) ?? -1;
   }
 

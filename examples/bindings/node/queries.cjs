@@ -80,10 +80,14 @@ function filterOf(it) {
   };
 }
 
-/** Refuses an undefined operand anywhere in the filter of deleteWhere(). */
+/** Refuses the parts of a filter that would make deleteWhere() delete too much: undefined operands and empty lists. */
 function checkOperands(filter) {
   checkDefined(filter, OPERANDS, 'deleteWhere');
-  for (const join of Object.keys(JOINS)) filter[join]?.forEach(checkOperands);
+  for (const join of Object.keys(JOINS)) {
+    if (join !== 'any' && filter[join]?.length === 0)
+      throw new TypeError(`${join} has no conditions: to delete all keys of the index, give deleteWhere() the filter null`);
+    filter[join]?.forEach(checkOperands);
+  }
 }
 
 function fieldOf([name, given]) {

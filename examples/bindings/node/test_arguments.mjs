@@ -17,6 +17,7 @@ onMemory('a delete refuses a condition that is undefined', (db) => {
       fails({ name: 'TypeError', message: new RegExp(`${name} is undefined`) }, () => db.deleteWhere('i', where));
   }
   fails(TypeError, () => db.deleteWhere('i', { field: 'age', min: 0, max: undefined }));
+  for (const where of [{ all: [] }, { any: [{ none: [] }] }]) fails(TypeError, () => db.deleteWhere('i', where));
   fails(TypeError, () => db.delete('lock', { expected: undefined }), () => db.delete('lock', { unless: undefined }));
   same(db.query('i', { where: { field: 'age', below: undefined } }), [['a']]);
   same([db.deleteWhere('i', { field: 'age', equal: 1, verbatim: undefined }), db.delete('lock', {})], [1, true]);

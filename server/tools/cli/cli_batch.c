@@ -185,7 +185,7 @@ int cli_batch_lines(struct cli_session *session) {
         worst = result > worst ? result : worst;
     }
     bzs_line_reader_deinit(&reader);
-    if (session->in_multi && worst < stops_at) {
+    if (session->in_multi && (worst < stops_at || worst == CLI_QUIT)) {
         fputs("The input ends without EXEC, so its last transaction did not run.\n", stderr);
         worst = CLI_RAN_INTO_ERROR;
     }

@@ -42,8 +42,8 @@ bool cli_direct_open(struct cli_settings *settings, struct bzs_embedded **embedd
     struct bzs_embedded_settings embedded = {
         .dir = settings->dir, .writes = settings->writes, .progress = show_progress, .user = &progress};
     blitzdb_status status = bzs_embedded_open(&embedded, embedded_out, reason);
-    /* A higher database may have keys. The default comes first, because a server with the default would
-     * refuse the directory after a write to a higher database. */
+    /* The directory may have keys beyond the default 16 databases. Only then are more offered, because a key
+     * that is written there stops a server with 16 databases from starting. */
     if (status == BLITZDB_INVALID) {
         embedded.has_all_databases = true;
         status = bzs_embedded_open(&embedded, embedded_out, reason);

@@ -165,7 +165,10 @@ static bool wait_for_the_rest(struct transfer *transfer, struct bzt_error *error
     while (!transfer->saw_mark) {
         enum bzt_outcome outcome = take_replies(transfer, (int)timeout_ms, error);
         if (outcome == BZT_TIMED_OUT && transfer->was_queued)
-            bzt_error_set(error, "the input ends without EXEC, so its last transaction did not run");
+            bzt_error_set(error,
+                          "no reply for %u s after a queued command: either the input ends without EXEC, or "
+                          "EXEC is still running and --read-timeout SECONDS waits longer",
+                          timeout_ms / 1000);
         else if (outcome == BZT_TIMED_OUT)
             bzt_error_set(error, "no reply for %u s; --read-timeout SECONDS waits longer", timeout_ms / 1000);
         if (outcome != BZT_GOT_REPLY)

@@ -15,8 +15,8 @@ bool bzx_put_rule_admits(const struct bzx_put_rule *rule, const char *target, ui
     if (keys > 0 && keys < rule->earlier_keys / 2)
         return bzx_fail(failure, BZX_EXIT_FAILED,
                         "%.200s: holds only %" PRIu64 " of the %" PRIu64
-                        " keys that an earlier run has put there; "
-                        "remove the state file, and add --skip-existing to put what is missing, or --replace",
+                        " keys that an earlier run has put there, so the others have expired or were lost; "
+                        "remove the state file, and start over with --skip-existing or --replace",
                         target, keys, rule->earlier_keys);
     if (rule->earlier_keys > 0)
         return keys > 0 || bzx_fail(failure, BZX_EXIT_FAILED,

@@ -155,6 +155,8 @@ def check_lost_transaction(cli, server):
     for options, status in ((), 0), (("-e",), FAILED), (("--pipe", "--read-timeout", "1"), FAILED):
         cli.run(*options, input=b"multi\r\nset lost 1\r\n", status=status)
         expect("input ends without EXEC" in cli.error, cli.error)
+    cli.run(input=b"multi\nexit\n")
+    expect("input ends without EXEC" in cli.error, cli.error)
 
 
 class AtTerminal:

@@ -32,6 +32,8 @@ end
 local function encode(value, depth)
   if value == json.null or type(value) == "boolean" then return tostring(value) end
   if type(value) == "string" then return quoted(value) end
+  -- As an integer, such a number would be read back as int64_t, whose arithmetic differs.
+  if type(value) == "number" and math.abs(value) > 2 ^ 53 and math.abs(value) < 2 ^ 63 then return ("%.16e"):format(value) end
   if type(value) == "number" or type(value) == "cdata" then return terms.number_as_text(value) end
   if type(value) ~= "table" then error("JSON has no value for " .. type(value), 0) end
   if depth >= DEPTH_MAX then error("a table is nested too deeply, or contains itself", 0) end
