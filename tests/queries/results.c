@@ -116,6 +116,10 @@ static struct cell distance_of(const struct thing *thing, const blitzdb_field *f
 static bool first_passes(const blitzdb_filter *filter, const blitzdb_field *field, const struct cell *parts,
                          size_t count) {
     struct cell value = cell_of(&filter->value), upper = cell_of(&filter->upper), phrase[VALUE_MAX];
+    if (schema->index.type == BLITZDB_TYPE_HASH) { /* The operands are rounded like the stored numbers. */
+        value.number = (double)value.number;
+        upper.number = (double)upper.number;
+    }
     if (filter->test == BLITZDB_TEST_RANGE)
         return (value.kind == ABSENT ||
                 compare(parts, &value, 1) >= !!(filter->flags & BLITZDB_FILTER_ABOVE)) &&
