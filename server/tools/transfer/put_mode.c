@@ -1,6 +1,7 @@
 #include "put_mode.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 
 #include "base/clock.h"
 
@@ -12,12 +13,19 @@ const char *bzx_put_mode_name(enum bzx_put_mode mode) {
 bool bzx_put_rule_admits(const struct bzx_put_rule *rule, const char *target, uint64_t keys,
                          struct bzx_failure *failure) {
     /* The number is not exact, because keys expire and some are put twice. */
-    if (keys > 0 && keys < rule->earlier_keys / 2)
+    const bool lacks_keys = keys > 0 && keys < rule->earlier_keys / 2;
+    if (lacks_keys && !rule->may_start_over)
         return bzx_fail(failure, BZX_EXIT_FAILED,
                         "%.200s: holds only %" PRIu64 " of the %" PRIu64
                         " keys that an earlier run has put there, so the others have expired or were lost; "
                         "remove the state file, and start over with --skip-existing or --replace",
                         target, keys, rule->earlier_keys);
+    if (lacks_keys)
+        (void)fprintf(
+            stderr,
+            "warning: %.200s holds only %" PRIu64 " of the %" PRIu64 " keys that an earlier run has put "
+            "there; unless they have expired, repeat the command with --replace when it has finished\n",
+            target, keys, rule->earlier_keys);
     if (rule->earlier_keys > 0)
         return keys > 0 || bzx_fail(failure, BZX_EXIT_FAILED,
                                     "%.200s: holds none of the keys that an earlier run has put there; to "

@@ -22,6 +22,7 @@ const char *bzx_put_mode_name(enum bzx_put_mode mode);
 struct bzx_put_rule {
     enum bzx_put_mode mode;
     uint64_t earlier_keys; /**< the keys that an earlier run has put there, which should still be there */
+    bool may_start_over;   /**< The source is a server, which may be read from its beginning again. */
 };
 
 /** Whether a target with so many keys may be used; false with a failure. */

@@ -169,7 +169,7 @@ static struct bzx_put_rule rule_of(const struct bzx_work *work) {
     bool has_own = is_continued && (state->put > 0 || !state->has_ended);
     bool is_replacing = has_own && work->options.mode == BZX_PUT_INTO_EMPTY;
     return (struct bzx_put_rule){is_replacing ? BZX_PUT_REPLACE : work->options.mode,
-                                 is_continued ? state->put : 0};
+                                 is_continued ? state->put : 0, work->options.has_from};
 }
 
 /* A server that was started again may have lost what an earlier run put there, so that does not count. But
@@ -181,7 +181,7 @@ static bool begin_anew(struct bzx_work *work, struct bzx_put_rule *rule, uint64_
                         "%.300s, and add --skip-existing to put what is missing, or --replace",
                         work->state.path);
     bzx_resume_state_forget(&work->state);
-    *rule = (struct bzx_put_rule){work->options.mode, 0};
+    *rule = (struct bzx_put_rule){.mode = work->options.mode};
     return true;
 }
 

@@ -276,10 +276,10 @@ def expect_partial_directory(place, name):
     same("ABORT", (client.ask("IMPORT", "ABORT"), client.info("persistence")["import_partial"]), (b"OK", "0"))
 
 
-def edit_state(place, old, new):
-    with open(place.path("blitzdb-import.state"), "rb") as state:
+def edit_state(place, name, old, new):
+    with open(place.path(name), "rb") as state:
         text = state.read().rpartition(b"crc32c ")[0].replace(old, new)
-    with open(place.path("blitzdb-import.state"), "wb") as state:
+    with open(place.path(name), "wb") as state:
         state.write(text + b"crc32c %08x\n" % transfer_hard.crc32c(text))
 
 
@@ -302,17 +302,20 @@ def interrupted(place):
     expect("holds none of the keys that an earlier run has put there" in place.said, place.said)
     shutil.rmtree(place.path("target"))
     os.rename(place.path("moved"), place.path("target"))
-    edit_state(place, b"\nput ", b"\nput 9")  # as if the target had lost most keys
-    place.run(1, *words)
-    expect("holds only" in place.said and "--skip-existing" in place.said, place.said)
-    edit_state(place, b"\nput 9", b"\nput ")
-    edit_state(place, b"\nleft-out 0\n", b"\nleft-out 1\n")  # as if the first run had left a key out
+    edit_state(place, "blitzdb-import.state", b"\nleft-out 0\n", b"\nleft-out 1\n")  # as if the first run had left a key out
+    edit_state(place, "blitzdb-import.state", b"\nput ", b"\nput 9")  # and had put many more keys
     place.run(3, *words)
     expect("1 x left out before the interruption" in place.said, place.said)
-    expect("resumes an earlier one" in place.said, place.said)
+    expect("resumes an earlier one" in place.said and "holds only" in place.said, place.said)
     same("an interrupted import", place.digest_of_directory("target"), digest(source))
     place.run(0, "dump", "--dir", "target", "-o", "whole.rdb")
     expect("has not finished" not in place.said and "for an RDB file, use export" in place.said, place.said)
+
+    words = ("restore", "-i", "whole.rdb", "--dir", "copy")
+    signal_midway(place, signal.SIGINT, "blitzdb-restore.state", remover(place, "copy"), *words)
+    edit_state(place, "blitzdb-restore.state", b"\nput ", b"\nput 9")  # as if the target had lost most keys
+    place.run(1, *words)
+    expect("holds only" in place.said and "start over with --skip-existing" in place.said, place.said)
 
 
 @case
