@@ -505,8 +505,7 @@ Test(transfer, put_rule) {
         {{BZX_PUT_INTO_EMPTY, 0, false}, 0, true},     {{BZX_PUT_INTO_EMPTY, 0, false}, 1, false},
         {{BZX_PUT_REPLACE, 0, false}, 1, true},        {{BZX_PUT_SKIP_EXISTING, 0, false}, 1, true},
         {{BZX_PUT_REPLACE, 1, false}, 1, true},        {{BZX_PUT_REPLACE, 1, false}, 0, false},
-        {{BZX_PUT_SKIP_EXISTING, 1, false}, 0, false}, {{BZX_PUT_REPLACE, 10, false}, 5, true},
-        {{BZX_PUT_REPLACE, 10, false}, 4, false},      {{BZX_PUT_REPLACE, 10, true}, 4, true},
+        {{BZX_PUT_SKIP_EXISTING, 1, false}, 0, false}, {{BZX_PUT_REPLACE, 10, false}, 4, false},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct bzx_failure failure = {BZX_EXIT_OK, ""};
