@@ -102,8 +102,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_flush(blitzdb *db, uint32_t
  * @retval BLITZDB_IO, BLITZDB_NO_SPACE, BLITZDB_LOG_FAILED the log cannot be written (see status.h).
  * @retval BLITZDB_FORKED the handle belongs to the parent process.
  * @par Complexity
- * linear in the number of watches, whatever the keys: only two numbers change; every shard is locked for
- * that.
+ * linear in the number of watches, and independent of the number of keys. Every shard is locked meanwhile.
  * @since 0.1.0
  */
 BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_swap_keyspaces(blitzdb *db, unsigned first,

@@ -75,8 +75,8 @@ static bool bound_number(struct bzd_execution *execution, struct bzd_plan *test)
             continue;
         if (filter->test >= BLITZDB_TEST_PREFIX || !bzd_datum_to_number(end, &number))
             return refuse(execution, test, "is a number; test it by EQUAL or RANGE with data of such a kind");
-        /* The numbers of hashes and documents are rounded to doubles. An exact bound would miss its own
-         * value. */
+        /* The index rounds the numbers of hashes and documents to doubles. The bound is rounded too, or a
+         * query for a large integer would not find that integer. */
         if (test->field->source.data != NULL || test->field->json != NULL)
             number.kind = BLITZDB_DATUM_REAL;
         has_codes &= bzd_datum_bound(&number, test->field->is.format, side,

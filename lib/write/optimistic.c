@@ -402,8 +402,8 @@ static void become_ordinary(struct bzd_section *section) {
 blitzdb_status bzd_optimistic_commit(struct bzd_section *section) {
     struct bzd_optimistic *optimistic = section->optimistic;
     /*
-     * With all keys added, a write may have met a key that expired during a pause. Resuming reports that as a
-     * conflict.
+     * A transaction that has added all keys may have written a key that expired during a pause. It pauses
+     * here, so that work() validates it again and reports the conflict.
      */
     while (optimistic->is_working && optimistic->due_ms <= optimistic->resumed_ms)
         (void)bzd_optimistic_pause(section);

@@ -204,7 +204,7 @@ static int run_recover(struct tool *tool) {
     blitzdb_status status = restore(tool, &point);
     if (status == BLITZDB_OK) {
         progress_line_clear(&tool->progress);
-        /* The mark is a file and has no history, so the restored point may also lie before the import. */
+        /* The output is not marked, because the restored point may lie before the import began. */
         if (bzs_import_directory_is_marked(tool->dir))
             bzs_import_warn(tool->dir);
         printf("%s holds the data as of position %" PRIu64 ", which the log had reached at %s.\n",
