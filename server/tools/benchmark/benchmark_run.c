@@ -197,6 +197,9 @@ static bool measure(struct crew *crew, struct run_result *result, struct bzt_err
     result->own_cpu_seconds = (double)(process_own_cpu_ns() - own) * 1e-9;
     result->seconds = (double)spent * 1e-9;
     add_up(crew, result);
+    /* At a fixed rate the last command is sent one interval before the end, and that interval counts too. */
+    if (phase.rate > 0 && (double)result->operations > result->seconds * (double)phase.rate)
+        result->seconds = (double)result->operations / (double)phase.rate;
     if (atomic_load(&stop) && result->operations == 0)
         return bzt_error_set(error, "the run was interrupted before any reply was measured");
     if (phase.rate > 0)

@@ -191,6 +191,7 @@ def check_rate(tool, server):
     for number in (1, 10):
         done = tool.measure(0, "-p", server.port, "--rate", 30, "-n", number)
         expect(done["operations"] == number, "as many as asked for: %r" % done)
+        expect(done["operations"] / done["seconds"] < 30.5, "the reported rate is not above the schedule: %r" % done)
     done = tool.measure(0, "-p", server.port, "--rate", 5000, "-n", 777)
     expect(done["scheduled"] == done["operations"] == 777, "so many requests: %r" % done)
 
