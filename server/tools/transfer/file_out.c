@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <libgen.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -75,6 +76,19 @@ static bool is_of_descriptor(const char *path) {
     return false;
 }
 
+/* Returns true if an absolute path names a file that belongs to the database in its directory. */
+static bool is_database_file(const char *path) {
+    const char *name = strrchr(path, '/') + 1, *dash = strchr(name, '-');
+    const bool is_numbered =
+        dash != NULL && strlen(dash + 1) == 16 && strspn(dash + 1, "0123456789abcdef") == 16;
+    const bool is_reserved =
+        strcmp(name, "MANIFEST") == 0 || strcmp(name, "HISTORY") == 0 || strcmp(name, "LOCK") == 0 ||
+        (is_numbered && (strncmp(name, "log-", 4) == 0 || strncmp(name, "snapshot-", 9) == 0));
+    char manifest[PATH_MAX + sizeof "MANIFEST"];
+    (void)snprintf(manifest, sizeof manifest, "%.*sMANIFEST", (int)(name - path), path);
+    return is_reserved && access(manifest, F_OK) == 0;
+}
+
 /* A regular file, or one that is to be made, is written under another name; behind a link, where that leads.
  */
 static bool open_path(struct bzx_file_out *file, const char *path, struct bzx_failure *failure) {
@@ -87,6 +101,8 @@ static bool open_path(struct bzx_file_out *file, const char *path, struct bzx_fa
     file->target = is_there ? realpath(path, NULL) : strdup(path);
     if (file->target == NULL)
         return is_there ? fail_on(file, "cannot open", failure) : bzx_fail_memory(failure);
+    if (is_there && is_database_file(file->target))
+        return bzx_fail(failure, BZX_EXIT_USAGE, "%s is part of a database; name another file", file->name);
     if (asprintf(&file->temporary, "%s.blitzdb-tmp", file->target) < 0) {
         file->temporary = NULL;
         return bzx_fail_memory(failure);

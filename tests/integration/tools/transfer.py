@@ -264,6 +264,8 @@ def expect_partial_directory(place, name):
     expect(warning in place.said, place.said)
     place.run(2, "export", "--dump", "partial.dump", "-o", "./partial.dump")
     expect("would replace its dump" in place.said, place.said)
+    place.run(2, "dump", "--dir", name, "-o", os.path.join(name, "MANIFEST"))
+    expect("is part of a database" in place.said, place.said)
     for words in ("--dir", name, "dbsize"), ("recover", "--dir", name, "--position", "0", "-o", "recovered"):
         place.run(0, *words)
         expect(warning in place.said, place.said)
