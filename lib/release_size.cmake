@@ -72,9 +72,13 @@ if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
     list(APPEND smallest -fconserve-stack -fno-caller-saves -fno-inline-functions-called-once -fno-move-loop-invariants
          -fno-reorder-blocks -fno-tree-dominator-opts -fno-tree-loop-optimize -fno-tree-sra -fno-ipa-sra -fno-thread-jumps
          -fno-tree-pre -fno-code-hoisting -fno-partial-inlining -fno-shrink-wrap -fno-tree-reassoc -fno-tree-slsr
-         -fno-semantic-interposition -fno-guess-branch-probability)
-    if(BLITZDB_HAS_OZ) # Older versions lack this option.
-        list(APPEND smallest -fno-ipa-modref)
+         -fno-semantic-interposition -fno-guess-branch-probability -fno-schedule-insns2)
+    if(BLITZDB_HAS_OZ) # Older versions lack these options.
+        list(APPEND smallest -fno-ipa-modref --param=uninlined-function-insns=1)
+    endif()
+    check_c_compiler_flag(-malign-data=abi BLITZDB_HAS_ALIGN_DATA) # On x86, gcc otherwise pads tables to 32 bytes.
+    if(BLITZDB_HAS_ALIGN_DATA)
+        list(APPEND smallest -malign-data=abi)
     endif()
     set(dense -fno-align-functions -fno-align-jumps -fno-align-loops -fno-reorder-blocks-and-partition
               --param=max-grow-copy-bb-insns=1)
