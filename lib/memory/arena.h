@@ -102,8 +102,9 @@ struct bzd_arena {
     uint32_t ready_count;
     bool ready_was_useless; /**< A ready region was given back since the last region was taken. */
     uint32_t filling_uses;  /**< a bit for each use whose regions were filling up at the last check */
-    uint32_t ready_trims;   /**< the calls of bzd_arena_trim() since a run was last taken */
     bool leaves_pages;      /**< The run that was taken last leaves some of its pages untouched. */
+    /** The time at which bzd_arena_trim() unmaps the ready regions. Taking a run resets it to 0. */
+    uint64_t ready_until_ns;
     /** The regions that bzd_arena_unlock() will unmap. The list is empty while the mutex is free. */
     struct bzd_region *destroyed;
     struct bzd_condition *call; /**< signalled when a region should be made ready, or NULL */
@@ -227,7 +228,7 @@ void bzd_arena_begin_sweep(struct bzd_arena *arena);
 void bzd_arena_end_sweep(struct bzd_arena *arena);
 /**
  * Gives some idle pages back if there are too many, and returns whether it did. It also gives back a ready
- * region that was not needed.
+ * region if no run has been taken for a second.
  */
 bool bzd_arena_trim(struct bzd_arena *arena);
 

@@ -12,11 +12,7 @@ enum {
     TRIM_REGIONS = 4,   /* regions looked at for idle pages in one call */
     SWEEP_REGIONS = 64, /* regions looked at in one sweep, which stops after giving back SWEEP_BYTES */
     SWEEP_BYTES = 256 * 1024,
-    /*
-     * A ready region is given back after this many calls of bzd_arena_trim() without a new run, which is
-     * about a second.
-     */
-    READY_TRIMS = 10,
+    READY_NS = 1000000000, /* A ready region is given back after this time without a new run. */
     /*
      * A search through the regions is worthwhile only if the idle bytes exceed this part (1/1024) of the
      * bytes in use.
@@ -109,6 +105,17 @@ void bzd_arena_end_sweep(struct bzd_arena *arena) {
     (void)atomic_fetch_sub_explicit(&arena->sweeps, 1, memory_order_relaxed);
 }
 
+/** This goes by the clock, because busy maintenance trims a hundred times as often as idle maintenance. */
+static void drop_ready_if_unused(struct bzd_arena *arena) {
+    const uint64_t now_ns = arena->env->monotonic_ns(arena->env->user);
+    if (arena->ready_until_ns == 0)
+        arena->ready_until_ns = now_ns + READY_NS;
+    if (now_ns < arena->ready_until_ns)
+        return;
+    bzd_region_drop_ready(arena);
+    arena->ready_was_useless = true;
+}
+
 bool bzd_arena_trim(struct bzd_arena *arena) {
     bzd_spin_mutex_acquire(&arena->mutex);
     uint64_t before = arena->idle_bytes;
@@ -117,10 +124,8 @@ bool bzd_arena_trim(struct bzd_arena *arena) {
             break;
         trim_next(arena);
     }
-    if (arena->ready_count > 0 && ++arena->ready_trims > READY_TRIMS) {
-        bzd_region_drop_ready(arena);
-        arena->ready_was_useless = true;
-    }
+    if (arena->ready_count > 0)
+        drop_ready_if_unused(arena);
     bool trimmed = arena->idle_bytes < before;
     bzd_spin_mutex_release(&arena->mutex);
     return trimmed;

@@ -394,7 +394,7 @@ static bool is_filling_up(const struct bzd_arena *arena, enum bzd_region_use use
  */
 static void look_ahead(struct bzd_arena *arena, enum bzd_region_use use) {
     uint32_t bit = UINT32_C(1) << use;
-    arena->ready_trims = 0;
+    arena->ready_until_ns = 0;
     arena->filling_uses = is_filling_up(arena, use) ? arena->filling_uses | bit : arena->filling_uses & ~bit;
     if ((uint32_t)__builtin_popcount(arena->filling_uses) <= arena->ready_count ||
         bzd_arena_wants_region(arena))
@@ -422,7 +422,7 @@ bool bzd_arena_prepare(struct bzd_arena *arena) {
     bool is_kept = arena->ready_count < BZD_REGION_USES;
     if (is_kept) {
         arena->ready[arena->ready_count++] = region;
-        arena->ready_trims = 0;
+        arena->ready_until_ns = 0;
         bzd_arena_count(&arena->held_bytes, bzd_region_ready_size());
         arena->wants_region = false; /* This region also serves any request that came meanwhile. */
     }

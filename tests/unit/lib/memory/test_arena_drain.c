@@ -69,7 +69,7 @@ Test(arena_drain, takes_no_new_blocks) {
 Test(arena_drain, has_the_next_region_ready) {
     fill_and_thin_out();
     (void)bzd_arena_prepare(&arena);
-    while (arena.ready_count > 0)
+    for (; arena.ready_count > 0; mem_env_advance_ms(env, 1000))
         (void)bzd_arena_trim(&arena);
     cr_assert(bzd_arena_begin_drain(&arena));
     (void)bzd_arena_prepare(&arena);

@@ -57,13 +57,14 @@ Test(arena_ready, goes_when_nobody_writes) {
     fill_until_it_asks();
     uint64_t before = held();
     cr_assert(bzd_arena_prepare(&arena));
-    unsigned calls = 0;
-    while (held() > before && calls < 1000) {
+    for (unsigned elapsed_ms = 0; elapsed_ms < 1000; elapsed_ms++) {
         (void)bzd_arena_trim(&arena);
-        calls++;
+        mem_env_advance_ms(env, 1);
     }
+    cr_assert_gt(held(), before, "frequent trims do not shorten the time");
 
-    cr_assert_gt(calls, 1);
+    (void)bzd_arena_trim(&arena);
+
     cr_assert_eq(held(), before);
     cr_assert(bzd_arena_is_valid(&arena));
     fill_until_it_asks();
