@@ -19,7 +19,8 @@ sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "integration/sup
 from wire import Client  # noqa: E402
 
 PERIOD_S = 0.0005
-COMMANDS = (("GET", "k"), ("SET", "k", "v"), ("DEL", "k")) * 10
+# There are enough keys to meet a lock that is held in any shard.
+COMMANDS = [words for key in map("k{}".format, range(1000)) for words in (("GET", key), ("SET", key, "v"), ("DEL", key))]
 Interval = tuple[float, float]
 
 
