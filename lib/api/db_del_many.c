@@ -46,7 +46,7 @@ static blitzdb_status delete_alone(blitzdb *db, size_t count, const blitzdb_key 
     }
     if (status == BLITZDB_OK)
         status = bzd_txn_init(&txn, db, distinct.txn_keys, distinct.txn_key_count, 0);
-    txn.only_deletes = true;
+    txn.accepts_compressed = true;
     if (status == BLITZDB_OK)
         status = bzd_txn_lock_and_read(&txn);
     for (size_t i = 0; i < count && status == BLITZDB_OK; i++)

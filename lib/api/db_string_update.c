@@ -1,6 +1,7 @@
 /** The calls of string_update.h. */
 #include <blitzdb/string_update.h>
 
+#include "api/entry_read.h"
 #include "api/scoped.h"
 #include "collections/call.h"
 #include "strings/differences.h"
@@ -38,12 +39,12 @@ struct string_viewer {
     void *user;
 };
 
-/** Passes the string of a transaction's key to the callback, or returns NOT_FOUND or WRONG_TYPE. */
+/** Passes the string of a transaction's key to the callback, or returns NOT_FOUND, WRONG_TYPE or NO_MEMORY.
+ */
 static blitzdb_status show(const struct bzd_txn_key *txn_key, const struct string_viewer *viewer) {
     blitzdb_status status = bzd_txn_key_string_status(txn_key);
     if (status == BLITZDB_OK && viewer != NULL && viewer->view != NULL)
-        viewer->view(viewer->user, &(blitzdb_view_entry){0, txn_key->now.value.data, txn_key->now.value.size,
-                                                         txn_key->now.expire_at_ms, BLITZDB_TYPE_STRING});
+        status = bzd_show_entry(txn_key->shard, 0, &txn_key->now, viewer->view, viewer->user);
     return status;
 }
 
@@ -57,6 +58,7 @@ blitzdb_status blitzdb_get_and_del(blitzdb *db, const void *key, size_t key_size
                                    void *user) {
     const struct bzd_call call = {.run = run_get_and_del,
                                   .target = bzd_call_key(db, key, key_size),
+                                  .accepts_compressed = true,
                                   .results = &(struct string_viewer){view, user}};
     return bzd_call_submit(&call, db);
 }
@@ -79,6 +81,7 @@ blitzdb_status blitzdb_get_and_expire(blitzdb *db, const void *key, size_t key_s
     const struct string_expiry expiry = {expire_at_ms, flags};
     const struct bzd_call call = {.run = run_get_and_expire,
                                   .target = bzd_call_key(db, key, key_size),
+                                  .accepts_compressed = true,
                                   .arguments = {&expiry, sizeof expiry},
                                   .results = &(struct string_viewer){view, user}};
     return bzd_call_submit(&call, db);

@@ -29,7 +29,10 @@ static blitzdb_status run_alone(const struct bzd_call *call, blitzdb *db, struct
     struct bzd_txn txn;
     bool may_grow = bzd_admit_may_grow(db);
     blitzdb_status status =
-        bzd_txn_begin(&txn, db, txn_keys, keys != NULL ? keys->txn_key_count : 1, call->growth);
+        bzd_txn_init(&txn, db, txn_keys, keys != NULL ? keys->txn_key_count : 1, call->growth);
+    txn.accepts_compressed = call->accepts_compressed;
+    if (status == BLITZDB_OK)
+        status = bzd_txn_lock_and_read(&txn);
     if (status != BLITZDB_OK)
         return status;
     txn.may_grow = may_grow;

@@ -34,6 +34,7 @@ struct bzd_call {
     const blitzdb_key *sources;
     /** The bytes that the call is known to add. With 0 it is admitted even at the memory limit. */
     size_t growth;
+    bool accepts_compressed;    /**< See the field of the same name in bzd_txn. */
     struct bzd_slice arguments; /**< for `run`: a structure that is aligned to at most 8 bytes */
     struct bzd_slice more;      /**< for `run`: any bytes; a batch puts them directly after `arguments` */
     size_t element_count;

@@ -12,6 +12,7 @@ enum {
 blitzdb_status bzd_pace_init(struct bzd_pace *pace, const blitzdb_env *env) {
     memset(pace, 0, sizeof *pace);
     pace->env = env;
+    pace->pause_min_ns = PAUSE_NS_MIN;
     atomic_init(&pace->share, BZD_PACE_SHARE_DEFAULT);
     blitzdb_status status = bzd_mutex_init(&pace->mutex);
     if (status != BLITZDB_OK)
@@ -79,7 +80,7 @@ void bzd_pace_step(struct bzd_pace *pace) {
     look_at_others(pace, others_ns);
     if (!pace->others_are_busy || share == 100)
         pace->owed_ns = 0;
-    if (pace->owed_ns >= PAUSE_NS_MIN)
+    if (pace->owed_ns >= pace->pause_min_ns)
         give_way(pace);
 }
 

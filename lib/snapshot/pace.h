@@ -30,6 +30,7 @@ struct bzd_pace {
     struct bzd_condition hurry;
     _Atomic unsigned share; /**< percent, 1 to 100 */
     /* used by the one who works */
+    uint64_t pause_min_ns;   /**< the shortest pause, which the owner may change after bzd_pace_init() */
     uint64_t cpu_ns;         /**< processor time of this thread at the end of the last step */
     uint64_t owed_ns;        /**< time of pauses that are due */
     uint64_t sampled_ns;     /**< when it was last looked whether others are busy */

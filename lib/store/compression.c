@@ -77,6 +77,18 @@ static bool is_below_limit(const struct bzd_store *store, uint64_t bytes) {
     return limit == 0 || bzd_store_claimed_bytes(store) + bytes < limit;
 }
 
+static bool is_near_limit(const struct bzd_store *store) {
+    return !is_below_limit(store, store->dictionaries.limit_bytes / NEAR_LIMIT_SHARE);
+}
+
+/**
+ * Returns true if only compression can bring the store back within its limit. It then continues after it has
+ * been turned off, because writes such as a rename are never refused, and make their values plain.
+ */
+static bool must_compress(const struct bzd_store *store) {
+    return !store->dictionaries.may_evict && !is_below_limit(store, 0);
+}
+
 /**
  * Returns true if an entry may grow, even above the memory limit, in order to leave its old dictionary. A new
  * dictionary of the same codec has been tested to save more. Another codec has to show that during the pass.
@@ -155,8 +167,7 @@ static void examine_in_first_stage(struct compression_piece *piece, struct bzd_c
     }
     if (piece->use.codec.train != NULL && (piece->use.number == 0 || piece->use.number == entry->dictionary))
         return;
-    const bool is_deferred = piece->use.number != 0 && entry->dictionary != 0 &&
-                             !is_below_limit(piece->store, all->limit_bytes / NEAR_LIMIT_SHARE);
+    const bool is_deferred = piece->use.number != 0 && entry->dictionary != 0 && is_near_limit(piece->store);
     if (is_deferred || (apply_dictionary(piece, hash, ref, entry) &&
                         bzd_is_worth_recompressing(&piece->use.codec, piece->value.bytes.size)))
         request_second_stage(piece, candidates);
@@ -214,6 +225,11 @@ static bool begin_partition(struct compression_piece *piece, struct bzd_partitio
            atomic_exchange(&partition->candidates->has_pending[piece->stage], false);
 }
 
+/** A piece ends early if the arena needs a region, so that the region is not faulted in under the lock. */
+static bool is_piece_over(const struct compression_piece *piece) {
+    return piece->cost >= COST_PER_PIECE || bzd_arena_wants_region(piece->shard->arena);
+}
+
 /** Continues the pass over a partition, and returns true when it has ended. */
 static bool continue_partition(struct compression_piece *piece, struct bzd_partition *partition) {
     uint32_t *cell = &piece->shard->compression[piece->stage].cell;
@@ -229,7 +245,7 @@ static bool continue_partition(struct compression_piece *piece, struct bzd_parti
         *cell = next;
         if (next < end)
             examine_cell(piece, partition, (*cell)++);
-    } while (*cell < candidates->cell_count && piece->cost < COST_PER_PIECE);
+    } while (*cell < candidates->cell_count && !is_piece_over(piece));
     return *cell == candidates->cell_count;
 }
 
@@ -277,7 +293,7 @@ static bool do_piece(struct bzd_store *store, enum bzd_compression_stage stage, 
     (void)bzd_arena_prepare(piece.shard->arena); /* Mapping memory is too slow for the time under the lock. */
     bzd_rwlock_write_acquire(&piece.shard->lock);
     const bool may_work = all->holds == 0;
-    bzd_dictionaries_acquire(all, &piece.use);
+    bzd_dictionaries_acquire(all, must_compress(store), &piece.use);
     if (may_work)
         continue_shard(&piece);
     bzd_rwlock_write_release(&piece.shard->lock);
@@ -384,8 +400,10 @@ bool bzd_compression_round(struct bzd_store *store, uint64_t ceiling_bytes) {
      * While writes arrive, recompression waits for later rounds, because the values may change again. The
      * move to a new dictionary does not wait.
      */
-    return atomic_exchange(&store->dictionaries.is_migrating, false) ||
-           (pieces == PIECES_PER_ROUND && !has_caught_up_with_writes);
+    const bool has_more = atomic_exchange(&store->dictionaries.is_migrating, false) ||
+                          (pieces == PIECES_PER_ROUND && !has_caught_up_with_writes);
+    store->dictionaries.has_backlog = has_more && !is_near_limit(store);
+    return has_more;
 }
 
 /** Trains a dictionary if that is urgent, and returns true if there is one. */
@@ -407,7 +425,7 @@ static bool do_useful_piece(struct bzd_store *store, enum bzd_compression_stage 
 }
 
 bool bzd_compression_step(struct bzd_store *store, bool may_evict) {
-    if (!prepare_dictionary(store))
+    if (!prepare_dictionary(store) && !must_compress(store))
         return false;
     if (may_evict)
         return do_useful_piece(store, BZD_COMPRESS, WASTE_BEFORE_EVICTION);

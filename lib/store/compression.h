@@ -3,9 +3,9 @@
  * @brief Compresses the stored values a piece at a time, and decompresses those that must be plain.
  *
  * A write always stores a plain value, and marks its key as a candidate (candidates.h), unless it overwrites
- * a plain value of the same size in place. A transaction that finds a compressed entry makes it plain first,
- * so no writer knows about compression. A *piece* examines a few candidates of one shard under its write
- * lock, and gives each the form that it should have:
+ * a plain value of the same size in place. A transaction that may change a compressed value makes it plain
+ * first, so no writer knows about compression. A *piece* examines a few candidates of one shard under its
+ * write lock, and gives each the form that it should have:
  *
  *     plain        if the key is hot, if an index covers it, or if there is no codec
  *     compressed   otherwise, with the current dictionary (dictionaries.h), provided that it shrinks
@@ -28,6 +28,11 @@ static inline bool bzd_compression_is_active(const struct bzd_store *store) {
 
 /** Returns true if a dictionary must be trained or candidates are left. It takes no lock. */
 bool bzd_compression_has_work(const struct bzd_store *store);
+
+/** Returns true if the last round of maintenance left work undone, and the memory limit is not near. */
+static inline bool bzd_compression_has_backlog(const struct bzd_store *store) {
+    return bzd_compression_is_active(store) && store->dictionaries.has_backlog;
+}
 
 /**
  * Does a round of maintenance, and returns true if there is more to do. It decompresses values only while

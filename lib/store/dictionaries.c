@@ -26,24 +26,46 @@ void bzd_dictionaries_deinit(struct bzd_dictionaries *all) {
     bzd_mutex_deinit(&all->mutex);
 }
 
+/** Returns the number of a codec's dictionary with the most values, or 0. NULL stands for any codec. */
+static unsigned most_used_dictionary(const struct bzd_dictionaries *all, const blitzdb_codec *codec) {
+    unsigned number = 0;
+    uint64_t most = 0;
+    for (unsigned i = 0; i < BZD_ENTRY_DICTIONARIES; i++) {
+        const uint64_t values = all->slots[i].values;
+        if (values > most && (codec == NULL || memcmp(codec, &all->slots[i].codec, sizeof *codec) == 0)) {
+            most = values;
+            number = i + 1;
+        }
+    }
+    return number;
+}
+
 void bzd_dictionaries_set_codec(struct bzd_dictionaries *all, const blitzdb_codec *codec) {
     const blitzdb_codec wanted = codec != NULL ? *codec : (blitzdb_codec){0};
     bzd_mutex_acquire(&all->mutex);
     if (memcmp(&wanted, &all->codec, sizeof wanted) != 0) {
         all->codec = wanted;
         all->codec_changes++;
-        all->current = 0;
+        /* If each change needed a new dictionary, a few quick changes would use up the slots. */
+        all->current = most_used_dictionary(all, &wanted);
         all->urgent_bytes = 0;
         all->is_active = true;
     }
     bzd_mutex_release(&all->mutex);
 }
 
-void bzd_dictionaries_acquire(struct bzd_dictionaries *all, struct bzd_dictionary_use *use_out) {
+void bzd_dictionaries_acquire(struct bzd_dictionaries *all, bool even_if_off,
+                              struct bzd_dictionary_use *use_out) {
     bzd_mutex_acquire(&all->mutex);
     *use_out = (struct bzd_dictionary_use){all->current, all->codec, all->codec_changes};
-    if (all->current != 0)
-        all->users[all->current - 1]++;
+    if (even_if_off && all->codec.train == NULL) {
+        use_out->number = most_used_dictionary(all, NULL);
+        all->has_leftover = true; /* These values must become plain when there is room. */
+    }
+    if (use_out->number != 0) {
+        use_out->codec = all->slots[use_out->number - 1].codec;
+        all->users[use_out->number - 1]++;
+    }
     bzd_mutex_release(&all->mutex);
 }
 

@@ -165,7 +165,7 @@ bool bzd_dictionary_train_if_due(struct bzd_store *store, bool only_urgent) {
     if (bytes < all->urgent_bytes &&
         (only_urgent || now_ns - all->trained_ns < pause_ns || !has_changed_much(store, writes, bytes)))
         return false;
-    bzd_dictionaries_acquire(all, &use);
+    bzd_dictionaries_acquire(all, false, &use);
     const bool has_changed = (use.codec.train != NULL && sample_and_train(store, &use, now_ns, &is_full)) ||
                              use.codec_changes != all->trained_changes;
     bzd_dictionaries_release(all, &use);

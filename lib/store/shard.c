@@ -101,6 +101,9 @@ static __attribute__((noinline)) void mark_candidate(struct bzd_shard *shard, bz
     if (entry.collection != 0 ? entry.collection != BLITZDB_TYPE_JSON
                               : entry.dictionary == 0 && entry.value.size < BZD_COMPRESSED_SIZE_MIN)
         return;
+    /* A value that has the current dictionary needs no work. Its key has only got another expiry. */
+    if (entry.dictionary != 0 && entry.dictionary == bzd_dictionaries_of(shard->home.heap)->current)
+        return;
     struct bzd_candidates *candidates = bzd_shard_partition(shard, entry.keyspace)->candidates;
     if (candidates != NULL)
         bzd_candidates_add(candidates, bzd_hash(shard->first.table.hash_key, entry.keyspace, entry.key));

@@ -168,6 +168,7 @@ struct bzd_core {
     struct bzd_condition wake;
     bool stopping;
     struct bzd_thread thread;
+    struct bzd_pace compression_pace;
     /* Only the thread whose end closes the database uses these fields (BLITZDB_OPEN_WITH_THREAD). */
     struct bzd_thread_end owner;
     blitzdb_txn *own_txn;         /**< the transaction that this thread has open */

@@ -11,6 +11,7 @@
 #include "write/sweep.h"
 
 #include "base/prefetch.h"
+#include "store/compression.h"
 #include "store/flush.h"
 #include "write/expire.h"
 
@@ -20,6 +21,7 @@ enum {
     GROUP_MAX = 64,        /* of one bucket; the hash is keyed, so there is no larger one in practice */
     BYTES_MAX = 64 * 1024, /* moved in one piece; a larger entry is a piece of its own */
     CHANGED_SHARE = 64,
+    COMPRESSION_WASTE_SHARE = 8,
     LOOKS = 16,        /* idle shards looked into in one round */
     LOOKS_IF_BUSY = 2, /* the same while others are busy: rounds follow each other then */
     LOOK_EVERY_MS = 8, /* the interval of sampling during a compaction, whose rounds are far shorter */
@@ -244,6 +246,16 @@ static void work(struct bzd_core *core, uint32_t *cost) {
     }
 }
 
+/**
+ * Returns true if a drain should wait for more free blocks. A drain visits every entry, and compression frees
+ * blocks so quickly that one drain would follow the other.
+ */
+static bool drain_awaits_compression(const struct bzd_store *store, const struct bzd_arena *arena) {
+    const uint64_t used_bytes = arena->used_bytes;
+    return arena->held_bytes < used_bytes + used_bytes / COMPRESSION_WASTE_SHARE &&
+           bzd_compression_has_backlog(store);
+}
+
 /** Ends the drain of an arena when all its shards are through with it, and begins one when it is worth it and
  * not too much is about to be removed anyway. Otherwise gives idle pages back; true: there may be more. */
 static bool manage_arena(const struct bzd_store *store, struct bzd_arena *arena, bool is_expiring) {
@@ -259,7 +271,7 @@ static bool manage_arena(const struct bzd_store *store, struct bzd_arena *arena,
     }
     if (drain != 0 && not_done == 0)
         bzd_arena_end_drain(arena, drain);
-    if (is_expiring)
+    if (is_expiring || drain_awaits_compression(store, arena))
         return false;
     if (with_signs * 4 <= shards)
         (void)bzd_arena_begin_drain(arena);

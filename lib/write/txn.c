@@ -148,7 +148,7 @@ blitzdb_status bzd_txn_init(struct bzd_txn *txn, const blitzdb *db, struct bzd_t
     txn->count = count;
     txn->published = false;
     txn->may_grow = true;
-    txn->only_deletes = false;
+    txn->accepts_compressed = false;
     txn->last_patched = NULL;
     txn->has_undo = false;
     txn->now_ms = 0;
@@ -162,7 +162,7 @@ blitzdb_status bzd_txn_init(struct bzd_txn *txn, const blitzdb *db, struct bzd_t
 /** Makes the compressed entries of the keys plain. If that fails, it ends the transaction. */
 static __attribute__((cold, noinline)) blitzdb_status decompress_keys(struct bzd_txn *txn) {
     for (struct bzd_txn_key *at = txn->txn_keys; at < txn->txn_keys + txn->count; at++) {
-        if (!at->present || at->now.dictionary == 0 || txn->only_deletes)
+        if (!at->present || at->now.dictionary == 0 || txn->accepts_compressed)
             continue;
         if (bzd_shard_decompress_for_write(at->shard, at->hash, &at->old_ref) != BLITZDB_OK) {
             unlock(txn);

@@ -33,9 +33,11 @@ struct bzd_txn {
      * unless the caller clears it.
      */
     bool may_grow;
-    /** The keys are only deleted, so their values may stay compressed. It is false unless the caller sets it.
+    /**
+     * The values may stay compressed, because the keys are only deleted or get another expiry. It is false
+     * unless the caller sets it.
      */
-    bool only_deletes;
+    bool accepts_compressed;
     struct bzd_buffer records; /**< the encoded records of collections and patches */
     uint32_t record_count;
     uint32_t format; /**< the file format that these records need */

@@ -8,9 +8,12 @@
 #include "write/txn_log.h"
 
 enum {
-    PUMP_INTERVAL_MS = 100, /* longest pause between two rounds */
-    EXPIRY_PAUSE_MS = 10,   /* Keys that expire within this time of each other are removed in one round. */
-    RETRY_MS = 60000,       /* between two attempts at a snapshot that fails, or repairs */
+    PUMP_INTERVAL_MS = 100,   /* longest pause between two rounds */
+    EXPIRY_PAUSE_MS = 10,     /* Keys that expire within this time of each other are removed in one round. */
+    RETRY_MS = 60000,         /* between two attempts at a snapshot that fails, or repairs */
+    COMPRESSION_PERCENT = 60, /* See pace_compression(). */
+    /* Few long pauses disturb less than many short ones, because a thread that wakes may preempt another. */
+    COMPRESSION_PAUSE_NS = EXPIRY_PAUSE_MS * 1000000,
 };
 
 /** Maps memory ahead of the writes that will need it; see bzd_arena_prepare(). */
@@ -116,15 +119,31 @@ blitzdb_status bzd_upkeep_pump(struct bzd_core *core, uint32_t *next_ms_out) {
     return status;
 }
 
+/**
+ * Limits compression to a share of a processor while other threads are busy, and returns true if it did so.
+ * Under a CPU quota, a thread that never sleeps would get the program's other threads throttled too.
+ */
+static bool pace_compression(struct bzd_core *core, bool was_paced) {
+    if (!bzd_compression_has_backlog(&core->store) || bzd_expire_next_ms(core) <= bzd_now_ms(core))
+        return false;
+    if (was_paced)
+        bzd_pace_step(&core->compression_pace);
+    else
+        bzd_pace_begin(&core->compression_pace);
+    return true;
+}
+
 /** The thread: a round, a pause, until close. */
 static void run(void *argument) {
     struct bzd_core *core = argument;
+    bool is_paced = false;
     bzd_mutex_acquire(&core->wake_mutex);
     while (!core->stopping) {
         uint32_t next_ms;
         bzd_mutex_release(&core->wake_mutex);
         (void)bzd_upkeep_pump(core,
                               &next_ms); /* a failed sync is in the log's status and meets the next writer */
+        is_paced = pace_compression(core, is_paced);
         bzd_mutex_acquire(&core->wake_mutex);
         /*
          * Arenas signal without the mutex. A signal between this check and the wait is noticed when the wait
@@ -143,6 +162,11 @@ blitzdb_status bzd_upkeep_start(struct bzd_core *core) {
     status = bzd_condition_init(&core->wake);
     if (status != BLITZDB_OK)
         goto err_mutex;
+    status = bzd_pace_init(&core->compression_pace, &core->env);
+    if (status != BLITZDB_OK)
+        goto err_condition;
+    bzd_pace_set_share(&core->compression_pace, COMPRESSION_PERCENT);
+    core->compression_pace.pause_min_ns = COMPRESSION_PAUSE_NS;
     core->has_thread = true;
     choose_call(core, &core->wake);
     status = bzd_thread_start(&core->thread, run, core);
@@ -150,6 +174,8 @@ blitzdb_status bzd_upkeep_start(struct bzd_core *core) {
         return BLITZDB_OK;
     choose_call(core, NULL);
     core->has_thread = false;
+    bzd_pace_deinit(&core->compression_pace);
+err_condition:
     bzd_condition_deinit(&core->wake);
 err_mutex:
     bzd_mutex_deinit(&core->wake_mutex);
@@ -166,6 +192,7 @@ void bzd_upkeep_stop(struct bzd_core *core) {
     bzd_mutex_release(&core->wake_mutex);
     bzd_thread_join(&core->thread);
     choose_call(core, NULL);
+    bzd_pace_deinit(&core->compression_pace);
     bzd_condition_deinit(&core->wake);
     bzd_mutex_deinit(&core->wake_mutex);
 }

@@ -98,6 +98,60 @@ Test(compressed_writes, deleting_many_keys_decompresses_nothing) {
     cr_assert_eq(count_keys(db), KEYS - 2);
 }
 
+static void expect_record(void *number, const blitzdb_view_entry *entry) {
+    const char *record = record_of((*(unsigned *)number)++);
+    cr_assert_eq(entry->value_size, strlen(record));
+    cr_assert_arr_eq(entry->value, record, entry->value_size);
+}
+
+Test(compressed_writes, a_read_that_renews_the_expiry_leaves_the_value_compressed) {
+    const blitzdb_options options = counting_options();
+    unsigned shown = 0;
+    set_records(0, KEYS);
+    cr_assert_eq(settle().values, KEYS);
+
+    for (unsigned i = 0; i < KEYS; i++)
+        cr_assert_eq(blitzdb_get_and_expire(db, key_of(i), strlen(key_of(i)), 1000, BLITZDB_EXPIRE_FROM_NOW,
+                                            expect_record, &shown),
+                     BLITZDB_OK);
+
+    cr_assert(shown == KEYS && info().values == KEYS);
+    cr_assert_not(info().is_busy, "no value is examined again");
+    fixture_reopen(&options);
+    expect_records(KEYS);
+    mem_env_advance_ms(disk, 1000);
+    cr_assert_eq(exists_text(db, key_of(1)), BLITZDB_NOT_FOUND);
+}
+
+Test(compressed_writes, the_limit_holds_after_compression_is_turned_off) {
+    set_records(0, KEYS);
+    (void)settle();
+    const uint64_t limit = data_bytes() + 50000;
+    cr_assert_eq(blitzdb_set_memory_limit(db, limit, BLITZDB_EVICTION_NONE), BLITZDB_OK);
+    cr_assert_eq(blitzdb_set_codec(db, NULL), BLITZDB_OK);
+    (void)settle();
+
+    for (unsigned i = 0; i < KEYS; i++) {
+        cr_assert_eq(blitzdb_persist(db, key_of(i), strlen(key_of(i))), BLITZDB_CONDITION_FAILED);
+        if (i > KEYS / 2)
+            (void)settle();
+        cr_assert_lt(data_bytes(), limit + TEXT_MAX, "key %u", i);
+    }
+
+    expect_records(KEYS);
+}
+
+Test(compressed_writes, values_that_stayed_compressed_become_plain_once_there_is_room) {
+    cr_assert_eq(blitzdb_set_memory_limit(db, data_bytes() / 2, BLITZDB_EVICTION_NONE), BLITZDB_OK);
+    cr_assert_eq(blitzdb_set_codec(db, NULL), BLITZDB_OK);
+    cr_assert_eq(settle().values, KEYS);
+
+    cr_assert_eq(blitzdb_set_memory_limit(db, 0, BLITZDB_EVICTION_NONE), BLITZDB_OK);
+    mem_env_advance_ms(disk, 60000);
+
+    cr_assert_eq(settle().dictionaries, 0);
+}
+
 enum { COPIES = 150 }; /* More writes would renew the dictionary, which examines all values again. */
 
 /** Copies some documents to keyspace 1. */
