@@ -39,7 +39,7 @@ set(hot
     "^memory/arena[.]"
     "^os/rwlock"
     "^query/(hits|key_batch|field_distance)"
-    "^store/shard[.]"
+    "^store/shard(_partitions)?[.]"
     "^strings/(bit_|hyperloglog_registers)"
     "^table/table(_grow)?[.]"
     "^text/(post|term)"

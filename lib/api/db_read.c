@@ -210,7 +210,8 @@ blitzdb_status blitzdb_get_pinned(blitzdb *db, const void *key, size_t key_size,
     return BLITZDB_OK;
 }
 
-blitzdb_status blitzdb_view_pin(blitzdb *db, const blitzdb_view_entry *entry, blitzdb_pinned **pinned_out) {
+__attribute__((cold)) blitzdb_status blitzdb_view_pin(blitzdb *db, const blitzdb_view_entry *entry,
+                                                      blitzdb_pinned **pinned_out) {
     enum { COPIED_MAX = 512 * 1024 }; /* a larger blob has a region of its own, which can be pinned */
     blitzdb_status status = entry != NULL && pinned_out != NULL ? bzd_enter_outside(db) : BLITZDB_INVALID;
     if (status != BLITZDB_OK)

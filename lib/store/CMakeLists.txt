@@ -11,6 +11,7 @@ target_sources(
             old_versions.c
             read_view.c
             shard.c
+            shard_partitions.c
             shard_watch.c
             shard_deadlines.c
             attachment.c

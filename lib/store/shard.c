@@ -1,71 +1,9 @@
 #include "store/shard.h"
 
-#include "base/alloc.h"
 #include "base/invariant.h"
 #include "store/dictionaries.h"
 #include "types/plain.h"
 #include "types/string_buffer.h"
-
-/* Expiry times are added up in this unit, so that the sum does not overflow. They count from the creation of
- * the shard, so that a reader who sees a key in `expiring` but not yet in the sum is only slightly wrong. */
-enum { EXPIRY_UNIT_MS = 256 };
-
-/** Registers an initialized partition with its keyspace. */
-static void register_partition(struct bzd_shard *shard, struct bzd_partition *partition, unsigned stored) {
-    struct bzd_keyspace *keyspace = bzd_keyspaces_find(shard->keyspaces, stored);
-    partition->keyspace = stored;
-    partition->slot_counts = keyspace->slot_counts;
-    atomic_store_explicit(&keyspace->partitions[shard->index], partition, memory_order_release);
-}
-
-__attribute__((cold)) blitzdb_status
-bzd_shard_init(struct bzd_shard *shard, const struct bzd_hash_key *hash_key, _Atomic uint64_t *table_claim) {
-    const blitzdb_env *env = shard->arena->env;
-    shard->expiry_epoch = (uint64_t)env->now_ms(env->user) / EXPIRY_UNIT_MS;
-    bzd_partition_init(&shard->first, shard->arena, hash_key, table_claim);
-    register_partition(shard, &shard->first, 0);
-    bzd_deadlines_init(&shard->schedule);
-    shard->due_ms = BZD_NEVER;
-    return bzd_rwlock_init(&shard->lock, &shard->waiters);
-}
-
-__attribute__((cold)) void bzd_shard_deinit(struct bzd_shard *shard) {
-    for (struct bzd_partition *partition = &shard->first, *next; partition != NULL; partition = next) {
-        next = bzd_partition_next(partition);
-        bzd_partition_clear(partition);
-        if (partition != &shard->first)
-            bzd_free(shard->arena->env, partition);
-    }
-    bzd_deadlines_deinit(&shard->schedule, shard->arena->env);
-    bzd_rwlock_deinit(&shard->lock);
-}
-
-/** Creates the partition of a keyspace in this shard. Returns NULL if there is no memory. */
-static __attribute__((cold)) struct bzd_partition *create_partition(struct bzd_shard *shard,
-                                                                    unsigned keyspace) {
-    if (bzd_keyspaces_create(shard->keyspaces, keyspace) == NULL)
-        return NULL;
-    struct bzd_partition *partition = bzd_alloc(shard->arena->env, sizeof *partition);
-    if (partition == NULL)
-        return NULL;
-    bzd_partition_init(partition, shard->arena, shard->first.table.hash_key, shard->first.table_claim);
-    partition->shard_totals = shard->other_totals;
-    partition->group_totals = shard->group_totals[keyspace / BZD_GROUP_KEYSPACES];
-    atomic_init(&partition->next, bzd_partition_next(&shard->first));
-    register_partition(shard, partition, keyspace);
-    atomic_store_explicit(&shard->first.next, partition, memory_order_release);
-    return partition;
-}
-
-blitzdb_status bzd_shard_reserve(struct bzd_shard *shard, unsigned keyspace, size_t count) {
-    struct bzd_partition *partition = bzd_shard_partition(shard, keyspace);
-    if (partition == &shard->keyspaces->none)
-        partition = create_partition(shard, keyspace);
-    if (partition == NULL)
-        return BLITZDB_NO_MEMORY;
-    atomic_store_explicit(&partition->is_used, true, memory_order_relaxed);
-    return bzd_table_reserve(&partition->table, count);
-}
 
 /** Returns the partition of an entry, which exists if the entry is counted or room was reserved for it. */
 static inline struct bzd_partition *partition_of(const struct bzd_shard *shard, bzd_ref ref) {
@@ -95,7 +33,8 @@ void bzd_shard_vote(struct bzd_shard *shard, const struct bzd_entry *entry) {
 }
 
 /** Makes a written entry a candidate for compression. Replacing a compressed entry counts as a use of it. */
-static __attribute__((noinline)) void mark_candidate(struct bzd_shard *shard, bzd_ref old_ref, bzd_ref ref) {
+static __attribute__((cold, noinline)) void mark_candidate(struct bzd_shard *shard, bzd_ref old_ref,
+                                                           bzd_ref ref) {
     struct bzd_entry entry;
     bzd_entry_decode_general(bzd_arena_at(shard->arena, ref), &entry);
     if (entry.collection != 0 ? entry.collection != BLITZDB_TYPE_JSON
@@ -248,7 +187,7 @@ static void count_key(struct bzd_partition *partition, const uint8_t *before, co
 static void count_entry(const struct bzd_shard *shard, struct bzd_partition *partition, uint64_t hash,
                         const uint8_t *block, size_t size, uint64_t sign) {
     if ((block[0] & BZD_ENTRY_HAS_EXPIRY) != 0) {
-        uint64_t expiry = (uint64_t)bzd_entry_expire_at(block) / EXPIRY_UNIT_MS;
+        uint64_t expiry = (uint64_t)bzd_entry_expire_at(block) / BZD_EXPIRY_UNIT_MS;
         bzd_counter_add(&partition->expiry_sum, sign * (expiry - shard->expiry_epoch));
     }
     if (bzd_entry_has_anchor(block)) {
@@ -525,7 +464,8 @@ void bzd_shard_change_expiry(struct bzd_shard *shard, uint64_t hash, bzd_ref ref
     BZD_ASSERT(entry->expire_at_ms != 0 && expire_at_ms > 0);
     (void)bzd_put_u48((uint8_t *)(uintptr_t)entry->key.data - BZD_ENTRY_EXPIRY_SIZE, (uint64_t)expire_at_ms);
     bzd_counter_add(&bzd_shard_partition(shard, entry->keyspace)->expiry_sum,
-                    (uint64_t)expire_at_ms / EXPIRY_UNIT_MS - (uint64_t)entry->expire_at_ms / EXPIRY_UNIT_MS);
+                    (uint64_t)expire_at_ms / BZD_EXPIRY_UNIT_MS -
+                        (uint64_t)entry->expire_at_ms / BZD_EXPIRY_UNIT_MS);
     if (expire_at_ms < entry->expire_at_ms)
         add_deadline(shard, hash, ref, BZD_KEY_DEADLINES);
 }
@@ -549,11 +489,11 @@ void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
 
 __attribute__((cold)) double bzd_shard_ttl_sum_ms(const struct bzd_shard *shard, unsigned keyspace,
                                                   int64_t now_ms) {
-    double age_ms = (double)now_ms - (double)(shard->expiry_epoch * EXPIRY_UNIT_MS);
+    double age_ms = (double)now_ms - (double)(shard->expiry_epoch * BZD_EXPIRY_UNIT_MS);
     const struct bzd_partition *partition = bzd_shard_partition(shard, keyspace);
     int64_t sum = (int64_t)bzd_counter_get(&partition->expiry_sum);
     uint64_t count = bzd_partition_total(partition, BZD_TOTAL_EXPIRING);
-    return (double)sum * EXPIRY_UNIT_MS - (double)count * age_ms;
+    return (double)sum * BZD_EXPIRY_UNIT_MS - (double)count * age_ms;
 }
 
 void bzd_shard_count_expired(struct bzd_shard *shard) {

@@ -25,6 +25,10 @@
 /** A shard remembers this many expired keys that reads have met. */
 enum { BZD_REPORTED_MAX = 4 };
 
+/* Expiry times are added up in this unit, so that the sum does not overflow. They count from the creation of
+ * the shard, so that a reader who sees a key in `expiring` but not yet in the sum is only slightly wrong. */
+enum { BZD_EXPIRY_UNIT_MS = 256 };
+
 /** The pass of one stage of compression.h over the candidates of a shard. */
 struct bzd_shard_compression {
     struct bzd_partition *partition; /**< where the pass is, or NULL between two passes */
