@@ -2,6 +2,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <libgen.h>
 #include <limits.h>
 #include <stdio.h>
@@ -76,17 +77,26 @@ static bool is_of_descriptor(const char *path) {
     return false;
 }
 
+#define HEX_4 "[0-9a-f][0-9a-f][0-9a-f][0-9a-f]"
+#define HEX_16 HEX_4 HEX_4 HEX_4 HEX_4
+
+/* The files of a database or of a Raft member (docs/file-formats.md). */
+static const char *const database_files[] = {
+    "MANIFEST", "HISTORY", "LOCK",  "log-" HEX_16,  "spare-" HEX_16, "snapshot-" HEX_16, "times-" HEX_16,
+    "ballot",   "users",   "image", "image.staged", "image-" HEX_16, HEX_16 ".journal"};
+
+static bool has_sibling(const char *path, const char *name) {
+    char sibling[PATH_MAX + NAME_MAX];
+    (void)snprintf(sibling, sizeof sibling, "%.*s/%s", (int)(strrchr(path, '/') - path), path, name);
+    return access(sibling, F_OK) == 0;
+}
+
 /* Returns true if an absolute path names a file that belongs to the database in its directory. */
 static bool is_database_file(const char *path) {
-    const char *name = strrchr(path, '/') + 1, *dash = strchr(name, '-');
-    const bool is_numbered =
-        dash != NULL && strlen(dash + 1) == 16 && strspn(dash + 1, "0123456789abcdef") == 16;
-    const bool is_reserved =
-        strcmp(name, "MANIFEST") == 0 || strcmp(name, "HISTORY") == 0 || strcmp(name, "LOCK") == 0 ||
-        (is_numbered && (strncmp(name, "log-", 4) == 0 || strncmp(name, "snapshot-", 9) == 0));
-    char manifest[PATH_MAX + sizeof "MANIFEST"];
-    (void)snprintf(manifest, sizeof manifest, "%.*sMANIFEST", (int)(name - path), path);
-    return is_reserved && access(manifest, F_OK) == 0;
+    for (size_t i = 0; i < sizeof database_files / sizeof *database_files; i++)
+        if (fnmatch(database_files[i], strrchr(path, '/') + 1, 0) == 0)
+            return has_sibling(path, "MANIFEST") || has_sibling(path, "ballot");
+    return false;
 }
 
 /* A regular file, or one that is to be made, is written under another name; behind a link, where that leads.

@@ -82,6 +82,8 @@ def check_transfers(tools, group):
     fill(leader)
     before, dump = group.digest(), os.path.join(leader.folder, "dump")
     tools.run("dump", "-p", follower.port, "-o", dump)
+    for own_file in Path(leader.data, "group/ballot"), max(Path(leader.data).glob("group/*.journal")):
+        tools.run("dump", "-p", follower.port, "-o", own_file, status=2, says="is part of a database")
     leader.ask("FLUSHALL")
     tools.run("restore", "-p", follower.port, dump)
     expect(group.digest() == before, "a dump brings all back")
