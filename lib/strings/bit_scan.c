@@ -36,14 +36,23 @@ BZD_WITH_AVX2 static uint64_t count_with_avx2(const uint8_t *data, size_t size) 
         __m256i second = _mm256_add_epi8(count_each_byte(data + 64), count_each_byte(data + 96));
         sums += _mm256_sad_epu8(_mm256_add_epi8(first, second), zero);
     }
-    return (uint64_t)(sums[0] + sums[1] + sums[2] + sums[3]) + count_words(data, size);
+    return (uint64_t)(sums[0] + sums[1] + sums[2] + sums[3]) + count_with_popcnt(data, size);
+}
+
+/** Counts blocks of 512 bytes, and leaves the rest to AVX2. */
+BZD_WITH_VPOPCNT static uint64_t count_with_avx512(const uint8_t *data, size_t size) {
+    __m512i sums = _mm512_setzero_si512();
+    for (const uint8_t *end = data + size - size % 512; data < end; data += 128)
+        sums += _mm512_popcnt_epi64(_mm512_loadu_si512(data)) +
+                _mm512_popcnt_epi64(_mm512_loadu_si512(data + 64));
+    return (uint64_t)_mm512_reduce_add_epi64(sums) + count_with_avx2(data, size % 512);
 }
 #endif
 
 static uint64_t count_bytes(const uint8_t *data, size_t size) {
 #if BZD_SIMD_X86
     if (BZD_HAS_AVX2())
-        return count_with_avx2(data, size);
+        return BZD_HAS_VPOPCNT() ? count_with_avx512(data, size) : count_with_avx2(data, size);
 #endif
     return BZD_HAS_POPCNT() ? count_with_popcnt(data, size) : count_words(data, size);
 }

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Chooses at run time between portable code and code for AVX2 or POPCNT.
+ * @brief Chooses at run time between portable code and code for AVX-512, AVX2 or POPCNT.
  */
 #ifndef BZD_SIMD_H
 #define BZD_SIMD_H
@@ -15,6 +15,8 @@
 #define BZD_SIMD_X86 1
 #define BZD_WITH_AVX2 __attribute__((target("avx2")))
 #define BZD_HAS_AVX2() BZD_CPU_HAS(AVX2, "avx2")
+#define BZD_WITH_VPOPCNT __attribute__((target("avx512f,avx512vpopcntdq")))
+#define BZD_HAS_VPOPCNT() BZD_CPU_HAS(AVX512_VPOPCNTDQ, "avx512vpopcntdq")
 #define BZD_WITH_POPCNT __attribute__((target("popcnt")))
 #define BZD_HAS_POPCNT() BZD_CPU_HAS(POPCNT, "popcnt")
 #else

@@ -50,11 +50,11 @@ static void fill(uint8_t *bytes, size_t size, unsigned mask) {
 /* Random bytes lie among long runs of zeros or ones. */
 Test(simd, count_and_find) {
     for (unsigned round = 0; round < 600; round++) {
-        uint8_t data[1000];
+        uint8_t data[2000];
         const bool wanted = round % 2 == 0;
         memset(data, wanted ? 0 : 0xFF, sizeof data);
         fill(data + rng_below(&rng, 700), round % 3 == 0 ? 300 : 1, 0xFF);
-        const uint64_t first = rng_below(&rng, 3000), last = first + rng_below(&rng, 5000);
+        const uint64_t first = rng_below(&rng, 3000), last = first + rng_below(&rng, 13000);
         uint64_t count = 0, found = last + 1;
         for (uint64_t at = last + 1; at-- > first;) {
             count += bzd_bits_get(data, at);
