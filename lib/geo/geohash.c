@@ -103,10 +103,19 @@ double bzd_geohash_distance_m(const struct bzd_area *area, blitzdb_geo_point poi
                  area->math.cosine(point.latitude * BZD_DEGREE));
 }
 
+/**
+ * Rules out most points outside a circle without trigonometry. A point is at least as far away as its
+ * parallel and as its meridian, and sin(x) is at least x - x^3 / 6. The margin covers rounding.
+ */
+static bool is_far_outside(const struct bzd_area *circle, double north, double east) {
+    const double radius = circle->east_m * (1.001 / BZD_EARTH_RADIUS_M);
+    return fabs(north) > radius || circle->center_cosine * fabs(east) * (1 - east * east / 6) > radius;
+}
+
 bool bzd_geohash_contains(const struct bzd_area *area, blitzdb_geo_point point, double *distance_m_out) {
     double north = radians_between(area->center.latitude, point.latitude);
     double east = radians_between(area->center.longitude, point.longitude);
-    if (area->is_box && BZD_EARTH_RADIUS_M * fabs(north) > area->north_m)
+    if (area->is_box ? BZD_EARTH_RADIUS_M * fabs(north) > area->north_m : is_far_outside(area, north, east))
         return false;
     double cosine = area->math.cosine(point.latitude * BZD_DEGREE);
     if (area->is_box && bzd_haversine_m(&area->math, 0, east, cosine, cosine) > area->east_m)

@@ -71,6 +71,21 @@ Test(geohash, cover) {
     cr_assert_gt(inside, 5000);
 }
 
+/* The quick test for distant points rejects no point on the edge, from centimeters to half of the earth. */
+Test(geohash, a_circle_ends_exactly_at_its_radius) {
+    for (int i = 0; i < 20000; i++) {
+        struct bzd_area area = bzd_geohash_area((blitzdb_geo_point){180 * draw(), 85 * draw()}, NULL);
+        const double east = draw() * pow(10, 5 * draw() - 2), north = draw() * pow(10, 5 * draw() - 2);
+        const blitzdb_geo_point point = {remainder(area.center.longitude + east, 360),
+                                         remainder(area.center.latitude + north, 170)};
+        double distance_m;
+        area.east_m = bzd_geohash_distance_m(&area, point);
+        cr_assert(bzd_geohash_contains(&area, point, &distance_m), "case %d", i);
+        area.east_m = nextafter(area.east_m, -1);
+        cr_assert_not(bzd_geohash_contains(&area, point, &distance_m), "case %d", i);
+    }
+}
+
 static size_t differs(double own, double libm) {
     cr_assert(own == libm || nextafter(own, libm) == libm, "%a is not %a", own, libm);
     return own != libm;
