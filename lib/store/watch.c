@@ -3,7 +3,8 @@
 #include "base/alloc.h"
 #include "base/invariant.h"
 
-enum { BUCKETS_MIN = 4 };
+/* A table stays half empty and grows in large steps, because passing or moving a watch is a cache miss. */
+enum { BUCKETS_MIN = 8, GROWTH_FACTOR = 4 };
 
 static void mark(struct bzd_watch *watch) {
     if (watch->notify != NULL && !atomic_load_explicit(&watch->changed, memory_order_relaxed))
@@ -51,8 +52,9 @@ static struct bzd_watchers *make(const blitzdb_env *env, uint32_t bucket_count, 
 blitzdb_status bzd_watchers_add(struct bzd_watchers **watchers, const blitzdb_env *env,
                                 struct bzd_watch *watch) {
     struct bzd_watchers *present = *watchers;
-    if (present == NULL || present->count == present->bucket_count) {
-        struct bzd_watchers *larger = make(env, present == NULL ? BUCKETS_MIN : 2 * present->count, present);
+    if (present == NULL || present->count == present->bucket_count / 2) {
+        struct bzd_watchers *larger =
+            make(env, present == NULL ? BUCKETS_MIN : GROWTH_FACTOR * present->bucket_count, present);
         if (larger == NULL)
             return BLITZDB_NO_MEMORY;
         bzd_free(env, present);

@@ -166,6 +166,7 @@ blitzdb_add_unit_test(lib/write/assignment)
 
 if(TARGET blitzdb_server_core)
     blitzdb_add_unit_test(server/backup/backup_pace blitzdb_server_core)
+    blitzdb_add_unit_test(server/base/hash_set blitzdb_server_base -Wl,--wrap=calloc)
     blitzdb_add_unit_test(server/base/input blitzdb_server_core)
     blitzdb_add_unit_test(server/base/line_reader blitzdb_server_core -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
     blitzdb_add_unit_test(server/raft/member_files blitzdb_raft_storage)

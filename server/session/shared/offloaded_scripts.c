@@ -1,7 +1,5 @@
 #include "session/shared/offloaded_scripts.h"
 
-#include <stdlib.h>
-
 #include "base/timed_wait.h"
 #include "session/shared/worker.h"
 
@@ -25,15 +23,6 @@ void bzs_offloaded_scripts_add(struct bzs_server *server, struct bzs_offloaded_s
     pthread_mutex_unlock(&server->offloaded_scripts.mutex);
 }
 
-static void free_keys(struct bzs_map *used_keys) {
-    for (size_t i = 0; i < used_keys->slot_count; i++)
-        for (struct bzs_node *node = used_keys->slots[i], *next; node != NULL; node = next) {
-            next = node->next;
-            free(node);
-        }
-    bzs_map_deinit(used_keys);
-}
-
 void bzs_offloaded_scripts_remove(struct bzs_server *server, struct bzs_offloaded_script *script) {
     pthread_mutex_lock(&server->offloaded_scripts.mutex);
     bzs_link_remove(&script->link);
@@ -45,7 +34,7 @@ void bzs_offloaded_scripts_remove(struct bzs_server *server, struct bzs_offloade
         for (unsigned i = 0; i < server->worker_count; i++)
             bzs_worker_notify(server->workers[i], BZS_WORKER_WAITS);
     }
-    free_keys(&script->used_keys);
+    bzs_hash_set_deinit(&script->used_keys);
 }
 
 void bzs_offloaded_scripts_await_removal(struct bzs_offloaded_scripts *scripts, int64_t until_ns) {
@@ -58,31 +47,17 @@ static uint64_t hash_of(const struct bzs_server *server, const blitzdb_key *key)
     return bzs_hash(&server->hash_key, key->data, key->size) + key->keyspace;
 }
 
-/**
- * Adds a key to those that a script uses, and takes ownership of the node. If the node is NULL, the script is
- * treated as using all keys.
- */
-static void add(struct bzs_server *server, struct bzs_offloaded_script *script, struct bzs_node *node,
-                uint64_t hash) {
-    pthread_mutex_lock(&server->offloaded_scripts.mutex);
-    if (node == NULL || !bzs_map_add(&script->used_keys, node, hash)) {
-        script->uses_all_keys = true;
-        free(node);
-    }
-    pthread_mutex_unlock(&server->offloaded_scripts.mutex);
-}
-
 void bzs_offloaded_scripts_note_keys(struct bzs_server *server, struct bzs_offloaded_script *script,
                                      const blitzdb_key *keys, size_t count) {
-    if (keys == NULL || script->used_keys.count > USED_KEYS_MAX) {
-        add(server, script, NULL, 0);
-        return;
-    }
-    for (size_t i = 0; i < count && !script->uses_all_keys; i++) {
-        uint64_t hash = hash_of(server, &keys[i]);
-        if (bzs_map_first(&script->used_keys, hash) == NULL)
-            add(server, script, malloc(sizeof(struct bzs_node)), hash);
-    }
+    const bool is_shared = script->claim != BZS_CLAIM_NOTHING;
+    if (is_shared)
+        pthread_mutex_lock(&server->offloaded_scripts.mutex);
+    if (keys == NULL || script->used_keys.count > USED_KEYS_MAX)
+        script->uses_all_keys = true;
+    for (size_t i = 0; i < count && !script->uses_all_keys; i++)
+        script->uses_all_keys = !bzs_hash_set_add(&script->used_keys, hash_of(server, &keys[i]));
+    if (is_shared)
+        pthread_mutex_unlock(&server->offloaded_scripts.mutex);
 }
 
 void bzs_offloaded_scripts_claim(struct bzs_server *server, struct bzs_offloaded_script *script,
@@ -99,7 +74,7 @@ static bool blocks(const struct bzs_server *server, const struct bzs_offloaded_s
     if (script->claim != BZS_CLAIM_KEYS || !intent->writes)
         return script->claim == BZS_CLAIM_SERVER;
     for (size_t i = 0; i < intent->count; i++)
-        if (bzs_map_first(&script->used_keys, hash_of(server, &intent->keys[i])) != NULL)
+        if (bzs_hash_set_contains(&script->used_keys, hash_of(server, &intent->keys[i])))
             return true;
     return script->uses_all_keys || intent->count == 0;
 }

@@ -14,8 +14,8 @@
 
 #include <blitzdb/blitzdb.h>
 
+#include "base/hash_set.h"
 #include "base/link.h"
-#include "base/map.h"
 #include "base/slice.h"
 #include "session/shared/shared.h"
 
@@ -31,7 +31,8 @@ struct bzs_offloaded_script {
     struct bzs_link link;
     int64_t since_ms; /**< when the script was offloaded, on the monotonic clock */
     enum bzs_claim claim;
-    struct bzs_map used_keys; /**< the hashes of the keys */
+    /* Until the script has a claim, no other thread reads the next two fields, and they need no mutex. */
+    struct bzs_hash_set used_keys;
     bool uses_all_keys;
     bool is_function;
     /** It is a large command or transaction without scripts, which has no time limit and cannot be killed. */
@@ -70,7 +71,7 @@ void bzs_offloaded_scripts_remove(struct bzs_server *server, struct bzs_offloade
 /** Waits until a script is removed or CLOCK_MONOTONIC reaches `until_ns`. */
 void bzs_offloaded_scripts_await_removal(struct bzs_offloaded_scripts *scripts, int64_t until_ns);
 
-/** Notes keys that a script uses. NULL means all keys. */
+/** Notes keys that a script uses. If `keys` is NULL or memory is short, it counts as using all keys. */
 void bzs_offloaded_scripts_note_keys(struct bzs_server *server, struct bzs_offloaded_script *script,
                                      const blitzdb_key *keys, size_t count);
 
