@@ -316,15 +316,27 @@ static uint64_t count_pending(const struct bzs_call *call, const struct bzs_wake
     return status == BLITZDB_OK ? count : 0;
 }
 
+/** Counts the entries that are new to the call's group. For a short stream, it returns the length instead. */
+static uint64_t estimate_undelivered(const struct bzs_call *call, const struct bzs_wake_condition *condition,
+                                     struct bzs_slice key) {
+    blitzdb_stream_id after;
+    uint64_t length;
+    if (blitzdb_collection_length(call->db, key.data, key.size, BLITZDB_TYPE_STREAM, &length) != BLITZDB_OK)
+        return 0;
+    if (length * condition->count < BZS_LONG_ELEMENTS)
+        return length;
+    return bzs_stream_last_delivered(call->db, key, call->argv[condition->group], &after)
+               ? bzs_stream_count_after(call->db, key, after)
+               : 0;
+}
+
 /** Counts the entries that the call would read from one stream if it had no limit. */
 static uint64_t count_entries(const struct bzs_call *call, const struct bzs_wake_condition *condition,
                               size_t i) {
     const struct bzs_slice key = call->argv[condition->first + i];
     blitzdb_stream_id after;
     if (condition->group != 0 && sign_of(call, condition, i) == '>')
-        return bzs_stream_last_delivered(call->db, key, call->argv[condition->group], &after)
-                   ? bzs_stream_count_after(call->db, key, after)
-                   : 0;
+        return estimate_undelivered(call, condition, key);
     if (!bzs_stream_id_parse(call->argv[id_index(condition, i)], 0, &after))
         return 0;
     return condition->group != 0 ? count_pending(call, condition, key, after)
