@@ -60,7 +60,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_codec_find(const char *name
  * @brief Changes the codec of an open database, or turns compression off.
  *
  * Maintenance then converts the stored values. It decompresses them only as far as the memory limit allows.
- * Without an eviction policy, the previous codec also keeps compressing while the data exceeds that limit.
+ * While the data exceeds that limit, the previous codec keeps compressing, unless any key may be evicted.
  *
  * @param[in] db handle.
  * @param[in] codec the codec, or NULL for none.

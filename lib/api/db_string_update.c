@@ -39,8 +39,7 @@ struct string_viewer {
     void *user;
 };
 
-/** Passes the string of a transaction's key to the callback, or returns NOT_FOUND, WRONG_TYPE or NO_MEMORY.
- */
+/** Passes the string of a key to the callback, or returns NOT_FOUND, WRONG_TYPE or NO_MEMORY. */
 static blitzdb_status show(const struct bzd_txn_key *txn_key, const struct string_viewer *viewer) {
     blitzdb_status status = bzd_txn_key_string_status(txn_key);
     if (status == BLITZDB_OK && viewer != NULL && viewer->view != NULL)

@@ -105,7 +105,7 @@ void bzd_arena_end_sweep(struct bzd_arena *arena) {
     (void)atomic_fetch_sub_explicit(&arena->sweeps, 1, memory_order_relaxed);
 }
 
-/** This goes by the clock, because busy maintenance trims a hundred times as often as idle maintenance. */
+/** Unmaps the ready regions after ::READY_NS. A count of calls would run out early in busy maintenance. */
 static void drop_ready_if_unused(struct bzd_arena *arena) {
     const uint64_t now_ns = arena->env->monotonic_ns(arena->env->user);
     if (arena->ready_until_ns == 0)

@@ -82,11 +82,12 @@ static bool is_near_limit(const struct bzd_store *store) {
 }
 
 /**
- * Returns true if only compression can bring the store back within its limit. It then continues after it has
- * been turned off, because writes such as a rename are never refused, and make their values plain.
+ * Returns true if the store is above its limit, and eviction may be unable to help. Compression then
+ * continues even if it has been turned off, because writes such as a rename are never refused, and make their
+ * values plain.
  */
 static bool must_compress(const struct bzd_store *store) {
-    return !store->dictionaries.may_evict && !is_below_limit(store, 0);
+    return !store->dictionaries.evicts_any_key && !is_below_limit(store, 0);
 }
 
 /**
@@ -255,8 +256,7 @@ static void continue_shard(struct compression_piece *piece) {
         pass->partition = &piece->shard->first;
         pass->cell = 0;
     }
-    while (pass->partition != NULL && piece->cost < COST_PER_PIECE &&
-           continue_partition(piece, pass->partition)) {
+    while (pass->partition != NULL && !is_piece_over(piece) && continue_partition(piece, pass->partition)) {
         pass->partition = bzd_partition_next(pass->partition);
         pass->cell = 0;
     }

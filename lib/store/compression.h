@@ -7,7 +7,7 @@
  * first, so no writer knows about compression. A *piece* examines a few candidates of one shard under its
  * write lock, and gives each the form that it should have:
  *
- *     plain        if the key is hot, if an index covers it, or if there is no codec
+ *     plain        if the key is hot, if an index covers it, or if there is no codec and enough memory
  *     compressed   otherwise, with the current dictionary (dictionaries.h), provided that it shrinks
  *
  * If the codec has a slower mode that saves more, a second stage *recompresses* the values. While keys are

@@ -48,7 +48,8 @@ struct bzd_dictionaries {
     _Atomic uint64_t adopted_bytes;     /**< the memory of a new dictionary, until eviction has seen it */
     /** The recent work of each stage that has not been made up for by saved bytes. */
     _Atomic uint32_t wasted_work[BZD_COMPRESSION_STAGES];
-    _Atomic bool may_evict;    /**< The database has an eviction policy. */
+    /** The eviction policy may choose keys without an expiry too. */
+    _Atomic bool evicts_any_key;
     _Atomic bool has_backlog;  /**< See bzd_compression_has_backlog(). */
     _Atomic bool has_leftover; /**< Some values may have the wrong form, so all must be examined again. */
     _Atomic bool is_migrating; /**< The second stage has met an old dictionary since the last round. */
@@ -66,8 +67,7 @@ static inline struct bzd_dictionaries *bzd_dictionaries_of(const struct bzd_heap
 blitzdb_status bzd_dictionaries_init(struct bzd_dictionaries *all);
 void bzd_dictionaries_deinit(struct bzd_dictionaries *all);
 
-/** Sets the codec, which may be NULL. A dictionary that this codec has left behind becomes the current one.
- */
+/** Sets the codec, which may be NULL. If the codec still has a dictionary, that one becomes current. */
 void bzd_dictionaries_set_codec(struct bzd_dictionaries *all, const blitzdb_codec *codec);
 
 /** What a thread compresses with. */
@@ -79,7 +79,7 @@ struct bzd_dictionary_use {
 
 /**
  * Keeps the current dictionary alive until bzd_dictionaries_release(). With `even_if_off`, it takes a
- * remaining dictionary and its codec if compression is off.
+ * remaining dictionary and its codec if compression is off, and sets `has_leftover`.
  */
 void bzd_dictionaries_acquire(struct bzd_dictionaries *all, bool even_if_off,
                               struct bzd_dictionary_use *use_out);

@@ -120,16 +120,21 @@ blitzdb_status bzd_upkeep_pump(struct bzd_core *core, uint32_t *next_ms_out) {
 }
 
 /**
- * Limits compression to a share of a processor while other threads are busy, and returns true if it did so.
- * Under a CPU quota, a thread that never sleeps would get the program's other threads throttled too.
+ * Limits a backlog of compression to a share of a processor while other threads are busy. Under a CPU quota,
+ * a thread that never sleeps would get the program's other threads throttled too. There is no pause while
+ * expiry has fallen behind. The result is the `was_paced` of the next round.
  */
 static bool pace_compression(struct bzd_core *core, bool was_paced) {
-    if (!bzd_compression_has_backlog(&core->store) || bzd_expire_next_ms(core) <= bzd_now_ms(core))
+    if (!bzd_compression_has_backlog(&core->store) ||
+        bzd_expire_next_ms(core) < bzd_now_ms(core) - PUMP_INTERVAL_MS)
         return false;
+    choose_call(core, &core->compression_pace.hurry); /* An arena that needs a region ends the pause. */
+    prepare_memory(core);
     if (was_paced)
         bzd_pace_step(&core->compression_pace);
     else
         bzd_pace_begin(&core->compression_pace);
+    choose_call(core, &core->wake);
     return true;
 }
 

@@ -123,22 +123,32 @@ Test(compressed_writes, a_read_that_renews_the_expiry_leaves_the_value_compresse
     cr_assert_eq(exists_text(db, key_of(1)), BLITZDB_NOT_FOUND);
 }
 
-Test(compressed_writes, the_limit_holds_after_compression_is_turned_off) {
+/** A comparison makes the value plain, and is never refused. No key has an expiry. */
+static void expect_limit_after_turning_off(uint32_t eviction) {
     set_records(0, KEYS);
     (void)settle();
     const uint64_t limit = data_bytes() + 50000;
-    cr_assert_eq(blitzdb_set_memory_limit(db, limit, BLITZDB_EVICTION_NONE), BLITZDB_OK);
+    cr_assert_eq(blitzdb_set_memory_limit(db, limit, eviction), BLITZDB_OK);
     cr_assert_eq(blitzdb_set_codec(db, NULL), BLITZDB_OK);
     (void)settle();
 
     for (unsigned i = 0; i < KEYS; i++) {
-        cr_assert_eq(blitzdb_persist(db, key_of(i), strlen(key_of(i))), BLITZDB_CONDITION_FAILED);
+        cr_assert_eq(blitzdb_del_if(db, key_of(i), strlen(key_of(i)), BLITZDB_IF_EQUAL, "x", 1),
+                     BLITZDB_CONDITION_FAILED);
         if (i > KEYS / 2)
             (void)settle();
         cr_assert_lt(data_bytes(), limit + TEXT_MAX, "key %u", i);
     }
 
     expect_records(KEYS);
+}
+
+Test(compressed_writes, the_limit_holds_after_compression_is_turned_off) {
+    expect_limit_after_turning_off(BLITZDB_EVICTION_NONE);
+}
+
+Test(compressed_writes, the_limit_also_holds_if_no_key_can_be_evicted) {
+    expect_limit_after_turning_off(BLITZDB_EVICTION_VOLATILE_LRU);
 }
 
 Test(compressed_writes, values_that_stayed_compressed_become_plain_once_there_is_room) {

@@ -3,7 +3,7 @@
 
 #include "compression_fixture.h"
 
-TestSuite(compression_backlog, .init = fixture_open, .fini = fixture_close);
+TestSuite(compression_backlog, .init = fixture_open, .fini = fixture_close, .timeout = 120);
 
 enum { MANY_KEYS = 20000 };
 
@@ -83,16 +83,30 @@ static void busy_cpu_ns(void *user, uint64_t *thread_out, uint64_t *process_out)
         has_paused = true;
 }
 
+/** Each reading of this clock takes a millisecond, so that keys become due during every round. */
+static int64_t running_now_ms(void *user) {
+    mem_env_advance_ms(user, 1);
+    return mem_env_now_ms(user);
+}
+
 /** Lets the background thread compress all values, beside a thread that seems to be busy. */
 static void compress_in_background(bool is_near_limit) {
+    enum { EXPIRING_KEYS = 2000, LEAD_MS = 1000000 };
     static blitzdb_env env;
     blitzdb_options options = fixture_options();
     env = *options.env;
     env.cpu_ns = busy_cpu_ns;
+    env.now_ms = running_now_ms;
     options.env = &env;
     options.background = BLITZDB_BACKGROUND_THREAD;
     set_records(0, KEYS);
     fixture_reopen(&options);
+    const int64_t begin_ms = mem_env_now_ms(disk);
+    for (unsigned i = 0; i < EXPIRING_KEYS; i++) {
+        cr_assert_eq(blitzdb_set(db, &i, sizeof i, "", 0), BLITZDB_OK);
+        cr_assert_eq(blitzdb_expire_at(db, &i, sizeof i, begin_ms + LEAD_MS + i, 0), BLITZDB_OK);
+    }
+    mem_env_set_now_ms(disk, begin_ms + LEAD_MS);
     if (is_near_limit)
         cr_assert_eq(blitzdb_set_memory_limit(db, stats().entry_bytes / 4, BLITZDB_EVICTION_NONE),
                      BLITZDB_OK);

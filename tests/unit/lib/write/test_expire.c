@@ -324,6 +324,8 @@ static void thin_out(int kept) {
 }
 
 static void assert_together(int kept) {
+    mem_env_advance_ms(disk, 1000); /* After this time, the arena unmaps the region that it had ready. */
+    (void)pump_until_idle();
     blitzdb_stats_info stats = stats_now();
     cr_assert_eq(stats.keys, (uint64_t)(MANY / kept));
     cr_assert_lt(stats.arena_bytes * 100, stats.entry_bytes * 120, "%llu bytes held for %llu",
