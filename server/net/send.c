@@ -12,7 +12,8 @@
 #include "session/shared/shared.h"
 
 enum {
-    SEND_SIZE = 512 * 1024,            /* The most bytes sent to one client in one iteration. */
+    SEND_SIZE = 512 * 1024,            /* Each client may be sent this many bytes in one iteration. */
+    SEND_EXTRA_SIZE = 2 * 1024 * 1024, /* The clients of one batch may together be sent this many more. */
     SENT_PARTS_MAX = 16,               /* The most pieces of output in one system call. */
     LINGER_READS_MAX = 16,             /* The most reads that discard input before a close. */
     UNAUTHENTICATED_OUTPUT_MAX = 1024, /* The most bytes that an unauthenticated client may leave unread. */
@@ -20,14 +21,14 @@ enum {
 
 /**
  * Sends `sendable` bytes of the output buffer, with the large values that the buffer only refers to, but at
- * most SEND_SIZE bytes. Without this limit, a fast reader of a huge reply would keep the loop from serving
- * others.
+ * most SEND_SIZE bytes plus what it takes from `*extra_size`. Without a limit, a fast reader of a huge reply
+ * would keep the loop from serving others. The extra bytes save iterations while few replies are large.
  */
-static ssize_t send_parts(struct bzs_connection *connection, size_t sendable) {
+static ssize_t send_parts(struct bzs_connection *connection, size_t sendable, size_t *extra_size) {
     const struct bzs_reply *reply = &connection->reply;
     struct iovec parts[SENT_PARTS_MAX];
     size_t count = 1;
-    size_t left = SEND_SIZE;
+    size_t left = SEND_SIZE + *extra_size;
     if (sendable == 0) /* Only the transport has bytes to send. */
         count = 0;
     else if (reply->values == NULL)
@@ -39,6 +40,8 @@ static ssize_t send_parts(struct bzs_connection *connection, size_t sendable) {
         left -= parts[i].iov_len;
     }
     ssize_t sent = connection->stream.transport->send(&connection->stream, parts, count);
+    if (sent > SEND_SIZE)
+        *extra_size -= (size_t)sent - SEND_SIZE;
     return sent >= 0 ? sent : -errno;
 }
 
@@ -64,7 +67,7 @@ static void note_sent(struct bzs_worker *worker, struct bzs_connection *connecti
 /** Sends the output that is not held. Contiguous output goes in one batch, and the rest one by one. */
 static void send_output(struct bzs_loop *loop, struct bzs_connection *const *connections, size_t count) {
     struct bzs_transfer transfers[BZS_TRANSFERS_MAX];
-    size_t together = 0;
+    size_t together = 0, extra_size = SEND_EXTRA_SIZE;
     for (size_t i = 0; i < count; i++) {
         struct bzs_connection *connection = connections[i];
         const struct bzs_reply *reply = &connection->reply;
@@ -78,7 +81,7 @@ static void send_output(struct bzs_loop *loop, struct bzs_connection *const *con
             transfers[together++] =
                 (struct bzs_transfer){&connection->stream, {reply->data + reply->sent, sendable}, 0};
         else
-            note_sent(&loop->worker, connection, send_parts(connection, sendable));
+            note_sent(&loop->worker, connection, send_parts(connection, sendable, &extra_size));
     }
     bzs_ring_transfer(loop->ring, BZS_SEND, transfers, together);
     for (size_t i = 0; i < together; i++)
