@@ -128,6 +128,7 @@ static bool pace_compression(struct bzd_core *core, bool was_paced) {
     if (!bzd_compression_has_backlog(&core->store) ||
         bzd_expire_next_ms(core) < bzd_now_ms(core) - PUMP_INTERVAL_MS)
         return false;
+    bzd_thread_yield(); /* A thread that waits for this processor would otherwise wait for the next tick. */
     choose_call(core, &core->compression_pace.hurry); /* An arena that needs a region ends the pause. */
     prepare_memory(core);
     if (was_paced)
