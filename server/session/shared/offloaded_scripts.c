@@ -47,17 +47,28 @@ static uint64_t hash_of(const struct bzs_server *server, const blitzdb_key *key)
     return bzs_hash(&server->hash_key, key->data, key->size) + key->keyspace;
 }
 
-void bzs_offloaded_scripts_note_keys(struct bzs_server *server, struct bzs_offloaded_script *script,
-                                     const blitzdb_key *keys, size_t count) {
+/** Adds the hash of a key to those that a script uses. NULL stands for all keys. */
+static void add(struct bzs_server *server, struct bzs_offloaded_script *script, const uint64_t *hash) {
     const bool is_shared = script->claim != BZS_CLAIM_NOTHING;
     if (is_shared)
         pthread_mutex_lock(&server->offloaded_scripts.mutex);
-    if (keys == NULL || script->used_keys.count > USED_KEYS_MAX)
+    if (hash == NULL || !bzs_hash_set_add(&script->used_keys, *hash))
         script->uses_all_keys = true;
-    for (size_t i = 0; i < count && !script->uses_all_keys; i++)
-        script->uses_all_keys = !bzs_hash_set_add(&script->used_keys, hash_of(server, &keys[i]));
     if (is_shared)
         pthread_mutex_unlock(&server->offloaded_scripts.mutex);
+}
+
+void bzs_offloaded_scripts_note_keys(struct bzs_server *server, struct bzs_offloaded_script *script,
+                                     const blitzdb_key *keys, size_t count) {
+    if (keys == NULL || script->used_keys.count > USED_KEYS_MAX) {
+        add(server, script, NULL);
+        return;
+    }
+    for (size_t i = 0; i < count && !script->uses_all_keys; i++) {
+        const uint64_t hash = hash_of(server, &keys[i]);
+        if (!bzs_hash_set_contains(&script->used_keys, hash))
+            add(server, script, &hash);
+    }
 }
 
 void bzs_offloaded_scripts_claim(struct bzs_server *server, struct bzs_offloaded_script *script,

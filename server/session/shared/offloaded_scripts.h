@@ -31,7 +31,7 @@ struct bzs_offloaded_script {
     struct bzs_link link;
     int64_t since_ms; /**< when the script was offloaded, on the monotonic clock */
     enum bzs_claim claim;
-    /* Until the script has a claim, no other thread reads the next two fields, and they need no mutex. */
+    /* As an exception, the next two fields need no mutex until a claim lets other threads read them. */
     struct bzs_hash_set used_keys;
     bool uses_all_keys;
     bool is_function;
