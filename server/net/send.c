@@ -40,8 +40,8 @@ static ssize_t send_parts(struct bzs_connection *connection, size_t sendable, si
         left -= parts[i].iov_len;
     }
     ssize_t sent = connection->stream.transport->send(&connection->stream, parts, count);
-    if (sent > SEND_SIZE)
-        *extra_size -= (size_t)sent - SEND_SIZE;
+    if (sent > SEND_SIZE && left < *extra_size)
+        *extra_size = left;
     return sent >= 0 ? sent : -errno;
 }
 
