@@ -150,10 +150,13 @@ def main() -> None:
         compare_cpu("GET, Zipf 1.0", servers,
                     lambda: encode("GET", "package:%d" % dice.choices(by_rank, cum_weights=weights)[0]), options.rounds)
         compare_memory("memory after these GETs", servers)
-        compare_cpu("GETEX, uniform", servers,
-                    lambda: encode("GETEX", "package:%d" % dice.randrange(count), "EX", 3600), options.rounds)
         compare_cpu("SET, uniform", servers,
                     lambda: encode("SET", "package:%d" % dice.randrange(count), dice.choice(records)), options.rounds)
+    with filled(options.server, codecs, records, count) as servers:
+        for server in servers:
+            memory_at_rest(server)
+        compare_cpu("GETEX, uniform", servers,
+                    lambda: encode("GETEX", "package:%d" % dice.randrange(count), "EX", 3600), options.rounds)
     with filled(options.server, codecs, [record[:250] for record in records], count) as servers:
         compare_memory("memory, their first 250 bytes", servers)
     with filled(options.server, codecs, [as_json(record) for record in records], count, ("JSON.SET", "$")) as servers:
