@@ -60,7 +60,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_codec_find(const char *name
  * @brief Changes the codec of an open database, or turns compression off.
  *
  * Maintenance then converts the stored values. It decompresses them only as far as the memory limit allows.
- * While the data exceeds that limit, the previous codec keeps compressing, unless any key may be evicted.
+ * While the data exceeds that limit, the previous codec keeps compressing, except under an allkeys policy.
  *
  * @param[in] db handle.
  * @param[in] codec the codec, or NULL for none.

@@ -104,8 +104,9 @@ double bzd_geohash_distance_m(const struct bzd_area *area, blitzdb_geo_point poi
 }
 
 /**
- * Rules out most points outside a circle without trigonometry. A point is at least as far away as its
- * parallel and as its meridian, and sin(x) is at least x - x^3 / 6. The margin covers rounding.
+ * Rules out most points outside a circle without trigonometry. The distance from the center to a point is at
+ * least the distance to the point's parallel or meridian, and sin(x) is at least x - x^3 / 6. The margin
+ * covers rounding.
  */
 static bool is_far_outside(const struct bzd_area *circle, double north, double east) {
     const double radius = circle->east_m * (1.001 / BZD_EARTH_RADIUS_M);

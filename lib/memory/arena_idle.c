@@ -105,7 +105,7 @@ void bzd_arena_end_sweep(struct bzd_arena *arena) {
     (void)atomic_fetch_sub_explicit(&arena->sweeps, 1, memory_order_relaxed);
 }
 
-/** Unmaps the ready regions after ::READY_NS. A count of calls would run out early in busy maintenance. */
+/** Unmaps the ready regions if no run has been taken for ::READY_NS. */
 static void drop_ready_if_unused(struct bzd_arena *arena) {
     const uint64_t now_ns = arena->env->monotonic_ns(arena->env->user);
     if (arena->ready_until_ns == 0)

@@ -87,7 +87,7 @@ static bool is_near_limit(const struct bzd_store *store) {
  * values plain.
  */
 static bool must_compress(const struct bzd_store *store) {
-    return !store->dictionaries.evicts_any_key && !is_below_limit(store, 0);
+    return !store->dictionaries.has_allkeys_policy && !is_below_limit(store, 0);
 }
 
 /**

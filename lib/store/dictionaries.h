@@ -49,7 +49,7 @@ struct bzd_dictionaries {
     /** The recent work of each stage that has not been made up for by saved bytes. */
     _Atomic uint32_t wasted_work[BZD_COMPRESSION_STAGES];
     /** The eviction policy may choose keys without an expiry too. */
-    _Atomic bool evicts_any_key;
+    _Atomic bool has_allkeys_policy;
     _Atomic bool has_backlog;  /**< See bzd_compression_has_backlog(). */
     _Atomic bool has_leftover; /**< Some values may have the wrong form, so all must be examined again. */
     _Atomic bool is_migrating; /**< The second stage has met an old dictionary since the last round. */

@@ -3,7 +3,7 @@
 #include "base/alloc.h"
 #include "base/invariant.h"
 
-/* A table stays half empty and grows in large steps, because passing or moving a watch is a cache miss. */
+/* A table stays at least half empty and grows in large steps, because each watch costs a cache miss. */
 enum { BUCKETS_MIN = 8, GROWTH_FACTOR = 4 };
 
 static void mark(struct bzd_watch *watch) {

@@ -415,7 +415,7 @@ void bzd_evict_set_limit(struct bzd_core *core, uint64_t limit_bytes, uint32_t e
     bzd_heap_limit_spares(&core->store.heap, limit_bytes, limit_bytes > BZD_RECLAIM_LIMIT_MIN);
     core->expected_claim = UINT64_MAX;
     core->store.dictionaries.limit_bytes = limit_bytes;
-    core->store.dictionaries.evicts_any_key =
+    core->store.dictionaries.has_allkeys_policy =
         eviction != BLITZDB_EVICTION_NONE && !bzd_eviction_is_volatile(eviction);
     bzd_log_follow_memory_limit(&core->log, limit_bytes);
     atomic_store(&core->eviction, eviction);

@@ -330,7 +330,7 @@ static uint64_t estimate_undelivered(const struct bzs_call *call, const struct b
                : 0;
 }
 
-/** Counts the entries that the call would read from one stream if it had no limit. */
+/** Estimates the entries that the call would read from one stream if it had no limit. */
 static uint64_t count_entries(const struct bzs_call *call, const struct bzs_wake_condition *condition,
                               size_t i) {
     const struct bzs_slice key = call->argv[condition->first + i];
