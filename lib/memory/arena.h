@@ -169,7 +169,8 @@ static inline bool bzd_arena_wants_region(const struct bzd_arena *arena) {
  * Sets about emptying the regions with least in them, if what they hold fits into the others: nothing new is
  * put there, and bzd_arena_should_move() says so of their blocks. Deletions scattered over everything leave
  * such a state, and only the owner of the references can cure it: allocate again, copy, free. A region leaves
- * as a whole, so no huge page is broken up. Returns whether a drain goes on now.
+ * as a whole, so no huge page is broken up. Returns whether a drain goes on now. It may call
+ * bzd_arena_prepare() first, so the caller holds no shard's lock.
  */
 bool bzd_arena_begin_drain(struct bzd_arena *arena);
 /** Ends the drain with this number if it still goes on: every block was asked about. What is left in the

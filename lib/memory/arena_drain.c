@@ -126,8 +126,11 @@ static uint32_t pause_after(const struct bzd_arena *arena) {
     return pause < longest ? pause : longest;
 }
 
-/** Starts a drain in the next window; returns whether there is something to do in it. */
-static bool begin(struct bzd_arena *arena) {
+/**
+ * Starts a drain in the next window, and returns true if there is something to do in it. With
+ * `needs_ready`, it only asks for a ready region instead if there is none.
+ */
+static bool begin(struct bzd_arena *arena, bool needs_ready) {
     if (arena->index_end < 2 || arena->is_evacuating)
         return false;
     uint32_t length = arena->index_end - 1;
@@ -139,15 +142,16 @@ static bool begin(struct bzd_arena *arena) {
     uint32_t surplus = surplus_of(&census);
     if (surplus == 0)
         return false;
+    /* The drained regions may hold all of the free room, and no writer should have to fault a region in. */
+    if (needs_ready && bzd_arena_wants_huge_pages(arena) &&
+        arena->empty_region_count + arena->ready_count == 0) {
+        atomic_store_explicit(&arena->wants_region, true, memory_order_relaxed);
+        arena->drain_index = census.begin - 1;
+        return false;
+    }
     arena->drain_region_count = arena->region_count;
     arena->drain_wanted = surplus;
     drain_emptiest(arena, &census, surplus);
-    /*
-     * The drained regions may have held all of the free room, and the next run should not have to wait for a
-     * new region.
-     */
-    if (bzd_arena_wants_huge_pages(arena) && arena->empty_region_count + arena->ready_count == 0)
-        atomic_store_explicit(&arena->wants_region, true, memory_order_relaxed);
     uint32_t number = atomic_load_explicit(&arena->drains, memory_order_relaxed) + 1;
     number += number == 0;
     atomic_store_explicit(&arena->drains, number, memory_order_relaxed);
@@ -155,15 +159,23 @@ static bool begin(struct bzd_arena *arena) {
     return true;
 }
 
-bool bzd_arena_begin_drain(struct bzd_arena *arena) {
+static bool try_to_begin(struct bzd_arena *arena, bool needs_ready) {
     if (bzd_arena_drain(arena) != 0)
         return true;
     if (!may_be_worth_it(arena) || arena->scarcity == BZD_NEARLY_FULL)
         return false;
     bzd_spin_mutex_acquire(&arena->mutex);
-    bool goes_on = bzd_arena_drain(arena) != 0 || (!has_pause(arena) && begin(arena));
+    bool goes_on = bzd_arena_drain(arena) != 0 || (!has_pause(arena) && begin(arena, needs_ready));
     bzd_spin_mutex_release(&arena->mutex);
     return goes_on;
+}
+
+bool bzd_arena_begin_drain(struct bzd_arena *arena) {
+    const bool goes_on = try_to_begin(arena, true);
+    if (goes_on || !bzd_arena_wants_region(arena))
+        return goes_on;
+    (void)bzd_arena_prepare(arena); /* If the system has no memory, a drain is needed all the more. */
+    return try_to_begin(arena, false);
 }
 
 void bzd_drain_end(struct bzd_arena *arena) {

@@ -65,14 +65,27 @@ Test(arena_drain, takes_no_new_blocks) {
     cr_assert(bzd_arena_is_valid(&arena));
 }
 
-/* The room that a drain takes away is made ready elsewhere before a writer needs it. */
-Test(arena_drain, has_the_next_region_ready) {
+static void thin_out_without_ready_region(void) {
     fill_and_thin_out();
     (void)bzd_arena_prepare(&arena);
     for (; arena.ready_count > 0; mem_env_advance_ms(env, 1000))
         (void)bzd_arena_trim(&arena);
+}
+
+Test(arena_drain, begins_although_no_region_can_be_mapped) {
+    thin_out_without_ready_region();
+    mem_env_fail(env, &(struct mem_env_fault){.call = MEM_CALL_MAP, .nth = 1});
+
     cr_assert(bzd_arena_begin_drain(&arena));
-    (void)bzd_arena_prepare(&arena);
+
+    cr_assert_eq(arena.ready_count, 0);
+    cr_assert(bzd_arena_is_valid(&arena));
+}
+
+/* The room that a drain takes away is made ready elsewhere before a writer needs it. */
+Test(arena_drain, has_the_next_region_ready) {
+    thin_out_without_ready_region();
+    cr_assert(bzd_arena_begin_drain(&arena));
     uint64_t maps = mem_env_calls(env, MEM_CALL_MAP);
 
     (void)alloc(2 * SIZE);
