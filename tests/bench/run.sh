@@ -12,7 +12,7 @@
 # --vectors approximate search beside hnswlib, three;
 # --tls the encrypted port beside that of Redis, three;
 # --sweep workloads of all command families beside Redis, five; --stock GET and SET under redis-benchmark, two;
-# --compression compressed values beside plain ones, three.
+# --compression compressed values beside plain ones, seven.
 # Nothing else should run on the machine; the tables say how much of the processors the measured threads really got.
 set -eu
 
