@@ -463,16 +463,20 @@ def never_reading_subscriber(server):
     reader.close()
 
 
-def soft_limit(server):
-    """Who is above the soft limit for longer than it says is closed, though nothing more is sent to it."""
+def soft_limit(server, limit=100000):
+    """A client that stays above the soft limit for too long is closed, although nothing more is sent to it."""
     publisher, deaf = Connection(server), Connection(server)
-    publisher.ask("CONFIG", "SET", "client-output-buffer-limit", "pubsub 0 100000 1")
+    publisher.ask("CONFIG", "SET", "client-output-buffer-limit", "pubsub 0 %d 1" % limit)
     deaf.ask("SUBSCRIBE", "flood")
-    payload = "x" * 1000000
-    while publisher.ask("PUBSUB", "NUMSUB", "flood") != [[b"flood", 0]]:
-        # What is left for the next turn is not what the socket does not take: it may be all gone a moment later.
-        if b" omem=0 " in publisher.ask("CLIENT", "LIST", "ID", deaf.number)[0]:
-            publisher.ask("PUBLISH", "flood", payload)
+
+    def is_closed():
+        # The kernel decides how much the socket takes, and when, so any number of bytes can be left unsent.
+        unsent = re.search(rb" omem=(\d+) ", publisher.ask("CLIENT", "LIST", "ID", deaf.number)[0])
+        if unsent and int(unsent[1]) <= limit:
+            publisher.ask("PUBLISH", "flood", "x" * (10 * limit))
+        return publisher.ask("PUBSUB", "NUMSUB", "flood") == [[b"flood", 0]]
+
+    wait_until(is_closed, "the client above the soft limit is closed")
     publisher.ask("CONFIG", "SET", "client-output-buffer-limit", "pubsub 32mb 8mb 60")
     publisher.close()
     deaf.close()
