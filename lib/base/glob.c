@@ -85,6 +85,48 @@ static enum bzd_glob_result only_stars(const struct pattern *pattern, size_t *st
     return at == pattern->end ? BZD_GLOB_MATCH : BZD_GLOB_MISMATCH;
 }
 
+static bool is_literal(uint8_t byte) {
+    return byte != '*' && byte != '?' && byte != '[' && byte != '\\';
+}
+
+/** Returns the first position at which the rest of a pattern after a star can begin, or else `end`. */
+static const uint8_t *next_candidate(const struct pattern *rest, const uint8_t *at, const uint8_t *end) {
+    if (rest->ignore_case || !is_literal(*rest->at))
+        return at;
+    const uint8_t *found = memchr(at, *rest->at, (size_t)(end - at));
+    return found != NULL ? found : end;
+}
+
+static enum bzd_glob_result compare_rest(struct pattern now, const uint8_t *at, const uint8_t *end,
+                                         size_t *steps) {
+    /* Behind the last star, and the first byte that star does not cover. Earlier stars need no second try: if
+     * the rest fails wherever the last star ends, covering more with an earlier one cannot help. */
+    struct pattern behind_star = now;
+    const uint8_t *star_end = NULL;
+
+    while (at < end) {
+        const uint8_t *from = now.at;
+        bool is_star = left(&now) > 0 && *from == '*';
+        bool fits = !is_star && left(&now) > 0 && take_one(&now, *at, *steps);
+        if (!use_steps(steps, from, now.at))
+            return BZD_GLOB_TOO_LONG;
+        if (is_star) {
+            if (++now.at == now.end)
+                return BZD_GLOB_MATCH;
+            behind_star = now;
+            star_end = at;
+        } else if (fits) {
+            at++;
+        } else if (star_end != NULL) {
+            now = behind_star;
+            at = star_end = next_candidate(&now, star_end + 1, end);
+        } else {
+            return BZD_GLOB_MISMATCH;
+        }
+    }
+    return only_stars(&now, steps);
+}
+
 enum bzd_glob_result bzd_glob_compare(struct bzd_slice pattern, struct bzd_slice text, bool ignore_case,
                                       size_t *steps) {
     /* Redis's matcher refuses the empty text unless the pattern is empty, and KEYS and SCAN take "*" for all.
@@ -99,42 +141,14 @@ enum bzd_glob_result bzd_glob_compare(struct bzd_slice pattern, struct bzd_slice
     const uint8_t *at = text.data;
     const uint8_t *end = at + text.size;
     struct pattern now = {pattern.data, (const uint8_t *)pattern.data + pattern.size, ignore_case};
-    /* Behind the last star, and the first byte that star does not cover. Earlier stars need no second try: if
-     * the rest fails wherever the last star ends, covering more with an earlier one cannot help. */
-    struct pattern behind_star = now;
-    const uint8_t *star_end = NULL;
-
-    while (at < end) {
-        const uint8_t *from = now.at;
-        bool is_star = left(&now) > 0 && *from == '*';
-        bool fits = !is_star && left(&now) > 0 && take_one(&now, *at, *steps);
-        if (!use_steps(steps, from, now.at))
-            return BZD_GLOB_TOO_LONG;
-        if (is_star) {
-            now.at++;
-            behind_star = now;
-            star_end = at;
-        } else if (fits) {
-            at++;
-        } else if (star_end != NULL) {
-            now = behind_star;
-            at = ++star_end;
-        } else {
+    /* Most patterns begin with literal bytes, and most texts fail at one of them. */
+    for (; !ignore_case && at < end && left(&now) > 0 && is_literal(*now.at); at++, now.at++)
+        if (*at != *now.at)
             return BZD_GLOB_MISMATCH;
-        }
-    }
-    return only_stars(&now, steps);
+    return compare_rest(now, at, end, steps);
 }
 
 bool bzd_glob_match(struct bzd_slice pattern, struct bzd_slice text) {
-    const uint8_t *wanted = pattern.data, *bytes = text.data;
     size_t steps = bzd_glob_steps(text.size);
-    /* Most keys of a scan fail at a literal byte near the start of the pattern. */
-    for (size_t i = 0; i < pattern.size && i < text.size; i++) {
-        if (wanted[i] == '*' || wanted[i] == '?' || wanted[i] == '[' || wanted[i] == '\\')
-            break;
-        if (wanted[i] != bytes[i])
-            return false;
-    }
     return bzd_glob_compare(pattern, text, false, &steps) == BZD_GLOB_MATCH;
 }

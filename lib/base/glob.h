@@ -5,7 +5,8 @@
  * `*` any bytes, `?` one byte, `[abc]` `[a-z]` `[^a]` one of a set, `\` takes the next byte literally.
  * Iterative, with one point of return: no recursion, whatever the pattern. Every byte of the pattern that is
  * looked at is a step, and steps are granted: patterns come from strangers, and a long one with many
- * repetitions would otherwise cost pattern size times text size.
+ * repetitions would otherwise cost pattern size times text size. The literal prefix of a pattern and the
+ * bytes that a star skips are read only once, so they need not count as steps.
  */
 #ifndef BZD_GLOB_H
 #define BZD_GLOB_H

@@ -203,3 +203,38 @@ Test(glob, steps_suffice) {
     cr_assert(bzd_glob_match(bzd_slice_of("a*[a-z]en?", 10), bzd_slice_of(text, sizeof text)));
     cr_assert(bzd_glob_match(bzd_slice_of(text, sizeof text), bzd_slice_of(text, sizeof text)));
 }
+
+Test(glob, a_star_skips_bytes_without_steps) {
+    static const char *const patterns[] = {"*", "aaa*", "*end", "a*en*"};
+    char text[1000];
+    memset(text, 'a', sizeof text);
+    memcpy(text + sizeof text - 3, "end", 3);
+    for (size_t i = 0; i < sizeof patterns / sizeof *patterns; i++) {
+        size_t steps = 10;
+        cr_assert_eq(bzd_glob_compare(bzd_slice_of(patterns[i], strlen(patterns[i])),
+                                      bzd_slice_of(text, sizeof text), false, &steps),
+                     BZD_GLOB_MATCH, "%s", patterns[i]);
+    }
+}
+
+/** Writes the text with this number in the list of all texts over an alphabet, which begins with the
+ * shortest. */
+static void spell(size_t number, const char *alphabet, char *text) {
+    for (const size_t base = strlen(alphabet); number > 0; number = (number - 1) / base)
+        *text++ = alphabet[(number - 1) % base];
+    *text = '\0';
+}
+
+/* A comparison that ignores case takes no shortcut for literal bytes, and these alphabets have only one case.
+ */
+Test(glob, shortcuts_change_no_result) {
+    char pattern[8], text[8];
+    for (size_t i = 0; i < 20000; i++) {
+        spell(i, "ab*?[]\\", pattern);
+        for (size_t j = 0; j < 121; j++) {
+            spell(j, "ab*", text);
+            if (compare(pattern, text, false) != compare(pattern, text, true))
+                cr_assert_fail("'%s' and '%s'", pattern, text);
+        }
+    }
+}
