@@ -124,6 +124,13 @@ bool bzd_place_match(struct bzd_place *place, unsigned index, uint32_t hash);
 bool bzd_place_find(struct bzd_place *place, const struct bzd_item *name, bool backwards, uint64_t *left);
 /** Returns the smallest hash of the next page, or 0 if this is the last page. */
 uint64_t bzd_place_next_hash(const struct bzd_place *place);
+
+/** Returns true if the parent of the page shows that the range of the page begins at this hash. */
+static inline bool bzd_place_page_begins_at(const struct bzd_place *place, uint32_t hash) {
+    const unsigned slot = place->depth > 0 ? place->slots[place->depth - 1] : 0;
+    return slot > 0 && place->nodes[place->depth - 1]->keys[slot] == hash;
+}
+
 uint64_t bzd_place_rank(const struct bzd_place *place);
 /** Returns true if a block on the path to the place has other owners. */
 bool bzd_place_is_shared(const struct bzd_place *place);
