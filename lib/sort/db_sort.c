@@ -281,9 +281,9 @@ static blitzdb_status select_and_deliver(struct sorter *sorter, blitzdb *source,
     const uint64_t count = options->limit != 0 && options->limit < left ? options->limit : left;
     blitzdb_range range = BLITZDB_RANGE_INIT;
     uint64_t first = options->offset;
-    if (sorter->keeps_order && type == BLITZDB_TYPE_SET) {
+    if (sorter->keeps_order && type == BLITZDB_TYPE_SET)
         choose_order_of_set(sorter, source, length);
-    } else if (sorter->keeps_order) { /* Only the elements that will be returned are read. */
+    if (sorter->keeps_order) { /* Only the elements that will be returned are read. */
         range.flags = sorter->is_descending ? BLITZDB_RANGE_REVERSE : 0;
         range.offset = first;
         range.limit = length = count;

@@ -66,6 +66,10 @@ Test(sort, keeps_the_order_of_the_collection) {
     cr_assert_str_eq(sorted("ids", WITH(.by = "nosort", .flags = BLITZDB_SORT_DESCENDING, .limit = 2)),
                      "1 10");
     cr_assert_str_eq(sorted("set", WITH(.flags = BLITZDB_SORT_NOSORT)), "2 10 1");
+    cr_assert_str_eq(sorted("set", WITH(.flags = BLITZDB_SORT_NOSORT, .offset = 1, .limit = 1)), "10");
+    cr_assert_str_eq(
+        sorted("set", WITH(.flags = BLITZDB_SORT_NOSORT, .intset_length_max = 3, .offset = 1, .limit = 1)),
+        "2");
     cr_assert_str_eq(sorted("set", WITH(.flags = BLITZDB_SORT_NOSORT, .intset_length_max = 3)), "1 2 10");
     cr_assert_str_eq(sorted("set", WITH(.flags = BLITZDB_SORT_NOSORT | BLITZDB_SORT_REPEATABLE)), "1 10 2");
 }
