@@ -7,9 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include <blitzdb/hash.h>
-
-#include "collections/call.h"
+#include "collections/db_collection_write.h"
 
 enum { DECIMAL_PLACES = 17 };
 
@@ -55,12 +53,11 @@ static void format(long double number, struct decimal_text *text) {
     }
 }
 
-/** Adds the call's delta to a stored text, which is NULL if there is none, and reports the sum. */
-static blitzdb_status add(const struct bzd_call *call, const struct bzd_slice *stored,
-                          struct decimal_text *sum) {
-    const struct decimal_results *results = call->results;
+/** Adds a delta to a stored text, which is NULL if there is none, and reports the sum. */
+static blitzdb_status add(const struct bzd_slice *stored, struct bzd_slice delta_text,
+                          struct decimal_text *sum, const struct decimal_results *results) {
     long double number = 0, delta;
-    if ((stored != NULL && !parse(*stored, &number)) || !parse(call->more, &delta))
+    if ((stored != NULL && !parse(*stored, &number)) || !parse(delta_text, &delta))
         return BLITZDB_NOT_A_NUMBER;
     if (!isfinite(number + delta))
         return BLITZDB_OUT_OF_RANGE;
@@ -77,7 +74,8 @@ static blitzdb_status run_on_string(const struct bzd_call *call, blitzdb *inside
     if (bzd_txn_key_is_collection(txn_key))
         return BLITZDB_WRONG_TYPE;
     struct decimal_text sum;
-    blitzdb_status status = add(call, txn_key->present ? &txn_key->now.value : NULL, &sum);
+    blitzdb_status status =
+        add(txn_key->present ? &txn_key->now.value : NULL, call->more, &sum, call->results);
     if (status != BLITZDB_OK)
         return status;
     return bzd_txn_set(bzd_call_txn(inside), txn_key, bzd_slice_of(sum.data, sum.size),
@@ -95,34 +93,36 @@ blitzdb_status blitzdb_increment_decimal(blitzdb *db, const void *key, size_t ke
     return status == BLITZDB_OK ? bzd_call_submit(&call, db) : status;
 }
 
-static blitzdb_status run_on_field(const struct bzd_call *call, blitzdb *inside) {
-    const blitzdb_key *key = &call->target;
-    const blitzdb_element *field = call->elements;
-    struct decimal_text text;
-    blitzdb_status status = blitzdb_hash_get(inside, key->data, key->size, field->data, field->size,
-                                             text.data, sizeof text.data, &text.size);
-    if (status == BLITZDB_OK)
-        status = add(call, &(struct bzd_slice){text.data, text.size}, &text);
-    else if (status == BLITZDB_NOT_FOUND)
-        status = add(call, NULL, &text);
+/** The request's only element has the name of the field, and the delta as its value. */
+static blitzdb_status run_on_field(struct bzd_editing *editing, const struct bzd_request *request) {
+    const blitzdb_element *field = request->elements;
+    struct bzd_found found;
+    struct decimal_text sum;
+    const blitzdb_element *old = bzd_editing_find(editing, bzd_element_name(field), &found);
+    const blitzdb_status status =
+        add(old != NULL ? &(struct bzd_slice){old->value, old->value_size} : NULL,
+            bzd_slice_of(field->value, field->value_size), &sum, request->results.user);
     if (status != BLITZDB_OK)
-        return status == BLITZDB_BUFFER_TOO_SMALL ? BLITZDB_NOT_A_NUMBER : status;
-    const blitzdb_element sum = {
-        .data = field->data, .size = field->size, .value = text.data, .value_size = text.size};
-    return blitzdb_collection_add(inside, key->data, key->size, BLITZDB_TYPE_HASH, 1, &sum,
-                                  BLITZDB_KEEP_EXPIRY, NULL);
+        return status;
+    const blitzdb_element element = {.data = field->data,
+                                     .size = field->size,
+                                     .value = sum.data,
+                                     .value_size = sum.size,
+                                     .expire_at_ms = old != NULL ? old->expire_at_ms : 0};
+    return bzd_put_element(editing, &element, old, &found, true);
 }
 
 blitzdb_status blitzdb_hash_increment_decimal(blitzdb *db, const void *key, size_t key_size,
                                               const void *field, size_t field_size, const void *delta,
                                               size_t delta_size, char *sum_out, size_t *sum_size_out) {
-    const struct bzd_call call = {.run = run_on_field,
-                                  .target = bzd_call_key(db, key, key_size),
-                                  .growth = key_size + field_size + sizeof(long double),
-                                  .more = {delta, delta_size},
-                                  .element_count = 1,
-                                  .elements = &(blitzdb_element){.data = field, .size = field_size},
-                                  .results = &(struct decimal_results){sum_out, sum_size_out}};
-    blitzdb_status status = bzd_check_bytes(delta, delta_size);
-    return status == BLITZDB_OK ? bzd_call_submit(&call, db) : status;
+    const blitzdb_element element = {
+        .data = field, .size = field_size, .value = delta, .value_size = delta_size};
+    const struct bzd_request request = {.run = run_on_field,
+                                        .type = BLITZDB_TYPE_HASH,
+                                        .grows = true,
+                                        .has_values = true,
+                                        .count = 1,
+                                        .elements = &element,
+                                        .results.user = &(struct decimal_results){sum_out, sum_size_out}};
+    return bzd_request_submit(&request, db, key, key_size);
 }

@@ -9,6 +9,7 @@ static blitzdb_status run_set_group(struct bzd_stream_update *update) {
     update->group.last_id =
         bzd_stream_update_has(update, BLITZDB_STREAM_AT_END) ? head.last_id : given->last_id;
     update->group.entries_read = is_too_high ? (int64_t)added : given->entries_read;
+    update->next_edit = BZD_THEN_NOTHING;
     bzd_stream_update_put_group(update);
     return BLITZDB_OK;
 }
