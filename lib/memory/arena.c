@@ -21,7 +21,7 @@ static unsigned spans_for(size_t size) {
 
 size_t bzd_arena_block_size(size_t size) {
     if (size <= SMALL_MAX)
-        return bzd_class_size(bzd_class_of(size));
+        return bzd_class_round_up(size);
     if (size <= RUN_MAX) /* the pages behind are not touched */
         return (size + BZD_PAGE_SIZE - 1) & ~(size_t)(BZD_PAGE_SIZE - 1);
     return bzd_region_large_size(size);

@@ -45,6 +45,14 @@ static inline size_t bzd_class_size(unsigned class_index) {
     return (size_t)(step % 32 + 33) << (4 + step / 32);
 }
 
+/** Returns bzd_class_size() of bzd_class_of() a size. It has no branches, which mixed sizes would mispredict.
+ */
+static inline size_t bzd_class_round_up(size_t size) {
+    const unsigned last = (unsigned)size - 1;
+    const unsigned step_mask = (UINT32_MAX >> 6 >> __builtin_clz(last | 1)) | 3 | (unsigned)(size > 128) << 2;
+    return (size_t)(last | step_mask) + 1;
+}
+
 /** Spans in a run of a class: as few as leave at most a 64th of a region unused when it is full of such runs,
  * or a 16th for the blocks of which few fit. */
 static inline unsigned bzd_class_spans(size_t block_size) {

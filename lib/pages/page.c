@@ -36,6 +36,15 @@ static inline size_t sum_of(const uint8_t *sizes, size_t count) {
     return (size_t)(sums * UINT64_C(0x0001000100010001) >> 48);
 }
 
+__attribute__((noinline)) size_t bzd_page_sum_bodies(const uint8_t *sizes, unsigned count) {
+    uint64_t sums = 0;
+    for (; count >= 8; count -= 8, sizes += 8)
+        sums += in_pairs(bzd_body_sizes(bzd_load_u64(sizes)));
+    for (; count > 0; count--)
+        sums += bzd_body_size(*sizes++);
+    return (size_t)(sums * UINT64_C(0x0001000100010001) >> 48);
+}
+
 const uint8_t *bzd_page_body(const struct bzd_page *page, unsigned index) {
     const uint8_t *sizes = bzd_page_sizes(page);
     const uint8_t *body = bzd_page_bodies(page), *end = page->bytes + page->head.size;
@@ -43,9 +52,7 @@ const uint8_t *bzd_page_body(const struct bzd_page *page, unsigned index) {
         return index == page->head.count ? end : end - bzd_body_size(sizes[index]);
     if ((page->head.flags & BZD_HAS_BLOBS) == 0)
         return body + sum_of(sizes, index);
-    for (unsigned i = 0; i < index; i++)
-        body += bzd_body_size(sizes[i]);
-    return body;
+    return body + bzd_page_sum_bodies(sizes, index);
 }
 
 void bzd_page_prefetch(const struct bzd_page *page) {
@@ -63,6 +70,14 @@ uint64_t bzd_page_bytes(const struct bzd_page *page) {
         if (sizes[i] == BZD_BLOB_MARK)
             bytes += bzd_arena_block_size(sizeof(struct bzd_head) + bzd_stub_size(body));
     return bytes;
+}
+
+unsigned bzd_page_count_blobs(const struct bzd_page *page) {
+    const uint8_t *sizes = bzd_page_sizes(page);
+    unsigned count = 0;
+    for (unsigned i = 0; i < page->head.count; i++)
+        count += sizes[i] == BZD_BLOB_MARK;
+    return count;
 }
 
 bool bzd_page_shares_blob(const struct bzd_heap *heap, const uint8_t *stub) {
@@ -251,16 +266,16 @@ blitzdb_status bzd_page_create_with(struct bzd_home home, unsigned flags, const 
     return BLITZDB_OK;
 }
 
-size_t bzd_item_size_in_page(const struct bzd_item *item, unsigned flags) {
+size_t bzd_item_weight(const struct bzd_item *item, unsigned flags, size_t blob_weight) {
     const size_t size = item->parts[0].size + item->parts[1].size + item->parts[2].size;
-    return index_size(flags) + (size < BZD_BLOB_MARK ? size : BZD_STUB_SIZE);
+    return index_size(flags) + (size < BZD_BLOB_MARK ? size : BZD_STUB_SIZE + blob_weight);
 }
 
 bzd_ref bzd_page_create_of(struct bzd_home home, unsigned flags, const struct bzd_item *items,
                            unsigned count) {
     size_t size = 0, at = count * index_size(flags);
     for (unsigned i = 0; i < count; i++)
-        size += bzd_item_size_in_page(&items[i], flags);
+        size += bzd_item_weight(&items[i], flags, 0);
     bzd_ref ref;
     struct bzd_page *page = allocate(home, size, &ref);
     if (page == NULL)

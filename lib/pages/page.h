@@ -50,6 +50,8 @@ const uint8_t *bzd_page_body(const struct bzd_page *page, unsigned index);
 void bzd_page_prefetch(const struct bzd_page *page);
 /** Returns the memory of a page, including its blobs. */
 uint64_t bzd_page_bytes(const struct bzd_page *page);
+/** Returns the bytes that the bodies with these size bytes take in their page, which may have blobs. */
+size_t bzd_page_sum_bodies(const uint8_t *sizes, unsigned count);
 /** Returns true if another page shares the blob that a stub refers to. */
 bool bzd_page_shares_blob(const struct bzd_heap *heap, const uint8_t *stub);
 /** Returns the memory of those blobs of a page that other pages share. */
@@ -65,8 +67,16 @@ blitzdb_status bzd_page_create_with(struct bzd_home home, unsigned flags, const 
 /** Makes a page of new items that have no deadline. Returns 0 if there is no memory. */
 bzd_ref bzd_page_create_of(struct bzd_home home, unsigned flags, const struct bzd_item *items,
                            unsigned count);
-/** Returns the bytes that an item adds to a page with these flags. */
-size_t bzd_item_size_in_page(const struct bzd_item *item, unsigned flags);
+/** Returns the bytes that an item adds to a page with these flags, plus `blob_weight` if it is a blob. */
+size_t bzd_item_weight(const struct bzd_item *item, unsigned flags, size_t blob_weight);
+/** Returns the number of items of a page that are blobs. */
+unsigned bzd_page_count_blobs(const struct bzd_page *page);
+
+/** Returns the sum of bzd_item_weight() over the items of a page. */
+static inline size_t bzd_page_weight(const struct bzd_page *page, size_t blob_weight) {
+    const bool has_blobs = (page->head.flags & BZD_HAS_BLOBS) != 0;
+    return page->head.size + (has_blobs ? bzd_page_count_blobs(page) * blob_weight : 0);
+}
 
 /* The following functions change a page that has a single owner, and may move it. */
 

@@ -247,20 +247,15 @@ static unsigned last_before(const struct bzd_heap *heap, const struct bzd_node *
 static inline size_t bytes_of_bodies(const uint8_t *sizes, unsigned count, bool has_blobs) {
     const uint64_t even = UINT64_C(0x00FF00FF00FF00FF);
     uint64_t sums = 0;
-    if (has_blobs) {
-        for (unsigned i = 0; i < count; i++) {
-            sums += bzd_body_size(sizes[i]);
-            /* The empty statement prevents vectorization, which does not pay for such short loops. */
-            __asm__("" : "+r"(sums));
-        }
-        return (size_t)sums;
-    }
+    if (has_blobs)
+        return bzd_page_sum_bodies(sizes, count);
     uint64_t word = count >= 8   ? bzd_load_u64(sizes)
                     : count == 4 ? bzd_load_u32(sizes)
                     : count == 2 ? bzd_load_u16(sizes)
                                  : *sizes;
     for (unsigned i = 8;; word = bzd_load_u64(sizes + i), i += 8) {
         sums += (word & even) + (word >> 8 & even);
+        /* The empty statement prevents vectorization, which does not pay for such short loops. */
         __asm__("" : "+r"(sums));
         if (i >= count)
             return (size_t)(sums * UINT64_C(0x0001000100010001) >> 48);
@@ -296,7 +291,9 @@ bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, co
     return index < count || bzd_place_turn_page(place, false);
 }
 
-uint64_t bzd_tree_count_before(const struct bzd_tree *tree, const struct bzd_bound *bound) {
+/* The comparisons take most of the time, so this function is compiled for size. */
+__attribute__((cold)) uint64_t bzd_tree_count_before(const struct bzd_tree *tree,
+                                                     const struct bzd_bound *bound) {
     struct bzd_place place;
     for (struct bzd_node *node = enter_root(&place, tree); node != NULL;)
         node = enter_child(&place, node, search_children(place.heap, node, 0, node->head.count - 1u, bound));

@@ -10,6 +10,11 @@ enum {
      * A hashed tree keeps its insertion order while it is a single page, and programs are used to that order.
      */
     ONLY_PAGE_BYTES = 16 * 1024,
+    /*
+     * A change of a page adds up the sizes of its blobs, and a copy retains each of them. A blob therefore
+     * counts as this many extra bytes, which leaves about 28 of them in PAGE_BYTES.
+     */
+    BLOB_WEIGHT = 60,
 };
 
 /** A new root has room for this many children. Its capacity doubles when it is full. */
@@ -152,15 +157,17 @@ struct half {
     uint64_t key;
 };
 
-size_t bzd_tree_page_bytes(const struct bzd_shape *shape, bool is_root, bool is_compact) {
+struct bzd_page_limit bzd_tree_page_limit(const struct bzd_shape *shape, bool is_root, bool is_compact) {
     if (shape->is_hashed && (is_root || is_compact))
-        return ONLY_PAGE_BYTES;
-    return shape->key == NULL || is_root ? ROW_PAGE_BYTES : PAGE_BYTES;
+        return (struct bzd_page_limit){ONLY_PAGE_BYTES, 0};
+    return (struct bzd_page_limit){shape->key == NULL || is_root ? ROW_PAGE_BYTES : PAGE_BYTES, BLOB_WEIGHT};
 }
 
 bool bzd_tree_page_is_full(const struct bzd_tree *tree, const struct bzd_place *place) {
-    size_t full = bzd_tree_page_bytes(tree->shape, place->depth == 0, bzd_page_is_compact(place->page));
-    return place->page->head.count == BZD_PAGE_ITEMS || place->page->head.size >= full;
+    const struct bzd_page_limit limit =
+        bzd_tree_page_limit(tree->shape, place->depth == 0, bzd_page_is_compact(place->page));
+    return place->page->head.count == BZD_PAGE_ITEMS ||
+           bzd_page_weight(place->page, limit.blob_weight) >= limit.full;
 }
 
 /**
@@ -327,11 +334,12 @@ bool bzd_tree_split(struct bzd_tree *tree, struct bzd_place *place) {
 /* -- Merging ----------------------------------------------------------------------------------------- */
 
 /** Returns how full a block is, in percent. */
-static unsigned fill_of(const struct bzd_head *head) {
+static unsigned fill_of(const void *block) {
+    const struct bzd_head *head = block;
     if ((head->flags & BZD_IS_NODE) != 0)
         return head->count * 100u / BZD_NODE_CHILDREN;
     unsigned by_count = head->count * 100u / BZD_PAGE_ITEMS;
-    unsigned by_size = head->size * 100u / PAGE_BYTES;
+    unsigned by_size = (unsigned)bzd_page_weight(block, BLOB_WEIGHT) * 100u / PAGE_BYTES;
     return by_count > by_size ? by_count : by_size;
 }
 

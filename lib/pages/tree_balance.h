@@ -33,8 +33,13 @@ void bzd_node_take_out(struct bzd_node *node, unsigned slot);
 /** Removes roots that have only one child, and shrinks a root that is mostly empty. The tree is not empty. */
 void bzd_tree_trim_root(struct bzd_tree *tree);
 
-/** Returns the size at which a page takes no further item. */
-size_t bzd_tree_page_bytes(const struct bzd_shape *shape, bool is_root, bool is_compact);
+/** A page is full when its bzd_page_weight() with this `blob_weight` reaches `full`. */
+struct bzd_page_limit {
+    size_t full, blob_weight;
+};
+
+/** Returns the limit of a page in a tree of this shape. */
+struct bzd_page_limit bzd_tree_page_limit(const struct bzd_shape *shape, bool is_root, bool is_compact);
 /** Returns true if the page of a place has to be split before it takes another item. */
 bool bzd_tree_page_is_full(const struct bzd_tree *tree, const struct bzd_place *place);
 /**

@@ -35,14 +35,15 @@ static unsigned gather(const struct load *load, struct page_items *page) {
     const struct bzd_item_source *source = load->source;
     const bool is_by_hash = load->tree->shape->is_hashed && !source->is_compact;
     unsigned border = 0; /* the last place at which the page may end */
-    const size_t full = bzd_tree_page_bytes(load->tree->shape, load->is_one_page, source->is_compact);
+    const struct bzd_page_limit limit =
+        bzd_tree_page_limit(load->tree->shape, load->is_one_page, source->is_compact);
     size_t size = load->is_one_page ? 0 : sizeof(struct bzd_page);
     for (unsigned i = 0; load->next + i < source->count; i++) {
         page->items[i] = source->at(source->user, load->next + i, page->scratch[i]);
         if (i == 0 || !is_by_hash || page->items[i].hash != page->items[i - 1].hash)
             border = i;
-        const size_t next_size = size + bzd_item_size_in_page(&page->items[i], page_flags(load));
-        if (i == BZD_PAGE_ITEMS || (border == i && (load->is_one_page ? size : next_size) >= full))
+        const size_t next_size = size + bzd_item_weight(&page->items[i], page_flags(load), limit.blob_weight);
+        if (i == BZD_PAGE_ITEMS || (border == i && (load->is_one_page ? size : next_size) >= limit.full))
             return border;
         size = next_size;
     }
@@ -118,13 +119,13 @@ static __attribute__((noinline)) blitzdb_status insert_run(struct bzd_tree *tree
     } else if ((most = source->seek(source->user, load->next, &place)) == 0) {
         return BLITZDB_NO_MEMORY;
     }
-    const size_t full = bzd_tree_page_bytes(tree->shape, place.depth == 0, false);
+    const struct bzd_page_limit limit = bzd_tree_page_limit(tree->shape, place.depth == 0, false);
     unsigned count = 1;
-    for (size_t size = place.page->head.size; count < most && place.page->head.count + count < BZD_PAGE_ITEMS;
-         count++) {
-        size += bzd_item_size_in_page(&items[count - 1], page_flags(load));
+    for (size_t size = bzd_page_weight(place.page, limit.blob_weight);
+         count < most && place.page->head.count + count < BZD_PAGE_ITEMS; count++) {
+        size += bzd_item_weight(&items[count - 1], page_flags(load), limit.blob_weight);
         items[count] = source->at(source->user, load->next + count, page.scratch[count]);
-        if (size >= full || items[count].hash > last_hash ||
+        if (size >= limit.full || items[count].hash > last_hash ||
             (items[count].hash < items->hash && place.depth > 0))
             break;
     }

@@ -428,3 +428,52 @@ Test(collection_load, combinations_agree_with_single_calls) {
         OK(del_text(db, "model"));
     }
 }
+
+static unsigned items_of_fullest_page(const char *key) {
+    const struct bzd_value value = value_of(key);
+    struct bzd_place place;
+    unsigned most = 0;
+    bzd_place_at_rank(&place, value.trees, 0);
+    do
+        most = place.page->head.count > most ? place.page->head.count : most;
+    while (bzd_place_turn_page(&place, false));
+    return most;
+}
+
+static void invent_blobs(size_t count) {
+    for (size_t i = 0; i < count; i++)
+        elements[i] = (blitzdb_element){names[i], (size_t)sprintf(names[i], "%0300zu", i),
+                                        .score = (double)(i * 89 % count)};
+}
+
+/* The cost of changing or copying a page grows with its blobs. Inserts, loads and merges must all limit them.
+ */
+Test(collection_load, a_page_holds_few_blobs) {
+    enum { COUNT = 2000, BLOBS_MAX = 30 };
+    static const size_t call_sizes[] = {1, COUNT / 4, COUNT};
+    invent_blobs(COUNT);
+    for (unsigned round = 0; round < 3 * 3; round++) {
+        const uint32_t type = HASH + round % 3;
+        const size_t size = call_sizes[round / 3];
+        for (size_t i = 0; i < COUNT; i += size)
+            OK(blitzdb_collection_add(db, T("c"), type, size, elements + i, 0, NULL));
+        cr_assert_leq(items_of_fullest_page("c"), BLOBS_MAX, "round %u", round);
+
+        for (size_t i = 0; i < COUNT / 2; i++)
+            OK(blitzdb_collection_remove(db, T("c"), type, 1, elements + i, NULL));
+        cr_assert_leq(items_of_fullest_page("c"), BLOBS_MAX, "round %u", round);
+        cr_assert_eq(length(db, "c"), COUNT / 2);
+        OK(del_text(db, "c"));
+    }
+}
+
+Test(collection_load, a_decimal_increment_copies_no_page) {
+    invent_blobs(1000);
+    OK(blitzdb_collection_add(db, T("c"), HASH, 1000, elements, 0, NULL));
+    OK(blitzdb_hash_increment_decimal(db, T("c"), T("sum"), T("1.5"), NULL, NULL));
+    blocks = 0;
+
+    OK(blitzdb_hash_increment_decimal(db, T("c"), T("sum"), T("1"), NULL, NULL));
+
+    cr_assert_eq(blocks, 0);
+}

@@ -3,6 +3,7 @@
 #include <stdio.h>
 
 #include "arena_fixture.h"
+#include "memory/arena_class.h"
 #include "memory/poison.h"
 #include "rng.h"
 
@@ -472,3 +473,9 @@ Test(arena, an_unmapped_region_is_not_poisoned) {
     cr_assert_null(__asan_region_is_poisoned(block, BZD_SPAN_SIZE));
 }
 #endif
+
+Test(arena, the_size_of_a_block_is_that_of_its_class) {
+    for (size_t size = 1; size <= BZD_CLASS_SIZE_MAX; size++)
+        if (bzd_arena_block_size(size) != bzd_class_size(bzd_class_of(size)))
+            cr_assert_fail("size %zu", size);
+}
