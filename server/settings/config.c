@@ -8,14 +8,14 @@
 #include "settings/config_inert.h"
 #include "settings/config_place.h"
 
-static bool takes_list(const struct bzs_setting *setting) {
+bool bzs_setting_takes_list(const struct bzs_setting *setting) {
     return setting->kind == BZS_WORDS || setting->kind == BZS_SAVE || setting->kind == BZS_LIMITS ||
            setting->kind == BZS_SHUTDOWN || setting->kind == BZS_PERCENTILES;
 }
 
 bool bzs_config_takes_list(const char *name) {
     const struct bzs_setting *setting = bzs_setting_find(name);
-    return setting != NULL && takes_list(setting);
+    return setting != NULL && bzs_setting_takes_list(setting);
 }
 
 /** Shows the right form to who wrote `port=1234`, and the right name to who mistyped it. */
@@ -111,7 +111,7 @@ static bool apply_default(struct bzs_config *config, const struct bzs_setting *s
                           const struct bzs_config_place *place) {
     char text[128];
     struct bzs_config_line line = {2, {setting->name, setting->fallback}};
-    if (takes_list(setting)) {
+    if (bzs_setting_takes_list(setting)) {
         int size = snprintf(text, sizeof(text), "%s %s", setting->name, setting->fallback);
         if (!bzs_config_split(place, text, text + size, &line))
             return false;
@@ -119,9 +119,13 @@ static bool apply_default(struct bzs_config *config, const struct bzs_setting *s
     return bzs_config_apply_setting(config, setting, place, &line);
 }
 
-bool bzs_config_init(struct bzs_config *config) {
+void bzs_config_init_empty(struct bzs_config *config) {
     *config = (struct bzs_config){.output_limits = {{0, 0, 0}}};
     pthread_mutex_init(&config->mutex, NULL);
+}
+
+bool bzs_config_init(struct bzs_config *config) {
+    bzs_config_init_empty(config);
     struct bzs_config_error error;
     struct bzs_config_place place = {.source = "default", .error = &error};
     for (size_t i = 0; i < bzs_setting_count; i++) {

@@ -276,6 +276,8 @@ struct bzs_config_error {
 
 /** Fills in the defaults; false if memory ran out. */
 bool bzs_config_init(struct bzs_config *config);
+/** Initializes a configuration without the defaults, so that all its values are zero. */
+void bzs_config_init_empty(struct bzs_config *config);
 void bzs_config_deinit(struct bzs_config *config);
 
 /**

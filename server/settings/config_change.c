@@ -99,7 +99,7 @@ static enum bzs_change_result stage(struct bzs_config_change *change, const stru
         else if (strcmp(value, path != NULL ? path : "") != 0)
             return refuse(change, "a client can only name the configured path, to have it read again");
     }
-    if (bzs_config_takes_list(setting->name) && setting->kind != BZS_WORDS &&
+    if (bzs_setting_takes_list(setting) && setting->kind != BZS_WORDS &&
         !bzs_config_split_list(&place, value, &line))
         return BZS_CHANGE_REFUSED;
     bool staged = bzs_config_apply_setting(&change->staged, setting, &place, &line);
@@ -151,8 +151,7 @@ enum bzs_change_result bzs_config_change_begin(struct bzs_config_change *change,
     change->config = config;
     change->count = 0;
     change->failed = 0;
-    if (!bzs_config_init(&change->staged))
-        return BZS_CHANGE_NO_MEMORY;
+    bzs_config_init_empty(&change->staged);
     for (unsigned step = 0; step < STEP_COUNT && result == BZS_CHANGE_OK; step++) {
         for (size_t i = 0; i < count && result == BZS_CHANGE_OK; i++) {
             change->failed = i;

@@ -137,6 +137,9 @@ static inline bool bzs_config_is_client(const struct bzs_config_place *place) {
 }
 
 /** True for a setting that takes any number of words. */
+bool bzs_setting_takes_list(const struct bzs_setting *setting);
+
+/** Works like bzs_setting_takes_list() for a name, which may be unknown. */
 bool bzs_config_takes_list(const char *name);
 
 /** Replaces a text by a copy, by NULL if it is empty. */

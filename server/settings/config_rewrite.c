@@ -64,7 +64,7 @@ static void put_setting(struct rewriting *rewriting, const struct bzs_setting *s
     if (setting->kind == BZS_SAVE && rewriting->has_include && value[0] != '\0')
         fputs("save \"\"\n", rewriting->out); /* The lines would add to those of an included file. */
     fprintf(rewriting->out, "%s ", setting->name);
-    if (bzs_config_takes_list(setting->name) && setting->kind != BZS_WORDS && value[0] != '\0')
+    if (bzs_setting_takes_list(setting) && setting->kind != BZS_WORDS && value[0] != '\0')
         fputs(value, rewriting->out); /* numbers and names: nothing to quote */
     else
         put_word(rewriting->out, value);

@@ -217,7 +217,7 @@ static bool set_secret_hash(struct bzs_config *config, const struct bzs_setting 
 bool bzs_config_apply_setting(struct bzs_config *config, const struct bzs_setting *setting,
                               const struct bzs_config_place *place, const struct bzs_config_line *line) {
     bool takes_words = setting->kind == BZS_WORDS;
-    if (bzs_config_takes_list(setting->name) && !takes_words)
+    if (bzs_setting_takes_list(setting) && !takes_words)
         return bzs_config_apply_list(config, setting, place, line);
     if (takes_words ? line->count == 1 : line->count != 2)
         return bzs_config_refuse(place, "'%s' takes %s", setting->name,
