@@ -1,6 +1,7 @@
 #include "commands/long.h"
 
 #include "catalog/key_search.h"
+#include "commands/data.h"
 
 /* The numbers of bytes that cost about as much as one element: in arguments, and in a stored string. */
 enum { ARGUMENT_BYTES = 16, STRING_BYTES = 64 };
@@ -46,6 +47,65 @@ static bool has_many_lookups(const struct bzs_call *call, bool uses_smallest) {
 
 bool bzs_long_intersection(const struct bzs_call *call) {
     return has_many_lookups(call, true);
+}
+
+/** Random members of the first source of an intersection, which are looked up in the other sources. */
+struct sample {
+    int64_t size; /**< the most members that are drawn */
+    blitzdb *const *sources;
+    size_t source_count;
+    unsigned common; /**< the number of members that all sources have */
+};
+
+enum { SAMPLE_SIZE_MAX = 128, SAMPLE_COMMON = 3, SAMPLE_SOURCES_MAX = 16 };
+
+static int note_presence(void *is_present, const blitzdb_element *member) {
+    *(bool *)is_present = member != NULL;
+    return 0;
+}
+
+static int look_up_sampled(void *user, const blitzdb_element *member) {
+    struct sample *sample = user;
+    bool is_present = true;
+    for (size_t i = 1; i < sample->source_count && is_present; i++)
+        if (blitzdb_collection_find(sample->sources[i], NULL, 0, BLITZDB_TYPE_NONE, 1, member, note_presence,
+                                    &is_present) != BLITZDB_OK)
+            return 1;
+    sample->common += is_present;
+    return sample->common == SAMPLE_COMMON;
+}
+
+static blitzdb_status draw_sample(void *user, size_t count, blitzdb *const sources[], blitzdb *result) {
+    struct sample *sample = user;
+    (void)result;
+    sample->sources = sources;
+    sample->source_count = count;
+    return blitzdb_collection_sample(sources[0], NULL, 0, BLITZDB_TYPE_NONE, -sample->size, look_up_sampled,
+                                     sample, NULL);
+}
+
+/**
+ * Returns true if an intersection is likely to reach its limit within ::BZS_LONG_ELEMENTS lookups. It walks
+ * its smallest source, in which common members are at least as frequent as in the first one.
+ */
+static bool reaches_limit_early(const struct bzs_call *call, size_t count, int64_t limit) {
+    const int64_t tries_per_common = BZS_LONG_ELEMENTS / (int64_t)count / limit;
+    struct sample sample = {.size = tries_per_common < SAMPLE_SIZE_MAX ? tries_per_common : SAMPLE_SIZE_MAX};
+    blitzdb_key sources[SAMPLE_SOURCES_MAX];
+    if (count > SAMPLE_SOURCES_MAX || sample.size < SAMPLE_COMMON)
+        return false;
+    for (size_t i = 0; i < count; i++)
+        sources[i] = bzs_data_key(call, 2 + i);
+    return blitzdb_derive(call->db, count, sources, NULL, draw_sample, &sample, NULL) == BLITZDB_OK &&
+           sample.common == SAMPLE_COMMON;
+}
+
+bool bzs_long_intersection_count(const struct bzs_call *call) {
+    int64_t count = 0, limit = 0;
+    const bool has_limit = bzs_parse_integer(call->argv[1], &count) && count > 0 &&
+                           count == (int64_t)call->argc - 4 &&
+                           bzs_parse_integer(call->argv[call->argc - 1], &limit) && limit > 0;
+    return bzs_long_intersection(call) && !(has_limit && reaches_limit_early(call, (size_t)count, limit));
 }
 
 bool bzs_long_difference(const struct bzs_call *call) {

@@ -23,6 +23,12 @@ bool bzs_long_keys(const struct bzs_call *call);
 /** Works like bzs_long_keys() for an intersection, which looks up only the members of its smallest key. */
 bool bzs_long_intersection(const struct bzs_call *call);
 
+/**
+ * Works like bzs_long_intersection() for `numkeys key... [LIMIT limit]`. The call is short if random samples
+ * show that common members are frequent enough to reach the limit early.
+ */
+bool bzs_long_intersection_count(const struct bzs_call *call);
+
 /** Works like bzs_long_keys() for a difference, which looks up only the members of its first key. */
 bool bzs_long_difference(const struct bzs_call *call);
 

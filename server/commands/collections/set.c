@@ -329,7 +329,7 @@ const struct bzs_command bzs_commands_set[] = {
      .arguments = "destination:key *key:key#1"},
     {.name = "sintercard",
      .handler = run_sintercard,
-     .is_long = bzs_long_intersection,
+     .is_long = bzs_long_intersection_count,
      .arity = -3,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1, .is_counted = true}},

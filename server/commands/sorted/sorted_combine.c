@@ -195,7 +195,7 @@ const struct bzs_command bzs_commands_sorted_combine[] = {
      .history = "8.8.0 AGGREGATE COUNT"},
     {.name = "zintercard",
      .handler = run_zintercard,
-     .is_long = bzs_long_intersection,
+     .is_long = bzs_long_intersection_count,
      .arity = -3,
      .flags = BZS_READONLY,
      .keys = {{BZS_RO | BZS_ACCESS, .first = 1, .is_counted = true}},

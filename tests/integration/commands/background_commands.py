@@ -404,6 +404,24 @@ def small_limits_on_large_keys(stage):
     same([client.read() for client in waiting], [None, LONG[:1], LONG, 1, [None] * 4000])
 
 
+def limited_intersections(stage):
+    """Counting up to a limit needs no pool thread if common members are frequent."""
+    for key in ("set", "twin"):
+        stage.own.ask("SADD", key, *LONG)
+    stage.own.ask("SADD", "apart", *range(len(LONG)))
+    stage.own.ask("RPUSH", "list", *LONG)
+    stage.own.ask("ZUNIONSTORE", "sorted", 1, "set")
+    with stage.pool_held():
+        waiting = [send(stage.client(), line) for line in (
+            "SINTERCARD 3 set twin apart LIMIT 1", "SINTERCARD 2 set twin LIMIT 4000", "ZINTERCARD 2 set sorted LIMIT 0")]
+        same(stage.run("SINTERCARD 2 set twin LIMIT 5"), 5)
+        same(stage.run("ZINTERCARD 3 sorted set twin LIMIT 100"), 100)
+        expect(all(is_silent(client) for client in waiting), "long counts wait for the pool")
+    same([client.read() for client in waiting], [0, 4000, len(LONG)])
+    for keys in ("set list", "list set", "set sorted"):
+        expect("WRONGTYPE" in str(stage.run("SINTERCARD 2 %s LIMIT 1" % keys)), "sampling hides no wrong type")
+
+
 def queued_at_shutdown(stage):
     """Writes that have not begun when the last worker ends are still executed and stored."""
     stage.fill()
@@ -445,6 +463,7 @@ IN_ONE_THREAD = [
     gone_while_queued,
     little_work_on_large_keys,
     small_limits_on_large_keys,
+    limited_intersections,
     queued_at_shutdown,
 ]
 
