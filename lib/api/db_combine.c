@@ -113,18 +113,20 @@ static int show_all(const struct bzd_value *value, blitzdb_element_fn see, void 
  * scattered runs, because the common members often have similar scores, and may all come late.
  */
 static int sift_all(struct combining *job) {
-    /* The prime exceeds the number of runs, so `i * prime % runs` visits each run once. */
-    const uint64_t prime = 2654435761;
     const struct bzd_value *value = job->sources->value;
     const uint64_t count = bzd_value_count(value);
     const bool scatters = job->options.limit != 0 && job->see == NULL && job->options.target == NULL &&
                           value->type == &bzd_type_sorted_set;
     const uint64_t length = scatters ? SCATTERED_RUN : count + 1, runs = (count + length - 1) / length;
     int answer = 0;
-    for (uint64_t i = 0; i < runs && answer == 0; i++) {
-        struct bzd_rank_range run = {.rank = i * prime % runs * length};
-        run.count = count - run.rank < length ? count - run.rank : length;
-        answer = bzd_rank_range_show(value, &run, sift, job);
+    /* Each pass takes the runs halfway between those of the earlier passes, so no large gap stays unvisited.
+     */
+    for (uint64_t gap = UINT64_C(1) << (63 - __builtin_clzll(runs | 1)); gap > 0; gap /= 2) {
+        for (uint64_t i = gap - 1; i < runs && answer == 0; i += 2 * gap) {
+            struct bzd_rank_range run = {.rank = i * length};
+            run.count = count - run.rank < length ? count - run.rank : length;
+            answer = bzd_rank_range_show(value, &run, sift, job);
+        }
     }
     return answer;
 }

@@ -96,6 +96,21 @@ Test(db_combine, reaches_the_limit_of_a_count_early) {
     cr_assert_eq(searches, 4 * MEMBER_COUNT + 1);
 }
 
+/* The server relies on this when it runs such a count on a worker. The last quarter of the members is common.
+ */
+Test(db_combine, reaches_the_limit_early_at_every_size) {
+    for (unsigned size = 1280; size < 3200; size += 64) {
+        cr_assert_eq(blitzdb_flush_all(db), BLITZDB_OK);
+        fill(1, 0, size);
+        fill(3, size - size / 4, 2 * size);
+
+        cr_assert_eq(count_common(1), 1);
+        cr_assert_leq(searches, 8 * 64, "%u members", size);
+        cr_assert_eq(count_common(UINT32_MAX), size / 4);
+        cr_assert_eq(searches, size);
+    }
+}
+
 static uint64_t entry_bytes(void) {
     blitzdb_stats_info stats = BLITZDB_STATS_INFO_INIT;
     cr_assert_eq(blitzdb_stats(db, &stats), BLITZDB_OK);
