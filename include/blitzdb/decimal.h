@@ -55,7 +55,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_increment_decimal(blitzdb *
  * @brief Adds to the number in a field of a hash, and keeps its expiry (Redis HINCRBYFLOAT). An absent field
  * counts as 0.
  *
- * @param[in] db the database handle.
+ * @param[in] db any handle, including that of a value.
  * @param[in] key,key_size the key: 0 to 512 MiB, used during the call only; NULL only with 0.
  * @param[in] field,field_size the field: 0 to 512 MiB; NULL only with 0.
  * @param[in] delta,delta_size the number to add, as text that strtold() reads completely in the C locale.

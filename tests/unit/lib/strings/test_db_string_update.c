@@ -55,6 +55,18 @@ Test(string_update, decimal_sums_are_written_as_in_redis) {
     cr_assert_str_eq(get_text(db, "k"), "-100");
 }
 
+Test(string_update, a_value_takes_decimal_increments_of_its_fields) {
+    char sum[BLITZDB_DECIMAL_SIZE_MAX] = "";
+    blitzdb_value *value;
+    OK(blitzdb_value_create(db, &value));
+
+    OK(blitzdb_hash_increment_decimal(blitzdb_value_handle(value), NULL, 0, T("f"), T("1"), NULL, NULL));
+    OK(blitzdb_hash_increment_decimal(blitzdb_value_handle(value), NULL, 0, T("f"), T("0.5"), sum, NULL));
+
+    cr_assert_str_eq(sum, "1.5");
+    blitzdb_value_destroy(value);
+}
+
 /* A condition is evaluated at the commit, where it can undo the whole batch. */
 Test(string_update, a_batch_takes_the_writes) {
     blitzdb_batch *batch;
