@@ -45,7 +45,9 @@ static inline size_t bzd_class_size(unsigned class_index) {
     return (size_t)(step % 32 + 33) << (4 + step / 32);
 }
 
-/** Returns bzd_class_size() of bzd_class_of() a size. It has no branches, which mixed sizes would mispredict.
+/**
+ * Rounds a size from 1 to ::BZD_CLASS_SIZE_MAX up to the size of its class, by the steps in the table above.
+ * The function has no branches, because mixed sizes would mispredict them.
  */
 static inline size_t bzd_class_round_up(size_t size) {
     const unsigned last = (unsigned)size - 1;

@@ -127,8 +127,8 @@ static uint32_t pause_after(const struct bzd_arena *arena) {
 }
 
 /**
- * Starts a drain in the next window, and returns true if there is something to do in it. With
- * `needs_ready`, it only asks for a ready region instead if there is none.
+ * Starts a drain in the next window, and returns true if there is something to do in it. If
+ * `needs_ready` is set and no region is ready, the call requests a region and starts no drain.
  */
 static bool begin(struct bzd_arena *arena, bool needs_ready) {
     if (arena->index_end < 2 || arena->is_evacuating)

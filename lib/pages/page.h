@@ -50,7 +50,7 @@ const uint8_t *bzd_page_body(const struct bzd_page *page, unsigned index);
 void bzd_page_prefetch(const struct bzd_page *page);
 /** Returns the memory of a page, including its blobs. */
 uint64_t bzd_page_bytes(const struct bzd_page *page);
-/** Returns the bytes that the bodies with these size bytes take in their page, which may have blobs. */
+/** Returns the sum of bzd_body_size() over `count` size bytes of a page. */
 size_t bzd_page_sum_bodies(const uint8_t *sizes, unsigned count);
 /** Returns true if another page shares the blob that a stub refers to. */
 bool bzd_page_shares_blob(const struct bzd_heap *heap, const uint8_t *stub);

@@ -57,6 +57,7 @@ struct sample {
     unsigned common; /**< the number of members that all sources have */
 };
 
+/* A sample must find SAMPLE_COMMON common members in as many tries as the call can afford for finding one. */
 enum { SAMPLE_SIZE_MAX = 128, SAMPLE_COMMON = 3, SAMPLE_SOURCES_MAX = 16 };
 
 static int note_presence(void *is_present, const blitzdb_element *member) {
@@ -85,8 +86,9 @@ static blitzdb_status draw_sample(void *user, size_t count, blitzdb *const sourc
 }
 
 /**
- * Returns true if an intersection is likely to reach its limit within ::BZS_LONG_ELEMENTS lookups. It walks
- * its smallest source, in which common members are at least as frequent as in the first one.
+ * Returns true if an intersection is likely to reach its limit within ::BZS_LONG_ELEMENTS lookups. A sample
+ * predicts this because blitzdb_combine() visits the members of the smallest source in a scattered order.
+ * Common members are at least as frequent there as in the first source, which is sampled.
  */
 static bool reaches_limit_early(const struct bzs_call *call, size_t count, int64_t limit) {
     const int64_t tries_per_common = BZS_LONG_ELEMENTS / (int64_t)count / limit;
