@@ -57,7 +57,7 @@ struct sample {
     unsigned common; /**< the number of members that all sources have */
 };
 
-/* A sample must find SAMPLE_COMMON common members in as many tries as the call can afford for finding one. */
+/* A sample must contain SAMPLE_COMMON common members, so that one lucky draw does not decide. */
 enum { SAMPLE_SIZE_MAX = 128, SAMPLE_COMMON = 3, SAMPLE_SOURCES_MAX = 16 };
 
 static int note_presence(void *is_present, const blitzdb_element *member) {
