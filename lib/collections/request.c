@@ -256,8 +256,9 @@ static __attribute__((cold)) blitzdb_status keep_move(const struct bzd_request *
     return db->scope->keep_call(db->scope->batch, &call);
 }
 
-static blitzdb_status move_in_scope(const struct bzd_request *take, const struct bzd_request *put,
-                                    const blitzdb *db, struct bzd_slice key, struct bzd_slice to) {
+static __attribute__((cold)) blitzdb_status move_in_scope(const struct bzd_request *take,
+                                                          const struct bzd_request *put, const blitzdb *db,
+                                                          struct bzd_slice key, struct bzd_slice to) {
     if (db->scope->batch != NULL)
         return keep_move(take, put, db, key, to);
     const struct bzd_subject from = {.txn = db->scope->txn,

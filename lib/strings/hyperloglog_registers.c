@@ -140,7 +140,7 @@ static void count_values(const uint8_t *registers, unsigned counts_out[64]) {
         counts_out[value] = tables[0][value] + tables[1][value] + tables[2][value] + tables[3][value];
 }
 
-int64_t bzd_hll_registers_estimate(const uint8_t *registers) {
+__attribute__((cold)) int64_t bzd_hll_registers_estimate(const uint8_t *registers) {
     const double m = BLITZDB_HYPERLOGLOG_REGISTERS, log_of_2 = 0.693147180559945309417;
     unsigned counts[64];
     count_values(registers, counts);

@@ -167,7 +167,7 @@ static bool split_bucket(struct bzd_table *table) {
 }
 
 /** Merges the last bucket into the one it was split from; false: no memory. */
-static bool merge_bucket(struct bzd_table *table) {
+static __attribute__((cold)) bool merge_bucket(struct bzd_table *table) {
     if (table->entry_count > BZD_BUCKET_SLOTS && bzd_overflow_reserve(table, MERGE_NODES) != BLITZDB_OK)
         return false;
     uint32_t high = table->bucket_count - 1;
