@@ -3,6 +3,13 @@
 
 #include <math.h>
 
+bool bzd_conditions_allow(unsigned flags, const blitzdb_element *old, double score) {
+    if (old == NULL)
+        return (flags & BLITZDB_ONLY_EXISTING) == 0;
+    return (flags & BLITZDB_ONLY_NEW) == 0 && ((flags & BLITZDB_ONLY_GREATER) == 0 || score > old->score) &&
+           ((flags & BLITZDB_ONLY_LESS) == 0 || score < old->score);
+}
+
 blitzdb_status bzd_put_element(struct bzd_editing *editing, const blitzdb_element *element,
                                const blitzdb_element *old, struct bzd_found *found, bool is_last) {
     if (isnan(element->score))
@@ -10,19 +17,19 @@ blitzdb_status bzd_put_element(struct bzd_editing *editing, const blitzdb_elemen
     if (element->expire_at_ms > BLITZDB_EXPIRE_MAX_MS)
         return BLITZDB_OUT_OF_RANGE;
     if (element->expire_at_ms != 0 && element->expire_at_ms <= bzd_editing_now_ms(editing))
-        return bzd_editing_remove(editing, bzd_element_name(element), is_last);
+        return editing->puts != NULL ? BLITZDB_BUSY
+                                     : bzd_editing_remove(editing, bzd_element_name(element), is_last);
     if (old != NULL && (editing->value.type->parts & BZD_PART_VALUE) == 0 && old->score == element->score)
         return BLITZDB_OK;
     if (old == NULL && (editing->value.type->parts & BZD_PART_EXPIRY) != 0)
         editing->expired_fields += found->is_there;
     editing->outcome.added += old == NULL;
     editing->outcome.updated += old != NULL;
-    return bzd_editing_apply(editing, &(struct bzd_edit){.kind = BZD_EDIT_PUT, .element = *element}, found,
-                             is_last);
+    return bzd_apply_put(editing, &(struct bzd_edit){.kind = BZD_EDIT_PUT, .element = *element}, found,
+                         is_last);
 }
 
-static inline blitzdb_status add_one(struct bzd_editing *editing, const struct bzd_request *request,
-                                     size_t index) {
+static blitzdb_status add_one(struct bzd_editing *editing, const struct bzd_request *request, size_t index) {
     const struct bzd_type *type = editing->value.type;
     blitzdb_element element = bzd_element_with_parts(&request->elements[index], type->parts);
     struct bzd_found found;
@@ -37,13 +44,20 @@ static inline blitzdb_status add_one(struct bzd_editing *editing, const struct b
     return bzd_put_element(editing, &element, old, &found, index + 1 == request->count);
 }
 
+static blitzdb_status add_each(struct bzd_editing *editing, const struct bzd_request *request) {
+    blitzdb_status status = BLITZDB_OK;
+    for (size_t i = 0; i < request->count && status == BLITZDB_OK; i++)
+        status = add_one(editing, request, i);
+    return status;
+}
+
 blitzdb_status bzd_run_add(struct bzd_editing *editing, const struct bzd_request *request) {
-    struct bzd_load load = {.elements = request->elements, .count = request->count};
-    blitzdb_status status = request->count > 1
-                                ? bzd_put_in_place(editing, request->elements, request->count, request->flags)
-                                : BLITZDB_BUSY;
+    if (request->count == 1)
+        return add_one(editing, request, 0);
+    blitzdb_status status = bzd_put_in_place(editing, request, add_each);
     if (status != BLITZDB_BUSY)
         return status;
+    struct bzd_load load = {.elements = request->elements, .count = request->count};
     status = BLITZDB_OK;
     if (request->count > 1 && (request->flags & BLITZDB_ONLY_EXISTING) == 0)
         status = bzd_editing_load(editing, &load);

@@ -8,6 +8,12 @@
 #include "collections/put_in_place.h"
 #include "collections/request.h"
 
+/**
+ * Returns true if the ::blitzdb_element_flags let an element with this score replace `old`, which may be
+ * NULL.
+ */
+bool bzd_conditions_allow(unsigned flags, const blitzdb_element *old, double score);
+
 /** Puts an element where bzd_editing_find() has found `old`, and counts it in the outcome. */
 blitzdb_status bzd_put_element(struct bzd_editing *editing, const blitzdb_element *element,
                                const blitzdb_element *old, struct bzd_found *found, bool is_last);

@@ -114,14 +114,14 @@ static blitzdb_status put_expiry(struct bzd_editing *editing, const blitzdb_elem
     if (editing->subject.txn != NULL)
         bzd_txn_need_format(editing->subject.txn, BLITZDB_FORMAT_PARTIAL_WRITES);
     editing->outcome.updated++;
-    return bzd_editing_apply(editing, &edit, found, is_last);
+    return bzd_apply_put(editing, &edit, found, is_last);
 }
 
 /**
  * Changes the expiry of fields, and passes each field to the request's `see`. If `see` is NULL, the request's
  * `user` is the array of results.
  */
-static blitzdb_status run_expire_at(struct bzd_editing *editing, const struct bzd_request *request) {
+static blitzdb_status expire_each(struct bzd_editing *editing, const struct bzd_request *request) {
     const blitzdb_element_fn see = request->results.see;
     int32_t *results = see == NULL ? request->results.user : NULL;
     int64_t at_ms = deadline_of(editing, request->number, request->flags);
@@ -145,6 +145,13 @@ static blitzdb_status run_expire_at(struct bzd_editing *editing, const struct bz
                      : bzd_put_element(editing, &element, old, &found, is_last);
     }
     return status;
+}
+
+/** An attempt in place may have to be repeated, but `see` must be called only once for each field. */
+static blitzdb_status run_expire_at(struct bzd_editing *editing, const struct bzd_request *request) {
+    const blitzdb_status status =
+        request->results.see == NULL ? bzd_put_in_place(editing, request, expire_each) : BLITZDB_BUSY;
+    return status == BLITZDB_BUSY ? expire_each(editing, request) : status;
 }
 
 blitzdb_status blitzdb_hash_expire_at(blitzdb *db, const void *key, size_t key_size, size_t count,
@@ -200,7 +207,7 @@ static bool all_are_allowed(struct bzd_editing *editing, const struct bzd_reques
     return true;
 }
 
-static blitzdb_status run_set_and_expire(struct bzd_editing *editing, const struct bzd_request *request) {
+static blitzdb_status set_and_expire_each(struct bzd_editing *editing, const struct bzd_request *request) {
     const int64_t at_ms = deadline_of(editing, request->number, request->flags >> EXPIRE_FLAGS_SHIFT);
     blitzdb_status status = all_are_allowed(editing, request) ? BLITZDB_OK : BLITZDB_CONDITION_FAILED;
     for (size_t i = 0; i < request->count && status == BLITZDB_OK; i++) {
@@ -213,6 +220,11 @@ static blitzdb_status run_set_and_expire(struct bzd_editing *editing, const stru
         status = bzd_put_element(editing, &field, old, &found, i + 1 == request->count);
     }
     return status;
+}
+
+static blitzdb_status run_set_and_expire(struct bzd_editing *editing, const struct bzd_request *request) {
+    const blitzdb_status status = bzd_put_in_place(editing, request, set_and_expire_each);
+    return status == BLITZDB_BUSY ? set_and_expire_each(editing, request) : status;
 }
 
 blitzdb_status blitzdb_hash_set_and_expire(blitzdb *db, const void *key, size_t key_size, size_t count,

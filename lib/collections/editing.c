@@ -11,6 +11,7 @@ blitzdb_status bzd_editing_begin(struct bzd_editing *editing, struct bzd_subject
     editing->subject = subject;
     editing->core = subject.txn != NULL ? subject.txn->core : subject.keyless->handle.core;
     editing->has_read_view = false;
+    editing->puts = NULL;
     editing->ways = editing->piggyback_count = editing->expired_fields = 0;
     editing->edits = (struct bzd_buffer){.env = &editing->core->env};
     editing->taken = (struct bzd_buffer){.env = &editing->core->env};
@@ -42,9 +43,8 @@ const blitzdb_element *bzd_editing_find(struct bzd_editing *editing, struct bzd_
     return element;
 }
 
-/** Appends an edit to a buffer that uses `room` for as long as that is large enough. */
-static __attribute__((noinline)) blitzdb_status
-append_edit(struct bzd_buffer *buffer, uint8_t room[BZD_EDITING_ROOM], const struct bzd_edit *edit) {
+__attribute__((noinline)) blitzdb_status
+bzd_editing_append(struct bzd_buffer *buffer, uint8_t room[BZD_EDITING_ROOM], const struct bzd_edit *edit) {
     const size_t size_max =
         buffer->size + BZD_EDIT_NUMBERS_MAX + edit->element.size + edit->element.value_size;
     if (buffer->data == NULL && size_max <= BZD_EDITING_ROOM) {
@@ -61,7 +61,7 @@ append_edit(struct bzd_buffer *buffer, uint8_t room[BZD_EDITING_ROOM], const str
 }
 
 blitzdb_status bzd_editing_keep_edit(struct bzd_editing *editing, const struct bzd_edit *edit) {
-    return append_edit(&editing->taken, editing->taken_room, edit);
+    return bzd_editing_append(&editing->taken, editing->taken_room, edit);
 }
 
 int bzd_editing_keep(void *editing, const blitzdb_element *element) {
@@ -95,15 +95,19 @@ static inline bool may_edit_in_place(const struct bzd_editing *editing) {
             (subject->is_all && !bzd_txn_key_is_guarded(subject->txn_key, editing->value.type->number)));
 }
 
-/*
- * An optimistic transaction can roll back only an edit of a single element. Likewise, a read view of the
- * database is charged for the pages of only one edit in place.
- */
+/* A read view of the database is charged for the pages of only one edit in place. */
 bool bzd_editing_allows_in_place(const struct bzd_editing *editing) {
     const struct bzd_subject *subject = &editing->subject;
-    return may_edit_in_place(editing) &&
-           (subject->txn == NULL || subject->txn_key->staged != 0 ||
-            (!bzd_is_optimistic(subject->txn->db) && !bzd_shard_has_views(subject->txn_key->shard)));
+    return may_edit_in_place(editing) && (subject->txn == NULL || subject->txn_key->staged != 0 ||
+                                          !bzd_shard_has_views(subject->txn_key->shard));
+}
+
+/** Returns true if several edits may be made in place without bzd_editing_prepare(), which an optimistic
+ * transaction needs for its rollback. */
+static __attribute__((cold)) bool allows_unprepared_edits(const struct bzd_editing *editing) {
+    const struct bzd_subject *subject = &editing->subject;
+    return bzd_editing_allows_in_place(editing) &&
+           (subject->txn == NULL || subject->txn_key->staged != 0 || !bzd_is_optimistic(subject->txn->db));
 }
 
 /** Returns true if a CUT of several elements leaves some, and cannot fail. */
@@ -112,7 +116,7 @@ static __attribute__((cold)) bool can_cut_in_place(const struct bzd_editing *edi
     const struct bzd_value *value = &editing->value;
     const bool is_sorted_set = value->type == &bzd_type_sorted_set;
     return (is_sorted_set || value->type == &bzd_type_list) && cut->count <= BZD_FEW_ELEMENTS &&
-           cut->count < bzd_value_count(value) && bzd_editing_allows_in_place(editing) &&
+           cut->count < bzd_value_count(value) && allows_unprepared_edits(editing) &&
            bzd_tree_owns_range(value->trees, cut->rank, cut->count) &&
            (!is_sorted_set || bzd_sorted_set_owns_names(value->trees, cut->rank, cut->count));
 }
@@ -155,9 +159,9 @@ static blitzdb_status apply_piggybacks(struct bzd_editing *editing) {
 
 static __attribute__((noinline)) blitzdb_status log_edits(struct bzd_editing *editing,
                                                           const struct bzd_edit *edit) {
-    blitzdb_status status = append_edit(&editing->edits, editing->edits_room, edit);
+    blitzdb_status status = bzd_editing_append(&editing->edits, editing->edits_room, edit);
     for (unsigned i = 0; i < editing->piggyback_count && status == BLITZDB_OK; i++)
-        status = append_edit(&editing->edits, editing->edits_room, &editing->piggybacks[i]);
+        status = bzd_editing_append(&editing->edits, editing->edits_room, &editing->piggybacks[i]);
     return status;
 }
 
@@ -165,8 +169,14 @@ static bool is_logged(const struct bzd_editing *editing) {
     return editing->subject.txn != NULL && editing->core->logging;
 }
 
-blitzdb_status bzd_editing_log(struct bzd_editing *editing, const struct bzd_edit *edit) {
-    return is_logged(editing) ? log_edits(editing, edit) : BLITZDB_OK;
+__attribute__((cold)) blitzdb_status
+bzd_editing_prepare(struct bzd_editing *editing, const struct bzd_edit *edit, const struct bzd_found *found) {
+    const struct bzd_subject *subject = &editing->subject;
+    if (is_logged(editing) && log_edits(editing, edit) != BLITZDB_OK)
+        return BLITZDB_NO_MEMORY;
+    return subject->txn != NULL
+               ? bzd_txn_prepare_edit(subject->txn, subject->txn_key, &editing->value, edit, found)
+               : BLITZDB_OK;
 }
 
 __attribute__((noinline)) blitzdb_status bzd_editing_begin_in_place(struct bzd_editing *editing,
@@ -252,7 +262,7 @@ static __attribute__((cold)) blitzdb_status record_load(struct bzd_editing *edit
         const struct bzd_edit edit = {.kind = is_at_head ? BZD_EDIT_INSERT : BZD_EDIT_PUT,
                                       .element = bzd_element_with_parts(element, editing->value.type->parts)};
         if (bzd_load_has_taken(load, i))
-            status = append_edit(&editing->edits, editing->edits_room, &edit);
+            status = bzd_editing_append(&editing->edits, editing->edits_room, &edit);
     }
     return status;
 }
@@ -266,7 +276,7 @@ __attribute__((cold)) blitzdb_status bzd_editing_load(struct bzd_editing *editin
         return BLITZDB_NO_MEMORY;
     editing->ways += load->taken;
     editing->outcome.added += load->taken;
-    if (load->taken < load->count || !bzd_editing_allows_in_place(editing)) {
+    if (load->taken < load->count || !allows_unprepared_edits(editing)) {
         take_read_view(editing);
         return bzd_value_load(&editing->value, load);
     }
@@ -291,27 +301,30 @@ blitzdb_status bzd_editing_remove(struct bzd_editing *editing, struct bzd_slice 
 
 /**
  * Logs the removal of the names that exist, and returns NOT_FOUND if there is none, or BUSY if a page is
- * shared. A name that is given twice is logged twice, which is harmless, because a replay skips names that do
- * not exist.
+ * shared or a field has expired. A name that is given twice is logged twice, which is harmless, because a
+ * replay skips names that do not exist.
  */
 static __attribute__((cold)) blitzdb_status log_removals(struct bzd_editing *editing,
                                                          const blitzdb_element names[], size_t count) {
     const struct bzd_value *value = &editing->value;
     blitzdb_status status = BLITZDB_NOT_FOUND;
-    for (size_t i = 0; i < count && status != BLITZDB_NO_MEMORY; i++) {
+    for (size_t i = 0; i < count; i++) {
         const struct bzd_edit edit = removal_of(names[i].data, names[i].size);
         struct bzd_found found;
-        if (!bzd_value_can_apply(value, &edit, &found))
+        const bool is_live = bzd_editing_find(editing, bzd_element_name(&names[i]), &found) != NULL;
+        if (!found.is_there)
             continue;
-        if (bzd_place_is_shared(&found.places[0]) ||
+        /* This comes first, because it may share the pages with the rollback state. */
+        if ((status = bzd_editing_prepare(editing, &edit, &found)) != BLITZDB_OK)
+            return status;
+        if (!is_live || bzd_place_is_shared(&found.places[0]) ||
             (value->trees[1].root != 0 && bzd_place_is_shared(&found.places[1])))
             return BLITZDB_BUSY;
-        status = bzd_editing_log(editing, &edit);
     }
     return status;
 }
 
-/** Searches for each name twice, which is cheaper than copying nodes. Returns BUSY if a page is shared. */
+/** Searches for each name twice, which is cheaper than copying nodes. It may return BUSY. */
 static __attribute__((cold)) blitzdb_status remove_in_place(struct bzd_editing *editing,
                                                             const blitzdb_element names[], size_t count) {
     struct bzd_value *value = &editing->value;
@@ -334,10 +347,8 @@ blitzdb_status bzd_editing_remove_all(struct bzd_editing *editing, const blitzdb
                                       size_t count) {
     /* If many names share each page, copying the pages costs less than searching twice. */
     enum { ELEMENTS_FOR_NAME = 32 };
-    const struct bzd_value *value = &editing->value;
     blitzdb_status status = BLITZDB_BUSY;
-    if (count > 1 && count < bzd_value_count(value) / ELEMENTS_FOR_NAME && !bzd_value_has_deadlines(value) &&
-        bzd_editing_allows_in_place(editing))
+    if (count > 1 && count < length_of(editing) / ELEMENTS_FOR_NAME && bzd_editing_allows_in_place(editing))
         status = remove_in_place(editing, names, count);
     if (status != BLITZDB_BUSY)
         return status;
@@ -348,12 +359,12 @@ blitzdb_status bzd_editing_remove_all(struct bzd_editing *editing, const blitzdb
     return status;
 }
 
-blitzdb_status bzd_editing_remove_ranks(struct bzd_editing *editing, const uint32_t ranks[], size_t count,
-                                        bool is_last) {
+__attribute__((cold)) blitzdb_status
+bzd_editing_remove_ranks(struct bzd_editing *editing, const uint32_t ranks[], size_t count, bool is_last) {
     struct bzd_tree *tree = editing->value.trees;
     struct bzd_place place;
     struct bzd_record record;
-    bool is_in_place = is_last && bzd_editing_allows_in_place(editing);
+    bool is_in_place = is_last && allows_unprepared_edits(editing);
     blitzdb_status status = BLITZDB_OK;
     for (size_t i = 0; i < count && status == BLITZDB_OK; i++) {
         struct bzd_decoded member;

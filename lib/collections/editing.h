@@ -36,6 +36,7 @@ struct bzd_editing {
     struct bzd_buffer taken;
     uint64_t ways;           /**< the number of paths from a root to a page that the edits may have copied */
     uint32_t expired_fields; /**< the expired fields that the edits have overwritten or dropped */
+    struct bzd_puts *puts;   /**< NULL except during bzd_put_in_place() */
     unsigned piggyback_count;
     struct bzd_edit piggybacks[BZD_PIGGYBACKS_MAX];
     blitzdb_outcome outcome;
@@ -55,6 +56,9 @@ blitzdb_status bzd_editing_begin(struct bzd_editing *editing, struct bzd_subject
 int64_t bzd_editing_now_ms(struct bzd_editing *editing);
 /** Returns the time to record in a stream. It is the real time even in a section that replays changes. */
 int64_t bzd_editing_timestamp_ms(struct bzd_editing *editing);
+/** Appends an edit to a buffer that uses `room` for as long as that is large enough. */
+blitzdb_status bzd_editing_append(struct bzd_buffer *buffer, uint8_t room[BZD_EDITING_ROOM],
+                                  const struct bzd_edit *edit);
 /** Searches for a name. Returns its element, or NULL if it is absent or has expired. */
 const blitzdb_element *bzd_editing_find(struct bzd_editing *editing, struct bzd_slice name,
                                         struct bzd_found *found_out);
@@ -118,10 +122,13 @@ static inline void bzd_editing_free_taken(struct bzd_editing *editing) {
 
 /* The steps of several edits in place, which must be the only edits of a call */
 
-/** Returns true if the collection may be edited in place. The caller must make its edits atomic. */
+/** Returns true if the collection may be edited in place. The caller must make its edits atomic, and call
+ * bzd_editing_prepare() before each. */
 bool bzd_editing_allows_in_place(const struct bzd_editing *editing);
-/** Adds an edit to `edits` if they are logged, without applying it. It may return NO_MEMORY. */
-blitzdb_status bzd_editing_log(struct bzd_editing *editing, const struct bzd_edit *edit);
+/** Records an edit of a named element for the log and for a rollback, without applying it. It may return
+ * NO_MEMORY. */
+blitzdb_status bzd_editing_prepare(struct bzd_editing *editing, const struct bzd_edit *edit,
+                                   const struct bzd_found *found);
 /** Adds an edit to `taken`. It may return NO_MEMORY. */
 blitzdb_status bzd_editing_keep_edit(struct bzd_editing *editing, const struct bzd_edit *edit);
 /** Reserves room for the record of the edits, if they are logged. */

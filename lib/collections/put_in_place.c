@@ -1,137 +1,196 @@
 #include "collections/put_in_place.h"
 
+#include "types/type_hash.h"
 #include "types/type_sorted_set.h"
 
 enum { PUTS_MAX = 128 };
 
-bool bzd_conditions_allow(unsigned flags, const blitzdb_element *old, double score) {
-    if (old == NULL)
-        return (flags & BLITZDB_ONLY_EXISTING) == 0;
-    return (flags & BLITZDB_ONLY_NEW) == 0 && ((flags & BLITZDB_ONLY_GREATER) == 0 || score > old->score) &&
-           ((flags & BLITZDB_ONLY_LESS) == 0 || score < old->score);
-}
+/** A blob that no page refers to. It holds the old or the new version of a field of a hash. */
+struct held_blob {
+    uint8_t stub[BZD_STUB_SIZE];
+    bool is_old;
+};
 
-/** The state of several PUTs that are made in place. */
-struct putting {
-    unsigned flags;
-    size_t count, added; /**< the PUTs that change something, and those of them that add an element */
-    size_t unfinished_count;
-    uint32_t hashes[PUTS_MAX];
-    /**
-     * The PUTs that still have to shorten a value or to remove an old score. That needs no memory, but
-     * undoing it might, so it waits until nothing else can fail.
+/** A member of a sorted set that is in the ordered tree with both its old and its new score. */
+struct score_change {
+    struct bzd_slice name;
+    double old_score, new_score;
+};
+
+/** The state of the edits that are made in place. The edits that undo them are in the editing's `taken`. */
+struct bzd_puts {
+    size_t count, unfinished_count;
+    bool has_record; /**< Room for `record` has been reserved in the log. */
+    struct bzd_record record;
+    /** The PUTs that shrink a page. They wait until nothing can fail, because undoing them might need memory.
      */
-    struct unfinished {
-        const blitzdb_element *element;
-        double old_score;
+    struct bzd_buffer deferred;
+    uint8_t deferred_room[BZD_EDITING_ROOM];
+    uint32_t hashes[PUTS_MAX];
+    union unfinished {
+        struct held_blob blob;
+        struct score_change score;
     } unfinished[PUTS_MAX];
 };
 
-/**
- * Logs a PUT, and does the part of it that may fail. The reverse edit of a finished PUT is kept in `taken`.
- * It returns BUSY if the name may be a repeat, if a replacement may involve a blob, or if the element has an
- * expiry or a NaN score.
- */
-static blitzdb_status begin_put(struct bzd_editing *editing, struct putting *putting,
-                                const blitzdb_element *element) {
-    enum { REPLACED_SIZE_MAX = BZD_BLOB_MARK - 15 }; /* An item has up to 13 bytes besides name and value. */
-    struct bzd_value *value = &editing->value;
-    const struct bzd_edit edit = {.kind = BZD_EDIT_PUT,
-                                  .element = bzd_element_with_parts(element, value->type->parts)};
-    struct bzd_found found;
-    const blitzdb_element *old = bzd_editing_find(editing, bzd_element_name(element), &found);
-    const bool has_value = (value->type->parts & BZD_PART_VALUE) != 0;
-    if (edit.element.expire_at_ms != 0 || __builtin_isnan(edit.element.score))
-        return BLITZDB_BUSY;
-    for (size_t i = 0; i < putting->count; i++)
-        if (putting->hashes[i] == found.hash)
-            return BLITZDB_BUSY;
-    if (!bzd_conditions_allow(putting->flags, old, edit.element.score) ||
-        (old != NULL && !has_value && old->score == edit.element.score))
-        return BLITZDB_OK;
-    if (old != NULL && (old->size + old->value_size > REPLACED_SIZE_MAX ||
-                        old->size + edit.element.value_size > REPLACED_SIZE_MAX))
-        return BLITZDB_BUSY;
-    putting->hashes[putting->count++] = found.hash;
-    putting->added += old == NULL;
-    if (bzd_editing_log(editing, &edit) != BLITZDB_OK)
-        return BLITZDB_NO_MEMORY;
-    blitzdb_status status;
-    if (old != NULL && (!has_value || element->value_size < old->value_size)) {
-        putting->unfinished[putting->unfinished_count] = (struct unfinished){element, old->score};
-        status = has_value ? bzd_tree_own(value->trees, found.places)
-                           : bzd_sorted_set_begin_change(value->trees, element, &found);
-        putting->unfinished_count += status == BLITZDB_OK;
-        return status;
+/** Applies an edit at once, and keeps the edit that undoes it. */
+static blitzdb_status apply_with_undo(struct bzd_editing *editing, const struct bzd_edit *edit,
+                                      struct bzd_found *found) {
+    struct bzd_edit reverse = {.kind = BZD_EDIT_REMOVE,
+                               .element = {.data = edit->element.data, .size = edit->element.size}};
+    if (found->is_there) {
+        reverse.kind = edit->kind;
+        reverse.element.expire_at_ms = found->it.element.expire_at_ms;
+        if (edit->kind == BZD_EDIT_PUT)
+            reverse.element = found->it.element;
     }
-    const struct bzd_edit reverse = {
-        .kind = old != NULL ? BZD_EDIT_PUT : BZD_EDIT_REMOVE,
-        .element = old != NULL ? *old : (blitzdb_element){.data = element->data, .size = element->size}};
     const size_t taken_size = editing->taken.size;
-    status = bzd_editing_keep_edit(editing, &reverse);
+    blitzdb_status status = bzd_editing_keep_edit(editing, &reverse);
     if (status == BLITZDB_OK)
-        status = value->type->apply(value->trees, &edit, &found);
+        status = editing->value.type->apply(editing->value.trees, edit, found);
     if (status != BLITZDB_OK)
         editing->taken.size = taken_size;
     return status;
 }
 
-/** Finishes all PUTs, or undoes them. Neither needs memory. */
-static void end_puts(struct bzd_editing *editing, const struct putting *putting, bool is_undone) {
-    struct bzd_value *value = &editing->value;
-    if (is_undone)
-        (void)bzd_value_apply(value, bzd_slice_of(editing->taken.data, editing->taken.size));
-    for (size_t i = 0; i < putting->unfinished_count; i++) {
-        const struct unfinished *put = &putting->unfinished[i];
-        const struct bzd_edit edit = {.kind = BZD_EDIT_PUT, .element = *put->element};
-        struct bzd_found found;
-        if (value->type == &bzd_type_sorted_set)
-            bzd_sorted_set_end_change(value->trees, put->element, put->old_score, is_undone);
-        else if (!is_undone && bzd_value_can_apply(value, &edit, &found))
-            (void)value->type->apply(value->trees, &edit, &found);
-    }
+static void release_blob(const struct bzd_tree *tree, const struct held_blob *blob) {
+    bzd_heap_release_blobs(tree->home.heap, &(uint8_t){BZD_BLOB_MARK}, 1, blob->stub);
 }
 
-/** Returns true if a collection finds its names by their hashes, and its elements do not expire. */
+/** Begins to replace a field of a hash. The page changes at once, unless it would shrink. */
+static blitzdb_status begin_replacement(struct bzd_editing *editing, const struct bzd_edit *edit,
+                                        struct bzd_found *found) {
+    struct bzd_puts *puts = editing->puts;
+    struct bzd_tree *tree = editing->value.trees;
+    struct bzd_place *place = found->places;
+    struct held_blob *blob = &puts->unfinished[puts->unfinished_count].blob;
+    uint8_t front[BZD_FRONT_SIZE];
+    const struct bzd_item item = bzd_type_hash_item(&edit->element, front);
+    const uint8_t old_size = bzd_page_sizes(place->page)[place->index], new_size = bzd_item_size_byte(&item);
+    blitzdb_status status;
+    blob->is_old = bzd_body_size(new_size) >= bzd_body_size(old_size);
+    if (blob->is_old) {
+        if (old_size != BZD_BLOB_MARK)
+            return apply_with_undo(editing, edit, found);
+        memcpy(blob->stub, bzd_page_body(place->page, place->index), BZD_STUB_SIZE);
+        bzd_heap_retain(place->heap, bzd_stub_ref(blob->stub));
+        status = bzd_type_hash.apply(tree, edit, found);
+    } else if (new_size != BZD_BLOB_MARK) {
+        status = bzd_editing_append(&puts->deferred, puts->deferred_room, edit);
+        return status == BLITZDB_OK ? bzd_tree_own(tree, place) : status;
+    } else if (bzd_item_assemble(tree->home, &item, blob->stub, &(struct bzd_cell){0})) {
+        status = bzd_tree_own(tree, place);
+    } else {
+        return BLITZDB_NO_MEMORY;
+    }
+    if (status == BLITZDB_OK)
+        puts->unfinished_count++;
+    else
+        release_blob(tree, blob);
+    return status;
+}
+
+/** Puts a held blob into the page of its field if that version is to stay, and otherwise releases it. */
+static void end_replacement(struct bzd_tree *tree, const struct held_blob *blob, bool is_undone) {
+    struct bzd_decoded field;
+    struct bzd_found found;
+    if (blob->is_old != is_undone) {
+        release_blob(tree, blob);
+        return;
+    }
+    bzd_type_hash.decode(bzd_cell_bytes(tree->home.heap, blob->stub, BZD_BLOB_MARK), &field);
+    bzd_type_hash.find(tree, bzd_element_name(&field.element), &found);
+    const struct bzd_item item = {
+        .stub = blob->stub, .hash = found.hash, .deadline_ms = field.element.expire_at_ms};
+    (void)bzd_tree_replace(tree, found.places, &item);
+}
+
+blitzdb_status bzd_put_reversibly(struct bzd_editing *editing, const struct bzd_edit *edit,
+                                  struct bzd_found *found, bool is_last) {
+    struct bzd_puts *puts = editing->puts;
+    for (size_t i = 0; i < puts->count; i++)
+        if (puts->hashes[i] == found->hash)
+            return BLITZDB_BUSY;
+    puts->hashes[puts->count++] = found->hash;
+    blitzdb_status status = bzd_editing_prepare(editing, edit, found);
+    if (status != BLITZDB_OK)
+        return status;
+    if (is_last) { /* Nothing can fail after this edit, so it is never undone. */
+        status = bzd_editing_begin_in_place(editing, &puts->record);
+        puts->has_record = true;
+        return status == BLITZDB_OK ? editing->value.type->apply(editing->value.trees, edit, found) : status;
+    }
+    if (!found->is_there || edit->kind == BZD_EDIT_EXPIRE)
+        return apply_with_undo(editing, edit, found);
+    if (editing->value.type == &bzd_type_hash)
+        return begin_replacement(editing, edit, found);
+    puts->unfinished[puts->unfinished_count].score =
+        (struct score_change){bzd_element_name(&edit->element), found->it.element.score, edit->element.score};
+    status = bzd_sorted_set_begin_change(editing->value.trees, &edit->element, found);
+    puts->unfinished_count += status == BLITZDB_OK;
+    return status;
+}
+
+/** Finishes all edits, or undoes them. Neither needs memory. */
+static void end_puts(struct bzd_editing *editing, struct bzd_puts *puts, bool is_undone) {
+    struct bzd_value *value = &editing->value;
+    const struct bzd_buffer *edits = is_undone ? &editing->taken : &puts->deferred;
+    (void)bzd_value_apply(value, bzd_slice_of(edits->data, edits->size));
+    for (size_t i = 0; i < puts->unfinished_count; i++) {
+        const struct score_change *change = &puts->unfinished[i].score;
+        if (value->type == &bzd_type_hash)
+            end_replacement(value->trees, &puts->unfinished[i].blob, is_undone);
+        else
+            bzd_sorted_set_end_change(value->trees, change->name, change->old_score, change->new_score,
+                                      is_undone);
+    }
+    editing->taken.size = 0;
+    if (puts->deferred.data != puts->deferred_room)
+        bzd_buffer_deinit(&puts->deferred);
+}
+
+/** Returns true if a collection finds its names by their hashes. */
 static bool is_plainly_hashed(const struct bzd_value *value) {
     return value->trees[1].root != 0
                ? value->type == &bzd_type_sorted_set
                : value->trees->shape->starts_compact && !bzd_tree_is_compact(value->trees) &&
-                     !bzd_tree_is_intset(value->trees) && !bzd_value_has_deadlines(value);
+                     !bzd_tree_is_intset(value->trees);
 }
 
-blitzdb_status bzd_put_in_place(struct bzd_editing *editing, const blitzdb_element elements[], size_t count,
-                                unsigned flags) {
+static bool suits_request(struct bzd_editing *editing, const struct bzd_request *request) {
     /* If many elements share each page, copying or loading the pages costs less. */
-    enum { ELEMENTS_FOR_PUT = 8, FEW_MEMBERS = 16 };
-    if (count > PUTS_MAX || count > bzd_value_count(&editing->value) / ELEMENTS_FOR_PUT ||
-        !is_plainly_hashed(&editing->value) || !bzd_editing_allows_in_place(editing))
-        return BLITZDB_BUSY;
+    enum { ELEMENTS_FOR_PUT = 8, FEW_PUTS = 4, FEW_MEMBERS = 16 };
+    const size_t count = request->count;
+    struct bzd_found found;
+    if (count < 2 || count > PUTS_MAX || !bzd_editing_allows_in_place(editing) ||
+        count > FEW_PUTS + bzd_value_count(&editing->value) / ELEMENTS_FOR_PUT ||
+        !is_plainly_hashed(&editing->value))
+        return false;
     /* If the first of many members is new, all probably are, and may be neighbours. That suits a bulk load.
      */
-    struct bzd_found found;
-    if (count > FEW_MEMBERS && editing->value.type == &bzd_type_sorted_set &&
-        bzd_editing_find(editing, bzd_element_name(elements), &found) == NULL)
+    return count <= FEW_MEMBERS || editing->value.type != &bzd_type_sorted_set ||
+           bzd_editing_find(editing, bzd_element_name(request->elements), &found) != NULL;
+}
+
+blitzdb_status bzd_put_in_place(struct bzd_editing *editing, const struct bzd_request *request,
+                                blitzdb_status (*run)(struct bzd_editing *, const struct bzd_request *)) {
+    struct bzd_puts puts; /* It is not zeroed, because that would be slow. */
+    if (!suits_request(editing, request))
         return BLITZDB_BUSY;
-    struct putting putting; /* It is not zeroed, because that would be slow. */
-    struct bzd_record record;
-    blitzdb_status status = BLITZDB_OK;
-    putting.flags = flags;
-    putting.count = putting.added = putting.unfinished_count = 0;
-    for (size_t i = 0; i < count && status == BLITZDB_OK; i++)
-        status = begin_put(editing, &putting, &elements[i]);
-    if (putting.count == 0)
+    puts.count = puts.unfinished_count = 0;
+    puts.deferred = (struct bzd_buffer){.env = editing->edits.env};
+    puts.has_record = false;
+    editing->puts = &puts;
+    blitzdb_status status = run(editing, request);
+    editing->puts = NULL;
+    if (puts.count == 0)
         return status;
+    if (status == BLITZDB_OK && !puts.has_record)
+        status = bzd_editing_begin_in_place(editing, &puts.record);
+    end_puts(editing, &puts, status != BLITZDB_OK);
     if (status == BLITZDB_OK)
-        status = bzd_editing_begin_in_place(editing, &record);
-    end_puts(editing, &putting, status != BLITZDB_OK);
-    editing->taken.size = 0;
-    if (status == BLITZDB_OK) {
-        editing->ways += 4 * putting.count; /* A new score takes the most paths, up to four. */
-        editing->outcome.added = putting.added;
-        editing->outcome.updated = putting.count - putting.added;
-    } else {
-        editing->edits.size = 0;
-    }
-    return bzd_editing_end_in_place(editing, &record, status);
+        editing->ways += 4 * puts.count; /* A new score takes the most paths, up to four. */
+    else
+        editing->edits.size = editing->outcome.added = editing->outcome.updated = editing->expired_fields = 0;
+    return bzd_editing_end_in_place(editing, &puts.record, status);
 }

@@ -60,13 +60,13 @@ void bzd_page_prefetch(const struct bzd_page *page) {
         bzd_prefetch(page->bytes + at);
 }
 
-uint64_t bzd_page_bytes(const struct bzd_page *page) {
+uint64_t bzd_page_bytes_with(const struct bzd_page *page, unsigned index, unsigned count) {
     uint64_t bytes = page->block_size;
     if ((page->head.flags & BZD_HAS_BLOBS) == 0)
         return bytes;
     const uint8_t *sizes = bzd_page_sizes(page);
-    const uint8_t *body = bzd_page_bodies(page);
-    for (unsigned i = 0; i < page->head.count; body += bzd_body_size(sizes[i++]))
+    const uint8_t *body = bzd_page_bodies(page) + bzd_page_sum_bodies(sizes, index);
+    for (unsigned i = index; i < index + count; body += bzd_body_size(sizes[i++]))
         if (sizes[i] == BZD_BLOB_MARK)
             bytes += bzd_arena_block_size(sizeof(struct bzd_head) + bzd_stub_size(body));
     return bytes;
@@ -228,15 +228,10 @@ static inline void concatenate(const struct bzd_item *item, uint8_t *to) {
             memcpy(to, item->parts[i].data, item->parts[i].size);
 }
 
-/**
- * Concatenates the parts of an item in `body`, or in a blob whose stub it writes to `body`. Returns false if
- * there is no memory.
- */
-static bool assemble(struct bzd_home home, const struct bzd_item *item, uint8_t *body,
-                     struct bzd_cell *cell_out) {
+bool bzd_item_assemble(struct bzd_home home, const struct bzd_item *item, uint8_t *body,
+                       struct bzd_cell *cell_out) {
     size_t size = item->parts[0].size + item->parts[1].size + item->parts[2].size;
-    *cell_out =
-        (struct bzd_cell){body, size < BZD_BLOB_MARK ? (uint8_t)size : BZD_BLOB_MARK, (uint8_t)item->hash};
+    *cell_out = (struct bzd_cell){body, bzd_item_size_byte(item), (uint8_t)item->hash};
     if (size >= BZD_BLOB_MARK) {
         bzd_ref ref;
         struct bzd_head *blob = bzd_heap_alloc_blob(home.heap, home.arena, size, &ref);
@@ -253,7 +248,7 @@ blitzdb_status bzd_page_create_with(struct bzd_home home, unsigned flags, const 
                                     bzd_ref *ref_out) {
     uint8_t body[BZD_BLOB_MARK];
     struct bzd_cell cell;
-    if (!assemble(home, item, body, &cell))
+    if (!bzd_item_assemble(home, item, body, &cell))
         return BLITZDB_NO_MEMORY;
     const size_t size = index_size(flags) + bzd_body_size(cell.size);
     struct bzd_page *page = allocate(home, size + item->room, ref_out);
@@ -283,7 +278,7 @@ bzd_ref bzd_page_create_of(struct bzd_home home, unsigned flags, const struct bz
     write_head(page, flags, count, size);
     for (unsigned i = 0; i < count; i++) {
         struct bzd_cell cell;
-        if (!assemble(home, &items[i], page->bytes + at, &cell)) {
+        if (!bzd_item_assemble(home, &items[i], page->bytes + at, &cell)) {
             bzd_heap_release_blobs(home.heap, bzd_page_sizes(page), i, bzd_page_bodies(page));
             bzd_heap_free(home.heap, ref, page->block_size);
             return 0;
@@ -323,7 +318,9 @@ blitzdb_status bzd_page_put(struct bzd_home home, bzd_ref *ref, unsigned index, 
     if (replaces && bzd_page_sizes(page)[index] == BZD_BLOB_MARK && item->deadline_ms == 0 &&
         overwrite_blob(home.heap, page, index, item))
         return BLITZDB_OK;
-    if (!assemble(home, item, body, &cell))
+    if (item->stub != NULL)
+        cell = (struct bzd_cell){memcpy(body, item->stub, BZD_STUB_SIZE), BZD_BLOB_MARK, (uint8_t)item->hash};
+    else if (!bzd_item_assemble(home, item, body, &cell))
         return BLITZDB_NO_MEMORY;
     if (replaces && cell.size != BZD_BLOB_MARK && cell.size == bzd_page_sizes(page)[index]) {
         bzd_copy_short(page->bytes + (bzd_page_body(page, index) - page->bytes), body, cell.size);

@@ -18,7 +18,16 @@ struct bzd_item {
     uint32_t hash;       /**< used in a hashed tree; its lowest byte is the tag */
     uint32_t room;       /**< extra bytes for later items, if this is the first item of its tree */
     int64_t deadline_ms; /**< 0 if there is none */
+    /** If this is set, the item has no parts, and bzd_page_put() takes over the blob with this stub instead.
+     */
+    const uint8_t *stub;
 };
+
+/** Returns the size of an item, or ::BZD_BLOB_MARK if it needs a blob. */
+static inline uint8_t bzd_item_size_byte(const struct bzd_item *item) {
+    const size_t size = item->parts[0].size + item->parts[1].size + item->parts[2].size;
+    return size < BZD_BLOB_MARK ? (uint8_t)size : BZD_BLOB_MARK;
+}
 
 /** An item as it is stored in a page. */
 struct bzd_cell {
@@ -48,8 +57,14 @@ static inline struct bzd_slice bzd_cell_bytes(const struct bzd_heap *heap, const
 const uint8_t *bzd_page_body(const struct bzd_page *page, unsigned index);
 /** Prefetches the whole page. */
 void bzd_page_prefetch(const struct bzd_page *page);
-/** Returns the memory of a page, including its blobs. */
-uint64_t bzd_page_bytes(const struct bzd_page *page);
+/** Returns the memory of a page, including the blobs of `count` items from `index` on. */
+uint64_t bzd_page_bytes_with(const struct bzd_page *page, unsigned index, unsigned count);
+
+/** Returns the memory of a page, including all its blobs. */
+static inline uint64_t bzd_page_bytes(const struct bzd_page *page) {
+    return bzd_page_bytes_with(page, 0, page->head.count);
+}
+
 /** Returns the sum of bzd_body_size() over `count` size bytes of a page. */
 size_t bzd_page_sum_bodies(const uint8_t *sizes, unsigned count);
 /** Returns true if another page shares the blob that a stub refers to. */
@@ -59,6 +74,12 @@ uint64_t bzd_page_shared_bytes(const struct bzd_heap *heap, const struct bzd_pag
 /** Lists the items of a page, and returns their number. */
 unsigned bzd_page_cells(const struct bzd_page *page, struct bzd_cell *cells_out);
 
+/**
+ * Concatenates the parts of an item in `body`, or in a blob whose stub it writes to `body`. Returns false if
+ * there is no memory.
+ */
+bool bzd_item_assemble(struct bzd_home home, const struct bzd_item *item, uint8_t *body,
+                       struct bzd_cell *cell_out);
 /** Creates a page from copies of items of other pages. Returns 0 if there is no memory. */
 bzd_ref bzd_page_create(struct bzd_home home, unsigned flags, const struct bzd_cell *cells, unsigned count);
 /** Creates a page with one new item. It may return NO_MEMORY. */

@@ -21,20 +21,16 @@ blitzdb_status bzd_tree_own(struct bzd_tree *tree, struct bzd_place *place) {
     }
 }
 
-/** Updates the nodes above a page that has changed at a place. Their keys change only with its first item. */
-static void note_page_change(const struct bzd_tree *tree, const struct bzd_place *place) {
-    if (place->depth == 0)
-        return;
+/**
+ * Updates the nodes above a page that has gained `items` and `bytes` at a place, both modulo 2^64. Their keys
+ * change only with its first item.
+ */
+static void note_page_change(const struct bzd_tree *tree, const struct bzd_place *place, uint64_t items,
+                             uint64_t bytes) {
     if (place->index == 0 && !tree->shape->is_hashed && tree->shape->key != NULL) {
         bzd_tree_note_change(tree, place, place->depth);
         return;
     }
-    const struct bzd_node *parent = place->nodes[place->depth - 1];
-    const unsigned slot = place->slots[place->depth - 1];
-    const struct bzd_page *page = bzd_heap_at(place->heap, bzd_node_refs(parent)[slot]);
-    /* The differences are added modulo 2^64. */
-    const uint64_t items = (uint64_t)page->head.count - bzd_node_counts(parent)[slot];
-    const uint64_t bytes = bzd_page_bytes(page) - bzd_node_children(parent)[slot].bytes;
     for (unsigned level = 0; level < place->depth; level++) {
         struct bzd_node *node = place->nodes[level];
         node->items += items;
@@ -81,17 +77,24 @@ static void note_lost_deadline(struct bzd_tree *tree, const struct bzd_place *pl
         renew_due(place, BZD_NEVER);
 }
 
+/** Returns the memory of the page of a place, including only the blobs of `count` items at the place. It
+ * returns 0 for a root, because no node keeps its bytes. */
+static uint64_t bytes_at(const struct bzd_place *place, bzd_ref page, unsigned count) {
+    return place->depth > 0 ? bzd_page_bytes_with(bzd_heap_at(place->heap, page), place->index, count) : 0;
+}
+
 /** Writes an item at a place whose path is not shared. */
 static blitzdb_status put(struct bzd_tree *tree, const struct bzd_place *place, bool replaces,
                           const struct bzd_item *item) {
     bzd_ref *link = bzd_tree_link(tree, place, place->depth);
-    const bzd_ref before = *link;
+    const uint64_t old_bytes = bytes_at(place, *link, replaces);
     const bool loses_deadline = replaces && item->deadline_ms == 0 && has_deadline(tree, place);
     blitzdb_status status = bzd_page_put(tree->home, link, place->index, replaces, item);
     if (status != BLITZDB_OK)
         return status;
-    if (!replaces || *link != before || (bzd_heap_head(place->heap, before)->flags & BZD_HAS_BLOBS) != 0)
-        note_page_change(tree, place);
+    const uint64_t bytes = bytes_at(place, *link, 1) - old_bytes;
+    if (!replaces || bytes != 0)
+        note_page_change(tree, place, !replaces, bytes);
     if (item->deadline_ms != 0)
         note_deadline(place, item->deadline_ms);
     else if (loses_deadline)
@@ -243,12 +246,15 @@ static uint64_t remove_some(struct bzd_tree *tree, const struct bzd_place *place
         return remove_branch(tree, place, count);
     }
     unsigned removed = count < left ? (unsigned)count : left;
-    bzd_page_remove(tree->home, bzd_tree_link(tree, place, place->depth), place->index, removed);
+    bzd_ref *link = bzd_tree_link(tree, place, place->depth);
+    const uint64_t old_bytes = bytes_at(place, *link, removed);
+    bzd_page_remove(tree->home, link, place->index, removed);
     if (loses_deadline)
         note_lost_deadline(tree, place);
-    note_page_change(tree, place);
-    if (place->depth > 0)
+    if (place->depth > 0) {
+        note_page_change(tree, place, 0 - (uint64_t)removed, bytes_at(place, *link, 0) - old_bytes);
         bzd_tree_merge(tree, place, place->depth);
+    }
     return removed;
 }
 

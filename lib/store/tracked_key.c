@@ -97,12 +97,12 @@ static bool loses_order(const struct bzd_value *value, const struct bzd_edit *ed
     return bzd_outgrows_compact(value->trees, value->type->number, !found->is_there, &edit->element);
 }
 
-blitzdb_status bzd_tracked_key_edit(struct bzd_tracked_key *tracked, struct bzd_value *value,
-                                    const struct bzd_edit *edit, struct bzd_found *found) {
+blitzdb_status bzd_tracked_key_prepare_edit(struct bzd_tracked_key *tracked, const struct bzd_value *value,
+                                            const struct bzd_edit *edit, const struct bzd_found *found) {
     if (!tracked->has_other && loses_order(value, edit, found) && bzd_tracked_key_save(tracked) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
     if (tracked->has_other)
-        return value->type->apply(value->trees, edit, found);
+        return BLITZDB_OK;
     struct bzd_decoded room;
     const struct bzd_edit reverse = reverse_of(value, edit, found, &room);
     const size_t offset = tracked->edits.size;
@@ -111,6 +111,15 @@ blitzdb_status bzd_tracked_key_edit(struct bzd_tracked_key *tracked, struct bzd_
     blitzdb_status status = bzd_edit_append(&tracked->edits, &reverse);
     if (status == BLITZDB_OK)
         status = bzd_buffer_append(&tracked->edits, &offset, sizeof offset);
+    if (status != BLITZDB_OK)
+        tracked->edits.size = offset;
+    return status;
+}
+
+blitzdb_status bzd_tracked_key_edit(struct bzd_tracked_key *tracked, struct bzd_value *value,
+                                    const struct bzd_edit *edit, struct bzd_found *found) {
+    const size_t offset = tracked->edits.size;
+    blitzdb_status status = bzd_tracked_key_prepare_edit(tracked, value, edit, found);
     if (status == BLITZDB_OK)
         status = value->type->apply(value->trees, edit, found);
     if (status != BLITZDB_OK)

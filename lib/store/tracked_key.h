@@ -58,6 +58,12 @@ blitzdb_status bzd_tracked_key_save(struct bzd_tracked_key *tracked);
  */
 blitzdb_status bzd_tracked_key_build_other(struct bzd_tracked_key *tracked, bool is_for_exchange);
 /**
+ * Records the reverse of an edit of one element that the caller is about to make. If the element has a name,
+ * the reverse edit does no harm when the edit is not made after all. It may return NO_MEMORY.
+ */
+blitzdb_status bzd_tracked_key_prepare_edit(struct bzd_tracked_key *tracked, const struct bzd_value *value,
+                                            const struct bzd_edit *edit, const struct bzd_found *found);
+/**
  * Edits one element of the collection in the table, as its type's `apply` does, and records the reverse edit.
  */
 blitzdb_status bzd_tracked_key_edit(struct bzd_tracked_key *tracked, struct bzd_value *value,

@@ -47,9 +47,9 @@ static int64_t deadline_of_item(struct bzd_slice item) {
     return element_of(item).expire_at_ms;
 }
 
-static void find(const struct bzd_tree *tree, struct bzd_slice name, struct bzd_found *out) {
+/** Searches for a name whose hash is already in `out`. */
+static void find_hashed(const struct bzd_tree *tree, struct bzd_slice name, struct bzd_found *out) {
     struct bzd_place *place = out->places;
-    out->hash = bzd_heap_hash(tree->home.heap, name);
     out->is_there = false;
     out->room = 0;
     bzd_place_at_hash(place, tree, out->hash);
@@ -59,19 +59,21 @@ static void find(const struct bzd_tree *tree, struct bzd_slice name, struct bzd_
     }
 }
 
+static void find(const struct bzd_tree *tree, struct bzd_slice name, struct bzd_found *out) {
+    out->hash = bzd_heap_hash(tree->home.heap, name);
+    find_hashed(tree, name, out);
+}
+
 struct bzd_slice bzd_type_hash_value(struct bzd_heap *heap, const uint8_t *entry, struct bzd_slice name,
                                      uint32_t hash, int64_t now_ms) {
     const struct bzd_slice item = bzd_type_hash_guess(heap, bzd_type_hash_load(heap, entry), hash);
     if (bzd_type_hash_is_plain(item, name))
         return bzd_type_hash_plain_value(item, name);
-    struct bzd_place place;
-    bzd_place_at_hash(&place, &(struct bzd_tree){{heap, 0}, bzd_type_hash.shapes, bzd_type_hash_root(entry)},
-                      hash);
-    for (unsigned i = 0; bzd_place_match(&place, i, hash); i = place.index + 1) {
-        const blitzdb_element element = element_of(bzd_place_item(&place));
-        if (bzd_slice_equal(name, bzd_element_name(&element)) && !bzd_is_past(element.expire_at_ms, now_ms))
-            return bzd_slice_of(element.value, element.value_size);
-    }
+    struct bzd_found found;
+    found.hash = hash;
+    find_hashed(&(struct bzd_tree){{heap, 0}, bzd_type_hash.shapes, bzd_type_hash_root(entry)}, name, &found);
+    if (found.is_there && !bzd_is_past(found.it.element.expire_at_ms, now_ms))
+        return bzd_slice_of(found.it.element.value, found.it.element.value_size);
     return bzd_slice_of(NULL, 0);
 }
 
@@ -100,16 +102,18 @@ static inline struct bzd_slice front_of(const blitzdb_element *element, bool has
     return bzd_slice_of(front, (size_t)(end - front));
 }
 
+struct bzd_item bzd_type_hash_item(const blitzdb_element *field, uint8_t front[BZD_FRONT_SIZE]) {
+    return (struct bzd_item){.parts = {front_of(field, field->expire_at_ms != 0, front),
+                                       bzd_element_name(field),
+                                       {field->value, field->value_size}},
+                             .deadline_ms = field->expire_at_ms};
+}
+
 static blitzdb_status put(struct bzd_tree *tree, const blitzdb_element *element, struct bzd_found *found) {
     uint8_t front[BZD_FRONT_SIZE];
-    const struct bzd_item item = {
-        .parts = {front_of(element, element->expire_at_ms != 0, front),
-                  bzd_element_name(element),
-                  {element->value, element->value_size}},
-        .hash = found->hash,
-        .room = found->room,
-        .deadline_ms = element->expire_at_ms,
-    };
+    struct bzd_item item = bzd_type_hash_item(element, front);
+    item.hash = found->hash;
+    item.room = found->room;
     blitzdb_status status = found->is_there ? bzd_tree_replace(tree, found->places, &item)
                                             : bzd_tree_insert(tree, found->places, &item);
     if (status == BLITZDB_OK && bzd_outgrows_compact(tree, BLITZDB_TYPE_HASH, 0, element))
@@ -117,7 +121,8 @@ static blitzdb_status put(struct bzd_tree *tree, const blitzdb_element *element,
     return status;
 }
 
-static blitzdb_status put_expiry(struct bzd_tree *tree, int64_t expire_at_ms, struct bzd_found *found) {
+static __attribute__((cold, noinline)) blitzdb_status put_expiry(struct bzd_tree *tree, int64_t expire_at_ms,
+                                                                 struct bzd_found *found) {
     uint8_t front[BZD_FRONT_SIZE];
     blitzdb_element element = found->it.element;
     element.expire_at_ms = expire_at_ms;

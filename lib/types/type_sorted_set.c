@@ -343,7 +343,8 @@ static blitzdb_status put(struct bzd_tree *trees, struct member member, struct b
     return status == BLITZDB_OK && found->is_there ? bzd_tree_cut(&trees[MEMBERS], old_rank, 1) : status;
 }
 
-/** Writes a score into an index item without shortening it, so that the old score fits again. */
+/** Writes a score into an index item without shortening it, so that the old score fits again. An item in a
+ * blob is unshared afterwards, so that it can be overwritten. */
 static __attribute__((cold)) blitzdb_status rescore_index_item(struct bzd_tree *trees, struct member member,
                                                                bool is_tied, struct bzd_place *place) {
     uint8_t front[NAME_AT];
@@ -379,9 +380,9 @@ blitzdb_status bzd_sorted_set_begin_change(struct bzd_tree *trees, const blitzdb
     return status;
 }
 
-void bzd_sorted_set_end_change(struct bzd_tree *trees, const blitzdb_element *element, double old_score,
-                               bool is_undone) {
-    const struct member member = member_of_element(element), old = {bits_of(old_score), member.name};
+void bzd_sorted_set_end_change(struct bzd_tree *trees, struct bzd_slice name, double old_score,
+                               double new_score, bool is_undone) {
+    const struct member member = {bits_of(new_score), name}, old = {bits_of(old_score), name};
     struct bzd_found found;
     if (is_undone && find_index_item(trees, member, &found))
         (void)rescore_index_item(trees, old, false, &found.places[NAME_INDEX]);

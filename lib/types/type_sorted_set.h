@@ -15,16 +15,16 @@ const blitzdb_element *bzd_sorted_set_look_up(const struct bzd_tree *trees, stru
                                               struct bzd_found *found_out);
 
 /**
- * Begins to change the score of a member that `find` has found, in a set that has a name index. The member's
- * index item must be too short for a blob. The old item stays in the ordered tree for now, so until the end
- * of the change only other members may be added, changed in this way or removed. NO_MEMORY changes no
+ * Begins to change the score of a member that `find` has found, in a set that has a name index. The
+ * old item stays in the ordered tree for now, so until the end
+ * of the change only other members may be added, changed or removed. NO_MEMORY changes no
  * score.
  */
 blitzdb_status bzd_sorted_set_begin_change(struct bzd_tree *trees, const blitzdb_element *element,
                                            struct bzd_found *found);
 /** Completes or undoes such a change. Neither needs memory. */
-void bzd_sorted_set_end_change(struct bzd_tree *trees, const blitzdb_element *element, double old_score,
-                               bool is_undone);
+void bzd_sorted_set_end_change(struct bzd_tree *trees, struct bzd_slice name, double old_score,
+                               double new_score, bool is_undone);
 
 /** Returns true if a CUT of these ranks needs no memory for the name index, if there is one. */
 bool bzd_sorted_set_owns_names(const struct bzd_tree *trees, uint64_t rank, uint64_t count);

@@ -280,13 +280,28 @@ static struct bzd_spot spot_of(const struct bzd_txn_key *txn_key) {
     return (struct bzd_spot){txn_key->shard, txn_key->keyspace, txn_key->hash};
 }
 
+static blitzdb_status find_tracked(const struct bzd_txn *txn, const struct bzd_txn_key *txn_key,
+                                   struct bzd_tracked_key **tracked_out) {
+    const struct bzd_spot spot = spot_of(txn_key);
+    return bzd_optimistic_find(txn->db->section, &spot, txn_key->key, tracked_out);
+}
+
+__attribute__((cold)) blitzdb_status
+bzd_txn_prepare_edit(struct bzd_txn *txn, const struct bzd_txn_key *txn_key, const struct bzd_value *value,
+                     const struct bzd_edit *edit, const struct bzd_found *found) {
+    if (!bzd_is_optimistic(txn->db) || txn_key->staged != 0)
+        return BLITZDB_OK;
+    struct bzd_tracked_key *tracked;
+    const blitzdb_status status = find_tracked(txn, txn_key, &tracked);
+    return status == BLITZDB_OK ? bzd_tracked_key_prepare_edit(tracked, value, edit, found) : status;
+}
+
 blitzdb_status bzd_txn_edit(struct bzd_txn *txn, const struct bzd_txn_key *txn_key, struct bzd_value *value,
                             const struct bzd_edit *edit, struct bzd_found *found) {
     if (!bzd_is_optimistic(txn->db) || txn_key->staged != 0)
         return value->type->apply(value->trees, edit, found);
-    const struct bzd_spot spot = spot_of(txn_key);
     struct bzd_tracked_key *tracked;
-    blitzdb_status status = bzd_optimistic_find(txn->db->section, &spot, txn_key->key, &tracked);
+    const blitzdb_status status = find_tracked(txn, txn_key, &tracked);
     return status == BLITZDB_OK ? bzd_tracked_key_edit(tracked, value, edit, found) : status;
 }
 
@@ -354,8 +369,9 @@ struct bzd_savepoint bzd_txn_save(struct bzd_txn *txn, struct bzd_txn_key *txn_k
     return saved;
 }
 
-blitzdb_status bzd_txn_keep_or_restore(struct bzd_txn *txn, struct bzd_txn_key *txn_key,
-                                       const struct bzd_savepoint *saved, blitzdb_status status) {
+__attribute__((cold)) blitzdb_status bzd_txn_keep_or_restore(struct bzd_txn *txn, struct bzd_txn_key *txn_key,
+                                                             const struct bzd_savepoint *saved,
+                                                             blitzdb_status status) {
     if (status != BLITZDB_OK) {
         bzd_shard_drop_entry(txn_key->shard, txn_key->staged);
         revert_patches(txn, txn_key, saved->txn_key.undo);

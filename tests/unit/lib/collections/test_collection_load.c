@@ -1,30 +1,14 @@
-/* One call that adds or removes many elements gives the same result as a call for each element. The linker
- * sends bzd_arena_alloc() here, so that blocks can be counted and refused. */
-#include "write/core.h" /* before the fixture, whose `db` its parameters would shadow */
-
+/* One call that adds or removes many elements gives the same result as a call for each element. */
 #include <math.h>
 
-#include "collection_fixture.h"
 #include "rng.h"
+#include "tree_fixture.h"
 
 enum { COUNT_MAX = 5000, NAME_SIZE_MAX = 400 };
 
 static char names[COUNT_MAX][NAME_SIZE_MAX];
 static blitzdb_element elements[COUNT_MAX];
 static struct rng rng = {1};
-static unsigned blocks, refused_block;
-static bool refuses_later_blocks;
-
-blitzdb_status real_alloc(struct bzd_arena *arena, size_t size,
-                          bzd_ref *ref_out) __asm__("__real_bzd_arena_alloc");
-blitzdb_status counted_alloc(struct bzd_arena *arena, size_t size,
-                             bzd_ref *ref_out) __asm__("__wrap_bzd_arena_alloc");
-
-blitzdb_status counted_alloc(struct bzd_arena *arena, size_t size, bzd_ref *ref_out) {
-    const bool is_refused =
-        ++blocks == refused_block || (refuses_later_blocks && refused_block != 0 && blocks > refused_block);
-    return is_refused ? BLITZDB_NO_MEMORY : real_alloc(arena, size, ref_out);
-}
 
 TestSuite(collection_load, .init = fixture_open, .fini = fixture_close);
 
@@ -42,62 +26,6 @@ static void invent(size_t count, size_t size_max) {
         const double score = (double)rng_below(&rng, count) - (double)(count / 2);
         elements[i] =
             (blitzdb_element){names[i], size, names[i / 2], rng_below(&rng, 30), i % 9 ? score : -0.0, 0};
-    }
-}
-
-static struct bzd_value value_of(const char *key) {
-    struct bzd_spot spot;
-    struct bzd_value value;
-    bzd_store_find_spot(&db->core->store, 0, bzd_slice_of(T(key)), &spot);
-    bzd_shard_value(spot.shard, bzd_table_find(bzd_spot_table(&spot), spot.hash, bzd_slice_of(T(key))),
-                    &value);
-    return value;
-}
-
-static bool are_equal(const blitzdb_element *left, const blitzdb_element *right) {
-    return left != NULL && bzd_slice_equal(bzd_element_name(left), bzd_element_name(right)) &&
-           left->score == right->score &&
-           bzd_slice_equal(bzd_slice_of(left->value, left->value_size),
-                           bzd_slice_of(right->value, right->value_size));
-}
-
-/** Checks that each item of the name index leads to its own member. */
-static void expect_exact_index(const struct bzd_value *value) {
-    const struct bzd_tree *index = &value->trees[1];
-    struct bzd_place place;
-    if (index->root == 0)
-        return;
-    cr_assert_eq(bzd_tree_count(index->home.heap, index->root), bzd_value_count(value));
-    bzd_place_at_rank(&place, index, 0);
-    do {
-        struct bzd_decoded member;
-        value->type->decode(value->type->follow(value->trees, bzd_place_item(&place)), &member);
-        if (bzd_heap_hash(place.heap, bzd_element_name(&member.element)) !=
-            bzd_load_u32(bzd_place_item(&place).data))
-            cr_assert_fail("an index item leads to another member");
-    } while (bzd_place_step(&place, false));
-}
-
-/** The order is compared wherever it does not depend on the hashes. */
-static void expect_same(const char *key, const char *model_key) {
-    const struct bzd_value value = value_of(key), model = value_of(model_key);
-    const bool has_order = !model.trees->shape->is_hashed || bzd_tree_is_compact(model.trees) ||
-                           bzd_node_at(model.trees->home.heap, model.trees->root) == NULL;
-    cr_assert(bzd_tree_is_valid(&value.trees[0]) && bzd_tree_is_valid(&value.trees[1]));
-    cr_assert_eq(bzd_value_count(&value), bzd_value_count(&model));
-    cr_assert_eq(bzd_tree_is_compact(value.trees), bzd_tree_is_compact(model.trees));
-    expect_exact_index(&value);
-    for (uint64_t rank = 0; rank < bzd_value_count(&model); rank++) {
-        struct bzd_decoded wanted, got;
-        struct bzd_found found;
-        bzd_value_at(&model, rank, &wanted);
-        bzd_value_at(&value, rank, &got);
-        if ((has_order && !are_equal(&got.element, &wanted.element)) ||
-            (value.type->find != NULL &&
-             !are_equal(bzd_value_find(&value, bzd_element_name(&wanted.element), 0, &found),
-                        &wanted.element)))
-            cr_assert_fail("a %s of %zu differs at %zu", value.type->name, (size_t)bzd_value_count(&model),
-                           (size_t)rank);
     }
 }
 
@@ -335,7 +263,7 @@ static void invent_updates(blitzdb_element *some, unsigned round) {
     }
 }
 
-/* Some calls repeat a name or have a blob, so that they are undone halfway. A copy shares the pages at times.
+/* Some calls repeat a name, so that they are undone halfway. A copy shares the pages at times.
  */
 Test(collection_load, updates_of_large_collections_are_atomic_and_are_replayed) {
     const size_t first = 2 * (size_t)LARGE_COUNT;

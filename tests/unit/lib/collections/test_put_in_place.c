@@ -1,0 +1,221 @@
+/* A call that changes a few elements in place is atomic, also if they are large or expire, and also in an
+ * optimistic transaction. The key "bulk" gets such calls, and the key "model" gets a call for each element.
+ */
+#include "rng.h"
+#include "tree_fixture.h"
+
+TestSuite(put_in_place, .init = fixture_open, .fini = fixture_close, .timeout = 300);
+
+enum { NAMES = 600, BUSY_NAMES = 40, CALL_MAX = 5, TEXT_MAX = 700, ROUNDS = 150, HOUR_MS = 3600 * 1000 };
+
+enum call_kind { ADDS, REMOVES, EXPIRES, SETS_AND_EXPIRES };
+
+struct call {
+    enum call_kind kind;
+    uint32_t type;
+    int64_t expire_at_ms;
+    size_t count;
+    blitzdb_element elements[CALL_MAX];
+};
+
+static struct rng rng = {1};
+static char names[NAMES][TEXT_MAX];
+
+/** The sizes lie around those of a stub and of the smallest blob. About half of the scores tie. */
+static blitzdb_element invent_element(uint32_t type, size_t index) {
+    static const size_t sizes[] = {0, 0, 40, 240, 250, 600};
+    const size_t size = (size_t)sprintf(names[index], "n%zu", index);
+    return (blitzdb_element){names[index],
+                             size + (type != HASH     ? sizes[index % 6]
+                                     : index % 9 == 0 ? 250
+                                                      : 0),
+                             names[rng_below(&rng, NAMES)],
+                             sizes[rng_below(&rng, 6)] + rng_below(&rng, 12),
+                             (double)rng_below(&rng, NAMES) / 3,
+                             0};
+}
+
+static void fill_both(uint32_t type) {
+    (void)del_text(db, "bulk");
+    (void)del_text(db, "model");
+    for (size_t i = 0; i < NAMES; i++) {
+        const blitzdb_element element = invent_element(type, i);
+        OK(blitzdb_collection_add(db, T("bulk"), type, 1, &element, 0, NULL));
+        OK(blitzdb_collection_add(db, T("model"), type, 1, &element, 0, NULL));
+    }
+}
+
+static int64_t invent_expiry(void) {
+    const uint64_t dice = rng_below(&rng, 20);
+    return dice == 0 ? 1 : dice < 9 ? 0 : mem_env_now_ms(disk) + HOUR_MS * (int64_t)dice;
+}
+
+static struct call invent_call(uint32_t type) {
+    struct call call = {ADDS, type, invent_expiry(), .count = 2 + rng_below(&rng, CALL_MAX - 1)};
+    if (rng_below(&rng, 3) > 0)
+        call.kind = (enum call_kind)rng_below(&rng, type == HASH ? 4 : 2);
+    for (size_t i = 0; i < call.count; i++) {
+        call.elements[i] = invent_element(type, rng_below(&rng, BUSY_NAMES));
+        call.elements[i].expire_at_ms = invent_expiry();
+    }
+    return call;
+}
+
+static blitzdb_status run(blitzdb *handle, const char *key, const struct call *call) {
+    if (call->kind == ADDS)
+        return blitzdb_collection_add(handle, T(key), call->type, call->count, call->elements, 0, &outcome);
+    if (call->kind == REMOVES)
+        return blitzdb_collection_remove(handle, T(key), call->type, call->count, call->elements, &outcome);
+    if (call->kind == EXPIRES)
+        return blitzdb_hash_expire_at(handle, T(key), call->count, call->elements, call->expire_at_ms, 0,
+                                      NULL, &outcome);
+    return blitzdb_hash_set_and_expire(handle, T(key), call->count, call->elements, 0, call->expire_at_ms, 0,
+                                       &outcome);
+}
+
+/** Repeats on "model" the call that "bulk" has just had, and compares the outcomes and the elements. */
+static void compare_with_model(const struct call *call) {
+    blitzdb_outcome left = outcome;
+    for (size_t i = 0; i < call->count; i++) {
+        OK(run(db, "model",
+               &(struct call){call->kind, call->type, call->expire_at_ms, 1, {call->elements[i]}}));
+        left.added -= outcome.added;
+        left.updated -= outcome.updated;
+        left.removed -= outcome.removed;
+    }
+    cr_assert(left.added == 0 && left.updated == 0 && left.removed == 0 && left.length == outcome.length);
+    expect_same("bulk", "model");
+}
+
+/** Lets each block or each other allocation fail in turn. Blocks stay refused while the call is undone. */
+static void run_despite_faults(blitzdb *handle, const struct call *call) {
+    const bool refuses_blocks = rng_below(&rng, 2) == 0;
+    refuses_later_blocks = true;
+    for (unsigned nth = 1;; nth++) {
+        blocks = 0;
+        if (refuses_blocks)
+            refused_block = nth;
+        else
+            mem_env_fail(disk, &(struct mem_env_fault){.call = MEM_CALL_ANY_MEMORY, .nth = nth});
+        const blitzdb_status status = run(handle, "bulk", call);
+        refused_block = 0;
+        mem_env_disarm(disk);
+        if (status == BLITZDB_OK)
+            return;
+        cr_assert_eq(status, BLITZDB_NO_MEMORY);
+        expect_same("bulk", "model");
+    }
+}
+
+static uint64_t bytes_without_keys(void) {
+    OK(del_text(db, "bulk"));
+    OK(del_text(db, "model"));
+    bzd_store_clear_away(&db->core->store);
+    return bzd_store_data_bytes(&db->core->store);
+}
+
+/* A copy shares the pages during every third call. */
+static void run_calls(uint32_t type) {
+    fill_both(type);
+    for (unsigned round = 0; round < ROUNDS; round++) {
+        const struct call call = invent_call(type);
+        const struct bzd_value view = value_of("bulk");
+        if (round % 3 == 0)
+            bzd_value_retain(&view);
+        run_despite_faults(db, &call);
+        if (round % 3 == 0) {
+            expect_same_values(view, value_of("model"));
+            bzd_value_release(&view);
+        }
+        compare_with_model(&call);
+    }
+}
+
+Test(put_in_place, is_atomic_and_leaks_no_blob) {
+    for (uint32_t type = HASH; type <= SORTED; type++) {
+        fill_both(type);
+        const uint64_t bytes = bytes_without_keys();
+        run_calls(type);
+        cr_assert_eq(bytes_without_keys(), bytes);
+    }
+}
+
+Test(put_in_place, is_replayed) {
+    for (uint32_t type = HASH; type <= SORTED; type++) {
+        run_calls(type);
+        reopen();
+        expect_same("bulk", "model");
+    }
+}
+
+static blitzdb *begin_optimistic(blitzdb_section **section_out) {
+    const blitzdb_section_options options = BLITZDB_SECTION_OPTIONS_INIT;
+    blitzdb *inside;
+    OK(blitzdb_section_begin_optimistic(db, &options, section_out));
+    OK(blitzdb_section_add_keys(*section_out, &(blitzdb_key){T("bulk"), 0}, 1));
+    OK(blitzdb_section_handle(*section_out, 0, &inside));
+    return inside;
+}
+
+Test(put_in_place, is_invisible_while_its_transaction_pauses) {
+    for (uint32_t type = HASH; type <= SORTED; type++) {
+        fill_both(type);
+        for (unsigned round = 0; round < ROUNDS; round++) {
+            const struct call call = invent_call(type);
+            blitzdb_section *section;
+            run_despite_faults(begin_optimistic(&section), &call);
+            OK(blitzdb_section_pause(section));
+            expect_same("bulk", "model");
+            OK(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT));
+            compare_with_model(&call);
+        }
+        reopen();
+        expect_same("bulk", "model");
+    }
+}
+
+/* Copy-on-write would give the collection a new root. */
+Test(put_in_place, copies_no_node) {
+    for (unsigned round = 0; round < 4; round++) {
+        struct call call = {ADDS, round % 2 == 0 ? HASH : SORTED, mem_env_now_ms(disk) + HOUR_MS, .count = 3};
+        blitzdb_section *section = NULL;
+        fill_both(call.type);
+        blitzdb *handle = round < 2 ? db : begin_optimistic(&section);
+        const enum call_kind kinds[] = {SETS_AND_EXPIRES, EXPIRES, ADDS, REMOVES};
+        for (size_t k = call.type == HASH ? 0 : 2; k < 4; k++) {
+            const bzd_ref root = value_of("bulk").trees->root;
+            call.kind = kinds[k];
+            for (size_t i = 0; i < call.count; i++) {
+                call.elements[i] = invent_element(call.type, 5 + 6 * (i + k));
+                call.elements[i].value_size = TEXT_MAX;
+            }
+            OK(run(handle, "bulk", &call));
+            cr_assert_eq(outcome.updated + outcome.removed, call.count);
+            cr_assert_eq(value_of("bulk").trees->root, root);
+        }
+        if (section != NULL)
+            OK(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT));
+    }
+}
+
+Test(put_in_place, treats_expired_fields_as_absent) {
+    fill("k", HASH, 0, NAMES, 0);
+    fill("k", HASH, 0, 2, mem_env_now_ms(disk) + 1);
+    mem_env_advance_ms(disk, 2);
+
+    OK(blitzdb_collection_remove(db, T("k"), HASH, parse("00000000 00000002"), parsed, &outcome));
+    cr_assert_eq(outcome.removed, 1);
+    OK(blitzdb_collection_add(db, T("k"), HASH, parse("00000001=a 00000003=b"), parsed, 0, &outcome));
+    cr_assert(outcome.added == 1 && outcome.updated == 1 && outcome.length == NAMES - 2);
+}
+
+Test(put_in_place, removing_the_last_live_fields_removes_the_key) {
+    fill("k", HASH, 0, 2, 0);
+    fill("k", HASH, 2, NAMES, mem_env_now_ms(disk) + 1);
+    mem_env_advance_ms(disk, 2);
+
+    OK(blitzdb_collection_remove(db, T("k"), HASH, parse("00000000 00000001"), parsed, &outcome));
+
+    cr_assert(outcome.removed == 2 && outcome.length == 0);
+    cr_assert_eq(exists_text(db, "k"), BLITZDB_NOT_FOUND);
+}
