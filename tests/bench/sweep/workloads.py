@@ -9,6 +9,7 @@ from typing import Any, Callable, Iterator
 
 from .model import Command, Fill, Step, Workload
 
+LONG = "x" * 400  # An element of this size is stored outside its page.
 VALUE = "v" * 32
 # The settings for commands that take long or move many bytes.
 HEAVY: dict[str, Any] = {"pipeline": 2, "clients": 2}
@@ -119,6 +120,9 @@ def hashes() -> Iterator[Workload]:
         yield row("hincrby", lambda s: f"HINCRBY hash field:{s.any} 2")
         yield row("hset-hdel", lambda s: [f"HSET hash field:{s.beyond} 1", f"HDEL hash field:{s.beyond}"])
     yield row("hset-10-large", lambda s: "HSET hash " + " ".join(f"field:{s.any} {s.any}" for _ in range(10)), pipeline=4)
+    row = partial(Workload, "hash", size=1000, unit="fields", fill=in_chunks("HSET hash", lambda n: f"field:{n} {LONG}"), pipeline=4)
+    yield row("hset-3-long", lambda s: "HSET hash " + " ".join(f"field:{s.any} {LONG}" for _ in range(3)))
+    yield row("hexpire-3-long", lambda s: f"HEXPIRE hash 900 FIELDS 3 field:{s.any} field:{s.any} field:{s.any}")
     row = partial(Workload, "hash", size=100, unit="fields", fill=fill)
     yield row("hmget-10", lambda s: f"HMGET hash {several(s, 10, 'field:{}')}")
     yield row("hset-10", lambda s: f"HSET hash {several(s, 10, 'field:{} ' + str(s.number))}", pipeline=4)
@@ -153,6 +157,8 @@ def sorted_sets() -> Iterator[Workload]:
         yield row("zrange-10", lambda s: "ZRANGE board 0 9 REV WITHSCORES")
         yield row("zadd-zpopmin", lambda s: [f"ZADD board {s.beyond} player:{s.beyond}", "ZPOPMIN board"])
     yield row("zadd-10", lambda s: "ZADD board " + " ".join(f"{s.any} player:{s.any}" for _ in range(10)), pipeline=4)
+    yield Workload("sorted-set", "zadd-3-long", lambda s: "ZADD board " + " ".join(f"{s.any} {s.any}{LONG}" for _ in range(3)),
+                   1000, "members", in_chunks("ZADD board", lambda n: f"{n} {n}{LONG}"), pipeline=4)
     row = partial(Workload, "sorted-set", size=200, unit="members",
                   fill=chain(fill, in_chunks("ZADD other", lambda n: f"{n} player:{2 * n}")))
     yield row("zscore", lambda s: f"ZSCORE board player:{s.any}")
@@ -224,6 +230,8 @@ def scripts() -> Iterator[Workload]:
                  return redis.call('PEXPIRE', KEYS[1], 900000)""", lambda s: f"1 key:{s.any} {VALUE}", 1000, "keys", KEYS)
     yield script("many-calls", "for i = 1, ARGV[1] do redis.call('HINCRBY', KEYS[1], i, 1) end",
                  lambda s: f"1 hash {s.size}", 5, "calls")
+    yield script("zadd-2", "return redis.call('ZADD', KEYS[1], unpack(ARGV))", lambda s: f"1 board {s.any} {s.any} {s.any} {s.any}",
+                 5000, "members", in_chunks("ZADD board", lambda n: f"{n} {n}"))
     yield script("cjson", "return cjson.encode(cjson.decode(redis.call('GET', KEYS[1])))", lambda s: "1 text", 5, "objects",
                  lambda size: [("SET", "text", document(size))])
     library = "#!lua name=sweep\nredis.register_function('read', function(keys) return redis.call('GET', keys[1]) end)"
