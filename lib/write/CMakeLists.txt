@@ -10,7 +10,8 @@ target_sources(
             reclaim.c
             evict.c
             admit.c
-            txn_events.c
+            txn_edit.c
+    txn_events.c
             txn.c
             patch.c
             parts_log.c

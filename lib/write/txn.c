@@ -276,35 +276,6 @@ blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *rec
     return status == BLITZDB_OK && is_all ? bzd_txn_log_promise(txn->db, size, 1, &txn->promised) : status;
 }
 
-static struct bzd_spot spot_of(const struct bzd_txn_key *txn_key) {
-    return (struct bzd_spot){txn_key->shard, txn_key->keyspace, txn_key->hash};
-}
-
-static blitzdb_status find_tracked(const struct bzd_txn *txn, const struct bzd_txn_key *txn_key,
-                                   struct bzd_tracked_key **tracked_out) {
-    const struct bzd_spot spot = spot_of(txn_key);
-    return bzd_optimistic_find(txn->db->section, &spot, txn_key->key, tracked_out);
-}
-
-__attribute__((cold)) blitzdb_status
-bzd_txn_prepare_edit(struct bzd_txn *txn, const struct bzd_txn_key *txn_key, const struct bzd_value *value,
-                     const struct bzd_edit *edit, const struct bzd_found *found) {
-    if (!bzd_is_optimistic(txn->db) || txn_key->staged != 0)
-        return BLITZDB_OK;
-    struct bzd_tracked_key *tracked;
-    const blitzdb_status status = find_tracked(txn, txn_key, &tracked);
-    return status == BLITZDB_OK ? bzd_tracked_key_prepare_edit(tracked, value, edit, found) : status;
-}
-
-blitzdb_status bzd_txn_edit(struct bzd_txn *txn, const struct bzd_txn_key *txn_key, struct bzd_value *value,
-                            const struct bzd_edit *edit, struct bzd_found *found) {
-    if (!bzd_is_optimistic(txn->db) || txn_key->staged != 0)
-        return value->type->apply(value->trees, edit, found);
-    struct bzd_tracked_key *tracked;
-    const blitzdb_status status = find_tracked(txn, txn_key, &tracked);
-    return status == BLITZDB_OK ? bzd_tracked_key_edit(tracked, value, edit, found) : status;
-}
-
 void bzd_txn_need_format(struct bzd_txn *txn, uint32_t format) {
     if (format <= txn->format)
         return;
@@ -440,7 +411,7 @@ static blitzdb_status save_rollback_state(const struct bzd_txn *txn) {
     blitzdb_status status = BLITZDB_OK;
     for (size_t i = 0; i < txn->count && status == BLITZDB_OK; i++) {
         const struct bzd_txn_key *txn_key = &txn->txn_keys[i];
-        const struct bzd_spot spot = spot_of(txn_key);
+        const struct bzd_spot spot = bzd_txn_key_spot(txn_key);
         if (txn_key->staged != 0 || needs_record(txn_key))
             status = bzd_optimistic_save(txn->db->section, &spot, txn_key->key);
     }
@@ -463,7 +434,7 @@ static size_t measure_records(const struct bzd_txn *txn, uint32_t *count_out) {
 
 blitzdb_status bzd_txn_reserve_move(struct bzd_txn *txn, const struct bzd_record records[], uint32_t count,
                                     const struct bzd_txn_key *from, size_t element_size) {
-    const struct bzd_spot spot = spot_of(from);
+    const struct bzd_spot spot = bzd_txn_key_spot(from);
     struct bzd_tracked_key *tracked = NULL;
     blitzdb_status status = count < 2 ? reserve_room(txn) : BLITZDB_OK;
     if (status == BLITZDB_OK && bzd_is_optimistic(txn->db))

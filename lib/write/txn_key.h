@@ -55,4 +55,8 @@ static inline bool bzd_txn_key_is_guarded(const struct bzd_txn_key *txn_key, uns
     return bzd_shard_guards_key(txn_key->shard, txn_key->keyspace, txn_key->key, type);
 }
 
+static inline struct bzd_spot bzd_txn_key_spot(const struct bzd_txn_key *txn_key) {
+    return (struct bzd_spot){txn_key->shard, txn_key->keyspace, txn_key->hash};
+}
+
 #endif

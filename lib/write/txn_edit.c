@@ -1,0 +1,28 @@
+/** The functions of txn.h that let an optimistic transaction roll back edits that are made in place. */
+#include "write/optimistic.h"
+#include "write/txn.h"
+
+static blitzdb_status find_tracked(const struct bzd_txn *txn, const struct bzd_txn_key *txn_key,
+                                   struct bzd_tracked_key **tracked_out) {
+    const struct bzd_spot spot = bzd_txn_key_spot(txn_key);
+    return bzd_optimistic_find(txn->db->section, &spot, txn_key->key, tracked_out);
+}
+
+blitzdb_status bzd_txn_prepare_edit(struct bzd_txn *txn, const struct bzd_txn_key *txn_key,
+                                    const struct bzd_value *value, const struct bzd_edit *edit,
+                                    const struct bzd_found *found) {
+    if (!bzd_is_optimistic(txn->db) || txn_key->staged != 0)
+        return BLITZDB_OK;
+    struct bzd_tracked_key *tracked;
+    const blitzdb_status status = find_tracked(txn, txn_key, &tracked);
+    return status == BLITZDB_OK ? bzd_tracked_key_prepare_edit(tracked, value, edit, found) : status;
+}
+
+blitzdb_status bzd_txn_edit(struct bzd_txn *txn, const struct bzd_txn_key *txn_key, struct bzd_value *value,
+                            const struct bzd_edit *edit, struct bzd_found *found) {
+    if (!bzd_is_optimistic(txn->db) || txn_key->staged != 0)
+        return value->type->apply(value->trees, edit, found);
+    struct bzd_tracked_key *tracked;
+    const blitzdb_status status = find_tracked(txn, txn_key, &tracked);
+    return status == BLITZDB_OK ? bzd_tracked_key_edit(tracked, value, edit, found) : status;
+}
