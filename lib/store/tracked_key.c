@@ -118,7 +118,13 @@ blitzdb_status bzd_tracked_key_prepare_edit(struct bzd_tracked_key *tracked, con
 
 blitzdb_status bzd_tracked_key_edit(struct bzd_tracked_key *tracked, struct bzd_value *value,
                                     const struct bzd_edit *edit, struct bzd_found *found) {
+    /* After many edits, copying each page once costs less than recording more reverse edits and applying them
+     * at a pause. Only a PUT starts that, because the removal in a move must not need memory. */
+    enum { EDIT_BYTES_MIN = 512, COPIED_FOR_EDIT_BYTE = 64 };
     const size_t offset = tracked->edits.size;
+    if (offset > EDIT_BYTES_MIN && edit->kind == BZD_EDIT_PUT && !tracked->has_other &&
+        offset > bzd_value_bytes(value) / COPIED_FOR_EDIT_BYTE)
+        (void)bzd_tracked_key_save(tracked);
     blitzdb_status status = bzd_tracked_key_prepare_edit(tracked, value, edit, found);
     if (status == BLITZDB_OK)
         status = value->type->apply(value->trees, edit, found);

@@ -3,7 +3,8 @@
 #include "base/alloc.h"
 #include "base/invariant.h"
 
-/* A table stays at least half empty and grows in large steps, because each watch costs a cache miss. */
+/* Visiting a watch, during a search or a resize, costs a cache miss. So a table stays at least half empty,
+ * which keeps its chains short, and it grows in large steps. */
 enum { BUCKETS_MIN = 8, GROWTH_FACTOR = 4 };
 
 static void mark(struct bzd_watch *watch) {

@@ -219,3 +219,25 @@ Test(put_in_place, removing_the_last_live_fields_removes_the_key) {
     cr_assert(outcome.removed == 2 && outcome.length == 0);
     cr_assert_eq(exists_text(db, "k"), BLITZDB_NOT_FOUND);
 }
+
+/* Such a transaction has both reverse edits and, for its later edits, a copy-on-write copy. */
+Test(put_in_place, a_transaction_of_many_edits_copies_the_pages_instead) {
+    blitzdb_section *section;
+    fill("bulk", HASH, 0, NAMES, 0);
+    fill("model", HASH, 0, NAMES, 0);
+    const bzd_ref root = value_of("bulk").trees->root;
+    blitzdb *inside = begin_optimistic(&section);
+    for (unsigned i = 0; i < NAMES; i++)
+        OK(blitzdb_hash_set(inside, T("bulk"), names[0], (size_t)sprintf(names[0], "%08u", i % 100), &i,
+                            sizeof i));
+    cr_assert_neq(value_of("bulk").trees->root, root);
+
+    OK(blitzdb_section_pause(section));
+    expect_same("bulk", "model");
+    OK(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT));
+
+    unsigned last = 0;
+    size_t size;
+    OK(blitzdb_hash_get(db, T("bulk"), T("00000099"), &last, sizeof last, &size));
+    cr_assert_eq(last, NAMES - 1);
+}
