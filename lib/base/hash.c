@@ -73,7 +73,7 @@ uint64_t bzd_hash_aes(const struct bzd_hash_key *key, unsigned keyspace, struct 
 
 #endif
 
-void bzd_hash_key_init(struct bzd_hash_key *key, const struct bzd_siphash_key *secret) {
+__attribute__((cold)) void bzd_hash_key_init(struct bzd_hash_key *key, const struct bzd_siphash_key *secret) {
     key->secret = *secret;
     key->uses_aes = bzd_cpu_has_aes();
     for (uint64_t i = 0; i < BZD_HASH_ROUND_KEYS; i++)

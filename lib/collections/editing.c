@@ -2,7 +2,7 @@
 
 #include "pages/tree_bulk.h"
 #include "types/type_sorted_set.h"
-#include "write/optimistic.h"
+#include "write/txn_edit.h"
 
 /* The functions that run once for several edits are marked as cold, so that they are compiled for size. */
 
@@ -102,12 +102,15 @@ bool bzd_editing_allows_in_place(const struct bzd_editing *editing) {
                                           !bzd_shard_has_views(subject->txn_key->shard));
 }
 
-/** Returns true if several edits may be made in place without bzd_editing_prepare(), which an optimistic
- * transaction needs for its rollback. */
-static __attribute__((cold)) bool allows_unprepared_edits(const struct bzd_editing *editing) {
-    const struct bzd_subject *subject = &editing->subject;
+/* Beyond these limits, an optimistic transaction copies pages instead of recording a reverse edit for each
+ * element of a CUT or a push. */
+enum { REVERSED_MAX = 16, REVERSED_AVERAGE_BYTES_MAX = 1024 };
+
+/** Returns true if several edits may be made in place. `is_reversible` tells whether their reverse edits can
+ * be recorded cheaply. */
+static __attribute__((cold)) bool allows_several(const struct bzd_editing *editing, bool is_reversible) {
     return bzd_editing_allows_in_place(editing) &&
-           (subject->txn == NULL || subject->txn_key->staged != 0 || !bzd_is_optimistic(subject->txn->db));
+           (is_reversible || !bzd_txn_needs_reverse(editing->subject.txn, editing->subject.txn_key));
 }
 
 /** Returns true if a CUT of several elements leaves some, and cannot fail. */
@@ -115,8 +118,11 @@ static __attribute__((cold)) bool can_cut_in_place(const struct bzd_editing *edi
                                                    const struct bzd_edit *cut) {
     const struct bzd_value *value = &editing->value;
     const bool is_sorted_set = value->type == &bzd_type_sorted_set;
+    const uint64_t count = bzd_value_count(value);
+    const bool is_reversible =
+        cut->count <= REVERSED_MAX && bzd_value_bytes(value) <= count * REVERSED_AVERAGE_BYTES_MAX;
     return (is_sorted_set || value->type == &bzd_type_list) && cut->count <= BZD_FEW_ELEMENTS &&
-           cut->count < bzd_value_count(value) && allows_unprepared_edits(editing) &&
+           cut->count < count && allows_several(editing, is_reversible) &&
            bzd_tree_owns_range(value->trees, cut->rank, cut->count) &&
            (!is_sorted_set || bzd_sorted_set_owns_names(value->trees, cut->rank, cut->count));
 }
@@ -172,11 +178,9 @@ static bool is_logged(const struct bzd_editing *editing) {
 __attribute__((cold)) blitzdb_status
 bzd_editing_prepare(struct bzd_editing *editing, const struct bzd_edit *edit, const struct bzd_found *found) {
     const struct bzd_subject *subject = &editing->subject;
-    if (is_logged(editing) && log_edits(editing, edit) != BLITZDB_OK)
-        return BLITZDB_NO_MEMORY;
-    return subject->txn != NULL
-               ? bzd_txn_prepare_edit(subject->txn, subject->txn_key, &editing->value, edit, found)
-               : BLITZDB_OK;
+    const blitzdb_status status =
+        bzd_txn_prepare_edit(subject->txn, subject->txn_key, &editing->value, edit, found);
+    return status == BLITZDB_OK && is_logged(editing) ? log_edits(editing, edit) : status;
 }
 
 __attribute__((noinline)) blitzdb_status bzd_editing_begin_in_place(struct bzd_editing *editing,
@@ -209,10 +213,7 @@ blitzdb_status bzd_editing_end_in_place(struct bzd_editing *editing, const struc
 static inline blitzdb_status apply_reserved(struct bzd_editing *editing, const struct bzd_edit *edit,
                                             struct bzd_found *found, const struct bzd_record *record) {
     const struct bzd_subject *subject = &editing->subject;
-    struct bzd_value *value = &editing->value;
-    const blitzdb_status status = subject->txn != NULL
-                                      ? bzd_txn_edit(subject->txn, subject->txn_key, value, edit, found)
-                                      : value->type->apply(value->trees, edit, found);
+    const blitzdb_status status = bzd_txn_edit(subject->txn, subject->txn_key, &editing->value, edit, found);
     if (status == BLITZDB_OK && editing->piggyback_count > 0)
         (void)apply_piggybacks(editing);
     return bzd_editing_end_in_place(editing, record, status);
@@ -276,14 +277,16 @@ __attribute__((cold)) blitzdb_status bzd_editing_load(struct bzd_editing *editin
         return BLITZDB_NO_MEMORY;
     editing->ways += load->taken;
     editing->outcome.added += load->taken;
-    if (load->taken < load->count || !allows_unprepared_edits(editing)) {
+    if (load->taken < load->count ||
+        !allows_several(editing, editing->value.type == &bzd_type_list && load->count <= REVERSED_MAX)) {
         take_read_view(editing);
         return bzd_value_load(&editing->value, load);
     }
     status = bzd_editing_begin_in_place(editing, &record);
-    return status == BLITZDB_OK
-               ? bzd_editing_end_in_place(editing, &record, bzd_value_load(&editing->value, load))
-               : status;
+    if (status != BLITZDB_OK)
+        return status;
+    status = bzd_txn_load(editing->subject.txn, editing->subject.txn_key, &editing->value, load);
+    return bzd_editing_end_in_place(editing, &record, status);
 }
 
 static struct bzd_edit removal_of(const void *name, size_t size) {
@@ -364,7 +367,7 @@ bzd_editing_remove_ranks(struct bzd_editing *editing, const uint32_t ranks[], si
     struct bzd_tree *tree = editing->value.trees;
     struct bzd_place place;
     struct bzd_record record;
-    bool is_in_place = is_last && allows_unprepared_edits(editing);
+    bool is_in_place = is_last && allows_several(editing, false);
     blitzdb_status status = BLITZDB_OK;
     for (size_t i = 0; i < count && status == BLITZDB_OK; i++) {
         struct bzd_decoded member;

@@ -126,7 +126,7 @@ static inline void bzd_editing_free_taken(struct bzd_editing *editing) {
  * bzd_editing_prepare() before each. */
 bool bzd_editing_allows_in_place(const struct bzd_editing *editing);
 /** Records an edit of a named element for the log and for a rollback, without applying it. It may return
- * NO_MEMORY. */
+ * NO_MEMORY, or BUSY if pages should be copied instead. */
 blitzdb_status bzd_editing_prepare(struct bzd_editing *editing, const struct bzd_edit *edit,
                                    const struct bzd_found *found);
 /** Adds an edit to `taken`. It may return NO_MEMORY. */

@@ -80,7 +80,7 @@ unsigned bzd_page_count_blobs(const struct bzd_page *page) {
     return count;
 }
 
-bool bzd_page_shares_blob(const struct bzd_heap *heap, const uint8_t *stub) {
+__attribute__((cold)) bool bzd_page_shares_blob(const struct bzd_heap *heap, const uint8_t *stub) {
     const struct bzd_head *head = bzd_heap_head(heap, bzd_stub_ref(stub));
     const bzd_ref blob = bzd_alias_blob(head);
     return bzd_head_is_shared(head) || (blob != 0 && bzd_head_is_shared(bzd_heap_head(heap, blob)));

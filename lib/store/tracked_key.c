@@ -116,6 +116,11 @@ blitzdb_status bzd_tracked_key_prepare_edit(struct bzd_tracked_key *tracked, con
     return status;
 }
 
+static blitzdb_status prepare_at_rank(struct bzd_tracked_key *tracked, const struct bzd_value *value,
+                                      enum bzd_edit_kind kind, uint64_t rank) {
+    return bzd_tracked_key_prepare_edit(tracked, value, &(struct bzd_edit){.kind = kind, .rank = rank}, NULL);
+}
+
 blitzdb_status bzd_tracked_key_edit(struct bzd_tracked_key *tracked, struct bzd_value *value,
                                     const struct bzd_edit *edit, struct bzd_found *found) {
     /* After many edits, copying each page once costs less than recording more reverse edits and applying them
@@ -125,9 +130,27 @@ blitzdb_status bzd_tracked_key_edit(struct bzd_tracked_key *tracked, struct bzd_
     if (offset > EDIT_BYTES_MIN && edit->kind == BZD_EDIT_PUT && !tracked->has_other &&
         offset > bzd_value_bytes(value) / COPIED_FOR_EDIT_BYTE)
         (void)bzd_tracked_key_save(tracked);
-    blitzdb_status status = bzd_tracked_key_prepare_edit(tracked, value, edit, found);
+    /* A longer CUT is recorded as if it removed one element at a time, beginning with the last. */
+    blitzdb_status status = BLITZDB_OK;
+    for (uint64_t i = edit->count; i > 1 && status == BLITZDB_OK; i--)
+        status = prepare_at_rank(tracked, value, BZD_EDIT_CUT, edit->rank + i - 1);
+    if (status == BLITZDB_OK)
+        status = bzd_tracked_key_prepare_edit(tracked, value, edit, found);
     if (status == BLITZDB_OK)
         status = value->type->apply(value->trees, edit, found);
+    if (status != BLITZDB_OK)
+        tracked->edits.size = offset;
+    return status;
+}
+
+blitzdb_status bzd_tracked_key_push(struct bzd_tracked_key *tracked, struct bzd_value *list,
+                                    struct bzd_load *load) {
+    const size_t offset = tracked->edits.size;
+    blitzdb_status status = BLITZDB_OK;
+    for (size_t i = 0; i < load->count && status == BLITZDB_OK; i++)
+        status = prepare_at_rank(tracked, list, load->is_reversed ? BZD_EDIT_INSERT : BZD_EDIT_PUT, 0);
+    if (status == BLITZDB_OK)
+        status = bzd_value_load(list, load);
     if (status != BLITZDB_OK)
         tracked->edits.size = offset;
     return status;

@@ -17,6 +17,7 @@
 #define BZD_TRACKED_KEY_H
 
 #include "store/store.h"
+#include "types/value_load.h"
 
 struct bzd_tracked_key {
     struct bzd_watch name;        /**< its node in the transaction's hash table of keys */
@@ -64,10 +65,14 @@ blitzdb_status bzd_tracked_key_build_other(struct bzd_tracked_key *tracked, bool
 blitzdb_status bzd_tracked_key_prepare_edit(struct bzd_tracked_key *tracked, const struct bzd_value *value,
                                             const struct bzd_edit *edit, const struct bzd_found *found);
 /**
- * Edits one element of the collection in the table, as its type's `apply` does, and records the reverse edit.
+ * Makes an atomic edit of the collection in the table, as its type's `apply` does, and records its reverse.
  */
 blitzdb_status bzd_tracked_key_edit(struct bzd_tracked_key *tracked, struct bzd_value *value,
                                     const struct bzd_edit *edit, struct bzd_found *found);
+/** Adds elements to one end of the list in the table, as bzd_value_load() does, and records the reverse
+ * edits. */
+blitzdb_status bzd_tracked_key_push(struct bzd_tracked_key *tracked, struct bzd_value *list,
+                                    struct bzd_load *load);
 /** Reserves room for the reverse edit of one element of this size. It may return NO_MEMORY. */
 static inline blitzdb_status bzd_tracked_key_reserve(struct bzd_tracked_key *tracked, size_t size) {
     return bzd_buffer_reserve(&tracked->edits, BZD_EDIT_NUMBERS_MAX + size + sizeof size);

@@ -223,8 +223,8 @@ static void empty_place(struct bzd_table *table, struct bzd_bucket *bucket, stru
 
 /* -- Changing -------------------------------------------------------------------------------------- */
 
-void bzd_table_init(struct bzd_table *table, const blitzdb_env *env, struct bzd_arena *arena,
-                    const struct bzd_hash_key *hash_key) {
+__attribute__((cold)) void bzd_table_init(struct bzd_table *table, const blitzdb_env *env,
+                                          struct bzd_arena *arena, const struct bzd_hash_key *hash_key) {
     memset(table, 0, sizeof *table);
     table->env = env;
     table->arena = arena;

@@ -11,7 +11,7 @@ target_sources(
             evict.c
             admit.c
             txn_edit.c
-    txn_events.c
+            txn_events.c
             txn.c
             patch.c
             parts_log.c

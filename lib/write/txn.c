@@ -333,7 +333,7 @@ static void revert_patches(const struct bzd_txn *txn, struct bzd_txn_key *txn_ke
     }
 }
 
-struct bzd_savepoint bzd_txn_save(struct bzd_txn *txn, struct bzd_txn_key *txn_key) {
+__attribute__((cold)) struct bzd_savepoint bzd_txn_save(struct bzd_txn *txn, struct bzd_txn_key *txn_key) {
     txn->last_patched = NULL; /* A later patch must not extend a record from before the savepoint. */
     const struct bzd_savepoint saved = {*txn_key, txn->records.size, txn->record_count};
     txn_key->staged = 0;
@@ -379,7 +379,7 @@ static struct bzd_record record_of(const struct bzd_txn_key *txn_key) {
     return record;
 }
 
-blitzdb_status bzd_txn_record_set(struct bzd_txn *txn, struct bzd_txn_key *txn_key) {
+__attribute__((cold)) blitzdb_status bzd_txn_record_set(struct bzd_txn *txn, struct bzd_txn_key *txn_key) {
     const struct bzd_record record = record_of(txn_key);
     blitzdb_status status = bzd_txn_reserve(txn, &record, false);
     if (status == BLITZDB_OK)

@@ -95,14 +95,6 @@ blitzdb_status bzd_txn_reserve(struct bzd_txn *txn, const struct bzd_record *rec
  */
 blitzdb_status bzd_txn_reserve_move(struct bzd_txn *txn, const struct bzd_record records[], uint32_t count,
                                     const struct bzd_txn_key *from, size_t element_size);
-/** Lets an optimistic transaction roll back an edit of a named element that the caller may then make in
- * place. It may return NO_MEMORY. */
-blitzdb_status bzd_txn_prepare_edit(struct bzd_txn *txn, const struct bzd_txn_key *txn_key,
-                                    const struct bzd_value *value, const struct bzd_edit *edit,
-                                    const struct bzd_found *found);
-/** Edits one element of the key's collection in place, as the `apply` function of its type does. */
-blitzdb_status bzd_txn_edit(struct bzd_txn *txn, const struct bzd_txn_key *txn_key, struct bzd_value *value,
-                            const struct bzd_edit *edit, struct bzd_found *found);
 /** Adds a record for which room was reserved, after the key's entry has been changed accordingly. */
 void bzd_txn_record(struct bzd_txn *txn, struct bzd_txn_key *txn_key, const struct bzd_record *record);
 /** Adds the record of a staged SET now instead of at the commit, so that other records can follow it. */

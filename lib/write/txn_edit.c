@@ -1,6 +1,6 @@
-/** The functions of txn.h that let an optimistic transaction roll back edits that are made in place. */
-#include "write/optimistic.h"
-#include "write/txn.h"
+#include "write/txn_edit.h"
+
+enum { RECORDED_VALUE_MAX = 16 * 1024 };
 
 static blitzdb_status find_tracked(const struct bzd_txn *txn, const struct bzd_txn_key *txn_key,
                                    struct bzd_tracked_key **tracked_out) {
@@ -11,8 +11,10 @@ static blitzdb_status find_tracked(const struct bzd_txn *txn, const struct bzd_t
 blitzdb_status bzd_txn_prepare_edit(struct bzd_txn *txn, const struct bzd_txn_key *txn_key,
                                     const struct bzd_value *value, const struct bzd_edit *edit,
                                     const struct bzd_found *found) {
-    if (!bzd_is_optimistic(txn->db) || txn_key->staged != 0)
+    if (!bzd_txn_needs_reverse(txn, txn_key))
         return BLITZDB_OK;
+    if (found->is_there && found->it.element.value_size > RECORDED_VALUE_MAX)
+        return BLITZDB_BUSY;
     struct bzd_tracked_key *tracked;
     const blitzdb_status status = find_tracked(txn, txn_key, &tracked);
     return status == BLITZDB_OK ? bzd_tracked_key_prepare_edit(tracked, value, edit, found) : status;
@@ -20,9 +22,18 @@ blitzdb_status bzd_txn_prepare_edit(struct bzd_txn *txn, const struct bzd_txn_ke
 
 blitzdb_status bzd_txn_edit(struct bzd_txn *txn, const struct bzd_txn_key *txn_key, struct bzd_value *value,
                             const struct bzd_edit *edit, struct bzd_found *found) {
-    if (!bzd_is_optimistic(txn->db) || txn_key->staged != 0)
+    if (!bzd_txn_needs_reverse(txn, txn_key))
         return value->type->apply(value->trees, edit, found);
     struct bzd_tracked_key *tracked;
     const blitzdb_status status = find_tracked(txn, txn_key, &tracked);
     return status == BLITZDB_OK ? bzd_tracked_key_edit(tracked, value, edit, found) : status;
+}
+
+blitzdb_status bzd_txn_load(struct bzd_txn *txn, const struct bzd_txn_key *txn_key, struct bzd_value *value,
+                            struct bzd_load *load) {
+    if (!bzd_txn_needs_reverse(txn, txn_key))
+        return bzd_value_load(value, load);
+    struct bzd_tracked_key *tracked;
+    const blitzdb_status status = find_tracked(txn, txn_key, &tracked);
+    return status == BLITZDB_OK ? bzd_tracked_key_push(tracked, value, load) : status;
 }

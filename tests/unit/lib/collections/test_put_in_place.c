@@ -6,9 +6,9 @@
 
 TestSuite(put_in_place, .init = fixture_open, .fini = fixture_close, .timeout = 300);
 
-enum { NAMES = 600, BUSY_NAMES = 40, CALL_MAX = 5, TEXT_MAX = 700, ROUNDS = 150, HOUR_MS = 3600 * 1000 };
+enum { NAMES = 600, BUSY_NAMES = 40, CALL_MAX = 5, TEXT_MAX = 700, ROUNDS = 200, HOUR_MS = 3600 * 1000 };
 
-enum call_kind { ADDS, REMOVES, EXPIRES, SETS_AND_EXPIRES };
+enum call_kind { ADDS, REMOVES, EXPIRES, SETS_AND_EXPIRES, CUTS, ADDS_AT_HEAD };
 
 struct call {
     enum call_kind kind;
@@ -50,10 +50,14 @@ static int64_t invent_expiry(void) {
     return dice == 0 ? 1 : dice < 9 ? 0 : mem_env_now_ms(disk) + HOUR_MS * (int64_t)dice;
 }
 
+static const enum call_kind kinds[LIST + 1][4] = {[HASH] = {SETS_AND_EXPIRES, EXPIRES, ADDS, REMOVES},
+                                                  [SET] = {ADDS, ADDS, REMOVES, REMOVES},
+                                                  [SORTED] = {ADDS, ADDS, REMOVES, CUTS},
+                                                  [LIST] = {ADDS, ADDS_AT_HEAD, CUTS, CUTS}};
+
 static struct call invent_call(uint32_t type) {
     struct call call = {ADDS, type, invent_expiry(), .count = 2 + rng_below(&rng, CALL_MAX - 1)};
-    if (rng_below(&rng, 3) > 0)
-        call.kind = (enum call_kind)rng_below(&rng, type == HASH ? 4 : 2);
+    call.kind = kinds[type][rng_below(&rng, 4)];
     for (size_t i = 0; i < call.count; i++) {
         call.elements[i] = invent_element(type, rng_below(&rng, BUSY_NAMES));
         call.elements[i].expire_at_ms = invent_expiry();
@@ -62,6 +66,12 @@ static struct call invent_call(uint32_t type) {
 }
 
 static blitzdb_status run(blitzdb *handle, const char *key, const struct call *call) {
+    const blitzdb_range range = {sizeof range, .offset = BUSY_NAMES, .limit = call->count};
+    if (call->kind == CUTS)
+        return blitzdb_collection_take(handle, T(key), call->type, &range, NULL, NULL, &outcome);
+    if (call->kind == ADDS_AT_HEAD)
+        return blitzdb_list_push_many(handle, T(key), BLITZDB_LIST_HEAD, call->count, call->elements, 0,
+                                      &outcome);
     if (call->kind == ADDS)
         return blitzdb_collection_add(handle, T(key), call->type, call->count, call->elements, 0, &outcome);
     if (call->kind == REMOVES)
@@ -158,7 +168,7 @@ static blitzdb *begin_optimistic(blitzdb_section **section_out) {
 }
 
 Test(put_in_place, is_invisible_while_its_transaction_pauses) {
-    for (uint32_t type = HASH; type <= SORTED; type++) {
+    for (uint32_t type = HASH; type <= LIST; type++) {
         fill_both(type);
         for (unsigned round = 0; round < ROUNDS; round++) {
             const struct call call = invent_call(type);
@@ -176,21 +186,21 @@ Test(put_in_place, is_invisible_while_its_transaction_pauses) {
 
 /* Copy-on-write would give the collection a new root. */
 Test(put_in_place, copies_no_node) {
-    for (unsigned round = 0; round < 4; round++) {
-        struct call call = {ADDS, round % 2 == 0 ? HASH : SORTED, mem_env_now_ms(disk) + HOUR_MS, .count = 3};
+    static const uint32_t types[] = {HASH, SORTED, LIST};
+    for (unsigned round = 0; round < 2 * 3; round++) {
+        struct call call = {ADDS, types[round % 3], mem_env_now_ms(disk) + HOUR_MS, .count = 3};
         blitzdb_section *section = NULL;
         fill_both(call.type);
-        blitzdb *handle = round < 2 ? db : begin_optimistic(&section);
-        const enum call_kind kinds[] = {SETS_AND_EXPIRES, EXPIRES, ADDS, REMOVES};
-        for (size_t k = call.type == HASH ? 0 : 2; k < 4; k++) {
+        blitzdb *handle = round < 3 ? db : begin_optimistic(&section);
+        for (size_t k = 0; k < 4; k++) {
             const bzd_ref root = value_of("bulk").trees->root;
-            call.kind = kinds[k];
+            call.kind = kinds[call.type][k];
             for (size_t i = 0; i < call.count; i++) {
                 call.elements[i] = invent_element(call.type, 5 + 6 * (i + k));
                 call.elements[i].value_size = TEXT_MAX;
             }
             OK(run(handle, "bulk", &call));
-            cr_assert_eq(outcome.updated + outcome.removed, call.count);
+            cr_assert_eq(outcome.added + outcome.updated + outcome.removed, call.count);
             cr_assert_eq(value_of("bulk").trees->root, root);
         }
         if (section != NULL)
@@ -240,4 +250,22 @@ Test(put_in_place, a_transaction_of_many_edits_copies_the_pages_instead) {
     size_t size;
     OK(blitzdb_hash_get(db, T("bulk"), T("00000099"), &last, sizeof last, &size));
     cr_assert_eq(last, NAMES - 1);
+}
+
+/* A reverse edit would copy the whole value. */
+Test(put_in_place, a_transaction_copies_pages_instead_of_a_large_value) {
+    static const char large[1 << 20];
+    blitzdb_section *section;
+    fill("bulk", HASH, 0, NAMES, 0);
+    OK(blitzdb_hash_set(db, T("bulk"), T("large"), large, sizeof large));
+    const bzd_ref root = value_of("bulk").trees->root;
+    blitzdb *inside = begin_optimistic(&section);
+
+    OK(blitzdb_collection_remove(inside, T("bulk"), HASH, parse("00000001 large"), parsed, &outcome));
+
+    cr_assert(outcome.removed == 2 && value_of("bulk").trees->root != root);
+    OK(blitzdb_section_pause(section));
+    cr_assert_eq(length(db, "bulk"), NAMES + 1);
+    OK(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT));
+    cr_assert_eq(length(db, "bulk"), NAMES - 1);
 }

@@ -1,0 +1,30 @@
+/**
+ * @file
+ * @brief Edits the collection of a key in place, so that an optimistic transaction can roll the edits back.
+ */
+#ifndef BZD_TXN_EDIT_H
+#define BZD_TXN_EDIT_H
+
+#include "write/optimistic.h"
+#include "write/txn.h"
+
+/** Returns true if edits of the key in place need reverse edits. `txn` is NULL for a value without a key. */
+static inline bool bzd_txn_needs_reverse(const struct bzd_txn *txn, const struct bzd_txn_key *txn_key) {
+    return txn != NULL && bzd_is_optimistic(txn->db) && txn_key->staged == 0;
+}
+
+/**
+ * Prepares for an edit of a named element, which the caller may then make in place. It may return NO_MEMORY,
+ * or BUSY if the old value is so large that copying pages costs less than recording that value.
+ */
+blitzdb_status bzd_txn_prepare_edit(struct bzd_txn *txn, const struct bzd_txn_key *txn_key,
+                                    const struct bzd_value *value, const struct bzd_edit *edit,
+                                    const struct bzd_found *found);
+/** Makes an atomic edit, as the `apply` function of the collection's type does. */
+blitzdb_status bzd_txn_edit(struct bzd_txn *txn, const struct bzd_txn_key *txn_key, struct bzd_value *value,
+                            const struct bzd_edit *edit, struct bzd_found *found);
+/** Works like bzd_value_load(). If bzd_txn_needs_reverse() is true, the collection must be a list. */
+blitzdb_status bzd_txn_load(struct bzd_txn *txn, const struct bzd_txn_key *txn_key, struct bzd_value *value,
+                            struct bzd_load *load);
+
+#endif
