@@ -653,6 +653,10 @@ class Ends(unittest.TestCase):
             "threading.Thread(target=hang, args=(ready,), daemon=True).start(); ready.wait()",
             "itself": "write(); db.transaction(b'k').__enter__()",
             "worker": "child = multiprocessing.get_context('fork').Process(target=write); child.start(); child.join()",
+            "thread of a worker": "def late():\n  threading.main_thread().join(); db[b'k'] = b'v'\n"
+            "def work():\n  global db, other; db, other = blitzdb.open(sys.argv[1]), blitzdb.open()\n"
+            "  threading.Thread(target=late).start()\n"
+            "child = multiprocessing.get_context('fork').Process(target=work); child.start(); child.join()",
         }
         for name, end in ends.items():
             with self.subTest(name), tempfile.TemporaryDirectory() as folder:

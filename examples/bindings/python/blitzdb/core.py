@@ -73,6 +73,16 @@ class _Local(threading.local):
         self.state = core.add_state()
 
 
+class _ClosingThread(threading.Thread):
+    """Closes a database at the end of a process. Such threads must not wait for each other."""
+
+
+def _working_threads() -> list[threading.Thread]:
+    """Returns the program's threads that the main thread waits for before the process ends."""
+    return [thread for thread in threading.enumerate() if thread.is_alive() and not thread.daemon
+            and thread is not threading.main_thread() and not isinstance(thread, _ClosingThread)]
+
+
 class Core:
     """An open database."""
 
@@ -171,10 +181,25 @@ class Core:
             pointer, self._pointer = self._pointer, None
         return self.library.close(pointer) if pointer is not None else 0
 
-    def end(self) -> None:
+    def end_after_threads(self) -> None:
+        """Calls end() once the other threads have finished. A child of `multiprocessing` runs its finalizers before it
+        waits for its threads, which may still use the database.
+        """
+        def finish(own: ThreadState) -> None:
+            while threads := _working_threads():
+                threads[0].join()
+            self.end(own)
+
+        if _working_threads():
+            _ClosingThread(target=finish, args=(self.local.state,), daemon=False).start()
+        else:
+            self.end()
+
+    def end(self, own: ThreadState | None = None) -> None:
         """Closes a database that is no longer referenced, or at the end of the program. A thread that is still in a
         transaction or section would block that forever. In that case the written data are synced, and the rest is
-        released with the process. A failure raises an Error, which Python prints.
+        released with the process. A failure raises an Error, which Python prints. `own` is the state of the thread that
+        ends the program, if that is not the caller.
         """
         if os.getpid() != self._process:
             return
@@ -182,7 +207,7 @@ class Core:
             self.closing = True
             self._take_handles()
             cancel_all(self.waits)
-            own = self.local.state  # A KeyboardInterrupt may have left it busy.
+            own = own or self.local.state  # A KeyboardInterrupt may have left it busy.
             self._changed.wait_for(lambda: self._is_locked() or all(state is own for state in self._states if state.busy))
             is_in_use = self._pointer is not None and any(state.busy for state in self._states)
             status = self.library.sync(self._pointer) if is_in_use else self.close()

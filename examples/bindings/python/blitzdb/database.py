@@ -421,7 +421,7 @@ def open(
     weakref.finalize(owner, core.end)
     util = sys.modules.get("multiprocessing.util")
     if util is not None:  # its processes end without atexit
-        util.Finalize(owner, core.end, exitpriority=0)
+        util.Finalize(owner, lambda: core.end_after_threads() if util.is_exiting() else core.end(), exitpriority=0)
     return Database(core, handle.value, owner)  # type: ignore[arg-type]
 
 
