@@ -12,7 +12,7 @@ blitzdb_status bzd_editing_begin(struct bzd_editing *editing, struct bzd_subject
     editing->core = subject.txn != NULL ? subject.txn->core : subject.keyless->handle.core;
     editing->has_read_view = false;
     editing->puts = NULL;
-    editing->ways = editing->piggyback_count = editing->expired_fields = 0;
+    editing->ways = editing->reversed_bytes = editing->piggyback_count = editing->expired_fields = 0;
     editing->edits = (struct bzd_buffer){.env = &editing->core->env};
     editing->taken = (struct bzd_buffer){.env = &editing->core->env};
     editing->outcome = (blitzdb_outcome){0};
@@ -68,7 +68,7 @@ int bzd_editing_keep(void *editing, const blitzdb_element *element) {
     return bzd_editing_keep_edit(editing, &(struct bzd_edit){.kind = BZD_EDIT_PUT, .element = *element});
 }
 
-static struct bzd_record record_of(const struct bzd_editing *editing) {
+static __attribute__((noinline)) struct bzd_record record_of(const struct bzd_editing *editing) {
     const struct bzd_txn_key *txn_key = editing->subject.txn_key;
     return (struct bzd_record){
         .type = txn_key->present ? BZD_RECORD_EDIT : BZD_RECORD_MAKE,
@@ -95,22 +95,32 @@ static inline bool may_edit_in_place(const struct bzd_editing *editing) {
             (subject->is_all && !bzd_txn_key_is_guarded(subject->txn_key, editing->value.type->number)));
 }
 
-/* A read view of the database is charged for the pages of only one edit in place. */
+/* Several edits use a copy while a read view of the database is open, because the memory that the view
+ * retains is counted for only one edit in place. */
 bool bzd_editing_allows_in_place(const struct bzd_editing *editing) {
     const struct bzd_subject *subject = &editing->subject;
     return may_edit_in_place(editing) && (subject->txn == NULL || subject->txn_key->staged != 0 ||
                                           !bzd_shard_has_views(subject->txn_key->shard));
 }
 
-/* Beyond these limits, an optimistic transaction copies pages instead of recording a reverse edit for each
- * element of a CUT or a push. */
-enum { REVERSED_MAX = 16, REVERSED_AVERAGE_BYTES_MAX = 1024 };
+/*
+ * An optimistic transaction copies pages instead of recording reverse edits if a CUT or a push has more
+ * elements than this, or if the reverse edits of a call would hold more bytes.
+ */
+enum { REVERSED_MAX = 16, REVERSED_BYTES_MAX = 32 * 1024 };
 
-/** Returns true if several edits may be made in place. `is_reversible` tells whether their reverse edits can
- * be recorded cheaply. */
-static __attribute__((cold)) bool allows_several(const struct bzd_editing *editing, bool is_reversible) {
-    return bzd_editing_allows_in_place(editing) &&
-           (is_reversible || !bzd_txn_needs_reverse(editing->subject.txn, editing->subject.txn_key));
+static __attribute__((noinline)) bool needs_reverse(const struct bzd_editing *editing) {
+    return bzd_txn_needs_reverse(editing->subject.txn, editing->subject.txn_key);
+}
+
+static bool has_small_reverse(const struct bzd_value *value, const struct bzd_edit *cut) {
+    struct bzd_decoded decoded;
+    size_t bytes = 0;
+    if (cut->count > REVERSED_MAX)
+        return false;
+    for (uint64_t i = 0; i < cut->count; i++, bytes += decoded.element.size)
+        bzd_value_at(value, cut->rank + i, &decoded);
+    return bytes <= REVERSED_BYTES_MAX;
 }
 
 /** Returns true if a CUT of several elements leaves some, and cannot fail. */
@@ -118,11 +128,9 @@ static __attribute__((cold)) bool can_cut_in_place(const struct bzd_editing *edi
                                                    const struct bzd_edit *cut) {
     const struct bzd_value *value = &editing->value;
     const bool is_sorted_set = value->type == &bzd_type_sorted_set;
-    const uint64_t count = bzd_value_count(value);
-    const bool is_reversible =
-        cut->count <= REVERSED_MAX && bzd_value_bytes(value) <= count * REVERSED_AVERAGE_BYTES_MAX;
     return (is_sorted_set || value->type == &bzd_type_list) && cut->count <= BZD_FEW_ELEMENTS &&
-           cut->count < count && allows_several(editing, is_reversible) &&
+           cut->count < bzd_value_count(value) && bzd_editing_allows_in_place(editing) &&
+           (!needs_reverse(editing) || has_small_reverse(value, cut)) &&
            bzd_tree_owns_range(value->trees, cut->rank, cut->count) &&
            (!is_sorted_set || bzd_sorted_set_owns_names(value->trees, cut->rank, cut->count));
 }
@@ -178,6 +186,11 @@ static bool is_logged(const struct bzd_editing *editing) {
 __attribute__((cold)) blitzdb_status
 bzd_editing_prepare(struct bzd_editing *editing, const struct bzd_edit *edit, const struct bzd_found *found) {
     const struct bzd_subject *subject = &editing->subject;
+    editing->reversed_bytes += edit->element.size;
+    if (found->is_there && edit->kind != BZD_EDIT_EXPIRE)
+        editing->reversed_bytes += found->it.element.value_size;
+    if (editing->reversed_bytes > REVERSED_BYTES_MAX && needs_reverse(editing))
+        return BLITZDB_BUSY;
     const blitzdb_status status =
         bzd_txn_prepare_edit(subject->txn, subject->txn_key, &editing->value, edit, found);
     return status == BLITZDB_OK && is_logged(editing) ? log_edits(editing, edit) : status;
@@ -277,8 +290,8 @@ __attribute__((cold)) blitzdb_status bzd_editing_load(struct bzd_editing *editin
         return BLITZDB_NO_MEMORY;
     editing->ways += load->taken;
     editing->outcome.added += load->taken;
-    if (load->taken < load->count ||
-        !allows_several(editing, editing->value.type == &bzd_type_list && load->count <= REVERSED_MAX)) {
+    if (load->taken < load->count || !bzd_editing_allows_in_place(editing) ||
+        (needs_reverse(editing) && (editing->value.type != &bzd_type_list || load->count > REVERSED_MAX))) {
         take_read_view(editing);
         return bzd_value_load(&editing->value, load);
     }
@@ -317,7 +330,7 @@ static __attribute__((cold)) blitzdb_status log_removals(struct bzd_editing *edi
         const bool is_live = bzd_editing_find(editing, bzd_element_name(&names[i]), &found) != NULL;
         if (!found.is_there)
             continue;
-        /* This comes first, because it may share the pages with the rollback state. */
+        /* Preparing may save a rollback state that shares the pages, so sharing is checked afterwards. */
         if ((status = bzd_editing_prepare(editing, &edit, &found)) != BLITZDB_OK)
             return status;
         if (!is_live || bzd_place_is_shared(&found.places[0]) ||
@@ -367,7 +380,7 @@ bzd_editing_remove_ranks(struct bzd_editing *editing, const uint32_t ranks[], si
     struct bzd_tree *tree = editing->value.trees;
     struct bzd_place place;
     struct bzd_record record;
-    bool is_in_place = is_last && allows_several(editing, false);
+    bool is_in_place = is_last && bzd_editing_allows_in_place(editing) && !needs_reverse(editing);
     blitzdb_status status = BLITZDB_OK;
     for (size_t i = 0; i < count && status == BLITZDB_OK; i++) {
         struct bzd_decoded member;

@@ -8,7 +8,7 @@ enum { PUTS_MAX = 128 };
 /** A blob that no page refers to. It holds the old or the new version of a field of a hash. */
 struct held_blob {
     uint8_t stub[BZD_STUB_SIZE];
-    bool is_old;
+    bool is_old; /**< It is the old version, which returns to the page only if the call is undone. */
 };
 
 /** A member of a sorted set that is in the ordered tree with both its old and its new score. */
@@ -189,7 +189,7 @@ blitzdb_status bzd_put_in_place(struct bzd_editing *editing, const struct bzd_re
         status = bzd_editing_begin_in_place(editing, &puts.record);
     end_puts(editing, &puts, status != BLITZDB_OK);
     if (status == BLITZDB_OK)
-        editing->ways += 4 * puts.count; /* A new score takes the most paths, up to four. */
+        editing->ways += 4 * puts.count; /* Changing a score may copy up to four paths. */
     else
         editing->edits.size = editing->outcome.added = editing->outcome.updated = editing->expired_fields = 0;
     return bzd_editing_end_in_place(editing, &puts.record, status);

@@ -22,8 +22,8 @@ blitzdb_status bzd_tree_own(struct bzd_tree *tree, struct bzd_place *place) {
 }
 
 /**
- * Updates the nodes above a page that has gained `items` and `bytes` at a place, both modulo 2^64. Their keys
- * change only with its first item.
+ * Adds `items` and `bytes`, modulo 2^64, to the sums of the nodes above a changed page. If the first item of
+ * the page has changed, the keys of the nodes are updated too.
  */
 static void note_page_change(const struct bzd_tree *tree, const struct bzd_place *place, uint64_t items,
                              uint64_t bytes) {

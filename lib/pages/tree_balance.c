@@ -11,9 +11,9 @@ enum {
      */
     ONLY_PAGE_BYTES = 16 * 1024,
     /*
-     * A change of a page adds up the sizes of its blobs, and a copy retains each of them. A blob therefore
-     * counts as this many extra bytes, which leaves about 28 of them in PAGE_BYTES. Pages that keep the
-     * insertion order of a hashed tree are exempt.
+     * Copying a page retains each of its blobs. A blob therefore
+     * counts as this many extra bytes, which leaves about 28 of them in PAGE_BYTES. Compact pages and the
+     * single page of a hashed tree are exempt.
      */
     BLOB_WEIGHT = 60,
 };

@@ -124,11 +124,12 @@ static blitzdb_status prepare_at_rank(struct bzd_tracked_key *tracked, const str
 blitzdb_status bzd_tracked_key_edit(struct bzd_tracked_key *tracked, struct bzd_value *value,
                                     const struct bzd_edit *edit, struct bzd_found *found) {
     /* After many edits, copying each page once costs less than recording more reverse edits and applying them
-     * at a pause. Only a PUT starts that, because the removal in a move must not need memory. */
-    enum { EDIT_BYTES_MIN = 512, COPIED_FOR_EDIT_BYTE = 64 };
+     * at a pause. The pages become shared only before a PUT, because the removal in a move must not need
+     * memory. */
+    enum { EDIT_BYTES_MIN = 512, EDIT_TO_COPY_COST_RATIO = 64 };
     const size_t offset = tracked->edits.size;
     if (offset > EDIT_BYTES_MIN && edit->kind == BZD_EDIT_PUT && !tracked->has_other &&
-        offset > bzd_value_bytes(value) / COPIED_FOR_EDIT_BYTE)
+        offset > bzd_value_bytes(value) / EDIT_TO_COPY_COST_RATIO)
         (void)bzd_tracked_key_save(tracked);
     /* A longer CUT is recorded as if it removed one element at a time, beginning with the last. */
     blitzdb_status status = BLITZDB_OK;

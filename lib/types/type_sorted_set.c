@@ -343,8 +343,8 @@ static blitzdb_status put(struct bzd_tree *trees, struct member member, struct b
     return status == BLITZDB_OK && found->is_there ? bzd_tree_cut(&trees[MEMBERS], old_rank, 1) : status;
 }
 
-/** Writes a score into an index item without shortening it, so that the old score fits again. An item in a
- * blob is unshared afterwards, so that it can be overwritten. */
+/** Writes a score into an index item without shortening it, so that the old score fits again. If the item is
+ * a blob, this leaves it with a single owner, so that restoring the old score needs no new blob. */
 static __attribute__((cold)) blitzdb_status rescore_index_item(struct bzd_tree *trees, struct member member,
                                                                bool is_tied, struct bzd_place *place) {
     uint8_t front[NAME_AT];

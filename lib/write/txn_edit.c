@@ -1,7 +1,5 @@
 #include "write/txn_edit.h"
 
-enum { RECORDED_VALUE_MAX = 16 * 1024 };
-
 static blitzdb_status find_tracked(const struct bzd_txn *txn, const struct bzd_txn_key *txn_key,
                                    struct bzd_tracked_key **tracked_out) {
     const struct bzd_spot spot = bzd_txn_key_spot(txn_key);
@@ -13,8 +11,6 @@ blitzdb_status bzd_txn_prepare_edit(struct bzd_txn *txn, const struct bzd_txn_ke
                                     const struct bzd_found *found) {
     if (!bzd_txn_needs_reverse(txn, txn_key))
         return BLITZDB_OK;
-    if (found->is_there && found->it.element.value_size > RECORDED_VALUE_MAX)
-        return BLITZDB_BUSY;
     struct bzd_tracked_key *tracked;
     const blitzdb_status status = find_tracked(txn, txn_key, &tracked);
     return status == BLITZDB_OK ? bzd_tracked_key_prepare_edit(tracked, value, edit, found) : status;

@@ -252,20 +252,28 @@ Test(put_in_place, a_transaction_of_many_edits_copies_the_pages_instead) {
     cr_assert_eq(last, NAMES - 1);
 }
 
-/* A reverse edit would copy the whole value. */
-Test(put_in_place, a_transaction_copies_pages_instead_of_a_large_value) {
-    static const char large[1 << 20];
-    blitzdb_section *section;
-    fill("bulk", HASH, 0, NAMES, 0);
-    OK(blitzdb_hash_set(db, T("bulk"), T("large"), large, sizeof large));
-    const bzd_ref root = value_of("bulk").trees->root;
-    blitzdb *inside = begin_optimistic(&section);
+/* The reverse edits would copy all removed bytes. Neither one element nor the average one is large. */
+Test(put_in_place, a_transaction_copies_pages_instead_of_many_bytes) {
+    static const char text[10000];
+    for (unsigned round = 0; round < 2; round++) {
+        struct call call = {ADDS, round == 0 ? HASH : LIST, .count = CALL_MAX};
+        blitzdb_section *section;
+        for (size_t i = 0; i < CALL_MAX; i++)
+            call.elements[i] =
+                (blitzdb_element){text, call.type == LIST ? sizeof text : i + 1, text, sizeof text, 0, 0};
+        fill("bulk", call.type, 0, BUSY_NAMES, 0);
+        OK(run(db, "bulk", &call));
+        fill("bulk", call.type, BUSY_NAMES, NAMES, 0);
+        const bzd_ref root = value_of("bulk").trees->root;
 
-    OK(blitzdb_collection_remove(inside, T("bulk"), HASH, parse("00000001 large"), parsed, &outcome));
+        call.kind = call.type == LIST ? CUTS : REMOVES;
+        OK(run(begin_optimistic(&section), "bulk", &call));
 
-    cr_assert(outcome.removed == 2 && value_of("bulk").trees->root != root);
-    OK(blitzdb_section_pause(section));
-    cr_assert_eq(length(db, "bulk"), NAMES + 1);
-    OK(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT));
-    cr_assert_eq(length(db, "bulk"), NAMES - 1);
+        cr_assert_neq(value_of("bulk").trees->root, root);
+        OK(blitzdb_section_pause(section));
+        cr_assert_eq(length(db, "bulk"), NAMES + CALL_MAX);
+        OK(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT));
+        cr_assert_eq(length(db, "bulk"), NAMES);
+        OK(del_text(db, "bulk"));
+    }
 }
