@@ -1,6 +1,8 @@
 /** Reading calls about one key, under the read lock of its shard. */
 #include "api/db_read.h"
 
+#include "types/compressed.h"
+
 /** A key being read: its shard is locked for reading. */
 struct reading {
     const blitzdb *db;
@@ -149,7 +151,8 @@ blitzdb_status blitzdb_get_range(blitzdb *db, const void *key, size_t key_size, 
 struct blitzdb_pinned {
     struct bzd_core *core;
     struct bzd_arena *arena;
-    struct bzd_region *region; /**< that is kept; NULL: the value is a copy */
+    struct bzd_region *region;    /**< the pinned region, if the value has one of its own */
+    struct bzd_string_blob *blob; /**< the retained blob, if the value has no such region and is not a copy */
     size_t room;
     char copy[];
 };
@@ -177,6 +180,7 @@ static blitzdb_status get_pinned(blitzdb *db, const void *key, size_t key_size, 
         if (larger == NULL)
             return BLITZDB_NO_MEMORY;
         larger->core = db->core;
+        larger->blob = NULL;
         larger->room = room;
         *pinned = larger;
         blitzdb_status status = find_string(db, key, key_size, &found);
@@ -212,21 +216,21 @@ blitzdb_status blitzdb_get_pinned(blitzdb *db, const void *key, size_t key_size,
 
 __attribute__((cold)) blitzdb_status blitzdb_view_pin(blitzdb *db, const blitzdb_view_entry *entry,
                                                       blitzdb_pinned **pinned_out) {
-    enum { COPIED_MAX = 512 * 1024 }; /* a larger blob has a region of its own, which can be pinned */
     blitzdb_status status = entry != NULL && pinned_out != NULL ? bzd_enter_outside(db) : BLITZDB_INVALID;
     if (status != BLITZDB_OK)
         return status;
-    if (entry->type != BLITZDB_TYPE_STRING || entry->value_size <= COPIED_MAX)
+    /* A string that is too large for compression is always viewed in its blob. */
+    if (entry->type != BLITZDB_TYPE_STRING || entry->value_size <= BZD_COMPRESSED_SIZE_MAX)
         return BLITZDB_CONDITION_FAILED;
     blitzdb_pinned *pinned = bzd_alloc(&db->core->env, sizeof *pinned);
     if (pinned == NULL)
         return BLITZDB_NO_MEMORY;
-    const struct bzd_string_blob *blob = (const struct bzd_string_blob *)entry->value - 1;
+    struct bzd_string_blob *blob = (struct bzd_string_blob *)(uintptr_t)entry->value - 1;
     *pinned = (blitzdb_pinned){.core = db->core};
     pinned->region = bzd_string_blob_pin(&db->core->store.heap, blob, &pinned->arena);
     if (pinned->region == NULL) {
-        bzd_free(&db->core->env, pinned);
-        return BLITZDB_CONDITION_FAILED;
+        bzd_string_blob_retain(blob);
+        pinned->blob = blob;
     }
     *pinned_out = pinned;
     return BLITZDB_OK;
@@ -237,6 +241,8 @@ void blitzdb_unpin(blitzdb_pinned *pinned) {
         return;
     if (pinned->region != NULL)
         bzd_arena_unpin(pinned->arena, pinned->region);
+    else if (pinned->blob != NULL)
+        bzd_string_blob_release(&pinned->core->store.heap, pinned->blob);
     bzd_free(&pinned->core->env, pinned);
 }
 

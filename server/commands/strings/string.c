@@ -149,10 +149,13 @@ static void unpin(void *pinned) {
 /** Replies with the string that a view shows. A large one is sent without a copy, unless the library refuses
  * to pin it, as it does in a transaction or a script. */
 static inline void reply_string(struct bzs_call *call, const blitzdb_view_entry *entry) {
-    enum { COPIED_MAX = 512 * 1024 };
+    /* A pinned value of up to COUNTED_MAX bytes counts toward `maxmemory`, so a client may pin only a few. */
+    enum { COPIED_MAX = 64 * 1024, COUNTED_MAX = 512 * 1024 };
     blitzdb_pinned *pinned;
 
-    if (entry->value_size > COPIED_MAX && blitzdb_view_pin(call->db, entry, &pinned) == BLITZDB_OK)
+    if (entry->value_size > COPIED_MAX &&
+        (entry->value_size > COUNTED_MAX || bzs_reply_pending(call->reply) < COUNTED_MAX) &&
+        blitzdb_view_pin(call->db, entry, &pinned) == BLITZDB_OK)
         bzs_reply_bulk_kept(call->reply, entry->value, entry->value_size, unpin, pinned);
     else
         bzs_reply_bulk(call->reply, entry->value, entry->value_size);

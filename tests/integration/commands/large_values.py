@@ -1,5 +1,6 @@
 #!/usr/bin/python3
 """A large value that is received into the database's memory is stored intact, or is freed if it is not stored.
+One that is sent from that memory arrives intact.
 
     large_values.py --server build/dev/bin/blitzdb-server [CASE ...]
 """
@@ -123,8 +124,20 @@ def a_delayed_command_keeps_its_value(client, observer):
     expect(observer.ask("MGET", "queued", "paused") == [VALUE, VALUE], "both values are intact")
 
 
+def an_unread_reply_holds_little_of_the_limit(client, observer):
+    values = [VALUE[number:number + 200000] for number in range(200)]
+    for number, value in enumerate(values):
+        observer.ask("SET", number, value)
+    client.connection.sendall(encode("MGET", *range(len(values))))
+    client.reader.peek(1)
+    observer.ask("FLUSHALL", "SYNC")
+    observer.ask("CONFIG", "SET", "maxmemory", "16mb")
+    expect(observer.ask("SET", "k", VALUE) == b"OK", "the deleted values leave room for a new one")
+    expect(client.read() == values, "the reply is intact")
+
+
 CASES = [every_command_stores_the_value, the_request_may_be_cut_anywhere, a_disconnection_frees_the_buffer,
-         a_refusal_frees_the_buffer, a_delayed_command_keeps_its_value]
+         a_refusal_frees_the_buffer, a_delayed_command_keeps_its_value, an_unread_reply_holds_little_of_the_limit]
 
 
 def main():

@@ -1,11 +1,13 @@
 /* A value that is kept stays readable and the same, whatever becomes of its key, and its memory comes back.
  */
+#include "write/core.h" /* before the fixture, whose `db` its parameters would shadow */
+
 #include <errno.h>
 #include <stdlib.h>
 
 #include "db_fixture.h"
 
-enum { LARGE = 3 * 1024 * 1024 };
+enum { LARGE = 3 * 1024 * 1024, MEDIUM = 64 * 1024 + 1 };
 
 static char *bytes;
 
@@ -154,7 +156,7 @@ Test(db_pin, refuses) {
 
 static void pin_shown(void *kept, const blitzdb_view_entry *entry) {
     blitzdb_pinned *pinned;
-    if (entry->value_size < LARGE) {
+    if (entry->value_size < MEDIUM) {
         cr_assert_eq(blitzdb_view_pin(db, entry, &pinned), BLITZDB_CONDITION_FAILED);
         return;
     }
@@ -168,7 +170,7 @@ static void pin_shown(void *kept, const blitzdb_view_entry *entry) {
 /* A view can pin a large string, and is told to copy anything else. */
 Test(db_pin, from_a_view) {
     struct kept large = {NULL, NULL, 0};
-    cr_assert_eq(blitzdb_set(db, "small", 5, bytes, 512 * 1024), BLITZDB_OK);
+    cr_assert_eq(blitzdb_set(db, "small", 5, bytes, MEDIUM - 1), BLITZDB_OK);
 
     cr_assert_eq(blitzdb_view(db, 3, (const void *[]){"small", "large", "other"}, (size_t[]){5, 5, 5},
                               pin_shown, &large),
@@ -177,4 +179,26 @@ Test(db_pin, from_a_view) {
     cr_assert_eq(blitzdb_set_range(db, "large", 5, 0, "b", 1, NULL), BLITZDB_OK);
     expect_large(&large, 'a');
     blitzdb_unpin(large.pinned);
+}
+
+/* A string of this size shares its region with others, so the pin holds its blob instead. */
+Test(db_pin, a_medium_string_survives_every_change) {
+    enum { PATCHES, OVERWRITES, DELETES, FLUSHES };
+    const char *other = memset(bytes + MEDIUM, 'b', MEDIUM);
+    for (int change = PATCHES; change <= FLUSHES; change++) {
+        struct kept kept;
+        cr_assert_eq(blitzdb_set(db, "k", 1, bytes, MEDIUM), BLITZDB_OK);
+        cr_assert_eq(blitzdb_view(db, 1, (const void *[]){"k"}, (size_t[]){1}, pin_shown, &kept), BLITZDB_OK);
+
+        if (change == PATCHES)
+            cr_assert_eq(blitzdb_set_range(db, "k", 1, 0, "b", 1, NULL), BLITZDB_OK);
+        else if (change != OVERWRITES)
+            cr_assert_eq(change == DELETES ? del_text(db, "k") : blitzdb_flush_all(db), BLITZDB_OK);
+        cr_assert_eq(blitzdb_set(db, "k", 1, other, MEDIUM), BLITZDB_OK);
+
+        cr_assert_eq(memcmp(kept.value, bytes, MEDIUM), 0);
+        const uint64_t with_pin = bzd_store_data_bytes(&db->core->store);
+        blitzdb_unpin(kept.pinned);
+        cr_assert_leq(bzd_store_data_bytes(&db->core->store) + MEDIUM, with_pin);
+    }
 }
