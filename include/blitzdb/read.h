@@ -183,7 +183,7 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_get_pinned(blitzdb *db, con
  *
  * This is the equivalent of blitzdb_get_pinned() for calls that read several keys atomically, or that also
  * change the key. It never copies. Call it only inside a ::blitzdb_view_fn, with an entry that the callback
- * has received for a whole string. A string of up to 512 KiB counts toward the memory limit until it is
+ * has received for a whole string. A string of up to about 512 KiB counts toward the memory limit until it is
  * unpinned, even if its key has changed.
  *
  * @param[in] db the handle through which the view was made; not that of a section or a transaction.

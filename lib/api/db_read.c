@@ -219,7 +219,7 @@ __attribute__((cold)) blitzdb_status blitzdb_view_pin(blitzdb *db, const blitzdb
     blitzdb_status status = entry != NULL && pinned_out != NULL ? bzd_enter_outside(db) : BLITZDB_INVALID;
     if (status != BLITZDB_OK)
         return status;
-    /* A string that is too large for compression is always viewed in its blob. */
+    /* A larger string is never compressed, so `value` points to the bytes of its blob. */
     if (entry->type != BLITZDB_TYPE_STRING || entry->value_size <= BZD_COMPRESSED_SIZE_MAX)
         return BLITZDB_CONDITION_FAILED;
     blitzdb_pinned *pinned = bzd_alloc(&db->core->env, sizeof *pinned);

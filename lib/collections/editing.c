@@ -95,8 +95,8 @@ static inline bool may_edit_in_place(const struct bzd_editing *editing) {
             (subject->is_all && !bzd_txn_key_is_guarded(subject->txn_key, editing->value.type->number)));
 }
 
-/* Several edits use a copy while a read view of the database is open, because the memory that the view
- * retains is counted for only one edit in place. */
+/* Several edits use a copy while a read view of the database is open, because a write in place adds only one
+ * path of copied pages to the view's memory use. */
 bool bzd_editing_allows_in_place(const struct bzd_editing *editing) {
     const struct bzd_subject *subject = &editing->subject;
     return may_edit_in_place(editing) && (subject->txn == NULL || subject->txn_key->staged != 0 ||
@@ -105,7 +105,7 @@ bool bzd_editing_allows_in_place(const struct bzd_editing *editing) {
 
 /*
  * An optimistic transaction copies pages instead of recording reverse edits if a CUT or a push has more
- * elements than this, or if the reverse edits of a call would hold more bytes.
+ * elements than this, or if the reverse edits for several elements would hold more bytes.
  */
 enum { REVERSED_MAX = 16, REVERSED_BYTES_MAX = 32 * 1024 };
 

@@ -37,7 +37,7 @@ struct bzd_editing {
     uint64_t ways;           /**< the number of paths from a root to a page that the edits may have copied */
     uint32_t expired_fields; /**< the expired fields that the edits have overwritten or dropped */
     struct bzd_puts *puts;   /**< NULL except during bzd_put_in_place() */
-    uint64_t reversed_bytes; /**< the bytes of the elements that bzd_editing_prepare() has seen */
+    uint64_t reversed_bytes; /**< the bytes that the reverse edits of this call would hold */
     unsigned piggyback_count;
     struct bzd_edit piggybacks[BZD_PIGGYBACKS_MAX];
     blitzdb_outcome outcome;

@@ -11,9 +11,8 @@ enum {
      */
     ONLY_PAGE_BYTES = 16 * 1024,
     /*
-     * Copying a page retains each of its blobs. A blob therefore
-     * counts as this many extra bytes, which leaves about 28 of them in PAGE_BYTES. Compact pages and the
-     * single page of a hashed tree are exempt.
+     * Copying a page retains each of its blobs. A blob therefore counts as this many extra bytes, which
+     * leaves about 28 of them in PAGE_BYTES. Compact pages and the single page of a hashed tree are exempt.
      */
     BLOB_WEIGHT = 60,
 };

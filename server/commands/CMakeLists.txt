@@ -14,6 +14,7 @@ target_sources(
             strings/compare.c
             strings/pairs.c
             strings/string.c
+            strings/string_reply.c
             strings/range.c
             strings/number.c
             strings/lcs.c

@@ -4,6 +4,7 @@
  */
 #include "commands/strings/compare.h"
 #include "commands/strings/lookups.h"
+#include "commands/strings/string_reply.h"
 #include "session/changes.h"
 
 /** Replies to a failed read. A key of another type still counts as a hit. */
@@ -142,25 +143,6 @@ static void run_getset(struct bzs_call *call) {
     set_and_get(call, call->argv[2], &how);
 }
 
-static void unpin(void *pinned) {
-    blitzdb_unpin(pinned);
-}
-
-/** Replies with the string that a view shows. A large one is sent without a copy, unless the library refuses
- * to pin it, as it does in a transaction or a script. */
-static inline void reply_string(struct bzs_call *call, const blitzdb_view_entry *entry) {
-    /* A pinned value of up to COUNTED_MAX bytes counts toward `maxmemory`, so a client may pin only a few. */
-    enum { COPIED_MAX = 64 * 1024, COUNTED_MAX = 512 * 1024 };
-    blitzdb_pinned *pinned;
-
-    if (entry->value_size > COPIED_MAX &&
-        (entry->value_size > COUNTED_MAX || bzs_reply_pending(call->reply) < COUNTED_MAX) &&
-        blitzdb_view_pin(call->db, entry, &pinned) == BLITZDB_OK)
-        bzs_reply_bulk_kept(call->reply, entry->value, entry->value_size, unpin, pinned);
-    else
-        bzs_reply_bulk(call->reply, entry->value, entry->value_size);
-}
-
 /** View callback of GET and MGET: one value or null, counted as hit or miss. */
 static void reply_value(void *user, const blitzdb_view_entry *entry) {
     struct bzs_call *call = user;
@@ -170,7 +152,7 @@ static void reply_value(void *user, const blitzdb_view_entry *entry) {
         bzs_reply_null(call->reply);
     } else {
         bzs_call_hit(call);
-        reply_string(call, entry);
+        bzs_string_reply(call, entry);
     }
 }
 
@@ -218,7 +200,7 @@ static void reply_before_change(void *user, const blitzdb_view_entry *entry) {
     struct get_and_change *get = user;
 
     get->had_expiry = entry->expire_at_ms != 0;
-    reply_string(get->call, entry);
+    bzs_string_reply(get->call, entry);
 }
 
 /** Returns true if the key was changed. Otherwise a null or an error takes the place of the value in the

@@ -167,7 +167,8 @@ struct bzs_server {
     _Atomic uint64_t input_limit_disconnections;  /**< clients closed for client-query-buffer-limit */
     _Atomic uint64_t output_limit_disconnections; /**< clients closed for client-output-buffer-limit */
     _Atomic int64_t wrong_protocol_logged_ms;     /**< see wrong_protocol.h */
-    _Atomic(struct bzs_scripts *) scripts;        /**< cache and interpreters; NULL until the first script */
+    _Atomic int64_t pinned_bytes;          /**< the strings in unsent replies that count toward `maxmemory` */
+    _Atomic(struct bzs_scripts *) scripts; /**< cache and interpreters; NULL until the first script */
     void (*destroy_scripts)(struct bzs_scripts *scripts); /**< set together with `scripts` */
     _Atomic uint64_t functions_version, functions_counted,
         functions_position;               /**< see scripting/function_store.h */

@@ -136,8 +136,22 @@ def an_unread_reply_holds_little_of_the_limit(client, observer):
     expect(client.read() == values, "the reply is intact")
 
 
+def unread_replies_cannot_fill_a_small_limit(client, observer):
+    keys, value = list(range(16)), VALUE[:400000]
+    for key in keys:
+        observer.ask("SET", key, value)
+    observer.ask("SET", "first", VALUE)
+    observer.ask("CONFIG", "SET", "maxmemory", "11mb")
+    client.connection.sendall(encode("MGET", *["first"] * 30, *keys))  # The first values fill the socket.
+    client.reader.peek(1)
+    for key in keys:
+        expect(observer.ask("SET", key, value[::-1]) == b"OK", "the old values leave room for the new ones")
+    expect(client.read()[30:] == [value] * len(keys), "the reply has the old values")
+
+
 CASES = [every_command_stores_the_value, the_request_may_be_cut_anywhere, a_disconnection_frees_the_buffer,
-         a_refusal_frees_the_buffer, a_delayed_command_keeps_its_value, an_unread_reply_holds_little_of_the_limit]
+         a_refusal_frees_the_buffer, a_delayed_command_keeps_its_value, an_unread_reply_holds_little_of_the_limit,
+         unread_replies_cannot_fill_a_small_limit]
 
 
 def main():

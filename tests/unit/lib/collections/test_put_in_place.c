@@ -252,7 +252,7 @@ Test(put_in_place, a_transaction_of_many_edits_copies_the_pages_instead) {
     cr_assert_eq(last, NAMES - 1);
 }
 
-/* The reverse edits would copy all removed bytes. Neither one element nor the average one is large. */
+/* The reverse edits would copy all removed bytes. Only their sum exceeds the limit. */
 Test(put_in_place, a_transaction_copies_pages_instead_of_many_bytes) {
     static const char text[10000];
     for (unsigned round = 0; round < 2; round++) {

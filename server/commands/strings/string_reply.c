@@ -1,0 +1,46 @@
+#include "commands/strings/string_reply.h"
+
+#include <stdlib.h>
+
+#include "session/shared/shared.h"
+
+/*
+ * A pinned string of up to COUNTED_MAX bytes counts toward `maxmemory` even after its key has changed. The
+ * sum of such strings is limited, so that clients that do not read cannot cause the eviction of all keys.
+ */
+enum { COUNTED_MAX = 512 * 1024, PINNED_BYTES_MAX = 8 * 1024 * 1024, MEMORY_LIMIT_DIVISOR = 64 };
+
+struct pinned_string {
+    struct bzs_server *server;
+    blitzdb_pinned *pinned;
+    int64_t counted_bytes; /**< its share of the server's `pinned_bytes` */
+};
+
+static void release_string(void *owner) {
+    struct pinned_string *string = owner;
+    blitzdb_unpin(string->pinned);
+    string->server->pinned_bytes -= string->counted_bytes;
+    free(string);
+}
+
+/** Threads that check at the same time can exceed the limit by one string each. */
+static bool may_pin(const struct bzs_server *server, int64_t counted_bytes) {
+    const int64_t total = server->pinned_bytes + counted_bytes, limit = server->config->memory_limit;
+    return counted_bytes == 0 ||
+           (total <= PINNED_BYTES_MAX && (limit == 0 || total <= limit / MEMORY_LIMIT_DIVISOR));
+}
+
+bool bzs_string_reply_pinned(struct bzs_call *call, const blitzdb_view_entry *entry) {
+    const int64_t counted_bytes = entry->value_size <= COUNTED_MAX ? (int64_t)entry->value_size : 0;
+    struct pinned_string *string = may_pin(call->server, counted_bytes) ? malloc(sizeof(*string)) : NULL;
+
+    if (string == NULL || blitzdb_view_pin(call->db, entry, &string->pinned) != BLITZDB_OK) {
+        free(string);
+        return false;
+    }
+    string->server = call->server;
+    string->counted_bytes = counted_bytes;
+    call->server->pinned_bytes += counted_bytes;
+    bzs_reply_bulk_kept(call->reply, entry->value, entry->value_size, release_string, string);
+    return true;
+}

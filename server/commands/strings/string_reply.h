@@ -1,0 +1,24 @@
+/**
+ * @file
+ * @brief Replies with a stored string, and sends a large one from the database's memory without a copy.
+ */
+#ifndef BLITZDB_SERVER_STRING_REPLY_H
+#define BLITZDB_SERVER_STRING_REPLY_H
+
+#include "commands/data.h"
+
+/**
+ * Pins the string that a view shows, and replies with it. Returns false if the string has to be copied
+ * instead: in a transaction or a script, or while unsent replies have pinned too much memory.
+ */
+bool bzs_string_reply_pinned(struct bzs_call *call, const blitzdb_view_entry *entry);
+
+/** Replies with the string that a view shows. */
+static inline void bzs_string_reply(struct bzs_call *call, const blitzdb_view_entry *entry) {
+    enum { COPIED_MAX = 64 * 1024 };
+
+    if (entry->value_size <= COPIED_MAX || !bzs_string_reply_pinned(call, entry))
+        bzs_reply_bulk(call->reply, entry->value, entry->value_size);
+}
+
+#endif
