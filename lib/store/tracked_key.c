@@ -124,8 +124,8 @@ static blitzdb_status prepare_at_rank(struct bzd_tracked_key *tracked, const str
 blitzdb_status bzd_tracked_key_edit(struct bzd_tracked_key *tracked, struct bzd_value *value,
                                     const struct bzd_edit *edit, struct bzd_found *found) {
     /* After many edits, copying each page once costs less than recording more reverse edits and applying them
-     * at a pause. The pages become shared only before a PUT, because the removal in a move must not need
-     * memory. */
+     * at a pause. Saving the key shares its pages, so the next edit must allocate. That is allowed for a PUT,
+     * but not for a removal, which may be the second half of a move between keys and must not fail. */
     enum { EDIT_BYTES_MIN = 512, EDIT_TO_COPY_COST_RATIO = 64 };
     const size_t offset = tracked->edits.size;
     if (offset > EDIT_BYTES_MIN && edit->kind == BZD_EDIT_PUT && !tracked->has_other &&

@@ -149,9 +149,26 @@ def unread_replies_cannot_fill_a_small_limit(client, observer):
     expect(client.read()[30:] == [value] * len(keys), "the reply has the old values")
 
 
+def an_unread_reply_pins_its_values(client, observer):
+    """Each round pins 6 MB, so the second is within the server's limit only if the first was subtracted."""
+    keys, value = list(range(15)), VALUE[:400000]
+    observer.ask("SET", "first", VALUE)
+    for _ in range(2):
+        for key in keys:
+            observer.ask("SET", key, value)
+        client.connection.sendall(encode("MGET", *["first"] * 30, *keys))
+        client.reader.peek(1)
+        observer.ask("DEL", "k", *keys)
+        observer.ask("CONFIG", "SET", "maxmemory", "6mb")
+        expect(observer.ask("SET", "k", value) != b"OK", "the deleted values are still in the database's memory")
+        expect(client.read()[30:] == [value] * len(keys), "the reply has the deleted values")
+        expect(client.ask("SET", "k", value) == b"OK", "sending the reply frees them")
+        observer.ask("CONFIG", "SET", "maxmemory", "0")
+
+
 CASES = [every_command_stores_the_value, the_request_may_be_cut_anywhere, a_disconnection_frees_the_buffer,
          a_refusal_frees_the_buffer, a_delayed_command_keeps_its_value, an_unread_reply_holds_little_of_the_limit,
-         unread_replies_cannot_fill_a_small_limit]
+         unread_replies_cannot_fill_a_small_limit, an_unread_reply_pins_its_values]
 
 
 def main():
