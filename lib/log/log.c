@@ -423,7 +423,8 @@ blitzdb_status bzd_log_admit(struct bzd_log *log) {
 }
 
 void bzd_log_relieve(struct bzd_log *log) {
-    if (!bzd_log_wants_relief(log, load(&log->position)))
+    /* While one thread writes, every append of the others ends here, so they must not touch the mutex. */
+    if (log->writing || !bzd_log_wants_relief(log, load(&log->position)))
         return;
     blitzdb_error error = {0};
     int cancel = bzd_cancel_disable();

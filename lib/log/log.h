@@ -53,7 +53,8 @@ struct bzd_log {
     size_t promised; /**< room in `collecting` that bzd_log_promise() keeps free */
     uint32_t collecting_records;
     uint64_t taken; /**< end of the newest record that is not in `collecting` any more */
-    bool writing;   /**< somebody writes; it alone uses the three fields below */
+    /** A thread is writing, and it alone uses the three fields below. This is also read without the mutex. */
+    _Atomic bool writing;
     struct bzd_buffer group;
     uint32_t group_records;
     struct bzd_wal_writer writer;   /**< the leader of a round may sync beside one who writes */
