@@ -4,7 +4,7 @@
 #include "collections/request.h"
 #include "write/admit.h"
 #include "write/change.h"
-#include "write/set_all.h"
+#include "write/striped.h"
 
 enum operation_kind {
     OPERATION_SET,
@@ -141,7 +141,9 @@ static blitzdb_status add(blitzdb_batch *batch, struct operation *operation, str
 
 blitzdb_status blitzdb_batch_set(blitzdb_batch *batch, const void *key, size_t key_size, const void *value,
                                  size_t value_size, const blitzdb_set_options *options) {
-    struct operation operation = {.kind = OPERATION_SET};
+    struct operation operation; /* For an initializer, gcc emits a slow string instruction. */
+    operation.kind = OPERATION_SET;
+    operation.kept = NULL;
     blitzdb_status status = bzd_set_options_read(options, &operation.set);
     if (status != BLITZDB_OK)
         return status;
@@ -289,8 +291,8 @@ static blitzdb_status run_set(const blitzdb_batch *batch, const struct operation
                               struct bzd_txn *txn, struct bzd_txn_key *txn_key) {
     blitzdb_set_options options = operation->set;
     options.expected = bytes_at(batch, operation->expected_at, options.expected_size).data;
-    return bzd_change_set(txn, txn_key, bytes_at(batch, operation->value_at, operation->value_size),
-                          &options);
+    return bzd_striped_set(txn, txn_key, bytes_at(batch, operation->value_at, operation->value_size),
+                           &options);
 }
 
 static blitzdb_status run_expire_at(const struct operation *operation, struct bzd_txn *txn,
@@ -337,20 +339,18 @@ static blitzdb_status run_operation(const blitzdb_batch *batch, size_t index, st
     return BLITZDB_INVALID;
 }
 
-/** Runs all operations on the locked keys. If one fails, everything is rolled back. */
-static blitzdb_status run_all(blitzdb_batch *batch, struct bzd_txn *txn, struct bzd_distinct *distinct,
-                              unsigned durability, size_t *failed_index_out) {
+/** Stages all operations on the locked keys, and stops at the first that fails. */
+static blitzdb_status stage_all(blitzdb_batch *batch, struct bzd_txn *txn, struct bzd_distinct *distinct,
+                                size_t *failed_index_out) {
     size_t count = blitzdb_batch_count(batch);
     for (size_t i = 0; i < count; i++) {
         blitzdb_status status = run_operation(batch, i, txn, distinct);
         if (status != BLITZDB_OK) {
-            bzd_txn_abort(txn);
             *failed_index_out = i;
             return status;
         }
     }
-    *failed_index_out = count;
-    return bzd_txn_commit(txn, durability);
+    return BLITZDB_OK;
 }
 
 /** Bytes the batch may add to memory, 0 if it can only free. What is put into a key counts as often as it is
@@ -399,16 +399,33 @@ static void name_keys(const blitzdb_batch *batch, struct bzd_distinct *distinct)
     }
 }
 
-/** Returns true if all operations are plain SETs, and then gives each key its last value for set_all.h. */
-static bool has_only_sets(const blitzdb_batch *batch, const struct bzd_distinct *distinct) {
+static enum bzd_striped_work work_of(const struct operation *operation) {
+    switch (operation->kind) {
+    case OPERATION_SET:
+        return bzd_striped_work_of_set(&operation->set);
+    case OPERATION_DEL:
+    case OPERATION_CHECK_PRESENT:
+    case OPERATION_CHECK_ABSENT:
+        return BZD_STRIPED_IGNORES_VALUES;
+    case OPERATION_INCREMENT:
+    case OPERATION_EXPIRE_AT:
+        return BZD_STRIPED_READS_VALUES;
+    default:
+        return BZD_STRIPED_UNSUPPORTED;
+    }
+}
+
+/** Returns the most demanding work of all operations, and gives each key its last value for plain SETs. */
+static enum bzd_striped_work prepare_work(const blitzdb_batch *batch, const struct bzd_distinct *distinct) {
+    enum bzd_striped_work most = BZD_STRIPED_PLAIN_SETS;
     for (size_t i = 0, count = blitzdb_batch_count(batch); i < count; i++) {
         const struct operation *operation = operation_at(batch, i);
-        if (operation->kind != OPERATION_SET || !bzd_set_all_applies(&operation->set))
-            return false;
+        const enum bzd_striped_work work = work_of(operation);
+        most = work > most ? work : most;
         bzd_distinct_txn_key(distinct, i)->now.value =
             bytes_at(batch, operation->value_at, operation->value_size);
     }
-    return true;
+    return most;
 }
 
 blitzdb_status blitzdb_batch_commit(blitzdb_batch *batch, unsigned durability, size_t *failed_index_out) {
@@ -426,12 +443,13 @@ blitzdb_status blitzdb_batch_commit(blitzdb_batch *batch, unsigned durability, s
     if (status == BLITZDB_OK) {
         name_keys(batch, &distinct);
         const size_t growth = growth_of(batch, &distinct);
-        status = has_only_sets(batch, &distinct)
-                     ? bzd_set_all_begin(&txn, batch->db, &distinct, growth, durability)
-                     : bzd_txn_begin(&txn, batch->db, distinct.txn_keys, distinct.txn_key_count, growth);
+        status = bzd_striped_begin(&txn, batch->db, &distinct, growth, prepare_work(batch, &distinct));
     }
-    if (status == BLITZDB_OK && !txn.published)
-        status = run_all(batch, &txn, &distinct, durability, &failed_index);
+    if (status == BLITZDB_OK) {
+        if (!txn.published)
+            status = stage_all(batch, &txn, &distinct, &failed_index);
+        status = bzd_striped_end(&txn, status, durability);
+    }
     if (status == BLITZDB_OK)
         bzd_admit_after_write(
             batch->db); /* tables may have grown by more steps than the one they announced */

@@ -1,7 +1,7 @@
 /** Deletes several keys in one transaction. */
 #include "collections/call.h"
 #include "write/change.h"
-#include "write/distinct.h"
+#include "write/striped.h"
 
 struct deletion_results {
     uint8_t *deleted; /**< may be NULL */
@@ -45,14 +45,11 @@ static blitzdb_status delete_alone(blitzdb *db, size_t count, const blitzdb_key 
             bzd_distinct_add(&distinct, keys[i].keyspace, bzd_slice_of(keys[i].data, keys[i].size));
     }
     if (status == BLITZDB_OK)
-        status = bzd_txn_init(&txn, db, distinct.txn_keys, distinct.txn_key_count, 0);
-    txn.accepts_compressed = true;
-    if (status == BLITZDB_OK)
-        status = bzd_txn_lock_and_read(&txn);
+        status = bzd_striped_begin(&txn, db, &distinct, 0, BZD_STRIPED_IGNORES_VALUES);
     for (size_t i = 0; i < count && status == BLITZDB_OK; i++)
         note(results, i, bzd_change_del(bzd_distinct_txn_key(&distinct, i)) == BLITZDB_OK);
     if (status == BLITZDB_OK)
-        status = bzd_txn_commit(&txn, BLITZDB_DURABILITY_DEFAULT);
+        status = bzd_striped_end(&txn, status, BLITZDB_DURABILITY_DEFAULT);
     bzd_distinct_deinit(&distinct);
     return status;
 }

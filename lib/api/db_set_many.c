@@ -4,7 +4,7 @@
 #include "collections/call.h"
 #include "write/admit.h"
 #include "write/change.h"
-#include "write/set_all.h"
+#include "write/striped.h"
 
 /**
  * Returns the transaction key for the call's key number `index`. The first key is the target of the call, and
@@ -32,7 +32,7 @@ static blitzdb_status stage(const struct bzd_call *call, const blitzdb *inside,
     for (size_t i = 0; i < call->element_count; i++) {
         const struct bzd_slice value = bzd_slice_of(call->elements[i].data, call->elements[i].size);
         blitzdb_status status =
-            bzd_change_set(bzd_call_txn(inside), txn_key_at(call, inside, keys, i), value, &options);
+            bzd_striped_set(bzd_call_txn(inside), txn_key_at(call, inside, keys, i), value, &options);
         if (status != BLITZDB_OK)
             return i > 0 ? bzd_call_fail_halfway(inside, status) : status;
     }
@@ -49,19 +49,15 @@ static blitzdb_status commit(const struct bzd_call *call, blitzdb *db, const str
     for (size_t i = 0; i < call->element_count; i++)
         bzd_distinct_txn_key(keys, i)->now.value =
             bzd_slice_of(call->elements[i].data, call->elements[i].size);
-    blitzdb_status status = bzd_set_all_applies((const void *)call->arguments.data)
-                                ? bzd_set_all_begin(&txn, db, keys, call->growth, durability)
-                                : bzd_txn_begin(&txn, db, keys->txn_keys, keys->txn_key_count, call->growth);
-    if (status != BLITZDB_OK || txn.published)
+    blitzdb_status status = bzd_striped_begin(&txn, db, keys, call->growth,
+                                              bzd_striped_work_of_set((const void *)call->arguments.data));
+    if (status != BLITZDB_OK)
         return status;
     blitzdb inside;
     const struct bzd_scope scope = {.txn = &txn, .keys = keys};
-    status = stage(call, bzd_scope_handle(&inside, db->core, db->keyspace, &scope), keys);
-    if (status != BLITZDB_OK) {
-        bzd_txn_abort(&txn);
-        return status;
-    }
-    status = bzd_txn_commit(&txn, durability);
+    if (!txn.published)
+        status = stage(call, bzd_scope_handle(&inside, db->core, db->keyspace, &scope), keys);
+    status = bzd_striped_end(&txn, status, durability);
     if (status == BLITZDB_OK)
         bzd_admit_after_write(db);
     return status;

@@ -17,8 +17,13 @@ static inline __attribute__((always_inline)) void bzd_prefetch(const void *addre
 }
 
 static inline __attribute__((always_inline)) void bzd_prefetch_for_write(const void *address) {
+#if defined(__x86_64__)
+    /* Every x86-64 processor accepts this instruction, but compilers use it only with -mprfchw. */
+    __asm__ volatile("prefetchw (%0)" : : "r"(address));
+#else
     __builtin_prefetch(address, 1);
     __asm__ volatile("" : :);
+#endif
 }
 
 /** Loads one of many lines into the outer caches. The innermost cache can wait for only a few at once. */

@@ -419,6 +419,12 @@ __attribute__((cold)) bool bzd_arena_should_move(struct bzd_arena *arena, bzd_re
     return should_move;
 }
 
+void bzd_arena_prefetch_free(const struct bzd_arena *arena, bzd_ref ref) {
+    const struct bzd_region *region = bzd_region_find(arena, ref_region(ref));
+    bzd_prefetch_for_write(region);
+    bzd_prefetch_for_write(&region->spans[ref_unit(ref) >> (BZD_SPAN_BITS - BZD_UNIT_BITS)]);
+}
+
 void bzd_arena_free(struct bzd_arena *arena, bzd_ref ref, size_t size) {
     acquire_mutex(arena);
     struct bzd_region *region = bzd_region_find(arena, ref_region(ref));

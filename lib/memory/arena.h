@@ -72,16 +72,16 @@ struct bzd_arena {
     uint32_t page_parts;   /**< the number of 4 KiB pages in a page of the system: 1, 4 or 16 */
     /* written under `mutex`; a reader sees what the lock that gave it the reference ordered before */
     uint8_t **_Atomic bases; /**< addresses of the regions, by index */
-    /** Keeps the fields that every lookup reads out of cache lines that are often written. */
-    uint8_t apart[64];
-    /* guarded by `mutex` */
-    struct bzd_spin_mutex mutex;
     /**
      * Table k describes regions 2^k to 2^(k+1) - 1, and is followed by the addresses of all regions up to
      * there. `bases` points to the addresses in the last table. Earlier tables are kept, because readers may
      * still use them.
      */
     struct bzd_region **regions[BZD_REGION_TABLES];
+    /** Keeps the fields that every lookup reads out of cache lines that are often written. */
+    uint8_t apart[64];
+    /* guarded by `mutex` */
+    struct bzd_spin_mutex mutex;
     uint32_t partial_runs[BZD_ARENA_CLASSES]; /**< heads of lists: runs of a class with room, 0: none */
     /** heads of lists, by use and by the longest stretch of free spans */
     uint32_t regions_by_room[BZD_REGION_USES][BZD_REGION_SPANS + 1];
@@ -132,6 +132,8 @@ void bzd_arena_deinit(struct bzd_arena *arena);
 blitzdb_status bzd_arena_alloc(struct bzd_arena *arena, size_t size, bzd_ref *ref_out);
 /** Allocates a block only if a run of its class has room, and returns whether it did. */
 bool bzd_arena_alloc_in_run(struct bzd_arena *arena, size_t size, bzd_ref *ref_out);
+/** Starts to load the cache lines that freeing a block will change. It takes no lock. */
+void bzd_arena_prefetch_free(const struct bzd_arena *arena, bzd_ref ref);
 /** Frees a block; `size` is what was asked for. */
 void bzd_arena_free(struct bzd_arena *arena, bzd_ref ref, size_t size);
 

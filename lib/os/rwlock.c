@@ -3,13 +3,14 @@
 #include "os/spin_mutex.h"
 
 /*
- * A lock is usually held for less time than it takes to sleep and be woken, so a thread first spins for a few
- * microseconds. If that is not enough, the holder has probably been descheduled. The waiters must then sleep
- * so that the holder gets a processor; if they only yielded, they would use up their time slices.
+ * A lock is usually held for less time than it takes to sleep and be woken, so a thread first spins for some
+ * tens of microseconds. If that is not enough, the holder has probably been descheduled. The waiters must
+ * then sleep so that the holder gets a processor; if they only yielded, they would use up their time slices.
  * A batch holds its locks for longer than a single write, and the limit is chosen to outlast a small batch.
+ * Two threads that sleep for each batch do half the work of one.
  * Spinning ends earlier if another thread has already given up and queued.
  */
-enum { TRIES_MAX = 400, QUEUED_TRIES = 8 };
+enum { TRIES_MAX = 2000, QUEUED_TRIES = 40 };
 
 blitzdb_status bzd_rwlock_init(struct bzd_rwlock *lock, struct bzd_rwlock_waiters *waiters) {
     *lock = (struct bzd_rwlock){.waiters = waiters};

@@ -20,7 +20,6 @@
 
 #include <stdatomic.h>
 
-#include "base/prefetch.h"
 #include "os/lock.h"
 
 enum {
@@ -80,9 +79,10 @@ static inline void bzd_rwlock_read_acquire(struct bzd_rwlock *lock) {
         bzd_rwlock_read_wait(lock);
 }
 
-/** Exchanges the stripes that the thread holds for the write lock. Returns false if that needs waiting. */
-static inline bool bzd_rwlock_upgrade_try(struct bzd_rwlock *lock, uint64_t stripes) {
-    if (!atomic_compare_exchange_strong_explicit(&lock->state, &stripes, BZD_RWLOCK_WRITER,
+/** Takes the lock for writing if that needs no waiting, and returns whether it did. */
+static inline bool bzd_rwlock_write_try(struct bzd_rwlock *lock) {
+    uint64_t is_free = 0;
+    if (!atomic_compare_exchange_strong_explicit(&lock->state, &is_free, BZD_RWLOCK_WRITER,
                                                  memory_order_acquire, memory_order_relaxed))
         return false;
 #ifndef NDEBUG
@@ -90,11 +90,6 @@ static inline bool bzd_rwlock_upgrade_try(struct bzd_rwlock *lock, uint64_t stri
     lock->write_held = true;
 #endif
     return true;
-}
-
-/** Takes the lock for writing if that needs no waiting, and returns whether it did. */
-static inline bool bzd_rwlock_write_try(struct bzd_rwlock *lock) {
-    return bzd_rwlock_upgrade_try(lock, 0);
 }
 
 static inline void bzd_rwlock_write_acquire(struct bzd_rwlock *lock) {
@@ -129,16 +124,6 @@ static inline void bzd_rwlock_stripes_release(struct bzd_rwlock *lock, uint64_t 
     uint64_t before = atomic_fetch_sub_explicit(&lock->state, stripes, memory_order_release);
     if (__builtin_expect((before & BZD_RWLOCK_QUEUE) != 0, 0))
         bzd_rwlock_wake(lock);
-}
-
-/** Starts to fetch the lock's cache line for writing, so that the fetches of several locks overlap. */
-static inline void bzd_rwlock_prefetch(const struct bzd_rwlock *lock) {
-#if defined(__x86_64__)
-    /* Every x86-64 processor accepts this instruction, but compilers use it only with -mprfchw. */
-    __asm__("prefetchw %0" : : "m"(*(const char *)lock));
-#else
-    bzd_prefetch_for_write(lock);
-#endif
 }
 
 #endif

@@ -109,7 +109,8 @@ static size_t index_size(unsigned flags) {
     return (flags & BZD_HAS_TAGS) != 0 ? 2 : 1;
 }
 
-static struct bzd_page *allocate(struct bzd_home home, size_t size, bzd_ref *ref_out) {
+static __attribute__((noinline)) struct bzd_page *allocate(struct bzd_home home, size_t size,
+                                                           bzd_ref *ref_out) {
     size_t block_size = bzd_arena_block_size(HEAD_SIZE + size);
     struct bzd_page *page = bzd_heap_alloc(home.heap, home.arena, block_size, ref_out);
     if (page != NULL)

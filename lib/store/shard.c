@@ -68,7 +68,7 @@ void bzd_shard_anchor(struct bzd_shard *shard, bzd_ref ref, const struct bzd_val
 uint64_t bzd_shard_memory_of_entry(const struct bzd_shard *shard, const uint8_t *block) {
     struct bzd_entry entry;
     struct bzd_value value;
-    bzd_entry_decode(block, &entry);
+    bzd_entry_decode_general(block, &entry);
     bzd_value_of_entry(&value, shard->home, &entry);
     return bzd_arena_block_size(bzd_entry_block_size(block)) + bzd_value_bytes(&value) +
            bzd_string_blob_bytes(entry.blob);
@@ -81,12 +81,12 @@ uint64_t bzd_shard_memory_of(const struct bzd_shard *shard, bzd_ref ref) {
 bool bzd_shard_has_expired(const struct bzd_shard *shard, const uint8_t *block, int64_t now_ms) {
     struct bzd_entry entry;
     struct bzd_value value;
-    bzd_entry_decode(block, &entry);
-    if (!bzd_entry_is_live(entry.expire_at_ms, now_ms))
+    if (!bzd_entry_is_live(bzd_entry_expire_at(block), now_ms))
         return true;
-    if (entry.collection == 0 || entry.dictionary != 0 ||
+    if (bzd_entry_is_string(block) || bzd_entry_is_compressed(block) ||
         !atomic_load_explicit(&shard->has_deadlines, memory_order_relaxed))
         return false;
+    bzd_entry_decode_general(block, &entry);
     bzd_value_of_entry(&value, shard->home, &entry);
     return bzd_value_is_spent(&value, now_ms);
 }
@@ -398,8 +398,16 @@ static inline bool put_plain(struct bzd_shard *shard, uint64_t hash, bzd_ref old
     return true;
 }
 
+/** Asserts that the thread holds the write lock, or else the table lock for writing. */
+static inline void assert_may_publish(const struct bzd_shard *shard) {
+#ifndef NDEBUG
+    bzd_rwlock_assert_write_held(shard->lock.write_held ? &shard->lock : &shard->table_lock);
+#endif
+    (void)shard;
+}
+
 void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref) {
-    bzd_rwlock_assert_write_held(&shard->lock);
+    assert_may_publish(shard);
     bzd_shard_note_put(shard, hash);
     before_replace(shard, hash, old_ref, new_ref);
     if (__builtin_expect(shard->marks_candidates, 0))
@@ -453,14 +461,14 @@ __attribute__((cold)) void bzd_shard_substitute(struct bzd_shard *shard, uint64_
 }
 
 void bzd_shard_overwrite(struct bzd_shard *shard, uint64_t hash, bzd_ref ref, struct bzd_slice value) {
-    bzd_rwlock_assert_write_held(&shard->lock);
+    assert_may_publish(shard);
     bzd_shard_note_put(shard, hash);
     bzd_entry_overwrite(bzd_arena_at(shard->arena, ref), value);
 }
 
 void bzd_shard_change_expiry(struct bzd_shard *shard, uint64_t hash, bzd_ref ref,
                              const struct bzd_entry *entry, int64_t expire_at_ms) {
-    bzd_rwlock_assert_write_held(&shard->lock);
+    assert_may_publish(shard);
     BZD_ASSERT(entry->expire_at_ms != 0 && expire_at_ms > 0);
     (void)bzd_put_u48((uint8_t *)(uintptr_t)entry->key.data - BZD_ENTRY_EXPIRY_SIZE, (uint64_t)expire_at_ms);
     bzd_counter_add(&bzd_shard_partition(shard, entry->keyspace)->expiry_sum,
@@ -471,7 +479,7 @@ void bzd_shard_change_expiry(struct bzd_shard *shard, uint64_t hash, bzd_ref ref
 }
 
 void bzd_shard_remove(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
-    bzd_rwlock_assert_write_held(&shard->lock);
+    assert_may_publish(shard);
     if (bzd_shard_may_be_watched(shard, hash) && !shard->is_muted)
         bzd_watchers_note_removal(shard->watchers, hash);
     before_replace(shard, hash, ref, 0);
@@ -528,7 +536,7 @@ __attribute__((cold)) bool bzd_shard_tidy(struct bzd_shard *shard, uint64_t hash
 
 bool bzd_shard_maintain(struct bzd_shard *shard, unsigned keyspace) {
     struct bzd_partition *partition = bzd_shard_partition(shard, keyspace);
-    if (keyspace != 0 && partition->table.entry_count == 0) {
+    if (keyspace != 0 && partition->table.entry_count == 0 && partition->table.promised_inserts == 0) {
         /* A thousand keyspaces could fill the memory with empty tables. */
         if (partition->table.bucket_count > 0)
             bzd_partition_clear(partition);

@@ -96,6 +96,9 @@ struct bzd_shard {
     struct bzd_shard_compression compression[BZD_COMPRESSION_STAGES];
     /* guarded by `lock`, and used only outside keyspace 0 */
     uint32_t group_totals[BLITZDB_KEYSPACES_MAX / BZD_GROUP_KEYSPACES][BZD_GROUP_TOTALS];
+    /** Guards the tables and counters among the threads that hold stripes of `lock`; see write/striped.h. */
+    struct bzd_rwlock table_lock;
+    struct bzd_rwlock_waiters table_waiters;
 };
 
 /** Initializes a shard whose `arena`, `keyspaces` and `index` are set and whose other fields are zero. */

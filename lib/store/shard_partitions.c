@@ -18,7 +18,11 @@ bzd_shard_init(struct bzd_shard *shard, const struct bzd_hash_key *hash_key, _At
     register_partition(shard, &shard->first, 0);
     bzd_deadlines_init(&shard->schedule);
     shard->due_ms = BZD_NEVER;
-    return bzd_rwlock_init(&shard->lock, &shard->waiters);
+    blitzdb_status status = bzd_rwlock_init(&shard->lock, &shard->waiters);
+    if (status == BLITZDB_OK &&
+        (status = bzd_rwlock_init(&shard->table_lock, &shard->table_waiters)) != BLITZDB_OK)
+        bzd_rwlock_deinit(&shard->lock);
+    return status;
 }
 
 __attribute__((cold)) void bzd_shard_deinit(struct bzd_shard *shard) {
@@ -29,6 +33,7 @@ __attribute__((cold)) void bzd_shard_deinit(struct bzd_shard *shard) {
             bzd_free(shard->arena->env, partition);
     }
     bzd_deadlines_deinit(&shard->schedule, shard->arena->env);
+    bzd_rwlock_deinit(&shard->table_lock);
     bzd_rwlock_deinit(&shard->lock);
 }
 

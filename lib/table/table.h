@@ -49,6 +49,8 @@ struct bzd_table {
     uint32_t overflow_free_count;
     uint32_t hand_bucket; /**< where the hand of the clock stands; any number is safe */
     uint32_t hand_place;  /**< the position of the hand in that bucket's chain */
+    /** The reserved inserts whose room bzd_table_maintain() must keep. The caller counts them. */
+    uint32_t promised_inserts;
     uint64_t entry_count;
     uint64_t bytes; /**< memory of buckets and nodes */
 };
@@ -74,8 +76,8 @@ static inline void bzd_table_expect_size(struct bzd_table *table, size_t size) {
 }
 
 /**
- * Makes sure that the next `count` inserts cannot fail, until bzd_table_maintain() is called.
- * BLITZDB_NO_MEMORY changes nothing.
+ * Makes sure that `count` inserts besides the promised ones cannot fail, until bzd_table_maintain() is
+ * called. BLITZDB_NO_MEMORY changes nothing.
  */
 blitzdb_status bzd_table_reserve(struct bzd_table *table, size_t count);
 /** Makes buckets for so many entries at once, as far as there is memory, in a table that is about to be

@@ -48,6 +48,7 @@ static void count_bytes(struct bzd_table *table) {
 
 blitzdb_status bzd_table_reserve(struct bzd_table *table, size_t count) {
     bool had_bucket = table->bucket_count > 0;
+    count += table->promised_inserts;
     if (had_bucket && count <= table->overflow_free_count)
         return BLITZDB_OK;
     if (!had_bucket && !add_bucket(table))
@@ -222,15 +223,17 @@ bool bzd_table_fits(const struct bzd_table *table) {
 }
 
 bool bzd_table_maintain(struct bzd_table *table) {
+    /* A split needs no overflow nodes, but a merge takes some, and compacting frees the unused ones. */
+    const bool may_shrink = table->promised_inserts == 0;
     bool done = false;
     for (unsigned i = 0; i < STEPS_MAX && !done; i++) {
         done = true;
         if (bzd_table_is_full(table))
             done = !split_bucket(table);
-        else if (is_sparse(table))
+        else if (may_shrink && is_sparse(table))
             done = !merge_bucket(table);
     }
-    bool compacted = bzd_overflow_compact(table);
+    bool compacted = may_shrink && bzd_overflow_compact(table);
     count_bytes(table);
     return !done || !compacted;
 }

@@ -172,3 +172,9 @@ bool bzd_entry_has_key_general(const uint8_t *block, struct bzd_slice key) {
     const uint8_t *at = load_key(block, &key_size, &value_size);
     return bzd_slice_equal(bzd_slice_of(at, key_size), key);
 }
+
+int64_t bzd_entry_expire_at_general(const uint8_t *block) {
+    struct bzd_entry entry;
+    bzd_entry_decode_general(block, &entry);
+    return entry.expire_at_ms;
+}

@@ -108,6 +108,8 @@ void bzd_entry_encode(uint8_t *to, const struct bzd_entry *entry);
 struct bzd_slice bzd_entry_key(const uint8_t *block);
 /** Compares with an entry of any kind, without taking the value apart. */
 bool bzd_entry_has_key_general(const uint8_t *block, struct bzd_slice key);
+/** Returns the expiry of an entry of any kind, or 0. */
+int64_t bzd_entry_expire_at_general(const uint8_t *block);
 /** Takes a block of any kind apart. */
 void bzd_entry_decode_general(const uint8_t *block, struct bzd_entry *entry_out);
 /** Returns the bytes that a block of any kind occupies. */
@@ -168,6 +170,13 @@ static inline bool bzd_entry_can_take(const uint8_t *block, size_t value_size) {
            bzd_entry_value(block).size == value_size;
 }
 
+/** Returns true if a string and an expiry, which may be 0, can be written over those of a decoded entry. */
+static inline bool bzd_entry_fits_in_place(const struct bzd_entry *entry, size_t value_size,
+                                           int64_t expire_at_ms) {
+    return (entry->collection | entry->dictionary) == 0 && entry->blob == NULL &&
+           entry->value.size == value_size && (entry->expire_at_ms != 0) == (expire_at_ms != 0);
+}
+
 /** Compares the key, but not the keyspace, without taking the value apart. */
 static inline bool bzd_entry_has_key(const uint8_t *block, struct bzd_slice key) {
     if (!bzd_entry_is_small(block))
@@ -192,11 +201,10 @@ static inline unsigned bzd_entry_keyspace(const uint8_t *block) {
 
 /** The expiry alone, 0: never. */
 static inline int64_t bzd_entry_expire_at(const uint8_t *block) {
-    struct bzd_entry entry;
     if ((block[0] & BZD_ENTRY_HAS_EXPIRY) == 0)
         return 0;
-    bzd_entry_decode(block, &entry);
-    return entry.expire_at_ms;
+    return bzd_entry_is_small(block) ? bzd_entry_load_expiry(block + BZD_ENTRY_SMALL_HEADER)
+                                     : bzd_entry_expire_at_general(block);
 }
 
 /** Overwrites the value of an entry with one of the same size. A blob must be private. */

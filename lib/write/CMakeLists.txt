@@ -18,7 +18,7 @@ target_sources(
             assignment.c
             large_string.c
             distinct.c
-            set_all.c
+            striped.c
             change.c
             direct_write.c
             expire.c sweep.c

@@ -67,9 +67,8 @@ static bool begin(struct direct_write *write, blitzdb *db, struct bzd_slice key,
 static inline bool fits_in_place(const struct direct_write *write, const struct bzd_entry *next,
                                  bool has_value) {
     const struct bzd_entry *old = &write->entry;
-    return write->ref != 0 && (old->expire_at_ms != 0) == (next->expire_at_ms != 0) &&
-           (!has_value || ((old->collection | old->dictionary) == 0 && old->blob == NULL &&
-                           old->value.size == next->value.size));
+    return write->ref != 0 && (has_value ? bzd_entry_fits_in_place(old, next->value.size, next->expire_at_ms)
+                                         : (old->expire_at_ms != 0) == (next->expire_at_ms != 0));
 }
 
 /** Does all that can fail. `ref_out` receives the new entry, unless the old one is changed in place. */

@@ -13,7 +13,7 @@
 
 enum { PROBES_MAX = 64 }; /* look-ups whose memory is loaded together */
 
-int64_t bzd_txn_now_ms(struct bzd_txn *txn) {
+__attribute__((noinline)) int64_t bzd_txn_now_ms(struct bzd_txn *txn) {
     if (txn->now_ms == 0)
         txn->now_ms = bzd_clock_ms(txn->db);
     return txn->now_ms;
@@ -41,7 +41,7 @@ static void acquire(struct bzd_txn *txn) {
     memset(&txn->shards, 0, sizeof txn->shards);
     for (size_t i = 0; i < txn->count; i++) {
         bzd_shard_set_add(&txn->shards, bzd_txn_place(store, &txn->txn_keys[i]));
-        bzd_rwlock_prefetch(&txn->txn_keys[i].shard->lock);
+        bzd_prefetch_for_write(&txn->txn_keys[i].shard->lock);
     }
     bzd_store_write_acquire(store, &txn->shards);
 }
@@ -147,11 +147,13 @@ blitzdb_status bzd_txn_init(struct bzd_txn *txn, const blitzdb *db, struct bzd_t
     txn->txn_keys = txn_keys;
     txn->count = count;
     txn->published = false;
+    txn->is_striped = false;
     txn->may_grow = true;
     txn->accepts_compressed = false;
     txn->last_patched = NULL;
     txn->has_undo = false;
     txn->now_ms = 0;
+    txn->log_position = 0;
     txn->records = (struct bzd_buffer){.env = &core->env};
     txn->record_count = txn->format = 0;
     txn->promised = 0;
@@ -316,7 +318,7 @@ blitzdb_status bzd_txn_put(struct bzd_txn *txn, struct bzd_txn_key *txn_key, con
     return status;
 }
 
-void bzd_txn_del(struct bzd_txn_key *txn_key) {
+__attribute__((noinline)) void bzd_txn_del(struct bzd_txn_key *txn_key) {
     bool was_there = txn_key->old_ref != 0 || txn_key->has_records;
     bzd_shard_drop_entry(txn_key->shard, txn_key->staged);
     txn_key->staged = 0;
@@ -467,7 +469,7 @@ static void encode_records(const struct bzd_txn *txn, uint8_t *to) {
     }
 }
 
-blitzdb_status bzd_txn_append_records(struct bzd_txn *txn, uint64_t *position_out) {
+blitzdb_status bzd_txn_append_records(struct bzd_txn *txn) {
     uint32_t count;
     uint8_t *to;
     size_t size = measure_records(txn, &count);
@@ -476,8 +478,23 @@ blitzdb_status bzd_txn_append_records(struct bzd_txn *txn, uint64_t *position_ou
     if (status != BLITZDB_OK || to == NULL)
         return status;
     encode_records(txn, to);
-    bzd_txn_log_append_end(txn->db, size, count, position_out);
+    bzd_txn_log_append_end(txn->db, size, count, &txn->log_position);
     return BLITZDB_OK;
+}
+
+__attribute__((noinline)) void bzd_txn_publish_key(const struct bzd_txn *txn, struct bzd_txn_key *txn_key) {
+    if (bzd_txn_events_are_possible(txn_key))
+        bzd_txn_events_report(txn->db, txn_key, txn->now_ms);
+    if (txn_key->staged != 0)
+        bzd_shard_put(txn_key->shard, txn_key->hash, txn_key->old_ref, txn_key->staged);
+    else if (txn_key->present && txn_key->now.blob != NULL) /* The string was patched in place. */
+        bzd_shard_note_put(txn_key->shard, txn_key->hash);
+    else if (txn_key->change == BZD_CHANGE_SET)
+        bzd_shard_overwrite(txn_key->shard, txn_key->hash, txn_key->old_ref, txn_key->now.value);
+    else if (!txn_key->present && txn_key->old_ref != 0)
+        bzd_shard_remove(txn_key->shard, txn_key->hash, txn_key->old_ref);
+    txn_key->staged = 0;
+    bzd_shard_count_write(txn_key->shard);
 }
 
 /** Makes the changes visible; cannot fail. The tables are resized behind all of them: that may use reserved
@@ -489,18 +506,7 @@ static void publish(struct bzd_txn *txn) {
         if (txn_key->change == BZD_CHANGE_NONE)
             continue;
         changes_tables |= txn_key->staged != 0 || !txn_key->present;
-        if (bzd_txn_events_are_possible(txn_key))
-            bzd_txn_events_report(txn->db, txn_key, txn->now_ms);
-        if (txn_key->staged != 0)
-            bzd_shard_put(txn_key->shard, txn_key->hash, txn_key->old_ref, txn_key->staged);
-        else if (txn_key->present && txn_key->now.blob != NULL) /* The string was patched in place. */
-            bzd_shard_note_put(txn_key->shard, txn_key->hash);
-        else if (txn_key->change == BZD_CHANGE_SET)
-            bzd_shard_overwrite(txn_key->shard, txn_key->hash, txn_key->old_ref, txn_key->now.value);
-        else if (!txn_key->present && txn_key->old_ref != 0)
-            bzd_shard_remove(txn_key->shard, txn_key->hash, txn_key->old_ref);
-        txn_key->staged = 0;
-        bzd_shard_count_write(txn_key->shard);
+        bzd_txn_publish_key(txn, txn_key);
     }
     for (size_t i = 0; changes_tables && i < txn->count; i++)
         if (txn->txn_keys[i].change != BZD_CHANGE_NONE)
@@ -523,27 +529,26 @@ bool bzd_txn_fits(const struct bzd_txn *txn, bool may_grow) {
     return may_grow && bzd_evict_can_make_room(txn->core, taken);
 }
 
-static bool has_changes(const struct bzd_txn *txn) {
+bool bzd_txn_has_changes(const struct bzd_txn *txn) {
     for (size_t i = 0; i < txn->count; i++)
         if (txn->txn_keys[i].change != BZD_CHANGE_NONE)
             return true;
     return false;
 }
 
-blitzdb_status bzd_txn_settle(const struct bzd_txn *txn, uint64_t position, unsigned durability) {
-    if (position == 0)
+blitzdb_status bzd_txn_settle(const struct bzd_txn *txn, unsigned durability) {
+    if (txn->log_position == 0)
         return BLITZDB_OK; /* nothing was logged */
     bool says = durability != BLITZDB_DURABILITY_DEFAULT;
-    return bzd_txn_log_settle(txn->core, position, says ? durability : txn->db->durability);
+    return bzd_txn_log_settle(txn->core, txn->log_position, says ? durability : txn->db->durability);
 }
 
 blitzdb_status bzd_txn_commit(struct bzd_txn *txn, unsigned durability) {
     struct bzd_core *core = txn->core;
-    if (!has_changes(txn)) {
+    if (!bzd_txn_has_changes(txn)) {
         bzd_txn_abort(txn);
         return BLITZDB_OK;
     }
-    uint64_t position = 0;
     blitzdb_status status = reserve_room(txn);
     struct bzd_guard *guard = core->unique_indexes_made > 0 ? core->store.observers.guard : NULL;
     if (guard != NULL && status == BLITZDB_OK)
@@ -551,7 +556,7 @@ blitzdb_status bzd_txn_commit(struct bzd_txn *txn, unsigned durability) {
     if (status == BLITZDB_OK && bzd_is_optimistic(txn->db))
         status = save_rollback_state(txn);
     if (status == BLITZDB_OK && core->logging)
-        status = bzd_txn_append_records(txn, &position);
+        status = bzd_txn_append_records(txn);
     if (status != BLITZDB_OK) {
         bzd_txn_abort(txn);
         return status;
@@ -559,7 +564,7 @@ blitzdb_status bzd_txn_commit(struct bzd_txn *txn, unsigned durability) {
     publish(txn);
     txn->published = true;
     release(txn);
-    return bzd_txn_settle(txn, position, durability);
+    return bzd_txn_settle(txn, durability);
 }
 
 blitzdb_status bzd_txn_end(struct bzd_txn *txn, blitzdb_status status) {

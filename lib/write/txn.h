@@ -26,16 +26,18 @@ struct bzd_txn {
     struct bzd_core *core;
     struct bzd_txn_key *txn_keys; /**< borrowed: distinct keys */
     size_t count;
-    int64_t now_ms; /**< the moment of the transaction; 0: nobody asked yet, see bzd_txn_now_ms() */
-    bool published; /**< the changes are visible, whatever commit answered */
+    int64_t now_ms;        /**< the moment of the transaction; 0: nobody asked yet, see bzd_txn_now_ms() */
+    uint64_t log_position; /**< the end of its records in the log, or 0 if none were appended */
+    bool is_striped;       /**< It holds stripes instead of write locks; see striped.h. */
+    bool published;        /**< the changes are visible, whatever commit answered */
     /**
      * There was room under the memory limit when the transaction began, or room could be made. It is true
      * unless the caller clears it.
      */
     bool may_grow;
     /**
-     * The values may stay compressed, because the keys are only deleted or get another expiry. It is false
-     * unless the caller sets it.
+     * The values may stay compressed, because the keys are only replaced, deleted or given another expiry. It
+     * is false unless the caller sets it.
      */
     bool accepts_compressed;
     struct bzd_buffer records; /**< the encoded records of collections and patches */
@@ -120,7 +122,7 @@ blitzdb_status bzd_txn_end(struct bzd_txn *txn, blitzdb_status status);
 /** Drops what was staged and unlocks. */
 void bzd_txn_abort(struct bzd_txn *txn);
 
-/* -- The steps of a transaction, for callers such as set_all.h, which takes them in another order -- */
+/* -- The steps of a transaction, for callers such as striped.h, which takes them in another order -- */
 
 /** Admits the write and initializes the transaction, which holds nothing yet. */
 blitzdb_status bzd_txn_init(struct bzd_txn *txn, const blitzdb *db, struct bzd_txn_key *txn_keys,
@@ -130,14 +132,18 @@ blitzdb_status bzd_txn_lock_and_read(struct bzd_txn *txn);
 /** Finds `old_ref` and `old_block` of all keys, several at a time so that their cache misses overlap. */
 void bzd_txn_look_up_all(const struct bzd_txn *txn);
 /**
- * Fills in the state of all keys from the entries that were found. The shards are locked for writing. A
+ * Fills in the state of all keys from the entries that were found. A
  * compressed value stays so, and may only be replaced.
  */
 void bzd_txn_read_all(struct bzd_txn *txn);
-/** Appends all changes to the log as one batch, and sets `position_out` to the position after it. */
-blitzdb_status bzd_txn_append_records(struct bzd_txn *txn, uint64_t *position_out);
+/** Appends all changes to the log as one batch, and sets `log_position`. */
+blitzdb_status bzd_txn_append_records(struct bzd_txn *txn);
+/** Returns true if a change is staged for any key. */
+bool bzd_txn_has_changes(const struct bzd_txn *txn);
+/** Makes the change of one key visible. Room for a new key has been reserved. */
+void bzd_txn_publish_key(const struct bzd_txn *txn, struct bzd_txn_key *txn_key);
 /** Waits, without locks, for what the durability of a commit or else of the handle asks. */
-blitzdb_status bzd_txn_settle(const struct bzd_txn *txn, uint64_t position, unsigned durability);
+blitzdb_status bzd_txn_settle(const struct bzd_txn *txn, unsigned durability);
 
 /** Finds the hash and the shard of a key under the current keyspace map, and returns the shard's index. */
 uint32_t bzd_txn_place(struct bzd_store *store, struct bzd_txn_key *txn_key);

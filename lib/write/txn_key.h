@@ -26,7 +26,7 @@ struct bzd_txn_key {
     /* bzd_txn_begin() fills in these fields, and also `hash` unless the given one is valid. */
     unsigned keyspace; /**< keyspace as stored */
     struct bzd_shard *shard;
-    uint64_t held; /**< the stripes of the shard's lock that this key releases; see set_all.h */
+    uint64_t held; /**< the stripes of the shard's lock that this key releases; see striped.h */
     /** The key's entry in the table, or 0. It may have expired, and the key is then not `present`. */
     bzd_ref old_ref;
     const uint8_t *old_block; /**< its address */

@@ -26,7 +26,7 @@ blitzdb_status bzd_txn_log_admit(struct bzd_core *core) {
 /* -- Appending -------------------------------------------------------------------------------------- */
 
 /** Returns the BATCH record that precedes several records of one change. */
-static struct bzd_record batch_header_of(uint32_t count) {
+static __attribute__((noinline)) struct bzd_record batch_header_of(uint32_t count) {
     return (struct bzd_record){.type = BZD_RECORD_BATCH, .number = count};
 }
 

@@ -27,19 +27,26 @@ struct workload {
     const char *name;
     unsigned batch_size; /**< 1 stands for a SET without a batch. */
     bool resizes;        /**< The values have 85 to 100 bytes, so that most writes need a new entry. */
+    bool inserts;        /**< Every key is new. */
+    bool expires;        /**< Every write sets a time to live. */
     bool is_logged;
     bool is_indexed; /**< The values begin with two random numbers, each of which has an index. */
 };
 
 static const struct workload workloads[] = {
     {"set", .batch_size = 1},
+    {"set-resize", 1, .resizes = true},
+    {"set-insert", 1, .inserts = true},
     {"batch", .batch_size = 16},
     {"batch-resize", 16, .resizes = true},
+    {"batch-insert", 16, .inserts = true},
+    {"batch-expiry", 16, .expires = true},
     {"set-wal", 1, .is_logged = true},
     {"batch-wal", 16, .is_logged = true},
     {"set-indexed", 1, .is_indexed = true},
 };
 
+static const blitzdb_set_options expiry = {.struct_size = sizeof expiry, .ttl_ms = 3600000};
 static uint64_t key_count = 1000000;
 static long round_count = 5, visit_ms = 300;
 static atomic_bool is_stopping;
@@ -65,18 +72,19 @@ static void *write_until_stopped(void *argument) {
     struct writer *writer = argument;
     const struct workload *workload = writer->workload;
     uint64_t random = writer->seed, written = 0, value[VALUE_SIZE / 8 + 1] = {0};
+    const blitzdb_set_options *options = workload->expires ? &expiry : NULL;
     blitzdb_batch *batch;
     check(blitzdb_batch_create(writer->db, &batch));
     while (!atomic_load_explicit(&is_stopping, memory_order_relaxed)) {
         random = random * UINT64_C(6364136223846793005) + UINT64_C(1442695040888963407);
-        const uint64_t key[KEY_SIZE / 8] = {(random >> 32) * key_count >> 32};
+        const uint64_t key[KEY_SIZE / 8] = {(random >> 32) * key_count >> 32, workload->inserts ? random : 0};
         const size_t size = VALUE_SIZE - (workload->resizes ? random >> 28 & 15 : 0);
         if (workload->is_indexed) {
             value[0] = random >> 24;
             value[1] = random * random >> 24;
         }
         check(workload->batch_size == 1 ? blitzdb_set(writer->db, key, sizeof key, value, size)
-                                        : blitzdb_batch_set(batch, key, sizeof key, value, size, NULL));
+                                        : blitzdb_batch_set(batch, key, sizeof key, value, size, options));
         written++;
         if (workload->batch_size > 1 && blitzdb_batch_count(batch) == workload->batch_size) {
             check(blitzdb_batch_commit(batch, BLITZDB_DURABILITY_DEFAULT, NULL));
@@ -156,7 +164,7 @@ static void fill(blitzdb *db, const struct workload *workload) {
     for (uint64_t key[KEY_SIZE / 8] = {0}; key[0] < key_count; key[0]++) {
         const uint64_t random = key[0] * UINT64_C(0x9E3779B97F4A7C15);
         const uint64_t value[VALUE_SIZE / 8 + 1] = {random >> 24, random * random >> 24};
-        check(blitzdb_set(db, key, sizeof key, value, VALUE_SIZE));
+        check(blitzdb_set_with(db, key, sizeof key, value, VALUE_SIZE, workload->expires ? &expiry : NULL));
     }
 }
 

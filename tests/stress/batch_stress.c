@@ -1,5 +1,5 @@
 /* Threads set whole rows of keys with batches and blitzdb_set_many(), in a database with so few shards that
- * they always meet. Most writes overwrite values under stripes, and some need the write locks because the
+ * they always meet. Most writes overwrite values in place, and some need new entries because the
  * size changes. Readers must never see a row with two different values, also while keyspaces are swapped and
  * read views are open. The WAL must replay to the state in memory. Arguments: none. */
 #include <string.h>

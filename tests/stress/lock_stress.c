@@ -70,12 +70,12 @@ static void count_under_small_locks(void *argument) {
     for (unsigned i = 0; i < ROUNDS; i++) {
         bzd_rwlock_stripes_acquire(&shared->lock, stripe);
         add_slowly(&shared->striped[worker->number % 2], i);
-        if (i % 8 == 0 && bzd_rwlock_upgrade_try(&shared->lock, stripe)) {
+        bzd_rwlock_stripes_release(&shared->lock, stripe);
+        if (i % 8 == 0) {
+            bzd_rwlock_write_acquire(&shared->lock);
             shared->striped[0]--;
             shared->striped[1]++;
             bzd_rwlock_write_release(&shared->lock);
-        } else {
-            bzd_rwlock_stripes_release(&shared->lock, stripe);
         }
         bzd_spin_mutex_acquire(&shared->spin_mutex);
         add_slowly(&shared->spun, i);

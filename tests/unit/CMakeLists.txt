@@ -162,6 +162,7 @@ blitzdb_add_unit_test(lib/write/evict)
 blitzdb_add_unit_test(lib/write/reclaim)
 blitzdb_add_unit_test(lib/write/txn_events)
 blitzdb_add_unit_test(lib/write/direct_write)
+blitzdb_add_unit_test(lib/write/striped)
 blitzdb_add_unit_test(lib/write/expire)
 blitzdb_add_unit_test(lib/write/assignment)
 

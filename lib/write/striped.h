@@ -1,0 +1,62 @@
+/**
+ * @file
+ * @brief Transactions that lock only a part of each shard, so that threads can run batches in parallel.
+ *
+ * Two batches of 16 keys nearly always have a shard in common. A *striped* transaction therefore locks only
+ * the stripes of its keys (rwlock.h), of which each shard has 32. That excludes all other users of the shard
+ * except striped transactions on other keys. These transactions share the shard's tables and counters through
+ * its `table_lock`:
+ *
+ * 1. The transaction holds the table locks of its shards for reading while it looks its keys up.
+ * 2. It holds no table lock while it allocates the new entries and appends to the WAL. The entries of its
+ *    keys stay valid, because a striped transaction never moves or frees the entry of another key.
+ * 3. It holds one table lock at a time for writing, to reserve room for a key or to publish it.
+ *
+ * There is no deadlock, because all stripes are taken before any table lock, and both are taken in the
+ * ascending order of their shards.
+ *
+ * A striped transaction may replace and delete entries, but must not patch a string or edit a collection.
+ * It takes the ordinary write locks instead if a read view, an index or the key order must see its changes.
+ */
+#ifndef BZD_STRIPED_H
+#define BZD_STRIPED_H
+
+#include "write/distinct.h"
+
+/** What a transaction does to its keys. */
+enum bzd_striped_work {
+    /** It sets every key, without a condition or an expiry, to the value in the key's `now.value`. */
+    BZD_STRIPED_PLAIN_SETS,
+    BZD_STRIPED_IGNORES_VALUES, /**< It replaces or deletes entries without reading their values. */
+    BZD_STRIPED_READS_VALUES,   /**< It also reads their values. */
+    BZD_STRIPED_UNSUPPORTED,    /**< It needs the write locks. */
+};
+
+/**
+ * Works like bzd_txn_begin(). If it returns OK, the caller stages the changes unless `txn->published` is
+ * already true, and then calls bzd_striped_end(). Plain SETs are published at once if all values keep their
+ * sizes.
+ */
+blitzdb_status bzd_striped_begin(struct bzd_txn *txn, const blitzdb *db, const struct bzd_distinct *keys,
+                                 size_t growth, enum bzd_striped_work work);
+
+/**
+ * Works like bzd_change_set() for a value that stays valid until the transaction ends. A value of the old
+ * size therefore needs no new entry.
+ */
+blitzdb_status bzd_striped_set(struct bzd_txn *txn, struct bzd_txn_key *key, struct bzd_slice value,
+                               const blitzdb_set_options *options);
+
+/** Commits the transaction if `status` is OK. Otherwise it aborts and returns `status`. */
+blitzdb_status bzd_striped_end(struct bzd_txn *txn, blitzdb_status status, unsigned durability);
+
+/** Returns the work of a SET with these options. */
+static inline enum bzd_striped_work bzd_striped_work_of_set(const blitzdb_set_options *options) {
+    if (options->condition >= BLITZDB_IF_EQUAL)
+        return BZD_STRIPED_READS_VALUES;
+    const bool is_plain = options->condition == BLITZDB_IF_ANY && options->ttl_ms == 0 &&
+                          options->expire_at_ms == 0 && options->keep_ttl == 0;
+    return is_plain ? BZD_STRIPED_PLAIN_SETS : BZD_STRIPED_IGNORES_VALUES;
+}
+
+#endif
