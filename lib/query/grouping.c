@@ -33,8 +33,8 @@ static void read_words(struct bzd_group_key *group_key, const struct bzd_field *
     if (field->is.kind == BLITZDB_FIELD_POINT)
         keys = bzd_key_batch_having(batch, keys, field);
     group_key->having = is_coded ? keys : bzd_key_batch_bytes(batch, keys, field, group_key->bytes);
-    group_key->unsure = 0;
-    for (uint64_t left = group_key->having; left != 0;) {
+    group_key->unsure = is_folded ? group_key->having : 0;
+    for (uint64_t left = group_key->having; !is_folded && left != 0;) {
         unsigned i = bzd_key_batch_next(&left);
         group_key->codes[i] = is_coded ? batch->pairs[i].code : bzd_code_of_word(field, group_key->bytes[i]);
         group_key->unsure |= (uint64_t)!code_holds_word(&batch->execution->view, field, group_key->codes[i])
