@@ -38,6 +38,7 @@ struct bzd_shard_compression {
     _Atomic bool has_candidates; /**< A key has become a candidate since the last pass began. */
 };
 
+/** Its size should be an odd number of cache lines, so that the locks of all shards use all cache sets. */
 struct bzd_shard {
     /*
      * One cache line holds the lock, the count of writes, and the fields of the first table that a lookup
@@ -97,7 +98,7 @@ struct bzd_shard {
     /* guarded by `lock`, and used only outside keyspace 0 */
     uint32_t group_totals[BLITZDB_KEYSPACES_MAX / BZD_GROUP_KEYSPACES][BZD_GROUP_TOTALS];
     /** Guards the tables and counters among the threads that hold stripes of `lock`; see write/striped.h. */
-    struct bzd_rwlock table_lock;
+    _Alignas(64) struct bzd_rwlock table_lock;
     struct bzd_rwlock_waiters table_waiters;
 };
 

@@ -84,9 +84,8 @@ static blitzdb_status overwrite_all(struct bzd_txn *txn) {
         bzd_touch(txn->core, key->shard, key->keyspace, key->hash, key->old_ref);
         bzd_entry_overwrite((uint8_t *)(uintptr_t)key->old_block, key->now.value);
     }
-    /* The counter shares the lock's cache line, which the other threads may have taken meanwhile. */
-    for (struct bzd_txn_key *key = txn->txn_keys; key < end; key++)
-        atomic_fetch_add_explicit(&key->shard->writes, 1, memory_order_relaxed);
+    /* Only the sum over all shards is ever read, so one shard counts all keys. */
+    atomic_fetch_add_explicit(&txn->txn_keys->shard->writes, txn->count, memory_order_relaxed);
     txn->published = true;
     return BLITZDB_OK;
 }
@@ -170,18 +169,23 @@ static void finish_key(struct bzd_txn *txn, struct bzd_txn_key *key, bool has_re
     bzd_rwlock_write_release(&key->shard->table_lock);
 }
 
-static blitzdb_status commit_or_abort(struct bzd_txn *txn, blitzdb_status status) {
-    struct bzd_txn_key *const end = txn->txn_keys + txn->count, *reserved_end = txn->txn_keys;
-    BZD_ASSERT(txn->record_count == 0 && !txn->has_undo);
-    for (const struct bzd_txn_key *key = txn->txn_keys; key < end; key++) {
+/** Starts to load the counters and free lists, which another thread may have written last. */
+static void prefetch_for_publishing(const struct bzd_txn *txn) {
+    for (const struct bzd_txn_key *key = txn->txn_keys, *end = key + txn->count; key < end; key++) {
         bzd_prefetch_for_write(bzd_shard_partition(key->shard, key->keyspace)->totals);
         if (key->old_ref != 0 && (key->staged != 0 || !key->present))
             bzd_arena_prefetch_free(key->shard->arena, key->old_ref);
     }
+}
+
+static blitzdb_status commit_or_abort(struct bzd_txn *txn, blitzdb_status status) {
+    struct bzd_txn_key *const end = txn->txn_keys + txn->count, *reserved_end = txn->txn_keys;
+    BZD_ASSERT(txn->record_count == 0 && !txn->has_undo);
+    prefetch_for_publishing(txn);
     while (status == BLITZDB_OK && reserved_end < end)
         if (!is_insert(reserved_end) || (status = reserve_room(reserved_end)) == BLITZDB_OK)
             reserved_end++;
-    if (status == BLITZDB_OK && txn->core->logging && bzd_txn_has_changes(txn))
+    if (status == BLITZDB_OK && txn->core->logging)
         status = bzd_txn_append_records(txn);
     txn->published = status == BLITZDB_OK;
     for (struct bzd_txn_key *key = txn->txn_keys; key < end; key++)
@@ -193,7 +197,7 @@ static blitzdb_status commit_or_abort(struct bzd_txn *txn, blitzdb_status status
 blitzdb_status bzd_striped_end(struct bzd_txn *txn, blitzdb_status status, unsigned durability) {
     if (!txn->is_striped)
         return status == BLITZDB_OK ? bzd_txn_commit(txn, durability) : bzd_txn_end(txn, status);
-    if (!txn->published)
+    if (!txn->published && bzd_txn_has_changes(txn))
         status = commit_or_abort(txn, status);
     release_stripes(txn);
     return status == BLITZDB_OK ? bzd_txn_settle(txn, durability) : status;
