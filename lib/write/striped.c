@@ -123,7 +123,8 @@ blitzdb_status bzd_striped_set(struct bzd_txn *txn, struct bzd_txn_key *key, str
     blitzdb_status status = bzd_change_check_set(txn, key, options, &expire_at_ms);
     if (status != BLITZDB_OK)
         return status;
-    if (!txn->is_striped || !key->present || key->change != BZD_CHANGE_NONE ||
+    /* Only a new entry becomes a candidate for compression. */
+    if (!txn->is_striped || key->shard->marks_candidates || !key->present || key->change != BZD_CHANGE_NONE ||
         !bzd_entry_fits_in_place(&key->now, value.size, expire_at_ms) ||
         (expire_at_ms != 0 && expire_at_ms <= bzd_txn_now_ms(txn)))
         return bzd_txn_set(txn, key, value, expire_at_ms);
@@ -156,6 +157,15 @@ static void publish_key(const struct bzd_txn *txn, struct bzd_txn_key *key) {
     bzd_txn_publish_key(txn, key);
 }
 
+/** A table cannot shrink while inserts are promised, so the last insert makes up for the steps it missed. */
+static void maintain_table(const struct bzd_txn_key *key, size_t steps_max) {
+    const struct bzd_partition *partition = bzd_shard_partition(key->shard, key->keyspace);
+    do
+        bzd_shard_maintain(key->shard, key->keyspace);
+    while (--steps_max > 0 && !partition->table_rests && partition->table.promised_inserts == 0 &&
+           partition->table.bucket_count > 0);
+}
+
 /** Publishes the change of a key, or drops it if the transaction has failed. */
 static void finish_key(struct bzd_txn *txn, struct bzd_txn_key *key, bool has_reserved) {
     bzd_rwlock_write_acquire(&key->shard->table_lock);
@@ -165,7 +175,7 @@ static void finish_key(struct bzd_txn *txn, struct bzd_txn_key *key, bool has_re
         publish_key(txn, key);
     else
         bzd_shard_drop_entry(key->shard, key->staged);
-    bzd_shard_maintain(key->shard, key->keyspace);
+    maintain_table(key, has_reserved ? txn->count : 1);
     bzd_rwlock_write_release(&key->shard->table_lock);
 }
 

@@ -15,15 +15,19 @@
  * There is no deadlock, because all stripes are taken before any table lock, and both are taken in the
  * ascending order of their shards.
  *
- * A striped transaction may replace and delete entries, but must not patch a string or edit a collection.
- * It takes the ordinary write locks instead if a read view, an index or the key order must see its changes.
+ * Plain SETs that all overwrite small, unwatched strings of the same size change no table, so they are logged
+ * and published in the first step.
+ *
+ * A striped transaction may insert, replace and delete entries, but must not patch a string or edit a
+ * collection. It takes the ordinary write locks instead if the database has a read view, an index or ordered
+ * keys, if a keyspace is above 15, or if it reads values that may be compressed.
  */
 #ifndef BZD_STRIPED_H
 #define BZD_STRIPED_H
 
 #include "write/distinct.h"
 
-/** What a transaction does to its keys. */
+/** What a transaction does to its keys. Each kind demands more than the one before it. */
 enum bzd_striped_work {
     /** It sets every key, without a condition or an expiry, to the value in the key's `now.value`. */
     BZD_STRIPED_PLAIN_SETS,
@@ -34,8 +38,7 @@ enum bzd_striped_work {
 
 /**
  * Works like bzd_txn_begin(). If it returns OK, the caller stages the changes unless `txn->published` is
- * already true, and then calls bzd_striped_end(). Plain SETs are published at once if all values keep their
- * sizes.
+ * already true, and then calls bzd_striped_end().
  */
 blitzdb_status bzd_striped_begin(struct bzd_txn *txn, const blitzdb *db, const struct bzd_distinct *keys,
                                  size_t growth, enum bzd_striped_work work);

@@ -132,8 +132,8 @@ blitzdb_status bzd_txn_lock_and_read(struct bzd_txn *txn);
 /** Finds `old_ref` and `old_block` of all keys, several at a time so that their cache misses overlap. */
 void bzd_txn_look_up_all(const struct bzd_txn *txn);
 /**
- * Fills in the state of all keys from the entries that were found. A
- * compressed value stays so, and may only be replaced.
+ * Fills in the state of all keys from the entries that were found. The caller holds the write locks, or the
+ * stripes and the table locks. A compressed value stays so, and may only be replaced.
  */
 void bzd_txn_read_all(struct bzd_txn *txn);
 /** Appends all changes to the log as one batch, and sets `log_position`. */

@@ -124,6 +124,23 @@ Test(striped, promised_table_stays) {
     table->promised_inserts = 0;
 }
 
+Test(striped, table_shrinks_after_the_last_insert) {
+    blitzdb_batch *batch;
+    choose_other_keys(0);
+    OK(blitzdb_set_many(db, MANY, keys, values, NULL));
+    const struct bzd_table *table = bzd_shard_table(db->core->store.shards, 0);
+    cr_assert_lt(bzd_places_capacity(&table->overflow), MANY / 2);
+    OK(blitzdb_batch_create(db, &batch));
+    for (size_t i = 0; i < MANY; i++)
+        OK(blitzdb_batch_del(batch, keys[i].data, keys[i].size));
+    OK(blitzdb_batch_set(batch, T("key"), T("new"), NULL));
+
+    OK(blitzdb_batch_commit(batch, BLITZDB_DURABILITY_DEFAULT, NULL));
+
+    cr_assert_eq(table->bucket_count, 1);
+    blitzdb_batch_destroy(batch);
+}
+
 Test(striped, failure_withdraws_promises) {
     choose_other_keys(1);
     uint64_t nth = 0;
