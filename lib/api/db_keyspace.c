@@ -111,6 +111,8 @@ blitzdb_status blitzdb_flush(blitzdb *db, uint32_t flags) {
     status = bzd_txn_log_append(db, &record, &position);
     if (status == BLITZDB_OK)
         status = bzd_store_apply_locked(&core->store, &record);
+    if (core->evict_shard != 0 && bzd_store_count_all(&core->store, NULL) == 0)
+        core->evict_shard = 0;
     status = bzd_unlock_all(db, status, position);
     if (db->section != NULL && (flags & BLITZDB_FLUSH_ASYNC) == 0)
         db->section->frees_flushed = true;

@@ -291,6 +291,7 @@ static blitzdb_status open_core(struct bzd_core *core, const char *path, const b
         goto err_log;
     }
     bzd_retention_resume(&core->checkpoint.retention, core->recovered.history);
+    bzd_evict_fit_after_load(core);
     if (options->background == BLITZDB_BACKGROUND_THREAD)
         status = bzd_upkeep_start(core);
     if (status == BLITZDB_OK)

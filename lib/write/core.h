@@ -150,7 +150,9 @@ struct bzd_core {
     uint32_t unique_indexes_made;
     /* atomic */
     struct bzd_guard *_Atomic indexes; /**< NULL until the first index is created */
-    _Atomic uint32_t evict_shard;      /**< next shard to search for something to evict */
+    /** The next shard to search for a victim. It is 0 until the first eviction, and after a flush of all
+     * keys. */
+    _Atomic uint32_t evict_shard;
     /** The claimed bytes that admitted writes account for, or UINT64_MAX under a new limit; see evict.c. */
     _Atomic uint64_t expected_claim;
     _Atomic uint32_t sweep_shard;  /**< the next shard to search for entries to move */

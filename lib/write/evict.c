@@ -411,6 +411,17 @@ bool bzd_evict_round(struct bzd_core *core) {
            bzd_evict_make_room(core, 0) == BLITZDB_OK && !bzd_evict_has_room(core, 0);
 }
 
+void bzd_evict_fit_after_load(struct bzd_core *core) {
+    /* Maintenance will probably renew the dictionary, which has seen only the first part of the data. */
+    enum { ROOM_SHARE = 64, RENEWAL_BYTES = 2 << 20 };
+    const size_t room = core->memory_limit / ROOM_SHARE + RENEWAL_BYTES;
+    if (core->memory_limit == 0 || !bzd_compression_is_active(&core->store))
+        return;
+    while ((!bzd_evict_has_room(core, room) && bzd_compression_step(&core->store, false)) ||
+           bzd_reclaim_round(core))
+        continue;
+}
+
 void bzd_evict_set_limit(struct bzd_core *core, uint64_t limit_bytes, uint32_t eviction) {
     bzd_heap_limit_spares(&core->store.heap, limit_bytes, limit_bytes > BZD_RECLAIM_LIMIT_MIN);
     core->expected_claim = UINT64_MAX;

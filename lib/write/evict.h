@@ -24,4 +24,10 @@ blitzdb_status bzd_evict_make_room(struct bzd_core *core, size_t growth);
 /** Returns the claimed bytes up to which the store stays within the limit, or UINT64_MAX without a limit. */
 uint64_t bzd_evict_ceiling(const struct bzd_core *core);
 
+/**
+ * Frees the slack that compression has left during a load, and recompresses until the data fits beside the
+ * remaining overhead. Otherwise the first writes would evict keys that fitted before. It evicts nothing.
+ */
+void bzd_evict_fit_after_load(struct bzd_core *core);
+
 #endif

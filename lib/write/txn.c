@@ -203,8 +203,8 @@ void bzd_txn_stage(struct bzd_txn_key *txn_key, bzd_ref ref, enum bzd_change cha
     bzd_entry_decode(bzd_arena_at(txn_key->shard->arena, ref), &txn_key->now);
 }
 
-blitzdb_status bzd_txn_stage_entry(struct bzd_txn_key *txn_key, struct bzd_entry entry,
-                                   enum bzd_change change) {
+__attribute__((noinline)) blitzdb_status bzd_txn_stage_entry(struct bzd_txn_key *txn_key,
+                                                             struct bzd_entry entry, enum bzd_change change) {
     entry.keyspace = txn_key->keyspace;
     entry.key = txn_key->key;
     bzd_ref ref;

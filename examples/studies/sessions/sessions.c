@@ -37,6 +37,7 @@ static uint32_t *draw_trace(const struct site *site);
 static void log_everybody_in(const struct site *site);
 static void measure_requests(const struct site *site);
 static void compare_policies(struct site *site);
+static void compare_codecs(struct site *site);
 static void let_sessions_expire(const struct site *site);
 
 int main(int argc, char **argv) {
@@ -50,6 +51,7 @@ int main(int argc, char **argv) {
     log_everybody_in(&site);
     measure_requests(&site);
     compare_policies(&site);
+    compare_codecs(&site);
     let_sessions_expire(&site);
 
     session_store_close(site.store);
@@ -243,7 +245,6 @@ static struct worker serve_in_legs(const struct site *site) {
 
 /** Tries a policy from an empty store on; returns the share of requests that found their session. */
 static double try_policy(struct site *site, const char *policy) {
-    site->limit = (uint64_t)site->visitors * LIMIT_PER_VISITOR;
     session_store_clear(site->store);
     session_store_limit(site->store, site->limit, policy);
     uint64_t evicted = session_store_evicted(site->store);
@@ -258,12 +259,25 @@ static double try_policy(struct site *site, const char *policy) {
 }
 
 static void compare_policies(struct site *site) {
+    site->limit = (uint64_t)site->visitors * LIMIT_PER_VISITOR;
     printf("\n%-16s %10s %10s %10s %10s %10s\n", "policy", "found", "at best", "kept", "evicted", "refused");
     double random = try_policy(site, "allkeys-random");
     double lru = try_policy(site, "allkeys-lru");
     double lfu = try_policy(site, "allkeys-lfu");
     try_policy(site, "volatile-ttl");
     try_policy(site, "noeviction");
+    study_expect(lfu > random, "to know what is used often is better than to throw dice");
+    /* Redis counts seconds for its LRU, and the run may be over before one has passed. */
+    study_expect(lru > random || !session_store_is_local(), "to know what was used lately is better, too");
+}
+
+/** Shows the hit ratio at equal memory with each codec that the store has. */
+static void compare_codecs(struct site *site) {
+    if (site->study.is_quick)
+        site->limit *= 2; /* Otherwise the dictionary of LZ4 would take most of the memory. */
+    printf("\nnot compressed, in %.1f MB\n", (double)site->limit / 1e6);
+    try_policy(site, "allkeys-lru");
+    const uint64_t plain_count = session_store_count(site->store);
     for (const char *const *codec = (const char *const[]){"lz4", "zstd", NULL}; *codec != NULL; codec++) {
         /* A dictionary of zstd alone would fill the memory of a quick run. */
         if ((site->study.is_quick && strcmp(*codec, "zstd") == 0) ||
@@ -271,11 +285,11 @@ static void compare_policies(struct site *site) {
             continue;
         printf("compressed with %s\n", *codec);
         try_policy(site, "allkeys-lru");
+        /* A server may be renewing its dictionary just now, and two of them fill a small limit. */
+        study_expect(session_store_count(site->store) > plain_count || !session_store_is_local(),
+                     "compression keeps more sessions");
     }
     (void)session_store_compress(site->store, "no");
-    study_expect(lfu > random, "to know what is used often is better than to throw dice");
-    /* Redis counts seconds for its LRU, and the run may be over before one has passed. */
-    study_expect(lru > random || !session_store_is_local(), "to know what was used lately is better, too");
 }
 
 /** One request of a visitor; answers whether the session was there. */

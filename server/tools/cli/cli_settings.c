@@ -191,7 +191,7 @@ void cli_settings_print_help(FILE *out) {
           "  --bigkeys                  find the largest keys of each type by length\n"
           "  --memkeys                  find the largest keys of each type by memory\n"
           "  --estimate-compression     estimate what value-compression would save, also on Redis\n"
-          "    --pattern GLOB           limit these three modes to matching keys\n"
+          "    --pattern GLOB           limit these four modes to matching keys\n"
           "    --type TYPE              limit --scan to keys of this type\n"
           "    --count NUMBER           number of keys to scan in each step\n"
           "  --indexes                  list indexes with their size, build progress and fields\n"

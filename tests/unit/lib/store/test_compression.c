@@ -322,6 +322,42 @@ Test(compression, data_that_fits_only_recompressed_is_accepted_and_loads_again) 
     expect_long_texts();
 }
 
+Test(compression, a_cache_that_fitted_evicts_nothing_after_a_restart) {
+    enum { MANY = 25000 };
+    blitzdb_options options = fixture_options();
+    for (unsigned i = 0; i < MANY; i++)
+        cr_assert_eq(set_text(db, key_of(i), long_text_of(i)), BLITZDB_OK);
+    (void)settle();
+    for (uint32_t next_ms = 0; next_ms == 0;)
+        cr_assert_eq(blitzdb_pump(db, &next_ms), BLITZDB_OK);
+    options.codec = codec_named("lz4");
+    options.memory_limit_bytes = stats().memory_bytes * 17 / 16;
+    options.eviction = BLITZDB_EVICTION_ALLKEYS_LRU;
+
+    fixture_reopen(&options);
+
+    cr_assert_lt(stats().memory_bytes, options.memory_limit_bytes * 21 / 20);
+    for (unsigned i = 0; i < 50; i++) {
+        cr_assert_eq(blitzdb_pump(db, NULL), BLITZDB_OK);
+        cr_assert_eq(set_text(db, key_of(MANY + i), "new"), BLITZDB_OK);
+    }
+    cr_assert_eq(count_keys(db), MANY + 50);
+}
+
+Test(compression, a_flushed_cache_compresses_before_it_evicts_again) {
+    enum { MANY = 10000 };
+    cr_assert_eq(blitzdb_set_codec(db, NULL), BLITZDB_OK);
+    cr_assert_eq(blitzdb_set_memory_limit(db, 2 << 20, BLITZDB_EVICTION_ALLKEYS_LRU), BLITZDB_OK);
+    set_records(0, MANY);
+    cr_assert_lt(count_keys(db), MANY);
+    cr_assert_eq(blitzdb_set_codec(db, codec_named("lz4")), BLITZDB_OK);
+
+    cr_assert_eq(blitzdb_flush_all(db), BLITZDB_OK);
+    set_records(0, MANY);
+
+    cr_assert_eq(count_keys(db), MANY);
+}
+
 /* The load compresses the indexed values too, and the index then needs their memory back. */
 Test(compression, data_with_an_index_loads_again_within_its_limit) {
     const blitzdb_field field = {
