@@ -3,8 +3,8 @@
  * @brief A shard: a reader-writer lock, the partitions that it guards (partition.h), and its counters.
  *
  * Shards have nothing in common, except that several use one arena. The functions here change the table, the
- * counters and the memory in one step that cannot fail. Their caller holds the write lock and has reserved
- * room.
+ * counters and the memory in one step that cannot fail. Their caller has reserved room, and holds the write
+ * lock, or the table lock in a striped transaction (write/striped.h).
  */
 #ifndef BZD_SHARD_H
 #define BZD_SHARD_H
@@ -38,7 +38,7 @@ struct bzd_shard_compression {
     _Atomic bool has_candidates; /**< A key has become a candidate since the last pass began. */
 };
 
-/** Its size should be an odd number of cache lines, so that the locks of all shards use all cache sets. */
+/** A shard should take an odd number of cache lines, so that the shard locks spread over all cache sets. */
 struct bzd_shard {
     /*
      * One cache line holds the lock, the count of writes, and the fields of the first table that a lookup

@@ -14,7 +14,7 @@
  * part of a string (patch.h). The records for the final states of other keys follow at the commit.
  *
  * A transaction belongs to one thread. It holds the write locks of its keys' shards until it commits or
- * aborts.
+ * aborts, unless it is striped (striped.h).
  */
 #ifndef BZD_TXN_H
 #define BZD_TXN_H
