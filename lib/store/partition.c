@@ -112,13 +112,11 @@ bool bzd_partition_rests(const struct bzd_partition *partition) {
 
 bool bzd_partition_maintain(struct bzd_partition *partition) {
     enum { CHECKED_ENTRIES_MAX = 100 }; /* The check walks through the whole table. */
-    const uint64_t bytes_before = partition->table.bytes;
     bool has_more = bzd_table_maintain(&partition->table);
     fit_indexes(partition);
     BZD_INVARIANT(partition->table.entry_count > CHECKED_ENTRIES_MAX ||
                   bzd_table_is_valid(&partition->table));
     (void)note_table(partition);
-    /* A step that has freed a shelf may be followed by one that frees the next. */
-    partition->table_rests = !has_more && partition->table.bytes >= bytes_before;
+    partition->table_rests = !has_more;
     return has_more;
 }

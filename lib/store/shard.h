@@ -63,7 +63,6 @@ struct bzd_shard {
     struct bzd_watchers *watchers;         /**< who watches keys; NULL: nobody */
     const struct bzd_observers *observers; /**< the observers of the store, or NULL if there are none */
     struct bzd_home home;                  /**< where writes to its collections allocate pages */
-    uint32_t pending_inserts;              /**< of the transaction that holds the write lock */
     bool marks_candidates;                 /**< Written keys become candidates for compression. */
     struct bzd_partition *sweep_partition; /**< where the sweep is, or NULL between two passes */
     uint32_t sweep_bucket;                 /**< the sweep's pass has yet to see the buckets below this one */
@@ -130,6 +129,10 @@ static inline uint64_t bzd_shard_total(const struct bzd_shard *shard, enum bzd_t
 /** Makes sure that the next `count` inserts into a keyspace cannot fail, until bzd_shard_maintain() is called
  * for it. */
 blitzdb_status bzd_shard_reserve(struct bzd_shard *shard, unsigned keyspace, size_t count);
+/** Reserves room for one more insert, and adds it to the `promised_inserts` of the table. */
+blitzdb_status bzd_shard_promise_insert(struct bzd_shard *shard, unsigned keyspace);
+/** Ends all promises of a table, under the write lock. Their room stays until bzd_shard_maintain(). */
+void bzd_shard_end_promises(struct bzd_shard *shard, unsigned keyspace);
 
 /**
  * Allocates and fills the block of an entry that is not in the table yet. The entry becomes one more owner of

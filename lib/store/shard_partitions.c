@@ -63,3 +63,16 @@ blitzdb_status bzd_shard_reserve(struct bzd_shard *shard, unsigned keyspace, siz
     atomic_store_explicit(&partition->is_used, true, memory_order_relaxed);
     return bzd_table_reserve(&partition->table, count);
 }
+
+blitzdb_status bzd_shard_promise_insert(struct bzd_shard *shard, unsigned keyspace) {
+    const blitzdb_status status = bzd_shard_reserve(shard, keyspace, 1);
+    if (status == BLITZDB_OK)
+        bzd_shard_table(shard, keyspace)->promised_inserts++;
+    return status;
+}
+
+void bzd_shard_end_promises(struct bzd_shard *shard, unsigned keyspace) {
+    struct bzd_table *table = bzd_shard_table(shard, keyspace);
+    if (table->promised_inserts != 0) /* All shards share the table of an unused keyspace. */
+        table->promised_inserts = 0;
+}

@@ -223,7 +223,7 @@ static blitzdb_status prepare(struct bzd_tracked_key *tracked) {
     struct bzd_entry entry;
     bzd_entry_decode(tracked->other, &entry);
     if (tracked->leaving == NULL)
-        status = bzd_shard_reserve(shard, tracked->spot.keyspace, ++shard->pending_inserts);
+        status = bzd_shard_promise_insert(shard, tracked->spot.keyspace);
     return status == BLITZDB_OK ? bzd_shard_make_entry(shard, &entry, &tracked->coming) : status;
 }
 
@@ -252,7 +252,7 @@ static void clear_up(struct bzd_tracked_key *tracked) {
     free_copy(tracked, tracked->leaving);
     tracked->coming = 0;
     tracked->leaving = NULL;
-    shard->pending_inserts = 0;
+    bzd_shard_end_promises(shard, tracked->spot.keyspace);
     bzd_shard_maintain(shard, tracked->spot.keyspace);
 }
 

@@ -105,7 +105,8 @@ bool bzd_overflow_compact(struct bzd_table *table) {
      */
     uint32_t shelves = table->overflow.shelf_count;
     uint32_t count = table->overflow_count + (table->overflow_count >> ROOM_SHIFT);
-    if (shelves >= 2 && count <= bzd_places_shelf_begin(shelves - 1))
-        bzd_places_drop_shelf(&table->overflow);
-    return !has_many_free(table);
+    if (shelves < 2 || count > bzd_places_shelf_begin(shelves - 1))
+        return !has_many_free(table);
+    bzd_places_drop_shelf(&table->overflow);
+    return false; /* The next shelf may be unused too. */
 }

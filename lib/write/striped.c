@@ -141,9 +141,7 @@ static bool is_insert(const struct bzd_txn_key *key) {
 /** Reserves room for a new key. The table keeps that room, whatever other transactions do meanwhile. */
 static blitzdb_status reserve_room(const struct bzd_txn_key *key) {
     bzd_rwlock_write_acquire(&key->shard->table_lock);
-    blitzdb_status status = bzd_shard_reserve(key->shard, key->keyspace, 1);
-    if (status == BLITZDB_OK)
-        bzd_shard_table(key->shard, key->keyspace)->promised_inserts++;
+    const blitzdb_status status = bzd_shard_promise_insert(key->shard, key->keyspace);
     bzd_rwlock_write_release(&key->shard->table_lock);
     return status;
 }
@@ -159,11 +157,9 @@ static void publish_key(const struct bzd_txn *txn, struct bzd_txn_key *key) {
 
 /** A table cannot shrink while inserts are promised, so the last insert makes up for the steps it missed. */
 static void maintain_table(const struct bzd_txn_key *key, size_t steps_max) {
-    const struct bzd_partition *partition = bzd_shard_partition(key->shard, key->keyspace);
-    do
-        bzd_shard_maintain(key->shard, key->keyspace);
-    while (--steps_max > 0 && !partition->table_rests && partition->table.promised_inserts == 0 &&
-           partition->table.bucket_count > 0);
+    const struct bzd_table *table = bzd_shard_table(key->shard, key->keyspace);
+    while (bzd_shard_maintain(key->shard, key->keyspace) && --steps_max > 0 && table->promised_inserts == 0)
+        continue;
 }
 
 /** Publishes the change of a key, or drops it if the transaction has failed. */

@@ -401,10 +401,10 @@ static blitzdb_status reserve_room(struct bzd_txn *txn) {
             status == BLITZDB_OK)
             status = bzd_txn_log_need_format(txn->db, BLITZDB_FORMAT_PARTIAL_WRITES);
         if (inserts && status == BLITZDB_OK)
-            status = bzd_shard_reserve(txn_key->shard, txn_key->keyspace, ++txn_key->shard->pending_inserts);
+            status = bzd_shard_promise_insert(txn_key->shard, txn_key->keyspace);
     }
     for (size_t i = 0; has_inserts && i < txn->count; i++)
-        txn->txn_keys[i].shard->pending_inserts = 0;
+        bzd_shard_end_promises(txn->txn_keys[i].shard, txn->txn_keys[i].keyspace);
     return status;
 }
 

@@ -141,6 +141,20 @@ Test(striped, table_shrinks_after_the_last_insert) {
     blitzdb_batch_destroy(batch);
 }
 
+/* Large shelves count as memory only when they are used, so freeing one does not change the table's size. */
+Test(striped, large_batch_leaves_no_spare_shelves) {
+    enum { COUNT = 20000 };
+    blitzdb_batch *batch;
+    OK(blitzdb_batch_create(db, &batch));
+    for (unsigned i = 0; i < COUNT; i++)
+        OK(blitzdb_batch_set(batch, &i, sizeof i, T("new"), NULL));
+
+    OK(blitzdb_batch_commit(batch, BLITZDB_DURABILITY_DEFAULT, NULL));
+
+    cr_assert_lt(bzd_places_capacity(&bzd_shard_table(db->core->store.shards, 0)->overflow), COUNT / 8);
+    blitzdb_batch_destroy(batch);
+}
+
 Test(striped, failure_withdraws_promises) {
     choose_other_keys(1);
     uint64_t nth = 0;
