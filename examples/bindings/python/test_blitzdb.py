@@ -625,6 +625,8 @@ class Ends(unittest.TestCase):
             self.assertEqual(db[b"7"], b"x" * 10000)
         with self.assertRaisesRegex(blitzdb.Error, "no codec 'gzip'"):
             blitzdb.open(compression="gzip")
+        with blitzdb.open(compression=None) as db:
+            self.assertEqual(len(db), 0)
 
     def test_fork(self):
         db = blitzdb.open()

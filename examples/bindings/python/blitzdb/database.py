@@ -377,7 +377,7 @@ def open(
     background: bool = False,
     durability: Durability | str = Durability.DEFAULT,
     eviction: Eviction | str = Eviction.NONE,
-    compression: str = "no",
+    compression: str | None = "no",
     library: str | os.PathLike[str] | None = None,
     **numbers: int,
 ) -> Database:
@@ -392,7 +392,7 @@ def open(
     loaded = lib.load(library)
     detail = lib.ErrorDetail()
     codec = ctypes.c_void_p()
-    status = loaded.codec_find(compression.encode(), byref(codec), byref(detail))
+    status = loaded.codec_find(b"no" if compression is None else compression.encode(), byref(codec), byref(detail))
     if status != OK:
         raise loaded.error(status, detail)
     options = Options(
