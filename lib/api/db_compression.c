@@ -9,7 +9,7 @@
 blitzdb_status blitzdb_set_codec(blitzdb *db, const blitzdb_codec *codec) {
     const blitzdb_status status = bzd_codec_is_valid(codec) ? bzd_enter(db) : BLITZDB_INVALID;
     if (status == BLITZDB_OK)
-        bzd_dictionaries_set_codec(&db->core->store.dictionaries, codec);
+        bzd_core_set_codec(db->core, codec);
     return status;
 }
 

@@ -223,7 +223,7 @@ static blitzdb_status init_store(struct bzd_core *core, const blitzdb_options *o
                                options->compact_hash_size);
     bzd_heap_set_compact_limit(heap, BLITZDB_TYPE_SET, options->compact_set_length,
                                options->compact_set_size);
-    bzd_dictionaries_set_codec(&core->store.dictionaries, options->codec);
+    bzd_core_set_codec(core, options->codec);
     bzd_evict_set_limit(core, options->memory_limit_bytes, options->eviction);
     return BLITZDB_OK;
 err_mutex:

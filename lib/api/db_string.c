@@ -175,14 +175,15 @@ static __attribute__((noinline)) uint64_t append_shared(struct bzd_log *log, uns
     return append(log, keyspace, key, value);
 }
 
-/** All paths share this copy of bzd_shard_before_edit(), which they need only while a read view is open. */
-static __attribute__((noinline)) void save_for_views(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
+/** Tells the read views and compression that a value is about to be overwritten. */
+static __attribute__((noinline)) void before_overwrite(struct bzd_shard *shard, uint64_t hash, bzd_ref ref) {
     bzd_shard_before_edit(shard, hash, ref);
+    bzd_shard_mark_overwritten(shard, ref);
 }
 
 /**
- * Overwrites a value of the same size, if nothing else is needed except the log record and a copy for the
- * open read views.
+ * Overwrites a value of the same size, if nothing else is needed except the log record and
+ * before_overwrite().
  */
 BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key, size_t key_size,
                                                    const void *value, size_t value_size, bool has_log,
@@ -216,7 +217,7 @@ BZD_WITH_AES static INLINE blitzdb_status set_over(blitzdb *db, const void *key,
             bzd_prefetch(block + (key_size + value_size) / 2);
             bzd_prefetch(block + key_size + value_size + BZD_ENTRY_SMALL_HEADER - 1);
             if (!LIKELY(slow_reasons == 0))
-                save_for_views(shard, bzd_block_low(look.hash), look.ref);
+                before_overwrite(shard, bzd_block_low(look.hash), look.ref);
         }
         if (fits && has_log) {
             const struct bzd_slice name = {kept_key, key_size}, bytes = {value, value_size};

@@ -2,8 +2,8 @@
  * @file
  * @brief Compresses the stored values a piece at a time, and decompresses those that must be plain.
  *
- * A write always stores a plain value, and marks its key as a candidate (candidates.h), unless it overwrites
- * a plain value of the same size in place. A transaction that may change a compressed value makes it plain
+ * A write always stores a plain value, and marks its key as a candidate (candidates.h), unless it patches
+ * a part of a large plain string in place. A transaction that may change a compressed value makes it plain
  * first, so no writer knows about compression. A *piece* examines a few candidates of one shard under its
  * write lock, and gives each the form that it should have:
  *

@@ -10,7 +10,8 @@ static inline struct bzd_partition *partition_of(const struct bzd_shard *shard, 
     return bzd_shard_partition(shard, bzd_entry_keyspace(bzd_arena_at(shard->arena, ref)));
 }
 
-void bzd_shard_value(const struct bzd_shard *shard, bzd_ref ref, struct bzd_value *value_out) {
+__attribute__((noinline)) void bzd_shard_value(const struct bzd_shard *shard, bzd_ref ref,
+                                               struct bzd_value *value_out) {
     struct bzd_entry entry;
     bzd_entry_decode(bzd_arena_at(shard->arena, ref), &entry);
     bzd_value_of_entry(value_out, shard->home, &entry);
@@ -32,9 +33,8 @@ void bzd_shard_vote(struct bzd_shard *shard, const struct bzd_entry *entry) {
         shard->compression[BZD_COMPRESS].has_candidates = true;
 }
 
-/** Makes a written entry a candidate for compression. Replacing a compressed entry counts as a use of it. */
-static __attribute__((cold, noinline)) void mark_candidate(struct bzd_shard *shard, bzd_ref old_ref,
-                                                           bzd_ref ref) {
+__attribute__((noinline)) void bzd_shard_mark_candidate(struct bzd_shard *shard, bzd_ref old_ref,
+                                                        bzd_ref ref) {
     struct bzd_entry entry;
     bzd_entry_decode_general(bzd_arena_at(shard->arena, ref), &entry);
     if (entry.collection != 0 ? entry.collection != BLITZDB_TYPE_JSON
@@ -62,7 +62,7 @@ void bzd_shard_anchor(struct bzd_shard *shard, bzd_ref ref, const struct bzd_val
         bzd_entry_overwrite(block, anchor);
     note_deadlines(shard, value);
     if (shard->marks_candidates && value->type->number == BLITZDB_TYPE_JSON)
-        mark_candidate(shard, 0, ref);
+        bzd_shard_mark_candidate(shard, 0, ref);
 }
 
 uint64_t bzd_shard_memory_of_entry(const struct bzd_shard *shard, const uint8_t *block) {
@@ -411,7 +411,7 @@ void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_
     bzd_shard_note_put(shard, hash);
     before_replace(shard, hash, old_ref, new_ref);
     if (__builtin_expect(shard->marks_candidates, 0))
-        mark_candidate(shard, old_ref, new_ref);
+        bzd_shard_mark_candidate(shard, old_ref, new_ref);
     if (put_plain(shard, hash, old_ref, new_ref))
         return;
     const uint8_t *block = bzd_arena_at(shard->arena, new_ref);
@@ -449,7 +449,7 @@ __attribute__((cold)) void bzd_shard_substitute(struct bzd_shard *shard, uint64_
     struct bzd_partition *partition = partition_of(shard, new_ref);
     bzd_rwlock_assert_write_held(&shard->lock);
     if (!bzd_entry_is_compressed(block))
-        mark_candidate(shard, 0, new_ref);
+        bzd_shard_mark_candidate(shard, 0, new_ref);
     count_entry(shard, partition, hash, block, bzd_entry_block_size(block), 1);
     before_move(shard, hash, old_ref, new_ref);
     if (is_followed(shard, partition)) {
@@ -463,6 +463,7 @@ __attribute__((cold)) void bzd_shard_substitute(struct bzd_shard *shard, uint64_
 void bzd_shard_overwrite(struct bzd_shard *shard, uint64_t hash, bzd_ref ref, struct bzd_slice value) {
     assert_may_publish(shard);
     bzd_shard_note_put(shard, hash);
+    bzd_shard_mark_overwritten(shard, ref);
     bzd_entry_overwrite(bzd_arena_at(shard->arena, ref), value);
 }
 

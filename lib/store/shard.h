@@ -244,6 +244,15 @@ bzd_ref bzd_shard_end_edit(struct bzd_shard *shard, bzd_ref ref, bzd_ref edited,
 void bzd_shard_put(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref);
 /** Puts an entry with the same key and content in the place of another, which the guard does not cover. */
 void bzd_shard_substitute(struct bzd_shard *shard, uint64_t hash, bzd_ref old_ref, bzd_ref new_ref);
+/** Makes a written entry a candidate for compression. Replacing a compressed entry counts as a use of it. */
+__attribute__((cold)) void bzd_shard_mark_candidate(struct bzd_shard *shard, bzd_ref old_ref, bzd_ref ref);
+
+/** Makes an entry a candidate when its value is overwritten, because the new value may shrink. */
+static inline void bzd_shard_mark_overwritten(struct bzd_shard *shard, bzd_ref ref) {
+    if (shard->marks_candidates)
+        bzd_shard_mark_candidate(shard, 0, ref);
+}
+
 /** Counts a use of a compressed entry; see candidates.h. A read lock is enough. */
 void bzd_shard_vote(struct bzd_shard *shard, const struct bzd_entry *entry);
 /** Writes a value over the one of an entry, which has the same size. */

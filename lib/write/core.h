@@ -273,4 +273,7 @@ static inline uint64_t bzd_random(struct bzd_core *core) {
     return bzd_hash(&core->store.hash_key, BLITZDB_KEYSPACES_MAX, bzd_slice_of(&count, sizeof count));
 }
 
+/** Sets the codec for compression, or turns compression off if it is NULL. */
+void bzd_core_set_codec(struct bzd_core *core, const blitzdb_codec *codec);
+
 #endif

@@ -101,8 +101,10 @@ static inline void publish(struct direct_write *write, const struct bzd_entry *n
     struct bzd_shard *shard = spot->shard;
     if (ref == 0) {
         bzd_shard_note_put(shard, spot->hash);
-        if (has_value && next->value.size > 0) /* The bytes may be those of the present value. */
+        if (has_value && next->value.size > 0) { /* The bytes may be those of the present value. */
             memmove((void *)(uintptr_t)write->entry.value.data, next->value.data, next->value.size);
+            bzd_shard_mark_overwritten(shard, write->ref);
+        }
         if (next->expire_at_ms != write->entry.expire_at_ms)
             bzd_shard_change_expiry(shard, spot->hash, write->ref, &write->entry, next->expire_at_ms);
     } else {

@@ -20,11 +20,15 @@
 enum { BZD_FAST_PATHS = BZD_ENTRY_KEYSPACE_MASK };
 
 /**
- * The reasons why a write must do more than the fast path. If a read view is the only reason, the fast path
- * saves the entry and goes on. The fast path tests `reasons < BZD_SLOW_PATH_LIMIT`, so VIEW must be the
- * lowest bit.
+ * The reasons why a write must do more than the fast path. For the reasons below ::BZD_SLOW_PATH_LIMIT, the
+ * fast path makes one more call and goes on.
  */
-enum bzd_slow_path_reason { BZD_SLOW_PATH_VIEW = 1, BZD_SLOW_PATH_LIMIT = 2, BZD_SLOW_PATH_GUARD = 4 };
+enum bzd_slow_path_reason {
+    BZD_SLOW_PATH_VIEW = 1,
+    BZD_SLOW_PATH_CODEC = 2,
+    BZD_SLOW_PATH_LIMIT = 4,
+    BZD_SLOW_PATH_GUARD = 8,
+};
 
 struct bzd_fast_path {
     /*

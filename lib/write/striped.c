@@ -83,6 +83,7 @@ static blitzdb_status overwrite_all(struct bzd_txn *txn) {
     for (struct bzd_txn_key *key = txn->txn_keys; key < end; key++) {
         bzd_touch(txn->core, key->shard, key->keyspace, key->hash, key->old_ref);
         bzd_entry_overwrite((uint8_t *)(uintptr_t)key->old_block, key->now.value);
+        bzd_shard_mark_overwritten(key->shard, key->old_ref);
     }
     /* Only the sum over all shards is ever read, so one shard counts all keys. */
     atomic_fetch_add_explicit(&txn->txn_keys->shard->writes, txn->count, memory_order_relaxed);
@@ -123,8 +124,7 @@ blitzdb_status bzd_striped_set(struct bzd_txn *txn, struct bzd_txn_key *key, str
     blitzdb_status status = bzd_change_check_set(txn, key, options, &expire_at_ms);
     if (status != BLITZDB_OK)
         return status;
-    /* Only a new entry becomes a candidate for compression. */
-    if (!txn->is_striped || key->shard->marks_candidates || !key->present || key->change != BZD_CHANGE_NONE ||
+    if (!txn->is_striped || !key->present || key->change != BZD_CHANGE_NONE ||
         !bzd_entry_fits_in_place(&key->now, value.size, expire_at_ms) ||
         (expire_at_ms != 0 && expire_at_ms <= bzd_txn_now_ms(txn)))
         return bzd_txn_set(txn, key, value, expire_at_ms);

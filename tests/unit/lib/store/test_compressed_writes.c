@@ -209,3 +209,38 @@ Test(compressed_writes, a_replay_keeps_edited_values_plain_until_it_ends) {
     cr_assert_leq(decompressions, 2 * EDITED);
     cr_assert_gt(info().values, KEYS - EDITED / 2);
 }
+
+enum set_call { PLAIN_SET, SET_WITH_OPTIONS, SET_MANY, SET_CALLS };
+
+static blitzdb_status set_by(enum set_call call, const char *value, size_t size, int64_t expire_at_ms) {
+    const blitzdb_set_options options = {.struct_size = sizeof options, .expire_at_ms = expire_at_ms};
+    if (call == PLAIN_SET)
+        return blitzdb_set(db, "page:0001", 9, value, size);
+    if (call == SET_WITH_OPTIONS)
+        return blitzdb_set_with(db, "page:0001", 9, value, size, &options);
+    return blitzdb_set_many(db, 1, &(blitzdb_key){"page:0001", 9, 0},
+                            &(blitzdb_element){.data = value, .size = size},
+                            expire_at_ms != 0 ? &options : NULL);
+}
+
+static void overwrite_noise(enum set_call call, size_t size, int64_t expire_at_ms) {
+    static char noise[8000], zeros[sizeof noise];
+    for (size_t i = 0; i < size; i++)
+        noise[i] = (char)bzd_store_hash(&db->core->store, 0, bzd_slice_of(&i, sizeof i));
+    cr_assert_eq(set_by(call, noise, size, expire_at_ms), BLITZDB_OK);
+    cr_assert_eq(settle().values, KEYS);
+
+    cr_assert_eq(set_by(call, zeros, size, expire_at_ms), BLITZDB_OK);
+
+    cr_expect_eq(settle().values, KEYS + 1, "call %d, %zu bytes, expiry %d", call, size, expire_at_ms != 0);
+    cr_assert_eq(blitzdb_del(db, "page:0001", 9), BLITZDB_OK);
+}
+
+Test(compressed_writes, a_value_that_overwrites_noise_in_place_is_compressed) {
+    static const size_t sizes[] = {100, 1000, 8000};
+    for (enum set_call call = 0; call < SET_CALLS; call++)
+        for (size_t i = 0; i < sizeof sizes / sizeof *sizes; i++) {
+            overwrite_noise(call, sizes[i], 0);
+            overwrite_noise(call, sizes[i], mem_env_now_ms(disk) + 1000000);
+        }
+}
