@@ -157,7 +157,7 @@ typedef struct blitzdb_geo_query {
     double unit_m;                /**< the unit of these sizes and of distances, in metres; default: 1 */
     uint64_t limit;               /**< the greatest number of results; default: no limit */
     uint32_t flags;               /**< ::blitzdb_geo_flags; default: a circle, in no particular order */
-    uint32_t reserved;            /**< must be zero */
+    uint32_t work_max;            /**< the most members that the search may examine; default: no limit */
     const blitzdb_geo_math *math; /**< default: the library's own functions */
 } blitzdb_geo_query;
 
@@ -170,6 +170,9 @@ typedef struct blitzdb_geo_query {
  * The search reads a copy-on-write view of the set, so it does not block writers. Like Redis, it can miss
  * members at exactly 180 degrees east or at the greatest latitude, and some members if the area includes a
  * pole.
+ *
+ * A search that would exceed `work_max` returns ::BLITZDB_TOO_LARGE before it lists anything. An event loop
+ * can then repeat it on another thread.
  *
  * @param[in] db any handle except that of a batch.
  * @param[in] key,key_size the key. An absent key has no results, even if the center is a member.
@@ -196,6 +199,8 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_geo_search(blitzdb *db, con
 /**
  * @brief Stores the results of a search as a sorted set (GEOSEARCHSTORE).
  *
+ * A search that would exceed `work_max` returns ::BLITZDB_TOO_LARGE and changes nothing.
+ *
  * @param[in] db any handle except that of a value. A transaction must have named both keys.
  * @param[in] source the key that is searched.
  * @param[in] target loses its old value and its expiry. It is removed if there are no results.
@@ -219,9 +224,9 @@ BLITZDB_API BLITZDB_NODISCARD blitzdb_status blitzdb_geo_store(blitzdb *db, cons
                                                                blitzdb_outcome *outcome_out);
 
 /**
- * @brief Counts the members in and near an area without reading them. A search examines at most this many.
+ * @brief Counts the members in and near an area without reading them.
  *
- * An event loop can use the count to decide whether to run the search on another thread.
+ * A search without a `limit` examines this many. The call ignores `limit` and `work_max`.
  *
  * @param[in] db any handle except that of a batch.
  * @param[in] key,key_size the key.

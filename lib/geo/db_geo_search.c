@@ -23,6 +23,7 @@ struct geo_search {
     struct bzd_area area;
     double sort_key_max;       /**< A member with a greater sort key cannot be a result. */
     uint64_t candidates;       /**< the members of the ranges that were found last */
+    uint64_t work_left;        /**< the members that may still be examined */
     uint64_t count;            /**< the matches */
     struct bzd_buffer matches; /**< an array of struct geo_match */
     struct bzd_buffer names;
@@ -107,6 +108,8 @@ static int consider(void *user, const blitzdb_element *member) {
     struct geo_search *search = user;
     const blitzdb_geo_query *query = &search->query;
     struct geo_match match = {member->score, .name_offset = search->names.size, .name_size = member->size};
+    if (search->work_left-- == 0)
+        return BLITZDB_TOO_LARGE;
     if (!bzd_geohash_contains(&search->area, bzd_geohash_decode(member->score), &match.sort_key))
         return 0;
     if ((query->flags & BLITZDB_GEO_FARTHEST_FIRST) != 0)
@@ -140,7 +143,11 @@ static blitzdb_status visit_ranges(struct geo_search *search, const struct bzd_v
         result = bzd_rank_range_find(set, &range, 0, &ranks[i]);
         search->candidates += ranks[i].count;
     }
-    for (size_t i = 0; i < cell_count && result == 0 && search->candidates <= most; i++)
+    if (search->candidates > most)
+        return result;
+    if (search->candidates > search->work_left && (search->query.flags & BLITZDB_GEO_ANY) == 0)
+        return BLITZDB_TOO_LARGE;
+    for (size_t i = 0; i < cell_count && result == 0; i++)
         result = bzd_rank_range_show(set, &ranks[i], consider, search);
     return result < 0 ? result : BLITZDB_OK;
 }
@@ -208,6 +215,7 @@ static blitzdb_status visit_key(struct geo_search *search, const blitzdb *db, st
 
 static blitzdb_status find_matches(struct geo_search *search, const blitzdb *db, struct bzd_slice key) {
     search->count = 0;
+    search->work_left = search->query.work_max != 0 ? search->query.work_max : UINT64_MAX;
     blitzdb_status status = visit_key(search, db, key, false);
     keep_best(search);
     return status;

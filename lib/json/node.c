@@ -15,7 +15,7 @@ static size_t measure_long(const uint8_t *at, size_t left, size_t *head_out) {
 }
 
 /** Returns the size of the value at the start of `left` bytes, or 0 if there is no whole value. */
-static inline size_t measure(const uint8_t *at, size_t left, size_t *head_out) {
+static __attribute__((noinline)) size_t measure(const uint8_t *at, size_t left, size_t *head_out) {
     if (left == 0)
         return 0;
     if (*at >= BZD_JSON_TAG_NULL)

@@ -245,7 +245,7 @@ const STRUCTURES = {
   blitzdb_bitfield_result: 'value:i64 overflowed:u32 reserved:u32',
   blitzdb_geo_member: 'data:ptr size:u64 point_longitude:f64 point_latitude:f64 distance:f64 score:f64',
   blitzdb_geo_query: `struct_size:u64 center_longitude:f64 center_latitude:f64 member:ptr member_size:u64 radius:f64
-    width:f64 height:f64 unit_m:f64 limit:u64 flags:u32 reserved:u32 math:ptr`,
+    width:f64 height:f64 unit_m:f64 limit:u64 flags:u32 work_max:u32 math:ptr`,
   blitzdb_restore_options: 'struct_size:u64 replace:u32 reserved:u32 ttl_ms:i64 expire_at_ms:i64',
   blitzdb_lcs_options: 'struct_size:u64 match_size_min:u64 work_max:u64',
   blitzdb_lcs_match: 'first_offset:u64 second_offset:u64 size:u64',

@@ -2,9 +2,14 @@
  * @file
  * @brief GEOSEARCH, GEORADIUS and their variants, which find the members in an area from one read view.
  */
+#include "catalog/key_search.h"
 #include "commands/collections/elements.h"
 #include "commands/long.h"
 #include "commands/sorted/geo_query.h"
+#include "session/dispatch/offload.h"
+
+/* The handler repeats a trial search, so one that examined more members would cost more than offloading. */
+enum { TRIAL_WORK_MAX = 512 };
 
 struct search {
     struct bzs_call *call;
@@ -33,12 +38,39 @@ static int reply_member(void *user, const blitzdb_geo_member *member) {
     return 0;
 }
 
-static void reply_members(struct search *search, blitzdb *source) {
-    blitzdb_status status =
-        blitzdb_geo_search(source, NULL, 0, &search->query.search, reply_member, search, &search->count);
+/** Returns true if the handler itself finds out whether the call is long, which saves the estimate. */
+static bool is_tried_inline(const struct bzs_call *call) {
+    struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
+    const bool has_target = bzs_keys_find(call->command, call->argv, call->argc, ranges) > 1;
 
-    if (bzs_data_succeeded(search->call, status) && search->count == 0)
-        bzs_reply_array(search->call->reply, 0);
+    return !has_target && bzs_call_may_suspend(call);
+}
+
+static blitzdb_status list_members(struct search *search, blitzdb *source, uint32_t work_max,
+                                   blitzdb_geo_member_fn see) {
+    search->query.search.work_max = work_max;
+    return blitzdb_geo_search(source, NULL, 0, &search->query.search, see, search, &search->count);
+}
+
+/** Counts the lookup of the source. An offloaded call does so when it runs again. */
+static void note_read(const struct search *search) {
+    struct bzs_call *call = search->call;
+    bzs_elements_read(call, call->argv[bzs_geo_query_source(call, search->form)], search->query.length > 0);
+}
+
+static void reply_members(struct search *search, blitzdb *source) {
+    struct bzs_call *call = search->call;
+    const uint32_t work_max = is_tried_inline(call) ? BZS_LONG_ELEMENTS : 0;
+    blitzdb_status status = list_members(search, source, work_max, reply_member);
+
+    if (status == BLITZDB_TOO_LARGE && work_max != 0) {
+        if (bzs_offload(call))
+            return;
+        status = list_members(search, source, 0, reply_member);
+    }
+    note_read(search);
+    if (bzs_data_succeeded(call, status) && search->count == 0)
+        bzs_reply_array(call->reply, 0);
 }
 
 static void store_members(const struct search *search) {
@@ -71,36 +103,44 @@ static bool prepare(struct search *search, blitzdb_value **source_out) {
 static void search_area(struct bzs_call *call, enum bzs_geo_form form) {
     struct search search = {.call = call, .form = form};
     blitzdb_value *source = NULL;
-    bool is_valid = prepare(&search, &source);
 
-    bzs_elements_read(call, call->argv[bzs_geo_query_source(call, form)], search.query.length > 0);
-    if (is_valid && search.query.target != 0)
+    if (!prepare(&search, &source)) {
+        note_read(&search);
+    } else if (search.query.target != 0) {
+        note_read(&search);
         store_members(&search);
-    else if (is_valid)
+    } else {
         reply_members(&search, blitzdb_value_handle(source));
+    }
     blitzdb_value_destroy(source);
 }
 
-/**
- * Returns true if the searched cells hold many members. The size of the set does not decide, because most
- * searches of a large set examine few members.
- */
+/** Returns true if the area holds many members, and no COUNT lets the search end early. */
+static bool examines_many(struct search *search, blitzdb *source) {
+    uint64_t total = 0;
+
+    return blitzdb_geo_estimate(source, NULL, 0, &search->query.search, &total) == BLITZDB_OK &&
+           total >= BZS_LONG_ELEMENTS &&
+           (search->query.search.limit == 0 ||
+            list_members(search, source, TRIAL_WORK_MAX, NULL) != BLITZDB_OK);
+}
+
 static bool is_long(const struct bzs_call *call, enum bzs_geo_form form) {
+    if (is_tried_inline(call) || !bzs_long_keys(call))
+        return false;
+
     struct bzs_reply unheard = {.protocol = 2};
     struct bzs_call trial = *call;
     struct search search = {.call = &trial, .form = form};
     blitzdb_value *source = NULL;
-    uint64_t total = 0;
 
     trial.reply = &unheard;
 
-    bool is_counted = bzs_long_keys(call) && prepare(&search, &source) &&
-                      blitzdb_geo_estimate(blitzdb_value_handle(source), NULL, 0, &search.query.search,
-                                           &total) == BLITZDB_OK;
+    const bool has_many = prepare(&search, &source) && examines_many(&search, blitzdb_value_handle(source));
 
     blitzdb_value_destroy(source);
     bzs_reply_deinit(&unheard);
-    return is_counted && total >= BZS_LONG_ELEMENTS;
+    return has_many;
 }
 
 static bool long_by_options(const struct bzs_call *call) {

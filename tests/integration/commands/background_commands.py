@@ -422,6 +422,28 @@ def limited_intersections(stage):
         expect("WRONGTYPE" in str(stage.run("SINTERCARD 2 %s LIMIT 1" % keys)), "sampling hides no wrong type")
 
 
+def limited_geo_searches(stage):
+    """A search of a crowded area needs no pool thread if its COUNT lets it end early."""
+    stage.own.ask("GEOADD", "shops", *(word for i in range(10000) for word in (10 + i // 100 / 100, 50 + i % 100 / 100, i)))
+    area = "shops FROMMEMBER 5050 BYRADIUS 200 km"
+    script = ("EVAL", "return #redis.call('GEOSEARCH', KEYS[1], unpack(ARGV))", 1, *area.split())
+    with stage.pool_held() as pipe:
+        lists = [send(stage.client(), "GEOSEARCH %s %s" % (area, count)) for count in ("", "COUNT 9000 ANY", "COUNT 1 DESC")]
+        counts = [send(stage.client(), "GEOSEARCHSTORE all " + area), stage.client()]
+        counts[1].connection.sendall(encode(*script))
+        same(stage.run("GEOSEARCH %s COUNT 1" % area), [b"5050"])
+        same(len(stage.run("GEORADIUS shops 10.5 50.5 200 km COUNT 5 ANY")), 5)
+        same(stage.run("GEOSEARCHSTORE near %s COUNT 5" % area), 5)
+        same(stage.own.ask(*script, "COUNT", 5), 5)
+        expect(all(is_silent(client) for client in lists + counts), "long searches wait for the pool")
+        os.write(pipe, b"!")  # The script has a third thread.
+    same([len(client.read()) for client in lists], [10000, 9000, 1])
+    same([client.read() for client in counts], [10000, 10000])
+    stage.run("CONFIG RESETSTAT")
+    stage.run("GEOSEARCH " + area)
+    same(stage.own.info("stats")["keyspace_hits"], "1")
+
+
 def queued_at_shutdown(stage):
     """Writes that have not begun when the last worker ends are still executed and stored."""
     stage.fill()
@@ -464,6 +486,7 @@ IN_ONE_THREAD = [
     little_work_on_large_keys,
     small_limits_on_large_keys,
     limited_intersections,
+    limited_geo_searches,
     queued_at_shutdown,
 ]
 

@@ -280,7 +280,7 @@ typedef struct blitzdb_geo_member { const void *data; size_t size; blitzdb_geo_p
 typedef struct blitzdb_geo_math { double (*sine)(double); double (*cosine)(double); double (*arcsine)(double); }
     blitzdb_geo_math;
 typedef struct blitzdb_geo_query { size_t struct_size; blitzdb_geo_point center; const void *member; size_t member_size;
-    double radius; double width; double height; double unit_m; uint64_t limit; uint32_t flags; uint32_t reserved; const
+    double radius; double width; double height; double unit_m; uint64_t limit; uint32_t flags; uint32_t work_max; const
     blitzdb_geo_math *math; } blitzdb_geo_query;
 typedef struct blitzdb_restore_options { size_t struct_size; uint32_t replace; uint32_t reserved; int64_t ttl_ms;
     int64_t expire_at_ms; } blitzdb_restore_options;

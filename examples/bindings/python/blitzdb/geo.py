@@ -42,7 +42,7 @@ class _Query(ctypes.Structure):
         ("unit_m", c_double),
         ("limit", c_uint64),
         ("flags", c_uint32),
-        ("reserved", c_uint32),
+        ("work_max", c_uint32),
         ("math", c_void_p),
     ]
 

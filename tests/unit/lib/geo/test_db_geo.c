@@ -83,6 +83,19 @@ Test(geo, searches_circles_and_boxes) {
     cr_assert_str_eq(seen, "west:279.7405 ");
 }
 
+Test(geo, stops_at_the_work_limit) {
+    query.work_max = 4;
+    cr_assert_str_eq(found(0, 0), "Palermo:190.4424 Catania:56.4413 ");
+    query.work_max = 3;
+    cr_assert_eq(search(db, "sicily"), BLITZDB_TOO_LARGE);
+    cr_assert_eq(blitzdb_geo_store(db, &keys[0], &keys[1], &query, NULL), BLITZDB_TOO_LARGE);
+    cr_assert_eq(length(db, "near"), 0);
+    cr_assert_str_eq(found(BLITZDB_GEO_ANY, 1), "Palermo:190.4424 ");
+    query.limit = 3;
+    cr_assert_eq(search(db, "sicily"), BLITZDB_TOO_LARGE);
+    cr_assert_str_empty(seen);
+}
+
 Test(geo, searches_around_a_member) {
     query.member = "Catania";
     query.member_size = 7;
