@@ -24,33 +24,38 @@ struct value_stats {
 static int note_element(void *user, const blitzdb_element *element) {
     struct value_stats *value_stats = user;
     int64_t size = (int64_t)(element->size > element->value_size ? element->size : element->value_size);
-    int64_t number;
-    bool is_text = !bzs_parse_integer((struct bzs_slice){element->data, element->size}, &number);
     value_stats->size_max = size > value_stats->size_max ? size : value_stats->size_max;
-    value_stats->bytes += is_text ? size + (size < 64 ? 2 : 3) : 2 + (size - 1) / 2;
     value_stats->has_expiry |= element->expire_at_ms != 0;
+    return 0;
+}
+
+static int note_list_element(void *user, const blitzdb_element *element) {
+    struct value_stats *value_stats = user;
+    int64_t size = (int64_t)element->size, number;
+    bool is_text = !bzs_parse_integer((struct bzs_slice){element->data, element->size}, &number);
+    value_stats->bytes += is_text ? size + (size < 64 ? 2 : 3) : 2 + (size - 1) / 2;
     return 0;
 }
 
 /** Reads all elements. Returns false if there are more than `length_max`, or if they cannot be read. */
 static bool look(struct bzs_call *call, struct bzs_slice key, int64_t length, int64_t length_max,
-                 struct value_stats *survey_out) {
+                 blitzdb_element_fn note, struct value_stats *survey_out) {
     *survey_out = (struct value_stats){0};
-    return length <= length_max &&
-           blitzdb_collection_range(call->db, key.data, key.size, BLITZDB_TYPE_NONE, NULL, note_element,
-                                    survey_out, NULL) == BLITZDB_OK;
+    return length <= length_max && blitzdb_collection_range(call->db, key.data, key.size, BLITZDB_TYPE_NONE,
+                                                            NULL, note, survey_out, NULL) == BLITZDB_OK;
 }
 
 static bool is_packed(struct bzs_call *call, struct bzs_slice key, int64_t length,
                       const struct bzs_packed_limit *limit, struct value_stats *survey_out) {
-    return look(call, key, length, limit->length_max, survey_out) && survey_out->size_max <= limit->size_max;
+    return look(call, key, length, limit->length_max, note_element, survey_out) &&
+           survey_out->size_max <= limit->size_max;
 }
 
 static bool is_packed_list(struct bzs_call *call, struct bzs_slice key, int64_t length) {
     int64_t limit = call->server->config->list_packed_max;
     int64_t bytes_max = limit >= 0 ? 8192 : 2048 << (limit < -5 ? 5 : -limit);
     struct value_stats value_stats;
-    return look(call, key, length, limit >= 0 ? limit : bytes_max / 2, &value_stats) &&
+    return look(call, key, length, limit >= 0 ? limit : bytes_max / 2, note_list_element, &value_stats) &&
            value_stats.bytes < bytes_max;
 }
 
