@@ -7,6 +7,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 /**
  * Makes the allocator return large blocks to the system when they are freed. By default, glibc raises its
@@ -21,5 +22,18 @@ void bzs_heap_trim(void);
  * tell.
  */
 bool bzs_heap_sizes(size_t *used_out, size_t *taken_out);
+
+/**
+ * Decides when to trim the heap. The allocator keeps small blocks that have been freed, such as those of a
+ * large transaction. The sign of that is the *overhead*: the resident memory that the database does not
+ * account for. A zeroed schedule is valid.
+ */
+struct bzs_trim_schedule {
+    uint64_t lowest_bytes; /**< the lowest overhead since it last rose */
+    unsigned seconds;      /**< the time since then */
+};
+
+/** Takes the memory of the process and of the database once a second. Returns true if a trim is due. */
+bool bzs_heap_trim_is_due(struct bzs_trim_schedule *schedule, uint64_t resident_bytes, uint64_t used_bytes);
 
 #endif

@@ -179,7 +179,9 @@ void bzs_connection_update_stats(struct bzs_connection *connection) {
     show(&session->input_room, connection->input.capacity + (value != NULL ? value->size : 0));
     bzs_connection_update_output_stats(connection);
     show(&session->multi_bytes, queues ? session->multi->memory_bytes : 0);
-    show(&session->watch_count, session->multi != NULL ? session->multi->watch_count : 0);
+    const size_t watch_count = session->multi != NULL ? session->multi->watch_count : 0;
+    bzs_count_change(&session->worker->watcher_count, session->watch_count > 0, watch_count > 0);
+    show(&session->watch_count, watch_count);
     atomic_store_explicit(&session->multi_commands, queues ? (int)session->multi->command_count : -1,
                           memory_order_relaxed);
 }

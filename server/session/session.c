@@ -122,6 +122,7 @@ void bzs_session_deinit(struct bzs_session *session) {
     bzs_session_leave(session);
     if (peer != NULL)
         bzs_peer_retire(peer);
+    bzs_count_change(&session->worker->watcher_count, session->watch_count > 0, false);
     bzs_multi_destroy(session->multi);
     bzs_session_set_authenticated(session, true); /* nobody who is out any more */
     bzs_user_release(session->user);
@@ -133,7 +134,7 @@ void bzs_session_deinit(struct bzs_session *session) {
 void bzs_session_leave(struct bzs_session *session) {
     const unsigned kept = BZS_MODE_NO_EVICT | BZS_MODE_NO_TOUCH;
     struct bzs_peer *peer = atomic_load_explicit(&session->peer, memory_order_acquire);
-    atomic_store_explicit(&session->modes, (uint8_t)(session->modes & kept), memory_order_relaxed);
+    bzs_session_set_mode(session, ~kept, false);
     if (peer == NULL)
         return;
     bzs_tracking_stop(&session->worker->server->hub, peer);
@@ -207,6 +208,8 @@ void bzs_session_set_protocol(struct bzs_session *session, int protocol) {
 
 void bzs_session_set_mode(struct bzs_session *session, unsigned mode, bool on) {
     unsigned modes = atomic_load_explicit(&session->modes, memory_order_relaxed);
+    if ((mode & BZS_MODE_SUBSCRIBED) != 0)
+        bzs_count_change(&session->worker->subscriber_count, (modes & BZS_MODE_SUBSCRIBED) != 0, on);
     atomic_store_explicit(&session->modes, (uint8_t)(on ? modes | mode : modes & ~mode),
                           memory_order_relaxed);
 }

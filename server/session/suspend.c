@@ -28,15 +28,18 @@ void bzs_session_suspend(const struct bzs_call *call, struct bzs_suspension susp
     bzs_link_init(&session->suspension.link);
     if (reason->shown_as == BZS_NOT_BLOCKED)
         return;
-    atomic_store(&session->has_timeout, reason->shown_as == BZS_BLOCKED && suspension.until_ms != INT64_MAX);
+    session->has_timeout = reason->shown_as == BZS_BLOCKED && suspension.until_ms != INT64_MAX;
+    bzs_count_change(&session->worker->timeout_count, false, session->has_timeout);
     atomic_store(&session->blocked, (uint8_t)reason->shown_as);
     atomic_fetch_add_explicit(&session->worker->blocked_count, 1, memory_order_relaxed);
 }
 
 enum bzs_session_blocked bzs_session_unblock(struct bzs_session *session) {
     enum bzs_session_blocked blocked = atomic_exchange(&session->blocked, BZS_NOT_BLOCKED);
-    if (blocked != BZS_NOT_BLOCKED)
+    if (blocked != BZS_NOT_BLOCKED) {
         atomic_fetch_sub_explicit(&session->worker->blocked_count, 1, memory_order_relaxed);
+        bzs_count_change(&session->worker->timeout_count, session->has_timeout, false);
+    }
     return blocked;
 }
 

@@ -48,6 +48,12 @@ struct bzs_baseline {
     _Atomic uint64_t saves, rewrites;
 };
 
+/** The last measurement of the buffers of all connections, in bytes. */
+struct bzs_buffer_sample {
+    _Atomic uint64_t memory, largest_input, largest_output;
+    _Atomic int64_t valid_until_ms;
+};
+
 /** The values that are sampled once a second. */
 struct bzs_rates {
     /* Only the keeper's job uses these fields. */

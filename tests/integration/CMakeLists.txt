@@ -170,7 +170,7 @@ if(TARGET blitzdb-server AND BLITZDB_PYTHON)
     blitzdb_add_script(
         integration 600 save_status ${run} persistence/save_status.py ${server} ${gate}
         --scripts $<BOOL:${BLITZDB_HAS_LUA}> --group $<BOOL:${BLITZDB_HAS_GROUP}>)
-    blitzdb_add_script(integration 600 info_values ${run} monitoring/info_fields.py ${server})
+    blitzdb_add_script(integration 600 info_values ${run} monitoring/info_fields.py ${server} ${memory})
     blitzdb_add_script(
         integration 600 info_names ${run} monitoring/info_fields.py ${server}
         --redis ${PROJECT_SOURCE_DIR}/build/redis-7.4/bin/redis-server)

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include "base/clock.h"
 #include "session/session.h"
 #include "session/shared/shared.h"
 #include "session/shared/totals.h"
@@ -18,16 +19,43 @@ static void add_client(void *user, struct bzs_session *session) {
     report->memory += session->worker->owner->session_bytes + input + output;
     report->largest_input = larger(report->largest_input, input);
     report->largest_output = larger(report->largest_output, output);
-    report->with_timeout += session->blocked != BZS_NOT_BLOCKED && session->has_timeout;
-    report->subscribers += (session->modes & BZS_MODE_SUBSCRIBED) != 0;
-    report->watching += session->watch_count > 0;
+}
+
+/**
+ * Measuring the buffers visits every session, and some clients call INFO on each new connection. So with many
+ * clients, a recent measurement is used again.
+ */
+static void report_buffers(struct bzs_server *server, struct bzs_clients_report *report) {
+    enum { ALWAYS_MEASURED_CLIENTS = 128, MEASUREMENT_AGE_MAX_MS = 100 };
+    struct bzs_buffer_sample *last = &server->buffer_sample;
+    const int64_t now_ms = bzs_clock_ms(CLOCK_MONOTONIC);
+    const bool has_many = server->client_count > ALWAYS_MEASURED_CLIENTS;
+    if (has_many && now_ms < last->valid_until_ms) {
+        report->memory = last->memory;
+        report->largest_input = last->largest_input;
+        report->largest_output = last->largest_output;
+        return;
+    }
+    bzs_sessions_of_server(server, add_client, report);
+    last->memory = report->memory;
+    last->largest_input = report->largest_input;
+    last->largest_output = report->largest_output;
+    last->valid_until_ms = has_many ? now_ms + MEASUREMENT_AGE_MAX_MS : 0;
 }
 
 void bzs_clients_report(struct bzs_server *server, struct bzs_clients_report *report_out) {
     *report_out = (struct bzs_clients_report){0};
-    bzs_sessions_of_server(server, add_client, report_out);
-    for (unsigned i = 0; i < server->worker_count; i++)
-        report_out->blocked += atomic_load_explicit(&server->workers[i]->blocked_count, memory_order_relaxed);
+    report_buffers(server, report_out);
+    pthread_rwlock_rdlock(
+        &server->session_moves); /* A move between two readings could make a sum negative. */
+    for (unsigned i = 0; i < server->worker_count; i++) {
+        const struct bzs_worker *worker = server->workers[i];
+        report_out->blocked += worker->blocked_count;
+        report_out->with_timeout += worker->timeout_count;
+        report_out->subscribers += worker->subscriber_count;
+        report_out->watching += worker->watcher_count;
+    }
+    pthread_rwlock_unlock(&server->session_moves);
 }
 
 static void report_compression(blitzdb *db, struct bzs_memory_report *report) {

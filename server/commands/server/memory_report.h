@@ -19,13 +19,13 @@ struct bzs_clients_report {
     uint64_t memory;         /**< bytes they take, with their buffers */
     uint64_t largest_input;  /**< bytes of the largest input buffer */
     uint64_t largest_output; /**< bytes of the largest output buffer */
-    uint64_t blocked;        /**< connections whose last command waits for something */
-    uint64_t with_timeout;   /**< of these, connections whose wait has a time limit */
-    uint64_t subscribers;    /**< connections that are subscribed to a channel or a pattern */
-    uint64_t watching;       /**< connections that watch keys */
+    unsigned blocked;        /**< connections whose last command waits for something */
+    unsigned with_timeout;   /**< of these, connections whose wait has a time limit */
+    unsigned subscribers;    /**< connections that are subscribed to a channel or a pattern */
+    unsigned watching;       /**< connections that watch keys */
 };
 
-/** Looks at all connections; each loop's list is locked for a moment. */
+/** Reports on the connections. With many of them, the sizes may be a tenth of a second old. */
 void bzs_clients_report(struct bzs_server *server, struct bzs_clients_report *report_out);
 
 /** Bytes, unless the name says something else. */

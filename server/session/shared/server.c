@@ -106,6 +106,9 @@ static void apply_ordered_databases(struct bzs_server *server) {
 static void tick(void *user, const blitzdb_stats_info *stats) {
     struct bzs_server *server = user;
     bzs_rates_sample(server, stats);
+    if (!server->is_guest && /* An embedded server leaves the heap to its host. */
+        bzs_heap_trim_is_due(&server->trim_schedule, server->rates.resident_bytes, stats->memory_bytes))
+        bzs_heap_trim();
     apply_ordered_databases(server);
     bzs_cursors_expire(&server->cursors, bzs_clock_ms(CLOCK_MONOTONIC));
     bzs_topics_free_discarded(&server->hub.cached_keys);

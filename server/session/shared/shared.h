@@ -24,6 +24,7 @@
 #include "acl/access.h"
 #include "acl/login_limit.h"
 #include "base/clock.h"
+#include "base/heap.h"
 #include "base/keyed_hash.h"
 #include "blocking/queues/blocked_clients.h"
 #include "cursors/cursors.h"
@@ -146,6 +147,8 @@ struct bzs_server {
     struct bzs_sentinel sentinel;
     struct bzs_baseline baseline;
     struct bzs_rates rates;
+    struct bzs_buffer_sample buffer_sample;
+    struct bzs_trim_schedule trim_schedule; /**< Only the keeper's job uses it. */
     struct bzs_tls tls;
     struct bzs_telemetry *telemetry; /**< the slow log, latency events and error counts */
 

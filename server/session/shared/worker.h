@@ -123,11 +123,19 @@ struct bzs_worker {
     _Atomic unsigned events;                    /**< ::bzs_worker_events */
     _Atomic(struct bzs_background *) completed; /**< finished background commands, newest first */
     _Atomic unsigned blocked_count;             /**< the sessions that other clients may unblock */
-    _Atomic bool awaits_sync;                   /**< The worker must be woken after the next WAL sync. */
+    /** Counts of sessions for INFO. A session may end on another worker, so only the sums are meaningful. */
+    _Atomic unsigned timeout_count, subscriber_count, watcher_count;
+    _Atomic bool awaits_sync; /**< The worker must be woken after the next WAL sync. */
     pthread_mutex_t sessions_mutex;
     struct bzs_link sessions; /**< all sessions; guarded by `sessions_mutex` */
     bool closed;              /**< No session may be added; guarded by `sessions_mutex`. */
 };
+
+/** Updates the count of the sessions that have some property, after one session may have changed. */
+static inline void bzs_count_change(_Atomic unsigned *count, bool had_property, bool has_property) {
+    if (had_property != has_property)
+        atomic_fetch_add_explicit(count, (unsigned)(has_property - had_property), memory_order_relaxed);
+}
 
 /** Initializes a worker and adds it to the server, before any thread runs. It borrows the account. */
 void bzs_worker_init(struct bzs_worker *worker, struct bzs_server *server, struct bzs_account *account,

@@ -1,5 +1,5 @@
 #!/usr/bin/python3
-"""The fields of INFO: info_fields.py --server PROGRAM [--redis PROGRAM]
+"""The fields of INFO: info_fields.py --server PROGRAM [--redis PROGRAM] [--without-memory]
 
 With --redis, which must be the version that the server reports, their names are compared. Otherwise their values are checked.
 """
@@ -75,6 +75,36 @@ def clients(server, client):
     expect(b"watching_clients:1" in ask_all(client, [["WATCH", "a"], ["INFO"], ["UNWATCH"]])[1], "a pipelined WATCH counts")
 
 
+def many_clients(server, client):
+    """With many clients, the counts are still exact, and the sizes of the buffers follow soon."""
+    others = [Client(server) for _ in range(200)]
+    for line, subscribers in ("SUBSCRIBE a", 1), ("PSUBSCRIBE a", 1), ("RESET", 0), ("UNSUBSCRIBE", 0):
+        others[-1].ask(*line.split())
+        same(int(client.info()["pubsub_clients"]), subscribers)
+    others[0].connection.sendall(encode("ECHO", bytes(2 << 20))[:-10])
+    until(lambda: int(client.info()["client_recent_max_input_buffer"]) > 1 << 20, "the buffer is measured")
+    expect(int(client.info()["mem_clients_normal"]) > 1 << 20, "the next call sees it too")
+    for other in others:
+        other.close()
+
+
+def freed_memory(server):
+    """The small blocks of a large transaction go back to the system, although blocks between them stay in use."""
+    def resident():
+        return int(client.info("memory")["used_memory_rss"])
+
+    client, writer, other = (Client(server) for _ in range(3))
+    before = resident()
+    writer.ask("MULTI")
+    other.ask("MULTI")
+    for _ in range(80):
+        ask_all(writer, [["EXISTS", "k" * 1000]] * 1000)
+        other.ask("EXISTS", "k" * 1000)
+    until(lambda: resident() > before + (60 << 20), "the queue is resident")
+    writer.ask("DISCARD")
+    until(lambda: resident() < before + (20 << 20), "its memory is returned")
+
+
 def average_ttl(server, client):
     ask_all(client, [["SET", "a", 1, "EX", 10000], ["SET", "b", 1, "EX", 30000], ["SET", "c", 1], ["SWAPDB", 0, 3], ["SELECT", 3]])
     for change in (["PING"], ["EXPIRE", "c", 5000], ["PERSIST", "a"], ["DEL", "b"]):
@@ -145,12 +175,17 @@ def main():
     parser = argparse.ArgumentParser()
     parser.add_argument("--server", required=True)
     parser.add_argument("--redis")
+    parser.add_argument("--without-memory", action="store_true", help="the server has a sanitizer's allocator")
     options = parser.parse_args()
     if options.redis:
         compare_names(options.server, need_redis(options.redis))
         return
+    if not options.without_memory:
+        with stopped_at_end(ServerProcess(options.server, "--threads", "1")) as server:
+            freed_memory(server)
+    cases = [listeners, clients, many_clients, average_ttl, subexpiry, expired_subkeys, lazy_freeing, disconnections, event_loops, reset]
     with stopped_at_end(ServerProcess(options.server, *"--dir DATA --threads 2 --enable-debug-command yes".split())) as server:
-        for case in (listeners, clients, average_ttl, subexpiry, expired_subkeys, lazy_freeing, disconnections, event_loops, reset):
+        for case in cases:
             print(case.__name__, flush=True)
             client = Client(server)
             client.ask("FLUSHALL")
