@@ -60,7 +60,7 @@ struct bzs_tunnel *bzs_tunnel_any(const struct bzs_tunnel_link *link) {
 
 size_t bzs_tunnel_send(struct bzs_tunnel *tunnel, struct bzs_slice data) {
     data.size = data.size < tunnel->credit ? data.size : tunnel->credit;
-    if (data.size == 0 || bzs_tunnel_link_is_congested(tunnel->link))
+    if (data.size == 0 || !bzs_tunnel_link_accepts(tunnel->link, data.size))
         return 0;
     bzs_tunnel_put(tunnel, BZS_TUNNEL_DATA, data);
     tunnel->credit -= data.size;

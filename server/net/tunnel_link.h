@@ -85,10 +85,25 @@ void bzs_tunnel_link_put(struct bzs_tunnel_link *link, enum bzs_tunnel_record_ty
 /** Sends the queued records, as far as the socket takes them. */
 void bzs_tunnel_link_flush(struct bzs_tunnel_link *link);
 
-/** Returns true if so much output is queued that no data may be added. */
+/** These sizes are in bytes. */
+enum {
+    BZS_TUNNEL_QUEUED_MAX = 512 * 1024, /**< A link with this much queued output is congested. */
+    BZS_TUNNEL_SMALL_MAX = 4096,        /**< Data of this size need not wait for bulk transfers. */
+};
+
+/** Returns true if so much output is queued that no tunnel is served. */
 static inline bool bzs_tunnel_link_is_congested(const struct bzs_tunnel_link *link) {
-    enum { QUEUED_MAX = 512 * 1024 };
-    return bzs_input_size(&link->connection.output) >= QUEUED_MAX;
+    return bzs_input_size(&link->connection.output) >= BZS_TUNNEL_QUEUED_MAX;
+}
+
+/**
+ * Returns true if the link accepts data of this size now. Small data has extra room, so that a client with a
+ * short reply does not wait until all clients with long replies have had their turn.
+ */
+static inline bool bzs_tunnel_link_accepts(const struct bzs_tunnel_link *link, size_t size) {
+    return !bzs_tunnel_link_is_congested(link) ||
+           (size <= BZS_TUNNEL_SMALL_MAX &&
+            bzs_input_size(&link->connection.output) < 2 * (size_t)BZS_TUNNEL_QUEUED_MAX);
 }
 
 /** Notes that the link has failed, unless `why` is NULL. The first reason is kept. */
