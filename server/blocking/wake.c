@@ -99,6 +99,8 @@ static struct bzs_background *claim_next(struct bzs_key_queue *queue,
         if (is_due && (background == new_client || !is_disconnected(background)) &&
             claim(background->session))
             return background;
+        if (last_unready != NULL && !queue->is_mixed)
+            break;
         queue->examined = entry;
     }
     return NULL;
@@ -156,6 +158,15 @@ static void serve_ready(struct bzs_blocked_clients *clients, const struct bzs_ba
     }
 }
 
+/** Notes whether a client waits for something else than the client before it in a queue. */
+static void compare_with_previous(struct bzs_key_queue_entry *entry) {
+    struct bzs_link *previous = entry->link.previous;
+    if (previous != &entry->queue->entries)
+        entry->queue->is_mixed |=
+            background_at(previous)->type != background_at(&entry->link)->type ||
+            !bzs_stream_waits_are_equal(entry, BZS_LINK_OWNER(previous, struct bzs_key_queue_entry, link));
+}
+
 static bool join(struct bzs_blocked_clients *clients, struct bzs_background *background,
                  const struct bzs_wake_condition *condition) {
     const struct bzs_slice *argv = background->queued->argv;
@@ -168,6 +179,8 @@ static bool join(struct bzs_blocked_clients *clients, struct bzs_background *bac
         bzs_blocked_clients_set_group(clients, client, argv[condition->group]);
     for (size_t i = 0; condition->after != NULL && i < condition->count; i++)
         client->entries[i].after = condition->after[i];
+    for (size_t i = 0; i < condition->count; i++)
+        compare_with_previous(&client->entries[i]);
     return true;
 }
 

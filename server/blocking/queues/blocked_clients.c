@@ -36,6 +36,7 @@ static struct bzs_key_queue *create_queue(struct bzs_blocked_clients *clients, u
         return NULL;
     }
     queue->keyspace = keyspace;
+    queue->is_mixed = false;
     queue->consumers = 0;
     queue->examined = &queue->entries;
     queue->size = key.size;

@@ -11,13 +11,23 @@
 enum { GROUP_COUNT = 40, CLIENT_COUNT = 2 * GROUP_COUNT };
 
 static struct bzs_connection *clients[CLIENT_COUNT], *writer;
-static unsigned checks, polls;
+static unsigned checks, comparisons, polls;
 
 bool __real_bzs_stream_is_ready(blitzdb *db, const struct bzs_key_queue_entry *entry);
 bool __wrap_bzs_stream_is_ready(blitzdb *db, const struct bzs_key_queue_entry *entry);
 bool __wrap_bzs_stream_is_ready(blitzdb *db, const struct bzs_key_queue_entry *entry) {
     checks++;
     return __real_bzs_stream_is_ready(db, entry);
+}
+
+bool __real_bzs_stream_waits_are_equal(const struct bzs_key_queue_entry *a,
+                                       const struct bzs_key_queue_entry *b);
+bool __wrap_bzs_stream_waits_are_equal(const struct bzs_key_queue_entry *a,
+                                       const struct bzs_key_queue_entry *b);
+bool __wrap_bzs_stream_waits_are_equal(const struct bzs_key_queue_entry *a,
+                                       const struct bzs_key_queue_entry *b) {
+    comparisons++;
+    return __real_bzs_stream_waits_are_equal(a, b);
 }
 
 bool __real_bzs_session_poll(struct bzs_session *session, const struct bzs_wait_state *state);
@@ -68,6 +78,36 @@ Test(many_blocked, examines_each_consumer_once) {
         cr_assert_eq(bzs_session_is_woken(&clients[i]->session), i % 2 == 0);
     ask(writer, "XADD s 2 f v\r\n");
     cr_assert_eq(loop->worker.blocked_count, 0);
+}
+
+/* When all consumers of a stream are in one group, the first that finds nothing ends the scan. */
+Test(many_blocked, examines_two_consumers_of_a_single_group) {
+    struct bzs_connection *consumers[10];
+    ask(writer, "XGROUP CREATE t g $ MKSTREAM\r\n");
+    for (int i = 0; i < 10; i++) {
+        consumers[i] = connect_client();
+        block(consumers[i], "XREADGROUP GROUP g c BLOCK 0 STREAMS t >\r\n");
+    }
+    checks = comparisons = 0;
+
+    ask(writer, "XADD t 1 f v\r\n");
+
+    cr_assert_eq(checks + comparisons, 2);
+    cr_assert_eq(loop->worker.blocked_count, CLIENT_COUNT + 9);
+    for (int i = 0; i < 10; i++)
+        bzs_connection_destroy(consumers[i]);
+}
+
+Test(many_blocked, serves_a_list_client_behind_a_stream_reader) {
+    struct bzs_connection *reader = connect_client(), *popper = connect_client();
+    block(reader, "XREAD BLOCK 0 STREAMS t 0\r\n");
+    block(popper, "BLPOP t 0\r\n");
+
+    ask(writer, "RPUSH t v\r\n");
+
+    cr_assert_eq(loop->worker.blocked_count, CLIENT_COUNT + 1);
+    bzs_connection_destroy(reader);
+    bzs_connection_destroy(popper);
 }
 
 /* The commands with which consumers process their entries examine no other consumer. */
