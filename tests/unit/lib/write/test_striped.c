@@ -170,3 +170,22 @@ Test(striped, failure_withdraws_promises) {
     cr_assert_gt(nth, 3);
     cr_assert_eq(bzd_shard_table(db->core->store.shards, 1)->entry_count, MANY);
 }
+
+/* A promise that is left over would keep its table from ever shrinking. */
+Test(striped, other_transactions_end_their_promises) {
+    const blitzdb_section_options options = {.struct_size = sizeof options, .keys = keys, .key_count = MANY};
+    const struct bzd_table *table = bzd_shard_table(db->core->store.shards, 0);
+    blitzdb_section *section;
+    blitzdb *inside;
+    choose_other_keys(0);
+    OK(blitzdb_section_begin_optimistic(db, &options, &section));
+    OK(blitzdb_section_handle(section, 0, &inside));
+
+    OK(blitzdb_set_many(inside, MANY, keys, values, NULL));
+    cr_expect_eq(table->promised_inserts, 0);
+    OK(blitzdb_section_pause(section));
+    OK(blitzdb_section_end(section, BLITZDB_DURABILITY_DEFAULT));
+
+    cr_assert_geq(table->entry_count, MANY);
+    cr_assert_eq(table->promised_inserts, 0);
+}
