@@ -8,9 +8,9 @@
  * bits.
  *
  * Two cells share a counter that finds their most used key by a majority vote (Boyer and Moore, "MJRTY",
- * 1981). Only uses of compressed values vote, so reading a plain value costs nothing. A key that leads by a
- * few votes becomes *hot*, and is kept plain until many votes for other keys have displaced it. About one key
- * in ten can be hot, so no load can undo the saving.
+ * 1981). Only uses of compressed values and failed attempts to compress vote, so reading a plain value costs
+ * nothing. A key that leads by a few votes becomes *hot*, and is kept plain until many votes for other keys
+ * have displaced it. About one key in ten can be hot, so no load can undo the saving.
  *
  * Readers change all this under the shard's read lock. A vote that is lost in a race does no harm.
  */

@@ -123,6 +123,9 @@ static blitzdb_status try_to_compress(struct compression_piece *piece, uint64_t 
         bzd_shard_compress(piece->shard, hash, ref, &piece->value, mode, &piece->scratch);
     if (status == BLITZDB_OK)
         piece->saved_bytes += (int64_t)stored_size - (int64_t)piece->scratch.size;
+    /* A key that is often given values that do not shrink becomes hot, and is then left alone for a while. */
+    if (status == BLITZDB_CONDITION_FAILED)
+        bzd_shard_vote(piece->shard, entry);
     return status;
 }
 

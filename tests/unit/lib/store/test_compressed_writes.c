@@ -1,4 +1,5 @@
 /** Operations that make compressed values plain: indexes, copies, deletions and the replay of edits. */
+#include "store/compression.h"
 #include "write/core.h"
 
 #include "compression_fixture.h"
@@ -212,28 +213,36 @@ Test(compressed_writes, a_replay_keeps_edited_values_plain_until_it_ends) {
 
 enum set_call { PLAIN_SET, SET_WITH_OPTIONS, SET_MANY, SET_CALLS };
 
+static char page[32] = "page:0001";
+
 static blitzdb_status set_by(enum set_call call, const char *value, size_t size, int64_t expire_at_ms) {
     const blitzdb_set_options options = {.struct_size = sizeof options, .expire_at_ms = expire_at_ms};
     if (call == PLAIN_SET)
-        return blitzdb_set(db, "page:0001", 9, value, size);
+        return blitzdb_set(db, page, strlen(page), value, size);
     if (call == SET_WITH_OPTIONS)
-        return blitzdb_set_with(db, "page:0001", 9, value, size, &options);
-    return blitzdb_set_many(db, 1, &(blitzdb_key){"page:0001", 9, 0},
+        return blitzdb_set_with(db, page, strlen(page), value, size, &options);
+    return blitzdb_set_many(db, 1, &(blitzdb_key){page, strlen(page), 0},
                             &(blitzdb_element){.data = value, .size = size},
                             expire_at_ms != 0 ? &options : NULL);
 }
 
-static void overwrite_noise(enum set_call call, size_t size, int64_t expire_at_ms) {
-    static char noise[8000], zeros[sizeof noise];
+static void fill_with_noise(char *noise, size_t size) {
     for (size_t i = 0; i < size; i++)
         noise[i] = (char)bzd_store_hash(&db->core->store, 0, bzd_slice_of(&i, sizeof i));
+}
+
+static void overwrite_noise(enum set_call call, size_t size, int64_t expire_at_ms) {
+    static char noise[8000], zeros[sizeof noise];
+    /* Each case has its own key, because a single key would become hot. */
+    (void)snprintf(page, sizeof page, "page:%d:%zu:%d", (int)call, size, expire_at_ms != 0);
+    fill_with_noise(noise, size);
     cr_assert_eq(set_by(call, noise, size, expire_at_ms), BLITZDB_OK);
     cr_assert_eq(settle().values, KEYS);
 
     cr_assert_eq(set_by(call, zeros, size, expire_at_ms), BLITZDB_OK);
 
     cr_expect_eq(settle().values, KEYS + 1, "call %d, %zu bytes, expiry %d", call, size, expire_at_ms != 0);
-    cr_assert_eq(blitzdb_del(db, "page:0001", 9), BLITZDB_OK);
+    cr_assert_eq(blitzdb_del(db, page, strlen(page)), BLITZDB_OK);
 }
 
 Test(compressed_writes, a_value_that_overwrites_noise_in_place_is_compressed) {
@@ -243,4 +252,22 @@ Test(compressed_writes, a_value_that_overwrites_noise_in_place_is_compressed) {
             overwrite_noise(call, sizes[i], 0);
             overwrite_noise(call, sizes[i], mem_env_now_ms(disk) + 1000000);
         }
+}
+
+Test(compressed_writes, noise_that_is_often_overwritten_is_left_alone) {
+    static char noise[8000];
+    const uint64_t work_before = db->core->store.dictionaries.work_done;
+    fill_with_noise(noise, sizeof noise);
+
+    for (unsigned i = 0; i < 100; i++) {
+        cr_assert_eq(set_by(PLAIN_SET, noise, sizeof noise, 0), BLITZDB_OK);
+        (void)settle();
+    }
+
+    cr_assert_lt(db->core->store.dictionaries.work_done - work_before, 50 * sizeof noise);
+    memset(noise, 0, sizeof noise);
+    cr_assert_eq(set_by(PLAIN_SET, noise, sizeof noise, 0), BLITZDB_OK);
+    cr_assert_eq(settle().values, KEYS);
+    cr_assert(bzd_compression_cool(&db->core->store));
+    cr_assert_eq(settle().values, KEYS + 1);
 }
