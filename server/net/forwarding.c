@@ -153,6 +153,7 @@ bool bzs_forwarding_note_events(struct bzs_loop *loop, const void *source, uint3
 }
 
 static void serve_tunnels(struct bzs_loop *loop, struct bzs_tunnel_link *link) {
+    link->overtaking_bytes = 0;
     while (!bzs_link_is_alone(&link->ready)) {
         struct bzs_tunnel *tunnel = BZS_LINK_OWNER(link->ready.next, struct bzs_tunnel, place);
         bool has_input = !link->is_outgoing && bzs_reply_pending(&tunnel->commands) > 0;

@@ -58,9 +58,23 @@ struct bzs_tunnel *bzs_tunnel_any(const struct bzs_tunnel_link *link) {
     return bzs_link_is_alone(list) ? NULL : BZS_LINK_OWNER(list->next, struct bzs_tunnel, place);
 }
 
+/**
+ * Returns true if the link accepts data of this size now. A congested link accepts some small data, so that
+ * short replies do not wait for all long ones. The amount is limited, so that the link drains and no tunnel
+ * starves.
+ */
+static bool reserve_room(struct bzs_tunnel_link *link, size_t size) {
+    if (!bzs_tunnel_link_is_congested(link))
+        return true;
+    if (size > BZS_TUNNEL_SMALL_MAX || link->overtaking_bytes >= BZS_TUNNEL_OVERTAKING_MAX)
+        return false;
+    link->overtaking_bytes += BZS_TUNNEL_HEAD_SIZE + size;
+    return true;
+}
+
 size_t bzs_tunnel_send(struct bzs_tunnel *tunnel, struct bzs_slice data) {
     data.size = data.size < tunnel->credit ? data.size : tunnel->credit;
-    if (data.size == 0 || !bzs_tunnel_link_accepts(tunnel->link, data.size))
+    if (data.size == 0 || !reserve_room(tunnel->link, data.size))
         return 0;
     bzs_tunnel_put(tunnel, BZS_TUNNEL_DATA, data);
     tunnel->credit -= data.size;

@@ -54,6 +54,8 @@ struct bzs_tunnel_link {
     struct bzs_link tunnels; /**< All tunnels that are not in `ready`. */
     struct bzs_link ready;   /**< The tunnels whose connections have work to do. */
     struct bzs_map by_id;
+    size_t
+        overtaking_bytes; /**< The data that a congested link has accepted since `ready` was last served. */
 
     struct bzs_targets targets;
     unsigned tried; /**< The number of targets tried so far. */
@@ -87,23 +89,14 @@ void bzs_tunnel_link_flush(struct bzs_tunnel_link *link);
 
 /** These sizes are in bytes. */
 enum {
-    BZS_TUNNEL_QUEUED_MAX = 512 * 1024, /**< A link with this much queued output is congested. */
-    BZS_TUNNEL_SMALL_MAX = 4096,        /**< Data of this size need not wait for bulk transfers. */
+    BZS_TUNNEL_QUEUED_MAX = 512 * 1024,     /**< A link with this much queued output is congested. */
+    BZS_TUNNEL_SMALL_MAX = 4096,            /**< Data up to this size need not wait for bulk transfers. */
+    BZS_TUNNEL_OVERTAKING_MAX = 128 * 1024, /**< This much small data may overtake the waiting tunnels. */
 };
 
 /** Returns true if so much output is queued that no tunnel is served. */
 static inline bool bzs_tunnel_link_is_congested(const struct bzs_tunnel_link *link) {
     return bzs_input_size(&link->connection.output) >= BZS_TUNNEL_QUEUED_MAX;
-}
-
-/**
- * Returns true if the link accepts data of this size now. Small data has extra room, so that a client with a
- * short reply does not wait until all clients with long replies have had their turn.
- */
-static inline bool bzs_tunnel_link_accepts(const struct bzs_tunnel_link *link, size_t size) {
-    return !bzs_tunnel_link_is_congested(link) ||
-           (size <= BZS_TUNNEL_SMALL_MAX &&
-            bzs_input_size(&link->connection.output) < 2 * (size_t)BZS_TUNNEL_QUEUED_MAX);
 }
 
 /** Notes that the link has failed, unless `why` is NULL. The first reason is kept. */

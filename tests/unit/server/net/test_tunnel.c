@@ -21,7 +21,9 @@ Test(tunnel, small_data_passes_bulk_data_up_to_a_limit) {
     const size_t small_bytes = fill_with(BZS_TUNNEL_SMALL_MAX);
 
     cr_assert_lt(bulk_bytes, BZS_TUNNEL_QUEUED_MAX + 2 * BZS_FRAME_CONTENT_MAX);
-    cr_assert_gt(small_bytes, BZS_TUNNEL_QUEUED_MAX / 2);
-    cr_assert_lt(small_bytes, BZS_TUNNEL_QUEUED_MAX + 2 * BZS_FRAME_CONTENT_MAX);
+    cr_assert_eq(small_bytes, BZS_TUNNEL_OVERTAKING_MAX);
+    /* The room that the socket frees next belongs to the tunnels that have been waiting. */
+    shared.connection.output.begin += BZS_FRAME_CONTENT_MAX;
+    cr_assert_eq(fill_with(1), 0);
     bzs_input_deinit(&shared.connection.output);
 }
