@@ -8,8 +8,10 @@
 #include "commands/sorted/geo_query.h"
 #include "session/dispatch/offload.h"
 
-/* The handler repeats a trial search, so one that examined more members would cost more than offloading. */
-enum { TRIAL_WORK_MAX = 512 };
+enum {
+    SMALL_COUNT_MAX = 256, /* A search with a larger COUNT is unlikely to end within its work limit. */
+    TRIAL_WORK_MAX = 512,  /* This limits a search that is run only to find out whether the call is long. */
+};
 
 struct search {
     struct bzs_call *call;
@@ -38,7 +40,7 @@ static int reply_member(void *user, const blitzdb_geo_member *member) {
     return 0;
 }
 
-/** Returns true if the handler itself finds out whether the call is long, which saves the estimate. */
+/** Returns true if the handler itself finds out whether the call is long, which avoids the estimate. */
 static bool is_tried_inline(const struct bzs_call *call) {
     struct bzs_key_range ranges[BZS_KEY_SPECS_MAX];
     const bool has_target = bzs_keys_find(call->command, call->argv, call->argc, ranges) > 1;
@@ -52,7 +54,15 @@ static blitzdb_status list_members(struct search *search, blitzdb *source, uint3
     return blitzdb_geo_search(source, NULL, 0, &search->query.search, see, search, &search->count);
 }
 
-/** Counts the lookup of the source. An offloaded call does so when it runs again. */
+static bool is_crowded(const struct search *search, blitzdb *source) {
+    uint64_t total = 0;
+
+    return blitzdb_geo_estimate(source, NULL, 0, &search->query.search, &total) == BLITZDB_OK &&
+           total >= BZS_LONG_ELEMENTS;
+}
+
+/** Counts the lookup of the source. An attempt that offloads the call skips this, so the lookup counts once.
+ */
 static void note_read(const struct search *search) {
     struct bzs_call *call = search->call;
     bzs_elements_read(call, call->argv[bzs_geo_query_source(call, search->form)], search->query.length > 0);
@@ -61,7 +71,10 @@ static void note_read(const struct search *search) {
 static void reply_members(struct search *search, blitzdb *source) {
     struct bzs_call *call = search->call;
     const uint32_t work_max = is_tried_inline(call) ? BZS_LONG_ELEMENTS : 0;
-    blitzdb_status status = list_members(search, source, work_max, reply_member);
+    const bool is_too_long =
+        work_max != 0 && search->query.search.limit > SMALL_COUNT_MAX && is_crowded(search, source);
+    blitzdb_status status =
+        is_too_long ? BLITZDB_TOO_LARGE : list_members(search, source, work_max, reply_member);
 
     if (status == BLITZDB_TOO_LARGE && work_max != 0) {
         if (bzs_offload(call))
@@ -117,12 +130,10 @@ static void search_area(struct bzs_call *call, enum bzs_geo_form form) {
 
 /** Returns true if the area holds many members, and no COUNT lets the search end early. */
 static bool examines_many(struct search *search, blitzdb *source) {
-    uint64_t total = 0;
+    const uint64_t count = search->query.search.limit;
 
-    return blitzdb_geo_estimate(source, NULL, 0, &search->query.search, &total) == BLITZDB_OK &&
-           total >= BZS_LONG_ELEMENTS &&
-           (search->query.search.limit == 0 ||
-            list_members(search, source, TRIAL_WORK_MAX, NULL) != BLITZDB_OK);
+    return is_crowded(search, source) && (count == 0 || count > SMALL_COUNT_MAX ||
+                                          list_members(search, source, TRIAL_WORK_MAX, NULL) != BLITZDB_OK);
 }
 
 static bool is_long(const struct bzs_call *call, enum bzs_geo_form form) {
