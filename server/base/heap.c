@@ -37,10 +37,10 @@ bool bzs_heap_sizes(size_t *used_out, size_t *taken_out) {
 
 /**
  * Only a trim can tell whether the overhead is free memory, and a trim delays threads that allocate. So trims
- * happen only if the overhead is large, and their interval doubles until it rises again.
+ * happen only if the overhead is large, and they become rarer until the overhead rises again.
  */
 bool bzs_heap_trim_is_due(struct bzs_trim_schedule *schedule, uint64_t resident_bytes, uint64_t used_bytes) {
-    enum { USUAL_OVERHEAD = 12 << 20 };
+    enum { USUAL_OVERHEAD = 12 << 20, INTERVAL_MAX_S = 4096 };
     const uint64_t overhead_bytes = resident_bytes > used_bytes ? resident_bytes - used_bytes : 0;
     if (overhead_bytes > schedule->lowest_bytes + resident_bytes / 8) {
         *schedule = (struct bzs_trim_schedule){.lowest_bytes = overhead_bytes};
@@ -49,5 +49,6 @@ bool bzs_heap_trim_is_due(struct bzs_trim_schedule *schedule, uint64_t resident_
     if (overhead_bytes < schedule->lowest_bytes)
         schedule->lowest_bytes = overhead_bytes;
     const unsigned seconds = ++schedule->seconds;
-    return overhead_bytes > USUAL_OVERHEAD + used_bytes / 4 && (seconds & (seconds - 1)) == 0;
+    return overhead_bytes > USUAL_OVERHEAD + used_bytes / 4 &&
+           ((seconds & (seconds - 1)) == 0 || seconds % INTERVAL_MAX_S == 0);
 }

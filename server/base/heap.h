@@ -33,7 +33,7 @@ struct bzs_trim_schedule {
     unsigned seconds;      /**< the time since then */
 };
 
-/** Takes the memory of the process and of the database once a second. Returns true if a trim is due. */
+/** Returns true if a trim is due. It is called once a second, and `used_bytes` is the database's memory. */
 bool bzs_heap_trim_is_due(struct bzs_trim_schedule *schedule, uint64_t resident_bytes, uint64_t used_bytes);
 
 #endif

@@ -158,7 +158,7 @@ static void serve_ready(struct bzs_blocked_clients *clients, const struct bzs_ba
     }
 }
 
-/** Notes whether a client waits for something else than the client before it in a queue. */
+/** Notes whether a client waits for something other than the client before it in a queue. */
 static void compare_with_previous(struct bzs_key_queue_entry *entry) {
     struct bzs_link *previous = entry->link.previous;
     if (previous != &entry->queue->entries)

@@ -35,10 +35,11 @@ void bzs_session_suspend(const struct bzs_call *call, struct bzs_suspension susp
 }
 
 enum bzs_session_blocked bzs_session_unblock(struct bzs_session *session) {
+    const bool had_timeout = session->has_timeout;
     enum bzs_session_blocked blocked = atomic_exchange(&session->blocked, BZS_NOT_BLOCKED);
     if (blocked != BZS_NOT_BLOCKED) {
         atomic_fetch_sub_explicit(&session->worker->blocked_count, 1, memory_order_relaxed);
-        bzs_count_change(&session->worker->timeout_count, session->has_timeout, false);
+        bzs_count_change(&session->worker->timeout_count, had_timeout, false);
     }
     return blocked;
 }

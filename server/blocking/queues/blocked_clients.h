@@ -34,7 +34,7 @@ struct bzs_key_queue {
     struct bzs_link *examined;
     struct bzs_watched_key watched;
     unsigned keyspace;
-    /** Some clients have waited for different things. Otherwise one client can stand for all of them. */
+    /** The queue has had clients that waited for different things. The flag is never cleared. */
     bool is_mixed;
     /** The number of clients with a consumer group. They are also served when the key is absent. */
     size_t consumers;

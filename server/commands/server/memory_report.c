@@ -46,8 +46,8 @@ static void report_buffers(struct bzs_server *server, struct bzs_clients_report 
 void bzs_clients_report(struct bzs_server *server, struct bzs_clients_report *report_out) {
     *report_out = (struct bzs_clients_report){0};
     report_buffers(server, report_out);
-    pthread_rwlock_rdlock(
-        &server->session_moves); /* A move between two readings could make a sum negative. */
+    /* A session that moved to another worker during this loop could make a sum negative. */
+    pthread_rwlock_rdlock(&server->session_moves);
     for (unsigned i = 0; i < server->worker_count; i++) {
         const struct bzs_worker *worker = server->workers[i];
         report_out->blocked += worker->blocked_count;
