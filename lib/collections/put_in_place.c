@@ -11,12 +11,6 @@ struct held_blob {
     bool is_old; /**< It is the old version, which returns to the page only if the call is undone. */
 };
 
-/** A member of a sorted set that is in the ordered tree with both its old and its new score. */
-struct score_change {
-    struct bzd_slice name;
-    double old_score, new_score;
-};
-
 /** The state of the edits that are made in place. The edits that undo them are in the editing's `taken`. */
 struct bzd_puts {
     size_t count, unfinished_count;
@@ -29,7 +23,7 @@ struct bzd_puts {
     uint32_t hashes[PUTS_MAX];
     union unfinished {
         struct held_blob blob;
-        struct score_change score;
+        struct bzd_score_change score;
     } unfinished[PUTS_MAX];
 };
 
@@ -124,9 +118,8 @@ blitzdb_status bzd_put_reversibly(struct bzd_editing *editing, const struct bzd_
         return apply_with_undo(editing, edit, found);
     if (editing->value.type == &bzd_type_hash)
         return begin_replacement(editing, edit, found);
-    puts->unfinished[puts->unfinished_count].score =
-        (struct score_change){bzd_element_name(&edit->element), found->it.element.score, edit->element.score};
-    status = bzd_sorted_set_begin_change(editing->value.trees, &edit->element, found);
+    status = bzd_sorted_set_begin_change(editing->value.trees, &edit->element, found,
+                                         &puts->unfinished[puts->unfinished_count].score);
     puts->unfinished_count += status == BLITZDB_OK;
     return status;
 }
@@ -136,14 +129,11 @@ static void end_puts(struct bzd_editing *editing, struct bzd_puts *puts, bool is
     struct bzd_value *value = &editing->value;
     const struct bzd_buffer *edits = is_undone ? &editing->taken : &puts->deferred;
     (void)bzd_value_apply(value, bzd_slice_of(edits->data, edits->size));
-    for (size_t i = 0; i < puts->unfinished_count; i++) {
-        const struct score_change *change = &puts->unfinished[i].score;
+    for (size_t i = 0; i < puts->unfinished_count; i++)
         if (value->type == &bzd_type_hash)
             end_replacement(value->trees, &puts->unfinished[i].blob, is_undone);
         else
-            bzd_sorted_set_end_change(value->trees, change->name, change->old_score, change->new_score,
-                                      is_undone);
-    }
+            bzd_sorted_set_end_change(value->trees, &puts->unfinished[i].score, is_undone);
     editing->taken.size = 0;
     if (puts->deferred.data != puts->deferred_room)
         bzd_buffer_deinit(&puts->deferred);

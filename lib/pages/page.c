@@ -36,7 +36,8 @@ static inline size_t sum_of(const uint8_t *sizes, size_t count) {
     return (size_t)(sums * UINT64_C(0x0001000100010001) >> 48);
 }
 
-__attribute__((noinline)) size_t bzd_page_sum_bodies(const uint8_t *sizes, unsigned count) {
+/** Returns the sum of bzd_body_size() over `count` size bytes of a page. */
+static __attribute__((noinline)) size_t sum_of_bodies(const uint8_t *sizes, unsigned count) {
     uint64_t sums = 0;
     for (; count >= 8; count -= 8, sizes += 8)
         sums += in_pairs(bzd_body_sizes(bzd_load_u64(sizes)));
@@ -52,7 +53,7 @@ const uint8_t *bzd_page_body(const struct bzd_page *page, unsigned index) {
         return index == page->head.count ? end : end - bzd_body_size(sizes[index]);
     if ((page->head.flags & BZD_HAS_BLOBS) == 0)
         return body + sum_of(sizes, index);
-    return body + bzd_page_sum_bodies(sizes, index);
+    return body + sum_of_bodies(sizes, index);
 }
 
 void bzd_page_prefetch(const struct bzd_page *page) {
@@ -62,10 +63,10 @@ void bzd_page_prefetch(const struct bzd_page *page) {
 
 uint64_t bzd_page_bytes_with(const struct bzd_page *page, unsigned index, unsigned count) {
     uint64_t bytes = page->block_size;
-    if ((page->head.flags & BZD_HAS_BLOBS) == 0)
+    if ((page->head.flags & BZD_HAS_BLOBS) == 0 || count == 0)
         return bytes;
     const uint8_t *sizes = bzd_page_sizes(page);
-    const uint8_t *body = bzd_page_bodies(page) + bzd_page_sum_bodies(sizes, index);
+    const uint8_t *body = bzd_page_bodies(page) + sum_of_bodies(sizes, index);
     for (unsigned i = index; i < index + count; body += bzd_body_size(sizes[i++]))
         if (sizes[i] == BZD_BLOB_MARK)
             bytes += bzd_arena_block_size(sizeof(struct bzd_head) + bzd_stub_size(body));
@@ -73,11 +74,10 @@ uint64_t bzd_page_bytes_with(const struct bzd_page *page, unsigned index, unsign
 }
 
 unsigned bzd_page_count_blobs(const struct bzd_page *page) {
-    const uint8_t *sizes = bzd_page_sizes(page);
-    unsigned count = 0;
-    for (unsigned i = 0; i < page->head.count; i++)
-        count += sizes[i] == BZD_BLOB_MARK;
-    return count;
+    /* Only the size byte of a blob differs from the size of its body. */
+    const size_t bodies = (size_t)(page->bytes + page->head.size - bzd_page_bodies(page));
+    return (unsigned)(sum_of(bzd_page_sizes(page), page->head.count) - bodies) /
+           (BZD_BLOB_MARK - BZD_STUB_SIZE);
 }
 
 __attribute__((cold)) bool bzd_page_shares_blob(const struct bzd_heap *heap, const uint8_t *stub) {

@@ -65,8 +65,6 @@ static inline uint64_t bzd_page_bytes(const struct bzd_page *page) {
     return bzd_page_bytes_with(page, 0, page->head.count);
 }
 
-/** Returns the sum of bzd_body_size() over `count` size bytes of a page. */
-size_t bzd_page_sum_bodies(const uint8_t *sizes, unsigned count);
 /** Returns true if another page shares the blob that a stub refers to. */
 bool bzd_page_shares_blob(const struct bzd_heap *heap, const uint8_t *stub);
 /** Returns the memory of those blobs of a page that other pages share. */

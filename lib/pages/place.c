@@ -191,6 +191,19 @@ void bzd_place_at_rank(struct bzd_place *place, const struct bzd_tree *tree, uin
         go_to(place, (unsigned)rank);
 }
 
+bool bzd_place_at_bookmark(struct bzd_place *place, const struct bzd_tree *tree,
+                           const struct bzd_bookmark *bookmark) {
+    for (struct bzd_node *node = enter_root(place, tree); node != NULL;) {
+        if (place->depth == bookmark->depth || bookmark->slots[place->depth] >= node->head.count)
+            return false;
+        node = enter_child(place, node, bookmark->slots[place->depth]);
+    }
+    if (bookmark->index >= place->page->head.count)
+        return false;
+    go_to(place, bookmark->index);
+    return true;
+}
+
 /**
  * Returns the last child whose key is below `key`, or the first child if there is none. The binary search is
  * branchless, to avoid mispredictions.
@@ -247,13 +260,13 @@ static unsigned last_before(const struct bzd_heap *heap, const struct bzd_node *
 static inline size_t bytes_of_bodies(const uint8_t *sizes, unsigned count, bool has_blobs) {
     const uint64_t even = UINT64_C(0x00FF00FF00FF00FF);
     uint64_t sums = 0;
-    if (has_blobs)
-        return bzd_page_sum_bodies(sizes, count);
     uint64_t word = count >= 8   ? bzd_load_u64(sizes)
                     : count == 4 ? bzd_load_u32(sizes)
                     : count == 2 ? bzd_load_u16(sizes)
                                  : *sizes;
     for (unsigned i = 8;; word = bzd_load_u64(sizes + i), i += 8) {
+        if (has_blobs)
+            word = bzd_body_sizes(word);
         sums += (word & even) + (word >> 8 & even);
         /* The empty statement prevents vectorization, which does not pay for such short loops. */
         __asm__("" : "+r"(sums));
@@ -281,10 +294,12 @@ bool bzd_place_at_bound(struct bzd_place *place, const struct bzd_tree *tree, co
         const uint8_t size = sizes[index + step - 1];
         const struct bzd_slice item = bzd_cell_bytes(place->heap, end - bzd_body_size(size), size);
         const uint64_t key = tree->shape->key(place->heap, item);
-        if (key < bound->key || (key == bound->key && bound->is_before(bound, item))) {
-            index += step;
-            body = end;
-        }
+        /* The mask replaces a branch that would be mispredicted half of the time. */
+        size_t mask = 0 - (size_t)(key < bound->key);
+        if (key == bound->key)
+            mask = 0 - (size_t)bound->is_before(bound, item);
+        index += step & (unsigned)mask;
+        body += (size_t)(end - body) & mask;
     }
     place->index = index;
     place->body = body;

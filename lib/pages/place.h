@@ -94,6 +94,22 @@ void bzd_place_at_hash(struct bzd_place *place, const struct bzd_tree *tree, uin
 /** Moves to the beginning of the first page that is due. Returns false if no page is. */
 bool bzd_place_at_due(struct bzd_place *place, const struct bzd_tree *tree, int64_t now_ms);
 
+/** The path to an item. After a change to the tree, it may lead to another item or to none. */
+struct bzd_bookmark {
+    uint8_t slots[BZD_TREE_DEPTH_MAX];
+    uint8_t depth, index;
+};
+
+static inline void bzd_place_bookmark(const struct bzd_place *place, struct bzd_bookmark *out) {
+    memcpy(out->slots, place->slots, sizeof out->slots);
+    out->depth = (uint8_t)place->depth;
+    out->index = (uint8_t)place->index;
+}
+
+/** Follows a bookmark in a tree that is not empty. Returns false if it leads to no item. */
+bool bzd_place_at_bookmark(struct bzd_place *place, const struct bzd_tree *tree,
+                           const struct bzd_bookmark *bookmark);
+
 /** A position to search for in an ordered tree. */
 struct bzd_bound {
     uint64_t key;

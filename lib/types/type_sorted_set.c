@@ -1,82 +1,14 @@
-/**
- * A sorted set keeps its members in an ordered tree. Once it has had more than 128, it also has a hashed
- * *name index*, whose items give the score of a member, and so lead to it in the ordered tree.
- *
- *     member   | 1 byte: size of the score | score: highest byte first, without the zeros at its end | name |
- *     index    | 4 bytes: hash of the name | score, likewise |
- *              | 4 bytes: hash of the name | score and zeros: 9 bytes | name |
- *
- * An index item includes the name if another member has, or had, the same score. So each item identifies
- * exactly one member, which a scan in the order of the hashes relies on. A short name stays in its item when
- * the score changes, so that the item keeps its size, and the next tie need not rewrite it.
- * bzd_sorted_set_begin_change() never shortens an item, so it keeps any name, and may leave zeros at the end
- * of the score.
- */
 #include "types/type_sorted_set.h"
 
 #include "pages/tree_bulk.h"
 #include "types/load.h"
+#include "types/sorted_set_items.h"
 
 enum { MEMBERS, NAME_INDEX }; /* the indexes of the two trees */
-enum { HASH_SIZE = 4, NAME_AT = HASH_SIZE + 9, UNINDEXED_MAX = 128, SHORT_NAME_MAX = 24 };
+enum { UNINDEXED_MAX = 128, SHORT_NAME_MAX = 24 };
 /* A CUT of more than a few members reads the whole name index if it removes at least one member in this many.
  */
 enum { FEW_MEMBERS = 64, FILTERED_SHARE = 10 };
-
-struct member {
-    uint64_t bits; /**< the bits of the score */
-    struct bzd_slice name;
-};
-
-static uint64_t bits_of(double score) {
-    return score == 0 ? 0 : bzd_bits_of_double(score);
-}
-
-/** Maps the bits of a score to an integer that sorts in the same order. */
-static uint64_t key_of_bits(uint64_t bits) {
-    return bits >> 63 != 0 ? ~bits : bits | (uint64_t)1 << 63;
-}
-
-/** Writes all 8 bytes of a score, and returns its size without the zeros at its end. */
-static size_t put_score(uint8_t *to, uint64_t bits) {
-    (void)bzd_put_u64(to, __builtin_bswap64(bits));
-    return bits != 0 ? 8 - (size_t)__builtin_ctzll(bits) / 8 : 0;
-}
-
-/** Reads a score of `size` bytes. At least `room` bytes are readable at `from`. */
-static inline uint64_t load_score(const uint8_t *from, size_t size, size_t room) {
-    if (room >= 8)
-        return __builtin_bswap64(bzd_load_u64(from)) & ~(UINT64_MAX >> 4 * size >> 4 * size);
-    if (room >= 4 && size <= 4)
-        return (uint64_t)__builtin_bswap32(bzd_load_u32(from)) << 32 & ~(UINT64_MAX >> 8 * size);
-    uint64_t bits = 0;
-    for (size_t i = 0; i < size; i++)
-        bits |= (uint64_t)from[i] << (56 - 8 * i);
-    return bits;
-}
-
-static inline struct member member_of(struct bzd_slice item) {
-    const uint8_t *at = item.data;
-    return (struct member){load_score(at + 1, at[0], item.size - 1), {at + 1 + at[0], item.size - 1 - at[0]}};
-}
-
-static inline struct member member_of_element(const blitzdb_element *element) {
-    return (struct member){bits_of(element->score), bzd_element_name(element)};
-}
-
-static inline struct bzd_item item_of(struct member member, uint8_t front[1 + 8]) {
-    front[0] = (uint8_t)put_score(front + 1, member.bits);
-    return (struct bzd_item){.parts = {{front, 1u + front[0]}, member.name}};
-}
-
-/** Decodes an index item. The name is empty if the item has none. */
-static struct member member_of_index_item(struct bzd_slice item) {
-    const uint8_t *at = item.data;
-    if (item.size < NAME_AT)
-        return (struct member){.bits =
-                                   load_score(at + HASH_SIZE, item.size - HASH_SIZE, item.size - HASH_SIZE)};
-    return (struct member){load_score(at + HASH_SIZE, 8, 8), {at + NAME_AT, item.size - NAME_AT}};
-}
 
 static void decode(struct bzd_slice item, struct bzd_decoded *out) {
     struct member member = member_of(item);
@@ -116,21 +48,37 @@ static struct bzd_slice follow(const struct bzd_tree *trees, struct bzd_slice in
     return bzd_place_item(&place);
 }
 
-static inline bool has_name(const struct bzd_place *place, struct bzd_slice name) {
-    const struct bzd_slice item = bzd_place_item(place);
-    /* Most names differ in their last byte, which is also the last byte of the item. */
-    if (name.size > 0 &&
-        ((const uint8_t *)item.data)[item.size - 1] != ((const uint8_t *)name.data)[name.size - 1])
-        return false;
-    return bzd_slice_equal(member_of(item).name, name);
+/** Most names differ in their last byte, which is also the last byte of a member's item. */
+static inline uint8_t last_byte_of(struct bzd_slice name) {
+    return name.size > 0 ? ((const uint8_t *)name.data)[name.size - 1] : 0;
+}
+
+static bool has_name(const struct bzd_place *place, struct bzd_slice name) {
+    const struct bzd_slice own = member_of(bzd_place_item(place)).name;
+    return last_byte_of(own) == last_byte_of(name) && bzd_slice_equal(own, name);
+}
+
+/** Searches the page at whose beginning a place is. */
+static bool find_in_page(struct bzd_place *place, struct bzd_slice name) {
+    const uint8_t *sizes = bzd_page_sizes(place->page), *body = place->body;
+    const uint8_t last = last_byte_of(name);
+    for (unsigned i = 0, count = place->page->head.count; i < count; body += bzd_body_size(sizes[i++])) {
+        if (sizes[i] != BZD_BLOB_MARK && body[sizes[i] - 1] != last && name.size > 0)
+            continue;
+        place->index = i;
+        place->body = body;
+        if (has_name(place, name))
+            return true;
+    }
+    return false;
 }
 
 static bool find_by_scan(const struct bzd_tree *trees, struct bzd_slice name, struct bzd_place *place) {
     bzd_place_at_rank(place, &trees[MEMBERS], 0);
-    bool is_member = place->page != NULL;
-    while (is_member && !has_name(place, name))
-        is_member = bzd_place_step(place, false);
-    return is_member;
+    bool has_page = place->page != NULL;
+    while (has_page && !find_in_page(place, name))
+        has_page = bzd_place_turn_page(place, false);
+    return has_page;
 }
 
 /**
@@ -222,16 +170,6 @@ static void locate(const struct bzd_tree *trees, const blitzdb_range *range, uin
 
 /* -- The name index ---------------------------------------------------------------------------------- */
 
-static inline struct bzd_item index_item_of(struct member member, uint32_t hash, bool is_tied,
-                                            uint8_t front[NAME_AT]) {
-    front[NAME_AT - 1] = 0;
-    size_t size = HASH_SIZE + put_score(bzd_put_u32(front, hash), member.bits);
-    struct bzd_item item = {.parts = {{front, is_tied ? NAME_AT : size}}, .hash = hash};
-    if (is_tied)
-        item.parts[1] = member.name;
-    return item;
-}
-
 /** Writes the index item of a member at the place where the search for its name has ended. */
 static blitzdb_status put_index_item(struct bzd_tree *trees, struct member member, bool is_tied,
                                      struct bzd_found *found) {
@@ -265,7 +203,8 @@ static void build_name_index(struct bzd_tree *trees) {
         struct member member = member_of(bzd_place_item(&place));
         found.hash = bzd_heap_hash(place.heap, member.name);
         bzd_place_at_hash(&found.places[NAME_INDEX], &trees[NAME_INDEX], found.hash);
-        if (put_index_item(trees, member, shares_score(&place), &found) != BLITZDB_OK) {
+        if (put_index_item(trees, member, is_name_indexed(&place) || shares_score(&place), &found) !=
+            BLITZDB_OK) {
             bzd_heap_release(trees->home.heap, trees[NAME_INDEX].root);
             trees[NAME_INDEX].root = 0;
             return;
@@ -281,11 +220,11 @@ static blitzdb_status prepare_tie(struct bzd_tree *trees, struct bzd_place place
                                   bool *is_tied_out) {
     *is_tied_out = (place.index < place.page->head.count && member_of(bzd_place_item(&place)).bits == bits) ||
                    steps_to_score(&place, true, bits);
-    if (!*is_tied_out || shares_score(&place))
+    if (!*is_tied_out || is_name_indexed(&place) || shares_score(&place))
         return BLITZDB_OK;
     struct member other = member_of(bzd_place_item(&place));
     struct bzd_found found;
-    if (!find_index_item(trees, other, &found) || bzd_place_item(&found.places[NAME_INDEX]).size >= NAME_AT)
+    if (!find_index_item(trees, other, &found) || includes_name(&found.places[NAME_INDEX]))
         return BLITZDB_OK;
     return put_index_item(trees, other, true, &found);
 }
@@ -298,6 +237,24 @@ static __attribute__((cold)) bool take_back(struct bzd_tree *trees, struct membe
     struct bzd_place place;
     return seek(&place, trees, member) && has_name(&place, member.name) &&
            bzd_tree_remove(&trees[MEMBERS], &place) == BLITZDB_OK;
+}
+
+/** Removes the item with the old score of a member. It is usually still at its bookmark, which saves a
+ * search. */
+static void remove_old_item(struct bzd_tree *trees, struct member old, const struct bzd_bookmark *bookmark) {
+    struct bzd_place place;
+    if (!bzd_place_at_bookmark(&place, &trees[MEMBERS], bookmark) ||
+        member_of(bzd_place_item(&place)).bits != old.bits || !has_name(&place, old.name))
+        (void)seek(&place, trees, old);
+    (void)bzd_tree_remove(&trees[MEMBERS], &place);
+}
+
+/** Makes a bookmark for the position that `old` will have after an item is inserted at `place`. */
+static void bookmark_old_item(const struct bzd_place *old, const struct bzd_place *place,
+                              struct bzd_bookmark *out) {
+    bzd_place_bookmark(old, out);
+    if (place->page == old->page && place->index <= old->index)
+        out->index++;
 }
 
 /** Returns true if a member's item can move to a place without leaving its page or changing its size. */
@@ -320,44 +277,45 @@ static blitzdb_status put(struct bzd_tree *trees, struct member member, struct b
     bool is_tied = false;
     if (found->is_there && bzd_tree_own(&trees[MEMBERS], old) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
-    const bool keeps_name =
-        has_index && found->is_there && member.name.size <= SHORT_NAME_MAX &&
-        bzd_page_sizes(found->places[NAME_INDEX].page)[found->places[NAME_INDEX].index] >= NAME_AT;
+    const bool keeps_name = has_index && found->is_there && member.name.size <= SHORT_NAME_MAX &&
+                            includes_name(&found->places[NAME_INDEX]);
     (void)seek(&place, trees, member);
     if (has_index && prepare_tie(trees, place, member.bits, &is_tied) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
     is_tied |= keeps_name;
+    front[0] |= is_tied ? NAME_IS_INDEXED : 0;
     if (found->is_there && stays_in_page(old, &place, &item)) {
         if (has_index && put_index_item(trees, member, is_tied, found) != BLITZDB_OK)
             return BLITZDB_NO_MEMORY;
         bzd_tree_move_in_page(&trees[MEMBERS], old, place.index, item.parts[0]);
         return BLITZDB_OK;
     }
-    const uint64_t old_rank =
-        found->is_there ? bzd_place_rank(old) + (bzd_double_of_bits(member.bits) < found->it.element.score)
-                        : 0;
+    struct bzd_bookmark bookmark;
+    if (found->is_there)
+        bookmark_old_item(old, &place, &bookmark);
     blitzdb_status status = bzd_tree_insert(&trees[MEMBERS], &place, &item);
     if (status == BLITZDB_OK && has_index &&
         (status = put_index_item(trees, member, is_tied, found)) != BLITZDB_OK)
         (void)take_back(trees, member);
-    return status == BLITZDB_OK && found->is_there ? bzd_tree_cut(&trees[MEMBERS], old_rank, 1) : status;
+    if (status == BLITZDB_OK && found->is_there)
+        remove_old_item(trees, (struct member){bits_of(found->it.element.score), member.name}, &bookmark);
+    return status;
 }
 
 /** Writes a score into an index item without shortening it, so that the old score fits again. If the item is
  * a blob, this leaves it with a single owner, so that restoring the old score needs no new blob. */
-static __attribute__((cold)) blitzdb_status rescore_index_item(struct bzd_tree *trees, struct member member,
-                                                               bool is_tied, struct bzd_place *place) {
+static blitzdb_status rescore_index_item(struct bzd_tree *trees, struct member member,
+                                         struct bzd_place *place) {
     uint8_t front[NAME_AT];
     const struct bzd_slice old = bzd_place_item(place);
-    struct bzd_item item =
-        index_item_of(member, bzd_load_u32(old.data), is_tied || old.size >= NAME_AT, front);
+    struct bzd_item item = index_item_of(member, bzd_load_u32(old.data), old.size >= NAME_AT, front);
     if (old.size < NAME_AT && item.parts[0].size < old.size)
         item.parts[0].size = old.size;
     return bzd_tree_replace(&trees[NAME_INDEX], place, &item);
 }
 
 blitzdb_status bzd_sorted_set_begin_change(struct bzd_tree *trees, const blitzdb_element *element,
-                                           struct bzd_found *found) {
+                                           struct bzd_found *found, struct bzd_score_change *change_out) {
     uint8_t front[1 + 8];
     const struct member member = member_of_element(element);
     const struct bzd_item item = item_of(member, front);
@@ -367,26 +325,36 @@ blitzdb_status bzd_sorted_set_begin_change(struct bzd_tree *trees, const blitzdb
         return BLITZDB_NO_MEMORY;
     const struct member old = {bits_of(found->it.element.score), member.name};
     (void)seek(&place, trees, member);
+    *change_out =
+        (struct bzd_score_change){.name = member.name, .old_bits = old.bits, .new_bits = member.bits};
+    bookmark_old_item(&found->places[MEMBERS], &place, &change_out->old_item);
+    const bool keeps_name = includes_name(&found->places[NAME_INDEX]);
     blitzdb_status status = prepare_tie(trees, place, member.bits, &is_tied);
+    is_tied |= keeps_name;
+    front[0] |= is_tied ? NAME_IS_INDEXED : 0;
     if (status == BLITZDB_OK)
         status = bzd_tree_insert(&trees[MEMBERS], &place, &item);
     if (status != BLITZDB_OK)
         return status;
-    if (is_tied) /* The page of the index item may have moved. */
-        (void)find_index_item(trees, old, found);
-    status = rescore_index_item(trees, member, is_tied, &found->places[NAME_INDEX]);
+    /* A tie may have moved the page of the index item, which can then be replaced but not read. */
+    status = is_tied ? put_index_item(trees, member, true, found)
+                     : rescore_index_item(trees, member, &found->places[NAME_INDEX]);
     if (status != BLITZDB_OK)
         (void)take_back(trees, member);
     return status;
 }
 
-void bzd_sorted_set_end_change(struct bzd_tree *trees, struct bzd_slice name, double old_score,
-                               double new_score, bool is_undone) {
-    const struct member member = {bits_of(new_score), name}, old = {bits_of(old_score), name};
+void bzd_sorted_set_end_change(struct bzd_tree *trees, const struct bzd_score_change *change,
+                               bool is_undone) {
+    const struct member member = {change->new_bits, change->name}, old = {change->old_bits, change->name};
     struct bzd_found found;
-    if (is_undone && find_index_item(trees, member, &found))
-        (void)rescore_index_item(trees, old, false, &found.places[NAME_INDEX]);
-    (void)take_back(trees, is_undone ? member : old);
+    if (!is_undone) {
+        remove_old_item(trees, old, &change->old_item);
+        return;
+    }
+    if (find_index_item(trees, member, &found))
+        (void)rescore_index_item(trees, old, &found.places[NAME_INDEX]);
+    (void)take_back(trees, member);
 }
 
 static blitzdb_status take_out(struct bzd_tree *trees, struct bzd_found *found) {

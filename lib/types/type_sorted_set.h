@@ -14,6 +14,13 @@
 const blitzdb_element *bzd_sorted_set_look_up(const struct bzd_tree *trees, struct bzd_slice name,
                                               struct bzd_found *found_out);
 
+/** A member that is in the ordered tree with both its old and its new score. */
+struct bzd_score_change {
+    struct bzd_slice name;
+    uint64_t old_bits, new_bits;
+    struct bzd_bookmark old_item;
+};
+
 /**
  * Begins to change the score of a member that `find` has found, in a set that has a name index. The
  * old item stays in the ordered tree for now, so until the end
@@ -21,10 +28,9 @@ const blitzdb_element *bzd_sorted_set_look_up(const struct bzd_tree *trees, stru
  * score.
  */
 blitzdb_status bzd_sorted_set_begin_change(struct bzd_tree *trees, const blitzdb_element *element,
-                                           struct bzd_found *found);
+                                           struct bzd_found *found, struct bzd_score_change *change_out);
 /** Completes or undoes such a change. Neither needs memory. */
-void bzd_sorted_set_end_change(struct bzd_tree *trees, struct bzd_slice name, double old_score,
-                               double new_score, bool is_undone);
+void bzd_sorted_set_end_change(struct bzd_tree *trees, const struct bzd_score_change *change, bool is_undone);
 
 /** Returns true if a CUT of these ranks needs no memory for the name index, if there is one. */
 bool bzd_sorted_set_owns_names(const struct bzd_tree *trees, uint64_t rank, uint64_t count);
