@@ -183,6 +183,8 @@ static void handle(struct bzs_execution *execution, struct bzs_call *call) {
         command->handler(call);
     if (bzs_modes_matter(call)) {
         bzs_modes_track(call);
+        if (execution->run.actions.size_bytes > 0)
+            bzs_modes_track_at_commit(call);
         bzs_monitor_show(call);
     }
 }

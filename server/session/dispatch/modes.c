@@ -10,6 +10,7 @@
 #include "session/dispatch/scope.h"
 #include "session/dispatch/transaction.h"
 #include "session/routing.h"
+#include "session/shared/deferred.h"
 #include "session/shared/offloaded_scripts.h"
 #include "session/shared/worker.h"
 #include "session/suspend.h"
@@ -173,7 +174,8 @@ static bool is_tracked(const struct bzs_call *call, const struct bzs_peer *peer)
     return (flags & BZS_TRACKING_OPTOUT) == 0 || !is_marked;
 }
 
-void bzs_modes_track(const struct bzs_call *call) {
+static void track_keys(const struct bzs_call *call,
+                       void (*remember)(struct bzs_server *, struct bzs_peer *, struct bzs_slice)) {
     struct bzs_peer *peer = atomic_load_explicit(&call->session->peer, memory_order_acquire);
     if (!is_tracked(call, peer))
         return;
@@ -181,7 +183,28 @@ void bzs_modes_track(const struct bzs_call *call) {
     size_t count = bzs_keys_find(call->command, call->argv, call->argc, ranges);
     for (size_t i = 0; i < count; i++)
         for (size_t key = ranges[i].first; key <= ranges[i].last; key += ranges[i].step)
-            bzs_tracking_remember(&call->server->hub, peer, call->argv[key]);
+            remember(call->server, peer, call->argv[key]);
+}
+
+static void remember_now(struct bzs_server *server, struct bzs_peer *peer, struct bzs_slice key) {
+    bzs_tracking_remember(&server->hub, peer, key);
+}
+
+void bzs_modes_track(const struct bzs_call *call) {
+    track_keys(call, remember_now);
+}
+
+static void remember_deferred(struct bzs_server *server, const struct bzs_action *action) {
+    remember_now(server, (struct bzs_peer *)(intptr_t)action->numbers[0], action->parts[0]);
+}
+
+/** The action does not hold the peer, because the script's session outlives the script's queue. */
+static void remember_at_commit(struct bzs_server *server, struct bzs_peer *peer, struct bzs_slice key) {
+    bzs_defer(server, &(struct bzs_action){remember_deferred, {(intptr_t)peer}, &key, .part_count = 1});
+}
+
+void bzs_modes_track_at_commit(const struct bzs_call *call) {
+    track_keys(call, remember_at_commit);
 }
 
 void bzs_modes_handle(struct bzs_call *call, bzs_handler handler) {

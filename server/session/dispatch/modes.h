@@ -35,6 +35,10 @@ bool bzs_modes_pause_forwarded(struct bzs_call *call);
  */
 void bzs_modes_track(const struct bzs_call *call);
 
+/** Records the keys once more when the running script commits, because the deferred invalidations of its
+ * earlier writes remove the record. */
+void bzs_modes_track_at_commit(const struct bzs_call *call);
+
 /** Runs a handler, shows the command to monitors, and records the keys that a tracking client reads. */
 void bzs_modes_handle(struct bzs_call *call, bzs_handler handler);
 

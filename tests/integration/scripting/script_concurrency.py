@@ -142,6 +142,12 @@ def tracked_and_served(stage):
         waiter = stage.blocked("BLPOP l 0")
         stage.own.ask(*script(first + "c('rpush', 'l', 'v')"))
         same((waiter.read(), messages(stage, listener)), ([b"l", b"v"], [[b"l"]]))
+    writer = stage.client("CLIENT TRACKING on NOLOOP REDIRECT %d" % stage.ids[listener])
+    for first in "", "dawdle() ":
+        writer.ask(*script(first + "c('set', 'k', 'own') c('get', 'k')"))
+        same(messages(stage, listener), [])
+        stage.own.ask("SET", "k", "other")
+        same(messages(stage, listener), [[b"k"]])
 
 
 def in_transactions(stage):
