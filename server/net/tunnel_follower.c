@@ -10,7 +10,7 @@
 enum {
     /* The modes that the follower needs for its own replies and for CLIENT LIST. */
     LEADERS_MODES = BZS_MODE_SUBSCRIBED | BZS_MODE_REPLY_OFF | BZS_MODE_REPLY_SKIP |
-                    BZS_MODE_REPLY_SKIP_NEXT | BZS_MODE_NO_EVICT | BZS_MODE_NO_TOUCH,
+                    BZS_MODE_REPLY_SKIP_NEXT | BZS_MODE_NO_EVICT | BZS_MODE_NO_TOUCH | BZS_MODE_CACHING,
     /* A client is redirected if a known leader cannot be reached for this many election timeouts. */
     ATTEMPT_TIMEOUTS = 3,
     ATTEMPTS_MIN_MS = 3000,
@@ -276,12 +276,17 @@ static void send_commands(struct bzs_tunnel *tunnel) {
     }
 }
 
-/** Handles the end of the client's input. The client still gets the replies to all its commands. */
+/** Handles the end of the client's input. The client still gets the replies to its commands. As on a single
+ * server, a command that waits for other clients is dropped with all that follow it. */
 static void hang_up(struct bzs_tunnel *tunnel) {
-    const struct bzs_connection *connection = tunnel->connection;
+    struct bzs_connection *connection = tunnel->connection;
     if (!tunnel->has_hung_up)
         bzs_tunnel_put(tunnel, BZS_TUNNEL_HANGUP, no_payload);
     tunnel->has_hung_up = true;
+    if (bzs_session_wait_is_open_ended(&connection->session)) {
+        bzs_session_cancel_suspension(&connection->session);
+        connection->commands_left = false;
+    }
     if (!connection->commands_left && connection->session.suspension.reason == NULL &&
         !tunnel->closes_at_pause)
         bzs_tunnel_follower_end(tunnel, NULL);

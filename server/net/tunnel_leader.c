@@ -13,9 +13,13 @@
 enum {
     /* The modes that the follower's commands can change. */
     FOLLOWERS_MODES = BZS_MODE_REPLY_OFF | BZS_MODE_REPLY_SKIP | BZS_MODE_REPLY_SKIP_NEXT |
-                      BZS_MODE_NO_EVICT | BZS_MODE_NO_TOUCH,
+                      BZS_MODE_NO_EVICT | BZS_MODE_NO_TOUCH | BZS_MODE_CACHING,
     DENIAL_LOG_INTERVAL_MS = 10000,
 };
+
+static const char state_differs[] =
+    "its user or database differs here; give all members the same users and 'databases'";
+static const char needs_secret[] = "clients must log in here, so set the same 'group-secret' on all members";
 
 /* ---- The state ---- */
 
@@ -157,8 +161,7 @@ static enum bzs_tunnel_close_reason add_client(struct bzs_tunnel_link *link, uin
         return BZS_TUNNEL_FULL;
     enum bzs_tunnel_close_reason refusal = BZS_TUNNEL_FULL;
     if (!bzs_tunnel_state_apply(&opening->state, FOLLOWERS_MODES, &connection->session)) {
-        refusal =
-            deny(link, "its user or database differs here; give all members the same users and 'databases'");
+        refusal = deny(link, state_differs);
     } else if (bzs_tunnel_attach(connection->tunnel, link) &&
                bzs_loop_add_connection(bzs_loop_of(link->worker), connection)) {
         connection->tunnel->phase = BZS_TUNNEL_IS_FLOWING;
@@ -181,7 +184,7 @@ static enum bzs_tunnel_close_reason admit(struct bzs_tunnel_link *link, uint64_t
     if (opening->group_id != view.group_id)
         return deny(link, "that server belongs to another group");
     if (!is_trusted(server, &opening->state))
-        return deny(link, "clients must log in here, so set the same 'group-secret' on all members");
+        return deny(link, needs_secret);
     enum bzs_tunnel_close_reason refusal = atomic_fetch_add(&server->client_count, 1) >= server->clients_max
                                                ? BZS_TUNNEL_FULL
                                                : add_client(link, id, opening);
@@ -222,9 +225,11 @@ static bool receive_resume(struct bzs_tunnel *tunnel, struct bzs_slice payload) 
         return false;
     tunnel->phase = BZS_TUNNEL_IS_FLOWING;
     session->last_ms = session->worker->tick_ms;
-    if (!is_trusted(session->worker->server, &state) ||
-        !bzs_tunnel_state_apply(&state, FOLLOWERS_MODES, session))
+    const bool has_trust = is_trusted(session->worker->server, &state);
+    if (!has_trust || !bzs_tunnel_state_apply(&state, FOLLOWERS_MODES, session)) {
+        (void)deny(tunnel->link, has_trust ? state_differs : needs_secret);
         session->close_now = true;
+    }
     tunnel->state_hash = hash_state(session);
     return true;
 }

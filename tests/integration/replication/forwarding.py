@@ -113,6 +113,26 @@ def a_pause_of_the_follower_holds_writes(leader, follower, _):
     same((writer.read(), in_multi.read()), (OK, [OK]))
 
 
+def a_paused_client_that_leaves_takes_no_job(leader, follower, _):
+    for command in ("BLPOP", "held", 0), ("DEL", "held"):
+        client = tunneled(follower)
+        same(ask_all(client, [("DEL", "held"), ("RPUSH", "held", "job")])[1], 1)
+        same(follower.ask("CLIENT", "PAUSE", 600000, "WRITE"), OK)
+        send(client, ("LLEN", "held"), command, ("PING",))
+        client.connection.shutdown(socket.SHUT_WR)
+        same(client.read(), 1)
+        expect_closed(client)
+        same(follower.ask("CLIENT", "UNPAUSE"), OK)
+        same(leader.ask("LLEN", "held"), 1)
+
+
+def a_local_command_uses_up_client_caching(leader, follower, _):
+    client = tunneled(follower, 3)
+    ask_all(client, [("CLIENT", "TRACKING", "ON", "OPTOUT"), ("CLIENT", "CACHING", "NO"), ("ROLE",), ("GET", "opted")])
+    leader.ask("SET", "opted", 1)
+    same(read_push(client), [b"invalidate", [b"opted"]])
+
+
 def transactions(leader, follower, _):
     client = Client(follower)
     commands = [("MULTI",), ("SELECT", 1), ("ECHO", "first"), ("INCR", "count"), ("EXEC",), ("GET", "count")]
@@ -227,6 +247,9 @@ def rights(leader, follower, _):
     same(ask_all(after, [("RESET",), ("ACL", "WHOAMI"), ("SET", "closed", 1)]), [b"RESET", b"default", OK])
 
     follower.ask("ACL", "SETUSER", "stranger", "on", ">word", "~*", "+@all")
+    same(after.ask("AUTH", "stranger", "word"), OK)
+    expect_closed(after)
+    until(lambda: "give all members the same users" in leader.said(), "the leader says why it closed the client")
     stranger = Client(follower)
     same(stranger.ask("AUTH", "stranger", "word"), OK)
     fails(stranger.ask("SET", "closed", 2), "MOVED")
@@ -316,7 +339,10 @@ def the_leader_limits_its_clients(leader, follower, _):
 def commands(options):
     with Group(options.server, *FORWARD, *SECRET, *USERS) as group:
         for case in (
-            the_session_moves_to_the_leader, a_pause_of_the_follower_holds_writes,
+            the_session_moves_to_the_leader,
+            a_pause_of_the_follower_holds_writes,
+            a_paused_client_that_leaves_takes_no_job,
+            a_local_command_uses_up_client_caching,
             transactions,
             blocking,
             *[scripts] * options.scripts,
