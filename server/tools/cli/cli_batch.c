@@ -148,7 +148,12 @@ static enum cli_result run_line(struct cli_session *session, const struct bzs_li
     struct cli_words words;
     if (!cli_words_split(&words, line->text, line->size)) {
         fprintf(session->out, "Invalid argument(s): the quotes are not balanced in line %zu\n", number);
-        return CLI_RAN_INTO_ERROR;
+        if (!session->in_multi)
+            return CLI_RAN_INTO_ERROR;
+        fprintf(stderr,
+                "Error: line %zu is invalid, so its transaction and the rest of the input did not run\n",
+                number);
+        return CLI_FAILED;
     }
     enum cli_result result = words.count == 0                   ? CLI_RAN
                              : cli_words_has(&words, 0, "exit") ? CLI_QUIT
