@@ -8,10 +8,12 @@
 static bool is_only_watch(const struct bzd_shard *shard, const struct bzd_watch *watch) {
     if (watch->alarm != NULL)
         return false;
-    const struct bzd_watch *other = bzd_watchers_chain(shard->watchers, watch->hash);
-    while (other != NULL && (other == watch || other->hash != watch->hash || other->alarm != NULL))
-        other = other->next;
-    return other == NULL;
+    for (unsigned is_spent = 0; is_spent < 2; is_spent++)
+        for (const struct bzd_watch *other = bzd_watchers_chain(shard->watchers, watch->hash ^ is_spent);
+             other != NULL; other = other->next)
+            if (other != watch && other->hash == watch->hash && other->alarm == NULL)
+                return false;
+    return true;
 }
 
 blitzdb_status bzd_shard_watch(struct bzd_shard *shard, const blitzdb_env *env, struct bzd_watch *watch) {

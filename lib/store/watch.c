@@ -24,8 +24,21 @@ static struct bzd_watch **bucket_of(struct bzd_watchers *watchers, uint64_t hash
     return &watchers->buckets[hash & (watchers->bucket_count - 1)];
 }
 
+/** Returns true if no later write concerns a watch. A watch with an alarm may be reset. */
+static bool is_spent(const struct bzd_watch *watch) {
+    return watch->alarm == NULL && atomic_load_explicit(&watch->changed, memory_order_relaxed);
+}
+
+static void unlink_watch(struct bzd_watchers *watchers, struct bzd_watch *watch) {
+    BZD_ASSERT(*watch->link == watch);
+    *watch->link = watch->next;
+    if (watch->next != NULL)
+        watch->next->link = watch->link;
+    watchers->count--;
+}
+
 static void put(struct bzd_watchers *watchers, struct bzd_watch *watch) {
-    struct bzd_watch **bucket = bucket_of(watchers, watch->hash);
+    struct bzd_watch **bucket = bucket_of(watchers, watch->hash ^ is_spent(watch));
     watch->next = *bucket;
     watch->link = bucket;
     if (watch->next != NULL)
@@ -66,20 +79,24 @@ blitzdb_status bzd_watchers_add(struct bzd_watchers **watchers, const blitzdb_en
 }
 
 void bzd_watchers_remove(struct bzd_watchers **watchers, const blitzdb_env *env, struct bzd_watch *watch) {
-    BZD_ASSERT(*watch->link == watch);
-    *watch->link = watch->next;
-    if (watch->next != NULL)
-        watch->next->link = watch->link;
-    if (--(*watchers)->count > 0)
+    unlink_watch(*watchers, watch);
+    if ((*watchers)->count > 0)
         return;
     bzd_free(env, *watchers);
     *watchers = NULL;
 }
 
 void bzd_watchers_note_put(struct bzd_watchers *watchers, uint64_t hash) {
-    for (struct bzd_watch *watch = *bucket_of(watchers, hash); watch != NULL; watch = watch->next)
-        if (watch->hash == hash)
-            mark(watch);
+    for (struct bzd_watch *watch = *bucket_of(watchers, hash), *next; watch != NULL; watch = next) {
+        next = watch->next;
+        if (watch->hash != hash)
+            continue;
+        mark(watch);
+        if (is_spent(watch)) {
+            unlink_watch(watchers, watch);
+            put(watchers, watch);
+        }
+    }
 }
 
 void bzd_watchers_note_removal(struct bzd_watchers *watchers, uint64_t hash) {

@@ -11,6 +11,9 @@
  * marks the watch. A removal is noticed when the owner checks the watch, and a key that has come back was
  * put. An owner that has too many watches to check each of them gives them an alarm.
  *
+ * A marked watch without an alarm is *spent*. It moves to the chain of `hash ^ 1`, so that further writes to
+ * its key do not visit it.
+ *
  * Watches are written under the shard's write lock. `changed` may be read without the lock.
  */
 #ifndef BZD_WATCH_H
@@ -44,7 +47,8 @@ struct bzd_watchers {
     struct bzd_watch *buckets[];
 };
 
-/** Returns the head of the chain that has all watches with this hash. `watchers` may be NULL. */
+/** Returns the head of the chain that has all watches with this hash, except spent ones. `watchers` may be
+ * NULL. */
 static inline struct bzd_watch *bzd_watchers_chain(const struct bzd_watchers *watchers, uint64_t hash) {
     return watchers != NULL ? watchers->buckets[hash & (watchers->bucket_count - 1)] : NULL;
 }

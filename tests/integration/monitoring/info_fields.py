@@ -65,6 +65,9 @@ def clients(server, client):
         other.connection.sendall(encode(*line.split()))
     await_fields(client, pubsub_clients=3, watching_clients=2, total_watched_keys=3, blocked_clients=3,
                  clients_in_timeout_table=1, total_blocking_keys=2, total_blocking_keys_on_nokey=1)
+    ask_all(client, [["SET", "b", 1], ["WATCH", "b"], ["DEL", "b"]])
+    await_fields(client, total_watched_keys=3)  # A key counts once, also if some of its watches have fired.
+    client.ask("UNWATCH")
     for line in ("SUBSCRIBE a b", "WATCH a b", group_read):
         others.pop(line).close()
     await_fields(client, pubsub_clients=2, watching_clients=1, total_watched_keys=2, total_blocking_keys=2,
