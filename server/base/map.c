@@ -47,12 +47,15 @@ static bool resize(struct bzs_map *map, size_t slot_count) {
     return true;
 }
 
+bool bzs_map_reserve(struct bzs_map *map) {
+    if (map->count >= map->slot_count)
+        (void)resize(map, map->slot_count == 0 ? SLOTS_MIN : 2 * map->slot_count);
+    return map->slot_count > 0;
+}
+
 bool bzs_map_add(struct bzs_map *map, struct bzs_node *node, uint64_t hash) {
-    if (map->count >= map->slot_count) {
-        bool resized = resize(map, map->slot_count == 0 ? SLOTS_MIN : 2 * map->slot_count);
-        if (!resized && map->slot_count == 0)
-            return false;
-    }
+    if (!bzs_map_reserve(map))
+        return false;
     node->hash = hash;
     put(map->slots, map->slot_count, node);
     map->count++;

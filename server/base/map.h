@@ -35,6 +35,9 @@ void bzs_map_deinit(struct bzs_map *map);
 struct bzs_node *bzs_map_first(const struct bzs_map *map, uint64_t hash);
 struct bzs_node *bzs_map_next(const struct bzs_node *node);
 
+/** Makes sure that the next bzs_map_add() succeeds. Returns false if there is no memory. */
+bool bzs_map_reserve(struct bzs_map *map);
+
 /** Adds a member; false if there is no memory for the first table. */
 bool bzs_map_add(struct bzs_map *map, struct bzs_node *node, uint64_t hash);
 

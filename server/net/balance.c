@@ -168,11 +168,12 @@ static bool move_session(struct bzs_loop *loop, struct bzs_loop *target, struct 
     struct bzs_worker *from = &loop->worker, *to = &target->worker;
     pthread_mutex_lock(&(loop < target ? from : to)->sessions_mutex);
     pthread_mutex_lock(&(loop < target ? to : from)->sessions_mutex);
-    const bool has_moved = !to->closed && !bzs_session_is_over(&connection->session) &&
+    const bool has_moved = bzs_sessions_reserve(to) && !bzs_session_is_over(&connection->session) &&
                            from->server->settings_epoch == loop->settings_seen && are_in_step(from, to) &&
                            move_with_pushes(loop, target, connection);
     if (has_moved) {
-        bzs_link_append(&to->sessions, &connection->session.all);
+        bzs_sessions_remove(from, &connection->session);
+        bzs_sessions_add(to, &connection->session);
         to->session_count++;
         from->session_count--;
     }

@@ -216,11 +216,12 @@ void bzs_delivery_take_mail(struct bzs_loop *loop) {
         bzs_mail_deinit(mail);
 }
 
-/** Drops a client that somebody wants closed, also one that only waits for its output to leave. */
-static void close_if_killed(void *user, struct bzs_session *session) {
-    (void)user;
+/** Closes a killed client, even if it only waits for its output to leave, and wakes an unblocked one. */
+static void handle_interrupt(void *loop, struct bzs_session *session) {
     if (atomic_load_explicit(&session->killed, memory_order_relaxed))
         schedule_close(session);
+    else if (session->blocked > BZS_BLOCKED)
+        bzs_suspended_note_unblocked(loop, session);
 }
 
 void bzs_delivery_answer_calls(struct bzs_loop *loop) {
@@ -233,12 +234,10 @@ void bzs_delivery_answer_calls(struct bzs_loop *loop) {
         bzs_delivery_take_mail(loop);
     if ((calls & BZS_WORKER_BACKGROUND) != 0)
         bzs_suspended_collect(loop);
-    if ((calls & BZS_WORKER_KILL) != 0)
-        bzs_sessions_of_worker(&loop->worker, close_if_killed, NULL);
+    if ((calls & BZS_WORKER_INTERRUPT) != 0)
+        bzs_sessions_take_interrupted(&loop->worker, handle_interrupt, loop);
     if ((calls & BZS_WORKER_WAITS) != 0)
         loop->worker.wait_until_ms = 0;
-    if ((calls & BZS_WORKER_UNBLOCK) != 0)
-        bzs_suspended_note_unblocked(loop);
 }
 
 void bzs_delivery_finish_too(struct bzs_loop *loop) {

@@ -43,7 +43,7 @@ void bzs_loop_deinit(struct bzs_loop *loop) {
     struct bzs_link *sessions = &loop->worker.sessions;
     while (!bzs_link_is_alone(sessions)) {
         struct bzs_session *session = BZS_LINK_OWNER(sessions->next, struct bzs_session, all);
-        bzs_link_remove(&session->all);
+        bzs_sessions_remove(&loop->worker, session);
         bzs_connection_destroy(bzs_connection_of(session));
     }
     /* This frees the background commands, because their sessions are gone. */
@@ -70,15 +70,15 @@ void bzs_loop_join(struct bzs_loop *loop) {
 static bool join(struct bzs_loop *loop, struct bzs_connection *connection) {
     struct bzs_worker *worker = &loop->worker;
     pthread_mutex_lock(&worker->sessions_mutex);
-    bool joined = !worker->closed;
+    bool joined = bzs_sessions_reserve(worker);
     if (joined) {
+        bzs_sessions_add(worker, &connection->session);
         bzs_session_follow(&connection->session); /* The loop may have just updated its other sessions. */
-        bzs_link_append(&worker->sessions, &connection->session.all);
         atomic_fetch_add(&worker->session_count, 1);
         joined = connection->session.is_forwarded ||
                  bzs_loop_watch(loop, connection->stream.fd, connection->stream.interest, connection);
         if (!joined) {
-            bzs_link_remove(&connection->session.all);
+            bzs_sessions_remove(worker, &connection->session);
             atomic_fetch_sub(&worker->session_count, 1);
         }
     }

@@ -126,7 +126,7 @@ static void close_connection(struct bzs_loop *loop, struct bzs_connection *conne
     if (connection->session.is_forwarded)
         worker->server->forwarding.clients_in--;
     pthread_mutex_lock(&worker->sessions_mutex);
-    bzs_link_remove(&connection->session.all);
+    bzs_sessions_remove(worker, &connection->session);
     pthread_mutex_unlock(&worker->sessions_mutex);
     if (!connection->session.close_now)
         linger(loop, &connection->stream, is_kept);

@@ -56,13 +56,11 @@ void bzs_suspended_poll_blocked(struct bzs_loop *loop, int64_t until_ms) {
         visit_blocked(loop, until_ms, poll_blocked);
 }
 
-static void make_due_if_unblocked(void *blocked, struct bzs_session *session) {
-    if (session->blocked > BZS_BLOCKED && bzs_wake_is_blocked_on_keys(session))
-        bzs_deadlines_add(blocked, &session->suspension.link, 0, session->worker->tick_ms);
-}
-
-void bzs_suspended_note_unblocked(struct bzs_loop *loop) {
-    bzs_sessions_of_worker(&loop->worker, make_due_if_unblocked, &loop->blocked);
+void bzs_suspended_note_unblocked(struct bzs_loop *loop, struct bzs_session *session) {
+    if (bzs_wake_is_blocked_on_keys(session))
+        bzs_deadlines_add(&loop->blocked, &session->suspension.link, 0, loop->worker.tick_ms);
+    else
+        loop->worker.wait_until_ms = 0;
 }
 
 void bzs_suspended_poll(struct bzs_loop *loop, uint64_t durable, bool failed) {

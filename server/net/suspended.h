@@ -20,8 +20,8 @@ void bzs_suspended_add(struct bzs_loop *loop, struct bzs_session *session);
 /** Polls the sessions that are blocked on keys and whose deadlines are at most `until_ms`. */
 void bzs_suspended_poll_blocked(struct bzs_loop *loop, int64_t until_ms);
 
-/** Finds the blocked sessions that CLIENT UNBLOCK has named, so that the next poll wakes them. */
-void bzs_suspended_note_unblocked(struct bzs_loop *loop);
+/** Makes the next poll wake a session that CLIENT UNBLOCK has named. */
+void bzs_suspended_note_unblocked(struct bzs_loop *loop, struct bzs_session *session);
 
 /** Polls the waiting sessions that are not blocked on keys, and wakes those whose wait is over. */
 void bzs_suspended_poll(struct bzs_loop *loop, uint64_t durable, bool failed);

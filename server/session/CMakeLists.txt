@@ -12,5 +12,6 @@ target_sources(
             users_wait.c
             session.c
             session_line.c
+            session_registry.c
             rights.c
             multi.c)

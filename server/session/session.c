@@ -252,7 +252,7 @@ void bzs_session_kill(struct bzs_session *session, const struct bzs_session *own
         return;
     }
     atomic_store_explicit(&session->killed, true, memory_order_relaxed);
-    bzs_worker_notify(session->worker, BZS_WORKER_KILL);
+    bzs_session_interrupt(session);
 }
 
 void bzs_session_save_flush(struct bzs_session *session) {
@@ -260,18 +260,4 @@ void bzs_session_save_flush(struct bzs_session *session) {
         return;
     session->must_save = false;
     (void)bzs_keeper_snapshot_next(&session->worker->server->keeper);
-}
-
-void bzs_sessions_of_worker(struct bzs_worker *worker, bzs_session_visitor *visit, void *user) {
-    pthread_mutex_lock(&worker->sessions_mutex);
-    for (struct bzs_link *link = worker->sessions.next; link != &worker->sessions; link = link->next)
-        visit(user, BZS_LINK_OWNER(link, struct bzs_session, all));
-    pthread_mutex_unlock(&worker->sessions_mutex);
-}
-
-void bzs_sessions_of_server(struct bzs_server *server, bzs_session_visitor *visit, void *user) {
-    pthread_rwlock_rdlock(&server->session_moves);
-    for (unsigned i = 0; i < server->worker_count; i++)
-        bzs_sessions_of_worker(server->workers[i], visit, user);
-    pthread_rwlock_unlock(&server->session_moves);
 }

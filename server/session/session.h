@@ -22,6 +22,7 @@
 #include <blitzdb/blitzdb.h>
 
 #include "base/link.h"
+#include "base/map.h"
 #include "base/slice.h"
 #include "protocol/reply.h"
 #include "session/suspension.h"
@@ -119,8 +120,11 @@ struct bzs_session {
     _Atomic uint8_t blocked;                     /**< ::bzs_session_blocked, which other threads may change */
     _Atomic bool has_timeout;                    /**< the session is blocked with a deadline */
     _Atomic bool killed;                         /**< others may say that it has to be closed */
+    bool is_registered;                          /**< bzs_sessions_add() has added it */
     _Atomic uint32_t watch_count;                /**< the number of watched keys after the last iteration */
     struct bzs_link all;                         /**< in the worker's list of all sessions */
+    struct bzs_node by_id;                       /**< in the worker's `sessions_by_id` */
+    struct bzs_link interrupted;                 /**< in the worker's `interrupted` */
     struct bzs_user *user;                       /**< retained, and changed under the mutex; see rights.h */
     char *name, *library_name, *library_version; /**< changed under the mutex; NULL: none */
     /**
@@ -146,7 +150,8 @@ void bzs_session_init(struct bzs_session *session, struct bzs_worker *worker, st
 /** Makes a session that has just been initialised a client of `sentinel-port`. */
 void bzs_session_init_sentinel(struct bzs_session *session);
 
-/** Removes the session from all lists except `all`, and frees what it owns. It must not be suspended. */
+/** Removes the session from all lists except the registry, and frees what it owns. It must not be suspended.
+ */
 void bzs_session_deinit(struct bzs_session *session);
 
 /** Ends subscriptions, tracking, monitoring and muted replies, for RESET and for the end of the session. */
@@ -211,7 +216,8 @@ bool bzs_session_set_text(struct bzs_session *session, char **text, struct bzs_s
  */
 struct bzs_peer *bzs_session_peer(struct bzs_session *session);
 
-/** Closes a session before its next command. The caller's `own` session is closed after its reply. */
+/** Closes a session before its next command. The caller's `own` session is closed after its reply. The caller
+ * holds the `sessions_mutex` of the session's worker. */
 void bzs_session_kill(struct bzs_session *session, const struct bzs_session *own);
 
 /** Returns true once the session must run no more commands. */
@@ -260,6 +266,17 @@ static inline const char *bzs_session_local_address(const struct bzs_session *se
 /** Appends the line of CLIENT LIST and CLIENT INFO, with its line end, to `line_out`. */
 void bzs_session_describe(const struct bzs_session *session, int64_t tick_ms, struct bzs_reply *line_out);
 
+/* ---- The registry (session_registry.c). The first four functions need the worker's `sessions_mutex`. ----
+ */
+
+/** Makes room for one more session. Returns false if the worker is stopping or there is no memory. */
+bool bzs_sessions_reserve(struct bzs_worker *worker);
+/** Adds a session after bzs_sessions_reserve() has succeeded. */
+void bzs_sessions_add(struct bzs_worker *worker, struct bzs_session *session);
+void bzs_sessions_remove(struct bzs_worker *worker, struct bzs_session *session);
+/** Asks the worker to look at a session that has been killed or unblocked. */
+void bzs_session_interrupt(struct bzs_session *session);
+
 /** A callback that is called for each session. */
 typedef void bzs_session_visitor(void *user, struct bzs_session *session);
 
@@ -271,5 +288,11 @@ void bzs_sessions_of_worker(struct bzs_worker *worker, bzs_session_visitor *visi
 
 /** Visits the sessions of all workers. Only one worker is locked at a time. */
 void bzs_sessions_of_server(struct bzs_server *server, bzs_session_visitor *visit, void *user);
+
+/** Visits the session that has an id, if there is one, without looking at the others. */
+void bzs_sessions_with_id(struct bzs_server *server, uint64_t id, bzs_session_visitor *visit, void *user);
+
+/** Visits each session that has been interrupted since the last call. */
+void bzs_sessions_take_interrupted(struct bzs_worker *worker, bzs_session_visitor *visit, void *user);
 
 #endif

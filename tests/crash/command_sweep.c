@@ -181,7 +181,9 @@ static void open_place(struct place *place) {
     bzs_worker_enter(worker);
     for (size_t i = 0; i < CLIENTS; i++) {
         place->clients[i] = connect_client(worker);
-        bzs_link_append(&worker->sessions, &place->clients[i]->session.all); /* released by the loop */
+        if (!bzs_sessions_reserve(worker))
+            abort();
+        bzs_sessions_add(worker, &place->clients[i]->session); /* released by the loop */
     }
     run_quietly(place->clients[MAIN],
                 "MSET a text b other n 7\r\nSETRANGE large 100000 x\r\nSET e v EXAT 4000000000\r\n"

@@ -69,7 +69,8 @@ static void open_place(struct place *place, bool has_password) {
     place->client =
         bzs_connection_create(worker, (struct bzs_stream){.transport = &bzs_transport_plain, .fd = -1});
     require(place->client != NULL);
-    bzs_link_append(&worker->sessions, &place->client->session.all); /* released by the loop */
+    require(bzs_sessions_reserve(worker));
+    bzs_sessions_add(worker, &place->client->session); /* released by the loop */
 }
 
 static void close_place(struct place *place) {

@@ -40,7 +40,7 @@ static bool fits(const struct filter *filter, const struct bzs_session *session,
                  const struct bzs_session *own) {
     if (atomic_load_explicit(&session->killed, memory_order_relaxed))
         return false;
-    return (filter->id == 0 || session->id == filter->id) && !(filter->skips_own && session == own) &&
+    return !(filter->skips_own && session == own) &&
            (filter->created_by_ms == 0 || session->created_ms <= filter->created_by_ms) &&
            (filter->type == NULL || strcmp(filter->type, class_of(session)) == 0) &&
            is_text(filter->user, session->user->name.data) && is_text(filter->address, session->address) &&
@@ -68,7 +68,10 @@ static void visit_if_it_fits(void *user, struct bzs_session *session) {
 static size_t for_each(struct bzs_call *call, const struct filter *filter, bzs_session_visitor *visit,
                        void *user) {
     struct choice choice = {.filter = filter, .own = call->session, .visit = visit, .user = user};
-    bzs_sessions_of_server(call->server, visit_if_it_fits, &choice);
+    if (filter->id != 0)
+        bzs_sessions_with_id(call->server, filter->id, visit_if_it_fits, &choice);
+    else
+        bzs_sessions_of_server(call->server, visit_if_it_fits, &choice);
     return choice.count;
 }
 
@@ -312,7 +315,7 @@ static void unblock(void *user, struct bzs_session *session) {
     if (!atomic_compare_exchange_strong(&session->blocked, &expected, (uint8_t)unblocking->how))
         return;
     unblocking->done = true;
-    bzs_worker_notify(session->worker, BZS_WORKER_WAITS | BZS_WORKER_UNBLOCK);
+    bzs_session_interrupt(session);
 }
 
 void bzs_run_client_unblock(struct bzs_call *call) {

@@ -22,15 +22,12 @@ struct options {
 
 /** Looks for a client by its number, and holds its peer. */
 struct search {
-    uint64_t id;
     bool is_found;
     struct bzs_peer *peer; /* NULL if found: no memory */
 };
 
-static void hold_if_wanted(void *user, struct bzs_session *session) {
+static void hold_peer(void *user, struct bzs_session *session) {
     struct search *search = user;
-    if (session->id != search->id)
-        return;
     search->is_found = true;
     search->peer = bzs_session_peer(session);
     if (search->peer != NULL)
@@ -45,9 +42,9 @@ static bool read_redirect(struct bzs_call *call, size_t index, struct options *o
     }
     if (!bzs_arg_integer(call, index, &id))
         return false;
-    struct search search = {.id = (uint64_t)id};
+    struct search search = {.is_found = false};
     if (id > 0)
-        bzs_sessions_of_server(call->server, hold_if_wanted, &search);
+        bzs_sessions_with_id(call->server, (uint64_t)id, hold_peer, &search);
     options->redirect = (uint64_t)id;
     options->redirect_peer = search.peer;
     if (!search.is_found)

@@ -33,6 +33,7 @@ void bzs_worker_init(struct bzs_worker *worker, struct bzs_server *server, struc
                                   .wait_until_ms = INT64_MAX};
     bzs_link_init(&worker->waiting);
     bzs_link_init(&worker->sessions);
+    bzs_link_init(&worker->interrupted);
     bzs_mailbox_init(&worker->mailbox, note_mail);
     pthread_mutex_init(&worker->sessions_mutex, NULL);
     bzs_worker_read_clocks(worker);
@@ -44,6 +45,7 @@ void bzs_worker_deinit(struct bzs_worker *worker) {
     bzs_reply_deinit(&worker->script_buffers.answer);
     bzs_reply_deinit(&worker->script_buffers.tally);
     bzs_mailbox_deinit(&worker->mailbox);
+    bzs_map_deinit(&worker->sessions_by_id);
     pthread_mutex_destroy(&worker->sessions_mutex);
 }
 

@@ -19,6 +19,7 @@
 #include <stdint.h>
 
 #include "base/link.h"
+#include "base/map.h"
 #include "protocol/reply.h"
 #include "pubsub/mailbox.h"
 #include "settings/config.h"
@@ -34,13 +35,12 @@ struct bzs_worker;
 /** The events of which a worker can be notified, as flags. */
 enum bzs_worker_events {
     BZS_WORKER_MAIL = 1,       /**< The mailbox is not empty. */
-    BZS_WORKER_KILL = 2,       /**< Some sessions have to be closed. */
+    BZS_WORKER_INTERRUPT = 2,  /**< Some sessions have been killed or unblocked. */
     BZS_WORKER_WAITS = 4,      /**< The wait of a session may be over. */
     BZS_WORKER_BACKGROUND = 8, /**< Background commands have completed. */
     BZS_WORKER_KEYS = 16,      /**< Keys with blocked clients were written, possibly by the host. */
     /** The worker just clears this flag between two commands, which shows that it has passed a barrier. */
     BZS_WORKER_BARRIER = 32,
-    BZS_WORKER_UNBLOCK = 64, /**< CLIENT UNBLOCK has ended the wait of a session. */
 };
 
 /** The services that the owner of a worker provides. */
@@ -127,8 +127,10 @@ struct bzs_worker {
     _Atomic unsigned timeout_count, subscriber_count, watcher_count;
     _Atomic bool awaits_sync; /**< The worker must be woken after the next WAL sync. */
     pthread_mutex_t sessions_mutex;
-    struct bzs_link sessions; /**< all sessions; guarded by `sessions_mutex` */
-    bool closed;              /**< No session may be added; guarded by `sessions_mutex`. */
+    struct bzs_link sessions;      /**< all sessions; guarded by `sessions_mutex` */
+    struct bzs_map sessions_by_id; /**< guarded by `sessions_mutex` */
+    struct bzs_link interrupted;   /**< see bzs_session_interrupt(); guarded by `sessions_mutex` */
+    bool closed;                   /**< No session may be added; guarded by `sessions_mutex`. */
 };
 
 /** Updates the count of the sessions that have some property, after one session may have changed. */

@@ -36,9 +36,9 @@ TestSuite(worker, .init = open_workers, .fini = close_workers);
 
 /* A notification from a thread that is not a worker wakes the worker at once. */
 Test(worker, is_woken_by_other_threads) {
-    bzs_worker_notify(&workers[3], BZS_WORKER_KILL);
+    bzs_worker_notify(&workers[3], BZS_WORKER_INTERRUPT);
     cr_assert_eq(woken[3], 1);
-    cr_assert_eq(workers[3].events, BZS_WORKER_KILL);
+    cr_assert_eq(workers[3].events, BZS_WORKER_INTERRUPT);
 }
 
 /* A worker wakes the others at the end of its iteration, and never wakes itself. */
