@@ -1,8 +1,8 @@
 /* Tests which watches a write has to visit. */
 #include "store/watch.h"
+#include "write/core.h"
 
 #include "db_fixture.h"
-#include "write/core.h"
 
 TestSuite(watch_table, .init = fixture_open, .fini = fixture_close);
 
