@@ -6,7 +6,8 @@
 #include "types/string_buffer.h"
 
 /** Returns the partition of an entry, which exists if the entry is counted or room was reserved for it. */
-static inline struct bzd_partition *partition_of(const struct bzd_shard *shard, bzd_ref ref) {
+static __attribute__((noinline)) struct bzd_partition *partition_of(const struct bzd_shard *shard,
+                                                                    bzd_ref ref) {
     return bzd_shard_partition(shard, bzd_entry_keyspace(bzd_arena_at(shard->arena, ref)));
 }
 

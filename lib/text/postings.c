@@ -27,8 +27,8 @@ static struct bzd_posting_run first_run(const struct bzd_text_node *node) {
 
 /** Returns true if the first key of a child sorts after a key. For a word below 16 bytes it has no branch
  * that depends on the child. */
-static inline bool begins_after(const struct bzd_text_node *node, size_t slot,
-                                const struct bzd_posting_key *key) {
+static __attribute__((noinline)) bool begins_after(const struct bzd_text_node *node, size_t slot,
+                                                   const struct bzd_posting_key *key) {
     const struct summary *child = &summaries_of(node)[slot];
     bool is_after = child->posting > key->posting;
     if (key->word.size >= HEAD_SIZE && child->head[0] == key->head[0] && child->head[1] == key->head[1]) {

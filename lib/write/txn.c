@@ -365,7 +365,7 @@ static bool needs_record(const struct bzd_txn_key *txn_key) {
 }
 
 /** Builds the record for a key's staged change. */
-static struct bzd_record record_of(const struct bzd_txn_key *txn_key) {
+static __attribute__((noinline)) struct bzd_record record_of(const struct bzd_txn_key *txn_key) {
     struct bzd_record record = {.keyspace = txn_key->keyspace, .key = txn_key->key};
     if (txn_key->change == BZD_CHANGE_DEL) {
         record.type = BZD_RECORD_DEL;
