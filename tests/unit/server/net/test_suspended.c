@@ -54,6 +54,17 @@ Test(suspended, wakes_at_the_deadline) {
     expect_reply(client, "", "*-1\r\n+PONG\r\n");
 }
 
+/* A command is retried when the leader changes. */
+Test(suspended, a_retried_read_gets_the_entries_added_meanwhile) {
+    expect_reply(other, "XADD s 1-1 f old\r\n", "$3\r\n1-1\r\n");
+    suspend(client, "XREAD BLOCK 0 STREAMS $ s 5 $\r\n");
+
+    cr_assert(bzs_suspended_retry(loop, &client->session));
+    expect_reply(other, "XADD s 1-2 f v\r\n", "$3\r\n1-2\r\n");
+
+    expect_reply(client, "", "*1\r\n*2\r\n$1\r\ns\r\n*1\r\n*2\r\n$3\r\n1-2\r\n*2\r\n$1\r\nf\r\n$1\r\nv\r\n");
+}
+
 /* A client that was served just before its deadline gets the element, which would otherwise be lost. */
 Test(suspended, keeps_an_element_popped_at_the_last_moment) {
     suspend(client, "BLPOP k 100\r\n");
