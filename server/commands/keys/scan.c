@@ -209,7 +209,14 @@ static bool parse_count(struct bzs_call *call, size_t index, size_t *count_out) 
 bool bzs_scan_begin(struct bzs_scan *scan, struct bzs_call *call, size_t index) {
     *scan = (struct bzs_scan){.cluster = call->server->cluster, .count = 10};
     bzs_reply_init(&scan->found);
-    return parse_cursor(call->argv[index], &scan->cursor) || bzs_refuse(call, "ERR invalid cursor");
+    if (!parse_cursor(call->argv[index], &scan->cursor))
+        return bzs_refuse(call, "ERR invalid cursor");
+    if (call->server->raft_status == NULL)
+        return true;
+    scan->tag.origin = (unsigned)(bzs_hash(&call->server->hash_key, "scan", 4) % BZS_CURSOR_ORIGINS);
+    return bzs_cursor_tag_remove(&scan->tag, &scan->cursor) ||
+           bzs_refuse(call, "ERR invalid cursor: the scan has changed servers too often; start again at 0, "
+                            "and send all steps to one server");
 }
 
 bool bzs_scan_options(struct bzs_scan *scan, struct bzs_call *call, uint32_t type) {
@@ -239,6 +246,8 @@ void bzs_scan_end(struct bzs_scan *scan, struct bzs_call *call, blitzdb_status s
     char cursor[24];
 
     if (bzs_data_succeeded(call, scan->found.failed ? BLITZDB_NO_MEMORY : status)) {
+        if (call->server->raft_status != NULL)
+            scan->cursor = bzs_cursor_tag_add(scan->tag, scan->cursor);
         snprintf(cursor, sizeof(cursor), "%" PRIu64, scan->cursor);
         bzs_reply_array(call->reply, 2);
         bzs_reply_text(call->reply, cursor);

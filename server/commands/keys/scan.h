@@ -9,11 +9,13 @@
 #define BLITZDB_SERVER_SCAN_H
 
 #include "commands/data.h"
+#include "cursors/cursor_tag.h"
 
 /** One step of a scan. */
 struct bzs_scan {
     const struct bzs_cluster *cluster; /**< keys in the slots of other shards are hidden */
     uint64_t cursor;
+    struct bzs_cursor_tag tag; /**< used only by a member of a Raft group */
     size_t count;
     struct bzs_slice pattern; /**< NULL data matches everything */
     struct bzs_slice type;    /**< NULL data matches every type */

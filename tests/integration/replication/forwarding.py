@@ -461,6 +461,38 @@ def a_former_leader_closes_its_writers(options):
         fails(clustered.ask("SET", "a", 3), "MOVED")
 
 
+def scans_survive_a_change_of_leader(options):
+    names = {b"n%d" % number for number in range(2000)}
+    scans = [("SCAN",), ("HSCAN", "h"), ("SSCAN", "s"), ("ZSCAN", "z")]
+    with Group(options.server, *FORWARD) as group:
+        leader = group.leader()
+        pairs = [word for name in names for word in (name, 1)]
+        ask_all(Client(leader), [("MSET", *pairs), ("HSET", "h", *pairs), ("SADD", "s", *names), ("ZADD", "z", *pairs[::-1])])
+        client = Client(leader)
+        halves = [client.ask(*scan, 0, "COUNT", 1000) for scan in scans]
+        readers = {member: Client(member) for member in group.followers()}
+        for reader in readers.values():
+            reader.ask("READONLY")
+            until(lambda: reader.ask("EXISTS", "z") == 1, "the follower has the data")
+        # Two processes have the same tag in one case of thousands.
+        heir = next(member for member, reader in readers.items()
+                    if int(reader.ask("SCAN", 0)[0]) >> 32 != int(halves[0][0]) >> 32)
+
+        cursor = 0
+        for each in client, readers[heir], client:
+            cursor = each.ask("SSCAN", "s", cursor)[0]
+            expect(0 < int(cursor) < 10**14, "Lua can print the cursor")
+        fails(readers[heir].ask("SSCAN", "s", cursor), "ERR invalid cursor: the scan has changed servers too often")
+
+        hand_over(leader, heir)
+        client = Client(heir)
+        for scan, (cursor, found) in zip(scans, halves):
+            while cursor != b"0":
+                cursor, more = client.ask(*scan, cursor, "COUNT", 500)
+                found += more
+            same(names - set(found), set())
+
+
 # ---- Tunnel links ----
 
 OPEN, DATA, CREDIT, PAUSE, PAUSED, RESUME, STATE, HANGUP, CLOSE = range(1, 10)
@@ -604,7 +636,7 @@ def main():
     parser.add_argument("--old", help="the server of release 0.1.1")
     parser.add_argument("cases", nargs="*")
     options = parser.parse_args()
-    cases = [commands, failovers, a_former_leader_closes_its_writers, invalid_links]
+    cases = [commands, failovers, a_former_leader_closes_its_writers, scans_survive_a_change_of_leader, invalid_links]
     cases += [tls] * options.tls + [an_old_leader_redirects] * bool(options.old)
     chosen = [case for case in cases if not options.cases or case.__name__ in options.cases]
     with concurrent.futures.ThreadPoolExecutor(3) as pool:  # The cases mostly wait for elections.

@@ -1,0 +1,48 @@
+/**
+ * @file
+ * @brief Marks the scan cursors of a group member, so that another member does not continue from them.
+ *
+ * Every process has its own hash order. A scan that went on from the same position after a failover or a slot
+ * migration would miss elements, so it restarts instead. The cursor counts the restarts, because a client
+ * that sends each step to another member would otherwise never finish.
+ *
+ *     cursor: | first tag + origin * attempts + restarts | position, 32 bits |
+ *
+ * The number has at most 14 digits, which Lua prints exactly. The origin is random, so one pair of processes
+ * in ::BZS_CURSOR_ORIGINS has the same.
+ */
+#ifndef BLITZDB_SERVER_CURSOR_TAG_H
+#define BLITZDB_SERVER_CURSOR_TAG_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+enum { BZS_CURSOR_FIRST_TAG = 1024, BZS_CURSOR_ORIGINS = 7400, BZS_CURSOR_ATTEMPTS = 3 };
+
+struct bzs_cursor_tag {
+    unsigned origin; /**< identifies this process */
+    unsigned restarts;
+};
+
+/** Returns the cursor for a position. The end of a scan and the cursors of scan_cursors.h get no tag. */
+static inline uint64_t bzs_cursor_tag_add(struct bzs_cursor_tag tag, uint64_t position) {
+    const uint64_t number = BZS_CURSOR_FIRST_TAG + tag.origin * BZS_CURSOR_ATTEMPTS + tag.restarts;
+    return position == 0 || position > UINT32_MAX ? position : number << 32 | position;
+}
+
+/**
+ * Turns a cursor into a position, which is 0 if the cursor is not from `tag->origin`. Returns false if the
+ * scan has restarted too often.
+ */
+static inline bool bzs_cursor_tag_remove(struct bzs_cursor_tag *tag, uint64_t *cursor) {
+    const uint64_t number = (*cursor >> 32) - BZS_CURSOR_FIRST_TAG, origin = number / BZS_CURSOR_ATTEMPTS;
+    if (origin < BZS_CURSOR_ORIGINS) {
+        tag->restarts = (unsigned)(number % BZS_CURSOR_ATTEMPTS) + (origin != tag->origin);
+        *cursor = origin == tag->origin ? (uint32_t)*cursor : 0;
+    } else if (*cursor <= UINT32_MAX) { /* Single servers and older members add no tag. */
+        *cursor = 0;
+    }
+    return tag->restarts < BZS_CURSOR_ATTEMPTS;
+}
+
+#endif
