@@ -246,6 +246,13 @@ struct bzs_peer *bzs_session_peer(struct bzs_session *session) {
     return peer;
 }
 
+void bzs_session_interrupt(struct bzs_session *session) {
+    if (!session->is_registered)
+        return;
+    bzs_link_append(&session->worker->interrupted, &session->interrupted);
+    bzs_worker_notify(session->worker, BZS_WORKER_INTERRUPT);
+}
+
 void bzs_session_kill(struct bzs_session *session, const struct bzs_session *own) {
     if (session == own) {
         session->close_when_sent = true;

@@ -266,16 +266,16 @@ static inline const char *bzs_session_local_address(const struct bzs_session *se
 /** Appends the line of CLIENT LIST and CLIENT INFO, with its line end, to `line_out`. */
 void bzs_session_describe(const struct bzs_session *session, int64_t tick_ms, struct bzs_reply *line_out);
 
-/* ---- The registry (session_registry.c). The first four functions need the worker's `sessions_mutex`. ----
- */
+/** Asks the worker to look at a killed or unblocked session. The caller holds its `sessions_mutex`. */
+void bzs_session_interrupt(struct bzs_session *session);
+
+/* ---- The registry (session_registry.c). The first three functions need `sessions_mutex`. ---- */
 
 /** Makes room for one more session. Returns false if the worker is stopping or there is no memory. */
 bool bzs_sessions_reserve(struct bzs_worker *worker);
 /** Adds a session after bzs_sessions_reserve() has succeeded. */
 void bzs_sessions_add(struct bzs_worker *worker, struct bzs_session *session);
 void bzs_sessions_remove(struct bzs_worker *worker, struct bzs_session *session);
-/** Asks the worker to look at a session that has been killed or unblocked. */
-void bzs_session_interrupt(struct bzs_session *session);
 
 /** A callback that is called for each session. */
 typedef void bzs_session_visitor(void *user, struct bzs_session *session);

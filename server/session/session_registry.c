@@ -63,13 +63,6 @@ void bzs_sessions_with_id(struct bzs_server *server, uint64_t id, bzs_session_vi
     pthread_rwlock_unlock(&server->session_moves);
 }
 
-void bzs_session_interrupt(struct bzs_session *session) {
-    if (!session->is_registered)
-        return;
-    bzs_link_append(&session->worker->interrupted, &session->interrupted);
-    bzs_worker_notify(session->worker, BZS_WORKER_INTERRUPT);
-}
-
 void bzs_sessions_take_interrupted(struct bzs_worker *worker, bzs_session_visitor *visit, void *user) {
     pthread_mutex_lock(&worker->sessions_mutex);
     while (!bzs_link_is_alone(&worker->interrupted)) {
