@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <unistd.h>
 
 #include "base/decimal.h"
@@ -144,11 +145,20 @@ static ssize_t read_input(void *user, char *buffer, size_t size) {
     return bzt_interrupted() ? -1 : got;
 }
 
+static bool begins_transaction(const struct bzs_line *line) {
+    enum { NAME_SIZE = sizeof("multi") - 1 };
+    size_t at = 0;
+    while (at < line->size && (line->text[at] == ' ' || line->text[at] == '\t'))
+        at++;
+    return line->size - at >= NAME_SIZE && (strncasecmp(line->text + at, "multi", NAME_SIZE) == 0 ||
+                                            strncasecmp(line->text + at, "watch", NAME_SIZE) == 0);
+}
+
 static enum cli_result run_line(struct cli_session *session, const struct bzs_line *line, size_t number) {
     struct cli_words words;
     if (!cli_words_split(&words, line->text, line->size)) {
         fprintf(session->out, "Invalid argument(s): the quotes are not balanced in line %zu\n", number);
-        if (!session->in_multi)
+        if (!session->in_multi && !session->is_watching && !begins_transaction(line))
             return CLI_RAN_INTO_ERROR;
         fprintf(stderr,
                 "Error: line %zu is invalid, so its transaction and the rest of the input did not run\n",

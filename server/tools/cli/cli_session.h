@@ -39,7 +39,7 @@ struct cli_session {
 enum cli_result {
     CLI_RAN,
     CLI_RAN_INTO_ERROR, /**< the server answered with an error */
-    CLI_FAILED,         /**< the session cannot go on; the reason was said on standard error */
+    CLI_FAILED,         /**< the session cannot go on; the reason was printed on standard error */
     CLI_INTERRUPTED,
     CLI_QUIT,
 };

@@ -197,7 +197,8 @@ def check_statuses(cli, server):
     expect(cli.run("exists", "after") == "0\n", "-e ends at the error")
     expect(cli.run(input=b"exit\nping\n") == "", "nothing runs after exit")
     expect("balanced" in cli.run(input=b'get "a\n'), "quotes")
-    cli.run(input=b'multi\nset half 1\nset other "1\nexec\n', status=FAILED)
+    for beginning in b'multi\nset other "1', b' WATCH "a\nmulti', b'multi "':
+        cli.run(input=beginning + b"\nset half 1\nexec\n", status=FAILED)
     expect(cli.run("exists", "half") == "0\n", "a transaction with an invalid line does not run")
     expect(cli.run("-r", 3, "-i", 0.01, "incr", "repeated") == "1\n2\n3\n", "-r")
     expect("Usage" in cli.run("--help") and cli.run("--version").startswith("blitzdb-cli "), "help and version")
