@@ -8,8 +8,9 @@
  *
  *     cursor: | first tag + origin * attempts + restarts | position, 32 bits |
  *
- * The number has at most 14 digits, which Lua prints exactly. The origin is random, so one pair of processes
- * in ::BZS_CURSOR_ORIGINS has the same.
+ * The number has at most 14 digits, which Lua prints exactly. The origin is random. Two processes have the
+ * same origin with a probability of 1 in ::BZS_CURSOR_ORIGINS, and a scan that moves between them can miss
+ * elements.
  */
 #ifndef BLITZDB_SERVER_CURSOR_TAG_H
 #define BLITZDB_SERVER_CURSOR_TAG_H
@@ -30,13 +31,17 @@ static inline uint64_t bzs_cursor_tag_add(struct bzs_cursor_tag tag, uint64_t po
     return position == 0 || position > UINT32_MAX ? position : number << 32 | position;
 }
 
+static inline bool bzs_cursor_has_tag(uint64_t cursor) {
+    return ((cursor >> 32) - BZS_CURSOR_FIRST_TAG) / BZS_CURSOR_ATTEMPTS < BZS_CURSOR_ORIGINS;
+}
+
 /**
- * Turns a cursor into a position, which is 0 if the cursor is not from `tag->origin`. Returns false if the
- * scan has restarted too often.
+ * Turns a cursor into a position, which is 0 if another process has made the cursor. The cursors of
+ * scan_cursors.h stay unchanged. Returns false if the scan has restarted too often.
  */
 static inline bool bzs_cursor_tag_remove(struct bzs_cursor_tag *tag, uint64_t *cursor) {
     const uint64_t number = (*cursor >> 32) - BZS_CURSOR_FIRST_TAG, origin = number / BZS_CURSOR_ATTEMPTS;
-    if (origin < BZS_CURSOR_ORIGINS) {
+    if (bzs_cursor_has_tag(*cursor)) {
         tag->restarts = (unsigned)(number % BZS_CURSOR_ATTEMPTS) + (origin != tag->origin);
         *cursor = origin == tag->origin ? (uint32_t)*cursor : 0;
     } else if (*cursor <= UINT32_MAX) { /* Single servers and older members add no tag. */

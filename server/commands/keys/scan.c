@@ -211,8 +211,10 @@ bool bzs_scan_begin(struct bzs_scan *scan, struct bzs_call *call, size_t index) 
     bzs_reply_init(&scan->found);
     if (!parse_cursor(call->argv[index], &scan->cursor))
         return bzs_refuse(call, "ERR invalid cursor");
-    if (call->server->raft_status == NULL)
+    if (call->server->raft_status == NULL) {
+        scan->cursor = bzs_cursor_has_tag(scan->cursor) ? 0 : scan->cursor;
         return true;
+    }
     scan->tag.origin = (unsigned)(bzs_hash(&call->server->hash_key, "scan", 4) % BZS_CURSOR_ORIGINS);
     return bzs_cursor_tag_remove(&scan->tag, &scan->cursor) ||
            bzs_refuse(call, "ERR invalid cursor: the scan has changed servers too often; start again at 0, "

@@ -34,6 +34,11 @@ def case_expired_fields_are_told(server, client):
     check(client, "EXISTS h", 0)
 
 
+def case_a_cursor_of_a_group_member_restarts_the_scan(_, client):
+    client.ask("SADD", "s", *["m%d" % number for number in range(MANY)])
+    check(client, "SSCAN s %d" % (2000 << 32 | 1 << 31), client.ask("SSCAN", "s", 0))
+
+
 def case_endless_reply(server, client):
     """An endless reply stops at the output limit. Without a limit, it stops at once if it could never fit."""
     client.ask("SADD", "s", "member")
