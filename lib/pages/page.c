@@ -74,7 +74,7 @@ uint64_t bzd_page_bytes_with(const struct bzd_page *page, unsigned index, unsign
 }
 
 unsigned bzd_page_count_blobs(const struct bzd_page *page) {
-    /* Only the size byte of a blob differs from the size of its body. */
+    /* Each blob makes the sum of the size bytes exceed the bodies by the same amount. */
     const size_t bodies = (size_t)(page->bytes + page->head.size - bzd_page_bodies(page));
     return (unsigned)(sum_of(bzd_page_sizes(page), page->head.count) - bodies) /
            (BZD_BLOB_MARK - BZD_STUB_SIZE);

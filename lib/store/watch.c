@@ -24,7 +24,8 @@ static struct bzd_watch **bucket_of(struct bzd_watchers *watchers, uint64_t hash
     return &watchers->buckets[hash & (watchers->bucket_count - 1)];
 }
 
-/** Returns true if no later write concerns a watch. A watch with an alarm may be reset. */
+/** Returns true if no later write concerns a watch. A watch with an alarm may be reset, so it is never spent.
+ */
 static bool is_spent(const struct bzd_watch *watch) {
     return watch->alarm == NULL && atomic_load_explicit(&watch->changed, memory_order_relaxed);
 }

@@ -336,7 +336,7 @@ blitzdb_status bzd_sorted_set_begin_change(struct bzd_tree *trees, const blitzdb
         status = bzd_tree_insert(&trees[MEMBERS], &place, &item);
     if (status != BLITZDB_OK)
         return status;
-    /* A tie may have moved the page of the index item, which can then be replaced but not read. */
+    /* prepare_tie() may have moved the index page. put_index_item() does not read the old page. */
     status = is_tied ? put_index_item(trees, member, true, found)
                      : rescore_index_item(trees, member, &found->places[NAME_INDEX]);
     if (status != BLITZDB_OK)

@@ -269,7 +269,7 @@ void bzs_session_describe(const struct bzs_session *session, int64_t tick_ms, st
 /** Asks the worker to look at a killed or unblocked session. The caller holds its `sessions_mutex`. */
 void bzs_session_interrupt(struct bzs_session *session);
 
-/* ---- The registry (session_registry.c). The first three functions need `sessions_mutex`. ---- */
+/* ---- The registry (session_registry.c). Reserving, adding and removing need `sessions_mutex`. ---- */
 
 /** Makes room for one more session. Returns false if the worker is stopping or there is no memory. */
 bool bzs_sessions_reserve(struct bzs_worker *worker);
