@@ -11,15 +11,15 @@
 enum { STEPS_MAX = 1024, TERMS_MAX = 1024 };
 
 struct aggregation {
-    struct bzd_scratch scratch; /* the first member, so that its callbacks find the others */
-    void *block;                /* the scratch memory, which each row uses again */
+    struct bzd_scratch scratch; /* must be first: its callbacks cast it to this struct */
+    void *block;                /* the scratch memory, which is reused for each row */
     size_t block_size;
     struct bzd_stage_plan plan;
     struct bzd_json_values json;
     blitzdb_row_fn fn;
     void *user;
     uint64_t returned;
-    bool counts; /* the total is wanted */
+    bool counts; /* the caller wants the total */
     struct bzd_execution execution;
 };
 
@@ -43,7 +43,7 @@ static void begin_row(struct aggregation *self) {
 
 /* -- The result -------------------------------------------------------------------------------------- */
 
-/** Gives the text to a number that an expression has computed, or to each such number in a list. */
+/** Formats the text of a number that an expression has computed, or of each such number in a list. */
 static void add_texts(blitzdb_datum *value, struct bzd_scratch *scratch) {
     bzd_operand_add_text(value, scratch);
     blitzdb_datum *items =
@@ -99,7 +99,9 @@ static bool return_row(struct aggregation *self) {
 
 /* -- The stages -------------------------------------------------------------------------------------- */
 
-/** Passes the row in flight to the stages from `first` on. Returns false if they want no more rows. */
+/**
+ * Passes the current row through the stages from index `first` on. Returns false if no more rows are needed.
+ */
 static bool push_row(struct aggregation *self, size_t first) {
     struct bzd_execution *execution = &self->execution;
     const struct bzd_stage_plan *plan = &self->plan;
@@ -157,7 +159,7 @@ static int take_row(void *user, const blitzdb_row *row) {
         } else if (property->origin == BZD_FROM_COLUMN) {
             *value = row->columns[property->position];
             if (value->kind == BLITZDB_DATUM_NONE)
-                *value = blitzdb_datum_none(); /* A malformed field comes with its text. */
+                *value = blitzdb_datum_none(); /* Drops the text of a malformed field. */
             if (value->kind == BLITZDB_DATUM_BYTES && execution->view.declared->type == BLITZDB_TYPE_STRING &&
                 property->field != NULL && property->field->is.kind == BLITZDB_FIELD_POINT)
                 write_point(value, &self->scratch);

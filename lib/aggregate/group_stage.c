@@ -48,7 +48,9 @@ static struct group *find_group(const struct bzd_stage *stage, struct bzd_execut
     return group;
 }
 
-/** Chooses each element of the keys from term `first` on in turn, and adds the row to every resulting group.
+/**
+ * Adds the input row to its groups. A key that is a list puts the row into one group for each element, so
+ * this function recurses over the key terms from index `first` on to visit every combination.
  */
 static void add_to_groups(const struct bzd_stage *stage, struct bzd_execution *execution, size_t first,
                           uint64_t hash) {
@@ -70,7 +72,7 @@ static void add_to_groups(const struct bzd_stage *stage, struct bzd_execution *e
     const blitzdb_datum *elements = is_list ? value->bytes.data : value;
     const int64_t count = is_list ? value->integer : 1;
     blitzdb_datum *key = &stage->output->values[first];
-    /* An empty list belongs to the group of null. */
+    /* An empty list is grouped like a null value. */
     for (int64_t i = 0; (i == 0 || i < count) && bzd_execution_step(execution, 1); i++) {
         *key = i < count && elements[i].kind != BLITZDB_DATUM_NONE ? elements[i] : blitzdb_datum_none();
         add_to_groups(stage, execution, first + 1, bzd_reducer_hash(execution, hash, key));

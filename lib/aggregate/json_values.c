@@ -11,7 +11,7 @@ static bool keep_value(struct bzd_json_values *values, blitzdb_datum *item) {
     return bzd_execution_step(values->execution, 1);
 }
 
-/** Returns false if the query has failed. */
+/** Appends a JSON value to the list. Returns false if the query has failed. */
 static bool add_value(struct bzd_json_values *values, const struct bzd_json_node *node) {
     if (values->count == values->capacity) {
         blitzdb_datum *grown = bzd_scratch_alloc(values->scratch, (2 * values->count + 4) * sizeof *grown);

@@ -10,7 +10,7 @@
 #include "expression/operand.h"
 #include "query/execution.h"
 
-/** The caller sets the first two members and zeroes the others, once for a query. */
+/** The state of the reader. Once per query, the caller sets the first two members and zeroes the others. */
 struct bzd_json_values {
     struct bzd_execution *execution;
     struct bzd_scratch *scratch;

@@ -17,7 +17,10 @@ uint64_t bzd_reducer_hash(const struct bzd_execution *execution, uint64_t hash, 
            BZD_CODE_SIGN;
 }
 
-/** Returns the item of the reducer's array at `index`, which is at most the number of its items. */
+/**
+ * Returns the address of item `index` in the reducer's array, and grows the array if that item is just past
+ * its end. Returns NULL if the query has failed.
+ */
 static void *item_at(struct bzd_reducer *reducer, struct bzd_execution *execution, size_t index,
                      size_t size) {
     if (index * size == reducer->buffer.size) {
@@ -31,12 +34,15 @@ static void *item_at(struct bzd_reducer *reducer, struct bzd_execution *executio
     return (char *)reducer->buffer.data + index * size;
 }
 
-/** Returns a copy of the value if the reducer has not seen it before. */
+/**
+ * Records and returns a copy of the value if the reducer has not seen it before. Otherwise it returns NULL.
+ */
 static const blitzdb_datum *add_distinct(const struct bzd_reducer *reducer, struct bzd_reducers *all,
                                          const blitzdb_datum *value) {
     if (!bzd_lookup_table_reserve(&all->distinct, all->execution, 1))
         return NULL;
-    /* Equal values of two reducers have different hashes, because this step is a bijection. */
+    /* All reducers share the table. The mix is a bijection, so the same value has a different hash in each
+     * reducer, and an entry need not record its reducer. */
     const uint64_t hash =
         bzd_lookup_table_mix(bzd_reducer_hash(all->execution, 0, value) ^ (uintptr_t)reducer);
     for (uint64_t at = hash;;) {
@@ -79,7 +85,7 @@ static void add_real(struct bzd_reducer *reducer, struct bzd_execution *executio
     if (kind == BLITZDB_REDUCE_SUM || kind == BLITZDB_REDUCE_AVG) {
         reducer->number += number;
     } else if (kind == BLITZDB_REDUCE_STDDEV) {
-        /* Welford's method does not subtract large sums from each other. */
+        /* This is Welford's method, which avoids the loss of precision from subtracting large sums. */
         const double deviation = number - reducer->number;
         reducer->number += deviation / (double)reducer->count;
         reducer->squares += deviation * (number - reducer->number);
@@ -92,7 +98,7 @@ static void add_real(struct bzd_reducer *reducer, struct bzd_execution *executio
     }
 }
 
-/** A row whose `by` is null comes last in both directions. */
+/** Updates FIRST_VALUE. A row whose `by` value is null sorts last, in ascending and in descending order. */
 static void add_first(struct bzd_reducer *reducer, struct bzd_execution *execution,
                       const blitzdb_step_term *term, const blitzdb_datum *value, const blitzdb_datum *by) {
     const blitzdb_datum *best = reducer->buffer.data;
@@ -124,7 +130,10 @@ void bzd_reducer_add(struct bzd_reducer *reducer, struct bzd_reducers *all, cons
     }
 }
 
-/** Finds the code of the wanted rank bit by bit, which takes linear time for any input. */
+/**
+ * Finds the quantile without sorting. It determines the order-preserving 64-bit code of the result one bit
+ * per pass over the values, which takes linear time for any input.
+ */
 static double quantile_of(const struct bzd_reducer *reducer, struct bzd_execution *execution,
                           double quantile) {
     const uint64_t *codes = reducer->buffer.data;

@@ -20,8 +20,9 @@ struct bzd_reducer {
     uint64_t count;
     double number;  /**< the sum, the minimum or the maximum; for STDDEV, the mean */
     double squares; /**< the sum of the squared deviations from the mean */
-    /** an array of codes for QUANTILE or of values for a list; a saved row for FIRST_VALUE and for a group
-     * key */
+    /**
+     * The array of QUANTILE's codes or of a list's values, or the saved row of FIRST_VALUE or a group key.
+     */
     blitzdb_bytes buffer;
 };
 

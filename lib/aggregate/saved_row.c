@@ -2,7 +2,10 @@
 
 #include <blitzdb/aggregate.h>
 
-/** Copies the values to offset `at` of `memory`, and returns their end. With NULL, it only measures them. */
+/**
+ * Copies the values to offset `at` of `memory`, and returns the offset after the copy. If `memory` is NULL,
+ * it only computes that offset.
+ */
 static uint64_t copy_values(uint8_t *memory, uint64_t at, const blitzdb_datum *values, size_t count) {
     blitzdb_datum *copies = memory != NULL ? (blitzdb_datum *)(void *)(memory + at) : NULL;
     at += count * sizeof *values;
@@ -27,7 +30,8 @@ const blitzdb_datum *bzd_saved_row_store(blitzdb_bytes *buffer, struct bzd_execu
                                          const blitzdb_datum *values, size_t count) {
     const uint64_t size = copy_values(NULL, 0, values, count);
     if (size > buffer->size) {
-        /* A buffer that grows by a constant factor wastes only a constant share of the arena. */
+        /* The arena does not free outgrown buffers. Growing by a constant factor keeps that waste
+         * proportional to the final size. */
         const size_t capacity = size < SIZE_MAX / 2 ? (size_t)size + buffer->size / 2 : SIZE_MAX;
         *buffer = (blitzdb_bytes){bzd_execution_alloc(execution, capacity, 1), capacity};
     }

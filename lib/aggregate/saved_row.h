@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Copies values, with their strings and lists, so that they outlive the row that is in flight.
+ * @brief Copies values, with their strings and lists, so that they outlive the current row.
  */
 #ifndef BZD_SAVED_ROW_H
 #define BZD_SAVED_ROW_H
@@ -8,8 +8,9 @@
 #include "query/execution.h"
 
 /**
- * Copies the values into a buffer, which begins with them afterwards. The buffer starts zeroed, and is
- * replaced only if it is too small. Returns the copy, or NULL if the query has failed.
+ * Copies the values to the start of a buffer, followed by their strings and lists. `*buffer` must be zeroed
+ * before its first use, and is replaced only if it is too small. Returns the copy, or NULL if the query has
+ * failed.
  */
 const blitzdb_datum *bzd_saved_row_store(blitzdb_bytes *buffer, struct bzd_execution *execution,
                                          const blitzdb_datum *values, size_t count);

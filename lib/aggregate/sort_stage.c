@@ -6,8 +6,9 @@
 #include "query/top_n.h"
 
 /**
- * The sort keys are the terms, the identity of the row, and the number of the row. The last one is unique.
- * Its `bytes` are not compared, and are the buffer in which the row is saved.
+ * The sort keys are the terms of the step, then the row's key or group keys, and finally the row's sequence
+ * number, which is unique. The `bytes` member of that last sort key is not compared, so it is used to hold
+ * the buffer of the saved row.
  */
 struct sorting {
     struct bzd_top_n top;
@@ -38,7 +39,7 @@ void bzd_sort_stage_init(struct bzd_stage *stage, struct bzd_execution *executio
     stage->state = sorting;
 }
 
-/** A list is sorted by its first element, and NaN like null. */
+/** Sets the sort keys of a row. A list is sorted by its first element, and NaN is sorted like null. */
 static void set_keys(const struct sorting *sorting, struct bzd_top_n_row *row, const blitzdb_datum *values) {
     for (size_t i = 0; i + 1 < sorting->top.sort_key_count; i++) {
         const blitzdb_datum *value = &values[sorting->keys[i].column];

@@ -4,9 +4,9 @@
  *
  *     query -> APPLY, FILTER, LIMIT ... -> GROUP or SORT -> APPLY, FILTER, LIMIT ... -> callback
  *
- * One row is in flight at a time. It is held in the schema that the stages share until the next GROUP, and
- * its strings are valid only until the next row. GROUP and SORT save what they need, and release their rows
- * when their input has ended. All memory comes from the arena of the query's execution.
+ * The stages process one row at a time. The current row is stored in a schema, which all stages up to the
+ * next GROUP share, and its strings are valid only until the next row. GROUP and SORT copy what they need,
+ * and emit their rows when their input has ended. All memory comes from the arena of the query's execution.
  */
 #ifndef BZD_STAGE_H
 #define BZD_STAGE_H
@@ -14,7 +14,10 @@
 #include "expression/evaluation.h"
 #include "query/execution.h"
 
-/** The rows of keys have two slots before the 128 properties: the key, and the fields of a whole hash. */
+/**
+ * Before the first GROUP, each row represents a key. Such a row has two fixed slots before its 128
+ * properties: one for the key, and one for the list of all fields of a hash.
+ */
 enum { BZD_SLOT_KEY, BZD_SLOT_HASH, BZD_SLOTS_MAX = 130 };
 
 /** Where the value of a property comes from. */
@@ -30,15 +33,15 @@ enum bzd_provenance {
 struct bzd_property {
     const char *name; /**< NULL if the property is not returned */
     blitzdb_column column;
-    const struct bzd_field *field; /**< the field whose values it has, if that is known */
+    const struct bzd_field *field; /**< the index field that its values come from, if known */
     uint16_t since;                /**< the first step that can read it */
     uint8_t origin;                /**< ::bzd_provenance */
-    uint8_t position;              /**< the number of its column in the query */
+    uint8_t position;              /**< the index of its column in the query */
     bool is_read;                  /**< a step reads it */
     bool is_identity;              /**< it is the key, or part of what the rows are grouped by */
 };
 
-/** The properties of the rows before the first GROUP or after a GROUP, and the row that is in flight. */
+/** The properties of the rows before the first GROUP or after a GROUP, and the values of the current row. */
 struct bzd_schema {
     size_t count;
     struct bzd_property properties[BZD_SLOTS_MAX];
@@ -47,14 +50,16 @@ struct bzd_schema {
 
 struct bzd_stage {
     const blitzdb_step *step;
-    uint32_t kind; /**< the kind of the step, or 0 if the query does its work */
+    uint32_t kind; /**< the kind of the step, or 0 if the query executes the step */
     struct bzd_schema *input, *output;
-    /** The slots that the stage reads: one for each property of the expression, or two for each term, which
-     * are those of `source` and `by`. */
+    /**
+     * The slots that the stage reads. An expression has one slot for each of its properties. GROUP and SORT
+     * have two slots for each term, which hold its `source` and its `by`.
+     */
     uint8_t *slots;
     uint8_t target; /**< the slot that APPLY sets */
     struct bzd_expression *expression;
-    uint64_t received; /**< the number of rows so far */
+    uint64_t received; /**< the number of input rows so far */
     uint64_t wanted;   /**< the number of rows that SORT has to keep */
     void *state;       /**< the rows that GROUP or SORT holds */
 };

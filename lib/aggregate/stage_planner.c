@@ -63,7 +63,10 @@ static const struct bzd_field *find_field(const struct planning *planning, const
     return field;
 }
 
-/** Adds a property to the rows of keys. If it keeps the name of its source, earlier steps can read it too. */
+/**
+ * Adds a property to the rows before the first GROUP. If the property has the same name as its source,
+ * earlier steps can read it too.
+ */
 static struct bzd_property *load(struct planning *planning, const char *name, const char *source) {
     const struct bzd_field *field = find_field(planning, source);
     blitzdb_column column = {field != NULL ? field->is.name : source, BLITZDB_COLUMN_FIELD, 0};
@@ -89,7 +92,7 @@ static struct bzd_property *load(struct planning *planning, const char *name, co
     return property;
 }
 
-/** Returns a hidden property that reads the values of a JSON field in another way than its column. */
+/** Returns a hidden property that holds the first value or all values at a JSON path, as `origin` says. */
 static struct bzd_property *read_json(struct planning *planning, const char *path,
                                       enum bzd_provenance origin) {
     struct bzd_schema *keys = planning->keys;
@@ -110,7 +113,7 @@ static struct bzd_property *read_json(struct planning *planning, const char *pat
  * the step reads a JSON field. */
 static uint8_t resolve(struct planning *planning, const char *name, enum bzd_provenance origin) {
     if (origin == BZD_FROM_COLUMN && (planning->execution->query.flags & BLITZDB_QUERY_ALL_MATCHES) != 0)
-        origin = BZD_FROM_JSON_FIRST; /* The column is the text of an array. */
+        origin = BZD_FROM_JSON_FIRST; /* The column would hold all matches as the text of an array. */
     const bool is_json = planning->type == BLITZDB_TYPE_JSON;
     struct bzd_property *property = find_property(planning, name);
     if (property == NULL && planning->schema == planning->keys &&
@@ -133,7 +136,7 @@ static const char *name_of(const blitzdb_step_term *term) {
     return term->name != NULL ? term->name : term->source;
 }
 
-/** Adds what the LOAD steps, the distance and the score contribute to the rows of keys. */
+/** Adds the properties for the LOAD steps, the distance and the score to the rows before the first GROUP. */
 static void plan_loads(struct planning *planning) {
     const blitzdb_pipeline *pipeline = planning->pipeline;
     const blitzdb_index *index = planning->execution->view.declared;
@@ -228,7 +231,8 @@ static void plan_groups(struct planning *planning, struct bzd_stage *stage) {
         if (term->reducer == BLITZDB_REDUCE_RANDOM_SAMPLE &&
             !(term->argument >= 0 && term->argument <= SAMPLE_MAX))
             refuse(planning, term->source, "needs a RANDOM_SAMPLE size from 0 to 1000");
-        /* These terms return values of their source, which keep its sort order and its number format. */
+        /* These terms return values of their source, so the result keeps the source's sort order and number
+         * format. */
         const bool passes = term->reducer == BLITZDB_REDUCE_NONE || term->reducer >= BLITZDB_REDUCE_TOLIST;
         const bool is_computed =
             term->reducer == BLITZDB_REDUCE_STDDEV || (passes && source->origin == BZD_FROM_EXPRESSION);
@@ -315,8 +319,10 @@ static bool push_down_sort(const struct bzd_stage *stage) {
     return true;
 }
 
-/** Gives the leading steps to the query. An APPLY changes no order and no count, so SORT and LIMIT can pass
- * it. */
+/**
+ * Pushes the leading steps down into the query. An APPLY changes neither the order nor the number of rows, so
+ * a SORT or LIMIT can be moved before it.
+ */
 static void push_down(struct bzd_stage_plan *plan, blitzdb_query *query) {
     uint32_t earliest = BLITZDB_STEP_GROUP; /* The query groups, sorts and limits in this order. */
     for (size_t i = 0; i < plan->stage_count; i++) {
@@ -345,7 +351,7 @@ static void plan_columns(const struct planning *planning, const struct bzd_stage
     for (size_t i = 0; columns != NULL && i < plan->source->count; i++) {
         struct bzd_property *property = &plan->source->properties[i];
         if (property->origin == BZD_FROM_COLUMN && !property->is_read && plan->result != plan->source)
-            property->origin = BZD_FROM_STAGE; /* A GROUP drops it unread. */
+            property->origin = BZD_FROM_STAGE; /* No step reads it before a GROUP drops it. */
         if (property->origin != BZD_FROM_COLUMN)
             continue;
         property->position = (uint8_t)query->column_count;
@@ -356,7 +362,10 @@ static void plan_columns(const struct planning *planning, const struct bzd_stage
         query->flags |= BLITZDB_QUERY_WHOLE_HASH;
 }
 
-/** A name is returned in the place where it first occurred, with its newest value. */
+/**
+ * Chooses the returned properties. If several have the same name, the result has the value of the newest at
+ * the position of the oldest.
+ */
 static void plan_result(const struct planning *planning, struct bzd_stage_plan *plan) {
     for (size_t i = 0; i < plan->result->count; i++) {
         const struct bzd_property *newest = find_property(planning, plan->result->properties[i].name);

@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Turns the steps of a pipeline into stages, and gives the query as much of their work as it can do.
+ * @brief Turns the steps of a pipeline into stages, and pushes as many steps as possible down into the query.
  *
  * The query takes over a leading GROUP with simple reducers on stored fields, then a SORT by its columns, and
  * then a LIMIT. A pipeline of only these steps is therefore as fast as the query.
@@ -15,7 +15,10 @@ struct bzd_stage_plan {
     struct bzd_schema *result;
     struct bzd_stage *stages; /**< one for each step */
     size_t stage_count;
-    /** The stage whose input is the total. It is `stage_count` if the total is the number of result rows. */
+    /**
+     * The index of the stage whose input rows are counted for the total, or `stage_count` if the result rows
+     * are counted.
+     */
     size_t counting;
     bool is_empty;                   /**< the query has taken over a LIMIT of 0 rows */
     uint8_t returned[BZD_SLOTS_MAX]; /**< the slots of the result that have a name */
