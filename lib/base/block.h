@@ -65,12 +65,15 @@ BZD_WITH_AES static inline unsigned bzd_block_matches(bzd_block block, const voi
     return (unsigned)_mm_movemask_epi8(_mm_cmpeq_epi8(block, bzd_block_load_aligned(aligned)));
 }
 
-/** Loads one byte into a vector. It is assembly because compilers would merge such loads into a wide one. */
+/**
+ * Loads one byte into a vector. It uses assembly because compilers would merge several such loads into one
+ * wide load.
+ */
 #define BZD_BLOCK_INSERT(block, from, place)                                                                 \
     __asm__("pinsrb %2, %1, %0" : "+x"(block) : "m"(*(from)), "i"(place))
 
 #elif defined(__aarch64__) && defined(__linux__) && defined(__GNUC__) && !defined(__clang__)
-/* clang names the feature otherwise and has not been tried: there it is SipHash. */
+/* clang has a different name for this target feature and is untested here, so clang builds use SipHash. */
 #define BZD_HAS_BLOCKS 1
 #define BZD_WITH_AES __attribute__((target("+crypto")))
 #include <arm_neon.h>

@@ -1,10 +1,10 @@
 /**
  * @file
- * @brief Little-endian integers and varints, written to and read from byte strings with bounds checked.
+ * @brief Encodes and decodes little-endian integers and varints.
  *
- * Encoders write to memory the caller has sized; the cursor reads bytes that may be damaged: once it would
- * pass the end it is `failed`, answers zeros, and stays so. A varint is LEB128: seven bits a byte, lowest
- * first.
+ * The encoders do not check bounds, so the caller must provide enough memory. The cursor reads bytes that may
+ * be damaged. If a read would pass the end, the cursor sets `failed`, and that read and all later ones return
+ * zeros. A varint is LEB128: it has seven bits in each byte, with the lowest bits first.
  */
 #ifndef BZD_CODEC_H
 #define BZD_CODEC_H
@@ -15,7 +15,7 @@
 
 #include "base/bytes.h"
 
-/** Longest encoding of a varint. */
+/** The maximum size of a varint in bytes. */
 enum { BZD_VARINT_MAX = 10 };
 
 /** Converts a number between little-endian and the processor's byte order. */
@@ -25,8 +25,9 @@ enum { BZD_VARINT_MAX = 10 };
 #define BZD_LITTLE_ENDIAN(bits, number) __builtin_bswap##bits(number)
 #endif
 
-/* Numbers of a fixed width need no alignment. Each memcpy() becomes one instruction, even in code that is
- * optimized for size. The bzd_put functions return the address after the number. */
+/* These functions load and store fixed-width numbers at addresses that need not be aligned. Each memcpy()
+ * becomes one instruction, even in code that is optimized for size. The bzd_put functions return the address
+ * after the number. */
 static inline uint16_t bzd_load_u16(const uint8_t *from) {
     uint16_t number;
     memcpy(&number, from, sizeof number);
@@ -79,14 +80,14 @@ static inline double bzd_double_of_bits(uint64_t bits) {
     return number;
 }
 
-/** Writes 1 to 10 bytes; returns the address behind them. */
+/** Writes a varint of 1 to 10 bytes, and returns the address after it. */
 uint8_t *bzd_put_varint(uint8_t *to, uint64_t number);
-/** Bytes bzd_put_varint() would write. */
+/** Returns the number of bytes that bzd_put_varint() would write. */
 size_t bzd_varint_size(uint64_t number);
 /** Writes the size of a byte string as a varint, followed by its bytes. */
 uint8_t *bzd_put_sized(uint8_t *to, struct bzd_slice bytes);
 
-/** Reads forward through foreign bytes. */
+/** A cursor reads untrusted bytes sequentially and checks their bounds. */
 struct bzd_cursor {
     const uint8_t *at;
     const uint8_t *end;
@@ -95,13 +96,16 @@ struct bzd_cursor {
 
 struct bzd_cursor bzd_cursor_over(struct bzd_slice bytes);
 uint8_t bzd_cursor_u8(struct bzd_cursor *cursor);
-/** Refuses more than 10 bytes and bits beyond 64. */
+/** Reads a varint. The cursor fails if the varint has more than 10 bytes or does not fit in 64 bits. */
 uint64_t bzd_cursor_varint(struct bzd_cursor *cursor);
-/** The next `size` bytes, borrowed; empty if there are not so many. */
+/**
+ * Returns the next `size` bytes without copying them. If fewer remain, the cursor fails and the result is
+ * empty.
+ */
 struct bzd_slice bzd_cursor_bytes(struct bzd_cursor *cursor, uint64_t size);
 /** Reads a size and then that many bytes. The cursor fails if the size is greater than `most`. */
 struct bzd_slice bzd_cursor_sized(struct bzd_cursor *cursor, uint64_t most);
-/** Bytes left. */
+/** Returns the number of unread bytes. */
 size_t bzd_cursor_left(const struct bzd_cursor *cursor);
 
 /**

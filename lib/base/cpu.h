@@ -3,7 +3,7 @@
  * @brief Tests at run time whether an x86-64 processor has an instruction set.
  *
  * glibc has examined the processor before the library is loaded, so its result is used where it is available.
- * The compiler's built-in test links 5 KB of code that examines the processor again.
+ * The compiler's built-in test would link 5 KB of code that examines the processor again.
  */
 #ifndef BZD_CPU_H
 #define BZD_CPU_H

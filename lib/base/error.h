@@ -1,6 +1,6 @@
 /**
  * @file
- * @brief Writes error messages into the caller's ::blitzdb_error: what went wrong, why, and what helps.
+ * @brief Writes error messages into the caller's ::blitzdb_error: what went wrong, why, and how to fix it.
  *
  * The first error is kept, so a failure during cleanup does not overwrite it. The error may be NULL if the
  * caller wants no message.
@@ -30,7 +30,8 @@ void bzd_error_clear(blitzdb_error *error);
 blitzdb_status bzd_error_complete(blitzdb_error *error, blitzdb_status status);
 
 /**
- * Reports that the structure `name` is not initialized, or is larger than the `known` bytes of this version.
+ * Reports that the `struct_size` of the structure `name` is not initialized, or is larger than `known`, which
+ * is the structure's size in this version.
  */
 blitzdb_status bzd_error_struct_size(blitzdb_error *error, const char *name, size_t given, size_t known);
 

@@ -2,7 +2,7 @@
 
 #if BZD_HAS_BLOCKS
 
-/** The permutation of a block: four rounds. */
+/** Permutes a block with four AES rounds. */
 BZD_WITH_AES static inline bzd_block permute(bzd_block state, const uint64_t (*keys)[2]) {
     for (unsigned i = 0; i < 4; i++)
         state = bzd_block_round(state, bzd_block_load(keys[i]));
@@ -15,7 +15,9 @@ static inline uint64_t load_u32(const uint8_t *from) {
     return word;
 }
 
-/** Up to 16 bytes as a block. Given the size it can be told back: the parts overlap, but nothing is left out.
+/**
+ * Packs up to 16 bytes into a block. The loads may overlap but cover every byte, so different inputs of the
+ * same size give different blocks.
  */
 BZD_WITH_AES static inline bzd_block short_block(const uint8_t *data, size_t size) {
     if (size >= 8)

@@ -1,9 +1,9 @@
 /**
  * @file
- * @brief Messages to the caller's log callback; silent without one.
+ * @brief Sends messages to the application's log callback, or discards them if there is no callback.
  *
- * The level is tested before anything is formatted, into a bounded buffer on the stack. Never called with a
- * lock of the database held; never given keys or values.
+ * A message is formatted only if its level is enabled, and into a bounded buffer on the stack. Callers must
+ * not hold a lock of the database, and must not log keys or values.
  */
 #ifndef BZD_LOGGER_H
 #define BZD_LOGGER_H
@@ -13,9 +13,9 @@
 #include <blitzdb/options.h>
 
 struct bzd_logger {
-    blitzdb_log_fn fn; /**< NULL: silent */
+    blitzdb_log_fn fn; /**< NULL if nothing is logged */
     void *user;
-    uint32_t level; /**< most detailed level that passes */
+    uint32_t level; /**< the most detailed level that is logged */
 };
 
 void bzd_logger_write(const struct bzd_logger *logger, int level, const char *module, const char *format, ...)

@@ -26,7 +26,10 @@ static inline __attribute__((always_inline)) void bzd_prefetch_for_write(const v
 #endif
 }
 
-/** Loads one of many lines into the outer caches. The innermost cache can wait for only a few at once. */
+/**
+ * Prefetches a line into the outer caches only. Use it to prefetch many lines, because the L1 cache can have
+ * only a few outstanding misses.
+ */
 static inline __attribute__((always_inline)) void bzd_prefetch_outer(const void *address) {
     __builtin_prefetch(address, 0, 1);
     __asm__ volatile("" : :);

@@ -16,7 +16,10 @@
  */
 bool bzd_parse_score(struct bzd_slice text, double *number_out);
 
-/** Parses a weight for sorting. Blanks may come first, a zero byte ends the text, and an empty text is 0. */
+/**
+ * Parses a weight for sorting. Leading white space is skipped, a zero byte ends the text, and an empty text
+ * is 0.
+ */
 bool bzd_parse_weight(struct bzd_slice text, double *number_out);
 
 #endif

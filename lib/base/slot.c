@@ -10,7 +10,10 @@ static struct bzd_slice hashed_part(struct bzd_slice key) {
     return close != NULL && close > open + 1 ? bzd_slice_of(open + 1, (size_t)(close - open) - 1) : key;
 }
 
-/** The polynomial x^16 + x^12 + x^5 + 1 has so few terms that a byte is divided without a table. */
+/**
+ * The polynomial x^16 + x^12 + x^5 + 1 has so few terms that shifts and XORs can process a whole byte without
+ * a lookup table.
+ */
 unsigned bzd_slot_of(struct bzd_slice key) {
     const struct bzd_slice part = hashed_part(key);
     unsigned crc = 0;

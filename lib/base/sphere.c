@@ -59,8 +59,8 @@ static const struct wide one_sixth = {0.16666666666666666, 9.25185853854297e-18}
 static const struct wide half_pi = {1.5707963267948966, 6.123233995736766e-17};
 
 /**
- * Below this angle, the first term of a series is so much larger than the others that doubles are precise
- * enough.
+ * Below this angle, the first term of a series is so much larger than the others that plain double arithmetic
+ * is precise enough.
  */
 static const double small_angle = 0.125;
 
@@ -97,7 +97,7 @@ static inline double sine_excess(double x) {
     return (square * rest - one_sixth.high) * x * square;
 }
 
-/** Returns cos(x) - 1 for an x of at most half the step between two known angles. */
+/** Returns cos(x) - 1. The magnitude of x must be at most half the step of `known_angles`. */
 static inline double cosine_excess(double x) {
     const double square = x * x;
     return square * (square * (1.0 / 24 - square * (1.0 / 720 - square * (1.0 / 40320))) - 0.5);
@@ -116,7 +116,7 @@ static inline double from_known_angle(double angle, double angle_low, bool is_co
     return rounded(plus(value, (struct wide){rise.high, rise.low + curve}));
 }
 
-/** Returns the sine of an angle from 0 to pi that is increased by `turns` quarter turns. */
+/** Returns sin(angle + turns * pi / 2) for an angle from 0 to pi. */
 static inline double turned_sine(double angle, int turns) {
     const int quarters = (angle > half_pi.high / 2) + (angle > 3 * half_pi.high / 2);
     const double rest = angle - quarters * half_pi.high, side = rest < 0 ? -1 : 1;

@@ -7,7 +7,7 @@
 
 #include <stdint.h>
 
-/** The lower half of every 2, 4, ... 64 bits. */
+/** Masks that select the lower half of every group of 2, 4, ... 64 bits. */
 static const uint64_t bzd_z_order_halves[] = {0x5555555555555555, 0x3333333333333333, 0x0F0F0F0F0F0F0F0F,
                                               0x00FF00FF00FF00FF, 0x0000FFFF0000FFFF, 0x00000000FFFFFFFF};
 
