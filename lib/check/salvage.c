@@ -16,7 +16,7 @@
 #include "snapshot/backup.h"
 #include "store/apply.h"
 
-/** The snapshot of a new database. */
+/** The serial number of the first snapshot of a new database. */
 enum { FIRST_SERIAL = 1 };
 
 enum { SHARDS = 16 }; /* Few shards are enough, because only one thread uses the stores. */
@@ -103,7 +103,7 @@ blitzdb_status bzd_salvage_check_empty(const blitzdb_env *env, const char *dir, 
     return bzd_error_set(error, bzd_status_of_errno(failure), failure, "listing %s", dir);
 }
 
-/** A store that is being written. */
+/** The store to write, and the callback for pauses while it is written. */
 struct output {
     struct bzd_store *store;
     bzd_collect_pause_fn pause;
@@ -129,11 +129,12 @@ static blitzdb_status write_snapshot(const struct output *output, const char *di
     return status;
 }
 
-/** Writes snapshot and MANIFEST into a directory that was begun. */
+/** Writes the snapshot and the MANIFEST into a directory that bzd_backup_begin() has prepared. */
 static blitzdb_status write_all(const struct output *output, struct bzd_backup *backup,
                                 blitzdb_error *error) {
     const blitzdb_env *env = backup->env;
-    /* A log from 0 to 0: the database is as it was closed without one, and the next open may begin one. */
+    /* The log range is empty (0 to 0), as if the database had been closed without a WAL. The next open can
+     * start a WAL. */
     struct bzd_manifest manifest = {.has_snapshot = true, .snapshot_serial = FIRST_SERIAL};
     int failure = env->random(env->user, manifest.database_id, sizeof manifest.database_id);
     if (failure != 0)
