@@ -9,7 +9,7 @@
 #define CRC64_16(a, b, c, d)                                                                                 \
     CRC64_4(UINT64_C(0), a, b), CRC64_4(c, a, b), CRC64_4(d, a, b), CRC64_4((c) ^ (d), a, b)
 
-/** Row n has what the bits from 4n on contribute to the remainder of a word of 4 bytes. */
+/** Row n holds the contribution of bits 4n to 4n + 3 of a 32-bit word to the remainder. */
 static const uint64_t remainders[8][16] = {
     {CRC64_16(0x8ce168638c796306U, 0x329bf69440655567U, 0x6537ed2880caaaceU, 0xca6fda510195559cU)},
     {CRC64_16(0xbf8692f15bbd3853U, 0x545403b1efede3cdU, 0xa8a80763dfdbc79aU, 0x7a092894e7201c5fU)},

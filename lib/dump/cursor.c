@@ -4,7 +4,7 @@
 
 enum {
     LZF_GAIN_MAX = 88,     /* Three bytes expand to at most 264. */
-    UNPACKED_MAX = 1 << 30 /* enough for a packed form that holds the largest element */
+    UNPACKED_MAX = 1 << 30 /* enough for a packed string (packed.h) with the largest element */
 };
 
 static const struct bzd_slice nothing = {"", 0};

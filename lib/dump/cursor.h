@@ -3,8 +3,8 @@
  * @brief Reads the numbers, lengths and strings of RDB from untrusted bytes.
  *
  * The cursor keeps its first failure. After that it does not advance, and returns zeros and empty strings, so
- * a caller can read on and check the status once. It allocates only for LZF, and no more than the available
- * bytes can expand to.
+ * a caller can continue reading and check the status once at the end. It allocates memory only to decompress
+ * LZF, and never more than the remaining input could expand to.
  */
 #ifndef BZD_RDB_CURSOR_H
 #define BZD_RDB_CURSOR_H
@@ -19,7 +19,10 @@ struct bzd_rdb_cursor {
     const blitzdb_env *env; /**< needed only by bzd_rdb_take_string() */
 };
 
-/** Holds a string that had to be decoded, until the next string replaces it. A zeroed structure is empty. */
+/**
+ * Holds a string that had to be decoded, until the next string replaces it. Initialize the structure with
+ * zeros.
+ */
 struct bzd_rdb_room {
     char digits[BZD_INTEGER_TEXT_MAX];
     char *unpacked; /**< to be released through the cursor's `env` */

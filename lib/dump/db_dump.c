@@ -12,7 +12,7 @@ struct dump_job {
     int64_t expire_at_ms;
 };
 
-/** Notes the type and the expiry, and serializes a string. */
+/** Records the type and the expiry of the key, and serializes the value if it is a string. */
 static void look_at(void *user, const blitzdb_view_entry *entry) {
     struct dump_job *job = user;
     job->outline.type = entry->type;
@@ -50,7 +50,8 @@ static blitzdb_status dump_value(struct dump_job *job, blitzdb *value) {
 }
 
 /**
- * Dumps a key. Returns WRONG_TYPE if the key was replaced between the first lookup and taking the read view.
+ * Dumps a key. Returns WRONG_TYPE if the key was replaced after the first lookup, before the read view was
+ * taken.
  */
 static blitzdb_status try_key(struct dump_job *job, blitzdb *db, const void *key, size_t key_size) {
     blitzdb_value *value = NULL;

@@ -1,4 +1,6 @@
-/** Restores a value. A collection is decoded into a value without a key, so no lock is held meanwhile. */
+/**
+ * Restores a value. A collection is decoded into a value without a key, so no lock is held during decoding.
+ */
 #include <blitzdb/json.h>
 
 #include "base/struct_size.h"
@@ -16,7 +18,10 @@ static blitzdb_status status_of(const struct bzd_rdb_cursor *from) {
                : from->status;
 }
 
-/** Returns CORRUPT if the name of the element is in the collection already, or a document is invalid. */
+/**
+ * Adds an element or a JSON document. Returns CORRUPT if the collection already has an element of that name,
+ * or if the document is invalid.
+ */
 static blitzdb_status add_new(blitzdb *collection, uint32_t type, const blitzdb_element *element) {
     blitzdb_outcome outcome;
     if (type == BLITZDB_TYPE_JSON) {

@@ -44,11 +44,16 @@ enum bzd_rdb_encoding {
     BZD_RDB_STREAM_2 = 19,
     BZD_RDB_SET_LISTPACK = 20,
     BZD_RDB_STREAM_3 = 21,
-    /** Valkey: n times field, value and 8 bytes of expiry, -1 being never. */
+    /** Valkey's encoding: n times a field, a value and an expiry of 8 bytes, which is -1 for no expiry. */
     BZD_RDB_HASH_VALKEY = 22,
-    /** 8 bytes of the earliest expiry; n times a length (0: never, 1: the earliest, ...), field and value. */
+    /**
+     * The earliest expiry in 8 bytes, and then n times an expiry, a field and a value. Each expiry is stored
+     * as a length, which is 0 for no expiry, or else 1 plus the difference from the earliest expiry.
+     */
     BZD_RDB_HASH_EXPIRING = 24,
-    /** 8 bytes of the earliest expiry; a listpack of field, value and expiry, 0 being never. */
+    /**
+     * The earliest expiry in 8 bytes, and then a listpack of fields, values and expiries (0 for no expiry).
+     */
     BZD_RDB_HASH_EXPIRING_LISTPACK = 25,
     BZD_RDB_STREAM_4 = 26,
     BZD_RDB_STREAM_5 = 27,
@@ -58,7 +63,7 @@ enum bzd_rdb_encoding {
 /** The identifier of the type `ReJSON-RL` in version 0: six bits for each letter, and ten for the version. */
 #define BZD_RDB_JSON_TYPE UINT64_C(0x45E25238DF912C00)
 
-/** The length that comes before an item of a module's value. */
+/** The opcode that precedes each item of a module's value. It is encoded as an RDB length. */
 enum bzd_rdb_module_item { BZD_RDB_MODULE_END = 0, BZD_RDB_MODULE_UNSIGNED = 2, BZD_RDB_MODULE_STRING = 5 };
 
 /** In a file, this byte and 8 bytes of Unix time in milliseconds come before a key that expires. */

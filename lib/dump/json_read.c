@@ -7,7 +7,7 @@
 
 /* ---- CBOR ---- */
 
-enum { CBOR_DEPTH_MAX = 128 }; /* the limit of the writer */
+enum { CBOR_DEPTH_MAX = 128 }; /* the nesting limit of the module that writes the CBOR */
 enum major { UNSIGNED, NEGATIVE, BYTES, TEXT, ARRAY, MAP, TAG, SIMPLE };
 
 /** The head of an item (RFC 8949, section 3). */
@@ -53,7 +53,7 @@ static double widen(uint64_t bits, unsigned size) {
     uint32_t low = (uint32_t)bits;
     float single;
     double wide;
-    if (size == 2) /* These are the bits of a float whose exponent is too small by 112. */
+    if (size == 2) /* Builds a float that is 2^112 times too small, which is corrected below. */
         low = (low & 0x8000) << 16 | (low & 0x7FFF) << 13 | ((low & 0x7C00) == 0x7C00 ? 0x7F800000 : 0);
     memcpy(&single, &low, sizeof single);
     memcpy(&wide, &bits, sizeof wide);
@@ -144,7 +144,9 @@ static void put_item(struct conversion *self, unsigned depth) {
         put_text(self, head.argument == NULL_VALUE ? "null" : head.argument == TRUE_VALUE ? "true" : "false");
 }
 
-/** Converts a document. Bytes that it does not understand may be of a later version, so they are not CORRUPT.
+/**
+ * Converts a document from CBOR to text. Unknown bytes may come from a later version of the module, so they
+ * cause the status VERSION instead of CORRUPT.
  */
 static struct bzd_slice convert(struct bzd_rdb_cursor *from, struct bzd_slice cbor, bool has_marker,
                                 struct bzd_rdb_room *room) {

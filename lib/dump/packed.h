@@ -3,7 +3,7 @@
  * @brief Reads the forms in which Redis packs the items of a small value into one string.
  *
  *     form      head, in bytes                      item                                        end
- *     ziplist   4 size, 4 offset of last, 2 count   size of the one before, string or integer   0xFF
+ *     ziplist   4 size, 4 offset of last, 2 count   previous item's size, string or integer     0xFF
  *     listpack  4 size, 2 count                     string or integer, its own size backwards   0xFF
  *     intset    4 width, 4 count                    an integer; they ascend
  *     zipmap    1 count of pairs                    a string; values have spare bytes           0xFF
@@ -23,7 +23,7 @@ enum bzd_rdb_form {
     BZD_RDB_ZIPMAP,
 };
 
-/** A reader of a packed string. A zeroed one has no more items. */
+/** A reader of a packed string. A zeroed reader has no more items. */
 struct bzd_rdb_packed {
     struct bzd_rdb_cursor cursor; /**< reads the items, and keeps any failure */
     enum bzd_rdb_form form;

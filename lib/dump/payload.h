@@ -12,8 +12,8 @@
  * without LZF, and version 9, which every server since Redis 5 accepts. Fields that expire need a later
  * version, and so may streams (stream_write.h).
  *
- * The same functions write a key of an RDB file (`struct bzd_rdb_output`). It has no footer, and its bytes
- * are passed on whenever the buffer is full.
+ * The same functions write a key of an RDB file (`struct bzd_rdb_output`). Such a key has no footer, and its
+ * bytes are passed to the output callback whenever the buffer is full.
  */
 #ifndef BZD_RDB_PAYLOAD_H
 #define BZD_RDB_PAYLOAD_H
@@ -37,16 +37,16 @@ blitzdb_status bzd_rdb_outline_add_all(struct bzd_rdb_outline *outline, size_t c
 
 enum { BZD_RDB_OUTPUT_SIZE = 4096 };
 
-/** The receiver of a key of an RDB file. */
+/** The destination to which one key of an RDB file is written. */
 struct bzd_rdb_output {
     const blitzdb_rdb_key *key;
     blitzdb_rdb_output_fn receive;
     void *user;
-    char *buffer; /**< has ::BZD_RDB_OUTPUT_SIZE bytes, and is used until held bytes outgrow it */
+    char *buffer; /**< has ::BZD_RDB_OUTPUT_SIZE bytes; a larger one is allocated only under `is_held` */
     bool is_canceled;
 };
 
-/** A payload that is being written. The caller sets `env` and `output` before it is begun. */
+/** A payload that is being written. The caller sets `env` and `output` before it begins the payload. */
 struct bzd_rdb_payload {
     const blitzdb_env *env;
     char *data; /**< NULL after an allocation or the output has failed */
@@ -55,7 +55,7 @@ struct bzd_rdb_payload {
     struct bzd_rdb_outline outline;
     unsigned version;
     struct bzd_rdb_output *output; /**< NULL if the payload is built in memory */
-    bool is_held;                  /**< The bytes will still be changed, so the buffer grows instead. */
+    bool is_held;                  /**< The bytes will be patched, so the buffer grows instead of flushing. */
     uint32_t losses;               /**< ::blitzdb_rdb_loss */
 };
 
@@ -71,10 +71,15 @@ struct bzd_tree;
 /** Adds all elements of a list or a set that is not empty. Small integers are never converted to text. */
 void bzd_rdb_payload_add_names(struct bzd_rdb_payload *payload, const struct bzd_tree *tree);
 
-/** Begins the payload and writes the JSON document of a value's handle. */
+/**
+ * Begins the payload and writes the JSON document in `document`, which is the handle of a ::blitzdb_value.
+ */
 blitzdb_status bzd_rdb_payload_of_json(struct bzd_rdb_payload *payload, blitzdb *document);
 
-/** Writes the footer and hands the payload out. Returns NO_MEMORY if any write has failed. */
+/**
+ * Writes the footer and passes ownership of the payload to the caller. Returns NO_MEMORY if any write has
+ * failed.
+ */
 blitzdb_status bzd_rdb_payload_end(struct bzd_rdb_payload *payload, void **data_out, size_t *size_out);
 
 /** Passes the buffered bytes to the output, if the payload has one. */

@@ -144,7 +144,9 @@ static void set_pending(struct rdb_reader *reader, const blitzdb_stream_pending 
                                                 reader->group.group_size, pending));
 }
 
-/** Reads a pending entry, which has no consumer until a consumer names it. */
+/**
+ * Reads a pending entry of the group. It is created without a consumer, and take_owned() assigns one later.
+ */
 static uint64_t take_pending(struct rdb_reader *reader) {
     blitzdb_stream_pending pending = {.id = take_raw_id(reader->from)};
     pending.delivered_ms = take_time(reader->from, 0);
@@ -158,11 +160,11 @@ static int copy_pending(void *copy, const blitzdb_stream_pending *pending) {
     return 0;
 }
 
-/** Gives a pending entry to the current consumer. */
+/** Reads the id of a pending entry, and assigns that entry to the current consumer. */
 static uint64_t take_owned(struct rdb_reader *reader) {
     const blitzdb_stream_reader all = {reader->group.group, reader->group.group_size, NULL, 0};
     blitzdb_stream_span span = {.struct_size = sizeof span, .flags = BLITZDB_STREAM_UP_TO};
-    /* This makes the check below fail for an absent entry too. */
+    /* `consumer` starts as non-NULL, so the check below also fails if the entry does not exist. */
     blitzdb_stream_pending pending = {.consumer = ""};
     span.min = span.max = take_raw_id(reader->from);
     if (!is_building(reader))
@@ -195,8 +197,8 @@ static bool is_before(blitzdb_stream_id id, blitzdb_stream_id other) {
 }
 
 /**
- * Returns the number of entries up to an id, or -1. The oldest encoding does not store it, but it is obvious
- * at both ends of the stream.
+ * Derives a group's count of read entries from its last id, because the oldest encoding does not store that
+ * count. The count is known only if the id is at either end of the stream. Otherwise the result is -1.
  */
 static int64_t entries_up_to(const blitzdb_stream_info *info, blitzdb_stream_id id) {
     if (info->length == 0 || is_before(id, info->first_id))
@@ -257,7 +259,8 @@ static void set_ids(struct rdb_reader *reader, uint64_t added) {
 void bzd_rdb_stream_read(struct bzd_rdb_cursor *from, unsigned encoding, blitzdb *stream) {
     struct rdb_reader reader = {.from = from, .encoding = encoding, .stream = stream};
     take_entries_and_ids(&reader);
-    /* A new group's count of read entries is capped at `added`, but XSETID may have lowered that since. */
+    /* Creating a group caps its count of read entries at `added`. The stored count can be larger if XSETID
+     * has lowered `added`, so `added` is set to its maximum until the groups exist. */
     set_ids(&reader, INT64_MAX);
     (void)take_each(&reader, take_group);
     set_ids(&reader, reader.info.added);

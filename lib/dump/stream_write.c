@@ -2,7 +2,8 @@
 
 #include <string.h>
 
-/* A node is closed at Redis's default limits. Offsets count from the beginning of its listpack. */
+/* A node is closed at Redis's default limits. The AT_ offsets are relative to the start of the node's
+ * listpack. */
 enum { LISTPACK_ENTRIES = 100, LISTPACK_BYTES = 4096, AT_ITEMS = 4, AT_ENTRIES = 6 };
 
 struct rdb_writer {
@@ -12,7 +13,7 @@ struct rdb_writer {
     blitzdb_status status;
     unsigned version;
     uint32_t nodes;
-    bool has_disputed_size; /* Redis 8.8 and older servers encode the size of an item differently. */
+    bool has_disputed_size; /* Redis 8.8 and older versions disagree on how to encode some item's size. */
     struct {
         blitzdb_stream_id id;
         size_t at, names_at, name_count, items, bytes;
@@ -56,8 +57,8 @@ static void amend_length(struct bzd_rdb_payload *to, size_t behind, uint32_t len
 }
 
 /**
- * Writes the size of the item that began at `begin`. Up to Redis 8.6, a size whose bits are all set takes an
- * extra byte, except 127.
+ * Ends the listpack item that began at `begin` by writing its size (the backlen). Up to Redis 8.6, the sizes
+ * 2^14 - 1, 2^21 - 1 and 2^28 - 1 take an extra byte.
  */
 static void end_item(struct rdb_writer *writer, size_t begin) {
     uint64_t size = writer->to->size - begin;
@@ -130,7 +131,10 @@ static void end_node(struct rdb_writer *writer) {
     bzd_rdb_payload_flush(to);
 }
 
-/** Returns true if an item with this many bytes has a size that end_item() writes in two ways. */
+/**
+ * Returns true if a string of this size makes an item whose size end_item() encodes differently for different
+ * versions of Redis.
+ */
 static bool is_disputed(size_t size) {
     enum { HEADER_SIZE = 5 };
     const size_t next = size + HEADER_SIZE + 1;
@@ -293,7 +297,10 @@ static int put_group(void *user, const blitzdb_stream_group *group) {
     return show_pending(writer, writer->group, put_unowned);
 }
 
-/** Raises the version for a part of the stream, or records the loss of that part if it may not. */
+/**
+ * Raises the RDB version to the one that a part of the stream needs. If the options do not allow that
+ * version, it records the loss of that part instead.
+ */
 static void need(struct rdb_writer *writer, unsigned version, uint32_t loss) {
     const bool is_foreign =
         version > BLITZDB_RDB_REDIS_7_2 && (writer->options.flags & BLITZDB_DUMP_FOR_VALKEY) != 0;
@@ -340,7 +347,8 @@ blitzdb_status bzd_rdb_stream_write(struct bzd_rdb_payload *payload, blitzdb *st
     if (!is_bare && info.length > 0)
         note(&writer, blitzdb_stream_range(stream, NULL, 0, NULL, count_entry, &writer, NULL));
     forget_node(&writer);
-    /* An older Redis would load the newer size from a file unchecked, but it refuses the newer encoding. */
+    /* An older Redis does not validate listpacks in a file, and would misread the newer form of the size.
+     * Using the newer stream encoding makes it refuse the file instead. */
     if (writer.has_disputed_size && payload->output != NULL)
         need(&writer, BLITZDB_RDB_REDIS_8_8, 0);
     bzd_rdb_payload_begin_as(payload, encodings[writer.version], writer.version);

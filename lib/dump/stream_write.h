@@ -9,8 +9,9 @@
 #include "dump/stream_read.h"
 
 /**
- * Begins the payload and writes the stream of a value's handle, in the oldest encoding that can hold all its
- * parts. Before version 14, pending entries without a consumer are given to the first consumer.
+ * Begins the payload and writes the stream in `stream`, which is the handle of a ::blitzdb_value. It uses the
+ * oldest encoding that can hold all parts of the stream. Before RDB version 14, pending entries without a
+ * consumer are assigned to the first consumer.
  */
 blitzdb_status bzd_rdb_stream_write(struct bzd_rdb_payload *payload, blitzdb *stream,
                                     const blitzdb_dump_options *options);

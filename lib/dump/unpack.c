@@ -146,16 +146,17 @@ static void take_rest_of_field(struct bzd_rdb_unpack *unpack, blitzdb_element *f
     field->value = value.data;
     field->value_size = value.size;
     if (unpack->encoding == BZD_RDB_HASH_EXPIRING_LISTPACK) {
-        struct bzd_slice time = take_item(unpack, &unpack->block); /* uses only the digits of `block` */
+        struct bzd_slice time = take_item(unpack, &unpack->block); /* This uses only `block.digits`. */
         bzd_rdb_require(&unpack->from, bzd_parse_integer(time, &field->expire_at_ms));
     } else if (unpack->encoding == BZD_RDB_HASH_VALKEY) {
         int64_t time_ms = bzd_rdb_take_signed(&unpack->from, 8);
-        /* Valkey writes -1 for never and 0 for long ago. The library uses 0 and 1. */
+        /* Valkey writes -1 for no expiry and 0 for an expiry in the past. The library uses 0 and 1 for
+         * these. */
         field->expire_at_ms = time_ms == -1 || time_ms == 0 ? time_ms + 1 : time_ms;
     }
 }
 
-/** Reads the name of an element, or a value that is one element. */
+/** Reads the name of an element, or the whole value if it is a string, a stream or a JSON document. */
 static struct bzd_slice take_name(struct bzd_rdb_unpack *unpack) {
     const char *begin = unpack->from.at;
     if (unpack->type == BLITZDB_TYPE_JSON)

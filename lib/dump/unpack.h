@@ -16,7 +16,7 @@ struct bzd_rdb_unpack {
     struct bzd_rdb_cursor from; /**< keeps any failure */
     uint32_t type;              /**< ::blitzdb_type */
     unsigned encoding;
-    uint64_t left; /**< the elements, or packed strings of elements, that have not been begun */
+    uint64_t left; /**< the elements, or packed strings of elements, that are still unread */
     uint64_t earliest_ms;
     struct bzd_rdb_packed packed;
     struct bzd_rdb_room name, value, block;
