@@ -60,7 +60,10 @@ static double calculate(enum bzd_opcode operation, double x, double y) {
     }
 }
 
-/** A number and a string are compared as numbers if the string is one, and otherwise as strings. */
+/**
+ * A number and a string are compared as numbers if the string can be parsed as a number, and otherwise as
+ * strings.
+ */
 static blitzdb_datum compare(enum bzd_opcode operation, blitzdb_datum *pair, struct bzd_scratch *scratch) {
     /* For each operator, bits 0, 1 and 2 say whether it holds for a smaller, equal and greater left side. */
     static const uint8_t holds[] = {2, 5, 3, 6, 1, 4};

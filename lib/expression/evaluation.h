@@ -9,11 +9,11 @@
 
 enum { BZD_EVALUATION_STACK_MAX = 96 };
 
-/** Replaces `count` values at the top of the stack by one. */
+/** An instruction pops `count` values from the stack and pushes one result. */
 struct bzd_instruction {
     uint8_t operation; /**< ::bzd_opcode */
     uint8_t count;
-    uint8_t property; /**< the number of the property that BZD_OP_PROPERTY pushes */
+    uint8_t property; /**< the index of the property that BZD_OP_PROPERTY pushes */
     blitzdb_datum constant;
 };
 

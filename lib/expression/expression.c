@@ -1,4 +1,4 @@
-/* A parser by precedence climbing. It runs twice: first to check and measure the text, and then to compile
+/* A precedence-climbing parser. It runs twice: first to check and measure the text, and then to compile
  * it. */
 #include "expression/expression.h"
 
@@ -83,8 +83,10 @@ static bool emit_constant(struct compiler *compiler, blitzdb_datum constant) {
     return emit(compiler, (struct bzd_instruction){.operation = BZD_OP_CONSTANT, .constant = constant});
 }
 
-/** Reads a string up to its `quote`, or a name if that is 0, and removes the escapes. The result ends with a
- * zero byte. In the first run, only its size is set. */
+/**
+ * Reads a string up to the closing `quote`, or a name if `quote` is 0, and removes the escapes. The result
+ * ends with a zero byte. In the compiler's first run, only the size of the result is set.
+ */
 static struct bzd_slice read_escaped(struct compiler *compiler, uint8_t quote) {
     char *copy = compiler->strings;
     size_t size = 0;
@@ -155,7 +157,7 @@ static bool expect_closing(struct compiler *compiler) {
     return accept_token(compiler, ")") || fail_at(compiler, compiler->at, "Syntax error: expected ')'");
 }
 
-/** Parses a function call, or an operator in front of its operand. */
+/** Parses a function call, or a prefix operator and its operand. */
 static bool parse_call(struct compiler *compiler) {
     const size_t begin = compiler->at;
     size_t operation = BZD_OP_NEGATE, count = 0;
@@ -249,7 +251,8 @@ blitzdb_status bzd_expression_compile(const blitzdb_env *env, struct bzd_slice t
     if (text.size > BZD_EXPRESSION_SIZE_MAX ? !fail_at(&first, BZD_EXPRESSION_SIZE_MAX, "More than 64 KiB")
                                             : !parse_text(&first))
         return first.status;
-    /* A name or string loses its `@` or its quotes, which leaves room for its zero byte. */
+    /* `text.size` bytes are enough for all names and strings: each is copied without its `@` or its quotes,
+     * which leaves room for its zero byte. */
     struct bzd_expression *expression = bzd_alloc_zeroed(
         env, sizeof *expression + first.instruction_count * sizeof *expression->instructions +
                  first.reference_count * sizeof *expression->properties + text.size);

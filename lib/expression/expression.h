@@ -2,8 +2,8 @@
  * @file
  * @brief Compiles the expressions that aggregate.h describes.
  *
- * The result is a program for a stack machine, so a long chain of operators needs no recursion. It never
- * changes, and any number of threads may evaluate it at the same time.
+ * The result is a program for a stack machine, so a long chain of operators needs no recursion. The program
+ * is immutable, so any number of threads may evaluate it at the same time.
  */
 #ifndef BZD_EXPRESSION_H
 #define BZD_EXPRESSION_H

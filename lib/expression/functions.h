@@ -10,9 +10,10 @@
 enum { BZD_FUNCTION_ARGUMENTS_MAX = 32 };
 
 /**
- * The name, the least and greatest number of arguments, and the types of the first argument and of the
- * others: `n` for a number, `s` for a string and `a` for any value. For an operator, the first number is its
- * precedence. An operator comes before those that are a prefix of it.
+ * Each entry has the opcode, the name, the minimum and maximum number of arguments, and the types of the
+ * first argument and of the others: `n` for a number, `s` for a string and `a` for any value. For an
+ * operator, the minimum is replaced by its precedence. An operator must be listed before any operator that is
+ * a prefix of it, such as `<=` before `<`.
  */
 // clang-format off
 #define BZD_OPERATIONS(X) \
@@ -48,8 +49,9 @@ struct bzd_signature {
 /** The signature of each operation before BZD_OP_CONSTANT. */
 extern const struct bzd_signature bzd_signatures[];
 
-/* These two functions get arguments that have the types of the signature, and may change them. The first has
- * the operations from BZD_OP_TO_STR on, and the second those from BZD_OP_PARSETIME on. */
+/* These two functions receive arguments that already have the types of the signature. The first implements
+ * the operations from BZD_OP_TO_STR to BZD_OP_FORMAT, and may modify its arguments. The second implements
+ * those from BZD_OP_PARSETIME on. */
 blitzdb_datum bzd_string_functions_call(enum bzd_opcode operation, blitzdb_datum *arguments, size_t count,
                                         struct bzd_scratch *scratch);
 blitzdb_datum bzd_time_functions_call(enum bzd_opcode operation, const blitzdb_datum *arguments, size_t count,

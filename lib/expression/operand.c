@@ -27,7 +27,10 @@ bool bzd_operand_to_number(blitzdb_datum *value) {
     return bzd_operand_is_number(value);
 }
 
-/** Prints 12 digits with a decimal point, even if the locale has another sign or one of several bytes. */
+/**
+ * Prints 12 significant digits. The decimal point is always ".", even if the locale uses another character,
+ * which may have several bytes.
+ */
 static size_t format_real(double real, char text[BZD_DOUBLE_TEXT_MAX]) {
     const size_t size = (size_t)snprintf(text, BZD_DOUBLE_TEXT_MAX, "%.12g", isnan(real) ? fabs(real) : real);
     const size_t point = strspn(text, "-0123456789"), fraction = point + strcspn(text + point, "0123456789");
@@ -76,7 +79,7 @@ int bzd_operand_compare(const blitzdb_datum *a, const blitzdb_datum *b) {
     const blitzdb_datum *a_items = a->bytes.data, *b_items = b->bytes.data;
     for (int64_t i = 0; rank == LIST && order == 0 && i < a->integer && i < b->integer; i++)
         order = bzd_operand_compare(&a_items[i], &b_items[i]);
-    /* These are the lengths of two lists, or two integers that round to the same double. */
+    /* Here `integer` holds the lengths of two lists, or two integers that round to the same double. */
     const int64_t difference = (int64_t)((uint64_t)a->integer - (uint64_t)b->integer);
     return order != 0 ? order : (difference > 0) - (difference < 0);
 }

@@ -12,13 +12,18 @@
 
 #include "base/bytes.h"
 
-/** The memory for the strings and lists that expressions compute, and the limit on their time. */
+/**
+ * The memory for the strings and lists that expressions compute, and a callback that limits their running
+ * time.
+ */
 struct bzd_scratch {
     void *spare; /**< the free memory, aligned to 8 bytes; it may be on the caller's stack */
     size_t spare_size;
     /** Makes `spare` at least `size` bytes large, or returns false. It may be NULL. */
     bool (*refill)(struct bzd_scratch *scratch, size_t size);
-    /** Is told about work on long strings, and returns false to end the evaluation. It may be NULL. */
+    /**
+     * Is called to account for work on long strings, and returns false to end the evaluation. It may be NULL.
+     */
     bool (*step)(struct bzd_scratch *scratch, size_t steps);
     bool has_failed;
 };
@@ -47,7 +52,10 @@ static inline bool bzd_operand_is_true(const blitzdb_datum *value) {
 /** Converts a string to a number in place. Returns false if the value is not a number afterwards. */
 bool bzd_operand_to_number(blitzdb_datum *value);
 
-/** Gives a number its text unless it has one: all digits of an integer, and otherwise 12, as in Redis. */
+/**
+ * Formats the text of a number, unless it already has a text. As in Redis, an integer gets all its digits,
+ * and any other number gets 12 significant digits.
+ */
 void bzd_operand_add_text(blitzdb_datum *value, struct bzd_scratch *scratch);
 
 /** Compares without conversions. Numbers come first, then NaN, strings, lists and null. */

@@ -10,8 +10,9 @@ static blitzdb_datum change_case(struct bzd_slice text, uint8_t first, struct bz
 }
 
 /**
- * Counts occurrences, which may overlap. If two follow each other within half of the part, their distance is
- * its shortest period, and only that many more bytes have to match for the next one.
+ * Counts the occurrences of `part`, which may overlap. If two consecutive occurrences are at most half the
+ * size of `part` apart, their distance is the shortest period of `part`. Each further occurrence at that
+ * distance is then found by comparing only that many new bytes, which keeps the time linear.
  */
 static size_t count_occurrences(struct bzd_slice text, struct bzd_slice part) {
     if (part.size == 0 || part.size > text.size)
@@ -31,7 +32,7 @@ static size_t count_occurrences(struct bzd_slice text, struct bzd_slice part) {
     return count;
 }
 
-/** Converts a position to one from 0 to `size`. A negative position counts from the end. */
+/** Clamps a position to the range from 0 to `size`. A negative position counts from the end. */
 static size_t clamp(double position, size_t size) {
     const double distance = position < 0 ? -position : position;
     const size_t bytes = distance < (double)size ? (size_t)distance : size;

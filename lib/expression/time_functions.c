@@ -15,9 +15,13 @@ enum { DAY_S = 86400, FORMAT_MAX = 256, TEXT_MAX = 1024 };
 /** The first second of the year 1, and the first of the year 1,000,000. */
 static const double earliest = -62135596800.0, latest = 31494784780800.0;
 
-/** Returns the days from 1970 to the first day of a month from 0 to 12, in a year from 0 on. */
+/**
+ * Returns the number of days from 1 January 1970 to the first day of a month. `month` is from 0 to 12, and
+ * `year` is not negative.
+ */
 static int64_t days_before(int64_t year, int month) {
-    /* The years are counted from March, so that the leap day is the last. They repeat every 400 years. */
+    /* The years are counted from March, so that the leap day is the last day of a year. The calendar repeats
+     * every 400 years, so adding 400 keeps the year positive. */
     const int64_t years = year + 400 - (month < 2), months = (month + 10) % 12;
     return years * 365 + years / 4 - years / 100 + years / 400 + (153 * months + 2) / 5 - 865565;
 }
@@ -67,7 +71,8 @@ static blitzdb_datum parse_time(blitzdb_bytes given, const char *format) {
 }
 
 static blitzdb_datum format_time(int64_t time, const char *format, struct bzd_scratch *scratch) {
-    /* strftime() would take the time of %s as a local time, so that conversion is replaced beforehand. */
+    /* strftime() would interpret the time as a local time for %s, so that conversion is replaced
+     * beforehand. */
     char replaced[TEXT_MAX], text[TEXT_MAX];
     size_t size = 0;
     for (; *format != '\0' && size + BZD_INTEGER_TEXT_MAX < sizeof replaced; format++) {
