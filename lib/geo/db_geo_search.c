@@ -22,9 +22,9 @@ struct geo_search {
     blitzdb_geo_query query; /**< checked, and with the defaults filled in */
     struct bzd_area area;
     double sort_key_max;       /**< A member with a greater sort key cannot be a result. */
-    uint64_t candidates;       /**< the members of the ranges that were found last */
-    uint64_t work_left;        /**< the members that may still be examined */
-    uint64_t count;            /**< the matches */
+    uint64_t candidates;       /**< the number of members in the current score ranges */
+    uint64_t work_left;        /**< how many more members may be examined */
+    uint64_t count;            /**< the number of matches */
     struct bzd_buffer matches; /**< an array of struct geo_match */
     struct bzd_buffer names;
 };
@@ -116,7 +116,7 @@ static int consider(void *user, const blitzdb_element *member) {
         match.sort_key = -match.sort_key;
     if (match.sort_key > search->sort_key_max)
         return 0;
-    /* The extra byte gives an empty name an offset of its own. */
+    /* The extra byte keeps the offsets unique even for empty names, since ties are sorted by offset. */
     if (bzd_buffer_reserve(&search->names, member->size + 1) != BLITZDB_OK ||
         bzd_buffer_append(&search->matches, &match, sizeof match) != BLITZDB_OK)
         return BLITZDB_NO_MEMORY;
@@ -128,7 +128,10 @@ static int consider(void *user, const blitzdb_element *member) {
     return search->count == query->limit && (query->flags & BLITZDB_GEO_ANY) != 0;
 }
 
-/** Finds the ranges that cover an area, and considers their members unless there are more than `most`. */
+/**
+ * Finds the score ranges that cover an area, and passes their members to consider(). If there are more than
+ * `most` members, it only counts them.
+ */
 static blitzdb_status visit_ranges(struct geo_search *search, const struct bzd_value *set,
                                    const struct bzd_area *area, uint64_t most) {
     struct bzd_geohash_range cells[BZD_GEOHASH_RANGES_MAX];
@@ -166,8 +169,9 @@ static blitzdb_status visit_within(struct geo_search *search, const struct bzd_v
 
 /**
  * Collects the matches. A search for the few nearest members of a crowded area tries circles around the
- * center first. They shrink until one has few candidates, and then grow until one has enough matches. The
- * search falls back to the whole area when a circle no longer fits into it, or would save little work.
+ * center first. The radius shrinks until the circle has few candidates, and then grows until the circle has
+ * enough matches. The search falls back to the whole area when a circle no longer fits into it, or would save
+ * little work.
  */
 static blitzdb_status collect_matches(struct geo_search *search, const struct bzd_value *set) {
     /* RADIUS_MAX_M keeps the circles away from the poles, where bzd_geohash_cover() misses cells. */

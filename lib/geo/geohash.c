@@ -23,7 +23,7 @@ static struct geohash_strip strip_at(double degrees, double limit, int depth) {
 /** Returns the degrees at which a strip begins (side 0) or ends (side 1). */
 static double edge(struct geohash_strip strip, unsigned side) {
     double share = (double)(strip.index + side) / (1 << strip.depth);
-    /* It is a separate statement, because a fused multiply-add would round differently. */
+    /* The product is a separate statement, because a fused multiply-add would round differently. */
     double degrees = share * (2 * strip.limit);
     return degrees - strip.limit;
 }

@@ -15,13 +15,13 @@
 
 enum { BZD_GEOHASH_RANGES_MAX = 9 };
 
-/** A circle or a box. An area without a size serves only to measure distances from its center. */
+/** A circle or a box. An area of size zero serves only to measure distances from its center. */
 struct bzd_area {
     blitzdb_geo_math math;
     blitzdb_geo_point center;
     double center_cosine; /**< the cosine of the center's latitude */
     bool is_box;
-    double east_m, north_m; /**< from the center to the edge; both are the radius of a circle */
+    double east_m, north_m; /**< from the center to the edge; for a circle, both are its radius */
 };
 
 /** The scores from `min` to just below `end`. */
@@ -38,7 +38,7 @@ blitzdb_geo_point bzd_geohash_decode(double score);
 /** Writes the standard geohash string. Unlike a score, it covers latitudes from -90 to 90 degrees. */
 void bzd_geohash_text(blitzdb_geo_point point, char text_out[BLITZDB_GEO_HASH_SIZE]);
 
-/** Returns an area without a size around a valid position. `math` may be NULL. */
+/** Returns an area of size zero around a valid position. `math` may be NULL. */
 struct bzd_area bzd_geohash_area(blitzdb_geo_point center, const blitzdb_geo_math *math);
 /** Returns the great-circle distance from the center of the area. */
 double bzd_geohash_distance_m(const struct bzd_area *area, blitzdb_geo_point point);
