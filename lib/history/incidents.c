@@ -1,7 +1,7 @@
 /*
  * Deleted keys are counted in windows of one second. Consecutive windows with enough deletions form one
- * burst. The windows directly before and after them also belong to it, because a burst does not begin on the
- * second.
+ * burst. The windows directly before and after them also belong to it, because a burst need not begin or end
+ * at the boundary of a window.
  */
 #include "history/incidents.h"
 
@@ -18,7 +18,7 @@ struct listing {
     uint64_t deletions_min;
     uint64_t first;              /**< Events before this position cannot be undone. */
     uint64_t copied_at;          /**< the position of the last change that copied a key */
-    blitzdb_history_event burst; /**< the windows before `window` that belong to it, if `count` is not 0 */
+    blitzdb_history_event burst; /**< the burst's windows before `window`; unused if `count` is 0 */
     blitzdb_history_event window;
     bool is_large;              /**< A window of `burst` has enough deletions. */
     int64_t window_ms, last_ms; /**< the times of the first and the last deletion in `window` */
@@ -29,7 +29,9 @@ static void report(const struct bzd_walk *walk, const blitzdb_history_event *eve
         walk->options.event(walk->options.user, event);
 }
 
-/** Returns the time of the change that begins at a position. It is 0 if the marks do not enclose the change.
+/**
+ * Returns the time of the change that begins at a position. Returns 0 unless there are time marks both before
+ * and after the change.
  */
 static int64_t time_of_change(const struct bzd_timeline *timeline, uint64_t position) {
     return bzd_timeline_find(timeline, position + 1) > 0 ? bzd_timeline_time_of(timeline, position + 1) : 0;
@@ -84,7 +86,7 @@ static void see_deletion(struct bzd_walk *walk, const struct bzd_record *record,
     listing->last_ms = time_ms;
 }
 
-/** Reports an event after the deletions that came before it. */
+/** Reports an event, after first reporting any burst of deletions that preceded it. */
 static void report_in_order(struct bzd_walk *walk, const blitzdb_history_event *event) {
     end_window(walk, true);
     report(walk, event);
@@ -110,7 +112,10 @@ static void report_flush(struct bzd_walk *walk, uint32_t kind, uint64_t stored, 
     report_in_order(walk, &event);
 }
 
-/** Finds the swapped keyspaces by applying the new map, which the walk then does again. */
+/**
+ * Reports the swapped keyspaces, which it finds by applying the new keyspace map. The walk applies the same
+ * map again afterwards.
+ */
 static void see_map(struct bzd_walk *walk, const struct bzd_record *record, uint64_t position) {
     struct bzd_keyspaces *keyspaces = &walk->store.keyspaces;
     uint16_t before[BLITZDB_KEYSPACES_MAX];
@@ -151,7 +156,10 @@ static void see(struct bzd_walk *walk, const struct bzd_record *record, uint64_t
             report_flush(walk, BLITZDB_HISTORY_FLUSH, (uint64_t)__builtin_ctzll(rest), position);
 }
 
-/** Returns the last point up to a position. If the log has not grown since its last mark, that is now. */
+/**
+ * Returns the point in the history for a position, with the time of the last mark at or before that position.
+ * If that mark is the newest of all, the current time is used instead.
+ */
 static blitzdb_history_point last_point(const struct bzd_walk *walk, uint64_t position) {
     const struct bzd_timeline *timeline = &walk->timeline;
     const size_t count = bzd_timeline_find(timeline, position + 1);

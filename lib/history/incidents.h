@@ -1,6 +1,7 @@
 /**
  * @file
- * @brief Lists the events of a history that destroyed data, and the range that can be restored.
+ * @brief Lists the events of a history that destroyed data, and finds the range of points that can be
+ * restored.
  */
 #ifndef BZD_INCIDENTS_H
 #define BZD_INCIDENTS_H

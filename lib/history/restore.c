@@ -12,7 +12,7 @@ static blitzdb_status refuse(struct bzd_walk *walk, const char *why) {
                          walk->dir, why);
 }
 
-/** Completes a point of which the time or the position is given. */
+/** Fills in the time of a point from its position, or its position from its time. */
 static blitzdb_status locate(struct bzd_walk *walk, blitzdb_history_point *point) {
     if (point->time_ms == 0) {
         point->time_ms = bzd_timeline_time_of(&walk->timeline, point->position);
@@ -36,7 +36,10 @@ static blitzdb_status locate(struct bzd_walk *walk, blitzdb_history_point *point
                          marks.last->position);
 }
 
-/** Fills the store from the newest base that is exact at the target. An older base replaces a damaged one. */
+/**
+ * Fills the store, starting from the newest base (see walk.h) whose end position is not after the target. If
+ * that base is damaged, it tries the older ones.
+ */
 static blitzdb_status rebuild(struct bzd_walk *walk) {
     blitzdb_status status;
     size_t base = walk->base_count;

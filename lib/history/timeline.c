@@ -15,7 +15,8 @@ blitzdb_status bzd_timeline_load(struct bzd_timeline *timeline, const char *dir,
     bzd_listing_deinit(&files);
     blitzdb_history_point *marks = (void *)memory->data; /* The allocator has aligned the buffer. */
     *timeline = (struct bzd_timeline){marks, memory->size / sizeof *marks};
-    /* A mark may cover writes that a crash has lost. Later writes have then reused their positions. */
+    /* A mark may point past the end of the log that survived a crash, and later writes reuse the lost
+     * positions. Such a mark is lowered to the position of the next mark. */
     for (size_t i = timeline->count; i-- > 1;)
         if (marks[i - 1].position > marks[i].position)
             marks[i - 1].position = marks[i].position;

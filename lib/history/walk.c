@@ -35,7 +35,8 @@ blitzdb_status bzd_walk_take_record(void *user, const struct bzd_record *record)
     walk->records++;
     if (walk->see == NULL || bzd_record_is_map(record->type))
         return bzd_store_apply(&walk->store, record);
-    /* A listing needs only the parts that a JOIN may turn into records. */
+    /* A walk that only lists events stores no values. It keeps only the PART records that a later JOIN may
+     * reassemble into log records. */
     if (record->type == BZD_RECORD_ADOPT || record->type == BZD_RECORD_FORGET)
         bzd_store_drop_parts(&walk->store, bzd_store_parts_link(&walk->store, record->number));
     bool may_be_joined = record->type == BZD_RECORD_PART && record->collection == BLITZDB_TYPE_LIST &&
@@ -61,7 +62,7 @@ static blitzdb_status take_logged(struct bzd_walk *walk, const struct bzd_record
     return bzd_walk_take_record(walk, record);
 }
 
-/** Takes the records for which a JOIN stands. */
+/** Reassembles the records that a JOIN refers to from their parts, and applies them. */
 static blitzdb_status take_joined(struct bzd_walk *walk, const struct bzd_record *join, uint64_t position) {
     struct bzd_buffer joined = {.env = &walk->env};
     blitzdb_status status = bzd_store_join_parts(&walk->store, join, &joined);

@@ -2,9 +2,10 @@
  * @file
  * @brief Walks through a history from one of its bases: first the snapshot, then each change in the log.
  *
- * A *base* is a snapshot, or the empty database at position 0. A snapshot is fuzzy, so it gives an exact
- * state only from its end position on. The records come from the files of a directory (walk_directory.h) or
- * from the frames of a consensus database (walk_frames.h). One thread uses a walk.
+ * A *base* is a snapshot, or the empty database at position 0. A snapshot is fuzzy, because writes continue
+ * while it is taken. It therefore gives an exact state only once the log has been replayed up to the
+ * snapshot's end position. The records come from the files of a directory (walk_directory.h) or from the
+ * frames of a consensus database (walk_frames.h). A walk is not thread-safe.
  */
 #ifndef BZD_WALK_H
 #define BZD_WALK_H
@@ -17,10 +18,13 @@
 
 struct bzd_walk;
 
-/** Sees a record of the log before it is applied. Its change or transaction begins at `position`. */
+/**
+ * Is called for each record of the log before the record is applied. `position` is the start of the change or
+ * transaction that contains the record.
+ */
 typedef void (*bzd_walk_see_fn)(struct bzd_walk *walk, const struct bzd_record *record, uint64_t position);
 
-/** A walk. It is large, and belongs on the heap. */
+/** The state of a walk. The structure is too large for the stack. */
 struct bzd_walk {
     blitzdb_env env;
     blitzdb_history_options options;
@@ -28,10 +32,10 @@ struct bzd_walk {
     struct bzd_progress progress;
     /* These fields describe the history. */
     struct bzd_timeline timeline;
-    const uint64_t *base_ends; /**< for each base, oldest first, the position from which it is exact */
+    const uint64_t *base_ends; /**< for each base, oldest first, the log position at which it becomes exact */
     size_t base_count;
     struct bzd_manifest manifest;           /**< only for a directory */
-    struct bzd_buffer marks, ends, serials; /**< the arrays of a directory */
+    struct bzd_buffer marks, ends, serials; /**< storage for the arrays, when a directory is read */
     /** Reads a base and the log after it, until the log ends or `target` is reached (`has_arrived`). */
     blitzdb_status (*read)(struct bzd_walk *walk, size_t base);
     /* The caller sets these fields before a run. */
@@ -47,7 +51,9 @@ struct bzd_walk {
     blitzdb_error error;
 };
 
-/** Starts again with an empty store, and reads from a base on. The reason for a failure is in `error`. */
+/**
+ * Empties the store, and reads the given base and the log after it. The reason for a failure is in `error`.
+ */
 blitzdb_status bzd_walk_run(struct bzd_walk *walk, size_t base);
 /** Frees what the walk holds. */
 void bzd_walk_deinit(struct bzd_walk *walk);
@@ -57,13 +63,13 @@ static inline bool bzd_walk_is_damage(blitzdb_status status) {
     return status == BLITZDB_CORRUPT || status == BLITZDB_IO || status == BLITZDB_VERSION;
 }
 
-/* The readers call these functions, in this order. */
+/* The directory reader and the frame reader call the following functions, in this order. */
 
-/** Takes a record of the snapshot. It is a ::bzd_snapshot_record_fn. */
+/** Applies a record of the snapshot. It is a ::bzd_snapshot_record_fn. */
 blitzdb_status bzd_walk_take_record(void *walk, const struct bzd_record *record);
-/** Notes that the snapshot is loaded, and that the log is replayed from a position. */
+/** Records that the snapshot has been loaded, and that the replay of the log starts at `position`. */
 blitzdb_status bzd_walk_begin_log(struct bzd_walk *walk, uint64_t position);
-/** Takes the WAL group at `walk->position`, whose records are sound. */
+/** Applies the WAL group at `walk->position`. The caller has validated its records. */
 blitzdb_status bzd_walk_take_group(struct bzd_walk *walk, const struct bzd_wal_group *group);
 
 #endif

@@ -15,7 +15,9 @@ static blitzdb_status open_snapshot(struct bzd_walk *walk, uint64_t serial,
                                     &walk->error);
 }
 
-/** Reads the first block of a snapshot, which holds a keyspace map that does not fit into the header. */
+/**
+ * Reads the first block of a snapshot, which holds the keyspace map if that map does not fit into the header.
+ */
 static blitzdb_status read_wide_map(struct bzd_walk *walk, const struct bzd_snapshot_reader *reader) {
     struct bzd_buffer memory = {.env = &walk->env};
     struct bzd_snapshot_block block;
@@ -50,7 +52,7 @@ static blitzdb_status load_snapshot(struct bzd_walk *walk, uint64_t serial) {
 }
 
 /**
- * Reads the next group of the last segment. If `fault_out` is set and the result is OK, the log ends here. A
+ * Reads the next group of the last segment. If `*fault_out` is set and the result is OK, the log ends here. A
  * running database may have been writing the group, so it is read again before it counts as damaged.
  */
 static blitzdb_status next_in_last(struct bzd_walk *walk, struct bzd_wal_segment *segment,
@@ -69,7 +71,10 @@ static blitzdb_status next_in_last(struct bzd_walk *walk, struct bzd_wal_segment
     return status;
 }
 
-/** Reads the groups of a segment up to the position `end`, which is UINT64_MAX if the log is open there. */
+/**
+ * Reads the groups of a segment up to the position `end`, which is UINT64_MAX if the segment is the last one
+ * and may still grow.
+ */
 static blitzdb_status read_groups(struct bzd_walk *walk, struct bzd_wal_segment *segment, uint64_t end) {
     blitzdb_status status = BLITZDB_OK;
     if (walk->position - segment->start > segment->file.size - segment->offset)
@@ -104,7 +109,7 @@ static blitzdb_status read_segment(struct bzd_walk *walk, uint64_t start, uint64
     if (fault == NULL)
         status = read_groups(walk, &segment, end);
     else if (end != UINT64_MAX ||
-             segment.file.size > BZD_WAL_SEGMENT_HEADER_SIZE) /* It is not just being made. */
+             segment.file.size > BZD_WAL_SEGMENT_HEADER_SIZE) /* It is not a half-created segment. */
         status = bzd_file_reader_corrupt(&segment.file, 0, fault, &walk->error);
     bzd_wal_segment_close(&segment);
     return status;
@@ -170,7 +175,7 @@ static blitzdb_status add_snapshot(struct bzd_walk *walk, uint64_t serial) {
     return status;
 }
 
-/** Adds the empty database as a base, if the WAL is known to begin with it. */
+/** Adds the empty database as a base, if the history is known to reach back to position 0. */
 static blitzdb_status add_empty_base(struct bzd_walk *walk) {
     char name[BZD_NAME_MAX];
     uint64_t size;

@@ -7,7 +7,9 @@
 
 #include "history/walk.h"
 
-/** Finds the bases and the time marks of `walk->dir`. It leaves out snapshots whose ends are unreadable. */
+/**
+ * Finds the bases and the time marks of `walk->dir`. It skips any snapshot whose end position cannot be read.
+ */
 blitzdb_status bzd_walk_directory_open(struct bzd_walk *walk);
 
 #endif

@@ -7,7 +7,7 @@
 
 struct receiver {
     struct bzd_walk *walk;
-    struct bzd_buffer arrived; /**< the beginning of a frame */
+    struct bzd_buffer arrived; /**< the bytes of the incomplete frame so far */
     uint64_t log_start;        /**< the position of the BEGIN frame */
     uint64_t snapshot_bytes;
     blitzdb_status status;
@@ -44,7 +44,7 @@ static blitzdb_status take_frame(struct receiver *receiver, const struct bzd_fra
     return bzd_walk_take_group(walk, &frame->group);
 }
 
-/** Collects bytes until they form a frame, and takes each frame. It is a ::blitzdb_changes_fn. */
+/** Collects bytes until they form a frame, and applies each frame. It is a ::blitzdb_changes_fn. */
 static int receive(void *user, const void *bytes, size_t size) {
     struct receiver *receiver = user;
     struct bzd_buffer *arrived = &receiver->arrived;
