@@ -52,7 +52,10 @@ static blitzdb_status pack_values(struct bzd_json_arguments *arguments, blitzdb_
     return bzd_json_refuse(error_out, BLITZDB_JSON_BAD_OPERAND, bzd_slice_of(NULL, 0), 0);
 }
 
-/** Checks a path that may name a new member. A document with invalid UTF-8 could not be parsed again. */
+/**
+ * Checks that a path is valid UTF-8, because it may supply the name of a new member. A document that contains
+ * invalid UTF-8 could not be parsed again.
+ */
 static blitzdb_status check_new_name(struct bzd_slice path, blitzdb_json_error *error_out) {
     const size_t valid = bzd_json_utf8_prefix(path);
     if (valid == path.size)

@@ -25,7 +25,9 @@ blitzdb_status bzd_json_arguments_init(struct bzd_json_arguments *arguments, con
                                        blitzdb_json_error *error_out);
 void bzd_json_arguments_deinit(struct bzd_json_arguments *arguments);
 
-/** Returns the request of an everyday call, whose path is NULL or zero-terminated. */
+/**
+ * Builds the request for a convenience call such as blitzdb_json_set(). `path` is NULL or zero-terminated.
+ */
 static inline blitzdb_json_request bzd_json_request_of(unsigned operation, const char *path) {
     return (blitzdb_json_request){.struct_size = sizeof(blitzdb_json_request),
                                   .operation = operation,
@@ -33,7 +35,10 @@ static inline blitzdb_json_request bzd_json_request_of(unsigned operation, const
                                   .path_size = path != NULL ? strlen(path) : 0};
 }
 
-/** Returns what a callback sees of the kind of a node and of its value, if that is a number or a boolean. */
+/**
+ * Converts a node to the structure that callbacks receive. It sets the kind, and also the value of a number
+ * or a boolean.
+ */
 blitzdb_json_value bzd_json_describe(const struct bzd_json_node *node);
 
 #endif

@@ -13,7 +13,7 @@ struct read {
     void *user;
     struct bzd_buffer text;
     struct bzd_json_printer printer;
-    size_t index, count;  /**< the number of the current match, and of all matches */
+    size_t index, count;  /**< the index of the current match, and the number of matches */
     unsigned match_depth; /**< the depth of the current match */
 };
 
@@ -29,7 +29,7 @@ static blitzdb_status begin_reading(struct bzd_reading *reading, const blitzdb *
     return BLITZDB_NOT_FOUND;
 }
 
-/** Releases the lock of a large document before work that may read all of it. */
+/** For a large document, switches from the key's lock to a read view before work that may read all of it. */
 static void expect_long_work(struct bzd_reading *reading) {
     bzd_reading_expect(reading, bzd_value_count(&reading->value));
 }
@@ -94,7 +94,7 @@ static int64_t find(const struct read *read, const struct bzd_json_node *array) 
     return -1;
 }
 
-/** Adds the bytes that a value has in runs to a sum. */
+/** Adds to `*sum` the bytes that a value occupies in runs (see json/format.h). */
 static blitzdb_status add_memory(void *sum, struct bzd_slice name, const struct bzd_json_node *node) {
     size_t bytes = node->depth == node->row_depth ? name.size + bzd_json_bytes(node).size : 0;
     if (node->kind == BLITZDB_JSON_STRING && node->run != 0)
@@ -170,7 +170,7 @@ static blitzdb_status read_matches(struct read *read) {
 }
 
 static blitzdb_status print_node(struct read *read, const struct bzd_json_node *node) {
-    /* A short path can repeat a large value thousands of times. */
+    /* The size is limited, because a short path can match a large value thousands of times. */
     if (read->text.size > BLITZDB_SIZE_MAX)
         return BLITZDB_TOO_LARGE;
     expect_value(&read->reading, node);
@@ -184,7 +184,10 @@ static blitzdb_status print_match(void *user, const struct bzd_json_match *match
     return print_node(read, &match->value);
 }
 
-/** Prints the first match of a legacy path, or returns NOT_FOUND. Otherwise it prints an array of matches. */
+/**
+ * Prints the first match of a legacy path, and returns NOT_FOUND if there is none. For any other path, it
+ * prints an array of all matches.
+ */
 static blitzdb_status print_path(struct read *read, const struct bzd_json_path *path, bool is_legacy) {
     struct bzd_json_node first;
     blitzdb_status status;
@@ -208,7 +211,9 @@ static bool is_repeated_path(const blitzdb_element paths[], size_t index) {
     return false;
 }
 
-/** Prints the paths of the request, and stops with `index` at the one that fails. */
+/**
+ * Prints the matches of all paths of the request. After a failure, `index` identifies the path that failed.
+ */
 static blitzdb_status print_paths(struct read *read, blitzdb_json_error *error_out) {
     const size_t count = read->arguments.request.count;
     const blitzdb_element *paths = read->arguments.request.values;
@@ -256,7 +261,7 @@ static struct bzd_slice slice_of_string(const char *string) {
 blitzdb_status blitzdb_json_read(blitzdb *db, const void *key, size_t key_size,
                                  const blitzdb_json_request *request, blitzdb_json_fn see, void *user,
                                  blitzdb_json_error *error_out) {
-    struct read read; /* It is large, so it is not cleared. */
+    struct read read; /* The structure is large, so it is not zeroed. */
     blitzdb_status status =
         bzd_json_arguments_init(&read.arguments, db, see != NULL ? request : NULL, false, error_out);
     if (status != BLITZDB_OK)
@@ -280,7 +285,10 @@ blitzdb_status blitzdb_json_read(blitzdb *db, const void *key, size_t key_size,
     return status == BLITZDB_CANCELED ? BLITZDB_OK : status;
 }
 
-/** Begins a reading and finds the first match of a path. After a failure the reading has ended. */
+/**
+ * Begins to read a key, and finds the first match of a path. The caller must call bzd_reading_end() only if
+ * this succeeds.
+ */
 static blitzdb_status begin_at_path(struct bzd_reading *reading, const blitzdb *db, struct bzd_slice key,
                                     const char *text, struct bzd_json_node *node_out) {
     struct bzd_json_path path;
@@ -301,7 +309,10 @@ static blitzdb_status begin_at_path(struct bzd_reading *reading, const blitzdb *
     return status;
 }
 
-/** Copies the first match of a path as JSON text, or else as a string. */
+/**
+ * Copies the first match of a path. The copy is JSON text if `is_json` is true, and otherwise the contents of
+ * a string.
+ */
 static blitzdb_status get(blitzdb *db, struct bzd_slice key, const char *path, bool is_json, char *buffer,
                           size_t buffer_size, size_t *size_out) {
     struct bzd_reading reading;

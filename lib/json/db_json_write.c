@@ -7,10 +7,13 @@
 #include "json/text.h"
 #include "json/update.h"
 
-/** The elements of the request, which a batch copies. */
+/**
+ * The indexes in the request's array of elements. The arguments are passed this way so that a batch copies
+ * them.
+ */
 enum { OPERATION, PATH, VALUES, ELEMENT_COUNT };
 
-/** What a call that is not in a batch shares with run(). */
+/** The state that blitzdb_json_update() shares with run(). A call in a batch does not have it. */
 struct caller {
     const struct bzd_json_path *path;
     struct bzd_buffer targets, texts;
@@ -28,7 +31,7 @@ static blitzdb_status run_in_batch(struct bzd_editing *editing, const struct bzd
     bzd_json_path_deinit(&path);
     bzd_buffer_deinit(&targets);
     bzd_buffer_deinit(&editing->taken);
-    /* As with other types, the removal of nothing does not fail a batch. */
+    /* As with other types, deleting something that does not exist does not fail a batch. */
     return status == BLITZDB_NOT_FOUND && operation->number == BLITZDB_JSON_DELETE ? BLITZDB_OK : status;
 }
 

@@ -97,7 +97,7 @@ uint8_t *bzd_json_editor_hold(struct bzd_json_editor *editor, enum bzd_edit_kind
     return to;
 }
 
-/** Holds an edit that writes a row as it is. */
+/** Holds an edit that writes a row unchanged, without moving any part of it to a run. */
 static void put_row(struct bzd_json_editor *editor, enum bzd_edit_kind kind, uint64_t rank,
                     const struct bzd_json_row *row) {
     uint8_t *to = bzd_json_editor_hold(editor, kind, rank, row);
@@ -112,7 +112,7 @@ static void put_index_row(struct bzd_json_editor *editor, enum bzd_edit_kind kin
             &(struct bzd_json_row){run + 1, hash, {body, (size_t)(bzd_put_varint(body, number) - body)}});
 }
 
-/** Adds rows for bytes that start at an offset of a string. */
+/** Adds the rows that hold `bytes`, which are the part of a string that starts at `offset`. */
 static void put_pieces(struct bzd_json_editor *editor, enum bzd_edit_kind kind, uint64_t rank, uint64_t run,
                        size_t offset, struct bzd_slice bytes) {
     for (size_t done = 0; done < bytes.size; done += BZD_JSON_PIECE_MAX) {
@@ -172,7 +172,10 @@ static void move_to_run(struct bzd_json_editor *editor, const struct bzd_json_no
     append(editor, &editor->shrunk, reference, sizeof reference);
 }
 
-/** Appends a value to `shrunk`. Its large children, and then the value if it is still large, move to runs. */
+/**
+ * Appends a value to `shrunk`. Large children are moved to runs first. If the value is still large after
+ * that, it is moved to a run too.
+ */
 static void shrink(struct bzd_json_editor *editor, const struct bzd_json_node *value) {
     struct bzd_buffer *shrunk = &editor->shrunk;
     struct bzd_json_children children;

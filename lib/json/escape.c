@@ -1,6 +1,8 @@
 #include "json/escape.h"
 
-/** Returns the size of the UTF-8 sequence that starts with a byte beyond ASCII, or 0 (RFC 3629, section 4).
+/**
+ * Returns the size of the UTF-8 sequence that starts with a non-ASCII byte, or 0 if it is invalid (RFC 3629,
+ * section 4).
  */
 static size_t sequence_size(const uint8_t *at, const uint8_t *end) {
     const size_t size = *at < 0xE0 ? 2 : *at < 0xF0 ? 3 : 4;

@@ -14,19 +14,21 @@
 enum { BZD_JSON_BLOCK = 16 };
 
 /**
- * Returns a mask whose lowest set bit stands for the first *special* byte of a block: a quote, a backslash, a
- * control character or a byte beyond ASCII. It returns 0 if there is none.
+ * Returns a mask whose lowest set bit gives the index of the first *special* byte of a block: a quote, a
+ * backslash, a control character or a non-ASCII byte. Returns 0 if there is none.
  */
 static inline uint64_t bzd_json_specials(const uint8_t *block) {
 #if defined(__SSE2__)
     const __m128i bytes = _mm_loadu_si128((const __m128i *)(const void *)block);
-    /* Flipping one bit moves the quote to just above the control characters. */
+    /* Flipping one bit maps the quote to 0x20, just above the control characters, so one signed comparison
+     * finds the quote, the control characters and the non-ASCII bytes. */
     const __m128i low = _mm_cmpgt_epi8(_mm_set1_epi8(0x21), _mm_xor_si128(bytes, _mm_set1_epi8(2)));
     return (unsigned)_mm_movemask_epi8(_mm_or_si128(low, _mm_cmpeq_epi8(bytes, _mm_set1_epi8('\\'))));
 #else
     uint64_t mask = 0;
     for (unsigned at = 0; at < BZD_JSON_BLOCK; at += 8) {
-        /* A borrow can mark further bytes, but only after a special one. The product gathers the marks. */
+        /* The subtractions set the top bit of each special byte. A borrow can also set it in other bytes, but
+         * only after a special byte. The multiplication gathers these bits into one byte. */
         const uint64_t ones = UINT64_MAX / 255, word = bzd_load_u64(block + at);
         const uint64_t marks = word | ((word ^ ones * 2) - ones * 0x21) | ((word ^ ones * '\\') - ones);
         mask |= (marks >> 7 & ones) * UINT64_C(0x0102040810204080) >> 56 << at;
@@ -35,7 +37,7 @@ static inline uint64_t bzd_json_specials(const uint8_t *block) {
 #endif
 }
 
-/** Returns the first special byte, or else `end`. */
+/** Returns the address of the first special byte, or `end` if there is none. */
 static inline const uint8_t *bzd_json_skip_plain(const uint8_t *at, const uint8_t *end) {
     if (end - at >= BZD_JSON_BLOCK) {
         /* The last block may overlap the one before it, whose bytes are known to be plain. */
@@ -58,9 +60,9 @@ size_t bzd_json_utf8_prefix(struct bzd_slice text);
 
 /** A string that is being decoded. */
 struct bzd_json_unescaping {
-    const uint8_t *at;  /**< first the byte after the opening quote; finally the closing quote or the error */
+    const uint8_t *at;  /**< starts after the opening quote, and stops at the closing quote or an error */
     const uint8_t *end; /**< the end of the text */
-    uint8_t *to;        /**< room for the string, which may be `at`; NULL to check it only */
+    uint8_t *to;        /**< the output, which may equal `at`; NULL to only validate the string */
     bool is_lenient;    /**< ::BLITZDB_JSON_ANY_BYTES */
 };
 

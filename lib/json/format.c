@@ -39,7 +39,8 @@ bool bzd_json_row_at(const struct bzd_tree *tree, uint64_t rank, uint64_t run, s
 }
 
 uint32_t bzd_json_hash(struct bzd_slice name) {
-    /* The hash is stored, so its key is fixed. Finding a name with a given hash still takes 2^32 trials. */
+    /* The hash is stored in files, so it cannot use a random secret. Finding a name with a given hash still
+     * takes 2^32 trials. */
     static const struct bzd_siphash_key key;
     return (uint32_t)bzd_siphash(&key, 0, name);
 }

@@ -13,12 +13,14 @@
  *     F4, F5, F6  the same, after a size of 4 bytes
  *     F8, F9, FA  the same, but its content is in the *run* whose number follows in 6 bytes
  *
- * An array holds its elements. An object holds a string and a value for each member. `{"a":[1,true]}` is
- * A5 01 61 82 C1 E2.
+ * An array holds its elements. An object holds a string and a value for each member. For example, the object
+ * `{"a":[1,true]}` is A5 01 61 82 C1 E2.
  *
  * A document is a list of *rows*, sorted by their keys. A row is two varints, the run and a number, followed
  * by a body. A value of more than ::BZD_JSON_INLINE_MAX bytes is moved to a run, so a change rewrites one
- * short row, and no size outside that row changes. Runs are even, and start with an empty row.
+ * short row, and no size outside that row changes. A *run* is a series of rows with the same run number. Run
+ * numbers are even, and each run starts with an empty row. The rows of run r + 1 are the *name index* of the
+ * object in run r.
  *
  *     run      number          body
  *     0        0               the root; in a small document this is the only row
@@ -28,7 +30,7 @@
  *     r + 1    hash of a name  the number of that member, as a varint
  *     r        1 + offset      a piece of a string
  *
- * Loading does not check rows, so whatever reads them checks every size.
+ * Loading does not check rows, so all code that reads them must check every size.
  */
 #ifndef BZD_JSON_FORMAT_H
 #define BZD_JSON_FORMAT_H
@@ -61,8 +63,8 @@ enum {
     BZD_JSON_SCALAR_MAX = 9, /**< the longest value that is neither a string nor a container */
     BZD_JSON_INLINE_MAX = 3 * 1024,
     BZD_JSON_PIECE_MAX = 8 * 1024,
-    BZD_JSON_ELEMENT = 1,      /**< the number of the rows of an array */
-    BZD_JSON_FIRST_MEMBER = 2, /**< the lowest number of a member */
+    BZD_JSON_ELEMENT = 1,      /**< the number in the key of every row of an array */
+    BZD_JSON_FIRST_MEMBER = 2, /**< the lowest number in the key of a member's row */
 };
 
 /** Where a value is stored. It stays valid while other runs, or later rows of its own run, change. */
@@ -95,7 +97,7 @@ struct bzd_json_row {
     struct bzd_slice body;
 };
 
-/** Decodes a row. A damaged one has the largest key and no body. */
+/** Decodes a row. A damaged row is returned with the largest possible key and an empty body. */
 void bzd_json_row_decode(struct bzd_slice item, struct bzd_json_row *row_out);
 /** Returns the number of rows before a key. */
 uint64_t bzd_json_rank(const struct bzd_tree *tree, uint64_t run, uint64_t number);
@@ -112,16 +114,16 @@ static inline bool bzd_json_has_run(const struct bzd_json_node *node) {
 }
 
 /**
- * Returns a number that exceeds the rows of a document. A traversal that reads this many rows has met a
- * damaged document that refers to a run twice.
+ * Returns a number that exceeds the number of rows in a document. If a traversal reads this many rows, the
+ * document is damaged and refers to some run twice.
  */
 static inline uint64_t bzd_json_row_limit(const struct bzd_json_node *node) {
     return node->tree != NULL ? bzd_tree_count(node->tree->home.heap, node->tree->root) + 1 : 1;
 }
 
 /**
- * Prefetches the start of a text or a row. Each value is found from the end of the previous one, so a reader
- * would otherwise wait for one cache line at a time.
+ * Prefetches the start of a text or a row. A value can be located only after the previous value has been
+ * read, so a reader would otherwise wait for one cache line at a time.
  */
 static inline __attribute__((always_inline)) void bzd_json_prefetch(struct bzd_slice bytes) {
     const size_t size = bytes.size < 1024 ? bytes.size : 1024;
@@ -132,13 +134,16 @@ static inline __attribute__((always_inline)) void bzd_json_prefetch(struct bzd_s
 /** Returns the hash of a name in the name index. */
 uint32_t bzd_json_hash(struct bzd_slice name);
 
-/* The next four functions write to memory that has room, and return the end of what they wrote. */
+/* The next four functions do not check bounds, and return the address after the bytes that they wrote. */
 
 /** Writes the tag and the size of a string, an array or an object. */
 uint8_t *bzd_json_put_head(uint8_t *to, unsigned kind, size_t size);
-/** Writes a null, a boolean or a number, for which it needs only the kind and the value of the node. */
+/** Writes a null, a boolean or a number. It uses only the kind and the value of the node. */
 uint8_t *bzd_json_put_scalar(uint8_t *to, const struct bzd_json_node *node);
-/** Writes the head of a value into the room before its content, and closes the gap if one is left. */
+/**
+ * Writes the tag and size of a value at `at`, in the space reserved before its content. If they take less
+ * than that space, the content is moved to close the gap.
+ */
 uint8_t *bzd_json_close(uint8_t *at, unsigned kind, struct bzd_slice content);
 
 /** Writes a signed integer. It needs room for ::BZD_JSON_SCALAR_MAX bytes. */
@@ -154,7 +159,7 @@ static inline uint8_t *bzd_json_put_integer(uint8_t *to, int64_t integer) {
 
 /**
  * Sorts numbers stably, by their values or with `is_before` if that is not NULL. The array must have room for
- * twice as many.
+ * 2 * `count` numbers.
  */
 void bzd_json_sort(uint64_t items[], size_t count,
                    bool (*is_before)(const void *user, uint64_t a, uint64_t b), const void *user);

@@ -11,7 +11,7 @@ static void merge_member(struct bzd_json_editor *editor, struct bzd_slice name,
     }
 }
 
-/** Finds the members of an object that has no run. */
+/** A lookup table for the members of an object that has no run. */
 struct name_table {
     const struct bzd_json_node *object;
     struct bzd_buffer
@@ -93,7 +93,10 @@ static void merge_inline(struct bzd_json_editor *editor, const struct bzd_json_n
     bzd_buffer_deinit(&new_names.sorted);
 }
 
-/** Patches one member of an object that has a run. `copy` keeps the old row while edits move the pages. */
+/**
+ * Patches one member of an object that has a run. The old row is saved in `copy`, because edits may move the
+ * pages of the tree.
+ */
 static void merge_row(struct bzd_json_editor *editor, const struct bzd_json_node *object,
                       struct bzd_slice name, const struct bzd_json_node *patch, struct bzd_buffer *copy) {
     struct bzd_json_node value = {.depth = (uint8_t)(object->depth + 1)};

@@ -8,8 +8,8 @@
 #include "json/editor.h"
 
 /**
- * Appends the patched value to the editor's `work`. `value` is NULL if there is no old value. It must lie
- * neither in `work` nor in a row that the merge may move.
+ * Appends the patched value to the editor's `work`. `value` is NULL if there is no old value. `value` must
+ * not point into `work`, or into a row that the merge may move.
  */
 void bzd_json_merge(struct bzd_json_editor *editor, const struct bzd_json_node *value,
                     const struct bzd_json_node *patch);

@@ -1,6 +1,6 @@
 #include "json/node.h"
 
-/** Finds the sizes of a value whose tag is at least ::BZD_JSON_TAG_NULL, as measure() does. */
+/** Implements measure() for a value whose tag is at least ::BZD_JSON_TAG_NULL. */
 static size_t measure_long(const uint8_t *at, size_t left, size_t *head_out) {
     /* The size of each value, or of its head if a size follows the tag. It is 0 for an unknown tag. */
     static const uint8_t sizes[32] = {1, 1, 1, 3, 5, 9, 9, 5, 9, [16] = 3, 3, 3, 0, 5, 5, 5, 0, 7, 7, 7};
@@ -14,7 +14,7 @@ static size_t measure_long(const uint8_t *at, size_t left, size_t *head_out) {
     return size <= left - head ? head + size : 0;
 }
 
-/** Returns the size of the value at the start of `left` bytes, or 0 if there is no whole value. */
+/** Returns the size of the value at `at`, or 0 if the `left` bytes there do not hold a complete value. */
 static __attribute__((noinline)) size_t measure(const uint8_t *at, size_t left, size_t *head_out) {
     if (left == 0)
         return 0;
@@ -25,7 +25,8 @@ static __attribute__((noinline)) size_t measure(const uint8_t *at, size_t left, 
     return size < left ? size + 1 : 0;
 }
 
-/** Works like measure() on at least one byte, but leaves it to the caller to check that a short string fits.
+/**
+ * Works like measure(), but `left` must be at least 1, and the caller must check that a short string fits.
  */
 static inline size_t measure_part(const uint8_t *at, size_t left, size_t *head_out) {
     size_t head = 1;
@@ -54,7 +55,10 @@ static void decode_scalar(const uint8_t *at, struct bzd_json_node *node) {
     }
 }
 
-/** Decodes a value into a node whose position is set. Returns its size, or 0 after making the node a null. */
+/**
+ * Decodes a value into a node whose tree, depth and address are already set. Returns the value's size. If the
+ * bytes are damaged, it makes the node a null and returns 0.
+ */
 static size_t decode(const uint8_t *at, size_t left, struct bzd_json_node *node) {
     static const uint8_t null = BZD_JSON_TAG_NULL;
     size_t head = 0;
@@ -128,8 +132,9 @@ static size_t skip(const struct bzd_json_node *parent, size_t count, uint32_t *o
 }
 
 /**
- * Returns the end of the member at an offset of an object without a run if it consists of two short strings,
- * as most do, and otherwise SIZE_MAX. The end may lie beyond a damaged object.
+ * Returns the end offset of the member at offset `at`, in an object that has no run. It handles only the
+ * common case in which the name and the value are short strings, and otherwise returns SIZE_MAX. If the
+ * object is damaged, the result may be beyond its end.
  */
 static inline size_t end_of_simple_member(const struct bzd_json_node *object, size_t at) {
     if (at >= object->size || object->data[at] >= BZD_JSON_TAG_ARRAY)
@@ -366,7 +371,8 @@ static __attribute__((cold)) bool are_equal(const struct bzd_json_node *a, const
         return a->kind == BLITZDB_JSON_DOUBLE ? a->real == b->real : a->integer == b->integer;
     if (a->kind == BLITZDB_JSON_STRING)
         return are_equal_strings(a, b);
-    /* Names are looked up in the object that has a name index, if one has. */
+    /* If one of the two objects has a name index, names are looked up in that object and the other is
+     * scanned. */
     const struct bzd_json_node *scanned = a->run == 0 ? a : b, *searched = a->run == 0 ? b : a;
     struct bzd_json_children children, others;
     struct bzd_json_node child, other;

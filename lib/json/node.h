@@ -1,10 +1,11 @@
 /**
  * @file
- * @brief Reads a stored JSON document. A *node* is one of its values, decoded; json/format.h has the bytes.
+ * @brief Reads a stored JSON document. A *node* is one of its values, decoded; json/format.h describes the
+ * encoding.
  *
- * Nodes are plain structures that may be copied. They borrow the document's tree, including the
- * `struct bzd_tree` itself, and are valid until it changes. Nothing here locks. Damaged bytes read as null or
- * end a container early, and no node is deeper than ::BLITZDB_JSON_DEPTH_MAX, so recursion is bounded.
+ * Nodes are plain structures that may be copied. They borrow the document's tree, including the `struct
+ * bzd_tree` itself, and are valid until it changes. These functions take no locks. Damaged bytes read as null
+ * or end a container early, and no node is deeper than ::BLITZDB_JSON_DEPTH_MAX, so recursion is bounded.
  */
 #ifndef BZD_JSON_NODE_H
 #define BZD_JSON_NODE_H
@@ -29,17 +30,20 @@ void bzd_json_root(const struct bzd_tree *tree, struct bzd_json_node *root_out);
 /** Reads a value that bzd_json_pack() has made. */
 void bzd_json_of_packed(struct bzd_slice packed, struct bzd_json_node *node_out);
 
-/** Returns the bytes of a string or the children of a container, and 0 for other kinds. */
+/** Returns the size of a string in bytes or the number of children of a container, and 0 for other kinds. */
 size_t bzd_json_length(const struct bzd_json_node *node);
-/** Finds a member. Returns false if there is none or `object` is no object. `out` may be `object`. */
+/** Finds a member. Returns false if there is none or `object` is not an object. `out` may be `object`. */
 bool bzd_json_member(const struct bzd_json_node *object, struct bzd_slice name, struct bzd_json_node *out);
-/** Finds an element. Returns false if there is none or `array` is no array. `out` may be `array`. */
+/** Finds an element. Returns false if there is none or `array` is not an array. `out` may be `array`. */
 bool bzd_json_element(const struct bzd_json_node *array, size_t index, struct bzd_json_node *out);
 
-/** Starts at the child with index `first`. A node that is no container has no children. */
+/** Starts at the child with index `first`. A node that is not a container has no children. */
 void bzd_json_children_init(struct bzd_json_children *children, const struct bzd_json_node *parent,
                             size_t first);
-/** Reads the next child, or returns false. `name_out` may be NULL, and has NULL data for an element. */
+/**
+ * Reads the next child, or returns false if none is left. `name_out` may be NULL. For an element of an array,
+ * the name's `data` is NULL.
+ */
 bool bzd_json_next(struct bzd_json_children *children, struct bzd_slice *name_out,
                    struct bzd_json_node *child_out);
 
@@ -60,17 +64,20 @@ static inline double bzd_json_number(const struct bzd_json_node *node) {
 
 /**
  * Returns the bytes of a string, without escapes. Only a string of more than 8 KiB, or one that has grown by
- * appending, is in several pieces; those replace the contents of `scratch`. It may return NO_MEMORY.
+ * appending, is stored in several pieces. Such pieces are joined in `scratch`, whose contents are
+ * overwritten. It may return NO_MEMORY.
  */
 blitzdb_status bzd_json_string(const struct bzd_json_node *string, struct bzd_buffer *scratch,
                                struct bzd_slice *bytes_out);
 /**
  * Returns the piece of a string that starts at `offset`, which is 0 or the end of the previous piece. After
- * the last piece it returns an empty one.
+ * the last piece it returns an empty slice.
  */
 struct bzd_slice bzd_json_piece(const struct bzd_json_node *string, size_t offset);
 
-/** Reads the next children as numbers. It stops at `count`, at the end, or after a child that is no number.
+/**
+ * Reads the next children as numbers. It stops after `count` numbers, at the end, or after a child that is
+ * not a number. Returns how many numbers it read.
  */
 size_t bzd_json_next_numbers(struct bzd_json_children *children, double numbers_out[], size_t count);
 
@@ -84,8 +91,8 @@ typedef blitzdb_status (*bzd_json_visit_fn)(void *user, struct bzd_slice name,
 blitzdb_status bzd_json_walk(const struct bzd_json_node *node, bzd_json_visit_fn visit, void *user);
 
 /**
- * Returns true if two values are equal. The order of members does not count, and 1 differs from 1.0. The time
- * depends on the size of `a`, however large `b` is.
+ * Returns true if two values are equal. The order of members does not matter, and 1 differs from 1.0. The
+ * time depends on the size of `a`, however large `b` is.
  */
 bool bzd_json_equal(const struct bzd_json_node *a, const struct bzd_json_node *b);
 
@@ -105,8 +112,8 @@ bool bzd_json_row_value(const struct bzd_json_row *row, struct bzd_slice *name_o
                         struct bzd_json_node *node);
 
 /**
- * Skips the children of a container without a run that end at or before an offset of its content. Returns the
- * offset of the next child.
+ * Advances the cursor of a container that has no run, past all children that end at or before `offset` in its
+ * content. Returns the offset of the next child.
  */
 size_t bzd_json_skip_to(struct bzd_json_children *children, size_t offset);
 

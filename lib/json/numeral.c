@@ -1,6 +1,6 @@
 /*
- * Numbers of everyday magnitudes are converted with exact arithmetic on 128 bits. The others are left to the
- * C library, which is ten times slower.
+ * Numbers of common magnitudes are converted with exact arithmetic on 128 bits. The others are left to the C
+ * library, which is ten times slower.
  */
 #include "json/numeral.h"
 
@@ -47,7 +47,10 @@ static const uint8_t *read_digits(const uint8_t *at, const uint8_t *end, struct 
     return at;
 }
 
-/** Reads the fraction and the exponent, if there are any. Returns their end, or NULL if one has no digits. */
+/**
+ * Reads the fraction and the exponent, if there are any. Returns their end, or NULL if either lacks its
+ * digits.
+ */
 static const uint8_t *read_tail(const uint8_t *at, const uint8_t *end, struct decimal *decimal) {
     if (at < end && *at == '.') {
         const uint8_t *fraction = at + 1;
@@ -82,7 +85,8 @@ static bool to_double(const struct decimal *decimal, double *number_out) {
     }
     if (exponent >= 0)
         return false;
-    /* The quotient has at least 62 bits, so its lowest bit can stand for the remainder when it is rounded. */
+    /* The quotient has at least 62 bits, so its lowest bit can serve as a sticky bit, which tells the
+     * rounding that the remainder is not 0. */
     const int up = __builtin_clzll(decimal->digits), down = __builtin_clzll(fives);
     const wide dividend = (wide)(decimal->digits << up) << 62;
     const uint64_t divisor = fives << down, quotient = (uint64_t)(dividend / divisor);
@@ -170,8 +174,9 @@ static struct decimal shortest_by_trial(double number) {
 }
 
 /**
- * Finds the shortest decimal that rounds to a positive double. It scales the interval of such numbers until
- * that holds some integers, and then drops digits while one is left (U. Adams, "Ryu", 2018, section 2).
+ * Finds the shortest decimal that rounds to a positive double. It scales the interval of all numbers that
+ * round to this double until the interval contains integers. It then drops trailing digits for as long as the
+ * interval still contains an integer (U. Adams, "Ryu", 2018, section 2).
  */
 static struct decimal shortest(double number) {
     const uint64_t bits = bzd_bits_of_double(number), hidden = (uint64_t)1 << 52;

@@ -10,8 +10,8 @@
 enum { BZD_JSON_NUMERAL_MAX = 32 };
 
 /**
- * Reads the number at the start of a text into the kind and the value of a node. Returns the bytes that it
- * takes, or 0 if it is malformed or too large. `is_lenient` means ::BLITZDB_JSON_ANY_NUMBERS.
+ * Reads the number at the start of a text into the kind and the value of a node. Returns the number of bytes
+ * consumed, or 0 if the number is malformed or too large. `is_lenient` means ::BLITZDB_JSON_ANY_NUMBERS.
  */
 size_t bzd_json_numeral_decode(struct bzd_slice text, bool is_lenient, struct bzd_json_node *number_out);
 

@@ -14,7 +14,7 @@ struct step {
 };
 
 /**
- * A change of an array of `length` elements. New elements replace those from `begin` to before `end`, and the
+ * A change of an array of `length` elements. New elements replace those in the range [begin, end), and the
  * elements from `tail` on are removed.
  */
 struct splice {
@@ -31,7 +31,7 @@ static enum bzd_json_effect fail(struct step *step, blitzdb_status status) {
     return BZD_JSON_KEPT;
 }
 
-/** Writes the scalar that the target's node has been given. */
+/** Writes the new scalar value that the operation has stored in the target's node. */
 static enum bzd_json_effect write_scalar(struct step *step) {
     uint8_t bytes[BZD_JSON_SCALAR_MAX];
     const uint8_t *end = bzd_json_put_scalar(bytes, &step->target->node);
@@ -75,7 +75,7 @@ static __int128_t wide_of(const struct bzd_json_node *number) {
     return number->kind == BLITZDB_JSON_UNSIGNED ? (__int128_t)(uint64_t)number->integer : number->integer;
 }
 
-/** Calculates with two integers. Returns false if the result is no integer of 64 bits, signed or unsigned. */
+/** Calculates with two integers. Returns false if the result is not a signed or unsigned 64-bit integer. */
 static bool calculate_exactly(const struct step *step, struct bzd_json_node *result) {
     const __int128_t left = wide_of(&step->value), right = wide_of(&step->operand);
     __int128_t exact = left + right;
@@ -83,7 +83,8 @@ static bool calculate_exactly(const struct step *step, struct bzd_json_node *res
         const bool is_power = step->operation->number == BLITZDB_JSON_POWER;
         if (is_power && right < 0)
             return false;
-        /* Beyond 64 factors only the powers of -1, 0 and 1 fit, which depend on the parity alone. */
+        /* With an exponent above 64, only the powers of -1, 0 and 1 fit. They depend only on the parity of
+         * the exponent, so a large exponent is replaced by 66 or 67. */
         const int factors = !is_power ? 1 : right > 66 ? 66 + (int)(right & 1) : (int)right;
         bool is_negative = !is_power && right < 0;
         uint64_t size = !is_power ? (uint64_t)(right < 0 ? -right : right) : 1;
@@ -143,7 +144,7 @@ static enum bzd_json_effect splice_inline(struct step *step, const struct splice
         const size_t index = i == 0 ? splice->begin : i == 1 ? splice->end : splice->tail;
         bzd_json_children_init(&children, &step->value, index < splice->length ? index : 0);
         bounds[i] = index < splice->length ? children.position : step->value.size;
-        /* The elements after `begin` and after `tail` are removed. */
+        /* The elements in [begin, end) and those from `tail` on are removed, so their runs are dropped. */
         for (size_t k = index; i != 1 && k < (i == 0 ? splice->end : splice->length); k++)
             if (bzd_json_next(&children, NULL, &child))
                 bzd_json_editor_drop(editor, &child);

@@ -22,15 +22,15 @@ struct bzd_json_operation {
 
 /** A match, and what an update did with it. */
 struct bzd_json_target {
-    struct bzd_json_node node; /**< the match; afterwards a new scalar has its kind and its value here */
-    struct bzd_slice name;     /**< the member that `node` lacks, or NULL data if `node` itself matched */
+    struct bzd_json_node node; /**< the match; the update stores a new scalar value here */
+    struct bzd_slice name;     /**< the name of a missing member of `node`, or NULL data if `node` matched */
     int64_t result;
     size_t text_offset, text_size; /**< the text of a popped element, in the editing's `taken` */
     bool is_changed;
-    bool is_hidden; /**< Nothing is to be done, because a match around this one is removed. */
+    bool is_hidden; /**< It is skipped, because a match that contains it is removed. */
 };
 
-/** What an operation has left in the place of its match. */
+/** The effect of an operation on the matched value. */
 enum bzd_json_effect {
     BZD_JSON_KEPT,    /**< The packed value stays, although its run may have changed. */
     BZD_JSON_WRITTEN, /**< The new value has been appended to the editor's `work`. */
@@ -38,8 +38,8 @@ enum bzd_json_effect {
 };
 
 /**
- * Applies an operation to `value`, which is the current form of a match and lies neither in `work` nor in a
- * row that has changed. `is_member` says that the match is a member of an object.
+ * Applies an operation to `value`, which is the current form of a match and must not point into `work` or
+ * into a row that has changed. `is_member` says that the match is a member of an object.
  */
 enum bzd_json_effect bzd_json_operate(struct bzd_json_editor *editor,
                                       const struct bzd_json_operation *operation,

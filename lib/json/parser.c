@@ -1,7 +1,7 @@
 /*
- * The JSON parser (RFC 8259), by recursive descent. It either packs the values or passes them to a callback.
- * Each function takes the position of its first byte, and returns the position after its last byte, or NULL
- * after it has recorded a failure.
+ * A recursive-descent JSON parser (RFC 8259). It either packs the values into their stored encoding
+ * (json/format.h) or passes them to a callback. Each function takes the position of its first byte, and
+ * returns the position after its last byte, or NULL after it has recorded a failure.
  */
 #include "base/struct_size.h"
 #include "json/escape.h"
@@ -11,9 +11,15 @@
 
 /** While it packs, the parser keeps room for the rest of the text and this many more bytes. */
 enum { SPARE_BYTES = 48, SHORT_STRING = 32 };
-/** Long steps make their number predictable. The margin is for one step and the signs around it. */
+/**
+ * The fast path copies strings in steps of VALUE_STEP bytes. With steps this long, most strings need the same
+ * number of them, which helps branch prediction. It stops MARGIN bytes before the end of the text, which
+ * leaves room for one step and the punctuation around it.
+ */
 enum { VALUE_STEP = 2 * BZD_JSON_BLOCK, MARGIN = VALUE_STEP + 4 };
-/** The names of a larger object are checked for repeats by sorting them. */
+/**
+ * In an object with more members than this, duplicate names are found by sorting, not by the Bloom filter.
+ */
 enum { FILTERED_MAX = 64 };
 
 struct parser {
@@ -35,7 +41,7 @@ struct names {
     size_t count;
     uint64_t filter[8]; /**< a Bloom filter with one cheap hash */
     bool may_repeat;
-    enum { NEXT_NAME, NEXT_VALUE, NEXT_SIGN } next; /**< what the fast path has stopped at */
+    enum { NEXT_NAME, NEXT_VALUE, NEXT_SIGN } next; /**< the token at which the fast path stopped */
 };
 
 static const uint8_t *read_value(struct parser *parser, const uint8_t *at);
@@ -161,7 +167,7 @@ __attribute__((noinline)) static const uint8_t *read_scalar(struct parser *parse
     return at + size;
 }
 
-/** Returns true if one of the members before the name that was packed last has that name. */
+/** Returns true if an earlier member of the object has the same name as the one that was just packed. */
 __attribute__((noinline)) static bool is_repeat(const struct parser *parser, const struct names *names) {
     struct bzd_json_node object = {.kind = BLITZDB_JSON_OBJECT,
                                    .data = parser->packed->data + names->begin,
@@ -185,8 +191,8 @@ static inline void note_name(const struct parser *parser, struct names *names) {
 }
 
 /**
- * Copies bytes, `step` at a time, and returns how many come before the first special one. It starts no
- * further step at or after `limit`, and then returns the number of bytes so far.
+ * Copies bytes, `step` at a time, and returns how many come before the first special byte (see escape.h). If
+ * it reaches `limit` without finding such a byte, it returns the number of bytes copied so far.
  */
 static inline __attribute__((always_inline)) size_t copy_plain(const uint8_t *from, const uint8_t *limit,
                                                                uint8_t *to, size_t step) {
@@ -205,7 +211,7 @@ static inline __attribute__((always_inline)) size_t copy_plain(const uint8_t *fr
 
 /**
  * Packs a string without special bytes or a positive integer, and advances `*to` and `*at`. For any other
- * value it returns false. `*at` is before `limit`.
+ * value it returns false. `*at` must be before `limit`.
  */
 static inline __attribute__((always_inline)) bool pack_simple_value(const uint8_t **at, const uint8_t *limit,
                                                                     uint8_t **to) {
@@ -237,8 +243,8 @@ static inline __attribute__((always_inline)) bool pack_simple_value(const uint8_
 
 /**
  * The fast path for the most common members, which have a short name and a simple value. It packs as much as
- * it can, and leaves the rest, including every error, to the general code. Such a member takes no more room
- * than its text and its comma, so one check of the room is enough.
+ * it can, and leaves the rest, including every error, to the general code. When packed, such a member is no
+ * larger than its text and its comma, so the buffer's capacity is checked only once.
  */
 __attribute__((noinline)) static const uint8_t *pack_simple_members(struct parser *parser, const uint8_t *at,
                                                                     struct names *names) {
@@ -316,8 +322,9 @@ static inline const uint8_t *read_children(struct parser *parser, const uint8_t 
 __attribute__((noinline)) static const uint8_t *read_container(struct parser *parser, const uint8_t *at) {
     const unsigned kind = *at == '{' ? BLITZDB_JSON_OBJECT : BLITZDB_JSON_ARRAY;
     struct bzd_buffer *packed = parser->packed;
-    /* No value takes four times the room of its text. The content stays in place if its head has this size.
-     */
+    /* A packed value is less than four times the size of its text, so a 16-bit size is enough if little text
+     * remains. This much space is reserved for the head (tag and size), and the content is moved if the
+     * actual head is shorter. */
     const size_t head_size = parser->end - at <= UINT16_MAX / 4 ? 3 : BZD_JSON_HEAD_MAX;
     struct names names = {0};
     if (parser->depth == parser->options.depth_max)

@@ -71,7 +71,10 @@ static struct bzd_json_term *add(struct compiler *compiler, enum bzd_json_term_k
     return term;
 }
 
-/** Makes all terms after the one at `index` its descendants. No byte of text gives more than two terms. */
+/**
+ * Makes all terms after the term at `index` its descendants. Their number fits in `span`, because each byte
+ * of the text produces at most two terms.
+ */
 static bool close_term(struct compiler *compiler, uint32_t index) {
     _Static_assert(2 * BZD_JSON_PATH_SIZE_MAX <= UINT16_MAX, "a span must fit its field");
     compiler->terms[index].span = (uint16_t)(compiler->path->term_count - index);
@@ -143,7 +146,7 @@ static bool is_digit(char character) {
     return character >= '0' && character <= '9';
 }
 
-/** Reads an index if there is one. No array has 2^31 elements, so a larger index is reduced to that. */
+/** Reads an index if there is one. No array has 2^31 elements, so a larger index is clamped to 2^31 - 1. */
 static bool read_index(struct compiler *compiler, int32_t *index_out) {
     bool is_negative = peek_token(compiler) == '-';
     const char *at = compiler->at + is_negative;
@@ -260,7 +263,7 @@ static uint8_t read_relation(struct compiler *compiler) {
     return 0;
 }
 
-/** Compiles the right operand of `=~`. A pattern that is written in the path is checked at once. */
+/** Compiles the right operand of `=~`. A literal pattern is validated immediately. */
 static bool compile_pattern(struct compiler *compiler) {
     bool is_literal = is_quote(peek_token(compiler));
     const char *first = compiler->at;

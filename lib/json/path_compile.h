@@ -27,8 +27,8 @@
 
 enum {
     BZD_JSON_PATH_SIZE_MAX = 16384, /**< bytes of text */
-    BZD_JSON_PATH_STEPS_MAX = 256,  /**< steps in a row */
-    BZD_JSON_PATH_NESTING_MAX = 16, /**< filters and parentheses inside each other */
+    BZD_JSON_PATH_STEPS_MAX = 256,  /**< consecutive steps */
+    BZD_JSON_PATH_NESTING_MAX = 16, /**< levels of nested filters and parentheses */
     BZD_JSON_PATH_INLINE_TERMS = 8, /**< terms that need no allocation */
 };
 
@@ -37,8 +37,8 @@ enum bzd_json_term_kind {
     BZD_JSON_TERM_NAME,     /**< `text` and `size` */
     BZD_JSON_TERM_INDEX,    /**< `integer`, from the end if it is negative */
     BZD_JSON_TERM_SLICE,    /**< `range`, and the stride in `size` */
-    BZD_JSON_TERM_WILDCARD, /**< every child */
-    BZD_JSON_TERM_DESCENT,  /**< the value and all of its descendants */
+    BZD_JSON_TERM_WILDCARD, /**< selects every child */
+    BZD_JSON_TERM_DESCENT,  /**< selects the value and all of its descendants */
     BZD_JSON_TERM_UNION,    /**< has names, indexes and slices as children */
     BZD_JSON_TERM_FILTER,   /**< has one OR as its child */
     /* Conditions. */
@@ -94,14 +94,15 @@ struct bzd_json_path {
 };
 
 /**
- * Compiles a path. The text must outlive it. A path of up to eight plain steps allocates nothing.
+ * Compiles a path. The text must outlive the compiled path. A path of up to eight plain steps allocates
+ * nothing.
  * @param[out] error_out receives the offset and the reason of BLITZDB_INVALID; may be NULL
  * @return BLITZDB_INVALID for a malformed path or one beyond the limits, or BLITZDB_NO_MEMORY
  */
 blitzdb_status bzd_json_path_init(struct bzd_json_path *path, const blitzdb_env *env, struct bzd_slice text,
                                   blitzdb_json_error *error_out);
 
-/** Accepts a zeroed path, and one whose compilation failed. */
+/** Frees the memory of a path. It also accepts a zeroed path, and a path whose compilation failed. */
 void bzd_json_path_deinit(struct bzd_json_path *path);
 
 /** Returns true if a text has the legacy syntax. For example, `$ref` is the name of a member. */

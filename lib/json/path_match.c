@@ -3,23 +3,27 @@
 #include "json/path_regex.h"
 
 enum {
-    /** Limits the recursion depth. Only filters can reach this limit, because a path without filters descends
-       a document only once. */
+    /**
+     * Limits the recursion depth. Only filters can reach this limit, because a path without filters descends
+     * a document only once.
+     */
     RECURSION_MAX = BZD_JSON_PATH_STEPS_MAX + BLITZDB_JSON_DEPTH_MAX + 1,
     BYTES_PER_UNIT = 64,    /* reading this many bytes is one unit of work */
-    LARGE_VALUE_UNITS = 256 /* the least work of using a value that is stored in pieces */
+    LARGE_VALUE_UNITS = 256 /* the minimum charge for a match that is stored in a run */
 };
 
 struct evaluation {
     const blitzdb_env *env;
     struct bzd_json_match root;
-    const struct walk *outermost; /**< the walk of the path itself, and not of an operand in a filter */
+    const struct walk *outermost; /**< the walk of the main path, as opposed to an operand in a filter */
     int64_t work, matches_left;
     unsigned recursion;
     bool reports_missing;
 };
 
-/** The steps of a path or an operand, and where their matches go. */
+/**
+ * The state of evaluating the steps of a path or an operand, and the callback that receives their matches.
+ */
 struct walk {
     struct evaluation *evaluation;
     const struct bzd_json_term *end;
@@ -44,7 +48,10 @@ static int64_t document_bytes(const struct bzd_json_node *node) {
                                         : node->size);
 }
 
-/** Returns the bit of the relation between two numbers. Integers compare exactly. */
+/**
+ * Compares two numbers, and returns BZD_JSON_LESS, BZD_JSON_EQUAL or BZD_JSON_GREATER. Integers are compared
+ * exactly.
+ */
 static unsigned compare_numbers(const struct bzd_json_node *a, const struct bzd_json_node *b) {
     double x = bzd_json_number(a), y = bzd_json_number(b);
     int order = (x > y) - (x < y);
@@ -116,7 +123,7 @@ static blitzdb_status evaluate_operand(struct comparison *comparison, const stru
         literal.value.data = (const uint8_t *)operand->text;
         literal.value.size = operand->size;
     } else {
-        /* This copies the bits of a double too. */
+        /* `integer` and `real` share a union, so this also copies a double. */
         literal.value.integer = operand->kind == BZD_JSON_TERM_TRUE ? 1 : operand->integer;
     }
     return visit(comparison, &literal);
@@ -165,7 +172,9 @@ static blitzdb_status follow_filter(const struct walk *walk, const struct bzd_js
     return status == BLITZDB_NOT_FOUND ? BLITZDB_OK : status;
 }
 
-/** Converts an index that counts from the end. The result is negative if it lies before the array. */
+/**
+ * Converts a negative index, which counts from the end. The result is negative if the index is out of range.
+ */
 static int64_t resolve(const struct bzd_json_node *array, int64_t index) {
     return index >= 0 ? index : index + (int64_t)bzd_json_length(array);
 }
@@ -213,7 +222,8 @@ static __attribute__((noinline)) blitzdb_status follow_children(const struct wal
     struct bzd_json_children children;
     struct bzd_json_match child = {.parent = at};
     blitzdb_status status = BLITZDB_OK;
-    /* Only an array in a run can seek an index quickly. In any other, every element is read. */
+    /* Only an array that is stored in a run (json/format.h) can seek to an index quickly. In any other array,
+     * every element is read and the unwanted ones are skipped. */
     const int64_t advance = at->value.run != 0 ? stride : 1;
     for (int64_t index = start; status == BLITZDB_OK && index < end; index += advance) {
         if (index == start || advance > 1)

@@ -2,15 +2,17 @@
  * @file
  * @brief Finds the values of a document that a compiled path matches (see path_compile.h).
  *
- * Matches come in the order of Redis: each step is finished for one value before it takes the next, and `..`
- * takes a value before its descendants. They may repeat, as in `$[0,0]`, and contain each other.
+ * Matches are reported in the same order as in Redis. The search is depth-first, and `..` visits a value
+ * before its descendants. A match may occur more than once, as in `$[0,0]`, and one match may contain
+ * another.
  *
  * A filter tests the children of a container, or a scalar itself. A comparison holds if it holds for any pair
  * of the operands' matches, and `!=` is the opposite of `==`. Numbers of all kinds compare by value, and
  * strings by their bytes.
  *
  * A short path can visit a document an exponential number of times, so an evaluation has a budget that grows
- * with the document. Nothing here locks, and only a filter on a string in several pieces allocates.
+ * with the document. These functions take no locks. They allocate memory only when a filter compares a string
+ * that is stored in several pieces.
  */
 #ifndef BZD_JSON_PATH_H
 #define BZD_JSON_PATH_H
@@ -38,7 +40,10 @@ struct bzd_json_match {
 /** Receives a match. Any status other than BLITZDB_OK ends the evaluation, which returns that status. */
 typedef blitzdb_status (*bzd_json_match_fn)(void *user, const struct bzd_json_match *match);
 
-/** Also reports the member that a definite path would match if its last name existed. */
+/**
+ * With this flag, if a definite path ends in a name that its object lacks, the missing member is reported as
+ * a match with `is_missing` set.
+ */
 enum { BZD_JSON_PATH_MISSING = 1 };
 
 /** Passes every match to `visit`. It may return NO_MEMORY, or TOO_LARGE when the budget is used up. */

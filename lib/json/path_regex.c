@@ -16,7 +16,10 @@ struct instruction {
     int32_t operand;
 };
 
-/** END stands for the places before and after a text. NAMED is added to the letter of a class like `\d`. */
+/**
+ * END represents the positions before and after a text. A class like `\d` is represented by NAMED plus its
+ * letter.
+ */
 enum { END = -1, MALFORMED = -2, NAMED = 1 << 24, UNBOUNDED = INT32_MAX };
 
 struct cursor {
@@ -38,7 +41,10 @@ static bool skip(struct cursor *cursor, char wanted) {
     return is_there;
 }
 
-/** Decodes one character. Malformed UTF-8 gives some character, and never reads past the end. */
+/**
+ * Decodes one character. For malformed UTF-8 it returns an arbitrary character, but it never reads past the
+ * end.
+ */
 static int32_t next_character(struct cursor *cursor) {
     if (cursor->at == cursor->end)
         return END;
@@ -77,7 +83,10 @@ static bool is_in_named_class(int32_t name, int32_t character) {
     return is_in == ((name & 32) != 0);
 }
 
-/** Reads a character or an escape sequence. Returns the character, NAMED plus a letter, or below 0. */
+/**
+ * Reads a character or an escape sequence. Returns the character, NAMED plus a letter, or else END or
+ * MALFORMED.
+ */
 static int32_t next_item(struct cursor *cursor) {
     if (!skip(cursor, '\\'))
         return next_character(cursor);
@@ -93,7 +102,8 @@ static int32_t next_item(struct cursor *cursor) {
 
 /**
  * Reads a class in brackets, or a named class. Returns 1 if it contains `character` or `other`, 0 if it does
- * not, and MALFORMED. A class is read again for each character, which saves storing its ranges.
+ * not, and MALFORMED for a syntax error. A class is parsed again for each character of the text, which avoids
+ * storing its ranges.
  */
 static int read_class(struct cursor *cursor, int32_t character, int32_t other) {
     if (!skip(cursor, '['))
@@ -157,7 +167,10 @@ static bool repeat(struct regex *regex, int start, int32_t least, int32_t most) 
     return true;
 }
 
-/** Applies a quantifier, if one follows. A lazy quantifier finds a match whenever the greedy one does. */
+/**
+ * Applies a quantifier, if one follows. A lazy quantifier is treated as greedy, because only the existence of
+ * a match matters.
+ */
 static bool compile_quantifier(struct regex *regex, int start) {
     struct cursor *input = &regex->input;
     int32_t least = 0, most = UNBOUNDED;
@@ -260,7 +273,7 @@ static bool consumes(const struct regex *regex, struct instruction instruction, 
     return is_in;
 }
 
-/** The instructions that are active at one place of the text, each of them once. */
+/** The set of instructions that are active at one position of the text. */
 struct threads {
     int count;
     uint16_t indexes[BZD_JSON_REGEX_INSTRUCTIONS_MAX + 1];
@@ -274,7 +287,10 @@ static void activate(struct threads *threads, int index) {
     }
 }
 
-/** Moves the threads over the character `after`. Returns true if one of them has reached the end. */
+/**
+ * Advances all active instructions over the character `after`. Returns true if the end of the pattern has
+ * been reached, which is a match.
+ */
 static bool advance(const struct regex *regex, struct threads *threads, int32_t before, int32_t after,
                     int64_t *work) {
     activate(threads, 0);

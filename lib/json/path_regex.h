@@ -7,7 +7,7 @@
  * is at most the size of the pattern times the size of the text.
  *
  * Patterns and texts are UTF-8. The syntax has `.`, `[a-z]`, `[^a]`, `\d`, `\s`, `\w`, `\b` and their
- * opposites, `^`, `$`, `|`, groups, `*`, `+`, `?`, `{m,n}`, and `(?i)` or `(?i:...)`. The named classes and
+ * negations, `^`, `$`, `|`, groups, `*`, `+`, `?`, `{m,n}`, and `(?i)` or `(?i:...)`. The named classes and
  * `(?i)` cover only ASCII and the letters of Latin-1, Greek and Cyrillic.
  */
 #ifndef BZD_JSON_PATH_REGEX_H

@@ -89,7 +89,10 @@ void bzd_json_print_close(struct bzd_json_printer *printer, char bracket) {
     put_sign(printer, bracket);
 }
 
-/** Counts a child or a piece of a value, and returns true if printing can go on. */
+/**
+ * Checks the limits before a child or a piece of a string is printed, and returns true if printing can
+ * continue.
+ */
 static bool may_go_on(struct bzd_json_printer *printer, const struct bzd_json_node *parent,
                       uint64_t *rows_left) {
     if (printer->status == BLITZDB_OK && parent->run != 0 && --*rows_left == 0)

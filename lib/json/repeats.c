@@ -8,8 +8,8 @@ struct member {
 };
 
 /**
- * Lets the first member of each name take over the bytes of the last. `order` has the hash and the index of
- * each member, sorted. Returns true if a name is repeated.
+ * Replaces the first member of each name with the last, and marks the later members as dropped. `order` holds
+ * the hash and the index of each member, in sorted order. Returns true if a name is repeated.
  */
 static bool mark_repeats(struct member members[], uint64_t order[], size_t count) {
     size_t distinct = 0; /* The members that stay are moved to the front of `order`. */

@@ -8,8 +8,9 @@
 #include "json/node.h"
 
 /**
- * Treats the bytes of a buffer from `begin` on as the `count` members of an object, and keeps the position of
- * the first and the value of the last member of each name. It may return NO_MEMORY.
+ * Treats the bytes of a buffer from `begin` on as the `count` members of an object, and removes duplicates.
+ * If a name occurs several times, the remaining member has the position of the first occurrence and the value
+ * of the last. It may return NO_MEMORY.
  */
 blitzdb_status bzd_json_drop_repeats(struct bzd_buffer *packed, size_t begin, size_t count);
 

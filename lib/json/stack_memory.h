@@ -11,13 +11,15 @@
 
 #include <blitzdb/env.h>
 
-/** It must not be moved once it is initialized. It needs no cleanup, but its blocks must be freed as usual.
+/**
+ * The state of the allocator, which must not be moved once it is initialized. It needs no cleanup, but its
+ * blocks must be freed as usual.
  */
 struct bzd_stack_memory {
     blitzdb_env env; /**< Only `user`, `alloc`, `realloc` and `free` are set. */
     const blitzdb_env *heap;
     size_t used;
-    uint64_t words[512]; /**< Each block follows a word with its size. */
+    uint64_t words[512]; /**< Each block is preceded by a word with its size. */
 };
 
 /** Returns the environment that allocates from `memory`, and from `heap` once that is used up. */

@@ -8,8 +8,8 @@
 #include "json/node.h"
 
 /**
- * Parses a text and appends its packed value to a buffer. `depth_out` receives its nesting. It may
- * return INVALID, which fills in `error_out` unless that is NULL, NO_MEMORY or TOO_LARGE.
+ * Parses a text and appends its packed value to a buffer. `depth_out` receives its nesting depth. It may
+ * return NO_MEMORY, TOO_LARGE or INVALID. For INVALID it fills in `error_out`, unless that is NULL.
  */
 blitzdb_status bzd_json_pack(struct bzd_slice text, struct bzd_buffer *packed, unsigned *depth_out,
                              blitzdb_json_error *error_out);
@@ -21,7 +21,10 @@ blitzdb_status bzd_json_pack(struct bzd_slice text, struct bzd_buffer *packed, u
 blitzdb_status bzd_json_print(const struct bzd_json_node *node, const struct bzd_json_style *style,
                               unsigned level, struct bzd_buffer *text);
 
-/** Writes a text from several values. After a failure, which `status` keeps, the text is incomplete. */
+/**
+ * A printer builds one JSON text from several values. `status` keeps the first failure, after which the text
+ * is incomplete.
+ */
 struct bzd_json_printer {
     struct bzd_buffer *text;
     struct bzd_json_style style;

@@ -14,7 +14,9 @@ struct run_search {
     int steps_left;
 };
 
-/** Returns true if the run is found in `node`, but not in the value. */
+/**
+ * Returns true if `node` or a descendant refers to `search->run`. The value that is being checked is skipped.
+ */
 static bool is_elsewhere(struct run_search *search, const struct bzd_json_node *node) {
     struct bzd_json_children children;
     struct bzd_json_node child;
@@ -29,7 +31,7 @@ static bool is_elsewhere(struct run_search *search, const struct bzd_json_node *
     return false;
 }
 
-/** The rows of one version that lie between two stretches of shared pages. */
+/** The rows of one version that lie between two ranges of shared pages. */
 struct row_gap {
     const struct bzd_tree *tree;
     uint64_t begin, end;
@@ -42,8 +44,10 @@ static uint64_t run_at(const struct bzd_tree *tree, uint64_t rank) {
     return row.run & ~(uint64_t)1;
 }
 
-/** Returns true if no row of a gap is in a run of the value. Run 0 holds the root, and so is never one of
- * those. */
+/**
+ * Returns true if it can prove that no row of a gap belongs to the runs of the value. Run 0 holds the root,
+ * so it is never one of the value's runs.
+ */
 static bool misses_value(struct run_search *search, const struct row_gap *gap) {
     for (uint64_t rank = gap->begin; rank < gap->end; rank++) {
         const uint64_t run = run_at(gap->tree, rank);

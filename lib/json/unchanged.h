@@ -1,10 +1,10 @@
 /**
  * @file
- * @brief Shows that a large value is the same in two versions of a document, without reading that value.
+ * @brief Proves that a large value is the same in two versions of a document, without reading that value.
  *
  * The versions share every page that the edit has not touched, so the changed rows are quick to find. Each
- * run has one parent. A changed run that is found elsewhere in the document is therefore not part of the
- * value.
+ * run (json/format.h) is referenced from only one place. If a changed run is found elsewhere in the document,
+ * it therefore cannot be part of the value.
  */
 #ifndef BZD_JSON_UNCHANGED_H
 #define BZD_JSON_UNCHANGED_H
@@ -13,8 +13,8 @@
 
 /**
  * Returns true if `before`, a value in the document `old_root`, is known to equal `after`. False means only
- * that the values have to be compared. It is returned for small values, for a changed run far down a long
- * container, after large edits, and if memory runs out.
+ * that the values have to be compared. The result is false for small values, if a changed run belongs to a
+ * late child of a long container, after large edits, and if memory runs out.
  */
 bool bzd_json_is_unchanged(const struct bzd_json_node *old_root, const struct bzd_json_node *before,
                            const struct bzd_json_node *after, const blitzdb_env *env);

@@ -6,22 +6,22 @@
 struct update {
     struct bzd_json_editor editor;
     const struct bzd_json_operation *operation;
-    /** The document before the call. Its pages do not change before the editor ends. */
+    /** The document before the call. Its pages do not change until bzd_json_editor_end(). */
     struct bzd_tree original;
     struct bzd_buffer *list;
     struct bzd_json_target *targets;
     size_t count;
-    size_t growth;         /**< the bytes of all the copies of the operation's values that the targets get */
+    size_t growth;         /**< the total size of the values that will be copied to the targets */
     const uint64_t *order; /**< the indexes of the targets, in the order of their addresses */
-    size_t next, row_end;  /**< the positions in `order` of the targets that are left in the current row */
+    size_t next, row_end;  /**< the range of `order` with the remaining targets of the current row */
     struct bzd_buffer spare;
     bool is_single_set; /**< The operation is SET, and the path has at most one match. */
     bool is_done;       /**< That match has already been replaced. */
 };
 
 /**
- * The fast path for the most common update, which replaces one scalar or string in the first row. It applies
- * if all containers around the match keep the size of their heads, and returns false otherwise.
+ * The fast path for the most common update, which replaces one scalar or string in the first row. It returns
+ * false if the head (tag and size) of a container around the match would change its length.
  */
 static bool replace_directly(struct update *update, const struct bzd_json_match *match) {
     const struct bzd_json_node *node = &match->value;
@@ -129,7 +129,8 @@ static enum bzd_json_effect rewrite(struct update *update, const struct bzd_json
 
 /**
  * Finds the child of a container that holds the next target, and the offset of its name, or else of its
- * value. Only a removal needs the name, so otherwise a child that is the target is taken without a search.
+ * value. Only DELETE and MERGE need the name, because they can remove a member. For other operations, a
+ * direct child that is itself the target is used without a search.
  */
 static bool find_child(const struct update *update, struct bzd_json_children *children, size_t *begin_out,
                        struct bzd_json_node *child_out) {
@@ -172,7 +173,10 @@ static enum bzd_json_effect rewrite_children(struct update *update, const struct
     return BZD_JSON_WRITTEN;
 }
 
-/** Applies the operation to a value whose new form is at the end of `work`, from `offset` on. */
+/**
+ * Applies the operation to a value that has already been rewritten because of targets inside it. The
+ * rewritten value is at the end of `work`, from `offset` on.
+ */
 static enum bzd_json_effect operate_again(struct update *update, size_t offset, bool is_member,
                                           struct bzd_json_target *target) {
     struct bzd_json_editor *editor = &update->editor;
@@ -191,7 +195,10 @@ static enum bzd_json_effect operate_again(struct update *update, size_t offset, 
     return effect == BZD_JSON_KEPT ? BZD_JSON_WRITTEN : effect;
 }
 
-/** Applies the operation to the targets in a value of the current row, and then to the value if it is one. */
+/**
+ * Applies the operation to the targets inside a value of the current row, and then to the value itself if it
+ * is a target.
+ */
 static enum bzd_json_effect rewrite(struct update *update, const struct bzd_json_node *node, bool is_member) {
     struct bzd_json_editor *editor = &update->editor;
     const size_t first = update->next, offset = editor->work.size;
@@ -214,7 +221,7 @@ static uint64_t rank_of(const struct bzd_tree *tree, const struct bzd_json_addre
     return bzd_json_rank(tree, address->run, address->number) + address->skip;
 }
 
-/** Returns the rank of a row of the original document among the edited rows. */
+/** Returns the rank that a row of the original document has in the edited document. */
 static uint64_t current_rank(struct update *update, const struct bzd_json_address *address,
                              uint64_t old_rank) {
     const struct bzd_tree *tree = bzd_json_editor_tree(&update->editor);
@@ -239,7 +246,7 @@ static void rewrite_row(struct update *update, const struct bzd_json_node *first
     bzd_json_editor_write(editor, bzd_slice_of(row.body.data, node.address.offset));
     const enum bzd_json_effect effect = rewrite(update, &node, name.data != NULL);
     const struct bzd_slice body = bzd_slice_of(editor->work.data, editor->work.size);
-    /* A SET is a write even if the value stays the same, so that a watch of the key notices it. */
+    /* A SET is a write even if the value stays the same, so that WATCH detects it. */
     const bool is_same = effect == BZD_JSON_WRITTEN && update->operation->number != BLITZDB_JSON_SET &&
                          bzd_slice_equal(body, row.body);
     if (editor->status != BLITZDB_OK || effect == BZD_JSON_KEPT || is_same)
@@ -266,13 +273,17 @@ static void rewrite_rows(struct update *update) {
     }
 }
 
-/** Refuses a SET or a MERGE without targets, and copies of the values that exceed the memory limit. */
+/**
+ * Returns CONDITION_FAILED for a SET or a MERGE without targets, and MEMORY_LIMIT if the copies of the values
+ * do not fit within the memory limit.
+ */
 static blitzdb_status check_targets(const struct update *update) {
     const struct bzd_editing *editing = update->editor.editing;
     const struct bzd_txn *txn = editing->subject.txn;
     if (update->count == 0 && update->operation->number <= BLITZDB_JSON_MERGE)
         return BLITZDB_CONDITION_FAILED;
-    /* The call was admitted for one copy. Locks are held now, so eviction has to wait until it has ended. */
+    /* The memory check at the start of the call covered only one copy of the values. Keys cannot be evicted
+     * while the locks are held, so more copies are accepted if eviction can make room after the call. */
     const bool fits = update->growth <= update->operation->values.size ||
                       (txn != NULL && bzd_passes_limit(txn->db)) ||
                       bzd_evict_has_room(editing->core, update->growth) ||
@@ -338,7 +349,7 @@ blitzdb_status bzd_json_update(struct bzd_editing *editing, const struct bzd_jso
     const bool is_root = path->step_count == 0, is_there = editing->value.trees->root != 0;
     if (!is_there && !(is_root && operation->number <= BLITZDB_JSON_MERGE))
         return BLITZDB_NOT_FOUND;
-    struct update update; /* It is large, so its fields are set when they are needed. */
+    struct update update; /* It is large, so each field is set only when needed. */
     update.operation = operation;
     update.original = editing->value.trees[0];
     update.list = targets;

@@ -15,7 +15,7 @@
 #include "json/path_match.h"
 
 /**
- * Changes the document of an editing, and lists a `struct bzd_json_target` for each match in `targets`, which
+ * Changes the document in `editing`. For each match it appends a `struct bzd_json_target` to `targets`, which
  * the caller frees. Afterwards only the kinds and the scalar values of their nodes may be read. It returns
  * the statuses of blitzdb_json_update(), where INVALID means that the document would be too deep.
  */
