@@ -1,6 +1,6 @@
 #include "log/consensus_log.h"
 
-/** The data that a finished WAL group keeps in the place of its header. */
+/** The metadata of a finished WAL group, which is stored in the space reserved for the group's header. */
 struct label {
     uint64_t position;
     uint32_t record_count;
@@ -45,8 +45,8 @@ static void exchange(struct bzd_buffer *one, struct bzd_buffer *other) {
 }
 
 /**
- * Swaps the collected records for an empty buffer, which must have room for all reservations. The mutex is
- * held.
+ * Ends the WAL group that is being collected, by swapping its buffer with the empty buffer `into`. That
+ * buffer is first enlarged to cover the space that writers have reserved. The caller holds the log's mutex.
  */
 static blitzdb_status cut(struct bzd_log *log, struct bzd_buffer *into) {
     if (log->collecting.size == 0)
@@ -117,7 +117,7 @@ blitzdb_status bzd_consensus_log_take(struct bzd_log *log, struct bzd_proposal *
 }
 
 size_t bzd_proposal_read(struct bzd_proposal *proposal, uint8_t *to, size_t size) {
-    /* By how much a frame is longer than its WAL group. */
+    /* The number of bytes by which a frame is longer than its WAL group. */
     enum { LONGER = BZD_FRAME_HEADER_SIZE - BZD_WAL_GROUP_HEADER_SIZE };
     size_t done = 0;
     while (done < size && proposal->wal_group.size > 0) {
@@ -141,7 +141,8 @@ blitzdb_status bzd_consensus_log_commit(struct bzd_log *log, uint64_t position) 
     if (advances)
         log->durable = position;
     bzd_mutex_release(&log->commit_mutex);
-    /* A waiter counts itself before it reads `durable`, so it sees the new value or is signaled. */
+    /* A waiter increments `commit_waiters` before it reads `durable`, so it either sees the new value or is
+     * signaled. */
     if (advances && log->commit_waiters > 0) {
         bzd_log_lock(log);
         bzd_log_signal(log);

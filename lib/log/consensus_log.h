@@ -5,10 +5,11 @@
  *
  *     collecting --cut--> group --> proposal --> the caller's buffer
  *
- * The log always counts as written, so no writer waits for a write or does one. On a follower it counts as
- * failed, so no write is accepted. Positions are used again after a clear. The top bits of `position`
- * therefore count how often the log has stepped down, which tells a late writer that a commit is not about
- * its record.
+ * The log always reports its records as written, so no thread writes a file or waits for such a write. On a
+ * follower the log is in the failed state, so it accepts no records. After a leader has stepped down and its
+ * data has been cleared, log positions are reused. The top bits of `position` therefore count how often the
+ * log has stepped down, so that a writer that is still waiting does not mistake the commit of another record
+ * for its own.
  */
 #ifndef BZD_CONSENSUS_LOG_H
 #define BZD_CONSENSUS_LOG_H
@@ -24,21 +25,29 @@ struct bzd_proposal {
     uint8_t header[BZD_FRAME_HEADER_SIZE];
 };
 
-/** Makes the log accept records. Everything before them counts as committed. Every shard is locked. */
+/**
+ * Makes the log accept records when this member becomes the leader. All earlier records are treated as
+ * committed. The caller has locked every shard.
+ */
 void bzd_consensus_log_lead(struct bzd_log *log);
-/** Makes the log refuse records, drops its WAL groups and ends all waits. Every shard is locked. */
+/**
+ * Makes the log refuse records, drops its WAL groups and wakes all waiting threads. The caller has locked
+ * every shard.
+ */
 void bzd_consensus_log_step_down(struct bzd_log *log);
-/** Moves a log that has stepped down to a committed position. */
+/** Sets the position of a log that has stepped down. The new position is treated as committed. */
 void bzd_consensus_log_move(struct bzd_log *log, uint64_t position);
 /**
- * Ends the WAL group that is being collected, so that the next one is fresh (::BZD_LINK_FRESH). Every shard
- * is locked. Returns BUSY if the group that was ended before has not been taken yet.
+ * Ends the WAL group that is being collected, and marks the next group as independent of earlier PART records
+ * (::BZD_LINK_FRESH). The caller has locked every shard. Returns BUSY if bzd_consensus_log_take() has not
+ * taken the previous group yet.
  */
 blitzdb_status bzd_consensus_log_refresh(struct bzd_log *log);
 
 /**
  * Moves the next WAL group, if there is one, into `proposal`. The caller must have read all of the proposal's
- * previous frame. Returns NO_MEMORY if an allocation fails.
+ * previous frame. It moves nothing while a large record is being appended. Returns NO_MEMORY if an allocation
+ * fails.
  */
 blitzdb_status bzd_consensus_log_take(struct bzd_log *log, struct bzd_proposal *proposal);
 /**
@@ -46,11 +55,13 @@ blitzdb_status bzd_consensus_log_take(struct bzd_log *log, struct bzd_proposal *
  */
 size_t bzd_proposal_read(struct bzd_proposal *proposal, uint8_t *to, size_t size);
 
-/** Commits the log up to a position. Returns INVALID if the position is after all that was proposed. */
+/**
+ * Commits the log up to a position. Returns INVALID if the position is beyond the end of the last proposal.
+ */
 blitzdb_status bzd_consensus_log_commit(struct bzd_log *log, uint64_t position);
 /**
- * Waits until a position that an append has returned is committed. Returns LOG_FAILED if the log has stepped
- * down.
+ * Waits until the log is committed up to `position`, which was returned by an append. Returns LOG_FAILED if
+ * the log has stepped down.
  */
 blitzdb_status bzd_consensus_log_await(struct bzd_log *log, uint64_t position);
 

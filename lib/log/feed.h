@@ -22,8 +22,11 @@ struct bzd_feed {
     void *user;
     uint64_t position; /**< the log position after the last frame */
     uint32_t link;     /**< the link of the last frame */
-    uint32_t format;   /**< the format that the records of a snapshot have needed so far */
-    /** If this is false, the link comes from the segment that has the byte before `position`. */
+    uint32_t format;   /**< the format version that the snapshot's records so far require */
+    /**
+     * If this is false, `link` is not known yet. It is then taken from the WAL segment that contains the byte
+     * before `position`.
+     */
     bool has_link;
 };
 
@@ -33,7 +36,7 @@ blitzdb_status bzd_feed_put(struct bzd_feed *feed, enum bzd_frame_kind kind, str
 
 /**
  * Sends the WAL groups up to a durable position. Returns NOT_FOUND if their segment is gone, and IO or
- * CORRUPT if it is removed or reused meanwhile.
+ * CORRUPT if the segment is removed or reused while it is read.
  */
 blitzdb_status bzd_feed_put_log(struct bzd_feed *feed, uint64_t end, blitzdb_error *error);
 

@@ -3,9 +3,9 @@
  * @brief The frames in which snapshots and changes travel to a replica. docs/file-formats.md describes their
  * bytes.
  *
- * Each frame names the *link* of the frame before it. The link of a WAL group comes from the random id of its
- * segment. It therefore tells apart two histories of one database, for example after a backup was opened and
- * written to.
+ * Each frame has a 32-bit number, its *link*, and also repeats the link of the previous frame. The link of a
+ * WAL group is taken from the random id of its segment. Links therefore distinguish two histories of one
+ * database, for example after a backup was opened and written to.
  */
 #ifndef BZD_FRAME_H
 #define BZD_FRAME_H
@@ -15,8 +15,8 @@
 enum { BZD_FRAME_HEADER_SIZE = 64 };
 
 /**
- * Frames have no links in consensus mode. There, this previous link says that the frame needs no earlier PART
- * record.
+ * Frames are not linked in consensus mode. In that mode, this value of `previous_link` means that the frame
+ * does not depend on any earlier PART record.
  */
 enum { BZD_LINK_FRESH = 1 };
 
@@ -46,8 +46,9 @@ static inline uint64_t bzd_frame_end(const struct bzd_frame *frame) {
 void bzd_frame_encode_header(uint8_t *header, const struct bzd_frame *frame);
 
 /**
- * Checks the bytes with which a frame begins, and writes how many more it needs at least. If that is 0, the
- * frame is valid and is in `frame_out`, which borrows from the bytes. It may return CORRUPT or VERSION.
+ * Decodes the frame at the start of `bytes`, and sets `*missing_out` to the minimum number of bytes that are
+ * still needed. If that number is 0, `frame_out` holds a valid frame that points into `bytes`. It may return
+ * CORRUPT or VERSION.
  */
 blitzdb_status bzd_frame_decode(struct bzd_slice bytes, struct bzd_frame *frame_out, size_t *missing_out);
 

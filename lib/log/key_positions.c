@@ -6,7 +6,8 @@
 #include "types/record.h"
 
 enum {
-    /* With 1,000 uncommitted keys, one read of another key in 300 waits because both of its slots collide. */
+    /* With 1,000 uncommitted keys, about 1 in 300 reads of other keys waits needlessly, because both of the
+     * key's slots collide. */
     SLOT_COUNT = 1 << 15,
     /* A change with more records counts as a change of all keys, so that the log's mutex is held briefly. */
     RECORDS_MAX = 4096,

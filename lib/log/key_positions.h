@@ -22,7 +22,7 @@ struct bzd_key_positions;
 /** Returns a table to be released with bzd_free(), or NULL if there is no memory. It borrows `hash_key`. */
 struct bzd_key_positions *bzd_key_positions_create(const blitzdb_env *env,
                                                    const struct bzd_hash_key *hash_key);
-/** Sets all bounds to 0. Nothing may be appended meanwhile. */
+/** Sets all bounds to 0. No thread may append to the log during the call. */
 void bzd_key_positions_reset(struct bzd_key_positions *positions);
 /** Notes that `count` encoded records, which form one change, end at a position. */
 void bzd_key_positions_note(struct bzd_key_positions *positions, struct bzd_slice records, uint32_t count,
