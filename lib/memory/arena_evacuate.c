@@ -1,7 +1,10 @@
-/** Chooses the runs whose blocks fit into the free blocks of other runs, so that they can be emptied. */
+/**
+ * Chooses the runs (see arena_region.h) to evacuate during compaction. A run can be emptied if its blocks fit
+ * into the free blocks of other runs.
+ */
 #include "memory/arena_region.h"
 
-/** Sums over the runs of one class that have room. All but `runs` count blocks. */
+/** Totals for the runs of one size class that are not full. `used` and `free` are numbers of blocks. */
 struct class_census {
     uint64_t runs;
     uint64_t used;
@@ -26,7 +29,7 @@ static void visit_region(struct bzd_arena *arena, struct bzd_region *region, run
     }
 }
 
-/** Visits the runs with room, last region first. It locks the mutex for one region at a time. */
+/** Visits the runs that are not full, last region first. It locks the mutex for one region at a time. */
 static void visit_runs(struct bzd_arena *arena, run_fn visit, struct census *census) {
     for (uint32_t index = BZD_REGION_INDEX_END; index > 0;) {
         bzd_spin_mutex_acquire(&arena->mutex);

@@ -1,20 +1,20 @@
-/** Gives the pages of free spans back to the system. */
+/** Returns the pages of free spans (see arena_region.h) to the operating system. */
 #include "memory/arena_region.h"
 #include "memory/poison.h"
 
 enum {
-    IDLE_MIN = 64 * 1024, /* idle bytes that are always kept, so that a run that comes and goes is cheap */
-    /* Up to this many are left to maintenance, because the next large value would have to fault them in
-       again. */
+    IDLE_MIN = 64 * 1024, /* idle bytes that are always kept, so that reallocating a freed run is cheap */
+    /* Up to this many idle bytes are not released at once but left to maintenance, because the next large
+     * value would have to fault them in again. */
     IDLE_CHURN_MAX = 2 * 1024 * 1024,
     /* Trimming breaks up a large arena's huge pages only if idle bytes exceed 1/8 of those in use. */
     IDLE_HUGE_SHIFT = 3,
-    TRIM_REGIONS = 4,   /* regions looked at for idle pages in one call */
-    SWEEP_REGIONS = 64, /* regions looked at in one sweep, which stops after giving back SWEEP_BYTES */
+    TRIM_REGIONS = 4,   /* regions examined for idle pages in one call */
+    SWEEP_REGIONS = 64, /* regions examined by bzd_arena_trim(), which stops after SWEEP_BYTES */
     SWEEP_BYTES = 256 * 1024,
-    READY_NS = 1000000000, /* A ready region is given back after this time without a new run. */
+    READY_NS = 1000000000, /* Pre-faulted regions are unmapped after this time without a new run. */
     /*
-     * A search through the regions is worthwhile only if the idle bytes exceed this part (1/1024) of the
+     * A search through the regions is worthwhile only if the idle bytes exceed this fraction (1/1024) of the
      * bytes in use.
      */
     SEARCH_SHIFT = 10,
@@ -63,11 +63,11 @@ void bzd_region_discard_tail(struct bzd_arena *arena, struct bzd_region *region,
     bzd_arena_count(&arena->held_bytes, (uint64_t)0 - bytes);
 }
 
-/** Gives idle pages of a region back while there are too many. */
+/** Returns idle pages of a region to the system until the arena no longer has too many. */
 static void trim_region(struct bzd_arena *arena, struct bzd_region *region) {
     unsigned shift = region->is_huge && !bzd_arena_is_small(arena) ? IDLE_HUGE_SHIFT : BZD_IDLE_SHIFT;
     unsigned end;
-    if (region->is_huge && bzd_arena_drain(arena) != 0) /* whole regions are about to go */
+    if (region->is_huge && bzd_arena_drain(arena) != 0) /* Whole regions are about to be unmapped. */
         return;
     for (unsigned begin = 0; begin < BZD_REGION_SPANS && has_too_much_idle(arena, shift); begin = end) {
         end = bzd_region_next_stretch(region, &begin);
@@ -105,7 +105,9 @@ void bzd_arena_end_sweep(struct bzd_arena *arena) {
     (void)atomic_fetch_sub_explicit(&arena->sweeps, 1, memory_order_relaxed);
 }
 
-/** Unmaps the ready regions if no run has been taken for ::READY_NS. */
+/**
+ * Unmaps the ready regions, which were faulted in ahead of time, if no run has been allocated for ::READY_NS.
+ */
 static void drop_ready_if_unused(struct bzd_arena *arena) {
     const uint64_t now_ns = arena->env->monotonic_ns(arena->env->user);
     if (arena->ready_until_ns == 0)

@@ -3,10 +3,10 @@
  * @brief Tells AddressSanitizer which bytes of a region are in use. In other builds, it does nothing.
  *
  * To the sanitizer, a region is one valid mapping. So the arena poisons each run when it creates it, and
- * unpoisons a block for as long as it is allocated. The sanitizer then reports an access to any other part
- * of a run. There are no red zones and no quarantine, so it misses an overrun into a neighbor that is in use,
- * and a stale pointer to a block that has been allocated again. Blocks with a region of their own are never
- * poisoned.
+ * unpoisons a block for as long as the block is allocated. The sanitizer then reports an access to any other
+ * part of a run. There are no red zones and no quarantine, so it misses an overrun into a neighbor that is in
+ * use, and a stale pointer to a block that has been allocated again. Blocks with a region of their own are
+ * never poisoned.
  *
  * The arena's mutex is held for all calls, except for a region that is being unmapped.
  */
@@ -45,7 +45,10 @@ static inline void bzd_unpoison(const struct bzd_region *region, uint32_t unit, 
 #define BZD_READS_POISON
 #endif
 
-/** Gives pages without a live block back to the system. The environment may write to them meanwhile. */
+/**
+ * Gives pages without a live block back to the system. The pages are unpoisoned during the call, because the
+ * environment's `discard` may write to them.
+ */
 static inline void bzd_discard_poisoned(const blitzdb_env *host, struct bzd_region *region, uint32_t unit,
                                         size_t size) {
     bzd_unpoison(region, unit, size);
