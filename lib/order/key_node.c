@@ -54,7 +54,10 @@ void bzd_key_cell_count(const struct bzd_key_cell *cell, struct bzd_heap *heap, 
         bzd_heap_free(heap, ref, sizeof *blob + blob->size);
 }
 
-/** Returns a key from byte `skipped` on, given the bytes that its cell has from there. */
+/**
+ * Returns a key without its first `skipped` bytes. `bytes` and `size` are the rest of the key's cell after
+ * those bytes.
+ */
 static struct bzd_slice rest_of_key(const struct bzd_heap *heap, const uint8_t *bytes, size_t size,
                                     size_t skipped) {
     if (skipped + size <= BZD_KEY_INLINE)
@@ -110,7 +113,10 @@ static size_t key_node_size(size_t count, size_t text_size) {
     return sizeof(struct bzd_key_node) + (count + 1) * sizeof(uint16_t) + text_size + BZD_KEY_STRIDE;
 }
 
-/** Allocates an empty node with room to grow, in one of a few sizes. Returns 0 if there is no memory. */
+/**
+ * Allocates an empty node with room to grow, and rounds its size up to a multiple of 128 bytes. Returns 0 if
+ * there is no memory.
+ */
 static bzd_ref alloc_key_node(struct bzd_heap *heap, size_t size, size_t link_size) {
     bzd_ref ref;
     size = ((size + size / 8) | 127) + 1;
@@ -127,7 +133,7 @@ bzd_ref bzd_key_node_create(struct bzd_heap *heap, bool is_leaf) {
     return alloc_key_node(heap, 0, is_leaf ? 0 : sizeof(bzd_ref));
 }
 
-/** Reads a cell from two runs, as if they were one. */
+/** Reads the cell at `index` in the concatenation of two ranges of cells. */
 static void read_of_runs(const struct bzd_key_run *run, unsigned index, struct bzd_key_cell *cell_out) {
     if (index >= run->end - run->begin) {
         index -= run->end - run->begin;
@@ -136,7 +142,7 @@ static void read_of_runs(const struct bzd_key_run *run, unsigned index, struct b
     bzd_key_node_read(run->node, run->begin + index, cell_out);
 }
 
-/** Returns the bytes of a run's cells, each counted with its prefix. */
+/** Returns the total size of a range of cells, counting the prefix once for each cell. */
 static size_t key_run_size(const struct bzd_key_run *run) {
     if (run->node == NULL)
         return 0;

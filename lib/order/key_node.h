@@ -4,9 +4,9 @@
  *
  *     | head | where each cell begins, and where the last ends | prefix | rest of a key, link | ... | room |
  *
- * A link is the reference of a child, so the cells of leaves have none. The cell of a long key has its first
- * ::BZD_KEY_INLINE bytes, and the reference of a reference-counted blob with the whole key. These functions
- * take no lock.
+ * A *cell* holds a key without the common prefix, followed by a *link*, which is the reference to a child
+ * node. The cells of leaves have no link. The cell of a long key holds the key's first ::BZD_KEY_INLINE
+ * bytes, and a reference to a reference-counted blob with the whole key. These functions take no lock.
  */
 #ifndef BZD_KEY_NODE_H
 #define BZD_KEY_NODE_H
@@ -23,7 +23,10 @@ struct bzd_key_node {
     uint16_t block_size;
     uint16_t count;
     uint16_t link_size;
-    /** The offsets of the cells in the text that follows. The first is also the size of the prefix. */
+    /**
+     * The offsets of the cells in the bytes that follow this array. The first offset is also the size of the
+     * prefix.
+     */
     uint16_t starts[];
 };
 
@@ -74,8 +77,9 @@ unsigned bzd_key_node_rank(struct bzd_key_node *node, const struct bzd_heap *hea
 /** Creates an empty node. Returns 0 if there is no memory. */
 bzd_ref bzd_key_node_create(struct bzd_heap *heap, bool is_leaf);
 /**
- * Creates a node from two runs, of which the second may be zeroed, with room for the cell `coming` if that is
- * given. The reference counts of blobs do not change. Returns 0 if there is no memory.
+ * Creates a node from two ranges of cells. The second range may be zeroed. If `coming` is not NULL, the node
+ * also has room to insert that cell. The reference counts of blobs do not change. Returns 0 if there is no
+ * memory.
  */
 bzd_ref bzd_key_node_pack(struct bzd_heap *heap, const struct bzd_key_run runs[2],
                           const struct bzd_key_cell *coming);

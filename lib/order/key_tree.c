@@ -2,7 +2,7 @@
 
 #include "base/prefetch.h"
 
-/** Follows a link, and prefetches as many bytes as most leaves have. */
+/** Follows a link, and prefetches enough bytes to cover a typical leaf. */
 static struct bzd_key_node *load_key_node(const struct bzd_heap *heap, const uint8_t *link) {
     struct bzd_key_node *node = bzd_key_node_at(heap, link);
     for (uintptr_t at = 0; at < 640; at += 64)
@@ -10,7 +10,7 @@ static struct bzd_key_node *load_key_node(const struct bzd_heap *heap, const uin
     return node;
 }
 
-/** Returns true if the cell before a rank has this key. */
+/** Returns true if the cell at index `rank - 1` exists and holds this key. */
 static bool follows_key(const struct bzd_heap *heap, struct bzd_key_node *leaf, unsigned rank,
                         struct bzd_slice key) {
     struct bzd_key_cell cell;
@@ -165,7 +165,8 @@ void bzd_key_tree_free(struct bzd_key_tree *tree, size_t leaves) {
 }
 
 /**
- * Passes on the keys of a leaf. It copies the prefix once, and the rest of most keys with one instruction.
+ * Passes the keys of a leaf to the callback. It copies the prefix once, and the rest of most keys with one
+ * instruction.
  */
 static void walk_key_leaf(const struct bzd_heap *heap, struct bzd_key_run run, struct bzd_key_walk *walk) {
     const uint8_t *text = bzd_key_node_text(run.node);

@@ -2,9 +2,9 @@
  * @file
  * @brief An ordered set of keys, stored as a B+tree of the nodes in key_node.h. These functions take no lock.
  *
- * The key beside a link is at most the smallest key below that link, and greater than all keys below the
- * previous link. If the child is not a leaf, it is also the child's first key. So nodes of all levels are
- * split and merged in the same way.
+ * In an inner node, each link has a separator key. The separator is less than or equal to all keys in the
+ * link's subtree, and greater than all keys in the previous subtree. If the child is not a leaf, the
+ * separator also equals the child's first key, so nodes of all levels are split and merged in the same way.
  */
 #ifndef BZD_KEY_TREE_H
 #define BZD_KEY_TREE_H
@@ -19,25 +19,29 @@ struct bzd_key_tree {
 };
 
 /**
- * A walk over the keys between two gaps. The gap at which it begins is not read again after the first key.
+ * An iteration over the keys between two positions (`struct bzd_key_gap`). The starting position is not read
+ * after the first key has been passed to `fn`.
  */
 struct bzd_key_walk {
     struct bzd_key_gap low, high;
     bool is_reverse;
-    /** The keys that are yet to be passed on. It is decremented before `fn` runs, which may raise it. */
+    /**
+     * The number of keys that may still be passed to `fn`. It is decremented before each call, and `fn` may
+     * increase it.
+     */
     size_t left;
     blitzdb_scan_fn fn; /**< The bytes of a long key stay valid until the tree changes. */
     void *user;
-    blitzdb_status status; /**< The caller sets this if it could not show a value. */
+    blitzdb_status status; /**< The caller sets this if it fails to read a key's value. */
 };
 
-/** Adds a key unless it is there. If it returns NO_MEMORY, the keys are unchanged. */
+/** Adds a key unless the tree already contains it. If it returns NO_MEMORY, the keys are unchanged. */
 blitzdb_status bzd_key_tree_add(struct bzd_key_tree *tree, struct bzd_slice key);
-/** Removes a key if it is there. */
+/** Removes a key if the tree contains it. */
 void bzd_key_tree_remove(struct bzd_key_tree *tree, struct bzd_slice key);
 /**
- * Frees at most `leaves` leaves, but at least one. If the root is not 0 afterwards, the tree may only be
- * passed to this function again.
+ * Frees a part of the tree with at most `leaves` leaves. `leaves` must be at least 1. If the root is not 0
+ * afterwards, the only valid use of the tree is another call of this function.
  */
 void bzd_key_tree_free(struct bzd_key_tree *tree, size_t leaves);
 void bzd_key_tree_walk(const struct bzd_key_tree *tree, struct bzd_key_walk *walk);

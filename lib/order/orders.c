@@ -45,7 +45,7 @@ static uint64_t free_some_keys(struct bzd_store *store, uint64_t root) {
     return bzd_load_u64(tree.root);
 }
 
-/** Empties a tree. Most of a large one is freed later, like the tables of a flush. */
+/** Empties a tree. Most of a large tree is freed later, like the hash tables of a flushed keyspace. */
 static void clear_key_tree(struct bzd_orders *orders, unsigned keyspace) {
     note_sorted(orders, keyspace);
     orders->observer.has_no_deadlines[keyspace] = false;
@@ -133,8 +133,8 @@ static void find_unsorted(struct bzd_orders *orders) {
 }
 
 /**
- * Sorts the keys of a few more buckets, unless the scan has left this shard while the caller waited for the
- * locks.
+ * Adds the keys of a few more buckets of shard `index` to the tree. It does nothing if another thread has
+ * moved the scan to a different shard while the caller waited for the locks.
  */
 static blitzdb_status order_buckets(struct bzd_orders *orders, uint32_t index) {
     enum { BUCKETS_IN_A_STEP = 8 };
@@ -157,7 +157,7 @@ static blitzdb_status order_buckets(struct bzd_orders *orders, uint32_t index) {
     return ordering.status;
 }
 
-/** Returns true if keyspaces were swapped since the trees were chosen. */
+/** Returns true if keyspaces were swapped since keep_wanted_trees() last ran. */
 static bool is_map_stale(const struct bzd_orders *orders) {
     return orders->wanted_count > 0 && orders->map_version != bzd_store_map_version(orders->lock.store);
 }

@@ -1,10 +1,11 @@
 /**
  * @file
- * @brief The key trees of all ordered keyspaces. Together they are an observer of the store.
+ * @brief The key trees of all ordered keyspaces. They are updated by one observer, which the store notifies
+ * of every change.
  *
- * A tree never has a key that the tables lack. It may lack keys if it is new or was refused memory, and is
- * then *unsorted*. It is not read until a scan of the tables has completed it. Any thread may advance that
- * scan, in short steps.
+ * A tree never has a key that the hash tables lack. A tree may be missing keys if it is new or if an
+ * allocation has failed, and is then called *unsorted*. An unsorted tree is not read until *sorting*, which
+ * is a scan of the hash tables, has added the missing keys. Any thread may advance that scan, in short steps.
  */
 #ifndef BZD_ORDERS_H
 #define BZD_ORDERS_H
@@ -14,12 +15,12 @@
 
 struct bzd_orders {
     struct bzd_observer observer;
-    /* These fields are changed under `lock`, and read without it. */
-    _Atomic bool is_wanted[BLITZDB_KEYSPACES_MAX]; /**< Indexed by selected keyspace. A change also holds all
-                                                      write locks. */
+    /* These fields are changed under `lock`, and read without it. A change of `is_wanted` also requires the
+     * write locks of all shards. */
+    _Atomic bool is_wanted[BLITZDB_KEYSPACES_MAX]; /**< indexed by selected keyspace */
     _Atomic uint32_t wanted_count;
     _Atomic uint32_t unsorted_count;
-    _Atomic uint64_t map_version; /**< the version of the keyspace map by which the trees were chosen */
+    _Atomic uint64_t map_version; /**< the keyspace map's version when the trees were assigned */
     _Atomic uint32_t next_shard;  /**< the shard in which sorting continues */
     /* guarded by `lock` */
     unsigned sorted_keyspace; /**< the stored keyspace (see store/keyspaces.h) that is being sorted */
@@ -41,11 +42,14 @@ static inline bool bzd_orders_has_tree(const struct bzd_orders *orders, unsigned
     return orders->lock.store->observers.is_ordered[keyspace];
 }
 
-/** Sets whether a selected keyspace is ordered. The caller holds no lock. */
+/**
+ * Sets whether a keyspace is ordered. `selected` is the number that callers use for the keyspace (see
+ * store/keyspaces.h). The caller holds no lock.
+ */
 void bzd_orders_choose(struct bzd_orders *orders, unsigned selected, bool is_wanted);
 
 /**
- * Sorts until all trees are complete, or returns BUSY after this many steps. If `locks` is false, the caller
+ * Sorts until all trees are complete, or returns BUSY after `steps` steps. If `locks` is false, the caller
  * has locked every shard. After NO_MEMORY the progress so far is kept.
  */
 blitzdb_status bzd_orders_sort(struct bzd_orders *orders, size_t steps, bool locks);
