@@ -3,7 +3,7 @@
  * @brief An event for which one thread waits with a timeout, and which any thread or signal handler sets.
  *
  * A condition variable cannot be signalled from a signal handler, and musl has no semaphore that waits on the
- * monotonic clock. So the event is a futex. All zeros is an event that is not set.
+ * monotonic clock. So the event is a futex. A zeroed structure is a valid event that is not set.
  */
 #ifndef BZD_EVENT_H
 #define BZD_EVENT_H
@@ -23,7 +23,10 @@ enum bzd_event_result {
     BZD_EVENT_SPURIOUS,
 };
 
-/** Wakes the waiting thread, which may free the event at once. It is safe in a signal handler. */
+/**
+ * Sets the event and wakes the waiting thread, which may free the event at once. This function is
+ * async-signal-safe.
+ */
 void bzd_event_set(struct bzd_event *event);
 
 /** Waits until the event is set, and clears it. This is not a cancellation point. */

@@ -7,7 +7,8 @@
 
 enum { EVENT_IS_CLEAR, EVENT_IS_SET, EVENT_HAS_SLEEPER };
 
-/* FUTEX_WAIT_PRIVATE and FUTEX_WAKE_PRIVATE of futex(2). musl comes without the kernel's headers. */
+/* FUTEX_WAIT_PRIVATE and FUTEX_WAKE_PRIVATE of futex(2). They are defined here because musl does not include
+ * the kernel's headers. */
 enum { OPERATION_WAIT = 128, OPERATION_WAKE = 129 };
 
 void bzd_event_set(struct bzd_event *event) {

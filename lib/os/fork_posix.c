@@ -12,7 +12,8 @@ struct wiped {
     size_t size;
 };
 
-/* This state is global, because fork() is. If the library is unloaded, the C library removes its handlers. */
+/* This state is global, because fork handlers apply to the whole process. If this library is unloaded, the C
+ * library removes the handlers. */
 static pthread_once_t once = PTHREAD_ONCE_INIT;
 static bool has_handlers; /* constant after `once` */
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;

@@ -19,7 +19,10 @@ size_t bzd_page_size(void);
 void *bzd_mapping_create(size_t size, size_t alignment, unsigned flags);
 /** Unmaps a whole mapping. */
 void bzd_mapping_destroy(void *memory, size_t size);
-/** Releases the pages that lie completely within a range. Afterwards its bytes read as zero or as before. */
+/**
+ * Releases the pages that lie completely within a range. Afterwards each byte of the range is either zero or
+ * unchanged.
+ */
 void bzd_mapping_discard(void *memory, size_t size);
 /**
  * Faults in the pages that lie completely within a range, which costs half as much as one fault for each.

@@ -102,7 +102,7 @@ void *bzd_mapping_create(size_t size, size_t alignment, unsigned flags) {
         unmap(memory, whole);
         return NULL;
     }
-    /* Huge pages are a matter of speed only; without them the mapping is as good. */
+    /* Huge pages only improve speed, so a failure is ignored. */
     if ((flags & BLITZDB_MAP_HUGE) != 0)
         (void)madvise(memory, whole, MADV_HUGEPAGE);
     return memory;
@@ -128,7 +128,8 @@ void bzd_mapping_discard(void *memory, size_t size) {
 void bzd_mapping_prefault(void *memory, size_t size) {
     enum {
         POPULATE_WRITE = 23, /* MADV_POPULATE_WRITE, which older C libraries do not define */
-        /* During each call, other threads cannot map or unmap memory. */
+        /* The range is faulted in piece by piece, because other threads cannot map or unmap memory during a
+         * call. */
         PIECE_SIZE = 1024 * 1024,
     };
     for (size_t done = 0; done < size; done += PIECE_SIZE)

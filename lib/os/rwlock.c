@@ -7,8 +7,8 @@
  * tens of microseconds. If that is not enough, the holder has probably been descheduled. The waiters must
  * then sleep so that the holder gets a processor; if they only yielded, they would use up their time slices.
  * A batch holds its locks for longer than a single write, and the limit is chosen to outlast a small batch.
- * Two threads that sleep for each batch do half the work of one.
- * Spinning ends earlier if another thread has already given up and queued.
+ * If two threads had to sleep for each batch, together they would have half the throughput of a single
+ * thread. Spinning ends earlier if another thread has already given up and queued.
  */
 enum { TRIES_MAX = 2000, QUEUED_TRIES = 40 };
 
@@ -58,8 +58,10 @@ void bzd_rwlock_wake(struct bzd_rwlock *lock) {
     bzd_wakeup_post(&lock->waiters->left);
 }
 
-/** Takes the lock for reading on behalf of the first waiter. Returns false if a writer or a stripe is in the
- * way. */
+/**
+ * Takes the lock for reading on behalf of the first waiter. Returns false if the write lock or a stripe is
+ * held.
+ */
 static bool enter_reading(struct bzd_rwlock *lock) {
     uint64_t state = atomic_load_explicit(&lock->state, memory_order_relaxed);
     while (state < BZD_RWLOCK_WRITER)
@@ -95,6 +97,7 @@ void bzd_rwlock_stripes_wait(struct bzd_rwlock *lock, uint64_t stripes) {
     if (try_again(lock, stripes | UINT32_MAX, stripes))
         return;
     wait_in_queue(lock, enter_writing);
-    /* Nobody is woken, because the stripes still keep every queued thread out. */
+    /* Converts the write lock into the stripes. No thread is woken, because the stripes still exclude every
+     * queued thread. */
     (void)atomic_fetch_add_explicit(&lock->state, stripes - BZD_RWLOCK_WRITER, memory_order_acq_rel);
 }

@@ -10,8 +10,9 @@
  * in the queue. It sets the queue bit, which stops all readers and writers from overtaking it, and sleeps
  * until the lock is released. So readers cannot starve a writer, and writers cannot starve a reader.
  *
- * A thread may also hold some *stripes* of the lock. That excludes readers and writers, and the threads that
- * want one of the same stripes. A thread that has to queue for stripes does so as a writer.
+ * A thread may instead hold some of the lock's 32 *stripes*, each of which covers a subset of the key hashes.
+ * It then excludes readers, writers, and any thread that wants one of the same stripes. A thread that has to
+ * queue for stripes does so as a writer.
  *
  * Builds with assertions remember which thread holds the lock for writing. Waiting cannot fail.
  */
@@ -36,7 +37,7 @@ struct bzd_rwlock_waiters {
 struct bzd_rwlock {
     _Atomic uint64_t state;
 #ifndef NDEBUG
-    _Bool write_held; /**< changed by the holder only */
+    _Bool write_held; /**< changed only by the thread that holds the lock */
     uintptr_t writer; /**< valid while `write_held` */
 #endif
     struct bzd_rwlock_waiters *waiters;
@@ -65,7 +66,7 @@ static inline void bzd_rwlock_read_release(struct bzd_rwlock *lock) {
         bzd_rwlock_wake(lock);
 }
 
-/** Takes it only if it can be had at once; false: it cannot. */
+/** Takes the lock for reading if that needs no waiting, and returns whether it did. */
 static inline bool bzd_rwlock_read_try(struct bzd_rwlock *lock) {
     uint64_t before = atomic_fetch_add_explicit(&lock->state, 1, memory_order_acquire);
     if (__builtin_expect(before < BZD_RWLOCK_QUEUE, 1))
@@ -112,7 +113,7 @@ static inline uint64_t bzd_rwlock_stripe_of(uint64_t hash) {
     return UINT64_C(1) << (32 + hash % 32);
 }
 
-/** Takes stripes of a lock of which the thread holds nothing. */
+/** Acquires stripes of a lock. The thread must not already hold the lock or any of its stripes. */
 static inline void bzd_rwlock_stripes_acquire(struct bzd_rwlock *lock, uint64_t stripes) {
     uint64_t is_free = 0;
     if (!atomic_compare_exchange_strong_explicit(&lock->state, &is_free, stripes, memory_order_acquire,

@@ -1,7 +1,7 @@
 /**
  * @file
- * @brief A mutex for critical sections of a few dozen instructions, which every logged write or allocation
- * passes.
+ * @brief A mutex for critical sections of a few dozen instructions, such as those on the path of every logged
+ * write and every allocation.
  *
  * Acquiring and releasing are one inline atomic operation each, whereas a pthread mutex adds about 60
  * instructions. A thread that finds the mutex taken spins for some microseconds and then sleeps. The mutex is
